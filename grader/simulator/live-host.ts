@@ -8,7 +8,7 @@ import { type CallKind, MESSAGE, type ProtocolCodecs, REQUEST, START, TIMER } fr
 import type { Host, WorldView } from './host.ts';
 import { NodeActions } from './node-actions.ts';
 import type { NodeState } from './node-state.ts';
-import { portOf } from './port.ts';
+import { NodePort } from './port.ts';
 import { StepBudget, type StepCounter } from './step-budget.ts';
 
 /** A program in memory. Boots share nothing: each has its own program, or the program keeps no state outside its nodes. */
@@ -201,7 +201,7 @@ export class LiveHost implements Host {
   private newBoot(node: NodeState): Boot {
     const old = this.exploring ? this.boots[node.index] : undefined;
     const actions = old?.actions ?? new NodeActions(this.world, node, () => this.name(node));
-    const boot: Boot = { actions, port: old?.port ?? portOf(actions), program: undefined, instance: undefined };
+    const boot: Boot = { actions, port: old?.port ?? new NodePort(actions), program: undefined, instance: undefined };
     this.boots[node.index] = boot;
     return boot;
   }

@@ -51,21 +51,24 @@ export function readAnswer(reader: Reader, place: HandlerPlace): Answer {
   const flags = reader.u8();
   if (flags > (READS_CLOCK | LACKS_OUTCOME | TELLS_APART)) throw new Misfit('an unknown flag of a handler');
   const has = (flag: number) => (flags & flag) !== 0;
-  const common = {
+  const answer = (state: number, status: Answer['status'], unreadable?: string): Answer => ({
     effects,
     trouble,
     left,
     readsClock: has(READS_CLOCK),
     lacksOutcome: has(LACKS_OUTCOME),
     tellsApart: has(TELLS_APART),
-  };
-  if (trouble !== undefined) return { ...common, state: -1, status: null, unreadable: undefined };
+    state,
+    status,
+    unreadable,
+  });
+  if (trouble !== undefined) return answer(-1, null);
   const status = place.role.status.decode(reader);
   switch (reader.u8()) {
     case READABLE:
-      return { ...common, state: reader.varint(), status, unreadable: undefined };
+      return answer(reader.varint(), status);
     case UNREADABLE:
-      return { ...common, state: -1, status, unreadable: reader.text() };
+      return answer(-1, status, reader.text());
     default:
       throw new Misfit('an unknown kind of local state');
   }

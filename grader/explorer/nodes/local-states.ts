@@ -106,7 +106,7 @@ export class LocalStates implements NodeAnswerer {
     const { effects, trouble, status, readsClock, lacksOutcome } = outcome.ran;
     const { store } = this.runner.node(question.node);
     const { left, after } = this.contents.follow(store, this.heldBefore(question), effects);
-    const answer = {
+    const answer = (state: number, unreadable?: string): Answer => ({
       effects: effects.length === 0 ? none : effects,
       status,
       trouble,
@@ -114,13 +114,13 @@ export class LocalStates implements NodeAnswerer {
       readsClock,
       lacksOutcome,
       tellsApart: false,
-    };
+      state,
+      unreadable,
+    });
     const { fields, instance } = outcome;
-    if (fields === undefined || instance === undefined) return { ...answer, state: -1, unreadable: undefined };
-    if (fields.kind === 'refused') {
-      return { ...answer, state: -1, unreadable: this.unreadable(question, fields) };
-    }
-    return { ...answer, state: this.number(question, instance, fields, after), unreadable: undefined };
+    if (fields === undefined || instance === undefined) return answer(-1);
+    if (fields.kind === 'refused') return answer(-1, this.unreadable(question, fields));
+    return answer(this.number(question, instance, fields, after));
   }
 
   audit({ node, left, outcomes, events, states }: History): string | undefined {
@@ -239,7 +239,7 @@ export class LocalStates implements NodeAnswerer {
       this.numbers.set(text, number);
       const hash = mixText(mixText(mix(this.contents.hash(left), node), lazy), value);
       const form: Form = { instance, written, writer: this.writer, reachedBy: question };
-      this.states.push({ ...form, node, held, hash, others: [], asked: [] });
+      this.states.push({ node, held, hash, others: [], asked: [], ...form });
     } else if (!this.tellsApart) this.addForm(number, { instance, written, writer: this.writer, reachedBy: question });
     return number;
   }

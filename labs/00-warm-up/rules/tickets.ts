@@ -7,6 +7,8 @@ interface Tickets {
   readonly reached: ByQuestion<Ref>;
   /** By question: the first answer, and how many crashes there were before it. */
   readonly given: ByQuestion<{ readonly ticket: number; readonly ref: Ref; readonly crashes: number }>;
+  /** By ticket: the question that got it. */
+  readonly owners: { [ticket: number]: string };
   crashes: number;
   remembered: boolean;
 }
@@ -19,7 +21,7 @@ export const executedAtMostOnce = property<Tickets>({
   cause:
     'After a crash only storage is left, and a crash may fall between any two effects. What was executed and what was answered must become durable in one write, before the answer leaves.',
   lecture: 'executing-once',
-  initial: () => ({ reached: {}, given: {}, crashes: 0, remembered: false }),
+  initial: () => ({ reached: {}, given: {}, owners: {}, crashes: 0, remembered: false }),
   on: {
     crash: (state) => {
       state.crashes += 1;
@@ -41,11 +43,13 @@ export const executedAtMostOnce = property<Tickets>({
         const because = `${node} executed ${id} twice: it gave ticket ${before.ticket}, then ticket ${ticket}.`;
         return new Violation(because, before.ref, ref);
       }
-      const owner = Object.entries(state.given).find(([other, answer]) => other !== id && answer.ticket === ticket);
-      if (owner !== undefined)
-        return new Violation(`${node} gave ticket ${ticket} to ${owner[0]} and again to ${id}.`, owner[1].ref, ref);
-      const asks = Object.values(state.reached);
-      if (ticket > asks.length) {
+      const owner = entry(state.owners, ticket, id);
+      if (owner !== id) {
+        const because = `${node} gave ticket ${ticket} to ${owner} and again to ${id}.`;
+        return new Violation(because, own(state.given, owner)?.ref ?? ref, ref);
+      }
+      if (before === undefined && ticket > Object.keys(state.reached).length) {
+        const asks = Object.values(state.reached);
         const questions = asks.length === 1 ? 'one question has' : `${asks.length} questions have`;
         const because = `${node} is at ticket ${ticket}, but only ${questions} reached it: one was executed twice.`;
         return new Violation(because, Math.max(...asks), ref);

@@ -172,7 +172,8 @@ function begin<S extends Accounts>(state: S, event: NamedEvent, owed: NodeId[]):
       return new Violation(`${describe(open)} ${missing[0]}: its handler is over.`, open.ref, event.ref);
     state.closed[open.kind]++;
   }
-  state.open = { ...event, owed, stamped: null, output: false };
+  const { node, kind, id, ref } = event;
+  state.open = { node, kind, id, ref, owed, stamped: null, output: false };
   return state;
 }
 

@@ -2,14 +2,15 @@
  * The bank: locks, intentions, money. At any moment a participant holds what it held in the beginning plus the work of every
  * transaction that is committed here. What a prepared transaction touches is locked until it is decided.
  */
-import { entry, type NodeId, own, property, type Ref, Violation } from '#course';
-import type { Balances, CommitMessage, CoordinatorOutput, ParticipantStatus } from '../messages.ts';
+import { entry, type Facts, type NodeId, own, property, type Ref, Violation } from '#course';
+import type { Balances, CommitMessage, CoordinatorOutput, Op, ParticipantStatus } from '../messages.ts';
 import {
   type ByNode,
   type ByTx,
   coordinatorIn,
   learnWork,
   messageOf,
+  newsIn,
   openingIn,
   opsOf,
   outcomeOf,
@@ -72,15 +73,14 @@ export const locksUntilDecided = property<Locks>({
       delete state.open[fact.node]?.[outcomeOf(fact).tx];
       return state;
     },
-    status(state, { node, after, ref }) {
+    status(state, fact) {
+      const { node, after, ref } = fact;
       const { tx, locks } = after as Partial<ParticipantStatus>;
       if (tx === undefined || locks === undefined) return state; // the coordinator's
       const open = state.open[node] ?? {};
-      for (const [id, word] of Object.entries(tx)) {
-        if (word !== 'prepared') {
-          delete open[id];
-          continue;
-        }
+      for (const id of Object.keys(open)) if ((own(tx, id) ?? 'prepared') !== 'prepared') delete open[id];
+      for (const [id, word] of newsIn(fact)) {
+        if (word !== 'prepared') continue;
         state.exercised = true;
         const free = accountsOf(state, node, id).find((account) => own(locks, account) !== id);
         if (free === undefined) continue;
@@ -109,6 +109,8 @@ interface Ledger {
   /** By participant: the transactions that it reports as committed. */
   readonly committed: ByNode<Ref>;
   readonly opening: { readonly [node: NodeId]: Balances };
+  /** The opening balances plus the work of `committed`. */
+  readonly due: { readonly [node: NodeId]: Balances };
   /** As the status showed them last. */
   readonly balances: { [node: NodeId]: Balances };
   /** All values that participants have voted with: a second vote may repeat the first one's, or read again. */
@@ -132,6 +134,7 @@ export const trueBalances = property<Ledger>({
     remembered: {},
     committed: {},
     opening: openingIn(context),
+    due: openingIn(context),
     balances: openingIn(context),
     voted: {},
     coordinator: coordinatorIn(context),
@@ -154,7 +157,7 @@ export const trueBalances = property<Ledger>({
     output(state, fact) {
       const { node, value, ref } = fact;
       const { tx, outcome } = outcomeOf(fact);
-      if (outcome === 'commit') entry(entry(state.committed, node, {}), tx, ref);
+      if (outcome === 'commit') commit(state, node, tx, ref);
       if (node !== state.coordinator) return state;
       const { read } = value as CoordinatorOutput;
       const reads = read ?? {};
@@ -172,30 +175,40 @@ export const trueBalances = property<Ledger>({
       const because = `${node} reports the commit of ${tx}, and not what its read of ${left} found.`;
       return new Violation(because, begun ?? ref, ref);
     },
-    status: (state, { node, after, ref }) => shown(state, node, after as Partial<ParticipantStatus>, ref),
+    status: shown,
   },
 });
 
-function shown(state: Ledger, node: NodeId, status: Partial<ParticipantStatus>, ref: Ref): Ledger | Violation {
-  const { tx, balances } = status;
+/** Adds the work to the balances, or with `sign` −1 takes it back. */
+function book(balances: Balances, ops: readonly Op[], sign: 1 | -1): void {
+  for (const op of ops)
+    if (op.type === 'add') balances[op.account] = (own(balances, op.account) ?? 0) + sign * op.amount;
+}
+
+function commit({ committed, due, work }: Ledger, node: NodeId, tx: Tx, ref: Ref): void {
+  if (own(committed[node], tx) === undefined) book(due[node] ?? {}, opsOf(work, tx, node), 1);
+  entry(entry(committed, node, {}), tx, ref);
+}
+
+function shown(state: Ledger, fact: Facts['status']): Ledger | Violation {
+  const { node, after, ref } = fact;
+  const { tx, balances } = after as Partial<ParticipantStatus>;
   if (tx === undefined || balances === undefined) return state; // the coordinator's
   const committed = entry(state.committed, node, {});
-  for (const [id, word] of Object.entries(tx)) if (word === 'committed') entry(committed, id, ref);
+  for (const [id, word] of newsIn(fact)) if (word === 'committed') commit(state, node, id, ref);
   // After a crash that lost a lazy outcome, a transaction may be prepared again: its work is not done yet.
-  const here = Object.keys(committed).filter((id) => own(tx, id) !== 'prepared');
-  state.exercised ||= here.length > 0;
+  const right = { ...state.due[node] };
+  for (const [id, word] of newsIn(fact))
+    if (word === 'prepared' && own(committed, id) !== undefined) book(right, opsOf(state.work, id, node), -1);
+  const here = () => Object.keys(committed).filter((id) => own(tx, id) !== 'prepared');
+  state.exercised ||= here().length > 0;
   const opening = state.opening[node] ?? {};
-  const right = new Map(Object.entries(opening));
-  for (const id of here) {
-    for (const op of opsOf(state.work, id, node))
-      if (op.type === 'add') right.set(op.account, (right.get(op.account) ?? 0) + op.amount);
-  }
-  for (const [account, sum] of right) {
+  for (const [account, sum] of Object.entries(right)) {
     const balance = own(balances, account);
     if (balance === undefined)
       return new Violation(`The status of ${node} does not say what ${account} holds.`, ref, ref);
     if (balance === sum) continue;
-    const added = here.flatMap((id) =>
+    const added = here().flatMap((id) =>
       opsOf(state.work, id, node).flatMap((op) =>
         op.type === 'add' && op.account === account && op.amount !== 0 ? [{ id, amount: op.amount }] : [],
       ),

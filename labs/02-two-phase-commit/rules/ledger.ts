@@ -31,7 +31,7 @@ export const delayIn = (context: PropertyContext): number => 1000 * (optionsOf(c
 export const coordinatorIn = (context: PropertyContext): NodeId => optionsOf(context)[0]?.coordinator ?? '';
 /** What each participant held in the beginning. */
 export const openingIn = (context: PropertyContext): { [node: NodeId]: Balances } =>
-  Object.fromEntries(optionsOf(context).map(({ accounts }, i) => [context.nodes[i] ?? '', accounts]));
+  Object.fromEntries(optionsOf(context).map(({ accounts }, i) => [context.nodes[i] ?? '', { ...accounts }]));
 
 export const requestOf = ({ request }: Facts['request']) => request as CoordinatorRequest | ParticipantRequest;
 export const messageOf = ({ message }: Facts['send']) => message as CommitMessage;
@@ -57,14 +57,21 @@ export function commitIn(message: CommitMessage): Tx | undefined {
 export const writersOf = (work: Work): NodeId[] =>
   Object.keys(work).filter((node) => work[node]?.some((op) => op.type === 'add'));
 
+type News = readonly (readonly [tx: Tx, word: string])[];
+/** Several rules ask about the same fact, one after the other. */
+let latest: { readonly fact: Facts['status']; readonly news: News } | undefined;
+
 /** What a status says of transactions, without the decisions that the one before it told too: there are more and more of these. */
-export function newsIn({ before, after }: Facts['status']): [tx: Tx, word: string][] {
+export function newsIn(fact: Facts['status']): News {
+  if (latest?.fact === fact) return latest.news;
+  const { before, after } = fact;
   const [told, tells] = [before, after].map((status) => (status as { tx: ByTx<string> } | null)?.tx ?? {});
   const news: [Tx, string][] = [];
   for (const tx in tells) {
     const word = tells[tx] as string; // a key of the record
     if ((word !== 'committed' && word !== 'aborted') || own(told, tx) !== word) news.push([tx, word]);
   }
+  latest = { fact, news };
   return news;
 }
 

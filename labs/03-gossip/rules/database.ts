@@ -63,7 +63,7 @@ export const nothingInvented = property<Origins>({
         delete state.open[node];
         // Whose stamp it is, is for `stamps-rise`.
         if (change?.id !== output.id || output.stamp.site !== node) return state;
-        return foreign(state, { ...change, stamp: output.stamp }, fact) ?? state;
+        return foreign(state, { key: change.key, value: change.value, stamp: output.stamp }, fact) ?? state;
       }
       const told = toldBy(fact);
       if (told === undefined) return state;
@@ -167,7 +167,7 @@ export const nothingRolledBack = property<Outputs>({
       if ((order > 0 || held?.silent === true) && output.type === 'value' && state.crashed[node] !== true)
         return broken(`answers ${named(told)}, and never output that it stored it.`);
       if (order > 0 && held !== undefined) state.replaced = true;
-      site[told.key] = { ...told, ref };
+      site[told.key] = { key: told.key, value: told.value, stamp: told.stamp, ref };
       return state;
     },
   },
@@ -232,7 +232,7 @@ export const stampsRise = property<Stamps>({
         if (other !== undefined)
           return broken(`The stamp ${show(stamp)} is given twice: to the updates ${other.id} and ${id}.`, other.ref);
         state.given[show(stamp)] = { id, ref };
-        return notLater(state, { ...change, stamp }, fact) ?? state;
+        return notLater(state, { key: change.key, value: change.value, stamp }, fact) ?? state;
       }
       const told = toldBy(fact);
       if (told === undefined) return state;
@@ -243,7 +243,7 @@ export const stampsRise = property<Stamps>({
       const own = told.stamp.site === node && change?.key === told.key && change.value === told.value;
       if (own && held !== undefined && held.stamp.site !== node) state.replaced = true;
       const late = own ? notLater(state, told, fact) : undefined;
-      site[told.key] = { ...told, ref };
+      site[told.key] = { key: told.key, value: told.value, stamp: told.stamp, ref };
       return late ?? state;
     },
   },
