@@ -222,26 +222,48 @@ const broadcastScenarios: readonly Test[] = [
     ],
   }),
 
+  /** The same, while all of them wait at p3 for the first one. */
+  partC.scenario({
+    id: 'ids-alike-waiting',
+    title: 'many broadcasts of processes with similar ids wait at one process',
+    properties: [],
+    ownRule: clocks.deliveredEverywhere,
+    world: calm(['n', 'n1', 'p3'], 500, { healAt: 400 }),
+    script: [
+      hold({ from: 'n', to: 'p3', nth: 1 }),
+      ...[...Array(12).keys()].flatMap((i) => [asks('n', 'broadcast', `b${i + 1}`), wait(1)]),
+      wait(50),
+      asks('n1', 'broadcast', 'c1'),
+      wait(10),
+      releaseAll,
+      expect(
+        steps.output('p3', { type: 'deliver', id: 'c1' }),
+        300,
+        'All has arrived at p3, and it did not deliver c1.',
+      ),
+    ],
+  }),
+
   /** A process that waits until nothing arrives any more waits for ever. */
   partC.scenario({
     id: 'never-quiet',
-    title: 'messages keep arriving',
+    title: 'messages of both kinds keep arriving',
     properties: [],
     ownRule: clocks.deliveredEverywhere,
-    world: calm(named(2), 600, {
-      healAt: 500,
-      requests: [...Array(250).keys()].map((i) => ({
-        at: 2 * i + 1,
+    world: calm(named(2), 100, {
+      healAt: 90,
+      requests: [...Array(120).keys()].map((i) => ({
+        at: 0.45 * i + 1,
         node: 'p1',
-        request: { type: 'send', id: `m${i + 1}`, to: 'p2' },
+        request: i % 2 === 0 ? { type: 'send', id: `m${i + 1}`, to: 'p2' } : { type: 'broadcast', id: `m${i + 1}` },
       })),
     }),
     script: [
-      wait(20),
+      wait(2),
       asks('p1', 'broadcast', 'b1'),
       expect(
         steps.output('p2', { type: 'deliver', id: 'b1' }),
-        300,
+        50,
         'b1 reached p2, and p2 did not deliver it while other messages kept coming.',
       ),
     ],

@@ -128,16 +128,45 @@ const softReadErrors = scenario({
   ],
 });
 
-/** Who compares texts takes the page for written: it holds null, and no text. */
-const nullText = scenario({
-  id: 'null-text',
-  title: 'the text "null" is put on a page that was never written, and the first write changes nothing',
+/** A page that was never written holds null, which is easily taken for one of these. */
+const oddTexts = Object.values(lab.promises.data.forms);
+
+const firstPutLost = scenario({
+  id: 'first-put-lost',
+  title: 'each odd text is put on a page that was never written, and the first write changes nothing',
   properties: [lab.bothCopiesWritten],
-  disk: { ...disk, badWrites: 2 },
-  script: [
+  disk: { ...disk, pairs: oddTexts.length, badWrites: 2 },
+  script: oddTexts.flatMap((data, page): Step[] => [
     { kind: 'disk-outcomes', node: 'd1', puts: ['null', 'good', 'good'] },
-    ...ask(put('r1', 1, 'null')),
-    ...finds('r2', 1, 'null'),
+    ...ask(put(`p${page}`, page, data)),
+    ...finds(`g${page}`, page, data),
+  ]),
+});
+
+const firstPutCutOff = scenario({
+  id: 'first-put-cut-off',
+  title: 'each odd text is put on a page that was never written, and a crash comes between the copies',
+  properties: [lab.cleanBeforeAnswer],
+  disk: { ...disk, pairs: oddTexts.length },
+  script: oddTexts.flatMap((data, page): Step[] => [
+    { kind: 'crash-inside', node: 'd1', keep: 1, torn: 'old' },
+    steps.ask('d1', put(`p${page}`, page, data)),
+    ...restart,
+    ...ask(get(`g${page}`, page)),
+  ]),
+});
+
+/** No request and no restart repairs anything here. */
+const afterDisaster = scenario({
+  id: 'after-a-disaster',
+  title: 'a page is lost for a good while: the others are cleaned up meanwhile, and so is this one when it is back',
+  properties: [lab.cleanedUpInTime],
+  script: [
+    ...[decay(0, 1), decay(1, 1), ...ask(get('r1', 1)), decay(1, 0), decay(0, 2), cleanupTime],
+    ...[...ask(put('r2', 1, 'a')), decay(1, 1), cleanupTime],
+    ...[decay(0, 1), decay(1, 1), cleanupTime],
+    { kind: 'revive', node: 'd1', copy: 1, page: 1 },
+    ...[...ask(cleanup('r3')), decay(0, 1), cleanupTime],
   ],
 });
 
@@ -164,6 +193,8 @@ export const stableScenarios = [
   bothDecay,
   revived,
   softReadErrors,
-  nullText,
+  firstPutLost,
+  firstPutCutOff,
+  afterDisaster,
   writesGoWrong,
 ];

@@ -30,6 +30,14 @@ const crashStorm = recovery.storm({
   world: (draw) => lab.busy(draw, { lost: 0.2, doubled: 0.3, late: 0.3, cuts: 4, crashes: 16 }, { transactions: 36 }),
 });
 
+const restarts = recovery.storm({
+  id: 'restarts',
+  title: 'some node restarts after each transaction, while earlier ones are still open',
+  seeds: 20,
+  properties: lab.recoveryRules,
+  world: lab.restarting,
+});
+
 /** In the end a participant in doubt can ask only the other participants. */
 const coordinatorLost = recovery.storm({
   id: 'coordinator-lost',
@@ -40,4 +48,4 @@ const coordinatorLost = recovery.storm({
     lab.busy(draw, { lost: 0.15, doubled: 0.2, late: 0.2, crashes: 6 }, { transactions: 42, gone: true }),
 });
 
-export const storms = [commitStorm, neverAtRest, crashStorm, coordinatorLost];
+export const storms = [commitStorm, neverAtRest, crashStorm, restarts, coordinatorLost];

@@ -206,6 +206,11 @@ const replacedStamp = scenario({
     steps.crash('n2'),
     steps.restart('n2'),
     gossip.ask(gossip.update(0, 'n2', 'y', 'v3')),
+    gossip.storesItsOwn('n2', 'v3'),
+    // Once more, while the clock stands still.
+    steps.crash('n2'),
+    steps.restart('n2'),
+    gossip.ask(gossip.update(0, 'n2', 'z', 'v4')),
     steps.wait(5),
   ],
 });
@@ -215,7 +220,7 @@ const oneBusySite = storm({
   id: 'one-busy-site',
   title: 'one site, twelve keys, seventy updates; many crashes, each at any point of an update',
   properties: [gossip.nothingRolledBack, gossip.converges],
-  seeds: 20,
+  seeds: 40,
   world(draw) {
     const keys = Array.from({ length: 12 }, (_, i) => `k${i}`);
     const times = Array.from({ length: 70 }, (_, i) => 10 * (i + 1));
@@ -225,7 +230,8 @@ const oneBusySite = storm({
       {
         requests: times.flatMap((at, i) => {
           const key = draw.pick(keys, 'key', i);
-          return [gossip.update(at, 'n2', key, `v${i}`), ...gossip.askAll(at + 8, ['n2'], [key])];
+          // The get comes first, or the update would hide that the entry was lost.
+          return [...gossip.askAll(at - 2, ['n2'], [key]), gossip.update(at, 'n2', key, `v${i}`)];
         }),
         faults: times
           .filter((_, i) => draw.chance('crash', i) < 0.6)

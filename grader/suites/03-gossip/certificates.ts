@@ -198,6 +198,29 @@ const crossed = scenario({
   script: [],
 });
 
+/** The copy of n10 is empty by then, and n10 has never given a stamp. */
+const updatedLate = scenario({
+  id: 'updated-late',
+  title: 'a site throws away the certificate of another site, restarts, and updates the item',
+  properties: [gossip.reinstatedSurvives, gossip.stampsRise],
+  ownRule: gossip.reinstatedSurvives,
+  world: gossip.calm(
+    two,
+    { ...options, retention: 0 },
+    { faults: [{ kind: 'crash', node: 'n10', at: 950, restartAfter: 10 }], until: 1200 },
+    [
+      gossip.update(10, 'n2', 'x', 'v1'),
+      gossip.deletion(20, 'n2', 'x'),
+      gossip.cycle(30, 'n2', 1),
+      gossip.cycle(900, 'n10', 1),
+      gossip.update(1000, 'n10', 'x', 'again'),
+      gossip.cycle(1020, 'n10', 2),
+      ...gossip.askAll(1190, two, ['x']),
+    ],
+  ),
+  script: [hasCopy('n10', null, 100)],
+});
+
 /** A timer that each request sets anew never fires here. */
 const whileBusy = scenario({
   id: 'deleted-while-busy',
@@ -219,6 +242,7 @@ export const certificateTests = [
   crossed,
   obsoleteCopy,
   reinstated,
+  updatedLate,
   ...lateMessages,
   whileBusy,
   forgotten,

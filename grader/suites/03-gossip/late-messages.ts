@@ -1,8 +1,8 @@
 /** Lab 03 D, hidden: messages that come when certificates are dormant. An item awakens one, and a certificate does not. */
-import { type Json, type MessageFilter, type NodeId, type Step, steps } from '#course';
+import { type Json, type MessageFilter, type NodeId, type Step, steps, within } from '#course';
 import * as gossip from '#lab/03-gossip';
 
-const { scenario } = gossip.partD;
+const { scenario, storm } = gossip.partD;
 const two = ['n2', 'n10'];
 
 /** Two sites that push, and r is more than there are. */
@@ -16,6 +16,9 @@ const held = (from: NodeId, window: readonly [number, number], until: number): M
   then: { kind: 'hold', until },
 });
 
+/** A site that tells an awakened certificate at once is not heard: the other awakens later, by its own copy. */
+const unheard: MessageFilter = { from: 'n2', window: [1450, 1890], then: { kind: 'drop' } };
+
 function sendsLate(from: NodeId, value: string, within: number): Step {
   const where = (message: Json) => gossip.entriesOf(message).some((entry) => entry.value === value);
   return steps.given(steps.sent({ from, where }), within, `${from} never sent x = ${value}, so it cannot come late.`);
@@ -28,12 +31,7 @@ function sendsLate(from: NodeId, value: string, within: number): Step {
 function lateCopies(id: string, title: string, [first, second]: readonly [number, number?], push: number) {
   const last = second ?? first;
   const filters: MessageFilter[] = [held('n10', [0, 100], 1500), held('n2', [200, 250], first)];
-  if (second !== undefined)
-    filters.push(
-      held('n2', [250, 300], second),
-      // A site that tells an awakened certificate at once is not heard: the other awakens later, by its own copy.
-      { from: 'n2', window: [1450, 1890], then: { kind: 'drop' } },
-    );
+  if (second !== undefined) filters.push(held('n2', [250, 300], second), unheard);
   return scenario({
     id,
     title,
@@ -72,6 +70,34 @@ const awakenedTwice = lateCopies(
   1950,
 );
 
+/** At 2300 a certificate that was awakened at 1500 is dormant, and one that was awakened at 1900 active. */
+const prolonged = scenario({
+  id: 'prolonged',
+  title:
+    'a certificate awakens at one site, and later at the other; the later one comes while the earlier one is active',
+  properties: [gossip.certificatesAreKept],
+  ownRule: gossip.staysDeleted,
+  world: gossip.calm(
+    two,
+    pushing,
+    {
+      network: { delay: 5, filters: [held('n10', [0, 100], 1500), held('n2', [200, 250], 1900), unheard] },
+      until: 2400,
+    },
+    [
+      gossip.update(10, 'n10', 'x', 'v1'),
+      gossip.cycle(20, 'n10', 1),
+      gossip.update(205, 'n2', 'x', 'v2'),
+      gossip.cycle(210, 'n2', 1),
+      gossip.deletion(400, 'n2', 'x'),
+      gossip.cycle(420, 'n2', 2),
+      gossip.cycle(1950, 'n10', 2),
+      gossip.cycle(2300, 'n2', 3),
+    ],
+  ),
+  script: [sendsLate('n10', 'v1', 100), sendsLate('n2', 'v2', 300)],
+});
+
 /** What n10 sends while its certificate is active arrives at n2 when that of n2, of the same deletion, is dormant. */
 const lateCertificate = scenario({
   id: 'late-certificate',
@@ -96,4 +122,48 @@ const lateCertificate = scenario({
   script: [], // a design that sends only what differs has nothing to send late
 });
 
-export const lateMessages = [awakenedElsewhere, awakenedTwice, lateCertificate];
+/** The other storms are over before a certificate is dormant. Here each of its states meets every kind of event. */
+const lateStorm = storm({
+  id: 'late-storm',
+  title:
+    'updates, deletions and crashes for many times τ₁; copies of messages come when certificates are dormant or gone',
+  properties: [gossip.certificatesAreKept, gossip.stampsRise],
+  seeds: 30,
+  world(draw) {
+    const nodes = draw.chance('three') < 0.3 ? [...two, 'n1'] : two;
+    const [tau1, until] = [gossip.promises.tau1.from, 12_000];
+    const tau2 = draw.pick([1, 4], 'tau2') * tau1;
+    const retention = within(draw, gossip.promises.retention, 'retention');
+    const some = <T>(count: number, kind: string, make: (at: number, node: NodeId, i: number) => T): T[] =>
+      Array.from({ length: count }, (_, i) =>
+        make(draw.integer(1, until, kind, 'at', i), draw.pick(nodes, kind, 'site', i), i),
+      );
+    const changes = some(8, 'change', (at, node, i) => {
+      const key = draw.pick(['x', 'y', 'z'], 'key', i);
+      const deleter = draw.pick(nodes, 'deleter', i);
+      return [gossip.update(at, node, key, `v${i + 1}`), gossip.deletion(at + tau1, deleter, key)];
+    });
+    const filters: MessageFilter[] = [
+      { chance: draw.pick([0, 0.3], 'loss'), then: { kind: 'drop' } },
+      { type: 'contents', then: { kind: 'duplicate', copies: 3, spread: [0, 6 * tau1] } },
+    ];
+    return gossip.calm(
+      nodes,
+      { exchange: 'push-pull', tau1, tau2, retention },
+      {
+        network: { delay: 5, filters },
+        requests: [...changes.flat(), ...some(100, 'cycle', (at, node, i) => gossip.cycle(at, node, i + 1))],
+        faults: some(30, 'crash', (at, node, i) => ({
+          kind: 'crash',
+          node,
+          at,
+          u: draw.chance('effects', i),
+          restartAfter: 5,
+        })),
+        until,
+      },
+    );
+  },
+});
+
+export const lateMessages = [awakenedElsewhere, awakenedTwice, prolonged, lateCertificate, lateStorm];

@@ -76,10 +76,10 @@ export const acceptorScenarios: readonly Test[] = [
       crash('a1'),
       restart('a1'),
       ...expectPromise('s2', 5),
-      ...expectAcceptance('s2', 6, wine, ['s2']), // the same value, and another number
+      ...expectAcceptance('s2', 10, wine, ['s2']), // the same value, and a number that is less as a text
       crash('a1'),
       restart('a1'),
-      ...expectPromise('s1', 7),
+      ...expectPromise('s1', 11),
     ],
   }),
 

@@ -107,6 +107,27 @@ export const askedScenarios: readonly Test[] = [
     ],
   }),
 
+  asked({
+    id: 'asked-and-lost',
+    title: 'a proposer without a value is asked once; its first prepares are lost, and later its first accepts',
+    properties: [],
+    ownRule: { ...findsOut, cause: 'An attempt that fails is made again only for a value, and not for a learner.' },
+    world: calm({ proposers: 1, scripted: 1, learners: 1, played: 'learners' }, 500, {
+      network: { delay: DELTA / 2, filters: [paxos.lose('prepare'), { ...paxos.lose('accept'), from: 'p1' }] },
+    }),
+    script: [
+      crash('a3'),
+      says('s1', 'a1', accept(1, 'x')),
+      given(sends('a1', 's1', { type: 'accepted' }), soon, 'a1 did not accept proposal 1 (x).'),
+      says('l1', 'p1', query),
+      expect(
+        sends('p1', 'l1', { type: 'learned', value: 'x' }),
+        200 * DELTA,
+        'l1 asked p1, and some messages were lost; a1 reports x, and in 200 Δ p1 has not got x chosen and told l1.',
+      ),
+    ],
+  }),
+
   /** Its attempt for the learner would have found nothing to propose. */
   asked({
     id: 'asked-and-then-told',

@@ -9,6 +9,7 @@ import { explorations } from './explorations.ts';
 import { learnerScenarios } from './learner-scenarios.ts';
 import { progressTests } from './progress.ts';
 import { proposerScenarios } from './proposer-scenarios.ts';
+import { reportsStorm } from './reports-storm.ts';
 import { storms } from './storms.ts';
 
 export const hiddenTests: readonly Test[] = [
@@ -18,5 +19,6 @@ export const hiddenTests: readonly Test[] = [
   ...askedScenarios,
   ...progressTests,
   ...explorations,
+  reportsStorm,
   ...storms,
 ];

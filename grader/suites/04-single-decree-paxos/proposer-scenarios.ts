@@ -6,7 +6,7 @@ import { type NodeId, type Rule, type Step, steps, type Test } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 type ProposerStatus = paxos.ProposerStatus;
-const { accept, calm, DELTA, persuades, prepare, prepares, propose, says } = paxos;
+const { accept, calm, DELTA, lose, persuades, prepare, prepares, propose, says } = paxos;
 const { scenario } = paxos.partB;
 const { ask, crash, expect, given, hold, release, releaseAll, restart, sends, wait } = steps;
 
@@ -44,8 +44,6 @@ const twoReports = (id: string, first: NodeId, second: NodeId) =>
       ),
     ],
   });
-
-const lose = (type: string) => ({ type, nth: 1, then: { kind: 'drop' } }) as const;
 
 const patience: Rule = {
   ...paxos.nextAttempt,

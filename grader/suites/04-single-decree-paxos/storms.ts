@@ -79,7 +79,7 @@ export const storms: readonly Test[] = [
         plan: {
           nodes: paxos.agents({ ...who, scripted, played: 'learners' }),
           network: { delay: [delta / 10, delta], filters: lossy(draw, delta, has) },
-          faults: has('crash') ? crashes(draw, acceptors, 2 * acceptors.length, { span: 90 * delta, delta }) : [],
+          faults: has('crash') ? crashes(draw, acceptors, 6 * acceptors.length, { span: 90 * delta, delta }) : [],
           requests: attempts(draw, acceptors, delta),
           until: 130 * delta,
         },

@@ -1,5 +1,5 @@
 /** AC4 and AC5, and what may and may not be done about a coordinator that is gone. */
-import { entry, type Facts, type NodeId, own, type PropertyContext, property, type Rule } from '#course';
+import { entry, type Facts, type NodeId, own, type PropertyContext, property, type Rule, Violation } from '#course';
 import type { Outcome } from '../messages.ts';
 import {
   type ByTx,
@@ -192,16 +192,29 @@ export const ac5EverybodyDecides = property<Doubts>({
   },
 });
 
+/** Few runs have a participant that needs just this writer, so the prepare itself is judged. */
+function unnamedWriter({ work }: Doubts, fact: Facts['send']): Violation | undefined {
+  const { to, ref } = fact;
+  const message = messageOf(fact);
+  if (message.type !== 'prepare') return undefined;
+  const writers = writersOf(own(work, message.tx) ?? {});
+  const unnamed = writers.find((writer) => writer !== to && !message.writers.includes(writer));
+  if (unnamed === undefined || !writers.includes(to)) return undefined;
+  const because = `${unnamed} has an add to do in ${message.tx}, and the prepare does not name it among the writers: ${to} cannot ask it when in doubt.`;
+  return new Violation(because, ref, ref);
+}
+
 /** For worlds in which the coordinator never comes back, and all participants are up in the end. */
 export const cooperativeTermination = property<Doubts>({
   id: 'cooperative-termination',
   rule: 'A participant in doubt decides without the coordinator, if it can reach a writer that has decided or has not voted yes.',
   source: `${book}, §7.4, cooperative termination protocol`,
   cause:
-    'Only the coordinator is asked, or one process after the other, or new work puts the question off; or the others say nothing, or "uncertain", although they know, or although they have not voted (then they may refuse, and record it); or the outcome in the log is not output again after a restart.',
+    'Only the coordinator is asked, or one process after the other, or new work puts the question off; or the others say nothing, or "uncertain", although they know, or although they have not voted (then they may refuse, and record it); or the outcome in the log is not output again after a restart; or a prepare leaves out a writer (an add of 0 makes one, too).',
   lecture: 'in-doubt',
   kind: 'eventually',
   ...doubts,
+  on: { ...doubts.on, send: (state, fact) => unnamedWriter(state, fact) ?? doubts.on.send(state, fact) },
   missing(state) {
     const { voted, decided, prepared } = state;
     for (const { tx, writers, because } of inDoubt(state)) {

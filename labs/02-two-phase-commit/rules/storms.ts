@@ -12,7 +12,7 @@ import {
 import type { Balances, CoordinatorRequest, Op, ParticipantRequest } from '../messages.ts';
 import { promises } from './domain.ts';
 import { settle, type Work } from './ledger.ts';
-import { add, bankOf, begin, read } from './worlds.ts';
+import { add, bankOf, begin, isOf, read } from './worlds.ts';
 
 /** How much of each kind of trouble a run has, at most; what is left out never happens. Counts are for the whole run. */
 interface Trouble {
@@ -42,8 +42,7 @@ interface Accounts {
   readonly balances: readonly Balances[];
 }
 
-function drawAccounts(draw: Draw, each: number): Accounts {
-  const size = within(draw, promises.participants, 'participants');
+function drawAccounts(draw: Draw, each: number, size = within(draw, promises.participants, 'participants')): Accounts {
   const texts = textsOf(draw, promises.accounts, size * each, (i) => `account ${i + 1}`, 'accounts');
   const names = Array.from({ length: size }, (_, i) => texts.slice(i * each, (i + 1) * each));
   const balances = names.map((mine) =>
@@ -162,6 +161,43 @@ export function restless(draw: Draw): PlannedWorld {
   const filters = [{ chance: 0.2, then: { kind: 'drop' } }] as const;
   const network = { delay: delays(delay), filters } as const;
   return { plan: { nodes: bankOf(accounts.balances, delay), network, requests, healAt: 40 * delay, until } };
+}
+
+/**
+ * Recovery has most to do when the log is full: nearly all transactions commit, some stay open while later ones end, and after
+ * each of them some node restarts.
+ */
+export function restarting(draw: Draw): PlannedWorld {
+  const delay = within(draw, promises.delay, 'Δ');
+  const accounts = drawAccounts(draw, 5, draw.integer(2, 3, 'participants'));
+  const rich = accounts.names.map((mine) => Object.fromEntries(mine.map((name) => [name, promises.opening.to])));
+  const nodes = bankOf(rich, delay);
+  const everybody = nodes.map(({ id }) => id);
+  // The order of the ids is neither that of texts nor that of numbers.
+  const ids = textsOf(draw, promises.transactions, 30, (i) => `${8 + i}`, 'transactions').sort(
+    (a, b) => draw.chance('place', a) - draw.chance('place', b),
+  );
+  /** In Δ. */
+  const begins = (i: number) => 1 + 6 * i;
+  const requests = ids.map((tx, i) => ({
+    at: begins(i) * delay,
+    node: 'c',
+    request: begin(tx, drawWork(draw, accounts, i)),
+  }));
+  const filters = ids.flatMap((tx, i): MessageFilter[] => {
+    if (draw.chance('stays open', i) >= 0.5) return [];
+    const window = [0, begins(i + draw.integer(2, 6, 'open for', i)) * delay] as const;
+    const to = draw.pick(['c', ...everybody], 'deaf', i);
+    return [{ to, type: ['decision', 'answer', 'acknowledge'], where: isOf(tx), window, then: { kind: 'drop' } }];
+  });
+  const faults = ids.map((_, i) => ({
+    ...crash(draw, draw.pick(everybody, 'crash', i), begins(i) + draw.between(1, 4, 'crash at', i), delay, i),
+    waitMs: delay,
+    restartAfter: delay / 2,
+  }));
+  const healAt = begins(ids.length) * delay;
+  const network = { delay: delays(delay), filters };
+  return { plan: { nodes, network, faults, requests, healAt, until: healAt + settle * delay } };
 }
 
 /** Less than Δ: the answer to a question comes before a timer of 2Δ fires, not at the same moment. */

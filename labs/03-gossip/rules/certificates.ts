@@ -11,9 +11,9 @@ import type {
 import { compare, entriesOf, table } from './entries.ts';
 
 /** ms: what clocks differ by, and some cycles in which a site may notice that a certificate is too old. */
-const grace = 100;
+export const grace = 100;
 
-type Lifetimes = Pick<CertificateOptions, 'tau1' | 'tau2' | 'retention'>;
+export type Lifetimes = Pick<CertificateOptions, 'tau1' | 'tau2' | 'retention'>;
 
 interface Lives extends Lifetimes {
   readonly nodes: readonly NodeId[];

@@ -10,6 +10,7 @@ export * from './domain.ts';
 export * from './entries.ts';
 export * from './exchanges.ts';
 export * from './protocols.ts';
+export * from './retention.ts';
 export * from './rumour-figures.ts';
 export * from './rumour-mongering.ts';
 export * from './shared-tests.ts';

@@ -81,7 +81,7 @@ export const askAll = (at: number, nodes: readonly NodeId[], keys: readonly stri
 
 /**
  * Updates at random sites in [1, span): of every key at least one, and some at the same instant, so that stamps may be equal.
- * Values may come twice.
+ * Values may come twice; one run in four has only two of them.
  */
 export function updates(
   draw: Draw,
@@ -91,10 +91,12 @@ export function updates(
   span: number,
 ): Requests {
   const odd = Object.values(promises.values.forms);
+  const few = draw.chance('few values') < 0.25;
   let at = 1;
   return Array.from({ length: Math.max(count, keys.length) }, (_, i) => {
     if (draw.chance('twin', i) >= 0.3) at = draw.integer(1, span - 1, 'at', i);
-    const value = draw.chance('odd', i) < 0.3 ? draw.pick(odd, 'value', i) : `v${i + 1}`;
+    const isOdd = !few && draw.chance('odd', i) < 0.3;
+    const value = isOdd ? draw.pick(odd, 'value', i) : `v${few ? draw.integer(1, 2, 'value', i) : i + 1}`;
     return update(at, draw.pick(nodes, 'site', i), keys[i] ?? draw.pick(keys, 'key', i), value, `u${i + 1}`);
   });
 }

@@ -63,6 +63,9 @@ export const calm = (cast: Cast, until: number, more: Partial<WorldPlan> = {}): 
   plan: { nodes: agents(cast), network: { delay: DELTA / 2 }, until: until * DELTA, ...more },
 });
 
+/** The first message of this type on each link is lost. */
+export const lose = (type: string): MessageFilter => ({ type, nth: 1, then: { kind: 'drop' } });
+
 /** Accepts take Δ, and all else takes a share of it, so there is always time to get in before them. */
 export const slowAccepts = (delta: number, ...share: [number] | [number, number]): WorldPlan['network'] => ({
   delay: [share[0] * delta, (share[1] ?? share[0]) * delta],

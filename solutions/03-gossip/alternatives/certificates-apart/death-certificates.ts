@@ -13,6 +13,7 @@ export class DeathCertificates extends Site<
 > {
   override onStart(): void {
     super.onStart();
+    for (const key of this.copy.keys()) this.storage.delete(`dormant/${key}`); // a crash may have left both
     if (this.options.cycles === 'timer') this.setTimer('cycle', this.options.period);
   }
 
@@ -23,10 +24,8 @@ export class DeathCertificates extends Site<
 
   override onRequest(request: gossip.CertificateRequest): void {
     this.sort();
-    if (request.type === 'update') {
-      this.storage.delete(`dormant/${request.key}`);
-      this.update(request.id, request.key, request.value);
-    } else if (request.type === 'get') this.get(request.id, request.key);
+    if (request.type === 'update') this.update(request.id, request.key, request.value);
+    else if (request.type === 'get') this.get(request.id, request.key);
     else if (request.type === 'cycle') this.cycle();
     else {
       const stamp = this.newStamp();
@@ -47,6 +46,11 @@ export class DeathCertificates extends Site<
     if (message.reply) this.send(from, { type: 'contents', entries: this.active, reply: false });
   }
 
+  protected override keep(entry: gossip.Entry): void {
+    super.keep(entry);
+    this.storage.delete(`dormant/${entry.key}`);
+  }
+
   private cycle(): void {
     this.sort();
     const partner = this.peers[Math.floor(this.random() * this.peers.length)];
@@ -56,10 +60,8 @@ export class DeathCertificates extends Site<
   private take(entry: gossip.Entry): void {
     const { key, stamp, value, activated = 0 } = entry;
     const dormant = this.storage.get(`dormant/${key}`) as unknown as gossip.Entry | undefined; // written by `sort`
-    if (dormant !== undefined && newer(stamp, dormant.stamp, this.nodes)) this.storage.delete(`dormant/${key}`);
-    else if (dormant !== undefined && value !== null) {
-      this.keep({ ...dormant, activated: this.now() });
-      this.storage.delete(`dormant/${key}`);
+    if (dormant !== undefined && newer(dormant.stamp, stamp, this.nodes)) {
+      if (value !== null) this.keep({ ...dormant, activated: this.now() });
       return;
     }
     const mine = this.copy.get(key);

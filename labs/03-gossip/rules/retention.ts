@@ -1,0 +1,131 @@
+/**
+ * Part D: a site keeps a certificate for as long as it should. A certificate that goes too early seldom lets its item come back
+ * in the same run, so this rule looks at the certificate itself. For worlds whose clocks all show the true time.
+ */
+import { entry, type Facts, type NodeId, property, type Ref, Violation } from '#course';
+import type { CertificateRequest, CertificateStatus, Entry, GossipOutput, Stamp } from '../messages.ts';
+import { grace, type Lifetimes } from './certificates.ts';
+import { staysDeleted } from './convergence.ts';
+import { changeOf, compare, entriesOf, named } from './entries.ts';
+
+/** What is known of one key at one site. Times are ms. */
+interface Slot {
+  /** The site has no later stamp. 'unknown': it was asked for a change, and has stored nothing since. */
+  stamp: Stamp | 'none' | 'unknown';
+  /** It has no later activation. */
+  latest: number;
+  /** It has the certificate of that stamp, with this activation or a later one; `since` and `ref`: what showed this. */
+  sure: { readonly activated: number; readonly retains: boolean; readonly since: number; readonly ref: Ref } | null;
+}
+
+interface Retention extends Lifetimes {
+  readonly nodes: readonly NodeId[];
+  readonly slots: { [site: NodeId]: { [key: string]: Slot } };
+  exercised: boolean;
+}
+
+const slotOf = ({ slots }: Retention, site: NodeId, key: string): Slot =>
+  entry(entry(slots, site, {}), key, { stamp: 'none', latest: 0, sure: null });
+
+const isActive = ({ tau1 }: Retention, activated: number, now: number): boolean => now < activated + tau1 - grace;
+
+/** The certificate that the site must have now, active or dormant. */
+const kept = (state: Retention, { sure }: Slot, now: number): Slot['sure'] =>
+  sure !== null && isActive(state, sure.activated + (sure.retains ? state.tau2 : 0), now) ? sure : null;
+
+/** Positive if the stamp is later than the slot's. */
+const order = ({ nodes }: Retention, stamp: Stamp, slot: Slot): number =>
+  slot.stamp === 'none' ? 1 : slot.stamp === 'unknown' ? -1 : compare(stamp, slot.stamp, nodes);
+
+/** The site sends this entry, or receives it. */
+function sees(state: Retention, seen: Entry, { node, at, ref }: Facts['send'] | Facts['deliver']): void {
+  const { key, value, stamp, activated = 0, sites = [] } = seen;
+  const [slot, now] = [slotOf(state, node, key), at / 1000];
+  if (order(state, stamp, slot) > 0) Object.assign(slot, { stamp, sure: null });
+  if (value !== null) return;
+  slot.latest = Math.max(slot.latest, activated);
+  if (order(state, stamp, slot) === 0 && isActive(state, activated, now) && activated > (slot.sure?.activated ?? -1))
+    slot.sure = { activated, retains: sites.includes(node), since: now, ref };
+}
+
+/** An item has come. If the certificate may be active or dormant, either activation is right. */
+function maybeAwakens(state: Retention, slot: Slot, now: number, ref: Ref): void {
+  const sure = kept(state, slot, now);
+  if (sure !== null) state.exercised = true;
+  if (sure !== null && isActive(state, sure.activated, now)) return;
+  if (sure !== null && now > slot.latest + state.tau1 + grace) slot.sure = { ...sure, activated: now, since: now, ref };
+  slot.latest = now;
+}
+
+const had = (node: NodeId, key: string, { activated }: NonNullable<Slot['sure']>): string =>
+  `${node} should have a death certificate of ${key}, activated at ${Math.floor(activated)} ms`;
+
+export const certificatesAreKept = property<Retention>({
+  id: staysDeleted.id,
+  rule: staysDeleted.rule,
+  source: staysDeleted.source,
+  lecture: staysDeleted.lecture,
+  cause:
+    'A certificate is forgotten too early; or its new activation timestamp is not put into `storage`; or it does not awaken; or a site keeps its own activation timestamp when the same certificate comes with a later one.',
+  kind: 'always',
+  goal: 'an obsolete item comes to a site that has its certificate',
+  exercised: ({ exercised }) => exercised,
+  initial: ({ nodes, options }) => ({ ...(options[nodes[0] ?? ''] as Lifetimes), nodes, slots: {}, exercised: false }),
+  on: {
+    request(state, fact) {
+      const change = changeOf(fact.request as CertificateRequest, fact);
+      if (change !== undefined)
+        Object.assign(slotOf(state, fact.node, change.key), { stamp: 'unknown', latest: fact.at / 1000, sure: null });
+      return state;
+    },
+    deliver(state, fact) {
+      for (const seen of entriesOf(fact.message)) {
+        sees(state, seen, fact);
+        if (seen.value !== null) maybeAwakens(state, slotOf(state, fact.node, seen.key), fact.at / 1000, fact.ref);
+      }
+      return state;
+    },
+    crash(state, { node, at }) {
+      // It may have cut off the handler that was to store the certificate.
+      for (const slot of Object.values(state.slots[node] ?? {})) if (slot.sure?.since === at / 1000) slot.sure = null;
+      return state;
+    },
+    send(state, fact) {
+      const now = fact.at / 1000;
+      for (const sent of entriesOf(fact.message)) {
+        sees(state, sent, fact);
+        const { key, value, activated = 0 } = sent;
+        const sure = kept(state, slotOf(state, fact.node, key), now);
+        // A site may answer a message first, and take in its entries then.
+        if (value !== null || sure === null || sure.since === now || activated >= sure.activated - grace) continue;
+        const because = `${had(fact.node, key, sure)}, and sends one that was activated at ${Math.floor(activated)} ms.`;
+        return new Violation(because, sure.ref, fact.ref);
+      }
+      return state;
+    },
+    output(state, { node, value, at, ref }) {
+      const output = value as GossipOutput;
+      if (output.type !== 'stored') return state;
+      const slot = slotOf(state, node, output.key);
+      const sure = kept(state, slot, at / 1000);
+      if (sure !== null && order(state, output.stamp, slot) < 0)
+        return new Violation(`${had(node, output.key, sure)}, and stores the older ${named(output)}.`, sure.ref, ref);
+      if (order(state, output.stamp, slot) !== 0) Object.assign(slot, { stamp: output.stamp, sure: null });
+      return state;
+    },
+    status(state, { node, after, at, ref }) {
+      const { certificates, dormant } = after as CertificateStatus;
+      let [all, active] = [0, 0];
+      for (const [key, slot] of Object.entries(state.slots[node] ?? {})) {
+        const sure = kept(state, slot, at / 1000);
+        if (sure === null) continue;
+        all++;
+        if (isActive(state, sure.activated, at / 1000)) active++;
+        if (active <= certificates && all <= certificates + dormant) continue;
+        const because = `${had(node, key, sure)}. At ${Math.floor(at / 1000)} ms its status counts ${certificates} active and ${dormant} dormant; there must be at least ${all} in all, and ${active} active.`;
+        return new Violation(because, sure.ref, ref);
+      }
+      return state;
+    },
+  },
+});
