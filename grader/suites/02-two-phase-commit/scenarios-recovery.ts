@@ -167,6 +167,34 @@ const asksEverybody = scenario({
   ],
 });
 
+const asksAboutBoth = (why: string): Step[] =>
+  Object.entries({ t1: 'p2', t2: 'p3' }).map(([tx, to]) =>
+    steps.expect(
+      steps.sends('p1', to, { type: 'inquire', tx }),
+      15.5 * delay,
+      `${why}, and in 15Δ it has not asked ${to} about ${tx}.`,
+    ),
+  );
+
+const twoDoubts = scenario({
+  id: 'two-doubts',
+  title: 'a participant is in doubt about two transactions with different writers, before and after a restart',
+  properties: [],
+  ownRule: lab.asksInDoubt,
+  world: calm(3, 100),
+  script: [
+    steps.hold({ to: 'p1', type: ['decision', 'answer'] }),
+    t1,
+    givenYes('p1'),
+    begins('t2', transfer(30, 'p1.b', 'p3.b')),
+    givenYes('p1'),
+    ...asksAboutBoth('p1 voted yes to t1 and t2'),
+    steps.crash('p1'),
+    steps.restart('p1'),
+    ...asksAboutBoth('p1 is back, in doubt about t1 and t2'),
+  ],
+});
+
 const noRecord = scenario({
   id: 'no-record',
   title: 'the coordinator crashes before it has decided, and comes back with an empty log',
@@ -210,5 +238,6 @@ export const recoveryScenarios = [
   refuses('voted-no', 'the coordinator is gone, and one participant has voted no', [], transfer(500, 'p2.a', 'p1.a')),
   notPutOff,
   asksEverybody,
+  twoDoubts,
   noRecord,
 ];

@@ -34,7 +34,7 @@ const restarts = recovery.storm({
   id: 'restarts',
   title: 'some node restarts after each transaction, while earlier ones are still open',
   seeds: 20,
-  properties: lab.recoveryRules,
+  properties: [...lab.recoveryRules, lab.asksInDoubt],
   world: lab.restarting,
 });
 

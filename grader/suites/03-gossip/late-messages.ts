@@ -122,6 +122,27 @@ const lateCertificate = scenario({
   script: [], // a design that sends only what differs has nothing to send late
 });
 
+/** Both delete x; the stamp of n10 is the later one, by any clock or count. */
+const olderCertificate = scenario({
+  id: 'older-certificate',
+  title: 'the certificate of an earlier deletion comes to a site whose own is dormant: it awakens nothing',
+  properties: [gossip.certificatesExpire],
+  ownRule: gossip.certificatesExpire,
+  world: gossip.calm(
+    two,
+    pushing,
+    { network: { delay: 5, filters: [held('n2', [0, 100], 900)] }, observe: [1020], until: 1030 },
+    [
+      gossip.deletion(10, 'n2', 'x'),
+      gossip.cycle(20, 'n2', 1),
+      gossip.deletion(110, 'n10', 'x'),
+      gossip.cycle(950, 'n10', 1),
+      ...gossip.askAll(1000, two, ['x']),
+    ],
+  ),
+  script: [],
+});
+
 /** The other storms are over before a certificate is dormant. Here each of its states meets every kind of event. */
 const lateStorm = storm({
   id: 'late-storm',
@@ -166,4 +187,4 @@ const lateStorm = storm({
   },
 });
 
-export const lateMessages = [awakenedElsewhere, awakenedTwice, prolonged, lateCertificate, lateStorm];
+export const lateMessages = [awakenedElsewhere, awakenedTwice, prolonged, lateCertificate, olderCertificate, lateStorm];

@@ -120,6 +120,25 @@ const onlyAntiEntropy = scenario({
   ],
 });
 
+/** Whether the exchanges push or pull, one of the two sites must begin the one that brings it. */
+const emptySite = scenario({
+  id: 'empty-site',
+  title: 'all rumours are lost, and one of two sites has nothing at all',
+  properties: [gossip.everywhereInTheEnd],
+  ownRule: gossip.everywhereInTheEnd,
+  world: gossip.calm(
+    two,
+    { ...backed, exchange: 'pull', antiEntropy: 1, cycles: 'world', period: gossip.period },
+    { network: { delay: 5, filters: [{ type: 'rumours', then: { kind: 'drop' } }] }, until: 5 * gossip.period },
+    [
+      gossip.update(5, 'a', 'x', 'v1'),
+      ...[1, 2, 3].flatMap((n) => two.map((site) => gossip.cycle(n * gossip.period, site, n))),
+      ...gossip.askAll(4 * gossip.period, two, ['x']),
+    ],
+  ),
+  script: [],
+});
+
 /** a alone has cycles. It has an entry, so that an exchange has something to bring, and its rumour is soon told. */
 const everyThirdCycle = scenario({
   id: 'every-third-cycle',
@@ -192,6 +211,7 @@ export const rumourTests: readonly Test[] = [
   newerRumour,
   knownForLong,
   onlyAntiEntropy,
+  emptySite,
   everyThirdCycle,
   everySecondPeriod,
   rumoursAndAntiEntropy,

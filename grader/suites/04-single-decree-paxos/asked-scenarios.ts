@@ -117,8 +117,8 @@ export const askedScenarios: readonly Test[] = [
     }),
     script: [
       crash('a3'),
-      says('s1', 'a1', accept(1, 'x')),
-      given(sends('a1', 's1', { type: 'accepted' }), soon, 'a1 did not accept proposal 1 (x).'),
+      says('s1', 'a1', accept(7, 'x')), // most designs are refused once, too
+      given(sends('a1', 's1', { type: 'accepted' }), soon, 'a1 did not accept proposal 7 (x).'),
       says('l1', 'p1', query),
       expect(
         sends('p1', 'l1', { type: 'learned', value: 'x' }),

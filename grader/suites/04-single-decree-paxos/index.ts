@@ -7,9 +7,9 @@ import { acceptorScenarios } from './acceptor-scenarios.ts';
 import { askedScenarios } from './asked-scenarios.ts';
 import { explorations } from './explorations.ts';
 import { learnerScenarios } from './learner-scenarios.ts';
+import { loneStorms } from './lone-storms.ts';
 import { progressTests } from './progress.ts';
 import { proposerScenarios } from './proposer-scenarios.ts';
-import { reportsStorm } from './reports-storm.ts';
 import { storms } from './storms.ts';
 
 export const hiddenTests: readonly Test[] = [
@@ -19,6 +19,6 @@ export const hiddenTests: readonly Test[] = [
   ...askedScenarios,
   ...progressTests,
   ...explorations,
-  reportsStorm,
+  ...loneStorms,
   ...storms,
 ];

@@ -4,6 +4,7 @@
  */
 export * from '../messages.ts';
 export * from './answers.ts';
+export * from './asking.ts';
 export * from './atomic-commit.ts';
 export * from './bank.ts';
 export * from './costs.ts';

@@ -169,12 +169,17 @@ export function restless(draw: Draw): PlannedWorld {
  */
 export function restarting(draw: Draw): PlannedWorld {
   const delay = within(draw, promises.delay, 'Δ');
-  const accounts = drawAccounts(draw, 5, draw.integer(2, 3, 'participants'));
+  const accounts = drawAccounts(draw, 7, 3);
+  // Each transaction has two accounts of each participant to itself, until their turn comes again.
+  const turn = (i: number) => ({
+    ...accounts,
+    names: accounts.names.map((mine) => mine.slice(2 * (i % 3)).slice(0, 3)),
+  });
   const rich = accounts.names.map((mine) => Object.fromEntries(mine.map((name) => [name, promises.opening.to])));
   const nodes = bankOf(rich, delay);
   const everybody = nodes.map(({ id }) => id);
   // The order of the ids is neither that of texts nor that of numbers.
-  const ids = textsOf(draw, promises.transactions, 30, (i) => `${8 + i}`, 'transactions').sort(
+  const ids = textsOf(draw, promises.transactions, 24, (i) => `${8 + i}`, 'transactions').sort(
     (a, b) => draw.chance('place', a) - draw.chance('place', b),
   );
   /** In Δ. */
@@ -182,11 +187,11 @@ export function restarting(draw: Draw): PlannedWorld {
   const requests = ids.map((tx, i) => ({
     at: begins(i) * delay,
     node: 'c',
-    request: begin(tx, drawWork(draw, accounts, i)),
+    request: begin(tx, drawWork(draw, turn(i), i)),
   }));
   const filters = ids.flatMap((tx, i): MessageFilter[] => {
     if (draw.chance('stays open', i) >= 0.5) return [];
-    const window = [0, begins(i + draw.integer(2, 6, 'open for', i)) * delay] as const;
+    const window = [0, begins(i + draw.integer(2, 9, 'open for', i)) * delay] as const;
     const to = draw.pick(['c', ...everybody], 'deaf', i);
     return [{ to, type: ['decision', 'answer', 'acknowledge'], where: isOf(tx), window, then: { kind: 'drop' } }];
   });
