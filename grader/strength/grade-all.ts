@@ -30,7 +30,7 @@ export interface GradeAllRequest {
 }
 
 /** Seeds per storm for a mutant at first: enough to kill most. Those that survive get as many as a student's grading. */
-const QUICK_SEEDS = 20;
+const QUICK_SEEDS = 6;
 /** First limits for a mutant. A measure needs all its runs for a verdict, so its one run only looks for exceptions. */
 export const QUICK = { states: 20_000, runs: 1 } as const satisfies Limits;
 
@@ -137,7 +137,7 @@ async function gradeOne(judge: Judge, task: Task, request: GradeAllRequest): Pro
     if (signal.aborted) return undefined;
     throw new Error(`The judge ended while it graded the ${program.label}.`);
   }
-  const result = resultOf(outcome);
+  const result = resultOf(outcome, limits === QUICK);
   results.set(keyOf(sourceHash(program), seeds), { label: program.label, result });
   onResult();
   return result;

@@ -11,3 +11,4 @@ export { loadPrograms, type Programs } from './programs.ts';
 export { decodeResults, encodeResults, type Results } from './results.ts';
 export { staleness } from './staleness.ts';
 export { renderRow, withRow } from './summary.ts';
+export { collateralText, surenessText } from './variant-figures.ts';

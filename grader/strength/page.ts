@@ -8,7 +8,7 @@ import { type Figures, scoreMin } from './figures.ts';
 import { QUICK } from './grade-all.ts';
 import type { Mutant } from './mutants.ts';
 import { killersOf } from './results.ts';
-import { collateralText } from './variant-figures.ts';
+import { collateralText, surenessText } from './variant-figures.ts';
 
 /** The path of the page, relative to the root of the course. */
 export const strengthFile = (lab: string): string => `grader/suites/${lab}/STRENGTH.md`;
@@ -47,6 +47,7 @@ function summary({ variants, slips, mutants, passing, trial, faults }: Figures):
   const rows = [
     ['mutation score', `**${mutants.score} %**: ${mutants.killed} of ${judged} (the aim is at least ${scoreMin} %)`],
     ['known-wrong variants caught', caughtText(variants)],
+    ['… how surely', surenessText(variants)],
     ['… points that they lose in rules which they keep', collateralText(variants)],
     ['their slips, made in right programs of other designs', slipText(slips)],
     ['programs written from the handout alone', trial?.result ?? 'not tried yet'],

@@ -50,15 +50,21 @@ export type Results = Map<string, { readonly label: string; readonly result: Res
 /** `seeds`: per storm. Undefined: each storm's own number. */
 export const keyOf = (sourceHash: string, seeds: number | undefined): string => `${sourceHash} ${seeds ?? 'own'}`;
 
-/** A test that was cut short counts as not run. */
-export function resultOf(outcome: Exclude<GradeOutcome, { kind: 'interrupted' }>): Result {
+/**
+ * A test that was cut short counts as not run. With `fewSeeds` so does a storm that established nothing:
+ * the solution, too, may need more runs.
+ */
+export function resultOf(outcome: Exclude<GradeOutcome, { kind: 'interrupted' }>, fewSeeds = false): Result {
   switch (outcome.kind) {
     case 'course-bug':
       return { kind: 'course-bug', because: outcome.text };
     case 'graded': {
       const [first] = outcome.report.problems;
       if (first !== undefined) return { kind: 'rejected', because: `${first.file}:${first.line} ${first.text}` };
-      const run = outcome.report.tests.filter(({ why }) => why !== 'not-run' && why !== 'cut-short');
+      const run = outcome.report.tests.filter(
+        ({ kind, why }) =>
+          why !== 'not-run' && why !== 'cut-short' && !(fewSeeds && kind === 'storm' && why === 'never-happened'),
+      );
       const rules = outcome.report.parts.flatMap(({ properties }) => properties);
       const broken = rules.filter(
         ({ verdict, why }) => verdict !== 'passed' && why !== 'not-run' && why !== 'cut-short',

@@ -136,7 +136,7 @@ test('mutants get few seeds at first; no program is graded twice; the number of 
     'alternative other 1000',
     'variant no-lower-bound own',
     'variant nine-too own',
-    ...judged.map((label) => `${label} 20`),
+    ...judged.map((label) => `${label} 6`),
     ...survivors,
   ]);
   expect(survivors.length).toBeGreaterThan(0);

@@ -57,3 +57,11 @@ export function collateralText(variants: readonly JudgedVariant[]): string {
   const points = variants.map(({ collateral }) => collateral);
   return `${median(points)} in the median, ${Math.max(0, ...points)} at most`;
 }
+
+export function surenessText(variants: readonly JudgedVariant[]): string {
+  const caught = variants.filter((variant) => killersOf(variant).length > 0);
+  const byStorms = caught.flatMap(({ failing }) => failing ?? []);
+  const always = `${caught.length - byStorms.length} always`;
+  if (byStorms.length === 0) return always;
+  return `${always}; ${byStorms.length} by storms alone, in at least ${Math.min(...byStorms)} runs of a grading (${failingMin} are needed)`;
+}

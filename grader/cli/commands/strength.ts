@@ -52,7 +52,7 @@ export async function strength(args: StrengthArguments, context: Context): Promi
 
   const figures = room.figuresOf(programs, results, args.seeds);
   const smallestSet = room.smallestSetSentences(figures).flatMap((line) => hang('  ', line, style.width));
-  terminal.out(`${[...summary(figures, style), '', ...smallestSet].join('\n')}\n`);
+  terminal.out(`${[...summary(figures, room, style), '', ...smallestSet].join('\n')}\n`);
   const page = args.out === undefined ? join(course.root, room.strengthFile(lab.id)) : resolve(context.cwd, args.out);
   write(page, room.renderPage(figures));
   if (args.out === undefined) {
@@ -79,10 +79,15 @@ function progressLine({ done, all, label }: Progress, { width, unicode, ellipsis
   return shorten(`${bar} ${count(done)} of ${plural(all, 'grading')}  ${label}`, width - 1, ellipsis);
 }
 
-function summary({ lab, mutants, variants, passing, faults, seeds }: Figures, style: Style): string[] {
+function summary(
+  { lab, mutants, variants, passing, faults, seeds }: Figures,
+  room: Awaited<ReturnType<Context['strength']>>,
+  style: Style,
+): string[] {
   const lines = [
     `${plural(passing.length, 'right program')} (the solution, the alternatives) on ${plural(seeds.passing, 'seed')} per storm`,
-    `${plural(variants.length, 'known-wrong variant')}`,
+    `${plural(variants.length, 'known-wrong variant')}, caught: ${room.surenessText(variants)}`,
+    `points that they lose in rules which they keep: ${room.collateralText(variants)}`,
     `${plural(mutants.made, 'mutant')}: ${mutants.killed} killed, ${mutants.survivors.length} survive, ${mutants.explained.length} explained, ${mutants.refused} do not compile, ${mutants.ignored} in notes`,
     `mutation score ${mutants.score} %`,
   ];

@@ -210,3 +210,11 @@ describe('schemas that the codec refuses', () => {
     [Type.Object({ a: Type.Null() }, { additionalProperties: true }), 'The schema of message cannot be used: an object is either closed or a record, and has no field called __proto__.'],
   ])('%#', (schema, words) => expect(() => compileCodec(schema, 'message')).toThrow(words));
 });
+
+test('a record without a prototype is copied and compared like any other', () => {
+  const codec = compileCodec(Type.Record(Type.String(), Type.Number()));
+  const bare = Object.assign(Object.create(null), { b: 2, a: 1 });
+  expect(codec.copy(bare)).toStrictEqual({ a: 1, b: 2 });
+  expect([codec.same(bare, { a: 1, b: 2 }), codec.same(bare, { a: 1, b: 3 })]).toEqual([true, false]);
+  expect(codec.copy(Object.setPrototypeOf([1], null))).toBe(REFUSED);
+});

@@ -16,6 +16,9 @@ export function copyInto(module: Module, shape: Shape, x: string): string {
   return `${prove(shape, x)}${x} = ${call}; if (${x} === REFUSED) return REFUSED;`;
 }
 
+/** Records are often made by `Object.create(null)`, and may be large: they are read as they are. */
+const specialRecord = (x: string): string => `${special(x)} && !isBare(${x})`;
+
 /** Statements that check what the copier of this shape relies on. */
 function prove(shape: Shape, x: string): string {
   switch (shape.kind) {
@@ -23,8 +26,10 @@ function prove(shape: Shape, x: string): string {
     case 'tuple':
       return `if (!isArray(${x})) return REFUSED; `;
     case 'object':
-    case 'record':
-      return `if (typeof ${x} !== 'object' || ${x} === null || ${special(x)} && (${x} = plainOf(${x})) === undefined) return REFUSED; `;
+    case 'record': {
+      const isOdd = shape.kind === 'record' ? specialRecord(x) : special(x);
+      return `if (typeof ${x} !== 'object' || ${x} === null || ${isOdd} && (${x} = plainOf(${x})) === undefined) return REFUSED; `;
+    }
     default:
       return '';
   }
@@ -178,7 +183,7 @@ function comparer(module: Module, shape: Shape): string {
         return sameObject(module, shape);
       case 'record':
         return `(v, last) {
-          ${OBJECT_TEST}
+          if (typeof v !== 'object' || v === null || ${specialRecord('v')}) return false;
           let n = 0;
           for (const name in v) {
             if (!hasOwn.call(last, name) || !(${compared(module, shape.value, 'v[name]', 'last[name]')})) return false;

@@ -12,6 +12,7 @@ const SCOPE = {
   REFUSED,
   budget: plain.budget,
   plainOf: plain.plainOf,
+  isBare: plain.isBare,
   put: plain.put,
   extra: plain.extra,
   sortedKeys: plain.sortedKeys,

@@ -34,6 +34,10 @@ export function plainOf(value: object): Plain | undefined {
   return out;
 }
 
+/** An ordinary object without a prototype. */
+export const isBare = (value: object): boolean =>
+  getPrototypeOf(value) === null && tagOf.call(value) === '[object Object]' && !isArray(value);
+
 /**
  * Sets a field. Plain assignment would call the setter of `__proto__`, and would fail on names of a frozen
  * Object.prototype.

@@ -1,6 +1,6 @@
 /** Makes the report of a lab from the results of its tests. */
 import type { Manifest } from '../../course/manifest.ts';
-import { rulesOf } from '../../course/rules-of.ts';
+import { partOf, rulesOf } from '../../course/rules-of.ts';
 import { allTests, type Suite, type Test } from '../../course/suite.ts';
 import type { GradeReport } from '../report.ts';
 import { unjudged } from '../tests/judge-test.ts';
@@ -16,7 +16,7 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   const wanted = wantedTests(job, suite);
   const counted = untilStopped(wanted, suite, judged);
   const asked = job.test === undefined ? all : wanted;
-  const parts = scoreParts(onlyAsked(manifest, asked), asked, counted, job.part);
+  const parts = scoreParts(onlyAsked(manifest, asked, counted), asked, counted, job.part);
   return {
     format: 3,
     lab: { id: manifest.id, title: manifest.title },
@@ -54,11 +54,13 @@ function untilStopped(wanted: readonly Test[], suite: Suite, judged: readonly Ju
   });
 }
 
-/** With --test, only the points that depend on this test. */
-function onlyAsked(manifest: Manifest, tests: readonly Test[]): Manifest {
-  const judgedIn = (part: string) => tests.filter((test) => test.part === part);
+/** With --test, only the points that depend on this test: a rule of another part only if the test has broken it. */
+function onlyAsked(manifest: Manifest, tests: readonly Test[], judged: readonly JudgedTest[]): Manifest {
+  const isBroken = (id: string) => judged.some(({ ruleVerdicts }) => ruleVerdicts.get(id)?.verdict === 'violated');
   const parts = manifest.parts.flatMap((part) => {
-    const ids = new Set(judgedIn(part.id).flatMap((test) => rulesOf(test).map((rule) => rule.id)));
+    const counts = (test: Test, id: string) =>
+      test.part === part.id || (isBroken(id) && partOf(id, test, manifest) === part.id);
+    const ids = new Set(tests.flatMap((test) => rulesOf(test).flatMap(({ id }) => (counts(test, id) ? [id] : []))));
     const points = Object.fromEntries(Object.entries(part.points).filter(([id]) => ids.has(id)));
     return Object.keys(points).length === 0 ? [] : [{ ...part, points }];
   });

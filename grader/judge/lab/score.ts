@@ -4,7 +4,7 @@
  */
 import type { Manifest } from '../../course/manifest.ts';
 import { partOf, rulesOf } from '../../course/rules-of.ts';
-import type { Test } from '../../course/suite.ts';
+import type { Rule, Test } from '../../course/suite.ts';
 import type { GradeReport, TestResult } from '../report.ts';
 import { notRun, type RuleVerdict, worstOf } from '../verdict.ts';
 
@@ -33,7 +33,10 @@ export function scoreParts(
             partOf(id, result, manifest) === partId,
         );
         const own = all.filter((test) => test.part === partId && rulesOf(test).some((rule) => rule.id === id));
-        return scoreProperty(id, of, own, elsewhere, judged);
+        const rule = [...own, ...all].flatMap((test) => rulesOf(test)).find((it) => it.id === id);
+        if (rule === undefined || own.length + elsewhere.length === 0)
+          throw new Error(`No test of its part judges "${id}".`);
+        return scoreProperty(rule, of, own, elsewhere, judged);
       });
       return {
         id: partId,
@@ -48,14 +51,13 @@ export function scoreParts(
 
 /** `own`: the tests of the rule's part that judge it. `elsewhere`: tests of other parts in which it broke. */
 function scoreProperty(
-  id: string,
+  rule: Rule,
   of: number,
   own: readonly Test[],
   elsewhere: readonly JudgedTest[],
   judged: readonly JudgedTest[],
 ): Parts[number]['properties'][number] {
-  const rule = own.flatMap((test) => rulesOf(test)).find((it) => it.id === id);
-  if (rule === undefined) throw new Error(`No test of its part judges "${id}".`);
+  const { id } = rule;
   const verdictOn = (test: string): RuleVerdict =>
     judged.find(({ result }) => result.id === test)?.ruleVerdicts.get(id) ?? notRun(test);
   const brokenIn = elsewhere.map(({ result }) => result.id);

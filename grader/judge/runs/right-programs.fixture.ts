@@ -6,12 +6,22 @@ import { whereIn } from '../../sandbox/guest/where.ts';
 import { buildProgram } from '../../sandbox/index.ts';
 import { affectedTests } from '../lab/affected.ts';
 import { entriesIn } from '../lab/lab-files.ts';
-import { judgeRun } from './judge-run.ts';
+import { type Judged, judgeRun } from './judge-run.ts';
+
+/** The right programs that differ in a test, each with a function that plays a run of it. */
+export type RightPrograms = (
+  test: WorldTest,
+) => readonly { readonly label: string; readonly play: (run: Run) => Judged }[];
 
 /** Says which right programs fail in a run of a test, and why. */
-export type Accused = (test: WorldTest, run: Run) => readonly string[];
+export const accused = (programs: RightPrograms, test: WorldTest, run: Run): readonly string[] =>
+  programs(test).flatMap(({ label, play }) => {
+    const { ending } = play(run);
+    if (ending.kind === 'broken') return [`${label}: ${ending.breach.because}`];
+    return ending.kind === 'trouble' ? [`${label}: ${ending.trouble.text}`] : [];
+  });
 
-export async function rightPrograms(lab: string): Promise<Accused> {
+export async function rightPrograms(lab: string): Promise<RightPrograms> {
   const bounds = boundsOf(loadManifest(lab));
   const entries = entriesIn(await loadSuite(lab));
   const cache = new Map();
@@ -25,12 +35,10 @@ export async function rightPrograms(lab: string): Promise<Accused> {
   const solution = await load({ kind: 'solution' }, loadManifest(lab).handIn);
   const others = loadVariants(lab).alternatives.map(({ id, files }) => load({ kind: 'alternative', id }, files));
   const programs = [solution, ...(await Promise.all(others))];
-  return (test, run) =>
+  return (test) =>
     programs.flatMap(({ label, files, changed, start, where }) => {
       if (affectedTests([test], files, changed).length === 0) return []; // there it is the solution
-      const host = hostOf(test, { start, where, classes: test.protocol.roles }, bounds);
-      const { ending } = judgeRun(test, run, host, bounds);
-      if (ending.kind === 'broken') return [`${label}: ${ending.breach.because}`];
-      return ending.kind === 'trouble' ? [`${label}: ${ending.trouble.text}`] : [];
+      const live = { start, where, classes: test.protocol.roles };
+      return [{ label, play: (run) => judgeRun(test, run, hostOf(test, live, bounds), bounds) }];
     });
 }

@@ -13,7 +13,7 @@ import { catches } from '../check/check-lab.ts';
 import type { Failure } from '../report.ts';
 import { gradeLocally } from '../workers/grade-locally.ts';
 import { replayTranscript } from './replay.ts';
-import { type Accused, rightPrograms } from './right-programs.fixture.ts';
+import { accused, type RightPrograms, rightPrograms } from './right-programs.fixture.ts';
 import { EVENTS_AIM, REPLAYS_MAX } from './shrink-failure.ts';
 
 /** Enough for every storm to catch its variants, and for most explorations. */
@@ -58,8 +58,8 @@ async function shown(lab: string, id: string, breaks: string, test: string): Pro
   throw new Error(`${test} does not catch ${id} (${breaks})`);
 }
 
-const right = new Map<string, Promise<Accused>>();
-function accusedIn(lab: string): Promise<Accused> {
+const right = new Map<string, Promise<RightPrograms>>();
+function rightIn(lab: string): Promise<RightPrograms> {
   const known = right.get(lab) ?? rightPrograms(lab);
   right.set(lab, known);
   return known;
@@ -109,7 +109,7 @@ describe.each(cases)('$lab, variant $id', ({ lab, id, breaks, one }) => {
     const transcript = transcriptOf(failure);
     const again = await replayTranscript(transcript, labs);
     expect(again).toEqual({ kind: 'fails', failure: { ...failure, shrunk: null, transcript: null }, stale: false });
-    if (failure.shrunk !== null) expect((await accusedIn(lab))(one, transcript)).toEqual([]);
+    if (failure.shrunk !== null) expect(accused(await rightIn(lab), one, transcript)).toEqual([]);
     if (one.kind !== 'storm') return;
     const program = readProgram(lab, { kind: 'variant', id });
     // With a choice that fits nothing in the run, the seed's own run is shown, not a shrunk one.

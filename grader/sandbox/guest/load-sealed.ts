@@ -48,12 +48,12 @@ export function sealRealm(): void {
   harden(language.globals);
   seal = { compartment, language };
   Object.freeze(scope);
-  for (const each of [String.prototype, Number.prototype, language.globals.Math as object]) makeFast(each);
+  for (const each of [String.prototype, Number.prototype]) makeFast(each);
 }
 
 /**
- * V8 turns an object that has lost or gained many members into a hash table, and then does not inline `text.charCodeAt` or
- * `Math.imul`. It turns the table back when a `for … in` meets it as a prototype.
+ * V8 turns an object that has lost members into a hash table, and then does not inline `text.charCodeAt`.
+ * It turns the table back when a `for … in` meets it as a prototype.
  */
 function makeFast(target: object): void {
   for (const _ in Object.create(target)) break;

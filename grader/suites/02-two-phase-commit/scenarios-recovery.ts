@@ -179,7 +179,7 @@ const asksAboutBoth = (why: string): Step[] =>
 const twoDoubts = scenario({
   id: 'two-doubts',
   title: 'a participant is in doubt about two transactions with different writers, before and after a restart',
-  properties: [],
+  properties: [lab.asksInDoubt],
   ownRule: lab.asksInDoubt,
   world: calm(3, 100),
   script: [

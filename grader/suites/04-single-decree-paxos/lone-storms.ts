@@ -27,8 +27,10 @@ const reports = paxos.partB.storm({
     const { delta, acceptors } = paxos.company(draw, { acceptors: 3 });
     const values = paxos.valuesOf(draw, draw.integer(2, 3, 'values'));
     const first = draw.integer(0, acceptors.length - 1, 'first');
-    const least = within(draw, { from: 1, to: 9 }, 'least');
-    const earlier = proposed(draw, acceptors.length, values).map((value, i) => {
+    const accepted = proposed(draw, acceptors.length, values);
+    const high = paxos.promises.numbers.to - accepted.length + 1;
+    const least = draw.chance('high') < 0.2 ? high : within(draw, { from: 1, to: 9 }, 'least');
+    const earlier = accepted.map((value, i) => {
       const to = acceptors[(first + i) % acceptors.length] ?? '';
       return { at: 0, node: 's1', request: paxos.send(to, paxos.accept(least + i, value)) };
     });

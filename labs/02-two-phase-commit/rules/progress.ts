@@ -207,7 +207,7 @@ function unnamedWriter({ work }: Doubts, fact: Facts['send']): Violation | undef
 /** For worlds in which the coordinator never comes back, and all participants are up in the end. */
 export const cooperativeTermination = property<Doubts>({
   id: 'cooperative-termination',
-  rule: 'A participant in doubt decides without the coordinator, if it can reach a writer that has decided or has not voted yes.',
+  rule: 'A participant in doubt decides without the coordinator, if it can reach a writer that has decided or has not voted yes. So a prepare names all writers, and a participant in doubt asks each of them at least every 15Δ.',
   source: `${book}, §7.4, cooperative termination protocol`,
   cause:
     'Only the coordinator is asked, or one process after the other, or new work puts the question off; or the others say nothing, or "uncertain", although they know, or although they have not voted (then they may refuse, and record it); or the outcome in the log is not output again after a restart; or a prepare leaves out a writer (an add of 0 makes one, too).',

@@ -105,6 +105,10 @@ function quiet({ names, balances }: Accounts): [Work, Work] {
   return [gives(0, last), gives(last, 0)];
 }
 
+/** Each participant adds 0 to its nth account, counted round. */
+const allWrite = ({ names }: Accounts, nth: number): Work =>
+  Object.fromEntries(names.map((mine, k) => [`p${k + 1}`, [add(mine[nth % mine.length] ?? '', 0)]]));
+
 /** Things fail for 210Δ. When all must be over, two more transactions begin that nothing can prevent from committing. */
 export function busy(draw: Draw, most: Trouble, { transactions, gone = false }: Shape): PlannedWorld {
   const delay = within(draw, promises.delay, 'Δ');
@@ -131,13 +135,17 @@ export function busy(draw: Draw, most: Trouble, { transactions, gone = false }: 
       { at: over, node: 'c', request: begin('quiet1', there) },
       { at: over + 10 * delay, node: 'c', request: begin('quiet2', back) },
     );
+  // In Δ. The crash cuts off the prepares of a transaction in which all write, or comes while they are decided.
+  const last = draw.between(150, 190, 'gone');
+  const goneAt = last + (draw.chance('in the prepares') < 0.7 ? -0.01 : draw.between(0, 2, 'gone after'));
+  if (gone) requests.push({ at: last * delay, node: 'c', request: begin('last', allWrite(accounts, 0)) });
   const nodes = bankOf(accounts.balances, delay);
   const [c = '', ...up] = nodes.map(({ id }) => id);
   const faults = [
     ...crashes(draw, gone ? up : [c, ...up], Math.round(share('crashes')), delay),
     ...cuts(draw, [c, ...up], Math.round(share('cuts')), delay),
     ...pauses(draw, [c, ...up], Math.round(share('pauses')), delay),
-    ...(gone ? [crash(draw, c, draw.between(100, 190, 'gone'), delay, 'gone')] : []),
+    ...(gone ? [crash(draw, c, goneAt, delay, 'gone')] : []),
   ];
   const network = { delay: delays(delay), filters: rough(share, delay) } as const;
   return {
@@ -155,8 +163,7 @@ export function restless(draw: Draw): PlannedWorld {
   const until = (60 + settle) * delay;
   const requests = [];
   for (let i = 0; (i + 1) * 1.2 * delay < until; i++) {
-    const ops = accounts.names.map((mine, k) => [`p${k + 1}`, [add(mine[i % mine.length] ?? '', 0)]]);
-    requests.push({ at: (i + 1) * 1.2 * delay, node: 'c', request: begin(`t${i + 1}`, Object.fromEntries(ops)) });
+    requests.push({ at: (i + 1) * 1.2 * delay, node: 'c', request: begin(`t${i + 1}`, allWrite(accounts, i)) });
   }
   const filters = [{ chance: 0.2, then: { kind: 'drop' } }] as const;
   const network = { delay: delays(delay), filters } as const;
@@ -170,7 +177,8 @@ export function restless(draw: Draw): PlannedWorld {
 export function restarting(draw: Draw): PlannedWorld {
   const delay = within(draw, promises.delay, 'Δ');
   const accounts = drawAccounts(draw, 7, 3);
-  // Each transaction has two accounts of each participant to itself, until their turn comes again.
+  // Each transaction has two accounts of each participant to itself, until their turn comes again. (`drawWork` leaves
+  // the first of the three alone.)
   const turn = (i: number) => ({
     ...accounts,
     names: accounts.names.map((mine) => mine.slice(2 * (i % 3)).slice(0, 3)),

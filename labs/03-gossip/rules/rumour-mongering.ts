@@ -201,7 +201,8 @@ export const interestIsLost = property<Rounds>({
     deliver(state, fact) {
       answered(state, fact);
       const [, must] = limits(state.options);
-      state.exercised ||= Object.values(siteOf(state, fact).known).some(({ unnecessary }) => unnecessary >= must);
+      if ((fact.message as RumourMessage).type === 'feedback' && Number.isFinite(must))
+        state.exercised ||= Object.values(siteOf(state, fact).known).some(({ unnecessary }) => unnecessary >= must);
       return state;
     },
     send(state, fact) {

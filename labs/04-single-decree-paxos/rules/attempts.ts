@@ -31,7 +31,8 @@ interface Patience {
 const moment = ({ at, ref }: { readonly at: number; readonly ref: Ref }) => ({ at, ref });
 
 function silent({ of, delta }: Patience, at: number): Violation | undefined {
-  for (const [node, { wants, done, n, since }] of Object.entries(of)) {
+  for (const node in of) {
+    const { wants, done, n, since } = of[node] as Attempts; // a key of the record
     if (!wants || done || at <= since.at + SILENCE_MAX * delta + 1000) continue;
     const tried = n === 0 ? 'It has made no attempt' : `Its attempt with number ${n} has failed`;
     const because = `${node} has a value to propose. ${tried}, and for ${SILENCE_MAX} Δ it has sent nothing.`;
