@@ -162,6 +162,8 @@ export function troubled(draw: Draw, plan: Omit<WorldPlan, 'network'>, troubles:
     { chance: has('doubles') ? 0.1 : 0, then: { kind: 'duplicate', copies: 1, spread: [0, 8 * period] } },
     { chance: has('overtaking') ? 0.1 : 0, then: { kind: 'reorder', by: [period / 2, 10 * period] } },
   ];
+  // A status is read after a handler only, so a site needs one before it is observed: its last may be a whole cycle ago.
+  const wakeUps = (plan.observe ?? []).flatMap((at) => askAll(at - 1, ids, keys.slice(0, 1)));
   const times = (kind: string, most: number) => Array.from({ length: has(kind) ? most : 0 }, (_, i) => i);
   return {
     plan: {
@@ -175,7 +177,7 @@ export function troubled(draw: Draw, plan: Omit<WorldPlan, 'network'>, troubles:
         ...times('partitions', troubles.partitions).flatMap((i) => partition(draw, ids, i, troubles)),
       ],
     },
-    environment: owed(askAll(askedAt, ids, keys)),
+    environment: owed([...askAll(askedAt, ids, keys), ...wakeUps]),
   };
 }
 

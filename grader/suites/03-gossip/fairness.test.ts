@@ -1,4 +1,4 @@
-/** The shrinker leaves sites out. It must never blame a right program, which passes with one or two sites too. */
+/** Rare runs that must not blame a right program: shrunk ones with one or two sites, and seeds that once did. */
 import { expect, test } from 'vitest';
 import { loadSuite, readProgram } from '../../course/catalogue.ts';
 import { worldOf } from '../../course/make-world.ts';
@@ -18,4 +18,10 @@ test.each(cases)('$id, with $left of its sites', async ({ id, storm, left }) => 
     if (outcome.kind !== 'graded') throw new Error(outcome.kind);
     expect(outcome.report.tests[0]?.failure?.because ?? null).toBeNull();
   }
+});
+
+test.each([1737, 2556, 4372])('a site with long cycles is not observed with an old status: seed %i', async (seed) => {
+  const program = readProgram(lab, { kind: 'solution' });
+  const outcome = await gradeLocally({ lab, program, test: 'gentle-certificates', seed });
+  expect(outcome).toMatchObject({ report: { tests: [{ runs: { tried: 1, failed: 0 } }] } });
 });
