@@ -21,6 +21,8 @@ interface Ending {
   readonly status: { [site: NodeId]: Partial<CertificateStatus> };
   /** By key and site: the stamps of the deletions it was asked for; null: not seen yet. */
   readonly deletions: { [where: string]: (string | null)[] };
+  /** By key and site: a crash cut off a deletion, and the site has told of no entry since. It may be done, unseen. */
+  readonly cutOff: { [where: string]: true };
   /** The change that each site has yet to make. */
   readonly owed: { [site: NodeId]: Change };
   /** An update and a deletion that left no trace in their handlers, each as a sentence. */
@@ -35,6 +37,7 @@ const fold = {
     asked: table(),
     status: table(),
     deletions: table(),
+    cutOff: table(),
     owed: table(),
     undone: {},
   }),
@@ -60,6 +63,12 @@ const fold = {
         return undefined;
       },
     ),
+    crash(state: Ending, { node }: Facts['crash']): Ending {
+      const change = state.owed[node];
+      if (change?.value === null) state.cutOff[`${change.key} ${node}`] = true;
+      delete state.owed[node];
+      return state;
+    },
     status(state: Ending, fact: Facts['status']): Ending {
       state.status[fact.node] = fact.after as Partial<CertificateStatus>;
       return state;
@@ -79,6 +88,7 @@ const fold = {
         delete state.owed[node];
       }
       if (told === undefined || !wasAsked(state, told)) return state;
+      delete state.cutOff[`${told.key} ${node}`];
       // That it is not reported as done is for `stamps-rise`.
       if (told.value !== null && change?.key === told.key && change.value === told.value) delete state.owed[node];
       const latest = state.latest[told.key];
@@ -103,7 +113,7 @@ function wasAsked({ deletions }: Ending, { key, value, stamp }: Told): boolean {
 type Scope = 'all' | 'deleted' | 'updated';
 
 /** The first site that does not have the latest entry of a key. `ref`: the answer that shows it. */
-function behind({ nodes, latest, answers }: Ending, scope: Scope): { because: string; ref?: Ref } | undefined {
+function behind({ nodes, latest, answers, cutOff }: Ending, scope: Scope): { because: string; ref?: Ref } | undefined {
   for (const node of nodes) {
     for (const [key, answer] of Object.entries(answers[node] ?? {})) {
       const last = latest[key];
@@ -119,7 +129,8 @@ function behind({ nodes, latest, answers }: Ending, scope: Scope): { because: st
       const isLast = isDeleted
         ? told === null
         : told?.value === last.value && compare(told.stamp, last.stamp, nodes) === 0;
-      if (isLast) continue;
+      // Where there are other sites, they show whether that deletion was done.
+      if (isLast || (told === null && nodes.length === 1 && cutOff[`${key} ${node}`])) continue;
       const has = told === null ? `no ${key}` : `${named(told)} with stamp ${show(told.stamp)}`;
       const was = isDeleted ? `${key} was deleted` : `the latest is ${named(last)}`;
       return { because: `${node} has ${has} in the end; ${was} with stamp ${show(last.stamp)}.`, ref };
