@@ -159,7 +159,7 @@ class Explorer {
       keep: stage?.keep ?? defaults.keep,
       decided: this.decided,
       assumed: model.reduction === undefined || judgesCycles(model) ? undefined : new Set(machine.transitions.used),
-      symmetry: symmetryOf(model, machine, this.answering),
+      symmetry: judgesCycles(model) ? undefined : symmetryOf(model, machine, this.answering),
       onProgress: hooks.onProgress,
     };
   }

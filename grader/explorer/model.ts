@@ -80,7 +80,7 @@ export interface Model {
   readonly reduction?: 'partial-order';
   /**
    * Groups of interchangeable nodes. Only for a suite's own models: a student's program may compare ids. The order of Sets and
-   * Maps is then ignored, and `eventually` is judged only where nothing more can happen.
+   * Maps is then ignored. Nodes are not interchanged where cycles are judged: fairness is owed to each node by name.
    */
   readonly symmetry?: readonly (readonly NodeId[])[];
   /** Bits of a state's fingerprint. Default 96. 64 saves memory where no points depend on the exploration. */
@@ -90,8 +90,7 @@ export interface Model {
 export const defaults = { states: 5_000_000, keep: 1, fingerprint: 96 } as const;
 
 /** Whether `eventually` properties are judged on cycles too (`search/cycles.ts`). */
-export const judgesCycles = ({ properties, symmetry }: Model): boolean =>
-  symmetry === undefined && properties.some(({ kind }) => kind === 'eventually');
+export const judgesCycles = ({ properties }: Model): boolean => properties.some(({ kind }) => kind === 'eventually');
 
 /** The highest allowed chance that two states were taken for one. Above it, an exploration earns no points. */
 export const COLLISION_MAX = 1e-9;
