@@ -3,35 +3,56 @@ import type { Json } from '#contract';
 
 export class NotPlain extends Error {}
 
-export function canonical(value: unknown, path = ''): string {
+/** Keys and indexes down to the value at hand. It becomes a text only in an error: explorations write millions of values. */
+type Path = (string | number)[];
+
+export const canonical = (value: unknown): string => textOf(value, []);
+
+function textOf(value: unknown, path: Path): string {
   switch (typeof value) {
     case 'string':
-      return JSON.stringify(value);
+      return quoted(value);
     case 'number':
-      if (Number.isFinite(value)) return Object.is(value, -0) ? '0' : String(value);
+      if (Number.isFinite(value)) return String(value);
       break;
     case 'boolean':
       return String(value);
     case 'object': {
       if (value === null) return 'null';
-      if (Array.isArray(value))
-        return `[${value.map((item, i) => canonical(item ?? null, `${path}[${i}]`)).join(',')}]`;
+      if (Array.isArray(value)) return list(value, path);
       const prototype: unknown = Object.getPrototypeOf(value);
       if (prototype !== Object.prototype && prototype !== null) break;
       return record(value as { readonly [key: string]: unknown }, path);
     }
     default: // undefined, a function, a symbol, a bigint
   }
-  throw new NotPlain(`${path === '' ? 'it' : path} is ${kindOf(value)}, which is not plain data`);
+  const where = path.map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`)).join('');
+  throw new NotPlain(`${where === '' ? 'it' : where} is ${kindOf(value)}, which is not plain data`);
 }
 
-function record(value: { readonly [key: string]: unknown }, path: string): string {
-  const fields: string[] = [];
+/** Most texts are short names, for which `JSON.stringify` takes several times as long. */
+const quoted = (text: string): string => (/^[\w -]*$/.test(text) ? `"${text}"` : JSON.stringify(text));
+
+function textAt(key: string | number, value: unknown, path: Path): string {
+  path.push(key);
+  const text = textOf(value, path);
+  path.pop();
+  return text;
+}
+
+function list(items: readonly unknown[], path: Path): string {
+  let text = '';
+  for (let i = 0; i < items.length; i++) text += `${i === 0 ? '' : ','}${textAt(i, items[i] ?? null, path)}`;
+  return `[${text}]`;
+}
+
+function record(value: { readonly [key: string]: unknown }, path: Path): string {
+  let text = '';
   for (const key of Object.keys(value).sort()) {
     const field = value[key];
-    if (field !== undefined) fields.push(`${JSON.stringify(key)}:${canonical(field, `${path}.${key}`)}`);
+    if (field !== undefined) text += `${text === '' ? '' : ','}${quoted(key)}:${textAt(key, field, path)}`;
   }
-  return `{${fields.join(',')}}`;
+  return `{${text}}`;
 }
 
 function kindOf(value: unknown): string {

@@ -19,6 +19,9 @@ export class NumberedFold {
   readonly property: AnyProperty | undefined;
   private readonly numbers = new Interner();
   private readonly memo = new PairMap();
+  /** By the number of a list of facts: the number of what this fold sees of it. */
+  private readonly views: number[] = [];
+  private readonly viewNumbers = new Interner();
   // biome-ignore lint/suspicious/noExplicitAny: a fold takes the fact of its own kind and its own state
   private readonly on: { readonly [kind: string]: ((state: any, fact: any) => unknown) | undefined };
   private readonly name: string;
@@ -52,11 +55,19 @@ export class NumberedFold {
 
   /** The state after these observations, whose number is `facts`; or −2 − (index in `breaches`). */
   step(state: number, facts: number, observations: readonly Observation[], breaches: Breach[]): number {
-    const known = this.memo.get(state, facts);
+    const view = this.views[facts] ?? this.viewOf(facts, observations);
+    const known = this.memo.get(state, view);
     if (known !== ABSENT) return known;
     const next = this.compute(state, observations, breaches);
-    this.memo.set(state, facts, next);
+    this.memo.set(state, view, next);
     return next;
+  }
+
+  /** Lists that differ only in facts of other kinds get one number. The place of a fact counts, for `Breach.at`. */
+  private viewOf(facts: number, observations: readonly Observation[]): number {
+    const seen = observations.flatMap((it, at) => ('fact' in it && this.on[it.kind] !== undefined ? [at, it] : []));
+    this.views[facts] = this.viewNumbers.of(JSON.stringify(seen));
+    return this.views[facts];
   }
 
   private compute(state: number, observations: readonly Observation[], breaches: Breach[]): number {

@@ -13,7 +13,7 @@ import type { Events } from './event-numbers.ts';
 import { Hashes } from './hashes.ts';
 import { type Breach, guarded, NumberedFold } from './numbered-fold.ts';
 import type { Observation } from './observations.ts';
-import { ABSENT, Interner, IntList, PairMap } from './tables.ts';
+import { ABSENT, Interner, IntList, PairMap, TupleInterner } from './tables.ts';
 
 /** In place of a fold's state: the property broke on the way. */
 const BROKEN = -1;
@@ -41,10 +41,8 @@ export class Observers {
   private readonly model: Model;
   private readonly events: Events;
   private readonly folds: readonly NumberedFold[];
-  private readonly numbers = new Interner();
-  /** By number, `stride` entries each: the application's state, then each fold's. */
-  private readonly parts = new IntList();
-  private readonly stride: number;
+  /** The application's state, then each fold's. */
+  private readonly parts: TupleInterner;
   private readonly memo = new PairMap();
   private readonly application: Application;
   private readonly factNumbers = new Interner();
@@ -69,7 +67,7 @@ export class Observers {
         return new NumberedFold(fold, undefined, `prunes[${i}]`, flagsOf);
       }),
     ];
-    this.stride = 1 + this.folds.length;
+    this.parts = new TupleInterner(1 + this.folds.length);
     this.factNumbers.of('');
     const kinds = [...model.properties, ...prunes].flatMap((fold) => Object.keys(fold.on) as FactKind[]);
     this.wants = new Set(model.environment?.onOutput === undefined ? kinds : [...kinds, 'output']);
@@ -170,11 +168,10 @@ export class Observers {
 
   private computed(observers: number, facts: number): number {
     const observations = this.factLists[facts] as readonly Observation[]; // a known number
-    const from = observers * this.stride;
-    const parts = [this.application.step(this.parts.data[from] as number, facts, observations)];
+    const parts = [this.application.step(this.parts.item(observers, 0), facts, observations)];
     const breaches: Breach[] = [];
-    for (const [i, fold] of this.folds.entries()) {
-      const before = this.partOf(observers, i);
+    for (const fold of this.folds) {
+      const before = this.parts.item(observers, parts.length);
       const next = before === BROKEN ? BROKEN : fold.step(before, facts, observations, this.breaches);
       if (next < BROKEN) breaches.push(this.breaches[-2 - next] as Breach); // a result of `step`
       parts.push(Math.max(next, BROKEN));
@@ -187,28 +184,31 @@ export class Observers {
   }
 
   private number(parts: readonly number[]): number {
-    return this.numbers.of(parts.join(), () => {
-      for (const part of parts) this.parts.push(part);
-      this.hashes.add();
-      let flags = 0;
-      for (const [i, fold] of this.folds.entries()) flags |= fold.flags[parts[1 + i] as number] ?? 0;
-      const left = parts.slice(1, 1 + this.properties.length).filter((part) => part !== BROKEN).length;
-      if (left < this.properties.length) flags |= left === 0 ? AFTER_BREACH | PRUNED : AFTER_BREACH;
-      this.flags.push(flags);
+    const number = this.parts.of(parts);
+    if (number < this.flags.length) return number;
+    this.hashes.add();
+    let [flags, broken] = [0, 0];
+    this.folds.forEach((fold, i) => {
+      const part = this.partOf(number, i);
+      if (part === BROKEN) broken++;
+      else flags |= fold.flags[part] as number; // a state of this fold
     });
+    if (broken > 0) flags |= broken >= this.properties.length ? AFTER_BREACH | PRUNED : AFTER_BREACH;
+    this.flags.push(flags);
+    return number;
   }
 
   private applicationAt(observers: number): ApplicationState {
-    return this.application.at(this.parts.data[observers * this.stride] as number); // known numbers
+    return this.application.at(this.parts.item(observers, 0));
   }
 
   /** The number of a fold's state, or `BROKEN`. */
   private partOf(observers: number, fold: number): number {
-    return this.parts.data[observers * this.stride + 1 + fold] as number; // a known number
+    return this.parts.item(observers, 1 + fold);
   }
 
   private foldState(observers: number, fold: number): Json {
-    return valueIn((this.folds[fold] as NumberedFold).texts[this.partOf(observers, fold)] as string); // as above
+    return valueIn((this.folds[fold] as NumberedFold).texts[this.partOf(observers, fold)] as string); // a known number
   }
 }
 

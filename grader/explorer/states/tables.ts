@@ -43,6 +43,38 @@ export class IntList {
   }
 }
 
+/** List of numbers → number, from 0, in the order in which the lists first appear. All lists have one length. */
+export class TupleInterner {
+  private readonly length: number;
+  private readonly items = new IntList();
+  /** By hash, and by place among the lists that have this hash. */
+  private readonly numbers = new PairMap();
+
+  constructor(length: number) {
+    this.length = length;
+  }
+
+  item(tuple: number, index: number): number {
+    return this.items.data[tuple * this.length + index] as number; // a result of `of`
+  }
+
+  of(items: readonly number[]): number {
+    const hash = items.reduce(place, 1) >>> 1;
+    for (let nth = 0; ; nth++) {
+      const known = this.numbers.get(hash, nth);
+      if (known === ABSENT) return this.add(items, hash, nth);
+      if (items.every((item, index) => item === this.item(known, index))) return known;
+    }
+  }
+
+  private add(items: readonly number[], hash: number, nth: number): number {
+    const tuple = this.items.length / this.length;
+    for (const item of items) this.items.push(item);
+    this.numbers.set(hash, nth, tuple);
+    return tuple;
+  }
+}
+
 /** What `PairMap.get` returns for an unknown pair. */
 export const ABSENT = -0x80000000;
 
