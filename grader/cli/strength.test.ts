@@ -31,7 +31,7 @@ test('a sound lab: the page, the line in the README, exit 0; the second run prin
   expect(first.printed).toBe(`Lab 03-tiny
   2 right programs (the solution, the alternatives) on 1,000 seeds per storm
   2 known-wrong variants, caught: 2 always
-  points that they lose in rules which they keep: 10 in the median, 10 at most
+  points that they lose in rules which they keep: 5 in the median, 5 at most
   11 mutants: 9 killed, 0 survive, 1 explained, 1 do not compile, 0 in notes
   mutation score 100 %
 

@@ -8,7 +8,7 @@ import type { Mutant } from './mutants.ts';
 import type { Programs } from './programs.ts';
 import { type Judged, keyOf, killersOf, type Result, type Results, survives } from './results.ts';
 import { smallestSet, type TestSet } from './smallest-set.ts';
-import { type JudgedVariant, judgedVariant, surenessFaults } from './variant-figures.ts';
+import { collateralFaults, type JudgedVariant, judgedVariant, surenessFaults } from './variant-figures.ts';
 
 /** The lowest score that is good enough, in per cent. It counts the mutants that are neither explained nor ignored. */
 export const scoreMin = 95;
@@ -93,6 +93,7 @@ export function figuresOf(programs: Programs, results: Results, seedsAsked: numb
     faults: [
       ...passing.flatMap(passingFaults),
       ...variants.flatMap(variantFaults),
+      ...collateralFaults(variants),
       ...slips.survivors.map(
         (id) => `The slip ${id} survives every test. Is it right in that design? Then say why in equivalents.diff.`,
       ),

@@ -19,7 +19,7 @@ export const entry = (head: string, find: string, put: string, description = '')
 /** Two variants that the tests catch. */
 export const variantEntries =
   entry('no-lower-bound breaks safe in safe-law ()', 'a > 1 &&', '') +
-  entry('nine-too breaks safe in live-law ()', '< 9', '<= 9');
+  entry('nine-too breaks live in live-law ()', '< 9', '<= 9');
 
 /** `f` says whether a number lies in 2 … 8. No test asks about 1. */
 export const strengthLab = (changes: Files = {}): Files =>

@@ -21,7 +21,7 @@ import {
   withRow,
 } from './index.ts';
 import { resultOf } from './results.ts';
-import { judgedVariant, surenessFaults } from './variant-figures.ts';
+import { collateralFaults, judgedVariant, surenessFaults } from './variant-figures.ts';
 
 const never = new AbortController().signal;
 
@@ -108,6 +108,12 @@ test('a variant is caught surely, or by luck, and what else it costs needs a rea
   expect(surenessFaults(judged(7, 500))).toEqual([
     'The variant x costs 16 points in rules other than safe, and solutions/ gives no reason ("Also costs other points: …").',
   ]);
+});
+
+test('a lab is at fault if most of its variants cost more than 5 points in other rules', () => {
+  const faults = (...points: number[]) => collateralFaults(points.map((collateral) => ({ collateral })));
+  expect(faults(40, 0, 5)).toEqual([]);
+  expect(faults(6, 0, 6)).toEqual([expect.stringContaining('a variant costs 6 points')]);
 });
 
 test('an exploration that is too large for a right program costs nothing; a rule that it breaks does', async () => {

@@ -9,6 +9,8 @@ import { type Judged, killersOf } from './results.ts';
 const failingMin = 7;
 /** Points that a variant may cost in other rules without a written reason. */
 const collateralMax = 15;
+/** The same for the median of a lab's variants, which no reason excuses. */
+const medianMax = 5;
 
 export interface JudgedVariant extends Judged {
   readonly variant: Variant;
@@ -51,6 +53,13 @@ export function surenessFaults({ label, variant, failing, collateral }: JudgedVa
     ...(failing !== null && failing < failingMin ? [lucky] : []),
     ...(collateral > collateralMax && variant.alsoCosts === undefined ? [costly] : []),
   ];
+}
+
+/** A sentence if a typical mistake of the lab costs too much in other rules. */
+export function collateralFaults(variants: readonly Pick<JudgedVariant, 'collateral'>[]): string[] {
+  const points = median(variants.map(({ collateral }) => collateral));
+  const costly = `In the median a variant costs ${points} points in other rules than its own, and ${medianMax} are allowed. Do two rules judge the same thing, or does a test of one rule need another to hold?`;
+  return points > medianMax ? [costly] : [];
 }
 
 export function collateralText(variants: readonly JudgedVariant[]): string {
