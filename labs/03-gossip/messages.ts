@@ -104,7 +104,7 @@ export type AntiEntropyStatus = Static<typeof AntiEntropyStatus>;
 export const RumourStatus = record({ items: Count, hot: Type.Array(Name) });
 export type RumourStatus = Static<typeof RumourStatus>;
 
-/** `certificates`: how many are active here. `dormant`: how many this site keeps as a retention site. */
+/** `certificates`: how many are active here. `dormant`: how many this site keeps after τ₁, as a retention site. */
 export const CertificateStatus = record({ items: Count, sum: Type.String(), certificates: Count, dormant: Count });
 export type CertificateStatus = Static<typeof CertificateStatus>;
 

@@ -84,7 +84,9 @@ const lostContents = scenario({
       ...gossip.askAll(290, two, ['x', 'y']),
     ],
   ),
-  script: [],
+  script: [
+    steps.given(steps.sent({ type: 'contents' }), 110, 'In three exchanges no site sent contents, so none were lost.'),
+  ],
 });
 
 const antiEntropyStorm = gossip.exchangeStorm({

@@ -94,7 +94,7 @@ const reinstated = scenario({
   world: {
     ...gossip.calm(
       three,
-      { ...options, retention: 3 },
+      { ...options, tau2: 4000, retention: 3 }, // a certificate that never awakens lasts to the end, too
       {
         faults: [
           { kind: 'crash', node: 'n10', at: 790, restartAfter: 1810 },
@@ -114,7 +114,7 @@ const reinstated = scenario({
         ...attempts(30, 36, 'n10', 'n10'),
         ...attempts(820, 36, 'n1', 'n1'),
         ...attempts(2650, 36, 'n10', 'n10'),
-        ...attempts(3450, 36, 'n1', 'n1', 'n2'),
+        ...attempts(3450, 36, 'n2', 'n1', 'n2'),
       ],
     ),
   },
@@ -137,21 +137,32 @@ const retentionSite = scenario({
   script: [hasCopy('n10', null, 600), hasCopy('n1', null, 600)],
 });
 
-/** No retention sites: what is over is over, and an obsolete item is taken as any other. */
-const forgotten = scenario({
-  id: 'forgotten',
-  title: 'two sites, no retention sites; an item is deleted while one is down, and comes back with it when τ₁ is over',
+/** A site that may draw one retention site twice gets through twelve deletions once in 4,096 times. */
+const bothRetain = scenario({
+  id: 'two-retention-sites',
+  title: 'two sites, r = 2, twelve deletions: which retention sites do the certificates name?',
+  properties: [gossip.certificatesAreSent],
+  ownRule: gossip.staysDeleted,
+  world: gossip.calm(
+    two,
+    options,
+    { requests: Array.from({ length: 12 }, (_, i) => gossip.deletion(10 + i, 'n2', `k${i + 1}`)), until: 200 },
+    cycles(50, 1, 'n2', 'n10'),
+  ),
+  script: [],
+});
+
+const justDeleted = scenario({
+  id: 'just-deleted',
+  title: 'a site deletes one of its two items: what does its status count?',
   properties: [],
-  ownRule: gossip.certificatesExpire,
-  world: gossip.calm(two, { ...options, retention: 0 }, { until: 1300 }),
+  ownRule: gossip.staysDeleted,
+  world: gossip.calm(two, { ...options, retention: 0 }, { until: 200 }),
   script: [
     gossip.ask(gossip.update(0, 'n2', 'y', 'v2')),
+    gossip.storesItsOwn('n2', 'v2'),
     gossip.ask(gossip.update(0, 'n2', 'x', 'v1')),
     gossip.storesItsOwn('n2', 'v1'),
-    gossip.ask(gossip.cycle(0, 'n2', 1)),
-    hasCopy('n10', 'v1', 100),
-    steps.wait(20),
-    steps.crash('n10'),
     gossip.ask(gossip.deletion(0, 'n2', 'x')),
     steps.expect(
       steps.status('n2', (status) => {
@@ -161,6 +172,24 @@ const forgotten = scenario({
       50,
       'n2 had x and y, and has just deleted x: one item, one active certificate, no dormant one.',
     ),
+  ],
+});
+
+/** No retention sites: what is over is over, and an obsolete item is taken as any other. */
+const forgotten = scenario({
+  id: 'forgotten',
+  title: 'two sites, no retention sites; an item is deleted while one is down, and comes back with it when τ₁ is over',
+  properties: [],
+  ownRule: gossip.certificatesExpire,
+  world: gossip.calm(two, { ...options, retention: 0 }, { until: 1300 }),
+  script: [
+    gossip.ask(gossip.update(0, 'n2', 'x', 'v1')),
+    gossip.storesItsOwn('n2', 'v1'),
+    gossip.ask(gossip.cycle(0, 'n2', 1)),
+    hasCopy('n10', 'v1', 100),
+    steps.wait(20),
+    steps.crash('n10'),
+    gossip.ask(gossip.deletion(0, 'n2', 'x')),
     steps.wait(gossip.lifetimes.tau1 + 200),
     steps.restart('n10'),
     steps.wait(20),
@@ -238,6 +267,7 @@ const whileBusy = scenario({
 });
 
 export const certificateTests = [
+  justDeleted,
   gossip.whileAway(440),
   crossed,
   obsoleteCopy,
@@ -247,5 +277,6 @@ export const certificateTests = [
   whileBusy,
   forgotten,
   retentionSite,
+  bothRetain,
   gossip.certificateStorm('certificate-storm', [5, 8], 30),
 ];

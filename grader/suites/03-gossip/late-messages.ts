@@ -148,7 +148,7 @@ const lateStorm = storm({
   id: 'late-storm',
   title:
     'updates, deletions and crashes for many times τ₁; copies of messages come when certificates are dormant or gone',
-  properties: [gossip.certificatesAreKept, gossip.stampsRise],
+  properties: [gossip.certificatesAreKept, gossip.nothingInvented, gossip.stampsRise],
   seeds: 30,
   world(draw) {
     const nodes = draw.chance('three') < 0.3 ? [...two, 'n1'] : two;

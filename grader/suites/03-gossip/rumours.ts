@@ -67,25 +67,14 @@ const newerRumour = scenario({
 const knownForLong = scenario({
   id: 'known-for-long',
   title: 'anti-entropy brings an update; some cycles later comes its rumour',
-  properties: [],
-  ownRule: gossip.neededBeforeTheCycle,
+  properties: [gossip.notNeededLater],
+  ownRule: gossip.everywhereInTheEnd,
   world: pair({
-    options: { antiEntropy: 1 },
+    options: gossip.table1(5, { antiEntropy: 1 }),
     filters: [{ from: 'a', type: 'rumours', nth: [1, 2, 3, 4], then: { kind: 'drop' } }],
     requests: [gossip.update(1, 'a', 'x', 'v1')],
   }),
-  script: [
-    steps.given(gossip.stores('b', 'v1'), 350, 'Anti-entropy did not bring x = v1 to b in three cycles.'),
-    steps.expect(
-      steps.sent({
-        from: 'b',
-        type: 'feedback',
-        where: (message) => (message as { entries: readonly { needed: boolean }[] }).entries[0]?.needed === false,
-      }),
-      600,
-      'b has had x = v1 for some cycles. Then a told it, and b did not answer that this was not needed.',
-    ),
-  ],
+  script: [steps.expect(gossip.stores('b', 'v1'), 350, 'Anti-entropy did not bring x = v1 to b in three cycles.')],
 });
 
 /** Three cycles lie between two exchanges; what the first one brings is lost, too. */

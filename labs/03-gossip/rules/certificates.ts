@@ -25,8 +25,8 @@ interface Lives extends Lifetimes {
   readonly deleted: { [key: string]: { readonly at: number; stamp?: Stamp } };
   /** By key: when it was deleted, and when an obsolete item came to a site, ms; only those that may still be sent. */
   readonly moments: { [key: string]: readonly number[] };
-  /** Keys that were ever given a value. */
-  readonly updated: { [key: string]: true };
+  /** Some site has counted an active certificate. */
+  wasActive: boolean;
   /** Dormant certificates of all sites, as observed at this moment. */
   moment: number;
   dormant: number;
@@ -57,7 +57,7 @@ export const certificatesExpire = property<Lives>({
     'Certificates are never discarded; or dormant ones travel like active ones, so that others take them up again; or sites that are not retention sites keep them; or a certificate awakens when another certificate comes: only an item may awaken it.',
   lecture: 'dormant-certificates',
   kind: 'always',
-  goal: 'after τ₁ some site keeps a dormant certificate, if it has retention sites',
+  goal: 'a site has an active certificate, and τ₁ passes',
   exercised: ({ exercised }) => exercised,
   initial: ({ nodes, options }) => ({
     ...(options[nodes[0] ?? ''] as Lifetimes), // the same at all sites
@@ -67,7 +67,7 @@ export const certificatesExpire = property<Lives>({
     deletions: 0,
     deleted: table(),
     moments: table(),
-    updated: table(),
+    wasActive: false,
     moment: -1,
     dormant: 0,
     exercised: false,
@@ -75,7 +75,6 @@ export const certificatesExpire = property<Lives>({
   on: {
     request(state, fact) {
       const request = fact.request as CertificateRequest;
-      if (request.type === 'update') state.updated[request.key] = true;
       if (request.type !== 'delete') return state;
       state.deletions++;
       state.activated = Math.max(state.activated, fact.at / 1000);
@@ -105,22 +104,23 @@ export const certificatesExpire = property<Lives>({
         if (now > activated + tau1 + grace)
           return new Violation(`${because}; now it is ${Math.floor(now)} ms, and τ₁ is ${tau1} ms.`, state.ref, ref);
         if ((state.moments[key] ?? []).some((it) => Math.abs(it - activated) <= grace)) continue;
-        const nothing = `at that time no site was asked to delete ${key}, and no item ${key} reached any site`;
+        const nothing = `at that time no site was asked to delete ${key}, and no older item ${key} reached a site after τ₁`;
         return new Violation(`${because}: ${nothing}.`, state.ref, ref);
       }
       return state;
     },
+    status(state, { after }) {
+      state.wasActive ||= (after as CertificateStatus).certificates > 0;
+      return state;
+    },
     observe(state, { node, status, at, ref }) {
-      const { items, certificates, dormant } = status as CertificateStatus;
+      const { certificates, dormant } = status as CertificateStatus;
       const { tau1, tau2, retention } = state;
-      const keys = Object.keys(state.updated).length;
       const age = at / 1000 - state.activated - grace;
       state.dormant = dormant + (state.moment === at ? state.dormant : 0);
       state.moment = at;
-      if (state.dormant > 0 || (retention === 0 && state.deletions > 0 && age > tau1)) state.exercised = true;
+      state.exercised ||= state.wasActive && age > tau1;
       const [because] = [
-        items > keys &&
-          `${node}'s status says items: ${items}, but ${keys} keys were ever given a value: certificates are not items.`,
         age > tau1 &&
           certificates > 0 &&
           `${node} still has ${certificates} active death certificates, although τ₁ (${tau1} ms) is over for all of them.`,

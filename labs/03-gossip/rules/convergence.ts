@@ -209,7 +209,7 @@ export const everywhereInTheEnd = ending('all', {
 
 export const staysDeleted = ending('deleted', {
   id: 'stays-deleted',
-  rule: 'An item that was deleted, and not updated since, is at no site in the end. Obsolete copies that come back within τ₁ do not stay; if a retention site is up, the same holds within τ₁ + τ₂. So a site keeps each certificate, with its latest activation, for its full time. A site outputs `updated` in the handler of a deletion; certificates are not items; sites with equal items and no active certificate have equal sums.',
+  rule: 'An item that was deleted, and not updated since, is at no site in the end. Obsolete copies that come back within τ₁ do not stay; if a retention site is up, the same holds within τ₁ + τ₂. So a certificate has r different retention sites, and a site keeps each certificate, with its latest activation, for its full time. A site outputs `updated` in the handler of a deletion; certificates are not items; sites with equal items and no active certificate have equal sums.',
   source: 'Demers et al. 1987, §2 and §2.1',
   cause:
     'A certificate is missing or forgotten too early; or a dormant one does not awaken when an obsolete copy comes, or a site refuses an awakened certificate because it already has one with the same stamp; or `get` answers with the stamp of a certificate.',

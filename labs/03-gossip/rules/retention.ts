@@ -15,7 +15,13 @@ interface Slot {
   /** It has no later activation. */
   latest: number;
   /** It has the certificate of that stamp, with this activation or a later one; `since` and `ref`: what showed this. */
-  sure: { readonly activated: number; readonly retains: boolean; readonly since: number; readonly ref: Ref } | null;
+  sure: {
+    readonly activated: number;
+    readonly retains: boolean;
+    readonly since: number;
+    readonly ref: Ref;
+    readonly awakened?: true;
+  } | null;
 }
 
 interface Retention extends Lifetimes {
@@ -53,12 +59,19 @@ function maybeAwakens(state: Retention, slot: Slot, now: number, ref: Ref): void
   const sure = kept(state, slot, now);
   if (sure !== null) state.exercised = true;
   if (sure !== null && isActive(state, sure.activated, now)) return;
-  if (sure !== null && now > slot.latest + state.tau1 + grace) slot.sure = { ...sure, activated: now, since: now, ref };
+  if (sure !== null && now > slot.latest + state.tau1 + grace)
+    slot.sure = { ...sure, activated: now, since: now, ref, awakened: true };
   slot.latest = now;
 }
 
 const had = (node: NodeId, key: string, { activated }: NonNullable<Slot['sure']>): string =>
   `${node} should have a death certificate of ${key}, activated at ${Math.floor(activated)} ms`;
+
+function tooFewSites({ nodes, retention }: Retention, node: NodeId, { key, sites = [] }: Entry): string | undefined {
+  const wanted = Math.min(retention, nodes.length);
+  if (nodes.filter((it) => sites.includes(it)).length >= wanted) return undefined;
+  return `${node} sends a death certificate of ${key} with the retention sites [${sites.join(', ')}]; r is ${retention}, so it needs ${wanted} of the ${nodes.length} sites.`;
+}
 
 export const certificatesAreKept = property<Retention>({
   id: staysDeleted.id,
@@ -66,7 +79,7 @@ export const certificatesAreKept = property<Retention>({
   source: staysDeleted.source,
   lecture: staysDeleted.lecture,
   cause:
-    'A certificate is forgotten too early; or its new activation timestamp is not put into `storage`; or it does not awaken; or a site keeps its own activation timestamp when the same certificate comes with a later one.',
+    'A certificate is forgotten too early; or one retention site is drawn twice; or its new activation timestamp is not put into `storage`; or it does not awaken; or a site keeps its own activation timestamp when the same certificate comes with a later one.',
   kind: 'always',
   goal: 'an obsolete item comes to a site that has its certificate',
   exercised: ({ exercised }) => exercised,
@@ -95,9 +108,14 @@ export const certificatesAreKept = property<Retention>({
       for (const sent of entriesOf(fact.message)) {
         sees(state, sent, fact);
         const { key, value, activated = 0 } = sent;
+        if (value !== null) continue;
+        const tooFew = tooFewSites(state, fact.node, sent);
+        if (tooFew !== undefined) return new Violation(tooFew, fact.ref, fact.ref);
         const sure = kept(state, slotOf(state, fact.node, key), now);
         // A site may answer a message first, and take in its entries then.
-        if (value !== null || sure === null || sure.since === now || activated >= sure.activated - grace) continue;
+        if (sure === null || sure.since === now || activated >= sure.activated - grace) continue;
+        // A certificate that was never dormant could not awaken: that mistake is for `certificates-expire`.
+        if (sure.awakened && now > activated + state.tau1 + grace) continue;
         const because = `${had(fact.node, key, sure)}, and sends one that was activated at ${Math.floor(activated)} ms.`;
         return new Violation(because, sure.ref, fact.ref);
       }
@@ -128,4 +146,12 @@ export const certificatesAreKept = property<Retention>({
       return state;
     },
   },
+});
+
+/** The same rule, for worlds without obsolete items. */
+export const certificatesAreSent = property<Retention>({
+  ...certificatesAreKept,
+  kind: 'always',
+  goal: 'a site sends an active certificate',
+  exercised: ({ slots }) => Object.values(slots).some((site) => Object.values(site).some(({ sure }) => sure !== null)),
 });

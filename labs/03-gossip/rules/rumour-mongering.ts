@@ -29,10 +29,17 @@ export const neededBeforeTheCycle = property<Rounds>({
   on: {
     output: stored,
     deliver(state, fact) {
-      const { arrived, cycle, known } = siteOf(state, fact);
+      const site = siteOf(state, fact);
+      const { arrived, cycle, known } = site;
+      if ((fact.message as RumourMessage).type === 'contents') site.exchanged = cycle;
       for (const entry of rumoursOf(fact.message)) {
         const mine = known[nameOf(entry)];
-        const needed = mine === undefined || mine.cycle === cycle;
+        const isNews = mine === undefined || mine.cycle === cycle;
+        // The handout leaves open what anti-entropy has just brought. A site's own update comes back within its cycle only
+        // if another site has told it too early.
+        const isOpen = mine?.cycle === cycle && (site.exchanged === cycle || entry.stamp.site === fact.node);
+        const needed = isOpen ? null : isNews;
+        state.wasKnown ||= !isNews;
         if (mine !== undefined && needed) state.exercised = true;
         const what = `${fact.from} ${nameOf(entry)}`;
         // In push-pull two sites may choose each other: then the rumour comes with both contacts, and one answer is
@@ -54,7 +61,7 @@ export const neededBeforeTheCycle = property<Rounds>({
         if (rumour === undefined || rumour.given === rumour.times)
           return new Violation(`${said}, but it had no such rumour from ${to} to answer.`, ref, ref);
         const had = rumour.needed ? 'did not have it' : 'had it';
-        if (rumour.needed !== answer.needed)
+        if (rumour.needed === !answer.needed)
           return new Violation(`${said}; it ${had} when this cycle began.`, rumour.ref, ref);
         rumour.given++;
       }
@@ -73,6 +80,14 @@ export const neededBeforeTheCycle = property<Rounds>({
       return state;
     },
   },
+});
+
+/** The same rule, for worlds of two sites. */
+export const notNeededLater = property<Rounds>({
+  ...neededBeforeTheCycle,
+  kind: 'always',
+  goal: 'a rumour comes to a site that had it before the cycle',
+  exercised: ({ wasKnown }) => wasKnown,
 });
 
 /** Push, at the end of a cycle: what is wrong with what the site told, and with its status. */

@@ -27,6 +27,8 @@ export interface Known {
 
 export interface SiteState {
   cycle: number;
+  /** The last cycle in which anti-entropy brought entries. */
+  exchanged?: number;
   /** The partner of this cycle. */
   partner: NodeId | null;
   /** The keys that its status calls hot; null before the first one. */
@@ -41,7 +43,8 @@ interface Arrived {
   readonly from: NodeId;
   readonly key: string;
   readonly ref: Ref;
-  readonly needed: boolean;
+  /** null: either answer is right. */
+  readonly needed: boolean | null;
   readonly times: number;
   given: number;
 }
@@ -51,6 +54,8 @@ export interface Rounds {
   readonly options: RumourOptions;
   readonly sites: { [node: NodeId]: SiteState };
   exercised: boolean;
+  /** A rumour has come to a site that had it before the cycle. */
+  wasKnown: boolean;
 }
 
 export const nameOf = ({ key, stamp }: Pick<Entry, 'key' | 'stamp'>): string => `${key} ${stamp.time} ${stamp.site}`;
@@ -80,6 +85,7 @@ export const rounds = {
       nodes.map((node) => [node, { cycle: 0, partner: null, hot: null, known: {}, arrived: {} }]),
     ),
     exercised: false,
+    wasKnown: false,
   }),
 } as const;
 
@@ -106,7 +112,7 @@ export function stored(state: Rounds, fact: Facts['output']): Rounds {
 
 export function answered(state: Rounds, fact: Facts['deliver']): Rounds {
   const message = fact.message as RumourMessage;
-  for (const answer of message.type === 'feedback' ? message.entries : []) {
+  for (const answer of message.type === 'feedback' && state.options.lose.feedback ? message.entries : []) {
     const known = siteOf(state, fact).known[nameOf(answer)];
     if (known === undefined) continue;
     known.unnecessary = answer.needed ? 0 : known.unnecessary + 1;
