@@ -144,7 +144,8 @@ export function wantedTests({ part, test, tests, first = [] }: LabJob, suite: Su
 function seedsFor(job: LabJob, test: Test): readonly number[] {
   if (job.seed !== undefined) return [job.seed];
   const count = test.kind === 'storm' ? (job.seeds ?? runsOf(test)) : runsOf(test);
-  const { official } = job;
+  // A scenario has one run. Its seed still orders what happens at one instant, and must not decide by the student's name.
+  const official = test.kind === 'scenario' ? undefined : job.official;
   return Array.from({ length: count }, (_, place) =>
     official === undefined ? place + 1 : officialSeed(official, job.manifest.id, test.id, place),
   );

@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { readProgram } from '../../course/catalogue.ts';
+import { gradeLocally } from '../workers/grade-locally.ts';
 import { officialKeyOf, officialSeed } from './official.ts';
 
 const seed = (key: string, student: string) => officialSeed(officialKeyOf(key, student), '01', 'storm', 0);
@@ -26,4 +28,17 @@ test.each([
   ['secret', 'zo\ufffd', '(U+FFFD)'],
 ])('%j for %j is refused', (key, student, words) => {
   expect(() => officialKeyOf(key, student)).toThrow(words);
+});
+
+// With a seed for each student, about half of the names got the other verdict.
+test.each([
+  ['01-lamport-clock', 'request-in-flight', 'alternative', 'first-of-all', 'passed'],
+  ['02-two-phase-commit', 'late-copy', 'variant', 'forgets-outcomes', 'violated'],
+] as const)('%s: the scenario %s says the same under every name', async (lab, test, kind, id, verdict) => {
+  const program = readProgram(lab, { kind, id });
+  for (const student of ['ada', 'bob', 'cy', 'dee', 'eve', 'fay']) {
+    const official = officialKeyOf('secret', student);
+    const outcome = await gradeLocally({ lab, program, test, official });
+    expect(outcome).toMatchObject({ report: { tests: [{ verdict }] } });
+  }
 });

@@ -14,7 +14,10 @@ import { reportOf } from '../lab/lab-report.ts';
 import { LocalAnswerer } from './answerer.ts';
 
 export async function gradeLocally(
-  request: Pick<GradeRequest, 'lab' | 'program' | 'part' | 'test' | 'seed' | 'choices' | 'seeds' | 'states' | 'runs'>,
+  request: Pick<
+    GradeRequest,
+    'lab' | 'program' | 'part' | 'test' | 'seed' | 'choices' | 'seeds' | 'states' | 'runs' | 'official'
+  >,
   build: { readonly counted?: boolean } = {},
 ): Promise<GradeOutcome> {
   const manifest = loadManifest(request.lab);
@@ -46,6 +49,7 @@ export async function gradeLocally(
     seeds: request.seeds,
     states: request.states,
     runs: request.runs,
+    official: request.official,
     ...rejected,
   };
   let place = 0;

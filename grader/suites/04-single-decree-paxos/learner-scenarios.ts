@@ -113,6 +113,7 @@ export const learnerScenarios: readonly Test[] = [
     world: calm({ scripted: 2, played: 'acceptors', acceptors: ['a1', 'a11', 'a2', 'a3', 'a4'], learners: 1 }, 1000),
     script: [
       ...tell(['a1'], 11, 'y'),
+      wait(DELTA),
       ...tell(['a2', 'a3'], 1, 'x'),
       never(learns('l1'), soon, 'l1 learned x, which two of five acceptors have accepted: that is no majority.'),
       ...tell(['a4'], 1, 'x'),

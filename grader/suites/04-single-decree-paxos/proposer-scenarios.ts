@@ -235,7 +235,7 @@ export const proposerScenarios: readonly Test[] = [
         'a1 and a2 have promised and reported nothing; p1 was asked to propose x, and no acceptor ever accepted it.',
       ),
       release({ type: 'promise' }),
-      wait(5 * DELTA), // by then p1 may have sent its accepts again
+      wait(30 * DELTA), // by then p1 has tried again, however long its pause is
       releaseAll,
       wait(3 * DELTA),
       ask('p2', propose('z')),
