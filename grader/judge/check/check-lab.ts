@@ -1,12 +1,16 @@
 /** The course checks itself: the skeleton fails as it should, the solution passes, and each variant is caught by the test it names. */
+
+import { fromBase64 } from '../../base/base64.ts';
 import { loadDomain, loadSuite, loadVariants, type ProgramSource, readProgram } from '../../course/catalogue.ts';
 import { coverageOf } from '../../course/domain.ts';
-import { worldOf } from '../../course/make-world.ts';
+import { type Run, type WorldTest, worldOf } from '../../course/make-world.ts';
 import { allTests, type Suite, type Test } from '../../course/suite.ts';
+import { decodeTranscript } from '../../trace/transcript.ts';
 import type { GradeRequest, Judge, Limits } from '../api.ts';
 import { affectedParts } from '../lab/affected.ts';
 import { runsOf } from '../lab/judge-tests.ts';
 import type { GradeReport, TestResult } from '../report.ts';
+import { accused, type RightPrograms, rightPrograms } from '../runs/right-programs.ts';
 import { lintLab } from './lint-lab.ts';
 
 export interface CheckLine {
@@ -53,7 +57,7 @@ export async function checkLab(judge: Judge, lab: string, options: CheckOptions)
   const grade = async (
     source: ProgramSource,
     seeds: number | undefined,
-    more: Pick<GradeRequest, 'test' | 'part' | 'states' | 'runs'> = {},
+    more: Pick<GradeRequest, 'test' | 'part' | 'states' | 'runs' | 'verdictsOnly'> = {},
   ): Promise<GradeReport | string> => {
     const outcome = await judge.grade({
       lab,
@@ -77,7 +81,10 @@ export async function checkLab(judge: Judge, lab: string, options: CheckOptions)
   };
 
   const [suite, promises] = [await loadSuite(lab), await loadDomain(lab)];
-  for (const { part, name, seen, missing } of promises === undefined ? [] : coverageOf(promises, worldsOf(suite)))
+  const coverage = coverageOf(promises ?? {}, worldsOf(suite));
+  for (const name of Object.keys(promises ?? {}))
+    if (!coverage.some((it) => it.name === name)) say(false, `${name}: the handout promises it, and no world has it`);
+  for (const { part, name, seen, missing } of coverage)
     say(
       missing.length === 0,
       `part ${part}, ${name}: ${seen}${missing.length === 0 ? '' : `; never seen: ${missing.join('; ')}`}`,
@@ -112,20 +119,36 @@ export async function checkLab(judge: Judge, lab: string, options: CheckOptions)
     typeof skeleton !== 'string' && failsFriendly(skeleton),
     `skeleton: ${typeof skeleton === 'string' ? skeleton : `${pointsOf(skeleton)}, ${skeleton.tests.filter((it) => it.verdict === 'todo').length} of ${skeleton.tests.length} tests name the next step`}`,
   );
+  let right: RightPrograms | undefined;
   for (const variant of variants.filter(({ caughtBy }) => triedBy.has(caughtBy))) {
     const { id, caughtBy: test, breaks } = variant;
     const isCaught = (it: GradeReport | string) => typeof it !== 'string' && catches(it, test, breaks);
     const goesOn = (it: GradeReport | string) =>
       typeof it !== 'string' && it.tests.some(({ explored }) => explored?.exhausted === false);
-    let report = await grade({ kind: 'variant', id }, few, { test, states: FIRST_STATES });
-    if (!isCaught(report) && goesOn(report)) report = await grade({ kind: 'variant', id }, few, { test });
+    let report = await grade({ kind: 'variant', id }, few, { test, verdictsOnly: false, states: FIRST_STATES });
+    if (!isCaught(report) && goesOn(report))
+      report = await grade({ kind: 'variant', id }, few, { test, verdictsOnly: false });
     const caught = isCaught(report);
     say(
       caught,
       `variant ${variant.id}: ${caught ? `caught by ${variant.caughtBy} (${variant.breaks})` : `NOT caught by ${variant.caughtBy} (${variant.breaks})${typeof report === 'string' ? `: ${report}` : verdictsOf(report)}`}`,
     );
+    const shrunk = typeof report === 'string' ? undefined : shrunkRunOf(report, suite);
+    if (shrunk === undefined) continue;
+    right ??= await rightPrograms(lab);
+    for (const accusation of accused(right, shrunk.test, shrunk.run))
+      say(false, `variant ${id}: its shrunk run of ${test} also accuses the right ${accusation}`);
   }
   return good;
+}
+
+/** The run that the report of one test shows, if shrinking has changed it. */
+function shrunkRunOf({ tests: [result] }: GradeReport, suite: Suite): { test: WorldTest; run: Run } | undefined {
+  const test = allTests(suite).find(({ id }) => id === result?.id);
+  const bytes = result?.failure?.shrunk && fromBase64(result.failure.transcript?.base64 ?? '');
+  if (!bytes || test === undefined || test.kind === 'law') return undefined;
+  const decoded = decodeTranscript(bytes);
+  return decoded.kind === 'transcript' ? { test, run: decoded.transcript } : undefined;
 }
 
 /** Each world that a student's grading plays. */

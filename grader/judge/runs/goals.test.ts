@@ -7,7 +7,7 @@ import { labFolders, loadManifest, loadSuite } from '../../course/catalogue.ts';
 import { partOf } from '../../course/rules-of.ts';
 import { allTests } from '../../course/suite.ts';
 import { runsOf } from '../lab/judge-tests.ts';
-import { rightPrograms } from './right-programs.fixture.ts';
+import { rightPrograms } from './right-programs.ts';
 
 /** With seven runs expected to reach a goal, at most one grading in a thousand has none. */
 const REACHING_MIN = 7;

@@ -13,7 +13,7 @@ import { catches } from '../check/check-lab.ts';
 import type { Failure } from '../report.ts';
 import { gradeLocally } from '../workers/grade-locally.ts';
 import { replayTranscript } from './replay.ts';
-import { accused, type RightPrograms, rightPrograms } from './right-programs.fixture.ts';
+import { accused, type RightPrograms, rightPrograms } from './right-programs.ts';
 import { EVENTS_AIM, REPLAYS_MAX } from './shrink-failure.ts';
 
 /** Enough for every storm to catch its variants, and for most explorations. */
@@ -28,6 +28,7 @@ const LONG: { readonly [test: string]: number } = {
   duels: 450,
   'partition-storm': 45,
   'never-at-rest': 220,
+  'never-at-rest three-delays-put-off': 258, // a shorter timer takes more work to put off
   'never-quiet': 322,
   'four-sites': 50,
   'long-silence': 145,
@@ -100,7 +101,7 @@ function brokenPromises(events: readonly TraceEvent[]): string[] {
 describe.each(cases)('$lab, variant $id', ({ lab, id, breaks, one }) => {
   test(`${one.id} shows a short run, which replays`, async () => {
     const failure = await shown(lab, id, breaks, one.id);
-    const most = LONG[one.id] ?? (failure.shrunk === null ? WHOLE_MAX : EVENTS_AIM);
+    const most = LONG[`${one.id} ${id}`] ?? LONG[one.id] ?? (failure.shrunk === null ? WHOLE_MAX : EVENTS_AIM);
     expect(failure.events.length).toBeLessThanOrEqual(most);
     if (failure.shrunk !== null) {
       expect(failure.shrunk.replays).toBeLessThanOrEqual(REPLAYS_MAX);

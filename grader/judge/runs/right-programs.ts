@@ -1,5 +1,12 @@
 /** The right programs of a lab, each built once. A run that is shown to a student must accuse none of them. */
-import { loadManifest, loadSuite, loadVariants, type ProgramSource, readProgram } from '../../course/catalogue.ts';
+import {
+  CourseError,
+  loadManifest,
+  loadSuite,
+  loadVariants,
+  type ProgramSource,
+  readProgram,
+} from '../../course/catalogue.ts';
 import { boundsOf, hostOf, type Run, type WorldTest } from '../../course/make-world.ts';
 import { loadPlain } from '../../sandbox/guest/load.ts';
 import { whereIn } from '../../sandbox/guest/where.ts';
@@ -28,7 +35,7 @@ export async function rightPrograms(lab: string): Promise<RightPrograms> {
   const load = async (source: ProgramSource, changed: readonly string[]) => {
     const { label, files } = readProgram(lab, source);
     const built = await buildProgram({ files, entries, cache });
-    if (built.kind === 'rejected') throw new Error(`${label} does not build`);
+    if (built.kind === 'rejected') throw new CourseError(`The ${label} of lab ${lab} does not build.`);
     const start = loadPlain(built.program.code, built.program.stateless);
     return { label, files, changed, start, where: whereIn(built.program) };
   };
