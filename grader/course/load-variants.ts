@@ -17,13 +17,13 @@ export interface Variants {
 
 export function loadVariants(lab: string, root: string = projectRoot): Variants {
   const { parts, handIn } = loadManifest(lab, root);
-  const variantHead = /^(\S+) breaks (\S+) in (\S+) \((.*)\)$/;
+  const variantHead = /^(\S+)(?: of (\S+))? breaks (\S+) in (\S+) \((.*)\)$/;
   return {
     variants: load(lab, root, 'variants', variantHead, (words, { description, edits }, fault) => {
-      const [id = '', breaks = '', caughtBy = '', source = ''] = words;
+      const [id = '', of, breaks = '', caughtBy = '', source = ''] = words;
       const [title = '', alsoCosts] = description.split(/ ?Also costs other points: /);
       if (edits.length === 0) fault('changes nothing: it is the solution.');
-      return { id, title, source, caughtBy, breaks, alsoCosts, edits };
+      return { id, title, source, caughtBy, breaks, alsoCosts, of, edits };
     }),
     alternatives: load(
       lab,

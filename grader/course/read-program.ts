@@ -163,10 +163,11 @@ function readAlternative(manifest: Manifest, id: string, root: string): Map<stri
 }
 
 function readVariant(manifest: Manifest, id: string, root: string): Map<string, string> {
-  const files = readSolution(manifest, root);
+  assertSolutions(manifest.id, root);
   const { variants: known } = loadVariants(manifest.id, root);
   const variant = known.find((one) => one.id === id);
   if (variant === undefined) throw unknown('variant', id, manifest.id, known);
+  const files = variant.of === undefined ? readSolution(manifest, root) : readAlternative(manifest, variant.of, root);
   return edited(files, variant.edits, `variant "${id}"`, manifest.id);
 }
 

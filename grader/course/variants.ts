@@ -15,6 +15,8 @@ export interface Variant {
   readonly breaks: string;
   /** Why it also costs many points in other rules; undefined if nothing is said. */
   readonly alsoCosts?: string | undefined;
+  /** The alternative that the edits change (`=== ID of ALTERNATIVE breaks …`); undefined: the solution. */
+  readonly of?: string | undefined;
   readonly edits: readonly Edit[];
 }
 

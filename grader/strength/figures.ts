@@ -6,9 +6,16 @@ import type { Equivalent } from '../course/variants.ts';
 import { type Seeds, seedsOf } from './grade-all.ts';
 import type { Mutant } from './mutants.ts';
 import type { Programs } from './programs.ts';
-import { type Judged, keyOf, killersOf, type Result, type Results, survives } from './results.ts';
+import { failsOften, type Judged, keyOf, killersOf, type Result, type Results, survives } from './results.ts';
 import { smallestSet, type TestSet } from './smallest-set.ts';
-import { collateralFaults, type JudgedVariant, judgedVariant, surenessFaults } from './variant-figures.ts';
+import {
+  collateralFaults,
+  failingOf,
+  type JudgedVariant,
+  judgedVariant,
+  luckFaults,
+  surenessFaults,
+} from './variant-figures.ts';
 
 /** The lowest score that is good enough, in per cent. It counts the mutants that are neither explained nor ignored. */
 export const scoreMin = 95;
@@ -69,7 +76,7 @@ export function figuresOf(programs: Programs, results: Results, seedsAsked: numb
     const { trouble, ...known } = judged(program.label, find(program, seeds.full));
     return { trouble, ...judgedVariant({ variant, ...known }, programs.tests) };
   });
-  const slips = slipFigures(programs, find, seeds);
+  const { slipFaults, ...slips } = slipFigures(programs, find, seeds);
   const { killed, faults, ...mutants } = mutantFigures(programs, find, seeds);
   const explained = [...slips.explained, ...mutants.explained.map(({ explanation }) => explanation)];
   const stale = programs.equivalents
@@ -97,6 +104,7 @@ export function figuresOf(programs: Programs, results: Results, seedsAsked: numb
       ...slips.survivors.map(
         (id) => `The slip ${id} survives every test. Is it right in that design? Then say why in equivalents.diff.`,
       ),
+      ...slipFaults,
       ...faults,
       ...stale,
     ],
@@ -130,13 +138,21 @@ function variantFaults(program: JudgedVariant & { readonly trouble: string | nul
   return [...missed, ...surenessFaults(program)];
 }
 
-function slipFigures({ slips, equivalents }: Programs, find: Find, seeds: Seeds): Figures['slips'] {
-  const alive = slips.filter(
-    ({ program }) => survives(find(program, seeds.quick)) && survives(find(program, seeds.full)),
+/** A slip that the build refuses is no program, and does not count. */
+function slipFigures({ slips, equivalents, tests }: Programs, find: Find, seeds: Seeds) {
+  const graded = slips.flatMap(({ id, program }) => {
+    const quick = find(program, seeds.quick);
+    const result = failsOften(quick) ? quick : find(program, seeds.full);
+    return result.kind === 'rejected' ? [] : [{ id, isAlive: survives(result), ...judged(program.label, result) }];
+  });
+  const alive = graded.filter(({ isAlive }) => isAlive);
+  const caught = graded.filter(({ isAlive }) => !isAlive);
+  const faults = caught.flatMap((slip) =>
+    slip.trouble === null ? luckFaults(slip.label, failingOf(slip, tests)) : troubleOf(slip),
   );
   const explained = equivalents.filter(({ id }) => alive.some((slip) => slip.id === id));
   const survivors = alive.map(({ id }) => id).filter((id) => !explained.some((it) => it.id === id));
-  return { caught: slips.length - alive.length, explained, survivors };
+  return { caught: caught.length, explained, survivors, slipFaults: faults };
 }
 
 function mutantFigures({ mutants }: Programs, find: Find, seeds: Seeds) {

@@ -6,7 +6,7 @@ import type { Judge, Limits } from '../judge/api.ts';
 import { affectedTests } from '../judge/lab/affected.ts';
 import { runsOf } from '../judge/lab/judge-tests.ts';
 import type { Programs } from './programs.ts';
-import { keyOf, type Result, type Results, resultOf, survives } from './results.ts';
+import { failsOften, keyOf, type Result, type Results, resultOf, survives } from './results.ts';
 
 export interface Progress {
   readonly done: number;
@@ -91,12 +91,12 @@ export async function gradeAll(request: GradeAllRequest): Promise<'done' | 'inte
 
 function tasksOf({ solution, alternatives, variants, slips, mutants }: Programs, seeds: Seeds): Task[] {
   const judged = mutants.filter(({ ignored, typeFault }) => ignored === null && typeFault === null);
-  const quickly = (program: Program, changed: readonly string[]): Task => ({
+  const quickly = (program: Program, changed: readonly string[], goesOn: (result: Result) => boolean): Task => ({
     program,
     changed,
     seeds: seeds.quick,
     limits: QUICK,
-    next: (result) => (survives(result) ? { program, changed, seeds: seeds.full } : undefined),
+    next: (result) => (goesOn(result) ? { program, changed, seeds: seeds.full } : undefined),
   });
   return [
     { program: solution, seeds: seeds.passing },
@@ -110,8 +110,10 @@ function tasksOf({ solution, alternatives, variants, slips, mutants }: Programs,
       changed: variant.edits.map(({ file }) => file),
       seeds: seeds.full,
     })),
-    ...slips.map(({ program, variant }) => quickly(program, [...new Set(variant.edits.map(({ file }) => file))])),
-    ...judged.map(({ program, file }) => quickly(program, [file])),
+    ...slips.map(({ program, variant }) =>
+      quickly(program, [...new Set(variant.edits.map(({ file }) => file))], (result) => !failsOften(result)),
+    ),
+    ...judged.map(({ program, file }) => quickly(program, [file], survives)),
   ];
 }
 

@@ -38,7 +38,7 @@ Written by \`npx lockstep strength ${lab.slice(0, 2)}\` from suite \`${shownHash
 Seeds per storm: ${count(seeds.passing)} for the solution and the alternatives, which must pass; ${fullSeeds(seeds.full)} for the variants;
 ${count(seeds.quick)} for a mutant at first (with ${count(QUICK.states)} states per exploration and ${plural(QUICK.runs, 'run')} per measure), and if it survives,
 ${fullSeeds(seeds.full)} with each exploration’s own bound. A program is judged by the tests that use a file in which it
-differs from the solution. A test kills a program that does not pass it.`;
+differs from the solution. A program is killed if it loses points: by the tests that find a fault, or else by those that stay open.`;
 
 const fullSeeds = (full: number | undefined): string => (full === undefined ? 'each storm’s own number' : count(full));
 

@@ -24,9 +24,8 @@ const Result = Type.Union([
 ]);
 export type Result = Static<typeof Result>;
 
-/** Whether the program passes every test that ran. */
-export const survives = (result: Result): boolean =>
-  result.kind === 'graded' && Object.values(result.verdicts).every((verdict) => verdict === 'passed');
+/** Whether the program keeps all its points. A test that stays open, such as too large an exploration, may cost none. */
+export const survives = (result: Result): boolean => result.kind === 'graded' && Object.keys(result.lost).length === 0;
 
 export interface Judged {
   /** "variant no-retry" */
@@ -35,12 +34,16 @@ export interface Judged {
   readonly verdicts: { readonly [test: string]: Verdict };
 }
 
-/**
- * The tests that kill a program: all that it does not pass. Without a `passed` it gets no points, so it cannot be taken
- * for right.
- */
-export const killersOf = ({ verdicts }: Judged): string[] =>
-  Object.keys(verdicts).filter((test) => verdicts[test] !== 'passed');
+/** The tests that kill a program: those that find a fault. If none does, those that stay open. */
+export function killersOf({ verdicts }: Judged): string[] {
+  const failed = Object.keys(verdicts).filter((test) => verdicts[test] !== 'passed');
+  const decided = failed.filter((test) => verdicts[test] !== 'not-established');
+  return decided.length > 0 ? decided : failed;
+}
+
+/** Whether a few seeds settle that the program is caught, and not by luck: more than half of some test's runs fail. */
+export const failsOften = (result: Result): boolean =>
+  result.kind !== 'graded' || Object.values(result.runs).some(({ tried, failed }) => 2 * failed > tried);
 
 const Kept = Type.Object({ label: Type.String(), key: Type.String(), result: Result });
 
@@ -67,7 +70,8 @@ export function resultOf(outcome: Exclude<GradeOutcome, { kind: 'interrupted' }>
       );
       const rules = outcome.report.parts.flatMap(({ properties }) => properties);
       const broken = rules.filter(
-        ({ verdict, why }) => verdict !== 'passed' && why !== 'not-run' && why !== 'cut-short',
+        ({ verdict, why }) =>
+          verdict !== 'passed' && why !== 'not-run' && why !== 'cut-short' && !(fewSeeds && why === 'never-happened'),
       );
       return {
         kind: 'graded',

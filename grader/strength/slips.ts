@@ -23,7 +23,7 @@ export const slipsOf = (
   alternatives.flatMap(({ alternative, program }) =>
     variants.flatMap(({ variant }): Slip[] => {
       const changed = new Set(variant.edits.map(({ file }) => file));
-      if (!alternative.files.some((file) => changed.has(file))) return [];
+      if (variant.of !== undefined || !alternative.files.some((file) => changed.has(file))) return [];
       const id = `${variant.id}-in-${alternative.id}`;
       const files = new Map(program.files);
       try {

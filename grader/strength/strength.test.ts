@@ -116,13 +116,33 @@ test('a lab is at fault if most of its variants cost more than 5 points in other
   expect(faults(6, 0, 6)).toEqual([expect.stringContaining('a variant costs 6 points')]);
 });
 
+test.each([
+  ['an open test that costs no points', { safe: 'not-established' }, {}, 'survives every test'],
+  [
+    'few failing runs, beside an open test',
+    { storm: 'violated', safe: 'not-established' },
+    { safe: 5 },
+    'is caught by luck: 5 failing runs',
+  ],
+] as const)('a slip is not caught by %s', async (_, verdicts, lost, words) => {
+  const root = strengthCourse({ 'solutions/03-tiny/alternatives/other/one.ts': `export const other = 1;\n${LINE}\n` });
+  const programs = await loadPrograms(LAB, never, root);
+  const { results } = await run(programs);
+  const result = { kind: 'graded', verdicts, lost, runs: { storm: { tried: 500, failed: 5 } } } as const;
+  for (const [key, { label }] of results) if (label === 'slip nine-too-in-other') results.set(key, { label, result });
+  const tests = [...programs.tests, { id: 'storm', kind: 'storm' } as unknown as Test];
+  expect(figuresOf({ ...programs, tests }, results, 1000).faults).toContainEqual(
+    expect.stringContaining(`The slip nine-too-in-other ${words}`),
+  );
+});
+
 test('an exploration that is too large for a right program costs nothing; a rule that it breaks does', async () => {
   const programs = await soundPrograms();
   const { results } = await run(programs);
   const faultsWith = (lost: { readonly [rule: string]: number }) => {
     const changed = new Map(results);
     for (const [key, { label, result }] of results) {
-      if (result.kind !== 'graded') continue;
+      if (result.kind !== 'graded' || label.startsWith('mutant')) continue;
       const verdicts = { ...result.verdicts, large: 'not-established' } as const;
       changed.set(key, { label, result: { ...result, verdicts, lost } });
     }

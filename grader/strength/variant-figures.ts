@@ -20,37 +20,46 @@ export interface JudgedVariant extends Judged {
   readonly collateral: number;
 }
 
-type Known = Judged & {
-  readonly variant: Variant;
+type Graded = Judged & {
   readonly runs: { readonly [test: string]: { readonly tried: number; readonly failed: number } };
-  readonly lost: { readonly [rule: string]: number };
 };
+type Known = Graded & { readonly variant: Variant; readonly lost: { readonly [rule: string]: number } };
 
-export function judgedVariant(known: Known, tests: readonly Test[]): JudgedVariant {
-  const { label, verdicts, variant, runs, lost } = known;
+/** See `JudgedVariant.failing`. */
+export function failingOf(known: Graded, tests: readonly Test[]): number | null {
   const expected = killersOf(known).map((id) => {
     const test = tests.find((one) => one.id === id);
-    const { tried, failed } = runs[id] ?? { tried: 0, failed: 0 };
+    const { tried, failed } = known.runs[id] ?? { tried: 0, failed: 0 };
     // Only a storm has other runs next time. What no run established is missing in all of them.
     return test?.kind === 'storm' && failed > 0 ? (failed / tried) * runsOf(test) : Number.POSITIVE_INFINITY;
   });
   const best = Math.max(0, ...expected);
+  return best === Number.POSITIVE_INFINITY ? null : Math.round(best * 10) / 10;
+}
+
+export function judgedVariant(known: Known, tests: readonly Test[]): JudgedVariant {
+  const { label, verdicts, variant, lost } = known;
   const others = Object.entries(lost).filter(([rule]) => rule !== variant.breaks);
   return {
     label,
     verdicts,
     variant,
-    failing: best === Number.POSITIVE_INFINITY ? null : Math.round(best * 10) / 10,
+    failing: failingOf(known, tests),
     collateral: others.reduce((sum, [, points]) => sum + points, 0),
   };
 }
 
+/** A sentence if the program is caught by luck. */
+export function luckFaults(label: string, failing: number | null): string[] {
+  const lucky = `The ${label} is caught by luck: ${failing} failing runs are expected in one grading, and ${failingMin} are needed.`;
+  return failing !== null && failing < failingMin ? [lucky] : [];
+}
+
 /** Sentences about a variant that is caught. */
 export function surenessFaults({ label, variant, failing, collateral }: JudgedVariant): string[] {
-  const lucky = `The ${label} is caught by luck: ${failing} failing runs are expected in one grading, and ${failingMin} are needed.`;
   const costly = `The ${label} costs ${collateral} points in rules other than ${variant.breaks}, and solutions/ gives no reason ("Also costs other points: …").`;
   return [
-    ...(failing !== null && failing < failingMin ? [lucky] : []),
+    ...luckFaults(label, failing),
     ...(collateral > collateralMax && variant.alsoCosts === undefined ? [costly] : []),
   ];
 }
