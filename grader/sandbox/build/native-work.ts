@@ -9,11 +9,12 @@ import { isFunction, keyName } from './syntax.ts';
  * Methods whose work grows with a text or list, and the steps that an element takes (or 8 characters). Left out: methods that
  * call a function for each element, which counts itself. (Measured: a step takes up to 50 ns here, and 2 ns in a loop.)
  */
-const growing: ReadonlyMap<string | undefined, number> = new Map(
+const growing: ReadonlyMap<string, number> = new Map(
   Object.entries({
     'concat copyWithin fill flat from includes indexOf lastIndexOf reverse slice splice toReversed toSpliced unshift with': 1,
     'endsWith exec match matchAll padEnd padStart repeat replace replaceAll search split startsWith substring test': 1,
-    'toLowerCase toUpperCase trim': 1,
+    'isWellFormed substr toLowerCase toUpperCase toWellFormed trim trimEnd trimLeft trimRight trimStart': 1,
+    'apply call': 1, // of any of these
     'assign entries fromEntries getOwnPropertyNames join keys ownKeys parse sort stringify toSorted toString values': 8,
   }).flatMap(([names, steps]) => names.split(' ').map((name) => [name, steps] as const)),
 );
@@ -54,10 +55,11 @@ function argument(node: AnyNode | undefined, wrap: (part: AnyNode) => void): voi
   if (node && !small.has(node.type) && !isFunction(node)) wrap(node);
 }
 
-const stepsOf = (node: AnyNode): number | undefined =>
-  node.type === 'CallExpression' && node.callee.type === 'MemberExpression'
-    ? growing.get(keyName(node.callee))
-    : undefined;
+function stepsOf(node: AnyNode): number | undefined {
+  if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return undefined;
+  const name = keyName(node.callee);
+  return name === undefined ? 1 : growing.get(name); // a computed name may be any of them
+}
 
 /** Whether a `?.` in this part of a chain can skip what follows. */
 function mayEndEarly(node: AnyNode): boolean {
