@@ -78,6 +78,25 @@ test('a queue of 3,000 values, its dequeues overlapping', () => {
   expect(checkLinearizable(twice, queue())).toMatchObject({ kind: 'illegal', second: 5001 });
 });
 
+test('a read of a value that nobody wrote needs no search, however many writes overlap it', () => {
+  const writes = Array.from({ length: 40 }, (_, value) => ({
+    client: `w${value}`,
+    input: { kind: 'write', key: 'x', value } as const,
+    asked: 0,
+    answer: { at: 1000, output: null },
+  }));
+  const read = { client: 'r', input: { kind: 'read', key: 'x' } as const, asked: 10, answer: { at: 15, output: 77 } };
+  const verdict = checkLinearizable([...writes, read], keyValue(0), { stepsMax: 10_000 });
+  expect(verdict).toMatchObject({ kind: 'illegal', second: 40 });
+});
+
+test('400 operations, of which 48 or more have no answer', () => {
+  const history = legalHistory(1, { ...large, clients: 8, operations: 400, keys: 1, append: false, lostPerMille: 140 });
+  expect(history.filter(({ answer }) => answer === undefined).length).toBeGreaterThanOrEqual(48);
+  expect(checkLinearizable(history, keyValue()).kind).toBe('ok');
+  expect(checkLinearizable(withOneValueMoved(history, 0.9)!.history, keyValue()).kind).toBe('illegal');
+});
+
 test('a search that runs out gives neither verdict', () => {
   const history = legalHistory(1, { ...large, keys: 1, append: true });
   expect(checkLinearizable(history, keyValue(), { stepsMax: 100 })).toEqual({
