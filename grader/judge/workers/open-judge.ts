@@ -2,6 +2,7 @@
 import { loadManifest, projectRoot, sourceHash, suiteHash } from '../../course/catalogue.ts';
 import { type BuildCache, type BuiltProgram, buildProgram } from '../../sandbox/index.ts';
 import { bundleEntry } from '../../sandbox/process/bundle.ts';
+import { tuneEngine } from '../../sandbox/process/tune-engine.ts';
 import type { GradeOutcome, GradeRequest, Judge } from '../api.ts';
 import type { TestProgress } from '../lab/judge-tests.ts';
 import { type LabJob, usablePart } from '../lab/lab-job.ts';
@@ -174,6 +175,7 @@ async function openPool(
     await Promise.all(opened.map((worker) => worker.close()));
     throw opening.find((it) => it.status === 'rejected')?.reason;
   }
+  tuneEngine();
   return { lab, workers: [first, ...others], shared: new Int32Array(shared), jobs: 0 };
 }
 

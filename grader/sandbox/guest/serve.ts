@@ -13,6 +13,7 @@ import type { LiveProgram, StartBoot } from '../../simulator/live-host.ts';
 import { blind } from '../../simulator/observer.ts';
 import type { BuiltProgram } from '../build/program.ts';
 import { type GuestPipe, openPipe } from '../process/guest-pipe.ts';
+import { tuneEngine } from '../process/tune-engine.ts';
 import { withdrawHost } from '../process/withdraw-host.ts';
 import { callFunction } from './call.ts';
 import { Explore } from './explore.ts';
@@ -27,6 +28,7 @@ const ENGINE_NOTES_MAX = 20;
 
 /** Never returns: the process ends when its input does. */
 export function serveGuest(suite: Suite): void {
+  tuneEngine();
   const pipe = openPipe();
   sealRealm();
   withdrawHost();
