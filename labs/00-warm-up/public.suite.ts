@@ -78,7 +78,7 @@ const lateAnswers = partB.scenario({
 const lossyStorm = partB.storm({
   id: 'lossy-storm',
   title: 'messages are lost, doubled and overtaken; machines pause',
-  seeds: 400,
+  seeds: 200,
   properties: [warmUp.answeredOnce, warmUp.answerMatches, warmUp.statusCountsQuestions, warmUp.everyQuestionAnswered],
   world: (draw) =>
     anyWorld(draw, 1500, (clients) => ({

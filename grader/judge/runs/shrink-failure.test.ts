@@ -26,7 +26,6 @@ const LONG: { readonly [test: string]: number } = {
   duel: 270,
   'three-way-duel': 415,
   duels: 450,
-  'partition-storm': 45,
   'never-at-rest': 220,
   'never-at-rest three-delays-put-off': 258, // a shorter timer takes more work to put off
   'never-quiet': 322,

@@ -5,10 +5,12 @@
 import type { Test } from '#course';
 import { classification } from './classification.ts';
 import { explorations } from './explorations.ts';
+import { longOutage } from './long-outage.ts';
 import { cost, crashStorm, manyQuestions, partitionStorm } from './storms.ts';
 
 export const hiddenTests: readonly Test[] = [
   manyQuestions,
+  longOutage,
   partitionStorm,
   cost,
   ...classification,

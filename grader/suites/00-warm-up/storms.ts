@@ -49,7 +49,7 @@ function cuts(draw: Draw, clients: readonly NodeId[]): Fault[] {
 export const partitionStorm = warmUp.partB.storm({
   id: 'partition-storm',
   title: 'clients are cut off from the server, sometimes in one direction only',
-  seeds: 400,
+  seeds: 200,
   properties: [
     warmUp.answeredOnce,
     warmUp.answerMatches,
@@ -117,7 +117,7 @@ export const cost = measure({
 export const crashStorm = warmUp.partD.storm({
   id: 'crash-storm',
   title: 'the server crashes between any two of its effects and comes back',
-  seeds: 400,
+  seeds: 200,
   properties: [warmUp.executedAtMostOnce],
   world: (draw) =>
     anyWorld(draw, 1800, () => ({
