@@ -301,7 +301,7 @@ describe('suites and variants', () => {
       '  "a breaks x in y ()" edits messages.ts, which is not handed in.',
       '  "a breaks x in y ()" puts back what it finds in messages.ts.',
       '  "a breaks x in y ()" has the id of another one.',
-      '  "b breaks" does not have the form ^(\\S+) breaks (\\S+) in (\\S+) \\((.*)\\)$.',
+      '  "b breaks" does not have the form ^(\\S+)(?: of (\\S+))? breaks (\\S+) in (\\S+) \\((.*)\\)$.',
     ]);
     expect((await refusal(() => loadVariants(LAB, of('alternatives', alternatives)))).split('\n')).toEqual([
       'CourseError: solutions/03-tiny/alternatives.diff:',

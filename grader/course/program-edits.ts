@@ -10,6 +10,7 @@
  *
  * Lines are whole lines. Those marked `-` and ` ` (unchanged) must follow each other at exactly one place of the solution.
  * A second place in the same file needs a second `@@`. Text before the first entry is a comment.
+ * A variant whose head begins `ID of ALTERNATIVE breaks` changes that alternative instead of the solution.
  */
 import { CourseError } from './errors.ts';
 

@@ -126,7 +126,7 @@ const troubleOf = ({ label, trouble }: Pick<ReturnType<typeof judged>, 'label' |
 function passingFaults(program: ReturnType<typeof judged>): string[] {
   const killers = killersOf(program);
   const fault = `The ${program.label} is right, but does not pass ${killers.join(', ')}.`;
-  return [...troubleOf(program), ...(Object.keys(program.lost).length === 0 ? [] : [fault])];
+  return [...troubleOf(program), ...(killers.length === 0 ? [] : [fault])];
 }
 
 function variantFaults(program: JudgedVariant & { readonly trouble: string | null }): string[] {

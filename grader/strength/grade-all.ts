@@ -35,9 +35,9 @@ const QUICK_SEEDS = 6;
 export const QUICK = { states: 20_000, runs: 1 } as const satisfies Limits;
 
 export interface Seeds {
-  /** For a mutant's first grading. */
+  /** For the first grading of a mutant or a slip. */
   readonly quick: number;
-  /** For variants, and for mutants that survive the first grading. Undefined: each storm's own number. */
+  /** For variants, and where the first grading settles nothing. Undefined: each storm's own number. */
   readonly full: number | undefined;
   /** For the solution and the alternatives. */
   readonly passing: number;

@@ -32,10 +32,13 @@ export interface Judged {
   readonly label: string;
   /** Test id → verdict. A test that did not run is absent. */
   readonly verdicts: { readonly [test: string]: Verdict };
+  /** Rule id → the points that it lost. */
+  readonly lost: { readonly [rule: string]: number };
 }
 
-/** The tests that kill a program: those that find a fault. If none does, those that stay open. */
-export function killersOf({ verdicts }: Judged): string[] {
+/** The tests that kill a program, if it loses points: those that find a fault. If none does, those that stay open. */
+export function killersOf({ verdicts, lost }: Judged): string[] {
+  if (Object.keys(lost).length === 0) return [];
   const failed = Object.keys(verdicts).filter((test) => verdicts[test] !== 'passed');
   const decided = failed.filter((test) => verdicts[test] !== 'not-established');
   return decided.length > 0 ? decided : failed;
@@ -54,8 +57,8 @@ export type Results = Map<string, { readonly label: string; readonly result: Res
 export const keyOf = (sourceHash: string, seeds: number | undefined): string => `${sourceHash} ${seeds ?? 'own'}`;
 
 /**
- * A test that was cut short counts as not run. With `fewSeeds` so does a storm that established nothing:
- * the solution, too, may need more runs.
+ * A test that was cut short counts as not run. With `fewSeeds` so does a storm that established nothing, and what
+ * never happened costs no points: the solution, too, may need more runs.
  */
 export function resultOf(outcome: Exclude<GradeOutcome, { kind: 'interrupted' }>, fewSeeds = false): Result {
   switch (outcome.kind) {

@@ -23,7 +23,7 @@ export interface JudgedVariant extends Judged {
 type Graded = Judged & {
   readonly runs: { readonly [test: string]: { readonly tried: number; readonly failed: number } };
 };
-type Known = Graded & { readonly variant: Variant; readonly lost: { readonly [rule: string]: number } };
+type Known = Graded & { readonly variant: Variant };
 
 /** See `JudgedVariant.failing`. */
 export function failingOf(known: Graded, tests: readonly Test[]): number | null {
@@ -43,6 +43,7 @@ export function judgedVariant(known: Known, tests: readonly Test[]): JudgedVaria
   return {
     label,
     verdicts,
+    lost,
     variant,
     failing: failingOf(known, tests),
     collateral: others.reduce((sum, [, points]) => sum + points, 0),

@@ -30,15 +30,13 @@ test.each([
   expect(() => officialKeyOf(key, student)).toThrow(words);
 });
 
-// With a seed for each student, about half of the names got the other verdict.
-test.each([
-  ['01-lamport-clock', 'request-in-flight', 'alternative', 'first-of-all', 'passed'],
-  ['02-two-phase-commit', 'late-copy', 'variant', 'forgets-outcomes', 'violated'],
-] as const)('%s: the scenario %s says the same under every name', async (lab, test, kind, id, verdict) => {
-  const program = readProgram(lab, { kind, id });
+// With a seed for each student, this scenario let the variant pass under more than half of the names.
+test('a scenario says the same under every name', async () => {
+  const lab = '02-two-phase-commit';
+  const program = readProgram(lab, { kind: 'variant', id: 'forgets-outcomes' });
   for (const student of ['ada', 'bob', 'cy', 'dee', 'eve', 'fay']) {
     const official = officialKeyOf('secret', student);
-    const outcome = await gradeLocally({ lab, program, test, official });
-    expect(outcome).toMatchObject({ report: { tests: [{ verdict }] } });
+    const outcome = await gradeLocally({ lab, program, test: 'late-copy', official });
+    expect(outcome).toMatchObject({ report: { tests: [{ verdict: 'violated' }] } });
   }
 });

@@ -1,12 +1,5 @@
 /** The right programs of a lab, each built once. A run that is shown to a student must accuse none of them. */
-import {
-  CourseError,
-  loadManifest,
-  loadSuite,
-  loadVariants,
-  type ProgramSource,
-  readProgram,
-} from '../../course/catalogue.ts';
+import { loadManifest, loadSuite, loadVariants, type ProgramSource, readProgram } from '../../course/catalogue.ts';
 import { boundsOf, hostOf, type Run, type WorldTest } from '../../course/make-world.ts';
 import { loadPlain } from '../../sandbox/guest/load.ts';
 import { whereIn } from '../../sandbox/guest/where.ts';
@@ -35,13 +28,13 @@ export async function rightPrograms(lab: string): Promise<RightPrograms> {
   const load = async (source: ProgramSource, changed: readonly string[]) => {
     const { label, files } = readProgram(lab, source);
     const built = await buildProgram({ files, entries, cache });
-    if (built.kind === 'rejected') throw new CourseError(`The ${label} of lab ${lab} does not build.`);
+    if (built.kind === 'rejected') return []; // `check` reports that when it grades the program
     const start = loadPlain(built.program.code, built.program.stateless);
-    return { label, files, changed, start, where: whereIn(built.program) };
+    return [{ label, files, changed, start, where: whereIn(built.program) }];
   };
   const solution = await load({ kind: 'solution' }, loadManifest(lab).handIn);
   const others = loadVariants(lab).alternatives.map(({ id, files }) => load({ kind: 'alternative', id }, files));
-  const programs = [solution, ...(await Promise.all(others))];
+  const programs = [solution, ...(await Promise.all(others))].flat();
   return (test) =>
     programs.flatMap(({ label, files, changed, start, where }) => {
       if (affectedTests([test], files, changed).length === 0) return []; // there it is the solution

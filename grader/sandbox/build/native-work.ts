@@ -1,6 +1,7 @@
 /**
  * Work that the engine does inside one call: `indexOf` over a long text, `sort`, `{ ...large }`. The counters of the program
  * do not see it, so what such a call reads and makes takes steps in proportion to its size (`$lockstep_sized` in `wrap.ts`).
+ * This stops mistakes, not malice: a bound method, a receiver behind `?.` and backtracking are left to the watchdog.
  */
 import type { AnyNode } from 'acorn';
 import { isFunction, keyName } from './syntax.ts';

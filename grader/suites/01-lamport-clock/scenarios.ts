@@ -63,13 +63,16 @@ const releasing: Environment<null> = {
 };
 
 const mutexScenarios: readonly Test[] = [
-  /** Both ask at once, and p1 comes first. Its request is still on its way to p3, while p2 has long answered p3. */
+  /**
+   * Neither has heard of the other when it asks, so p1 comes first, though p3 is waiting already. The request of p1 is still on
+   * its way to p3, while p2 has long answered p3.
+   */
   partB.scenario({
     id: 'request-in-flight',
     title: 'an earlier request is on its way to a process that all others have answered',
     properties: [clocks.gc1OneHolder, clocks.gc3EveryRequestGranted],
     ownRule: clocks.grantOrder,
-    world: calmFifo(named(5), 1000, clocks.application({ p1: [turn], p3: [turn] })),
+    world: calmFifo(named(5), 1000, clocks.application({ p1: [{ ...turn, think: 3 }], p3: [turn] })),
     script: [
       hold({ from: 'p1', to: 'p3' }),
       given(steps.delivered({ from: 'p3', to: 'p5', type: 'request' }), 100, "p3's request never reached p5."),
