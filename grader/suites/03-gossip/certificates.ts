@@ -24,35 +24,36 @@ const hasCopy = (node: NodeId, value: string | null, within: number): Step => {
  * Both are retention sites, so there is a dormant certificate when n10 comes back with an obsolete copy after τ₁. It has
  * survived a crash.
  */
-const obsoleteCopy = scenario({
-  id: 'obsolete-copy',
-  title: 'a site comes back with a deleted item when the certificate is dormant',
-  properties: [gossip.staysDeleted, gossip.certificatesExpire],
-  ownRule: gossip.staysDeleted,
-  world: gossip.calm(
-    two,
-    options,
-    {
-      faults: [
-        { kind: 'crash', node: 'n10', at: 100, restartAfter: 900 },
-        { kind: 'crash', node: 'n2', at: 930, restartAfter: 10 },
+const obsoleteCopy = (id: string, item: string, value: string) =>
+  scenario({
+    id,
+    title: `a site comes back with ${item} when the certificate is dormant`,
+    properties: [gossip.staysDeleted, gossip.certificatesExpire],
+    ownRule: gossip.staysDeleted,
+    world: gossip.calm(
+      two,
+      options,
+      {
+        faults: [
+          { kind: 'crash', node: 'n10', at: 100, restartAfter: 900 },
+          { kind: 'crash', node: 'n2', at: 930, restartAfter: 10 },
+        ],
+        observe: [950, 2000],
+        until: 2010,
+      },
+      [
+        gossip.update(10, 'n2', 'x', value),
+        ...cycles(30, 1, 'n10', 'n2'),
+        gossip.deletion(110, 'n2', 'x'),
+        gossip.cycle(900, 'n2', 1),
+        ...cycles(1100, 2, 'n10', 'n2'),
+        ...gossip.askAll(1240, two, ['x']),
+        // From n10's copy on, the certificate has a new τ₁.
+        ...cycles(1900, 1, 'n10', 'n2'),
       ],
-      observe: [950, 2000],
-      until: 2010,
-    },
-    [
-      gossip.update(10, 'n2', 'x', 'v1'),
-      ...cycles(30, 1, 'n10', 'n2'),
-      gossip.deletion(110, 'n2', 'x'),
-      gossip.cycle(900, 'n2', 1),
-      ...cycles(1100, 2, 'n10', 'n2'),
-      ...gossip.askAll(1240, two, ['x']),
-      // From n10's copy on, the certificate has a new τ₁.
-      ...cycles(1900, 1, 'n10', 'n2'),
-    ],
-  ),
-  script: [hasCopy('n10', 'v1', 100)],
-});
+    ),
+    script: [hasCopy('n10', value, 100)],
+  });
 
 /** A cycle that is needed only while none of those sites has stored anything since `from`. */
 interface Attempt {
@@ -270,7 +271,8 @@ export const certificateTests = [
   justDeleted,
   gossip.whileAway(440),
   crossed,
-  obsoleteCopy,
+  obsoleteCopy('obsolete-copy', 'a deleted item', 'v1'),
+  obsoleteCopy('obsolete-and-empty', 'a deleted item, whose value is the empty text,', ''),
   reinstated,
   updatedLate,
   ...lateMessages,
