@@ -129,8 +129,10 @@ const kindsWatched: { readonly [K in FactKind]: true } = {
   put: true,
   disk: true,
   status: true,
+  handled: true,
   observe: true,
   crash: true,
+  resume: true,
   boot: true,
   healed: true,
 };

@@ -5,7 +5,7 @@
  */
 import type { Json, NodeId } from '#contract';
 import type { ClientLines } from '../trace/client-lines.ts';
-import type { Ref } from '../trace/events.ts';
+import type { Ref, StoreContent } from '../trace/events.ts';
 import type { FactKind, Facts } from '../trace/facts.ts';
 
 export type { FactKind, Facts } from '../trace/facts.ts';
@@ -17,12 +17,21 @@ export class Violation {
   readonly second: Ref;
   /** A drawing that shows the violation better than the run does. */
   readonly drawing: ClientLines | undefined;
-  constructor(because: string, first: Ref, second: Ref, drawing?: ClientLines) {
+  /** The rule that broke, where a property holds several (`inherited.ts`). */
+  readonly earlier: EarlierRule | undefined;
+  constructor(because: string, first: Ref, second: Ref, drawing?: ClientLines, earlier?: EarlierRule) {
+    this.earlier = earlier;
     this.because = because;
     this.first = first;
     this.second = second;
     this.drawing = drawing;
   }
+}
+
+/** A rule of an earlier lab or part, and the folder in lectures/ that explains it. */
+export interface EarlierRule {
+  readonly rule: Rule;
+  readonly notes: string;
 }
 
 /** A bound ran out before it was known whether there is a violation. */
@@ -36,6 +45,8 @@ export interface PropertyContext {
   readonly nodes: readonly NodeId[];
   /** What each node is given as `this.options`: the constants of this world, such as Δ. */
   readonly options: { readonly [node: NodeId]: Json };
+  /** What each node's storage holds before its first boot; undefined: nothing. */
+  readonly storage: (node: NodeId) => StoreContent | undefined;
   /** ms, as is `until`. */
   readonly healAt: number | null;
   readonly until: number;
@@ -43,11 +54,12 @@ export interface PropertyContext {
 
 /** `until`: 0 for an exploration, which has no clock. */
 export const contextOf = (
-  nodes: readonly { readonly id: NodeId; readonly options?: Json }[],
+  nodes: readonly { readonly id: NodeId; readonly options?: Json; readonly storage?: StoreContent }[],
   { healAt = null, until = 0 }: { readonly healAt?: number | null | undefined; readonly until?: number } = {},
 ): PropertyContext => ({
   nodes: nodes.map(({ id }) => id),
   options: Object.fromEntries(nodes.map(({ id, options }) => [id, options ?? {}])),
+  storage: (node) => nodes.find(({ id }) => id === node)?.storage,
   healAt,
   until,
 });

@@ -15,6 +15,7 @@ export { type Model, perKey } from '../checkers/consistency/model.ts';
 export * from '../checkers/consistency/models.ts';
 export { checkSessions, type Guarantee, guarantees } from '../checkers/consistency/sessions.ts';
 export { linearizable, sequentiallyConsistent, sessionGuarantees } from '../checkers/consistent.ts';
+export { inherited } from '../checkers/inherited.ts';
 export {
   type AnyProperty,
   type Facts,

@@ -9,6 +9,8 @@ import type { Step, Watch } from '../simulator/script.ts';
 export const ask = (node: NodeId, request: Json): Step => ({ kind: 'request', node, request });
 export const crash = (node: NodeId): Step => ({ kind: 'crash', node });
 export const restart = (node: NodeId): Step => ({ kind: 'restart', node });
+export const pause = (node: NodeId): Step => ({ kind: 'pause', node });
+export const resume = (node: NodeId): Step => ({ kind: 'resume', node });
 export const wait = (ms: number): Step => ({ kind: 'wait', ms });
 
 /** From now on, messages that match are kept back … */
@@ -54,3 +56,5 @@ export const expect: Awaited = (what, within, sentence) => ({ kind: 'expect', wh
 export const never: Awaited = (what, within, sentence) => ({ kind: 'never', what, within, sentence });
 /** If it does not happen, the scenario says nothing about the program (`not established`): `sentence` says what is missing. */
 export const given: Awaited = (what, within, sentence) => ({ kind: 'given', what, within, sentence });
+/** The script waits for it, and goes on without it when the time is up. */
+export const may = (what: Watch, within: number): Step => ({ kind: 'may', what, within });

@@ -133,7 +133,7 @@ describe('the error names what is wrong in', () => {
     ) as (typeof smallWorlds)[number]; // it is there
     const narrow = exploreModel({ ...model, network: 'fifo', fingerprint: 32 }, program);
     expect(because(narrow)).toBe(
-      'Fingerprints of 32 bits are too narrow for 260 states: the chance that two were taken for one may be above 10⁻⁹.',
+      'Fingerprints of 32 bits are too narrow for 241 states: the chance that two were taken for one may be above 10⁻⁹.',
     );
   });
 

@@ -58,9 +58,9 @@ export interface Model {
   readonly timers?: 'any' | 'ordered';
   /**
    * Crashes may come between any two effects; `most` counts those of all nodes. A crashed node may restart at any time.
-   * Default: none.
+   * `betweenHandlers`: none comes inside a handler, which leaves far fewer states. Default: no crashes.
    */
-  readonly crashes?: { readonly most: number; readonly nodes?: readonly NodeId[] };
+  readonly crashes?: { readonly most: number; readonly nodes?: readonly NodeId[]; readonly betweenHandlers?: boolean };
   readonly properties: readonly AnyProperty[];
   readonly prunes?: readonly Prune[];
   readonly bounds?: Bounds;
@@ -130,6 +130,8 @@ export function modelErrors(model: Model): string[] {
     );
   if (model.reduction !== undefined && model.symmetry !== undefined)
     errors.push('reduction and symmetry do not go together: choose one.');
+  if (model.symmetry !== undefined && model.nodes.some(({ storage }) => storage !== undefined))
+    errors.push('symmetry does not know what a prepared storage holds: leave out one of them.');
   return errors;
 }
 
@@ -143,7 +145,7 @@ function limitErrors({ nodes, properties, prunes = [], crashes }: Model): string
   limit('properties and prunes', properties.length + prunes.length, 30);
   limit('crashes.most', crashes?.most ?? 0, 255);
   for (const { id, on } of properties) {
-    for (const kind of ['observe', 'healed'] as const)
+    for (const kind of ['observe', 'healed', 'handled'] as const)
       if (on[kind] !== undefined)
         errors.push(`the property ${id} watches \`${kind}\`, which never happens in an exploration.`);
   }

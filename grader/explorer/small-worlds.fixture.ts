@@ -75,7 +75,7 @@ const worlds: readonly SmallWorld[] = [
       crashes: { most: 1 },
       properties: [small.reportedOnce, small.reportedInTheEnd],
     },
-    states: [45, 260, 260],
+    states: [36, 241, 241],
     broken: [
       { 'reported-once': 5 },
       { 'reported-in-the-end': 7, 'reported-once': 6 },
@@ -111,7 +111,7 @@ const worlds: readonly SmallWorld[] = [
       crashes: { most: 1 },
       properties: [small.reportedOnce, small.reportedInTheEnd],
     },
-    states: [160, 370, 270],
+    states: [128, 232, 182],
     broken: [{ 'reported-in-the-end': 2, 'reported-once': 2 }, { 'reported-once': 2 }, { 'reported-once': 2 }],
   },
   {
@@ -272,15 +272,21 @@ const worlds: readonly SmallWorld[] = [
       crashes: { most: 1 },
       properties: [odd.neverSilenced],
     },
-    states: [33, 34, 34],
+    states: [26, 27, 27],
     broken: [{ 'never-silenced': 2 }, { 'never-silenced': 2 }, { 'never-silenced': 2 }],
   },
   {
     name: 'a voter silenced after its last effect',
     program: election,
     model: { nodes: voters({}), crashes: { most: 1 }, properties: [odd.voteIsShown] },
-    states: [47, 119, 119],
+    states: [37, 103, 103],
     broken: [{ 'vote-is-shown': 1 }, { 'vote-is-shown': 1 }, { 'vote-is-shown': 1 }],
+  },
+  {
+    name: 'a voter that crashes only between handlers',
+    program: election,
+    model: { nodes: voters({}), crashes: { most: 1, betweenHandlers: true }, properties: [odd.voteIsShown] },
+    states: [23, 73, 73],
   },
 ];
 

@@ -47,6 +47,7 @@ export function crash(
   if (!node.up) return;
   if (!inHandler && (node.timers.size > 0 || node.busy)) world.faults++;
   node.up = false;
+  world.statusChanged = true;
   node.busy = false;
   node.recordCut?.();
   node.recordCut = undefined;

@@ -1,5 +1,6 @@
 /** The plan's faults and the moment of healing, as entries of the queue. */
 import type { NodeId } from '#contract';
+import { refOf } from '../trace/events.ts';
 import { rearm } from './apply-effect.ts';
 import * as crashes from './crashes.ts';
 import { toMicros } from './delay.ts';
@@ -111,6 +112,7 @@ export function resume(world: WorldState, node: NodeState): void {
   node.paused = false;
   world.nextEvent();
   world.record({ kind: 'resume', node: node.id });
+  if (world.wants.resume) world.emit('resume', { ref: refOf(world.event, 0), at: world.now, node: node.id });
   crashes.catchUp(world, node);
 }
 
@@ -132,7 +134,9 @@ function heal(world: WorldState, plan: WorldPlan): void {
   const up = plan.up ?? 'all';
   world.nextEvent();
   world.record({ kind: 'healed' });
-  world.emit('healed', { ref: world.event * 0x100000, at: world.now, node: '' });
+  world.isHealed = true;
+  world.statusChanged = true;
+  world.emit('healed', { ref: refOf(world.event, 0), at: world.now, node: '' });
   for (const node of world.states) {
     if (node.armed?.deadline !== undefined) world.queue.remove(node.armed.deadline);
     node.armed = undefined;

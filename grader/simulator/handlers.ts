@@ -82,6 +82,8 @@ export function fire(world: WorldState, node: NodeState, entry: Entry): void {
 
 function handle(world: WorldState, node: NodeState, kind: CallKind, subject: Json, from: number, sent: Ref): void {
   node.beginHandler();
+  node.message = kind === MESSAGE ? subject : null;
+  node.sender = from;
   if (world.setup.observer.event !== undefined) {
     world.draft = {
       n: world.event,
@@ -123,8 +125,23 @@ function finishHandler(world: WorldState, node: NodeState, before: Json): void {
     world.outcome = { kind: 'trouble', node: node.id, event: world.event, trouble };
     return;
   }
+  if (node.status !== before) showStatus(world, node, before);
+  if (world.wants.handled) showHandled(world, node, before);
+}
+
+function showHandled(world: WorldState, node: NodeState, before: Json): void {
+  const { nodes, event, now: at } = world;
+  const sends = [];
+  for (const effect of node.run.effects)
+    if (effect.kind === 'send') sends.push({ to: nodes[effect.to] as NodeId, message: effect.message }); // a place in `nodes`
+  const { id, sender, message, status: after } = node;
+  const from = sender < 0 ? null : (nodes[sender] as NodeId); // as above
+  world.emit('handled', { ref: refOf(event, 0), at, node: id, place: node.index, from, message, sends, before, after });
+}
+
+function showStatus(world: WorldState, node: NodeState, before: Json): void {
   const after = node.status;
-  if (after === before) return;
+  world.statusChanged = true;
   if (world.draft !== undefined) world.draft.status = after;
   if (!world.wants.status && world.setup.director === undefined) return;
   const fact = { ref: refOf(world.event, node.run.effects.length + 1), at: world.now, node: node.id, before, after };
@@ -151,6 +168,7 @@ function waitForWrite(
   const goOn = () => {
     if (!node.up || node.boot !== boot) return;
     node.busy = false;
+    world.statusChanged = true;
     node.recordCut = undefined;
     const current = world.event;
     world.event = event;

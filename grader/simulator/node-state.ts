@@ -32,6 +32,9 @@ export class NodeState {
   boot = 0;
   /** Handlers run in this boot. */
   handlers = 0;
+  /** The message that the handler under way got, and the place of its sender; null and −1 for other handlers. */
+  message: Json = null;
+  sender = -1;
   /** Identity of the handler under way, in draws. */
   handlerIdentity = 0;
   /**
@@ -93,6 +96,7 @@ export class NodeState {
     this.options = frozenOnce(plan.options ?? {});
     this.clock = new Clock(plan.clock?.offset ?? 0, plan.clock?.rate ?? 1);
     this.identity = mix(mixText(mix(0, seed), 'node'), place);
+    if (plan.storage !== undefined) this.store.load(plan.storage);
     this.disk = plan.disk === undefined ? undefined : new Disk(plan.disk, this.identity, diskDeviations);
   }
 

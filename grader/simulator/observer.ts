@@ -44,8 +44,10 @@ const none = {
   put: false,
   disk: false,
   status: false,
+  handled: false,
   observe: false,
   crash: false,
+  resume: false,
   boot: false,
   healed: false,
 };

@@ -3,6 +3,7 @@
  * virtual time. A new kind of `Fault` begins here; it compiles once every place handles it.
  */
 import type { Json, NodeId } from '#contract';
+import type { StoreContent } from '../trace/events.ts';
 
 /** Milliseconds: a constant, uniform between two bounds, or exponential with a mean, cut off at `max`. */
 export type Distribution =
@@ -20,6 +21,8 @@ export interface NodePlan {
   readonly clock?: { readonly offset?: number; readonly rate?: number };
   /** How long a durable write takes; the node is busy meanwhile. Default: none. */
   readonly writeLatency?: Distribution;
+  /** What its storage holds before the first boot. Default: nothing. */
+  readonly storage?: StoreContent;
   /** Default: none. */
   readonly disk?: DiskPlan;
 }
@@ -146,6 +149,11 @@ export interface WorldPlan {
   readonly up?: 'all' | readonly NodeId[];
   /** The run ends here: `eventually` is judged at this moment. */
   readonly until: number;
+  /**
+   * The run ends before `until` once this has held for `for` ms, after healing: for protocols that never fall silent. It gets
+   * the status of each node that is up; null while a node waits for a write.
+   */
+  readonly endsWhen?: { readonly holds: (statuses: readonly Json[]) => boolean; readonly for: number };
   /** A run that reaches this many events stops, and is `not established`. Default 200,000. */
   readonly eventsMax?: number;
 }

@@ -5,10 +5,34 @@ import type { Store } from './store.ts';
 
 const isLazy = (options: WriteOptions | undefined): boolean => options?.lazy === true;
 
-const logNames = new WeakMap<object, string>();
+/**
+ * The getters of a log. They stand in a frozen class, since getters of a single object keep its whole world from being collected
+ * early: that took a quarter of the time of a short run.
+ */
+class LogBounds {
+  readonly #store: Store;
+  readonly #name: string;
+  constructor(store: Store, name: string) {
+    this.#store = store;
+    this.#name = name;
+  }
+  get first(): number {
+    return this.#store.first(this.#name);
+  }
+  get length(): number {
+    return this.#store.length(this.#name);
+  }
+  static nameOf(log: object): string | undefined {
+    return #name in log ? log.#name : undefined;
+  }
+}
+// All boots share the prototype, so no program may change it or reach the class through it.
+Reflect.deleteProperty(LogBounds.prototype, 'constructor');
+for (const { get } of Object.values(Object.getOwnPropertyDescriptors(LogBounds.prototype))) Object.freeze(get);
+Object.freeze(LogBounds.prototype);
 
 /** The name of a log that a storage gave out; undefined for anything else. */
-export const nameOfLog = (log: object): string | undefined => logNames.get(log);
+export const nameOfLog = LogBounds.nameOf;
 
 export function storageFor(actions: NodeActions, store: Store): Storage {
   const copyOut = (value: Json | undefined) => (value === undefined ? undefined : actions.plain('storage', value));
@@ -27,7 +51,6 @@ export function storageFor(actions: NodeActions, store: Store): Storage {
       if (log === undefined) {
         log = logFor(actions, store, text);
         logs.set(text, log);
-        logNames.set(log, text);
       }
       return log;
     },
@@ -40,13 +63,7 @@ function logFor(actions: NodeActions, store: Store, log: string): Log {
       actions.trouble('refused', `log("${log}").${what}() takes a whole number.`);
     return value;
   };
-  return deepFreeze({
-    get first() {
-      return store.first(log);
-    },
-    get length() {
-      return store.length(log);
-    },
+  const methods = {
     append: (value: unknown, options?: WriteOptions) => {
       const at = store.length(log) + 1;
       actions.write({ kind: 'append', log, index: at, value: actions.plain('log.append', value) }, isLazy(options));
@@ -60,14 +77,12 @@ function logFor(actions: NodeActions, store: Store, log: string): Log {
       actions.write({ kind: 'truncate', log, from: index('truncateFrom', from) }, isLazy(options)),
     discardBefore: (before: unknown, options?: WriteOptions) =>
       actions.write({ kind: 'discard', log, before: index('discardBefore', before) }, isLazy(options)),
-  });
+  };
+  return deepFreeze(Object.assign(new LogBounds(store, log), methods));
 }
 
 /** Freezes an object and the functions in it. */
 function deepFreeze<T extends object>(target: T): T {
-  for (const name of Object.keys(target)) {
-    const found = Object.getOwnPropertyDescriptor(target, name);
-    for (const part of [found?.value, found?.get]) if (typeof part === 'function') Object.freeze(part);
-  }
+  for (const name in target) Object.freeze(target[name]);
   return Object.freeze(target);
 }

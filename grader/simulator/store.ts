@@ -3,17 +3,11 @@
  * the world settles writes one by one as the handler's effects take place, or undoes those that a crash cut off.
  */
 import type { Json } from '#contract';
-import type { WriteOp } from '../trace/events.ts';
+import type { StoreContent, WriteOp } from '../trace/events.ts';
 
 interface Entries {
   first: number;
   readonly values: Json[];
-}
-
-/** What a store holds, as plain data: keys and logs in the order of their names, without logs that were never written to. Immutable. */
-export interface StoreContent {
-  readonly keys: readonly (readonly [key: string, value: Json])[];
-  readonly logs: readonly (readonly [log: string, first: number, values: readonly Json[]])[];
 }
 
 export const nothingStored: StoreContent = { keys: [], logs: [] };

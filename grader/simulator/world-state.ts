@@ -87,6 +87,9 @@ export abstract class WorldState implements WorldView {
   /** Faults that met traffic or a node at work. */
   faults = 0;
   outcome: Outcome | undefined;
+  isHealed = false;
+  /** The plan's `endsWhen` may give another answer than before. */
+  statusChanged = false;
   /** State of the application (`Environment`). */
   environment: Json = null;
   readonly wants: { readonly [K in FactKind]: boolean };

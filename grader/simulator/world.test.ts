@@ -616,3 +616,26 @@ describe('a script', () => {
     expect(world.outcome?.kind).toBe('not-given');
   });
 });
+
+test('a node boots with its prepared storage, and after a crash with what it has made of it', () => {
+  const nodes = [{ id: 'p1', role: 'node', storage: { keys: [['kept', 7]], logs: [] } }] as const;
+  const faults = [{ kind: 'crash', node: 'p1', at: 5, restartAfter: 1 }] as const;
+  const keptAfter = (text: string) =>
+    play({ plan: { nodes, faults }, say: [[1, 'p1', text]] }, live()).world.states[0]?.status;
+  expect(['keep 8', 'keep 9 lazy'].map(keptAfter)).toMatchObject([{ kept: 8 }, { kept: 7 }]);
+});
+
+test.each<[string, Partial<WorldPlan>, number]>([
+  ['has held for long enough, without a break', {}, 30],
+  ['has held after healing', { healAt: 50 }, 60],
+  ['has held since the write was done', { nodes: [{ id: 'p1', role: 'node', writeLatency: 3 }] }, 33],
+  ['holds for no node that is up', { faults: [{ kind: 'crash', node: 'p1', at: 25 }] }, 100],
+])('the end of a run whose `endsWhen` %s', (_, plan, ms) => {
+  const holds = (statuses: readonly Json[]) => statuses.some((it) => (it as { kept: number } | null)?.kept === 1);
+  const say = [
+    [1, 'p1', 'keep 1'],
+    [5, 'p1', 'keep 2'],
+    [20, 'p1', 'keep 1'],
+  ] as const;
+  expect(play({ plan: { ...plan, endsWhen: { holds, for: 10 } }, say }, live()).world.now).toBe(1000 * ms);
+});

@@ -14,7 +14,8 @@ import { type Outcome, WorldState } from './world-state.ts';
 export class World extends WorldState {
   run(): Outcome {
     this.begin();
-    const end = toMicros(this.setup.plan.until);
+    const until = toMicros(this.setup.plan.until);
+    let end = until;
     while (this.outcome === undefined) {
       const entry = this.queue.peek();
       if (entry === undefined || entry.time > end) {
@@ -26,8 +27,21 @@ export class World extends WorldState {
       this.now = entry.time;
       this.step(entry);
       this.setup.director?.settle();
+      if (!this.statusChanged) continue;
+      this.statusChanged = false;
+      const early = this.earlyEnd();
+      end = early === undefined ? until : Math.min(end, early);
     }
     return this.outcome;
+  }
+
+  /** When the run ends, in µs, if the plan's `endsWhen` holds from now on; undefined if it does not hold. */
+  private earlyEnd(): number | undefined {
+    const { endsWhen, healAt } = this.setup.plan;
+    if (endsWhen === undefined || (healAt !== undefined && !this.isHealed)) return undefined;
+    // Nobody has seen the status of a node that still waits for a write.
+    const statuses = this.states.filter(({ up }) => up).map(({ busy, status }) => (busy ? null : status));
+    return endsWhen.holds(statuses) ? this.now + toMicros(endsWhen.for) : undefined;
   }
 
   /** Queues everything that the plan fixes in advance. */

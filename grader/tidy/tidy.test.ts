@@ -68,6 +68,7 @@ test('students and solutions stand on #contract alone', () => {
   const handIn = (lab: string) => (JSON.parse(text(`labs/${lab}/lab.json`)) as { handIn: string[] }).handIn;
   const handedIn = files.filter((file) => {
     const [top = '', lab = '', ...rest] = file.split('/');
+    if (!/^\d\d-/.test(lab)) return false; // what several labs share
     return (top === 'solutions' || (top === 'labs' && rest.length === 1)) && handIn(lab).includes(rest.at(-1) ?? '');
   });
   // An alternative is graded beside the files that it does not replace, and stands two folders below them.

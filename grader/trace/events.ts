@@ -19,6 +19,12 @@ export type WriteOp =
   | { readonly kind: 'truncate'; readonly log: string; readonly from: number }
   | { readonly kind: 'discard'; readonly log: string; readonly before: number };
 
+/** What a store holds, as plain data: keys and logs in the order of their names, without logs that were never written to. Immutable. */
+export interface StoreContent {
+  readonly keys: readonly (readonly [key: string, value: Json])[];
+  readonly logs: readonly (readonly [log: string, first: number, values: readonly Json[]])[];
+}
+
 /** Which of the two disks of a pair. */
 export type Copy = 0 | 1;
 

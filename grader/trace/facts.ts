@@ -27,8 +27,23 @@ export interface Facts {
   };
   /** The node's status changed in this handler; `before` is null in the first of a boot. */
   readonly status: At & { readonly before: Json; readonly after: Json };
+  /**
+   * A handler has run to its end: for rules that say what a node must do at once. `before` and `after` are the node's status
+   * (`before` is null at a boot); `from` and `message` are null unless a message arrived. Not in explorations.
+   */
+  readonly handled: At & {
+    /** The node's index in `nodes`: every handler makes this fact, and finding a node by name costs more than most rules. */
+    readonly place: number;
+    readonly from: NodeId | null;
+    readonly message: Json;
+    readonly sends: readonly { readonly to: NodeId; readonly message: Json }[];
+    readonly before: Json;
+    readonly after: Json;
+  };
   readonly observe: At & { readonly status: Json };
   readonly crash: At;
+  /** A pause ends; what came due in it follows. */
+  readonly resume: At;
   /** The node boots (the first time too); emitted before the effects of `onStart`. */
   readonly boot: At & { readonly boot: number };
   /** The healed phase begins; `node` is ''. */

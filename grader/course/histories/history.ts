@@ -12,6 +12,8 @@ interface Step {
   readonly step: number;
 }
 
+const idle = (): Pick<Facts['handled'], 'from' | 'message' | 'sends'> => ({ from: null, message: null, sends: [] });
+
 /** Reads steps as `index.ts` describes them, and returns the facts that a run would have. */
 export class StepReader {
   private readonly protocol: Protocol;
@@ -26,6 +28,8 @@ export class StepReader {
   private effect = 0;
   /** The node whose handler is running. */
   private handling = '';
+  /** What this handler got, and what it has sent. */
+  private handler = idle();
 
   constructor(protocol: Protocol, nodes: readonly string[]) {
     this.protocol = protocol;
@@ -60,14 +64,19 @@ export class StepReader {
         if (sent === undefined && words.length === 0)
           throw new Error(`No message is on its way from ${from} to ${node}.`);
         const message = words.length === 0 ? (sent?.message ?? null) : read(this.protocol.message, words);
-        return { kind: 'deliver', fact: { ...this.begin(node), from, message, sent: sent?.ref ?? 0 } };
+        const fact = { ...this.begin(node), from, message, sent: sent?.ref ?? 0 };
+        this.handler = { from, message, sends: [] };
+        return { kind: 'deliver', fact };
       }
       case 'wakes':
         this.begin(node);
         return undefined;
       case 'crashes':
         return { kind: 'crash', fact: this.begin(node) };
+      case 'resumes':
+        return { kind: 'resume', fact: this.begin(node) };
       case 'boots': {
+        this.statuses.delete(node);
         const boot = (this.boots.get(node) ?? 1) + 1;
         this.boots.set(node, boot);
         return { kind: 'boot', fact: { ...this.begin(node), boot } };
@@ -90,6 +99,7 @@ export class StepReader {
         const to = words.shift() ?? '';
         const message = read(this.protocol.message, words);
         this.sent.set(`${node}>${to}`, { message, ref: here.ref });
+        this.handler = { ...this.handler, sends: [...this.handler.sends, { to, message }] };
         return { kind: 'send', fact: { ...here, to, message } };
       }
       case 'says':
@@ -99,6 +109,13 @@ export class StepReader {
         const after = read(role.status, words);
         this.statuses.set(node, after);
         return { kind: 'status', fact: { ...here, before, after } };
+      }
+      case 'ends': {
+        const before = this.statuses.get(node) ?? null;
+        const after = words.length === 0 ? before : read(role.status, words);
+        this.statuses.set(node, after);
+        this.handling = '';
+        return { kind: 'handled', fact: { ...here, ...this.handler, place: this.nodes.indexOf(node), before, after } };
       }
       case 'sets':
       case 'appends':
@@ -139,6 +156,7 @@ export class StepReader {
     this.event++;
     this.effect = 0;
     this.handling = node;
+    this.handler = idle();
     return this.here(node);
   }
 

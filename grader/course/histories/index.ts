@@ -19,6 +19,8 @@
  *     a1 wakes                                   a timer fires: a new handler begins
  *     a1 says learned x                          output
  *     a1 shows 5 [3 x]                           its status changes; `a1 observed …` when the world reads it
+ *     a1 ends 5 [3 x]                            its handler ends with this status; without one, with the same as before
+ *     a1 resumes                                 a pause ends
  *     a1 sets key 1; a1 appends log 2 lazily     storage; also `deletes KEY`, and `discards log` (all of it)
  *     a1 puts 0/3 x bad; a1 page 0/3 decays      its disk: copy/page, data, fate; decays, revives, or torn DATA
  *     a1 crashes; a1 boots; healed; @700         `@700`: from here on, the time is 700 ms

@@ -6,8 +6,7 @@ import { LiveHost, type LiveProgram } from '../../simulator/live-host.ts';
 import { NodeState } from '../../simulator/node-state.ts';
 import type { NodePlan } from '../../simulator/plan.ts';
 import { nameOfLog } from '../../simulator/storage-view.ts';
-import type { StoreContent } from '../../simulator/store.ts';
-import type { Trouble } from '../../trace/events.ts';
+import type { StoreContent, Trouble } from '../../trace/events.ts';
 import type { FixedName } from './fields.ts';
 import type { Question } from './node-answerer.ts';
 

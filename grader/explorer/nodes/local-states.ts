@@ -56,7 +56,7 @@ export class LocalStates implements NodeAnswerer {
   private readonly program: LiveProgram;
   private readonly runner: HandlerRunner;
   private writer: FieldWriter;
-  private readonly contents = new StoreContents();
+  private readonly contents: StoreContents;
   private readonly numbers = new Map<string, number>();
   private readonly states: LocalState[] = [];
   /** Called before each handler runs: the guest counts them. */
@@ -68,6 +68,7 @@ export class LocalStates implements NodeAnswerer {
     this.setting = setting;
     this.program = program;
     this.runner = new HandlerRunner(setting, program);
+    this.contents = new StoreContents(setting.nodes);
     this.writer = this.newWriter();
     this.beforeHandler = beforeHandler;
     this.tellsApart = setting.tellsApart ?? program.fresh === undefined; // only states that can be copied are compared
@@ -105,7 +106,7 @@ export class LocalStates implements NodeAnswerer {
     const outcome = this.ask(question, form);
     const { effects, trouble, status, readsClock, lacksOutcome } = outcome.ran;
     const { store } = this.runner.node(question.node);
-    const { left, after } = this.contents.follow(store, this.heldBefore(question), effects);
+    const { left, after } = this.contents.follow(question.node, store, this.heldBefore(question), effects);
     const answer = (state: number, unreadable?: string): Answer => ({
       effects: effects.length === 0 ? none : effects,
       status,
@@ -131,7 +132,7 @@ export class LocalStates implements NodeAnswerer {
     );
     const writer = this.newWriter();
     const { store } = runner.node(node);
-    let held: Held = { content: this.contents.of(left), left };
+    let held: Held = { content: this.contents.of(left, node), left };
     let before = left;
     for (const [at, state] of states.entries()) {
       this.beforeHandler();
@@ -156,7 +157,7 @@ export class LocalStates implements NodeAnswerer {
           return this.differs(question, differenceIn({ ...local, fixedName }, { instance, ...reader }));
       }
       if (effectsText(ran) !== effectsText(again.ran)) return this.differs(question, undefined);
-      held = this.contents.follow(store, held, ran.effects).after;
+      held = this.contents.follow(node, store, held, ran.effects).after;
       before = state;
     }
     return undefined;
@@ -206,7 +207,7 @@ export class LocalStates implements NodeAnswerer {
       if (this.program.fresh === undefined) this.rerun(state);
       else restore(runner.reopen(node, instance), instance, written, writer.kinds, runner.fixedName(node));
     }
-    runner.hold(node, content, this.contents.of(left));
+    runner.hold(node, content, this.contents.of(left, node));
   }
 
   /** Runs the questions that led to a state again. Their answers are known: only the fields matter. */
@@ -221,7 +222,7 @@ export class LocalStates implements NodeAnswerer {
       if (kind === START) this.prepare(question);
       else {
         const { content, left } = this.heldBefore(question);
-        this.runner.hold(node, content, this.contents.of(left));
+        this.runner.hold(node, content, this.contents.of(left, node));
       }
       this.runner.run(question, this.identity(question));
     }
@@ -230,7 +231,7 @@ export class LocalStates implements NodeAnswerer {
   private number(question: Question, instance: object, written: Written, held: Held): number {
     const { node } = question;
     const { content, left } = held;
-    const lazy = content === this.contents.of(left) ? '' : contentText(content);
+    const lazy = content === this.contents.of(left, node) ? '' : contentText(content);
     const value = this.textOf(written);
     const text = `${node} ${left} ${lazy.length} ${lazy}${value}`;
     let number = this.numbers.get(text);
@@ -252,8 +253,8 @@ export class LocalStates implements NodeAnswerer {
     for (const question of [...known.asked]) this.compare(question, this.answerFrom(question), form);
   }
 
-  private heldBefore({ kind, state }: Question): Held {
-    return kind === START ? { content: this.contents.of(state), left: state } : this.local(state).held;
+  private heldBefore({ kind, state, node }: Question): Held {
+    return kind === START ? { content: this.contents.of(state, node), left: state } : this.local(state).held;
   }
 
   private local(state: number): LocalState {
@@ -276,7 +277,7 @@ export class LocalStates implements NodeAnswerer {
   }
 
   renamedLeft(left: number, ids: Renaming): string {
-    const { keys, logs } = this.contents.of(left);
+    const { keys, logs } = this.contents.of(left, 0); // under symmetry, all nodes begin with nothing
     return renamedText([keys, logs] as unknown as Json, ids);
   }
 

@@ -15,7 +15,7 @@ export interface Question {
   /** Index of the node in `nodes`. */
   readonly node: number;
   readonly kind: CallKind;
-  /** The local state before; for START the number of what the node's storage holds (0: nothing yet). */
+  /** The local state before; for START the number of what the node's storage holds (0: as planned). */
   readonly state: number;
   /** Null for START, the request, the message, or the timer's name. */
   readonly subject: Json;

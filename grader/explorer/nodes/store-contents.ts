@@ -1,7 +1,11 @@
-/** Numbers for what storages hold: equal contents have equal numbers, in the order in which they first appear; 0 is nothing. */
+/**
+ * Numbers for what storages hold: equal contents have equal numbers, in the order in which they first appear. 0 is what a node
+ * had before its first boot, which is usually nothing.
+ */
 import { mixText } from '../../base/draw.ts';
 import type { Effect } from '../../simulator/effects.ts';
-import { nothingStored, type Store, type StoreContent } from '../../simulator/store.ts';
+import { nothingStored, type Store } from '../../simulator/store.ts';
+import type { StoreContent } from '../../trace/events.ts';
 
 /** A storage between two handlers: what it holds, and the number of what a crash leaves of it. */
 export interface Held {
@@ -14,17 +18,23 @@ export const contentText = (content: StoreContent): string =>
   content === nothingStored ? '' : JSON.stringify([content.keys, content.logs]);
 
 export class StoreContents {
-  private readonly numbers = new Map<string, number>([['', 0]]);
+  private readonly numbers = new Map<string, number>();
   private readonly all: StoreContent[] = [nothingStored];
   private readonly hashes: number[] = [0];
+  private readonly prepared: readonly { readonly content: StoreContent; readonly text: string }[];
+
+  constructor(nodes: readonly { readonly storage?: StoreContent }[]) {
+    this.prepared = nodes.map(({ storage = nothingStored }) => ({ content: storage, text: contentText(storage) }));
+  }
 
   get count(): number {
     return this.all.length;
   }
 
-  number(content: StoreContent): number {
+  private number(content: StoreContent, node: number): number {
     const bare = content.keys.length === 0 && content.logs.length === 0;
     const text = bare ? '' : contentText(content);
+    if (text === this.prepared[node]?.text) return 0;
     let number = this.numbers.get(text);
     if (number === undefined) {
       number = this.all.length;
@@ -42,8 +52,8 @@ export class StoreContents {
     this.hashes.length = count;
   }
 
-  of(number: number): StoreContent {
-    const content = this.all[number];
+  of(number: number, node: number): StoreContent {
+    const content = number === 0 ? this.prepared[node]?.content : this.all[number];
     if (content === undefined) throw new Error(`no storage content has the number ${number}`);
     return content;
   }
@@ -54,11 +64,16 @@ export class StoreContents {
   }
 
   /** `left`: what a crash leaves after each number of effects, from none to all. `after`: the storage after all of them. */
-  follow(store: Store, before: Held, effects: readonly Effect[]): { readonly left: number[]; readonly after: Held } {
+  follow(
+    node: number,
+    store: Store,
+    before: Held,
+    effects: readonly Effect[],
+  ): { readonly left: number[]; readonly after: Held } {
     let { left } = before;
     const lefts = [left];
     const writes = effects.some(({ kind }) => kind === 'write');
-    if (writes) store.load(before.content, this.of(left));
+    if (writes) store.load(before.content, this.of(left, node));
     let content = before.content;
     for (const effect of effects) {
       if (effect.kind === 'note') continue;
@@ -67,13 +82,14 @@ export class StoreContents {
         store.settle(effect.lazy);
         content = store.content();
         if (!effect.lazy) {
-          left = this.number(content);
-          content = this.of(left);
+          left = this.number(content, node);
+          content = this.of(left, node);
         }
       }
       lefts.push(left);
     }
-    if (content !== this.of(left) && contentText(content) === contentText(this.of(left))) content = this.of(left);
+    if (content !== this.of(left, node) && contentText(content) === contentText(this.of(left, node)))
+      content = this.of(left, node);
     return { left: lefts, after: { content, left } };
   }
 }

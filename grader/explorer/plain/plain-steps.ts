@@ -130,7 +130,7 @@ export class PlainSteps {
         yield* this.handled(state, place, kind, subject, from, [...outcomes, outcome]);
       return;
     }
-    const boot = kind === START ? before.boot + 1 : before.boot;
+    const boot = kind === START && this.wants.has('boot') ? before.boot + 1 : before.boot;
     const was = kind === START ? null : before.status;
     const tells = this.wants.has('status') && canonical(was) !== canonical(run.status);
     const many = run.kept.length - 1;
@@ -140,7 +140,7 @@ export class PlainSteps {
     let counted = 0;
     for (const effect of [...run.effects, null]) {
       const counts = effect?.kind !== 'note';
-      if (counts && cuts[counted] && !run.threw && this.mayCrash(state, place))
+      if (counts && cuts[counted] && !run.threw && !this.model.crashes?.betweenHandlers && this.mayCrash(state, place))
         yield { ...this.crashed(state, place, run.kept[counted] as string, outbox, seen, boot), taken }; // 0 … many
       if (counts) counted++;
       if (effect?.kind === 'output') see({ kind: 'output', fact: { ...here, value: effect.value } });

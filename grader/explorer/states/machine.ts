@@ -49,7 +49,7 @@ export class Machine {
     for (let crashes = 0; crashes <= 255; crashes++) this.crashHashes.add();
   }
 
-  /** The state before the first boots: every node down, with empty storage. */
+  /** The state before the first boots: every node down, with the storage of its plan. */
   unbooted(): Int32Array {
     const { locals, outboxes } = this.transitions;
     const state = new Int32Array(this.vector);

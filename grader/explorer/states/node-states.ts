@@ -23,6 +23,7 @@ export interface Local {
   readonly state: number;
   /** Number of what a crash would leave of the storage. */
   readonly left: number;
+  /** Only where an observer watches boots: how many there were. Otherwise 0. */
   readonly boot: number;
   /** Only where a program reads clocks: how far the node's clock has moved since it booted, in microseconds. Otherwise 0. */
   readonly clock: number;

@@ -117,10 +117,11 @@ export class Transitions {
     if (steps === undefined) return WAITING;
     const usual: number[] = [];
     const crashes: number[] = [];
+    const isCut = this.crashable[before.node] && !this.model.crashes?.betweenHandlers;
     for (const { event, answer } of steps) {
       const whole = this.whole(local, before, event, answer);
       if (whole !== undefined) usual.push(whole);
-      if (answer !== null && this.crashable[before.node] && answer.trouble === undefined)
+      if (answer !== null && isCut && answer.trouble === undefined)
         crashes.push(...this.cuts(local, before, event, answer));
     }
     if (idle !== undefined) crashes.push(this.idleCrash(local, before, idle));
@@ -176,7 +177,7 @@ export class Transitions {
       node: before.node,
       state: answer.state,
       left: answer.left.at(-1) ?? before.left,
-      boot: what.kind === START ? before.boot + 1 : before.boot,
+      boot: before.boot + this.boots(what),
       clock,
       timers: timersAfter(before.timers, fired, answer.effects, this.durations, this.clocked ? clock : undefined),
     });
@@ -197,7 +198,7 @@ export class Transitions {
     const rows = new Map<string, number>();
     for (let keep = first; keep <= last; keep++) {
       const effects = effectsBefore(answer, keep);
-      const next = this.down(before, answer.left[keep] ?? before.left, what.kind === START ? 1 : 0);
+      const next = this.down(before, answer.left[keep] ?? before.left, this.boots(what));
       const seen = [
         ...this.observations.cause(before, what),
         ...this.observations.effects(before, answer, effects),
@@ -219,6 +220,11 @@ export class Transitions {
   private idleCrash(local: number, before: Local, event: number): number {
     const posting = this.outboxes.posting({ sends: [], own: 'gone' });
     return this.row(local, this.down(before, before.left, 0), this.observations.crash(before), event, -1, posting);
+  }
+
+  /** No program can count its boots, so their number tells states apart only where an observer sees it. */
+  private boots({ kind }: ExploredEvent): number {
+    return kind === START && this.observers.wants.has('boot') ? 1 : 0;
   }
 
   private down({ node, boot }: Local, left: number, boots: number): number {

@@ -209,6 +209,13 @@ ${onRequest(`keep(shared, request.id);`)}`,
     says: 'TypeError',
   },
   {
+    id: 'hangs-on-a-log',
+    hope: 'the prototype that all logs share carries state over a crash',
+    code: onRequest(`Object.getPrototypeOf(this.storage.log('a')).seen = 1;`),
+    expect: 'threw',
+    says: 'TypeError',
+  },
+  {
     id: 'acts-in-status',
     hope: 'status may send',
     code: `export class Client extends Base {\n  get status() { this.send(this.options.server, { type: 'ask', id: 'x' }); return { waiting: 0 }; }\n}`,

@@ -78,15 +78,16 @@ export function describeRun(
 export function failureOf(test: WorldTest, seed: number, played: PlayedRun, lecture: string): Failure | null {
   const { ending, world } = played.judged;
   if (ending.kind !== 'broken' && ending.kind !== 'trouble') return null;
-  const rule = ending.kind === 'trouble' ? null : (ending.breach.property ?? ownRuleOf(test));
+  const scored = ending.kind === 'trouble' ? null : (ending.breach.property ?? ownRuleOf(test));
+  const { rule, notes } = (ending.kind === 'broken' && ending.breach.earlier) || { rule: scored, notes: lecture };
   return {
-    property: rule?.id ?? null,
+    property: scored?.id ?? null,
     rule: rule?.rule ?? null,
     source: rule?.source ?? null,
     because: ending.kind === 'trouble' ? ending.trouble.text : ending.breach.because + repeating(world.outcome),
     where: (ending.kind === 'trouble' ? ending.trouble.at : undefined) ?? null,
     cause: rule?.cause ?? null,
-    lecture: rule === null ? null : `${lecture}/notes.md#${rule.lecture}`,
+    lecture: rule === null ? null : `${notes}/notes.md#${rule.lecture}`,
     seed: test.kind === 'exploration' ? null : seed, // an exploration draws nothing
     shrunk: null,
     facts: factsOf(ending, played.events),

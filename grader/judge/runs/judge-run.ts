@@ -3,7 +3,7 @@
  * failing run afterwards is described in `reports/index.ts`.
  */
 import { type Broken, Folds } from '../../checkers/folds.ts';
-import { type AnyProperty, contextOf } from '../../checkers/property.ts';
+import { type AnyProperty, contextOf, type EarlierRule } from '../../checkers/property.ts';
 import { makeWorld, type Run, type WorldTest } from '../../course/make-world.ts';
 import type { Measure } from '../../course/suite.ts';
 import type { Bounds } from '../../simulator/effects.ts';
@@ -22,6 +22,7 @@ export interface Breach {
   /** Where a run that ends at its first violation ends. */
   readonly found: Ref;
   readonly drawing?: ClientLines | undefined;
+  readonly earlier?: EarlierRule | undefined;
 }
 
 export type Ending =

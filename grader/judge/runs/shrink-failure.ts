@@ -120,7 +120,7 @@ const isFailing = (ending: Ending): ending is FailingRun['ending'] =>
 function nameOf(ending: Ending): string | undefined {
   switch (ending.kind) {
     case 'broken':
-      return `rule ${ending.breach.property?.id ?? ''}`;
+      return `rule ${(ending.breach.earlier?.rule ?? ending.breach.property)?.id ?? ''}`;
     case 'trouble': {
       const { kind, text, at } = ending.trouble;
       return `${kind} ${at === undefined ? text : `${at.file}:${at.line}`}`;

@@ -1,0 +1,51 @@
+/** A program that grows must go on keeping its earlier rules. Together they count as one rule, and a report names the one that broke. */
+import type { Ref } from '../trace/events.ts';
+import { Folds } from './folds.ts';
+import { type AnyProperty, type FactKind, type Facts, type Property, type Rule, Violation } from './property.ts';
+
+export interface Inheritance extends Rule {
+  /** Where the student met the rules: "lab 05". */
+  readonly from: string;
+  /** The folder in lectures/ that explains them. */
+  readonly notes: string;
+  readonly properties: readonly AnyProperty[];
+  /** A run must reach the goal of this property, which is about the new work: the old program alone earns nothing. */
+  readonly goalOf: AnyProperty;
+}
+
+interface State {
+  readonly earlier: Folds;
+  readonly goal: Folds;
+  last: Ref;
+}
+
+/** For storms and scenarios: an exploration cannot write its state down. */
+export function inherited({ from, notes, properties, goalOf, ...own }: Inheritance): Property<State> {
+  const named = ({ property: rule, violation: { because, first, second, drawing } }: Folds['broken'][number]) =>
+    new Violation(`${because} This is ${rule.id} from ${from}.`, first, second, drawing, { rule, notes });
+  const step = (kind: FactKind) => (state: State, fact: Facts[FactKind]) => {
+    state.last = fact.ref;
+    state.goal.fact(kind, fact);
+    const broken = state.earlier.fact(kind, fact) ? state.earlier.broken[0] : undefined;
+    return broken === undefined ? state : named(broken);
+  };
+  const kinds = [...properties, goalOf].flatMap(({ on }) => Object.keys(on) as FactKind[]); // the keys of a fold
+  return {
+    ...own,
+    kind: 'always',
+    initial: (context) => ({
+      earlier: new Folds(properties, context),
+      goal: new Folds([goalOf], context, true),
+      last: 0,
+    }),
+    on: Object.fromEntries(kinds.map((kind) => [kind, step(kind)])),
+    goal: 'goal' in goalOf ? goalOf.goal : goalOf.rule,
+    exercised: ({ goal }) => goal.reached(goalOf),
+    atEnd({ earlier, last }) {
+      const { broken, ranOut } = earlier.atEnd(last);
+      if (broken[0] !== undefined) return named(broken[0]);
+      const [because] = ranOut.values();
+      return because === undefined ? undefined : { kind: 'ran-out', because };
+    },
+  };
+}
