@@ -113,7 +113,7 @@ export interface Measure extends TestBase {
     // biome-ignore lint/suspicious/noExplicitAny: as above
     readonly on: { readonly [K in FactKind]?: (state: any, fact: Facts[K]) => any };
   };
-  /** At least one of them is held to a rule. */
+  /** If none of them is held to a rule, the measure decides no points. */
   readonly figures: readonly Figure[];
 }
 
@@ -127,6 +127,19 @@ export interface Figure {
   readonly held?: { readonly rule: Rule; readonly reference: Reference };
   /** The published figure, shown beside it. */
   readonly published?: { readonly value: string; readonly source: string };
+  /** Shows the figure's percentiles, as one row of a table and a plot. */
+  readonly row?: Row;
+}
+
+/** Measures of one part that name the same table are shown together, each beside what was published. */
+export interface Row {
+  /** Its caption. */
+  readonly table: string;
+  /** "150–300" */
+  readonly name: string;
+  readonly published: { readonly [K in 'p5' | 'p50' | 'p90' | 'p99' | 'max' | 'mean']: number };
+  /** A run ends when its figure reaches this: the true figure is greater. */
+  readonly cutOff: number;
 }
 
 /**
@@ -139,6 +152,8 @@ export interface Reference {
   readonly tolerance: number;
   readonly runs: number;
   readonly atMost?: boolean;
+  /** The median of the runs is held to this, with the same tolerance. Default: it is free. */
+  readonly median?: number;
 }
 
 /** A measure of one figure. */

@@ -111,6 +111,19 @@ export const PartResult = Type.Object(
 
 export type PartResult = Static<typeof PartResult>;
 
+/** Percentiles by nearest rank, the greatest value and the mean. */
+const Summary = Type.Object(
+  {
+    p5: Type.Number(),
+    p50: Type.Number(),
+    p90: Type.Number(),
+    p99: Type.Number(),
+    max: Type.Number(),
+    mean: Type.Number(),
+  },
+  closed,
+);
+
 /** One figure: mean and standard deviation over the runs. Without a reference it is only shown. */
 export const Measured = Type.Object(
   {
@@ -122,6 +135,13 @@ export const Measured = Type.Object(
     /** Any smaller figure is right too. */
     atMost: Type.Boolean(),
     published: nullable(Type.String()),
+    /** `Row` of `course/suite.ts`, with what was found. */
+    row: Type.Optional(
+      Type.Object(
+        { table: Type.String(), name: Type.String(), found: Summary, published: Summary, cutOff: Type.Number() },
+        closed,
+      ),
+    ),
   },
   closed,
 );

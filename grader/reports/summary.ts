@@ -2,6 +2,7 @@
 import type { GradeReport, PartResult, PropertyResult, TestResult, Verdict } from '../judge/report.ts';
 import { widthOf } from '../trace/text.ts';
 import { gradeCommand, handoutPath, sourceFolder } from './commands.ts';
+import { distributions } from './distributions.ts';
 import { measureWords } from './figures.ts';
 import { clip, ends, hang, padEnd, padStart } from './layout.ts';
 import { count, plural, type Style, verdictWords } from './style.ts';
@@ -98,7 +99,7 @@ function partBlock(
     const again = tests.slice(0, i).some((before) => before.failure === null && before.because === test.because);
     lines.push(...testLines(report, test, again, columns, style));
   });
-  return lines;
+  return [...lines, ...distributions(tests, style)];
 }
 
 /** A part that is not begun is shown as the next step, not as a list of everything that is missing. */
@@ -167,9 +168,10 @@ function testLines(report: GradeReport, test: TestResult, again: boolean, column
   const lines = [`  ${verdictColumn(test.verdict, columns, style)}  ${padEnd(text, room)}  ${ink.dim(runs)}`];
   if (below) lines.push(...hang('      ', test.title, style.width).map(ink.dim));
   if (test.explored !== null) lines.push(...hang('      ', exploredWords(test.explored), style.width).map(ink.dim));
-  // A failure has the figures in its own section.
+  // A failure has the figures in its own section, and rows have their table.
   if (test.measured !== null && test.failure === null)
-    for (const figure of test.measured) lines.push(...hang('      ', measureWords(figure), style.width));
+    for (const figure of test.measured.filter(({ row }) => row === undefined))
+      lines.push(...hang('      ', measureWords(figure), style.width));
   if (test.because !== null && test.failure === null && !again) {
     lines.push(...hang('      ', test.because, style.width).map((line) => style.paint(test.verdict, line)));
     if (test.verdict === 'not-established' && report.asked.test === null)

@@ -85,3 +85,10 @@ test('two figures of one rule: it holds where both are right', () => {
   expect(verdicts(judged(times(4, { s: 0.01, m: 3 }), ran(4), same))).toBe('residue passed');
   expect(verdicts(judged(times(4, { s: 0.01, m: 4 }), ran(4), same))).toBe('residue violated');
 });
+
+test('a median that is held can be wrong where the mean is right', () => {
+  const reference = { mean: 3, median: 2, tolerance: 0.5, runs: 4000 };
+  const one = { ...two, figures: [{ of: ({ m }: State) => m, unit: 'ms', held: { rule: rule('time'), reference } }] };
+  expect(verdicts(judged([{ m: 6 }, ...times(3, { m: 2 })], ran(4), one))).toBe('time passed');
+  expect(verdicts(judged(times(4, { m: 3 }), ran(4), one))).toBe('time violated');
+});

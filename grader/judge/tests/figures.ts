@@ -70,7 +70,15 @@ function shownOf(figure: Figure, values: readonly number[]): Measured {
     tolerance: reference === undefined ? null : rounded(reference.tolerance),
     atMost: reference?.atMost === true,
     published: figure.published === undefined ? null : `${figure.published.value} (${figure.published.source})`,
+    ...(figure.row && { row: { ...figure.row, found: { ...percentilesOf(values), mean: rounded(mean) } } }),
   };
+}
+
+/** By nearest rank. */
+function percentilesOf(values: readonly number[]) {
+  const sorted = Float64Array.from(values).sort();
+  const at = (percent: number) => rounded(sorted[Math.ceil((percent * sorted.length) / 100) - 1] ?? 0);
+  return { p5: at(5), p50: at(50), p90: at(90), p99: at(99), max: at(100) };
 }
 
 function compared(figure: Figure, values: readonly number[], missing: number, shown: Measured): RuleVerdict {
@@ -78,8 +86,13 @@ function compared(figure: Figure, values: readonly number[], missing: number, sh
   if (missing > 0 || values.length === 0) return noFigure(missing, tried, figure.unit);
   const { mean, reference, tolerance, atMost } = shown;
   if (reference === null || tolerance === null) return passed;
-  if (mean <= reference + tolerance && (atMost || mean >= reference - tolerance)) return passed;
-  const right = atMost ? `up to ${rounded(reference + tolerance)}` : `within ${tolerance} of it`;
   const over = values.length === 1 ? '1 run' : `${values.length} runs`;
-  return violated(`${mean} ${figure.unit} over ${over}; the reference has ${reference}, right is ${right}.`);
+  const verdictOn = (found: number, wanted: number, what: string): RuleVerdict => {
+    if (found <= wanted + tolerance && (atMost || found >= wanted - tolerance)) return passed;
+    const right = atMost ? `up to ${rounded(wanted + tolerance)}` : `within ${tolerance} of it`;
+    return violated(`${found} ${figure.unit} ${what} ${over}; the reference has ${wanted}, right is ${right}.`);
+  };
+  const median = figure.held?.reference.median;
+  const onMedian = median === undefined ? passed : verdictOn(percentilesOf(values).p50, median, 'in the median of');
+  return worstOf([verdictOn(mean, reference, 'over'), onMedian]);
 }

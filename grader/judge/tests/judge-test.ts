@@ -96,7 +96,8 @@ function judgeWorldTest(job: TestJob, test: WorldTest, answerer: Answerer): Judg
     ruleVerdicts.set(test.ownRule.id, shared === undefined ? tally.onOwnRule() : worstOf([shared, tally.onOwnRule()]));
   }
   for (const [id, ruleVerdict] of measured?.ruleVerdicts ?? []) ruleVerdicts.set(id, ruleVerdict);
-  const ruleVerdict = verdictOf(job, ruleVerdicts);
+  // A measure that is only shown has no rule, but its runs can fail.
+  const ruleVerdict = ruleVerdicts.size === 0 ? tally.onOwnRule() : verdictOf(job, ruleVerdicts);
   // After an endless run there is no guest to answer shorter ones.
   const shown = endless === undefined || job.verdictsOnly ? shownOf(job, test, tally, answerer) : tally.failing[0];
   const failure =
