@@ -1,0 +1,88 @@
+/**
+ * Figure 16 of the paper (§9.3): how long five servers are without a leader. The leader sends all a heartbeat at once, and
+ * crashes within its interval. Only two of the four survivors have logs that can win.
+ */
+import { type Facts, type Json, measure, type Row, type Rule, type Test } from '#course';
+import * as raft from '#lab/05-raft-election';
+
+const electionTime: Rule = {
+  id: 'election-time',
+  rule: 'After a crash of the leader, the others elect a new one about as fast as in the paper.',
+  source: 'Raft §9.3, Figure 16',
+  cause:
+    'Timeouts are not uniform or not independent; a refused candidate resets the timer; or a vote waits for more writes than it needs.',
+  lecture: 'figure-16',
+};
+
+/** ms. Without chance an election takes minutes; the paper, too, says only "longer than 10 seconds". */
+const CUT_OFF = 10_000;
+const HEARTBEAT_AT = 50;
+
+const leads = (status: Json): boolean => raft.statusOf(status)?.role === 'leader';
+
+/** µs. */
+interface Downtime {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** `share`: by how much of the published mean a program may be slower. Without it, the row is only shown. */
+function row(max: number, runs: number, published: Row['published'], share?: number): Test {
+  const { mean, p50: median } = published;
+  const reference = { mean, median, tolerance: (share ?? 0) * mean, runs, atMost: true };
+  const survivors = raft
+    .cluster(...[1, 2, 3, 4].map((length) => ({ electionTimeoutMax: max, term: 1, log: Array(length).fill(1) })))
+    .map((server) => ({ ...server, writeLatency: [1, 6] as const }));
+  const nodes = [...survivors, raft.server('p1')];
+  const requests = survivors.map(({ id }) => ({
+    at: HEARTBEAT_AT,
+    node: 'p1',
+    request: { to: id, message: raft.heartbeat(1) },
+  }));
+  const network = { delay: [0.3, 0.6], filters: [{ to: 'p1', then: { kind: 'drop' } }] } as const;
+  const endsWhen = { holds: (statuses: readonly Json[]) => statuses.some(leads), for: 0 };
+  return measure({
+    id: `timeouts-150-${max}`,
+    title: `the leader of five crashes; timeouts of 150 to ${max} ms`,
+    part: 'C',
+    protocol: raft.protocol,
+    runs,
+    world(draw) {
+      const crash = { kind: 'crash', node: 'p1', at: HEARTBEAT_AT + draw.between(0.001, 75, 'crash') } as const;
+      // Servers that count ticks would otherwise tick in step, as no real machines do.
+      const phases = survivors.map(
+        ({ id }) => ({ kind: 'pause', node: id, at: 0.001, for: draw.between(1, HEARTBEAT_AT, id) }) as const,
+      );
+      return { plan: { nodes, network, requests, faults: [crash, ...phases], endsWhen, until: crash.at + CUT_OFF } };
+    },
+    fold: {
+      initial: (): Downtime => ({ from: 0, to: Infinity }),
+      on: {
+        crash: (time: Downtime, { at }: Facts['crash']) => ({ ...time, from: at }),
+        status: (time: Downtime, { at, after }: Facts['status']) => (leads(after) ? { ...time, to: at } : time),
+      },
+    },
+    figures: [
+      {
+        of: ({ from, to }: Downtime) => Math.min((to - from) / 1000, CUT_OFF),
+        unit: 'ms without a leader',
+        ...(share !== undefined && { held: { rule: electionTime, reference } }),
+        row: {
+          table: 'Figure 16: ms from the crash to a new leader, by range of timeouts',
+          name: `150–${max}`,
+          published,
+          cutOff: CUT_OFF,
+        },
+      },
+    ],
+  });
+}
+
+/** In the two narrow ranges, jitter decides: right designs differ by a factor of 3 in the second, and without bound in the first. */
+export const figure16: readonly Test[] = [
+  row(150, 100, { p5: 17_402, p50: 41_107, p90: 84_941, p99: 528_023, max: 528_023, mean: 54_284 }),
+  row(155, 1000, { p5: 106, p50: 287, p90: 609, p99: 1242, max: 2143, mean: 345 }, 9),
+  row(175, 1000, { p5: 102, p50: 141, p90: 291, p99: 467, max: 610, mean: 164 }, 0.1),
+  row(200, 1000, { p5: 104, p50: 147, p90: 194, p99: 352, max: 513, mean: 156 }, 0.1),
+  row(300, 1000, { p5: 115, p50: 171, p90: 244, p99: 415, max: 603, mean: 181 }, 0.1),
+];

@@ -1,0 +1,44 @@
+/** Lab 05, part C: servers that boot with different logs. */
+import type { Test } from '#course';
+import * as raft from '#lab/05-raft-election';
+
+const { partC, requestVote, says, timeout } = raft;
+
+/** The terms of the entries of the followers (a) to (f) in Figure 7, and when each times out: the stalest first. */
+const figure7 = [
+  { log: [1, 1, 1, 4, 4, 5, 5, 6, 6], ...timeout(380) },
+  { log: [1, 1, 1, 4], ...timeout(1200) },
+  { log: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 6], ...timeout(1000) },
+  { log: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7], ...timeout(800) },
+  { log: [1, 1, 1, 4, 4, 4, 4], ...timeout(1100) },
+  { log: [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3], ...timeout(290) },
+];
+
+export const logTests: readonly Test[] = [
+  partC.scenario({
+    id: 'figure-7',
+    title:
+      'the six followers of Figure 7: (f) stands first and must lose; (a) may win, though two logs are ahead of it',
+    ownRule: raft.staleLogRefused,
+    properties: [...raft.logRules, raft.leaderUpToDate],
+    world: raft.calm(raft.cluster(...figure7.map((it) => ({ ...it, term: 8 }))), 1000),
+    script: [],
+  }),
+
+  partC.scenario({
+    id: 'stale-candidate-insists',
+    title: 'a candidate that lacks one entry asks in term after term',
+    ownRule: raft.staleLogRefused,
+    properties: [raft.staleLogRefused, raft.stepsDown, raft.noLateElection],
+    world: raft.amongPlayed(3, 600, { term: 2, log: [1, 2, 2] }),
+    script: raft.times(5, (nth) => says('p1', requestVote(2 + nth, [1, 2]), 90)),
+  }),
+
+  partC.storm({
+    id: 'log-storm',
+    title: 'servers with different logs meet every kind of fault, and then a calm',
+    properties: [...raft.voteRules, ...raft.logRules, raft.leaderUpToDate, ...raft.timerRules],
+    seeds: 300,
+    world: (draw) => raft.rough(draw, { timeouts: 9, logs: true, heals: true }),
+  }),
+];

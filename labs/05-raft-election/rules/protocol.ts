@@ -1,0 +1,20 @@
+/** Who takes part, and the words for the tests of each part. */
+import { type Protocol, record, roleOf, Type, testsOf } from '#course';
+import { ElectionMessage, ElectionStatus, electionRulesKept, preVoteFirst } from '#lab/raft';
+
+export const protocol: Protocol = {
+  id: 'raft-election',
+  message: ElectionMessage,
+  roles: {
+    server: roleOf('Server', { status: ElectionStatus }),
+    played: roleOf('Scripted', { request: record({ to: Type.String(), message: ElectionMessage }) }),
+  },
+};
+
+export const partA = testsOf('A', protocol);
+export const partB = testsOf('B', protocol);
+export const partC = testsOf('C', protocol);
+export const partD = testsOf('D', protocol);
+
+/** What breaks only with the options of the bonus part costs only bonus points. */
+export const earlierParts = electionRulesKept(preVoteFirst, 'parts A to C');

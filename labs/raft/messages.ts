@@ -1,0 +1,137 @@
+/**
+ * What Raft servers say to each other and keep in storage, in labs 05 to 07. A message never changes from one lab to the next:
+ * each lab's `messages.ts` names those that it uses. A § is a section of the paper (Ongaro & Ousterhout, 2014).
+ */
+import { record, type Static, Type, tagged } from '#course';
+
+const ServerId = Type.String({ minLength: 1 });
+const ServerOrNull = Type.Union([ServerId, Type.Null()]);
+/** A term, an index or a counter. The first term and the first index are 1; 0 means "none yet". */
+const Count = Type.Integer({ minimum: 0 });
+
+// ── Storage ─────────────────────────────────────────────────────────────────────────────────────────────────────────
+
+/** Under the key `hardState`. It is one record, so that no crash can come between the term and its vote. */
+export type HardState = { currentTerm: number; votedFor: string | null };
+
+/** What a client asks of the key-value store (lab 06). */
+export const Operation = Type.Union([
+  tagged('put', { key: Type.String(), value: Type.String() }),
+  tagged('append', { key: Type.String(), value: Type.String() }),
+  tagged('cas', { key: Type.String(), old: Type.String(), value: Type.String() }),
+]);
+
+/** Who belongs to the cluster (lab 07). `next`: the new voters during joint consensus (§6). */
+const configuration = {
+  voters: Type.Array(ServerId),
+  next: Type.Union([Type.Array(ServerId), Type.Null()]),
+  learners: Type.Array(ServerId),
+};
+
+/** An entry of `storage.log('log')`. Elections look only at its term. */
+export const Entry = record({
+  term: Count,
+  command: Type.Union([
+    tagged('noop', {}),
+    tagged('client', { client: Type.String(), seq: Count, op: Operation }),
+    tagged('configuration', configuration),
+  ]),
+});
+export type Entry = Static<typeof Entry>;
+
+// ── Messages ────────────────────────────────────────────────────────────────────────────────────────────────────────
+
+const lastEntry = { lastLogIndex: Count, lastLogTerm: Count };
+
+/** Candidate → all (§5.2). `transfer`: the leader itself has asked for this election (lab 07). */
+export const RequestVote = tagged('requestVote', {
+  term: Count,
+  ...lastEntry,
+  transfer: Type.Optional(Type.Boolean()),
+});
+export type RequestVote = Static<typeof RequestVote>;
+
+export const VoteReply = tagged('voteReply', { term: Count, granted: Type.Boolean() });
+export type VoteReply = Static<typeof VoteReply>;
+
+/** "Would you vote for me?" (thesis §9.6). Its `term` is the sender's term + 1; in every other message it is the sender's term. */
+export const PreVote = tagged('preVote', { term: Count, ...lastEntry });
+export type PreVote = Static<typeof PreVote>;
+
+/** `asked`: the `term` of the pre-vote that it answers. */
+export const PreVoteReply = tagged('preVoteReply', { term: Count, asked: Count, granted: Type.Boolean() });
+export type PreVoteReply = Static<typeof PreVoteReply>;
+
+/** Leader → follower (§5.3); without entries, a heartbeat. `round`: any number of the leader's, which the reply repeats. */
+export const AppendEntries = tagged('appendEntries', {
+  term: Count,
+  prevLogIndex: Count,
+  prevLogTerm: Count,
+  entries: Type.Array(Entry),
+  leaderCommit: Count,
+  round: Count,
+});
+export type AppendEntries = Static<typeof AppendEntries>;
+
+/** `matchIndex`: after a success, `prevLogIndex` + the number of entries. `conflict…`: where the logs differ (lab 06). */
+export const AppendReply = tagged('appendReply', {
+  term: Count,
+  success: Type.Boolean(),
+  round: Count,
+  matchIndex: Count,
+  conflictIndex: Type.Optional(Count),
+  conflictTerm: Type.Optional(Count),
+});
+export type AppendReply = Static<typeof AppendReply>;
+
+/** Leader → follower, in place of entries that it has discarded (§7, lab 06). `sessions`: each client's last command. */
+export const InstallSnapshot = tagged('installSnapshot', {
+  term: Count,
+  lastIncludedIndex: Count,
+  lastIncludedTerm: Count,
+  configuration: record(configuration),
+  data: record({
+    store: Type.Array(record({ key: Type.String(), value: Type.String() })),
+    sessions: Type.Array(record({ client: Type.String(), seq: Count, result: Type.String() })),
+  }),
+  round: Count,
+});
+
+export const SnapshotReply = tagged('snapshotReply', { term: Count, round: Count, matchIndex: Count });
+
+/** Leader → its successor: begin an election now (thesis §3.10, lab 07). */
+export const TimeoutNow = tagged('timeoutNow', { term: Count });
+
+export const ElectionMessage = Type.Union([RequestVote, VoteReply, PreVote, PreVoteReply, AppendEntries, AppendReply]);
+export type ElectionMessage = Static<typeof ElectionMessage>;
+
+export const RaftMessage = Type.Union([...ElectionMessage.anyOf, InstallSnapshot, SnapshotReply, TimeoutNow]);
+export type RaftMessage = Static<typeof RaftMessage>;
+
+// ── What the server of every lab is told, and tells; later labs add fields ──────────────────────────────────────────
+
+/** `this.options`. Times are ms. */
+export type ElectionOptions = {
+  readonly electionTimeoutMin: number;
+  readonly electionTimeoutMax: number;
+  readonly heartbeatInterval: number;
+  /** Ask for pre-votes before each election (thesis §9.6). */
+  readonly preVote: boolean;
+  /** Stay with a leader that is alive (thesis §4.2.3); as leader, step down without a majority (thesis §6.2). */
+  readonly checkQuorum: boolean;
+};
+
+export const ElectionStatus = record({
+  role: Type.Union([
+    Type.Literal('follower'),
+    Type.Literal('preCandidate'),
+    Type.Literal('candidate'),
+    Type.Literal('leader'),
+  ]),
+  term: Count,
+  votedFor: ServerOrNull,
+  /** The leader of this term, as far as the server knows. A leader names itself. */
+  leader: ServerOrNull,
+});
+export type ElectionStatus = Static<typeof ElectionStatus>;
+export type Role = ElectionStatus['role'];

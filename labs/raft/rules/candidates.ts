@@ -1,0 +1,84 @@
+/** How an election begins, and when it is won (§5.2). */
+import type { NodeId } from '#course';
+import { becomesLeader, beginsTerm, handlerRule, leftOut, sentIn } from './handler-rule.ts';
+import { describeEnd, endOf, isFromLeader } from './servers.ts';
+
+export const candidateAsks = handlerRule({
+  id: 'candidate-asks',
+  rule: 'To begin an election, a server adds 1 to its term, votes for itself, and asks all others.',
+  source: 'Raft §5.2',
+  cause: 'Every election needs all three steps, also the one after a split vote.',
+  lecture: 'elections',
+  goal: 'a server begins an election',
+  judge(handler, server) {
+    const { node, before, after } = handler;
+    if (!beginsTerm(handler)) {
+      const stands = after.role === 'candidate' || sentIn(handler, 'requestVote') !== undefined;
+      if (!stands || before.role === 'candidate') return false;
+      return `${node}, ${before.role} in term ${before.term}, stands for election without beginning a new term.`;
+    }
+    const begins = `${node} goes from term ${before.term} to term ${after.term}`;
+    if (after.term !== before.term + 1) return `${begins}.`;
+    if (after.role !== 'candidate' && after.role !== 'leader') return `${begins}, and is ${after.role} there.`;
+    if (after.votedFor !== node) return `${begins}, and does not vote for itself.`;
+    const peer = leftOut(handler, server, 'requestVote');
+    return peer === undefined || `${begins}, and does not ask ${peer} for its vote.`;
+  },
+});
+
+export const describeVotes = (voters: ReadonlySet<NodeId>, cluster: readonly NodeId[]): string =>
+  `${voters.size} of ${cluster.length} (${[...voters].join(', ')})`;
+
+export const electedByMajority = handlerRule({
+  id: 'elected-by-majority',
+  rule: 'A candidate becomes leader exactly when a majority has voted for it in its term. Only a leader sends heartbeats.',
+  source: 'Raft §5.2',
+  cause:
+    'Count servers, not messages: yourself, and those that said yes in this very term while you are still candidate. A majority is more than half of all servers. A leader that steps down must stop its heartbeats.',
+  lecture: 'elections',
+  goal: 'a candidate wins',
+  memory: ({ node }) => ({ yes: new Set([node]), no: new Set<NodeId>() }),
+  judge(handler, server) {
+    const { node, message, from, before, after } = handler;
+    const { cluster, majority } = server;
+    if (after.role !== 'leader' && before.role !== 'leader' && sentIn(handler, 'appendEntries'))
+      return `${node} is ${after.role} in term ${after.term}, and sends appendEntries.`;
+    if (after.term !== before.term) server.memory = { yes: new Set([node]), no: new Set() };
+    const { yes, no } = server.memory;
+    const stands = before.role === 'candidate' && message?.term === before.term;
+    if (stands && message.type === 'voteReply' && from !== null) (message.granted ? yes : no).add(from);
+    if (becomesLeader(handler)) {
+      if (yes.size >= majority && (stands || majority === 1)) return true;
+      const votes = `with these votes: ${describeVotes(yes, cluster)}`;
+      const how =
+        before.role === 'candidate' || beginsTerm(handler) ? votes : `though it was ${before.role}, not candidate`;
+      return `${node} becomes leader of term ${after.term}, ${how}.`;
+    }
+    if (after.role === 'candidate' && yes.size >= majority)
+      return `${node} stays candidate in term ${after.term}, with these votes: ${describeVotes(yes, cluster)}.`;
+    const givesUp = stands && after.role === 'follower' && !isFromLeader(message);
+    if (!givesUp || cluster.length - no.size < majority) return false;
+    return `${node} gives up at ${message.type} from ${from}, though it can still win term ${after.term}.`;
+  },
+});
+
+export const logReported = handlerRule({
+  id: 'log-reported',
+  rule: 'A candidate reports the index and the term of its last entry.',
+  source: 'Raft §5.4.1',
+  cause: 'Indices begin at 1, so the last entry is log.read(log.length). Its term is not currentTerm.',
+  lecture: 'the-up-to-date-rule',
+  goal: 'a server with entries in its log asks for votes',
+  readsLog: true,
+  judge({ node, sends }, { log }) {
+    let reports = false;
+    for (const { message } of sends) {
+      if (message.type !== 'requestVote' && message.type !== 'preVote') continue;
+      const end = endOf(log);
+      if (message.lastLogIndex !== end.lastLogIndex || message.lastLogTerm !== end.lastLogTerm)
+        return `The log of ${node} ${describeEnd(end)}. Its ${message.type} says that it ${describeEnd(message)}.`;
+      reports = log.length > 0;
+    }
+    return reports;
+  },
+});

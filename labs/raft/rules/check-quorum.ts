@@ -1,0 +1,53 @@
+/** With the option `checkQuorum`, followers stay with their leader, and a leader that has lost them lets go. */
+import { Violation } from '#course';
+import { elapsed, grantsVote, handlerRule, hearsLeader, isOverdue, isWithin, sentIn } from './handler-rule.ts';
+import { byPeer, noteAnswer } from './leaders.ts';
+
+export const leaderStickiness = handlerRule({
+  id: 'leader-stickiness',
+  rule: 'A leader, and a follower within electionTimeoutMin of a heartbeat, grant no vote or pre-vote and keep their term.',
+  source: 'thesis §4.2.3',
+  cause: 'Make this check before you compare the terms, and for both kinds of request. Each heartbeat renews it.',
+  lecture: 'stickiness-and-the-quorum-check',
+  goal: 'a server with a live leader is asked to vote in a newer term',
+  judge(handler, server) {
+    const { node, message, from, before, after, ref } = handler;
+    const { options, contact } = server;
+    const isAsked = message?.type === 'preVote' || (message?.type === 'requestVote' && !message.transfer);
+    if (!options.checkQuorum || !isAsked || message.term <= before.term) return false;
+    const follows = contact?.after.term === before.term && hearsLeader(contact);
+    const since = before.role === 'leader' ? handler : follows ? contact : null;
+    if (since === null || !isWithin(options.electionTimeoutMin, since, handler, server)) return false;
+    const grants = grantsVote(handler) || sentIn(handler, 'preVoteReply')?.granted;
+    if (!grants && after.term === before.term) return true;
+    const knows = since === handler ? 'is leader' : `heard from its leader ${elapsed(since, handler)} ago`;
+    const because = `${node} ${knows}. Yet it ${grants ? 'grants' : 'adopts the term of'} the ${message.type} of ${from}.`;
+    return new Violation(because, since.ref, ref);
+  },
+});
+
+export const checkQuorum = handlerRule({
+  id: 'check-quorum',
+  rule: 'A leader steps down if no majority has answered it within twice electionTimeoutMax.',
+  source: 'thesis §6.2',
+  cause:
+    'Check again and again, and each time count only the servers whose appendReply of your term has come since the last check.',
+  lecture: 'stickiness-and-the-quorum-check',
+  goal: 'a leader steps down within its term',
+  memory: byPeer,
+  judge(handler, server) {
+    const { node, from, message, before, after } = handler;
+    const { memory, options, majority, cluster } = server;
+    if (!options.checkQuorum) return false;
+    noteAnswer(handler, server);
+    if (before.role !== 'leader') return false;
+    if (after.role !== 'leader') return message === null;
+    // A late vote may count as an answer, too.
+    if (message?.type === 'voteReply' && message.term === before.term && from !== null) memory.set(from, handler);
+    const patience = 2 * options.electionTimeoutMax;
+    let heard = 1;
+    for (const last of memory.values()) if (!isOverdue(patience, last, handler, server)) heard++;
+    if (heard >= majority) return false;
+    return `${node} still leads term ${after.term}. In the last ${patience} ms it has heard from ${heard} of ${cluster.length} servers, itself included.`;
+  },
+});

@@ -1,0 +1,37 @@
+/** What the handouts of the Raft labs promise about their worlds. Storms draw from it. */
+import { domain, type WorldPlan } from '#course';
+import type { ElectionOptions } from '../messages.ts';
+import { hardStateOf } from './servers.ts';
+
+const option = (name: 'electionTimeoutMin' | 'electionTimeoutMax' | 'heartbeatInterval', from: number, to: number) => ({
+  what: `\`${name}\``,
+  from,
+  to,
+  unit: 'ms',
+  seen: ({ nodes }: WorldPlan) => nodes.map(({ options }) => (options as ElectionOptions)[name]),
+});
+
+export const promises = domain({
+  servers: { what: 'servers', from: 1, to: 7, seen: ({ nodes }) => [nodes.length] },
+  timeoutMin: option('electionTimeoutMin', 60, 1200),
+  timeoutMax: option('electionTimeoutMax', 90, 2400),
+  heartbeat: option('heartbeatInterval', 20, 600),
+  term: {
+    what: 'the stored term at the first boot',
+    from: 0,
+    to: 1000,
+    seen: ({ nodes }) => nodes.map(({ storage }) => hardStateOf(storage?.keys[0]?.[1]).currentTerm),
+  },
+  entries: {
+    what: 'entries of a log that is not empty',
+    from: 1,
+    to: 12,
+    seen: ({ nodes }) => nodes.flatMap(({ storage }) => storage?.logs.map(([, , entries]) => entries.length) ?? []),
+  },
+  /** The first letter tells the rules who it is. */
+  ids: {
+    what: 'ids',
+    forms: { 'without a number': '-east', 'with two digits': '10' },
+    seen: ({ nodes }) => nodes.map(({ id }) => id.slice(1)),
+  },
+});

@@ -1,0 +1,170 @@
+/**
+ * Figure 2 says what a server does in one step, and so do most rules here: they look at the status before a handler, the message
+ * that it got, the messages that it sent, and the status after it. A report then shows the first wrong step, not the two leaders
+ * that it may lead to much later.
+ */
+import { type Facts, type NodeId, type PropertyContext, property, type Ref, type Rule, Violation } from '#course';
+import type { ElectionOptions, ElectionStatus, RaftMessage } from '../messages.ts';
+import { isFromLeader, isJudged, majorityOf, preparedLog, termOf } from './servers.ts';
+
+/** `at`: µs. */
+export interface Moment {
+  readonly at: number;
+  readonly ref: Ref;
+}
+
+/** One handler of one server. At a boot, `before` is the follower that the server must begin as. */
+export interface Handler extends Moment {
+  readonly node: NodeId;
+  readonly from: NodeId | null;
+  readonly message: RaftMessage | null;
+  readonly sends: readonly { readonly to: NodeId; readonly message: RaftMessage }[];
+  readonly before: ElectionStatus;
+  readonly after: ElectionStatus;
+}
+
+/** What a rule knows of a server. */
+export interface Server<M = unknown> {
+  readonly options: ElectionOptions;
+  /** All servers, this one included. */
+  readonly cluster: readonly NodeId[];
+  readonly majority: number;
+  /** The terms of its entries, for a rule that `readsLog`. */
+  readonly log: number[];
+  /** When its last pause ended, µs. */
+  resumed: number;
+  /** The last handler before this one, since its boot, in which it led or heard from the leader of its term. */
+  contact: Handler | null;
+  /** The rule's own. */
+  memory: M;
+}
+
+interface HandlerRule<M> extends Rule {
+  readonly goal: string;
+  readonly readsLog?: boolean;
+  /** What the rule remembers of a server, from each boot on. */
+  readonly memory?: (boot: Handler) => M;
+  /** A sentence or a violation: the handler breaks the rule. Otherwise: whether it reaches the goal. */
+  readonly judge: (handler: Handler, server: Server<M>) => string | Violation | boolean;
+}
+
+interface State<M> {
+  readonly cluster: readonly NodeId[];
+  /** In the order of `cluster`; null for a played server. */
+  readonly servers: readonly (Server<M> | null)[];
+  exercised: boolean;
+}
+
+export function handlerRule<M = undefined>({ memory, judge, readsLog = false, ...rule }: HandlerRule<M>) {
+  const known = (context: PropertyContext, node: NodeId): Server<M> => ({
+    options: context.options[node] as ElectionOptions, // as `worlds.ts` makes them
+    cluster: context.nodes,
+    majority: majorityOf(context.nodes),
+    log: readsLog ? preparedLog(context, node) : [],
+    resumed: 0,
+    contact: null,
+    memory: undefined as M, // made at the boot, before `judge` sees it
+  });
+  return property<State<M>>({
+    ...rule,
+    kind: 'always',
+    initial: (context) => ({
+      cluster: context.nodes,
+      servers: context.nodes.map((node) => (isJudged(node) ? known(context, node) : null)),
+      exercised: false,
+    }),
+    exercised: ({ exercised }) => exercised,
+    on: {
+      ...(readsLog && { write: followLog }),
+      resume(state, { node, at }) {
+        const server = serverOf(state, node);
+        if (server) server.resumed = at;
+        return state;
+      },
+      handled(state, fact) {
+        const server = state.servers[fact.place];
+        if (!server) return state;
+        let handler = fact as unknown as Handler; // the schemas have checked it
+        if (fact.before === null) {
+          handler = booted(handler);
+          server.contact = null;
+          server.memory = memory?.(handler) as M; // undefined for a rule without one
+        }
+        const found = judge(handler, server);
+        if (typeof found === 'string') return new Violation(found, fact.ref, fact.ref);
+        if (typeof found !== 'boolean') return found;
+        state.exercised ||= found;
+        if (handler.before.role === 'leader' || hearsLeader(handler)) server.contact = handler;
+        return state;
+      },
+    },
+  });
+}
+
+const serverOf = <M>({ cluster, servers }: State<M>, node: NodeId) => servers[cluster.indexOf(node)];
+
+/** A server that is no follower after its boot must have begun an election in it. */
+function booted({ ref, at, node, from, message, sends, after }: Handler): Handler {
+  const term = after.role === 'candidate' || after.role === 'leader' ? after.term - 1 : after.term;
+  const before = { role: 'follower', term, votedFor: after.votedFor, leader: null } as const;
+  return { ref, at, node, from, message, sends, before, after };
+}
+
+function followLog<M>(state: State<M>, { node, op }: Facts['write']): State<M> {
+  if ((op.kind !== 'append' && op.kind !== 'truncate') || op.log !== 'log') return state;
+  const log = serverOf(state, node)?.log;
+  if (op.kind === 'append') log?.splice(op.index - 1, Infinity, termOf(op.value));
+  else log?.splice(Math.max(0, op.from - 1));
+  return state;
+}
+
+// ── What a handler did ──────────────────────────────────────────────────────────────────────────────────────────────
+
+type Type = RaftMessage['type'];
+
+/** The first message of this type that it sent to this server; without `to`, to any. */
+export function sentIn<T extends Type>({ sends }: Handler, type: T, to?: NodeId | null) {
+  for (const sent of sends)
+    if (sent.message.type === type && (to === undefined || sent.to === to))
+      return sent.message as Extract<RaftMessage, { type: T }>;
+  return undefined;
+}
+
+/** A peer to which it sent no message of this type. */
+export const leftOut = (handler: Handler, { cluster }: Server, type: Type): NodeId | undefined =>
+  cluster.find((peer) => peer !== handler.node && sentIn(handler, type, peer) === undefined);
+
+export const hearsLeader = ({ message, before }: Handler): boolean =>
+  message !== null && isFromLeader(message) && message.term >= before.term;
+
+export const grantsVote = (handler: Handler): boolean => sentIn(handler, 'voteReply')?.granted === true;
+
+export const becomesLeader = ({ before, after }: Handler): boolean =>
+  after.role === 'leader' && (before.role !== 'leader' || before.term !== after.term);
+
+/** It went to a term that no message has shown it. */
+export const beginsTerm = ({ before, after, message }: Handler): boolean =>
+  after.term > before.term && after.term !== message?.term;
+
+// ── Time ────────────────────────────────────────────────────────────────────────────────────────────────────────────
+
+/** Clocks are this much too fast or too slow, at most. */
+export const DRIFT = 0.01;
+
+/** A server may count ticks, so every deadline has a margin of half a heartbeat interval. */
+const margin = (ms: number, { options }: Server): number => options.heartbeatInterval / 2 + 2 * DRIFT * ms;
+
+/** Whether clearly less than `ms` have passed between two moments. */
+export const isWithin = (ms: number, since: Moment, now: Moment, server: Server): boolean =>
+  (now.at - since.at) / 1000 < ms - margin(ms, server);
+
+/** Whether clearly more than `ms` have passed. After a pause the wait begins again. */
+export const isOverdue = (ms: number, since: Moment, now: Moment, server: Server): boolean =>
+  (now.at - Math.max(since.at, server.resumed)) / 1000 > ms + margin(ms, server);
+
+export const elapsed = (since: Moment, now: Moment): string => `${Math.round((now.at - since.at) / 1000)} ms`;
+
+/** A server that believes a leader to be alive may ignore candidates, whatever its options say (thesis §4.2.3). */
+export const maySayNo = (handler: Handler, server: Server): boolean =>
+  handler.before.leader !== null ||
+  (server.contact !== null && !isOverdue(server.options.electionTimeoutMax, server.contact, handler, server));

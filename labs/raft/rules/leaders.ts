@@ -1,0 +1,139 @@
+/** A leader keeps its place by heartbeats, and a healthy cluster has one (§5.2). */
+import { type Json, type NodeId, property, Violation } from '#course';
+import {
+  becomesLeader,
+  elapsed,
+  type Handler,
+  handlerRule,
+  isOverdue,
+  isWithin,
+  leftOut,
+  type Moment,
+  type Server,
+} from './handler-rule.ts';
+import { isFromLeader, majorityOf, statusOf } from './servers.ts';
+
+export const byPeer = () => new Map<NodeId, Moment>();
+
+export const heartbeats = handlerRule({
+  id: 'heartbeats',
+  rule: 'A leader sends a heartbeat to every other server when it wins, and then every heartbeatInterval.',
+  source: 'Raft §5.2, Figure 2: leaders',
+  cause:
+    'A timer fires once: set it again with each round, and let nothing else put it off. Silent servers need heartbeats too.',
+  lecture: 'heartbeats',
+  goal: 'a leader repeats its heartbeat',
+  memory: byPeer,
+  judge(handler, server) {
+    const { node, before, after, sends, ref } = handler;
+    const { memory: sent, options } = server;
+    if (after.role !== 'leader') return false;
+    if (before.role !== 'leader') {
+      const peer = leftOut(handler, server, 'appendEntries');
+      if (peer !== undefined) return `${node} becomes leader of term ${after.term}, and does not tell ${peer}.`;
+    } else {
+      for (const peer of server.cluster) {
+        const last = sent.get(peer);
+        if (last === undefined || !isOverdue(options.heartbeatInterval, last, handler, server)) continue;
+        const because = `The leader ${node} has sent ${peer} no heartbeat for ${elapsed(last, handler)}. Its interval is ${options.heartbeatInterval} ms.`;
+        return new Violation(because, last.ref, ref);
+      }
+    }
+    for (const { to, message } of sends) if (isFromLeader(message)) sent.set(to, handler);
+    return before.role === 'leader' && isFromLeader(sends[0]?.message ?? null);
+  },
+});
+
+/** Keeps when each peer last answered a leader. Its election counts as an answer of all. */
+export function noteAnswer(handler: Handler, { memory, cluster }: Server<Map<NodeId, Moment>>): void {
+  const { node, from, message, before } = handler;
+  if (becomesLeader(handler)) {
+    for (const peer of cluster) if (peer !== node) memory.set(peer, handler);
+  } else if (message?.type === 'appendReply' && message.term === before.term && from !== null)
+    memory.set(from, handler);
+}
+
+export const leaderStays = handlerRule({
+  id: 'leader-stays',
+  rule: 'A leader that hears from a majority stays leader until it sees a newer term.',
+  source: 'Raft §5.2, Figure 4',
+  cause: 'The election timer still runs at the leader, or a message of its own term makes it step down.',
+  lecture: 'heartbeats',
+  goal: 'a leader gets an answer to a heartbeat',
+  memory: byPeer,
+  judge(handler, server) {
+    const { node, message, before, after } = handler;
+    noteAnswer(handler, server);
+    if (before.role !== 'leader') return false;
+    if (after.role === 'leader' && after.term === before.term) return message?.type === 'appendReply';
+    if (message !== null && (message.term !== before.term || isFromLeader(message))) return false;
+    const { memory, options, majority } = server;
+    const heard = [...memory.values()].filter((last) => isWithin(options.electionTimeoutMin, last, handler, server));
+    if (heard.length + 1 < majority) return false;
+    return `${node} leads term ${before.term} and has just heard from a majority. Yet it becomes ${after.role} in term ${after.term}.`;
+  },
+});
+
+/** The most requests to one server in `INTERVALS` heartbeat intervals of one term. */
+const [REQUESTS_MAX, INTERVALS] = [12, 3];
+
+export const fewMessages = handlerRule({
+  id: 'few-messages',
+  rule: `In one term, a server sends another at most ${REQUESTS_MAX} requests within ${INTERVALS} heartbeat intervals.`,
+  source: 'the handout',
+  cause: 'Each reply causes a new request, or the heartbeat interval does not come from this.options.',
+  lecture: 'heartbeats',
+  goal: 'a leader repeats its heartbeat',
+  memory: () => new Map<NodeId, Moment[]>(),
+  judge(handler, { memory, options }) {
+    const { node, before, after, sends, at, ref } = handler;
+    if (after.term !== before.term) memory.clear();
+    for (const { to, message } of sends) {
+      const isHeartbeat = message.type === 'appendEntries' && message.entries.length === 0;
+      if (!isHeartbeat && message.type !== 'requestVote' && message.type !== 'preVote') continue;
+      const sent = memory.get(to) ?? [];
+      memory.set(to, sent);
+      const first = sent.push(handler) > REQUESTS_MAX ? sent.shift() : undefined;
+      if (first === undefined || (at - first.at) / 1000 >= INTERVALS * options.heartbeatInterval) continue;
+      const because = `${node} sends ${to} ${REQUESTS_MAX + 1} requests in ${elapsed(first, handler)}. Its heartbeat interval is ${options.heartbeatInterval} ms.`;
+      return new Violation(because, first.ref, ref);
+    }
+    return before.role === 'leader' && isFromLeader(sends[0]?.message ?? null);
+  },
+});
+
+/** One of these servers leads, and the others follow in its term. */
+export function isSettled(statuses: readonly Json[]): boolean {
+  const all = statuses.map(statusOf);
+  const leader = all.find((status) => status?.role === 'leader');
+  return Boolean(leader) && all.every((it) => it === leader || (it?.role === 'follower' && it.term === leader?.term));
+}
+
+/** A cluster has this many of its longest timeouts to elect a leader. */
+export const TIMEOUTS_MAX = 20;
+
+export const leaderInTheEnd = property<{ readonly majority: number; readonly up: Map<NodeId, Json> }>({
+  id: 'leader-in-the-end',
+  rule: `When a majority is up and the network behaves, all follow one leader within ${TIMEOUTS_MAX} election timeouts.`,
+  source: 'Raft §5.2, §5.6',
+  cause:
+    'If terms keep growing, the votes are split every time or leaders do not last. If they stand still, no election timer runs.',
+  lecture: 'split-votes',
+  kind: 'eventually',
+  initial: ({ nodes }) => ({ majority: majorityOf(nodes), up: new Map() }),
+  on: {
+    status(state, { node, after }) {
+      state.up.set(node, after);
+      return state;
+    },
+    crash(state, { node }) {
+      state.up.delete(node);
+      return state;
+    },
+  },
+  missing({ majority, up }) {
+    if (up.size < majority || isSettled([...up.values()])) return undefined;
+    const all = [...up].map(([node, it]) => `${node} is ${statusOf(it)?.role} in term ${statusOf(it)?.term}`);
+    return `In the end ${all.sort().join(', ')}.`;
+  },
+});

@@ -1,0 +1,70 @@
+/** With the option `preVote`, a server asks whether it could win before it disturbs anybody (thesis §9.6). */
+import { describeVotes } from './candidates.ts';
+import { beginsTerm, handlerRule, leftOut, maySayNo, sentIn } from './handler-rule.ts';
+import { endOf, isUpToDate } from './servers.ts';
+import { describeLogs } from './voters.ts';
+
+export const preVoteFirst = handlerRule({
+  id: 'pre-vote-first',
+  rule: 'A server begins a new term exactly when a majority has granted it a pre-vote for that term.',
+  source: 'thesis §9.6',
+  cause:
+    'Every timeout leads to a pre-vote, a candidate’s too. Count servers, only while you are preCandidate, and by `asked`: the voter’s own term may be older than yours.',
+  lecture: 'pre-vote',
+  goal: 'a server wins a pre-vote',
+  // A pre-candidate that asks again may keep the answers so far, or forget them.
+  memory: ({ node }) => ({ all: new Set([node]), latest: new Set([node]) }),
+  judge(handler, server) {
+    const { node, message, from, before, after } = handler;
+    const { memory, cluster, majority, options } = server;
+    if (!options.preVote || message?.type === 'timeoutNow') return false;
+    const next = before.term + 1;
+    const wasAsking = before.role === 'preCandidate';
+    if (!wasAsking && memory.all.size > 1) server.memory = { all: new Set([node]), latest: new Set([node]) };
+    const { all, latest } = server.memory;
+    if (wasAsking && message?.type === 'preVoteReply' && message.granted && message.asked === next && from !== null)
+      for (const voters of [all, latest]) voters.add(from);
+    if (beginsTerm(handler)) {
+      if (all.size >= majority) return majority > 1;
+      return `${node}, ${before.role} until now, begins term ${after.term} with these pre-votes: ${describeVotes(all, cluster)}.`;
+    }
+    if (latest.size >= majority && (wasAsking || after.role === 'preCandidate'))
+      return `${node} does not begin term ${next}, with these pre-votes: ${describeVotes(latest, cluster)}.`;
+    const asks = sentIn(handler, 'preVote');
+    if (asks !== undefined) {
+      if (asks.term !== next || after.role !== 'preCandidate')
+        return `${node}, ${after.role} in term ${after.term}, asks for pre-votes for term ${asks.term}.`;
+      server.memory.latest = new Set([node]);
+    }
+    const peer = !wasAsking && after.role === 'preCandidate' ? leftOut(handler, server, 'preVote') : undefined;
+    return peer !== undefined && `${node} becomes preCandidate, and does not ask ${peer}.`;
+  },
+});
+
+export const preVoteAnswered = handlerRule({
+  id: 'pre-vote-answered',
+  rule: 'A server grants a pre-vote for a newer term and an up-to-date log, refuses others, and changes nothing.',
+  source: 'thesis §9.6',
+  cause:
+    'A pre-vote is a question, not a vote: do not adopt its term, and neither read nor write votedFor. Send refusals too: they tell the sender your term.',
+  lecture: 'pre-vote',
+  goal: 'a server grants a pre-vote',
+  readsLog: true,
+  judge(handler, server) {
+    const { node, message, from, before, after } = handler;
+    if (message?.type !== 'preVote') return false;
+    const asks = (then: string) =>
+      `${from} asks ${node}, in term ${before.term}, for a pre-vote for term ${message.term}. ${then}`;
+    const changed = (['term', 'votedFor', 'role'] as const).find((field) => after[field] !== before[field]);
+    if (changed !== undefined) return asks(`${node} changes its ${changed} to ${after[changed]}.`);
+    const reply = sentIn(handler, 'preVoteReply', from);
+    if (!reply?.granted && maySayNo(handler, server)) return false;
+    if (reply === undefined) return asks('It gets no answer.');
+    if (reply.asked !== message.term) return asks(`The answer has asked: ${reply.asked}.`);
+    const isFresh = isUpToDate(message, endOf(server.log));
+    // A server that could still give its real vote in this term may say either.
+    if (isFresh && message.term === before.term && (before.votedFor ?? from) === from) return false;
+    if (reply.granted === (isFresh && message.term > before.term)) return reply.granted;
+    return asks(`${describeLogs(handler, message, server)} ${node} ${reply.granted ? 'grants' : 'refuses'} it.`);
+  },
+});

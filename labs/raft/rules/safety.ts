@@ -1,0 +1,156 @@
+/** The rules that hold across servers and crashes. They look at single effects, so explorations can judge them too. */
+import { type Facts, type NodeId, property, type Ref, Violation } from '#course';
+import type { HardState } from '../messages.ts';
+import { describeState, hardStateOf, isFromLeader, isJudged, messageOf, preparedState, statusOf } from './servers.ts';
+
+interface Leaders {
+  [term: number]: { readonly node: NodeId; readonly ref: Ref };
+}
+
+function leads(leaders: Leaders, { node, ref }: Facts['crash'], term: number): Leaders | Violation {
+  leaders[term] ??= { node, ref };
+  const first = leaders[term];
+  if (first.node === node) return leaders;
+  return new Violation(`${first.node} and ${node} are both leaders of term ${term}.`, first.ref, ref);
+}
+
+export const electionSafety = property<Leaders>({
+  id: 'election-safety',
+  rule: 'At most one leader is elected in a term.',
+  source: 'Raft §5.2, Figure 3',
+  cause:
+    'Two majorities have a server in common. So one server voted twice in this term, or one of the two leaders had no majority: count the votes that reached each.',
+  lecture: 'why-one-leader',
+  kind: 'always',
+  initial: () => ({}),
+  on: {
+    status(leaders, fact) {
+      const status = statusOf(fact.after);
+      return status?.role === 'leader' ? leads(leaders, fact, status.term) : leaders;
+    },
+    send(leaders, fact) {
+      const message = messageOf(fact);
+      return isFromLeader(message) && isJudged(fact.node) ? leads(leaders, fact, message.term) : leaders;
+    },
+  },
+  goal: 'a server becomes leader',
+  exercised: (leaders) => Object.keys(leaders).length > 0,
+});
+
+/** The candidate that gets the sender's vote by this message. A candidate has voted for itself. */
+function voteIn(fact: Facts['send']): NodeId | undefined {
+  const message = messageOf(fact);
+  if (message.type === 'requestVote') return fact.node;
+  return message.type === 'voteReply' && message.granted ? fact.to : undefined;
+}
+
+/** Undefined for a write of something else. */
+function written({ op }: Facts['write']): HardState | undefined {
+  if (!('key' in op) || op.key !== 'hardState') return undefined;
+  return hardStateOf(op.kind === 'set' ? op.value : undefined);
+}
+
+interface Votes {
+  /** Each server's latest vote. A term that falls is the matter of other rules. */
+  readonly latest: { [voter: NodeId]: HardState & { readonly ref: Ref } };
+  readonly leaders: { [term: number]: NodeId };
+}
+
+/** A vote may move to the leader of its term: that election is over. */
+function changedVote({ latest, leaders }: Votes, { node, ref }: Facts['crash'], now: HardState): Violation | undefined {
+  const [vote, { currentTerm, votedFor }] = [latest[node], now];
+  if (vote?.currentTerm !== currentTerm || vote.votedFor === votedFor || leaders[currentTerm] === votedFor)
+    return undefined;
+  const then = votedFor === null ? 'erases this vote' : `votes for ${votedFor}`;
+  const because = `${node} voted for ${vote.votedFor} in term ${currentTerm}. In the same term it ${then}.`;
+  return new Violation(because, vote.ref, ref);
+}
+
+export const oneVotePerTerm = property<Votes>({
+  id: 'one-vote-per-term',
+  rule: 'A server votes for at most one candidate in a term, itself included, and never takes its vote back.',
+  source: 'Raft §5.2',
+  cause:
+    'votedFor is not set, not looked at, or cleared too often. Clear it only when the term grows: not at a heartbeat, not when you step down within a term, and not at a boot.',
+  lecture: 'votes',
+  kind: 'always',
+  initial: () => ({ latest: {}, leaders: {} }),
+  on: {
+    send(votes, fact) {
+      const { node, ref } = fact;
+      const message = messageOf(fact);
+      if (isFromLeader(message)) votes.leaders[message.term] ??= node;
+      const votedFor = voteIn(fact);
+      if (votedFor === undefined || !isJudged(node)) return votes;
+      const vote = { currentTerm: message.term, votedFor, ref };
+      if (message.term > (votes.latest[node]?.currentTerm ?? -1)) votes.latest[node] = vote;
+      return changedVote(votes, fact, vote) ?? votes;
+    },
+    write(votes, fact) {
+      const stored = written(fact);
+      return (stored && changedVote(votes, fact, stored)) ?? votes;
+    },
+  },
+  goal: 'a server votes for another one',
+  exercised: ({ latest }) => Object.entries(latest).some(([voter, { votedFor }]) => votedFor !== voter),
+});
+
+interface Disks {
+  /** `durable` is what a crash leaves; `latest` differs from it after a lazy write. */
+  readonly disks: { readonly [node: NodeId]: { durable: HardState; latest: HardState } };
+  exercised: boolean;
+}
+
+export const survivesCrashes = property<Disks>({
+  id: 'survives-crashes',
+  rule: 'Term and vote are in stable storage before a message shows them, and a server boots with what it stored.',
+  source: 'Raft, Figure 2: persistent state',
+  cause:
+    "Call storage.set('hardState', { currentTerm, votedFor }) after each change of either, before you send, and not lazily. Read both in onStart.",
+  lecture: 'stable-storage',
+  kind: 'always',
+  initial(context) {
+    const disk = (stored: HardState) => ({ durable: stored, latest: stored });
+    const disks = context.nodes.filter(isJudged).map((node) => [node, disk(preparedState(context, node))]);
+    return { disks: Object.fromEntries(disks), exercised: false };
+  },
+  on: {
+    write(state, fact) {
+      const { node, ref, lazy } = fact;
+      const disk = state.disks[node];
+      if (disk === undefined) return state;
+      const { currentTerm } = disk.durable;
+      disk.latest = written(fact) ?? disk.latest;
+      if (!lazy) disk.durable = disk.latest;
+      if (disk.durable.currentTerm >= currentTerm) return state;
+      const because = `${node} had stored term ${currentTerm}, and replaces it with ${describeState(disk.durable)}.`;
+      return new Violation(because, ref, ref);
+    },
+    crash(state, { node }) {
+      const disk = state.disks[node];
+      if (disk !== undefined) disk.latest = disk.durable;
+      return state;
+    },
+    send(state, fact) {
+      const { node, ref } = fact;
+      const { type, term } = messageOf(fact);
+      const durable = state.disks[node]?.durable;
+      if (durable === undefined || type === 'preVote' || term < durable.currentTerm) return state;
+      const vote = voteIn(fact);
+      if (term === durable.currentTerm && (vote === undefined || vote === durable.votedFor)) return state;
+      const does = vote === undefined ? `sends ${type}` : vote === node ? 'asks for votes' : `votes for ${vote}`;
+      const because = `${node} ${does} in term ${term}. If it crashed now, its hardState would hold ${describeState(durable)}.`;
+      return new Violation(because, ref, ref);
+    },
+    status(state, { node, ref, before, after }) {
+      const [status, stored] = [statusOf(after), state.disks[node]?.latest];
+      if (before !== null || status === null || stored === undefined) return state;
+      state.exercised ||= stored.votedFor !== null;
+      if (status.term === stored.currentTerm && status.votedFor === stored.votedFor) return state;
+      const has = describeState({ currentTerm: status.term, votedFor: status.votedFor });
+      return new Violation(`${node} boots with ${has}, but its hardState holds ${describeState(stored)}.`, ref, ref);
+    },
+  },
+  goal: 'a server boots with a vote in its storage',
+  exercised: ({ exercised }) => exercised,
+});

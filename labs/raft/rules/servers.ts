@@ -1,0 +1,54 @@
+/** Who takes part, and what the rules know of a server before a run. Servers are s1, s2, …; the test itself plays p1, p2, …. */
+import type { Json, NodeId, PropertyContext } from '#course';
+import type { ElectionStatus, Entry, HardState, RaftMessage } from '../messages.ts';
+
+/** No rule judges a server that the test plays. */
+export const isJudged = (id: NodeId): boolean => id[0] === 's';
+
+export const majorityOf = (servers: readonly unknown[]): number => Math.floor(servers.length / 2) + 1;
+
+/** The schemas have checked these before any rule sees them. The status of a played server is null. */
+export const messageOf = (fact: { readonly message: Json }) => fact.message as RaftMessage;
+export const statusOf = (status: Json) => status as ElectionStatus | null;
+
+export const isFromLeader = (message: RaftMessage | null): boolean =>
+  message?.type === 'appendEntries' || message?.type === 'installSnapshot';
+
+/** A program may store anything: what is no term counts as term 0, and what is no id as no vote. */
+export function hardStateOf(stored: Json | undefined): HardState {
+  const { currentTerm, votedFor } = (stored ?? {}) as { readonly [K in keyof HardState]?: Json };
+  return {
+    currentTerm: typeof currentTerm === 'number' ? currentTerm : 0,
+    votedFor: typeof votedFor === 'string' ? votedFor : null,
+  };
+}
+
+export const preparedState = ({ storage }: PropertyContext, node: NodeId): HardState =>
+  hardStateOf(storage(node)?.keys.find(([key]) => key === 'hardState')?.[1]);
+
+export const termOf = (entry: Json): number => (entry as Entry | null)?.term ?? 0;
+
+/** The terms of its entries. */
+export const preparedLog = ({ storage }: PropertyContext, node: NodeId): number[] =>
+  (storage(node)?.logs.find(([name]) => name === 'log')?.[2] ?? []).map(termOf);
+
+export interface LogEnd {
+  readonly lastLogIndex: number;
+  readonly lastLogTerm: number;
+}
+
+export const endOf = (terms: readonly number[]): LogEnd => ({
+  lastLogIndex: terms.length,
+  lastLogTerm: terms.at(-1) ?? 0,
+});
+
+/** Whether a log is at least as up-to-date as another (§5.4.1). */
+export const isUpToDate = (log: LogEnd, other: LogEnd): boolean =>
+  (log.lastLogTerm - other.lastLogTerm || log.lastLogIndex - other.lastLogIndex) >= 0;
+
+/** Completes "its log …". */
+export const describeEnd = ({ lastLogIndex, lastLogTerm }: LogEnd): string =>
+  lastLogIndex + lastLogTerm === 0 ? 'is empty' : `ends at index ${lastLogIndex} with term ${lastLogTerm}`;
+
+export const describeState = ({ currentTerm, votedFor }: HardState): string =>
+  `term ${currentTerm} and ${votedFor === null ? 'no vote' : `a vote for ${votedFor}`}`;

@@ -1,0 +1,160 @@
+/** Clusters of servers, and what goes wrong in them. */
+import {
+  type Draw,
+  type Fault,
+  type MessageFilter,
+  maybe,
+  type NodeId,
+  type NodePlan,
+  type PlannedWorld,
+  textsOf,
+  type WorldPlan,
+  within,
+} from '#course';
+import type { ElectionOptions, Entry } from '../messages.ts';
+import { promises } from './domain.ts';
+import { DRIFT } from './handler-rule.ts';
+import { isSettled, TIMEOUTS_MAX } from './leaders.ts';
+import { isJudged, majorityOf } from './servers.ts';
+
+export interface Setup extends Partial<ElectionOptions> {
+  /** What the server has stored before its first boot: its term, and the terms of its entries. */
+  readonly term?: number;
+  readonly log?: readonly number[];
+}
+
+/** The times of §9.3. */
+const usual: ElectionOptions = {
+  electionTimeoutMin: 150,
+  electionTimeoutMax: 300,
+  heartbeatInterval: 75,
+  preVote: false,
+  checkQuorum: false,
+};
+
+export function server(id: NodeId, { term = 0, log = [], ...options }: Setup = {}): NodePlan {
+  const plan = { id, role: isJudged(id) ? 'server' : 'played', options: { ...usual, ...options } };
+  if (term === 0) return plan;
+  const entries = log.map((term): Entry => ({ term, command: { type: 'noop' } }));
+  const keys = [['hardState', { currentTerm: term, votedFor: null }]] as const;
+  return { ...plan, storage: { keys, logs: log.length === 0 ? [] : [['log', 1, entries]] } };
+}
+
+/** s1, s2, …, each with its own setup. */
+export const cluster = (...setups: readonly Setup[]): NodePlan[] => setups.map((it, i) => server(`s${i + 1}`, it));
+
+/** A timeout without chance, so that a script knows who times out when. */
+export const timeout = (ms: number): Setup => ({ electionTimeoutMin: ms, electionTimeoutMax: ms });
+
+/** What a message takes in a script, ms. */
+export const DELAY = 2;
+
+/** A world for a script, which lasts `until` ms. Nothing goes wrong unless the script or `more` says so. */
+export const calm = (nodes: readonly NodePlan[], until: number, more: Partial<WorldPlan> = {}): PlannedWorld => ({
+  plan: { nodes, network: { delay: DELAY }, until, ...more },
+});
+
+/**
+ * s1 in a cluster of this size, whose other servers the test plays. It times out after 200 ms, unless `setup` says otherwise.
+ * Messages to played servers are dropped: their arrival would only fill the report.
+ */
+export function amongPlayed(size: number, until: number, setup: Setup = {}): PlannedWorld {
+  const played = Array.from({ length: size - 1 }, (_, i) => server(`p${i + 1}`));
+  const network = { delay: DELAY, filters: [{ from: 's1', then: { kind: 'drop' } }] } as const;
+  return calm([server('s1', { ...timeout(200), ...setup }), ...played], until, { network });
+}
+
+interface Rough extends Partial<Pick<ElectionOptions, 'preVote' | 'checkQuorum'>> {
+  /** How many of the longest timeouts the trouble lasts. */
+  readonly timeouts: number;
+  /** Whether the servers begin with different logs. Default: with empty ones. */
+  readonly logs?: boolean;
+  /** Whether the run goes on after the trouble, until a leader has lasted for ten heartbeats. */
+  readonly heals: boolean;
+}
+
+/** A world for storms: each run has its own cluster, times, and mixture of faults. */
+export function rough(draw: Draw, { timeouts, logs = false, heals, ...switches }: Rough): PlannedWorld {
+  const size = draw.pick([1, 2, 3, 3, 3, 4, 4, 4, 5, 5, 5, 6, 7], 'servers');
+  const plain = (place: number) => `${place + 1}`;
+  const names = draw.chance('odd ids') < 0.1 ? textsOf(draw, promises.ids, size, plain) : undefined;
+  const ids = Array.from({ length: size }, (_, place) => `s${names?.[place] ?? plain(place)}`);
+  const min = 60 * within(draw, { from: 1, to: promises.timeoutMin.to / 60 }, 'timeout');
+  const max = min * draw.pick([1.5, 2], 'range');
+  const heartbeatInterval = Math.max(promises.heartbeat.from, min / draw.pick([2, 2, 3, 3, 5], 'heartbeats'));
+  const options = { electionTimeoutMin: min, electionTimeoutMax: max, heartbeatInterval, ...switches };
+  const stored = storedBy(draw, size, logs);
+  const nodes = ids.map((id, place) => ({
+    ...server(id, { ...options, ...stored[place] }),
+    clock: { offset: draw.integer(0, 5000, 'offset', place), rate: 1 + DRIFT * draw.integer(-1, 1, 'rate', place) },
+  }));
+  const span = timeouts * max;
+  const network = { delay: [min / 100, min / 20], filters: filters(draw, max) } as const;
+  const plan = { nodes, network, faults: faults(draw, ids, span, max), until: span };
+  if (!heals) return { plan };
+  const up = draw.chance('all return') < 0.5 ? ids : some(draw, ids, majorityOf(ids), 'up');
+  const endsWhen = { holds: isSettled, for: 10 * heartbeatInterval };
+  return { plan: { ...plan, healAt: span, up, endsWhen, until: span + TIMEOUTS_MAX * max } };
+}
+
+/** Logs that Raft can leave behind: each leader cut the log of an earlier one short and added entries; each server has a part of one. */
+function storedBy(draw: Draw, size: number, hasLogs: boolean): Setup[] {
+  const least = draw.pick([hasLogs ? 4 : 0, hasLogs ? 11 : 0, 8, promises.term.to - 2], 'term');
+  const spread = draw.pick([0, 0, 2], 'terms differ');
+  const leaders: number[][] = [[]];
+  for (let term = least - 3; hasLogs && term <= least; term++) {
+    const earlier = draw.pick(leaders, 'follows', term);
+    const kept = earlier.slice(0, within(draw, { from: 0, to: earlier.length }, 'keeps', term));
+    const added = Array.from({ length: draw.integer(1, 7, 'adds', term) }, () => term);
+    leaders.push([...kept, ...added].slice(0, promises.entries.to));
+  }
+  return Array.from({ length: size }, (_, place) => {
+    const log = draw.pick(leaders, 'log', place);
+    const length = Math.max(0, log.length - draw.pick([0, 0, 1, 3], 'lags', place));
+    return { term: least + draw.integer(0, spread, 'ahead', place), log: log.slice(0, length) };
+  });
+}
+
+/** Late messages and copies arrive up to two elections later. Lost heartbeats keep the elections coming. */
+const filters = (draw: Draw, timeout: number): MessageFilter[] => [
+  ...maybe<MessageFilter>(draw, 'weak leaders', [
+    { type: 'appendEntries', chance: draw.between(0.5, 0.95, 'weak'), then: { kind: 'drop' } },
+  ]),
+  ...maybe<MessageFilter>(draw, 'loss', [{ chance: draw.between(0, 0.2, 'loss'), then: { kind: 'drop' } }]),
+  ...maybe<MessageFilter>(draw, 'copies', [
+    { chance: 0.3, then: { kind: 'duplicate', copies: 1, spread: [0, draw.pick([0.05, 2], 'copies') * timeout] } },
+  ]),
+  ...maybe<MessageFilter>(draw, 'late', [
+    { chance: draw.between(0.1, 0.7, 'late'), then: { kind: 'reorder', by: [0, draw.pick([0.5, 2], 'by') * timeout] } },
+  ]),
+];
+
+function faults(draw: Draw, ids: readonly NodeId[], span: number, timeout: number): Fault[] {
+  const several = (kind: string, count: number, make: (node: NodeId, at: number, i: number) => Fault) =>
+    maybe(draw, kind, [...Array(count).keys()]).map((i) =>
+      make(draw.pick(ids, kind, 'node', i), draw.between(0, span, kind, 'at', i), i),
+    );
+  return [
+    ...several('crash', ids.length, (node, at, i) => ({
+      kind: 'crash',
+      node,
+      at,
+      ...(draw.chance('inside', i) < 0.7 && { u: draw.chance('u', i), waitMs: timeout }),
+      restartAfter: draw.pick([0.01, 0.1, 1], 'down for', i) * timeout,
+    })),
+    ...several('pause', 1, (node, at) => ({ kind: 'pause', node, at, for: draw.between(0.5, 3, 'pause') * timeout })),
+    ...several('cut', ids.length > 1 ? 2 : 0, (_, at, i) => {
+      // Where the two sides are not all servers, the partition is partial.
+      const all = some(draw, ids, within(draw, { from: 2, to: ids.length }, 'cut', i), `cut ${i}`);
+      const border = draw.integer(1, all.length - 1, 'border', i);
+      const sides = [all.slice(0, border), all.slice(border)] as const;
+      const oneWay = draw.chance('one way', i) < 0.4;
+      return { kind: 'partition', at, for: draw.between(1, 4, 'cut for', i) * timeout, sides, oneWay };
+    }),
+  ];
+}
+
+function some(draw: Draw, ids: readonly NodeId[], count: number, key: string): NodeId[] {
+  const first = draw.integer(0, ids.length - 1, 'first', key);
+  return [...ids.slice(first), ...ids.slice(0, first)].slice(0, count);
+}
