@@ -49,6 +49,7 @@ class CommandLine {
         '\nStart with `npx lockstep list`, then `npx lockstep grade 00`.\nExit codes: 0 all points, 1 points missing, 2 usage error, 3 mistake in the course, 4 not established.',
       );
     this.list();
+    this.start();
     this.grade();
     this.watch();
     this.replay();
@@ -78,6 +79,18 @@ class CommandLine {
       const { list } = await import('./commands/list.ts');
       this.code = await list(this.context);
     });
+  }
+
+  private start() {
+    this.command('start', 'begin a lab, with your program of the lab that it continues')
+      .argument('<lab>', '01, or a part of its name')
+      .addOption(
+        new Option('--from <whose>', 'whose program to go on with').choices(['own', 'reference']).default('own'),
+      )
+      .action(async (lab: string, { from }: { from: 'own' | 'reference' }) => {
+        const { startLab } = await import('./commands/start.ts');
+        this.code = await startLab({ lab, from }, this.context);
+      });
   }
 
   private grade() {

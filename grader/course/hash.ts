@@ -13,6 +13,9 @@ import { projectRoot } from './root.ts';
 
 export const sourceHash = (program: Program): string => hashFiles(program.files);
 
+/** A short hash of one text. */
+export const fingerprintOf = (text: string): string => hashFiles(new Map([['', text]])).slice(0, 16);
+
 /** The hash of lab.json and of every module that the tests import from the course's own files. */
 export function suiteHash(lab: string, root: string = projectRoot): string {
   const handIn = new Set(loadManifest(lab, root).handIn.map((name) => `labs/${lab}/${name}`));

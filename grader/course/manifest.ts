@@ -39,6 +39,19 @@ export const Manifest = Type.Object(
     reference: Type.Optional(
       Type.Array(Type.String({ pattern: '^[a-z0-9-]+\\.ts$' }), { minItems: 1, uniqueItems: true }),
     ),
+    /**
+     * The lab whose program this one goes on with (`carry-over.ts`). `skeletons`: for each file that is carried over, the
+     * fingerprint of its skeleton, by which `lockstep start` knows that it holds no work. `lockstep check` says what it is.
+     */
+    continues: Type.Optional(
+      Type.Object(
+        {
+          lab: Type.String({ pattern: '^[0-9]{2}-[a-z0-9-]+$' }),
+          skeletons: Type.Record(Type.String(), Type.String()),
+        },
+        closed,
+      ),
+    ),
     /** The folder in lectures/ whose notes.md explains the rules. Failures link to its headings. */
     lecture: Type.String({ pattern: '^[0-9]{2}-[a-z0-9-]+$' }),
     parts: Type.Array(Part, { minItems: 1 }),

@@ -1,6 +1,7 @@
 /** Finds the faults of a lab that show without running it: missing files, and links to lecture headings that do not exist. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { skeletonFaults } from '../../course/carry-over.ts';
 import { loadManifest, loadSuite, loadVariants, projectRoot, variantFaults } from '../../course/catalogue.ts';
 import { hiddenEntry, publicEntry } from '../../course/load-suite.ts';
 import { rulesOf } from '../../course/rules-of.ts';
@@ -21,6 +22,7 @@ export async function lintLab(lab: string): Promise<string[]> {
     read('solutions', lab, file);
     if (!handout.includes(file)) faults.push(`labs/${lab}/README.md never names ${file}, which is handed in.`);
   }
+  faults.push(...skeletonFaults(manifest));
   const notes = read('lectures', manifest.lecture, 'notes.md') ?? '';
   read('labs', lab, 'lab.test.ts');
   read('grader', 'suites', lab, 'rules.txt');

@@ -1,0 +1,110 @@
+/** `lockstep start` in a course with the real lab 05, and a small lab 06 that continues it. */
+import { cpSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { skeletonFaults } from '../course/carry-over.ts';
+import { loadManifest, loadVariants, projectRoot, readProgram, resolveLab } from '../course/catalogue.ts';
+import { courseOf, manifest } from '../course/fixture.ts';
+import { fingerprintOf } from '../course/hash.ts';
+import { fakeContext, sampleCourse } from './fakes.ts';
+import { main } from './main.ts';
+import { typeErrorLines } from './type-check.ts';
+
+const LAB = '05-raft-election';
+const [OWN, NEXT] = [`labs/${LAB}/server.ts`, 'labs/06-next/server.ts'];
+const shipped = (path: string) => readFileSync(join(projectRoot, path), 'utf8');
+
+const steps = `  // ── New in lab 06
+  override onRequest(_request: Request): void {
+    todo('A1: append the command.');
+  }
+`;
+const skeleton = `import { Node, todo } from '#contract';
+import type { Message, Options, Output, Request } from './messages.ts';
+
+export class Server extends Node<Message, Request, Output, Options> {
+  override onStart(): void {
+    todo('npx lockstep start 06');
+  }
+
+${steps}}
+`;
+
+function course(own: string) {
+  const continues = { lab: LAB, skeletons: { 'server.ts': fingerprintOf(skeleton) } };
+  const copied = [`labs/${LAB}/lab.json`, `labs/${LAB}/scripted.ts`, `solutions/${LAB}/server.ts`];
+  const root = courseOf({
+    ...Object.fromEntries(copied.map((path) => [path, shipped(path)])),
+    'labs/06-next/lab.json': JSON.stringify({ ...manifest, id: '06-next', handIn: ['server.ts'], continues }),
+    'labs/06-next/messages.ts': shipped(`labs/${LAB}/messages.ts`).replace('ElectionMessage', 'RaftMessage'),
+    [OWN]: own,
+    [NEXT]: skeleton,
+  });
+  const lab = async (typed: string) => loadManifest(resolveLab(typed, root), root);
+  const start = async (...args: string[]) => {
+    const context = fakeContext({ course: async () => ({ ...sampleCourse, root, lab }) });
+    const code = await main(['start', ...args], context);
+    return `${code} ${context.terminal.printed.replace(/\s+(! )?/g, ' ')}`;
+  };
+  return { root, lab, start, read: (path: string) => readFileSync(join(root, path), 'utf8') };
+}
+
+const head = "import { Node } from '#contract';\nimport type { Request } from './messages.ts';\n";
+const [begin, end] = ['export class Server extends Node {\n  mine = 1;\n', '}\n\nfunction helper() {\n}\n'];
+
+test('adds the new steps and their imports to the student’s class, and says so', async () => {
+  const { start, read } = course(head + begin + end);
+  expect(await start('06')).toContain(`0 Copied ${OWN} to ${NEXT}, and added the new steps at line 7.`);
+  expect(read(NEXT)).toBe(`import { todo } from '#contract';\n${head}${begin}\n${steps}${end}`);
+  expect(read(OWN)).toBe(head + begin + end);
+});
+
+test.each(loadVariants(LAB).alternatives)(
+  'finds the class of the design $id, with Windows line ends',
+  async ({ id }) => {
+    const own = readProgram(LAB, { kind: 'alternative', id }).files.get('server.ts') ?? '';
+    const { start, read } = course(own.replaceAll('\n', '\r\n'));
+    await start('06');
+    expect(read(NEXT)).toContain(`\n${steps}}`);
+  },
+);
+
+test('where the end of the class is in doubt, the steps become a comment', async () => {
+  const own = `${head}export class Server extends Node {\n  onStart() {\n}\n  onTimer() {}\n}`;
+  const { start, read } = course(own);
+  expect(await start('06')).toContain('as a comment: move them into your class');
+  expect(read(NEXT)).toContain(`${own}\n//   // ── New in lab 06\n//   override`);
+});
+
+test('never overwrites work', async () => {
+  const { start, read } = course(head + begin + end);
+  await start('06');
+  const work = read(NEXT);
+  expect(await start('06', '--from', 'reference')).toMatch(/^2 .*no longer the skeleton, so nothing was changed/);
+  expect(read(NEXT)).toBe(work);
+});
+
+test('without a program of one’s own it offers ours, in which the compiler then names the new messages', async () => {
+  const { root, lab, start } = course('');
+  rmSync(join(root, OWN));
+  expect(await start('06')).toMatch(/^2 .*npx lockstep start 06 --from reference/);
+  expect(await start('06', '--from', 'reference')).toContain(`0 Copied solutions/${LAB}/server.ts`);
+  for (const path of ['package.json', 'tsconfig.json', 'labs/raft/messages.ts'])
+    cpSync(join(projectRoot, path), join(root, path));
+  for (const path of ['node_modules', 'grader']) symlinkSync(join(projectRoot, path), join(root, path));
+  const look = { width: 999, color: false, unicode: true };
+  const errors = await typeErrorLines(root, await lab('06'), look, new AbortController().signal);
+  expect(new Set(errors.match(/server\.ts:\d+/g)).size).toBe(1);
+  expect(errors).toMatch(/does not satisfy the expected type 'never'/);
+});
+
+test('a lab that continues no other is left as it is', async () => {
+  expect(await course('').start('05')).toContain('0 Lab 05 continues no other lab');
+});
+
+test('`check` tells an author who has changed a skeleton its new fingerprint', async () => {
+  const { root, lab } = course('');
+  expect(skeletonFaults(await lab('06'), root)).toEqual([]);
+  writeFileSync(join(root, NEXT), `${skeleton}\n`);
+  expect(skeletonFaults(await lab('06'), root)).toEqual([expect.stringContaining(fingerprintOf(`${skeleton}\n`))]);
+});

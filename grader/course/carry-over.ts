@@ -1,0 +1,108 @@
+/**
+ * A lab that continues another one begins with the student's earlier program. Its skeleton holds a class whose last members, from a
+ * line `// ── New in lab NN` on, are the new steps; they are added to the student's class of the same name. Nothing here writes.
+ */
+import { join } from 'node:path';
+import { CourseError, UsageError } from './errors.ts';
+import { fingerprintOf } from './hash.ts';
+import type { Manifest } from './manifest.ts';
+import { readProgram } from './read-program.ts';
+import { readText } from './read-text.ts';
+import { projectRoot } from './root.ts';
+
+export interface CarriedFile {
+  readonly name: string;
+  readonly text: string;
+  /** Where the new steps begin, from 1. */
+  readonly line: number;
+  /** False: the end of the class was not found, so the steps stand below it as a comment. */
+  readonly isInClass: boolean;
+}
+
+/**
+ * The files with which the lab begins; none if it continues no other. Throws a UsageError if one of them is no longer the
+ * skeleton, or if the earlier program cannot be read.
+ */
+export function carryOver(
+  { id, continues }: Manifest,
+  from: 'handed-in' | 'solution',
+  root = projectRoot,
+): CarriedFile[] {
+  if (continues === undefined) return [];
+  const earlier = readProgram(continues.lab, { kind: from }, root, root);
+  return Object.entries(continues.skeletons).map(([name, fingerprint]) => {
+    const path = `labs/${id}/${name}`;
+    const skeleton = readText(join(root, path));
+    if (skeleton.kind !== 'text' || fingerprintOf(skeleton.text) !== fingerprint)
+      throw new UsageError(
+        `${path} is no longer the skeleton, so nothing was changed. If you have begun, go on: npx lockstep watch ${id.slice(0, 2)}. To begin again, move your work away and put the skeleton back from a fresh copy of the course.`,
+      );
+    const own = earlier.files.get(name);
+    if (own === undefined)
+      throw new UsageError(
+        `labs/${continues.lab}/${name} is missing or cannot be read, so nothing was changed. Put it back, or begin with ours: npx lockstep start ${id.slice(0, 2)} --from reference`,
+      );
+    const steps = stepsIn(skeleton.text);
+    if (steps === undefined) throw new CourseError(withoutSteps(path));
+    return { name, ...withSteps(missingImports(skeleton.text, own, steps.text) + own, steps) };
+  });
+}
+
+/** What keeps `carryOver` from working with the skeletons as they are shipped, as sentences. */
+export function skeletonFaults({ id, continues }: Manifest, root = projectRoot): string[] {
+  return Object.entries(continues?.skeletons ?? {}).flatMap(([name, stated]) => {
+    const path = `labs/${id}/${name}`;
+    const skeleton = readText(join(root, path));
+    if (skeleton.kind !== 'text') return []; // reported as a missing hand-in file
+    if (stepsIn(skeleton.text) === undefined) return withoutSteps(path);
+    const found = fingerprintOf(skeleton.text);
+    return found === stated
+      ? []
+      : `${path} has changed: in lab.json, set continues.skeletons["${name}"] to "${found}".`;
+  });
+}
+
+const withoutSteps = (path: string): string => `${path} has no exported class with a line "// ── New in lab NN".`;
+
+interface Steps {
+  readonly className: string;
+  readonly text: string;
+}
+
+function stepsIn(skeleton: string): Steps | undefined {
+  const [, className, text] = /^export class (\w+).*?^( *\/\/ ── New in lab .*?)^\}/ms.exec(skeleton) ?? [];
+  return className === undefined || text === undefined ? undefined : { className, text };
+}
+
+function withSteps(own: string, { className, text }: Steps): Omit<CarriedFile, 'name'> {
+  // Only a class whose body is indented throughout: otherwise a brace in the first column may end something else.
+  const head = String.raw`^(?:export )?class ${className}\b[^{]*\{[ \t]*\r?\n`;
+  const found = new RegExp(String.raw`${head}(?:(?:(?:[ \t]|//).*)?\r?\n)*(?=\}\s*(?:(?![^])|\n[^\s}]))`, 'm').exec(
+    own,
+  );
+  const at = found === null ? own.length : found.index + found[0].length;
+  const before = `${own.slice(0, at)}\n`;
+  const added = found === null ? text.replace(/^(?=.)/gm, '// ') : text;
+  return { text: before + added + own.slice(at), line: before.split('\n').length, isInClass: found !== null };
+}
+
+const importsIn = (text: string) =>
+  [...text.matchAll(/^import (type )?\{([^}]*)\}\s*from\s*(['"].*?['"])/gm)].map(
+    ([, type = '', list = '', module]) => ({
+      type,
+      module,
+      names: list.split(',').flatMap((name) => name.trim() || []),
+    }),
+  );
+
+/** The skeleton's imports that its steps use, and that the student's file lacks. */
+function missingImports(skeleton: string, own: string, steps: string): string {
+  const local = (name: string) => name.split(/\s+/).at(-1) ?? name; // `type A`, `A as B`
+  const known = new Set(importsIn(own).flatMap(({ names }) => names.map(local)));
+  const used = new Set(steps.match(/\w+/g));
+  const lines = importsIn(skeleton).map(({ type, module, names }) => {
+    const missing = names.filter((name) => used.has(local(name)) && !known.has(local(name)));
+    return missing.length === 0 ? '' : `import ${type}{ ${missing.join(', ')} } from ${module};\n`;
+  });
+  return lines.join('');
+}
