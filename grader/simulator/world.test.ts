@@ -639,3 +639,8 @@ test.each<[string, Partial<WorldPlan>, number]>([
   ] as const;
   expect(play({ plan: { ...plan, endsWhen: { holds, for: 10 } }, say }, live()).world.now).toBe(1000 * ms);
 });
+
+test('two restarts that wait for the end of a pause are one boot', () => {
+  const script = (['crash', 'pause', 'restart', 'restart', 'resume'] as const).map((kind) => ({ kind, node: 'p1' }));
+  expect(play({ plan: {}, script }, live()).world.states[0]?.boot).toBe(2);
+});

@@ -67,7 +67,7 @@ export class World extends WorldState {
     }
     switch (entry.kind) {
       case 'start':
-        return start(this, node);
+        return node.up ? undefined : start(this, node); // two restarts may have waited for the end of a pause
       case 'request':
         return deliverRequest(this, node, entry.subject);
       case 'message':
