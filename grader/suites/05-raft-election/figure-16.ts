@@ -78,11 +78,14 @@ function row(max: number, runs: number, published: Row['published'], share?: num
   });
 }
 
-/** In the two narrow ranges, jitter decides: right designs differ by a factor of 3 in the second, and without bound in the first. */
+/**
+ * The narrower the range, the more a design matters. Right ones differ without bound in the first row and by a factor of 3 in the
+ * second. In the third they are up to 6 % slower than the paper, and the luck of the seeds adds as much again.
+ */
 export const figure16: readonly Test[] = [
   row(150, 100, { p5: 17_402, p50: 41_107, p90: 84_941, p99: 528_023, max: 528_023, mean: 54_284 }),
   row(155, 1000, { p5: 106, p50: 287, p90: 609, p99: 1242, max: 2143, mean: 345 }, 9),
-  row(175, 1000, { p5: 102, p50: 141, p90: 291, p99: 467, max: 610, mean: 164 }, 0.1),
+  row(175, 1000, { p5: 102, p50: 141, p90: 291, p99: 467, max: 610, mean: 164 }, 0.2),
   row(200, 1000, { p5: 104, p50: 147, p90: 194, p99: 352, max: 513, mean: 156 }, 0.1),
   row(300, 1000, { p5: 115, p50: 171, p90: 244, p99: 415, max: 603, mean: 181 }, 0.1),
 ];

@@ -3,6 +3,7 @@
  * history that it accepts and one that it rejects, in `rules.txt`.
  */
 import type { Test } from '#course';
+import { everyCase } from './every-case.ts';
 import { explorations } from './explorations.ts';
 import { figure16 } from './figure-16.ts';
 import { logTests } from './logs.ts';
@@ -16,5 +17,6 @@ export const hiddenTests: readonly Test[] = [
   ...timerTests,
   ...logTests,
   ...stableLeaderTests,
+  ...everyCase,
   ...figure16,
 ];

@@ -72,7 +72,8 @@ export const stableLeaderTests: readonly Test[] = [
 
   partD.scenario({
     id: 'majority-fades',
-    title: 'a leader among four is answered by two followers, then by one; the other sends only stale replies',
+    title:
+      'a leader among four is answered by two followers, then by one; from the other come only stale replies and copies of its vote',
     ownRule: raft.checkQuorum,
     properties: [raft.checkQuorum],
     world: amongPlayed(4, 1200, { checkQuorum: true, term: 1, heartbeatInterval: 100 }),
@@ -80,7 +81,11 @@ export const stableLeaderTests: readonly Test[] = [
       ...raft.wins(2),
       ...says('p2', raft.voteReply(2)),
       ...says('p2', appendReply(2)),
-      ...times(5, () => [...says('p1', appendReply(2)), ...says('p2', appendReply(1), 130)]),
+      ...times(5, () => [
+        ...says('p1', appendReply(2)),
+        ...says('p2', raft.voteReply(2)),
+        ...says('p2', appendReply(1), 145),
+      ]),
     ],
   }),
 

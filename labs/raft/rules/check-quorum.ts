@@ -36,18 +36,16 @@ export const checkQuorum = handlerRule({
   goal: 'a leader steps down within its term',
   memory: byPeer,
   judge(handler, server) {
-    const { node, from, message, before, after } = handler;
+    const { node, message, before, after } = handler;
     const { memory, options, majority, cluster } = server;
     if (!options.checkQuorum) return false;
     noteAnswer(handler, server);
     if (before.role !== 'leader') return false;
     if (after.role !== 'leader') return message === null;
-    // A late vote may count as an answer, too.
-    if (message?.type === 'voteReply' && message.term === before.term && from !== null) memory.set(from, handler);
     const patience = 2 * options.electionTimeoutMax;
     let heard = 1;
     for (const last of memory.values()) if (!isOverdue(patience, last, handler, server)) heard++;
     if (heard >= majority) return false;
-    return `${node} still leads term ${after.term}. In the last ${patience} ms it has heard from ${heard} of ${cluster.length} servers, itself included.`;
+    return `${node} still leads term ${after.term}. In the last ${patience} ms ${heard - 1} of its ${cluster.length - 1} peers answered a heartbeat of this term.`;
   },
 });

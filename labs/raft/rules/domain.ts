@@ -31,7 +31,7 @@ export const promises = domain({
   /** The first letter tells the rules who it is. */
   ids: {
     what: 'ids',
-    forms: { 'without a number': '-east', 'with two digits': '10' },
+    forms: { '`s-east`': '-east', '`s10`': '10' },
     seen: ({ nodes }) => nodes.map(({ id }) => id.slice(1)),
   },
 });

@@ -12,7 +12,7 @@ export const preVoteFirst = handlerRule({
     'Every timeout leads to a pre-vote, a candidate’s too. Count servers, only while you are preCandidate, and by `asked`: the voter’s own term may be older than yours.',
   lecture: 'pre-vote',
   goal: 'a server wins a pre-vote',
-  // A pre-candidate that asks again may keep the answers so far, or forget them.
+  // A pre-candidate that times out again may keep the answers so far, or forget them.
   memory: ({ node }) => ({ all: new Set([node]), latest: new Set([node]) }),
   judge(handler, server) {
     const { node, message, from, before, after } = handler;

@@ -19,12 +19,13 @@ const reset = (handler: Handler, did: string) => ({ handler, did });
 function reasonToReset(handler: Handler): string | undefined {
   if (hearsLeader(handler)) return 'heard from its leader';
   if (grantsVote(handler)) return 'granted a vote';
+  if (sentIn(handler, 'preVote')) return 'asked for pre-votes';
   return beginsTerm(handler) ? 'began an election' : undefined;
 }
 
 /** After a pre-vote, the new term follows from the answers and not from the timer. */
 const timesOut = (handler: Handler): boolean =>
-  handler.before.role !== 'preCandidate' && (beginsTerm(handler) || handler.after.role === 'preCandidate');
+  beginsTerm(handler) ? handler.before.role !== 'preCandidate' : sentIn(handler, 'preVote') !== undefined;
 
 export const noEarlyElection = handlerRule({
   id: 'no-early-election',
@@ -43,7 +44,7 @@ export const noEarlyElection = handlerRule({
     if (!timesOut(handler) || server.majority === 1 || message?.type === 'timeoutNow') return false;
     const { electionTimeoutMin } = server.options;
     if (!isWithin(electionTimeoutMin, since, handler, server)) return server.contact !== null;
-    const because = `${node} begins an election ${elapsed(since, handler)} after it ${did}. Its shortest timeout is ${electionTimeoutMin} ms.`;
+    const because = `${node} times out ${elapsed(since, handler)} after it ${did}. Its shortest timeout is ${electionTimeoutMin} ms.`;
     return new Violation(because, since.ref, ref);
   },
 });
@@ -52,7 +53,6 @@ export const noEarlyElection = handlerRule({
 function excuseToReset(handler: Handler): string | undefined {
   const { before, after, message } = handler;
   if (before.role === 'leader') return 'was leader';
-  if (sentIn(handler, 'preVote')) return 'asked for pre-votes';
   if (before.role !== after.role) return `became ${after.role}`;
   return after.term > before.term && message?.type !== 'requestVote' ? 'saw a newer term' : undefined;
 }
