@@ -18,14 +18,14 @@ function situations(term: number, { preVote: asksFirst, log }: raft.Setup): Situ
   const timesOut = [steps.may(raft.becomes('s1', asksFirst ? 'preCandidate' : 'candidate'), 300)];
   const stands = asksFirst ? [...timesOut, ...says('p1', preVoteReply(term, term + 1))] : timesOut;
   const leads = [...stands, ...says('p1', voteReply(term + 1))];
-  const follows = says('p1', heartbeat(term));
   return [
     ...(asksFirst ? [{ role: 'preCandidate', term, steps: timesOut } as const] : []),
     { role: 'candidate', term: term + 1, steps: stands },
     { role: 'leader', term: term + 1, steps: leads },
     { role: 'follower', term, steps: [] },
     { role: 'follower', term, steps: says('p1', requestVote(term, log)) },
-    { role: 'follower', term, steps: follows },
+    { role: 'follower', term, steps: says('p1', heartbeat(term)) },
+    { role: 'follower', term, steps: says('p1', heartbeat(term - 5)) },
     { role: 'follower', term: term + 1, steps: [...stands, ...says('p1', heartbeat(term + 1))] },
     { role: 'follower', term: term + 2, steps: [...leads, ...says('p1', appendReply(term + 2, false))] },
   ];
@@ -88,6 +88,13 @@ export const everyCase: readonly Test[] = [
     ownRule: raft.noLateElection,
     properties: [...raft.voteRules, ...raft.timerRules],
     ...allCases({}),
+  }),
+  raft.partC.scenario({
+    id: 'every-case-logs',
+    title: `with a log: ${title}`,
+    ownRule: raft.staleLogRefused,
+    properties: [...raft.voteRules, ...raft.logRules, ...raft.timerRules],
+    ...allCases({ ...withLog, preVote: false }),
   }),
   raft.partD.scenario({
     id: 'every-case-pre-vote',

@@ -52,8 +52,8 @@ export const stableLeaderTests: readonly Test[] = [
     title: 'a follower is asked for its vote between heartbeats',
     ownRule: raft.leaderStickiness,
     properties: [raft.leaderStickiness],
-    world: amongPlayed(3, 500, { checkQuorum: true }),
-    script: times(3, (nth) => [...says('p1', heartbeat(1), 150), ...says('p2', requestVote(1 + nth))]),
+    world: amongPlayed(3, 600, { checkQuorum: true, heartbeatInterval: 20 }),
+    script: times(3, (nth) => [...says('p1', heartbeat(1), 180), ...says('p2', requestVote(1 + nth))]),
   }),
 
   partD.scenario({

@@ -1,9 +1,45 @@
 /** Lab 05, part B: timeouts and heartbeats. */
-import { steps, type Test } from '#course';
+import { type Facts, type Json, measure, steps, type Test } from '#course';
 import * as raft from '#lab/05-raft-election';
 
 const { amongPlayed, appendReply, becomes, heartbeat, partB, requestVote, says, times, wins } = raft;
 const { expect } = steps;
+
+const wide = { electionTimeoutMin: 600, electionTimeoutMax: 1200, heartbeatInterval: 20 };
+const LAST_HEARTBEAT = 120;
+const stands = (status: Json): boolean => raft.statusOf(status)?.role === 'candidate';
+
+/** The means are those of a uniform draw. Each tolerance is five standard errors and the handout's margin. */
+const held = (mean: number, tolerance: number) => ({
+  rule: raft.randomTimeouts,
+  reference: { mean, tolerance, runs: 200 },
+});
+
+const afterHeartbeats = measure({
+  id: 'after-heartbeats',
+  title: 'a follower with timeouts of 600 to 1200 ms hears six heartbeats, and then nothing',
+  part: 'B',
+  protocol: raft.protocol,
+  runs: 200,
+  world() {
+    const request = { to: 's1', message: heartbeat(1) };
+    const requests = [5, 4, 3, 2, 1, 0].map((left) => ({
+      at: LAST_HEARTBEAT - 20 * left - raft.DELAY,
+      node: 'p1',
+      request,
+    }));
+    const endsWhen = { holds: (statuses: readonly Json[]) => statuses.some(stands), for: 0 };
+    return { plan: { ...amongPlayed(2, 3000, wide).plan, requests, endsWhen } };
+  },
+  fold: {
+    initial: () => undefined,
+    on: { status: (ms, { at, after }: Facts['status']) => (stands(after) ? at / 1000 - LAST_HEARTBEAT : ms) },
+  },
+  figures: [
+    { of: (ms) => ms, unit: 'ms until it stands', held: held(900, 72) },
+    { of: (ms) => ms && Math.abs(ms - 900), unit: 'ms away from the middle of the range', held: held(150, 41) },
+  ],
+});
 
 export const timerTests: readonly Test[] = [
   partB.scenario({
@@ -11,13 +47,11 @@ export const timerTests: readonly Test[] = [
     title: 'a server begins one election after the other, and nobody answers',
     ownRule: raft.randomTimeouts,
     properties: [raft.randomTimeouts],
-    world: amongPlayed(2, (raft.DRAWS + 1) * 1200, {
-      electionTimeoutMin: 600,
-      electionTimeoutMax: 1200,
-      heartbeatInterval: 50,
-    }),
+    world: amongPlayed(2, (raft.DRAWS + 1) * 1200, wide),
     script: [],
   }),
+
+  afterHeartbeats,
 
   partB.scenario({
     id: 'voices-from-the-past',
@@ -56,6 +90,15 @@ export const timerTests: readonly Test[] = [
     properties: [raft.heartbeats, raft.leaderStays, raft.fewMessages],
     world: raft.calm(raft.cluster(raft.timeout(200), raft.timeout(400), raft.timeout(600)), 8000),
     script: [steps.crash('s3')],
+  }),
+
+  partB.scenario({
+    id: 'short-pause',
+    title: 'a leader is paused for twenty heartbeat intervals, which is less than a timeout',
+    ownRule: raft.fewMessages,
+    properties: [raft.fewMessages, raft.heartbeats, raft.leaderStays],
+    world: raft.calm(raft.cluster(...[600, 1200].map((ms) => ({ ...raft.timeout(ms), heartbeatInterval: 20 }))), 2000),
+    script: [steps.may(becomes('s1', 'leader'), 1200), steps.pause('s1'), steps.wait(400), steps.resume('s1')],
   }),
 
   partB.storm({
