@@ -34,6 +34,15 @@ export const logTests: readonly Test[] = [
     script: raft.times(5, (nth) => says('p1', requestVote(2 + nth, [1, 2]), 90)),
   }),
 
+  partC.scenario({
+    id: 'longest-log',
+    title: 'a server with twelve entries of term 9 is asked by candidates with one of term 10, and with two of term 9',
+    ownRule: raft.freshLogAccepted,
+    properties: [raft.freshLogAccepted, raft.staleLogRefused],
+    world: raft.amongPlayed(3, 50, { term: 10, log: Array(raft.promises.entries.to).fill(9) }),
+    script: [...says('p1', requestVote(11, [10])), ...says('p2', requestVote(12, [9, 9]))],
+  }),
+
   partC.storm({
     id: 'log-storm',
     title: 'servers with different logs meet every kind of fault, and then a calm',

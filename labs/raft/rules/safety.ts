@@ -54,6 +54,7 @@ interface Votes {
   /** Each server's latest vote. A term that falls is the matter of other rules. */
   readonly latest: { [voter: NodeId]: HardState & { readonly ref: Ref } };
   readonly leaders: { [term: number]: NodeId };
+  exercised: boolean;
 }
 
 /** A vote may move to the leader of its term: that election is over. */
@@ -74,7 +75,7 @@ export const oneVotePerTerm = property<Votes>({
     'votedFor is not set, not looked at, or cleared too often. Clear it only when the term grows: not at a heartbeat, not when you step down within a term, and not at a boot.',
   lecture: 'votes',
   kind: 'always',
-  initial: () => ({ latest: {}, leaders: {} }),
+  initial: () => ({ latest: {}, leaders: {}, exercised: false }),
   on: {
     send(votes, fact) {
       const { node, ref } = fact;
@@ -82,6 +83,7 @@ export const oneVotePerTerm = property<Votes>({
       if (isFromLeader(message)) votes.leaders[message.term] ??= node;
       const votedFor = voteIn(fact);
       if (votedFor === undefined || !isJudged(node)) return votes;
+      votes.exercised ||= votedFor !== node;
       const vote = { currentTerm: message.term, votedFor, ref };
       if (message.term > (votes.latest[node]?.currentTerm ?? -1)) votes.latest[node] = vote;
       return changedVote(votes, fact, vote) ?? votes;
@@ -92,7 +94,7 @@ export const oneVotePerTerm = property<Votes>({
     },
   },
   goal: 'a server votes for another one',
-  exercised: ({ latest }) => Object.entries(latest).some(([voter, { votedFor }]) => votedFor !== voter),
+  exercised: ({ exercised }) => exercised,
 });
 
 interface Disks {
