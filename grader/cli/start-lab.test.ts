@@ -50,7 +50,7 @@ function course(own: string) {
 }
 
 const head = "import { Node } from '#contract';\nimport type { Request } from './messages.ts';\n";
-const [begin, end] = ['export class Server extends Node {\n  mine = 1;\n', '}\n\nfunction helper() {\n}\n'];
+const [begin, end] = ['export class Server extends Node { // mine\n  mine = 1;\n', '}\n\nfunction helper() {\n}\n'];
 
 test('adds the new steps and their imports to the student’s class, and says so', async () => {
   const { start, read } = course(head + begin + end);
@@ -69,19 +69,24 @@ test.each(loadVariants(LAB).alternatives)(
   },
 );
 
-test('where the end of the class is in doubt, the steps become a comment', async () => {
-  const own = `${head}export class Server extends Node {\n  onStart() {\n}\n  onTimer() {}\n}`;
+test.each([
+  ['its end is in doubt', '  onStart() {\n}\n  onTimer() {}'],
+  ['it has a member of the same name', '\toverride onRequest() {}'],
+])('the steps become a comment below the class if %s', async (_, body) => {
+  const own = `${head}export class Server extends Node {\n${body}\n}`;
   const { start, read } = course(own);
   expect(await start('06')).toContain('as a comment: move them into your class');
   expect(read(NEXT)).toContain(`${own}\n//   // ── New in lab 06\n//   override`);
 });
 
-test('never overwrites work', async () => {
-  const { start, read } = course(head + begin + end);
+test('never overwrites work, and begins again when the work is moved away', async () => {
+  const { root, start, read } = course(head + begin + end);
   await start('06');
   const work = read(NEXT);
   expect(await start('06', '--from', 'reference')).toMatch(/^2 .*no longer the skeleton, so nothing was changed/);
   expect(read(NEXT)).toBe(work);
+  rmSync(join(root, NEXT));
+  expect(await start('06', '--from', 'reference')).toContain('0 Copied solutions/');
 });
 
 test('without a program of one’s own it offers ours, in which the compiler then names the new messages', async () => {

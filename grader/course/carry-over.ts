@@ -13,9 +13,11 @@ import { projectRoot } from './root.ts';
 export interface CarriedFile {
   readonly name: string;
   readonly text: string;
+  /** What it replaces, and where to keep this, so that a student can begin again. */
+  readonly skeleton: { readonly path: string; readonly text: string };
   /** Where the new steps begin, from 1. */
   readonly line: number;
-  /** False: the end of the class was not found, so the steps stand below it as a comment. */
+  /** False: the end of the class was not found, or it has a member of the same name, so the steps stand below it as a comment. */
   readonly isInClass: boolean;
 }
 
@@ -32,10 +34,14 @@ export function carryOver(
   const earlier = readProgram(continues.lab, { kind: from }, root, root);
   return Object.entries(continues.skeletons).map(([name, fingerprint]) => {
     const path = `labs/${id}/${name}`;
-    const skeleton = readText(join(root, path));
+    const kept = `.lockstep/skeletons/${id}/${name}`;
+    const present = readText(join(root, path));
+    const skeleton = present.kind === 'missing' ? readText(join(root, kept)) : present;
+    if (skeleton.kind === 'missing')
+      throw new UsageError(`${path} is missing. Put its skeleton back from a fresh copy of the course.`);
     if (skeleton.kind !== 'text' || fingerprintOf(skeleton.text) !== fingerprint)
       throw new UsageError(
-        `${path} is no longer the skeleton, so nothing was changed. If you have begun, go on: npx lockstep watch ${id.slice(0, 2)}. To begin again, move your work away and put the skeleton back from a fresh copy of the course.`,
+        `${path} is no longer the skeleton, so nothing was changed. If you have begun, go on: npx lockstep watch ${id.slice(0, 2)}. To begin again, move the file away and repeat this command.`,
       );
     const own = earlier.files.get(name);
     if (own === undefined)
@@ -44,7 +50,11 @@ export function carryOver(
       );
     const steps = stepsIn(skeleton.text);
     if (steps === undefined) throw new CourseError(withoutSteps(path));
-    return { name, ...withSteps(missingImports(skeleton.text, own, steps.text) + own, steps) };
+    return {
+      name,
+      skeleton: { path: kept, text: skeleton.text },
+      ...withSteps(missingImports(skeleton.text, own, steps.text) + own, steps),
+    };
   });
 }
 
@@ -74,16 +84,24 @@ function stepsIn(skeleton: string): Steps | undefined {
   return className === undefined || text === undefined ? undefined : { className, text };
 }
 
-function withSteps(own: string, { className, text }: Steps): Omit<CarriedFile, 'name'> {
+function withSteps(own: string, { className, text }: Steps): Omit<CarriedFile, 'name' | 'skeleton'> {
   // Only a class whose body is indented throughout: otherwise a brace in the first column may end something else.
-  const head = String.raw`^(?:export )?class ${className}\b[^{]*\{[ \t]*\r?\n`;
-  const found = new RegExp(String.raw`${head}(?:(?:(?:[ \t]|//).*)?\r?\n)*(?=\}\s*(?:(?![^])|\n[^\s}]))`, 'm').exec(
-    own,
-  );
+  const head = String.raw`^(?:export )?class ${className}\b[^{]*\{[ \t]*(?://.*)?\r?\n`;
+  const body = new RegExp(String.raw`${head}(?:(?:(?:[ \t]|//).*)?\r?\n)*(?=\}\s*(?:(?![^])|\n[^\s}]))`, 'm').exec(own);
+  // Of two members with one name the later wins, so a Todo would silently replace the student's own.
+  const members = membersIn(body?.[0] ?? '');
+  const found = membersIn(text).some((name) => members.includes(name)) ? null : body;
   const at = found === null ? own.length : found.index + found[0].length;
   const before = `${own.slice(0, at)}\n`;
   const added = found === null ? text.replace(/^(?=.)/gm, '// ') : text;
   return { text: before + added + own.slice(at), line: before.split('\n').length, isInClass: found !== null };
+}
+
+/** The names that begin a line at the indentation of the first member. */
+function membersIn(body: string): string[] {
+  const indent = /^[ \t]+(?=\S)/m.exec(body)?.[0] ?? '';
+  const member = new RegExp(String.raw`^${indent}(?:\w+ )*(\w+) ?[(<:=?!;]`, 'gm');
+  return [...body.matchAll(member)].flatMap(([, name]) => name ?? []);
 }
 
 const importsIn = (text: string) =>
@@ -99,6 +117,8 @@ const importsIn = (text: string) =>
 function missingImports(skeleton: string, own: string, steps: string): string {
   const local = (name: string) => name.split(/\s+/).at(-1) ?? name; // `type A`, `A as B`
   const known = new Set(importsIn(own).flatMap(({ names }) => names.map(local)));
+  for (const [, name = ''] of own.matchAll(/^(?:export )?(?:type|interface|class|const|function) (\w+)/gm))
+    known.add(name);
   const used = new Set(steps.match(/\w+/g));
   const lines = importsIn(skeleton).map(({ type, module, names }) => {
     const missing = names.filter((name) => used.has(local(name)) && !known.has(local(name)));

@@ -1,11 +1,12 @@
 /** `lockstep start <lab>`: carries the student's program over into a lab that continues it. It replaces nothing but skeletons. */
-import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { carryOver } from '../../course/carry-over.ts';
+import { UsageError } from '../../course/errors.ts';
 import { handoutPath } from '../../reports/commands.ts';
 import { hang, shortLab, styleOf } from '../../reports/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
+import { save } from '../save.ts';
 
 export interface StartArguments {
   readonly lab: string;
@@ -20,11 +21,10 @@ export async function startLab(args: StartArguments, { terminal, course }: Conte
   const step = (verb: string, text: string) => terminal.out(`  ${verb.padEnd(5)}  ${ink.cyan(text)}\n`);
   const files = carryOver(lab, args.from === 'own' ? 'handed-in' : 'solution', known.root);
   if (files.length === 0) say(`Lab ${shortLab(lab.id)} continues no other lab, so there is nothing to copy.`);
-  for (const { name, text, line, isInClass } of files) {
+  for (const { name, text, skeleton, line, isInClass } of files) {
     const path = `labs/${lab.id}/${name}`;
-    // A half-written file would look like work, and could not be replaced.
-    writeFileSync(join(known.root, `${path}.new`), text);
-    renameSync(join(known.root, `${path}.new`), join(known.root, path));
+    write(known.root, skeleton.path, skeleton.text);
+    write(known.root, path, text);
     const source = `${args.from === 'own' ? 'labs' : 'solutions'}/${lab.continues?.lab}/${name}`;
     const how = isInClass ? '' : ', as a comment: move them into your class';
     say(`Copied ${source} to ${path}, and added the new steps at line ${line}${how}.`);
@@ -35,4 +35,10 @@ export async function startLab(args: StartArguments, { terminal, course }: Conte
   if (files.length > 0) step('Check', 'npx tsc');
   step('Run', `npx lockstep watch ${shortLab(lab.id)}`);
   return exit.ok;
+}
+
+function write(root: string, path: string, text: string): void {
+  const saved = save(join(root, path), text, { makeFolder: true });
+  if (saved.kind === 'refused')
+    throw new UsageError(`${path} cannot be written: ${saved.why}. Mend this, and repeat the command.`);
 }
