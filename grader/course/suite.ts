@@ -144,7 +144,7 @@ export interface Row {
 
 /**
  * What a figure is compared with: the mean over at least 4,000 runs of the reference solution, or of a simulation that it
- * agrees with, and how far from this mean is still right. `atMost`: any smaller figure is right too.
+ * agrees with, or a published mean; and how far from this mean is still right. `atMost`: any smaller figure is right too.
  */
 export interface Reference {
   readonly mean: number;

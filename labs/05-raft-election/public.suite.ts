@@ -35,7 +35,7 @@ export const publicTests: readonly Test[] = [
     title: 'one of three servers times out, and wins',
     ownRule: raft.candidateAsks,
     properties: [raft.candidateAsks, raft.electedByMajority, raft.electionSafety],
-    world: raft.calm(raft.cluster(raft.timeout(200), raft.timeout(600), raft.timeout(900)), 400),
+    world: raft.calm(raft.cluster(raft.timeout(200), raft.timeout(600), raft.timeout(900)), 500),
     script: [],
   }),
 
@@ -53,7 +53,7 @@ export const publicTests: readonly Test[] = [
     id: 'quiet-leader',
     title: 'one of two servers wins, and nothing goes wrong',
     ownRule: raft.heartbeats,
-    properties: [raft.heartbeats, raft.leaderStays, raft.fewMessages],
+    properties: [raft.heartbeats, raft.leaderStays, raft.fewMessages, raft.leaderInTheEnd],
     world: raft.calm(raft.cluster(raft.timeout(200), raft.timeout(400)), 900),
     script: [],
   }),

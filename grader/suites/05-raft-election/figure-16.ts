@@ -14,7 +14,7 @@ const electionTime: Rule = {
   lecture: 'figure-16',
 };
 
-/** ms. Without chance an election takes minutes; the paper, too, says only "longer than 10 seconds". */
+/** ms. Without randomness an election takes minutes; the paper, too, says only "longer than 10 seconds". */
 const CUT_OFF = 10_000;
 const HEARTBEAT_AT = 50;
 
@@ -80,12 +80,13 @@ function row(max: number, runs: number, published: Row['published'], share?: num
 
 /**
  * The narrower the range, the more a design matters. Right ones differ without bound in the first row and by a factor of 3 in the
- * second. In the third they are up to 6 % slower than the paper, and the luck of the seeds adds as much again.
+ * second. In the others the solution is within 10 % of the paper (`raft.test.ts`), but a candidate that writes term and vote one
+ * after the other is slower by up to a half, and is right too.
  */
 export const figure16: readonly Test[] = [
   row(150, 100, { p5: 17_402, p50: 41_107, p90: 84_941, p99: 528_023, max: 528_023, mean: 54_284 }),
   row(155, 1000, { p5: 106, p50: 287, p90: 609, p99: 1242, max: 2143, mean: 345 }, 9),
-  row(175, 1000, { p5: 102, p50: 141, p90: 291, p99: 467, max: 610, mean: 164 }, 0.2),
-  row(200, 1000, { p5: 104, p50: 147, p90: 194, p99: 352, max: 513, mean: 156 }, 0.1),
-  row(300, 1000, { p5: 115, p50: 171, p90: 244, p99: 415, max: 603, mean: 181 }, 0.1),
+  row(175, 1000, { p5: 102, p50: 141, p90: 291, p99: 467, max: 610, mean: 164 }, 0.7),
+  row(200, 1000, { p5: 104, p50: 147, p90: 194, p99: 352, max: 513, mean: 156 }, 0.3),
+  row(300, 1000, { p5: 115, p50: 171, p90: 244, p99: 415, max: 603, mean: 181 }, 0.2),
 ];

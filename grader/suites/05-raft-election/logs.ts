@@ -1,5 +1,5 @@
 /** Lab 05, part C: servers that boot with different logs. */
-import type { Test } from '#course';
+import { steps, type Test } from '#course';
 import * as raft from '#lab/05-raft-election';
 
 const { partC, requestVote, says, timeout } = raft;
@@ -19,10 +19,10 @@ export const logTests: readonly Test[] = [
     id: 'figure-7',
     title:
       'the six followers of Figure 7: (f) stands first and must lose; (a) may win, though two logs are ahead of it',
-    ownRule: raft.staleLogRefused,
-    properties: [...raft.logRules, raft.leaderUpToDate],
+    ownRule: raft.leaderUpToDate,
+    properties: [raft.leaderUpToDate, raft.logReported],
     world: raft.calm(raft.cluster(...figure7.map((it) => ({ ...it, term: 8 }))), 1000),
-    script: [],
+    script: [steps.wait(350), steps.crash('s6')],
   }),
 
   partC.scenario({

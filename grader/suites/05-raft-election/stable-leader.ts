@@ -1,5 +1,5 @@
 /** Lab 05, part D: pre-vote, stickiness and the quorum check, and the broken networks that they are made for. */
-import type { NodeId, PlannedWorld, Test } from '#course';
+import { type NodeId, type PlannedWorld, steps, type Test } from '#course';
 import * as raft from '#lab/05-raft-election';
 
 const { amongPlayed, appendReply, heartbeat, partD, preVote, preVoteReply, requestVote, says, stands, times } = raft;
@@ -45,6 +45,15 @@ export const stableLeaderTests: readonly Test[] = [
       ...says('p3', preVoteReply(5, 6)),
       ...says('p1', raft.voteReply(6)),
     ],
+  }),
+
+  partD.scenario({
+    id: 'long-isolation',
+    title: 'a server times out again and again, and nobody answers for a long time',
+    ownRule: raft.preVoteFirst,
+    properties: [raft.preVoteFirst, raft.earlierPartsAnd(raft.randomTimeouts)],
+    world: amongPlayed(2, (raft.DRAWS + 2) * 1200, { ...raft.wideRange, preVote: true }),
+    script: [steps.wait((raft.DRAWS + 1) * 1200), ...says('p1', preVoteReply(0, 1))],
   }),
 
   partD.scenario({

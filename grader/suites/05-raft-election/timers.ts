@@ -5,8 +5,6 @@ import * as raft from '#lab/05-raft-election';
 const { amongPlayed, appendReply, becomes, heartbeat, partB, requestVote, says, times, wins } = raft;
 const { expect } = steps;
 
-const wide = { electionTimeoutMin: 600, electionTimeoutMax: 1200, heartbeatInterval: 20 };
-const LAST_HEARTBEAT = 120;
 const stands = (status: Json): boolean => raft.statusOf(status)?.role === 'candidate';
 
 /** The means are those of a uniform draw. Each tolerance is five standard errors and the handout's margin. */
@@ -15,31 +13,32 @@ const held = (mean: number, tolerance: number) => ({
   reference: { mean, tolerance, runs: 200 },
 });
 
-const afterHeartbeats = measure({
-  id: 'after-heartbeats',
-  title: 'a follower with timeouts of 600 to 1200 ms hears six heartbeats, and then nothing',
-  part: 'B',
-  protocol: raft.protocol,
-  runs: 200,
-  world() {
-    const request = { to: 's1', message: heartbeat(1) };
-    const requests = [5, 4, 3, 2, 1, 0].map((left) => ({
-      at: LAST_HEARTBEAT - 20 * left - raft.DELAY,
-      node: 'p1',
-      request,
-    }));
-    const endsWhen = { holds: (statuses: readonly Json[]) => statuses.some(stands), for: 0 };
-    return { plan: { ...amongPlayed(2, 3000, wide).plan, requests, endsWhen } };
-  },
-  fold: {
-    initial: () => undefined,
-    on: { status: (ms, { at, after }: Facts['status']) => (stands(after) ? at / 1000 - LAST_HEARTBEAT : ms) },
-  },
-  figures: [
-    { of: (ms) => ms, unit: 'ms until it stands', held: held(900, 72) },
-    { of: (ms) => ms && Math.abs(ms - 900), unit: 'ms away from the middle of the range', held: held(150, 41) },
-  ],
-});
+/** The timeout of a follower that gets these messages, one every 20 ms. */
+const timeoutAfter = (id: string, does: string, messages: readonly raft.RaftMessage[]): Test =>
+  measure({
+    id,
+    title: `a follower with timeouts of 600 to 1200 ms ${does}, and then hears nothing`,
+    part: 'B',
+    protocol: raft.protocol,
+    runs: 200,
+    world() {
+      const requests = messages.map((message, i) => ({
+        at: 20 * (i + 1) - raft.DELAY,
+        node: 'p1',
+        request: { to: 's1', message },
+      }));
+      const endsWhen = { holds: (statuses: readonly Json[]) => statuses.some(stands), for: 0 };
+      return { plan: { ...amongPlayed(2, 3000, raft.wideRange).plan, requests, endsWhen } };
+    },
+    fold: {
+      initial: () => undefined,
+      on: { status: (ms, { at, after }: Facts['status']) => (stands(after) ? at / 1000 - 20 * messages.length : ms) },
+    },
+    figures: [
+      { of: (ms) => ms, unit: 'ms until it stands', held: held(900, 72) },
+      { of: (ms) => ms && Math.abs(ms - 900), unit: 'ms away from the middle of the range', held: held(150, 41) },
+    ],
+  });
 
 export const timerTests: readonly Test[] = [
   partB.scenario({
@@ -47,11 +46,13 @@ export const timerTests: readonly Test[] = [
     title: 'a server begins one election after the other, and nobody answers',
     ownRule: raft.randomTimeouts,
     properties: [raft.randomTimeouts],
-    world: amongPlayed(2, (raft.DRAWS + 1) * 1200, wide),
+    world: amongPlayed(2, (raft.DRAWS + 2) * 1200, raft.wideRange),
     script: [],
   }),
 
-  afterHeartbeats,
+  timeoutAfter('after-a-boot', 'boots', []),
+  timeoutAfter('after-a-vote', 'votes', [requestVote(1)]),
+  timeoutAfter('after-heartbeats', 'gets six heartbeats', Array(6).fill(heartbeat(1))),
 
   partB.scenario({
     id: 'voices-from-the-past',
@@ -87,7 +88,7 @@ export const timerTests: readonly Test[] = [
     id: 'long-reign',
     title: 'a leader stays for a hundred heartbeats, while one of its followers is down',
     ownRule: raft.heartbeats,
-    properties: [raft.heartbeats, raft.leaderStays, raft.fewMessages],
+    properties: [raft.heartbeats, raft.leaderStays, raft.fewMessages, raft.leaderInTheEnd],
     world: raft.calm(raft.cluster(raft.timeout(200), raft.timeout(400), raft.timeout(600)), 8000),
     script: [steps.crash('s3')],
   }),

@@ -12,7 +12,7 @@ const clusterOf = (size: number, name: string): Test =>
     id: `cluster-of-${name}`,
     title: size === 1 ? 'a server is alone' : `a candidate among ${name} servers gets their votes one by one`,
     ...about(raft.electedByMajority),
-    world: amongPlayed(size, 400),
+    world: amongPlayed(size, 500),
     script: size === 1 ? [] : [stands(1), ...times(size - 1, (nth) => says(`p${nth}`, voteReply(1)))],
   });
 
@@ -30,7 +30,7 @@ export const voteScenarios: readonly Test[] = [
       steps.hold({ to: 's1' }),
       stands(1),
       steps.hold({ from: 's1' }),
-      steps.may(raft.becomes('s1', 'candidate', 2), 300),
+      steps.may(raft.becomes('s1', 'candidate', 2), 450),
       steps.release({ type: 'voteReply' }),
     ],
   }),
@@ -52,7 +52,7 @@ export const voteScenarios: readonly Test[] = [
     script: [
       stands(1),
       ...says('p1', voteReply(1)),
-      steps.may(raft.becomes('s1', 'candidate', 2), 300),
+      steps.may(raft.becomes('s1', 'candidate', 2), 450),
       ...says('p2', voteReply(1)),
       ...says('p3', voteReply(2)),
       ...says('p4', voteReply(1)),
@@ -68,7 +68,7 @@ export const voteScenarios: readonly Test[] = [
     id: 'doubled-votes',
     title: 'a candidate among five gets one yes and one no three times each, and meets a rival',
     ...about(raft.electedByMajority),
-    world: amongPlayed(5, 400),
+    world: amongPlayed(5, 500),
     script: [
       stands(1),
       ...times(3, () => [...says('p1', voteReply(1)), ...says('p2', voteReply(1, false))]),
@@ -81,7 +81,7 @@ export const voteScenarios: readonly Test[] = [
     id: 'votes-after-a-crash',
     title: 'a server crashes after it has voted for itself, and again after it has voted for another',
     ...about(raft.survivesCrashes, raft.oneVotePerTerm),
-    world: amongPlayed(3, 400),
+    world: amongPlayed(3, 500),
     script: [
       stands(1),
       crash('s1'),
@@ -101,16 +101,18 @@ export const voteScenarios: readonly Test[] = [
     id: 'overtaken',
     title: 'a candidate meets the leader of its term; later it leads, and a reply shows a newer term',
     ...about(raft.stepsDown, raft.staleTermRefused),
-    world: amongPlayed(3, 900),
+    world: amongPlayed(3, 1000),
     script: [
       stands(1),
       ...says('p2', heartbeat(1)),
-      steps.may(raft.becomes('s1', 'candidate', 2), 300),
+      steps.may(raft.becomes('s1', 'candidate', 2), 450),
       ...says('p2', heartbeat(1)),
       ...says('p1', voteReply(2)),
       ...says('p2', voteReply(1, false)),
       ...says('p2', appendReply(9, false)),
       ...says('p2', requestVote(10)),
+      ...says('p2', heartbeat(10)),
+      ...says('p1', voteReply(11, false)),
     ],
   }),
 

@@ -1,6 +1,6 @@
 /** Who takes part, and the words for the tests of each part. */
-import { type Protocol, record, roleOf, Type, testsOf } from '#course';
-import { ElectionMessage, ElectionStatus, electionRulesKept, preVoteFirst } from '#lab/raft';
+import { type AnyProperty, type Protocol, record, roleOf, Type, testsOf } from '#course';
+import { ElectionMessage, ElectionStatus, electionRulesKept, fewMessages, preVoteFirst } from '#lab/raft';
 
 export const protocol: Protocol = {
   id: 'raft-election',
@@ -17,4 +17,6 @@ export const partC = testsOf('C', protocol);
 export const partD = testsOf('D', protocol);
 
 /** What breaks only with the options of the bonus part costs only bonus points. */
-export const earlierParts = electionRulesKept(preVoteFirst, 'parts A to C');
+export const earlierPartsAnd = (...more: AnyProperty[]) =>
+  electionRulesKept(preVoteFirst, 'parts A to C', fewMessages, ...more);
+export const earlierParts = earlierPartsAnd();

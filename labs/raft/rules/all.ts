@@ -32,8 +32,9 @@ export const logRules: readonly AnyProperty[] = [logReported, staleLogRefused, f
 /**
  * All of them as one rule, for a server that has grown since. A violation ends with "This is one-vote-per-term from lab 05."
  * `goalOf`: a rule about the new work, whose goal a run must reach. The lab's notes need a heading "Earlier rules".
+ * `more`: rules that hold only in some worlds, such as those without replication.
  */
-export const electionRulesKept = (goalOf: AnyProperty, from = 'lab 05'): AnyProperty =>
+export const electionRulesKept = (goalOf: AnyProperty, from = 'lab 05', ...more: AnyProperty[]): AnyProperty =>
   inherited({
     id: 'election-rules-kept',
     rule: `The rules of ${from} still hold.`,
@@ -42,6 +43,6 @@ export const electionRulesKept = (goalOf: AnyProperty, from = 'lab 05'): AnyProp
     lecture: 'earlier-rules',
     from,
     notes: '05-raft-election',
-    properties: [...voteRules, ...timerRules, ...logRules],
+    properties: [...voteRules, ...timerRules, ...logRules, ...more],
     goalOf,
   });

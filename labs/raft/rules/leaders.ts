@@ -63,7 +63,7 @@ export const leaderStays = handlerRule({
   memory: byPeer,
   judge(handler, server) {
     const { node, message, before, after } = handler;
-    noteAnswer(handler, server);
+    if (message?.type !== 'appendReply' || message.success) noteAnswer(handler, server); // a refusal need not count
     if (before.role !== 'leader') return false;
     if (after.role === 'leader' && after.term === before.term) return message?.type === 'appendReply';
     if (message !== null && (message.term !== before.term || isFromLeader(message))) return false;

@@ -1,8 +1,12 @@
 /** With the option `preVote`, a server asks whether it could win before it disturbs anybody (thesis §9.6). */
+import type { NodeId } from '#course';
 import { describeVotes } from './candidates.ts';
 import { beginsTerm, handlerRule, leftOut, maySayNo, sentIn } from './handler-rule.ts';
 import { endOf, isUpToDate } from './servers.ts';
 import { describeLogs } from './voters.ts';
+
+/** Who has said yes, in all rounds and in the latest: a pre-candidate that times out may keep the answers, or forget them. */
+const noAnswers = (node: NodeId) => ({ all: new Set([node]), latest: new Set([node]), no: new Set<NodeId>() });
 
 export const preVoteFirst = handlerRule({
   id: 'pre-vote-first',
@@ -12,18 +16,20 @@ export const preVoteFirst = handlerRule({
     'Every timeout leads to a pre-vote, a candidate’s too. Count servers, only while you are preCandidate, and by `asked`: the voter’s own term may be older than yours.',
   lecture: 'pre-vote',
   goal: 'a server wins a pre-vote',
-  // A pre-candidate that times out again may keep the answers so far, or forget them.
-  memory: ({ node }) => ({ all: new Set([node]), latest: new Set([node]) }),
+  memory: ({ node }) => noAnswers(node),
   judge(handler, server) {
     const { node, message, from, before, after } = handler;
     const { memory, cluster, majority, options } = server;
     if (!options.preVote || message?.type === 'timeoutNow') return false;
     const next = before.term + 1;
     const wasAsking = before.role === 'preCandidate';
-    if (!wasAsking && memory.all.size > 1) server.memory = { all: new Set([node]), latest: new Set([node]) };
-    const { all, latest } = server.memory;
-    if (wasAsking && message?.type === 'preVoteReply' && message.granted && message.asked === next && from !== null)
-      for (const voters of [all, latest]) voters.add(from);
+    if (!wasAsking && memory.all.size + memory.no.size > 1) server.memory = noAnswers(node);
+    const { all, latest, no } = server.memory;
+    if (wasAsking && message?.type === 'preVoteReply' && from !== null) {
+      if (message.asked === next) for (const voters of message.granted ? [all, latest] : [no]) voters.add(from);
+      if (after.role === 'follower' && after.term === before.term && cluster.length - no.size >= majority)
+        return `${node} gives up at the answer of ${from}, though it can still get a majority of pre-votes.`;
+    }
     if (beginsTerm(handler)) {
       if (all.size >= majority) return majority > 1;
       return `${node}, ${before.role} until now, begins term ${after.term} with these pre-votes: ${describeVotes(all, cluster)}.`;
@@ -36,8 +42,11 @@ export const preVoteFirst = handlerRule({
         return `${node}, ${after.role} in term ${after.term}, asks for pre-votes for term ${asks.term}.`;
       server.memory.latest = new Set([node]);
     }
-    const peer = !wasAsking && after.role === 'preCandidate' ? leftOut(handler, server, 'preVote') : undefined;
-    return peer !== undefined && `${node} becomes preCandidate, and does not ask ${peer}.`;
+    const peer =
+      asks !== undefined || (!wasAsking && after.role === 'preCandidate')
+        ? leftOut(handler, server, 'preVote')
+        : undefined;
+    return peer !== undefined && `${node} times out, and does not ask ${peer} for a pre-vote.`;
   },
 });
 

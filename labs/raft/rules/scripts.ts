@@ -49,9 +49,9 @@ export const says = (from: NodeId, message: RaftMessage, ms = DELAY + 1): Step[]
 export const becomes = (node: NodeId, role: Role, term?: number): Watch =>
   steps.status(node, (it) => statusOf(it)?.role === role && (term === undefined || statusOf(it)?.term === term));
 
-/** Waits until s1 has timed out. */
+/** Waits until s1 has timed out, patiently: a timeout that is too long breaks a rule of its own. */
 export const stands = (term: number, role: Role = 'candidate'): Step =>
-  steps.given(becomes('s1', role, term), 350, `s1 heard from no leader, and did not become ${role} in term ${term}.`);
+  steps.given(becomes('s1', role, term), 450, `s1 heard from no leader, and did not become ${role} in term ${term}.`);
 
 /** s1 times out, and p1 votes for it: a majority of two or three servers. */
 export const wins = (term: number): Step[] => [stands(term), ...says('p1', voteReply(term))];

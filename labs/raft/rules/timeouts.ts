@@ -53,7 +53,7 @@ export const noEarlyElection = handlerRule({
 function excuseToReset(handler: Handler): string | undefined {
   const { before, after, message } = handler;
   if (before.role === 'leader') return 'was leader';
-  if (before.role !== after.role) return `became ${after.role}`;
+  if (before.role !== after.role && message !== null) return `became ${after.role}`;
   return after.term > before.term && message?.type !== 'requestVote' ? 'saw a newer term' : undefined;
 }
 
@@ -90,11 +90,11 @@ export const randomTimeouts = handlerRule({
   cause: 'Draw again for every election: min + this.random() · (max − min).',
   lecture: 'split-votes',
   goal: `a server begins ${DRAWS} elections in a row`,
-  memory: (boot) => ({ last: boot, timeouts: [] as number[] }),
+  memory: () => ({ last: null as Handler | null, timeouts: [] as number[] }),
   judge(handler, { memory, options }) {
-    if (!beginsTerm(handler)) return false;
+    if (!timesOut(handler)) return false;
     const { timeouts } = memory;
-    timeouts.push(Math.round((handler.at - memory.last.at) / 1000));
+    if (memory.last !== null) timeouts.push(Math.round((handler.at - memory.last.at) / 1000));
     memory.last = handler;
     if (timeouts.length !== DRAWS) return false;
     const { electionTimeoutMin: min, electionTimeoutMax: max } = options;

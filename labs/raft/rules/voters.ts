@@ -68,8 +68,9 @@ export const freshLogAccepted = handlerRule({
   goal: 'a candidate with entries in its log gets a vote',
   readsLog: true,
   judge(handler, server) {
-    const { node, message } = handler;
+    const { node, message, before } = handler;
     if (message?.type !== 'requestVote' || message.lastLogIndex === 0) return false;
+    if (message.term === before.term && before.votedFor !== null) return false; // asked again: part A
     if (!isFree(handler, server) || !isUpToDate(message, endOf(server.log))) return false;
     if (grantsVote(handler)) return true;
     return `${describeLogs(handler, message, server)} ${node} has voted for nobody else in term ${message.term}, and does not grant its vote.`;

@@ -43,8 +43,11 @@ export function server(id: NodeId, { term = 0, log = [], ...options }: Setup = {
 /** s1, s2, …, each with its own setup. */
 export const cluster = (...setups: readonly Setup[]): NodePlan[] => setups.map((it, i) => server(`s${i + 1}`, it));
 
-/** A timeout without chance, so that a script knows who times out when. */
+/** A timeout without randomness, so that a script knows who times out when. */
 export const timeout = (ms: number): Setup => ({ electionTimeoutMin: ms, electionTimeoutMax: ms });
+
+/** Timeouts whose range is much wider than the margin of the rules. */
+export const wideRange = { electionTimeoutMin: 600, electionTimeoutMax: 1200, heartbeatInterval: 20 };
 
 /** What a message takes in a script, ms. */
 export const DELAY = 2;
