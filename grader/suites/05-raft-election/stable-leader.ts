@@ -33,7 +33,7 @@ export const stableLeaderTests: readonly Test[] = [
     title: 'a pre-candidate among five gets a copy, a no, an answer to an old question, and a yes from an older term',
     ownRule: raft.preVoteFirst,
     properties: [raft.preVoteFirst, raft.earlierParts],
-    world: amongPlayed(5, 700, { preVote: true, term: 5 }),
+    world: amongPlayed(5, 1500, { preVote: true, term: 5 }),
     script: [
       stands(5, 'preCandidate'),
       ...says('p3', raft.voteReply(5)),
@@ -44,6 +44,13 @@ export const stableLeaderTests: readonly Test[] = [
       ...says('p4', preVoteReply(2, 6)),
       ...says('p3', preVoteReply(5, 6)),
       ...says('p1', raft.voteReply(6)),
+      steps.may(raft.becomes('s1', 'preCandidate'), 450),
+      // In a later term, it gives its real vote between two answers.
+      ...says('p1', preVoteReply(8, 7, false)),
+      steps.may(raft.becomes('s1', 'preCandidate'), 450),
+      ...says('p1', preVoteReply(8, 9)),
+      ...says('p2', requestVote(8)),
+      ...says('p3', preVoteReply(8, 9)),
     ],
   }),
 

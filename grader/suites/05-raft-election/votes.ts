@@ -19,6 +19,17 @@ const clusterOf = (size: number, name: string): Test =>
 export const voteScenarios: readonly Test[] = [
   ...Object.entries({ one: 1, two: 2, four: 4, five: 5, seven: 7 }).map(([name, size]) => clusterOf(size, name)),
 
+  partA.scenario({
+    id: 'odd-voters',
+    title: 'two of the voters are called constructor and __proto__',
+    ...about(raft.electedByMajority),
+    world: raft.calm(
+      ['s1', 'constructor', '__proto__', 'p3'].map((id) => raft.server(id, raft.timeout(200))),
+      500,
+    ),
+    script: [stands(1), ...says('constructor', voteReply(1)), ...says('__proto__', voteReply(1))],
+  }),
+
   /** Xraft#33. */
   partA.scenario({
     id: 'vote-of-an-older-term',
