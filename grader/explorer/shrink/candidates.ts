@@ -131,6 +131,10 @@ const arrived = (trial: Trial): readonly MessageChoice[] =>
     .filter(({ at }) => at <= trial.end)
     .sort((a, b) => b.at - a.at);
 
+/** Otherwise no message can come later than it did, and a long script would spend all replays on finding that out. */
+export const delaysVary = ({ network: { delay, filters = [] } }: WorldPlan): boolean =>
+  typeof delay !== 'number' || filters.some(({ then }) => then.kind !== 'drop');
+
 export function kindsLate(trial: Trial): readonly Choice[] {
   const all = arrived(trial);
   const types = new Set(all.map(({ type }) => `messages ${type}`));

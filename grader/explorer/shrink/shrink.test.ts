@@ -7,7 +7,7 @@ import type { Trial } from './trial.ts';
 
 const plan: WorldPlan = {
   nodes: ['p1', 'p2', 'p3'].map((id) => ({ id, role: 'node' })),
-  network: { delay: 5 },
+  network: { delay: [1, 9] },
   faults: [1, 2, 3].map((at) => ({ kind: 'pause', node: 'p1', at, for: 1 })),
   requests: Array.from({ length: 20 }, (_, i) => ({ at: i + 10, node: 'p1', request: null })),
   until: 100,
@@ -131,4 +131,10 @@ test('the bound on replays holds, and the result is the simplest run found by th
 test('the same run is shrunk in the same way, question by question', () => {
   const it: Toy = { needs: ['fault 2', 'request 4', 'request 17', 'message p1/1>p2 ask 2'] };
   expect(shrunk(it)).toEqual(shrunk(it));
+});
+
+test('no replay is spent on late messages where delays are fixed', () => {
+  const { replay, trial, asked } = toy({ needs: [] });
+  shrink({ plan: { ...plan, network: { delay: 5 } }, trial, scripted: true }, replay, 400);
+  expect(asked.join()).not.toContain('late');
 });

@@ -44,6 +44,7 @@ export function shrink({ plan, trial, scripted }: Shrinkable, replay: Replay, re
   const shrinker = new Shrinker(trial, replay, replaysMax);
   const chances = simplify.filterDecisions(trial);
   if (chances.length > 0) shrinker.step([shrinker.with(chances)], trial.events);
+  const mayBeLate = simplify.delaysVary(plan);
   const passes: readonly (() => boolean)[] = [
     () => shrinker.leaveOut(() => simplify.faults(plan, shrinker.trial)),
     () => shrinker.leaveOut(() => simplify.goodDisks(plan)),
@@ -55,8 +56,8 @@ export function shrink({ plan, trial, scripted }: Shrinkable, replay: Replay, re
     () => !scripted && shrinker.either(simplify.healing(plan)),
     () => shrinker.leaveOut(() => simplify.unfiltered(shrinker.trial)),
     () => shrinker.leaveOut(() => simplify.disks(plan, shrinker.trial)),
-    () => shrinker.leaveOut(() => simplify.kindsLate(shrinker.trial), { fewer: true }),
-    () => shrinker.leaveOut(() => simplify.messagesLate(shrinker.trial), { fewer: true }),
+    () => mayBeLate && shrinker.leaveOut(() => simplify.kindsLate(shrinker.trial), { fewer: true }),
+    () => mayBeLate && shrinker.leaveOut(() => simplify.messagesLate(shrinker.trial), { fewer: true }),
     () =>
       !scripted &&
       simplify.earlierRequests(plan, shrinker.choices, shrinker.trial).some((moves) => shrinker.either(moves, true)),
