@@ -21,8 +21,9 @@ export const logTests: readonly Test[] = [
       'the six followers of Figure 7: (f) stands first and must lose; (a) may win, though two logs are ahead of it',
     ownRule: raft.leaderUpToDate,
     properties: [raft.leaderUpToDate, raft.logReported],
-    world: raft.calm(raft.cluster(...figure7.map((it) => ({ ...it, term: 8 }))), 1000),
-    script: [steps.wait(350), steps.crash('s6')],
+    world: raft.calm(raft.cluster(...figure7.map((it) => ({ ...it, term: 8 }))), 1500),
+    // Without these two, (d) wins even among servers that reset their timers too often.
+    script: [steps.wait(450), steps.crash('s6'), steps.crash('s1')],
   }),
 
   partC.scenario({
