@@ -1,6 +1,6 @@
 /** A program that grows must go on keeping its earlier rules. Together they count as one rule, and a report names the one that broke. */
 import type { Ref } from '../trace/events.ts';
-import { Folds } from './folds.ts';
+import { type Broken, Folds } from './folds.ts';
 import { type AnyProperty, type FactKind, type Facts, type Property, type Rule, Violation } from './property.ts';
 
 export interface Inheritance extends Rule {
@@ -21,7 +21,7 @@ interface State {
 
 /** For storms and scenarios: an exploration cannot write its state down. */
 export function inherited({ from, notes, properties, goalOf, ...own }: Inheritance): Property<State> {
-  const named = ({ property: rule, violation: { because, first, second, drawing } }: Folds['broken'][number]) =>
+  const named = ({ property: rule, violation: { because, first, second, drawing } }: Broken) =>
     new Violation(`${because} This is ${rule.id} from ${from}.`, first, second, drawing, { rule, notes });
   const step = (kind: FactKind) => (state: State, fact: Facts[FactKind]) => {
     state.last = fact.ref;
