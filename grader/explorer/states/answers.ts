@@ -94,7 +94,7 @@ export class Answers {
 
   /** null: the node is down and does not answer. undefined: the question has to be asked first. */
   private answerTo(before: Local, event: number): Answer | null | undefined {
-    const { kind, subject, from, ...drawn } = this.events.at(event);
+    const { kind, subject, from, outcomes: drawn } = this.events.at(event);
     if (before.state < 0 && kind !== START) return null;
     const clock = this.clockIn(before, this.events.at(event));
     const moment = kind === START ? 0 : this.moment(before.state, clock);
@@ -102,7 +102,7 @@ export class Answers {
     if (known !== ABSENT) return this.all[known] as Answer; // a known index
     this.wantedKeys.of(`${moment} ${event}`, () => {
       const asked = kind === START ? { state: before.left, subject: null } : { state: before.state, subject, clock };
-      const outcomes = this.randoms[before.node] === undefined ? undefined : drawn.outcomes;
+      const outcomes = this.randoms[before.node] === undefined ? undefined : drawn;
       const question = { node: before.node, kind: kind as Question['kind'], from, outcomes, ...asked };
       this.wanted.push({ question, moment, event });
     });

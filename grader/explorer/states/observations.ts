@@ -23,7 +23,7 @@ export class Observations {
     this.wants = wants;
   }
 
-  /** The fields that all facts have. */
+  /** The fields that all facts have. Spread them last: V8 is slow to add fields after a leading spread. */
   common(node: number): { ref: 0; at: 0; node: NodeId } {
     return { ref: 0, at: 0, node: this.ids[node] as NodeId }; // an index of `nodes`
   }
@@ -32,15 +32,15 @@ export class Observations {
   cause({ boot, state }: Local, { kind, node, subject, from }: ExploredEvent): Observation[] {
     const { wants } = this;
     const common = this.common(node);
-    if (kind === START) return wants.has('boot') ? [{ kind: 'boot', fact: { ...common, boot: boot + 1 } }] : [];
+    if (kind === START) return wants.has('boot') ? [{ kind: 'boot', fact: { boot: boot + 1, ...common } }] : [];
     if (kind === REQUEST) {
       const take: Observation = { kind: 'take', node };
       const up = wants.has('request') && state >= 0;
-      return up ? [take, { kind: 'request', fact: { ...common, request: subject } }] : [take];
+      return up ? [take, { kind: 'request', fact: { request: subject, ...common } }] : [take];
     }
     if (kind !== MESSAGE || !wants.has('deliver')) return [];
     const sender = this.ids[from] as NodeId; // an index of `nodes`
-    return [{ kind: 'deliver', fact: { ...common, from: sender, message: subject, sent: 0 } }];
+    return [{ kind: 'deliver', fact: { from: sender, message: subject, sent: 0, ...common } }];
   }
 
   /** The first `count` effects. */
@@ -50,12 +50,12 @@ export class Observations {
     return answer.effects.slice(0, count).flatMap((effect): readonly Observation[] => {
       if (effect.kind === 'send' && wants.has('send')) {
         const to = this.ids[effect.to] as NodeId; // an index of `nodes`
-        return [{ kind: 'send', fact: { ...common, to, message: effect.message } }];
+        return [{ kind: 'send', fact: { to, message: effect.message, ...common } }];
       }
       if (effect.kind === 'output' && wants.has('output'))
-        return [{ kind: 'output', fact: { ...common, value: effect.value } }];
+        return [{ kind: 'output', fact: { value: effect.value, ...common } }];
       if (effect.kind === 'write' && wants.has('write'))
-        return [{ kind: 'write', fact: { ...common, op: effect.op, lazy: effect.lazy } }];
+        return [{ kind: 'write', fact: { op: effect.op, lazy: effect.lazy, ...common } }];
       return [];
     });
   }

@@ -13,7 +13,7 @@ import { type Local, Locals, mayFire, timersAfter } from './node-states.ts';
 import { effectsBefore, type Observation, Observations } from './observations.ts';
 import type { Observers } from './observers.ts';
 import { Outboxes } from './outboxes.ts';
-import { ROW, WAITING } from './rows.ts';
+import { LIST_HEAD, ROW, WAITING } from './rows.ts';
 import { ABSENT, IntList, PairMap } from './tables.ts';
 
 export interface Failure {
@@ -95,8 +95,22 @@ export class Transitions {
   outboxList(outbox: number, local: number): number {
     const known = this.between.get(outbox, local);
     if (known !== ABSENT) return known;
-    const list = this.list(local, this.outboxes.deliverable(outbox, this.locals.at(local).node));
-    if (list !== WAITING) this.between.set(outbox, local, list);
+    const before = this.locals.at(local);
+    const events = this.outboxes.deliverable(outbox, before.node);
+    const fresh = events.filter((event) => this.single.get(local, event) === ABSENT);
+    if (this.answers.to(before, fresh) === undefined) return WAITING;
+    // Many outboxes hold the same message. They share its rows.
+    const usual: number[] = [];
+    const crashes: number[] = [];
+    for (const event of events) {
+      const head = this.eventList(local, event);
+      const { data } = this.lists;
+      let at = head + LIST_HEAD;
+      for (let left = data[head] as number; left > 0; left--) usual.push(data[at++] as number); // inside the list
+      for (let left = data[head + 1] as number; left > 0; left--) crashes.push(data[at++] as number); // as above
+    }
+    const list = this.addList(usual, crashes);
+    this.between.set(outbox, local, list);
     return list;
   }
 
@@ -125,6 +139,10 @@ export class Transitions {
         crashes.push(...this.cuts(local, before, event, answer));
     }
     if (idle !== undefined) crashes.push(this.idleCrash(local, before, idle));
+    return this.addList(usual, crashes);
+  }
+
+  private addList(usual: readonly number[], crashes: readonly number[]): number {
     const { lists } = this;
     const at = lists.length;
     for (const number of [usual.length, crashes.length, ...usual, ...crashes]) lists.push(number);
@@ -214,7 +232,7 @@ export class Transitions {
   private statusSeen(before: Local, { status: after }: Answer): Observation[] {
     const last = before.state < 0 ? null : this.answers.statusOf(before);
     if (!this.observers.wants.has('status') || JSON.stringify(last) === JSON.stringify(after)) return [];
-    return [{ kind: 'status', fact: { ...this.observations.common(before.node), before: last, after } }];
+    return [{ kind: 'status', fact: { before: last, after, ...this.observations.common(before.node) } }];
   }
 
   private idleCrash(local: number, before: Local, event: number): number {
