@@ -8,7 +8,8 @@ import { readText, reasonOf } from './read-text.ts';
 import { projectRoot } from './root.ts';
 
 let validate: ReturnType<typeof compile> | undefined;
-const compile = () => new Ajv({ allErrors: true, verbose: true }).compile<Manifest>(Manifest);
+// TypeBox has made the schema. Checking it against the meta-schema would add a fifth to a short command.
+const compile = () => new Ajv({ allErrors: true, verbose: true, validateSchema: false }).compile<Manifest>(Manifest);
 
 /** `lab`: the name of a folder in labs/. Throws a CourseError. */
 export function loadManifest(lab: string, root: string = projectRoot): Manifest {

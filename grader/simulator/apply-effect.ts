@@ -134,7 +134,8 @@ function output(world: WorldState, node: NodeState, value: Json, ref: Ref): void
 }
 
 function setTimer(world: WorldState, node: NodeState, name: string, ms: number): void {
-  cancelTimer(world, node, name);
+  const old = node.timers.get(name);
+  if (old !== undefined) world.queue.remove(old);
   const due = node.clock.read(world.now) + toMicros(ms);
   const identity = mix(mix(node.identity, node.boot), ++node.timersSet);
   const entry = new Entry(

@@ -40,7 +40,8 @@ export class World extends WorldState {
     const { endsWhen, healAt } = this.setup.plan;
     if (endsWhen === undefined || (healAt !== undefined && !this.isHealed)) return undefined;
     // Nobody has seen the status of a node that still waits for a write.
-    const statuses = this.states.filter(({ up }) => up).map(({ busy, status }) => (busy ? null : status));
+    const statuses = [];
+    for (const { up, busy, status } of this.states) if (up) statuses.push(busy ? null : status);
     return endsWhen.holds(statuses) ? this.now + toMicros(endsWhen.for) : undefined;
   }
 

@@ -81,7 +81,7 @@ export function judgeRun(
   const watched = folds as Folds | undefined;
   if (watched === undefined) throw new Error('the world was made without its observer');
   world.run();
-  return { ...endingOf(world, watched), world, folds: watched, events: world.event + 1 };
+  return { world, folds: watched, events: world.event + 1, ...endingOf(world, watched) };
 }
 
 const observing = (folds: Folds, record: Partial<Pick<Observer, 'event' | 'choicePoint'>>): Observer => ({
@@ -92,7 +92,8 @@ const observing = (folds: Folds, record: Partial<Pick<Observer, 'event' | 'choic
 
 /** A measure's fold, as a property that never breaks. */
 const measured = (test: Measure): AnyProperty => ({
-  ...test.fold,
+  initial: test.fold.initial,
+  on: test.fold.on,
   id: test.id,
   rule: test.title,
   source: '',

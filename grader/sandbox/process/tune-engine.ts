@@ -1,8 +1,14 @@
 /** Settings of V8 for the judge's process and for guests. No verdict depends on them. */
 import { setFlagsFromString } from 'node:v8';
 
-/**
- * A grading lasts seconds, and each worker and guest compiles the same code: that took a third of the CPU time. With less
- * inlining (V8's default is 920) it takes less. Set at run time, since a Node that lacks the flag would not start with it.
- */
-export const tuneEngine = (): void => setFlagsFromString('--max-inlined-bytecode-size-cumulative=200');
+/** A grading lasts seconds, and each worker and guest compiles the same code: that took a third of the CPU time. */
+const flags = [
+  '--max-inlined-bytecode-size-cumulative=200', // V8's default is 920
+  '--no-turbo-inline-array-builtins',
+  '--no-allocation-site-pretenuring', // what a run allocates ends with the run
+];
+
+/** Set at run time, since a Node that lacks a flag would not start with it. */
+export function tuneEngine(): void {
+  for (const flag of flags) setFlagsFromString(flag);
+}
