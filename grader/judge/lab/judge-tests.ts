@@ -13,31 +13,23 @@ import { onAllRuns } from './cut-short.ts';
 import type { LabJob } from './lab-job.ts';
 import { officialSeed } from './official.ts';
 import type { JudgedTest } from './score.ts';
+import { type Sharing, TestQueue } from './test-queue.ts';
 
 /** Seeds for a storm that does not set its own number. */
 const SEEDS = 500;
 /** Runs between two reports of progress: a report costs about as much as a small run. */
 const PROGRESS_EVERY = 16;
-/**
- * After the program has been stopped this often, no more tests run: a stop can take as long as the watchdog waits, and a
- * program that was stopped twice will be stopped again.
- */
-export const STOPS_MAX = 2;
 
 /** How many runs a test has when the grading sets no number. */
 export const runsOf = (test: Test): number =>
   test.kind === 'storm' ? (test.seeds ?? SEEDS) : test.kind === 'measure' ? test.runs : 1;
 
-/** What the workers of one grading share: the tests still to judge, the count of stops, and where to report. */
+/** What the workers of one grading share: the tests still to judge, and where to report. */
 export interface GradingSession {
-  /** Takes the next test: its place in the order of running, from 0. */
-  take(): number;
+  /** Undefined for the only worker. */
+  readonly sharing?: Sharing | undefined;
   /** What the next test gets its answers from: a new one after the program had to be stopped. */
   answerer(): Answerer;
-  /** Counts one more stop of the program. */
-  stopped(): void;
-  /** Stops so far, of all workers. */
-  stops(): number;
   /** The report is not wanted any more. */
   calledOff(): boolean;
   progress(progress: TestProgress): void;
@@ -46,7 +38,7 @@ export interface GradingSession {
 
 /** How far one test has got. */
 export type TestProgress = Omit<Progress, 'testsDone'> & {
-  /** In the order of running. */
+  /** In `wantedTests`. */
   readonly place: number;
 };
 
@@ -57,9 +49,9 @@ export class CalledOff extends Error {}
 export function judgeTests(job: LabJob, suite: Suite, session: GradingSession): JudgedTest[] {
   const wanted = wantedTests(job, suite);
   const judged: JudgedTest[] = [];
-  while (session.stops() < STOPS_MAX) {
-    // Judge every test that was taken, even if another worker has counted a stop since: the results must have no gap.
-    const place = session.take();
+  const queue = new TestQueue(wanted, job.first, session.sharing);
+  for (;;) {
+    const place = queue.take();
     const test = wanted[place];
     if (test === undefined) break;
     const progress = { place, tests: wanted.length, test: test.id };
@@ -68,6 +60,7 @@ export function judgeTests(job: LabJob, suite: Suite, session: GradingSession): 
       problem === undefined
         ? judgeOne(testJobOf(job, suite, test, session, progress), job, session)
         : unjudged({ test, visibility: visibilityOf(test, suite) }, rejected(problem));
+    if (found.result.verdict === 'stopped') queue.stopped(place);
     judged.push(found);
     session.progress({ ...progress, runsDone: 0, runs: 0, ended: found.result.verdict });
   }
@@ -112,7 +105,6 @@ function judgeOne(testJob: TestJob, job: LabJob, session: GradingSession): Judge
     if (session.calledOff()) throw new CalledOff();
     const ruleVerdict = stoppedBy(error);
     if (ruleVerdict === undefined) throw error;
-    session.stopped();
     answerer.discard();
     return unjudged(testJob, ruleVerdict);
   } finally {
@@ -130,7 +122,7 @@ function stoppedBy(error: unknown): RuleVerdict | undefined {
   return stopped(error.kind === 'stalled' || error.kind === 'out-of-memory' ? error.kind : 'process-ended');
 }
 
-/** In the order of running: `first` come first. The report keeps the suite's order. */
+/** In the order in which a single worker runs them: `first` come first. The report keeps the suite's order. */
 export function wantedTests({ part, test, tests, first = [] }: LabJob, suite: Suite): readonly Test[] {
   const wanted = allTests(suite).filter(
     (it) =>

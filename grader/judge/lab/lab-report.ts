@@ -5,9 +5,10 @@ import { allTests, type Suite, type Test } from '../../course/suite.ts';
 import type { GradeReport } from '../report.ts';
 import { unjudged } from '../tests/judge-test.ts';
 import { notRunAfter } from '../verdict.ts';
-import { STOPS_MAX, visibilityOf, wantedTests } from './judge-tests.ts';
+import { visibilityOf, wantedTests } from './judge-tests.ts';
 import type { LabJob } from './lab-job.ts';
 import { type JudgedTest, scoreParts, totals } from './score.ts';
+import { STOPS_MAX } from './test-queue.ts';
 
 /** `judged`: in any order. */
 export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[]): GradeReport {
@@ -39,8 +40,8 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
 }
 
 /**
- * Discards the results after too many stops, in the order of running. Another worker may have judged such a test at the
- * same time, but a single worker would not have run it, and the report must not depend on the number of workers.
+ * Discards the results after too many stops, in the order of `wanted`. Another worker may have judged such a test
+ * already, but a single worker would not have run it, and the report must not depend on the number of workers.
  */
 function untilStopped(wanted: readonly Test[], suite: Suite, judged: readonly JudgedTest[]): JudgedTest[] {
   const byId = new Map(judged.map((found) => [found.result.id, found]));

@@ -52,13 +52,8 @@ export async function gradeLocally(
     official: request.official,
     ...rejected,
   };
-  let place = 0;
-  let stops = 0;
   const judged = judgeTests(job, suite, {
-    take: () => place++,
     answerer: () => answerer,
-    stopped: () => void stops++,
-    stops: () => stops,
     calledOff: () => false,
     progress: () => {},
     engineNote: (test, text) => engineNotes.push({ test, text }),

@@ -11,8 +11,8 @@ export interface WorkerOptions {
   readonly guestFile: string;
   readonly workerFile: string;
   readonly patience: Pick<GuestOptions, 'silentSecondsMax'>;
-  /** The counters that all workers of a pool share. */
-  readonly shared: SharedArrayBuffer;
+  /** See `WorkerData`. */
+  readonly calledOff: SharedArrayBuffer;
 }
 
 /** What a worker reports before it answers. */
@@ -23,6 +23,8 @@ export type Ended = { readonly kind: 'ended'; readonly error: Error | undefined 
 
 export interface JudgeWorker {
   readonly entries: readonly Entry[];
+  /** How many tests its suite has. */
+  readonly tests: number;
   ask(message: ToWorker, options: GuestStart, hear: Hear): Promise<Answer | Ended>;
   /** Starts the next guest before it is needed. */
   warmUp(): void;
@@ -36,7 +38,7 @@ type GuestStart = Pick<GradeRequest, 'inspect' | 'onGuestStderr'>;
 
 /** `warm`: a first guest comes up while the program is built. */
 export async function openWorker(options: WorkerOptions, warm: boolean): Promise<JudgeWorker> {
-  const { guestFile, workerFile, patience, shared } = options;
+  const { guestFile, workerFile, patience, calledOff } = options;
   const handedOver = new SharedArrayBuffer(4);
   const counter = new Int32Array(handedOver);
   const { port1: guests, port2 } = new MessageChannel();
@@ -65,7 +67,7 @@ export async function openWorker(options: WorkerOptions, warm: boolean): Promise
   if (warm) warmUp();
   const worker = startWorker<ToWorker, FromWorker>({
     file: workerFile,
-    data: { guests: handedOver, shared },
+    data: { guests: handedOver, calledOff },
     onMessage: (message) => heard(message),
   });
   const ended = worker.ended.then(
@@ -94,6 +96,7 @@ export async function openWorker(options: WorkerOptions, warm: boolean): Promise
   }
   return {
     entries: ready.entries,
+    tests: ready.tests,
     ask(message, options, hear) {
       const answered = new Promise<Answer>((resolve) => {
         heard = (said) => {

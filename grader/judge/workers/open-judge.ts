@@ -7,14 +7,14 @@ import type { GradeOutcome, GradeRequest, Judge } from '../api.ts';
 import type { TestProgress } from '../lab/judge-tests.ts';
 import { type LabJob, usablePart } from '../lab/lab-job.ts';
 import { type Ended, type JudgeWorker, openWorker } from './judge-worker.ts';
-import { type Answer, counters } from './worker-messages.ts';
+import type { Answer } from './worker-messages.ts';
 
 /** Stays open between the gradings of one lab. */
 interface WorkerPool {
   readonly lab: string;
   readonly workers: readonly [JudgeWorker, ...JudgeWorker[]];
-  /** See `counters`. */
-  readonly shared: Int32Array;
+  /** See `WorkerData`. */
+  readonly calledOff: Int32Array;
   /** Gradings so far. */
   jobs: number;
 }
@@ -91,12 +91,11 @@ async function judgeTogether(
   request: GradeRequest,
   warmUp: (worker: JudgeWorker) => void,
 ): Promise<Judged> {
-  const { workers, shared } = pool;
+  const { workers, calledOff } = pool;
   const number = ++pool.jobs;
-  Atomics.store(shared, counters.taken, 0);
-  Atomics.store(shared, counters.stops, 0);
+  const states = new Uint8Array(new SharedArrayBuffer(workers[0].tests));
   const callOff = () => {
-    Atomics.store(shared, counters.calledOff, number);
+    Atomics.store(calledOff, 0, number);
     for (const worker of workers) worker.dismiss();
   };
   const engineNotes: EngineNote[] = [];
@@ -105,8 +104,9 @@ async function judgeTogether(
   if (request.signal?.aborted) callOff();
   try {
     const answers = await Promise.all(
-      workers.map(async (worker) => {
-        const answer = await worker.ask({ kind: 'grade', number, job, program }, request, (aside) => {
+      workers.map(async (worker, nth) => {
+        const sharing = workers.length > 1 ? { worker: nth, states } : undefined;
+        const answer = await worker.ask({ kind: 'grade', number, job, program, sharing }, request, (aside) => {
           if (aside.kind === 'engine-note') return void engineNotes.push({ test: aside.test, text: aside.text });
           if (aside.progress.ended !== undefined) warmUp(worker); // after the first result, before the next save
           progress(worker, aside.progress);
@@ -165,9 +165,9 @@ async function openPool(
   warm: boolean,
 ): Promise<WorkerPool> {
   const [guestFile, workerFile] = await Promise.all([bundleFor(lab, 'guest'), bundleFor(lab, 'judge')]);
-  const shared = new SharedArrayBuffer(counters.bytes);
+  const calledOff = new SharedArrayBuffer(4);
   const patience = silentSecondsMax === undefined ? {} : { silentSecondsMax };
-  const open = () => openWorker({ guestFile, workerFile, patience, shared }, warm);
+  const open = () => openWorker({ guestFile, workerFile, patience, calledOff }, warm);
   const opening = await Promise.allSettled(Array.from({ length: size }, open));
   const opened = opening.flatMap((it) => (it.status === 'fulfilled' ? [it.value] : []));
   const [first, ...others] = opened;
@@ -176,7 +176,7 @@ async function openPool(
     throw opening.find((it) => it.status === 'rejected')?.reason;
   }
   tuneEngine();
-  return { lab, workers: [first, ...others], shared: new Int32Array(shared), jobs: 0 };
+  return { lab, workers: [first, ...others], calledOff: new Int32Array(calledOff), jobs: 0 };
 }
 
 async function bundleFor(lab: string, side: 'guest' | 'judge'): Promise<string> {

@@ -1,20 +1,13 @@
 /** What runs in a worker's thread. It blocks while it waits for a guest, so that judging reads like a plain program. */
 import { type MessagePort, parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { boundsOf } from '../../course/make-world.ts';
-import type { Suite } from '../../course/suite.ts';
+import { allTests, type Suite } from '../../course/suite.ts';
 import { openLink } from '../../sandbox/process/link.ts';
 import { CalledOff, judgeTests } from '../lab/judge-tests.ts';
 import { entriesIn } from '../lab/lab-files.ts';
 import { reportOf } from '../lab/lab-report.ts';
 import { GuestAnswerer } from './answerer.ts';
-import {
-  type Answer,
-  counters,
-  type FromWorker,
-  type GuestDelivery,
-  type ToWorker,
-  type WorkerData,
-} from './worker-messages.ts';
+import type { Answer, FromWorker, GuestDelivery, ToWorker, WorkerData } from './worker-messages.ts';
 
 type Grade = Extract<ToWorker, { kind: 'grade' }>;
 
@@ -23,7 +16,7 @@ export function serveJudge(suite: Suite): void {
   if (main === null) throw new Error('the judge runs in a worker thread');
   const say = (message: FromWorker) => main.postMessage(message);
   const data = workerData as WorkerData;
-  const shared = new Int32Array(data.shared);
+  const calledOff = new Int32Array(data.calledOff);
   const handedOver = new Int32Array(data.guests);
   let guests: MessagePort | undefined;
   let taken = 0;
@@ -37,19 +30,17 @@ export function serveJudge(suite: Suite): void {
     return delivery.message as GuestDelivery;
   };
 
-  const grade = ({ number, job, program }: Grade): Answer => {
+  const grade = ({ number, job, program, sharing }: Grade): Answer => {
     let answerer: GuestAnswerer | undefined;
     const judged = judgeTests(job, suite, {
-      take: () => Atomics.add(shared, counters.taken, 1),
+      sharing,
       answerer() {
         if (answerer === undefined || answerer.discarded) {
           answerer = new GuestAnswerer(openLink(newGuest()), program, boundsOf(job.manifest));
         }
         return answerer;
       },
-      stopped: () => void Atomics.add(shared, counters.stops, 1),
-      stops: () => Atomics.load(shared, counters.stops),
-      calledOff: () => Atomics.load(shared, counters.calledOff) >= number,
+      calledOff: () => Atomics.load(calledOff, 0) >= number,
       progress: (progress) => say({ kind: 'progress', progress }),
       engineNote: (test, text) => say({ kind: 'engine-note', test, text }),
     });
@@ -69,6 +60,6 @@ export function serveJudge(suite: Suite): void {
   main.on('message', (message: ToWorker) => {
     if (message.kind !== 'begin') return say(answer(message));
     guests = message.guests;
-    say({ kind: 'ready', entries: entriesIn(suite) });
+    say({ kind: 'ready', entries: entriesIn(suite), tests: allTests(suite).length });
   });
 }

@@ -6,37 +6,34 @@ import type { TestProgress } from '../lab/judge-tests.ts';
 import type { Entry } from '../lab/lab-files.ts';
 import type { LabJob } from '../lab/lab-job.ts';
 import type { JudgedTest } from '../lab/score.ts';
+import type { Sharing } from '../lab/test-queue.ts';
 import type { GradeReport } from '../report.ts';
 
 /** Shared memory for a thread that blocks: 32-bit counters. */
 export interface WorkerData {
   /** For this thread alone: one counter, the guests handed over to it so far. */
   readonly guests: SharedArrayBuffer;
-  /** For all threads of a pool: see `counters`. */
-  readonly shared: SharedArrayBuffer;
+  /** For all threads of a pool: one counter, the number of the last job that was called off. */
+  readonly calledOff: SharedArrayBuffer;
 }
-
-export const counters = {
-  bytes: 12,
-  /** Number of the last job that was called off. */
-  calledOff: 0,
-  /** Tests taken in this job. */
-  taken: 1,
-  /** How often the program had to be stopped in this job. */
-  stops: 2,
-} as const;
 
 export type ToWorker =
   /** `guests` brings a `GuestDelivery` for each `need-guest`. */
   | { readonly kind: 'begin'; readonly guests: MessagePort }
   /** Take and judge tests until none is left. `number`: counts the gradings of this pool. */
-  | { readonly kind: 'grade'; readonly number: number; readonly job: LabJob; readonly program: BuiltProgram }
+  | {
+      readonly kind: 'grade';
+      readonly number: number;
+      readonly job: LabJob;
+      readonly program: BuiltProgram;
+      readonly sharing: Sharing | undefined;
+    }
   /** Make the report: all tests are judged. */
   | { readonly kind: 'report'; readonly job: LabJob; readonly judged: readonly JudgedTest[] };
 
 export type FromWorker =
   /** The suite is loaded; `entries` are the classes and functions that its tests use. */
-  | { readonly kind: 'ready'; readonly entries: readonly Entry[] }
+  | { readonly kind: 'ready'; readonly entries: readonly Entry[]; readonly tests: number }
   | { readonly kind: 'need-guest' }
   | { readonly kind: 'progress'; readonly progress: TestProgress }
   | { readonly kind: 'engine-note'; readonly test: string; readonly text: string }
