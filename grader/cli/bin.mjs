@@ -9,21 +9,13 @@ if (major < 20 || (major === 20 && minor < 19)) {
   );
   process.exitCode = 2;
 } else {
-  const packages = await load().catch(() => undefined);
-  if (packages === undefined) {
-    console.error('Lockstep cannot find the packages it needs.');
+  const { importSource, loadStart } = await import('./load.mjs');
+  const cli = await loadStart().catch((error) => {
+    if (process.env.LOCKSTEP_DEBUG) throw error;
+    console.error(`Lockstep cannot start: ${error.message.trim().split('\n').slice(0, 2).join(' ')}`);
+    console.error('Usually the packages it needs are missing, or were installed on another system.');
     console.error('Run `npm ci` once in its folder (where package.json is), then run the same command again.');
     process.exitCode = 2;
-  } else {
-    packages.tsx.register({ tsconfig: false }); // ignore the tsconfig.json of the current folder
-    const { start } = await import('./start.ts');
-    await start();
-  }
-}
-
-// TypeBox has two hundred small files. Loaded before tsx hooks into every import, they take 0.1 s of each command instead
-// of 0.5 s.
-async function load() {
-  await import('@sinclair/typebox');
-  return { tsx: await import('tsx/esm/api') };
+  });
+  await cli?.start(importSource);
 }

@@ -1,9 +1,9 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 
 // Runs the command as a user does: as a process with streams and an exit code.
 const bin = fileURLToPath(new URL('bin.mjs', import.meta.url));
@@ -47,6 +47,30 @@ test('a graded skeleton: points are missing, and the report says where to begin'
   const { code, out, err } = await lockstep('grade 00 --part A');
   expect({ code, err }).toEqual({ code: 1, err: '' });
   expect(out).toContain('1. Read    labs/00-warm-up/README.md');
+});
+
+// The bundle of the command line holds no suite: these commands load sources beside it (`start.ts`).
+test('a failing run of one test is replayed in another process', async () => {
+  onTestFinished(() => rmSync(join(cwd, '.lockstep'), { recursive: true, force: true }));
+  const graded = await lockstep('grade 05 --variant nothing-stored --test votes-after-a-crash');
+  const replayed = await lockstep(/replay \.lockstep\S+/.exec(graded.out)?.[0] ?? graded.err);
+  expect([graded.err, replayed.err]).toEqual(['', '']);
+  expect(replayed.out).toContain('If it crashed now');
+});
+
+test('check and bench find their sources too', async () => {
+  expect(await lockstep('bench nothing')).toMatchObject({ code: 2, err: expect.stringContaining('There are: step') });
+  const checking = await lockstep('check 00', (child) => child.stdout?.once('data', () => child.kill('SIGINT')));
+  expect(checking.out).toContain('Lab 00-warm-up');
+});
+
+test('before `npm ci`, the command says so', () => {
+  const copy = mkdtempSync(join(tmpdir(), 'lockstep-bare-'));
+  onTestFinished(() => rmSync(copy, { recursive: true }));
+  for (const name of ['cli/bin.mjs', 'cli/load.mjs', 'sandbox/process/bundle-cache.mjs'])
+    cpSync(join(bin, '../..', name), join(copy, 'grader', name));
+  const ended = spawnSync(process.execPath, [join(copy, 'grader/cli/bin.mjs'), 'list'], { encoding: 'utf8', env: {} });
+  expect(ended).toMatchObject({ status: 2, stderr: expect.stringContaining('Run `npm ci`') });
 });
 
 // Only systems with /proc can list the processes that are left.

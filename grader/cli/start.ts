@@ -9,7 +9,11 @@ import { terminalOf } from './terminal.ts';
 /** One worker for each core, but at most 4: few tests of a lab take long, and each worker needs memory to explore. */
 const workers = Math.min(availableParallelism(), 4);
 
-export async function start(): Promise<void> {
+/**
+ * This file usually runs in a bundle, which holds no suite. Whatever loads a suite into this thread comes from `importSource`, so
+ * that both have the same classes (`Violation`).
+ */
+export async function start(importSource: <Module>(path: string) => Promise<Module>): Promise<void> {
   const interrupted = new AbortController();
   const context: Context = {
     terminal: terminalOf(process, process.env, process.platform),
@@ -17,12 +21,13 @@ export async function start(): Promise<void> {
     cwd: folderOfCommand(),
     signal: interrupted.signal,
     now: () => performance.now(),
-    course: async () => (await import('./this-course.ts')).thisCourse(folderOfCommand()),
+    course: async () =>
+      (await import('./this-course.ts')).thisCourse(folderOfCommand(), () => importSource('../course/load-suite.ts')),
     openJudge: async (options) => (await import('../judge/workers/open-judge.ts')).openJudge({ workers, ...options }),
-    checker: () => import('../judge/check/check-lab.ts'),
-    replayer: () => import('../judge/runs/replay.ts'),
-    strength: () => import('../strength/index.ts'),
-    bench: () => import('../bench/index.ts'),
+    checker: () => importSource('../judge/check/check-lab.ts'),
+    replayer: () => importSource('../judge/runs/replay.ts'),
+    strength: () => importSource('../strength/index.ts'),
+    bench: () => importSource('../bench/index.ts'),
   };
   onSignals(interrupted, context);
   // The reader has closed the pipe (`| head`): nothing more can be printed.

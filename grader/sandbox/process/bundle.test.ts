@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -37,16 +37,10 @@ describe('a bundle', () => {
       resolveDir: folder,
       outFile: 'test-cached.cjs',
     };
-    // A file as old as the build may be in it or not, and is built again: this one is a second older.
-    const write = (text: string) => {
-      writeFileSync(part, text);
-      const aSecondAgo = Date.now() / 1000 - 1;
-      utimesSync(part, aSecondAgo, aSecondAgo);
-    };
+    const write = (text: string) => writeFileSync(part, text);
     write(`export const word = 'one';`);
     const [first, second] = await Promise.all([bundleEntry(request), bundleEntry(request)]);
     expect(second.file).toBe(first.file);
-    expect(first.inputs).toEqual([part]);
     write(`export const word = 'three';`);
     const [third, fourth] = await Promise.all([bundleEntry(request), bundleEntry(request)]);
     expect([run(first.file), run(third.file)]).toEqual(['one\n', 'three\n']);
@@ -71,7 +65,7 @@ describe('a bundle', () => {
     const { file } = await bundleEntry({ ...request, entry: `import 'not-installed';`, external: ['not-installed'] });
     expect(readFileSync(file, 'utf8')).toContain(`require("not-installed")`);
     await expect(bundleEntry({ ...request, entry: 'const = 1;' })).rejects.toThrow(
-      /entry:\d+-test-external:1:6: ERROR/,
+      /entry of test-external\.cjs:1:6: ERROR/,
     );
   });
 
