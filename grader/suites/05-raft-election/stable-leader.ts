@@ -55,6 +55,24 @@ export const stableLeaderTests: readonly Test[] = [
   }),
 
   partD.scenario({
+    id: 'changed-minds',
+    title: 'a server says no while it believes in its leader, and yes later: in the next round, and in the same one',
+    ownRule: raft.preVoteFirst,
+    properties: [raft.preVoteFirst, raft.earlierParts],
+    world: amongPlayed(3, 1500, { preVote: true, term: 5 }),
+    script: [
+      stands(5, 'preCandidate'),
+      ...says('p1', preVoteReply(5, 6, false), 260),
+      ...says('p1', preVoteReply(5, 6)),
+      // From here on, s1 may count the second answers or not.
+      ...[false, true].flatMap((granted) => says('p1', raft.voteReply(6, granted))),
+      ...says('p2', heartbeat(7)),
+      steps.may(raft.becomes('s1', 'preCandidate'), 450),
+      ...[false, true].flatMap((granted) => says('p1', preVoteReply(7, 8, granted))),
+    ],
+  }),
+
+  partD.scenario({
     id: 'long-isolation',
     title: 'a server times out again and again, and nobody answers for a long time',
     ownRule: raft.preVoteFirst,

@@ -29,6 +29,23 @@ export const candidateAsks = handlerRule({
 export const describeVotes = (voters: ReadonlySet<NodeId>, cluster: readonly NodeId[]): string =>
   `${voters.size} of ${cluster.length} (${[...voters].join(', ')})`;
 
+/** The answers to one question, beginning with the asker's own yes. */
+export class Answers {
+  readonly yes = new Set<NodeId>();
+  readonly no = new Set<NodeId>();
+  /** How many said yes in their first answer. Only those must be counted: etcd ignores every later answer of a server. */
+  binding = 0;
+
+  constructor(asker: NodeId) {
+    this.add(asker, true);
+  }
+
+  add(voter: NodeId, granted: boolean): void {
+    if (granted && !this.yes.has(voter) && !this.no.has(voter)) this.binding++;
+    (granted ? this.yes : this.no).add(voter);
+  }
+}
+
 export const electedByMajority = handlerRule({
   id: 'elected-by-majority',
   rule: 'A candidate becomes leader exactly when a majority has voted for it in its term. Only a leader sends heartbeats.',
@@ -37,16 +54,16 @@ export const electedByMajority = handlerRule({
     'Count servers, not messages: yourself, and those that said yes in this very term while you are still candidate. A majority is more than half of all servers. A leader that steps down must stop its heartbeats.',
   lecture: 'elections',
   goal: 'a candidate wins',
-  memory: ({ node }) => ({ yes: new Set([node]), no: new Set<NodeId>() }),
+  memory: ({ node }) => new Answers(node),
   judge(handler, server) {
     const { node, message, from, before, after } = handler;
     const { cluster, majority } = server;
     if (after.role !== 'leader' && before.role !== 'leader' && sentIn(handler, 'appendEntries'))
       return `${node} is ${after.role} in term ${after.term}, and sends appendEntries.`;
-    if (after.term !== before.term) server.memory = { yes: new Set([node]), no: new Set() };
-    const { yes, no } = server.memory;
+    if (after.term !== before.term) server.memory = new Answers(node);
     const stands = before.role === 'candidate' && message?.term === before.term;
-    if (stands && message.type === 'voteReply' && from !== null) (message.granted ? yes : no).add(from);
+    if (stands && message.type === 'voteReply' && from !== null) server.memory.add(from, message.granted);
+    const { yes, no, binding } = server.memory;
     if (becomesLeader(handler)) {
       if (yes.size >= majority && (stands || majority === 1)) return true;
       const votes = `with these votes: ${describeVotes(yes, cluster)}`;
@@ -54,7 +71,7 @@ export const electedByMajority = handlerRule({
         before.role === 'candidate' || beginsTerm(handler) ? votes : `though it was ${before.role}, not candidate`;
       return `${node} becomes leader of term ${after.term}, ${how}.`;
     }
-    if (after.role === 'candidate' && yes.size >= majority)
+    if (after.role === 'candidate' && binding >= majority)
       return `${node} stays candidate in term ${after.term}, with these votes: ${describeVotes(yes, cluster)}.`;
     const givesUp = stands && after.role === 'follower' && !isFromLeader(message);
     if (!givesUp || cluster.length - no.size < majority) return false;

@@ -1,12 +1,12 @@
 /** With the option `preVote`, a server asks whether it could win before it disturbs anybody (thesis §9.6). */
 import type { NodeId } from '#course';
-import { describeVotes } from './candidates.ts';
+import { Answers, describeVotes } from './candidates.ts';
 import { beginsTerm, handlerRule, leftOut, maySayNo, sentIn } from './handler-rule.ts';
 import { endOf, isUpToDate } from './servers.ts';
 import { describeLogs } from './voters.ts';
 
-/** Who has said yes, in all rounds and in the latest: a pre-candidate that times out may keep the answers, or forget them. */
-const noAnswers = (node: NodeId) => ({ all: new Set([node]), latest: new Set([node]), no: new Set<NodeId>() });
+/** The answers of all rounds, and of the latest: a pre-candidate that times out may keep them, or forget them. */
+const noAnswers = (node: NodeId) => ({ all: new Answers(node), latest: new Answers(node) });
 
 export const preVoteFirst = handlerRule({
   id: 'pre-vote-first',
@@ -23,24 +23,24 @@ export const preVoteFirst = handlerRule({
     if (!options.preVote || message?.type === 'timeoutNow') return false;
     const next = before.term + 1;
     const wasAsking = before.role === 'preCandidate';
-    if (!wasAsking && memory.all.size + memory.no.size > 1) server.memory = noAnswers(node);
-    const { all, latest, no } = server.memory;
+    if (!wasAsking && memory.all.yes.size + memory.all.no.size > 1) server.memory = noAnswers(node);
+    const { all, latest } = server.memory;
     if (wasAsking && message?.type === 'preVoteReply' && from !== null) {
-      if (message.asked === next) for (const voters of message.granted ? [all, latest] : [no]) voters.add(from);
-      if (after.role === 'follower' && after.term === before.term && cluster.length - no.size >= majority)
+      if (message.asked === next) for (const answers of [all, latest]) answers.add(from, message.granted);
+      if (after.role === 'follower' && after.term === before.term && cluster.length - all.no.size >= majority)
         return `${node} gives up at the answer of ${from}, though it can still get a majority of pre-votes.`;
     }
     if (beginsTerm(handler)) {
-      if (all.size >= majority) return majority > 1;
-      return `${node}, ${before.role} until now, begins term ${after.term} with these pre-votes: ${describeVotes(all, cluster)}.`;
+      if (all.yes.size >= majority) return majority > 1;
+      return `${node}, ${before.role} until now, begins term ${after.term} with these pre-votes: ${describeVotes(all.yes, cluster)}.`;
     }
-    if (latest.size >= majority && (wasAsking || after.role === 'preCandidate'))
-      return `${node} does not begin term ${next}, with these pre-votes: ${describeVotes(latest, cluster)}.`;
+    if (latest.binding >= majority && (wasAsking || after.role === 'preCandidate'))
+      return `${node} does not begin term ${next}, with these pre-votes: ${describeVotes(latest.yes, cluster)}.`;
     const asks = sentIn(handler, 'preVote');
     if (asks !== undefined) {
       if (asks.term !== next || after.role !== 'preCandidate')
         return `${node}, ${after.role} in term ${after.term}, asks for pre-votes for term ${asks.term}.`;
-      server.memory.latest = new Set([node]);
+      server.memory.latest = new Answers(node);
     }
     const peer =
       asks !== undefined || (!wasAsking && after.role === 'preCandidate')
