@@ -179,8 +179,8 @@ function alarms({ passing }: Figures): string {
   return `## False alarms\n\n${table(['program', 'runs', 'that failed'], rows)}`;
 }
 
-/** The column of a test: a … z, A … Z. A dot from the 53rd test on; no lab has that many. */
-const letter = (i: number): string => 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ'[i] ?? '.';
+/** The column of a test: a … z, A … Z, 0 … 9. A dot from the 63rd test on; no lab has that many. */
+const letter = (i: number): string => 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789'[i] ?? '.';
 
 /** Code as one cell of a table, cut to 80 characters. */
 function code(text: string): string {
