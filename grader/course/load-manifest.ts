@@ -8,7 +8,7 @@ import { readText, reasonOf } from './read-text.ts';
 import { projectRoot } from './root.ts';
 
 let validate: ReturnType<typeof compile> | undefined;
-// TypeBox has made the schema. Checking it against the meta-schema would add a fifth to a short command.
+// A test checks the schema against the meta-schema: here that would add a fifth to a short command.
 const compile = () => new Ajv({ allErrors: true, verbose: true, validateSchema: false }).compile<Manifest>(Manifest);
 
 /** `lab`: the name of a folder in labs/. Throws a CourseError. */

@@ -134,6 +134,7 @@ function output(world: WorldState, node: NodeState, value: Json, ref: Ref): void
 }
 
 function setTimer(world: WorldState, node: NodeState, name: string, ms: number): void {
+  // Not `cancelTimer`: deleting the name would shrink and grow the map at every heartbeat.
   const old = node.timers.get(name);
   if (old !== undefined) world.queue.remove(old);
   const due = node.clock.read(world.now) + toMicros(ms);
