@@ -48,6 +48,8 @@ export interface Model {
   /** Programs see the nodes in this order. Clocks stand still; write latencies are ignored. */
   readonly nodes: readonly NodePlan[];
   readonly network: ExploredNetwork;
+  /** Nothing passes between these two sides. A prune could say so too, but each message that it never delivers would add states. */
+  readonly partition?: readonly [readonly NodeId[], readonly NodeId[]];
   readonly environment?: AnyEnvironment;
   /** Each node gets its requests in the order of `at`, at any time: `at` says nothing else. */
   readonly requests?: readonly RequestPlan[];
@@ -87,6 +89,12 @@ export interface Model {
   readonly fingerprint?: 32 | 64 | 96;
 }
 
+/** Whether the model's partition lies between the nodes at these places. */
+export function isCut({ nodes, partition }: Model, from: number, to: number): boolean {
+  const [one, other] = [from, to].map((place) => partition?.findIndex((side) => side.includes(nodes[place]?.id ?? '')));
+  return (one === 0 && other === 1) || (one === 1 && other === 0);
+}
+
 export const defaults = { states: 5_000_000, keep: 1, fingerprint: 96 } as const;
 
 /** Whether `eventually` properties are judged on cycles too (`search/cycles.ts`). */
@@ -105,6 +113,7 @@ export function modelErrors(model: Model): string[] {
   if (ids.length === 0) errors.push('nodes is empty: there is nothing to explore.');
   if (new Set(ids).size < ids.length) errors.push('nodes names a node twice.');
   known('requests', [...new Set((model.requests ?? []).map((request) => request.node))]);
+  known('partition', model.partition?.flat() ?? []);
   if (model.crashes !== undefined) {
     const { most, nodes } = model.crashes;
     known('crashes.nodes', nodes ?? []);
@@ -130,6 +139,8 @@ export function modelErrors(model: Model): string[] {
     );
   if (model.reduction !== undefined && model.symmetry !== undefined)
     errors.push('reduction and symmetry do not go together: choose one.');
+  if (model.symmetry !== undefined && model.partition !== undefined)
+    errors.push('symmetry would interchange nodes across the partition: leave out one of them.');
   if (model.symmetry !== undefined && model.nodes.some(({ storage }) => storage !== undefined))
     errors.push('symmetry does not know what a prepared storage holds: leave out one of them.');
   return errors;

@@ -66,6 +66,15 @@ test.each(smallWorlds)(
   },
 );
 
+test('nothing crosses a partition, in either direction, and the plain search agrees', () => {
+  const { program, model } = world('ping-pong that reports each answer');
+  for (const partition of [[['a'], ['b']] as const, [['b'], ['a']] as const]) {
+    const cut: Model = { ...model, network: 'set', partition };
+    expect(exploreModel(cut, program)).toMatchObject({ states: 3, broken: [] });
+    expect(plainly(cut, program)).toMatchObject({ states: 3 });
+  }
+});
+
 describe('partial-order reduction', () => {
   const relay = (properties: Model['properties'], more: Partial<Model> = {}): Model => ({
     nodes: ['k', 'l']

@@ -2,7 +2,7 @@
 import type { Json } from '#contract';
 import { type CallKind, MESSAGE, REQUEST, START, TIMER } from '../../simulator/effects.ts';
 import type { FactKind } from '../../trace/facts.ts';
-import type { Model } from '../model.ts';
+import { isCut, type Model } from '../model.ts';
 import { canonical, valueIn } from '../nodes/canonical.ts';
 import type { Observation } from '../states/observations.ts';
 import {
@@ -147,7 +147,8 @@ export class PlainSteps {
       if (effect?.kind === 'write') see({ kind: 'write', fact: { ...here, op: effect.op, lazy: effect.lazy } });
       if (effect?.kind !== 'send') continue;
       see({ kind: 'send', fact: { ...here, to: this.model.nodes[effect.to]?.id ?? '', message: effect.message } });
-      outbox = this.posted(outbox, place, effect.to, canonical(effect.message));
+      if (!isCut(this.model, place, effect.to))
+        outbox = this.posted(outbox, place, effect.to, canonical(effect.message));
     }
     if (tells) see({ kind: 'status', fact: { ...here, before: was, after: run.status } });
     const timers = timersLeft(

@@ -5,7 +5,7 @@
  */
 import type { NodeId } from '#contract';
 import { MESSAGE, REQUEST, START, TIMER } from '../../simulator/effects.ts';
-import { judgesCycles, type Model } from '../model.ts';
+import { isCut, judgesCycles, type Model } from '../model.ts';
 import type { Answer } from '../nodes/node-answerer.ts';
 import { Answers } from './answers.ts';
 import type { Events, ExploredEvent } from './event-numbers.ts';
@@ -258,7 +258,7 @@ export class Transitions {
   ): number {
     const { node } = before;
     const sends = answer.effects.slice(0, effects).flatMap((effect): [number, number][] => {
-      if (effect.kind !== 'send') return [];
+      if (effect.kind !== 'send' || isCut(this.model, node, effect.to)) return [];
       this.used.add(node * this.ids.length + effect.to);
       return [[effect.to, this.events.message(effect.to, effect.message, node)]];
     });
