@@ -24,9 +24,9 @@ export interface Log {
   append(value: Json, options?: WriteOptions): number;
   /** Your own copy of the entry at `index`; `undefined` outside `first … length`. */
   read(index: number): Json | undefined;
-  /** Removes the entries `index … length`. */
+  /** Removes the entries `index … length`: none if `index` is beyond the end, all if it is before `first`. */
   truncateFrom(index: number, options?: WriteOptions): void;
-  /** Removes the entries before `index`; the others keep their indices. */
+  /** Removes the entries before `index`; the others keep their indices. If none is left, the next entry gets `index`. */
   discardBefore(index: number, options?: WriteOptions): void;
 }
 

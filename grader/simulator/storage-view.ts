@@ -34,12 +34,15 @@ Object.freeze(LogBounds.prototype);
 /** The name of a log that a storage gave out; undefined for anything else. */
 export const nameOfLog = LogBounds.nameOf;
 
+/** What is stored has been checked on its way in. */
+const copyOut = ({ world }: NodeActions, value: Json | undefined) =>
+  value === undefined ? undefined : world.protocol.json.clone(value);
+
 export function storageFor(actions: NodeActions, store: Store): Storage {
-  const copyOut = (value: Json | undefined) => (value === undefined ? undefined : actions.plain('storage', value));
   const key = (value: unknown) => actions.text('a key of storage', value);
   const logs = new Map<string, Log>();
   return deepFreeze({
-    get: (name: unknown) => copyOut(store.get(key(name))),
+    get: (name: unknown) => copyOut(actions, store.get(key(name))),
     set: (name: unknown, value: unknown, options?: WriteOptions) =>
       actions.write({ kind: 'set', key: key(name), value: actions.plain('storage.set', value) }, isLazy(options)),
     delete: (name: unknown, options?: WriteOptions) =>
@@ -66,13 +69,12 @@ function logFor(actions: NodeActions, store: Store, log: string): Log {
   const methods = {
     append: (value: unknown, options?: WriteOptions) => {
       const at = store.length(log) + 1;
+      if (!Number.isSafeInteger(at))
+        actions.trouble('refused', `log("${log}") has no index left: was too much discarded?`);
       actions.write({ kind: 'append', log, index: at, value: actions.plain('log.append', value) }, isLazy(options));
       return at;
     },
-    read: (at: unknown) => {
-      const value = store.read(log, index('read', at));
-      return value === undefined ? undefined : actions.plain('log.read', value);
-    },
+    read: (at: unknown) => copyOut(actions, store.read(log, index('read', at))),
     truncateFrom: (from: unknown, options?: WriteOptions) =>
       actions.write({ kind: 'truncate', log, from: index('truncateFrom', from) }, isLazy(options)),
     discardBefore: (before: unknown, options?: WriteOptions) =>

@@ -110,10 +110,11 @@ export class Store {
       }
       case 'discard': {
         const entries = this.entries(op.log);
-        const removed = entries.values.splice(0, Math.max(0, op.before - entries.first));
-        entries.first += removed.length;
+        const { first } = entries;
+        entries.first = Math.max(first, op.before);
+        const removed = entries.values.splice(0, entries.first - first);
         return () => {
-          entries.first -= removed.length;
+          entries.first = first;
           entries.values.unshift(...removed);
         };
       }

@@ -132,9 +132,12 @@ function copyObject(value: object, depth: number): Json | typeof REFUSED {
 export function cloneAny(value: Json): Json {
   if (typeof value !== 'object' || value === null) return value;
   if (isArray(value)) return value.map((item) => cloneAny(item));
-  const fields = value as { readonly [key: string]: Json }; // neither scalar nor array
-  const out: { [key: string]: Json } = {};
-  for (const key of keys(fields)) put(out, key, cloneAny(fields[key] as Json)); // an own key
+  // Spreading defines each field, so that assigning to it afterwards is safe for any name (see `put`).
+  const out = { ...(value as { readonly [key: string]: Json }) }; // neither scalar nor array
+  for (const key of keys(out)) {
+    const field = out[key];
+    if (typeof field === 'object' && field !== null) out[key] = cloneAny(field);
+  }
   return out;
 }
 
