@@ -12,6 +12,14 @@ const changesOf = async (text: string) =>
       `${line}:${column} ${mutator}: ${original} → ${replacement}${ignored === null ? '' : ` (${ignored})`}`,
   );
 
+test('lines that an earlier lab has measured get no mutants', async () => {
+  const mutants = await mutantsOf(
+    programOf('let a = true;\nlet b = true;\n'),
+    programOf('  let a = true;\n{} let b = true;\n'),
+  );
+  expect(mutants.map(({ line }) => line)).toEqual([2]);
+});
+
 test('each mutant has one change, at its place', async () => {
   const text = 'class A {\n  ask(n: number): boolean {\n    return n > 3 && this.b(`é`);\n  }\n}\n';
   expect(await changesOf(text)).toEqual([

@@ -26,8 +26,14 @@ export interface Mutant {
   readonly program: Program;
 }
 
-/** All mutants, ordered by file and place. No two are the same program. */
-export async function mutantsOf(program: Program): Promise<Mutant[]> {
+/** Each line stands between line breaks, so that only whole lines match. */
+const trimmed = (lines: readonly string[]): string => `\n${lines.map((line) => line.trim()).join('\n')}\n`;
+
+/**
+ * All mutants, ordered by file and place. No two are the same program. Lines that stand unchanged in `carried`, the solution of the
+ * lab that this one continues, get none: they are measured there.
+ */
+export async function mutantsOf(program: Program, carried?: Program): Promise<Mutant[]> {
   const { Instrumenter } = await loadStryker();
   const mutants: Mutant[] = [];
   for (const [file, text] of program.files) {
@@ -37,7 +43,10 @@ export async function mutantsOf(program: Program): Promise<Mutant[]> {
     const options = { plugins: null, excludedMutations: [], ignorers };
     const found = await new Instrumenter(silent).instrument([{ name: file, content: text, mutate: true }], options);
     const forms = new Set<string>();
+    const measured = trimmed(carried?.files.get(file)?.split('\n') ?? []);
     for (const change of inOrder([...found.mutants, ...statements])) {
+      const lines = text.split('\n').slice(change.location.start.line, change.location.end.line + 1);
+      if (measured.includes(trimmed(lines))) continue;
       const mutant = mutantOf(program, file, text, change);
       const form = await plainForm(mutant.program.files.get(file) ?? '');
       if (!forms.has(form)) mutants.push(mutant);

@@ -5,6 +5,7 @@ import {
   applyEdits,
   CourseError,
   loadEquivalents,
+  loadManifest,
   loadSuite,
   loadVariants,
   projectRoot,
@@ -65,7 +66,9 @@ export async function loadPrograms(lab: string, signal: AbortSignal, root: strin
   }));
   const equivalents = loadEquivalents(lab, root);
   const solution = read({ kind: 'solution' });
-  const mutants = await mutantsOf(solution);
+  const earlier = loadManifest(lab, root).continues?.lab;
+  const carried = earlier === undefined ? undefined : readProgram(earlier, { kind: 'solution' }, root, root);
+  const mutants = await mutantsOf(solution, carried);
   const visible = mutants.filter(({ ignored }) => ignored === null);
   const faults = await typeFaults(lab, solution, visible, signal, root);
   const explained = await explain(lab, solution, mutants, equivalents);
