@@ -91,6 +91,13 @@ test('judged at answers, a run ends at the first wrong answer', () => {
   expect(folds.broken[0]?.violation.second).toBe(19);
 });
 
+test('judged at each doubling, a run ends soon after a wrong answer', () => {
+  const facts = factsOf('A  |w x=1|  |r x=1|  |r x=0|  |r x=1|  |r x=1|');
+  const foundAt = (judged: 'answers' | 'doubling') =>
+    run(linearizable({ ...operations, judged }), facts).broken[0]?.found;
+  expect([foundAt('answers'), foundAt('doubling')]).toEqual([27, 36]);
+});
+
 test('an operation without an answer may have taken effect or not', () => {
   expect(run(linearizable(operations), factsOf('A  |w x=1 ?\nB            |r x=0|  |r x=1|')).atEnd(99)).toEqual(holds);
 });

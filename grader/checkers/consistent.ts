@@ -26,8 +26,11 @@ export interface Operations<S, I> extends Rule {
   readonly answer: (
     fact: Facts['output'],
   ) => { readonly client: string; readonly id: string; readonly output: Json } | undefined;
-  /** `end` (default): once, when the run has ended. `answers`: at each answer, so that the run ends at the first wrong one; for small worlds. */
-  readonly judged?: 'end' | 'answers';
+  /**
+   * `end` (default): once, when the run has ended. `answers`: at each answer, so that the run ends at the first wrong one; for small
+   * worlds. `doubling`: also each time that the history has doubled, so that a long run which fails early can be shrunk.
+   */
+  readonly judged?: 'end' | 'answers' | 'doubling';
 }
 
 /** Plain data. `asked` and `answer.at` are places in `refs`, so they keep the order of the run even where refs do not tell it. */
@@ -36,6 +39,8 @@ export interface Recorded<I> {
   /** "client id" → place in `operations`. */
   readonly places: { [operation: string]: number };
   readonly refs: Ref[];
+  /** For `doubling`: how many operations there were when they were last judged. */
+  judged: number;
 }
 
 export const linearizable = <S, I>(definition: Operations<S, I> & Limits): Property<Recorded<I>> =>
@@ -64,7 +69,7 @@ function consistent<S, I>(
     source,
     cause,
     lecture,
-    initial: () => ({ operations: [], places: {}, refs: [] }),
+    initial: () => ({ operations: [], places: {}, refs: [], judged: 0 }),
     on: {
       request: (state, fact) => {
         const asked = definition.invoke(fact);
@@ -80,7 +85,9 @@ function consistent<S, I>(
         if (answered === undefined) return state;
         const wrong = record(state, answered, fact.ref);
         if (wrong !== undefined) return wrong;
-        if (definition.judged !== 'answers') return state;
+        const { length } = state.operations;
+        if (definition.judged === 'doubling' && length >= 2 * state.judged) state.judged = length;
+        else if (definition.judged !== 'answers') return state;
         const found = violationOf(state, model, judge(state.operations));
         return found instanceof Violation ? found : state;
       },

@@ -81,6 +81,8 @@ export interface Rule {
   readonly cause: string;
   /** A heading of the lecture notes, as an anchor: "mutual-exclusion". */
   readonly lecture: string;
+  /** See `inPassing`. */
+  readonly isInPassing?: boolean;
 }
 
 export type Property<S> = Rule &
@@ -116,3 +118,10 @@ export type AnyProperty = Property<any>;
 
 /** Lets the compiler infer the fold's state. */
 export const property = <S>(definition: Property<S>): Property<S> => definition;
+
+/** For a test that is about another rule: a violation counts, but the test need not reach this goal, and earns this rule nothing. */
+export const inPassing = (rule: AnyProperty): AnyProperty => ({
+  ...rule,
+  isInPassing: true,
+  ...('exercised' in rule && { exercised: () => true }),
+});

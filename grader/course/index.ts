@@ -20,6 +20,7 @@ export {
   type AnyProperty,
   type Facts,
   type Fold,
+  inPassing,
   type Property,
   type PropertyContext,
   property,
@@ -32,6 +33,7 @@ export type {
   MessageFilter,
   MessageMatch,
   NodePlan,
+  RequestPlan,
   WorldPlan,
 } from '../simulator/plan.ts';
 export type { Step, Watch } from '../simulator/script.ts';

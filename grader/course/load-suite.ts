@@ -9,7 +9,7 @@ import { loadManifest } from './load-manifest.ts';
 import { givenFiles, type Manifest } from './manifest.ts';
 import { nearest } from './nearest.ts';
 import { projectRoot } from './root.ts';
-import { rulesOf } from './rules-of.ts';
+import { establishes, rulesOf } from './rules-of.ts';
 import { allTests, filesOf, type Rule, type Suite, type Test } from './suite.ts';
 
 /** The entry of the hidden tests: source here, but already built (.js) in the students' copy of the course. */
@@ -76,7 +76,7 @@ function suiteFaults(suite: Suite, manifest: Manifest): string[] {
   const sound = tests.filter((test) => KINDS.includes(test.kind));
   for (const part of manifest.parts) {
     for (const id of Object.keys(part.points)) {
-      const judged = sound.some((test) => test.part === part.id && rulesOf(test).some((rule) => rule.id === id));
+      const judged = sound.some((test) => test.part === part.id && establishes(test, id));
       if (!judged) faults.push(`"${id}" has points in part ${part.id}, but no test of that part judges it.`);
     }
   }

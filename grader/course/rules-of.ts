@@ -24,6 +24,10 @@ export function rulesOf(test: Test): readonly Rule[] {
   }
 }
 
+/** Whether the test can show that a program keeps this rule. */
+export const establishes = (test: Test, ruleId: string): boolean =>
+  rulesOf(test).some(({ id, isInPassing }) => id === ruleId && !isInPassing);
+
 /**
  * The part whose points a rule of a test decides: the test's own, or else the first part that has points for the rule. So a
  * test about the whole also holds the rules of earlier parts; there only a violation counts.

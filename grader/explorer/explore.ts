@@ -119,7 +119,7 @@ class Explorer {
       if ('end' in found) return this.result(found.end);
       if (stage !== undefined && found.next.length === 0) {
         const because = `No state of stage ${i + 1} reached its goal: ${this.property(stage.goal).rule}`;
-        return this.result(notEstablished('never-happened', because));
+        return this.result(notEstablished('script-unfinished', because));
       }
       roots = found.next;
     }

@@ -12,6 +12,7 @@ import type { WorldState } from './world-state.ts';
 /** The environment's next state, and what it asks for. */
 export function applyStep(world: WorldState, step: EnvironmentStep<Json>): void {
   world.environment = step.state;
+  world.statusChanged = true;
   const { director } = world.setup;
   if (director?.takesOver !== undefined) return director.takesOver.applied(step);
   for (const asked of step.requests ?? []) ask(world, asked);

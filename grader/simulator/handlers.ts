@@ -84,6 +84,7 @@ function handle(world: WorldState, node: NodeState, kind: CallKind, subject: Jso
   node.beginHandler();
   node.message = kind === MESSAGE ? subject : null;
   node.sender = from;
+  node.began = world.now;
   if (world.setup.observer.event !== undefined) {
     world.draft = {
       n: world.event,
@@ -134,9 +135,9 @@ function showHandled(world: WorldState, node: NodeState, before: Json): void {
   const sends = [];
   for (const effect of node.run.effects)
     if (effect.kind === 'send') sends.push({ to: nodes[effect.to] as NodeId, message: effect.message }); // a place in `nodes`
-  const { id, sender, message, status: after } = node;
+  const { id, index: place, began, sender, message, status: after } = node;
   const from = sender < 0 ? null : (nodes[sender] as NodeId); // as above
-  world.emit('handled', { ref: refOf(event, 0), at, node: id, place: node.index, from, message, sends, before, after });
+  world.emit('handled', { ref: refOf(event, 0), at, node: id, place, began, from, message, sends, before, after });
 }
 
 function showStatus(world: WorldState, node: NodeState, before: Json): void {

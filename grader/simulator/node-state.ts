@@ -35,6 +35,8 @@ export class NodeState {
   /** The message that the handler under way got, and the place of its sender; null and −1 for other handlers. */
   message: Json = null;
   sender = -1;
+  /** When that handler began, µs. */
+  began = 0;
   /** Identity of the handler under way, in draws. */
   handlerIdentity = 0;
   /**

@@ -151,9 +151,12 @@ export interface WorldPlan {
   readonly until: number;
   /**
    * The run ends before `until` once this has held for `for` ms, after healing: for protocols that never fall silent. It gets
-   * the status of each node that is up; null while a node waits for a write.
+   * the status of each node that is up (null while a node waits for a write), and the state of the environment.
    */
-  readonly endsWhen?: { readonly holds: (statuses: readonly Json[]) => boolean; readonly for: number };
+  readonly endsWhen?: {
+    readonly holds: (statuses: readonly Json[], environment: Json) => boolean;
+    readonly for: number;
+  };
   /** A run that reaches this many events stops, and is `not established`. Default 200,000. */
   readonly eventsMax?: number;
 }

@@ -42,7 +42,7 @@ export class World extends WorldState {
     // Nobody has seen the status of a node that still waits for a write.
     const statuses = [];
     for (const { up, busy, status } of this.states) if (up) statuses.push(busy ? null : status);
-    return endsWhen.holds(statuses) ? this.now + toMicros(endsWhen.for) : undefined;
+    return endsWhen.holds(statuses, this.environment) ? this.now + toMicros(endsWhen.for) : undefined;
   }
 
   /** Queues everything that the plan fixes in advance. */

@@ -136,8 +136,9 @@ test('every room has an entrance that says what the room is for', () => {
 
 test('no files import each other in a circle, not even types', () => {
   const from = new Map<string, string[]>();
+  // Alternatives are kept as their authors wrote them.
   for (const { file, spec } of imports)
-    if (spec.startsWith('.') && !isTest(file))
+    if (spec.startsWith('.') && !isTest(file) && !file.includes('/alternatives/'))
       from.set(file, [...(from.get(file) ?? []), relative(root, join(root, dirname(file), spec))]);
   // A file whose imports all lead to an end is in no circle: what is left at last leads into one.
   for (let before = -1; before !== from.size; ) {

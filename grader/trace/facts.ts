@@ -34,6 +34,8 @@ export interface Facts {
   readonly handled: At & {
     /** The node's index in `nodes`: every handler makes this fact, and finding a node by name costs more than most rules. */
     readonly place: number;
+    /** Earlier than `at` if the handler waited for a write. */
+    readonly began: Micros;
     readonly from: NodeId | null;
     readonly message: Json;
     readonly sends: readonly { readonly to: NodeId; readonly message: Json }[];

@@ -20,6 +20,7 @@ export const Operation = Type.Union([
   tagged('append', { key: Type.String(), value: Type.String() }),
   tagged('cas', { key: Type.String(), old: Type.String(), value: Type.String() }),
 ]);
+export type Operation = Static<typeof Operation>;
 
 /** Who belongs to the cluster (lab 07). `next`: the new voters during joint consensus (§6). */
 const configuration = {
@@ -38,6 +39,19 @@ export const Entry = record({
   ]),
 });
 export type Entry = Static<typeof Entry>;
+export type Command = Entry['command'];
+
+/** Under the key `snapshot` (§7, lab 06). `sessions`: each client's last command. */
+export const Snapshot = record({
+  lastIncludedIndex: Count,
+  lastIncludedTerm: Count,
+  configuration: record(configuration),
+  data: record({
+    store: Type.Array(record({ key: Type.String(), value: Type.String() })),
+    sessions: Type.Array(record({ client: Type.String(), seq: Count, result: Type.String() })),
+  }),
+});
+export type Snapshot = Static<typeof Snapshot>;
 
 // ── Messages ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -84,20 +98,12 @@ export const AppendReply = tagged('appendReply', {
 });
 export type AppendReply = Static<typeof AppendReply>;
 
-/** Leader → follower, in place of entries that it has discarded (§7, lab 06). `sessions`: each client's last command. */
-export const InstallSnapshot = tagged('installSnapshot', {
-  term: Count,
-  lastIncludedIndex: Count,
-  lastIncludedTerm: Count,
-  configuration: record(configuration),
-  data: record({
-    store: Type.Array(record({ key: Type.String(), value: Type.String() })),
-    sessions: Type.Array(record({ client: Type.String(), seq: Count, result: Type.String() })),
-  }),
-  round: Count,
-});
+/** Leader → follower, in place of entries that it has discarded (§7, lab 06). */
+export const InstallSnapshot = tagged('installSnapshot', { term: Count, ...Snapshot.properties, round: Count });
+export type InstallSnapshot = Static<typeof InstallSnapshot>;
 
 export const SnapshotReply = tagged('snapshotReply', { term: Count, round: Count, matchIndex: Count });
+export type SnapshotReply = Static<typeof SnapshotReply>;
 
 /** Leader → its successor: begin an election now (thesis §3.10, lab 07). */
 export const TimeoutNow = tagged('timeoutNow', { term: Count });
@@ -105,7 +111,10 @@ export const TimeoutNow = tagged('timeoutNow', { term: Count });
 export const ElectionMessage = Type.Union([RequestVote, VoteReply, PreVote, PreVoteReply, AppendEntries, AppendReply]);
 export type ElectionMessage = Static<typeof ElectionMessage>;
 
-export const RaftMessage = Type.Union([...ElectionMessage.anyOf, InstallSnapshot, SnapshotReply, TimeoutNow]);
+export const ReplicationMessage = Type.Union([...ElectionMessage.anyOf, InstallSnapshot, SnapshotReply]);
+export type ReplicationMessage = Static<typeof ReplicationMessage>;
+
+export const RaftMessage = Type.Union([...ReplicationMessage.anyOf, TimeoutNow]);
 export type RaftMessage = Static<typeof RaftMessage>;
 
 // ── What the server of every lab is told, and tells; later labs add fields ──────────────────────────────────────────
@@ -135,3 +144,31 @@ export const ElectionStatus = record({
 });
 export type ElectionStatus = Static<typeof ElectionStatus>;
 export type Role = ElectionStatus['role'];
+
+// ── From lab 06 on ──────────────────────────────────────────────────────────────────────────────────────────────────
+
+export type ReplicationOptions = ElectionOptions & {
+  /** The most entries in one `appendEntries`. */
+  readonly maxEntries: number;
+  /** Take a snapshot when so many entries have been applied since the last one (§7); null: never. */
+  readonly compactAfter: number | null;
+};
+
+export const ReplicationStatus = record({ ...ElectionStatus.properties, commitIndex: Count });
+export type ReplicationStatus = Static<typeof ReplicationStatus>;
+
+/** Names one operation. A client's `seq` grows from each operation to the next, and stays the same when it asks again. */
+const operationId = { client: Type.String(), seq: Count };
+
+export const ClientRequest = Type.Union([
+  tagged('command', { ...operationId, op: Operation }),
+  tagged('read', { ...operationId, key: Type.String() }),
+]);
+export type ClientRequest = Static<typeof ClientRequest>;
+
+export const ReplicationOutput = Type.Union([
+  tagged('applied', { index: Count, ...Entry.properties }),
+  tagged('reply', { ...operationId, result: Type.String() }),
+  tagged('notLeader', { ...operationId, leader: ServerOrNull }),
+]);
+export type ReplicationOutput = Static<typeof ReplicationOutput>;

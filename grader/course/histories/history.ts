@@ -115,10 +115,12 @@ export class StepReader {
         const after = words.length === 0 ? before : read(role.status, words);
         this.statuses.set(node, after);
         this.handling = '';
-        return { kind: 'handled', fact: { ...here, ...this.handler, place: this.nodes.indexOf(node), before, after } };
+        const place = this.nodes.indexOf(node);
+        return { kind: 'handled', fact: { ...here, ...this.handler, place, began: this.at, before, after } };
       }
       case 'sets':
       case 'appends':
+      case 'truncates':
       case 'discards':
       case 'deletes': {
         const lazy = words.at(-1) === 'lazily';
@@ -127,9 +129,16 @@ export class StepReader {
         const value = verb === 'sets' || verb === 'appends' ? plain(words.splice(0)) : null;
         if (verb === 'sets') return { kind: 'write', fact: { ...here, lazy, op: { kind: 'set', key: name, value } } };
         if (verb === 'deletes') return { kind: 'write', fact: { ...here, lazy, op: { kind: 'delete', key: name } } };
-        const index = (this.entries.get(`${node} ${name}`) ?? 0) + 1;
-        if (verb === 'discards')
+        const next = (this.entries.get(`${node} ${name}`) ?? 0) + 1;
+        const index = Number(words.shift() ?? next);
+        if (verb === 'truncates') {
+          this.entries.set(`${node} ${name}`, Math.min(index, next) - 1);
+          return { kind: 'write', fact: { ...here, lazy, op: { kind: 'truncate', log: name, from: index } } };
+        }
+        if (verb === 'discards') {
+          this.entries.set(`${node} ${name}`, Math.max(index, next) - 1);
           return { kind: 'write', fact: { ...here, lazy, op: { kind: 'discard', log: name, before: index } } };
+        }
         this.entries.set(`${node} ${name}`, index);
         return { kind: 'write', fact: { ...here, lazy, op: { kind: 'append', log: name, index, value } } };
       }

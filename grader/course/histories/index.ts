@@ -11,7 +11,7 @@
  *       $asks; a2 > s2 promise 5; a1 > s1 accepted 3 x
  *       => holds, not exercised
  *
- * The steps. An effect (> says shows sets appends discards deletes puts) belongs to the handler that its node is in:
+ * The steps. An effect (> says shows sets appends truncates discards deletes puts) belongs to the handler that its node is in:
  *
  *     a1 asked propose x                         the application asks
  *     a1 > s1 promise 5 -                        a message leaves
@@ -21,7 +21,7 @@
  *     a1 shows 5 [3 x]                           its status changes; `a1 observed …` when the world reads it
  *     a1 ends 5 [3 x]                            its handler ends with this status; without one, with the same as before
  *     a1 resumes                                 a pause ends
- *     a1 sets key 1; a1 appends log 2 lazily     storage; also `deletes KEY`, and `discards log` (all of it)
+ *     a1 sets key 1; a1 appends log 2 lazily     storage; also `deletes KEY`, `truncates log FROM`, `discards log BEFORE` (default: all)
  *     a1 puts 0/3 x bad; a1 page 0/3 decays      its disk: copy/page, data, fate; decays, revives, or torn DATA
  *     a1 crashes; a1 boots; healed; @700         `@700`: from here on, the time is 700 ms
  *

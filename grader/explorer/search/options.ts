@@ -31,9 +31,9 @@ export interface Unfinished {
   readonly kind: 'not-established';
   /**
    * `undecided`: a history at rest could not be judged. `hidden-state`: some state of a node cannot be seen or written down.
-   * `other-rule-broken`: only schedules in which another property is broken were left.
+   * `other-rule-broken`: only schedules in which another property is broken were left. `script-unfinished`: a stage missed its goal.
    */
-  readonly why: 'bound' | 'undecided' | 'hidden-state' | 'never-happened' | 'other-rule-broken';
+  readonly why: 'bound' | 'undecided' | 'hidden-state' | 'script-unfinished' | 'other-rule-broken';
   readonly because: string;
   /** The bound on states, if the search ended because of it. */
   readonly statesMax?: number;

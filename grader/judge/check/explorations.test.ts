@@ -115,7 +115,7 @@ describe.each(listLabs().map((lab) => lab.id))('%s', async (lab) => {
   function shortestOf(whole: Exploration, breaks: string, program: Awaited<ReturnType<typeof built>>) {
     const one: Exploration = {
       ...whole,
-      properties: whole.properties.filter((property) => property.id === breaks),
+      properties: whole.properties.filter(({ id }) => id === breaks || whole.stages?.some(({ goal }) => goal === id)),
       bounds: { states: STATES },
     };
     const { code, stateless } = program;

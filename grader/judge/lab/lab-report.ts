@@ -1,6 +1,6 @@
 /** Makes the report of a lab from the results of its tests. */
 import type { Manifest } from '../../course/manifest.ts';
-import { partOf, rulesOf } from '../../course/rules-of.ts';
+import { establishes, partOf, rulesOf } from '../../course/rules-of.ts';
 import { allTests, type Suite, type Test } from '../../course/suite.ts';
 import type { GradeReport } from '../report.ts';
 import { unjudged } from '../tests/judge-test.ts';
@@ -55,12 +55,12 @@ function untilStopped(wanted: readonly Test[], suite: Suite, judged: readonly Ju
   });
 }
 
-/** With --test, only the points that depend on this test: a rule of another part only if the test has broken it. */
+/** With --test, only the points that depend on this test: a rule of another part, or one held in passing, only if the test has broken it. */
 function onlyAsked(manifest: Manifest, tests: readonly Test[], judged: readonly JudgedTest[]): Manifest {
   const isBroken = (id: string) => judged.some(({ ruleVerdicts }) => ruleVerdicts.get(id)?.verdict === 'violated');
   const parts = manifest.parts.flatMap((part) => {
     const counts = (test: Test, id: string) =>
-      test.part === part.id || (isBroken(id) && partOf(id, test, manifest) === part.id);
+      (test.part === part.id && establishes(test, id)) || (isBroken(id) && partOf(id, test, manifest) === part.id);
     const ids = new Set(tests.flatMap((test) => rulesOf(test).flatMap(({ id }) => (counts(test, id) ? [id] : []))));
     const points = Object.fromEntries(Object.entries(part.points).filter(([id]) => ids.has(id)));
     return Object.keys(points).length === 0 ? [] : [{ ...part, points }];

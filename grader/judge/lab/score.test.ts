@@ -40,6 +40,20 @@ test('a test of a later part need not bring it about', () => {
   ]);
 });
 
+test('a test that holds a rule in passing can cost its points, but cannot earn them', () => {
+  const other = { ...testOf('other', 'A'), properties: [{ id: 'promise', isInPassing: true }] } as unknown as Test;
+  const pointsFor = (own: RuleVerdict, inPassing: RuleVerdict) =>
+    scoreParts(
+      manifest,
+      [alone, other],
+      [judged(alone, { promise: own }), judged(other, { promise: inPassing })],
+      'A',
+    )[0]?.points;
+  expect(pointsFor(passed, passed)).toBe(5);
+  expect(pointsFor(passed, violated(''))).toBe(0);
+  expect(pointsFor(notEstablished('other-rule-broken', ''), passed)).toBe(0);
+});
+
 describe('a test that could not see all leaves the verdict to the others', () => {
   const scenario = (ownRule: string) =>
     ({

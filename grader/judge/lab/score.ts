@@ -1,9 +1,9 @@
 /**
  * Turns verdicts into points: a rule earns all its points or none. Every test of its part that can judge it must say "passed"
- * for it, and no test of another part may see it broken.
+ * for it, and no other test may see it broken.
  */
 import type { Manifest } from '../../course/manifest.ts';
-import { partOf, rulesOf } from '../../course/rules-of.ts';
+import { establishes, partOf, rulesOf } from '../../course/rules-of.ts';
 import type { Rule, Test } from '../../course/suite.ts';
 import type { GradeReport, TestResult } from '../report.ts';
 import { notRun, type RuleVerdict, worstOf } from '../verdict.ts';
@@ -26,13 +26,13 @@ export function scoreParts(
     .filter(({ id }) => part === undefined || id === part)
     .map(({ id: partId, title, bonus = false, points }) => {
       const properties = Object.entries(points).map(([id, of]) => {
+        const own = all.filter((test) => test.part === partId && establishes(test, id));
         const elsewhere = judged.filter(
           ({ result, ruleVerdicts }) =>
-            result.part !== partId &&
             ruleVerdicts.get(id)?.verdict === 'violated' &&
+            !own.some((test) => test.id === result.id) &&
             partOf(id, result, manifest) === partId,
         );
-        const own = all.filter((test) => test.part === partId && rulesOf(test).some((rule) => rule.id === id));
         const rule = [...own, ...all].flatMap((test) => rulesOf(test)).find((it) => it.id === id);
         if (rule === undefined || own.length + elsewhere.length === 0)
           throw new Error(`No test of its part judges "${id}".`);
@@ -49,7 +49,7 @@ export function scoreParts(
     });
 }
 
-/** `own`: the tests of the rule's part that judge it. `elsewhere`: tests of other parts in which it broke. */
+/** `own`: the tests of the rule's part that judge it. `elsewhere`: other tests in which it broke. */
 function scoreProperty(
   rule: Rule,
   of: number,

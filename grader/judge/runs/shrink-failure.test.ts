@@ -31,6 +31,22 @@ const LONG: { readonly [test: string]: number } = {
   'never-quiet': 322,
   'four-sites': 50,
   'long-silence': 145,
+  // Lab 06. Two terms of one leader:
+  'shorter-log-leads-again': 65,
+  'reads-of-a-second-reign': 163,
+  'refusals-of-an-earlier-term': 96,
+  'snapshot-of-an-earlier-term': 81,
+  'snapshot-reply-of-an-earlier-term': 79,
+  'crashes-while-installing boot-discards-first': 57,
+  // Heartbeats or clients go on until a deadline:
+  'two-of-four never-repeats': 128,
+  'steady-reads': 421,
+  'busy-outage': 2253,
+  'busy-and-unheard': 2059,
+  'long-outage': 2087,
+  'snapshot-after-a-minute': 2314,
+  'slow-network': 2702,
+  'slow-reads': 2854,
 };
 
 const labs = listLabs().map(({ id }) => id);

@@ -1,6 +1,6 @@
 /** What follows from the up-to-date rule while logs do not change. With replication, it becomes Leader Completeness. */
 import { type NodeId, property, Violation } from '#course';
-import { describeEnd, endOf, isUpToDate, type LogEnd, majorityOf, preparedLog, statusOf } from '#lab/raft';
+import { describeEnd, isUpToDate, type LogEnd, lastEntryOf, majorityOf, preparedLog, statusOf } from '#lab/raft';
 
 export const leaderUpToDate = property<{ readonly logs: readonly (readonly [NodeId, LogEnd])[]; exercised: boolean }>({
   id: 'leader-up-to-date',
@@ -10,7 +10,7 @@ export const leaderUpToDate = property<{ readonly logs: readonly (readonly [Node
   lecture: 'the-up-to-date-rule',
   kind: 'always',
   initial: (context) => ({
-    logs: context.nodes.map((node) => [node, endOf(preparedLog(context, node))]),
+    logs: context.nodes.map((node) => [node, lastEntryOf(preparedLog(context, node))]),
     exercised: false,
   }),
   on: {

@@ -1,7 +1,8 @@
 /** How an election begins, and when it is won (§5.2). */
 import type { NodeId } from '#course';
 import { becomesLeader, beginsTerm, handlerRule, leftOut, sentIn } from './handler-rule.ts';
-import { describeEnd, endOf, isFromLeader } from './servers.ts';
+import { describeEnd, isFromLeader } from './servers.ts';
+import { lastEntryOf } from './stored-log.ts';
 
 export const candidateAsks = handlerRule({
   id: 'candidate-asks',
@@ -91,10 +92,10 @@ export const logReported = handlerRule({
     let reports = false;
     for (const { message } of sends) {
       if (message.type !== 'requestVote' && message.type !== 'preVote') continue;
-      const end = endOf(log);
+      const end = lastEntryOf(log);
       if (message.lastLogIndex !== end.lastLogIndex || message.lastLogTerm !== end.lastLogTerm)
         return `The log of ${node} ${describeEnd(end)}. Its ${message.type} says that it ${describeEnd(message)}.`;
-      reports = log.length > 0;
+      reports = end.lastLogIndex > 0;
     }
     return reports;
   },

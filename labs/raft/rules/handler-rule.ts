@@ -5,10 +5,12 @@
  */
 import { type Facts, type NodeId, type PropertyContext, property, type Ref, type Rule, Violation } from '#course';
 import type { ElectionOptions, ElectionStatus, RaftMessage } from '../messages.ts';
-import { isFromLeader, isJudged, majorityOf, preparedLog, termOf } from './servers.ts';
+import { isFromLeader, isJudged, majorityOf } from './servers.ts';
+import { followCrash, followWrite, preparedLog, type Stored } from './stored-log.ts';
 
-/** `at`: µs. */
+/** A handler begins at `began` and ends at `at`, in µs: with a slow disk, they differ. */
 export interface Moment {
+  readonly began: number;
   readonly at: number;
   readonly ref: Ref;
 }
@@ -23,15 +25,13 @@ export interface Handler extends Moment {
   readonly after: ElectionStatus;
 }
 
-/** What a rule knows of a server. */
-export interface Server<M = unknown> {
+/** What a rule knows of a server. Its log is followed only for a rule that `readsLog`. */
+export interface Server<M = unknown> extends Stored {
   readonly options: ElectionOptions;
   /** All servers, this one included. */
   readonly cluster: readonly NodeId[];
   readonly majority: number;
-  /** The terms of its entries, for a rule that `readsLog`. */
-  readonly log: number[];
-  /** When its last pause ended, µs. */
+  /** When its last pause or wait for the disk ended, µs. */
   resumed: number;
   /** The last handler before this one, since its boot, in which it led or heard from the leader of its term. */
   contact: Handler | null;
@@ -60,7 +60,8 @@ export function handlerRule<M = undefined>({ memory, judge, readsLog = false, ..
     options: context.options[node] as ElectionOptions, // as `worlds.ts` makes them
     cluster: context.nodes,
     majority: majorityOf(context.nodes),
-    log: readsLog ? preparedLog(context, node) : [],
+    log: preparedLog(context, node),
+    durable: null,
     resumed: 0,
     contact: null,
     memory: undefined as M, // made at the boot, before `judge` sees it
@@ -75,7 +76,7 @@ export function handlerRule<M = undefined>({ memory, judge, readsLog = false, ..
     }),
     exercised: ({ exercised }) => exercised,
     on: {
-      ...(readsLog && { write: followLog }),
+      ...(readsLog && { write: written, crash: crashed }),
       resume(state, { node, at }) {
         const server = serverOf(state, node);
         if (server) server.resumed = at;
@@ -90,6 +91,7 @@ export function handlerRule<M = undefined>({ memory, judge, readsLog = false, ..
           server.contact = null;
           server.memory = memory?.(handler) as M; // undefined for a rule without one
         }
+        if (fact.at > fact.began) server.resumed = fact.at;
         const found = judge(handler, server);
         if (typeof found === 'string') return new Violation(found, fact.ref, fact.ref);
         if (typeof found !== 'boolean') return found;
@@ -104,17 +106,21 @@ export function handlerRule<M = undefined>({ memory, judge, readsLog = false, ..
 const serverOf = <M>({ cluster, servers }: State<M>, node: NodeId) => servers[cluster.indexOf(node)];
 
 /** A server that is no follower after its boot must have begun an election in it. */
-function booted({ ref, at, node, from, message, sends, after }: Handler): Handler {
+function booted({ ref, began, at, node, from, message, sends, after }: Handler): Handler {
   const term = after.role === 'candidate' || after.role === 'leader' ? after.term - 1 : after.term;
   const before = { role: 'follower', term, votedFor: after.votedFor, leader: null } as const;
-  return { ref, at, node, from, message, sends, before, after };
+  return { ref, began, at, node, from, message, sends, before, after };
 }
 
-function followLog<M>(state: State<M>, { node, op }: Facts['write']): State<M> {
-  if ((op.kind !== 'append' && op.kind !== 'truncate') || op.log !== 'log') return state;
-  const log = serverOf(state, node)?.log;
-  if (op.kind === 'append') log?.splice(op.index - 1, Infinity, termOf(op.value));
-  else log?.splice(Math.max(0, op.from - 1));
+function written<M>(state: State<M>, fact: Facts['write']): State<M> {
+  const server = serverOf(state, fact.node);
+  if (server) followWrite(server, fact);
+  return state;
+}
+
+function crashed<M>(state: State<M>, { node }: Facts['crash']): State<M> {
+  const server = serverOf(state, node);
+  if (server) followCrash(server);
   return state;
 }
 
@@ -123,7 +129,7 @@ function followLog<M>(state: State<M>, { node, op }: Facts['write']): State<M> {
 type Type = RaftMessage['type'];
 
 /** The first message of this type that it sent to this server; without `to`, to any. */
-export function sentIn<T extends Type>({ sends }: Handler, type: T, to?: NodeId | null) {
+export function sentIn<T extends Type>({ sends }: Pick<Handler, 'sends'>, type: T, to?: NodeId | null) {
   for (const sent of sends)
     if (sent.message.type === type && (to === undefined || sent.to === to))
       return sent.message as Extract<RaftMessage, { type: T }>;
@@ -156,7 +162,7 @@ const margin = (ms: number, { options }: Server): number => options.heartbeatInt
 
 /** Whether clearly less than `ms` have passed between two moments. */
 export const isWithin = (ms: number, since: Moment, now: Moment, server: Server): boolean =>
-  (now.at - since.at) / 1000 < ms - margin(ms, server);
+  (now.at - since.began) / 1000 < ms - margin(ms, server);
 
 /** Whether clearly more than `ms` have passed. After a pause the wait begins again. */
 export const isOverdue = (ms: number, since: Moment, now: Moment, server: Server): boolean =>

@@ -13,6 +13,7 @@ export * from './pre-vote.ts';
 export * from './safety.ts';
 export * from './scripts.ts';
 export * from './servers.ts';
+export * from './stored-log.ts';
 export * from './terms.ts';
 export * from './timeouts.ts';
 export * from './voters.ts';

@@ -7,7 +7,6 @@ import {
   handlerRule,
   isOverdue,
   isWithin,
-  leftOut,
   type Moment,
   type Server,
 } from './handler-rule.ts';
@@ -29,7 +28,8 @@ export const heartbeats = handlerRule({
     const { memory: sent, options } = server;
     if (after.role !== 'leader') return false;
     if (before.role !== 'leader') {
-      const peer = leftOut(handler, server, 'appendEntries');
+      const isTold = (peer: NodeId) => sends.some(({ to, message }) => to === peer && isFromLeader(message));
+      const peer = server.cluster.find((id) => id !== node && !isTold(id));
       if (peer !== undefined) return `${node} becomes leader of term ${after.term}, and does not tell ${peer}.`;
     } else {
       for (const peer of server.cluster) {

@@ -2,7 +2,8 @@
 import type { NodeId } from '#course';
 import { Answers, describeVotes } from './candidates.ts';
 import { beginsTerm, handlerRule, leftOut, maySayNo, sentIn } from './handler-rule.ts';
-import { endOf, isUpToDate } from './servers.ts';
+import { isUpToDate } from './servers.ts';
+import { lastEntryOf } from './stored-log.ts';
 import { describeLogs } from './voters.ts';
 
 /** The answers of all rounds, and of the latest: a pre-candidate that times out may keep them, or forget them. */
@@ -70,7 +71,7 @@ export const preVoteAnswered = handlerRule({
     if (!reply?.granted && maySayNo(handler, server)) return false;
     if (reply === undefined) return asks('It gets no answer.');
     if (reply.asked !== message.term) return asks(`The answer has asked: ${reply.asked}.`);
-    const isFresh = isUpToDate(message, endOf(server.log));
+    const isFresh = isUpToDate(message, lastEntryOf(server.log));
     // A server that could still give its real vote in this term may say either.
     if (isFresh && message.term === before.term && (before.votedFor ?? from) === from) return false;
     if (reply.granted === (isFresh && message.term > before.term)) return reply.granted;

@@ -1,6 +1,6 @@
 /** Who takes part, and what the rules know of a server before a run. Servers are s1, s2, …; the test itself plays p1, p2, …. */
 import type { Json, NodeId, PropertyContext } from '#course';
-import type { ElectionStatus, Entry, HardState, RaftMessage } from '../messages.ts';
+import type { ElectionStatus, HardState, RaftMessage } from '../messages.ts';
 
 /** No rule judges a server that the test plays. */
 export const isJudged = (id: NodeId): boolean => id[0] === 's';
@@ -25,12 +25,6 @@ export function hardStateOf(stored: Json | undefined): HardState {
 
 export const preparedState = ({ storage }: PropertyContext, node: NodeId): HardState =>
   hardStateOf(storage(node)?.keys.find(([key]) => key === 'hardState')?.[1]);
-
-export const termOf = (entry: Json): number => (entry as Entry | null)?.term ?? 0;
-
-/** The terms of its entries. */
-export const preparedLog = ({ storage }: PropertyContext, node: NodeId): number[] =>
-  (storage(node)?.logs.find(([name]) => name === 'log')?.[2] ?? []).map(termOf);
 
 export interface LogEnd {
   readonly lastLogIndex: number;

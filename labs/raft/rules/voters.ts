@@ -1,6 +1,7 @@
 /** How a server answers: which votes it must give, and which it must not (§5.2, §5.4.1). */
 import { grantsVote, type Handler, handlerRule, maySayNo, type Server, sentIn } from './handler-rule.ts';
-import { describeEnd, endOf, isUpToDate, type LogEnd } from './servers.ts';
+import { describeEnd, isUpToDate, type LogEnd } from './servers.ts';
+import { lastEntryOf, lastIndexOf } from './stored-log.ts';
 
 /** Whether nothing but the logs could speak against this request for a vote. */
 function isFree(handler: Handler, server: Server): boolean {
@@ -11,7 +12,7 @@ function isFree(handler: Handler, server: Server): boolean {
 }
 
 export const describeLogs = ({ node, from }: Handler, theirs: LogEnd, { log }: Server): string =>
-  `The log of ${from} ${describeEnd(theirs)}; that of ${node} ${describeEnd(endOf(log))}.`;
+  `The log of ${from} ${describeEnd(theirs)}; that of ${node} ${describeEnd(lastEntryOf(log))}.`;
 
 export const requestsAnswered = handlerRule({
   id: 'requests-answered',
@@ -25,11 +26,12 @@ export const requestsAnswered = handlerRule({
   judge(handler, server) {
     const { node, message, from, before } = handler;
     if (message?.type === 'requestVote') {
-      if (message.lastLogIndex + server.log.length > 0 || !isFree(handler, server)) return false; // logs: part C
+      if (message.lastLogIndex + lastIndexOf(server.log) > 0 || !isFree(handler, server)) return false; // logs: part C
       const because = `${from} asks for a vote in term ${message.term}, in which ${node} has voted for nobody else.`;
       return grantsVote(handler) || `${because} It does not get the vote.`;
     }
     if (message?.type !== 'appendEntries' || message.entries.length > 0) return false;
+    if ('commitIndex' in before) return false; // from lab 06 on, consistency-check judges these answers
     if (before.role === 'leader' && before.term === message.term) return false; // election-safety is broken
     const reply = sentIn(handler, 'appendReply', from);
     if (reply === undefined) return `${node} does not answer the heartbeat of term ${message.term} from ${from}.`;
@@ -50,7 +52,7 @@ export const staleLogRefused = handlerRule({
   readsLog: true,
   judge(handler, server) {
     const { node, message, from, before, after } = handler;
-    if (message?.type !== 'requestVote' || isUpToDate(message, endOf(server.log))) return false;
+    if (message?.type !== 'requestVote' || isUpToDate(message, lastEntryOf(server.log))) return false;
     const spends = after.votedFor === from && before.votedFor !== from;
     if (!spends && !grantsVote(handler)) return isFree(handler, server);
     const does = grantsVote(handler) ? 'votes for' : 'sets votedFor to';
@@ -71,7 +73,7 @@ export const freshLogAccepted = handlerRule({
     const { node, message, before } = handler;
     if (message?.type !== 'requestVote' || message.lastLogIndex === 0) return false;
     if (message.term === before.term && before.votedFor !== null) return false; // asked again: part A
-    if (!isFree(handler, server) || !isUpToDate(message, endOf(server.log))) return false;
+    if (!isFree(handler, server) || !isUpToDate(message, lastEntryOf(server.log))) return false;
     if (grantsVote(handler)) return true;
     return `${describeLogs(handler, message, server)} ${node} has voted for nobody else in term ${message.term}, and does not grant its vote.`;
   },

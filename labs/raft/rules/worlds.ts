@@ -74,11 +74,13 @@ interface Rough extends Partial<Pick<ElectionOptions, 'preVote' | 'checkQuorum'>
   readonly logs?: boolean;
   /** Whether the run goes on after the trouble, until a leader has lasted for ten heartbeats. */
   readonly heals: boolean;
+  /** The sizes of cluster to draw from. Default: 1 to 7. */
+  readonly sizes?: readonly number[] | undefined;
 }
 
 /** A world for storms: each run has its own cluster, times, and mixture of faults. */
-export function rough(draw: Draw, { timeouts, logs = false, heals, ...switches }: Rough): PlannedWorld {
-  const size = draw.pick([1, 2, 3, 3, 3, 4, 4, 4, 5, 5, 5, 6, 7], 'servers');
+export function rough(draw: Draw, { timeouts, logs = false, heals, sizes, ...switches }: Rough): PlannedWorld {
+  const size = draw.pick(sizes ?? [1, 2, 3, 3, 3, 4, 4, 4, 5, 5, 5, 6, 7], 'servers');
   const plain = (place: number) => `${place + 1}`;
   const names = draw.chance('odd ids') < 0.1 ? textsOf(draw, promises.ids, size, plain) : undefined;
   const ids = Array.from({ length: size }, (_, place) => `s${names?.[place] ?? plain(place)}`);

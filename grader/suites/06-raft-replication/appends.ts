@@ -1,0 +1,197 @@
+/** Lab 06, part A: hand-written schedules. */
+import { type NodeId, type Step, steps, type Test } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { SLOW_DEADLINE, slowNetwork } from './long-stories.ts';
+
+const { commits, cutOff, leads, mustApply, partA, playedLeader, put, reconnect, says, servers, settles, tries } = raft;
+const { ask, hold, may, wait } = steps;
+
+const [first, second] = [playedLeader('p1', 1, [1, 1, 1, 1]), playedLeader('p2', 2, [1, 1, 2])];
+const command = put('ann', 1, 'a');
+
+/**
+ * From (b) on. s1 has entry 2 of term 2, the last server has one of term 3. In (c), s1 wins again and copies its old entry to
+ * `copy`, which makes a majority. In (d), s1 is gone, and the last server wins with `voters` and overwrites it.
+ */
+function figure8(name: string, logs: readonly number[][], copy: NodeId, voters: NodeId[]): Test {
+  const rival = `s${logs.length}`;
+  const setups = logs.map((log, i) => ({
+    log,
+    term: 3,
+    maxEntries: 1,
+    ...(i === logs.length - 1 && raft.timeout(400)),
+  }));
+  return partA.scenario({
+    id: `figure-8-${name}`,
+    title: `Figure 8 with ${name} servers: an entry of an earlier term reaches a majority, and is overwritten`,
+    about: raft.ownTermCommit,
+    nodes: servers(setups),
+    script: [
+      ...cutOff(rival, ...voters.filter((id) => id !== copy)),
+      leads('s1'),
+      ask('s1', command),
+      may(steps.sends(copy, 's1', { type: 'appendReply', success: true, matchIndex: 2 }), raft.PATIENCE),
+      hold({ from: 's1' }),
+      wait(raft.MOMENT),
+      steps.crash('s1'),
+      ...reconnect,
+      ...raft.reboots(...voters),
+      leads(rival),
+      ...commits(rival, put('bob', 1, 'b')),
+    ],
+  });
+}
+
+/** s2 acknowledges entries of s1, which p1 then overwrites. When s1 leads again, only s3 hears it. */
+function secondReign(id: string, title: string, before: readonly Step[], after: readonly Step[]): Test {
+  const wins = (term: number) => [
+    may(raft.becomes('s1', 'candidate', term), 450),
+    ...['p1', 'p2'].flatMap((voter) => says(voter, raft.voteReply(term))),
+  ];
+  return partA.scenario({
+    id,
+    title,
+    about: raft.commitByMajority,
+    nodes: servers([{}, {}, {}], 2),
+    script: [
+      hold({ type: 'requestVote' }),
+      hold({ to: 's3', where: raft.isOfTerm(1) }),
+      ...wins(1),
+      ...tries('s1', put('bob', 1, 'b')),
+      ...before,
+      ...tries('s1', put('cy', 1, 'c')),
+      hold({ to: 's2' }),
+      ...playedLeader('p1', 2, [2]).sends(0, 1),
+      ...wins(3),
+      ...after,
+      ...tries('s1', command),
+      ...reconnect,
+      may(raft.applies('s1', command), raft.PATIENCE),
+    ],
+  });
+}
+
+export const appendTests: readonly Test[] = [
+  /** RaftOS#26, akka-raft#66. */
+  partA.scenario({
+    id: 'late-request',
+    title: 'a follower has acknowledged three entries; then an older request and an older heartbeat arrive',
+    about: raft.matchingEntriesKept,
+    nodes: servers([{}], 2),
+    script: [
+      ...first.sends(0, 3),
+      ...first.sends(0, 1),
+      ...first.sends(0, 0),
+      ...second.sends(1, 2),
+      ...second.sends(2, 3),
+    ],
+  }),
+
+  /** openraft@9540c904. */
+  partA.scenario({
+    id: 'overlapping-entries',
+    title:
+      'a follower gets entries of which it has the first; then some of which the first match, and the last does not',
+    about: raft.entriesStored,
+    nodes: servers([{}], 2),
+    script: [
+      ...first.sends(0, 2),
+      ...first.sends(1, 4),
+      ...second.sends(0, 3),
+      ...first.sends(2, 4),
+      ...second.sends(3, 3, 3),
+    ],
+  }),
+
+  /** scylla#9965, CCF. */
+  partA.scenario({
+    id: 'stale-tail',
+    title: 'a follower’s log ends with stale entries, and the leader has committed further than it sends',
+    about: raft.followerCommit,
+    nodes: servers([{}], 2),
+    script: [
+      ...first.sends(0, 4),
+      ...second.sends(1, 1, 3),
+      ...second.sends(1, 2, 3),
+      ...second.sends(3, 3, 3),
+      ...second.sends(2, 3, 3),
+    ],
+  }),
+
+  /** PySyncObj#166. */
+  partA.scenario({
+    id: 'leader-knows-less',
+    title: 'a new leader has a lower commitIndex than its follower; later it sends committed entries again',
+    about: raft.followerCommit,
+    nodes: servers([{}], 2),
+    script: [...first.sends(0, 2, 2), ...second.sends(2, 2, 1), ...second.sends(0, 1, 3), ...second.sends(1, 3, 3)],
+  }),
+
+  partA.scenario({
+    id: 'alone',
+    title: 'a server is alone, and has entries of earlier terms',
+    about: raft.appliedInTheEnd,
+    nodes: servers([{ term: 2, log: [1, 2] }]),
+    script: [...settles('s1'), ask('s1', command), mustApply('s1', command)],
+  }),
+
+  partA.scenario({
+    id: 'two-of-four',
+    title: 'the entries around index 10 reach two of four servers, and later a third',
+    about: raft.appliedInTheEnd,
+    nodes: servers(Array(4).fill({ term: 1, log: Array(7).fill(1) })),
+    script: [
+      ...cutOff('s4'),
+      ...settles('s1'),
+      ...commits('s1', put('bob', 1, 'b')),
+      ...cutOff('s3'),
+      ask('s1', put('cy', 1, 'c')),
+      ...tries('s1', command),
+      ...reconnect,
+      ...cutOff('s4'),
+      mustApply('s1', command, raft.REPAIR),
+    ],
+  }),
+
+  partA.scenario({
+    id: 'slow-reply',
+    title: 'the leader takes another command while the reply to the first is under way',
+    about: raft.commitByMajority,
+    nodes: servers([{}, {}]),
+    script: [
+      ...settles('s1'),
+      hold({ from: 's2' }),
+      ask('s1', command),
+      may(steps.delivered({ where: raft.carries('ann') }), raft.PATIENCE),
+      hold({ from: 's1' }),
+      ...tries('s1', put('bob', 1, 'b')),
+      steps.release({ from: 's2' }),
+      may(raft.applies('s1', command), raft.PATIENCE),
+    ],
+  }),
+
+  partA.scenario({
+    id: 'slow-network',
+    title: 'a round trip takes longer than two heartbeat intervals',
+    about: raft.appliedInTheEnd,
+    ...slowNetwork,
+    script: [
+      leads('s1'),
+      ...raft.times(2, (seq) => [
+        ask('s1', put('ann', seq, 'a')),
+        mustApply('s2', put('ann', seq, 'a'), SLOW_DEADLINE),
+      ]),
+    ],
+  }),
+
+  figure8('five', [[1, 2], [1, 2], [1], [1], [1, 3]], 's3', ['s3', 's4']),
+  figure8('three', [[1, 2], [1], [1, 3]], 's2', ['s2']),
+
+  secondReign('second-reign', 'a server leads again, after the entries of its first term were overwritten', [], []),
+  secondReign(
+    'replies-of-the-first-reign',
+    'a server leads again, and gets acknowledgements for entries that were overwritten since',
+    [hold({ from: 's2' })],
+    [steps.release({ from: 's2' })],
+  ),
+];

@@ -1,0 +1,302 @@
+/** Lab 06, part C: what clients see when leaders die, are replaced, and come back. */
+import { type AnyProperty, type NodeId, type Step, steps, type Test } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { leadsAgain, oldRepliesMeetRead, SLOW_DEADLINE, slowNetwork } from './long-stories.ts';
+
+const { append, asks, cas, cutOff, gets, leads, partC, put, read, reboots, reconnect, servers, settles, tries } = raft;
+const { ask, hold, may, wait } = steps;
+
+/** s1 leads first, and s2 after it. */
+const succession = (size = 3, setup: raft.Setup = {}) =>
+  servers([setup, { ...setup, ...raft.timeout(400) }, ...Array(size - 2).fill(setup)]);
+
+const command = append('ann', 1, 'a');
+const reachesFollower = may(steps.delivered({ to: 's2', where: raft.carries('ann') }), raft.PATIENCE);
+
+/** s1 dies after `until`. Another client reads at its successor, before and after the first one repeats its command. */
+const leaderDies = (id: string, when: string, until: readonly Step[], size = 3): Test =>
+  partC.scenario({
+    id: `dies-${id}`,
+    title: `the leader dies when a command is ${when}`,
+    about: raft.exactlyOnce,
+    nodes: succession(size),
+    script: [
+      ...settles('s1'),
+      ...until,
+      steps.crash('s1'),
+      ...reconnect,
+      ...cutOff('s1'),
+      ...reboots(...['s3', 's4'].slice(0, size - 2)),
+      leads('s2'),
+      ask('s2', read('bob', 2)),
+      ...asks('s2', command),
+      ...asks('s2', read('cy', 1)),
+    ],
+  });
+
+/** s2 replaces s1, which is cut off, and writes a new value. */
+const replaced: readonly Step[] = [...reboots('s3'), leads('s2'), ...asks('s2', put('bob', 1, 'new'))];
+
+const staleRead = (id: string, title: string, script: readonly Step[], about: AnyProperty = raft.linearizable): Test =>
+  partC.scenario({
+    id,
+    title,
+    about,
+    nodes: succession(),
+    script: [leads('s1'), ...asks('s1', put('ann', 1, 'old')), ...script, ...asks('s2', read('dee', 1))],
+  });
+
+/** The last messages of term 1 from `sender` are late. */
+const oldRounds = (id: string, replies: string, sender: NodeId): Test =>
+  partC.scenario({
+    id,
+    title: `a leader restarts and wins again; ${replies} arrive after a read`,
+    about: raft.readConfirmed,
+    nodes: servers([{}, {}]),
+    script: [
+      leads('s1'),
+      ...asks('s1', command),
+      ...raft.times(3, (seq) => asks('s1', read('bob', seq))),
+      hold({ from: sender, where: raft.isOfTerm(1) }),
+      ...tries('s1', read('bob', 4)),
+      ...reboots('s1', 's2'),
+      ...oldRepliesMeetRead,
+    ],
+  });
+
+export const clientTests: readonly Test[] = [
+  partC.scenario({
+    id: 'odd-texts',
+    title: 'a server is alone; clients and keys are called __proto__, constructor or nothing, and a value is empty',
+    about: raft.storeOperations,
+    also: [raft.replyAfterApply, raft.exactlyOnce, raft.readsWithoutWrites, raft.linearizable],
+    nodes: servers([{}]),
+    script: [
+      ...settles('s1'),
+      ...['__proto__', 'constructor', ''].flatMap((text) => [
+        ...gets('s1', append(text, 1, 'a', text), 'ok'),
+        ...gets('s1', cas(text, 2, '', 'b', text), 'failed'),
+        ...gets('s1', put(text, 9, '', text), 'ok'),
+        ...gets('s1', append(text, 10, 'c', text), 'ok'),
+        ...asks('s1', append(text, 10, 'c', text)),
+        ...gets('s1', read(text, 11, text), 'c'),
+      ]),
+    ],
+  }),
+
+  partC.scenario({
+    id: 'same-values',
+    title: 'a server is alone; each operation meets a key that already holds its value, or its old one, or both',
+    about: raft.storeOperations,
+    nodes: servers([{}]),
+    script: [
+      ...settles('s1'),
+      ...['a', ''].flatMap((value, nth) => {
+        const client = `c${nth}`;
+        const commands = [put(client, 1, value), cas(client, 2, 'b', value), cas(client, 3, value, value)];
+        return [...commands, append(client, 4, value), read(client, 5), put(client, 6, value), read(client, 7)].flatMap(
+          (request) => gets('s1', request),
+        );
+      }),
+    ],
+  }),
+
+  partC.scenario({
+    id: 'similar-names',
+    title: 'operation 11 of client "1" and operation 1 of client "11" are under way together, and end one by one',
+    about: raft.clientsAnswered,
+    nodes: servers([{ maxEntries: 1 }, {}]),
+    script: [
+      ...settles('s1'),
+      ask('s1', append('1', 11, 'a')),
+      ask('s1', cas('11', 1, 'b', 'c')),
+      raft.mustReply('s1', append('1', 11, 'a')),
+      raft.mustReply('s1', cas('11', 1, 'b', 'c')),
+      ask('s1', read('1', 12)),
+      ask('s1', read('11', 2, 'y')),
+      raft.mustReply('s1', read('1', 12)),
+      raft.mustReply('s1', read('11', 2)),
+    ],
+  }),
+
+  partC.scenario({
+    id: 'impatient-client',
+    title: 'a client repeats a command before it is committed; a copy, and one that it gave up, arrive after its next',
+    about: raft.exactlyOnce,
+    nodes: servers([{}, {}]),
+    script: [
+      ...settles('s1'),
+      ask('s1', command),
+      ...asks('s1', command),
+      ...asks('s1', append('ann', 3, 'c')),
+      ...tries('s1', command),
+      ...tries('s1', append('ann', 2, 'b')),
+      ...asks('s1', append('ann', 3, 'c')),
+      ...asks('s1', read('ann', 4)),
+    ],
+  }),
+
+  partC.scenario({
+    id: 'lost-replies',
+    title: 'two clients repeat a cas, which would now have the other result',
+    about: raft.clientsAnswered,
+    nodes: servers([{}, {}]),
+    script: [
+      ...settles('s1'),
+      ...raft.times(2, () => [...gets('s1', cas('ann', 1, 'b', 'a')), ...gets('s1', cas('bob', 1, '', 'b'))]),
+      ...gets('s1', read('cy', 1)),
+      ...gets('s1', read('cy', 1)),
+    ],
+  }),
+
+  leaderDies('before-sending', 'not yet sent', [hold({ from: 's1' }), ...tries('s1', command)]),
+  leaderDies(
+    'on-a-minority',
+    'on a minority',
+    [hold({ to: ['s3', 's4'] }), ask('s1', command), reachesFollower, wait(raft.DELAY + 1)],
+    4,
+  ),
+  leaderDies('before-replying', 'committed, and not acknowledged', [
+    hold({ to: 's1' }),
+    ask('s1', command),
+    reachesFollower,
+  ]),
+  leaderDies('after-a-read', 'read by another client, while its own reply is lost', [
+    ...raft.commits('s1', command),
+    ...asks('s1', read('bob', 1)),
+  ]),
+  leaderDies('after-replying', 'acknowledged, and the followers do not know that it is committed', [
+    ask('s1', command),
+    reachesFollower,
+    hold({ from: 's1' }),
+    may(raft.replies('s1', command), raft.PATIENCE),
+  ]),
+
+  /** etcd#7331, Xraft-KV#40. */
+  staleRead('deposed-leader-reads', 'a leader is cut off and replaced, and then asked to read', [
+    ...cutOff('s1'),
+    ...replaced,
+    ...tries('s1', read('cy', 1)),
+  ]),
+
+  staleRead('paused-leader', 'a leader is paused and replaced; it comes back, reads and writes', [
+    steps.pause('s1'),
+    ...cutOff('s1'),
+    ...replaced,
+    ask('s1', read('cy', 1)),
+    ask('s1', put('ann', 2, 'lost')),
+    wait(1),
+    steps.resume('s1'),
+    wait(raft.MOMENT),
+    ...reconnect,
+    wait(raft.PATIENCE),
+  ]),
+
+  staleRead(
+    'old-confirmations',
+    'the confirmations for one read reach a deposed leader after it has got the next',
+    [
+      hold({ to: 's1' }),
+      ...tries('s1', read('ann', 2)),
+      hold({ from: 's1' }),
+      ...replaced,
+      ...tries('s1', read('ann', 3)),
+      steps.release({ to: 's1', type: 'appendReply' }),
+      wait(raft.MOMENT),
+    ],
+    raft.readConfirmed,
+  ),
+
+  partC.scenario({
+    id: 'new-leader-reads',
+    title: 'a new leader is asked to read, and hears from a follower before it has committed an entry of its own',
+    about: raft.linearizable,
+    nodes: succession(3, { maxEntries: 1 }),
+    script: [
+      ...cutOff('s3'),
+      leads('s1'),
+      ...asks('s1', put('bob', 1, 'old')),
+      ask('s1', put('ann', 1, 'new')),
+      reachesFollower,
+      hold({ from: 's1' }),
+      may(raft.replies('s1', command), raft.PATIENCE),
+      steps.crash('s1'),
+      ...reconnect,
+      ...cutOff('s1'),
+      leads('s2'),
+      ...asks('s2', read('cy', 1)),
+    ],
+  }),
+
+  partC.scenario({
+    id: 'reads-of-a-second-reign',
+    title: 'a leader has answered reads, and is replaced; it leads again, and is asked at once to read and to write',
+    about: raft.clientsAnswered,
+    nodes: succession(3, { maxEntries: 1 }),
+    script: [
+      ...leadsAgain(raft.times(3, (seq) => asks('s1', read('ann', seq)))),
+      ask('s1', read('cy', 1)),
+      ask('s1', put('c1', 1, 'lost')),
+      raft.mustReply('s1', put('c1', 1, 'lost'), 'ok', raft.REPAIR),
+      ...asks('s1', read('ann', 4)),
+    ],
+  }),
+
+  oldRounds('rounds-of-an-earlier-term', 'the refusals of its old requests', 's1'),
+  oldRounds('successes-of-an-earlier-term', 'old successes', 's2'),
+
+  partC.scenario({
+    id: 'only-reads',
+    title: 'a new leader with entries of an earlier term gets nothing but reads',
+    about: raft.clientsAnswered,
+    nodes: servers(Array(2).fill({ term: 1, log: [1, 1] })),
+    script: [leads('s1'), ...asks('s1', read('ann', 1)), ...raft.times(3, (seq) => gets('s1', read('bob', seq)))],
+  }),
+
+  partC.scenario({
+    id: 'steady-reads',
+    title: 'each read comes before the one before it can be confirmed',
+    about: raft.clientsAnswered,
+    nodes: servers([{}, {}]),
+    requests: raft.stream(140, 401, 3, (client) => read(client, 1)),
+    script: [wait(400), raft.mustReply('s1', read('c1', 1))],
+  }),
+
+  partC.scenario({
+    id: 'slow-reads',
+    title: 'a read is confirmed only after two more heartbeats have left',
+    about: raft.clientsAnswered,
+    ...slowNetwork,
+    script: [
+      leads('s1'),
+      wait(1000),
+      ask('s1', read('ann', 1)),
+      raft.mustReply('s1', read('ann', 1), '', SLOW_DEADLINE),
+    ],
+  }),
+
+  partC.storm({
+    id: 'client-storm',
+    title: 'three clients read and write through every kind of fault; replies are lost, and clients give up',
+    properties: raft.stormRules.C,
+    seeds: 250,
+    world: (draw) => raft.stormy(draw, { timeouts: [6, 30], crashes: true, clients: 3, operations: 5, replies: true }),
+  }),
+
+  partC.storm({
+    id: 'long-storm',
+    title: 'five clients make 200 operations through every kind of fault',
+    // Without the rule that sees it coming, a stale read is shown as the clients saw it.
+    properties: raft.stormRules.C.filter((rule) => rule !== raft.readConfirmed),
+    seeds: 20,
+    world: (draw) =>
+      raft.stormy(draw, {
+        timeouts: [20, 60],
+        sizes: [3, 3, 3, 3, 5],
+        crashes: true,
+        clients: 5,
+        operations: 40,
+        replies: true,
+      }),
+  }),
+];

@@ -1,0 +1,32 @@
+/** One handler of a follower, cut short after its first effect, then after its second, and so on. */
+import { type Step, steps } from '#course';
+import { playedLeader, times } from '#lab/06-raft-replication';
+
+type Leader = ReturnType<typeof playedLeader>;
+
+/** More effects than such a handler has. */
+const EFFECTS = 14;
+
+/** The term of the entries that prevail in this round. Every other time it is earlier than the deposed leader's, as in Figure 8. */
+const prevailing = (round: number): number => 3 * round - (round % 2 === 0 ? 2 : 0);
+
+/**
+ * Each round has two new leaders, whose logs differ in the four entries up to `last`. `round` says what s1 gets first, and the message
+ * in which it crashes. After its restart it gets this message again, and then the last entries.
+ */
+export const crashesInTurn = (round: (current: Leader, deposed: Leader, last: number) => [Step[], Step[]]): Step[] =>
+  times(2 * EFFECTS, (nth) => {
+    const [term, last] = [3 * nth, 4 * nth];
+    const log = Array.from({ length: last }, (_, i) => prevailing(1 + Math.floor(i / 4)));
+    const current = playedLeader('p1', term, log);
+    const [before, cut] = round(current, playedLeader('p2', term - 1, [...log].fill(term - 1, -4)), last);
+    const crash: Step = { kind: 'crash-inside', node: 's1', keep: Math.ceil(nth / 2) };
+    return [
+      ...before,
+      crash,
+      ...cut,
+      steps.restart('s1'),
+      ...cut,
+      ...[3, 2].flatMap((n) => current.sends(last - n, last, last)),
+    ];
+  });

@@ -1,0 +1,18 @@
+/**
+ * The hidden tests of lab 06. Students may read their rules in `labs/06-raft-replication/rules/`; here are the schedules. A new
+ * rule needs a history that it accepts and one that it rejects, in `rules.txt`.
+ */
+import type { Test } from '#course';
+import { appendTests } from './appends.ts';
+import { catchUpTests } from './catching-up.ts';
+import { clientTests } from './clients.ts';
+import { explorations } from './explorations.ts';
+import { snapshotTests } from './snapshots.ts';
+
+export const hiddenTests: readonly Test[] = [
+  ...appendTests,
+  ...catchUpTests,
+  ...explorations,
+  ...clientTests,
+  ...snapshotTests,
+];

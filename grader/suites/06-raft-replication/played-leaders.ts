@@ -1,0 +1,73 @@
+/**
+ * A world for storms in which s1 follows many leaders that the test plays. A real cluster needs several elections for one conflict;
+ * here most leaders bring one, with entries of earlier terms or of later ones, and s1 crashes while it resolves them.
+ */
+import type { Draw, Fault, NodeId, PlannedWorld, RequestPlan } from '#course';
+import * as raft from '#lab/06-raft-replication';
+
+const LEADERS = 14;
+/** From one message to the next, and the election timeout of s1; ms. */
+const [GAP, TIMEOUT] = [5, 90];
+
+interface Leader {
+  readonly id: NodeId;
+  readonly term: number;
+  /** The terms of its entries. */
+  readonly log: readonly number[];
+  readonly committed: number;
+}
+
+/** Each leader has a part of an earlier one's log, with all that is committed. It adds entries, and may commit one of these. */
+function succession(draw: Draw): Leader[] {
+  const leaders: Leader[] = [];
+  let safe: readonly number[] = [];
+  for (let nth = 1; nth <= LEADERS; nth++) {
+    const logs = leaders.map(({ log }) => log).filter((log) => raft.commonLength(log, safe) === safe.length);
+    const earlier = draw.pick([safe, ...logs], 'follows', nth);
+    const kept = earlier.slice(0, Math.max(safe.length, earlier.length - draw.integer(0, 2, 'lacks', nth)));
+    const term = 10 * nth; // the terms in between are for s1
+    const log = [...kept, ...Array(draw.integer(1, 4, 'adds', nth)).fill(term)];
+    if (draw.chance('commits', nth) < 0.35) safe = log.slice(0, draw.integer(kept.length + 1, log.length, 'to', nth));
+    leaders.push({ id: `p${1 + (nth % 4)}`, term, log, committed: safe.length });
+  }
+  return leaders;
+}
+
+/** With `compactAfter`, the leaders send snapshots too. */
+export function playedLeaders(draw: Draw, compactAfter: number | null): PlannedWorld {
+  const nodes = raft.servers([{ compactAfter, heartbeatInterval: 20, ...raft.timeout(TIMEOUT) }], 4);
+  const voters = nodes.map(({ id }) => id);
+  const [requests, faults]: [RequestPlan[], Fault[]] = [[], []];
+  let at = 0;
+  const say = (node: NodeId, message: raft.RaftMessage) => {
+    at += GAP;
+    requests.push({ at, node, request: { to: 's1', message } });
+  };
+  /** A guess at the log of s1, so that most requests fit it. */
+  let held: readonly number[] = [];
+  for (const { id, term, log, committed } of succession(draw)) {
+    const { append, snapshot } = raft.messagesOf(term, log, voters);
+    say(id, raft.requestVote(term, log.slice(0, log.indexOf(term))));
+    for (let left = draw.integer(2, 15, 'messages', term); left > 0; left--) {
+      const between = (from: number, to: number, key: string) => draw.integer(Math.max(0, from), to, key, term, left);
+      const happens = (chance: number, key: string) => draw.chance(key, term, left) < chance;
+      const agreed = raft.commonLength(held, log);
+      const isSnapshot = compactAfter !== null && committed > 0 && happens(committed > agreed ? 0.5 : 0.1, 'snapshot');
+      const prev = isSnapshot ? 0 : Math.min(log.length, between(agreed - 3, agreed + 2, 'prev'));
+      const last = isSnapshot
+        ? between(Math.min(committed, Math.max(1, agreed - 1)), committed, 'last')
+        : between(prev, Math.min(log.length, prev + 4), 'last');
+      say(id, isSnapshot ? snapshot(last) : append(prev, last, committed));
+      const crashes = happens(isSnapshot ? 0.3 : 0.08, 'crash');
+      const u = draw.chance('u', term, left);
+      if (crashes) faults.push({ kind: 'crash', node: 's1', at, u, waitMs: GAP, restartAfter: 1 });
+      else if (prev <= agreed && last > agreed) held = log.slice(0, last);
+      if (happens(0.1, 'falls silent')) break;
+    }
+    // s1 stands itself: that shows where its log ends, and makes its lazy writes durable.
+    if (draw.chance('silence', term) < 0.3) at += TIMEOUT + GAP;
+    if (draw.chance('reboot', term) < 0.3) faults.push({ kind: 'crash', node: 's1', at: at + 3, restartAfter: 1 });
+  }
+  const filters = [{ to: 's1', chance: 0.15, then: { kind: 'duplicate', copies: 1, spread: [0, TIMEOUT] } }] as const;
+  return { plan: { nodes, requests, faults, network: { delay: 1, filters }, until: at + TIMEOUT } };
+}

@@ -1,0 +1,89 @@
+/** What lab 06 promises beyond its verdicts. */
+import { expect, test } from 'vitest';
+import type * as raft from '#lab/06-raft-replication';
+import { carryOver } from '../../course/carry-over.ts';
+import { loadManifest, loadSuite, type ProgramSource, readProgram } from '../../course/catalogue.ts';
+import { allTests, type Storm } from '../../course/suite.ts';
+import { rightPrograms } from '../../judge/runs/right-programs.ts';
+import { gradeLocally } from '../../judge/workers/grade-locally.ts';
+
+const lab = '06-raft-replication';
+
+/** `edits`: by file, what to replace. */
+function programOf(source: ProgramSource, edits: { readonly [file: string]: readonly [string, string][] } = {}) {
+  const program = readProgram(lab, source);
+  const files = new Map(program.files);
+  for (const [file, replacements] of Object.entries(edits)) {
+    for (const [old, text] of replacements) {
+      expect(files.get(file)).toContain(old);
+      files.set(file, files.get(file)?.replace(old, text) ?? '');
+    }
+  }
+  return { ...program, files };
+}
+
+async function reportOf(request: Omit<Parameters<typeof gradeLocally>[0], 'lab'>) {
+  const outcome = await gradeLocally({ lab, ...request });
+  if (outcome.kind !== 'graded') throw new Error(outcome.kind);
+  return outcome.report;
+}
+
+test.each([
+  ['last-term-checked', 'figure-8-five'],
+  ['last-term-checked', 'figure-8-three'],
+  ['old-term-commit', 'rival-logs'],
+  ['rewrites-matching', 'follower-crashes'],
+  ['reads-locally', 'deposed-leader-reads'],
+  ['reads-locally', 'paused-leader'],
+])('%s fails in %s within 40 events', async (id, test) => {
+  const { tests } = await reportOf({ program: programOf({ kind: 'variant', id }), test });
+  expect(tests[0]?.failure?.events.length).toBeLessThanOrEqual(40);
+});
+
+test('part A earns its points without durable entries, hints, replies and reads', async () => {
+  const program = programOf(
+    { kind: 'solution' },
+    {
+      'log.ts': [['this.entries.append(entry);\n    }', 'this.entries.append(entry, { lazy: true });\n    }']],
+      'replica.ts': [[', ...this.conflictAt(prevLogIndex)', '']],
+      'leader.ts': [['this.answerClients();', '']],
+    },
+  );
+  expect(await reportOf({ program, part: 'A', seeds: 60 })).toMatchObject({ points: 35 });
+});
+
+test('a boot may discard lazily before it cuts off what conflicts with its snapshot', async () => {
+  const cut = 'if (this.storedTerm(index) !== this.termAt(index)) this.entries.truncateFrom(index + 1);';
+  const together = `const conflicts = this.storedTerm(index) !== this.termAt(index);
+    this.entries.discardBefore(index + 1, { lazy: true });
+    if (conflicts) this.entries.truncateFrom(index + 1);`;
+  const program = programOf({ kind: 'solution' }, { 'log.ts': [[cut, together]] });
+  expect((await reportOf({ program, test: 'crashes-while-installing' })).tests).toMatchObject([{ verdict: 'passed' }]);
+});
+
+test('the solution of lab 05, carried over, earns nothing and is told its next step', async () => {
+  const [server] = carryOver(loadManifest(lab), 'solution');
+  expect(server?.isInClass).toBe(true);
+  const skeleton = programOf({ kind: 'handed-in' });
+  const program = { ...skeleton, files: new Map(skeleton.files).set('server.ts', server?.text ?? '') };
+  const report = await reportOf({ program, part: 'A', seeds: 2, states: 100 });
+  expect(report.points).toBe(0);
+  expect(report.tests[0]?.because).toContain('commitIndex');
+});
+
+test('each run of the long storm has five clients and 200 operations, and some are never answered', async () => {
+  const storm = allTests(await loadSuite(lab)).find(({ id }) => id === 'long-storm') as Storm;
+  const [solution] = (await rightPrograms(lab))(storm);
+  const place = storm.properties.findIndex(({ id }) => id === 'linearizable');
+  let unanswered = 0;
+  for (let seed = 1; seed <= (storm.seeds ?? 0); seed++) {
+    const state = solution?.play({ seed, choices: [] }).folds.stateAt(place);
+    const { operations } = state as {
+      operations: readonly (Pick<raft.ClientRequest, 'client'> & { answer?: unknown })[];
+    };
+    expect(new Set(operations.map(({ client }) => client)).size).toBeGreaterThanOrEqual(5);
+    expect(operations.length).toBeGreaterThanOrEqual(200);
+    unanswered += operations.filter(({ answer }) => answer === undefined).length;
+  }
+  expect(unanswered).toBeGreaterThan(100);
+});

@@ -1,0 +1,80 @@
+/** How many round trips a leader needs to find where a follower's log agrees with its own (§5.3), for logs of any shape. */
+import { type Draw, type Facts, measure, type Test } from '#course';
+import * as raft from '#lab/06-raft-replication';
+
+/** The leader's log and the follower's. They share the first terms, and a part of the next; later terms are in one log only. */
+function logsOf(draw: Draw): number[][] {
+  const logs: number[][] = [[], []];
+  const last = draw.integer(1, 8, 'terms');
+  const split = draw.integer(0, last, 'split');
+  for (let term = 1; term <= last; term++) {
+    for (const [side, log] of logs.entries()) {
+      if (term > split && side !== draw.integer(0, 1, 'side', term)) continue;
+      log.push(...Array(draw.integer(1, Math.floor(100 / last), 'entries', term, term < split ? 0 : side)).fill(term));
+    }
+  }
+  return logs;
+}
+
+/** ms */
+const UNTIL = 2000;
+
+interface Tries {
+  readonly k: number;
+  /** Values of prevLogIndex. */
+  readonly refused: Set<number>;
+  hasMatched: boolean;
+}
+
+export const randomLogs: Test = measure({
+  id: 'random-logs',
+  title: 'a new leader meets a follower; their logs have up to 100 entries of up to 8 terms',
+  part: 'B',
+  protocol: raft.protocol,
+  runs: 600,
+  world(draw) {
+    const [leader = [], follower = []] = logsOf(draw);
+    const nodes = raft.servers(
+      [leader, follower].map((log, i) => ({ term: 8, log, maxEntries: 1, ...raft.timeout(1000 + 200 * i) })),
+      1,
+    );
+    const requests = [
+      { at: 1060, node: 'p1', request: { to: 's1', message: raft.voteReply(9) } },
+      { at: 1070, node: 's1', request: raft.put('ann', 1, 'a') },
+    ];
+    // The search is over at the first success; copying the entries would only take time.
+    const where = (message: unknown) => (message as raft.AppendReply).success;
+    const then = { kind: 'hold', until: 2 * UNTIL } as const;
+    const filters = [
+      { type: 'appendReply', where, then },
+      { to: 'p1', then },
+    ];
+    return { plan: { nodes, requests, network: { delay: raft.DELAY, fifo: true, filters }, until: UNTIL } };
+  },
+  fold: {
+    initial: (context): Tries => ({
+      k: raft.conflictingTerms(context, 's1', 's2'),
+      refused: new Set(),
+      hasMatched: false,
+    }),
+    on: {
+      handled(tries: Tries, fact: Facts['handled']) {
+        const handler = fact as unknown as raft.Handler; // the schemas have checked it
+        if (handler.message?.type !== 'appendEntries') return tries;
+        if (raft.sentIn(handler, 'appendReply')?.success) tries.hasMatched = true;
+        else tries.refused.add(handler.message.prevLogIndex);
+        return tries;
+      },
+    },
+  },
+  figures: [
+    { of: ({ k }: Tries) => k, unit: 'conflicting terms (k)' },
+    { of: ({ refused }: Tries) => refused.size, unit: 'refused tries' },
+    {
+      of: ({ k, refused, hasMatched }: Tries) =>
+        hasMatched ? Math.max(0, refused.size - k - raft.DOUBLINGS) : undefined,
+      unit: `tries beyond k + ${raft.DOUBLINGS}`,
+      held: { rule: raft.fewRoundTrips, reference: { mean: 0, tolerance: 0, runs: 600, atMost: true } },
+    },
+  ],
+});

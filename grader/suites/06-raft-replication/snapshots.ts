@@ -1,0 +1,186 @@
+/** Lab 06, part D: compaction, InstallSnapshot, and crashes around both. */
+import { steps, type Test } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { crashesInTurn } from './crashes-in-turn.ts';
+import { longOutage, oldRepliesMeetRead } from './long-stories.ts';
+import { playedLeaders } from './played-leaders.ts';
+
+const { append, asks, cutOff, partD, playedLeader, reboots, says, servers, times } = raft;
+
+const follower = (log: number[] = [], compactAfter = raft.promises.compactAfter.to) =>
+  servers([{ term: 1, log, compactAfter }], 2);
+const leader = playedLeader('p1', 3, [1, 1, 2, 2, 2, 3, 3, 3]);
+
+/** In term 1, messages of this type are late. */
+const oldSnapshot = (id: string, reply: string, type: string): Test =>
+  partD.scenario({
+    id,
+    title: `a leader restarts and wins again; ${reply} arrives after a read`,
+    about: raft.earlierRules,
+    nodes: servers(Array(3).fill({ compactAfter: 1 })),
+    script: [
+      ...cutOff('s2'),
+      raft.leads('s1'),
+      ...times(3, (seq) => asks('s1', append('ann', seq, 'a'))),
+      ...times(8, (seq) => asks('s1', raft.read('bob', seq))),
+      steps.wait(4 * raft.INTERVAL),
+      ...raft.reconnect,
+      steps.hold({ type, where: raft.isOfTerm(1) }),
+      steps.may(steps.sent({ type }), raft.PATIENCE),
+      ...reboots('s1', 's2', 's3'),
+      ...oldRepliesMeetRead,
+    ],
+  });
+
+export const snapshotTests: readonly Test[] = [
+  /** openraft#531. */
+  partD.scenario({
+    id: 'entries-overtake-snapshot',
+    title:
+      'snapshots arrive late: after entries beyond them, after their commit, after a newer one, and after a new term',
+    about: raft.snapshotInstalled,
+    nodes: follower([], 2),
+    script: [
+      ...leader.sends(0, 5),
+      ...leader.sendsSnapshot(3),
+      ...leader.sendsSnapshot(2),
+      ...leader.sends(5, 6, 5),
+      ...leader.sends(6, 6, 6),
+      ...leader.sendsSnapshot(5),
+      ...leader.sends(6, 7, 7),
+      ...says('p2', raft.heartbeat(4)),
+      ...leader.sendsSnapshot(7),
+      ...leader.sendsSnapshot(8),
+    ],
+  }),
+
+  partD.scenario({
+    id: 'commit-overtakes-snapshot',
+    title: 'a follower without a snapshot of its own gets one that ends before its commitIndex',
+    about: raft.snapshotInstalled,
+    nodes: follower(),
+    script: [...leader.sends(0, 6, 5), ...leader.sendsSnapshot(3), ...leader.sends(6, 6, 6)],
+  }),
+
+  partD.scenario({
+    id: 'snapshot-overtakes-entries',
+    title: 'a follower installs a snapshot; then come entries from inside it, and some that reach beyond it',
+    about: raft.snapshotInstalled,
+    nodes: follower([], 2),
+    script: [...leader.sendsSnapshot(4), ...leader.sends(0, 2), ...leader.sends(2, 6, 4), ...leader.sends(4, 8, 8)],
+  }),
+
+  partD.scenario({
+    id: 'snapshot-replaces-log',
+    title:
+      'a snapshot conflicts with a longer log; before and after a restart the server is asked for its vote, and stands itself',
+    about: raft.snapshotDurable,
+    nodes: follower([1, 1, 1, 1, 1, 1]),
+    script: [
+      ...leader.sendsSnapshot(4),
+      ...times(2, (nth) => [
+        ...says('p2', raft.requestVote(10 * nth, [1, 1, 2])),
+        ...says('p2', raft.requestVote(10 * nth + 1, [1, 1, 2, 2])),
+        steps.wait(300),
+        ...reboots('s1'),
+      ]),
+    ],
+  }),
+
+  partD.scenario({
+    id: 'crashes-while-compacting',
+    title: 'a follower crashes after each effect of a compaction in turn',
+    about: raft.snapshotDurable,
+    nodes: follower([], 2),
+    script: crashesInTurn((current, _, last) => [current.sends(last - 4, last), current.sends(last, last, last - 2)]),
+  }),
+
+  partD.scenario({
+    id: 'crashes-while-installing',
+    title: 'a follower with a conflicting log crashes after each effect of an installation in turn',
+    about: raft.snapshotDurable,
+    nodes: follower([], 2),
+    script: crashesInTurn((current, deposed, last) => [deposed.sends(last - 4, last), current.sendsSnapshot(last - 2)]),
+  }),
+
+  partD.scenario({
+    id: 'crashes-at-the-first-entry',
+    title: 'a follower crashes while it installs a snapshot that conflicts with the first entry of its log',
+    about: raft.snapshotDurable,
+    nodes: follower([], 1),
+    script: crashesInTurn((current, deposed, last) => [deposed.sends(last - 4, last), current.sendsSnapshot(last - 3)]),
+  }),
+
+  partD.scenario({
+    id: 'slowest-follower',
+    title:
+      'compaction overtakes a follower, and its first snapshot is lost; later it leads, and a client repeats a command',
+    about: raft.earlierRules,
+    nodes: servers([{}, raft.timeout(600), {}].map((it) => ({ compactAfter: 1, ...it }))),
+    script: [
+      steps.crash('s2'),
+      ...cutOff('s2'),
+      raft.leads('s1'),
+      ...asks('s1', append('__proto__', 1, 'a', '__proto__')),
+      ...times(2, (seq) => asks('s1', append('bob', seq, 'b'))),
+      ...raft.reconnect,
+      steps.hold({ type: 'installSnapshot' }),
+      steps.restart('s2'),
+      steps.may(steps.sent({ type: 'installSnapshot' }), raft.PATIENCE),
+      ...raft.reconnect,
+      raft.catchesUp('s2', 3),
+      steps.wait(raft.INTERVAL),
+      steps.crash('s1'),
+      ...reboots('s3'),
+      raft.leads('s2'),
+      ...asks('s2', append('__proto__', 1, 'a', '__proto__')),
+      ...asks('s2', append('bob', 3, 'b')),
+      ...asks('s2', raft.read('cy', 1, '__proto__')),
+    ],
+  }),
+
+  partD.scenario({
+    id: 'only-snapshots',
+    title: 'for two election timeouts, a follower gets nothing but the same snapshot',
+    about: raft.snapshotInstalled,
+    nodes: follower(),
+    script: times(5, () => [...leader.sendsSnapshot(4), steps.wait(raft.INTERVAL)]),
+  }),
+
+  oldSnapshot('snapshot-of-an-earlier-term', 'the refusal of its old snapshot', 'installSnapshot'),
+  oldSnapshot('snapshot-reply-of-an-earlier-term', 'the success of its old snapshot', 'snapshotReply'),
+
+  partD.scenario({
+    id: 'snapshot-after-a-minute',
+    title: 'a follower is down for almost a minute, and then needs a snapshot',
+    about: raft.earlierRules,
+    nodes: servers(Array(3).fill({ compactAfter: 1 })),
+    script: longOutage,
+  }),
+
+  partD.storm({
+    id: 'install-storm',
+    title: 'a follower gets entries and snapshots from fourteen leaders, and crashes between any two effects',
+    properties: raft.stormRules.followerD,
+    seeds: 200,
+    world: (draw) => playedLeaders(draw, draw.pick([1, 2, 3, 5, raft.promises.compactAfter.to], 'compact')),
+  }),
+
+  partD.storm({
+    id: 'snapshot-storm',
+    title: 'servers compact after a few entries, through every kind of fault',
+    properties: raft.stormRules.D,
+    seeds: 150,
+    world(draw) {
+      const compactAfter = draw.integer(1, 6, 'compact');
+      return raft.stormy(draw, {
+        timeouts: [6, 30],
+        crashes: true,
+        clients: 3,
+        operations: 7,
+        replies: true,
+        compactAfter,
+      });
+    },
+  }),
+];

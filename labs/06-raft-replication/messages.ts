@@ -1,0 +1,22 @@
+/** The types of your server in lab 06; their fields are in `../raft/messages.ts`. All names of lab 05 are here, some with wider types. */
+export type {
+  AppendEntries,
+  AppendReply,
+  ClientRequest as Request,
+  Command,
+  Entry,
+  HardState,
+  InstallSnapshot,
+  Operation,
+  PreVote,
+  PreVoteReply,
+  ReplicationMessage as Message,
+  ReplicationOptions as Options,
+  ReplicationOutput as Output,
+  ReplicationStatus as Status,
+  RequestVote,
+  Role,
+  Snapshot,
+  SnapshotReply,
+  VoteReply,
+} from '../raft/messages.ts';

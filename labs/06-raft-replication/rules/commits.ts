@@ -1,0 +1,250 @@
+/** When a server may take an entry for committed, and what it then applies (§5.3, §5.4.2). */
+import type { NodeId, PropertyContext } from '#course';
+import {
+  type AppendEntries,
+  describeVotes,
+  entryAt,
+  holds,
+  isFromLeader,
+  lastIndexOf,
+  majorityOf,
+  type StoredLog,
+  sentIn,
+  termAt,
+} from '#lab/raft';
+import { describeAt, describeEntry, isNoop, sameEntry } from './entries.ts';
+import { acknowledged, logRule, type RaftFacts, type Replica } from './log-rule.ts';
+
+/** What a server's followers have acknowledged to it in the latest term that it has heard of. */
+class Matches {
+  /** The term that it leads, for a rule that keeps this up to date. */
+  leads: number | null = null;
+  private term = 0;
+  private readonly indices = new Map<NodeId, number>();
+
+  add({ from, message }: RaftFacts['deliver']): void {
+    if (message.term > (this.leads ?? 0)) this.leads = null;
+    const index = acknowledged(message);
+    if (index === 0 || message.term < this.term) return;
+    if (message.term > this.term) this.indices.clear();
+    this.term = message.term;
+    if (index > (this.indices.get(from) ?? 0)) this.indices.set(from, index);
+  }
+
+  followersWith(index: number, term: number): NodeId[] {
+    const found: NodeId[] = [];
+    if (term === this.term) for (const [id, match] of this.indices) if (match >= index) found.push(id);
+    return found;
+  }
+}
+
+const counting = { memory: () => new Matches(), shared: ({ nodes }: PropertyContext) => nodes };
+const deliver = (fact: RaftFacts['deliver'], { memory }: Replica<Matches>) => memory.add(fact);
+
+const leaderCommits = ({ before, after }: RaftFacts['handled']): boolean =>
+  after.role === 'leader' && after.commitIndex > (before?.commitIndex ?? 0);
+
+export const commitByMajority = logRule({
+  id: 'commit-by-majority',
+  rule: 'A leader commits an index only when a majority has acknowledged it in this term.',
+  source: 'Raft §5.3',
+  cause:
+    'Take matchIndex from the reply, not from your own log or nextIndex. Drop replies of other terms, and begin each term with 0. A majority is more than half of all servers.',
+  lecture: 'commitment',
+  goal: 'a leader commits an entry',
+  ...counting,
+  on: {
+    deliver,
+    handled(handler, { log, memory }, cluster) {
+      if (!leaderCommits(handler)) return false;
+      const { node, after } = handler;
+      const { commitIndex, term } = after;
+      if (commitIndex > lastIndexOf(log))
+        return `${node} commits index ${commitIndex}, and its log ${describeAt(log, commitIndex)}.`;
+      const followers = memory.followersWith(commitIndex, term);
+      if (followers.length + 1 >= majorityOf(cluster)) return true;
+      return `${node} commits index ${commitIndex}. By the replies of term ${term}, these servers have it: ${describeVotes(new Set([node, ...followers]), cluster)}.`;
+    },
+  },
+});
+
+export const ownTermCommit = logRule({
+  id: 'own-term-commit',
+  rule: 'A leader commits by counting only an entry of its own term.',
+  source: 'Raft §5.4.2, Figure 8',
+  cause:
+    'A server whose last entry has a later term can still win, and overwrite the old entry on every disk. Commit index N only if the entry at N has your current term.',
+  lecture: 'figure-8',
+  goal: 'a leader whose log begins in an earlier term gets an acknowledgement',
+  ...counting,
+  on: {
+    deliver,
+    handled(handler, { log, memory }, cluster) {
+      const { node, message, after } = handler;
+      const { commitIndex, term, role } = after;
+      const old = (leaderCommits(handler) && termAt(log, commitIndex)) || term;
+      if (old < term && memory.followersWith(commitIndex, term).length + 1 < cluster.length)
+        return `${node}, leader of term ${term}, commits ${commitIndex}@${old} without an entry of its own term after it.`;
+      return role === 'leader' && acknowledged(message) > 0 && (termAt(log, 1) ?? term) < term;
+    },
+  },
+});
+
+/** A sentence if the leader of this term needs itself for a majority at `index`, and a crash would lose its copy. */
+function countsLazyCopy(node: NodeId, index: number, server: Replica<Matches>, cluster: readonly NodeId[]) {
+  const { log, durable, memory } = server;
+  if (durable === null || index <= lastIndexOf(durable)) return false;
+  if (memory.followersWith(index, termAt(log, index) ?? 0).length + 1 !== majorityOf(cluster)) return false;
+  return `${node} commits index ${index}, and counts itself. If it crashed now, it would find that its log ${describeAt(durable, index)}.`;
+}
+
+export const durableBeforeCommit = logRule({
+  id: 'durable-before-commit',
+  rule: 'A leader counts itself only for entries that are durable.',
+  source: 'thesis §10.2.1',
+  cause: 'The leader appends lazily. Then it needs a matchIndex of its own, which moves after each durable write.',
+  lecture: 'durability',
+  goal: 'a leader commits an entry',
+  ...counting,
+  on: {
+    deliver,
+    // A server that is alone applies entries in the handler in which it wins.
+    output: ({ node, value }, server, cluster) =>
+      value.type === 'applied' &&
+      (server.memory.leads !== null || cluster.length === 1) &&
+      countsLazyCopy(node, value.index, server, cluster),
+    handled(handler, server, cluster) {
+      const { node, after } = handler;
+      server.memory.leads = after.role === 'leader' ? after.term : null;
+      return leaderCommits(handler) && (countsLazyCopy(node, after.commitIndex, server, cluster) || true);
+    },
+  },
+});
+
+export const durableBeforeReply = logRule({
+  id: 'durable-before-reply',
+  rule: 'A follower’s entries are durable before it acknowledges them.',
+  source: 'Raft, Figure 2: persistent state',
+  cause: 'Write first, and then send. If you append lazily, the last write before the reply must be a durable one.',
+  lecture: 'durability',
+  goal: 'a follower acknowledges an entry',
+  on: {
+    send({ node, message }, { log, durable }) {
+      const [index, left] = [acknowledged(message), durable ?? log];
+      if (index <= left.snapshotIndex) return false;
+      const term = termAt(left, index);
+      if (term !== undefined && term === (termAt(log, index) ?? term)) return true;
+      return `${node} acknowledges index ${index}. If it crashed now, it would find that its log ${describeAt(left, index)}.`;
+    },
+  },
+});
+
+export const followerCommit = logRule({
+  id: 'follower-commit',
+  rule: 'A follower commits as far as its leader has, and its log is known to agree. A commitIndex never falls.',
+  source: 'Raft, Figure 2: AppendEntries, step 5',
+  cause:
+    'After a success, and only then: commitIndex = max(commitIndex, min(leaderCommit, prevLogIndex + entries.length)). The length of your log says nothing, at a boot either.',
+  lecture: 'commitment',
+  goal: 'a follower commits an entry',
+  /** `agreed`: how far its log is known to be that of the leader of `term`, who has committed up to `told`. */
+  memory: () => ({ term: 0, agreed: 0, told: 0 }),
+  /** `known`: the highest index that each server can ever have known to be committed. `last`: the last entries that it got. */
+  shared: ({ nodes }) => ({
+    isAlone: nodes.length === 1,
+    known: new Map<NodeId, number>(),
+    last: new Map<NodeId, AppendEntries>(),
+  }),
+  on: {
+    deliver({ node, message }, { log, memory }, { known, last }) {
+      if (message.type === 'appendEntries' && message.entries.length > 0) last.set(node, message);
+      if (message.term > memory.term && isFromLeader(message))
+        Object.assign(memory, { term: message.term, agreed: 0, told: 0 });
+      if (message.term === memory.term) {
+        if (message.type === 'installSnapshot') learn(memory, message.lastIncludedIndex, message.lastIncludedIndex);
+        if (message.type === 'appendEntries') {
+          const { prevLogIndex, prevLogTerm, entries, leaderCommit } = message;
+          learn(memory, holds(log, prevLogIndex, prevLogTerm) ? prevLogIndex + entries.length : 0, leaderCommit);
+        }
+        // An entry of the leader's own term came from that leader, and so did all before it.
+        if (termAt(log, lastIndexOf(log)) === memory.term) learn(memory, lastIndexOf(log), 0);
+      }
+      const index = acknowledged(message) || Math.min(memory.agreed, memory.told);
+      if (index > (known.get(node) ?? 0)) known.set(node, index);
+    },
+    handled(handler, { log, memory }, { isAlone, known, last }) {
+      const { node, from, message, before, after } = handler;
+      const { commitIndex } = after;
+      if (before === null) {
+        const { entries = [], prevLogIndex = 0, leaderCommit = 0 } = last.get(node) ?? {};
+        const entry = commitIndex <= leaderCommit ? entries[commitIndex - prevLogIndex - 1] : undefined;
+        if (entry !== undefined && !holds(log, commitIndex, entry.term))
+          return `${node} boots with commitIndex ${commitIndex}. Its leader has committed ${commitIndex}@${entry.term}, but its log ${describeAt(log, commitIndex)}.`;
+        if (isAlone || commitIndex <= (known.get(node) ?? 0)) return false;
+        return `${node} boots with commitIndex ${commitIndex}. It has never learned that its entry at this index is committed.`;
+      }
+      if (commitIndex < before.commitIndex)
+        return `The commitIndex of ${node} falls from ${before.commitIndex} to ${commitIndex}.`;
+      if (after.role === 'leader' || (before.role === 'leader' && before.term === after.term)) return false;
+      if (message?.type === 'appendEntries' && sentIn(handler, 'appendReply', from)?.success) {
+        const { prevLogIndex, entries, leaderCommit } = message;
+        const end = prevLogIndex + entries.length;
+        learn(memory, end, 0); // a wrong success breaks consistency-check
+        if (prevLogIndex >= before.commitIndex && commitIndex < Math.min(leaderCommit, end))
+          return `${node} accepts a request up to index ${end} with leaderCommit ${leaderCommit}. Afterwards its commitIndex is ${commitIndex}.`;
+      }
+      if (commitIndex === before.commitIndex) return false;
+      const { agreed, told } = memory;
+      if (commitIndex > told)
+        return `${node} commits index ${commitIndex}. Its leader has committed only up to ${told}.`;
+      if (commitIndex <= agreed) return true;
+      return `${node} commits index ${commitIndex}. Its log is known to agree with the leader’s only up to index ${agreed}.`;
+    },
+  },
+});
+
+function learn(memory: { agreed: number; told: number }, agreed: number, told: number): void {
+  memory.agreed = Math.max(memory.agreed, agreed);
+  memory.told = Math.max(memory.told, told);
+}
+
+/** The first command after `applied`, up to `last`, that its snapshot does not cover. */
+function skipped(log: StoredLog, applied: number, last: number): string | undefined {
+  for (let index = Math.max(applied, log.snapshotIndex) + 1; index <= last; index++) {
+    const entry = entryAt(log, index);
+    if (!isNoop(entry)) return entry && describeEntry(index, entry);
+  }
+  return undefined;
+}
+
+export const appliedInOrder = logRule({
+  id: 'applied-in-order',
+  rule: 'A server applies its committed entries at once, in order, and once in each boot.',
+  source: 'Raft §5.3',
+  cause:
+    'commitIndex may rise by more than 1: loop from lastApplied + 1 up to it, as leader and as follower. lastApplied is not persistent, because the store is not.',
+  lecture: 'applying',
+  goal: 'a server applies a second entry',
+  memory: () => ({ applied: 0 }),
+  on: {
+    output({ node, value }, { log, memory }) {
+      if (value.type !== 'applied') return false;
+      const { index } = value;
+      const { applied } = memory;
+      memory.applied = index;
+      if (index <= applied) return `${node} applies index ${index} after index ${applied}.`;
+      if (index > log.snapshotIndex && !sameEntry(entryAt(log, index), value))
+        return `${node} applies ${describeEntry(index, value)}. Its log ${describeAt(log, index)}.`;
+      const gap = skipped(log, applied, index - 1);
+      return gap === undefined
+        ? applied > 0
+        : `${node} applies index ${index}, and has not applied ${gap} in this boot.`;
+    },
+    handled({ node, after: { commitIndex } }, { log, memory: { applied } }) {
+      if (applied === commitIndex) return false;
+      if (applied > commitIndex) return `${node} has applied index ${applied}, and its commitIndex is ${commitIndex}.`;
+      const gap = skipped(log, applied, commitIndex);
+      return gap !== undefined && `${node} has commitIndex ${commitIndex}, and has not applied ${gap} in this boot.`;
+    },
+  },
+});

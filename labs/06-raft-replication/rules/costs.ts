@@ -1,0 +1,114 @@
+/** What replication may cost. These rules are for calm worlds with one leader, in which messages keep their order. */
+import type { NodeId, PropertyContext, Rule } from '#course';
+import { type Operation, preparedLog, sentIn } from '#lab/raft';
+import { logRule, optionsOf } from './log-rule.ts';
+
+/** So many doubled steps lead back through the longest log. */
+export const DOUBLINGS = 7;
+
+/** How far two logs agree, by the terms of their entries. */
+export function commonLength(one: readonly number[], other: readonly number[]): number {
+  let length = 0;
+  while (length < one.length && one[length] === other[length]) length++;
+  return length;
+}
+
+/** The handout's k, for the logs with which these two servers begin. */
+export function conflictingTerms(context: PropertyContext, leader: NodeId, follower: NodeId): number {
+  const termsOf = (node: NodeId) => preparedLog(context, node).entries.map(({ term }) => term);
+  const [one, other] = [termsOf(leader), termsOf(follower)];
+  const common = commonLength(one, other);
+  return new Set([...one.slice(common), ...other.slice(common)]).size;
+}
+
+export const fewRoundTrips = logRule({
+  id: 'few-round-trips',
+  rule: `A leader finds where a follower’s log agrees with its own in at most k + ${DOUBLINGS} tries, for k conflicting terms.`,
+  source: 'Raft §5.3',
+  cause:
+    'nextIndex goes back by one entry at a time. Let the refusal say where the log ends, or where its term begins.',
+  lecture: 'backing-up',
+  goal: 'a follower accepts entries',
+  memory: () => new Set<number>(),
+  shared: (context) => context,
+  on: {
+    handled(handler, { memory: refused }, context) {
+      const { node, from, message } = handler;
+      if (message?.type !== 'appendEntries' || from === null) return false;
+      if (sentIn(handler, 'appendReply')?.success) return message.entries.length > 0;
+      const k = conflictingTerms(context, from, node);
+      if (refused.add(message.prevLogIndex).size <= k + DOUBLINGS) return false;
+      return `${node} has refused ${refused.size} values of prevLogIndex: ${[...refused].join(', ')}. For these two logs k is ${k}.`;
+    },
+  },
+});
+
+/** Adds to what a follower has got, and returns the sum. */
+function charge(got: Map<NodeId, number>, follower: NodeId, amount: number): number {
+  const sum = (got.get(follower) ?? 0) + amount;
+  got.set(follower, sum);
+  return sum;
+}
+
+const [PER_COMMAND, PER_INTERVAL] = [2, 4];
+
+export const messagesPerCommand = logRule({
+  id: 'messages-per-command',
+  rule: `A follower gets at most ${PER_COMMAND} requests for each command, and ${PER_INTERVAL} more for each heartbeat interval.`,
+  source: 'the handout',
+  cause: 'A reply causes a request though the follower lacks nothing, or a request to all followers.',
+  lecture: 'costs',
+  goal: 'a leader sends entries after it got a command',
+  memory: () => ({ commands: 0, since: null as number | null, got: new Map<NodeId, number>() }),
+  shared: (context) => context,
+  on: {
+    request(_, { memory }) {
+      memory.commands++;
+    },
+    send({ node, to, message, at }, { memory }, context) {
+      if (message.type !== 'appendEntries') return false;
+      memory.since ??= at;
+      const { commands, since, got } = memory;
+      const interval = 1 + Math.floor((at - since) / 1000 / optionsOf(context, node).heartbeatInterval);
+      const sent = charge(got, to, 1);
+      if (sent <= PER_COMMAND * commands + PER_INTERVAL * interval) return commands > 0 && message.entries.length > 0;
+      return `${node} has sent ${to} ${sent} requests. Commands so far: ${commands}. Heartbeat intervals begun: ${interval}.`;
+    },
+  },
+});
+
+const COPIES_MAX = 3;
+const bytesOf = (op: Operation): number => JSON.stringify(op).length;
+
+export const bytesPerCommand = logRule({
+  id: 'bytes-per-command',
+  rule: `A follower gets at most ${COPIES_MAX} times the bytes of the commands.`,
+  source: 'the handout',
+  cause:
+    'Entries that are under way, or acknowledged, are sent again with each new one. Wait for the reply, or move nextIndex when you send.',
+  lecture: 'costs',
+  goal: 'a leader sends a command on',
+  memory: () => ({ given: 0, got: new Map<NodeId, number>() }),
+  on: {
+    request({ request }, { memory }) {
+      if (request.type === 'command') memory.given += bytesOf(request.op);
+    },
+    send({ node, to, message }, { memory: { given, got } }) {
+      if (message.type !== 'appendEntries') return false;
+      const bytes = message.entries.reduce((sum, { command }) => sum + ('op' in command ? bytesOf(command.op) : 0), 0);
+      const sent = charge(got, to, bytes);
+      return sent <= COPIES_MAX * given
+        ? sent > 0
+        : `${node} got ${given} bytes of commands, and has sent ${to} ${sent}.`;
+    },
+  },
+});
+
+export const commitLatency: Rule = {
+  id: 'commit-latency',
+  rule: 'An idle leader applies a command within half a heartbeat interval and one round trip, however many commands follow it.',
+  source: 'Raft §9.3',
+  cause:
+    'New entries wait for the next heartbeat, or the leader counts only then, or each command puts off the timer for the batch.',
+  lecture: 'costs',
+};

@@ -1,0 +1,40 @@
+/** Entries compared and put into words. They may come from storage, where any field can be missing. */
+import { type Command, type Entry, entryAt, lastIndexOf, type Operation, type StoredLog, termAt } from '#lab/raft';
+
+const oldOf = (op: Operation | undefined) => (op?.type === 'cas' ? op.old : undefined);
+
+export const sameOperation = (a: Operation | undefined, b: Operation | undefined): boolean =>
+  a?.type === b?.type && a?.key === b?.key && a?.value === b?.value && oldOf(a) === oldOf(b);
+
+function sameCommand(a: Command | undefined, b: Command | undefined): boolean {
+  if (a?.type !== 'client' || b?.type !== 'client') return a?.type === b?.type;
+  return a.client === b.client && a.seq === b.seq && sameOperation(a.op, b.op);
+}
+
+export const sameEntry = (a: Entry | undefined, b: Entry): boolean =>
+  a?.term === b.term && sameCommand(a.command, b.command);
+
+export const isNoop = (entry: Entry | undefined): boolean => entry?.command?.type === 'noop';
+
+/** In quotes. Of a long text only the end, which is where appends differ. */
+export function quoted(value: unknown): string {
+  const text = JSON.stringify(value) ?? 'nothing';
+  return text.length <= 40 ? text : `"…${text.slice(-36)}`;
+}
+
+/** `3@2 (put "x" "1")` */
+export function describeEntry(index: number, { term, command }: Entry): string {
+  if (command?.type !== 'client' || typeof command.op?.type !== 'string')
+    return `${index}@${term} (${command?.type === 'noop' ? 'a no-op' : 'no command of a client'})`;
+  return `${index}@${term} (${command.op.type} ${quoted(command.op.key)} ${quoted(command.op.value)})`;
+}
+
+/** Completes "its log …" with what it has at this index. */
+export function describeAt(log: StoredLog, index: number): string {
+  const [entry, last] = [entryAt(log, index), lastIndexOf(log)];
+  if (entry !== undefined) return `has ${describeEntry(index, entry)}`;
+  if (index > last) return last === 0 ? 'is empty' : `ends at index ${last}`;
+  if (index === 0) return 'begins after 0@0, as every log does';
+  if (index > log.snapshotIndex) return `begins at index ${log.first}`;
+  return `has a snapshot up to ${log.snapshotIndex}@${termAt(log, log.snapshotIndex)}`;
+}

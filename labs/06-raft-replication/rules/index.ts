@@ -1,0 +1,15 @@
+/** `#lab/06-raft-replication`: the rules, worlds and script steps of replication. Most rules are built with `log-rule.ts`. */
+export * from '#lab/raft';
+export * from './commits.ts';
+export * from './costs.ts';
+export { promises } from './domain.ts';
+export * from './followers.ts';
+export * from './leaders.ts';
+export * from './parts.ts';
+export * from './progress.ts';
+export * from './replies.ts';
+export * from './safety.ts';
+export * from './scripts.ts';
+export * from './snapshots.ts';
+export * from './state-machine.ts';
+export { INTERVAL, type Setup, servers, stormy } from './worlds.ts';

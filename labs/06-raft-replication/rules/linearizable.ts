@@ -1,0 +1,71 @@
+/** The store as its clients see it (§8). */
+import { type AnyProperty, type Facts, keyValue, linearizable, type Ref } from '#course';
+import { type ClientRequest, isJudged, type ReplicationOutput } from '#lab/raft';
+import type { RaftFacts } from './log-rule.ts';
+import { Operations, type Reply } from './replies.ts';
+import { Witness } from './witness.ts';
+
+function inputOf(request: ClientRequest) {
+  if (request.type === 'read') return { kind: 'get', key: request.key } as const;
+  const { op } = request;
+  if (op.type === 'cas') return { kind: op.type, key: op.key, from: op.old, to: op.value };
+  return { kind: op.type, key: op.key, value: op.value };
+}
+
+/** `judged`: as for `linearizable`. The history gets only the first reply that a client still waits for. */
+export function linearizableStore(judged: 'end' | 'answers' | 'doubling'): AnyProperty {
+  const definition = {
+    id: 'linearizable',
+    rule: 'Each operation seems to happen at one moment between its request and its reply.',
+    source: 'Raft §8; Herlihy & Wing 1990',
+    cause:
+      'A stale value comes from a leader that has been replaced and does not know it, or from a new one that has not yet committed an entry of its own term.',
+    lecture: 'reads',
+    model: keyValue(),
+    invoke(fact: Facts['request']) {
+      const request = fact.request as ClientRequest; // the schemas have checked it, here and below
+      return { client: request.client, id: `${request.seq}`, input: inputOf(request) };
+    },
+    answer(fact: Facts['output']) {
+      const { client, seq, result } = fact.value as Reply;
+      return { client, id: `${seq}`, output: result === 'ok' || (result !== 'failed' && result) }; // no test writes these words
+    },
+  };
+  const [recorder, checker] = [linearizable(definition), linearizable({ ...definition, judged })];
+  type State = ReturnType<typeof checker.initial> & {
+    readonly latest: Operations;
+    readonly answered: Set<Ref>;
+    readonly witness: Witness;
+  };
+  return {
+    ...checker,
+    kind: 'always',
+    goal: 'a read gets its reply',
+    exercised: ({ operations }: State) =>
+      operations.some(({ input, answer }) => input.kind === 'get' && answer !== undefined),
+    initial: (context): State => ({
+      latest: new Operations(),
+      answered: new Set(),
+      witness: new Witness(),
+      ...checker.initial(context),
+    }),
+    on: {
+      request(state: State, fact) {
+        if (!isJudged(fact.node)) return state;
+        state.latest.add(fact as RaftFacts['request']);
+        state.witness.ask(fact.request as ClientRequest);
+        return checker.on.request?.(state, fact);
+      },
+      output(state: State, fact) {
+        const value = fact.value as ReplicationOutput;
+        if (value.type === 'applied' && value.command.type === 'client') state.witness.apply(value.command);
+        const asked = state.latest.answeredBy(value);
+        if (asked === undefined || state.answered.has(asked.ref)) return state;
+        state.answered.add(asked.ref);
+        state.witness.answer(value as Reply);
+        return (state.witness.holds ? recorder : checker).on.output?.(state, fact);
+      },
+    },
+    atEnd: (state: State) => (state.witness.holds || !('atEnd' in checker) ? undefined : checker.atEnd?.(state)),
+  };
+}

@@ -1,0 +1,101 @@
+/** The rules of replication see each fact of a server beside its stored log. Servers that the test plays are not judged. */
+import { type Facts, type NodeId, type PropertyContext, property, type Rule, Violation } from '#course';
+import * as raft from '#lab/raft';
+
+type With<F, T> = Omit<F, keyof T> & Readonly<T>;
+/** What all facts about a server have. */
+export type OfNode = Pick<Facts['output'], 'node' | 'ref'>;
+type Status = raft.ReplicationStatus;
+
+/** The facts with the types that the schemas have checked. `before` is null at a boot. */
+export interface RaftFacts {
+  readonly request: With<Facts['request'], { request: raft.ClientRequest }>;
+  readonly deliver: With<Facts['deliver'], { message: raft.RaftMessage }>;
+  readonly send: With<Facts['send'], { message: raft.RaftMessage }>;
+  readonly output: With<Facts['output'], { value: raft.ReplicationOutput }>;
+  readonly status: With<Facts['status'], { before: Status | null; after: Status }>;
+  readonly handled: With<raft.Handler, { before: Status | null; after: Status }>;
+  /** The log is still as before this write. */
+  readonly write: Facts['write'];
+  /** The same, when it has taken place. */
+  readonly written: Facts['write'];
+}
+
+export interface Replica<M> extends raft.Stored {
+  /** The rule's own, until the server crashes. */
+  memory: M;
+}
+
+/** A sentence or a violation: the fact breaks the rule. True: it reaches the goal. */
+// biome-ignore lint/suspicious/noConfusingVoidType: a step that only takes notes returns nothing
+type Finding = string | Violation | boolean | void;
+
+interface LogRule<M, S> extends Rule {
+  readonly goal: string;
+  readonly memory?: () => M;
+  /** What the rule knows of the whole run. */
+  readonly shared?: (context: PropertyContext) => S;
+  readonly on: { readonly [K in keyof RaftFacts]?: (fact: RaftFacts[K], server: Replica<M>, shared: S) => Finding };
+}
+
+interface State<M, S> {
+  readonly servers: { readonly [node: NodeId]: Replica<M> };
+  readonly shared: S;
+  exercised: boolean;
+}
+
+/** Explorations can judge a rule that does not watch `handled`, and keeps only plain data. */
+export function logRule<M = null, S = null>({ memory, shared, on, ...rule }: LogRule<M, S>) {
+  const forgotten = () => (memory?.() ?? null) as M; // null for a rule without one, as is `shared`
+  const step =
+    <F extends OfNode>(judge: (fact: F, server: Replica<M>, shared: S) => Finding) =>
+    (state: State<M, S>, fact: F) => {
+      const server = state.servers[fact.node];
+      const found = server !== undefined && judge(fact, server, state.shared);
+      if (!found) return state;
+      if (found !== true) return typeof found === 'string' ? new Violation(found, fact.ref, fact.ref) : found;
+      state.exercised = true;
+      return state;
+    };
+  const { write, written, ...others } = on;
+  return property<State<M, S>>({
+    ...rule,
+    kind: 'always',
+    initial(context) {
+      const servers: { [node: NodeId]: Replica<M> } = {};
+      for (const id of context.nodes)
+        if (raft.isJudged(id)) servers[id] = { log: raft.preparedLog(context, id), durable: null, memory: forgotten() };
+      return { servers, shared: (shared?.(context) ?? null) as S, exercised: false };
+    },
+    exercised: ({ exercised }) => exercised,
+    on: {
+      ...Object.fromEntries(Object.entries(others).map(([kind, judge]) => [kind, step<never>(judge)])),
+      write: step<Facts['write']>((fact, server, shared) => {
+        const found = write?.(fact, server, shared);
+        raft.followWrite(server, fact);
+        return found || written?.(fact, server, shared);
+      }),
+      crash: step((_, server) => {
+        raft.followCrash(server);
+        server.memory = forgotten();
+      }),
+    },
+  });
+}
+
+export const optionsOf = ({ options }: PropertyContext, node: NodeId) => options[node] as raft.ReplicationOptions; // as `worlds.ts` makes them
+
+/** The entry that this write appends to the log, if it does. */
+export const appended = ({ op }: Facts['write']) =>
+  op.kind === 'append' && op.log === 'log' ? { index: op.index, entry: raft.entryOf(op.value) } : undefined;
+
+/** The first index that this write removes from the end of the log, if it does. */
+export function truncated({ op }: Facts['write'], log: raft.StoredLog): number | undefined {
+  if (op.kind !== 'truncate' || op.log !== 'log') return undefined;
+  const index = Math.max(op.from, log.first, log.snapshotIndex + 1);
+  return index <= raft.lastIndexOf(log) ? index : undefined;
+}
+
+/** The index up to which this message acknowledges its sender's log; 0 if it does not. */
+export const acknowledged = (message: raft.RaftMessage | null): number =>
+  message?.type === 'snapshotReply' || (message?.type === 'appendReply' && message.success) ? message.matchIndex : 0;

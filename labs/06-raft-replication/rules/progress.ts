@@ -1,0 +1,110 @@
+/** What must happen when a majority is up and the network behaves. */
+import { type Facts, type NodeId, type PropertyContext, property, type Ref, type Rule } from '#course';
+import { type ClientRequest, majorityOf, type ReplicationOutput, type ReplicationStatus } from '#lab/raft';
+
+/** The client that begins when a storm has healed. */
+export const LATECOMER = 'zoe';
+
+/** The index of this output, if it applies a command of the latecomer. */
+export const lateIndexOf = (output: ReplicationOutput): number | null =>
+  output.type === 'applied' && output.command.type === 'client' && output.command.client === LATECOMER
+    ? output.index
+    : null;
+
+interface Cluster {
+  readonly majority: number;
+  /** The commit index of each server that is up. */
+  readonly up: Map<NodeId, number>;
+}
+
+const clusterOf = ({ nodes }: PropertyContext): Cluster => ({ majority: majorityOf(nodes), up: new Map() });
+
+const followServers = {
+  status<S extends Cluster>(state: S, { node, after }: Facts['status']): S {
+    state.up.set(node, (after as ReplicationStatus).commitIndex); // the schemas have checked it, here and below
+    return state;
+  },
+  crash<S extends Cluster>(state: S, { node }: Facts['crash']): S {
+    state.up.delete(node);
+    return state;
+  },
+};
+
+export const appliedInTheEnd = property<Cluster & { index: number | null }>({
+  id: 'applied-in-the-end',
+  rule: 'When a majority is up and the network behaves, all servers that are up apply a new command.',
+  source: 'Raft §5.3',
+  cause:
+    'Follow one entry. Is it sent again when it was lost? Does nextIndex go back after a refusal? Does the leader count itself, and look past entries of earlier terms?',
+  lecture: 'the-leader',
+  kind: 'eventually',
+  initial: (context) => ({ index: null, ...clusterOf(context) }),
+  on: {
+    ...followServers,
+    output(state, { value }) {
+      state.index ??= lateIndexOf(value as ReplicationOutput);
+      return state;
+    },
+  },
+  missing({ majority, up, index }) {
+    if (up.size < majority) return undefined;
+    if (index === null)
+      return `No server has applied the command that ${LATECOMER} has been sending since the network healed.`;
+    const behind = [...up].find(([, commitIndex]) => commitIndex < index);
+    return (
+      behind &&
+      `A command of ${LATECOMER} is committed at index ${index}. In the end ${behind[0]} has commitIndex ${behind[1]}.`
+    );
+  },
+});
+
+interface Asked {
+  readonly request: ClientRequest;
+  readonly ref: Ref;
+  isAnswered: boolean;
+}
+
+export const clientsAnswered = property<Cluster & { readonly latest: Map<string, Asked> }>({
+  id: 'clients-answered',
+  rule: 'When a majority is up and the network behaves, a client that keeps asking gets its reply.',
+  source: 'Raft §8',
+  cause:
+    'A repeated command needs a reply too. A read in an idle cluster needs an entry of the leader’s term, and a round of heartbeats; a leader that is alone gets no replies.',
+  lecture: 'clients',
+  kind: 'eventually',
+  initial: (context) => ({ latest: new Map(), ...clusterOf(context) }),
+  on: {
+    ...followServers,
+    request(state, fact) {
+      const request = fact.request as ClientRequest;
+      // The latecomer's further commands never end.
+      const isNew = request.seq > (state.latest.get(request.client)?.request.seq ?? 0);
+      if (isNew && (request.client !== LATECOMER || request.seq === 1))
+        state.latest.set(request.client, { request, ref: fact.ref, isAnswered: false });
+      return state;
+    },
+    output(state, fact) {
+      const value = fact.value as ReplicationOutput;
+      if (value.type !== 'reply') return state;
+      const asked = state.latest.get(value.client);
+      if (asked?.request.seq === value.seq) asked.isAnswered = true;
+      return state;
+    },
+  },
+  missing({ majority, up, latest }) {
+    const request = up.size < majority ? undefined : unanswered(latest)?.request;
+    return request && `${request.client} never gets a reply to its ${request.type} with seq ${request.seq}.`;
+  },
+  shownBy: ({ latest }) => unanswered(latest)?.ref,
+});
+
+const unanswered = (latest: ReadonlyMap<string, Asked>) => [...latest.values()].find(({ isAnswered }) => !isAnswered);
+
+export const followerRepaired: Rule = {
+  id: 'follower-repaired',
+  rule: 'A follower that is behind, has a conflicting log or has restarted catches up, without further commands.',
+  source: 'Raft §5.3, §5.5',
+  cause:
+    'Heartbeats must find out what a follower lacks, and tell it what is committed. After each reply, send the next entries at once.',
+  lecture: 'backing-up',
+};

@@ -1,0 +1,185 @@
+/** Compaction and InstallSnapshot (§7, Figure 13). */
+import type { Json } from '#course';
+import * as raft from '#lab/raft';
+import { describeAt, isNoop, quoted } from './entries.ts';
+import { logRule, optionsOf } from './log-rule.ts';
+import { StateMachine } from './state-machine.ts';
+
+export const logCompacted = logRule({
+  id: 'log-compacted',
+  rule: 'A log keeps at most twice compactAfter committed entries.',
+  source: 'Raft §7',
+  cause:
+    'Followers compact too, and no leader waits for a slow follower. commitIndex may jump over the exact number. Call discardBefore after each snapshot.',
+  lecture: 'snapshots',
+  goal: 'a server discards entries',
+  shared: (context) => context,
+  on: {
+    handled({ node, before, after: { commitIndex } }, { log: { first, entries } }, context) {
+      if (before === null || commitIndex === before.commitIndex) return false;
+      const { compactAfter } = optionsOf(context, node);
+      const kept = Math.min(entries.length, commitIndex - first + 1);
+      if (compactAfter === null || kept <= 2 * compactAfter) return first > 1;
+      return `${node} keeps ${kept} committed entries, from index ${first} on. compactAfter is ${compactAfter}.`;
+    },
+  },
+});
+
+/** What snapshots must hold, by their last index. */
+class States {
+  readonly known = new Map([[0, new StateMachine()]]);
+  readonly applied = new Map<number, raft.Entry>();
+
+  /** For an index of this log. Undefined if no server has applied that far. */
+  at(last: number, log: raft.StoredLog): StateMachine | undefined {
+    const commands = [];
+    let index = last;
+    for (; !this.known.has(index); index--) {
+      const entry = this.applied.get(index);
+      if (entry?.command.type === 'client') commands.push(entry.command);
+      // `applied` may leave out a no-op, and a lazy write may have discarded it.
+      else if (entry === undefined && !isNoop(raft.entryAt(log, index)) && index >= log.first) return undefined;
+      if (last - index > ENTRIES_MAX) return undefined;
+    }
+    if (index === last) return this.known.get(last);
+    const state = new StateMachine(this.known.get(index)?.data);
+    for (const command of commands.reverse()) state.apply(command);
+    this.known.set(last, state);
+    return state;
+  }
+}
+
+/** More than any run has: a program may claim any index. */
+const ENTRIES_MAX = 100_000;
+
+const isRecords = (list: unknown): boolean => Array.isArray(list) && list.every((it) => it !== null);
+
+const describeSession = (session: { seq: number; result: string } | undefined): string =>
+  session === undefined ? 'no session' : `seq ${quoted(session.seq)} and result ${quoted(session.result)}`;
+
+/** Completes "the snapshot …". No schema has checked a stored one. */
+function flawOf(stored: Json, log: raft.StoredLog, states: States): string | undefined {
+  const { lastIncludedIndex: index, lastIncludedTerm: term, data } = (stored ?? {}) as raft.Snapshot;
+  if (
+    !Number.isSafeInteger(index) ||
+    !Number.isSafeInteger(term) ||
+    !isRecords(data?.store) ||
+    !isRecords(data.sessions)
+  )
+    return 'does not have the layout of the handout';
+  const right = states.at(index, log);
+  if (right === undefined) return `ends at index ${index}, and no server has applied that far`;
+  const rightTerm = states.applied.get(index)?.term ?? term;
+  if (term !== rightTerm) return `ends at ${index}@${term}, but that entry has term ${rightTerm}`;
+  const found = new StateMachine(data);
+  for (const { values, sessions } of [right, found]) {
+    for (const key of values.keys()) {
+      if (found.read(key) !== right.read(key))
+        return `has ${quoted(found.read(key))} for the key ${quoted(key)}. The log up to index ${index} gives ${quoted(right.read(key))}`;
+    }
+    for (const client of sessions.keys()) {
+      const [has, needs] = [found.sessions.get(client), right.sessions.get(client)];
+      if (has?.seq !== needs?.seq || has?.result !== needs?.result)
+        return `has ${describeSession(has)} for ${quoted(client)}. The log up to index ${index} gives ${describeSession(needs)}`;
+    }
+  }
+  return undefined;
+}
+
+export const snapshotComplete = logRule({
+  id: 'snapshot-complete',
+  rule: 'A snapshot holds the store and the sessions as they were after its last entry, and the term of that entry.',
+  source: 'Raft §7; thesis §6.3',
+  cause:
+    'Index, term and data must come from the same moment, also in a message. Sessions are part of the state: save them, and replace them with the store, at a boot and when you install a snapshot.',
+  lecture: 'snapshots',
+  goal: 'a server stores a snapshot',
+  shared: () => new States(),
+  on: {
+    output({ value }, _, { applied }) {
+      if (value.type === 'applied') applied.set(value.index, value);
+    },
+    deliver({ from, message }, _, { known }) {
+      if (message.type === 'installSnapshot' && !raft.isJudged(from))
+        known.set(message.lastIncludedIndex, new StateMachine(message.data));
+    },
+    send({ node, message }, { log }, states) {
+      const flaw = message.type === 'installSnapshot' && flawOf(message, log, states);
+      return flaw && `${node} sends a snapshot that ${flaw}.`;
+    },
+    write({ node, op }, { log }, states) {
+      if (op.kind !== 'set' || op.key !== 'snapshot') return false;
+      const flaw = flawOf(op.value, log, states);
+      return flaw === undefined || `${node} stores a snapshot that ${flaw}.`;
+    },
+  },
+});
+
+export const snapshotDurable = logRule({
+  id: 'snapshot-durable',
+  rule: 'Snapshot and log fit together after every durable write, and a server boots from them.',
+  source: 'Raft §7',
+  cause:
+    'Store the snapshot, then remove conflicting entries, then discard; and repeat the last two steps at a boot. Or make all but the last write lazy, so that they become durable together.',
+  lecture: 'crashes-around-snapshots',
+  goal: 'a server boots with a snapshot',
+  /** `replaces`: the last index of a snapshot that has just come or is found at a boot, if the log does not have that entry. */
+  memory: () => ({ snapshotIndex: 0, replaces: -1 }),
+  on: {
+    deliver({ message }, { log, memory }) {
+      if (message.type === 'installSnapshot' && !raft.holds(log, message.lastIncludedIndex, message.lastIncludedTerm))
+        memory.replaces = message.lastIncludedIndex;
+    },
+    write(_, { log, memory }) {
+      if (raft.isSuperseded(log)) memory.replaces = log.snapshotIndex;
+    },
+    written({ node, lazy }, { log, memory }) {
+      const { first, snapshotIndex } = log;
+      if (snapshotIndex < memory.snapshotIndex)
+        return `${node} replaces its snapshot up to index ${memory.snapshotIndex} with one up to index ${snapshotIndex}.`;
+      memory.snapshotIndex = snapshotIndex;
+      if (lazy) return false;
+      if (first > snapshotIndex + 1)
+        return `${node} has discarded its entries up to index ${first - 1}. If it crashed now, its snapshot would cover ${snapshotIndex === 0 ? 'none of them' : `them only up to index ${snapshotIndex}`}.`;
+      if (snapshotIndex !== memory.replaces || raft.lastIndexOf(log) === snapshotIndex) return false;
+      return `The log of ${node} conflicted with the snapshot at index ${snapshotIndex}. It still ${describeAt(log, snapshotIndex + 1)}, and nothing in storage shows that this entry is stale.`;
+    },
+    handled({ node, before, after }, { log, memory }) {
+      const { first, entries, snapshotIndex } = log;
+      memory.replaces = -1;
+      memory.snapshotIndex = snapshotIndex;
+      if (after.commitIndex < snapshotIndex)
+        return `${node} has a snapshot up to index ${snapshotIndex}, and its commitIndex is ${after.commitIndex}.`;
+      if (raft.isSuperseded(log))
+        return `${node} has a snapshot up to ${snapshotIndex}@${log.snapshotTerm}. Its log does not lead there, and is left as it is: its next entry would get index ${first + entries.length}.`;
+      return before === null && snapshotIndex > 0;
+    },
+  },
+});
+
+export const snapshotInstalled = logRule({
+  id: 'snapshot-installed',
+  rule: 'A follower answers every snapshot, and installs that of its leader unless it has committed as far.',
+  source: 'Raft §7, Figure 13',
+  cause:
+    'Treat its term as that of an appendEntries. Answer also if the snapshot is old news, or the leader will send it for ever. Entries after it are not known to agree.',
+  lecture: 'installing-a-snapshot',
+  goal: 'a follower gets a snapshot',
+  on: {
+    handled(handler, { log }) {
+      const { node, from, message, before, after } = handler;
+      if (message?.type !== 'installSnapshot') return false;
+      const { term, round, lastIncludedIndex: index, lastIncludedTerm } = message;
+      const gets = `${node}, in term ${before?.term}, gets a snapshot up to ${index}@${lastIncludedTerm} from the leader of term ${term}.`;
+      const reply = raft.sentIn(handler, 'snapshotReply', from);
+      if (reply === undefined) return `${gets} It does not answer.`;
+      if (reply.round !== round) return `${node} answers round ${round} with round ${reply.round}.`;
+      const [least, most] = term < after.term ? [0, 0] : [index, Math.max(index, after.commitIndex)];
+      if (reply.matchIndex < least || reply.matchIndex > most)
+        return `${gets} It answers with matchIndex ${reply.matchIndex} instead of ${least}.`;
+      if (term < after.term) return after.commitIndex !== before?.commitIndex && `${gets} It installs it.`;
+      if (!raft.holds(log, index, lastIncludedTerm)) return `${gets} Afterwards its log ${describeAt(log, index)}.`;
+      return after.commitIndex >= index || `${gets} Afterwards its commitIndex is ${after.commitIndex}.`;
+    },
+  },
+});

@@ -1,0 +1,136 @@
+/** The clusters of lab 05, with commands in their logs, and with clients. */
+import {
+  type Draw,
+  type Fault,
+  type Json,
+  type MessageFilter,
+  maybe,
+  type NodeId,
+  type NodePlan,
+  type PlannedWorld,
+} from '#course';
+import * as raft from '#lab/raft';
+import { areDone, type Clients, clients, type Workload } from './clients.ts';
+import { promises } from './domain.ts';
+
+export type Setup = raft.Setup & Partial<raft.ReplicationOptions>;
+
+/** What an earlier leader has left at this index. */
+export const oldEntry = (index: number, term: number): raft.Entry => ({
+  term,
+  command: { type: 'client', client: 'old', seq: index, op: { type: 'append', key: 'k', value: `${term}` } },
+});
+
+function replicating({ options, storage, ...node }: NodePlan, more: Setup = {}): NodePlan {
+  const plan = {
+    options: { maxEntries: promises.maxEntries.to, compactAfter: null, ...(options as Setup), ...more },
+    ...node,
+  };
+  if (storage === undefined) return plan;
+  const commands = (entries: readonly Json[]) => entries.map((it, i) => oldEntry(i + 1, raft.entryOf(it).term));
+  const logs = storage.logs.map(([name, first, entries]) => [name, first, commands(entries)] as const);
+  return { storage: { keys: storage.keys, logs }, ...plan };
+}
+
+/** The heartbeat interval in scripts, ms. */
+export const INTERVAL = 100;
+
+/** s1, s2, …, and `played` more. Unless its setup says otherwise, s1 times out after 200 ms, and the others after 1200 ms. */
+export const servers = (setups: readonly Setup[], played = 0): NodePlan[] =>
+  [
+    ...raft.cluster(
+      ...setups.map((it, i) => ({ heartbeatInterval: INTERVAL, ...raft.timeout(i === 0 ? 200 : 1200), ...it })),
+    ),
+    ...Array.from({ length: played }, (_, i) => raft.server(`p${i + 1}`)),
+  ].map((node) => replicating(node));
+
+interface Stormy extends Workload {
+  /** How many of the longest timeouts the trouble lasts, and how many the servers have afterwards. */
+  readonly timeouts: readonly [trouble: number, calm: number];
+  /** Whether servers crash, and have slow disks. */
+  readonly crashes: boolean;
+  readonly compactAfter?: number;
+  readonly sizes?: readonly number[];
+}
+
+/** A world for storms. It ends when the clients are done, and all servers that are up have applied a command sent after healing. */
+export function stormy(
+  draw: Draw,
+  { timeouts: [trouble, calm], crashes, compactAfter, sizes, ...workload }: Stormy,
+): PlannedWorld {
+  const { plan } = raft.rough(draw, { timeouts: trouble, logs: draw.chance('logs') < 0.4, heals: true, sizes });
+  const { electionTimeoutMin: min, electionTimeoutMax: max } = (plan.nodes[0] as NodePlan)
+    .options as raft.ElectionOptions; // the same for all
+  const ids = plan.nodes.map(({ id }) => id);
+  const healAt = trouble * max;
+  const options = {
+    maxEntries: draw.pick([1, 2, 5, promises.maxEntries.to], 'batch'),
+    compactAfter: compactAfter ?? null,
+  };
+  const nodes = plan.nodes.map((node, place): NodePlan => {
+    const isSlow = crashes && draw.chance('slow disk', place) < 0.3;
+    // It wins most elections, and so meets what is left of its earlier terms.
+    const isEager = place === 0 && draw.chance('eager') < 0.5;
+    const more = isEager
+      ? { ...options, electionTimeoutMax: Math.max(promises.timeoutMax.from, min + min / 10) }
+      : options;
+    return replicating(isSlow ? { writeLatency: [0, min / 40], ...node } : node, more);
+  });
+  return {
+    plan: {
+      ...plan,
+      nodes,
+      network: { delay: plan.network.delay, filters: filters(draw, trouble, max) },
+      faults: [
+        ...(plan.faults ?? []).filter(({ kind }) => crashes || kind !== 'crash'),
+        ...isolations(draw, ids, trouble, max),
+      ],
+      until: healAt + calm * max,
+      endsWhen: { holds: isOver, for: 0 },
+    },
+    environment: clients(draw, { servers: ids, timeout: min, healAt, ...workload }),
+  };
+}
+
+function isOver(statuses: readonly Json[], environment: Json): boolean {
+  const state = environment as unknown as Clients; // as `stormy` makes it
+  const { lateIndex } = state;
+  if (lateIndex === null || !areDone(state) || !raft.isSettled(statuses)) return false;
+  return statuses.every((it) => (it as raft.ReplicationStatus).commitIndex >= lateIndex);
+}
+
+/** In a long run, one minority after the other is cut off. A leader among them is replaced while clients still reach it. */
+function isolations(draw: Draw, ids: readonly NodeId[], timeouts: number, timeout: number): Fault[] {
+  const size = ids.length - raft.majorityOf(ids);
+  const faults: Fault[] = [];
+  for (let at = 8, first = draw.integer(0, 6, 'isolated'); size > 0 && at < timeouts; at += 4, first += size) {
+    const few = ids.filter((_, place) => (place + first) % ids.length < size);
+    const sides = [few, ids.filter((id) => !few.includes(id))] as const;
+    faults.push({ kind: 'partition', at: at * timeout, for: 3.5 * timeout, sides });
+  }
+  return faults;
+}
+
+/** In a blackout few requests of any leader get through: it is replaced, and leaves entries on a minority. */
+function filters(draw: Draw, timeouts: number, timeout: number): MessageFilter[] {
+  const blackouts = Array.from({ length: Math.ceil(timeouts / 5) }, (_, i): MessageFilter => {
+    const from = draw.between(1, timeouts - 1, 'blackout', i) * timeout;
+    return {
+      window: [from, from + timeout],
+      type: ['appendEntries', 'installSnapshot'],
+      chance: 0.9,
+      then: { kind: 'drop' },
+    };
+  });
+  const later = (key: string) => [0, draw.pick([0.1, 0.5, 2], key) * timeout] as const;
+  return [
+    ...maybe(draw, 'blackouts', blackouts),
+    ...maybe<MessageFilter>(draw, 'loss', [{ chance: draw.between(0, 0.15, 'loss'), then: { kind: 'drop' } }]),
+    ...maybe<MessageFilter>(draw, 'copies', [
+      { chance: 0.1, then: { kind: 'duplicate', copies: 1, spread: later('copies') } },
+    ]),
+    ...maybe<MessageFilter>(draw, 'late', [
+      { chance: draw.between(0.05, 0.4, 'late'), then: { kind: 'reorder', by: later('by') } },
+    ]),
+  ];
+}

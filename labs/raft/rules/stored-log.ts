@@ -1,0 +1,82 @@
+/** A server's log and snapshot, as the rules follow them from its writes. Plain data, so explorations can keep it too. */
+import type { Facts, Json, NodeId, PropertyContext } from '#course';
+import type { Entry } from '../messages.ts';
+import type { LogEnd } from './servers.ts';
+
+export interface StoredLog {
+  /** The index of `entries[0]`. */
+  first: number;
+  /** No schema has checked their commands. */
+  readonly entries: Entry[];
+  /** Of the last entry that the snapshot includes; 0 without a snapshot. */
+  snapshotIndex: number;
+  snapshotTerm: number;
+}
+
+export interface Stored {
+  /** What the server reads. */
+  log: StoredLog;
+  /** What a crash would leave, after a lazy write; null: the same. */
+  durable: StoredLog | null;
+}
+
+/** A program may store anything: what is no whole number counts as 0. */
+function countIn(stored: Json, field: string): number {
+  const value = (stored as { readonly [field: string]: Json } | null)?.[field];
+  return typeof value === 'number' && Number.isSafeInteger(value) && value > 0 ? value : 0;
+}
+
+export const entryOf = (stored: Json) => (countIn(stored, 'term') > 0 ? stored : { term: 0, command: null }) as Entry;
+
+export function preparedLog({ storage }: PropertyContext, node: NodeId): StoredLog {
+  const entries = storage(node)?.logs.find(([name]) => name === 'log')?.[2] ?? [];
+  return { first: 1, entries: entries.map(entryOf), snapshotIndex: 0, snapshotTerm: 0 };
+}
+
+export function followWrite(stored: Stored, { op, lazy }: Facts['write']): void {
+  const { log } = stored;
+  const { first, entries, snapshotIndex, snapshotTerm } = log;
+  if (lazy) stored.durable ??= { first, entries: entries.slice(), snapshotIndex, snapshotTerm };
+  else stored.durable = null;
+  if (op.kind === 'set' || op.kind === 'delete') {
+    if (op.key !== 'snapshot') return;
+    const snapshot = op.kind === 'set' ? op.value : null;
+    log.snapshotIndex = countIn(snapshot, 'lastIncludedIndex');
+    log.snapshotTerm = countIn(snapshot, 'lastIncludedTerm');
+  } else if (op.log === 'log') {
+    if (op.kind === 'append') entries.push(entryOf(op.value));
+    else if (op.kind === 'truncate') entries.splice(Math.max(0, op.from - first));
+    else if (op.before > first) {
+      entries.splice(0, op.before - first);
+      log.first = op.before;
+    }
+  }
+}
+
+export function followCrash(stored: Stored): void {
+  stored.log = stored.durable ?? stored.log;
+  stored.durable = null;
+}
+
+/** Entries that do not lead to the snapshot's last one count for nothing, even before they are removed (§7). */
+export const isSuperseded = ({ first, entries, snapshotIndex, snapshotTerm }: StoredLog): boolean =>
+  first <= snapshotIndex && entries[snapshotIndex - first]?.term !== snapshotTerm;
+
+export const lastIndexOf = (log: StoredLog): number =>
+  isSuperseded(log) ? log.snapshotIndex : log.first + log.entries.length - 1;
+
+export const entryAt = (log: StoredLog, index: number): Entry | undefined =>
+  index < log.first || isSuperseded(log) ? undefined : log.entries[index - log.first];
+
+/** 0 at index 0. Undefined beyond the end, and where the entry is discarded. */
+export const termAt = (log: StoredLog, index: number): number | undefined =>
+  index === log.snapshotIndex ? log.snapshotTerm : entryAt(log, index)?.term;
+
+/** Whether the log has this entry. What lies inside its snapshot is committed, and so agrees with every later leader. */
+export const holds = (log: StoredLog, index: number, term: number): boolean =>
+  index < log.snapshotIndex || termAt(log, index) === term;
+
+export function lastEntryOf(log: StoredLog): LogEnd {
+  const lastLogIndex = lastIndexOf(log);
+  return { lastLogIndex, lastLogTerm: termAt(log, lastLogIndex) ?? 0 };
+}

@@ -1,0 +1,132 @@
+import type { NodeId } from '#contract';
+import type { RaftLog, RaftNode } from './log.ts';
+import type { AppendReply, Command, Request, SnapshotReply } from './messages.ts';
+import type { Replica } from './replica.ts';
+
+interface Follower {
+  readonly id: NodeId;
+  nextIndex: number;
+  matchIndex: number;
+  /** The latest round that it has acknowledged. */
+  round: number;
+}
+
+/** A request is answered when `index` is committed, and a majority has acknowledged `round`. */
+interface Waiting {
+  readonly request: Request;
+  readonly index: number;
+  readonly round: number;
+}
+
+/** Figure 2's "volatile state on leaders" and "rules for leaders". It lives for one term, so nothing is left from an earlier one. */
+export class Leader {
+  private readonly node: RaftNode;
+  private readonly replica: Replica;
+  private readonly log: RaftLog;
+  private readonly term: number;
+  private readonly followers: Follower[];
+  /** The index of my first entry. */
+  private readonly termStart: number;
+  private round = 0;
+  private waiting: Waiting[] = [];
+
+  constructor(node: RaftNode, replica: Replica, term: number) {
+    this.node = node;
+    this.replica = replica;
+    this.log = replica.log;
+    this.term = term;
+    this.termStart = this.log.lastIndex + 1;
+    this.followers = node.peers.map((id) => ({ id, nextIndex: this.termStart, matchIndex: 0, round: 0 }));
+    this.append({ type: 'noop' }); // §8: only an entry of my own can show me what is committed
+    this.advance();
+  }
+
+  // ── Replication (§5.3) ────────────────────────────────────────────────────────────────────────────────────────────
+
+  /** A follower that is behind has a request under way, and gets the entry when it has answered. */
+  private append(command: Command): number {
+    const index = this.log.append({ term: this.term, command });
+    for (const follower of this.followers) if (follower.nextIndex === index) this.replicate(follower);
+    return index;
+  }
+
+  /** A heartbeat repeats what is not yet acknowledged, so lost messages need no timer of their own. */
+  heartbeat(): void {
+    for (const follower of this.followers) this.replicate(follower);
+  }
+
+  private replicate(follower: Follower): void {
+    const { node, log, term, round } = this;
+    const prevLogIndex = follower.nextIndex - 1;
+    if (log.snapshot !== undefined && prevLogIndex < log.snapshotIndex)
+      return node.send(follower.id, { type: 'installSnapshot', term, round, ...log.snapshot }); // §7
+    const prevLogTerm = log.termAt(prevLogIndex);
+    const entries = log.slice(follower.nextIndex, node.options.maxEntries);
+    const leaderCommit = this.replica.commitIndex;
+    node.send(follower.id, { type: 'appendEntries', term, prevLogIndex, prevLogTerm, entries, leaderCommit, round });
+  }
+
+  /** Only a reply that moves nextIndex causes a request. Otherwise each copy of a reply would begin an exchange of its own. */
+  handleReply(from: NodeId, reply: AppendReply | SnapshotReply): void {
+    const follower = this.followers[this.node.peers.indexOf(from)] as Follower;
+    const before = follower.nextIndex;
+    if (reply.type === 'appendReply' && !reply.success) this.backUp(follower, reply);
+    // A request of an earlier term is refused with 0, and its round means nothing in this one.
+    if (reply.matchIndex > 0) {
+      follower.round = Math.max(follower.round, reply.round);
+      follower.matchIndex = Math.max(follower.matchIndex, reply.matchIndex);
+      follower.nextIndex = follower.matchIndex + 1;
+      this.advance();
+    }
+    if (follower.nextIndex !== before && follower.nextIndex <= this.log.lastIndex) this.replicate(follower);
+  }
+
+  /** Goes back to where the follower's conflicting term begins, but not over entries of that term which I have too. */
+  private backUp(follower: Follower, { conflictIndex, conflictTerm }: AppendReply): void {
+    let index = conflictIndex ?? follower.nextIndex - 1;
+    while (this.log.termAt(index) === conflictTerm) index++;
+    follower.nextIndex = Math.max(follower.matchIndex + 1, Math.min(follower.nextIndex, index));
+  }
+
+  private advance(): void {
+    const index = this.reachedByMajority('matchIndex', this.log.lastIndex);
+    if (index >= this.termStart) this.replica.commit(index); // §5.4.2: counting commits only entries of my term
+    this.answerClients();
+  }
+
+  private reachedByMajority(field: 'matchIndex' | 'round', own: number): number {
+    const values = [own, ...this.followers.map((follower) => follower[field])];
+    values.sort((a, b) => b - a);
+    return values[Math.floor(values.length / 2)] as number;
+  }
+
+  // ── Clients (§8) ──────────────────────────────────────────────────────────────────────────────────────────────────
+
+  handleRequest(request: Request): void {
+    if (request.type === 'command') {
+      const index = this.append({ type: 'client', client: request.client, seq: request.seq, op: request.op });
+      this.waiting.push({ request, index, round: 0 });
+    } else {
+      // Thesis §6.4: a round that begins after the read shows that nobody had replaced me by then.
+      this.round++;
+      this.waiting.push({ request, index: this.termStart, round: this.round });
+      this.heartbeat();
+    }
+    this.advance(); // a cluster of one gets no replies
+  }
+
+  private answerClients(): void {
+    if (this.waiting.length === 0) return;
+    const confirmed = this.reachedByMajority('round', this.round);
+    const isReady = ({ index, round }: Waiting) => index <= this.replica.commitIndex && round <= confirmed;
+    for (const { request } of this.waiting.filter(isReady)) this.answer(request);
+    this.waiting = this.waiting.filter((it) => !isReady(it));
+  }
+
+  private answer(request: Request): void {
+    const { client, seq } = request;
+    const { store } = this.replica;
+    const result = request.type === 'read' ? store.read(request.key) : store.resultOf(client, seq);
+    if (result !== undefined) this.node.output({ type: 'reply', client, seq, result });
+  }
+}
