@@ -33,5 +33,6 @@ export interface Context {
   readonly checker: () => Promise<Pick<typeof import('../judge/check/check-lab.ts'), 'checkLab'>>;
   readonly replayer: () => Promise<Pick<typeof import('../judge/runs/replay.ts'), 'replayTranscript'>>;
   readonly strength: () => Promise<typeof import('../strength/index.ts')>;
+  readonly etcd: () => Promise<typeof import('../etcd/index.ts')>;
   readonly bench: () => Promise<Pick<typeof import('../bench/index.ts'), 'runBench' | 'benchNames'>>;
 }

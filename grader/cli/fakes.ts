@@ -96,6 +96,7 @@ export function fakeContext(
     replayer: refuse,
     strength: refuse,
     bench: refuse,
+    etcd: refuse,
     ...changes,
     terminal: (changes.terminal as FakeTerminal | undefined) ?? new FakeTerminal(), // tests only ever give a fake one
   };

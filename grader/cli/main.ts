@@ -2,6 +2,7 @@
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import type { ProgramSource } from '../course/read-program.ts';
 import { officialKeyOf } from '../judge/lab/official.ts';
+import type { EtcdArguments } from './commands/etcd.ts';
 import type { StrengthArguments } from './commands/strength.ts';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';
@@ -54,6 +55,7 @@ class CommandLine {
     this.watch();
     this.replay();
     this.hint();
+    this.etcd();
     this.check();
     this.strength();
     this.doctor();
@@ -152,6 +154,20 @@ class CommandLine {
       .action(async (lab: string, part: string | undefined, flags: { level?: number; all?: boolean }) => {
         const { hint } = await import('./commands/hint.ts');
         this.code = await hint({ lab, part, ...flags }, this.context);
+      });
+  }
+
+  private etcd() {
+    this.command('etcd', 'run your server of lab 06 beside etcd (needs Go)')
+      .addOption(
+        new Option('--plays <servers>', 'which servers etcd plays').choices(['one', 'others', 'all']).default('one'),
+      )
+      .option('--solution', 'run the reference solution instead of your server')
+      .option('--part <letter>', 'only this part', partLetter)
+      .option('--seeds <n>', 'seeds per storm', positive, 20)
+      .action(async (flags: EtcdArguments) => {
+        const { etcd } = await import('./commands/etcd.ts');
+        this.code = await etcd(flags, this.context);
       });
   }
 

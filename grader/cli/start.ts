@@ -27,6 +27,7 @@ export async function start(importSource: <Module>(path: string) => Promise<Modu
     checker: () => importSource('../judge/check/check-lab.ts'),
     replayer: () => importSource('../judge/runs/replay.ts'),
     strength: () => importSource('../strength/index.ts'),
+    etcd: () => importSource('../etcd/index.ts'),
     bench: () => importSource('../bench/index.ts'),
   };
   onSignals(interrupted, context);

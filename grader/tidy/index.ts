@@ -20,7 +20,8 @@ export const mayImport: { readonly [room: string]: readonly string[] } = {
   reports: ['contract', 'base', 'trace', 'judge', 'course', 'sandbox'],
   strength: [...groundFloor, 'course', 'sandbox', 'judge', 'reports'],
   watch: [...groundFloor, 'course', 'judge', 'reports', 'sandbox'],
-  cli: [...groundFloor, 'course', 'sandbox', 'judge', 'reports', 'watch', 'strength', 'bench'],
+  cli: [...groundFloor, 'course', 'sandbox', 'judge', 'reports', 'watch', 'strength', 'bench', 'etcd'],
+  etcd: [...groundFloor, 'course', 'sandbox', 'judge', 'labs'],
   // its workload is lab 01's
   bench: [...groundFloor, 'course', 'sandbox', 'judge', 'reports', 'watch', 'labs'],
   tidy: [],

@@ -1,6 +1,6 @@
 /**
- * Grades in this process, without a guest and without isolation: only for programs of the course itself. Used by benchmarks,
- * and by the test that grading with and without a guest gives the same bytes.
+ * Grades in this process, without a guest and without isolation: never for another person's program. Used by benchmarks,
+ * by `lockstep etcd`, and by the test that grading with and without a guest gives the same bytes.
  */
 import { loadManifest, loadSuite, sourceHash, suiteHash } from '../../course/catalogue.ts';
 import { boundsOf } from '../../course/make-world.ts';
@@ -18,7 +18,7 @@ export async function gradeLocally(
     GradeRequest,
     'lab' | 'program' | 'part' | 'test' | 'seed' | 'choices' | 'seeds' | 'states' | 'runs' | 'official'
   >,
-  build: { readonly counted?: boolean } = {},
+  { load = loadPlain, ...build }: { readonly counted?: boolean; readonly load?: typeof loadPlain } = {},
 ): Promise<GradeOutcome> {
   const manifest = loadManifest(request.lab);
   const suite = await loadSuite(request.lab);
@@ -33,9 +33,9 @@ export async function gradeLocally(
   const engineNotes: { test: string; text: string }[] = [];
   const answerer = new LocalAnswerer(
     program,
-    loadPlain(program.code, program.stateless),
+    load(program.code, program.stateless),
     boundsOf(manifest),
-    program.stateless ? loadPlain(program.code) : undefined,
+    program.stateless ? load(program.code) : undefined,
   );
   const job: LabJob = {
     manifest,
