@@ -34,9 +34,10 @@ const LONG: { readonly [test: string]: number } = {
   // Lab 06. Two terms of one leader:
   'shorter-log-leads-again': 65,
   'reads-of-a-second-reign': 163,
-  'refusals-of-an-earlier-term': 96,
+  'refusals-of-an-earlier-term': 267,
   'snapshot-of-an-earlier-term': 81,
   'snapshot-reply-of-an-earlier-term': 79,
+  'emptied-key': 53,
   'crashes-while-installing boot-discards-first': 57,
   // Heartbeats or clients go on until a deadline:
   'two-of-four never-repeats': 128,

@@ -1,5 +1,5 @@
 /** Lab 06, part A: hand-written schedules. */
-import { type NodeId, type Step, steps, type Test } from '#course';
+import { type Json, type NodeId, type Step, steps, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { SLOW_DEADLINE, slowNetwork } from './long-stories.ts';
 
@@ -8,6 +8,7 @@ const { ask, hold, may, wait } = steps;
 
 const [first, second] = [playedLeader('p1', 1, [1, 1, 1, 1]), playedLeader('p2', 2, [1, 1, 2])];
 const command = put('ann', 1, 'a');
+const requestOf = (message: Json) => message as Partial<raft.AppendEntries>; // any other message lacks its fields
 
 /**
  * From (b) on. s1 has entry 2 of term 2, the last server has one of term 3. In (c), s1 wins again and copies its old entry to
@@ -42,13 +43,17 @@ function figure8(name: string, logs: readonly number[][], copy: NodeId, voters: 
   });
 }
 
-/** s2 acknowledges entries of s1, which p1 then overwrites. When s1 leads again, only s3 hears it. */
-function secondReign(id: string, title: string, before: readonly Step[], after: readonly Step[]): Test {
+/** s2 acknowledges entries of s1, which p1 then overwrites. When s1 leads again, only s3 hears it. `isLate`: s2's last reply comes then. */
+export function secondReign(
+  id: string,
+  title: string,
+  { part = partA, isLate = false, between = [] as readonly Step[] } = {},
+): Test {
   const wins = (term: number) => [
     may(raft.becomes('s1', 'candidate', term), 450),
     ...['p1', 'p2'].flatMap((voter) => says(voter, raft.voteReply(term))),
   ];
-  return partA.scenario({
+  return part.scenario({
     id,
     title,
     about: raft.commitByMajority,
@@ -58,12 +63,13 @@ function secondReign(id: string, title: string, before: readonly Step[], after: 
       hold({ to: 's3', where: raft.isOfTerm(1) }),
       ...wins(1),
       ...tries('s1', put('bob', 1, 'b')),
-      ...before,
+      ...(isLate ? [hold({ from: 's2' })] : []),
       ...tries('s1', put('cy', 1, 'c')),
       hold({ to: 's2' }),
       ...playedLeader('p1', 2, [2]).sends(0, 1),
+      ...between,
       ...wins(3),
-      ...after,
+      steps.release({ from: 's2' }),
       ...tries('s1', command),
       ...reconnect,
       may(raft.applies('s1', command), raft.PATIENCE),
@@ -115,6 +121,20 @@ export const appendTests: readonly Test[] = [
       ...second.sends(1, 2, 3),
       ...second.sends(3, 3, 3),
       ...second.sends(2, 3, 3),
+    ],
+  }),
+
+  partA.scenario({
+    id: 'stale-tail-of-a-candidate',
+    title: 'a follower with stale entries stands for election, and hears from the winner of that very term',
+    about: raft.consistencyCheck,
+    nodes: servers([{}], 2),
+    script: [
+      ...first.sends(0, 4),
+      raft.stands(2),
+      ...second.sends(3, 3),
+      ...second.sends(1, 1, 3),
+      ...second.sends(1, 3, 3),
     ],
   }),
 
@@ -187,11 +207,31 @@ export const appendTests: readonly Test[] = [
   figure8('five', [[1, 2], [1, 2], [1], [1], [1, 3]], 's3', ['s3', 's4']),
   figure8('three', [[1, 2], [1], [1, 3]], 's2', ['s2']),
 
-  secondReign('second-reign', 'a server leads again, after the entries of its first term were overwritten', [], []),
+  partA.scenario({
+    id: 'figure-8-slowly',
+    title:
+      'old entries stay on a majority for three timeouts; then a later leader puts one of its own term in their place',
+    about: raft.followerCommit,
+    nodes: servers(
+      [[1, 2, 2], [1]].map((log) => ({ term: 3, log, maxEntries: 1 })),
+      1,
+    ),
+    script: [
+      hold({ type: 'appendEntries' }),
+      leads('s1'),
+      // Of the first requests, s2 gets those that it must refuse; afterwards all but those with an entry of the new term.
+      steps.release({ where: (message) => (requestOf(message).prevLogIndex ?? 0) > 1 }),
+      ...reconnect,
+      hold({ from: 's1', where: (message) => requestOf(message).entries?.some(({ term }) => term > 3) ?? false }),
+      wait(600),
+      ...playedLeader('p1', 20, [1, 3, 20]).sends(1, 3, 1),
+    ],
+  }),
+
+  secondReign('second-reign', 'a server leads again, after the entries of its first term were overwritten'),
   secondReign(
     'replies-of-the-first-reign',
     'a server leads again, and gets acknowledgements for entries that were overwritten since',
-    [hold({ from: 's2' })],
-    [steps.release({ from: 's2' })],
+    { isLate: true },
   ),
 ];

@@ -1,6 +1,7 @@
 /** Lab 06, part B: crashes, followers that are behind, and costs. */
 import { type Step, steps, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
+import { secondReign } from './appends.ts';
 import { crashesInTurn } from './crashes-in-turn.ts';
 import { leadsAgain, longOutage } from './long-stories.ts';
 import { playedLeaders } from './played-leaders.ts';
@@ -130,6 +131,16 @@ export const catchUpTests: readonly Test[] = [
     script: [...leadsAgain([]), ...commits('s1', command)],
   }),
 
+  secondReign(
+    'replies-of-the-first-boot',
+    'a server restarts, leads again, and gets acknowledgements for overwritten entries',
+    {
+      part: partB,
+      isLate: true,
+      between: raft.reboots('s1'),
+    },
+  ),
+
   partB.scenario({
     id: 'replies-to-lost-entries',
     title: 'a leader crashes when it has sent its first entries; it wins again, and only then gets the replies',
@@ -155,22 +166,21 @@ export const catchUpTests: readonly Test[] = [
 
   partB.scenario({
     id: 'refusals-of-an-earlier-term',
-    title: 'a leader restarts and wins again; its old requests are refused, and it must go on with that follower',
-    about: raft.appliedInTheEnd,
+    title:
+      'a leader restarts after a long term, and wins again; a follower that is behind refuses its old requests first',
+    about: raft.followerRepaired,
     nodes: servers([{}, {}]),
     script: [
       ...settles('s1'),
-      ...times(2, (seq) => commits('s1', put('bob', seq, 'b'))),
-      wait(1500),
-      steps.hold({ from: 's1', where: raft.isOfTerm(1) }),
-      ...raft.tries('s1', put('bob', 3, 'b')),
+      wait(3 * REPAIR),
+      steps.hold({ type: 'appendEntries' }),
+      ...times(4, (nth) => [ask('s1', put(`c${nth}`, 1, 'b'))]),
       wait(raft.INTERVAL),
       ...raft.reboots('s1', 's2'),
-      ...settles('s1'),
+      leads('s1'),
       steps.releaseAll,
-      wait(raft.MOMENT),
       ask('s1', command),
-      mustApply('s2', command),
+      mustApply('s2', command, REPAIR),
     ],
   }),
 

@@ -46,22 +46,23 @@ const staleRead = (id: string, title: string, script: readonly Step[], about: An
     script: [leads('s1'), ...asks('s1', put('ann', 1, 'old')), ...script, ...asks('s2', read('dee', 1))],
   });
 
-/** The last messages of term 1 from `sender` are late. */
+/** s1 serves reads, and restarts. The last messages of term 1 from `sender` are held back. */
+const firstTerm = (sender: NodeId): Step[] => [
+  leads('s1'),
+  ...asks('s1', command),
+  ...raft.times(3, (seq) => asks('s1', read('bob', seq))),
+  hold({ from: sender, where: raft.isOfTerm(1) }),
+  ...tries('s1', read('bob', 4)),
+  ...reboots('s1', 's2'),
+];
+
 const oldRounds = (id: string, replies: string, sender: NodeId): Test =>
   partC.scenario({
     id,
     title: `a leader restarts and wins again; ${replies} arrive after a read`,
     about: raft.readConfirmed,
     nodes: servers([{}, {}]),
-    script: [
-      leads('s1'),
-      ...asks('s1', command),
-      ...raft.times(3, (seq) => asks('s1', read('bob', seq))),
-      hold({ from: sender, where: raft.isOfTerm(1) }),
-      ...tries('s1', read('bob', 4)),
-      ...reboots('s1', 's2'),
-      ...oldRepliesMeetRead,
-    ],
+    script: [...firstTerm(sender), ...oldRepliesMeetRead],
   });
 
 export const clientTests: readonly Test[] = [
@@ -242,8 +243,41 @@ export const clientTests: readonly Test[] = [
     ],
   }),
 
+  partC.scenario({
+    id: 'read-left-over',
+    title: 'a leader is deposed after a long term, while a read waits; it leads again, and gets another read',
+    about: raft.clientsAnswered,
+    nodes: servers([{}, {}], 1),
+    script: [
+      ...settles('s1'),
+      ...raft.times(6, (seq) => [...asks('s1', read('ann', seq)), wait(2 * raft.INTERVAL)]),
+      hold({ from: 's1' }),
+      ...tries('s1', read('bob', 1)),
+      ...raft.says('p1', raft.heartbeat(2)),
+      ...reconnect,
+      ...cutOff('p1'),
+      ...reboots('s2'),
+      ...settles('s1'),
+      ...gets('s1', read('cy', 1)),
+    ],
+  }),
+
   oldRounds('rounds-of-an-earlier-term', 'the refusals of its old requests', 's1'),
   oldRounds('successes-of-an-earlier-term', 'old successes', 's2'),
+
+  partC.scenario({
+    id: 'command-after-old-rounds',
+    title: 'a leader restarts and wins again; the refusals of its old requests arrive, and then a command',
+    about: raft.clientsAnswered,
+    nodes: servers([{}, {}]),
+    script: [
+      ...firstTerm('s1'),
+      ...settles('s1'),
+      steps.releaseAll,
+      wait(raft.MOMENT),
+      ...gets('s1', put('cy', 1, 'c')),
+    ],
+  }),
 
   partC.scenario({
     id: 'only-reads',

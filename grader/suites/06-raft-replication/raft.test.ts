@@ -61,6 +61,13 @@ test('a boot may discard lazily before it cuts off what conflicts with its snaps
   expect((await reportOf({ program, test: 'crashes-while-installing' })).tests).toMatchObject([{ verdict: 'passed' }]);
 });
 
+test('a vote may be repeated after the log has grown', async () => {
+  const check = 'isFree && this.isUpToDate(request)';
+  const once = 'isFree && (this.votedFor === candidate || this.isUpToDate(request))';
+  const program = programOf({ kind: 'solution' }, { 'server.ts': [[check, once]] });
+  expect((await reportOf({ program, test: 'follower-storm', seeds: 40 })).tests).toMatchObject([{ verdict: 'passed' }]);
+});
+
 test('the solution of lab 05, carried over, earns nothing and is told its next step', async () => {
   const [server] = carryOver(loadManifest(lab), 'solution');
   expect(server?.isInClass).toBe(true);

@@ -147,6 +147,25 @@ export const snapshotTests: readonly Test[] = [
     script: times(5, () => [...leader.sendsSnapshot(4), steps.wait(raft.INTERVAL)]),
   }),
 
+  partD.scenario({
+    id: 'emptied-key',
+    title:
+      'a follower is cut off while a key is emptied; it installs a snapshot without a restart, and later takes its own',
+    about: raft.snapshotComplete,
+    nodes: servers(Array(3).fill({ compactAfter: 1 })),
+    script: [
+      raft.leads('s1'),
+      ...asks('s1', raft.put('ann', 1, 'a')),
+      steps.wait(2 * raft.INTERVAL),
+      ...cutOff('s2'),
+      ...times(3, (seq) => asks('s1', raft.put('bob', seq, ''))),
+      ...raft.reconnect,
+      steps.wait(2 * raft.INTERVAL),
+      ...times(3, (seq) => asks('s1', raft.put('cy', seq, 'c', 'y'))),
+      steps.wait(2 * raft.INTERVAL),
+    ],
+  }),
+
   oldSnapshot('snapshot-of-an-earlier-term', 'the refusal of its old snapshot', 'installSnapshot'),
   oldSnapshot('snapshot-reply-of-an-earlier-term', 'the success of its old snapshot', 'snapshotReply'),
 

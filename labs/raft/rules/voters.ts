@@ -53,6 +53,8 @@ export const staleLogRefused = handlerRule({
   judge(handler, server) {
     const { node, message, from, before, after } = handler;
     if (message?.type !== 'requestVote' || isUpToDate(message, lastEntryOf(server.log))) return false;
+    // A vote may be repeated, though the log has grown since, as in hashicorp/raft.
+    if (message.term === before.term && before.votedFor === from) return false;
     const spends = after.votedFor === from && before.votedFor !== from;
     if (!spends && !grantsVote(handler)) return isFree(handler, server);
     const does = grantsVote(handler) ? 'votes for' : 'sets votedFor to';
