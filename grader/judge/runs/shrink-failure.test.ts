@@ -41,12 +41,14 @@ const LONG: { readonly [test: string]: number } = {
   'crashes-while-installing boot-discards-first': 57,
   // Heartbeats or clients go on until a deadline:
   'two-of-four never-repeats': 128,
+  'acknowledged-and-replaced': 127,
+  'late-repeat': 157,
   'steady-reads': 421,
   'busy-outage': 2253,
   'busy-and-unheard': 2059,
   'long-outage': 2087,
   'snapshot-after-a-minute': 2314,
-  'slow-network': 2702,
+  'slow-network': 2705,
   'slow-reads': 2854,
 };
 

@@ -43,16 +43,18 @@ function figure8(name: string, logs: readonly number[][], copy: NodeId, voters: 
   });
 }
 
+/** With the votes of p1 and p2. */
+export const wins = (term: number): Step[] => [
+  may(raft.becomes('s1', 'candidate', term), 450),
+  ...['p1', 'p2'].flatMap((voter) => says(voter, raft.voteReply(term))),
+];
+
 /** s2 acknowledges entries of s1, which p1 then overwrites. When s1 leads again, only s3 hears it. `isLate`: s2's last reply comes then. */
 export function secondReign(
   id: string,
   title: string,
   { part = partA, isLate = false, between = [] as readonly Step[] } = {},
 ): Test {
-  const wins = (term: number) => [
-    may(raft.becomes('s1', 'candidate', term), 450),
-    ...['p1', 'p2'].flatMap((voter) => says(voter, raft.voteReply(term))),
-  ];
   return part.scenario({
     id,
     title,
@@ -192,13 +194,16 @@ export const appendTests: readonly Test[] = [
 
   partA.scenario({
     id: 'slow-network',
-    title: 'a round trip takes longer than two heartbeat intervals',
+    title: 'a round trip takes longer than two heartbeat intervals, and the first requests for each command are lost',
     about: raft.appliedInTheEnd,
     ...slowNetwork,
     script: [
       leads('s1'),
       ...raft.times(2, (seq) => [
+        hold({ from: 's1' }),
         ask('s1', put('ann', seq, 'a')),
+        wait(20),
+        ...reconnect,
         mustApply('s2', put('ann', seq, 'a'), SLOW_DEADLINE),
       ]),
     ],

@@ -1,7 +1,7 @@
 /** Lab 06, part B: crashes, followers that are behind, and costs. */
 import { type Step, steps, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { secondReign } from './appends.ts';
+import { secondReign, wins } from './appends.ts';
 import { crashesInTurn } from './crashes-in-turn.ts';
 import { leadsAgain, longOutage } from './long-stories.ts';
 import { playedLeaders } from './played-leaders.ts';
@@ -140,6 +140,24 @@ export const catchUpTests: readonly Test[] = [
       between: raft.reboots('s1'),
     },
   ),
+
+  partB.scenario({
+    id: 'acknowledged-and-replaced',
+    title: 'a server leads again; its follower has acknowledged entries, which a leader in between has replaced',
+    about: raft.followerRepaired,
+    nodes: servers([{}, {}, {}], 2),
+    script: [
+      steps.hold({ type: 'requestVote' }),
+      steps.hold({ to: 's3', where: raft.isOfTerm(1) }),
+      ...wins(1),
+      ...raft.tries('s1', put('bob', 1, 'b')),
+      ask('p1', { to: 's2', message: raft.messagesOf(2, [2]).append(0, 1) }),
+      ...raft.says('p1', raft.heartbeat(2)),
+      ...wins(3),
+      ask('s1', command),
+      mustApply('s2', command, REPAIR),
+    ],
+  }),
 
   partB.scenario({
     id: 'replies-to-lost-entries',

@@ -138,6 +138,21 @@ export const clientTests: readonly Test[] = [
   }),
 
   partC.scenario({
+    id: 'late-repeat',
+    title: 'a server is alone; a client repeats its command after a minute and a half',
+    about: raft.exactlyOnce,
+    nodes: servers([{ heartbeatInterval: 600, ...raft.timeout(1200) }]),
+    script: [
+      wait(2000),
+      ...asks('s1', command),
+      wait(90_000),
+      ...asks('s1', put('bob', 1, 'b', 'y')),
+      ...asks('s1', command),
+      ...asks('s1', read('cy', 1)),
+    ],
+  }),
+
+  partC.scenario({
     id: 'lost-replies',
     title: 'two clients repeat a cas, which would now have the other result',
     about: raft.clientsAnswered,
