@@ -3,7 +3,7 @@ import { type AnyProperty, type NodeId, type Step, steps, type Test } from '#cou
 import * as raft from '#lab/06-raft-replication';
 import { leadsAgain, oldRepliesMeetRead, SLOW_DEADLINE, slowNetwork } from './long-stories.ts';
 
-const { append, asks, cas, cutOff, gets, leads, partC, put, read, reboots, reconnect, servers, settles, tries } = raft;
+const { append, asks, cutOff, gets, leads, partC, put, read, reboots, reconnect, servers, settles, tries } = raft;
 const { ask, hold, may, wait } = steps;
 
 /** s1 leads first, and s2 after it. */
@@ -66,105 +66,6 @@ const oldRounds = (id: string, replies: string, sender: NodeId): Test =>
   });
 
 export const clientTests: readonly Test[] = [
-  partC.scenario({
-    id: 'odd-texts',
-    title: 'a server is alone; clients and keys are called __proto__, constructor or nothing, and a value is empty',
-    about: raft.storeOperations,
-    also: [raft.replyAfterApply, raft.exactlyOnce, raft.readsWithoutWrites, raft.linearizable],
-    nodes: servers([{}]),
-    script: [
-      ...settles('s1'),
-      ...['__proto__', 'constructor', ''].flatMap((text) => [
-        ...gets('s1', append(text, 1, 'a', text), 'ok'),
-        ...gets('s1', cas(text, 2, '', 'b', text), 'failed'),
-        ...gets('s1', put(text, 9, '', text), 'ok'),
-        ...gets('s1', append(text, 10, 'c', text), 'ok'),
-        ...asks('s1', append(text, 10, 'c', text)),
-        ...gets('s1', read(text, 11, text), 'c'),
-      ]),
-    ],
-  }),
-
-  partC.scenario({
-    id: 'same-values',
-    title: 'a server is alone; each operation meets a key that already holds its value, or its old one, or both',
-    about: raft.storeOperations,
-    nodes: servers([{}]),
-    script: [
-      ...settles('s1'),
-      ...['a', ''].flatMap((value, nth) => {
-        const client = `c${nth}`;
-        const commands = [put(client, 1, value), cas(client, 2, 'b', value), cas(client, 3, value, value)];
-        return [...commands, append(client, 4, value), read(client, 5), put(client, 6, value), read(client, 7)].flatMap(
-          (request) => gets('s1', request),
-        );
-      }),
-    ],
-  }),
-
-  partC.scenario({
-    id: 'similar-names',
-    title: 'operation 11 of client "1" and operation 1 of client "11" are under way together, and end one by one',
-    about: raft.clientsAnswered,
-    nodes: servers([{ maxEntries: 1 }, {}]),
-    script: [
-      ...settles('s1'),
-      ask('s1', append('1', 11, 'a')),
-      ask('s1', cas('11', 1, 'b', 'c')),
-      raft.mustReply('s1', append('1', 11, 'a')),
-      raft.mustReply('s1', cas('11', 1, 'b', 'c')),
-      ask('s1', read('1', 12)),
-      ask('s1', read('11', 2, 'y')),
-      raft.mustReply('s1', read('1', 12)),
-      raft.mustReply('s1', read('11', 2)),
-    ],
-  }),
-
-  partC.scenario({
-    id: 'impatient-client',
-    title: 'a client repeats a command before it is committed; a copy, and one that it gave up, arrive after its next',
-    about: raft.exactlyOnce,
-    nodes: servers([{}, {}]),
-    script: [
-      ...settles('s1'),
-      ask('s1', command),
-      ...asks('s1', command),
-      ...asks('s1', append('ann', 3, 'c')),
-      ...tries('s1', command),
-      ...tries('s1', append('ann', 2, 'b')),
-      ...asks('s1', append('ann', 3, 'c')),
-      ...asks('s1', read('ann', 4)),
-    ],
-  }),
-
-  partC.scenario({
-    id: 'late-repeat',
-    title: 'a server is alone; a client repeats its command after a minute and a half',
-    about: raft.exactlyOnce,
-    nodes: servers([{ heartbeatInterval: 600, ...raft.timeout(1200) }]),
-    script: [
-      wait(2000),
-      ...asks('s1', command),
-      wait(90_000),
-      ...asks('s1', put('bob', 1, 'b', 'y')),
-      ...asks('s1', command),
-      ...asks('s1', read('cy', 1)),
-    ],
-  }),
-
-  partC.scenario({
-    id: 'lost-replies',
-    title: 'two clients repeat a cas, which would now have the other result',
-    about: raft.clientsAnswered,
-    nodes: servers([{}, {}]),
-    script: [
-      ...settles('s1'),
-      ...raft.times(2, () => [...gets('s1', cas('ann', 1, 'b', 'a')), ...gets('s1', cas('bob', 1, '', 'b'))]),
-      ...gets('s1', read('cy', 1)),
-      ...gets('s1', read('cy', 1)),
-    ],
-  }),
-
   leaderDies('before-sending', 'not yet sent', [hold({ from: 's1' }), ...tries('s1', command)]),
   leaderDies(
     'on-a-minority',

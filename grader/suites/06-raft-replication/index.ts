@@ -8,11 +8,13 @@ import { catchUpTests } from './catching-up.ts';
 import { clientTests } from './clients.ts';
 import { explorations } from './explorations.ts';
 import { snapshotTests } from './snapshots.ts';
+import { storeTests } from './store.ts';
 
 export const hiddenTests: readonly Test[] = [
   ...appendTests,
   ...catchUpTests,
   ...explorations,
+  ...storeTests,
   ...clientTests,
   ...snapshotTests,
 ];

@@ -1,6 +1,5 @@
 /** What lab 06 promises beyond its verdicts. */
 import { expect, test } from 'vitest';
-import type * as raft from '#lab/06-raft-replication';
 import { carryOver } from '../../course/carry-over.ts';
 import { loadManifest, loadSuite, type ProgramSource, readProgram } from '../../course/catalogue.ts';
 import { allTests, type Storm } from '../../course/suite.ts';
@@ -81,15 +80,15 @@ test('the solution of lab 05, carried over, earns nothing and is told its next s
 test('each run of the long storm has five clients and 200 operations, and some are never answered', async () => {
   const storm = allTests(await loadSuite(lab)).find(({ id }) => id === 'long-storm') as Storm;
   const [solution] = (await rightPrograms(lab))(storm);
+  if (solution === undefined) throw new Error('The solution does not build.');
   const place = storm.properties.findIndex(({ id }) => id === 'linearizable');
   let unanswered = 0;
   for (let seed = 1; seed <= (storm.seeds ?? 0); seed++) {
-    const state = solution?.play({ seed, choices: [] }).folds.stateAt(place);
-    const { operations } = state as {
-      operations: readonly (Pick<raft.ClientRequest, 'client'> & { answer?: unknown })[];
-    };
-    expect(new Set(operations.map(({ client }) => client)).size).toBeGreaterThanOrEqual(5);
-    expect(operations.length).toBeGreaterThanOrEqual(200);
+    const { world, folds } = solution.play({ seed, choices: [] });
+    // The clients count, since an operation that was sent only to crashed servers is in no history.
+    const { all } = world.environment as { all: readonly { seq: number }[] };
+    expect(all.filter(({ seq }) => seq === 40)).toHaveLength(5);
+    const { operations } = folds.stateAt(place) as { operations: readonly { answer?: unknown }[] };
     unanswered += operations.filter(({ answer }) => answer === undefined).length;
   }
   expect(unanswered).toBeGreaterThan(100);
