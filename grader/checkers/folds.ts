@@ -23,14 +23,34 @@ export interface Broken {
   readonly found: Ref;
 }
 
+/** For each kind of fact: the properties that watch it, by their place in the list. */
+type Watchers = { readonly [K in FactKind]: readonly { readonly place: number; readonly step: Step }[] };
+
+const byKind = <T>(of: (kind: FactKind) => T) =>
+  Object.fromEntries(kinds.map((kind) => [kind, of(kind)])) as { readonly [K in FactKind]: T };
+
+/** All runs of a test have the same list of properties, so they share its tables. */
+const tables = new WeakMap<readonly AnyProperty[], { readonly watchers: Watchers; readonly wants: Folds['wants'] }>();
+
+function tablesOf(properties: readonly AnyProperty[]) {
+  let found = tables.get(properties);
+  if (found === undefined) {
+    const watchers = byKind((kind) =>
+      properties.flatMap(({ on }, place) => (on[kind] === undefined ? [] : [{ place, step: on[kind] as Step }])),
+    );
+    found = { watchers, wants: byKind((kind) => watchers[kind].length > 0) };
+    tables.set(properties, found);
+  }
+  return found;
+}
+
 export class Folds {
   readonly wants: { readonly [K in FactKind]: boolean };
   /** In the order in which they broke. */
   readonly broken: Broken[] = [];
   private readonly properties: readonly AnyProperty[];
   private readonly states: unknown[];
-  /** For each kind of fact: the places of the properties that watch it, and their steps. */
-  private readonly watching: { readonly [K in FactKind]: { readonly places: number[]; readonly steps: Step[] } };
+  private watchers: Watchers;
   private readonly toTheEnd: boolean;
 
   /** `toTheEnd`: the run goes on when a property breaks. Default: it ends at the first violation. */
@@ -38,32 +58,20 @@ export class Folds {
     this.properties = properties;
     this.toTheEnd = toTheEnd;
     this.states = properties.map((property) => property.initial(context));
-    const watching = {} as { [K in FactKind]: { places: number[]; steps: Step[] } };
-    const wants = {} as { [K in FactKind]: boolean };
-    for (const kind of kinds) {
-      watching[kind] = { places: [], steps: [] };
-      properties.forEach((property, place) => {
-        const step = property.on[kind] as Step | undefined;
-        if (step === undefined) return;
-        watching[kind].places.push(place);
-        watching[kind].steps.push(step);
-      });
-      wants[kind] = watching[kind].places.length > 0;
-    }
-    this.watching = watching;
-    this.wants = wants;
+    ({ watchers: this.watchers, wants: this.wants } = tablesOf(properties));
   }
 
   /** True when the run may end here. */
   fact<K extends FactKind>(kind: K, fact: Facts[K]): boolean {
-    const { places, steps } = this.watching[kind];
-    for (let i = 0; i < steps.length; i++) {
-      const place = places[i] as number; // i < length
-      const next = (steps[i] as Step)(this.states[place], fact); // i < length
-      if (next instanceof Violation) {
-        if (this.breaks(place, next, fact.ref)) return true;
-        i--; // the next step has moved here
-      } else this.states[place] = next;
+    const { states } = this;
+    const watchers = this.watchers[kind];
+    for (let i = 0; i < watchers.length; i++) {
+      const { place, step } = watchers[i] as Watchers[K][number]; // i < length
+      const state = states[place];
+      const next = step(state, fact);
+      if (next === state) continue; // the usual case, and much cheaper than `instanceof`
+      if (!(next instanceof Violation)) states[place] = next;
+      else if (this.breaks(place, next, fact.ref)) return true;
     }
     return false;
   }
@@ -71,13 +79,7 @@ export class Folds {
   private breaks(place: number, violation: Violation, found: Ref): boolean {
     this.broken.push({ property: this.properties[place] as AnyProperty, violation, found });
     if (!this.toTheEnd) return true;
-    for (const kind of kinds) {
-      const { places, steps } = this.watching[kind];
-      const i = places.indexOf(place);
-      if (i < 0) continue;
-      places.splice(i, 1);
-      steps.splice(i, 1);
-    }
+    this.watchers = byKind((kind) => this.watchers[kind].filter((it) => it.place !== place));
     return false;
   }
 

@@ -15,7 +15,8 @@ export interface Inheritance extends Rule {
 
 interface State {
   readonly earlier: Folds;
-  readonly goal: Folds;
+  /** Null once the goal is reached. */
+  goal: Folds | null;
   last: Ref;
 }
 
@@ -25,22 +26,26 @@ export function inherited({ from, notes, properties, goalOf, ...own }: Inheritan
     new Violation(`${because} This is ${rule.id} from ${from}.`, first, second, drawing, { rule, notes });
   const step = (kind: FactKind) => (state: State, fact: Facts[FactKind]) => {
     state.last = fact.ref;
-    state.goal.fact(kind, fact);
+    if (state.goal !== null) {
+      state.goal.fact(kind, fact);
+      if (state.goal.reached(goalOf)) state.goal = null;
+    }
     const broken = state.earlier.fact(kind, fact) ? state.earlier.broken[0] : undefined;
     return broken === undefined ? state : named(broken);
   };
+  const goals = [goalOf];
   const kinds = [...properties, goalOf].flatMap(({ on }) => Object.keys(on) as FactKind[]); // the keys of a fold
   return {
     ...own,
     kind: 'always',
     initial: (context) => ({
       earlier: new Folds(properties, context),
-      goal: new Folds([goalOf], context, true),
+      goal: new Folds(goals, context, true),
       last: 0,
     }),
     on: Object.fromEntries(kinds.map((kind) => [kind, step(kind)])),
     goal: 'goal' in goalOf ? goalOf.goal : goalOf.rule,
-    exercised: ({ goal }) => goal.reached(goalOf),
+    exercised: ({ goal }) => goal?.reached(goalOf) ?? true,
     atEnd({ earlier, last }) {
       const { broken, ranOut } = earlier.atEnd(last);
       if (broken[0] !== undefined) return named(broken[0]);
