@@ -37,13 +37,20 @@ const LONG: { readonly [test: string]: number } = {
   'refusals-of-an-earlier-term': 267,
   'snapshot-of-an-earlier-term': 81,
   'snapshot-reply-of-an-earlier-term': 79,
+  'reign-storm': 92,
+  'snapshot-reign-storm': 54,
   'emptied-key': 53,
   'crashes-while-installing boot-discards-first': 57,
   // Heartbeats or clients go on until a deadline:
   'two-of-four never-repeats': 128,
   'acknowledged-and-replaced': 127,
   'late-repeat': 157,
-  'steady-reads': 421,
+  'snapshot-leader-storm': 49,
+  'steady-commands': 128,
+  'steady-commands-alone': 557,
+  'read-before-commands': 801,
+  'command-before-reads': 1223,
+  'steady-reads': 1225,
   'busy-outage': 2253,
   'busy-and-unheard': 2059,
   'long-outage': 2087,
@@ -90,8 +97,8 @@ function transcriptOf({ transcript }: Failure): Transcript {
   return decoded.transcript;
 }
 
-/** Where a run breaks the promises of the world of lab 01, part B: links keep the order, and one request at a time. */
-function brokenPromises(events: readonly TraceEvent[]): string[] {
+/** Where a run breaks the promises of a FIFO world: links keep the order; and in lab 01, one request at a time. */
+function brokenPromises(lab: string, events: readonly TraceEvent[]): string[] {
   const latest = new Map<string, number>();
   const asked = new Map<string, string>();
   return events.flatMap((event) => {
@@ -104,7 +111,7 @@ function brokenPromises(events: readonly TraceEvent[]): string[] {
       latest.set(link, cause.sent);
       return cause.sent > before ? [] : [`#${event.n} overtakes on ${link}`];
     }
-    if (cause.kind === 'request') {
+    if (cause.kind === 'request' && lab === '01-lamport-clock') {
       const { type } = cause.request as { type: string }; // part B has no other requests
       const before = asked.get(node) ?? 'release';
       asked.set(node, type);
@@ -143,7 +150,8 @@ describe.each(cases)('$lab, variant $id', ({ lab, id, breaks, one }) => {
     const before = own.kind === 'graded' ? own.report.tests[0]?.failure : undefined;
     expect([failure.property, failure.where]).toEqual([before?.property, before?.where]);
     if (failure.shrunk !== null) expect(failure.shrunk.fromEvents).toBe(before?.events.length);
-    if (worldOf(one, transcript.seed).plan.network.fifo === true) expect(brokenPromises(failure.events)).toEqual([]);
+    if (worldOf(one, transcript.seed).plan.network.fifo === true)
+      expect(brokenPromises(lab, failure.events)).toEqual([]);
   });
 });
 
@@ -177,6 +185,6 @@ describe('a saved run has its choices', () => {
       cause: { kind: 'deliver', from: 'p1', message: null, sent },
       effects: [],
     });
-    expect(brokenPromises([deliver(3, 2), deliver(4, 1)])).toEqual(['#4 overtakes on p1>p2']);
+    expect(brokenPromises(lab, [deliver(3, 2), deliver(4, 1)])).toEqual(['#4 overtakes on p1>p2']);
   });
 });

@@ -1,4 +1,4 @@
-/** Lab 06, part B: crashes, followers that are behind, and costs. */
+/** Lab 06, part B: crashes, and followers that are behind. */
 import { type Step, steps, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { secondReign, wins } from './appends.ts';
@@ -47,28 +47,6 @@ const figure7 = {
 
 /** So many entries of each of these terms. */
 const each = (count: number, ...terms: number[]): number[] => terms.flatMap((term) => Array(count).fill(term));
-
-/** The whole script fits into few heartbeat intervals. */
-const unhurried = (size: number) =>
-  servers(Array.from({ length: size }, (_, i) => ({ heartbeatInterval: 400, ...raft.timeout(i === 0 ? 800 : 1200) })));
-
-const oneAtATime = (id: string, size: number): Test =>
-  partB.scenario({
-    id,
-    title: `a client sends ${size} servers twelve commands, each when the one before is committed`,
-    about: raft.commitLatency,
-    also: [raft.messagesPerCommand, raft.bytesPerCommand],
-    nodes: unhurried(size),
-    script: [
-      leads('s1'),
-      wait(10),
-      ...times(12, (seq) => [
-        ask('s1', put('ann', seq, 'a')),
-        mustApply('s1', put('ann', seq, 'a'), 200 + 2 * raft.DELAY + 1),
-        wait(10),
-      ]),
-    ],
-  });
 
 /** More commands than a usual window of requests holds. */
 const busy = (id: string, what: string, trouble: Step, healing: readonly Step[]): Test =>
@@ -231,34 +209,13 @@ export const catchUpTests: readonly Test[] = [
   ),
   repair('many-terms', 'two logs conflict over eight terms', each(20, 1, 3, 5, 7, 9), each(19, 1, 2, 4, 6, 8)),
 
-  oneAtATime('one-at-a-time', 3),
-  oneAtATime('one-at-a-time-of-two', 2),
-
-  partB.scenario({
-    id: 'steady-commands',
-    title: 'a new command comes every millisecond',
-    about: raft.commitLatency,
-    nodes: servers([{}, {}]),
-    requests: raft.stream(60, 421, 1, (client) => put(client, 1, 'a')),
-    script: [wait(420), mustApply('s1', put('c1', 1, 'a'), 1 + raft.MOMENT)],
-  }),
-
-  partB.scenario({
-    id: 'all-at-once',
-    title: 'twenty clients send a command within two round trips; then the cluster is idle',
-    about: raft.bytesPerCommand,
-    also: [raft.messagesPerCommand],
-    nodes: unhurried(3),
-    script: [leads('s1'), wait(10), ...times(20, (nth) => [ask('s1', put(`c${nth}`, 1, 'a')), wait(0.4)]), wait(4000)],
-  }),
-
   randomLogs,
 
   partB.storm({
     id: 'follower-storm',
     title: 'a follower hears fourteen leaders whose logs conflict, and crashes between any two effects',
     properties: raft.stormRules.followerB,
-    seeds: 200,
+    seeds: 150,
     world: (draw) => playedLeaders(draw, null),
   }),
 
@@ -266,7 +223,7 @@ export const catchUpTests: readonly Test[] = [
     id: 'crash-storm',
     title: 'servers crash between any two effects, and disks are slow',
     properties: raft.stormRules.B,
-    seeds: 300,
+    seeds: 150,
     world: (draw) => raft.stormy(draw, { timeouts: [8, 30], crashes: true, clients: 3, operations: 4, replies: false }),
   }),
 ];

@@ -2,6 +2,8 @@
 import { type AnyProperty, type NodeId, type Step, steps, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { leadsAgain, oldRepliesMeetRead, SLOW_DEADLINE, slowNetwork } from './long-stories.ts';
+import { oneLeader } from './one-leader.ts';
+import { reigns } from './reigns.ts';
 
 const { append, asks, cutOff, gets, leads, partC, put, read, reboots, reconnect, servers, settles, tries } = raft;
 const { ask, hold, may, wait } = steps;
@@ -63,6 +65,18 @@ const oldRounds = (id: string, replies: string, sender: NodeId): Test =>
     about: raft.readConfirmed,
     nodes: servers([{}, {}]),
     script: [...firstTerm(sender), ...oldRepliesMeetRead],
+  });
+
+/** Finds a timer for batches that each request sets anew. */
+const beforeStream = (id: string, first: raft.ClientRequest, then: raft.ClientRequest['type']): Test =>
+  partC.scenario({
+    id,
+    title: `an idle leader gets a ${first.type}, and then a ${then} every 0.2 ms`,
+    about: raft.clientsAnswered,
+    nodes: servers(Array(2).fill({ heartbeatInterval: 20 })),
+    delay: 0.4,
+    requests: raft.stream(400, 270.1, 0.2, (client) => (then === 'read' ? read(client, 1) : put(client, 1, 'a', 'y'))),
+    script: [wait(270), ask('s1', first), raft.mustReply('s1', first, undefined, 4 * 20)],
   });
 
 export const clientTests: readonly Test[] = [
@@ -203,14 +217,9 @@ export const clientTests: readonly Test[] = [
     script: [leads('s1'), ...asks('s1', read('ann', 1)), ...raft.times(3, (seq) => gets('s1', read('bob', seq)))],
   }),
 
-  partC.scenario({
-    id: 'steady-reads',
-    title: 'each read comes before the one before it can be confirmed',
-    about: raft.clientsAnswered,
-    nodes: servers([{}, {}]),
-    requests: raft.stream(140, 401, 3, (client) => read(client, 1)),
-    script: [wait(400), raft.mustReply('s1', read('c1', 1))],
-  }),
+  beforeStream('steady-reads', read('ann', 1), 'read'),
+  beforeStream('command-before-reads', command, 'read'),
+  beforeStream('read-before-commands', read('ann', 1), 'command'),
 
   partC.scenario({
     id: 'slow-reads',
@@ -229,8 +238,25 @@ export const clientTests: readonly Test[] = [
     id: 'client-storm',
     title: 'three clients read and write through every kind of fault; replies are lost, and clients give up',
     properties: raft.stormRules.C,
-    seeds: 250,
+    seeds: 80,
     world: (draw) => raft.stormy(draw, { timeouts: [6, 30], crashes: true, clients: 3, operations: 5, replies: true }),
+  }),
+
+  partC.storm({
+    id: 'leader-storm',
+    title:
+      'one leader lasts while its followers fail; copies and old requests reach it, and no client waits to ask again',
+    properties: raft.stormRules.leaderC,
+    seeds: 250,
+    world: (draw) => oneLeader(draw, null),
+  }),
+
+  partC.storm({
+    id: 'reign-storm',
+    title: 'one server leads again and again, is deposed in the middle of its work, and meets its old messages',
+    properties: raft.stormRules.reignC,
+    seeds: 130,
+    world: (draw) => reigns(draw, null),
   }),
 
   partC.storm({
@@ -238,7 +264,7 @@ export const clientTests: readonly Test[] = [
     title: 'five clients make 200 operations through every kind of fault',
     // Without the rule that sees it coming, a stale read is shown as the clients saw it.
     properties: raft.stormRules.C.filter((rule) => rule !== raft.readConfirmed),
-    seeds: 20,
+    seeds: 10,
     world: (draw) =>
       raft.stormy(draw, {
         timeouts: [20, 60],

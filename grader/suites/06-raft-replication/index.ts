@@ -6,6 +6,7 @@ import type { Test } from '#course';
 import { appendTests } from './appends.ts';
 import { catchUpTests } from './catching-up.ts';
 import { clientTests } from './clients.ts';
+import { costTests } from './costs.ts';
 import { explorations } from './explorations.ts';
 import { snapshotTests } from './snapshots.ts';
 import { storeTests } from './store.ts';
@@ -13,6 +14,7 @@ import { storeTests } from './store.ts';
 export const hiddenTests: readonly Test[] = [
   ...appendTests,
   ...catchUpTests,
+  ...costTests,
   ...explorations,
   ...storeTests,
   ...clientTests,

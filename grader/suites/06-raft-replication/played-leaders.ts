@@ -12,25 +12,37 @@ const [GAP, TIMEOUT] = [5, 90];
 interface Leader {
   readonly id: NodeId;
   readonly term: number;
-  /** The terms of its entries. */
-  readonly log: readonly number[];
+  readonly entries: readonly raft.Entry[];
   readonly committed: number;
 }
 
 /** Each leader has a part of an earlier one's log, with all that is committed. It adds entries, and may commit one of these. */
 function succession(draw: Draw): Leader[] {
   const leaders: Leader[] = [];
-  let safe: readonly number[] = [];
+  let safe: readonly raft.Entry[] = [];
   for (let nth = 1; nth <= LEADERS; nth++) {
-    const logs = leaders.map(({ log }) => log).filter((log) => raft.commonLength(log, safe) === safe.length);
+    const logs = leaders.map(({ entries }) => entries).filter((log) => log[safe.length - 1] === safe.at(-1));
     const earlier = draw.pick([safe, ...logs], 'follows', nth);
     const kept = earlier.slice(0, Math.max(safe.length, earlier.length - draw.integer(0, 2, 'lacks', nth)));
     const term = 10 * nth; // the terms in between are for s1
-    const log = [...kept, ...Array(draw.integer(1, 4, 'adds', nth)).fill(term)];
+    const log = [...kept];
+    if (draw.chance('no-op', nth) < 0.4) log.push({ term, command: { type: 'noop' } });
+    for (let left = draw.integer(1, 3, 'adds', nth); left > 0; left--) log.push(entryAt(draw, log.length + 1, term));
     if (draw.chance('commits', nth) < 0.35) safe = log.slice(0, draw.integer(kept.length + 1, log.length, 'to', nth));
-    leaders.push({ id: `p${1 + (nth % 4)}`, term, log, committed: safe.length });
+    leaders.push({ id: `p${1 + (nth % 4)}`, term, entries: log, committed: safe.length });
   }
   return leaders;
+}
+
+/** Some commands come again or late, empty their key, or fail. */
+function entryAt(draw: Draw, index: number, term: number): raft.Entry {
+  const client = draw.pick(['ann', '', '__proto__'], 'client', index, term);
+  const seq = Math.max(1, index - draw.pick([0, 0, 0, 1, 2], 'late', index, term));
+  const text = (texts: string[], key: string) => draw.pick(texts, key, client, seq);
+  const [key, value] = [text(['x', 'x', '__proto__'], 'key'), text(['', 'a'], 'value')];
+  const type = draw.pick(['put', 'put', 'append', 'cas'] as const, 'op', client, seq);
+  const op = type === 'cas' ? { type, key, old: text(['', 'a'], 'old'), value } : { type, key, value };
+  return { term, command: { type: 'client', client, seq, op } };
 }
 
 /** With `compactAfter`, the leaders send snapshots too. */
@@ -45,8 +57,9 @@ export function playedLeaders(draw: Draw, compactAfter: number | null): PlannedW
   };
   /** A guess at the log of s1, so that most requests fit it. */
   let held: readonly number[] = [];
-  for (const { id, term, log, committed } of succession(draw)) {
-    const { append, snapshot } = raft.messagesOf(term, log, voters);
+  for (const { id, term, entries, committed } of succession(draw)) {
+    const log = entries.map((entry) => entry.term);
+    const { append, snapshot } = raft.messagesOf(term, log, voters, (index) => entries[index - 1] as raft.Entry); // one of its log
     say(id, raft.requestVote(term, log.slice(0, log.indexOf(term))));
     for (let left = draw.integer(2, 15, 'messages', term); left > 0; left--) {
       const between = (from: number, to: number, key: string) => draw.integer(Math.max(0, from), to, key, term, left);

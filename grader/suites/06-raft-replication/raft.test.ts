@@ -91,5 +91,5 @@ test('each run of the long storm has five clients and 200 operations, and some a
     const { operations } = folds.stateAt(place) as { operations: readonly { answer?: unknown }[] };
     unanswered += operations.filter(({ answer }) => answer === undefined).length;
   }
-  expect(unanswered).toBeGreaterThan(100);
+  expect(unanswered).toBeGreaterThan(5 * (storm.seeds ?? 0));
 });

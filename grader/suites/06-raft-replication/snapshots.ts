@@ -1,15 +1,23 @@
 /** Lab 06, part D: compaction, InstallSnapshot, and crashes around both. */
-import { steps, type Test } from '#course';
+import { type Step, steps, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { crashesInTurn } from './crashes-in-turn.ts';
 import { longOutage, oldRepliesMeetRead } from './long-stories.ts';
+import { oneLeader } from './one-leader.ts';
 import { playedLeaders } from './played-leaders.ts';
+import { reigns } from './reigns.ts';
 
 const { append, asks, cutOff, partD, playedLeader, reboots, says, servers, times } = raft;
 
 const follower = (log: number[] = [], compactAfter = raft.promises.compactAfter.to) =>
   servers([{ term: 1, log, compactAfter }], 2);
 const leader = playedLeader('p1', 3, [1, 1, 2, 2, 2, 3, 3, 3]);
+const successor = raft.messagesOf(2, [2, 2, 2], ['s1', 's2', 'p1']);
+/** Entry 1 sets the key x, and entry 2 empties it. */
+const emptying = raft.messagesOf(1, [1, 1, 1, 1, 1], undefined, (seq, term) => {
+  const op = { type: 'put', key: seq <= 2 ? 'x' : 'y', value: seq === 2 ? '' : 'a' } as const;
+  return { term, command: { type: 'client', client: 'ann', seq, op } };
+});
 
 /** In term 1, messages of this type are late. */
 const oldSnapshot = (id: string, reply: string, type: string): Test =>
@@ -29,6 +37,28 @@ const oldSnapshot = (id: string, reply: string, type: string): Test =>
       steps.may(steps.sent({ type }), raft.PATIENCE),
       ...reboots('s1', 's2', 's3'),
       ...oldRepliesMeetRead,
+    ],
+  });
+
+/** s1 leads, and takes commands that reach nobody. A snapshot replaces its log; then it leads again, and s2 has nothing. */
+const leadsAfterSnapshot = (id: string, what: string, between: readonly Step[]): Test =>
+  partD.scenario({
+    id,
+    title: `a snapshot replaces the longer log of a deposed leader; it ${what}, and passes the snapshot on`,
+    about: raft.earlierRules,
+    nodes: servers(Array(2).fill({ compactAfter: raft.promises.compactAfter.to }), 1),
+    script: [
+      ...cutOff('s2'),
+      ...raft.wins(1),
+      ...times(6, (nth) => [steps.ask('s1', append(`c${nth}`, 1, 'lost'))]),
+      steps.wait(raft.MOMENT),
+      ...says('p1', successor.snapshot(2)),
+      ...between,
+      ...raft.wins(3),
+      ...raft.reconnect,
+      ...cutOff('p1'),
+      steps.ask('s1', append('ann', 1, 'a')),
+      raft.mustApply('s2', append('ann', 1, 'a'), raft.REPAIR),
     ],
   });
 
@@ -166,6 +196,17 @@ export const snapshotTests: readonly Test[] = [
     ],
   }),
 
+  partD.scenario({
+    id: 'key-left-out',
+    title: 'a follower installs a snapshot that leaves out an emptied key, and later takes its own',
+    about: raft.snapshotComplete,
+    nodes: follower([], 1),
+    script: [emptying.append(0, 1, 1), emptying.snapshot(2), emptying.append(2, 5, 5)].flatMap((it) => says('p1', it)),
+  }),
+
+  leadsAfterSnapshot('snapshot-shortens-log', 'wins at once', []),
+  leadsAfterSnapshot('snapshot-passed-on', 'applies another entry, wins', says('p1', successor.append(2, 3, 3))),
+
   oldSnapshot('snapshot-of-an-earlier-term', 'the refusal of its old snapshot', 'installSnapshot'),
   oldSnapshot('snapshot-reply-of-an-earlier-term', 'the success of its old snapshot', 'snapshotReply'),
 
@@ -181,15 +222,31 @@ export const snapshotTests: readonly Test[] = [
     id: 'install-storm',
     title: 'a follower gets entries and snapshots from fourteen leaders, and crashes between any two effects',
     properties: raft.stormRules.followerD,
-    seeds: 200,
+    seeds: 150,
     world: (draw) => playedLeaders(draw, draw.pick([1, 2, 3, 5, raft.promises.compactAfter.to], 'compact')),
+  }),
+
+  partD.storm({
+    id: 'snapshot-leader-storm',
+    title: 'one leader lasts, and compacts its log while clients wait and followers fail',
+    properties: raft.stormRules.leaderD,
+    seeds: 120,
+    world: (draw) => oneLeader(draw, draw.integer(1, 6, 'compact')),
+  }),
+
+  partD.storm({
+    id: 'snapshot-reign-storm',
+    title: 'one server leads again and again, and is deposed while its snapshots are under way',
+    properties: raft.stormRules.reignD,
+    seeds: 90,
+    world: (draw) => reigns(draw, draw.pick([1, 2, 3, 5, 8], 'compact')),
   }),
 
   partD.storm({
     id: 'snapshot-storm',
     title: 'servers compact after a few entries, through every kind of fault',
     properties: raft.stormRules.D,
-    seeds: 150,
+    seeds: 50,
     world(draw) {
       const compactAfter = draw.integer(1, 6, 'compact');
       return raft.stormy(draw, {

@@ -80,6 +80,25 @@ export const storeTests: readonly Test[] = [
   }),
 
   partC.scenario({
+    id: 'old-requests-follow',
+    title:
+      'a client’s old read and old command arrive while its next read waits, and again while its next command does',
+    about: raft.clientsAnswered,
+    nodes: servers([{}, {}]),
+    script: [
+      ...settles('s1'),
+      ...asks('s1', command),
+      ...[read('ann', 3), put('ann', 4, 'b')].flatMap((latest) => [
+        ask('s1', latest),
+        wait(1),
+        ask('s1', read('ann', 2)),
+        ask('s1', command),
+        raft.mustReply('s1', latest),
+      ]),
+    ],
+  }),
+
+  partC.scenario({
     id: 'late-repeat',
     title: 'a server is alone; a client repeats its command after a minute and a half',
     about: raft.exactlyOnce,

@@ -9,6 +9,10 @@ export interface Workload {
   readonly operations: number;
   /** False before part C: there are no reads, and a command is done when a server applies it. */
   readonly replies: boolean;
+  /** How many commands the latecomer must get done. Default: 1. */
+  readonly late?: number;
+  /** Until the network heals, clients ask only this server. Default: they look for the leader. */
+  readonly home?: NodeId | undefined;
 }
 
 interface Setting extends Workload {
@@ -42,13 +46,13 @@ export interface Clients {
 
 const NAMES = ['ann', 'bob', 'cy', 'dee', 'eve', 'flo', 'gus'];
 
-/** Whether all operations are done. The latecomer's first is enough: it goes on only because a leader need not append a no-op. */
-export const areDone = ({ all }: Clients): boolean =>
-  all.every(({ name, seq, request }) => (name === LATECOMER ? seq > 1 : request === null));
+/** Whether all operations are done. The latecomer never stops, because a leader need not append a no-op. */
+export const areDone = ({ all }: Clients, { late = 1 }: Workload): boolean =>
+  all.every(({ name, seq, request }) => (name === LATECOMER ? seq > late : request === null));
 
 export function clients(
   draw: Draw,
-  { clients: count, operations, replies, servers, timeout, healAt }: Setting,
+  { clients: count, operations, replies, home, servers, timeout, healAt }: Setting,
 ): Environment<Clients> {
   type Step = EnvironmentStep<Clients>;
   const keys = ['x', 'y', 'z'].slice(0, draw.integer(1, 3, 'keys'));
@@ -64,7 +68,8 @@ export function clients(
     return { type: 'command', client, seq, op: type === 'cas' ? { type, key, old, value } : { type, key, value } };
   }
 
-  function ask(state: Clients, client: Client, node: NodeId, after: number, optional = false): Step {
+  function ask(state: Clients, client: Client, wanted: NodeId, after: number, optional = false): Step {
+    const node = state.isHealed ? wanted : (home ?? wanted);
     client.asked.push(node);
     client.alarm = `${client.name} ${++client.attempt}`;
     const wake = [{ after: after + timeout, key: client.alarm }];
@@ -124,6 +129,7 @@ export function clients(
       if (output.type === 'notLeader') {
         if (node !== client.asked.at(-1)) return { state };
         const hint = servers.find((id) => id === output.leader && id !== node && id !== client.asked.at(-2));
+        if (home !== undefined && !state.isHealed) return { state };
         return ask(state, client, hint ?? nextServer(client), hint === undefined ? timeout / 2 : timeout / 20);
       }
       const isLost = !state.isHealed && draw.chance('lost', client.name, client.attempt) < 0.1;

@@ -16,7 +16,7 @@ import { describeAt, describeEntry, isNoop, sameEntry } from './entries.ts';
 import { acknowledged, logRule, type RaftFacts, type Replica } from './log-rule.ts';
 
 /** What a server's followers have acknowledged to it in the latest term that it has heard of. */
-class Matches {
+export class Matches {
   /** The term that it leads, for a rule that keeps this up to date. */
   leads: number | null = null;
   private term = 0;

@@ -1,5 +1,5 @@
 /** What replication may cost. These rules are for calm worlds with one leader, in which messages keep their order. */
-import type { NodeId, PropertyContext, Rule } from '#course';
+import type { NodeId, PropertyContext } from '#course';
 import { type Operation, preparedLog, sentIn } from '#lab/raft';
 import { logRule, optionsOf } from './log-rule.ts';
 
@@ -103,12 +103,3 @@ export const bytesPerCommand = logRule({
     },
   },
 });
-
-export const commitLatency: Rule = {
-  id: 'commit-latency',
-  rule: 'An idle leader applies a command within half a heartbeat interval and one round trip, however many commands follow it.',
-  source: 'Raft §9.3',
-  cause:
-    'New entries wait for the next heartbeat, or the leader counts only then, or each command puts off the timer for the batch.',
-  lecture: 'costs',
-};

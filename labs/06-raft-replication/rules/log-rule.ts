@@ -19,6 +19,8 @@ export interface RaftFacts {
   readonly write: Facts['write'];
   /** The same, when it has taken place. */
   readonly written: Facts['write'];
+  /** The rule's memory is still there. */
+  readonly crash: Facts['crash'];
 }
 
 export interface Replica<M> extends raft.Stored {
@@ -39,9 +41,18 @@ interface LogRule<M, S> extends Rule {
 }
 
 interface State<M, S> {
-  readonly servers: { readonly [node: NodeId]: Replica<M> };
+  readonly cluster: readonly NodeId[];
+  /** In the order of `cluster`; null for a played server. */
+  readonly servers: readonly (Replica<M> | null)[];
   readonly shared: S;
   exercised: boolean;
+}
+
+function noted<M, S>(state: State<M, S>, fact: OfNode, found: Finding): State<M, S> | Violation {
+  if (!found) return state;
+  if (found !== true) return typeof found === 'string' ? new Violation(found, fact.ref, fact.ref) : found;
+  state.exercised = true;
+  return state;
 }
 
 /** Explorations can judge a rule that does not watch `handled`, and keeps only plain data. */
@@ -50,32 +61,35 @@ export function logRule<M = null, S = null>({ memory, shared, on, ...rule }: Log
   const step =
     <F extends OfNode>(judge: (fact: F, server: Replica<M>, shared: S) => Finding) =>
     (state: State<M, S>, fact: F) => {
-      const server = state.servers[fact.node];
-      const found = server !== undefined && judge(fact, server, state.shared);
-      if (!found) return state;
-      if (found !== true) return typeof found === 'string' ? new Violation(found, fact.ref, fact.ref) : found;
-      state.exercised = true;
-      return state;
+      const server = state.servers[state.cluster.indexOf(fact.node)];
+      return server ? noted(state, fact, judge(fact, server, state.shared)) : state;
     };
-  const { write, written, ...others } = on;
+  const { write, written, handled, crash, ...others } = on;
   return property<State<M, S>>({
     ...rule,
     kind: 'always',
     initial(context) {
-      const servers: { [node: NodeId]: Replica<M> } = {};
-      for (const id of context.nodes)
-        if (raft.isJudged(id)) servers[id] = { log: raft.preparedLog(context, id), durable: null, memory: forgotten() };
-      return { servers, shared: (shared?.(context) ?? null) as S, exercised: false };
+      const servers = context.nodes.map((id) =>
+        raft.isJudged(id) ? { log: raft.preparedLog(context, id), durable: null, memory: forgotten() } : null,
+      );
+      return { cluster: context.nodes, servers, shared: (shared?.(context) ?? null) as S, exercised: false };
     },
     exercised: ({ exercised }) => exercised,
     on: {
       ...Object.fromEntries(Object.entries(others).map(([kind, judge]) => [kind, step<never>(judge)])),
+      ...(handled && {
+        handled(state, fact) {
+          const server = state.servers[fact.place];
+          return server ? noted(state, fact, handled(fact as never, server, state.shared)) : state;
+        },
+      }),
       write: step<Facts['write']>((fact, server, shared) => {
         const found = write?.(fact, server, shared);
         raft.followWrite(server, fact);
         return found || written?.(fact, server, shared);
       }),
-      crash: step((_, server) => {
+      crash: step<Facts['crash']>((fact, server, shared) => {
+        crash?.(fact, server, shared);
         raft.followCrash(server);
         server.memory = forgotten();
       }),

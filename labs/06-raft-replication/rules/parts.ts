@@ -16,10 +16,12 @@ import {
 } from '#course';
 import * as raft from '#lab/raft';
 import * as commits from './commits.ts';
+import { bytesPerCommand, messagesPerCommand } from './costs.ts';
 import * as followers from './followers.ts';
+import { commandsNotPutOff } from './latency.ts';
 import * as leaders from './leaders.ts';
 import { linearizableStore } from './linearizable.ts';
-import { appliedInTheEnd, clientsAnswered } from './progress.ts';
+import { appliedInTheEnd, clientsAnswered, eachRequestAnswered, followerRepaired } from './progress.ts';
 import * as replies from './replies.ts';
 import * as safety from './safety.ts';
 import * as snapshots from './snapshots.ts';
@@ -142,6 +144,8 @@ export const partC = part('C', [electionRules, ...rulesC, linearizableInTheEnd, 
 export const partD = part('D', withSnapshots(linearizableInTheEnd, replies.readConfirmed));
 
 const ofClients = [linearizableStore('doubling'), replies.readConfirmed, appliedInTheEnd, clientsAnswered];
+const ofOneLeader = [linearizableInTheEnd, replies.readConfirmed, eachRequestAnswered, followerRepaired];
+const latency = inPassing(commandsNotPutOff);
 
 export const stormRules = {
   A: [electionRules, ...rulesA, appliedInTheEnd],
@@ -151,4 +155,12 @@ export const stormRules = {
   /** Where no judged server ever leads. */
   followerB: [electionRules, ...rulesB.filter((rule) => rule !== commits.durableBeforeCommit)],
   followerD: withSnapshots(),
+  /** Where nothing goes wrong. */
+  costs: [commandsNotPutOff, messagesPerCommand, bytesPerCommand, ...[electionRules, ...rulesB].map(inPassing)],
+  /** Where one leader gets all requests, and lasts. */
+  leaderC: [electionRules, ...rulesC, ...ofOneLeader, latency],
+  leaderD: withSnapshots(...ofOneLeader, latency),
+  /** Where disks are fast. */
+  reignC: [electionRules, ...rulesC, ...ofClients, latency],
+  reignD: withSnapshots(...ofClients, latency),
 };

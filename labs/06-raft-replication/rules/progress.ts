@@ -1,5 +1,5 @@
 /** What must happen when a majority is up and the network behaves. */
-import { type Facts, type NodeId, type PropertyContext, property, type Ref, type Rule } from '#course';
+import { type Facts, type NodeId, type PropertyContext, property, type Ref } from '#course';
 import { type ClientRequest, majorityOf, type ReplicationOutput, type ReplicationStatus } from '#lab/raft';
 
 /** The client that begins when a storm has healed. */
@@ -13,15 +13,23 @@ export const lateIndexOf = (output: ReplicationOutput): number | null =>
 
 interface Cluster {
   readonly majority: number;
-  /** The commit index of each server that is up. */
-  readonly up: Map<NodeId, number>;
+  /** The status of each server that is up. */
+  readonly up: Map<NodeId, ReplicationStatus>;
+  /** Whether a leader has stepped down. */
+  hasChanged: boolean;
 }
 
-const clusterOf = ({ nodes }: PropertyContext): Cluster => ({ majority: majorityOf(nodes), up: new Map() });
+const clusterOf = ({ nodes }: PropertyContext): Cluster => ({
+  majority: majorityOf(nodes),
+  up: new Map(),
+  hasChanged: false,
+});
 
 const followServers = {
   status<S extends Cluster>(state: S, { node, after }: Facts['status']): S {
-    state.up.set(node, (after as ReplicationStatus).commitIndex); // the schemas have checked it, here and below
+    const status = after as ReplicationStatus; // the schemas have checked it, here and below
+    state.hasChanged ||= state.up.get(node)?.role === 'leader' && status.role !== 'leader';
+    state.up.set(node, status);
     return state;
   },
   crash<S extends Cluster>(state: S, { node }: Facts['crash']): S {
@@ -29,6 +37,11 @@ const followServers = {
     return state;
   },
 };
+
+function behindOf(up: Cluster['up'], index: number): string | undefined {
+  const [node, status] = [...up].find(([, { commitIndex }]) => commitIndex < index) ?? [];
+  return status && `In the end ${node} has commitIndex ${status.commitIndex}.`;
+}
 
 export const appliedInTheEnd = property<Cluster & { index: number | null }>({
   id: 'applied-in-the-end',
@@ -50,11 +63,8 @@ export const appliedInTheEnd = property<Cluster & { index: number | null }>({
     if (up.size < majority) return undefined;
     if (index === null)
       return `No server has applied the command that ${LATECOMER} has been sending since the network healed.`;
-    const behind = [...up].find(([, commitIndex]) => commitIndex < index);
-    return (
-      behind &&
-      `A command of ${LATECOMER} is committed at index ${index}. In the end ${behind[0]} has commitIndex ${behind[1]}.`
-    );
+    const behind = behindOf(up, index);
+    return behind && `A command of ${LATECOMER} is committed at index ${index}. ${behind}`;
   },
 });
 
@@ -64,47 +74,64 @@ interface Asked {
   isAnswered: boolean;
 }
 
-export const clientsAnswered = property<Cluster & { readonly latest: Map<string, Asked> }>({
-  id: 'clients-answered',
-  rule: 'When a majority is up and the network behaves, a client that keeps asking gets its reply.',
-  source: 'Raft §8',
-  cause:
-    'A repeated command needs a reply too. A read in an idle cluster needs an entry of the leader’s term, and a round of heartbeats; a leader that is alone gets no replies.',
-  lecture: 'clients',
-  kind: 'eventually',
-  initial: (context) => ({ latest: new Map(), ...clusterOf(context) }),
-  on: {
-    ...followServers,
-    request(state, fact) {
-      const request = fact.request as ClientRequest;
-      // The latecomer's further commands never end.
-      const isNew = request.seq > (state.latest.get(request.client)?.request.seq ?? 0);
-      if (isNew && (request.client !== LATECOMER || request.seq === 1))
-        state.latest.set(request.client, { request, ref: fact.ref, isAnswered: false });
-      return state;
+/**
+ * `isOnce`: clients ask one leader, and do not wait to ask again. Then a repeat needs a reply of its own; but nothing is owed if that
+ * leader steps down, as it may when it hears no majority.
+ */
+const answered = (isOnce: boolean) =>
+  property<Cluster & { readonly latest: Map<string, Asked> }>({
+    id: 'clients-answered',
+    rule: 'When a majority is up and the network behaves, clients get their replies.',
+    source: 'Raft §8',
+    cause:
+      'A repeated request needs a reply too, and an old one must not displace the client’s latest. A read in an idle cluster needs an entry of the leader’s term, and a round of heartbeats; a leader that is alone gets no replies.',
+    lecture: 'clients',
+    kind: 'eventually',
+    initial: (context) => ({ latest: new Map(), ...clusterOf(context) }),
+    on: {
+      ...followServers,
+      request(state, fact) {
+        const request = fact.request as ClientRequest;
+        const latest = state.latest.get(request.client)?.request.seq ?? 0;
+        const isOwed = request.seq > latest || (isOnce && request.seq === latest);
+        // The latecomer's further commands never end.
+        if (isOwed && (request.client !== LATECOMER || request.seq === 1))
+          state.latest.set(request.client, { request, ref: fact.ref, isAnswered: false });
+        return state;
+      },
+      output(state, fact) {
+        const value = fact.value as ReplicationOutput;
+        if (value.type !== 'reply') return state;
+        const asked = state.latest.get(value.client);
+        if (asked?.request.seq === value.seq) asked.isAnswered = true;
+        return state;
+      },
     },
-    output(state, fact) {
-      const value = fact.value as ReplicationOutput;
-      if (value.type !== 'reply') return state;
-      const asked = state.latest.get(value.client);
-      if (asked?.request.seq === value.seq) asked.isAnswered = true;
-      return state;
+    missing({ majority, up, hasChanged, latest }) {
+      const request = up.size < majority || (isOnce && hasChanged) ? undefined : unanswered(latest)?.request;
+      return request && `${request.client} never gets a reply to its ${request.type} with seq ${request.seq}.`;
     },
-  },
-  missing({ majority, up, latest }) {
-    const request = up.size < majority ? undefined : unanswered(latest)?.request;
-    return request && `${request.client} never gets a reply to its ${request.type} with seq ${request.seq}.`;
-  },
-  shownBy: ({ latest }) => unanswered(latest)?.ref,
-});
+    shownBy: ({ latest }) => unanswered(latest)?.ref,
+  });
+
+export const clientsAnswered = answered(false);
+export const eachRequestAnswered = answered(true);
 
 const unanswered = (latest: ReadonlyMap<string, Asked>) => [...latest.values()].find(({ isAnswered }) => !isAnswered);
 
-export const followerRepaired: Rule = {
+export const followerRepaired = property<Cluster>({
   id: 'follower-repaired',
   rule: 'A follower that is behind, has a conflicting log or has restarted catches up, without further commands.',
   source: 'Raft §5.3, §5.5',
   cause:
     'Heartbeats must find out what a follower lacks, and tell it what is committed. After each reply, send the next entries at once.',
   lecture: 'backing-up',
-};
+  kind: 'eventually',
+  initial: clusterOf,
+  on: followServers,
+  missing({ majority, up }) {
+    const index = [...up.values()].find(({ role }) => role === 'leader')?.commitIndex ?? 0;
+    const behind = up.size < majority ? undefined : behindOf(up, index);
+    return behind && `The leader has committed index ${index}. ${behind}`;
+  },
+});

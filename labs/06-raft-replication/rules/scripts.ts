@@ -6,9 +6,14 @@ import { INTERVAL, oldEntry } from './worlds.ts';
 
 // ── A leader that the test plays ────────────────────────────────────────────────────────────────────────────────────
 
-/** The messages of a leader. `log`: the terms of its entries. */
-export function messagesOf(term: number, log: readonly number[], voters: readonly NodeId[] = ['s1', 'p1', 'p2']) {
-  const entries = (after: number, last: number) => log.slice(after, last).map((it, i) => oldEntry(after + 1 + i, it));
+/** The messages of a leader. `log`: the terms of its entries. Its snapshots leave out keys that hold ''. */
+export function messagesOf(
+  term: number,
+  log: readonly number[],
+  voters: readonly NodeId[] = ['s1', 'p1', 'p2'],
+  entryAt = oldEntry,
+) {
+  const entries = (after: number, last: number) => log.slice(after, last).map((it, i) => entryAt(after + 1 + i, it));
   const termAt = (index: number) => log[index - 1] ?? 0;
   return {
     /** The entries after `prevLogIndex`, up to `last`. */
@@ -20,7 +25,8 @@ export function messagesOf(term: number, log: readonly number[], voters: readonl
       const state = new StateMachine();
       for (const { command } of entries(0, last)) if (command.type === 'client') state.apply(command);
       const configuration = { voters: [...voters], next: null, learners: [] };
-      const snapshot = { lastIncludedIndex: last, lastIncludedTerm: termAt(last), configuration, data: state.data };
+      const data = { ...state.data, store: state.data.store.filter(({ value }) => value !== '') };
+      const snapshot = { lastIncludedIndex: last, lastIncludedTerm: termAt(last), configuration, data };
       return { type: 'installSnapshot', term, ...snapshot, round: last };
     },
   };

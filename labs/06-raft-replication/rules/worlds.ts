@@ -8,6 +8,7 @@ import {
   type NodeId,
   type NodePlan,
   type PlannedWorld,
+  type WorldPlan,
 } from '#course';
 import * as raft from '#lab/raft';
 import { areDone, type Clients, clients, type Workload } from './clients.ts';
@@ -53,7 +54,7 @@ interface Stormy extends Workload {
   readonly sizes?: readonly number[];
 }
 
-/** A world for storms. It ends when the clients are done, and all servers that are up have applied a command sent after healing. */
+/** A world for storms: each run has its own cluster, times, and mixture of faults. */
 export function stormy(
   draw: Draw,
   { timeouts: [trouble, calm], crashes, compactAfter, sizes, ...workload }: Stormy,
@@ -76,26 +77,32 @@ export function stormy(
       : options;
     return replicating(isSlow ? { writeLatency: [0, min / 40], ...node } : node, more);
   });
-  return {
-    plan: {
-      ...plan,
-      nodes,
-      network: { delay: plan.network.delay, filters: filters(draw, trouble, max) },
-      faults: [
-        ...(plan.faults ?? []).filter(({ kind }) => crashes || kind !== 'crash'),
-        ...isolations(draw, ids, trouble, max),
-      ],
-      until: healAt + calm * max,
-      endsWhen: { holds: isOver, for: 0 },
-    },
-    environment: clients(draw, { servers: ids, timeout: min, healAt, ...workload }),
-  };
+  const network = { delay: plan.network.delay, filters: filters(draw, trouble, max) };
+  const faults = [
+    ...(plan.faults ?? []).filter(({ kind }) => crashes || kind !== 'crash'),
+    ...isolations(draw, ids, trouble, max),
+  ];
+  return withClients(draw, { ...plan, nodes, network, faults, healAt, until: healAt + calm * max }, min, workload);
 }
 
-function isOver(statuses: readonly Json[], environment: Json): boolean {
-  const state = environment as unknown as Clients; // as `stormy` makes it
+/**
+ * The run ends when the clients are done, and all servers that are up have applied a command sent after healing. `timeout`: how long
+ * a client waits for a reply, ms.
+ */
+export const withClients = (
+  draw: Draw,
+  plan: WorldPlan & { readonly healAt: number },
+  timeout: number,
+  workload: Workload,
+): PlannedWorld => ({
+  plan: { ...plan, endsWhen: { holds: (statuses, state) => isOver(statuses, state, workload), for: 0 } },
+  environment: clients(draw, { servers: plan.nodes.map(({ id }) => id), timeout, healAt: plan.healAt, ...workload }),
+});
+
+function isOver(statuses: readonly Json[], environment: Json, workload: Workload): boolean {
+  const state = environment as unknown as Clients; // as `withClients` makes it
   const { lateIndex } = state;
-  if (lateIndex === null || !areDone(state) || !raft.isSettled(statuses)) return false;
+  if (lateIndex === null || !areDone(state, workload) || !raft.isSettled(statuses)) return false;
   return statuses.every((it) => (it as raft.ReplicationStatus).commitIndex >= lateIndex);
 }
 

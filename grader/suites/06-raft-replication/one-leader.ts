@@ -1,0 +1,148 @@
+/**
+ * A world for storms in which s1 leads from beginning to end, and no client asks again when it gets no reply. In other storms, a new
+ * election or a patient client makes up for a request that a leader has dropped, or for a follower that it has given up.
+ */
+import { type Draw, type Environment, type Fault, type MessageFilter, maybe, type PlannedWorld } from '#course';
+import * as raft from '#lab/06-raft-replication';
+
+/** Requests come in waves, each when the latest operations of the one before have their replies. */
+const [WAVES, WAVE] = [4, 5];
+/** How long the faults last, ms: no follower times out meanwhile. */
+const TROUBLE = 600;
+
+interface Planned {
+  /** Since the request before it, ms. */
+  readonly gap: number;
+  readonly request: raft.ClientRequest;
+}
+
+/** Few and odd texts, so that operations meet. Clients give up early, and their copies and old requests come at any time. */
+function crowd(draw: Draw, roundTrip: number): Planned[] {
+  const clients = draw.pick([['ann'], ['ann', 'bob', 'cy'], ['1', '11', ''], ['__proto__', 'constructor']], 'clients');
+  const keys = draw.pick([['x'], ['x', ''], ['__proto__', 'toString']], 'keys');
+  const planned: Planned[] = [];
+  for (let nth = 0; nth < WAVES * WAVE; nth++) {
+    const client = draw.pick(clients, 'client', nth);
+    const earlier = planned.flatMap(({ request }) => (request.client === client ? [request] : []));
+    const seq = Math.max(0, ...earlier.map((it) => it.seq)) + draw.pick([1, 1, 1, 1, 9], 'seq', nth);
+    const text = (key: string) => draw.pick(['', 'a', 'b'], key, nth);
+    const [key, value] = [draw.pick(keys, 'key', nth), text('value')];
+    const read = raft.read(client, seq, key);
+    const fresh = [raft.put(client, seq, value, key), raft.append(client, seq, value, key), read, read];
+    const isOld = earlier.length > 0 && draw.chance('again', nth) < 0.3;
+    const choices = isOld ? earlier.slice(-3) : [...fresh, raft.cas(client, seq, text('old'), value, key)];
+    const gap = draw.between(0, draw.pick([0.2, 1, 4], 'pace', nth) * roundTrip, 'gap', nth);
+    planned.push({ gap, request: draw.pick(choices, 'request', nth) });
+  }
+  return planned;
+}
+
+interface Clients {
+  /** The requests that are still to come. */
+  readonly left: Planned[];
+  /** Whether the next of them waits for replies. */
+  isWaiting: boolean;
+  /** By client: the seq of its latest operation, and whether it waits for a reply. */
+  readonly latest: Map<string, number>;
+  readonly open: Set<string>;
+}
+
+/** The crowd comes when s1 has answered a first command, since a leader may drop reads until then. */
+function clientsOf(planned: readonly Planned[], start: number): Environment<Clients> {
+  const next = ({ left }: Clients) => left.slice(0, 1).map(({ gap }) => ({ after: gap, key: 'next' }));
+  return {
+    init: () => ({
+      state: { left: [...planned], isWaiting: true, latest: new Map([['first', 1]]), open: new Set(['first']) },
+      requests: [{ node: 's1', after: start, request: raft.put('first', 1, 'a', 'y') }],
+    }),
+    onTime(state) {
+      const { request } = state.left.shift() as Planned; // `next` has seen it
+      const { client, seq } = request;
+      if (seq >= (state.latest.get(client) ?? 0)) {
+        state.latest.set(client, seq);
+        state.open.add(client);
+      }
+      state.isWaiting = state.open.size > 0 && (planned.length - state.left.length) % WAVE === 0;
+      const requests = [{ node: 's1', after: 0, request, optional: true }];
+      return { state, requests, wake: state.isWaiting ? [] : next(state) };
+    },
+    onOutput(state, _, value) {
+      const output = value as raft.ReplicationOutput; // the schema has checked it
+      if (output.type === 'reply' && state.latest.get(output.client) === output.seq) state.open.delete(output.client);
+      if (!state.isWaiting || state.open.size > 0) return { state };
+      state.isWaiting = false;
+      return { state, wake: next(state) };
+    },
+    /** A shrunk run must not wait for its reply. */
+    onLeftOut(state, { request }) {
+      const { client, seq } = request as raft.ClientRequest; // one of those above
+      return this.onOutput?.(state, 's1', { type: 'reply', client, seq, result: '' }) ?? { state };
+    },
+  };
+}
+
+/** The log of s1 ends in the latest term, so it wins. The others have parts of a log that conflicts with it. */
+function logsOf(draw: Draw, size: number): number[][] {
+  const some = (term: number, side: number) => Array(draw.integer(1, 5, 'log', term, side)).fill(term);
+  const rival = [...some(1, 1), ...some(2, 1)];
+  const others = Array.from({ length: size - 1 }, (_, i) => rival.slice(0, draw.integer(0, 10, 'has', i)));
+  return [[...some(1, 0), ...some(3, 0)], ...others];
+}
+
+/** With `compactAfter`, servers take snapshots. */
+export function oneLeader(draw: Draw, compactAfter: number | null): PlannedWorld {
+  const size = draw.pick([1, 2, 2, 3, 3, 3, 4, 5], 'servers');
+  const maxEntries = draw.pick([1, 2, raft.promises.maxEntries.to], 'batch');
+  const nodes = raft.servers(logsOf(draw, size).map((log) => ({ term: 3, log, maxEntries, compactAfter })));
+  const ids = nodes.map(({ id }) => id);
+
+  // On a slow network, a round trip takes longer than a heartbeat interval.
+  const isSlow = size > 1 && draw.chance('slow') < 0.25;
+  const delay = isSlow ? ([60, 90] as const) : ([raft.DELAY / 2, raft.DELAY] as const);
+  const won = 200 + raft.INTERVAL / 2 + 2 * delay[1];
+  const healAt = won + TROUBLE;
+  const moment = (...key: (string | number)[]) => draw.between(won, won + TROUBLE / 4, ...key);
+
+  const faults = ids.slice(1).flatMap((node, i): Fault[] => {
+    const [at, lasts] = [moment('fault', i), draw.pick([1, 50, TROUBLE], 'lasts', i)];
+    return draw.pick<Fault[]>(
+      [
+        [],
+        [{ kind: 'crash', node, at, u: draw.chance('u', i), restartAfter: lasts }],
+        [{ kind: 'partition', at, for: lasts, sides: [['s1'], [node]], oneWay: true }],
+        [{ kind: 'partition', at, for: lasts, sides: [[node], ['s1']], oneWay: true }],
+      ],
+      'kind',
+      i,
+    );
+  });
+  const trouble = { type: ['appendEntries', 'appendReply', 'installSnapshot', 'snapshotReply'], chance: 0.25 };
+  const later = [0, draw.pick([2, 10], 'later') * delay[1]] as const;
+  const filters = [
+    ...maybe<MessageFilter>(draw, 'loss', [{ ...trouble, then: { kind: 'drop' } }]),
+    ...maybe<MessageFilter>(draw, 'copies', [{ ...trouble, then: { kind: 'duplicate', copies: 1, spread: later } }]),
+    ...maybe<MessageFilter>(draw, 'late', [{ ...trouble, then: { kind: 'reorder', by: later } }]),
+  ];
+  const up = draw.chance('all return') < 0.6 ? ids : ids.slice(0, raft.majorityOf(ids));
+  // Followers may need repair before the first command, and again after the crowd.
+  const until = healAt + (isSlow ? 30 * 1200 : 2 * raft.REPAIR + (WAVES + 3) * raft.PATIENCE);
+  const probe = { gap: raft.PATIENCE, request: raft.put(raft.LATECOMER, 1, 'a') };
+  return {
+    plan: {
+      nodes,
+      faults,
+      network: { delay, filters },
+      healAt,
+      up,
+      until,
+      endsWhen: { holds: isOver, for: raft.INTERVAL },
+    },
+    environment: clientsOf([...crowd(draw, 2 * delay[1]), ...(isSlow ? [] : [probe])], won),
+  };
+}
+
+function isOver(statuses: readonly unknown[], environment: unknown): boolean {
+  const { left, open } = environment as Clients; // as `clientsOf` makes it
+  if (left.length + open.size > 0) return false;
+  return new Set(statuses.map((it) => (it as raft.ReplicationStatus | null)?.commitIndex)).size === 1;
+}
