@@ -7,6 +7,8 @@ interface Follower {
   readonly id: NodeId;
   nextIndex: number;
   matchIndex: number;
+  /** Where my log ended when I began to send it what it still lacks. */
+  batchEnd: number;
   /** The latest round that it has acknowledged. */
   round: number;
 }
@@ -36,7 +38,7 @@ export class Leader {
     this.log = replica.log;
     this.term = term;
     this.termStart = this.log.lastIndex + 1;
-    this.followers = node.peers.map((id) => ({ id, nextIndex: this.termStart, matchIndex: 0, round: 0 }));
+    this.followers = node.peers.map((id) => ({ id, nextIndex: this.termStart, matchIndex: 0, batchEnd: 0, round: 0 }));
     this.append({ type: 'noop' }); // §8: only an entry of my own can show me what is committed
     this.advance();
   }
@@ -61,7 +63,10 @@ export class Leader {
     if (log.snapshot !== undefined && prevLogIndex < log.snapshotIndex)
       return node.send(follower.id, { type: 'installSnapshot', term, round, ...log.snapshot }); // §7
     const prevLogTerm = log.termAt(prevLogIndex);
-    const entries = log.slice(follower.nextIndex, node.options.maxEntries);
+    // A repeat takes no newer entries along: both replies would be news, and each would begin an exchange of its own.
+    if (follower.batchEnd <= prevLogIndex) follower.batchEnd = log.lastIndex;
+    const count = Math.min(node.options.maxEntries, follower.batchEnd - prevLogIndex);
+    const entries = log.slice(follower.nextIndex, count);
     const leaderCommit = this.replica.commitIndex;
     node.send(follower.id, { type: 'appendEntries', term, prevLogIndex, prevLogTerm, entries, leaderCommit, round });
   }

@@ -3,7 +3,7 @@ import { type Step, steps, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { secondReign, wins } from './appends.ts';
 import { crashesInTurn } from './crashes-in-turn.ts';
-import { leadsAgain, longOutage } from './long-stories.ts';
+import { leadsAgain, longOutage, repairLost, repairUnderLoad } from './long-stories.ts';
 import { playedLeaders } from './played-leaders.ts';
 import { randomLogs } from './random-logs.ts';
 
@@ -189,6 +189,20 @@ export const catchUpTests: readonly Test[] = [
     about: raft.followerRepaired,
     nodes: servers([{}, {}, {}]),
     script: longOutage,
+  }),
+
+  partB.scenario({
+    id: 'lost-entries',
+    title: 'the entries for a follower are lost twice, and election timeouts are very long',
+    about: raft.followerRepaired,
+    ...repairLost(),
+  }),
+
+  partB.scenario({
+    id: 'repair-under-commands',
+    title: 'a follower returns while commands come without rest',
+    about: raft.followerRepaired,
+    ...repairUnderLoad((client) => put(client, 1, 'a')),
   }),
 
   ...Object.entries(figure7).map(([name, log]) =>

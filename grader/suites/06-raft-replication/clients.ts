@@ -1,7 +1,7 @@
 /** Lab 06, part C: what clients see when leaders die, are replaced, and come back. */
 import { type AnyProperty, type NodeId, type Step, steps, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { leadsAgain, oldRepliesMeetRead, SLOW_DEADLINE, slowNetwork } from './long-stories.ts';
+import { leadsAgain, oldRepliesMeetRead } from './long-stories.ts';
 import { oneLeader } from './one-leader.ts';
 import { reigns } from './reigns.ts';
 
@@ -65,18 +65,6 @@ const oldRounds = (id: string, replies: string, sender: NodeId): Test =>
     about: raft.readConfirmed,
     nodes: servers([{}, {}]),
     script: [...firstTerm(sender), ...oldRepliesMeetRead],
-  });
-
-/** Finds a timer for batches that each request sets anew. */
-const beforeStream = (id: string, first: raft.ClientRequest, then: raft.ClientRequest['type']): Test =>
-  partC.scenario({
-    id,
-    title: `an idle leader gets a ${first.type}, and then a ${then} every 0.2 ms`,
-    about: raft.clientsAnswered,
-    nodes: servers(Array(2).fill({ heartbeatInterval: 20 })),
-    delay: 0.4,
-    requests: raft.stream(400, 270.1, 0.2, (client) => (then === 'read' ? read(client, 1) : put(client, 1, 'a', 'y'))),
-    script: [wait(270), ask('s1', first), raft.mustReply('s1', first, undefined, 4 * 20)],
   });
 
 export const clientTests: readonly Test[] = [
@@ -215,31 +203,6 @@ export const clientTests: readonly Test[] = [
     about: raft.clientsAnswered,
     nodes: servers(Array(2).fill({ term: 1, log: [1, 1] })),
     script: [leads('s1'), ...asks('s1', read('ann', 1)), ...raft.times(3, (seq) => gets('s1', read('bob', seq)))],
-  }),
-
-  beforeStream('steady-reads', read('ann', 1), 'read'),
-  beforeStream('command-before-reads', command, 'read'),
-  beforeStream('read-before-commands', read('ann', 1), 'command'),
-
-  partC.scenario({
-    id: 'slow-reads',
-    title: 'a read is confirmed only after two more heartbeats have left',
-    about: raft.clientsAnswered,
-    ...slowNetwork,
-    script: [
-      leads('s1'),
-      wait(1000),
-      ask('s1', read('ann', 1)),
-      raft.mustReply('s1', read('ann', 1), '', SLOW_DEADLINE),
-    ],
-  }),
-
-  partC.storm({
-    id: 'client-storm',
-    title: 'three clients read and write through every kind of fault; replies are lost, and clients give up',
-    properties: raft.stormRules.C,
-    seeds: 80,
-    world: (draw) => raft.stormy(draw, { timeouts: [6, 30], crashes: true, clients: 3, operations: 5, replies: true }),
   }),
 
   partC.storm({

@@ -27,7 +27,7 @@ const oneAtATime = (id: string, size: number): Test =>
     ],
   });
 
-/** Finds a timer that each command sets anew, if it is longer than `gap` ms. A round trip takes a 25th of the interval. */
+/** Finds a timer that each command sets anew, if it is longer than `gap` ms. The first comes just after a heartbeat. */
 const steadyCommands = (id: string, size: number, gap: number): Test =>
   partB.scenario({
     id,
@@ -35,21 +35,32 @@ const steadyCommands = (id: string, size: number, gap: number): Test =>
     about: raft.commitLatency,
     nodes: servers(Array(size).fill({ heartbeatInterval: 20 })),
     delay: 0.4,
-    requests: raft.stream(12 / gap, 270, gap, (client) => put(client, 1, 'a')),
-    script: [wait(269), mustApply('s1', put('c1', 1, 'a'), 1 + 10 + 0.8 + 0.2)],
+    requests: raft.stream(12 / gap, 263, gap, (client) => put(client, 1, 'a')),
+    script: [wait(262), mustApply('s1', put('c1', 1, 'a'), 1 + 10 + 0.8 + 0.2)],
   });
 
-/** Commands of all sizes come in bursts, in streams and alone. */
+/** Commands of all sizes come in bursts, in streams and alone. An election timeout lasts from 2 to 55 heartbeat intervals. */
 function commandsOnly(draw: Draw): PlannedWorld {
   const size = draw.pick([1, 2, 2, 3, 3, 5], 'servers');
-  const nodes = servers(Array(size).fill({ maxEntries: draw.pick([1, 2, 5, raft.promises.maxEntries.to], 'batch') }));
-  const gaps = draw.pick([[0], [0, 0, 0, 30], [1, 5], [0, 5, 60]], 'pace');
-  let at = 300 + draw.between(0, raft.INTERVAL, 'start');
+  const [interval, timeout] = draw.pick(
+    [
+      [100, 200],
+      [20, 60],
+      [20, 1100],
+      [20, 1000],
+      [500, 1100],
+    ] as const,
+    'times',
+  );
+  const setup = { heartbeatInterval: interval, maxEntries: draw.pick([1, 2, 5, raft.promises.maxEntries.to], 'batch') };
+  const nodes = servers([{ ...setup, ...raft.timeout(timeout) }, ...Array(size - 1).fill(setup)]);
+  const gaps = draw.pick([[0], [0, 0, 0, 0.3], [0.01, 0.05], [0, 0.05, 0.6]], 'pace');
+  let at = timeout + draw.between(1, 2, 'start') * interval;
   const requests = Array.from({ length: draw.integer(2, 14, 'commands') }, (_, i) => {
-    at += 0.001 + draw.between(0, draw.pick(gaps, 'pace', i), 'gap', i);
+    at += 0.001 + draw.between(0, draw.pick(gaps, 'pace', i) * interval, 'gap', i);
     return { at, node: 's1', request: put(`c${i + 1}`, 1, 'a'.repeat(draw.pick([0, 1, 1, 200], 'size', i))) };
   });
-  return raft.calm(nodes, at + 2 * raft.INTERVAL, { requests, network: { delay: raft.DELAY, fifo: true } });
+  return raft.calm(nodes, at + 2 * interval, { requests, network: { delay: interval / 50, fifo: true } });
 }
 
 export const costTests: readonly Test[] = [
@@ -66,6 +77,17 @@ export const costTests: readonly Test[] = [
     also: [raft.messagesPerCommand],
     nodes: unhurried(3),
     script: [leads('s1'), wait(10), ...times(20, (nth) => [ask('s1', put(`c${nth}`, 1, 'a')), wait(0.4)]), wait(4000)],
+  }),
+
+  partB.scenario({
+    id: 'never-idle',
+    title: 'for ten heartbeat intervals, several commands come in each round trip',
+    about: raft.bytesPerCommand,
+    also: [raft.messagesPerCommand],
+    nodes: servers(Array(2).fill({ heartbeatInterval: 20 })),
+    delay: 0.43,
+    requests: raft.stream(2000, 263, 0.1, (client) => put(client, 1, 'a')),
+    script: [wait(463)],
   }),
 
   partB.storm({

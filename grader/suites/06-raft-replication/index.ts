@@ -7,7 +7,9 @@ import { appendTests } from './appends.ts';
 import { catchUpTests } from './catching-up.ts';
 import { clientTests } from './clients.ts';
 import { costTests } from './costs.ts';
+import { deadlineTests } from './deadlines.ts';
 import { explorations } from './explorations.ts';
+import { sendingTests } from './sending-snapshots.ts';
 import { snapshotTests } from './snapshots.ts';
 import { storeTests } from './store.ts';
 
@@ -17,6 +19,8 @@ export const hiddenTests: readonly Test[] = [
   ...costTests,
   ...explorations,
   ...storeTests,
+  ...deadlineTests,
   ...clientTests,
   ...snapshotTests,
+  ...sendingTests,
 ];

@@ -1,16 +1,12 @@
 /** Scripts that more than one part plays. They find what a leader keeps for too long: from an earlier term, or from an outage. */
-import { type Step, steps } from '#course';
+import { type Json, type Step, steps } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
 const { commits, cutOff, leads, put, reboots, reconnect, times } = raft;
 const { ask, hold, may, wait } = steps;
 
-/**
- * For three servers, of which s2 times out second. s1 leads, does `first`, and commits a command while seven later ones reach nobody.
- * s2 replaces these, and dies before s1 learns that `put('dee', 2, 'new')` is committed. At the end s1 has just won again, without
- * a restart, and its only follower is behind.
- */
-export const leadsAgain = (first: readonly Step[]): Step[] => [
+/** For three servers, of which s2 times out second. s1 leads, does `first`, and commits a command while seven later ones reach nobody. s2 wins. */
+export const leavesTail = (first: readonly Step[]): Step[] => [
   ...raft.settles('s1'),
   ...first,
   hold({ to: 's1' }),
@@ -22,6 +18,14 @@ export const leadsAgain = (first: readonly Step[]): Step[] => [
   wait(raft.MOMENT),
   ...reboots('s3'),
   leads('s2'),
+];
+
+/**
+ * Then s2 replaces these entries, and dies before s1 learns that `put('dee', 2, 'new')` is committed. At the end s1 has just won again,
+ * without a restart, and its only follower is behind.
+ */
+export const leadsAgain = (first: readonly Step[]): Step[] => [
+  ...leavesTail(first),
   ...reconnect,
   ...cutOff('s3'),
   ...commits('s2', put('dee', 1, 'old')),
@@ -70,3 +74,36 @@ export const longOutage: readonly Step[] = [
   steps.restart('s3'),
   raft.catchesUp('s3', 3),
 ];
+
+/** s3 misses commands, and returns while more than one request comes in each round trip. It must catch up as fast as ever. */
+export const repairUnderLoad = (each: (client: string) => raft.ClientRequest, compactAfter: number | null = null) => ({
+  nodes: raft.servers(Array(3).fill({ heartbeatInterval: 20, compactAfter })),
+  delay: 0.4,
+  requests: raft.stream(700, 262, 0.6, each),
+  script: [
+    wait(240),
+    steps.crash('s3'),
+    ...times(4, (nth) => [ask('s1', put(`ann${nth}`, 1, 'a'))]),
+    wait(30),
+    steps.restart('s3'),
+    raft.catchesUp('s3', 4, 20 * 20),
+  ],
+});
+
+const repair = { to: 's3', where: (message: Json) => !raft.isEmpty(message) };
+
+/** s3 is behind, and the first request that would repair it is lost. An election timeout lasts 50 heartbeat intervals. */
+export const repairLost = (compactAfter: number | null = null) => ({
+  nodes: raft.servers([1000, 1200, 1200].map((ms) => ({ heartbeatInterval: 20, compactAfter, ...raft.timeout(ms) }))),
+  delay: 0.4,
+  script: [
+    leads('s1'),
+    hold({ to: 's3' }),
+    ...times(3, (seq) => commits('s1', put('ann', seq, 'a'))),
+    ...reconnect,
+    hold(repair),
+    may(steps.sent(repair), 20 * 20),
+    ...reconnect,
+    raft.catchesUp('s3', 3, 20 * 20),
+  ],
+});

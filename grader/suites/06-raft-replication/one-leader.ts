@@ -16,8 +16,8 @@ interface Planned {
   readonly request: raft.ClientRequest;
 }
 
-/** Few and odd texts, so that operations meet. Clients give up early, and their copies and old requests come at any time. */
-function crowd(draw: Draw, roundTrip: number): Planned[] {
+/** Few and odd texts, so that operations meet. Clients give up early, and their copies and old requests come at any time. `pace`: a usual gap, ms. */
+function crowd(draw: Draw, pace: number): Planned[] {
   const clients = draw.pick([['ann'], ['ann', 'bob', 'cy'], ['1', '11', ''], ['__proto__', 'constructor']], 'clients');
   const keys = draw.pick([['x'], ['x', ''], ['__proto__', 'toString']], 'keys');
   const planned: Planned[] = [];
@@ -31,7 +31,7 @@ function crowd(draw: Draw, roundTrip: number): Planned[] {
     const fresh = [raft.put(client, seq, value, key), raft.append(client, seq, value, key), read, read];
     const isOld = earlier.length > 0 && draw.chance('again', nth) < 0.3;
     const choices = isOld ? earlier.slice(-3) : [...fresh, raft.cas(client, seq, text('old'), value, key)];
-    const gap = draw.between(0, draw.pick([0.2, 1, 4], 'pace', nth) * roundTrip, 'gap', nth);
+    const gap = draw.between(0, draw.pick([0.2, 1, 4], 'pace', nth) * pace, 'gap', nth);
     planned.push({ gap, request: draw.pick(choices, 'request', nth) });
   }
   return planned;
@@ -118,14 +118,25 @@ export function oneLeader(draw: Draw, compactAfter: number | null): PlannedWorld
   });
   const trouble = { type: ['appendEntries', 'appendReply', 'installSnapshot', 'snapshotReply'], chance: 0.25 };
   const later = [0, draw.pick([2, 10], 'later') * delay[1]] as const;
+  // The majority does without this follower, so compaction overtakes it again and again.
+  const weak: MessageFilter[] = [
+    { to: 's3', type: trouble.type, chance: 0.6, then: { kind: 'drop' } },
+    {
+      from: 's3',
+      type: trouble.type,
+      chance: 0.7,
+      then: { kind: 'duplicate', copies: 1, spread: [0, 2 * raft.INTERVAL] },
+    },
+  ];
   const filters = [
+    ...(size > 2 ? maybe(draw, 'weak', weak) : []),
     ...maybe<MessageFilter>(draw, 'loss', [{ ...trouble, then: { kind: 'drop' } }]),
     ...maybe<MessageFilter>(draw, 'copies', [{ ...trouble, then: { kind: 'duplicate', copies: 1, spread: later } }]),
     ...maybe<MessageFilter>(draw, 'late', [{ ...trouble, then: { kind: 'reorder', by: later } }]),
   ];
   const up = draw.chance('all return') < 0.6 ? ids : ids.slice(0, raft.majorityOf(ids));
   // Followers may need repair before the first command, and again after the crowd.
-  const until = healAt + (isSlow ? 30 * 1200 : 2 * raft.REPAIR + (WAVES + 3) * raft.PATIENCE);
+  const until = healAt + (isSlow ? 30 * 1200 : 2 * raft.REPAIR + (WAVES + 7) * raft.PATIENCE);
   const probe = { gap: raft.PATIENCE, request: raft.put(raft.LATECOMER, 1, 'a') };
   return {
     plan: {
@@ -137,7 +148,10 @@ export function oneLeader(draw: Draw, compactAfter: number | null): PlannedWorld
       until,
       endsWhen: { holds: isOver, for: raft.INTERVAL },
     },
-    environment: clientsOf([...crowd(draw, 2 * delay[1]), ...(isSlow ? [] : [probe])], won),
+    environment: clientsOf(
+      [...crowd(draw, isSlow ? 2 * delay[1] : draw.pick([4, 4, 20], 'pace')), ...(isSlow ? [] : [probe])],
+      won,
+    ),
   };
 }
 

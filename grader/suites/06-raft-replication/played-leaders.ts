@@ -61,6 +61,7 @@ export function playedLeaders(draw: Draw, compactAfter: number | null): PlannedW
     const log = entries.map((entry) => entry.term);
     const { append, snapshot } = raft.messagesOf(term, log, voters, (index) => entries[index - 1] as raft.Entry); // one of its log
     say(id, raft.requestVote(term, log.slice(0, log.indexOf(term))));
+    let isCutShort = false;
     for (let left = draw.integer(2, 15, 'messages', term); left > 0; left--) {
       const between = (from: number, to: number, key: string) => draw.integer(Math.max(0, from), to, key, term, left);
       const happens = (chance: number, key: string) => draw.chance(key, term, left) < chance;
@@ -75,10 +76,11 @@ export function playedLeaders(draw: Draw, compactAfter: number | null): PlannedW
       const u = draw.chance('u', term, left);
       if (crashes) faults.push({ kind: 'crash', node: 's1', at, u, waitMs: GAP, restartAfter: 1 });
       else if (prev <= agreed && last > agreed) held = log.slice(0, last);
-      if (happens(0.1, 'falls silent')) break;
+      isCutShort = crashes && happens(0.4, 'falls silent');
+      if (isCutShort || happens(0.07, 'falls silent')) break;
     }
     // s1 stands itself: that shows where its log ends, and makes its lazy writes durable.
-    if (draw.chance('silence', term) < 0.3) at += TIMEOUT + GAP;
+    if (draw.chance('silence', term) < (isCutShort ? 0.7 : 0.25)) at += TIMEOUT + GAP;
     if (draw.chance('reboot', term) < 0.3) faults.push({ kind: 'crash', node: 's1', at: at + 3, restartAfter: 1 });
   }
   const filters = [{ to: 's1', chance: 0.15, then: { kind: 'duplicate', copies: 1, spread: [0, TIMEOUT] } }] as const;

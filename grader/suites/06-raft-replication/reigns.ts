@@ -39,6 +39,9 @@ export function reigns(draw: Draw, compactAfter: number | null): PlannedWorld {
     const last = draw.pick(others, 'last', nth);
     const early = cut - between(0, 150, 'early');
     if (others.length > 2) drop({ to: last, type: ['requestVote', 'voteReply'] }, cut, back);
+    // Replies may be slow, so that s1 still commits when it has later entries, which nobody else gets.
+    if (happens(0.4, 'slow replies'))
+      filters.push({ to: 's1', window: [early - 60, cut], then: { kind: 'hold', until: cut + 150 } });
     const until = next + between(-50, 150, 'late');
     for (const peer of others) {
       for (const link of [

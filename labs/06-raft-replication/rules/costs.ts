@@ -85,7 +85,7 @@ export const bytesPerCommand = logRule({
   rule: `A follower gets at most ${COPIES_MAX} times the bytes of the commands.`,
   source: 'the handout',
   cause:
-    'Entries that are under way, or acknowledged, are sent again with each new one. Wait for the reply, or move nextIndex when you send.',
+    'Entries that are under way, or acknowledged, are sent again with each new one. Wait for the reply, or move nextIndex when you send. A heartbeat that repeats a batch must not make it longer.',
   lecture: 'costs',
   goal: 'a leader sends a command on',
   memory: () => ({ given: 0, got: new Map<NodeId, number>() }),

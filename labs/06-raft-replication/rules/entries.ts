@@ -22,6 +22,9 @@ export function quoted(value: unknown): string {
   return text.length <= 40 ? text : `"…${text.slice(-36)}`;
 }
 
+/** A client’s name, in quotes unless it reads as one. */
+export const nameOf = (client: string): string => (/^[a-z]\w{0,7}$/.test(client) ? client : quoted(client));
+
 /** `3@2 (put "x" "1")` */
 export function describeEntry(index: number, { term, command }: Entry): string {
   if (command?.type !== 'client' || typeof command.op?.type !== 'string')

@@ -1,6 +1,6 @@
 /** What a leader writes into its log and sends from it, and what the others tell a client (§5.3, §8). */
 import { type ClientRequest, type Entry, entryAt, holds, type Operation } from '#lab/raft';
-import { describeAt, describeEntry, isNoop, sameEntry, sameOperation } from './entries.ts';
+import { describeAt, describeEntry, isNoop, nameOf, sameEntry, sameOperation } from './entries.ts';
 import { appended, logRule, optionsOf, truncated } from './log-rule.ts';
 
 export const leaderAppendOnly = logRule({
@@ -103,9 +103,9 @@ export const clientsRedirected = logRule({
       const { asked, named } = memory;
       memory.asked = null;
       if (asked === null || after.role === 'leader') return false;
-      if (named === undefined) return `${node} is ${after.role}, and does not tell ${asked.client} so.`;
+      if (named === undefined) return `${node} is ${after.role}, and does not tell ${nameOf(asked.client)} so.`;
       if (named === after.leader) return named !== null;
-      return `${node} sends ${asked.client} to ${named}, and its status has leader: ${after.leader}.`;
+      return `${node} sends ${nameOf(asked.client)} to ${named}, and its status has leader: ${after.leader}.`;
     },
   },
 });

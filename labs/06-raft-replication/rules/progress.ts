@@ -1,6 +1,7 @@
 /** What must happen when a majority is up and the network behaves. */
 import { type Facts, type NodeId, type PropertyContext, property, type Ref } from '#course';
 import { type ClientRequest, majorityOf, type ReplicationOutput, type ReplicationStatus } from '#lab/raft';
+import { nameOf } from './entries.ts';
 
 /** The client that begins when a storm has healed. */
 export const LATECOMER = 'zoe';
@@ -109,7 +110,7 @@ const answered = (isOnce: boolean) =>
     },
     missing({ majority, up, hasChanged, latest }) {
       const request = up.size < majority || (isOnce && hasChanged) ? undefined : unanswered(latest)?.request;
-      return request && `${request.client} never gets a reply to its ${request.type} with seq ${request.seq}.`;
+      return request && `${nameOf(request.client)} never gets a reply to its ${request.type} with seq ${request.seq}.`;
     },
     shownBy: ({ latest }) => unanswered(latest)?.ref,
   });

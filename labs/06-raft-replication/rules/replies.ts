@@ -1,7 +1,7 @@
 /** What clients are told (§8; thesis §6.3, §6.4). A reply counts only while its operation is the client's latest. */
 import { type NodeId, type Ref, type Rule, Violation } from '#course';
 import { type ClientRequest, describeVotes, majorityOf, type ReplicationOutput } from '#lab/raft';
-import { isNoop, quoted } from './entries.ts';
+import { isNoop, nameOf, quoted } from './entries.ts';
 import { appended, logRule, type OfNode, type RaftFacts } from './log-rule.ts';
 import { StateMachine } from './state-machine.ts';
 
@@ -91,7 +91,7 @@ export const replyAfterApply = replyRule({
   goal: 'a command gets its reply',
   judge({ node, ref, client, seq }, request, { store }) {
     if (request.type === 'read') return false;
-    const because = `${node} replies to command ${seq} of ${client}, which no server has applied.`;
+    const because = `${node} replies to command ${seq} of ${nameOf(client)}, which no server has applied.`;
     return store.sessions.get(client)?.seq === seq || new Violation(because, ref, ref);
   },
 });
@@ -101,7 +101,7 @@ const keyOf = (request: ClientRequest): string => (request.type === 'read' ? req
 /** A value that is only stale, and a reply that is too early, break rules of their own. */
 function wrongResult({ node, client, seq, result }: Reply & OfNode, request: ClientRequest, { store, values }: Truth) {
   const answers = (what: string, right: string) =>
-    `${node} answers the ${what} of ${client} with ${quoted(result)}. The log gives ${quoted(right)}.`;
+    `${node} answers the ${what} of ${nameOf(client)} with ${quoted(result)}. The log gives ${quoted(right)}.`;
   if (request.type === 'read')
     return result !== '' && !values.get(request.key)?.includes(result) && answers('read', store.read(request.key));
   const session = store.sessions.get(client);
@@ -122,7 +122,8 @@ export const exactlyOnce = replyRule({
     const wrong = wrongResult(reply, request, truth);
     const { client, seq } = repeat.request;
     return (
-      !wrong || new Violation(`Command ${seq} of ${client} has come again, or late. ${wrong}`, repeat.ref, reply.ref)
+      !wrong ||
+      new Violation(`Command ${seq} of ${nameOf(client)} has come again, or late. ${wrong}`, repeat.ref, reply.ref)
     );
   },
 });
@@ -190,7 +191,7 @@ export const readConfirmed = logRule({
       if (asked?.request.type !== 'read') return false;
       const backers = nodes.filter((id) => id === node || (memory.answered.get(id) ?? 0) > asked.ref);
       if (backers.length >= majorityOf(nodes)) return true;
-      const because = `${node} answers the read of ${asked.request.client}. Since this read began, these servers have backed it as leader: ${describeVotes(new Set(backers), nodes)}.`;
+      const because = `${node} answers the read of ${nameOf(asked.request.client)}. Since this read began, these servers have backed it as leader: ${describeVotes(new Set(backers), nodes)}.`;
       return new Violation(because, asked.ref, ref);
     },
   },

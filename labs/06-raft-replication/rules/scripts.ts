@@ -133,11 +133,11 @@ export const cutOff = (...nodes: NodeId[]): Step[] => [steps.hold({ from: nodes 
 /** All that was kept back is lost, and every link works again. */
 export const reconnect: readonly Step[] = [steps.discard({}), steps.releaseAll];
 
-export const catchesUp = (node: NodeId, index: number): Step =>
+export const catchesUp = (node: NodeId, index: number, within = REPAIR): Step =>
   steps.expect(
     steps.status(node, (status) => (status as raft.ReplicationStatus).commitIndex >= index), // the schema has checked it
-    REPAIR,
-    `${node} is back and lacks entries. After ${REPAIR} ms it has still not committed index ${index}.`,
+    within,
+    `${node} is back and lacks entries. After ${within} ms it has still not committed index ${index}.`,
   );
 
 export const isOfTerm =

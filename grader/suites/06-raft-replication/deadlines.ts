@@ -1,0 +1,54 @@
+/** Lab 06, part C: replies come in time, under load and over slow links. */
+import { steps, type Test } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { repairUnderLoad, SLOW_DEADLINE, slowNetwork } from './long-stories.ts';
+
+const { leads, partC, put, read, servers } = raft;
+const { ask, wait } = steps;
+
+/** Finds a timer for batches that each request sets anew. A command has half an interval and a round trip, a read four intervals. */
+const beforeStream = (id: string, first: raft.ClientRequest, then: raft.ClientRequest['type']): Test =>
+  partC.scenario({
+    id,
+    title: `an idle leader gets a ${first.type}, and then a ${then} every 0.2 ms`,
+    about: raft.clientsAnswered,
+    nodes: servers(Array(2).fill({ heartbeatInterval: 20 })),
+    delay: 0.4,
+    requests: raft.stream(400, 263.1, 0.2, (client) => (then === 'read' ? read(client, 1) : put(client, 1, 'a', 'y'))),
+    script: [wait(263), ask('s1', first), raft.mustReply('s1', first, undefined, first.type === 'read' ? 4 * 20 : 11)],
+  });
+
+export const deadlineTests: readonly Test[] = [
+  beforeStream('steady-reads', read('ann', 1), 'read'),
+  beforeStream('command-before-reads', put('ann', 1, 'a'), 'read'),
+  beforeStream('read-before-commands', read('ann', 1), 'command'),
+
+  partC.scenario({
+    id: 'repair-under-reads',
+    title: 'a follower returns while reads come without rest',
+    about: raft.followerRepaired,
+    also: [raft.readConfirmed],
+    ...repairUnderLoad((client) => read(client, 1)),
+  }),
+
+  partC.scenario({
+    id: 'slow-reads',
+    title: 'a read is confirmed only after two more heartbeats have left',
+    about: raft.clientsAnswered,
+    ...slowNetwork,
+    script: [
+      leads('s1'),
+      wait(1000),
+      ask('s1', read('ann', 1)),
+      raft.mustReply('s1', read('ann', 1), '', SLOW_DEADLINE),
+    ],
+  }),
+
+  partC.storm({
+    id: 'client-storm',
+    title: 'three clients read and write through every kind of fault; replies are lost, and clients give up',
+    properties: raft.stormRules.C,
+    seeds: 80,
+    world: (draw) => raft.stormy(draw, { timeouts: [6, 30], crashes: true, clients: 3, operations: 5, replies: true }),
+  }),
+];
