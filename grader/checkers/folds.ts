@@ -6,7 +6,7 @@ import type { Ref } from '../trace/events.ts';
 import type { FactKind, Facts } from '../trace/facts.ts';
 import { type AnyProperty, type PropertyContext, Violation } from './property.ts';
 
-// biome-ignore lint/suspicious/noExplicitAny: a step takes facts of its own kind and the state of its own property; `watching` keeps them together
+// biome-ignore lint/suspicious/noExplicitAny: a step takes facts of its own kind and the state of its own property; `watchers` keeps them together
 type Step = (state: any, fact: any) => any;
 
 /** What the end of a run shows. */

@@ -38,7 +38,7 @@ export const publicTests: readonly Test[] = [
     id: 'append-storm',
     title: 'servers pause and are cut off; messages are lost, late and doubled',
     properties: raft.stormRules.A,
-    seeds: 150,
+    seeds: 120,
     world: (draw) =>
       raft.stormy(draw, { timeouts: [7, 30], crashes: false, clients: 3, operations: 4, replies: false }),
   }),

@@ -7,7 +7,7 @@ interface Follower {
   readonly id: NodeId;
   nextIndex: number;
   matchIndex: number;
-  /** Where my log ended when I began to send it what it still lacks. */
+  /** Requests carry no entries beyond this index until the follower has acknowledged it. */
   batchEnd: number;
   /** The latest round that it has acknowledged. */
   round: number;

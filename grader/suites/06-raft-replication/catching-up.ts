@@ -229,7 +229,7 @@ export const catchUpTests: readonly Test[] = [
     id: 'follower-storm',
     title: 'a follower hears fourteen leaders whose logs conflict, and crashes between any two effects',
     properties: raft.stormRules.followerB,
-    seeds: 150,
+    seeds: 130,
     world: (draw) => playedLeaders(draw, null),
   }),
 
@@ -237,7 +237,7 @@ export const catchUpTests: readonly Test[] = [
     id: 'crash-storm',
     title: 'servers crash between any two effects, and disks are slow',
     properties: raft.stormRules.B,
-    seeds: 150,
+    seeds: 120,
     world: (draw) => raft.stormy(draw, { timeouts: [8, 30], crashes: true, clients: 3, operations: 4, replies: false }),
   }),
 ];

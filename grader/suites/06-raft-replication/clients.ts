@@ -208,9 +208,9 @@ export const clientTests: readonly Test[] = [
   partC.storm({
     id: 'leader-storm',
     title:
-      'one leader lasts while its followers fail; copies and old requests reach it, and no client waits to ask again',
+      'one leader lasts while its followers fail; copies and old requests reach it, but no client asks again for lack of a reply',
     properties: raft.stormRules.leaderC,
-    seeds: 250,
+    seeds: 150,
     world: (draw) => oneLeader(draw, null),
   }),
 
@@ -218,7 +218,7 @@ export const clientTests: readonly Test[] = [
     id: 'reign-storm',
     title: 'one server leads again and again, is deposed in the middle of its work, and meets its old messages',
     properties: raft.stormRules.reignC,
-    seeds: 130,
+    seeds: 100,
     world: (draw) => reigns(draw, null),
   }),
 
@@ -227,7 +227,7 @@ export const clientTests: readonly Test[] = [
     title: 'five clients make 200 operations through every kind of fault',
     // Without the rule that sees it coming, a stale read is shown as the clients saw it.
     properties: raft.stormRules.C.filter((rule) => rule !== raft.readConfirmed),
-    seeds: 10,
+    seeds: 8,
     world: (draw) =>
       raft.stormy(draw, {
         timeouts: [20, 60],

@@ -1,5 +1,5 @@
 /** Lab 06, part B: what commands cost when nothing goes wrong. */
-import { type Draw, type PlannedWorld, steps, type Test } from '#course';
+import { type AnyProperty, type Draw, measure, type PlannedWorld, steps, type Test, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
 const { leads, mustApply, partB, put, servers, times } = raft;
@@ -39,13 +39,13 @@ const steadyCommands = (id: string, size: number, gap: number): Test =>
     script: [wait(262), mustApply('s1', put('c1', 1, 'a'), 1 + 10 + 0.8 + 0.2)],
   });
 
-/** Commands of all sizes come in bursts, in streams and alone. An election timeout lasts from 2 to 55 heartbeat intervals. */
+/** Commands of all sizes come in bursts, in streams and alone. The leader’s election timeout lasts from 2 to 55 heartbeat intervals. */
 function commandsOnly(draw: Draw): PlannedWorld {
   const size = draw.pick([1, 2, 2, 3, 3, 5], 'servers');
   const [interval, timeout] = draw.pick(
     [
       [100, 200],
-      [20, 60],
+      [20, 90],
       [20, 1100],
       [20, 1000],
       [500, 1100],
@@ -62,6 +62,23 @@ function commandsOnly(draw: Draw): PlannedWorld {
   });
   return raft.calm(nodes, at + 2 * interval, { requests, network: { delay: interval / 50, fifo: true } });
 }
+
+const LOADS = 300;
+
+const limits: readonly (readonly [AnyProperty, string])[] = [
+  [raft.commandsNotPutOff, '% with a command put off'],
+  [raft.messagesPerCommand, '% with too many messages'],
+  [raft.bytesPerCommand, '% with too many bytes'],
+];
+
+/** Folds each of the `limits`. A violation takes the place of its state. */
+const stepOf = (kind: string) => (states: unknown[], fact: never) => {
+  for (const [place, [rule]] of limits.entries()) {
+    const step = rule.on[kind as keyof typeof rule.on];
+    if (step !== undefined && !(states[place] instanceof Violation)) states[place] = step(states[place], fact);
+  }
+  return states;
+};
 
 export const costTests: readonly Test[] = [
   oneAtATime('one-at-a-time', 3),
@@ -90,11 +107,36 @@ export const costTests: readonly Test[] = [
     script: [wait(463)],
   }),
 
-  partB.storm({
-    id: 'cost-storm',
+  partB.scenario({
+    id: 'burst',
+    title: 'twelve commands come at once, and a message holds one; an election timeout lasts 50 heartbeat intervals',
+    about: raft.commandsNotPutOff,
+    nodes: servers([1000, 1200].map((ms) => ({ heartbeatInterval: 20, maxEntries: 1, ...raft.timeout(ms) }))),
+    delay: 0.4,
+    script: [
+      leads('s1'),
+      wait(22),
+      ...times(12, (nth) => [ask('s1', put(`c${nth}`, 1, 'a'))]),
+      steps.may(raft.applies('s1', put('c12', 1, 'a')), 20 * 20),
+      wait(20),
+    ],
+  }),
+
+  measure({
+    id: 'random-loads',
     title: 'commands of all sizes come in bursts, in streams and alone; nothing goes wrong',
-    properties: raft.stormRules.costs,
-    seeds: 100,
+    part: 'B',
+    protocol: raft.protocol,
+    runs: LOADS,
     world: commandsOnly,
+    fold: {
+      initial: (context) => limits.map(([rule]) => rule.initial(context)),
+      on: Object.fromEntries(limits.flatMap(([rule]) => Object.keys(rule.on)).map((kind) => [kind, stepOf(kind)])),
+    },
+    figures: limits.map(([rule, unit], place) => ({
+      of: (states: unknown[]) => (states[place] instanceof Violation ? 100 : 0),
+      unit,
+      held: { rule, reference: { mean: 0, tolerance: 0, runs: LOADS, atMost: true } },
+    })),
   }),
 ];

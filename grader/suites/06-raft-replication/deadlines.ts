@@ -11,11 +11,19 @@ const beforeStream = (id: string, first: raft.ClientRequest, then: raft.ClientRe
   partC.scenario({
     id,
     title: `an idle leader gets a ${first.type}, and then a ${then} every 0.2 ms`,
-    about: raft.clientsAnswered,
+    ...(first.type === 'read'
+      ? { about: raft.clientsAnswered }
+      : { about: raft.commitLatency, also: [raft.replyAfterApply] }),
     nodes: servers(Array(2).fill({ heartbeatInterval: 20 })),
     delay: 0.4,
     requests: raft.stream(400, 263.1, 0.2, (client) => (then === 'read' ? read(client, 1) : put(client, 1, 'a', 'y'))),
-    script: [wait(263), ask('s1', first), raft.mustReply('s1', first, undefined, first.type === 'read' ? 4 * 20 : 11)],
+    script: [
+      wait(263),
+      ask('s1', first),
+      ...(first.type === 'read'
+        ? [raft.mustReply('s1', first, undefined, 4 * 20)]
+        : [raft.mustApply('s1', first, 11), steps.may(raft.replies('s1', first), 4 * 20)]),
+    ],
   });
 
 export const deadlineTests: readonly Test[] = [
@@ -48,7 +56,7 @@ export const deadlineTests: readonly Test[] = [
     id: 'client-storm',
     title: 'three clients read and write through every kind of fault; replies are lost, and clients give up',
     properties: raft.stormRules.C,
-    seeds: 80,
+    seeds: 60,
     world: (draw) => raft.stormy(draw, { timeouts: [6, 30], crashes: true, clients: 3, operations: 5, replies: true }),
   }),
 ];

@@ -1,12 +1,12 @@
 /**
- * A world for storms in which s1 leads from beginning to end, and no client asks again when it gets no reply. In other storms, a new
+ * A world for storms in which s1 leads from beginning to end, and no client repeats a request for lack of a reply. In other storms, a new
  * election or a patient client makes up for a request that a leader has dropped, or for a follower that it has given up.
  */
 import { type Draw, type Environment, type Fault, type MessageFilter, maybe, type PlannedWorld } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
 /** Requests come in waves, each when the latest operations of the one before have their replies. */
-const [WAVES, WAVE] = [4, 5];
+const [WAVES, WAVE] = [8, 5];
 /** How long the faults last, ms: no follower times out meanwhile. */
 const TROUBLE = 600;
 
@@ -91,15 +91,18 @@ function logsOf(draw: Draw, size: number): number[][] {
 
 /** With `compactAfter`, servers take snapshots. */
 export function oneLeader(draw: Draw, compactAfter: number | null): PlannedWorld {
-  const size = draw.pick([1, 2, 2, 3, 3, 3, 4, 5], 'servers');
+  const size = draw.pick([1, 2, 2, 3, 3, 3, 3, 4, 5], 'servers');
   const maxEntries = draw.pick([1, 2, raft.promises.maxEntries.to], 'batch');
-  const nodes = raft.servers(logsOf(draw, size).map((log) => ({ term: 3, log, maxEntries, compactAfter })));
-  const ids = nodes.map(({ id }) => id);
-
-  // On a slow network, a round trip takes longer than a heartbeat interval.
+  // On a slow network, a round trip takes longer than a heartbeat interval. A message still takes at most a 20th of a timeout.
   const isSlow = size > 1 && draw.chance('slow') < 0.25;
-  const delay = isSlow ? ([60, 90] as const) : ([raft.DELAY / 2, raft.DELAY] as const);
-  const won = 200 + raft.INTERVAL / 2 + 2 * delay[1];
+  const [heartbeatInterval, timeout] = isSlow ? [60, 1000] : [raft.INTERVAL, 200];
+  const delay = isSlow ? ([35, 50] as const) : ([raft.DELAY / 2, raft.DELAY] as const);
+  const setup = { term: 3, heartbeatInterval, maxEntries, compactAfter };
+  const nodes = raft.servers(
+    logsOf(draw, size).map((log, i) => ({ log, ...setup, ...(i === 0 && raft.timeout(timeout)) })),
+  );
+  const ids = nodes.map(({ id }) => id);
+  const won = timeout + heartbeatInterval / 2 + 2 * delay[1];
   const healAt = won + TROUBLE;
   const moment = (...key: (string | number)[]) => draw.between(won, won + TROUBLE / 4, ...key);
 
@@ -137,7 +140,8 @@ export function oneLeader(draw: Draw, compactAfter: number | null): PlannedWorld
   const up = draw.chance('all return') < 0.6 ? ids : ids.slice(0, raft.majorityOf(ids));
   // Followers may need repair before the first command, and again after the crowd.
   const until = healAt + (isSlow ? 30 * 1200 : 2 * raft.REPAIR + (WAVES + 7) * raft.PATIENCE);
-  const probe = { gap: raft.PATIENCE, request: raft.put(raft.LATECOMER, 1, 'a') };
+  // It finds the leader idle, so that commit-latency can time it.
+  const last = { gap: raft.PATIENCE, request: raft.put('last', 1, 'a') };
   return {
     plan: {
       nodes,
@@ -149,7 +153,7 @@ export function oneLeader(draw: Draw, compactAfter: number | null): PlannedWorld
       endsWhen: { holds: isOver, for: raft.INTERVAL },
     },
     environment: clientsOf(
-      [...crowd(draw, isSlow ? 2 * delay[1] : draw.pick([4, 4, 20], 'pace')), ...(isSlow ? [] : [probe])],
+      [...crowd(draw, isSlow ? 2 * delay[1] : draw.pick([4, 4, 20], 'pace')), ...(isSlow ? [] : [last])],
       won,
     ),
   };

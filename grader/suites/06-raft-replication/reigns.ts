@@ -78,5 +78,5 @@ export function reigns(draw: Draw, compactAfter: number | null): PlannedWorld {
   } as const;
   // A rival that no client finds leaves s1 with a shorter log, and with clients that still wait for it.
   const home = draw.chance('loyal') < 0.6 ? 's1' : undefined;
-  return raft.withClients(draw, plan, 100, { clients: 4, operations: 7, replies: true, late: 2, home });
+  return raft.withClients(draw, plan, 100, { clients: 4, operations: 9, replies: true, late: 2, home });
 }

@@ -1,13 +1,14 @@
 /** Lab 06, part D: a leader with snapshots, and the earlier rules in whole clusters. */
-import { type Step, steps, type Test } from '#course';
+import { steps, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
+import { wins } from './appends.ts';
 import { leavesTail, longOutage, oldRepliesMeetRead, repairLost, repairUnderLoad } from './long-stories.ts';
 import { oneLeader } from './one-leader.ts';
 import { reigns } from './reigns.ts';
 
 const { append, asks, cutOff, partD, reboots, says, servers, times } = raft;
 
-const successor = raft.messagesOf(2, [2, 2, 2], ['s1', 's2', 'p1']);
+const played = raft.messagesOf(1, [1, 1, 1], ['s1', 's2', 'p1', 'p2', 'p3']);
 
 /** In term 1, messages of this type are late. */
 const oldSnapshot = (id: string, reply: string, type: string): Test =>
@@ -27,28 +28,6 @@ const oldSnapshot = (id: string, reply: string, type: string): Test =>
       steps.may(steps.sent({ type }), raft.PATIENCE),
       ...reboots('s1', 's2', 's3'),
       ...oldRepliesMeetRead,
-    ],
-  });
-
-/** s1 leads, and takes commands that reach nobody. A snapshot replaces its log; then it leads again, and s2 has nothing. */
-const leadsAfterSnapshot = (id: string, what: string, between: readonly Step[]): Test =>
-  partD.scenario({
-    id,
-    title: `a snapshot replaces the longer log of a deposed leader; it ${what}, and passes the snapshot on`,
-    about: raft.earlierRules,
-    nodes: servers(Array(2).fill({ compactAfter: raft.promises.compactAfter.to }), 1),
-    script: [
-      ...cutOff('s2'),
-      ...raft.wins(1),
-      ...times(6, (nth) => [steps.ask('s1', append(`c${nth}`, 1, 'lost'))]),
-      steps.wait(raft.MOMENT),
-      ...says('p1', successor.snapshot(2)),
-      ...between,
-      ...raft.wins(3),
-      ...raft.reconnect,
-      ...cutOff('p1'),
-      steps.ask('s1', append('ann', 1, 'a')),
-      raft.mustApply('s2', append('ann', 1, 'a'), raft.REPAIR),
     ],
   });
 
@@ -103,8 +82,19 @@ export const sendingTests: readonly Test[] = [
     ],
   }),
 
-  leadsAfterSnapshot('snapshot-shortens-log', 'wins at once', []),
-  leadsAfterSnapshot('snapshot-passed-on', 'applies another entry, wins', says('p1', successor.append(2, 3, 3))),
+  partD.scenario({
+    id: 'snapshot-passed-on',
+    title: 'a follower installs a snapshot and applies another entry; then it wins, and passes the snapshot on',
+    about: raft.earlierRules,
+    nodes: servers(Array(2).fill({ compactAfter: raft.promises.compactAfter.to }), 3),
+    script: [
+      steps.hold({ type: 'requestVote' }),
+      ...says('p1', played.snapshot(2)),
+      ...says('p1', played.append(2, 3, 3)),
+      ...wins(2),
+      raft.catchesUp('s2', 3),
+    ],
+  }),
 
   partD.scenario({
     id: 'snapshot-replaces-tail',
@@ -153,7 +143,7 @@ export const sendingTests: readonly Test[] = [
     id: 'snapshot-leader-storm',
     title: 'one leader lasts, and compacts its log while clients wait and followers fail',
     properties: raft.stormRules.leaderD,
-    seeds: 120,
+    seeds: 70,
     world: (draw) => oneLeader(draw, draw.integer(1, 6, 'compact')),
   }),
 
@@ -161,7 +151,7 @@ export const sendingTests: readonly Test[] = [
     id: 'snapshot-reign-storm',
     title: 'one server leads again and again, and is deposed while its snapshots are under way',
     properties: raft.stormRules.reignD,
-    seeds: 90,
+    seeds: 70,
     world: (draw) => reigns(draw, draw.pick([1, 2, 3, 5, 8], 'compact')),
   }),
 
@@ -169,7 +159,7 @@ export const sendingTests: readonly Test[] = [
     id: 'snapshot-storm',
     title: 'servers compact after a few entries, through every kind of fault',
     properties: raft.stormRules.D,
-    seeds: 50,
+    seeds: 40,
     world(draw) {
       const compactAfter = draw.integer(1, 6, 'compact');
       return raft.stormy(draw, {

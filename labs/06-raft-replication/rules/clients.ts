@@ -127,9 +127,8 @@ export function clients(
       if (!client?.request || client.seq !== about?.seq) return { state };
       if (output.type === 'applied') return finish(state, client, node);
       if (output.type === 'notLeader') {
-        if (node !== client.asked.at(-1)) return { state };
+        if (node !== client.asked.at(-1) || (home !== undefined && !state.isHealed)) return { state };
         const hint = servers.find((id) => id === output.leader && id !== node && id !== client.asked.at(-2));
-        if (home !== undefined && !state.isHealed) return { state };
         return ask(state, client, hint ?? nextServer(client), hint === undefined ? timeout / 2 : timeout / 20);
       }
       const isLost = !state.isHealed && draw.chance('lost', client.name, client.attempt) < 0.1;

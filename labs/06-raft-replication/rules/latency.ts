@@ -9,7 +9,7 @@ import { logRule, optionsOf, type RaftFacts } from './log-rule.ts';
 
 export const commitLatency: Rule = {
   id: 'commit-latency',
-  rule: 'A leader puts off a command by less than half a heartbeat interval, however many others it gets.',
+  rule: 'A leader whose followers have caught up puts off a command by less than half a heartbeat interval, however many requests follow.',
   source: 'Raft §9.3',
   cause:
     'New entries wait for the next heartbeat, or the leader counts only then, or each command puts off the timer for the batch. A flag that says "under way" must not outlast a lost message, or its term.',

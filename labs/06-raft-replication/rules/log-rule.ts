@@ -41,18 +41,9 @@ interface LogRule<M, S> extends Rule {
 }
 
 interface State<M, S> {
-  readonly cluster: readonly NodeId[];
-  /** In the order of `cluster`; null for a played server. */
-  readonly servers: readonly (Replica<M> | null)[];
+  readonly servers: { readonly [node: NodeId]: Replica<M> };
   readonly shared: S;
   exercised: boolean;
-}
-
-function noted<M, S>(state: State<M, S>, fact: OfNode, found: Finding): State<M, S> | Violation {
-  if (!found) return state;
-  if (found !== true) return typeof found === 'string' ? new Violation(found, fact.ref, fact.ref) : found;
-  state.exercised = true;
-  return state;
 }
 
 /** Explorations can judge a rule that does not watch `handled`, and keeps only plain data. */
@@ -61,28 +52,26 @@ export function logRule<M = null, S = null>({ memory, shared, on, ...rule }: Log
   const step =
     <F extends OfNode>(judge: (fact: F, server: Replica<M>, shared: S) => Finding) =>
     (state: State<M, S>, fact: F) => {
-      const server = state.servers[state.cluster.indexOf(fact.node)];
-      return server ? noted(state, fact, judge(fact, server, state.shared)) : state;
+      const server = state.servers[fact.node];
+      const found = server !== undefined && judge(fact, server, state.shared);
+      if (!found) return state;
+      if (found !== true) return typeof found === 'string' ? new Violation(found, fact.ref, fact.ref) : found;
+      state.exercised = true;
+      return state;
     };
-  const { write, written, handled, crash, ...others } = on;
+  const { write, written, crash, ...others } = on;
   return property<State<M, S>>({
     ...rule,
     kind: 'always',
     initial(context) {
-      const servers = context.nodes.map((id) =>
-        raft.isJudged(id) ? { log: raft.preparedLog(context, id), durable: null, memory: forgotten() } : null,
-      );
-      return { cluster: context.nodes, servers, shared: (shared?.(context) ?? null) as S, exercised: false };
+      const servers: { [node: NodeId]: Replica<M> } = {};
+      for (const id of context.nodes)
+        if (raft.isJudged(id)) servers[id] = { log: raft.preparedLog(context, id), durable: null, memory: forgotten() };
+      return { servers, shared: (shared?.(context) ?? null) as S, exercised: false };
     },
     exercised: ({ exercised }) => exercised,
     on: {
       ...Object.fromEntries(Object.entries(others).map(([kind, judge]) => [kind, step<never>(judge)])),
-      ...(handled && {
-        handled(state, fact) {
-          const server = state.servers[fact.place];
-          return server ? noted(state, fact, handled(fact as never, server, state.shared)) : state;
-        },
-      }),
       write: step<Facts['write']>((fact, server, shared) => {
         const found = write?.(fact, server, shared);
         raft.followWrite(server, fact);

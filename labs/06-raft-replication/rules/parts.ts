@@ -16,7 +16,6 @@ import {
 } from '#course';
 import * as raft from '#lab/raft';
 import * as commits from './commits.ts';
-import { bytesPerCommand, messagesPerCommand } from './costs.ts';
 import * as followers from './followers.ts';
 import { commandsNotPutOff } from './latency.ts';
 import * as leaders from './leaders.ts';
@@ -155,8 +154,6 @@ export const stormRules = {
   /** Where no judged server ever leads. */
   followerB: [electionRules, ...rulesB.filter((rule) => rule !== commits.durableBeforeCommit)],
   followerD: withSnapshots(),
-  /** Where nothing goes wrong. */
-  costs: [commandsNotPutOff, messagesPerCommand, bytesPerCommand, ...[electionRules, ...rulesB].map(inPassing)],
   /** Where one leader gets all requests, and lasts. */
   leaderC: [electionRules, ...rulesC, ...ofOneLeader, latency],
   leaderD: withSnapshots(...ofOneLeader, latency),

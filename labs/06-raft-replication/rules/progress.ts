@@ -76,7 +76,7 @@ interface Asked {
 }
 
 /**
- * `isOnce`: clients ask one leader, and do not wait to ask again. Then a repeat needs a reply of its own; but nothing is owed if that
+ * `isOnce`: clients ask one leader, and never again for lack of a reply. Then a repeat needs a reply of its own; but nothing is owed if that
  * leader steps down, as it may when it hears no majority.
  */
 const answered = (isOnce: boolean) =>
