@@ -206,6 +206,14 @@ export const clientTests: readonly Test[] = [
   }),
 
   partC.storm({
+    id: 'client-storm',
+    title: 'three clients read and write through every kind of fault; replies are lost, and clients give up',
+    properties: raft.stormRules.C,
+    seeds: 60,
+    world: (draw) => raft.stormy(draw, { timeouts: [6, 30], crashes: true, clients: 3, operations: 5, replies: true }),
+  }),
+
+  partC.storm({
     id: 'leader-storm',
     title:
       'one leader lasts while its followers fail; copies and old requests reach it, but no client asks again for lack of a reply',

@@ -51,12 +51,4 @@ export const deadlineTests: readonly Test[] = [
       raft.mustReply('s1', read('ann', 1), '', SLOW_DEADLINE),
     ],
   }),
-
-  partC.storm({
-    id: 'client-storm',
-    title: 'three clients read and write through every kind of fault; replies are lost, and clients give up',
-    properties: raft.stormRules.C,
-    seeds: 60,
-    world: (draw) => raft.stormy(draw, { timeouts: [6, 30], crashes: true, clients: 3, operations: 5, replies: true }),
-  }),
 ];

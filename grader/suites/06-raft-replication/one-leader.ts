@@ -16,7 +16,10 @@ interface Planned {
   readonly request: raft.ClientRequest;
 }
 
-/** Few and odd texts, so that operations meet. Clients give up early, and their copies and old requests come at any time. `pace`: a usual gap, ms. */
+/**
+ * Few and odd texts, so that operations meet. Clients give up early, and their copies and old requests come at any time. `pace`: a
+ * usual gap between requests, ms.
+ */
 function crowd(draw: Draw, pace: number): Planned[] {
   const clients = draw.pick([['ann'], ['ann', 'bob', 'cy'], ['1', '11', ''], ['__proto__', 'constructor']], 'clients');
   const keys = draw.pick([['x'], ['x', ''], ['__proto__', 'toString']], 'keys');
@@ -42,8 +45,9 @@ interface Clients {
   readonly left: Planned[];
   /** Whether the next of them waits for replies. */
   isWaiting: boolean;
-  /** By client: the seq of its latest operation, and whether it waits for a reply. */
+  /** By client: the seq of its latest operation. */
   readonly latest: Map<string, number>;
+  /** The clients that wait for a reply. */
   readonly open: Set<string>;
 }
 

@@ -16,6 +16,7 @@ export const commitLatency: Rule = {
   lecture: 'costs',
 };
 
+/** The messages that are under way. */
 class Network {
   private readonly underWay = new Map<Ref, RaftFacts['send']>();
   private silence = 0;
