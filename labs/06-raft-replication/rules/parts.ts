@@ -156,7 +156,10 @@ export const stormRules = {
   followerD: withSnapshots(),
   /** Where one leader gets all requests, and lasts. */
   leaderC: [electionRules, ...rulesC, ...ofOneLeader, latency],
-  leaderD: withSnapshots(...ofOneLeader, latency),
+  // Few of these runs restart a server that has a snapshot.
+  leaderD: withSnapshots(...ofOneLeader, latency).map((rule) =>
+    rule === snapshots.snapshotDurable ? inPassing(rule) : rule,
+  ),
   /** Where disks are fast. */
   reignC: [electionRules, ...rulesC, ...ofClients, latency],
   reignD: withSnapshots(...ofClients, latency),
