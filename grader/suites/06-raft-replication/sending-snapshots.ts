@@ -109,7 +109,7 @@ export const sendingTests: readonly Test[] = [
       steps.wait(3 * raft.INTERVAL),
       steps.crash('s2'),
       ...reboots('s3'),
-      raft.leads('s1'),
+      ...raft.settles('s1'),
       ...asks('s1', append('ann', 1, 'a')),
     ],
   }),
