@@ -28,6 +28,8 @@ export class ScriptRunner implements Director {
   private seen: Seen[] = [];
   /** How many of `seen` the current step has looked at; −1: it has not begun. */
   private looked = -1;
+  /** When the current step began to look, in virtual µs. */
+  private waitsSince = 0;
   private fits: (seen: Seen) => boolean = () => false;
   /** The last action or fact that a step took: the current step waits from there on. */
   private lastRef: Ref = 0;
@@ -64,8 +66,10 @@ export class ScriptRunner implements Director {
     }
   }
 
+  /** A request that comes while a step already waits is other traffic: the step is not about it. */
   requested(): void {
-    this.lastRef = refOf(this.world.event, 0);
+    const isWaiting = this.looked >= 0 && this.world.now > this.waitsSince;
+    if (!isWaiting || this.lastRef === 0) this.lastRef = refOf(this.world.event, 0);
   }
 
   sent(sent: Sent, fact: Facts['send']): 'held' | undefined {
@@ -120,6 +124,7 @@ export class ScriptRunner implements Director {
   private look(step: Exclude<Step, Action>): boolean {
     if (this.looked < 0) {
       this.looked = 0;
+      this.waitsSince = this.world.now;
       this.fits = fitting(step.what);
     }
     let place = this.looked;

@@ -101,6 +101,21 @@ test('and so does the last change of every other node, with what led to it', () 
   expect(sketch(excerpt(run.events, [refOf(last, 0)], 3))).toBe('(2) 2 (5) 8 (10) 19');
 });
 
+test('when an answer never came, what became of the request is shown, not what happened last', () => {
+  const run = new Run();
+  run.start('a', 'b');
+  const chat = () => {
+    for (let i = 0; i < 10; i++) run.deliver(run.ask('a', 'other', [send('b', 'chat')]), 'b', [store('x', i)]);
+  };
+  const asked = run.ask('a', 'go', [send('b', 'question')]); // 2
+  chat();
+  run.deliver(asked, 'b', [{ kind: 'set-timer', name: 'later', ms: 5 }]); // 23
+  chat();
+  run.handler('b', { kind: 'timer', name: 'later' }, []); // 44
+  chat();
+  expect(sketch(excerpt(run.events, [refOf(asked, 0), refOf(64, 0)], 5))).toBe('(2) 2 (20) 23 (20) 44 (17) 62 63 64');
+});
+
 test('one event is shown rather than counted', () => {
   const run = new Run();
   run.start('a', 'b');

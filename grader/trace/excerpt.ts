@@ -30,6 +30,9 @@ const changeDistance = 3;
 /** The most nodes whose last changes are brought nearer: there may be hundreds of nodes. */
 const changesMax = 6;
 
+/** The share of the events shown that may go to the consequences of a request. */
+const followedShare = 2 / 3;
+
 /** About `max` events at most, in order; the others are gathered where they were. A short run is shown in full. */
 export function excerpt(events: readonly TraceEvent[], facts: readonly Ref[], max: number): Shown[] {
   if (events.length <= max) return [...events];
@@ -38,9 +41,32 @@ export function excerpt(events: readonly TraceEvent[], facts: readonly Ref[], ma
   if (end) pushIdleAway(events, distance);
   const ranked = [...distance.entries()]
     .filter(([place]) => !isQuietStart(events[place]))
-    .sort((a, b) => a[1] - b[1] || b[0] - a[0]);
-  const kept = new Set(ranked.slice(0, max).map(([place]) => place));
-  return gather(events, kept);
+    .sort((a, b) => a[1] - b[1] || b[0] - a[0])
+    .map(([place]) => place);
+  // When an answer is missing at the end, what became of the request says more than the last events do.
+  const [asked, last] = [Math.min(...facts), Math.max(...facts)].map(eventOf);
+  const followed = end && asked !== last ? consequences(events, asked).slice(0, Math.floor(max * followedShare)) : [];
+  const kept = new Set([...ranked.slice(0, 2), ...followed, ...ranked]);
+  return gather(events, new Set([...kept].slice(0, max)));
+}
+
+/** The places of an event and of all that it set off by messages and timers, in the order of the run. */
+function consequences(events: readonly TraceEvent[], first: number | undefined): number[] {
+  const [numbers, timers] = [new Set([first]), new Set<string>()];
+  return events.flatMap((event, place) => {
+    const sent = sentOf(event);
+    const isTimed =
+      event.kind === 'handler' && event.cause.kind === 'timer' && timers.has(`${event.node} ${event.cause.name}`);
+    const follows = event.n === first || isTimed || (sent !== undefined && numbers.has(eventOf(sent)));
+    if (event.kind === 'handler')
+      for (const effect of event.effects) {
+        if (effect.kind !== 'set-timer') continue;
+        if (follows) timers.add(`${event.node} ${effect.name}`);
+        else timers.delete(`${event.node} ${effect.name}`);
+      }
+    if (follows) numbers.add(event.n);
+    return follows ? [place] : [];
+  });
 }
 
 export function* eachEvent(shown: readonly Shown[]): Generator<TraceEvent> {
