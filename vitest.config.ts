@@ -5,8 +5,8 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 // unless a lab is asked for by name (`npx vitest labs/01`).
 const named = process.argv.some((word) => /(^|\/)labs\//.test(word) || /^labs\b/.test(word));
 
-/** Whose turn comes first, as they take minutes: no core is to wait for one of them at the end. */
-const long = ['check/check', 'check/explorations', 'check/determinism', 'runs/shrink-failure'].map(
+/** Whose turn comes first, as they take longest: no core is to wait for one of them at the end. The first is quick, and shows at once that the tests run. */
+const long = ['lab/score', 'check/check', 'check/explorations', 'check/determinism', 'runs/shrink-failure'].map(
   (name) => `/grader/judge/${name}.test.ts`,
 );
 

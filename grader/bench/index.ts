@@ -1,7 +1,7 @@
 /**
  * Bench: benchmarks of the grader. Most print a ratio between two ways to do the same work, with the absolute figures
  * beside it: machines differ, ratios less so. They run on demand (`lockstep bench`), never as tests. The main type is
- * `Benchmark`. To add one, write a file that exports it and name it here. `histories.ts`, `plain-wing-gong.ts` and
+ * `Benchmark`. To add one, write a file that exports it and name it here. `course-copy.ts`, `histories.ts`, `plain-wing-gong.ts` and
  * `rumour-model.ts` also serve tests.
  */
 import type { Benchmark, Say } from './timing.ts';
@@ -11,7 +11,7 @@ const benchmarks: { readonly [name: string]: () => Promise<Benchmark> } = {
   pipeline: async () => (await import('./pipeline.ts')).pipeline,
   counter: async () => (await import('./counter.ts')).counter,
   watch: async () => (await import('./watching.ts')).watching,
-  cold: async () => (await import('./cold.ts')).cold,
+  loop: async () => (await import('./loop.ts')).loop,
   scale: async () => (await import('./scale.ts')).scale,
   linearizability: async () => (await import('./linearizability.ts')).linearizability,
   porcupine: async () => (await import('./porcupine.ts')).porcupine,
@@ -24,7 +24,7 @@ const benchmarks: { readonly [name: string]: () => Promise<Benchmark> } = {
 export const benchNames: readonly string[] = Object.keys(benchmarks);
 
 /** These take minutes, or gigabytes of memory. */
-const onlyByName: readonly string[] = ['explore-large', 'rumours'];
+const onlyByName: readonly string[] = ['explore-large', 'rumours', 'loop'];
 
 /** Runs the benchmarks with these names. Without names it runs all, except those of `onlyByName`. */
 export async function runBench(names: readonly string[], say: Say): Promise<void> {

@@ -1,48 +1,74 @@
-/**
- * The time from a save to the first result in the real watch loop, with real files, a real watcher and a warm judge.
- */
-import { cpSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+/** The times from a save to the first result and to the report, in the real watch loop: real files, a real watcher, warm judges. */
+import { appendFileSync, rmSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { loadManifest, projectRoot, readProgram } from '../course/catalogue.ts';
+import { listLabs, loadSuite, type Manifest, readProgram } from '../course/catalogue.ts';
+import { allTests } from '../course/suite.ts';
+import type { KeptResults } from '../judge/api.ts';
 import { openJudge } from '../judge/index.ts';
+import { affectedTests } from '../judge/lab/affected.ts';
 import { type WatchState, watchLab } from '../watch/index.ts';
-import { LAB } from './mutex-world.ts';
+import { copyCourse, solve } from './course-copy.ts';
 import { type Benchmark, fixed, median } from './timing.ts';
 
 const SAVES = 20;
+/** The full grading is under way by then, as it usually is when the next save comes. */
+const PAUSE_MS = 400;
 
 export const watching: Benchmark = {
-  what: 'save to first result of a warm watch (aim: median ≤ 300 ms)',
+  what: `median of ${SAVES} saves, each file in turn (aims: first result ≤ 300 ms; report ≤ 1 s in labs 00, 01, 02, 04, else ≤ 3 s)`,
   async run(say) {
-    const folder = mkdtempSync(join(tmpdir(), 'lockstep-bench-'));
-    cpSync(join(projectRoot, 'solutions', LAB), folder, { recursive: true });
-    const stop = new AbortController();
-    const times: number[] = [];
-    let saved: number | undefined;
-    let saves = 0;
-    const save = () => {
-      const file = join(folder, 'lamport-clock.ts');
-      writeFileSync(`${file}~`, `${readFileSync(file, 'utf8')}// save ${saves++}\n`);
-      saved = performance.now();
-      renameSync(`${file}~`, file);
-    };
-    let measured = 0;
-    const draw = ({ phase, ended }: WatchState) => {
-      if (phase.kind !== 'running' || ended.length === 0 || phase.run === measured) return;
-      measured = phase.run;
-      if (saved !== undefined) times.push(performance.now() - saved);
-      // The next save comes during this run, as saves usually do.
-      if (times.length < SAVES) setTimeout(save, 500);
-      else stop.abort();
-    };
-    const judge = openJudge({ warm: true });
-    const read = async () => readProgram(LAB, { kind: 'folder', path: folder });
-    await watchLab({ lab: loadManifest(LAB), folder, read, judge, draw, signal: stop.signal });
-    await judge.close();
-    rmSync(folder, { recursive: true });
-    say(
-      `median of ${times.length} saves: ${fixed(median(times), 0)} ms (${fixed(Math.min(...times), 0)} … ${fixed(Math.max(...times), 0)})`,
-    );
+    const root = copyCourse();
+    for (const lab of listLabs()) {
+      solve(root, lab.id);
+      const { first, whole } = await timesOf(lab, root);
+      const ms = (times: number[]) => `${fixed(median(times), 0)} ms (at most ${fixed(Math.max(...times), 0)})`;
+      say(`lab ${lab.id.slice(0, 2)}: first result ${ms(first)}, report ${ms(whole)}`);
+    }
+    rmSync(root, { recursive: true });
   },
 };
+
+async function timesOf(lab: Manifest, root: string) {
+  const tests = allTests(await loadSuite(lab.id));
+  const read = () => readProgram(lab.id, { kind: 'handed-in' }, root, root);
+  const [first, whole]: [number[], number[]] = [[], []];
+  const stop = new AbortController();
+  let savedAt: number | undefined;
+  /** The results of other tests are kept, and come at once. */
+  let affected: readonly string[] = [];
+  const save = () => {
+    const file = lab.handIn[whole.length % lab.handIn.length] ?? '';
+    affected = affectedTests(tests, read().files, [file]).map(({ id }) => id);
+    savedAt = performance.now();
+    appendFileSync(join(root, 'labs', lab.id, file), `// save ${whole.length}\n`);
+  };
+  let wasQuick = false;
+  const draw = ({ phase }: WatchState) => {
+    const isQuick = phase.kind === 'grading' && phase.depth === 'quick';
+    const hasEnded = wasQuick && !isQuick && phase.kind !== 'saving';
+    const hasResult = hasEnded || (isQuick && affected.some((id) => id in phase.ended));
+    wasQuick = isQuick;
+    if (savedAt !== undefined && hasResult && first.length === whole.length) first.push(performance.now() - savedAt);
+    if (!hasEnded) return;
+    if (savedAt !== undefined) whole.push(performance.now() - savedAt);
+    if (whole.length < SAVES) setTimeout(save, PAUSE_MS);
+    else stop.abort();
+  };
+  const [quick, longer] = [openJudge({ warm: true, workers: Math.min(availableParallelism(), 4) }), openJudge()];
+  const kept: KeptResults = new Map();
+  await watchLab({
+    labs: [lab],
+    lab,
+    logbook: '',
+    view: { width: 80, height: 24, color: false, unicode: true, diagrams: true, keys: false },
+    folderOf: () => join(root, 'labs', lab.id),
+    read: async () => read(),
+    grade: (request, depth) => (depth === 'quick' ? quick : longer).grade({ ...request, kept }),
+    run: async () => undefined,
+    draw,
+    signal: stop.signal,
+  });
+  await Promise.all([quick.close(), longer.close()]);
+  return { first, whole };
+}

@@ -16,17 +16,21 @@ import { cannotRun, halfWay, noBonus, skeleton, troubles, unusable } from '../re
 import { sampleReport } from '../reports/samples.ts';
 import { exitCodeOf } from './commands/grade.ts';
 import type { Context } from './context.ts';
-import { FakeTerminal, fakeContext, fakeJudge, graded } from './fakes.ts';
+import { FakeTerminal, fakeContext, fakeJudge, graded, sampleCourse } from './fakes.ts';
 import { main } from './main.ts';
 
 let folder = '';
+/** Of the course: it holds the logbook. */
+let root = '';
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'lockstep-cli-'));
+  root = join(folder, 'course');
+  mkdirSync(join(root, 'labs'), { recursive: true });
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 async function run(line: string, changes: Parameters<typeof fakeContext>[0] = {}) {
-  const context = fakeContext({ cwd: folder, ...changes });
+  const context = fakeContext({ cwd: folder, course: async () => ({ ...sampleCourse, root }), ...changes });
   const code = await main(
     line.split(' ').filter((word) => word !== ''),
     context,
@@ -45,7 +49,6 @@ const conversations: readonly (readonly [line: string, changes?: Parameters<type
   ['help grade'],
   ['list'],
   ['grde 01'],
-  ['grade'],
   ['grade 99'],
   ['grade 01 --seeed 42'],
   ['grade 01 --seed minus'],
@@ -69,10 +72,12 @@ const conversations: readonly (readonly [line: string, changes?: Parameters<type
   ['grade 01 --solution', { judge: fakeJudge(() => graded(sampleReport({}, { program: 'solution' }))) }],
   ['hint 01'],
   ['hint 01 a'],
+  ['hint a'],
   ['hint 01 A --level 2'],
   ['hint 01 A --level 3'],
   ['hint 01 A --all'],
   ['hint 01 X'],
+  ['list'],
   ['replay missing.lockstep'],
   ['01 5 --solution', { env: { npm_lifecycle_event: 'grade', npm_config_seed: 'true' } }],
 ];
@@ -115,10 +120,13 @@ describe('exit codes', () => {
 });
 
 describe('what `grade` passes to the judge', () => {
+  const kept = new Map();
   test.each([
-    ['grade 01', {}],
-    ['grade 01 --part b --seeds 9', { part: 'B', seeds: 9 }],
-    ['grade 01 --test grants-storm --seed 5', { test: 'grants-storm', seed: 5 }],
+    ['grade', { quick: true, kept }],
+    ['grade 01 --full', { kept }],
+    ['grade 01 --part b --seeds 9', { quick: true, kept, part: 'B', seeds: 9 }],
+    ['grade 01 --test grants-storm --seed 5', { quick: true, kept, test: 'grants-storm', seed: 5 }],
+    ['grade 01 --path ada', {}],
     ['grade 01 --official --key k --student ada', { official: { key: 'k', student: 'ada' } }],
   ])('%s', async (line, wanted) => {
     const judge = fakeJudge(() => graded(sampleReport({})));
@@ -242,11 +250,9 @@ describe('Ctrl-C', () => {
 
 describe('progress', () => {
   const working = fakeJudge(({ onProgress }) => {
-    onProgress?.({ testsDone: 0, tests: 8, test: 'clock-storm', runsDone: 100, runs: 500 });
-    onProgress?.({ testsDone: 1, tests: 8, test: 'clock-storm', runsDone: 500, runs: 500, ended: 'passed' });
-    onProgress?.({ testsDone: 1, tests: 8, test: 'grants-storm', runsDone: 250, runs: 500 });
-    onProgress?.({ testsDone: 2, tests: 8, test: 'mutex-law', runsDone: 0, runs: 0, ended: 'passed' });
-    onProgress?.({ testsDone: 2, tests: 8, test: 'grants-storm', runsDone: 350, runs: 500 });
+    onProgress?.({ testsDone: 0, tests: 8, test: 'clock-storm', work: { done: 96, unit: 'run' } });
+    onProgress?.({ testsDone: 1, tests: 8, test: 'clock-storm', ended: { verdict: 'passed', why: null } });
+    onProgress?.({ testsDone: 1, tests: 8, test: 'three-ask', work: { done: 16_384, unit: 'state' } });
     return graded(sampleReport({}));
   });
 
@@ -255,11 +261,9 @@ describe('progress', () => {
     const terminal = new FakeTerminal(true);
     await run('grade 01', { judge: working, terminal, now: () => (time += 500) } as Partial<Context>);
     expect(terminal.statuses).toEqual([
-      expect.stringMatching(/0 of 8 tests {2}clock-storm 100 of 500$/),
-      expect.stringMatching(/1 of 8 tests {2}clock-storm 500 of 500 {2}800\/s$/),
-      expect.stringMatching(/1 of 8 tests {2}grants-storm 250 of 500$/),
-      expect.stringMatching(/2 of 8 tests {2}mutex-law$/),
-      expect.stringMatching(/2 of 8 tests {2}grants-storm 350 of 500 {2}100\/s$/),
+      expect.stringMatching(/0 of 8 tests, 96 runs of clock-storm$/),
+      expect.stringMatching(/1 of 8 tests$/),
+      expect.stringMatching(/1 of 8 tests, 16,384 states of three-ask$/),
       null,
       null,
     ]);

@@ -1,7 +1,6 @@
 /** Everything a command needs from outside. Tests pass a fake terminal and a fake judge (`fakes.ts`). */
 import type { Manifest } from '../course/manifest.ts';
 import type { ProgramSource } from '../course/read-program.ts';
-import type { Suite } from '../course/suite.ts';
 import type { Judge } from '../judge/api.ts';
 import type { JudgeOptions } from '../judge/workers/open-judge.ts';
 import type { Program } from '../sandbox/build/program.ts';
@@ -15,7 +14,6 @@ export interface Course {
   /** The lab that the user typed as "01", "1", "lamport" or "01-lamport-clock". */
   lab(typed: string): Promise<Manifest>;
   program(lab: Manifest, source: ProgramSource): Promise<Program>;
-  suite(lab: Manifest): Promise<Suite>;
 }
 
 export interface Context {

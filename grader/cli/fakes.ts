@@ -2,9 +2,8 @@
  * Fakes for the tests of commands: a terminal that records what is printed, a course and a judge with fixed answers.
  */
 import { CourseError, UsageError } from '../course/errors.ts';
-import type { Suite } from '../course/suite.ts';
 import type { GradeOutcome, Judge } from '../judge/api.ts';
-import type { GradeReport, TestResult } from '../judge/report.ts';
+import type { GradeReport } from '../judge/report.ts';
 import { sampleReport } from '../reports/samples.ts';
 import { fakeJudge, sampleManifest } from '../watch/fakes.ts';
 import type { Context, Course } from './context.ts';
@@ -31,6 +30,9 @@ export class FakeTerminal implements Terminal {
   }
   status(line: string | null): void {
     this.statuses.push(line);
+  }
+  ask(): never {
+    throw new Error('This terminal is not interactive.');
   }
   openScreen(): never {
     throw new Error('This terminal is not interactive.');
@@ -59,24 +61,7 @@ export const sampleCourse: Course = {
             : `${source.kind} ${source.id}`;
     return { label, files: new Map([['lamport-clock.ts', 'export {}']]) };
   },
-  async suite() {
-    const tests = sampleReport({}).tests.map(asTest);
-    return { lab: sampleManifest.id, public: tests, hidden: [] } satisfies Suite;
-  },
 };
-
-/** A test with the fields that commands read. */
-const asTest = ({ id, title, part }: TestResult) =>
-  ({
-    kind: 'law',
-    id,
-    title,
-    part,
-    ownRule: {},
-    call: {},
-    cases: { table: [] },
-    check: () => undefined,
-  }) as unknown as Suite['public'][number];
 
 export const graded = (report: GradeReport): GradeOutcome => ({ kind: 'graded', report, engineNotes: [] });
 

@@ -11,7 +11,7 @@ export async function loadStart() {
     entry: "export { start } from './start.ts';",
     resolveDir: import.meta.dirname,
     outFile: 'cli.cjs',
-    external: ['esbuild'], // it looks for its binary beside its own file
+    external: ['esbuild', 'open'], // they look for programs beside their own files
   }).catch(() => undefined); // one missing package stops the build, but `doctor` can still run and name it
   return bundle?.file === undefined ? importSource('./start.ts') : require(bundle.file);
 }

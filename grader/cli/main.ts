@@ -1,13 +1,14 @@
 /** Reads the command line, runs the command and returns its exit code. Each command is loaded only when it is used. */
-import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
-import type { ProgramSource } from '../course/read-program.ts';
-import { officialKeyOf } from '../judge/lab/official.ts';
+import { Command, Option } from 'commander';
 import type { EtcdArguments } from './commands/etcd.ts';
 import type { StrengthArguments } from './commands/strength.ts';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';
 import { explain } from './explain.ts';
+import { type GradeFlags, officialOf, partLetter, positive, seedNumber, sourceOf, withProgram } from './flags.ts';
 import { swallowedByNpm, swallowedText } from './npm-flags.ts';
+
+const currentLab = '01, or a part of its name (default: your current lab)';
 
 export async function main(argv: readonly string[], context: Context): Promise<ExitCode> {
   const intended = swallowedByNpm(argv, context.env);
@@ -47,7 +48,7 @@ class CommandLine {
       .helpOption('-h, --help', 'show this help')
       .addHelpText(
         'after',
-        '\nStart with `npx lockstep list`, then `npx lockstep grade 00`.\nExit codes: 0 all points, 1 points missing, 2 usage error, 3 mistake in the course, 4 not established.',
+        '\nStart with `npx lockstep list`, then `npx lockstep watch 00`.\nExit codes: 0 all points, 1 points missing, 2 usage error, 3 mistake in the course, 4 not established.',
       );
     this.list();
     this.start();
@@ -55,6 +56,7 @@ class CommandLine {
     this.watch();
     this.replay();
     this.hint();
+    this.reset();
     this.etcd();
     this.check();
     this.strength();
@@ -77,7 +79,7 @@ class CommandLine {
   }
 
   private list() {
-    this.command('list', 'list the labs with their parts and points').action(async () => {
+    this.command('list', 'list the labs with their parts and points, and what you have done').action(async () => {
       const { list } = await import('./commands/list.ts');
       this.code = await list(this.context);
     });
@@ -96,9 +98,8 @@ class CommandLine {
   }
 
   private grade() {
-    withProgram(
-      this.command('grade', 'grade a lab and show what fails, and why').argument('<lab>', '01, or a part of its name'),
-    )
+    withProgram(this.command('grade', 'grade a lab and show what fails, and why').argument('[lab]', currentLab))
+      .option('--full', 'all seeds and all schedules, as for your points (always so with --path and --official)')
       .option('--part <letter>', 'only this part', partLetter)
       .option('--test <id>', 'only this test')
       .option('--seed <n>', 'only this seed, in every storm and measure', seedNumber)
@@ -113,7 +114,7 @@ class CommandLine {
       .option('--key <key>', 'the course key (or the variable LOCKSTEP_KEY)')
       .option('--student <id>', 'the student who gets these seeds')
       .option('--inspect', 'run the program under a debugger, without time limits')
-      .action(async (lab: string, flags: GradeFlags) => {
+      .action(async (lab: string | undefined, flags: GradeFlags) => {
         const args = { ...flags, lab, source: sourceOf(flags), official: officialOf(flags, this.context.env) };
         const { grade } = await import('./commands/grade.ts');
         this.code = await grade(args, this.context);
@@ -122,11 +123,12 @@ class CommandLine {
 
   private watch() {
     this.command('watch', 'grade a lab again at every save')
-      .argument('<lab>', '01, or a part of its name')
+      .argument('[lab]', currentLab)
       .option('--part <letter>', 'only this part', partLetter)
-      .action(async (lab: string, flags: { part?: string }) => {
+      .option('--plain', 'print sentences instead of drawing a screen: for a screen reader')
+      .action(async (lab: string | undefined, flags: { part?: string; plain?: boolean }) => {
         const { watchLab } = await import('./commands/watch.ts');
-        this.code = await watchLab({ lab, part: flags.part }, this.context);
+        this.code = await watchLab({ lab, ...flags }, this.context);
       });
   }
 
@@ -147,13 +149,28 @@ class CommandLine {
 
   private hint() {
     this.command('hint', 'show a question that helps, one at a time')
-      .argument('<lab>', '01, or a part of its name')
+      .argument('[lab]', currentLab)
       .argument('[part]', 'A, B, …', partLetter)
       .option('--level <n>', 'the nth hint; higher levels say more', positive)
       .option('--all', 'all hints of the part')
-      .action(async (lab: string, part: string | undefined, flags: { level?: number; all?: boolean }) => {
-        const { hint } = await import('./commands/hint.ts');
-        this.code = await hint({ lab, part, ...flags }, this.context);
+      .action(
+        async (first: string | undefined, second: string | undefined, flags: { level?: number; all?: boolean }) => {
+          const isPart = second === undefined && /^[a-z]$/i.test(first ?? ''); // `hint B`
+          const [lab, part] = isPart ? [undefined, first?.toUpperCase()] : [first, second];
+          const { hint } = await import('./commands/hint.ts');
+          this.code = await hint({ lab, part, ...flags }, this.context);
+        },
+      );
+  }
+
+  private reset() {
+    this.command('reset', 'put the skeleton back, and keep a copy of your work')
+      .argument('[lab]', currentLab)
+      .option('--file <name>', 'only this file')
+      .option('--yes', 'do not ask')
+      .action(async (lab: string | undefined, flags: { file?: string; yes?: boolean }) => {
+        const { reset } = await import('./commands/reset.ts');
+        this.code = await reset({ lab, ...flags }, this.context);
       });
   }
 
@@ -211,71 +228,4 @@ class CommandLine {
       this.code = await bench(names, this.context);
     });
   }
-}
-
-interface GradeFlags {
-  readonly part?: string;
-  readonly test?: string;
-  readonly seed?: number;
-  readonly seeds?: number;
-  readonly states?: number;
-  readonly solution?: boolean;
-  readonly variant?: string;
-  readonly alternative?: string;
-  readonly path?: string;
-  readonly format: 'text' | 'json';
-  readonly out?: string;
-  readonly official?: boolean;
-  readonly key?: string;
-  readonly student?: string;
-  readonly inspect?: boolean;
-}
-
-function withProgram(command: Command): Command {
-  return command
-    .addOption(new Option('--solution', 'grade the reference solution').conflicts(['variant', 'alternative', 'path']))
-    .addOption(new Option('--variant <id>', 'grade a known-wrong variant').conflicts(['alternative', 'path']))
-    .addOption(new Option('--alternative <id>', 'grade an alternative: another right design').conflicts('path'))
-    .addOption(new Option('--path <folder>', 'grade the hand-in files in this folder'));
-}
-
-function sourceOf(flags: GradeFlags): ProgramSource {
-  if (flags.solution) return { kind: 'solution' };
-  if (flags.variant !== undefined) return { kind: 'variant', id: flags.variant };
-  if (flags.alternative !== undefined) return { kind: 'alternative', id: flags.alternative };
-  return flags.path === undefined ? { kind: 'handed-in' } : { kind: 'folder', path: flags.path };
-}
-
-function officialOf(flags: GradeFlags, env: Context['env']): { key: string; student: string } | undefined {
-  if (!flags.official) {
-    if (flags.key === undefined && flags.student === undefined) return undefined;
-    throw usage('--key and --student choose the seeds of an official run. Add --official, or leave them out.');
-  }
-  const key = flags.key ?? env.LOCKSTEP_KEY;
-  if (key === undefined)
-    throw usage(
-      'An official run draws its seeds from the course key. Pass it with --key KEY or in the variable LOCKSTEP_KEY.',
-    );
-  if (flags.student === undefined)
-    throw usage('In an official run each student has different seeds. Add --student ID.');
-  if (flags.seed !== undefined) throw usage('An official run draws its own seeds: leave --seed out.');
-  return officialKeyOf(key, flags.student);
-}
-
-const usage = (text: string): CommanderError => new CommanderError(exit.usage, 'lockstep.usage', text);
-
-function partLetter(text: string): string {
-  if (!/^[A-Za-z]$/.test(text)) throw new InvalidArgumentError('A part is one letter: A, B, …');
-  return text.toUpperCase();
-}
-
-function seedNumber(text: string): number {
-  if (!/^\d{1,10}$/.test(text) || Number(text) > 0xffffffff)
-    throw new InvalidArgumentError('A seed must be a whole number from 0 to 4294967295.');
-  return Number(text);
-}
-
-function positive(text: string): number {
-  if (!/^[1-9]\d{0,6}$/.test(text)) throw new InvalidArgumentError('It must be a whole number from 1 to 9999999.');
-  return Number(text);
 }

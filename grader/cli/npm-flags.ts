@@ -26,6 +26,7 @@ const flags: readonly SwallowedFlag[] = [
   { name: 'path', value: /./ },
   { name: 'key', value: /./ },
   { name: 'student', value: /./ },
+  { name: 'full' },
   { name: 'solution' },
   { name: 'official' },
   { name: 'inspect' },

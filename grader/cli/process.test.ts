@@ -34,7 +34,7 @@ function lockstep(args: string, then: (child: ChildProcess) => void = () => {}) 
 test('in a pipe: plain text on stdout, nothing on stderr', async () => {
   const { code, out, err } = await lockstep('list');
   expect({ code, err, escapes: out.includes('\u001b') }).toEqual({ code: 0, err: '', escapes: false });
-  expect(out).toContain('Start: npx lockstep grade 00');
+  expect(out).toContain(': npx lockstep watch 0');
 });
 
 test('a usage error goes to stderr, and stdout stays empty', async () => {

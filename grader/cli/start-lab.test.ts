@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { skeletonFaults } from '../course/carry-over.ts';
 import { loadManifest, loadVariants, projectRoot, readProgram, resolveLab } from '../course/catalogue.ts';
 import { courseOf, manifest } from '../course/fixture.ts';
-import { fingerprintOf } from '../course/hash.ts';
+import { skeletonPath, staleSkeletons } from '../course/skeletons.ts';
 import { fakeContext, sampleCourse } from './fakes.ts';
 import { main } from './main.ts';
 import { typeErrorLines } from './type-check.ts';
@@ -31,7 +31,7 @@ ${steps}}
 `;
 
 function course(own: string) {
-  const continues = { lab: LAB, skeletons: { 'server.ts': fingerprintOf(skeleton) } };
+  const continues = { lab: LAB, files: ['server.ts'] };
   const copied = [`labs/${LAB}/lab.json`, `labs/${LAB}/scripted.ts`, `solutions/${LAB}/server.ts`];
   const root = courseOf({
     ...Object.fromEntries(copied.map((path) => [path, shipped(path)])),
@@ -39,6 +39,7 @@ function course(own: string) {
     'labs/06-next/messages.ts': shipped(`labs/${LAB}/messages.ts`).replace('ElectionMessage', 'RaftMessage'),
     [OWN]: own,
     [NEXT]: skeleton,
+    [skeletonPath('06-next', 'server.ts')]: skeleton,
   });
   const lab = async (typed: string) => loadManifest(resolveLab(typed, root), root);
   const start = async (...args: string[]) => {
@@ -96,7 +97,7 @@ test('without a program of one’s own it offers ours, in which the compiler the
   expect(await start('06', '--from', 'reference')).toContain(`0 Copied solutions/${LAB}/server.ts`);
   for (const path of ['package.json', 'tsconfig.json', 'labs/raft/messages.ts'])
     cpSync(join(projectRoot, path), join(root, path));
-  for (const path of ['node_modules', 'grader']) symlinkSync(join(projectRoot, path), join(root, path));
+  for (const path of ['node_modules', 'grader/contract']) symlinkSync(join(projectRoot, path), join(root, path));
   const look = { width: 999, color: false, unicode: true };
   const errors = await typeErrorLines(root, await lab('06'), look, new AbortController().signal);
   expect(new Set(errors.match(/server\.ts:\d+/g)).size).toBe(1);
@@ -104,12 +105,16 @@ test('without a program of one’s own it offers ours, in which the compiler the
 });
 
 test('a lab that continues no other is left as it is', async () => {
-  expect(await course('').start('05')).toContain('0 Lab 05 continues no other lab');
+  expect(await course('').start('05')).toContain('0 Lab 05 is your current lab now');
 });
 
-test('`check` tells an author who has changed a skeleton its new fingerprint', async () => {
+test('`check` tells an author who has changed a skeleton what to do', async () => {
   const { root, lab } = course('');
-  expect(skeletonFaults(await lab('06'), root)).toEqual([]);
-  writeFileSync(join(root, NEXT), `${skeleton}\n`);
-  expect(skeletonFaults(await lab('06'), root)).toEqual([expect.stringContaining(fingerprintOf(`${skeleton}\n`))]);
+  const faults = async () => [...staleSkeletons(await lab('06'), root), ...skeletonFaults(await lab('06'), root)];
+  expect(await faults()).toEqual([]);
+  writeFileSync(join(root, NEXT), skeleton.replace('New in', 'Old in'));
+  expect(await faults()).toEqual([
+    expect.stringContaining(`cp ${NEXT} grader/`),
+    expect.stringContaining('New in lab'),
+  ]);
 });

@@ -21,8 +21,7 @@ export async function start(importSource: <Module>(path: string) => Promise<Modu
     cwd: folderOfCommand(),
     signal: interrupted.signal,
     now: () => performance.now(),
-    course: async () =>
-      (await import('./this-course.ts')).thisCourse(folderOfCommand(), () => importSource('../course/load-suite.ts')),
+    course: async () => (await import('./this-course.ts')).thisCourse(folderOfCommand()),
     openJudge: async (options) => (await import('../judge/workers/open-judge.ts')).openJudge({ workers, ...options }),
     checker: () => importSource('../judge/check/check-lab.ts'),
     replayer: () => importSource('../judge/runs/replay.ts'),

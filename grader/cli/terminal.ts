@@ -1,6 +1,7 @@
 /**
  * The terminal: all that commands print goes through it. They take a `Terminal`, which tests replace with a fake.
  */
+import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 
 export interface Terminal {
@@ -16,8 +17,10 @@ export interface Terminal {
   err(text: string): void;
   /** Draws the line of progress; null removes it. Does nothing unless `live`. */
   status(line: string | null): void;
-  /** Takes over the whole terminal until the screen is closed. Only when `interactive`. */
-  openScreen(): Screen;
+  /** The answer in lower case; '' if the input ends. Only when `interactive`. */
+  ask(question: string): Promise<string>;
+  /** Reads keys until the screen is closed. `whole`: also takes over the window. Only when `interactive`. */
+  openScreen(whole: boolean): Screen;
 }
 
 /** The whole terminal as a page of lines that is redrawn, and its keys. Closing it restores what was there before. */
@@ -26,6 +29,8 @@ export interface Screen {
   draw(lines: readonly string[]): void;
   onInput(take: (chunk: string) => void): void;
   onResize(take: () => void): void;
+  /** Gives the terminal to another program until that has ended. */
+  lend<T>(to: () => Promise<T>): Promise<T>;
   close(): void;
 }
 
@@ -77,22 +82,48 @@ export function terminalOf({ stdin, stdout, stderr }: Streams, env: Env, platfor
       stderr.write(line);
       drawn = true;
     },
-    openScreen: () => screenOf(stdin, stdout),
+    ask: (question) =>
+      new Promise((answer) => {
+        const lines = createInterface({ input: stdin, output: stdout }).on('close', () => answer(''));
+        lines.question(question, (text) => {
+          answer(text.trim().toLowerCase());
+          lines.close();
+        });
+      }),
+    openScreen: (whole) => screenOf(stdin, stdout, whole),
   };
 }
 
 const alternate = { enter: '\u001b[?1049h\u001b[?25l', leave: '\u001b[?25h\u001b[?1049l' };
 
-function screenOf(stdin: Streams['stdin'], stdout: Streams['stdout']): Screen {
-  stdin.setRawMode?.(true);
+function screenOf(stdin: Streams['stdin'], stdout: Streams['stdout'], whole: boolean): Screen {
+  let isOurs = false;
+  let page = '';
+  const take = (wanted: boolean) => {
+    if (isOurs === wanted) return;
+    isOurs = wanted;
+    stdin.setRawMode?.(wanted);
+    if (wanted) stdin.resume();
+    else stdin.pause();
+    if (whole) stdout.write(wanted ? alternate.enter + page : alternate.leave);
+  };
+  const forget = () => {
+    page = '';
+  };
+  const giveBack = () => take(false);
   stdin.setEncoding('utf8');
-  stdin.resume();
-  stdout.write(alternate.enter);
-  const undo: (() => void)[] = [];
+  take(true);
+  stdout.on('resize', forget);
+  process.on('exit', giveBack); // a second signal ends the process at once
+  const undo: (() => void)[] = [giveBack, () => stdout.off('resize', forget), () => process.off('exit', giveBack)];
   return {
-    height: () => stdout.rows ?? 24,
-    // Overwrites line by line instead of clearing first, which would flicker.
-    draw: (lines) => stdout.write(`\u001b[H${lines.map((line) => `${line}\u001b[K`).join('\r\n')}\u001b[J`),
+    height: () => stdout.rows || 24,
+    draw(lines) {
+      // Clears each line just before it is written: to clear the window first would flicker.
+      const next = `\u001b[H${lines.map((line) => `\u001b[2K${line}`).join('\r\n')}`;
+      if (isOurs && next !== page) stdout.write(next);
+      page = next;
+    },
     onInput(take) {
       stdin.on('data', take);
       undo.push(() => stdin.off('data', take));
@@ -101,11 +132,16 @@ function screenOf(stdin: Streams['stdin'], stdout: Streams['stdout']): Screen {
       stdout.on('resize', take);
       undo.push(() => stdout.off('resize', take));
     },
+    async lend(to) {
+      take(false);
+      try {
+        return await to();
+      } finally {
+        take(undo.length > 0); // unless it was closed meanwhile
+      }
+    },
     close() {
-      for (const back of undo) back();
-      stdout.write(alternate.leave);
-      stdin.setRawMode?.(false);
-      stdin.pause();
+      for (const back of undo.splice(0)) back();
     },
   };
 }

@@ -3,12 +3,11 @@ import { listLabs, loadManifest, projectRoot, readProgram, resolveLab } from '..
 import type { Course } from './context.ts';
 
 /** `cwd`: the folder in which relative paths start. */
-export function thisCourse(cwd: string, suites: () => Promise<typeof import('../course/load-suite.ts')>): Course {
+export function thisCourse(cwd: string): Course {
   return {
     root: projectRoot,
     labs: async () => listLabs(),
     lab: async (typed) => loadManifest(resolveLab(typed)),
-    suite: async (lab) => (await suites()).loadSuite(lab.id),
     program: async (lab, source) => readProgram(lab.id, source, cwd),
   };
 }

@@ -4,17 +4,15 @@
  */
 import { join } from 'node:path';
 import { CourseError, UsageError } from './errors.ts';
-import { fingerprintOf } from './hash.ts';
 import type { Manifest } from './manifest.ts';
 import { readProgram } from './read-program.ts';
 import { readText } from './read-text.ts';
 import { projectRoot } from './root.ts';
+import { readSkeleton } from './skeletons.ts';
 
 export interface CarriedFile {
   readonly name: string;
   readonly text: string;
-  /** What it replaces, and where to keep this, so that a student can begin again. */
-  readonly skeleton: { readonly path: string; readonly text: string };
   /** Where the new steps begin, from 1. */
   readonly line: number;
   /** False: the end of the class was not found, or it has a member of the same name, so the steps stand below it as a comment. */
@@ -32,43 +30,32 @@ export function carryOver(
 ): CarriedFile[] {
   if (continues === undefined) return [];
   const earlier = readProgram(continues.lab, { kind: from }, root, root);
-  return Object.entries(continues.skeletons).map(([name, fingerprint]) => {
+  return continues.files.map((name) => {
     const path = `labs/${id}/${name}`;
-    const kept = `.lockstep/skeletons/${id}/${name}`;
+    const skeleton = readSkeleton(id, name, root);
     const present = readText(join(root, path));
-    const skeleton = present.kind === 'missing' ? readText(join(root, kept)) : present;
-    if (skeleton.kind === 'missing')
-      throw new UsageError(`${path} is missing. Put its skeleton back from a fresh copy of the course.`);
-    if (skeleton.kind !== 'text' || fingerprintOf(skeleton.text) !== fingerprint)
+    if (present.kind !== 'missing' && (present.kind !== 'text' || present.text !== skeleton))
       throw new UsageError(
-        `${path} is no longer the skeleton, so nothing was changed. If you have begun, go on: npx lockstep watch ${id.slice(0, 2)}. To begin again, move the file away and repeat this command.`,
+        `${path} is no longer the skeleton, so nothing was changed. If you have begun, go on: npx lockstep watch ${id.slice(0, 2)}. To begin again, first run: npx lockstep reset ${id.slice(0, 2)} --file ${name}`,
       );
     const own = earlier.files.get(name);
     if (own === undefined)
       throw new UsageError(
         `labs/${continues.lab}/${name} is missing or cannot be read, so nothing was changed. Put it back, or begin with ours: npx lockstep start ${id.slice(0, 2)} --from reference`,
       );
-    const steps = stepsIn(skeleton.text);
+    const steps = stepsIn(skeleton);
     if (steps === undefined) throw new CourseError(withoutSteps(path));
-    return {
-      name,
-      skeleton: { path: kept, text: skeleton.text },
-      ...withSteps(missingImports(skeleton.text, own, steps.text) + own, steps),
-    };
+    return { name, ...withSteps(missingImports(skeleton, own, steps.text) + own, steps) };
   });
 }
 
 /** What keeps `carryOver` from working with the skeletons as they are shipped, as sentences. */
 export function skeletonFaults({ id, continues }: Manifest, root = projectRoot): string[] {
-  return Object.entries(continues?.skeletons ?? {}).flatMap(([name, stated]) => {
+  return (continues?.files ?? []).flatMap((name) => {
     const path = `labs/${id}/${name}`;
     const skeleton = readText(join(root, path));
-    if (skeleton.kind !== 'text') return []; // reported as a missing hand-in file
-    if (stepsIn(skeleton.text) === undefined) return withoutSteps(path);
-    const found = fingerprintOf(skeleton.text);
-    return found === stated
-      ? []
-      : `${path} has changed: in lab.json, set continues.skeletons["${name}"] to "${found}".`;
+    // A missing hand-in file is reported as such.
+    return skeleton.kind === 'text' && stepsIn(skeleton.text) === undefined ? withoutSteps(path) : [];
   });
 }
 
@@ -84,7 +71,7 @@ function stepsIn(skeleton: string): Steps | undefined {
   return className === undefined || text === undefined ? undefined : { className, text };
 }
 
-function withSteps(own: string, { className, text }: Steps): Omit<CarriedFile, 'name' | 'skeleton'> {
+function withSteps(own: string, { className, text }: Steps): Omit<CarriedFile, 'name'> {
   // Only a class whose body is indented throughout: otherwise a brace in the first column may end something else.
   const head = String.raw`^(?:export )?class ${className}\b[^{]*\{[ \t]*(?://.*)?\r?\n`;
   const body = new RegExp(String.raw`${head}(?:(?:(?:[ \t]|//).*)?\r?\n)*(?=\}\s*(?:(?![^])|\n[^\s}]))`, 'm').exec(own);

@@ -339,6 +339,15 @@ describe('hashes', () => {
     }
   });
 
+  test('points count; hints, achievements and the shares of a quick grading do not', () => {
+    const hashWith = (part: object, more: object = {}) => {
+      const parts = [...manifest.parts.slice(0, 2), { ...manifest.parts[2], ...part }];
+      return suiteHashOf({ 'labs/03-tiny/lab.json': JSON.stringify({ ...manifest, parts, ...more }) })();
+    };
+    expect(hashWith({ hints: ['Who?'], achievement: 'It works.' }, { quick: { one: 3 } })).toBe(plain());
+    expect(hashWith({ points: { quick: 11 } })).not.toBe(plain());
+  });
+
   test('of the grader, only the rooms that take part in a verdict count', () => {
     const rooms = ['contract', 'base', 'trace', 'simulator', 'checkers', 'explorer', 'course', 'sandbox', 'judge'];
     const files = Object.fromEntries(rooms.map((room) => [`grader/${room}/deep/one.ts`, 'x']));

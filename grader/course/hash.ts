@@ -13,14 +13,16 @@ import { projectRoot } from './root.ts';
 
 export const sourceHash = (program: Program): string => hashFiles(program.files);
 
-/** A short hash of one text. */
-export const fingerprintOf = (text: string): string => hashFiles(new Map([['', text]])).slice(0, 16);
-
-/** The hash of lab.json and of every module that the tests import from the course's own files. */
+/**
+ * The hash of lab.json and of every module that the tests import from the course's own files. Hints, achievements and the shares
+ * of a quick grading do not count: no full grading depends on them.
+ */
 export function suiteHash(lab: string, root: string = projectRoot): string {
-  const handIn = new Set(loadManifest(lab, root).handIn.map((name) => `labs/${lab}/${name}`));
-  const files = new Map<string, string>();
-  const waiting = [`labs/${lab}/lab.json`, publicEntry(lab), hiddenEntry(lab, root)];
+  const { quick, parts, ...manifest } = loadManifest(lab, root);
+  const judged = { ...manifest, parts: parts.map(({ hints, achievement, ...part }) => part) };
+  const handIn = new Set(manifest.handIn.map((name) => `labs/${lab}/${name}`));
+  const files = new Map([[`labs/${lab}/lab.json`, JSON.stringify(judged)]]);
+  const waiting = [publicEntry(lab), hiddenEntry(lab, root)];
   for (let name = waiting.pop(); name !== undefined; name = waiting.pop()) {
     // A suite may import types from a hand-in file, but that file belongs to the program.
     if (files.has(name) || handIn.has(name)) continue;

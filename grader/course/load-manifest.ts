@@ -116,8 +116,8 @@ function crossFaults(manifest: Manifest, lab: string): string[] {
   });
   for (const name of manifest.reference ?? [])
     if (!manifest.handIn.includes(name)) faults.push(`reference names ${name}, which is not in handIn.`);
-  for (const name of Object.keys(manifest.continues?.skeletons ?? {}))
-    if (!manifest.handIn.includes(name)) faults.push(`continues.skeletons names ${name}, which is not in handIn.`);
+  for (const name of manifest.continues?.files ?? [])
+    if (!manifest.handIn.includes(name)) faults.push(`continues.files names ${name}, which is not in handIn.`);
   const counted = manifest.parts.filter((part) => part.bonus !== true);
   const sum = counted.reduce((total, part) => total + Object.values(part.points).reduce((a, b) => a + b, 0), 0);
   if (sum !== 100)

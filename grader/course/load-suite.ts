@@ -73,6 +73,11 @@ function suiteFaults(suite: Suite, manifest: Manifest): string[] {
       }
     }
   }
+  for (const id of Object.keys(manifest.quick ?? {})) {
+    const kind = tests.find((test) => test.id === id)?.kind;
+    if (kind !== 'storm' && kind !== 'exploration' && kind !== 'measure')
+      faults.push(`quick names "${id}", but the lab has no storm, exploration or measure of that name.`);
+  }
   const sound = tests.filter((test) => KINDS.includes(test.kind));
   for (const part of manifest.parts) {
     for (const id of Object.keys(part.points)) {

@@ -14,6 +14,8 @@ export const Part = Type.Object(
     points: Type.Record(Kebab, Type.Integer({ minimum: 1 }), closed),
     /** Questions, from the gentlest to the plainest. */
     hints: Type.Array(Type.String({ minLength: 1 }), { minItems: 1 }),
+    /** What the student's program can do once the part has all its points: one sentence. */
+    achievement: Type.Optional(Type.String({ minLength: 1 })),
   },
   closed,
 );
@@ -39,15 +41,12 @@ export const Manifest = Type.Object(
     reference: Type.Optional(
       Type.Array(Type.String({ pattern: '^[a-z0-9-]+\\.ts$' }), { minItems: 1, uniqueItems: true }),
     ),
-    /**
-     * The lab whose program this one goes on with (`carry-over.ts`). `skeletons`: for each file that is carried over, the
-     * fingerprint of its skeleton, by which `lockstep start` knows that it holds no work. `lockstep check` says what it is.
-     */
+    /** The lab whose program this one goes on with, and the files that are carried over (`carry-over.ts`). */
     continues: Type.Optional(
       Type.Object(
         {
           lab: Type.String({ pattern: '^[0-9]{2}-[a-z0-9-]+$' }),
-          skeletons: Type.Record(Type.String(), Type.String()),
+          files: Type.Array(Type.String(), { minItems: 1, uniqueItems: true }),
         },
         closed,
       ),
@@ -55,6 +54,11 @@ export const Manifest = Type.Object(
     /** The folder in lectures/ whose notes.md explains the rules. Failures link to its headings. */
     lecture: Type.String({ pattern: '^[0-9]{2}-[a-z0-9-]+$' }),
     parts: Type.Array(Part, { minItems: 1 }),
+    /**
+     * Test id → its share in a quick grading, where the default does not suit (`judge/tests/quick.ts`): seeds of a storm, states
+     * of an exploration, runs of a measure between two looks at its figures. 0: only a full grading runs the test.
+     */
+    quick: Type.Optional(Type.Record(Kebab, Type.Integer({ minimum: 0 }), closed)),
     bounds: Type.Optional(
       Type.Object(
         {

@@ -25,6 +25,7 @@ import type { Host, WorldView } from '../simulator/host.ts';
 import { LiveHost, type LiveProgram } from '../simulator/live-host.ts';
 import { NodeState } from '../simulator/node-state.ts';
 import { blind } from '../simulator/observer.ts';
+import { sampled } from '../tidy/form.ts';
 import { LocalStates } from './nodes/local-states.ts';
 import type { History, Question } from './nodes/node-answerer.ts';
 import { StateHost } from './paths/state-host.ts';
@@ -133,12 +134,12 @@ describe.each(listLabs().map((lab) => lab.id))('%s', async (lab) => {
   );
   const sources: ProgramSource[] = [
     { kind: 'solution' },
-    ...alternatives.map(({ id }) => ({ kind: 'alternative', id }) as const),
-    ...variants.map(({ id }) => ({ kind: 'variant', id }) as const),
+    ...sampled(alternatives, 6).map(({ id }) => ({ kind: 'alternative', id }) as const),
+    ...sampled(variants, 20).map(({ id }) => ({ kind: 'variant', id }) as const),
   ];
   /** A variant runs in the storm that catches it, or else in the first one. */
   const stormsFor = (source: ProgramSource) => {
-    if (source.kind !== 'variant') return storms;
+    if (source.kind !== 'variant') return sampled(storms, 4);
     const caughtBy = variants.find(({ id }) => id === source.id)?.caughtBy;
     return [storms.find(({ id }) => id === caughtBy) ?? storms[0]].flatMap((storm) => storm ?? []);
   };

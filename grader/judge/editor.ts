@@ -1,5 +1,5 @@
 /** `#editor`: runs a lab's public tests in the editor's test runner (`npx vitest labs/01`), through a guest as everywhere else. */
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, test } from 'vitest';
 import { loadManifest, loadSuite, readProgram } from '../course/catalogue.ts';
 import { renderFailure, renderProblems } from '../reports/index.ts';
 import type { GradeOutcome, Judge } from './api.ts';
@@ -21,7 +21,9 @@ export async function editorTests(lab: string): Promise<void> {
           test(title, async () => {
             const program = readProgram(lab, { kind: 'handed-in' });
             const outcome = await judge.grade({ lab, program, test: id, seeds: 50 });
-            expect(textOf(outcome), 'see above').toBe('passed');
+            const text = textOf(outcome);
+            // Without a stack: it would show lines of the grader below the student's failure.
+            if (text !== 'passed') throw Object.assign(new Error(`\n${text}`), { name: 'Failed', stack: '' });
           });
         }
       });

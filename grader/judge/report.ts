@@ -216,7 +216,8 @@ export const GradeReport = Type.Object(
     suiteHash: Type.String(),
     seeds: Type.Object(
       {
-        kind: oneOf('local', 'official'),
+        /** `quick`: the first few of the local seeds, and the beginning of large explorations and measures. */
+        kind: oneOf('quick', 'local', 'official'),
         only: nullable(Type.Integer()),
         perStorm: nullable(Type.Integer()),
         perExploration: nullable(Type.Integer()),

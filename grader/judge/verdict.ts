@@ -20,6 +20,8 @@ export const openReasons = [
   'not-run',
   /** The grading asked for fewer states or runs than the test needs. This says nothing about the program. */
   'cut-short',
+  /** A quick grading left the test out, or saw only its beginning, where nothing broke. Other tests decide the points. */
+  'quick',
   /** What must happen before the rule can be judged never happened. */
   'never-happened',
   /** Another rule was broken: runs ended there, or say nothing of this rule any more. */
@@ -138,6 +140,14 @@ export const notRunAfter = (stops: number): RuleVerdict => ({
   why: 'not-run',
   because: `Not run: the grader had to stop your program ${stops} times before.`,
 });
+
+export const leftOut = (): RuleVerdict => notEstablished('quick', 'Only a full grading runs this test.');
+
+export const onlyBegun = (): RuleVerdict =>
+  notEstablished('quick', 'No rule is broken so far. A full grading goes through the other schedules.');
+
+export const notJudgedYet = (): RuleVerdict =>
+  notEstablished('cut-short', 'A quick grading ends a test soon after the first broken rule.');
 
 /** For a measure: its tolerance applies to the mean of all its runs. */
 export const tooFewRuns = (tried: number, needed: number): RuleVerdict =>

@@ -18,8 +18,12 @@ export function sourceFolder(lab: string, program: string): string {
   return /^(solution|variant .*|alternative .*)$/.test(program) ? `solutions/${lab}` : program.replace(/[/\\]+$/, '');
 }
 
-export function gradeCommand(report: GradeReport, flags: string): string {
-  return `npx lockstep grade ${shortLab(report.lab.id)}${programFlags(report.program)}${flags === '' ? '' : ` ${flags}`}`;
+/** A quick grading may not show what a full one has found, so the command asks for the same kind. */
+export function gradeCommand({ lab, program, seeds }: GradeReport, flags: string): string {
+  const which = programFlags(program);
+  const isFullAnyway = which.startsWith(' --path') || flags.includes('--seed ');
+  const full = seeds.kind === 'quick' || isFullAnyway ? '' : ' --full';
+  return `npx lockstep grade ${shortLab(lab.id)}${which}${flags === '' ? '' : ` ${flags}`}${full}`;
 }
 
 /** Quoted where a shell needs it. */

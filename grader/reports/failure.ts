@@ -38,7 +38,7 @@ export function failureSection(report: GradeReport, test: FailedTest, context: R
 }
 
 /** Under a wrong figure: all figures of the same runs, or what was published for the only one. */
-function publishedLines({ measured }: TestResult, style: Style): string[] {
+export function publishedLines({ measured }: TestResult, style: Style): string[] {
   if (measured === null) return [];
   if (measured.length > 1) return measured.flatMap((figure) => labelled('Measured', measureWords(figure), style));
   return measured.flatMap(({ published }) => (published === null ? [] : labelled('Published', `${published}.`, style)));
@@ -59,13 +59,14 @@ export function nextStep(
       : handoutPath(report.lab.id);
     lines.push(...command('Write', place, style), ...labelled('', todoText(failure.because), style));
   }
-  return [...lines, ...labelled('Waiting', `${todo.map((test) => test.id).join(', ')}.`, style)];
+  const waiting = todo.length > stepsMax ? plural(todo.length, 'test') : todo.map((test) => test.id).join(', ');
+  return [...lines, ...labelled('Waiting', `${waiting}.`, style)];
 }
 
 /** The most steps shown at once: more would be no help. */
 const stepsMax = 3;
 
-function header(title: string, { ink, divider, width }: Style): string {
+export function header(title: string, { ink, divider, width }: Style): string {
   return `${ink.bold(title)} ${ink.dim(divider.repeat(Math.max(0, width - title.length - 1)))}`;
 }
 
@@ -79,47 +80,58 @@ export interface FailureContext {
   readonly run?: string;
 }
 
-export function failureLines(
-  failure: Failure,
-  style: Style,
-  { verdict, folder, engineNote, run }: FailureContext,
-): string[] {
+export function failureLines(failure: Failure, style: Style, context: FailureContext): string[] {
+  const { run } = context;
+  const lines = claimLines(failure, style, context);
+  if (failure.events.length > 0)
+    lines.push(...(run === undefined ? [] : labelled('Run', run, style)), '', ...runLines(failure, style), '');
+  return [
+    ...lines,
+    ...drawingLines(failure, style),
+    ...factLines(failure, style),
+    ...causeLines(failure, style),
+    ...readLines(failure, style),
+  ];
+}
+
+/** The rule, what contradicts it, and where. */
+export function claimLines(failure: Failure, style: Style, { verdict, folder, engineNote }: FailureContext): string[] {
   const lines: string[] = [];
   const say = (label: string, text: string) => lines.push(...labelled(label, text, style));
-  if (failure.rule !== null)
-    say('Rule', failure.source === null ? failure.rule : `${failure.rule.replace(/\.$/, '')} (${failure.source}).`);
+  if (failure.rule !== null) say('Rule', ruleWords(failure.rule, failure.source));
   lines.push(...labelled(labelOf(verdict, failure), failure.because, style, verdict));
   if (engineNote !== undefined) say('Node says', engineNote);
   if (failure.where !== null)
     say('Where', `${folder === '' ? '' : `${folder}/`}${failure.where.file}:${failure.where.line}`);
-  if (failure.events.length > 0) {
-    if (run !== undefined) say('Run', run);
-    lines.push('', ...runLines(failure, style).map((line) => `  ${line}`.trimEnd()), '');
-  }
-  if (failure.drawing !== undefined)
-    lines.push(
-      ...clientLines(failure.drawing, { width: style.width - 2, unicode: style.unicode }).map((it) => `  ${it}`),
-      '',
-    );
-  lines.push(...factLines(failure, style));
-  if (failure.cause !== null) say('Likely', failure.cause);
-  if (failure.lecture !== null) lines.push(...command('Read', `lectures/${failure.lecture}`, style));
   return lines;
 }
 
-/** Events shown of a run: about one screen. Those further from the two facts are counted, not shown. */
-const eventsMax = 24;
+export const ruleWords = (rule: string, source: string | null): string =>
+  source === null ? rule : `${rule.replace(/\.$/, '')} (${source}).`;
 
-function runLines({ events, facts, nodes }: Failure, style: Style): string[] {
+export const causeLines = ({ cause }: Failure, style: Style): string[] =>
+  cause === null ? [] : labelled('Likely', cause, style);
+
+export const readLines = ({ lecture }: Failure, style: Style): string[] =>
+  lecture === null ? [] : command('Read', `lectures/${lecture}`, style);
+
+export const drawingLines = ({ drawing }: Failure, { width, unicode }: Style): string[] =>
+  drawing === undefined ? [] : [...clientLines(drawing, { width: width - 2, unicode }).map((it) => `  ${it}`), ''];
+
+/** Events shown of a run: about one screen. Those further from the two facts are counted, not shown. */
+export const eventsMax = 24;
+
+export function runLines({ events, facts, nodes }: Failure, style: Style, most = eventsMax): string[] {
   const { ink, circled, unicode, width } = style;
   const refs = facts.map((fact) => fact.ref);
-  const [heading = '', ...lines] = diagram(excerpt(events, refs, eventsMax), nodes, {
+  const [heading = '', ...lines] = diagram(excerpt(events, refs, most), nodes, {
     width: width - 2,
     facts: refs,
     unicode,
   });
   const isFact = (line: string) => line.startsWith(circled(1)) || line.startsWith(circled(2));
-  return [ink.dim(heading), ...lines.map((line) => (isFact(line) ? ink.bold(line) : line))];
+  const inked = [ink.dim(heading), ...lines.map((line) => (isFact(line) ? ink.bold(line) : line))];
+  return inked.map((line) => `  ${line}`.trimEnd());
 }
 
 /** A failure in one line (two when it is long): for all but the first of each part. */
@@ -130,7 +142,7 @@ export function failureLine(report: GradeReport, test: FailedTest, style: Style)
   return [line, ...words.slice(1), `      ${style.ink.dim(gradeCommand(report, `--test ${test.id}`))}`];
 }
 
-function labelOf(verdict: Verdict, failure: Failure): string {
+export function labelOf(verdict: Verdict, failure: Failure): string {
   if (verdict === 'stopped') return 'Stopped';
   if (verdict === 'todo') return 'To do';
   return verdict === 'threw' ? troubleLabels[troubleOf(failure)?.kind ?? 'threw'] : 'But';
@@ -153,7 +165,7 @@ const troubleLabels: Record<Trouble['kind'], string> = {
 
 const labelWidth = 9;
 
-function labelled(label: string, text: string, style: Style, verdict?: Verdict): string[] {
+export function labelled(label: string, text: string, style: Style, verdict?: Verdict): string[] {
   const lead = `  ${padEnd(label, labelWidth)}  `;
   return hang(lead, text, style.width).map((line, i) => {
     const rest = line.slice(lead.length);
@@ -166,7 +178,7 @@ const command = (label: string, text: string, style: Style): string[] => [
   `  ${style.ink.dim(padEnd(label, labelWidth))}  ${style.ink.cyan(text)}`,
 ];
 
-function runWords(test: FailedTest): string {
+export function runWords(test: FailedTest): string {
   const { failure, runs } = test;
   if (test.verdict === 'not-established')
     return `${failure.seed === null ? '' : `seed ${failure.seed}, `}its last ${plural(failure.events.length, 'event')}`;
@@ -193,7 +205,7 @@ function eventWords(failure: Failure): string {
   return `shrunk from ${plural(shrunk.fromEvents, 'event')} to ${count(events.length)} in ${plural(shrunk.replays, 'replay')}`;
 }
 
-function factLines(failure: Failure, style: Style): string[] {
+export function factLines(failure: Failure, style: Style): string[] {
   const widest = Math.max(0, ...failure.facts.map((fact) => timeOf(fact.atMicros).length));
   const lines = failure.facts.flatMap((fact, i) => {
     const mark = failure.facts.length > 1 ? style.circled(i === 0 ? 1 : 2) : style.bullet;
@@ -203,9 +215,11 @@ function factLines(failure: Failure, style: Style): string[] {
   return lines.length === 0 ? [] : [...lines, ''];
 }
 
-function againCommand(report: GradeReport, test: FailedTest): string {
+export function againCommand(report: GradeReport, test: FailedTest): string {
   const seeded =
-    (test.kind === 'storm' || test.kind === 'measure') && test.failure.seed !== null && report.seeds.kind === 'local';
+    (test.kind === 'storm' || test.kind === 'measure') &&
+    test.failure.seed !== null &&
+    report.seeds.kind !== 'official';
   return gradeCommand(report, `--test ${test.id}${seeded ? ` --seed ${test.failure.seed}` : ''}`);
 }
 

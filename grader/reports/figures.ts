@@ -7,7 +7,9 @@ export function measureWords(measured: Measured): string {
   const held =
     reference === null || tolerance === null
       ? 'not graded'
-      : `the reference has ${figure(reference)}, right ${atMost ? `up to ${figure(reference + tolerance)}` : `within ${figure(tolerance)}`}`;
+      : atMost
+        ? `it should be at most ${figure(reference + tolerance)}`
+        : `it should be between ${figure(reference - tolerance)} and ${figure(reference + tolerance)}`;
   const paper = published === null ? '' : `; published: ${published}`;
   return `${figure(mean)} ${unit} (spread ${figure(spread)}); ${held}${paper}.`;
 }

@@ -7,7 +7,7 @@ import type { Style } from './style.ts';
 import { heading } from './summary.ts';
 import { todoText } from './unstarted.ts';
 
-export function firstSteps(report: GradeReport, style: Style, watching: boolean): string[] {
+export function firstSteps(report: GradeReport, style: Style): string[] {
   const { ink } = style;
   const lines = [...heading(report, style), ''];
   for (const part of report.parts.filter((part) => part.properties.length > 0)) {
@@ -19,12 +19,12 @@ export function firstSteps(report: GradeReport, style: Style, watching: boolean)
     '',
     ...hang('', 'Nothing is written yet: a good place to start.', style.width),
     '',
-    ...steps(report, style, watching),
+    ...steps(report, style),
   );
   return lines;
 }
 
-function steps(report: GradeReport, style: Style, watching: boolean): string[] {
+function steps(report: GradeReport, style: Style): string[] {
   const first = report.tests.find((test) => test.verdict === 'todo');
   if (first === undefined) return [];
   const run = `npx lockstep grade ${shortLab(report.lab.id)} --part ${first.part}`;
@@ -33,8 +33,9 @@ function steps(report: GradeReport, style: Style, watching: boolean): string[] {
   return [
     step('1.', 'Read', handoutPath(report.lab.id), style),
     ...write(report, first, style),
-    ...(watching ? [step('3.', 'Save', 'and see here what happens', style)] : [step('3.', 'Run', run, style), orWatch]),
-    step('  ', 'Stuck?', watching ? 'press h' : hintCommand(report.lab.id, first.part), style),
+    step('3.', 'Run', run, style),
+    orWatch,
+    step('  ', 'Stuck?', hintCommand(report.lab.id, first.part), style),
   ];
 }
 

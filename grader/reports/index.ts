@@ -18,18 +18,15 @@
  * An exploration enters at step 4, with the path that its search found. An endless run skips steps 2 to 4:
  * `describeEndless` (`judge/runs/endless.ts`) keeps its last events.
  */
+export { type Cheer, cheerLines, isLabDone } from './cheer.ts';
 export { quoted, shortLab, sourceFolder, transcriptPath } from './commands.ts';
 export { isKept } from './failure.ts';
 export { renderJson } from './json.ts';
 export { clip, ends, hang } from './layout.ts';
 export { renderProblems } from './problems.ts';
-export { count, plural, type Style, shown, styleOf, type TextOptions } from './style.ts';
-export {
-  failuresByImportance,
-  type ReportTextOptions,
-  renderFailure,
-  renderMissing,
-  renderTestFailure,
-  renderText,
-} from './text.ts';
+export { progressWords } from './progress.ts';
+export { renderRunPage } from './run-page.ts';
+export { count, plural, type Standing, type Style, shown, standingOf, styleOf, type TextOptions } from './style.ts';
+export { pointsNotJudged, type ReportTextOptions, renderFailure, renderText, scoreWords } from './text.ts';
+export { type Topic, topicLines, topicsOf } from './topics.ts';
 export { isUntouched } from './unstarted.ts';

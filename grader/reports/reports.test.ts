@@ -2,14 +2,7 @@ import { Ajv } from 'ajv';
 import { describe, expect, test } from 'vitest';
 import { GradeReport } from '../judge/report.ts';
 import { widthOf } from '../trace/text.ts';
-import {
-  failuresByImportance,
-  type ReportTextOptions,
-  renderJson,
-  renderProblems,
-  renderTestFailure,
-  renderText,
-} from './index.ts';
+import { type ReportTextOptions, renderJson, renderProblems, renderText, topicsOf } from './index.ts';
 import {
   cannotRun,
   clients,
@@ -132,7 +125,7 @@ describe('the first failure of a part is', () => {
     ['a measure alone', { 'grant-cost': cost }, ['grant-cost']],
   ])('%s', (_, endings, order) => {
     const report = sampleReport(endings);
-    expect(failuresByImportance(report).map((it) => it.id)).toEqual(order);
+    expect(topicsOf(report).map((it) => it.id)).toEqual(order);
     const text = renderText(report, plainTerminal);
     expect(text).toMatch(new RegExp(`Part B · ${order[0]} ─`));
   });
@@ -149,11 +142,11 @@ test('a test that is not established comes with the command that runs it alone, 
 test('the diagram of an exploration says that its times are steps', () => {
   const report = sampleReport({ 'grants-storm': halfWay['grants-storm']! });
   const tests = report.tests.map((it) => (it.id === 'grants-storm' ? { ...it, kind: 'exploration' as const } : it));
-  const text = renderTestFailure({ ...report, tests }, 'grants-storm', plainTerminal).replace(/\s+/g, ' ');
+  const text = renderText({ ...report, tests }, plainTerminal).replace(/\s+/g, ' ');
   expect(text).toContain(
     'Run among all possible schedules, one of the shortest that fail: shrunk from 412 events to 6 in 230 replays; the ms count its steps, and now() moves only when a timer fires',
   );
-  expect(renderTestFailure(report, 'grants-storm', plainTerminal)).not.toContain('now()');
+  expect(renderText(report, plainTerminal)).not.toContain('now()');
 });
 
 describe('as JSON', () => {

@@ -1,6 +1,6 @@
 /** What the terminal can show. The caller decides it, so that a report is a pure function of its arguments. */
 import pc from 'picocolors';
-import type { Verdict } from '../judge/report.ts';
+import type { TestResult, Verdict } from '../judge/report.ts';
 import { glue, harmless, spelled } from '../trace/text.ts';
 
 export interface TextOptions {
@@ -14,11 +14,17 @@ export interface TextOptions {
 /** For callers that do not know the terminal. */
 export const plainPage: TextOptions = { width: 80, color: false, unicode: true };
 
+/** A verdict as it is shown. `not-yet`: the grading was too short to judge, which says nothing about the program. */
+export type Standing = Verdict | 'not-yet';
+
+export const standingOf = ({ verdict, why }: Pick<TestResult, 'verdict' | 'why'>): Standing =>
+  why === 'quick' || why === 'cut-short' ? 'not-yet' : verdict;
+
 export interface Style {
   readonly width: number;
   readonly unicode: boolean;
   readonly ink: ReturnType<typeof pc.createColors>;
-  readonly mark: (verdict: Verdict) => string;
+  readonly mark: (verdict: Standing) => string;
   readonly ellipsis: string;
   readonly dot: string;
   readonly bullet: string;
@@ -28,13 +34,13 @@ export interface Style {
   /** ① ② */
   readonly circled: (n: 1 | 2) => string;
   /** A text with the colour of its verdict. */
-  readonly paint: (verdict: Verdict, text: string) => string;
+  readonly paint: (verdict: Standing, text: string) => string;
 }
 
 export function styleOf(options: TextOptions): Style {
   const ink = pc.createColors(options.color);
   const { unicode } = options;
-  const paints: Record<Verdict, (text: string) => string> = {
+  const paints: Record<Standing, (text: string) => string> = {
     passed: ink.green,
     rejected: ink.red,
     violated: ink.red,
@@ -42,10 +48,19 @@ export function styleOf(options: TextOptions): Style {
     stopped: ink.red,
     todo: ink.cyan,
     'not-established': ink.yellow,
+    'not-yet': ink.dim,
   };
-  const marks: Record<Verdict, string> = unicode
-    ? { passed: '✔', rejected: '✘', violated: '✘', threw: '✘', stopped: '✘', todo: '○', 'not-established': '?' }
-    : { passed: '+', rejected: 'x', violated: 'x', threw: 'x', stopped: 'x', todo: 'o', 'not-established': '?' };
+  const [passed, failed, todo, notYet] = unicode ? (['✔', '✘', '○', '·'] as const) : (['+', 'x', 'o', '.'] as const);
+  const marks: Record<Standing, string> = {
+    passed,
+    rejected: failed,
+    violated: failed,
+    threw: failed,
+    stopped: failed,
+    todo,
+    'not-established': '?',
+    'not-yet': notYet,
+  };
   return {
     width: Math.max(60, options.width),
     unicode,
@@ -62,13 +77,14 @@ export function styleOf(options: TextOptions): Style {
 }
 
 /** The words a student reads for a verdict. */
-export const verdictWords: Record<Verdict, string> = {
+export const verdictWords: Record<Standing, string> = {
   passed: 'passed',
   rejected: 'cannot run',
   violated: 'violated',
   threw: 'exception',
   todo: 'to do',
   'not-established': 'not established',
+  'not-yet': 'not judged yet',
   stopped: 'stopped',
 };
 

@@ -5,7 +5,7 @@ import { gradeCommand, handoutPath, sourceFolder } from './commands.ts';
 import { distributions } from './distributions.ts';
 import { measureWords } from './figures.ts';
 import { clip, ends, hang, padEnd, padStart } from './layout.ts';
-import { count, plural, type Style, verdictWords } from './style.ts';
+import { count, plural, type Standing, type Style, standingOf, verdictWords } from './style.ts';
 import { isUnstarted, testsOfPart, todoText } from './unstarted.ts';
 
 /** Columns shared by all lines of a report, so that marks and names line up. */
@@ -26,14 +26,9 @@ export function summary(report: GradeReport, style: Style): string[] {
   return lines;
 }
 
-/** The parts with points missing, as in the summary. */
-export function missing(report: GradeReport, style: Style): string[] {
-  const columns = columnsOf(report);
-  return report.parts
-    .filter((part) => part.points < part.of)
-    .flatMap((part) => ['', ...partBlock(report, part, testsOfPart(report, part), columns, style)])
-    .slice(1);
-}
+/** One part, as in the summary. */
+export const partSummary = (report: GradeReport, part: PartResult, style: Style): string[] =>
+  partBlock(report, part, testsOfPart(report, part), columnsOf(report), style);
 
 export function heading(report: GradeReport, style: Style): string[] {
   const { ink } = style;
@@ -62,15 +57,17 @@ function askedWords(report: GradeReport): string | undefined {
   const decides = asked.test === null ? '' : ' Only the points that this test decides are counted.';
   const all = [...(words.length === 0 ? [] : [`Only ${words.join(', ')}`]), ...perStorm, ...states, ...runs];
   const only = all.length === 0 ? undefined : `${all.join(', ')}, as asked.${decides}`;
-  if (seeds.kind === 'local') return only;
-  return only === undefined
-    ? 'Official run: seeds drawn from the course key.'
-    : `Official run: seeds drawn from the course key. ${only}`;
+  const kinds = {
+    quick: asked.test === null ? ['Quick grading: a few seeds per storm, and the beginning of the longest tests.'] : [],
+    local: [],
+    official: ['Official run: seeds drawn from the course key.'],
+  };
+  return [...kinds[seeds.kind], ...(only === undefined ? [] : [only])].join(' ') || undefined;
 }
 
 function columnsOf(report: GradeReport): Columns {
   const properties = report.parts.flatMap((part) => part.properties);
-  const verdicts = [...properties, ...report.tests].map((it) => verdictWords[it.verdict].length);
+  const verdicts = [...properties, ...report.tests].map((it) => verdictWords[standingOf(it)].length);
   const names = [...properties, ...report.tests].map((it) => widthOf(it.id));
   return {
     verdict: Math.max(6, ...verdicts),
@@ -111,7 +108,7 @@ function todoLines(report: GradeReport, part: PartResult, tests: readonly TestRe
     ? `${sourceFolder(report.lab.id, report.program)}/${failure.where.file}:${failure.where.line}`
     : handoutPath(report.lab.id);
   const lines = paintLead(hang(lead, `${what} (${where})`, style.width), lead, 'todo', style);
-  const others = tests.filter((test) => test.verdict !== 'todo').length;
+  const others = tests.filter((test) => test.verdict !== 'todo' && test.why !== 'quick').length;
   if (others === 0) return lines;
   const more = `${plural(others, 'other test')} may wait for it: ${gradeCommand(report, `--part ${part.id}`)}`;
   return [...lines, ...hang(' '.repeat(lead.length), more, style.width).map(style.ink.dim)];
@@ -125,6 +122,8 @@ function rejectedLines(tests: readonly TestResult[], style: Style): string[] {
   );
 }
 
+const isAmiss = (it: Pick<TestResult, 'verdict' | 'why'>): boolean => !['passed', 'not-yet'].includes(standingOf(it));
+
 function propertyLines(
   property: PropertyResult,
   tests: readonly TestResult[],
@@ -133,14 +132,14 @@ function propertyLines(
 ): string[] {
   const { ink } = style;
   const points = padStart(`${property.points}/${property.of}`, columns.points);
-  const lead = `  ${verdictColumn(property.verdict, columns, style)}  ${points}  ${padEnd(property.id, columns.name)}`;
+  const lead = `  ${verdictColumn(standingOf(property), columns, style)}  ${points}  ${padEnd(property.id, columns.name)}`;
   const leadWidth = 2 + 2 + columns.verdict + 2 + columns.points + 2 + Math.max(columns.name, widthOf(property.id));
   const room = style.width - leadWidth - 2;
-  const below = property.verdict !== 'passed' && widthOf(property.rule) > room;
+  const below = isAmiss(property) && widthOf(property.rule) > room;
   const rule = below || room < 16 ? '' : `  ${ink.dim(clip(property.rule, room, style.ellipsis))}`;
   const lines = [(lead + rule).trimEnd()];
   if (below) lines.push(...hang('      ', property.rule, style.width).map(ink.dim));
-  if (property.because !== null && property.verdict !== 'passed' && !isGivenBelow(property, tests)) {
+  if (property.because !== null && isAmiss(property) && !isGivenBelow(property, tests)) {
     lines.push(...hang('      ', property.because, style.width).map((line) => style.paint(property.verdict, line)));
   }
   return lines;
@@ -162,10 +161,10 @@ function testLines(report: GradeReport, test: TestResult, again: boolean, column
   const room = style.width - leadWidth - widthOf(runs) - 2;
   const name = padEnd(test.id, columns.name);
   const title = room - widthOf(name) - 2;
-  const below = test.verdict !== 'passed' && widthOf(test.title) > title;
+  const below = isAmiss(test) && widthOf(test.title) > title;
   const text =
     below || title < 12 ? clip(test.id, room, style.ellipsis) : `${name}  ${clip(test.title, title, style.ellipsis)}`;
-  const lines = [`  ${verdictColumn(test.verdict, columns, style)}  ${padEnd(text, room)}  ${ink.dim(runs)}`];
+  const lines = [`  ${verdictColumn(standingOf(test), columns, style)}  ${padEnd(text, room)}  ${ink.dim(runs)}`];
   if (below) lines.push(...hang('      ', test.title, style.width).map(ink.dim));
   if (test.explored !== null) lines.push(...hang('      ', exploredWords(test.explored), style.width).map(ink.dim));
   // A failure has the figures in its own section, and rows have their table.
@@ -173,8 +172,8 @@ function testLines(report: GradeReport, test: TestResult, again: boolean, column
     for (const figure of test.measured.filter(({ row }) => row === undefined))
       lines.push(...hang('      ', measureWords(figure), style.width));
   if (test.because !== null && test.failure === null && !again) {
-    lines.push(...hang('      ', test.because, style.width).map((line) => style.paint(test.verdict, line)));
-    if (test.verdict === 'not-established' && report.asked.test === null)
+    lines.push(...hang('      ', test.because, style.width).map((line) => style.paint(standingOf(test), line)));
+    if (standingOf(test) === 'not-established' && report.asked.test === null)
       lines.push(`      ${ink.dim(gradeCommand(report, `--test ${test.id}`))}`);
   }
   return lines;
@@ -192,7 +191,7 @@ function runWords({ seeds }: GradeReport, test: TestResult): string {
     scenario: 'scenario',
     exploration: 'exploration',
     law: failed === 0 ? plural(tried, 'case') : `failed at case ${count(tried)}`, // a law ends at its first wrong case
-    measure: plural(tried, 'run'),
+    measure: tried === 0 ? 'measure' : plural(tried, 'run'),
   }[test.kind];
   return test.visibility === 'hidden' ? `${words}, hidden` : words;
 }
@@ -204,7 +203,7 @@ export function exploredWords(explored: NonNullable<TestResult['explored']>): st
   return exhausted ? `Every schedule: ${seen}.` : `Not every schedule: ${seen}.`;
 }
 
-function verdictColumn(verdict: Verdict, columns: Columns, style: Style): string {
+function verdictColumn(verdict: Standing, columns: Columns, style: Style): string {
   return style.paint(verdict, `${style.mark(verdict)} ${padEnd(verdictWords[verdict], columns.verdict)}`);
 }
 

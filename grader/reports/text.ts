@@ -1,5 +1,5 @@
 /** A grading as terminal text: the score, then the failures worth reading now, then what to do next. */
-import type { Failure, GradeReport, PartResult, TestResult, Verdict } from '../judge/report.ts';
+import type { Failure, GradeReport, PartResult, Verdict } from '../judge/report.ts';
 import { gradeCommand, handoutPath, hintCommand, sourceFolder } from './commands.ts';
 import {
   byImportance,
@@ -15,15 +15,13 @@ import {
 import { firstSteps } from './first-steps.ts';
 import { hang } from './layout.ts';
 import { problemSection } from './problems.ts';
-import { count, plainPage, plural, type Style, shown, styleOf, type TextOptions } from './style.ts';
-import { missing, summary } from './summary.ts';
+import { plainPage, plural, type Style, shown, standingOf, styleOf, type TextOptions } from './style.ts';
+import { summary } from './summary.ts';
 import { isUnstarted, isUntouched, testsOfPart } from './unstarted.ts';
 
 export interface ReportTextOptions extends TextOptions {
   /** Failing runs were saved under .lockstep/. Default true. */
   readonly saved?: boolean;
-  /** The reader is in `watch`: saving a file grades it. Default false. */
-  readonly watching?: boolean;
   /** Node's own messages for exceptions, by test: shown, never part of a report. */
   readonly engineNotes?: readonly { readonly test: string; readonly text: string }[];
 }
@@ -31,7 +29,7 @@ export interface ReportTextOptions extends TextOptions {
 export function renderText(given: GradeReport, options: ReportTextOptions): string {
   const style = styleOf(options);
   const report = shown(given, options.unicode);
-  if (isUntouched(report)) return finish(firstSteps(report, style, options.watching ?? false));
+  if (isUntouched(report)) return finish(firstSteps(report, style));
   return finish([
     ...summary(report, style),
     ...problemsOf(report, options),
@@ -55,26 +53,6 @@ function contextOf(options: ReportTextOptions): ReportContext {
     saved: options.saved ?? true,
     engineNotes: new Map(notes.map((note) => [note.test, note.text])),
   };
-}
-
-/** Only the scores of the parts with points missing; '' when there are none. */
-export function renderMissing(given: GradeReport, options: TextOptions): string {
-  const lines = missing(shown(given, options.unicode), styleOf(options));
-  return lines.length === 0 ? '' : finish(lines);
-}
-
-/** The failure of one test in full; '' when it has none. */
-export function renderTestFailure(given: GradeReport, id: string, options: ReportTextOptions): string {
-  const report = shown(given, options.unicode);
-  const test = report.tests.find((test) => test.id === id);
-  return test !== undefined && isFailed(test) ? finish(failureSection(report, test, contextOf(options))) : '';
-}
-
-/** The tests with a failure to show, part by part, the most important first; none of a part that is not begun. */
-export function failuresByImportance(report: GradeReport): readonly TestResult[] {
-  return report.parts.flatMap((part) =>
-    byImportance(failuresOf(report, part).filter((test) => test.verdict !== 'todo')),
-  );
 }
 
 /** One failure by itself, where no report is around it: in the editor's test runner, after a replay. */
@@ -119,32 +97,44 @@ function alsoFailing(report: GradeReport, part: PartResult, others: readonly Fai
 }
 
 /** None for a part that is not begun. */
-const failuresOf = (report: GradeReport, part: PartResult): FailedTest[] =>
+export const failuresOf = (report: GradeReport, part: PartResult): FailedTest[] =>
   isUnstarted(report, part) ? [] : testsOfPart(report, part).filter(isFailed);
 
 function closing(report: GradeReport, style: Style): string[] {
   const { ink } = style;
   const decides = report.asked.test === null ? '' : ' that this test decides';
   const score = `${scoreWords(report)}${decides}.`;
-  const complete = report.points === report.of && report.bonus === report.bonusOf;
-  if (complete) {
+  const isQuick = report.seeds.kind === 'quick' && report.asked.test === null;
+  const full = gradeCommand(report, report.asked.part === null ? '--full' : `--part ${report.asked.part} --full`);
+  const beforeHandingIn = [
+    ...hang('', 'Your points come from a full grading, which has all the seeds and may find more.', style.width),
+    `${'Before you hand in'.padEnd(22)} ${ink.cyan(full)}`,
+  ];
+  if (report.points === report.of && report.bonus === report.bonusOf) {
     const runs = report.tests.reduce((sum, test) => sum + test.runs.tried, 0);
-    return hang(
-      '',
-      `${score} ${plural(report.tests.length, 'test')}, ${runs === 1 ? '1 run' : `${count(runs)} runs`}, and no rule was broken.`,
-      style.width,
-    ).map((line) => ink.green(line));
+    const tests = report.tests.filter((test) => test.runs.tried > 0).length;
+    const done = `${score} ${plural(tests, 'test')}, ${plural(runs, 'run')}, and no rule was broken.`;
+    return [...hang('', done, style.width).map(ink.green), ...(isQuick ? beforeHandingIn : [])];
   }
-  const lines = hang('', score, style.width).map((line) => ink.bold(line));
+  const waiting = pointsNotJudged(report);
+  const notJudged = waiting === 0 ? '' : ` Not judged yet: ${plural(waiting, 'point')}.`;
+  const lines = hang('', score + notJudged, style.width).map((line) => ink.bold(line));
+  if (isQuick && waiting > 0) lines.push(`${'Judge them all'.padEnd(22)} ${ink.cyan(full)}`);
+  else if (isQuick && report.of > 0 && report.points === report.of) lines.push(...beforeHandingIn);
   const part =
     report.parts.find((part) => part.points < part.of && !part.bonus && part.properties.length > 0) ??
     report.parts.find((part) => part.points < part.of);
-  if (part !== undefined && report.seeds.kind === 'local') lines.push(...nextSteps(report, part, style));
+  if (part !== undefined && report.seeds.kind !== 'official') lines.push(...nextSteps(report, part, style));
   return lines;
 }
 
+export const pointsNotJudged = ({ parts }: GradeReport): number =>
+  parts
+    .flatMap(({ properties }) => properties)
+    .reduce((sum, it) => sum + (standingOf(it) === 'not-yet' ? it.of : 0), 0);
+
 /** Without "0 of 0 points" when only a bonus part was asked for. */
-function scoreWords({ points, of, bonus, bonusOf }: GradeReport): string {
+export function scoreWords({ points, of, bonus, bonusOf }: GradeReport): string {
   const bonusWords = `${bonus} of ${plural(bonusOf, 'bonus point')}`;
   if (of === 0 && bonusOf > 0) return bonusWords;
   return `${points} of ${plural(of, 'point')}${bonusOf === 0 ? '' : `, and ${bonusWords}`}`;

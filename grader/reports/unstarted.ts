@@ -15,7 +15,7 @@ export function isUnstarted(report: GradeReport, part: PartResult): boolean {
   return (
     part.points === 0 &&
     tests.some((test) => test.verdict === 'todo') &&
-    tests.every((test) => quiet.includes(test.verdict))
+    tests.every((test) => quiet.includes(test.verdict) || test.why === 'quick')
   );
 }
 

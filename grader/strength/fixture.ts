@@ -57,6 +57,7 @@ const ruleOf: { readonly [test: string]: string } = { 'safe-law': 'safe', 'live-
 
 /** `before` is called before each grading. */
 export const numbersJudge = (before: (request: GradeRequest) => void = () => {}): Judge => ({
+  tests: async () => [],
   close: async () => {},
   async grade(request) {
     before(request);

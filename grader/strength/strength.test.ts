@@ -273,7 +273,7 @@ test('the real judge grades mutants', async () => {
   const all = await loadPrograms('00-warm-up', never);
   const mutants = all.mutants.filter(({ file, typeFault }) => file === 'histories.ts' && typeFault === null);
   const programs: Programs = { ...all, alternatives: [], variants: [], mutants };
-  const { results } = await run(programs, { seeds: 2, jobs: 2, openJudge: async () => openJudge() });
+  const { results } = await run(programs, { seeds: 2, jobs: 2, openJudge: async () => openJudge({ warm: true }) });
   const figures = figuresOf({ ...programs, equivalents: [] }, results, 2);
   expect(figures.passing.map(({ failed }) => failed)).toEqual([0]);
   expect(figures.mutants.killed).toBeGreaterThan(0);

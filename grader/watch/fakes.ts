@@ -1,6 +1,7 @@
 /** A sample lab and a fake judge, for the tests of `watch` and `cli`. */
 import type { Manifest } from '../course/manifest.ts';
 import type { GradeOutcome, GradeRequest, Judge } from '../judge/api.ts';
+import { sampleReport } from '../reports/samples.ts';
 
 export const sampleManifest: Manifest = {
   format: 1,
@@ -15,6 +16,7 @@ export const sampleManifest: Manifest = {
       id: 'A',
       title: 'Logical clock',
       points: { 'clock-condition': 14, 'total-order': 6 },
+      achievement: 'Your processes order their events.',
       hints: ['Which three kinds of events are there?', 'What does a receipt know that its process did not?'],
     },
     {
@@ -40,6 +42,7 @@ export function fakeJudge(answer: (request: GradeRequest) => GradeOutcome | Prom
       judge.requests.push(request);
       return answer(request);
     },
+    tests: async () => sampleReport({}).tests,
     async close() {
       judge.closed = true;
     },

@@ -1,33 +1,39 @@
 /**
- * Watches the hand-in files of a folder. Editors save in many ways: in place, by renaming a new file over it, or twice.
+ * Watches the hand-in files of a folder. Editors save in many ways: in place, by renaming a new file over it, or twice. And some
+ * file systems report no changes at all (network drives, shared folders of a container or of WSL), so the files are also polled.
  */
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import { watch as chokidar } from 'chokidar';
+import { readText } from '../course/read-text.ts';
 
 export interface FileWatch {
   close(): Promise<void>;
 }
 
-/** Resolves as soon as changes are noticed. */
-export function watchFiles(
-  folder: string,
-  files: readonly string[],
-  onChange: (file: string) => void,
-): Promise<FileWatch> {
+const pollMs = 250;
+
+/** Calls `onChange` when the text of a file is not what it was. */
+export function watchFiles(folder: string, files: readonly string[], onChange: () => void): FileWatch {
+  const contents = () => JSON.stringify(files.map((file) => readText(join(folder, file))));
+  let known = contents();
+  const look = () => {
+    const before = known;
+    known = contents();
+    if (known !== before) onChange();
+  };
   const watcher = chokidar(folder, {
     depth: 0,
     ignoreInitial: true,
     // Ignores the temporary and backup files of editors.
     ignored: (path) => path !== folder && !files.includes(basename(path)),
-    // Reports a file that an editor renames over the old one as one change, not as a removal and an addition.
-    atomic: true,
   });
-  const changed = (path: string) => {
-    if (files.includes(basename(path))) onChange(basename(path));
+  watcher.on('all', look).on('raw', look);
+  watcher.on('error', () => {}); // too many watchers on this machine: polling goes on
+  const timer = setInterval(look, pollMs);
+  return {
+    close() {
+      clearInterval(timer);
+      return watcher.close();
+    },
   };
-  watcher.on('add', changed).on('change', changed).on('unlink', changed);
-  return new Promise((done, failed) => {
-    watcher.once('error', failed);
-    watcher.once('ready', () => done({ close: () => watcher.close() }));
-  });
 }

@@ -1,66 +1,71 @@
+import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
-import { cannotRun, halfWay, skeleton, troubles, unusable } from '../reports/sample-endings.ts';
-import { sampleReport } from '../reports/samples.ts';
+import { cannotRun, clients, halfWay, skeleton, troubles, unusable } from '../reports/sample-endings.ts';
 import { widthOf } from '../trace/text.ts';
-import type { WatchEvent } from './events.ts';
-import { sampleManifest } from './fakes.ts';
+import { plainTeller } from './plain.ts';
+import { full, type Move, play, quick, save } from './play.fixture.ts';
 import { screen } from './screen.ts';
-import { begin, next, type WatchState } from './state.ts';
 
-const size = { width: 80, height: 34, color: false, unicode: true };
-
-function after(...events: WatchEvent[]): WatchState {
-  return events.reduce((state, event) => next(state, event).state, begin(sampleManifest, undefined).state);
-}
-const finished = (run: number, ...report: Parameters<typeof sampleReport>): WatchEvent => ({
-  kind: 'finished',
-  run,
-  outcome: { kind: 'graded', report: sampleReport(...report), engineNotes: [] },
-});
-const ended = (test: string, verdict: string, testsDone: number): WatchEvent => ({
+const doneA = 'done 01-lamport-clock A';
+const ended = (test: string, testsDone: number): Move => ({
   kind: 'progress',
-  run: 2,
-  progress: { testsDone, tests: 8, test, runsDone: 0, runs: 0, ended: verdict },
+  grading: 2,
+  progress: { testsDone, tests: 8, test, ended: { verdict: 'passed', why: null } },
 });
-const screens: readonly (readonly [string, WatchState])[] = [
-  ['at the start', after()],
-  ['a skeleton', after(finished(1, skeleton))],
-  ['failures', after(finished(1, halfWay))],
-  [
-    'the second failure, with a hint',
-    after(finished(1, halfWay), { kind: 'key', key: 'next' }, { kind: 'key', key: 'hint' }),
-  ],
-  [
-    'grading again, with first results',
-    after(
-      finished(1, troubles),
-      { kind: 'key', key: 'run' },
-      ended('clock-storm', 'passed', 1),
-      ended('grants-storm', 'violated', 2),
-    ),
-  ],
-  [
-    'saved during a run',
-    after(finished(1, troubles), { kind: 'key', key: 'run' }, { kind: 'saved', file: 'x' }, { kind: 'settled' }),
-  ],
-  ['all passed', after(finished(1, {}))],
-  ['a program that cannot run', after(finished(1, cannotRun, { problems: [unusable.clock, unusable.physical] }))],
-  ['scrolled', after(finished(1, halfWay), { kind: 'key', key: 'down' }, { kind: 'key', key: 'down' })],
+const screens: readonly (readonly [name: string, moves: readonly Move[], logbook?: string])[] = [
+  ['at the start', []],
+  ['a skeleton', [quick(skeleton)]],
+  ['a part is done', [quick(halfWay)]],
+  ['failures', [quick(halfWay)], doneA],
+  ['scrolled to the end', [quick(halfWay), '\u001b[F'], doneA],
+  ['the second failure, with a hint', [quick(halfWay), 'nh']],
+  ['what clients saw', [quick(clients)], doneA],
+  ['grading again, with first results', [quick(troubles), 'r', ended('clock-storm', 1), ended('grants-storm', 2)]],
+  ['the lab is done', [quick({})], doneA],
+  ['more seeds were tried', [quick({}), 'm', full({}), full({}), 'm']],
+  ['a program that cannot run', [quick(cannotRun, { problems: [unusable.clock, unusable.physical] })]],
+  ['the labs', [quick({}), 'l']],
+  ['reset', [quick(skeleton), 'x']],
 ];
 
 test('screens', async () => {
-  const drawn = screens.map(([name, state]) => `=== ${name}\n${screen(state, size).join('\n')}`);
-  await expect(`${drawn.join('\n\n').replace(/ +$/gm, '')}\n`).toMatchFileSnapshot('golden/screens.txt');
+  const drawn = screens.map(
+    ([name, moves, logbook]) => `=== ${name}\n${screen(play(moves, {}, logbook).state).join('\n')}`,
+  );
+  const tall = screen(play([quick(halfWay)], { width: 100, height: 40 }, doneA).state).join('\n');
+  const text = `${drawn.join('\n')}\n=== a large window\n${tall}\n`;
+  await expect(text.replace(/ +$/gm, '').replace(/\n{3,}/g, '\n\n')).toMatchFileSnapshot('golden/screens.txt');
 });
 
-test.each([10, 24, 50])('no screen is higher than %i lines, or wider than the terminal', (height) => {
-  for (const [, state] of screens) {
-    const lines = screen(state, { ...size, height });
-    expect(lines.length).toBeLessThanOrEqual(height);
-    // Paths and commands may be wider: they stay whole for copying.
-    const wide = lines.filter(
-      (line) => widthOf(line.replace(/[✔✘]/g, 'x')) > size.width && !/lockstep|labs\/|lectures\//.test(line),
-    );
-    expect(wide).toEqual([]);
-  }
+test.each([
+  [20, 4],
+  [45, 10],
+  [60, 24],
+  [80, 24],
+  [120, 50],
+])('every screen fills %i × %i exactly', (width, height) => {
+  for (const [name, moves, logbook] of screens)
+    for (const unicode of [true, false]) {
+      const lines = screen(play(moves, { width, height, unicode, color: true }, logbook).state).map(
+        stripVTControlCharacters,
+      );
+      expect(lines.length, name).toBe(height);
+      expect(lines.filter((line) => widthOf(line) > width)).toEqual([]);
+      if (!unicode) expect(lines.join(''), name).toMatch(/^[ -~]*$/);
+    }
+});
+
+test('plain: sentences, and only what is new', async () => {
+  const moves = [
+    quick(halfWay),
+    'h',
+    ...save,
+    quick(halfWay),
+    'lj\u001b',
+    ...save,
+    quick({}, { sourceHash: 'b' }),
+    full({}, { sourceHash: 'b' }),
+  ];
+  const { states } = play(moves, { height: undefined, unicode: false, diagrams: false });
+  await expect(states.map(plainTeller()).join('')).toMatchFileSnapshot('golden/plain.txt');
 });

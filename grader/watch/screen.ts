@@ -1,165 +1,163 @@
-/** The screen of the watch as lines: a pure function of the state and the terminal's size. */
-import type { GradeReport, Verdict } from '../judge/report.ts';
+/** The screen of the watch as lines: a pure function of the state. */
+import { stripVTControlCharacters } from 'node:util';
+import type { GradeReport } from '../judge/report.ts';
 import {
   clip,
   ends,
   hang,
   isUntouched,
   plural,
-  type ReportTextOptions,
-  renderMissing,
-  renderProblems,
-  renderTestFailure,
-  renderText,
+  pointsNotJudged,
+  type Standing,
   type Style,
   shortLab,
+  shown,
+  standingOf,
   styleOf,
-  type TextOptions,
 } from '../reports/index.ts';
-import { widthOf } from '../trace/text.ts';
-import type { Key } from './events.ts';
-import { hintedPart, keysOf, selectedTest, type WatchState } from './state.ts';
+import { takeColumns, widthOf } from '../trace/text.ts';
+import { keysOf, type Scrolling } from './keys.ts';
+import { menuOf, newsOf, statusOf, topicSection } from './sections.ts';
+import { isStale, reportOf, topicOf, topics, type WatchState } from './state.ts';
 
-export interface ScreenOptions extends TextOptions {
-  readonly height: number;
-  /** Whether failing runs are kept in .lockstep/. Default true. */
-  readonly saved?: boolean;
+/** From this many lines on, each part has a line of its own. */
+const TALL = 32;
+/** Lines for the keys; they stay free when there are fewer keys, so that nothing jumps. */
+const KEY_LINES = 2;
+
+interface Frame extends Scrolling {
+  readonly top: readonly string[];
+  readonly body: readonly string[];
 }
 
-/** As many lines as fit. None is wider than the terminal, except paths and commands, which stay whole for copying. */
-export function screen(state: WatchState, options: ScreenOptions): string[] {
-  const style = styleOf(options);
-  const top = [...heading(state, style), ''];
-  const body = bodyLines(state, style, options);
-  const room = Math.max(3, options.height - top.length - 3);
-  const offset = Math.min(state.offset, Math.max(0, body.length - room));
-  const shown = body.slice(offset, offset + room);
-  const more = body.length > room;
-  const below = body.length - offset - shown.length;
-  const hidden = below > 0 ? `${style.ellipsis} ${below} more lines below` : '';
-  return [...top, ...shown, style.ink.dim(hidden), statusLine(state, style), keyLine(state, more, style)];
+function frameOf(state: WatchState): Frame {
+  const { view } = state;
+  const height = view.height ?? 0;
+  const style = styleOf(view);
+  const board = state.menu === undefined ? boardOf(state, style, height >= TALL) : [];
+  const top = [heading(state, style), ...board, ''].flatMap((line) => broken(line, view.width));
+  const room = Math.max(1, height - top.length - 1 - KEY_LINES);
+  const body = bodyOf(state, style, room).flatMap((line) => broken(line, view.width));
+  return { top, body, room, offsetMax: Math.max(0, body.length - room) };
 }
 
-function heading({ lab, focus, part }: WatchState, style: Style): string[] {
-  const only = focus ?? (part === undefined ? undefined : `part ${part}`);
-  const left = `Lab ${shortLab(lab.id)} ${style.dot} ${lab.title}`;
-  return [
-    style.ink.bold(ends(left, only === undefined ? 'watching' : `watching, only ${only}`, style.width, style.ellipsis)),
-  ];
+export const scrollingOf = (state: WatchState): Scrolling =>
+  state.view.height === undefined ? { offsetMax: 0, room: 0 } : frameOf(state);
+
+/** Exactly as many lines as the window has; none is wider. */
+export function screen(state: WatchState): string[] {
+  const { view, menu } = state;
+  const style = styleOf(view);
+  const frame = frameOf(state);
+  const { top, body, room, offsetMax } = frame;
+  const offset = Math.min(offsetMax, menu === undefined ? state.offset : Math.max(0, menu.cursor + 3 - room));
+  const window = Array.from({ length: room }, (_, i) => body[offset + i] ?? '');
+  const all = topics(state);
+  const place = all.findIndex(({ id }) => id === topicOf(state)?.id) + 1;
+  const where = [
+    ...(offset < offsetMax ? [`${plural(offsetMax - offset, 'more line')}`] : []),
+    ...(all.length > 1 && menu === undefined ? [`${place} of ${all.length}`] : []),
+  ].join(` ${style.dot} `);
+  // The gap becomes a line, which sets the status apart from the report, also without colours.
+  const status = ends(statusOf(state, true), where, view.width, style.ellipsis).replace(
+    / {3,}/,
+    (gap) => ` ${style.divider.repeat(gap.length - 2)} `,
+  );
+  const paint = state.phase.kind === 'idle' ? style.ink.dim : style.ink.cyan;
+  const labels = keysOf(state, frame).flatMap(({ label }) => label ?? []);
+  const lines = [...top, ...window, paint(status), ...keyLines(labels, view.width, style)];
+  return lines.slice(0, view.height);
 }
 
-function bodyLines(state: WatchState, style: Style, options: ScreenOptions): string[] {
-  const { outcome } = state;
-  const hints = hintLines(state, style);
-  switch (outcome?.kind) {
-    case undefined:
-      return [];
-    case 'graded':
-      if (isUntouched(outcome.report))
-        return [...linesOf(renderText(outcome.report, { ...options, watching: true })).slice(2), ...hints];
-      return [
-        ...board(state, outcome.report, style),
-        ...hints,
-        ...problemLines(state, outcome.report, options),
-        ...failureLines(state, outcome.report, { ...options, engineNotes: outcome.engineNotes }),
-      ];
-    case 'course-bug':
-      return hang('', `This is a mistake in the course, not in your program: ${outcome.text}`, style.width);
-    case 'unreadable':
-      return hang('', outcome.text, style.width);
-    default:
-      return outcome satisfies never;
+/** A path or a command that is wider than the window goes on in the next line. */
+function broken(line: string, width: number): string[] {
+  const plain = stripVTControlCharacters(line);
+  if (widthOf(plain) <= width || width < 2) return [line];
+  const head = takeColumns(plain, width);
+  return [head, ...broken(plain.slice(head.length), width)];
+}
+
+function heading(state: WatchState, style: Style): string {
+  const { lab, test, part, view } = state;
+  const report = reportOf(state);
+  const only = test ?? (part === undefined ? undefined : `part ${part}`);
+  const waiting = report === undefined ? 0 : pointsNotJudged(report);
+  const right = [
+    ...(only === undefined ? [] : [`only ${only}`]),
+    ...(report === undefined || report.of === 0 ? [] : [`${report.points} of ${plural(report.of, 'point')}`]),
+    ...(report?.bonus ? [`${report.bonus} bonus`] : []),
+    ...(waiting === 0 ? [] : [`${waiting} not judged yet`]),
+  ].join(', ');
+  const left = `Lab ${shortLab(lab.id)} ${style.dot} ${shown(lab.title, style.unicode)}`;
+  return style.ink.bold(ends(left, right, view.width, style.ellipsis).trimEnd());
+}
+
+function bodyOf(state: WatchState, style: Style, room: number): string[] {
+  const menu = menuOf(state, style);
+  if (menu !== undefined) {
+    const entries = menu.entries.map((entry, i) => (i === menu.cursor ? style.ink.bold(`> ${entry}`) : `  ${entry}`));
+    return [...hang('', menu.question, style.width), '', ...entries];
   }
+  const news = newsOf(state, style).flatMap((lines) => (lines.length === 0 ? [] : [...lines, '']));
+  return [...news, ...topicSection(state, style, room - news.length)];
 }
 
-/** During a run the files have changed: their problems may be gone. */
-const problemLines = ({ phase, lab }: WatchState, { problems }: GradeReport, options: TextOptions): string[] =>
-  problems.length === 0 || phase.kind !== 'idle'
-    ? []
-    : [...linesOf(renderProblems(problems, `labs/${lab.id}`, options)), ''];
+/** The worst first. */
+const order: readonly Standing[] = [
+  'rejected',
+  'todo',
+  'threw',
+  'stopped',
+  'violated',
+  'not-established',
+  'passed',
+  'not-yet',
+];
 
-const linesOf = (text: string): string[] => text.replace(/\n$/, '').split('\n');
-
-/**
- * One line per part: its points, and a mark per test. During a run, tests that have already ended show their new mark.
- */
-function board(state: WatchState, report: GradeReport, style: Style): string[] {
-  const running = state.phase.kind === 'running';
-  const ended = new Map(state.ended.map(({ test, verdict }) => [test, verdict as Verdict])); // the judge sends verdicts
-  const lines = report.parts.map((part) => {
-    const tests = report.tests.filter((test) => test.part === part.id);
-    const right = `${' '.repeat(tests.length)}   ${`${part.points} of ${part.of}`.padStart(9)}`;
-    const star = part.bonus ? (style.unicode ? ' ★' : ' (bonus)') : '';
-    const line = ends(`Part ${part.id}${star}  ${part.title}`, right, style.width, style.ellipsis);
-    const at = line.length - right.length;
-    const marks = tests.map((test) => {
-      const verdict = ended.get(test.id);
-      if (running && verdict === undefined) return style.ink.dim(style.mark(test.verdict));
-      return style.paint(verdict ?? test.verdict, style.mark(verdict ?? test.verdict));
+/** The points of each part, with a mark per test where there is room. During a quick grading, tests that have ended show their new mark. */
+function boardOf(state: WatchState, style: Style, isTall: boolean): string[] {
+  const report = reportOf(state);
+  if (report === undefined) return [];
+  const parts = report.parts.map((part) => ({ part, marks: marksOf(state, report, part.id, style) }));
+  const star = (bonus: boolean) => (!bonus ? '' : style.unicode ? '★' : '*');
+  if (!isTall) {
+    const cells = parts.map(({ part, marks }) => {
+      const worst = order.flatMap((standing) => marks.filter((it) => it.standing === standing))[0];
+      return `${part.id}${star(part.bonus)} ${worst?.text ?? ' '} ${part.points} of ${part.of}`;
     });
-    return line.slice(0, at) + marks.join('') + line.slice(at + tests.length);
+    return [cells.join('    ')];
+  }
+  return parts.map(({ part, marks }) => {
+    const points = `${part.points} of ${part.of}`.padStart(10);
+    const name = `Part ${part.id}${star(part.bonus).padEnd(1)} ${shown(part.title, style.unicode)}`;
+    const shownMarks = marks.length + 20 + points.length > style.width ? [] : marks;
+    const left = ends(name, '', style.width - shownMarks.length - points.length, style.ellipsis);
+    return left + shownMarks.map(({ text }) => text).join('') + points;
   });
-  const scores = [
-    ...(report.of === 0 && report.bonusOf > 0 ? [] : [`${report.points} of ${plural(report.of, 'point')}`]),
-    ...(report.bonusOf > 0 ? [`${report.bonus} of ${report.bonusOf} bonus`] : []),
-  ];
-  const before = state.phase.kind === 'idle' ? '' : 'before this run: ';
-  const total = ends('', `${before}${scores.join(', ')}`, style.width, style.ellipsis);
-  return [...lines, style.ink.bold(total), ''];
 }
 
-/**
- * The selected failure. While the tests run again, it is from the run before: drawn in grey, under a line that says so.
- */
-function failureLines(state: WatchState, report: GradeReport, options: ReportTextOptions): string[] {
-  if (state.phase.kind === 'idle') return currentFailure(state, report, options);
-  const { ink } = styleOf(options);
-  const old = currentFailure(state, report, { ...options, color: false });
-  return ['Before this run:', ...old].map((line) => (line === '' ? line : ink.dim(line)));
+function marksOf(state: WatchState, report: GradeReport, part: string, style: Style) {
+  const { phase } = state;
+  const ended = phase.kind === 'grading' && phase.depth === 'quick' ? phase.ended : {};
+  const isSkeleton = isUntouched(report);
+  return report.tests
+    .filter((test) => test.part === part)
+    .map((test) => {
+      const standing = ended[test.id] ?? (isSkeleton ? 'todo' : standingOf(test));
+      const isOld = isStale(state) && ended[test.id] === undefined;
+      return { standing, text: style.paint(isOld ? 'not-yet' : standing, style.mark(standing)) };
+    });
 }
 
-function currentFailure(state: WatchState, report: GradeReport, options: ReportTextOptions): string[] {
-  const test = selectedTest(state);
-  if (test !== undefined) return linesOf(renderTestFailure(report, test.id, options));
-  const missing = renderMissing(report, options);
-  return missing === '' ? ['Every rule holds.'] : linesOf(missing);
-}
-
-function hintLines(state: WatchState, style: Style): string[] {
-  const part = hintedPart(state);
-  if (part === undefined || state.hints === 0) return [];
-  const shown = part.hints.slice(0, state.hints);
-  const lines = shown.flatMap((hint, i) => hang(`  Hint ${i + 1} of ${part.hints.length}  `, hint, style.width));
-  return [...lines.map(style.ink.cyan), ''];
-}
-
-function statusLine(state: WatchState, style: Style): string {
-  const { phase, progress, ended } = state;
-  if (phase.kind === 'stopping') return style.ink.cyan('Saved: starting again');
-  if (phase.kind === 'idle') return state.outcome === undefined ? '' : style.ink.dim('Waiting for a save');
-  if (progress === undefined) return style.ink.cyan('Grading');
-  const runs = progress.runs > 1 ? ` ${progress.runsDone} of ${progress.runs}` : '';
-  const marks =
-    state.outcome?.kind === 'graded' ? '' : ended.map(({ verdict }) => style.mark(verdict as Verdict)).join('');
-  const where = `Grading: ${progress.testsDone} of ${plural(progress.tests, 'test')}, ${progress.test}${runs}`;
-  return style.ink.cyan(ends(where, marks, style.width, style.ellipsis).trimEnd());
-}
-
-const keyWords: Record<Exclude<Key, 'up' | 'down'>, (state: WatchState) => string> = {
-  run: () => 'r run again',
-  only: (state) => `f only ${selectedTest(state)?.id ?? ''}`,
-  all: () => 'a all tests',
-  next: () => 'n next failure',
-  hint: (state) => (state.hints === 0 ? 'h hint' : 'h plainer hint'),
-  quit: () => 'q quit',
-};
-
-/** Shows only the keys that work now. */
-function keyLine(state: WatchState, scrolls: boolean, style: Style): string {
-  const words = keysOf(state).flatMap((key) => (key === 'up' || key === 'down' ? [] : [keyWords[key](state)]));
-  if (scrolls) words.splice(-1, 0, style.unicode ? '↑↓ scroll' : 'up/down scroll');
+/** In a narrow window the last labels give way to "quit", but their keys work. */
+function keyLines(labels: readonly string[], width: number, style: Style): string[] {
   const between = ` ${style.dot} `;
-  const long = words.join(between);
-  const short = words.map((word) => (word.startsWith('f only') ? 'f only this' : word)).join(between);
-  return style.ink.dim(clip(widthOf(long) <= style.width ? long : short, style.width, style.ellipsis));
+  const lines = [''];
+  for (const label of labels) {
+    const last = lines.pop() ?? '';
+    if (last === '') lines.push(label);
+    else lines.push(...(widthOf(last + between + label) <= width ? [last + between + label] : [last, label]));
+  }
+  if (lines.length > KEY_LINES) return keyLines(labels.toSpliced(-2, 1), width, style);
+  return Array.from({ length: KEY_LINES }, (_, i) => style.ink.dim(clip(lines[i] ?? '', width, style.ellipsis)));
 }

@@ -3,10 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { GradeOutcome, GradeRequest } from '../judge/api.ts';
+import { halfWay } from '../reports/sample-endings.ts';
 import { sampleReport } from '../reports/samples.ts';
 import type { WatchEvent } from './events.ts';
 import { fakeJudge, sampleManifest } from './fakes.ts';
 import { keysIn } from './keys.ts';
+import { view } from './play.fixture.ts';
 import { watchLab } from './watch.ts';
 
 let folder = '';
@@ -43,10 +45,14 @@ async function watched(
     return graded;
   });
   await watchLab({
+    labs: [sampleManifest],
     lab: sampleManifest,
-    folder,
+    logbook: '',
+    view,
+    folderOf: () => folder,
+    run: async () => undefined,
     read: async () => ({ label: 'handed in', files: new Map([[file, readFileSync(join(folder, file), 'utf8')]]) }),
-    judge,
+    grade: judge.grade,
     draw: () => {},
     listen: (give) => {
       post = give;
@@ -57,7 +63,7 @@ async function watched(
 }
 
 function answerAfter(ms: number, { signal }: GradeRequest): Promise<GradeOutcome> {
-  const graded: GradeOutcome = { kind: 'graded', report: sampleReport({}), engineNotes: [] };
+  const graded: GradeOutcome = { kind: 'graded', report: sampleReport(halfWay), engineNotes: [] };
   return new Promise((done) => {
     const timer = setTimeout(() => done(graded), ms);
     signal?.addEventListener('abort', () => {
@@ -71,13 +77,12 @@ test('a save in place', async () => {
   expect(await watched(2, (n) => n === 1 && write('two'))).toEqual(['one', 'two']);
 });
 
-test('two saves, the second too soon after the first to be reported', async () => {
+test('two saves, the second too soon after the first for chokidar to report it', async () => {
   const act = (n: number) => {
-    if (n !== 1) return;
-    write('two');
-    setTimeout(() => write('three'), 30);
+    if (n === 1) write('two');
+    if (n === 2) write('three');
   };
-  expect(await watched(2, act)).toEqual(['one', 'three']);
+  expect(await watched(3, act)).toEqual(['one', 'two', 'three']);
 });
 
 test('an editor that renames its new file over the old one', async () => {
@@ -115,6 +120,12 @@ test('a file that cannot be read does not end the watch: the next save is graded
 });
 
 test('keys', () => {
-  expect(keysIn('rfx\u001b[A\u001b[Bhq\u0003')).toEqual(['run', 'only', 'up', 'down', 'hint', 'quit', 'quit']);
-  expect(keysIn('\u001b[15~N')).toEqual(['next']);
+  expect(keysIn('rN\u001b[A\u001bOH\u001b[15~\u001b')).toEqual([
+    'r',
+    'n',
+    '\u001b[A',
+    '\u001bOH',
+    '\u001b[15~',
+    '\u001b',
+  ]);
 });

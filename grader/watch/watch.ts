@@ -1,58 +1,84 @@
 /** The loop of the watch: takes the events one by one and performs the effects that `next` returns. */
+import type { Logbook } from '../course/logbook.ts';
 import type { Manifest } from '../course/manifest.ts';
-import type { Judge } from '../judge/api.ts';
+import type { GradeOutcome, GradeRequest } from '../judge/api.ts';
 import type { Program } from '../sandbox/build/program.ts';
 import { EventQueue } from './event-queue.ts';
-import type { WatchEffect, WatchEvent, WatchOutcome } from './events.ts';
-import { watchFiles } from './files.ts';
-import { begin, next, type WatchState } from './state.ts';
+import type { Depth, Errand, View, WatchEffect, WatchEvent, WatchOutcome } from './events.ts';
+import { type FileWatch, watchFiles } from './files.ts';
+import { open } from './gradings.ts';
+import { next } from './next.ts';
+import type { WatchState } from './state.ts';
 
 export interface WatchOptions {
+  readonly labs: readonly Manifest[];
   readonly lab: Manifest;
   readonly part?: string | undefined;
+  readonly logbook: Logbook;
+  readonly view: View;
   /** Where the hand-in files are. */
-  readonly folder: string;
+  readonly folderOf: (lab: Manifest) => string;
   /** Reads the files as they are now. Throws when one cannot be read. */
-  readonly read: () => Promise<Program>;
-  readonly judge: Judge;
+  readonly read: (lab: Manifest) => Promise<Program>;
+  /** Gradings of one depth never overlap, but a quick one does not wait for a longer one that is being stopped. */
+  readonly grade: (request: GradeRequest, depth: Depth) => Promise<GradeOutcome>;
+  /** Resolves to what the student should be told, if anything. */
+  readonly run: (errand: Errand) => Promise<string | undefined>;
   readonly draw: (state: WatchState) => void;
   /** Receives a function that posts keys and changes of size. */
   readonly listen?: (post: (event: WatchEvent) => void) => void;
   readonly signal: AbortSignal;
 }
 
-/**
- * How long after a change the files are read. An editor may write several times for one save, and chokidar does not report
- * a second change of a file within 50 ms of the first.
- */
-const settleMs = 60;
+/** How long after a change the files are read: an editor may write several times for one save. */
+const settleMs = 30;
+/** Progress comes far more often than anybody can read it. */
+const drawMs = 30;
 
-/** Returns after the event that ends the watch, when the last grading has stopped. */
-export async function watchLab(options: WatchOptions): Promise<void> {
+/** Returns the last state, after the event that ends the watch, when the last grading has stopped. */
+export async function watchLab(options: WatchOptions): Promise<WatchState> {
+  const { labs, logbook, view, signal } = options;
   const queue = new EventQueue<WatchEvent>();
   const post = (event: WatchEvent) => queue.post(event);
   const performer = new Performer(options, post);
-  const files = await watchFiles(options.folder, options.lab.handIn, (file) => post({ kind: 'saved', file }));
   const stop = () => post({ kind: 'stop' });
-  options.signal.addEventListener('abort', stop, { once: true });
+  signal.addEventListener('abort', stop, { once: true });
+  if (signal.aborted) stop();
   options.listen?.(post);
+  let turn = open({ labs, logbook, view, gradings: 0 }, options.lab, options.part);
+  let drawing: NodeJS.Timeout | undefined;
+  const draw = () => {
+    clearTimeout(drawing);
+    drawing = undefined;
+    options.draw(turn.state);
+  };
   try {
-    for (let turn = begin(options.lab, options.part); ; turn = next(turn.state, await queue.take())) {
-      for (const effect of turn.effects) if (!performer.perform(effect, turn.state)) return;
+    draw();
+    for (;;) {
+      for (const effect of turn.effects) if (!performer.perform(effect, turn.state.lab)) return turn.state;
+      const event = await queue.take();
+      turn = next(turn.state, event);
+      if (event.kind === 'progress') drawing ??= setTimeout(draw, drawMs);
+      else draw();
     }
   } finally {
-    options.signal.removeEventListener('abort', stop);
-    await Promise.all([files.close(), performer.end()]);
+    clearTimeout(drawing);
+    signal.removeEventListener('abort', stop);
+    await performer.end();
   }
 }
+
+type Grade = Extract<WatchEffect, { kind: 'grade' }>;
 
 /** Performs the effects. */
 class Performer {
   private readonly options: WatchOptions;
   private readonly post: (event: WatchEvent) => void;
+  private files: FileWatch | undefined;
   private settling: NodeJS.Timeout | undefined;
-  private running: { readonly abort: AbortController; readonly over: Promise<void> } | undefined;
-  private graded: Program | undefined;
+  private abort: AbortController | undefined;
+  /** The ends of the last quick grading, and of the last longer one. */
+  private readonly over = { quick: Promise.resolve(), longer: Promise.resolve() };
 
   constructor(options: WatchOptions, post: (event: WatchEvent) => void) {
     this.options = options;
@@ -60,22 +86,27 @@ class Performer {
   }
 
   /** False when the watch must end. */
-  perform(effect: WatchEffect, state: WatchState): boolean {
+  perform(effect: WatchEffect, lab: Manifest): boolean {
     switch (effect.kind) {
+      case 'watch':
+        void this.files?.close();
+        this.files = watchFiles(this.options.folderOf(lab), lab.handIn, () => this.post({ kind: 'saved' }));
+        return true;
       case 'settle':
         clearTimeout(this.settling);
         this.settling = setTimeout(() => this.post({ kind: 'settled' }), settleMs);
         return true;
-      case 'grade': {
-        const abort = new AbortController();
-        this.running = { abort, over: this.grade(effect, abort.signal) };
+      case 'grade':
+        this.grade(effect, lab);
         return true;
-      }
       case 'abort':
-        this.running?.abort.abort();
+        this.abort?.abort();
         return true;
-      case 'draw':
-        this.options.draw(state);
+      case 'errand':
+        void this.options
+          .run(effect.errand)
+          .catch(messageOf)
+          .then((text) => text === undefined || this.post({ kind: 'notice', text }));
         return true;
       case 'quit':
         return false;
@@ -86,39 +117,29 @@ class Performer {
 
   async end(): Promise<void> {
     clearTimeout(this.settling);
-    this.running?.abort.abort();
-    await this.running?.over;
+    this.abort?.abort();
+    await Promise.all([this.files?.close(), this.over.quick, this.over.longer]);
   }
 
-  private async grade(effect: Extract<WatchEffect, { kind: 'grade' }>, signal: AbortSignal): Promise<void> {
-    this.post({ kind: 'finished', run: effect.run, outcome: await this.outcomeOf(effect, signal) });
-  }
-
-  private async outcomeOf(effect: Extract<WatchEffect, { kind: 'grade' }>, signal: AbortSignal): Promise<WatchOutcome> {
-    const { lab, part, judge, read } = this.options;
-    let program: Program;
-    try {
-      program = await read();
-    } catch (error) {
-      return { kind: 'unreadable', text: error instanceof Error ? error.message : String(error) };
-    }
-    if (!effect.anyway && this.graded !== undefined && same(program, this.graded)) return { kind: 'unchanged' };
-    this.graded = program;
-    const outcome = await judge.grade({
-      lab: lab.id,
-      program,
-      signal,
-      first: effect.first,
-      ...(effect.test === undefined ? {} : { test: effect.test }),
-      ...(part === undefined || effect.test !== undefined ? {} : { part }),
-      onProgress: (progress) => this.post({ kind: 'progress', run: effect.run, progress }),
+  private grade(effect: Grade, lab: Manifest): void {
+    this.abort?.abort();
+    this.abort = new AbortController();
+    const { signal } = this.abort;
+    const line = effect.depth === 'quick' ? 'quick' : 'longer';
+    this.over[line] = this.over[line].then(async () => {
+      if (signal.aborted) return;
+      const outcome = await this.outcomeOf(effect, lab, signal).catch(
+        (error): WatchOutcome => ({ kind: 'failed', text: messageOf(error) }),
+      );
+      this.post({ kind: 'finished', grading: effect.grading, outcome });
     });
-    if (outcome.kind === 'interrupted') this.graded = undefined;
-    return outcome;
+  }
+
+  private async outcomeOf({ grading, depth, asked }: Grade, lab: Manifest, signal: AbortSignal): Promise<WatchOutcome> {
+    const program = await this.options.read(lab);
+    const onProgress: GradeRequest['onProgress'] = (progress) => this.post({ kind: 'progress', grading, progress });
+    return this.options.grade({ ...asked, lab: lab.id, program, signal, onProgress }, depth);
   }
 }
 
-function same(a: Program, b: Program): boolean {
-  if (JSON.stringify(a.problems) !== JSON.stringify(b.problems)) return false;
-  return a.files.size === b.files.size && [...a.files].every(([name, text]) => b.files.get(name) === text);
-}
+const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

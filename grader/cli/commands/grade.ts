@@ -1,17 +1,19 @@
-/** `lockstep grade <lab>`: judges a program, prints the report and keeps the failing runs. */
+/** `lockstep grade [lab]`: judges a program, prints the report and keeps the failing runs. */
 import { resolve } from 'node:path';
 import { CourseError, UsageError } from '../../course/errors.ts';
 import type { Manifest } from '../../course/manifest.ts';
 import { nearest } from '../../course/nearest.ts';
 import type { ProgramSource } from '../../course/read-program.ts';
-import { allTests } from '../../course/suite.ts';
-import type { GradeOutcome, GradeRequest } from '../../judge/api.ts';
+import type { GradeOutcome, GradeRequest, Judge } from '../../judge/api.ts';
 import type { GradeReport } from '../../judge/report.ts';
-import { renderJson, renderText } from '../../reports/index.ts';
+import { cheerLines, renderJson, renderText, styleOf } from '../../reports/index.ts';
 import type { Program } from '../../sandbox/build/program.ts';
+import { achievementsOf } from '../../watch/achievements.ts';
 import type { Context, Course } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { keepFailingRuns } from '../failing-runs.ts';
+import { readKept, writeKept } from '../kept-file.ts';
+import { labOf, log, readLogbook } from '../logbook-file.ts';
 import { partOf } from '../part-of.ts';
 import { progressOn } from '../progress.ts';
 import { save } from '../save.ts';
@@ -19,8 +21,9 @@ import { lookOf } from '../terminal.ts';
 import { typeErrorLines } from '../type-check.ts';
 
 export interface GradeArguments {
-  readonly lab: string;
+  readonly lab: string | undefined;
   readonly source: ProgramSource;
+  readonly full?: boolean | undefined;
   readonly part?: string | undefined;
   readonly test?: string | undefined;
   readonly seed?: number | undefined;
@@ -38,12 +41,14 @@ export async function grade(args: GradeArguments, context: Context): Promise<Exi
   opening.catch(() => {}); // awaited below; without this, an early rejection would count as unhandled
   try {
     const course = await context.course();
-    const lab = await course.lab(args.lab);
-    await checkNames(args, lab, course);
+    const lab = await labOf(course, args.lab);
+    const judge = await opening;
+    await checkNames(args, lab, judge);
     const program = await course.program(lab, args.source);
     if (args.inspect) context.terminal.err(inspectText(lab));
-    const judge = await opening;
-    const outcome = await judge.grade(requestOf(args, lab, program, context));
+    const kept = isForPoints(args) ? undefined : readKept(context.cwd, lab.id);
+    const outcome = await judge.grade({ ...requestOf(args, lab, program, context), ...(kept && { kept }) });
+    if (kept && outcome.kind === 'graded' && !context.signal.aborted) writeKept(context.cwd, lab.id, kept);
     context.terminal.status(null);
     return await conclude(outcome, { args, lab, course }, context);
   } finally {
@@ -52,12 +57,15 @@ export async function grade(args: GradeArguments, context: Context): Promise<Exi
   }
 }
 
+/** Somebody else's program gets a full grading, and nothing that a student could have edited is read for it. */
+const isForPoints = ({ official, source }: GradeArguments): boolean =>
+  official !== undefined || source.kind === 'folder';
+
 /** Checks the names of part and test before anything runs, so that a typing mistake does not cost a minute. */
-async function checkNames(args: GradeArguments, lab: Manifest, course: Course): Promise<void> {
+async function checkNames(args: GradeArguments, lab: Manifest, judge: Judge): Promise<void> {
   if (args.part !== undefined) partOf(lab, args.part);
   if (args.test === undefined) return;
-  const suite = await course.suite(lab);
-  const tests = allTests(suite);
+  const tests = await judge.tests(lab.id);
   const found = tests.find((test) => test.id === args.test);
   if (found === undefined) {
     const near = nearest(
@@ -82,6 +90,7 @@ function requestOf(args: GradeArguments, lab: Manifest, program: Program, contex
     lab: lab.id,
     program,
     signal: context.signal,
+    ...(args.full || isForPoints(args) ? {} : { quick: true }),
     ...(args.part === undefined ? {} : { part: args.part }),
     ...(args.test === undefined ? {} : { test: args.test }),
     ...(args.seed === undefined ? {} : { seed: args.seed }),
@@ -137,7 +146,16 @@ async function showReport(
   if (!asJson && args.source.kind === 'handed-in' && code !== exit.ok && report.problems.length === 0) {
     terminal.out(await typeErrorLines(course.root, graded.lab, terminal, context.signal));
   }
+  if (args.source.kind === 'handed-in' && !isForPoints(args)) await noteAchievements(report, graded, context);
   return result;
+}
+
+async function noteAchievements(report: GradeReport, { args, lab, course }: Graded, { terminal }: Context) {
+  const { entries, cheer } = achievementsOf(report, lab, await course.labs(), readLogbook(course.root));
+  const trouble = log(course.root, entries);
+  const lines = cheerLines(cheer, styleOf(terminal), (next) => `npx lockstep start ${next}`);
+  if (lines.length > 0 && args.format === 'text') terminal.out(`\n${lines.join('\n')}\n`);
+  if (trouble !== undefined) terminal.err(`${trouble}\n`);
 }
 
 /** Prints `text`, and writes `file` to the file of --out. The text is printed even when the file cannot be written. */

@@ -1,59 +1,73 @@
 /**
- * `lockstep hint <lab> [part]`: shows one question at a time, the gentlest first. Nothing is remembered between calls:
- * each hint names the command for the next one, so that seeing more is always the student's decision.
+ * `lockstep hint [lab] [part]`: shows one more question at each call, the gentlest first. The logbook remembers how many have
+ * been used, also in `watch`.
  */
 import { UsageError } from '../../course/errors.ts';
+import { hintsUsed, type Logbook } from '../../course/logbook.ts';
 import type { Manifest } from '../../course/manifest.ts';
 import { ends, hang, plural, type Style, shortLab, styleOf } from '../../reports/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
+import { labOf, log, readLogbook } from '../logbook-file.ts';
 import { partOf } from '../part-of.ts';
 
 export interface HintArguments {
-  readonly lab: string;
+  readonly lab: string | undefined;
   readonly part?: string | undefined;
   readonly level?: number | undefined;
   readonly all?: boolean | undefined;
 }
 
 export async function hint(args: HintArguments, { terminal, course }: Context): Promise<ExitCode> {
-  const lab = await (await course()).lab(args.lab);
+  const known = await course();
+  const lab = await labOf(known, args.lab);
   const style = styleOf(terminal);
-  const lines = args.part === undefined ? contents(lab, args, style) : partHints(lab, args.part, args, style);
+  const logbook = readLogbook(known.root);
+  if (args.part === undefined) {
+    terminal.out(`${contents(lab, args, logbook, style).join('\n')}\n`);
+    return exit.ok;
+  }
+  const part = partOf(lab, args.part);
+  const used = hintsUsed(logbook, lab.id, part.id);
+  const count = part.hints.length;
+  const last = args.all ? count : (args.level ?? Math.min(used + 1, count));
+  if (last > count)
+    throw new UsageError(
+      `Part ${part.id} of lab ${lab.id} has ${plural(count, 'hint')}. The last: npx lockstep hint ${shortLab(lab.id)} ${part.id} --level ${count}`,
+    );
+  const trouble = last > used && log(known.root, [{ kind: 'hints', lab: lab.id, part: part.id, used: last }]);
+  // The same command shows the next hint only if this one is the last that the logbook knows.
+  const next = `npx lockstep hint ${shortLab(lab.id)} ${part.id}${trouble || last < used ? ` --level ${last + 1}` : ''}`;
+  const lines = [style.ink.bold(`Part ${part.id}  ${part.title}`), ''];
+  for (let n = args.all ? 1 : (args.level ?? 1); n <= last; n++)
+    lines.push(
+      ...hang(`  ${n} of ${count}  `, part.hints[n - 1] ?? '', style.width).map(
+        n < last && !args.all ? style.ink.dim : String,
+      ),
+    );
+  const notes = style.ink.cyan(`lectures/${lab.lecture}/notes.md`);
+  lines.push(
+    '',
+    last < count ? `Still stuck? ${style.ink.cyan(next)}` : `That was the last hint. The lecture notes: ${notes}`,
+  );
   terminal.out(`${lines.join('\n')}\n`);
   return exit.ok;
 }
 
-function contents(lab: Manifest, args: HintArguments, style: Style): string[] {
+function contents(lab: Manifest, args: HintArguments, logbook: Logbook, style: Style): string[] {
   if (args.level !== undefined || args.all)
     throw new UsageError(
       `Name the part that you want hints for: npx lockstep hint ${shortLab(lab.id)} ${lab.parts[0]?.id ?? 'A'}`,
     );
-  const lines = lab.parts.map((part) =>
-    ends(`  ${part.id}  ${part.title}`, plural(part.hints.length, 'hint'), style.width, style.ellipsis),
-  );
+  const lines = lab.parts.map(({ id, title, hints }) => {
+    const used = hintsUsed(logbook, lab.id, id);
+    const words = `${plural(hints.length, 'hint')}${used === 0 ? '' : `, ${used} used`}`;
+    return ends(`  ${id}  ${title}`, words, style.width, style.ellipsis);
+  });
   return [
     style.ink.bold(lab.title),
     ...lines,
     '',
-    `The first hint of a part: ${style.ink.cyan(`npx lockstep hint ${shortLab(lab.id)} ${lab.parts[0]?.id ?? 'A'}`)}`,
+    `The next hint of a part: ${style.ink.cyan(`npx lockstep hint ${shortLab(lab.id)} ${lab.parts[0]?.id ?? 'A'}`)}`,
   ];
-}
-
-function partHints(lab: Manifest, id: string, args: HintArguments, style: Style): string[] {
-  const part = partOf(lab, id);
-  const level = args.level ?? 1;
-  const count = part.hints.length;
-  if (level > count)
-    throw new UsageError(
-      `Part ${id} of lab ${lab.id} has ${plural(count, 'hint')}. The last: npx lockstep hint ${shortLab(lab.id)} ${id} --level ${count}`,
-    );
-  const [from, to] = args.all ? [1, count] : [level, level];
-  const lines = [style.ink.bold(`Part ${id}  ${part.title}`), ''];
-  for (let n = from; n <= to; n++) lines.push(...hang(`  ${n} of ${count}  `, part.hints[n - 1] ?? '', style.width));
-  lines.push('');
-  if (to < count)
-    lines.push(`Still stuck? ${style.ink.cyan(`npx lockstep hint ${shortLab(lab.id)} ${id} --level ${to + 1}`)}`);
-  else lines.push(`That was the last hint. The lecture notes: ${style.ink.cyan(`lectures/${lab.lecture}/notes.md`)}`);
-  return lines;
 }

@@ -1,34 +1,40 @@
-/** `lockstep list`: the labs in their order, with parts, points and hours. */
-import { UsageError } from '../../course/errors.ts';
-import { ends, styleOf } from '../../reports/index.ts';
+/** `lockstep list`: the labs in their order, with parts, points and hours, and what the logbook says of them. */
+import { currentLab, hintsUsed, partsDone } from '../../course/logbook.ts';
+import { ends, isLabDone, plural, shortLab, styleOf } from '../../reports/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
+import { labOf, readLogbook } from '../logbook-file.ts';
 
 export async function list({ terminal, course }: Context): Promise<ExitCode> {
-  const labs = await (await course()).labs();
-  if (labs.length === 0) throw new UsageError('There are no labs here: labs/ holds no folder with a lab.json.');
+  const known = await course();
+  const [labs, current] = [await known.labs(), await labOf(known, undefined)];
+  const logbook = readLogbook(known.root);
   const style = styleOf(terminal);
+  const { ink, width, ellipsis } = style;
+  const star = style.unicode ? '★' : '*';
   const lines: string[] = [];
   for (const lab of labs) {
-    const worth = (bonus: boolean) =>
-      lab.parts
-        .filter((part) => (part.bonus ?? false) === bonus)
-        .reduce((sum, part) => sum + Object.values(part.points).reduce((a, b) => a + b, 0), 0);
-    const number = /^\d+/.exec(lab.id)?.[0] ?? lab.id;
-    const hours = lab.hours === 1 ? 'about 1 hour' : `about ${lab.hours} hours`;
-    lines.push(style.ink.bold(ends(`${number}  ${lab.title}`, hours, style.width, style.ellipsis)));
+    const done = partsDone(logbook, lab.id);
+    const standing = isLabDone(lab, done) ? '  (done)' : lab.id === currentLab(logbook) ? '  (current)' : '';
+    lines.push(
+      ink.bold(
+        ends(`${shortLab(lab.id)}  ${lab.title}${standing}`, `about ${plural(lab.hours, 'hour')}`, width, ellipsis),
+      ),
+    );
     for (const part of lab.parts) {
-      const points = Object.values(part.points).reduce((a, b) => a + b, 0);
-      const name = `    ${part.id}${part.bonus ? (style.unicode ? ' ★' : ' *') : '  '} ${part.title}`;
-      lines.push(ends(name, `${points} points`, style.width, style.ellipsis));
+      const isDone = done.includes(part.id);
+      const used = hintsUsed(logbook, lab.id, part.id);
+      const points = `${Object.values(part.points).reduce((a, b) => a + b, 0)} points`;
+      const name = `  ${isDone ? style.mark('passed') : ' '} ${part.id} ${part.bonus ? star : ' '} ${part.title}`;
+      const line = ends(name, used === 0 ? points : `${plural(used, 'hint')} used, ${points}`, width, ellipsis);
+      lines.push(isDone ? ink.green(line) : line);
     }
-    if (worth(false) === 0 && worth(true) === 0) lines.push('    no points');
-    lines.push(style.ink.dim(`    labs/${lab.id}/README.md`), '');
+    lines.push(ink.dim(`    labs/${lab.id}/README.md`), '');
   }
-  const first = /^\d+/.exec(labs[0]?.id ?? '')?.[0] ?? '';
-  const star = labs.some((lab) => lab.parts.some((part) => part.bonus))
-    ? [`${style.unicode ? '★' : '*'} bonus: outside the points of the lab`]
-    : [];
-  terminal.out(`${[...lines, ...star, `Start: npx lockstep grade ${first}`].join('\n')}\n`);
+  if (labs.some((lab) => lab.parts.some((part) => part.bonus)))
+    lines.push(`${star} bonus: outside the points of the lab`);
+  const next = labs.find((lab) => lab.id >= current.id && !isLabDone(lab, partsDone(logbook, lab.id)));
+  if (next !== undefined) lines.push(`${logbook === '' ? 'Start' : 'Go on'}: npx lockstep watch ${shortLab(next.id)}`);
+  terminal.out(`${lines.join('\n')}\n`);
   return exit.ok;
 }

@@ -1,4 +1,4 @@
-/** `lockstep start <lab>`: carries the student's program over into a lab that continues it. It replaces nothing but skeletons. */
+/** `lockstep start <lab>`: makes a lab the current one, and carries over the program that it continues. It replaces only skeletons. */
 import { join } from 'node:path';
 import { carryOver } from '../../course/carry-over.ts';
 import { UsageError } from '../../course/errors.ts';
@@ -6,6 +6,7 @@ import { handoutPath } from '../../reports/commands.ts';
 import { hang, shortLab, styleOf } from '../../reports/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
+import { log } from '../logbook-file.ts';
 import { save } from '../save.ts';
 
 export interface StartArguments {
@@ -20,16 +21,16 @@ export async function startLab(args: StartArguments, { terminal, course }: Conte
   const say = (text: string) => terminal.out(`${hang('', text, width).join('\n')}\n`);
   const step = (verb: string, text: string) => terminal.out(`  ${verb.padEnd(5)}  ${ink.cyan(text)}\n`);
   const files = carryOver(lab, args.from === 'own' ? 'handed-in' : 'solution', known.root);
-  if (files.length === 0) say(`Lab ${shortLab(lab.id)} continues no other lab, so there is nothing to copy.`);
-  for (const { name, text, skeleton, line, isInClass } of files) {
+  for (const { name, text, line, isInClass } of files) {
     const path = `labs/${lab.id}/${name}`;
-    write(known.root, skeleton.path, skeleton.text);
     write(known.root, path, text);
     const source = `${args.from === 'own' ? 'labs' : 'solutions'}/${lab.continues?.lab}/${name}`;
     const how = isInClass ? '' : ', as a comment: move them into your class';
     say(`Copied ${source} to ${path}, and added the new steps at line ${line}${how}.`);
   }
   if (files.length > 0) say('Where the types have grown, the compiler shows what else must change.');
+  const trouble = log(known.root, [{ kind: 'current', lab: lab.id }]);
+  say(trouble ?? `Lab ${shortLab(lab.id)} is your current lab now: commands that name no lab mean this one.`);
   terminal.out('\n');
   step('Read', handoutPath(lab.id));
   if (files.length > 0) step('Check', 'npx tsc');

@@ -1,91 +1,99 @@
 /**
- * `lockstep watch <lab>`: on a terminal a screen that redraws itself and listens to keys, in a pipe one report after
- * the other.
+ * `lockstep watch [lab]`: on a terminal a screen that redraws itself and listens to keys. With `--plain`, and in a pipe, it prints
+ * what is new below what was there.
  */
 import { join } from 'node:path';
-import type { Judge } from '../../judge/api.ts';
-import type { GradeReport } from '../../judge/report.ts';
-import { renderText, shortLab } from '../../reports/index.ts';
-import { keysIn, screen, type WatchEvent, type WatchState, watchLab as watchFolder } from '../../watch/index.ts';
+import type { KeptResults } from '../../judge/api.ts';
+import { scoreWords, shortLab } from '../../reports/index.ts';
+import {
+  keysIn,
+  plainTeller,
+  reportOf,
+  screen,
+  type View,
+  type WatchOptions,
+  type WatchState,
+  watchLab as watchFolder,
+} from '../../watch/index.ts';
 import type { Context } from '../context.ts';
+import { runErrand } from '../errands.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { keepFailingRuns } from '../failing-runs.ts';
+import { readKept, writeKept } from '../kept-file.ts';
+import { labOf, readLogbook } from '../logbook-file.ts';
 import { partOf } from '../part-of.ts';
-import { lookOf, type Screen } from '../terminal.ts';
+import { lookOf } from '../terminal.ts';
 
 export interface WatchArguments {
-  readonly lab: string;
+  readonly lab: string | undefined;
   readonly part?: string | undefined;
+  readonly plain?: boolean | undefined;
 }
 
 export async function watchLab(args: WatchArguments, context: Context): Promise<ExitCode> {
-  const { terminal } = context;
+  const { terminal, signal } = context;
   const course = await context.course();
-  const lab = await course.lab(args.lab);
+  const [labs, lab] = [await course.labs(), await labOf(course, args.lab)];
   if (args.part !== undefined) partOf(lab, args.part);
-  const opened = await context.openJudge({ warm: true });
-  let saved = true;
-  let last: GradeReport | undefined;
-  const judge: Judge = {
-    ...opened,
-    async grade(request) {
-      const outcome = await opened.grade(request);
-      if (outcome.kind === 'graded') {
-        last = outcome.report;
-        saved = keepFailingRuns(last, context.cwd).kind === 'kept';
-      }
-      return outcome;
-    },
-  };
-  const view = terminal.interactive ? terminal.openScreen() : undefined;
+  const { grade, close } = await openJudges(context);
+  const isWhole = terminal.interactive && !args.plain;
+  const window = terminal.interactive ? terminal.openScreen(isWhole) : undefined;
+  const viewNow = (): View => ({
+    ...(args.plain ? { width: terminal.width, color: false, unicode: false } : lookOf(terminal)),
+    height: isWhole ? window?.height() : undefined,
+    diagrams: !args.plain,
+    keys: window !== undefined,
+  });
+  const tell = plainTeller();
+  let last: WatchState;
   try {
-    await watchFolder({
+    last = await watchFolder({
+      labs,
       lab,
       part: args.part,
-      folder: join(course.root, 'labs', lab.id),
-      read: () => course.program(lab, { kind: 'handed-in' }),
-      judge,
-      signal: context.signal,
-      draw:
-        view === undefined
-          ? printer(context, () => saved)
-          : (state) => view.draw(screen(state, { ...lookOf(terminal), saved, height: view.height() })),
-      ...(view === undefined ? {} : { listen: (post) => listen(view, post) }),
+      logbook: readLogbook(course.root),
+      view: viewNow(),
+      folderOf: ({ id }) => join(course.root, 'labs', id),
+      read: (one) => course.program(one, { kind: 'handed-in' }),
+      grade,
+      run: (errand) => runErrand(errand, course.root, context, window),
+      draw: (state) => (isWhole ? window?.draw(screen(state)) : terminal.out(tell(state))),
+      listen(post) {
+        window?.onInput((chunk) => {
+          for (const text of keysIn(chunk)) post({ kind: 'typed', text });
+        });
+        if (isWhole) window?.onResize(() => post({ kind: 'resized', view: viewNow() }));
+      },
+      signal,
     });
   } finally {
-    view?.close();
-    await judge.close();
+    window?.close();
+    await close();
   }
   // The screen has disappeared with its report: print the result.
-  if (view !== undefined && last !== undefined) {
-    terminal.out(`${last.points} of ${last.of} points. The whole report: npx lockstep grade ${shortLab(lab.id)}\n`);
-  }
-  return context.signal.aborted ? exit.interrupted : exit.ok;
+  const report = reportOf(last);
+  if (isWhole && report !== undefined)
+    terminal.out(`${scoreWords(report)}. The whole report: npx lockstep grade ${shortLab(last.lab.id)}\n`);
+  return signal.aborted ? exit.interrupted : exit.ok;
 }
 
-function listen(view: Screen, post: (event: WatchEvent) => void): void {
-  view.onInput((chunk) => {
-    for (const key of keysIn(chunk)) post({ kind: 'key', key });
-  });
-  view.onResize(() => post({ kind: 'resized' }));
-}
-
-/** For a pipe, where nothing can be redrawn: prints each report once, when the grading is over. */
-function printer({ terminal }: Context, saved: () => boolean): (state: WatchState) => void {
-  let printed: WatchState['outcome'];
-  return ({ outcome }) => {
-    if (outcome === undefined || outcome === printed) return;
-    printed = outcome;
-    switch (outcome.kind) {
-      case 'graded':
-        return terminal.out(
-          `${renderText(outcome.report, { ...lookOf(terminal), saved: saved(), engineNotes: outcome.engineNotes })}\n`,
-        );
-      case 'course-bug':
-      case 'unreadable':
-        return terminal.err(`${outcome.text}\n`);
-      default:
-        return outcome satisfies never;
+/**
+ * Two judges: a save ends the guests of a longer grading, and those of the quick one must stay warm. The longer one has one
+ * worker, so that the machine stays usable.
+ */
+async function openJudges({ openJudge, cwd }: Context) {
+  const [quick, longer] = [await openJudge({ warm: true }), await openJudge({ workers: 1 })];
+  const keptOf = new Map<string, KeptResults>();
+  const grade: WatchOptions['grade'] = async (request, depth) => {
+    if (depth === 'more') return longer.grade(request);
+    const kept = keptOf.get(request.lab) ?? readKept(cwd, request.lab);
+    keptOf.set(request.lab, kept);
+    const outcome = await (depth === 'quick' ? quick : longer).grade({ ...request, kept });
+    if (outcome.kind === 'graded') {
+      keepFailingRuns(outcome.report, cwd);
+      writeKept(cwd, request.lab, kept);
     }
+    return outcome;
   };
+  return { grade, close: () => Promise.all([quick.close(), longer.close()]) };
 }

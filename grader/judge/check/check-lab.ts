@@ -11,6 +11,7 @@ import { affectedParts } from '../lab/affected.ts';
 import { runsOf } from '../lab/judge-tests.ts';
 import type { GradeReport, TestResult } from '../report.ts';
 import { accused, type RightPrograms, rightPrograms } from '../runs/right-programs.ts';
+import { blames, quickFaults } from './check-quick.ts';
 import { lintLab } from './lint-lab.ts';
 
 export interface CheckLine {
@@ -24,7 +25,11 @@ export interface CheckOptions {
   readonly seeds?: number;
   /** For the alternatives: they must break nothing within these limits. Default: no limits, and full points. */
   readonly limits?: Limits;
-  /** Whether to try the variants that this test is to catch. Default: all. */
+  /** Only what quick gradings can show. */
+  readonly quickOnly?: boolean;
+  /** How many alternatives get a quick grading. Default: all. */
+  readonly alternativesMax?: number;
+  /** Whether to shrink the runs of the variants that this test is to catch. Default: all. */
   readonly tries?: (test: Test) => boolean;
   readonly onLine: (line: CheckLine) => void;
   readonly signal?: AbortSignal;
@@ -35,17 +40,12 @@ export const intensityMin = { deliveries: 200, faults: 2 } as const;
 
 /** Whether the report blames the program for this rule, in this test. */
 export const catches = (report: GradeReport, test: string, breaks: string): boolean =>
-  report.tests.some((it) => it.id === test && it.verdict !== 'passed') &&
-  report.parts.some((part) =>
-    part.properties.some(
-      (property) => property.id === breaks && property.verdict !== 'passed' && property.verdict !== 'not-established',
-    ),
-  );
+  report.tests.some((it) => it.id === test && it.verdict !== 'passed') && blames(report, breaks);
 
 /** States of a variant to explore at first: most variants break their rule there, and the rest need not be explored. */
 const FIRST_STATES = 30_000;
 
-export async function checkLab(judge: Judge, lab: string, options: CheckOptions): Promise<boolean> {
+export async function checkLab(judge: Pick<Judge, 'grade'>, lab: string, options: CheckOptions): Promise<boolean> {
   let good = true;
   const say = (ok: boolean, text: string) => {
     good &&= ok;
@@ -57,7 +57,7 @@ export async function checkLab(judge: Judge, lab: string, options: CheckOptions)
   const grade = async (
     source: ProgramSource,
     seeds: number | undefined,
-    more: Pick<GradeRequest, 'test' | 'part' | 'states' | 'runs' | 'verdictsOnly'> = {},
+    more: Pick<GradeRequest, 'test' | 'part' | 'states' | 'runs' | 'verdictsOnly' | 'quick'> = {},
   ): Promise<GradeReport | string> => {
     const outcome = await judge.grade({
       lab,
@@ -90,6 +90,18 @@ export async function checkLab(judge: Judge, lab: string, options: CheckOptions)
       `part ${part}, ${name}: ${seen}${missing.length === 0 ? '' : `; never seen: ${missing.join('; ')}`}`,
     );
 
+  const skeleton = await grade({ kind: 'handed-in' }, options.quickOnly ? undefined : few, {
+    quick: options.quickOnly,
+  });
+  say(
+    typeof skeleton !== 'string' && failsFriendly(skeleton),
+    `skeleton: ${typeof skeleton === 'string' ? skeleton : `${pointsOf(skeleton)}, ${skeleton.tests.filter((it) => it.verdict === 'todo').length} of ${skeleton.tests.length} tests name the next step`}`,
+  );
+  const quick = await quickFaults(judge, lab, options);
+  for (const fault of quick) say(false, fault);
+  if (quick.length === 0) say(true, 'quick grading: gives the right programs every point, and catches every variant');
+  if (options.quickOnly) return good;
+
   const solution = await grade({ kind: 'solution' }, options.seeds);
   if (typeof solution === 'string') say(false, `solution: ${solution}`);
   else {
@@ -114,11 +126,6 @@ export async function checkLab(judge: Judge, lab: string, options: CheckOptions)
       else say(fullPoints(report), `${what}: ${pointsOf(report)}`);
     }
   }
-  const skeleton = await grade({ kind: 'handed-in' }, few);
-  say(
-    typeof skeleton !== 'string' && failsFriendly(skeleton),
-    `skeleton: ${typeof skeleton === 'string' ? skeleton : `${pointsOf(skeleton)}, ${skeleton.tests.filter((it) => it.verdict === 'todo').length} of ${skeleton.tests.length} tests name the next step`}`,
-  );
   let right: RightPrograms | undefined;
   for (const variant of variants.filter(({ caughtBy }) => triedBy.has(caughtBy))) {
     const { id, caughtBy: test, breaks } = variant;

@@ -1,7 +1,8 @@
 /**
  * A report is a function of source, suite and seeds. These tests vary everything else that could leak into it:
- * - repeated runs, several workers and the process boundary: for the skeleton and the solution in every test, and for one
- *   variant of each kind in the test that catches it (with LOCKSTEP_LONG=1 every variant in every test);
+ * - repeated runs, several workers and the process boundary: for the skeleton and the solution in every test (in the short
+ *   form, of labs 00 and 01), and for one
+ *   variant of each kind in the test that catches it (in the exhaustive form every variant in every test);
  * - time zone, locale, load on the machine and the Node version: for one right and one wrong program.
  *
  * They compare bytes, not verdicts: a few seeds, states and runs go through the same code as many.
@@ -13,13 +14,13 @@ import { Worker } from 'node:worker_threads';
 import { afterAll, describe, expect, test } from 'vitest';
 import { listLabs, loadSuite, loadVariants, type ProgramSource, readProgram } from '../../course/catalogue.ts';
 import { allTests, type Test } from '../../course/suite.ts';
+import { isExhaustive, isLong } from '../../tidy/form.ts';
 import { otherNode } from '../../tidy/other-node.ts';
 import type { GradeOutcome } from '../api.ts';
 import { gradeLocally } from '../workers/grade-locally.ts';
 import { openJudge } from '../workers/open-judge.ts';
-import { isLong } from './long.fixture.ts';
 
-const LIMITS = { seeds: 8, states: 5000, runs: 2 };
+const LIMITS = isLong ? { seeds: 8, states: 5000, runs: 2 } : { seeds: 2, states: 1000, runs: 1 };
 const bin = fileURLToPath(new URL('../../cli/bin.mjs', import.meta.url));
 const judge = openJudge({ warm: true, workers: 2 });
 afterAll(() => judge.close());
@@ -50,13 +51,14 @@ async function casesOf(lab: string): Promise<readonly Case[]> {
       breaks,
     ),
   }));
-  if (isLong) return [...whole, ...wrong.map(({ name, source }) => ({ name, source }))];
-  return [...whole, ...wrong.filter(({ kind }, place) => wrong.findIndex((it) => it.kind === kind) === place)];
+  if (isExhaustive) return [...whole, ...wrong.map(({ name, source }) => ({ name, source }))];
+  const kinds = wrong.filter(({ kind }, place) => wrong.findIndex((it) => it.kind === kind) === place);
+  return isLong || lab < '02' ? [...whole, ...kinds] : kinds;
 }
 
 /** Kind of the test that catches it, its protocol, kind of the rule: "storm mutex always". */
 function kindOf(test: Test | undefined, breaks: string): string {
-  if (test === undefined || !('properties' in test)) return test?.kind ?? '';
+  if (test === undefined || !('properties' in test) || !isLong) return test?.kind ?? '';
   const rule = test.properties.find(({ id }) => id === breaks);
   return `${test.kind} ${test.protocol.id} ${rule?.kind ?? 'own rule'}`;
 }

@@ -21,6 +21,7 @@ import { explore } from '../../explorer/explore.ts';
 import { loadPlain } from '../../sandbox/guest/load.ts';
 import { buildProgram } from '../../sandbox/index.ts';
 import { LiveHost } from '../../simulator/live-host.ts';
+import { isLong, sampled } from '../../tidy/form.ts';
 import type { Facts } from '../../trace/facts.ts';
 import { entriesIn } from '../lab/lab-files.ts';
 import { playRecorded } from '../runs/failure.ts';
@@ -61,12 +62,13 @@ describe.each(listLabs().map((lab) => lab.id))('%s', async (lab) => {
   }));
   test.each(byProtocol)(
     '$ids: their properties do not depend on the time or place in the run',
+    { timeout: 600_000 },
     async ({ protocol, asking }) => {
       let facts = 0;
       const broken = new Set<Exploration>();
       for (const source of [
         { kind: 'solution' } as const,
-        ...variants.map(({ id }) => ({ kind: 'variant', id }) as const),
+        ...sampled(variants, 60).map(({ id }) => ({ kind: 'variant', id }) as const),
       ]) {
         const { code, stateless } = await built(source);
         for (const storm of stormsOf(protocol)) {
@@ -81,7 +83,7 @@ describe.each(listLabs().map((lab) => lab.id))('%s', async (lab) => {
         }
       }
       expect(facts).toBeGreaterThan(1000);
-      expect([...broken].map(({ id }) => id).sort()).toEqual(asking.map(({ id }) => id).sort());
+      if (isLong) expect([...broken].map(({ id }) => id).sort()).toEqual(asking.map(({ id }) => id).sort());
     },
   );
 
@@ -103,13 +105,16 @@ describe.each(listLabs().map((lab) => lab.id))('%s', async (lab) => {
     }
     return shown.get(id);
   };
-  test.each(compared)('variant $id in $world: the run shown is at most three times the shortest', async (it) => {
-    const events = await shownOf(it.id, it.caughtBy, it.breaks);
-    if (events === undefined) return; // another rule, or an exception
-    const shortest = shortestOf(it.exploration, it.breaks, await built({ kind: 'variant', id: it.id }));
-    if (shortest === undefined) return; // too small a world for this bug
-    expect(events).toBeLessThanOrEqual(3 * shortest);
-  });
+  test.each(sampled(compared, 16))(
+    'variant $id in $world: the run shown is at most three times the shortest',
+    async (it) => {
+      const events = await shownOf(it.id, it.caughtBy, it.breaks);
+      if (events === undefined) return; // another rule, or an exception
+      const shortest = shortestOf(it.exploration, it.breaks, await built({ kind: 'variant', id: it.id }));
+      if (shortest === undefined) return; // too small a world for this bug
+      expect(events).toBeLessThanOrEqual(3 * shortest);
+    },
+  );
 
   /** Events of the shortest run that breaks the rule in that world; undefined where there is none up to its bound. */
   function shortestOf(whole: Exploration, breaks: string, program: Awaited<ReturnType<typeof built>>) {

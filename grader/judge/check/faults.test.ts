@@ -21,7 +21,7 @@ vi.mock('../../course/catalogue.ts', async (original) => {
 
 test('a promise that no world keeps, and a shrunk run that accuses a right design', async () => {
   const faults: string[] = [];
-  await checkLab({ grade: gradeLocally, close: async () => {} }, '00-warm-up', {
+  await checkLab({ grade: gradeLocally }, '00-warm-up', {
     seeds: 5,
     limits: { states: 100, runs: 1 },
     onLine: ({ ok, text }) => void (ok || faults.push(text)),

@@ -5,6 +5,7 @@ import { skeletonFaults } from '../../course/carry-over.ts';
 import { loadManifest, loadSuite, loadVariants, projectRoot, variantFaults } from '../../course/catalogue.ts';
 import { hiddenEntry, publicEntry } from '../../course/load-suite.ts';
 import { rulesOf } from '../../course/rules-of.ts';
+import { staleSkeletons } from '../../course/skeletons.ts';
 import { allTests, type Scenario } from '../../course/suite.ts';
 
 export async function lintLab(lab: string): Promise<string[]> {
@@ -22,7 +23,7 @@ export async function lintLab(lab: string): Promise<string[]> {
     read('solutions', lab, file);
     if (!handout.includes(file)) faults.push(`labs/${lab}/README.md never names ${file}, which is handed in.`);
   }
-  faults.push(...skeletonFaults(manifest));
+  faults.push(...staleSkeletons(manifest), ...skeletonFaults(manifest));
   const notes = read('lectures', manifest.lecture, 'notes.md') ?? '';
   read('labs', lab, 'lab.test.ts');
   read('grader', 'suites', lab, 'rules.txt');

@@ -7,10 +7,12 @@ import { GuestGone } from '../../sandbox/process/frames.ts';
 import { Misfit } from '../../simulator/trouble-bytes.ts';
 import type { Progress } from '../api.ts';
 import { judgeTest, type TestJob, unjudged } from '../tests/judge-test.ts';
-import { type RuleVerdict, rejected, stopped } from '../verdict.ts';
+import { shareOf } from '../tests/quick.ts';
+import { leftOut, type RuleVerdict, rejected, stopped } from '../verdict.ts';
 import type { Answerer } from '../workers/answerer.ts';
 import { onAllRuns } from './cut-short.ts';
-import type { LabJob } from './lab-job.ts';
+import { restored } from './kept-results.ts';
+import { isQuick, type LabJob } from './lab-job.ts';
 import { officialSeed } from './official.ts';
 import type { JudgedTest } from './score.ts';
 import { type Sharing, TestQueue } from './test-queue.ts';
@@ -55,16 +57,25 @@ export function judgeTests(job: LabJob, suite: Suite, session: GradingSession): 
     const test = wanted[place];
     if (test === undefined) break;
     const progress = { place, tests: wanted.length, test: test.id };
-    const problem = filesOf(test).flatMap((file) => job.unusable.get(file) ?? [])[0];
-    const found =
-      problem === undefined
-        ? judgeOne(testJobOf(job, suite, test, session, progress), job, session)
-        : unjudged({ test, visibility: visibilityOf(test, suite) }, rejected(problem));
-    if (found.result.verdict === 'stopped') queue.stopped(place);
+    const found = resultOf(job, suite, test, session, progress);
+    const { verdict, why } = found.result;
+    if (verdict === 'stopped') queue.stopped(place);
     judged.push(found);
-    session.progress({ ...progress, runsDone: 0, runs: 0, ended: found.result.verdict });
+    session.progress({ ...progress, ended: { verdict, why } });
   }
   return judged;
+}
+
+function resultOf(job: LabJob, suite: Suite, test: Test, session: GradingSession, progress: TestProgress): JudgedTest {
+  const kept = job.kept?.get(test.id);
+  if (kept !== undefined) {
+    for (const note of kept.engineNotes) session.engineNote(test.id, note);
+    return restored(kept, job);
+  }
+  const testJob = testJobOf(job, suite, test, session, progress);
+  const problem = filesOf(test).flatMap((file) => job.unusable.get(file) ?? [])[0];
+  if (problem !== undefined) return unjudged(testJob, rejected(problem));
+  return testJob.share?.size === 0 ? unjudged(testJob, leftOut()) : judgeOne(testJob, job, session);
 }
 
 function testJobOf(
@@ -72,7 +83,7 @@ function testJobOf(
   suite: Suite,
   test: Test,
   session: Pick<GradingSession, 'calledOff' | 'progress'>,
-  progress: Pick<TestProgress, 'place' | 'tests' | 'test'>,
+  progress: TestProgress,
 ): TestJob {
   const { manifest, suiteHash, sourceHash, program } = job;
   const checkCalledOff = () => {
@@ -84,13 +95,15 @@ function testJobOf(
     visibility: visibilityOf(test, suite),
     seeds: test.kind === 'measure' ? seedsFor(job, test).slice(0, job.runs) : seedsFor(job, test),
     statesMax: job.states,
+    share: shareOf(job, test, runsOf(test)),
     choices: job.choices ?? [],
     verdictsOnly: job.verdictsOnly ?? false,
     bounds: boundsOf(manifest),
     origin: { lab: manifest.id, suiteHash, sourceHash, program, lecture: manifest.lecture },
-    onRun: (done, runs) => {
+    onRun: (done) => {
       checkCalledOff();
-      if (done % PROGRESS_EVERY === 0) session.progress({ ...progress, runsDone: done, runs });
+      const unit = test.kind === 'exploration' ? 'state' : 'run';
+      if (done % PROGRESS_EVERY === 0) session.progress({ ...progress, work: { done, unit } });
     },
     onReplay: checkCalledOff,
   };
@@ -138,7 +151,11 @@ function seedsFor(job: LabJob, test: Test): readonly number[] {
   const count = test.kind === 'storm' ? (job.seeds ?? runsOf(test)) : runsOf(test);
   // A scenario has one run. Its seed still orders what happens at one instant, and must not decide by the student's name.
   const official = test.kind === 'scenario' ? undefined : job.official;
-  return Array.from({ length: count }, (_, place) =>
-    official === undefined ? place + 1 : officialSeed(official, job.manifest.id, test.id, place),
+  const first = test.kind === 'storm' ? (job.firstSeed ?? 1) : 1;
+  const seeds = Array.from({ length: count }, (_, place) =>
+    official === undefined ? first + place : officialSeed(official, job.manifest.id, test.id, place),
   );
+  const failed =
+    test.kind === 'storm' && isQuick(job) ? job.failedBefore?.find((it) => it.test === test.id) : undefined;
+  return typeof failed?.seed === 'number' ? [...new Set([failed.seed, ...seeds])] : seeds;
 }

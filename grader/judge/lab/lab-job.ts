@@ -5,25 +5,17 @@
 import type { Manifest } from '../../course/manifest.ts';
 import type { Problem } from '../../course/program.ts';
 import type { BuildResult, BuiltProgram } from '../../sandbox/build/program.ts';
-import type { Choice } from '../../trace/transcript.ts';
-import type { OfficialKey } from './official.ts';
+import type { Asked, KeptResult } from '../api.ts';
 
-export interface LabJob {
+export const isQuick = ({ quick, official }: Asked): boolean => quick === true && official === undefined;
+
+export interface LabJob extends Asked {
   readonly manifest: Manifest;
   readonly program: string;
   readonly sourceHash: string;
   readonly suiteHash: string;
-  readonly part?: string | undefined;
-  readonly test?: string | undefined;
-  readonly tests?: readonly string[] | undefined;
-  readonly seed?: number | undefined;
-  readonly choices?: readonly Choice[] | undefined;
-  readonly seeds?: number | undefined;
-  readonly states?: number | undefined;
-  readonly runs?: number | undefined;
-  readonly verdictsOnly?: boolean | undefined;
-  readonly official?: OfficialKey | undefined;
-  readonly first?: readonly string[] | undefined;
+  /** By test id: these need not run. */
+  readonly kept?: ReadonlyMap<string, KeptResult> | undefined;
   /** Why files cannot run … */
   readonly problems: readonly Problem[];
   /** … and those files, each with the problem that stops it. */

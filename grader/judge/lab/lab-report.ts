@@ -6,7 +6,7 @@ import type { GradeReport } from '../report.ts';
 import { unjudged } from '../tests/judge-test.ts';
 import { notRunAfter } from '../verdict.ts';
 import { visibilityOf, wantedTests } from './judge-tests.ts';
-import type { LabJob } from './lab-job.ts';
+import { isQuick, type LabJob } from './lab-job.ts';
 import { type JudgedTest, scoreParts, totals } from './score.ts';
 import { STOPS_MAX } from './test-queue.ts';
 
@@ -25,7 +25,7 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
     sourceHash: job.sourceHash,
     suiteHash: job.suiteHash,
     seeds: {
-      kind: job.official === undefined ? 'local' : 'official',
+      kind: job.official !== undefined ? 'official' : isQuick(job) ? 'quick' : 'local',
       only: job.seed ?? null,
       perStorm: job.seeds ?? null,
       perExploration: job.states ?? null,

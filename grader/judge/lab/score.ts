@@ -83,6 +83,7 @@ function scoreProperty(
 function leavesToOthers(test: Test, rule: string, { why }: RuleVerdict): boolean {
   switch (why) {
     case 'other-rule-broken':
+    case 'quick':
     case 'bound': // more states than an exploration can visit are no mistake
       return true;
     case 'script-unfinished': // a scenario is there for its own rule

@@ -1,7 +1,8 @@
 /** A program that never stops sending: its first such run ends the test, and the report says what repeats. */
 import { afterAll, describe, expect, test } from 'vitest';
 import { readProgram } from '../../course/catalogue.ts';
-import { renderTestFailure, renderText } from '../../reports/index.ts';
+import { renderText } from '../../reports/index.ts';
+import { isLong } from '../../tidy/form.ts';
 import type { TraceEffect, TraceEvent } from '../../trace/events.ts';
 import { gradeLocally } from '../workers/grade-locally.ts';
 import { openJudge } from '../workers/open-judge.ts';
@@ -32,8 +33,9 @@ test('a storm ends with its first run without rest, and another guest answers in
   expect(endless).toMatchObject({ verdict: 'not-established', runs: { tried: 1, failed: 0 } });
   expect(endless?.because).toBe(endless?.failure?.because);
   expect(other).toMatchObject({ verdict: 'passed' });
-  await expect(renderTestFailure(outcome.report, storm, options)).toMatchFileSnapshot('golden/endless.txt');
-  expect(renderText(outcome.report, options)).toContain('without rest');
+  const section = /^Part B · lossy-storm.*?^ {2}Again.*?\n/ms.exec(renderText(outcome.report, options))?.[0];
+  await expect(section).toMatchFileSnapshot('golden/endless.txt');
+  if (!isLong) return;
   const here = await gradeLocally({ lab: LAB, program: request.program, test: storm, seeds: 60 });
   expect(here.kind === 'graded' ? here.report.tests : here).toEqual([endless]);
 }, 120_000);

@@ -1,11 +1,12 @@
 /**
  * No verdict by luck, for right programs too: a rule whose goal no run of a storm reaches earns no points, and official gradings
- * draw other seeds than ours.
+ * draw other seeds than ours. The short form tries only the solution.
  */
 import { expect, test } from 'vitest';
 import { labFolders, loadManifest, loadSuite } from '../../course/catalogue.ts';
 import { partOf } from '../../course/rules-of.ts';
 import { allTests } from '../../course/suite.ts';
+import { isLong } from '../../tidy/form.ts';
 import { runsOf } from '../lab/judge-tests.ts';
 import { rightPrograms } from './right-programs.ts';
 
@@ -21,7 +22,7 @@ test.each(labFolders())('%s: right programs reach the goals of each storm often'
   const rare: string[] = [];
   for (const storm of allTests(await loadSuite(lab)).filter((it) => it.kind === 'storm')) {
     const own = storm.properties.filter(({ id }) => partOf(id, storm, manifest) === storm.part);
-    for (const { label, play } of programs(storm)) {
+    for (const { label, play } of programs(storm).slice(0, isLong ? undefined : 1)) {
       let open = own.map((rule) => ({ rule, runs: 0 }));
       for (let seed = 1; seed <= GRADINGS * runsOf(storm) && open.length > 0; seed++) {
         const { folds } = play({ seed, choices: [] });

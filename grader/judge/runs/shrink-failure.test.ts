@@ -7,6 +7,7 @@ import { fromBase64 } from '../../base/base64.ts';
 import { listLabs, loadSuite, loadVariants, readProgram } from '../../course/catalogue.ts';
 import { worldOf } from '../../course/make-world.ts';
 import { allTests } from '../../course/suite.ts';
+import { sampled } from '../../tidy/form.ts';
 import type { TraceEvent } from '../../trace/events.ts';
 import { decodeTranscript, type Transcript } from '../../trace/transcript.ts';
 import { catches } from '../check/check-lab.ts';
@@ -69,7 +70,7 @@ const LONG: { readonly [test: string]: number } = {
 };
 
 const labs = listLabs().map(({ id }) => id);
-const cases = (await Promise.all(labs.map(casesOf))).flat();
+const cases = sampled((await Promise.all(labs.map(casesOf))).flat(), 16);
 
 /** A law has no run, and no single run of a measure breaks its rule. */
 async function casesOf(lab: string) {

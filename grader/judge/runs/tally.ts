@@ -97,8 +97,8 @@ export class Tally {
     const { ended, tried } = this;
     if (property.kind === 'eventually')
       return this.judge(property, ended * 2 >= tried, () => tooFewEnded(ended, tried));
-    const stopped = ended < tried ? ` (${tried - ended} of them stopped before)` : '';
-    const among = `${tried} ${tried === 1 ? 'run' : 'runs'}${stopped}`;
+    const early = ended === 0 ? 'which ended early' : `of which ${tried - ended} ended early`;
+    const among = `${tried === 1 ? 'the only run' : `${tried} runs`}${ended < tried ? `, ${early},` : ''}`;
     return this.judge(property, this.reached.has(property), () =>
       this.broken.has(null) ? otherRuleBroken() : neverHappened(among, property),
     );

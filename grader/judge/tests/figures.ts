@@ -30,6 +30,14 @@ export class Figures {
     });
   }
 
+  /** Whether the other runs of the measure would hardly change a verdict. */
+  areClear(tried: number): boolean {
+    return this.test.figures.every((figure, place) => {
+      const values = this.found[place] ?? [];
+      return values.length < tried || isClear(figure, values, this.test.runs);
+    });
+  }
+
   judge(tally: Tally): JudgedFigures {
     const { figures } = this.test;
     const ran = tally.onOwnRule();
@@ -50,6 +58,27 @@ export class Figures {
     const whole = ran.verdict === 'passed' && all.every(({ missing, values }) => missing === 0 && values.length > 0);
     return { ruleVerdicts, shown: whole ? all.map(({ shown }) => shown) : null, wrong };
   }
+}
+
+/** A fair tolerance is at least this many standard errors of the mean of all runs. That bounds the spread of a single run. */
+const ERRORS_IN_TOLERANCE = 5.5;
+/** ln 100 and ln 1,000,000: a wrong figure is taken for right once in 100 gradings, a right one for wrong once in a million. */
+const [FOR_RIGHT, FOR_WRONG] = [4.61, 13.82];
+
+/**
+ * The sequential probability ratio test (Wald 1945) for a normal mean: the reference's, against one that is off by twice the
+ * tolerance. A few runs say little about their own spread, so it is never taken to be less than the tolerance allows.
+ */
+function isClear(figure: Figure, values: readonly number[], runs: number): boolean {
+  if (figure.row !== undefined || figure.held?.reference.median !== undefined) return false; // percentiles need all runs
+  if (figure.held === undefined) return true;
+  const { mean: wanted, tolerance, atMost } = figure.held.reference;
+  const { mean, spread } = shownOf(figure, values);
+  const allowed = (tolerance * Math.sqrt(runs)) / ERRORS_IN_TOLERANCE;
+  const variance = Math.max(spread * spread, allowed * allowed);
+  const distance = atMost ? mean - wanted : Math.abs(mean - wanted);
+  const logRatio = (2 * values.length * tolerance * (distance - tolerance)) / variance;
+  return logRatio <= -FOR_RIGHT || logRatio >= FOR_WRONG;
 }
 
 /** Three decimal places; below 1, four significant digits. */
@@ -89,8 +118,9 @@ function compared(figure: Figure, values: readonly number[], missing: number, sh
   const over = values.length === 1 ? '1 run' : `${values.length} runs`;
   const verdictOn = (found: number, wanted: number, what: string): RuleVerdict => {
     if (found <= wanted + tolerance && (atMost || found >= wanted - tolerance)) return passed;
-    const right = atMost ? `up to ${rounded(wanted + tolerance)}` : `within ${tolerance} of it`;
-    return violated(`${found} ${figure.unit} ${what} ${over}; the reference has ${wanted}, right is ${right}.`);
+    const [least, most] = [rounded(wanted - tolerance), rounded(wanted + tolerance)];
+    const right = atMost ? `at most ${most}` : `between ${least} and ${most}`;
+    return violated(`${found} ${figure.unit} ${what} ${over}. It should be ${right}.`);
   };
   const median = figure.held?.reference.median;
   const onMedian = median === undefined ? passed : verdictOn(percentilesOf(values).p50, median, 'in the median of');

@@ -38,16 +38,14 @@ export function judgeExploration(
   }: { readonly test: Exploration; readonly bounds: Bounds; readonly statesMax?: number | undefined },
   answering: NodeAnswerer,
   origin: Origin,
-  onProgress: (states: number, of: number) => void,
+  onProgress: (states: number) => void,
 ): JudgedExploration {
   const of = Math.min(statesMax, test.bounds?.states ?? defaults.states);
   const explored = explore(
     { ...test, bounds: { ...test.bounds, states: of } },
     compileProtocol(test.protocol),
     answering,
-    {
-      onProgress: (states) => onProgress(states, of),
-    },
+    { onProgress },
   );
   const { states, transitions, depth, resting, crashes, collisionBound, end } = explored;
   const figures = { states, transitions, depth, resting, crashes, collisionBound };

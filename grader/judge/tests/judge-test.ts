@@ -12,11 +12,12 @@ import { describeFailure, type Origin } from '../runs/failure.ts';
 import { judgeRun } from '../runs/judge-run.ts';
 import { shortest } from '../runs/shrink-failure.ts';
 import { type FailingRun, median, Tally } from '../runs/tally.ts';
-import { byRule, notEstablished, type RuleVerdict, worstOf } from '../verdict.ts';
+import { byRule, notEstablished, notJudgedYet, onlyBegun, type Reason, type RuleVerdict, worstOf } from '../verdict.ts';
 import type { Answerer } from '../workers/answerer.ts';
 import { Figures } from './figures.ts';
 import { judgeExploration } from './judge-exploration.ts';
 import { judgeLaw, withoutRun } from './judge-law.ts';
+import type { Share } from './quick.ts';
 
 export interface TestJob {
   readonly manifest: Manifest;
@@ -28,11 +29,14 @@ export interface TestJob {
   readonly choices: readonly Choice[];
   /** The most states per exploration; an exploration's own bound counts if it is lower. */
   readonly statesMax?: number | undefined;
+  /** In a quick grading: when the test may end. */
+  readonly share?: Share | undefined;
   /** Failing runs are neither shrunk nor described: `failure` is null. */
   readonly verdictsOnly: boolean;
   readonly bounds: Bounds;
   readonly origin: Origin;
-  readonly onRun: (done: number, runs: number) => void;
+  /** `done`: runs, or states of an exploration. */
+  readonly onRun: (done: number) => void;
   /** Called before each run of shrinking. */
   readonly onReplay: () => void;
 }
@@ -54,12 +58,22 @@ function judgeKind(job: TestJob, answerer: Answerer): JudgedTest {
 }
 
 function judgeExplorationTest(job: TestJob, test: Exploration, answerer: Answerer): JudgedTest {
-  const { bounds, origin, onRun, statesMax } = job;
-  const world = { test, bounds, statesMax };
-  const { ruleVerdicts, explored, failure } = judgeExploration(world, answerer.explore(test), origin, onRun);
+  const { bounds, origin, onRun, share } = job;
+  const world = { test, bounds, statesMax: share?.size ?? job.statesMax };
+  const { explored, failure, ...found } = judgeExploration(world, answerer.explore(test), origin, onRun);
+  const isCut = share !== undefined && !explored.exhausted && explored.states > share.size;
+  if (isCut && share.goesOn && failure === null)
+    return judgeExplorationTest({ ...job, share: undefined }, test, answerer);
+  const ruleVerdicts = isCut
+    ? deferred(found.ruleVerdicts, ['cut-short', 'other-rule-broken'], failure === null ? onlyBegun() : notJudgedYet())
+    : found.ruleVerdicts;
   const runs = { tried: 1, failed: failure === null ? 0 : 1 };
   return { ruleVerdicts, result: resultOf(job, verdictOf(job, ruleVerdicts), { runs, explored, failure }) };
 }
+
+/** A test that has ended early cannot give these reasons yet. */
+const deferred = (found: ReadonlyMap<string, RuleVerdict>, reasons: readonly (Reason | null)[], instead: RuleVerdict) =>
+  new Map([...found].map(([id, ruleVerdict]) => [id, reasons.includes(ruleVerdict.why) ? instead : ruleVerdict]));
 
 /** Rules of other parts are judged, too, but this test need not bring about what they are about. */
 const isOwn = ({ test, manifest }: TestJob, ruleId: string): boolean => partOf(ruleId, test, manifest) === test.part;
@@ -67,30 +81,45 @@ const isOwn = ({ test, manifest }: TestJob, ruleId: string): boolean => partOf(r
 const verdictOf = (job: TestJob, ruleVerdicts: ReadonlyMap<string, RuleVerdict>): RuleVerdict =>
   worstOf([...ruleVerdicts].flatMap(([id, found]) => (found.verdict === 'violated' || isOwn(job, id) ? [found] : [])));
 
-function judgeWorldTest(job: TestJob, test: WorldTest, answerer: Answerer): JudgedTest {
+/** Plays runs until more would change no verdict, or until the share of a quick grading is done. */
+function playRuns(job: TestJob, test: WorldTest, answerer: Answerer) {
   const seeds = test.kind === 'scenario' || test.kind === 'exploration' ? job.seeds.slice(0, 1) : job.seeds;
   const tally = new Tally(test, ({ id }) => !isOwn(job, id));
   const figures = test.kind === 'measure' ? new Figures(test) : undefined;
-  const runs = seeds.map((seed): Run => ({ seed, choices: job.choices }));
+  const isDecided = () => tally.decided && (tally.failed >= FAILURES_MAX || tally.trouble?.kind === 'todo');
+  const isClear = () =>
+    tally.failed > 0 ||
+    (test.kind === 'measure'
+      ? figures?.areClear(tally.tried)
+      : test.properties.every((it) => !isOwn(job, it.id) || tally.property(it).verdict === 'passed'));
   let endless: Failure | undefined;
-  answerer.begin(test, runs);
-  for (const run of runs) {
-    const judged = judgeRun(test, run, answerer.next(), job.bounds, { toTheEnd: true });
-    tally.add(run, judged, () => answerer.answers());
-    figures?.add(judged.folds.stateAt(0));
-    job.onRun(tally.tried, seeds.length);
-    if (judged.world.outcome?.kind === 'events-max') {
-      endless = describeEndless(test, run, answerer.answers().slice(), job.bounds);
-      tally.open = notEstablished('endless', endless.because);
+  const size = job.share?.size ?? seeds.length;
+  do {
+    const runs = seeds.slice(tally.tried, tally.tried + size).map((seed): Run => ({ seed, choices: job.choices }));
+    answerer.begin(test, runs);
+    for (const run of runs) {
+      const judged = judgeRun(test, run, answerer.next(), job.bounds, { toTheEnd: true });
+      tally.add(run, judged, () => answerer.answers());
+      figures?.add(judged.folds.stateAt(0));
+      job.onRun(tally.tried);
+      if (judged.world.outcome?.kind === 'events-max') {
+        endless = describeEndless(test, run, answerer.answers().slice(), job.bounds);
+        tally.open = notEstablished('endless', endless.because);
+      }
+      if (isDecided() || endless !== undefined) break;
     }
-    const enough = tally.decided && (tally.failed >= FAILURES_MAX || tally.trouble?.kind === 'todo');
-    if (enough || endless !== undefined) break;
-  }
-  // The guest runs ahead, and its next runs may be endless too: a new guest takes over.
-  if (endless !== undefined && tally.tried < runs.length) answerer.discard();
-  else answerer.end();
+    // The guest runs ahead, and its next runs may be endless too: a new guest takes over.
+    if (endless !== undefined && tally.tried < seeds.length) answerer.discard();
+    else answerer.end();
+  } while (job.share !== undefined && endless === undefined && tally.tried < seeds.length && !isClear());
+  return { tally, figures, endless, endedEarly: job.share !== undefined && tally.tried < seeds.length };
+}
+
+function judgeWorldTest(job: TestJob, test: WorldTest, answerer: Answerer): JudgedTest {
+  const { tally, figures, endless, endedEarly } = playRuns(job, test, answerer);
   const measured = figures?.judge(tally);
-  const ruleVerdicts = byRule(test.kind === 'measure' ? [] : test.properties, (property) => tally.property(property));
+  const found = byRule(test.kind === 'measure' ? [] : test.properties, (property) => tally.property(property));
+  const ruleVerdicts = endedEarly && tally.failed > 0 ? deferred(found, ['never-happened'], notJudgedYet()) : found;
   if (test.kind === 'scenario') {
     const shared = ruleVerdicts.get(test.ownRule.id); // it may also be the rule of a property, word for word
     ruleVerdicts.set(test.ownRule.id, shared === undefined ? tally.onOwnRule() : worstOf([shared, tally.onOwnRule()]));
@@ -123,7 +152,7 @@ function shownOf(job: TestJob, test: WorldTest, tally: Tally, answerer: Answerer
 
 function judgeLawTest(job: TestJob, test: Extract<Test, { kind: 'law' }>, answerer: Answerer): JudgedTest {
   const { ruleVerdict, tried, failure } = judgeLaw(test, job.seeds[0] ?? 1, answerer);
-  job.onRun(tried, tried);
+  job.onRun(tried);
   const { ownRule } = test;
   const result = resultOf(job, ruleVerdict, {
     runs: { tried, failed: failure === null ? 0 : 1 },

@@ -50,7 +50,7 @@ const BATCH = 32;
 
 export class GuestAnswerer implements Answerer {
   private readonly link: Link;
-  private readonly bounds: Bounds;
+  private bounds: Bounds;
   discarded = false;
   private test = '';
   private runs: readonly Run[] = [];
@@ -65,6 +65,13 @@ export class GuestAnswerer implements Answerer {
   constructor(link: Link, program: BuiltProgram, bounds: Bounds) {
     this.link = link;
     this.bounds = bounds;
+    this.load(program, bounds);
+  }
+
+  /** The guest answers for this program from now on. */
+  load(program: BuiltProgram, bounds: Bounds): void {
+    this.bounds = bounds;
+    this.noted = 0;
     this.send({ kind: 'load', program });
   }
 

@@ -5,8 +5,8 @@
 import { loadManifest, loadSuite, sourceHash, suiteHash } from '../../course/catalogue.ts';
 import { boundsOf } from '../../course/make-world.ts';
 import { loadPlain } from '../../sandbox/guest/load.ts';
-import { buildProgram } from '../../sandbox/index.ts';
-import type { GradeOutcome, GradeRequest } from '../api.ts';
+import { type BuildCache, buildProgram } from '../../sandbox/index.ts';
+import type { Asked, GradeOutcome, GradeRequest } from '../api.ts';
 import { judgeTests } from '../lab/judge-tests.ts';
 import { entriesIn } from '../lab/lab-files.ts';
 import { type LabJob, usablePart } from '../lab/lab-job.ts';
@@ -14,18 +14,18 @@ import { reportOf } from '../lab/lab-report.ts';
 import { LocalAnswerer } from './answerer.ts';
 
 export async function gradeLocally(
-  request: Pick<
-    GradeRequest,
-    'lab' | 'program' | 'part' | 'test' | 'seed' | 'choices' | 'seeds' | 'states' | 'runs' | 'official'
-  >,
-  { load = loadPlain, ...build }: { readonly counted?: boolean; readonly load?: typeof loadPlain } = {},
+  { lab, program: given, ...asked }: Pick<GradeRequest, 'lab' | 'program'> & Asked,
+  {
+    load = loadPlain,
+    ...build
+  }: { readonly counted?: boolean; readonly cache?: BuildCache; readonly load?: typeof loadPlain } = {},
 ): Promise<GradeOutcome> {
-  const manifest = loadManifest(request.lab);
-  const suite = await loadSuite(request.lab);
+  const manifest = loadManifest(lab);
+  const suite = await loadSuite(lab);
   const built = await buildProgram({
-    files: request.program.files,
-    problems: request.program.problems,
-    given: request.program.given,
+    files: given.files,
+    problems: given.problems,
+    given: given.given,
     entries: entriesIn(suite),
     ...build,
   });
@@ -39,17 +39,10 @@ export async function gradeLocally(
   );
   const job: LabJob = {
     manifest,
-    program: request.program.label,
-    sourceHash: sourceHash(request.program),
-    suiteHash: suiteHash(request.lab),
-    part: request.part,
-    test: request.test,
-    seed: request.seed,
-    choices: request.choices,
-    seeds: request.seeds,
-    states: request.states,
-    runs: request.runs,
-    official: request.official,
+    program: given.label,
+    sourceHash: sourceHash(given),
+    suiteHash: suiteHash(lab),
+    ...asked,
     ...rejected,
   };
   const judged = judgeTests(job, suite, {

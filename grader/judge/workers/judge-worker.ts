@@ -4,6 +4,7 @@ import { connectWorker } from '../../sandbox/process/connect.ts';
 import { type Guest, type GuestOptions, startGuest } from '../../sandbox/process/guest-process.ts';
 import { startWorker } from '../../sandbox/process/start-worker.ts';
 import type { GradeRequest } from '../api.ts';
+import type { TestFiles } from '../lab/kept-results.ts';
 import type { Entry } from '../lab/lab-files.ts';
 import type { Answer, FromWorker, ToWorker } from './worker-messages.ts';
 
@@ -23,8 +24,9 @@ export type Ended = { readonly kind: 'ended'; readonly error: Error | undefined 
 
 export interface JudgeWorker {
   readonly entries: readonly Entry[];
-  /** How many tests its suite has. */
-  readonly tests: number;
+  readonly tests: readonly TestFiles[];
+  /** Whether the guest that answered last is still there. */
+  hasGuest(): boolean;
   ask(message: ToWorker, options: GuestStart, hear: Hear): Promise<Answer | Ended>;
   /** Starts the next guest before it is needed. */
   warmUp(): void;
@@ -43,6 +45,7 @@ export async function openWorker(options: WorkerOptions, warm: boolean): Promise
   const counter = new Int32Array(handedOver);
   const { port1: guests, port2 } = new MessageChannel();
   const busy = new Set<Guest>();
+  let last: Guest | undefined;
   let spare: Guest | undefined;
   let heard: (message: FromWorker) => void = () => {};
 
@@ -50,6 +53,10 @@ export async function openWorker(options: WorkerOptions, warm: boolean): Promise
     const guest = spare ?? startGuest({ bundle: guestFile, inspect, ...patience });
     spare = undefined;
     busy.add(guest);
+    last = guest;
+    void guest.exited.then(() => {
+      if (last === guest) last = undefined;
+    });
     if (onGuestStderr !== undefined) guest.onStderr(onGuestStderr);
     const { link, transfer } = connectWorker(guest);
     guests.postMessage(link, [...transfer]);
@@ -62,6 +69,7 @@ export async function openWorker(options: WorkerOptions, warm: boolean): Promise
   const dismiss = () => {
     for (const guest of busy) guest.kill();
     busy.clear();
+    last = undefined;
   };
 
   if (warm) warmUp();
@@ -97,6 +105,7 @@ export async function openWorker(options: WorkerOptions, warm: boolean): Promise
   return {
     entries: ready.entries,
     tests: ready.tests,
+    hasGuest: () => last !== undefined,
     ask(message, options, hear) {
       const answered = new Promise<Answer>((resolve) => {
         heard = (said) => {

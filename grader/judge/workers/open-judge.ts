@@ -1,11 +1,14 @@
 /** The main thread's side of a grading: builds the program, keeps a pool of workers for its lab, and lets them share the tests. */
-import { loadManifest, projectRoot, sourceHash, suiteHash } from '../../course/catalogue.ts';
+import { createHash } from 'node:crypto';
+import { graderHash, loadManifest, projectRoot, sourceHash, suiteHash } from '../../course/catalogue.ts';
 import { type BuildCache, type BuiltProgram, buildProgram } from '../../sandbox/index.ts';
 import { bundleEntry } from '../../sandbox/process/bundle.ts';
 import { tuneEngine } from '../../sandbox/process/tune-engine.ts';
-import type { GradeOutcome, GradeRequest, Judge } from '../api.ts';
+import type { GradeOutcome, GradeRequest, Judge, KeptResult } from '../api.ts';
 import type { TestProgress } from '../lab/judge-tests.ts';
+import { keep, keysOf } from '../lab/kept-results.ts';
 import { type LabJob, usablePart } from '../lab/lab-job.ts';
+import type { JudgedTest } from '../lab/score.ts';
 import { type Ended, type JudgeWorker, openWorker } from './judge-worker.ts';
 import type { Answer } from './worker-messages.ts';
 
@@ -15,6 +18,8 @@ interface WorkerPool {
   readonly workers: readonly [JudgeWorker, ...JudgeWorker[]];
   /** See `WorkerData`. */
   readonly calledOff: Int32Array;
+  /** Stands for the code that these workers and their guests run, and for the code that builds programs. */
+  readonly grader: () => string;
   /** Gradings so far. */
   jobs: number;
 }
@@ -22,7 +27,10 @@ interface WorkerPool {
 export interface JudgeOptions {
   /** How many tests are judged at a time; no report depends on it. Default 1. */
   readonly workers?: number;
-  /** Start the next guests before they are needed: for `watch`. */
+  /**
+   * Keep each guest for the next grading, with the code that it has compiled, and a spare one in case it must be ended. Only for
+   * the programs of one author: they share a process.
+   */
   readonly warm?: boolean;
   /** Stop a program that does not answer for this long. Default 10. */
   readonly silentSecondsMax?: number;
@@ -38,9 +46,7 @@ export function openJudge(options: JudgeOptions = {}): Judge {
     await Promise.all(old?.workers.map((worker) => worker.close()) ?? []);
   };
 
-  /** One test needs one worker, and so does a debugger. */
-  const poolFor = async ({ lab, inspect = false, test }: GradeRequest): Promise<WorkerPool> => {
-    const wanted = inspect || test !== undefined ? 1 : (options.workers ?? 1);
+  const poolFor = async (lab: string, wanted: number, inspect = false): Promise<WorkerPool> => {
     // With `inspect` always a new one: a guest that is already running has no debugger.
     if (!inspect && pool?.lab === lab && pool.workers.length >= wanted) return pool;
     await close();
@@ -51,27 +57,34 @@ export function openJudge(options: JudgeOptions = {}): Judge {
   return {
     async grade(request) {
       const manifest = loadManifest(request.lab);
-      const { program, inspect = false } = request;
-      const chosen = await poolFor(request);
-      const [{ entries }] = chosen.workers;
+      const { lab, program, inspect = false, kept: known, onGuestStderr, onProgress, signal, ...asked } = request;
+      // One test needs one worker, and so does a debugger.
+      const chosen = await poolFor(lab, inspect || asked.test !== undefined ? 1 : (options.workers ?? 1), inspect);
+      const [{ entries, tests }] = chosen.workers;
       const sourceRoot = inspect ? program.folder : undefined;
       const { files, problems, given } = program;
       const { program: built, ...rejected } = usablePart(
         await buildProgram({ files, problems, given, entries, cache, sourceRoot }),
       );
-      const { part, test, tests, seed, choices, seeds, states, runs, first, verdictsOnly, official } = request;
-      const hashes = { sourceHash: sourceHash(program), suiteHash: suiteHash(request.lab) };
-      const wanted = { part, test, tests, seed, choices, seeds, states, runs, first, verdictsOnly, official };
-      const job: LabJob = { manifest, program: program.label, ...hashes, ...wanted, ...rejected };
-      const warmUp = (worker: JudgeWorker) => {
-        if (options.warm && pool === chosen) worker.warmUp();
-      };
-      const { outcome, broken } = await judgeTogether(chosen, job, built, request, warmUp);
-      for (const worker of chosen.workers) worker.dismiss();
+      const hashes = { sourceHash: sourceHash(program), suiteHash: suiteHash(lab) };
+      const job: LabJob = { manifest, program: program.label, ...hashes, ...asked, ...rejected };
+      const results = inspect ? undefined : known; // under a debugger the program must run
+      const keys = results ? keysOf(job, tests, program, built, chosen.grader()) : new Map<string, string>();
+      const kept = new Map<string, KeptResult>();
+      for (const [id, key] of keys) {
+        const result = results?.get(key);
+        if (result !== undefined) kept.set(id, result);
+      }
+      const { outcome, broken, judged } = await judgeTogether(chosen, { ...job, kept }, built, request);
+      if (results && outcome.kind === 'graded') keep(results, keys, judged, outcome.engineNotes);
+      // A guest that was interrupted may still send answers.
+      const keepsGuests = options.warm && !inspect && outcome.kind === 'graded';
+      for (const worker of chosen.workers) if (!keepsGuests || !worker.hasGuest()) worker.dismiss();
       if (broken) await close();
-      else chosen.workers.forEach(warmUp);
+      else if (options.warm && pool === chosen) for (const worker of chosen.workers) worker.warmUp();
       return outcome;
     },
+    tests: async (lab) => (await poolFor(lab, 1)).workers[0].tests,
     close,
   };
 }
@@ -82,6 +95,7 @@ interface Judged {
   readonly outcome: GradeOutcome;
   /** A thread ended without an answer: the pool cannot be used again. */
   readonly broken: boolean;
+  readonly judged: readonly JudgedTest[];
 }
 
 async function judgeTogether(
@@ -89,11 +103,10 @@ async function judgeTogether(
   job: LabJob,
   program: BuiltProgram,
   request: GradeRequest,
-  warmUp: (worker: JudgeWorker) => void,
 ): Promise<Judged> {
   const { workers, calledOff } = pool;
   const number = ++pool.jobs;
-  const states = new Uint8Array(new SharedArrayBuffer(workers[0].tests));
+  const states = new Uint8Array(new SharedArrayBuffer(workers[0].tests.length));
   const callOff = () => {
     Atomics.store(calledOff, 0, number);
     for (const worker of workers) worker.dismiss();
@@ -106,11 +119,15 @@ async function judgeTogether(
     const answers = await Promise.all(
       workers.map(async (worker, nth) => {
         const sharing = workers.length > 1 ? { worker: nth, states } : undefined;
-        const answer = await worker.ask({ kind: 'grade', number, job, program, sharing }, request, (aside) => {
-          if (aside.kind === 'engine-note') return void engineNotes.push({ test: aside.test, text: aside.text });
-          if (aside.progress.ended !== undefined) warmUp(worker); // after the first result, before the next save
-          progress(worker, aside.progress);
-        });
+        const hasGuest = worker.hasGuest();
+        const answer = await worker.ask(
+          { kind: 'grade', number, job, program, sharing, hasGuest },
+          request,
+          (aside) => {
+            if (aside.kind === 'engine-note') return void engineNotes.push({ test: aside.test, text: aside.text });
+            progress(worker, aside.progress);
+          },
+        );
         if (answer.kind !== 'judged') callOff(); // the answers of the others are not needed any more
         return answer;
       }),
@@ -119,7 +136,8 @@ async function judgeTogether(
     const failed = answers.filter((answer) => answer.kind !== 'judged');
     const deciding =
       failed.length > 0 ? failed : [await workers[0].ask({ kind: 'report', job, judged }, request, () => {})];
-    return { outcome: outcomeOf(deciding, engineNotes), broken: deciding.some(({ kind }) => kind === 'ended') };
+    const broken = deciding.some(({ kind }) => kind === 'ended');
+    return { outcome: outcomeOf(deciding, engineNotes), broken, judged };
   } finally {
     request.signal?.removeEventListener('abort', callOff);
   }
@@ -164,10 +182,10 @@ async function openPool(
   { silentSecondsMax }: JudgeOptions,
   warm: boolean,
 ): Promise<WorkerPool> {
-  const [guestFile, workerFile] = await Promise.all([bundleFor(lab, 'guest'), bundleFor(lab, 'judge')]);
+  const [guest, judge] = await Promise.all([bundleFor(lab, 'guest'), bundleFor(lab, 'judge')]);
   const calledOff = new SharedArrayBuffer(4);
   const patience = silentSecondsMax === undefined ? {} : { silentSecondsMax };
-  const open = () => openWorker({ guestFile, workerFile, patience, calledOff }, warm);
+  const open = () => openWorker({ guestFile: guest.file, workerFile: judge.file, patience, calledOff }, warm);
   const opening = await Promise.allSettled(Array.from({ length: size }, open));
   const opened = opening.flatMap((it) => (it.status === 'fulfilled' ? [it.value] : []));
   const [first, ...others] = opened;
@@ -176,10 +194,15 @@ async function openPool(
     throw opening.find((it) => it.status === 'rejected')?.reason;
   }
   tuneEngine();
-  return { lab, workers: [first, ...others], calledOff: new Int32Array(calledOff), jobs: 0 };
+  let hash: string | undefined;
+  const grader = () => {
+    hash ??= createHash('sha256').update(guest.code).update(judge.code).update(graderHash()).digest('hex');
+    return hash;
+  };
+  return { lab, workers: [first, ...others], grader, calledOff: new Int32Array(calledOff), jobs: 0 };
 }
 
-async function bundleFor(lab: string, side: 'guest' | 'judge'): Promise<string> {
+function bundleFor(lab: string, side: 'guest' | 'judge') {
   const [name, file] =
     side === 'guest' ? ['serveGuest', 'sandbox/guest/serve.ts'] : ['serveJudge', 'judge/workers/worker-main.ts'];
   const entry = `import { ${name} } from './grader/${file}';
@@ -187,5 +210,5 @@ import { publicTests } from './labs/${lab}/public.suite.ts';
 import { hiddenTests } from './grader/suites/${lab}/index.ts';
 ${name}({ lab: '${lab}', public: publicTests, hidden: hiddenTests });
 `;
-  return (await bundleEntry({ entry, resolveDir: projectRoot, outFile: `${side}.cjs` })).file;
+  return bundleEntry({ entry, resolveDir: projectRoot, outFile: `${side}.cjs` });
 }

@@ -1,7 +1,7 @@
 /** What runs in a worker's thread. It blocks while it waits for a guest, so that judging reads like a plain program. */
 import { type MessagePort, parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { boundsOf } from '../../course/make-world.ts';
-import { allTests, type Suite } from '../../course/suite.ts';
+import { allTests, filesOf, type Suite } from '../../course/suite.ts';
 import { openLink } from '../../sandbox/process/link.ts';
 import { CalledOff, judgeTests } from '../lab/judge-tests.ts';
 import { entriesIn } from '../lab/lab-files.ts';
@@ -30,8 +30,10 @@ export function serveJudge(suite: Suite): void {
     return delivery.message as GuestDelivery;
   };
 
-  const grade = ({ number, job, program, sharing }: Grade): Answer => {
-    let answerer: GuestAnswerer | undefined;
+  let answerer: GuestAnswerer | undefined;
+  const grade = ({ number, job, program, sharing, hasGuest }: Grade): Answer => {
+    if (hasGuest && answerer?.discarded === false) answerer.load(program, boundsOf(job.manifest));
+    else answerer = undefined;
     const judged = judgeTests(job, suite, {
       sharing,
       answerer() {
@@ -60,6 +62,7 @@ export function serveJudge(suite: Suite): void {
   main.on('message', (message: ToWorker) => {
     if (message.kind !== 'begin') return say(answer(message));
     guests = message.guests;
-    say({ kind: 'ready', entries: entriesIn(suite), tests: allTests(suite).length });
+    const tests = allTests(suite).map((test) => ({ id: test.id, part: test.part, files: filesOf(test) }));
+    say({ kind: 'ready', entries: entriesIn(suite), tests });
   });
 }

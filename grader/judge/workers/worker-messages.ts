@@ -3,6 +3,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { BuiltProgram } from '../../sandbox/build/program.ts';
 import type { LinkData } from '../../sandbox/process/link.ts';
 import type { TestProgress } from '../lab/judge-tests.ts';
+import type { TestFiles } from '../lab/kept-results.ts';
 import type { Entry } from '../lab/lab-files.ts';
 import type { LabJob } from '../lab/lab-job.ts';
 import type { JudgedTest } from '../lab/score.ts';
@@ -27,13 +28,15 @@ export type ToWorker =
       readonly job: LabJob;
       readonly program: BuiltProgram;
       readonly sharing: Sharing | undefined;
+      /** The guest of the grading before is still there, and may answer for this program too. */
+      readonly hasGuest: boolean;
     }
   /** Make the report: all tests are judged. */
   | { readonly kind: 'report'; readonly job: LabJob; readonly judged: readonly JudgedTest[] };
 
 export type FromWorker =
   /** The suite is loaded; `entries` are the classes and functions that its tests use. */
-  | { readonly kind: 'ready'; readonly entries: readonly Entry[]; readonly tests: number }
+  | { readonly kind: 'ready'; readonly entries: readonly Entry[]; readonly tests: readonly TestFiles[] }
   | { readonly kind: 'need-guest' }
   | { readonly kind: 'progress'; readonly progress: TestProgress }
   | { readonly kind: 'engine-note'; readonly test: string; readonly text: string }

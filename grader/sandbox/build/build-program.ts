@@ -110,13 +110,17 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
   const linked = await bundleProgram(modules, wanted, input.sourceRoot !== undefined);
   const { code, startLines } = wrap(new Map([...linked].map(([file, each]) => [file, evade(each.code)])));
   const stateless = [...sources.values()].every((source) => isStateless(source.ast));
-  if (input.sourceRoot === undefined) return { code, positions, files, stateless };
+  const imports = Object.fromEntries(
+    [...sources].map(([name, source]) => [name, importedFiles(source, new Set(files))]),
+  );
+  if (input.sourceRoot === undefined) return { code, positions, files, imports, stateless };
   const maps = [...linked].map(([file, { map }]) => ({ map: map ?? '', line: startLines.get(file) ?? 0 }));
   const map = inlineMap(programMap(maps, input.sourceRoot, sources));
   return {
     code: `${code}\n//# sourceURL=${new URL('program.js', input.sourceRoot).href}\n${map}`,
     positions,
     files,
+    imports,
     stateless,
   };
 }

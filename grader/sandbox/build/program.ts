@@ -9,6 +9,8 @@ export interface BuiltProgram {
   /** Position number (see `instrument.ts`) → place in the student's source. `file` is an index into `files`. */
   readonly positions: readonly (readonly [file: number, line: number])[];
   readonly files: readonly string[];
+  /** File → the files from which it imports values. */
+  readonly imports: { readonly [file: string]: readonly string[] };
   /** True when nothing outside the program's nodes can change: see `stateless.ts`. */
   readonly stateless: boolean;
 }

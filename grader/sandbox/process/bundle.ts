@@ -15,7 +15,7 @@ let folder: string | undefined;
  * The file is this process's own copy and never changes: a guest that starts late must play the same worlds as its judge, whatever
  * has happened to the cache meanwhile.
  */
-export async function bundleEntry(request: BundleRequest): Promise<{ readonly file: string }> {
+export async function bundleEntry(request: BundleRequest): Promise<{ readonly file: string; readonly code: string }> {
   const { code } = await cachedBundle(request);
   let file = files.get(code);
   if (file === undefined) {
@@ -24,5 +24,5 @@ export async function bundleEntry(request: BundleRequest): Promise<{ readonly fi
     writeFileSync(file, code);
     files.set(code, file);
   }
-  return { file };
+  return { file, code };
 }

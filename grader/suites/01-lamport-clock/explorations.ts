@@ -38,6 +38,16 @@ export const explorations = [
     properties: [clocks.clockCondition],
     bounds: { states: 400_000 },
   }),
+  // The world of a quick grading: it shows what the next one shows, whose states differ mostly in the values of clocks.
+  partB.exploration({
+    id: 'two-of-three',
+    title: 'three processes, two of them ask once: every schedule',
+    nodes: processes(named(3)),
+    network: 'fifo',
+    environment: clocks.application({ p2: [turn], p3: [turn] }),
+    properties: mutexRules,
+    bounds: { states: 400_000 },
+  }),
   partB.exploration({
     id: 'three-ask-once',
     title: 'three processes, one request each: every schedule',

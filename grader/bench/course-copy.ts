@@ -1,0 +1,25 @@
+/** A copy of the course in a temporary folder, in which a student's files may be edited. It also serves tests. */
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { loadManifest, projectRoot } from '../course/catalogue.ts';
+import { logbookPath } from '../course/logbook.ts';
+
+/** Returns its folder, which the caller removes. */
+export function copyCourse(): string {
+  const root = mkdtempSync(join(tmpdir(), 'lockstep-copy-'));
+  const filter = (path: string) => path !== join(projectRoot, logbookPath);
+  for (const name of ['package.json', 'tsconfig.json', 'grader', 'labs', 'solutions'])
+    cpSync(join(projectRoot, name), join(root, name), { recursive: true, filter });
+  // The packages are shared; the command and the cache of its bundles are the copy's own.
+  mkdirSync(join(root, 'node_modules/.bin'), { recursive: true });
+  for (const name of readdirSync(join(projectRoot, 'node_modules')).filter((it) => !it.startsWith('.')))
+    symlinkSync(join(projectRoot, 'node_modules', name), join(root, 'node_modules', name));
+  symlinkSync(join(root, 'grader/cli/bin.mjs'), join(root, 'node_modules/.bin/lockstep'));
+  return root;
+}
+
+/** Puts the solution in place of the skeleton. */
+export function solve(root: string, lab: string, files: readonly string[] = loadManifest(lab).handIn): void {
+  for (const file of files) cpSync(join(root, 'solutions', lab, file), join(root, 'labs', lab, file));
+}

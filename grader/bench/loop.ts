@@ -1,0 +1,80 @@
+/** The CPU time of a student's commands, through npx, beside that of the commit before the quick grading. Needs Git and `sh`. */
+import { spawnSync } from 'node:child_process';
+import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { loadManifest, projectRoot, resolveLab } from '../course/catalogue.ts';
+import { copyCourse, solve } from './course-copy.ts';
+import { type Benchmark, fixed, median } from './timing.ts';
+
+const BEFORE = '30613a3';
+/** Lab → the aim for its grading. */
+const aims = [
+  ['00', 0.5],
+  ['01', 0.25],
+  ['02', 0.5],
+  ['03', 0.5],
+  ['04', 0.5],
+] as const;
+/** It breaks its rule within the first states of the largest exploration. */
+const firstStory = 'grade 01 --variant majority-is-enough --test three-ask-once';
+
+/** In seconds, with all processes that the command has waited for. */
+function cpuTime(root: string, command: string): number {
+  const script = `npx lockstep ${command} >/dev/null; echo "exit $?"; times`;
+  const { stdout, stderr } = spawnSync('sh', ['-c', script], { cwd: root, encoding: 'utf8' });
+  if (!/^exit [01]$/m.test(stdout)) throw new Error(`lockstep ${command} failed in ${root}: ${stderr}`);
+  const times = [...stdout.matchAll(/(\d+)m([\d.]+)s/g)];
+  return times.reduce((sum, [, minutes, seconds]) => sum + 60 * Number(minutes) + Number(seconds), 0);
+}
+
+function checkOut(folder: string): void {
+  const script = `git -C "$0" archive ${BEFORE} | tar x && npm ci --no-audit --no-fund`;
+  const { status, stderr } = spawnSync('sh', ['-c', script, projectRoot], { cwd: folder, encoding: 'utf8' });
+  if (status !== 0) throw new Error(`Commit ${BEFORE} could not be set up. Has this clone its history? ${stderr}`);
+}
+
+export const loop: Benchmark = {
+  what: `CPU time now / at commit ${BEFORE}`,
+  async run(say) {
+    const [old, now] = [mkdtempSync(join(tmpdir(), 'lockstep-bench-')), copyCourse()];
+    const compare = (what: string, aim: number, after: number, before: number) =>
+      say(`${what}: ${fixed(after / before)} (aim: ≤ ${aim}; ${fixed(after)} s / ${fixed(before)} s)`);
+    /** Bundles are cached, as on every day but the first; no result is kept. */
+    const afresh = (command: string) => {
+      rmSync(join(now, '.lockstep'), { recursive: true, force: true });
+      return cpuTime(now, command);
+    };
+    const inTurn = (command: string, rounds: number): [number, number] => {
+      afresh(command);
+      const pairs = Array.from({ length: rounds }, () => [afresh(command), cpuTime(old, command)] as const);
+      return [median(pairs.map(([after]) => after)), median(pairs.map(([, before]) => before))];
+    };
+    try {
+      checkOut(old);
+      cpuTime(old, 'list');
+      for (const command of ['list', 'hint 01 B']) compare(command, 0.5, ...inTurn(command, 7));
+      compare(`first story (${firstStory})`, 0.1, ...inTurn(firstStory, 1));
+      for (const [number, aim] of aims) {
+        const [after, before] = inTurn(`grade ${number} --solution`, 1);
+        compare(`grade ${number}`, aim, after, before);
+        if (number === '01' || number === '03')
+          compare(`grade ${number} after a change in one file`, 0.15, regrading(now, number), before);
+      }
+    } finally {
+      for (const folder of [old, now]) rmSync(folder, { recursive: true });
+    }
+  },
+};
+
+/** The median over the files of the lab. */
+function regrading(root: string, number: string): number {
+  const { id, handIn } = loadManifest(resolveLab(number));
+  solve(root, id);
+  cpuTime(root, `grade ${number}`);
+  const times = handIn.map((file) => {
+    appendFileSync(join(root, 'labs', id, file), '// changed\n');
+    return cpuTime(root, `grade ${number}`);
+  });
+  return median(times);
+}

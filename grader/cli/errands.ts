@@ -1,0 +1,67 @@
+/** What `watch` asks of the machine: to write the logbook, to reset files, to open an editor or a browser. */
+import { spawn } from 'node:child_process';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Errand } from '../watch/index.ts';
+import { resetFiles } from './commands/reset.ts';
+import type { Context } from './context.ts';
+import { log } from './logbook-file.ts';
+import { save } from './save.ts';
+import type { Screen } from './terminal.ts';
+
+/** Resolves to what the student should be told, if anything. */
+export async function runErrand(
+  errand: Errand,
+  root: string,
+  { cwd, env }: Context,
+  screen?: Screen,
+): Promise<string | undefined> {
+  switch (errand.kind) {
+    case 'log':
+      return log(root, errand.entries);
+    case 'reset':
+      return resetFiles(root, errand.lab, errand.files);
+    case 'edit': {
+      const file = `labs/${errand.lab.id}/${errand.file}`;
+      const [editor, ...args] = await editorCommand(join(root, file), errand.line, env);
+      const isOpen = editor !== undefined && (await screen?.lend(() => runs(editor, args)));
+      if (isOpen) return undefined;
+      const why = editor === undefined ? 'No editor was found' : `${editor} could not be started`;
+      return `${why}: name yours in the variable VISUAL or EDITOR. The place is ${file}:${errand.line}.`;
+    }
+    case 'page': {
+      const file = join(cwd, '.lockstep', errand.name);
+      const saved = save(file, errand.html, { makeFolder: true });
+      if (saved.kind === 'refused') return `.lockstep/${errand.name} cannot be written: ${saved.why}.`;
+      const { default: open } = await import('open');
+      // Without a browser, as over SSH, the notice still says where the page is.
+      void open(pathToFileURL(file).href).then(
+        (child) => child.on('error', () => {}),
+        () => {},
+      );
+      return `The whole run is in .lockstep/${errand.name}, for your browser.`;
+    }
+    default:
+      return errand satisfies never;
+  }
+}
+
+/** The editor that the student has named, or else one that is running. Empty if there is none. */
+async function editorCommand(file: string, line: number, env: Context['env']): Promise<string[]> {
+  const { default: guess } = await import('launch-editor/guess.js');
+  const { default: argumentsFor } = await import('launch-editor/get-args.js');
+  const [editor, ...args] = guess(env.VISUAL || env.EDITOR);
+  return editor ? [editor, ...args, ...argumentsFor(editor, file, line, 1).map(String)] : [];
+}
+
+/** An editor in the terminal keeps it until it ends; one with a window returns at once. */
+function runs(editor: string, args: readonly string[]): Promise<boolean> {
+  // On Windows, editors are started by scripts, which only the shell can run.
+  const shell = process.platform === 'win32';
+  const word = (text: string) => (shell ? `"${text}"` : text);
+  return new Promise((done) => {
+    spawn(word(editor), args.map(word), { stdio: 'inherit', shell })
+      .on('error', () => done(false))
+      .on('exit', () => done(true));
+  });
+}

@@ -1,0 +1,74 @@
+/** The values of flags: what they may be, and what they mean. */
+import { type Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+import type { ProgramSource } from '../course/read-program.ts';
+import { officialKeyOf } from '../judge/lab/official.ts';
+import type { Context } from './context.ts';
+import { exit } from './exit.ts';
+
+export interface GradeFlags {
+  readonly full?: boolean;
+  readonly part?: string;
+  readonly test?: string;
+  readonly seed?: number;
+  readonly seeds?: number;
+  readonly states?: number;
+  readonly solution?: boolean;
+  readonly variant?: string;
+  readonly alternative?: string;
+  readonly path?: string;
+  readonly format: 'text' | 'json';
+  readonly out?: string;
+  readonly official?: boolean;
+  readonly key?: string;
+  readonly student?: string;
+  readonly inspect?: boolean;
+}
+
+export function withProgram(command: Command): Command {
+  return command
+    .addOption(new Option('--solution', 'grade the reference solution').conflicts(['variant', 'alternative', 'path']))
+    .addOption(new Option('--variant <id>', 'grade a known-wrong variant').conflicts(['alternative', 'path']))
+    .addOption(new Option('--alternative <id>', 'grade an alternative: another right design').conflicts('path'))
+    .addOption(new Option('--path <folder>', 'grade the hand-in files in this folder'));
+}
+
+export function sourceOf(flags: GradeFlags): ProgramSource {
+  if (flags.solution) return { kind: 'solution' };
+  if (flags.variant !== undefined) return { kind: 'variant', id: flags.variant };
+  if (flags.alternative !== undefined) return { kind: 'alternative', id: flags.alternative };
+  return flags.path === undefined ? { kind: 'handed-in' } : { kind: 'folder', path: flags.path };
+}
+
+export function officialOf(flags: GradeFlags, env: Context['env']): { key: string; student: string } | undefined {
+  if (!flags.official) {
+    if (flags.key === undefined && flags.student === undefined) return undefined;
+    throw usage('--key and --student choose the seeds of an official run. Add --official, or leave them out.');
+  }
+  const key = flags.key ?? env.LOCKSTEP_KEY;
+  if (key === undefined)
+    throw usage(
+      'An official run draws its seeds from the course key. Pass it with --key KEY or in the variable LOCKSTEP_KEY.',
+    );
+  if (flags.student === undefined)
+    throw usage('In an official run each student has different seeds. Add --student ID.');
+  if (flags.seed !== undefined) throw usage('An official run draws its own seeds: leave --seed out.');
+  return officialKeyOf(key, flags.student);
+}
+
+const usage = (text: string): CommanderError => new CommanderError(exit.usage, 'lockstep.usage', text);
+
+export function partLetter(text: string): string {
+  if (!/^[A-Za-z]$/.test(text)) throw new InvalidArgumentError('A part is one letter: A, B, …');
+  return text.toUpperCase();
+}
+
+export function seedNumber(text: string): number {
+  if (!/^\d{1,10}$/.test(text) || Number(text) > 0xffffffff)
+    throw new InvalidArgumentError('A seed must be a whole number from 0 to 4294967295.');
+  return Number(text);
+}
+
+export function positive(text: string): number {
+  if (!/^[1-9]\d{0,6}$/.test(text)) throw new InvalidArgumentError('It must be a whole number from 1 to 9999999.');
+  return Number(text);
+}

@@ -1,0 +1,72 @@
+/** A quick grading is as good as a full one for all programs that the course knows: it accepts the right ones and catches the wrong. */
+import { loadManifest, loadSuite, loadVariants, type ProgramSource, readProgram } from '../../course/catalogue.ts';
+import { allTests } from '../../course/suite.ts';
+import type { Variant } from '../../course/variants.ts';
+import type { Judge } from '../api.ts';
+import { affectedTests } from '../lab/affected.ts';
+import type { GradeReport } from '../report.ts';
+
+const rulesIn = ({ parts }: GradeReport) => parts.flatMap(({ properties }) => properties);
+
+/** Whether the report blames the program for this rule. */
+export const blames = (report: GradeReport, rule: string): boolean =>
+  rulesIn(report).some(({ id, verdict }) => id === rule && verdict !== 'passed' && verdict !== 'not-established');
+
+/** The variant's own test may end at another rule, which it breaks sooner: then its own is not judged yet. */
+const isCaught = ({ breaks, caughtBy }: Variant, report: GradeReport): boolean =>
+  blames(report, breaks) ||
+  (rulesIn(report).some(({ id, why }) => id === breaks && why === 'cut-short') &&
+    report.tests.some(({ id, verdict }) => id === caughtBy && verdict === 'violated'));
+
+/** What is wrong, as sentences. `alternativesMax`: only the first so many are graded. */
+export async function quickFaults(
+  judge: Pick<Judge, 'grade'>,
+  lab: string,
+  { signal, alternativesMax }: { readonly signal?: AbortSignal; readonly alternativesMax?: number } = {},
+): Promise<string[]> {
+  const { variants, alternatives } = loadVariants(lab);
+  const all = allTests(await loadSuite(lab));
+  const faults: string[] = [];
+  /** Runs the tests that are named, or else those that use the changed files: in the others the program is the solution. */
+  const grade = async (source: ProgramSource, changed: readonly string[], named?: readonly string[]) => {
+    const program = readProgram(lab, source);
+    const tests = named ?? affectedTests(all, program.files, changed).map(({ id }) => id);
+    const outcome = await judge.grade({
+      lab,
+      program,
+      tests,
+      quick: true,
+      verdictsOnly: true,
+      ...(signal && { signal }),
+    });
+    if (outcome.kind === 'graded') return outcome.report;
+    faults.push(`${program.label}: ${outcome.kind === 'course-bug' ? outcome.text : outcome.kind}`);
+    return undefined;
+  };
+  const right = [
+    { source: { kind: 'solution' } as const, files: loadManifest(lab).handIn },
+    ...alternatives
+      .slice(0, alternativesMax)
+      .map(({ id, files }) => ({ source: { kind: 'alternative', id } as const, files })),
+  ];
+  for (const { source, files } of right) {
+    const report = await grade(source, files);
+    if (report === undefined) return faults;
+    const denied = rulesIn(report).filter(
+      ({ points, why }) => points === 0 && (why !== 'not-run' || source.kind === 'solution'),
+    );
+    faults.push(...denied.map(({ id, because }) => `${report.program}: a quick grading denies ${id} (${because})`));
+  }
+  for (const variant of variants) {
+    const { id, caughtBy, breaks, edits } = variant;
+    const changed = edits.map(({ file }) => file);
+    let report = await grade({ kind: 'variant', id }, changed, [caughtBy]);
+    if (report !== undefined && !isCaught(variant, report)) report = await grade({ kind: 'variant', id }, changed);
+    if (report === undefined) return faults;
+    if (!isCaught(variant, report))
+      faults.push(
+        `variant ${id}: NOT caught by a quick grading (${breaks}). If ${caughtBy} catches it in a full one, give that test a larger share under "quick" in lab.json`,
+      );
+  }
+  return faults;
+}

@@ -1,0 +1,93 @@
+/** When a test of a quick grading ends. `check.test.ts` shows that this is enough for all programs of the course. */
+import { afterAll, expect, test } from 'vitest';
+import { drawFrom } from '../../base/draw.ts';
+import { type ProgramSource, readProgram } from '../../course/catalogue.ts';
+import type { Measure } from '../../course/suite.ts';
+import { renderText } from '../../reports/index.ts';
+import type { Asked } from '../api.ts';
+import { openJudge } from '../workers/open-judge.ts';
+import { Figures } from './figures.ts';
+
+const judge = openJudge({ warm: true });
+afterAll(() => judge.close());
+
+async function grade(source: ProgramSource, asked: Asked, lab = '01-lamport-clock') {
+  const outcome = await judge.grade({ lab, program: readProgram(lab, source), quick: true, ...asked });
+  if (outcome.kind !== 'graded') throw new Error(outcome.kind);
+  const { report } = outcome;
+  return { report, of: (id: string) => report.tests.find((it) => it.id === id) };
+}
+const solution = { kind: 'solution' } as const;
+const wrong = { kind: 'variant', id: 'majority-is-enough' } as const;
+
+test('a right program: a few seeds, the large world left out, the beginning of another, and every point', async () => {
+  const { report, of } = await grade(solution, { part: 'B' });
+  expect(report).toMatchObject({ points: 45, seeds: { kind: 'quick' } });
+  expect(of('mutex-storm')?.runs.tried).toBe(20);
+  expect(of('two-of-three')).toMatchObject({ verdict: 'passed', explored: { exhausted: true } });
+  expect(of('three-ask-once')).toMatchObject({ verdict: 'not-established', why: 'quick', explored: null });
+  expect(of('two-ask-thrice')).toMatchObject({
+    verdict: 'not-established',
+    why: 'quick',
+    explored: { exhausted: false },
+  });
+  expect(renderText(report, { width: 80, color: false, unicode: true })).toContain('--solution --part B --full');
+});
+
+test('a test that is named runs to its end', async () => {
+  expect((await grade(solution, { test: 'clock-storm' })).of('clock-storm')?.runs.tried).toBe(500);
+  expect((await grade(solution, { test: 'two-ask-thrice' })).of('two-ask-thrice')?.verdict).toBe('passed');
+});
+
+test('an exploration ends soon after a broken rule, and none of its other rules has passed', async () => {
+  const { report, of } = await grade(wrong, { test: 'three-ask-once' });
+  expect(of('three-ask-once')?.explored?.states).toBeLessThan(16_000);
+  const verdicts = report.parts.flatMap(({ properties }) => properties).map(({ verdict, why }) => why ?? verdict);
+  expect(new Set(verdicts)).toEqual(new Set(['violated', 'cut-short']));
+  expect(renderText(report, { width: 80, color: false, unicode: true })).toContain('not judged yet');
+});
+
+test('what a longer grading has found is looked for again', async () => {
+  const failedBefore = [
+    { test: 'mutex-storm', seed: 12_345 },
+    { test: 'two-ask-thrice', seed: null },
+  ];
+  const tests = failedBefore.map(({ test }) => test);
+  const { of } = await grade(solution, { tests, failedBefore });
+  expect([of('mutex-storm')?.runs.tried, of('two-ask-thrice')?.verdict]).toEqual([21, 'passed']);
+  // The skeleton fails in its first run.
+  const firstSeed = async (asked: Asked) =>
+    (await grade({ kind: 'handed-in' }, { tests: ['mutex-storm'], ...asked })).of('mutex-storm')?.failure?.seed;
+  expect([await firstSeed({ failedBefore }), await firstSeed({ firstSeed: 77 })]).toEqual([12_345, 77]);
+});
+
+test('a measure of lab 03 ends when its figures are clear', async () => {
+  const { of } = await grade(solution, { tests: ['blind-counter', 'table-1-k3'] }, '03-gossip');
+  expect(of('blind-counter')?.verdict).toBe('passed');
+  expect(of('blind-counter')?.runs.tried).toBeLessThan(12);
+  expect(of('table-1-k3')?.why).toBe('quick');
+});
+
+test('the sequential test keeps its stated errors, at the largest spread that a tolerance allows', () => {
+  const [runs, tolerance, gradings] = [60, 1, 4000];
+  const spread = (tolerance * Math.sqrt(runs)) / 5.5;
+  const figures = [{ of: (value: number) => value, unit: '', held: { reference: { mean: 0, tolerance } } }];
+  const draw = drawFrom(1);
+  let drawn = 0;
+  const normal = () => Array.from({ length: 12 }, () => draw.chance('run', drawn++)).reduce((a, b) => a + b) - 6;
+  const gradingsOf = (mean: number) =>
+    Array.from({ length: gradings }, () => {
+      const seen = new Figures({ runs, figures } as unknown as Measure); // the fields that are read
+      let [tried, sum] = [0, 0];
+      do {
+        const value = mean + spread * normal();
+        seen.add(value);
+        sum += value;
+      } while (++tried < runs && !seen.areClear(tried));
+      return { tried, passes: Math.abs(sum / tried) <= tolerance };
+    });
+  const [right, off] = [gradingsOf(0), gradingsOf(2 * tolerance)];
+  expect(right.filter(({ passes }) => !passes).length).toBe(0);
+  expect(off.filter(({ passes }) => passes).length).toBeLessThanOrEqual(gradings / 100);
+  expect(right.reduce((sum, { tried }) => sum + tried, 0) / gradings).toBeLessThan(runs / 5);
+});

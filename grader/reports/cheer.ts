@@ -1,0 +1,44 @@
+/** A part or a lab is done: what the program can do now, and what comes next. */
+import type { Manifest } from '../course/manifest.ts';
+import { shortLab } from './commands.ts';
+import { hang } from './layout.ts';
+import { type Style, shown } from './style.ts';
+
+export interface Cheer {
+  readonly lab: Manifest;
+  /** Ids of the parts that have just been done, and of all that are. */
+  readonly fresh: readonly string[];
+  readonly done: readonly string[];
+  readonly nextLab: Manifest | undefined;
+}
+
+/** Without the bonus. */
+export const isLabDone = (lab: Manifest, done: readonly string[]): boolean =>
+  lab.parts.every(({ id, bonus }) => bonus === true || done.includes(id));
+
+/** `howTo`: how the reader begins the next lab, given its number. */
+export function cheerLines(
+  { lab, fresh, done, nextLab }: Cheer,
+  style: Style,
+  howTo: (lab: string) => string,
+): string[] {
+  const { ink, width, unicode } = style;
+  const say = (lead: string, text: string) => hang(lead, shown(text, unicode), width);
+  const mark = `${style.mark('passed')} `;
+  const parts = lab.parts.filter(({ id }) => fresh.includes(id));
+  if (parts.length === 0) return [];
+  const lines = parts.flatMap(({ id, achievement = '' }) =>
+    say(mark, `Part ${id} is done. ${achievement}`).map(ink.green),
+  );
+  const left = lab.parts.filter(({ id }) => !done.includes(id));
+  const next = left.find(({ bonus }) => !bonus);
+  if (next !== undefined) return [...lines, ...say('  ', `Next: part ${next.id}, ${next.title}.`)];
+  const stars = unicode ? '★ ★ ★' : '* * *';
+  const bonus = left[0] === undefined ? [] : say('  ', `For bonus points: part ${left[0].id}, ${left[0].title}.`);
+  const number = shortLab(nextLab?.id ?? '');
+  const then = nextLab ? `Next: lab ${number}, ${nextLab.title} (${howTo(number)}).` : 'That was the last lab.';
+  const whole = say(`${stars} `, `Lab ${shortLab(lab.id)} is done. Well done!`).map((line) =>
+    ink.bold(ink.green(line)),
+  );
+  return [...lines, ...whole, ...bonus, ...say('  ', then)];
+}

@@ -1,0 +1,44 @@
+/** Plays events against the watch, for tests. */
+import type { Manifest } from '../course/manifest.ts';
+import type { GradeReport } from '../judge/report.ts';
+import { sampleReport } from '../reports/samples.ts';
+import type { View, WatchEffect, WatchEvent, WatchOutcome } from './events.ts';
+import { sampleManifest } from './fakes.ts';
+import { open } from './gradings.ts';
+import { keysIn } from './keys.ts';
+import { next } from './next.ts';
+import type { WatchState } from './state.ts';
+
+export const view: View = { width: 80, height: 24, color: false, unicode: true, diagrams: true, keys: true };
+const labs: Manifest[] = [sampleManifest, { ...sampleManifest, id: '02-commit', title: 'Commit' }];
+
+/** A text is typed; an outcome ends the grading that is under way. */
+export type Move = string | WatchEvent | WatchOutcome;
+
+export const quick = (...sample: Parameters<typeof sampleReport>): WatchOutcome => ({
+  kind: 'graded',
+  report: sampleReport(...sample),
+  engineNotes: [],
+});
+export const full = (endings: Parameters<typeof sampleReport>[0], changes: Partial<GradeReport> = {}): WatchOutcome =>
+  quick(endings, { seeds: { ...sampleReport({}).seeds, kind: 'local' }, ...changes });
+export const save: readonly Move[] = [{ kind: 'saved' }, { kind: 'settled' }];
+
+function eventsOf(move: Move, { gradings }: WatchState): WatchEvent[] {
+  if (typeof move === 'string') return keysIn(move).map((text) => ({ kind: 'typed', text }));
+  const isOutcome = ['graded', 'course-bug', 'interrupted', 'failed'].includes(move.kind);
+  return [isOutcome ? { kind: 'finished', grading: gradings, outcome: move as WatchOutcome } : (move as WatchEvent)];
+}
+
+/** `effects`: those of the last event. */
+export function play(moves: readonly Move[], changes: Partial<View> = {}, logbook = '') {
+  let turn = open({ labs, logbook, view: { ...view, ...changes }, gradings: 0 }, sampleManifest);
+  const states = [turn.state];
+  for (const move of moves)
+    for (const event of eventsOf(move, turn.state)) {
+      turn = next(turn.state, event);
+      states.push(turn.state);
+    }
+  const grading = turn.effects.find((it): it is Extract<WatchEffect, { kind: 'grade' }> => it.kind === 'grade');
+  return { ...turn, states, grading };
+}
