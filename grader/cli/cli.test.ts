@@ -49,6 +49,7 @@ const conversations: readonly (readonly [line: string, changes?: Parameters<type
   ['help grade'],
   ['list'],
   ['grde 01'],
+  ['grade --path ada'],
   ['grade 99'],
   ['grade 01 --seeed 42'],
   ['grade 01 --seed minus'],
@@ -134,6 +135,16 @@ describe('what `grade` passes to the judge', () => {
     const { lab, program, signal, ...asked } = judge.requests[0] ?? { lab: '' };
     expect({ lab, asked }).toEqual({ lab: '01-lamport-clock', asked: wanted });
     expect(judge.closed).toBe(true);
+  });
+
+  test('a seed that failed in a full grading, until a quick one passes with it', async () => {
+    const seeds = { ...sampleReport({}).seeds, kind: 'local' } as const;
+    const rare = sampleReport({ 'grants-storm': halfWay['grants-storm']! }, { seeds });
+    await run('grade 01 --full', { judge: fakeJudge(() => graded(rare)), cwd: root });
+    const judge = fakeJudge(() => graded(sampleReport({})));
+    for (const line of ['grade 01 --solution', 'grade 01', 'grade 01']) await run(line, { judge });
+    const asked = judge.requests.map(({ failedBefore }) => failedBefore);
+    expect(asked).toEqual([undefined, [{ test: 'grants-storm', seed: 17 }], undefined]);
   });
 
   test('the key may come from the environment', async () => {

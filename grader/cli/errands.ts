@@ -1,6 +1,7 @@
 /** What `watch` asks of the machine: to write the logbook, to reset files, to open an editor or a browser. */
 import { spawn } from 'node:child_process';
-import { join } from 'node:path';
+import { once } from 'node:events';
+import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Errand } from '../watch/index.ts';
 import { resetFiles } from './commands/reset.ts';
@@ -24,10 +25,14 @@ export async function runErrand(
     case 'edit': {
       const file = `labs/${errand.lab.id}/${errand.file}`;
       const [editor, ...args] = await editorCommand(join(root, file), errand.line, env);
-      const isOpen = editor !== undefined && (await screen?.lend(() => runs(editor, args)));
-      if (isOpen) return undefined;
-      const why = editor === undefined ? 'No editor was found' : `${editor} could not be started`;
-      return `${why}: name yours in the variable VISUAL or EDITOR. The place is ${file}:${errand.line}.`;
+      const advice = `name yours in the variable VISUAL or EDITOR. The place is ${file}:${errand.line}.`;
+      if (editor === undefined) return `No editor was found: ${advice}`;
+      return screen
+        ?.lend(() => run(editor, args))
+        .then(
+          () => undefined,
+          () => `${editor} could not be started: ${advice}`,
+        );
     }
     case 'page': {
       const file = join(cwd, '.lockstep', errand.name);
@@ -51,17 +56,18 @@ async function editorCommand(file: string, line: number, env: Context['env']): P
   const { default: guess } = await import('launch-editor/guess.js');
   const { default: argumentsFor } = await import('launch-editor/get-args.js');
   const [editor, ...args] = guess(env.VISUAL || env.EDITOR);
-  return editor ? [editor, ...args, ...argumentsFor(editor, file, line, 1).map(String)] : [];
+  if (!editor) return [];
+  // launch-editor does not know how these are told a line.
+  const isPlain = /^(vi|nvim|nano|pico|micro|hx|kak|mg|ne)$/.test(basename(editor));
+  const place = isPlain ? [`+${line}`, file] : argumentsFor(editor, file, line, 1).map(String);
+  // Git wants an editor with a window to wait; here it would hide the watch while the student works.
+  return [editor, ...args.filter((flag) => flag !== '--wait' && flag !== '-w'), ...place];
 }
 
-/** An editor in the terminal keeps it until it ends; one with a window returns at once. */
-function runs(editor: string, args: readonly string[]): Promise<boolean> {
+/** An editor in the terminal keeps it until it ends; most of those with a window return at once. */
+async function run(editor: string, args: readonly string[]): Promise<void> {
   // On Windows, editors are started by scripts, which only the shell can run.
   const shell = process.platform === 'win32';
   const word = (text: string) => (shell ? `"${text}"` : text);
-  return new Promise((done) => {
-    spawn(word(editor), args.map(word), { stdio: 'inherit', shell })
-      .on('error', () => done(false))
-      .on('exit', () => done(true));
-  });
+  await once(spawn(word(editor), args.map(word), { stdio: 'inherit', shell }), 'exit');
 }

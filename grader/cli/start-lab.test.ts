@@ -104,6 +104,11 @@ test('without a program of one’s own it offers ours, in which the compiler the
   expect(errors).toMatch(/does not satisfy the expected type 'never'/);
 });
 
+test('says so if the earlier program is not finished', async () => {
+  expect(await course(shipped(skeletonPath(LAB, 'server.ts'))).start('06')).toContain('lab 05 still has a todo');
+  expect(await course(head + begin + end).start('06')).not.toContain('still has a todo');
+});
+
 test('a lab that continues no other is left as it is', async () => {
   expect(await course('').start('05')).toContain('0 Lab 05 is your current lab now');
 });

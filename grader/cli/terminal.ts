@@ -27,10 +27,12 @@ export interface Terminal {
 export interface Screen {
   height(): number;
   draw(lines: readonly string[]): void;
+  /** For a screen that is not `whole`. */
+  print(text: string): void;
   onInput(take: (chunk: string) => void): void;
   onResize(take: () => void): void;
-  /** Gives the terminal to another program until that has ended. */
-  lend<T>(to: () => Promise<T>): Promise<T>;
+  /** Gives the terminal to another program until that has ended. What is drawn or printed meanwhile waits. */
+  lend(to: () => Promise<void>): Promise<void>;
   close(): void;
 }
 
@@ -99,6 +101,13 @@ const alternate = { enter: '\u001b[?1049h\u001b[?25l', leave: '\u001b[?25h\u001b
 function screenOf(stdin: Streams['stdin'], stdout: Streams['stdout'], whole: boolean): Screen {
   let isOurs = false;
   let page = '';
+  let unprinted = '';
+  const print = (text: string) => {
+    unprinted += text;
+    if (!isOurs || unprinted === '') return;
+    stdout.write(unprinted);
+    unprinted = '';
+  };
   const take = (wanted: boolean) => {
     if (isOurs === wanted) return;
     isOurs = wanted;
@@ -106,6 +115,7 @@ function screenOf(stdin: Streams['stdin'], stdout: Streams['stdout'], whole: boo
     if (wanted) stdin.resume();
     else stdin.pause();
     if (whole) stdout.write(wanted ? alternate.enter + page : alternate.leave);
+    print('');
   };
   const forget = () => {
     page = '';
@@ -124,6 +134,7 @@ function screenOf(stdin: Streams['stdin'], stdout: Streams['stdout'], whole: boo
       if (isOurs && next !== page) stdout.write(next);
       page = next;
     },
+    print,
     onInput(take) {
       stdin.on('data', take);
       undo.push(() => stdin.off('data', take));
@@ -133,9 +144,10 @@ function screenOf(stdin: Streams['stdin'], stdout: Streams['stdout'], whole: boo
       undo.push(() => stdout.off('resize', take));
     },
     async lend(to) {
+      if (!isOurs) return; // a key that was pressed twice
       take(false);
       try {
-        return await to();
+        await to();
       } finally {
         take(undo.length > 0); // unless it was closed meanwhile
       }

@@ -40,15 +40,15 @@ function session(args: readonly string[], more: Readonly<Record<string, string>>
 }
 
 test('edit, fail, hint, fix, pass, next lab; and after kill -9 it goes on', { timeout: 300_000 }, async () => {
-  write('editor', '#!/bin/sh\necho "$@" > edited\nprintf "Editing: "\nread line\necho "$line" >> edited\n');
-  chmodSync(join(root, 'editor'), 0o755);
-  const first = session(['watch'], { EDITOR: './editor' });
+  write('vi', '#!/bin/sh\necho "$@" > edited\nprintf "Editing: "\nread line\necho "$line" >> edited\n');
+  chmodSync(join(root, 'vi'), 0o755);
+  const first = session(['watch'], { EDITOR: './vi' });
   await first.shows(`Write      ${client}:20`);
-  first.pty.write('e');
+  first.pty.write('ee');
   await first.shows('Editing:');
   first.pty.write('the editor gets all keys\r');
   await first.shows('q quit');
-  expect(read('edited')).toMatch(/client\.ts.*\nthe editor gets all keys\n/);
+  expect(read('edited')).toMatch(/^\+20 .*client\.ts\nthe editor gets all keys\n$/);
 
   write(
     client,
@@ -97,7 +97,7 @@ test('NO_COLOR, on a file system that reports no changes; a reset keeps the work
   write(client, `${read(client)}}`);
   await shows('The program cannot run yet');
   pty.write('xy');
-  await shows('still to do');
+  await shows(/Your work is in \.lockstep\/before-reset\/00-1.*still to do/s);
   expect(read('.lockstep/before-reset/00-1/client.ts')).toMatch(/\n\}$/);
   expect(bytes()).not.toMatch(/\[[\d;]*m/);
 });

@@ -13,6 +13,8 @@ import { readSkeleton } from './skeletons.ts';
 export interface CarriedFile {
   readonly name: string;
   readonly text: string;
+  /** The file of the earlier lab. */
+  readonly own: string;
   /** Where the new steps begin, from 1. */
   readonly line: number;
   /** False: the end of the class was not found, or it has a member of the same name, so the steps stand below it as a comment. */
@@ -45,7 +47,7 @@ export function carryOver(
       );
     const steps = stepsIn(skeleton);
     if (steps === undefined) throw new CourseError(withoutSteps(path));
-    return { name, ...withSteps(missingImports(skeleton, own, steps.text) + own, steps) };
+    return { name, own, ...withSteps(missingImports(skeleton, own, steps.text) + own, steps) };
   });
 }
 
@@ -71,7 +73,7 @@ function stepsIn(skeleton: string): Steps | undefined {
   return className === undefined || text === undefined ? undefined : { className, text };
 }
 
-function withSteps(own: string, { className, text }: Steps): Omit<CarriedFile, 'name'> {
+function withSteps(own: string, { className, text }: Steps): Omit<CarriedFile, 'name' | 'own'> {
   // Only a class whose body is indented throughout: otherwise a brace in the first column may end something else.
   const head = String.raw`^(?:export )?class ${className}\b[^{]*\{[ \t]*(?://.*)?\r?\n`;
   const body = new RegExp(String.raw`${head}(?:(?:(?:[ \t]|//).*)?\r?\n)*(?=\}\s*(?:(?![^])|\n[^\s}]))`, 'm').exec(own);

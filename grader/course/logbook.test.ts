@@ -21,5 +21,6 @@ test('a file with a merge conflict and a remark can be read, and loses no line',
   const text =
     '<<<<<<< HEAD\r\nhints 00-a A 3\r\n=======\r\nhints 00-a A 1\r\n>>>>>>> x\r\nask Ada\r\nhints 00-a B many\r\ndone 00-ab C\r\n';
   expect([hintsUsed(text, '00-a', 'A'), hintsUsed(text, '00-a', 'B'), partsDone(text, '00-a')]).toEqual([3, 0, []]);
+  expect(hintsUsed(withEntries(text, [{ kind: 'hints', lab: '00-a', part: 'A', used: 2 }]), '00-a', 'A')).toBe(3);
   expect(withEntries(text, [{ kind: 'current', lab: '00-a' }])).toBe(`${text.replaceAll('\r', '')}current 00-a\n`);
 });

@@ -1,6 +1,7 @@
 /**
- * The student's logbook: the current lab, the parts that are done and the hints that were used. It is plain text with one entry
- * per line, so that Git can merge it. Lines that are no entry stay as they are. Nothing here writes, and no verdict depends on it.
+ * The student's logbook: the current lab, the parts that are done, the hints that were used, and the failures that only longer
+ * gradings have found. It is plain text with one entry per line, so that Git can merge it. Lines that are no entry stay as they
+ * are. Nothing here writes, and no full grading depends on it.
  */
 export const logbookPath = 'labs/logbook.txt';
 
@@ -10,7 +11,9 @@ export type Logbook = string;
 export type LogbookEntry =
   | { readonly kind: 'current'; readonly lab: string }
   | { readonly kind: 'done'; readonly lab: string; readonly part: string; readonly isDone: boolean }
-  | { readonly kind: 'hints'; readonly lab: string; readonly part: string; readonly used: number };
+  | { readonly kind: 'hints'; readonly lab: string; readonly part: string; readonly used: number }
+  /** `seed`: null if the test has none; undefined once the test passes. */
+  | { readonly kind: 'failed'; readonly lab: string; readonly test: string; readonly seed?: number | null };
 
 const head =
   '# Where you are in the course. Lockstep writes this file; commit it with your work. It decides no points.';
@@ -29,15 +32,39 @@ export const partsDone = (logbook: Logbook, lab: string): readonly string[] => v
 export const hintsUsed = (logbook: Logbook, lab: string, part: string): number =>
   Math.max(0, ...valuesOf(logbook, `hints ${lab} ${part}`).map((used) => Number.parseInt(used, 10) || 0));
 
+export const failedBefore = (
+  logbook: Logbook,
+  lab: string,
+): { readonly test: string; readonly seed: number | null }[] =>
+  valuesOf(logbook, `failed ${lab}`).map((value) => {
+    const [test = '', seed = ''] = value.split(/\s+/);
+    return { test, seed: /^\d{1,10}$/.test(seed) ? Number(seed) >>> 0 : null };
+  });
+
 export function withEntries(logbook: Logbook, entries: readonly LogbookEntry[]): Logbook {
   let lines = logbook.trim() === '' ? [head] : linesOf(logbook);
   for (const entry of entries) {
-    const words = entry.kind === 'current' ? 'current' : `${entry.kind} ${entry.lab} ${entry.part}`;
+    const [words, value] = lineOf(entry, logbook);
     const place = lines.findIndex((line) => begins(line, words));
     lines = lines.filter((line) => !begins(line, words));
-    if (entry.kind === 'done' && !entry.isDone) continue;
-    const value = entry.kind === 'current' ? ` ${entry.lab}` : entry.kind === 'hints' ? ` ${entry.used}` : '';
-    lines.splice(place < 0 ? lines.length : place, 0, words + value);
+    if (value !== undefined) lines.splice(place < 0 ? lines.length : place, 0, `${words} ${value}`.trimEnd());
   }
   return `${lines.join('\n')}\n`;
+}
+
+/** The words by which the entry's line is known, and the rest of it; undefined if the line is to go. */
+function lineOf(entry: LogbookEntry, logbook: Logbook): [words: string, value: string | number | undefined] {
+  const { kind, lab } = entry;
+  switch (kind) {
+    case 'current':
+      return [kind, lab];
+    case 'done':
+      return [`${kind} ${lab} ${entry.part}`, entry.isDone ? '' : undefined];
+    case 'hints': // more may have been used in another terminal
+      return [`${kind} ${lab} ${entry.part}`, Math.max(entry.used, hintsUsed(logbook, lab, entry.part))];
+    case 'failed':
+      return [`${kind} ${lab} ${entry.test}`, entry.seed === null ? '' : entry.seed];
+    default:
+      return kind satisfies never;
+  }
 }

@@ -67,6 +67,8 @@ export interface Exploration {
 export interface ExploreHooks {
   /** Called every 16,384 states with the number of states so far. May throw to stop the exploration. */
   readonly onProgress?: (states: number) => void;
+  /** Once a property is broken, a search ends at this many states. Default: it goes on for the other properties. */
+  readonly statesOnceBroken?: number | undefined;
 }
 
 export function explore(
@@ -151,6 +153,7 @@ class Explorer {
     const bounds = stage?.bounds ?? model.bounds;
     return {
       statesMax: bounds?.states ?? defaults.states,
+      statesOnceBroken: hooks.statesOnceBroken ?? Number.POSITIVE_INFINITY,
       depthMax: bounds?.depth ?? Number.POSITIVE_INFINITY,
       crashesMax: stage?.crashes ?? model.crashes?.most ?? 0,
       bits: model.fingerprint ?? defaults.fingerprint,

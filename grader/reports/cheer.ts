@@ -16,6 +16,8 @@ export interface Cheer {
 export const isLabDone = (lab: Manifest, done: readonly string[]): boolean =>
   lab.parts.every(({ id, bonus }) => bonus === true || done.includes(id));
 
+const sentence = (title: string): string => (/[.?!]$/.test(title) ? title : `${title}.`);
+
 /** `howTo`: how the reader begins the next lab, given its number. */
 export function cheerLines(
   { lab, fresh, done, nextLab }: Cheer,
@@ -32,9 +34,10 @@ export function cheerLines(
   );
   const left = lab.parts.filter(({ id }) => !done.includes(id));
   const next = left.find(({ bonus }) => !bonus);
-  if (next !== undefined) return [...lines, ...say('  ', `Next: part ${next.id}, ${next.title}.`)];
+  if (next !== undefined) return [...lines, ...say('  ', `Next: part ${next.id}, ${sentence(next.title)}`)];
   const stars = unicode ? '★ ★ ★' : '* * *';
-  const bonus = left[0] === undefined ? [] : say('  ', `For bonus points: part ${left[0].id}, ${left[0].title}.`);
+  const bonus =
+    left[0] === undefined ? [] : say('  ', `For bonus points: part ${left[0].id}, ${sentence(left[0].title)}`);
   const number = shortLab(nextLab?.id ?? '');
   const then = nextLab ? `Next: lab ${number}, ${nextLab.title} (${howTo(number)}).` : 'That was the last lab.';
   const whole = say(`${stars} `, `Lab ${shortLab(lab.id)} is done. Well done!`).map((line) =>

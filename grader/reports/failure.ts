@@ -51,16 +51,18 @@ export function nextStep(
   todo: readonly FailedTest[],
   style: Style,
 ): string[] {
-  const steps = new Map(todo.map((test) => [test.failure.because, test.failure]));
+  const failures = todo.map(({ failure }) => failure);
+  const placeOf = ({ where, because }: Failure) => (where ? `${where.file}:${where.line}` : because);
+  const steps = failures.filter((it, i) => failures.findIndex((other) => placeOf(other) === placeOf(it)) === i);
   const lines = [header(`Part ${part.id} ${style.dot} still to do`, style)];
-  for (const failure of [...steps.values()].slice(0, stepsMax)) {
+  for (const failure of steps.slice(0, stepsMax)) {
     const place = failure.where
       ? `${sourceFolder(report.lab.id, report.program)}/${failure.where.file}:${failure.where.line}`
       : handoutPath(report.lab.id);
     lines.push(...command('Write', place, style), ...labelled('', todoText(failure.because), style));
   }
-  const waiting = todo.length > stepsMax ? plural(todo.length, 'test') : todo.map((test) => test.id).join(', ');
-  return [...lines, ...labelled('Waiting', `${waiting}.`, style)];
+  const waiting = `${plural(todo.length, 'test')} cannot go on until this is written.`;
+  return [...lines, ...labelled('Waiting', waiting, style)];
 }
 
 /** The most steps shown at once: more would be no help. */
@@ -100,7 +102,7 @@ export function claimLines(failure: Failure, style: Style, { verdict, folder, en
   const say = (label: string, text: string) => lines.push(...labelled(label, text, style));
   if (failure.rule !== null) say('Rule', ruleWords(failure.rule, failure.source));
   lines.push(...labelled(labelOf(verdict, failure), failure.because, style, verdict));
-  if (engineNote !== undefined) say('Node says', engineNote);
+  if (engineNote !== undefined && failure.property === null) say('Node says', engineNote);
   if (failure.where !== null)
     say('Where', `${folder === '' ? '' : `${folder}/`}${failure.where.file}:${failure.where.line}`);
   return lines;
@@ -208,7 +210,7 @@ function eventWords(failure: Failure): string {
 export function factLines(failure: Failure, style: Style): string[] {
   const widest = Math.max(0, ...failure.facts.map((fact) => timeOf(fact.atMicros).length));
   const lines = failure.facts.flatMap((fact, i) => {
-    const mark = failure.facts.length > 1 ? style.circled(i === 0 ? 1 : 2) : style.bullet;
+    const mark = style.circled(i === 0 ? 1 : 2);
     const lead = `  ${mark} ${timeOf(fact.atMicros).padStart(widest)}  `;
     return hang(lead, fact.text, style.width);
   });
@@ -223,8 +225,15 @@ export function againCommand(report: GradeReport, test: FailedTest): string {
   return gradeCommand(report, `--test ${test.id}${seeded ? ` --seed ${test.failure.seed}` : ''}`);
 }
 
+/** A run goes on after a broken rule, and may then reach a Todo or throw. What is shown of it is the broken rule. */
+export const asShown = <T extends TestResult>(test: T): T =>
+  test.failure?.property && (test.verdict === 'todo' || test.verdict === 'threw')
+    ? { ...test, verdict: 'violated' }
+    : test;
+
 /** Whether the failing run is saved for `replay`. A Todo needs no replay: the next step is known. */
-export const isKept = (test: TestResult): boolean => test.verdict !== 'todo' && Boolean(test.failure?.transcript);
+export const isKept = (test: TestResult): boolean =>
+  asShown(test).verdict !== 'todo' && Boolean(test.failure?.transcript);
 
 export const isFailed = (test: TestResult): test is FailedTest => test.failure !== null && test.verdict !== 'passed';
 

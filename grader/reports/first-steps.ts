@@ -25,7 +25,7 @@ export function firstSteps(report: GradeReport, style: Style): string[] {
 }
 
 function steps(report: GradeReport, style: Style): string[] {
-  const first = report.tests.find((test) => test.verdict === 'todo');
+  const first = report.tests.find((test) => test.verdict === 'todo' && !test.failure?.property);
   if (first === undefined) return [];
   const run = `npx lockstep grade ${shortLab(report.lab.id)} --part ${first.part}`;
   const watch = `npx lockstep watch ${shortLab(report.lab.id)}`;

@@ -27,7 +27,6 @@ export interface Style {
   readonly mark: (verdict: Standing) => string;
   readonly ellipsis: string;
   readonly dot: string;
-  readonly bullet: string;
   /** The character that horizontal lines are made of. */
   readonly divider: string;
   readonly arrow: string;
@@ -68,7 +67,6 @@ export function styleOf(options: TextOptions): Style {
     mark: (verdict) => marks[verdict],
     ellipsis: unicode ? '…' : '...',
     dot: unicode ? '·' : '-',
-    bullet: unicode ? '•' : '*',
     divider: unicode ? '─' : '-',
     arrow: unicode ? '→' : '->',
     circled: (n) => (unicode ? (n === 1 ? '①' : '②') : `(${n})`),

@@ -102,7 +102,7 @@ function partBlock(
 /** A part that is not begun is shown as the next step, not as a list of everything that is missing. */
 function todoLines(report: GradeReport, part: PartResult, tests: readonly TestResult[], style: Style): string[] {
   const lead = `  ${style.mark('todo')} ${verdictWords.todo}  `;
-  const failure = tests.find((test) => test.verdict === 'todo' && test.failure !== null)?.failure;
+  const failure = tests.find((test) => test.verdict === 'todo' && test.failure?.property === null)?.failure;
   const what = failure ? todoText(failure.because) : part.title;
   const where = failure?.where
     ? `${sourceFolder(report.lab.id, report.program)}/${failure.where.file}:${failure.where.line}`

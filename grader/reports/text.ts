@@ -2,6 +2,7 @@
 import type { Failure, GradeReport, PartResult, Verdict } from '../judge/report.ts';
 import { gradeCommand, handoutPath, hintCommand, sourceFolder } from './commands.ts';
 import {
+  asShown,
   byImportance,
   type FailedTest,
   failureLine,
@@ -98,7 +99,7 @@ function alsoFailing(report: GradeReport, part: PartResult, others: readonly Fai
 
 /** None for a part that is not begun. */
 export const failuresOf = (report: GradeReport, part: PartResult): FailedTest[] =>
-  isUnstarted(report, part) ? [] : testsOfPart(report, part).filter(isFailed);
+  isUnstarted(report, part) ? [] : testsOfPart(report, part).filter(isFailed).map(asShown);
 
 function closing(report: GradeReport, style: Style): string[] {
   const { ink } = style;

@@ -2,6 +2,7 @@
 import type { GradeReport, PartResult } from '../judge/report.ts';
 import { handoutPath, sourceFolder } from './commands.ts';
 import {
+  asShown,
   byImportance,
   causeLines,
   claimLines,
@@ -20,7 +21,7 @@ import {
 } from './failure.ts';
 import { hang } from './layout.ts';
 import { problemSection } from './problems.ts';
-import { type Style, shown, styleOf, type TextOptions } from './style.ts';
+import { plural, type Style, shown, styleOf, type TextOptions } from './style.ts';
 import { partSummary } from './summary.ts';
 import { failuresOf } from './text.ts';
 import { isUntouched, testsOfPart } from './unstarted.ts';
@@ -31,7 +32,12 @@ export type Topic = {
   readonly where?: { readonly file: string; readonly line: number } | null | undefined;
 } & (
   | { readonly kind: 'problems'; readonly part?: undefined }
-  | { readonly kind: 'step'; readonly part: PartResult; readonly todo: readonly FailedTest[] }
+  | {
+      readonly kind: 'step';
+      readonly part: PartResult;
+      readonly todo: readonly FailedTest[];
+      readonly failures: number;
+    }
   | { readonly kind: 'failure'; readonly part: PartResult; readonly test: FailedTest }
   /** Points are missing, and no run shows why. */
   | { readonly kind: 'open'; readonly part: PartResult }
@@ -47,10 +53,11 @@ export function topicsOf(report: GradeReport): readonly Topic[] {
 
 function topicsOfPart(report: GradeReport, part: PartResult): Topic[] {
   const tests = testsOfPart(report, part);
-  const todo = tests.filter(isFailed).filter((test) => test.verdict === 'todo');
+  const todo = tests.filter(isFailed).filter((test) => asShown(test).verdict === 'todo');
   const failed = byImportance(failuresOf(report, part).filter((test) => test.verdict !== 'todo'));
   const topics = failed.map((test): Topic => ({ kind: 'failure', id: test.id, part, test, where: test.failure.where }));
-  if (todo.length > 0) topics.unshift({ kind: 'step', id: part.id, part, todo, where: todo[0]?.failure.where });
+  if (todo.length > 0)
+    topics.unshift({ kind: 'step', id: part.id, part, todo, failures: failed.length, where: todo[0]?.failure.where });
   const isOpen = topics.length === 0 && part.points < part.of && !tests.some((test) => test.verdict === 'rejected');
   return isOpen ? [{ kind: 'open', id: part.id, part }] : topics;
 }
@@ -62,6 +69,9 @@ export interface TopicOptions extends TextOptions {
   readonly diagrams?: boolean;
   readonly engineNotes: readonly { readonly test: string; readonly text: string }[];
 }
+
+const failing = (tests: number): string =>
+  `${plural(tests, 'other test')} of this part, perhaps because of what you have written so far.`;
 
 const welcome =
   'Nothing is written yet: a good place to start. Read the handout, write the first step, save the file, and see here what happens.';
@@ -76,6 +86,7 @@ export function topicLines(report: GradeReport, given: Topic, options: TopicOpti
     case 'step':
       return [
         ...nextStep(report, topic.part, topic.todo, style),
+        ...(topic.failures === 0 ? [] : labelled('Failing', failing(topic.failures), style, 'violated')),
         ...labelled('Handout', handoutPath(report.lab.id), style),
         ...(isUntouched(report) ? ['', ...hang('', welcome, style.width)] : []),
       ];

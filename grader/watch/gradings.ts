@@ -1,10 +1,10 @@
 /** Which grading follows which: a quick one after a save, then a full one while nobody saves, then more seeds on request. */
-import { withEntries } from '../course/logbook.ts';
+import { failedBefore, type LogbookEntry, withEntries } from '../course/logbook.ts';
 import type { Manifest } from '../course/manifest.ts';
-import type { Asked, FailedBefore } from '../judge/api.ts';
-import type { GradeReport, TestResult } from '../judge/report.ts';
-import { plural, standingOf } from '../reports/index.ts';
-import { achievementsOf } from './achievements.ts';
+import type { Asked } from '../judge/api.ts';
+import type { GradeReport, PartResult } from '../judge/report.ts';
+import { plural, standingOf, topicsOf } from '../reports/index.ts';
+import { achievementsOf, failedIn, failureEntries } from './achievements.ts';
 import type { Depth, WatchEffect, WatchOutcome } from './events.ts';
 import { partOf, reportOf, type Turn, topicOf, topics, type WatchState } from './state.ts';
 
@@ -30,7 +30,6 @@ export function open(
     test: undefined,
     phase: { kind: 'idle' },
     outcome: undefined,
-    failedBefore: [],
     more: noMore,
     chosen: undefined,
     hint: undefined,
@@ -39,7 +38,7 @@ export function open(
     menu: undefined,
     offset: 0,
   };
-  return after([{ kind: 'watch' }, { kind: 'errand', errand: { kind: 'log', entries } }], start(state, 'quick'));
+  return after([{ kind: 'watch' }, ...logged(entries)], start(state, 'quick'));
 }
 
 const after = (first: readonly WatchEffect[], { state, effects }: Turn): Turn => ({
@@ -57,11 +56,11 @@ export function start(state: WatchState, depth: Depth): Turn {
 }
 
 function askedOf(state: WatchState, depth: Depth): Asked {
-  const { part, test, failedBefore, more } = state;
+  const { lab, logbook, part, test, more } = state;
   const which = test === undefined ? { part } : { test };
   switch (depth) {
     case 'quick':
-      return { ...which, quick: true, failedBefore, first: failedIn(reportOf(state)).map(({ id }) => id) };
+      return { ...which, quick: true, failedBefore: failedBefore(logbook, lab.id), first: failedIds(reportOf(state)) };
     case 'full':
       return which;
     case 'more': {
@@ -73,8 +72,8 @@ function askedOf(state: WatchState, depth: Depth): Asked {
   }
 }
 
-const failedIn = (report: GradeReport | undefined): readonly TestResult[] =>
-  report?.tests.filter(({ verdict }) => verdict === 'violated' || verdict === 'threw') ?? [];
+const failedIds = (report: GradeReport | undefined): string[] =>
+  failedIn(report).flatMap(({ id, verdict }) => (verdict === 'todo' ? [] : [id]));
 
 const passedStorms = (state: WatchState): string[] =>
   reportOf(state)?.tests.flatMap(({ id, kind, verdict }) => (kind === 'storm' && verdict === 'passed' ? [id] : [])) ??
@@ -97,22 +96,18 @@ export function finish(before: WatchState, depth: Depth, outcome: WatchOutcome):
   if (outcome.kind !== 'graded') return { state: { ...state, outcome, more: noMore, offset: 0 }, effects: [] };
   const { report } = outcome;
   if (depth === 'more') return finishRound(state, report);
-  // Seeds are remembered for the whole session; other tests take long, and are quick again once they pass.
-  const isMended = ({ test, seed }: FailedBefore) =>
-    seed === null && report.tests.some(({ id, verdict }) => id === test && verdict === 'passed');
-  const known = state.failedBefore.filter((it) => !isMended(it));
-  const failedAnyway = failedIn(reportOf(state)).map(({ id }) => id);
-  const found = depth === 'full' ? failedIn(report).filter(({ id }) => !failedAnyway.includes(id)) : [];
   const { entries, cheer } = achievementsOf(report, state.lab, state.labs, state.logbook);
-  const isUndone = entries.length > cheer.fresh.length;
+  const isUndone = entries.some((entry) => entry.kind === 'done' && !entry.isDone);
   const isSame = report.sourceHash === reportOf(state)?.sourceHash;
+  const known = failedIds(reportOf(state));
+  const [missed] = depth === 'full' ? failedIds(report).filter((id) => !known.includes(id)) : [];
   const shown: WatchState = {
     ...state,
     outcome,
-    failedBefore: remembered(known, found),
     logbook: withEntries(state.logbook, entries),
+    chosen: missed ?? stillChosen(state, report),
     cheer: cheer.fresh.length > 0 ? cheer : isSame && !isUndone ? state.cheer : undefined,
-    ...(found.length > 0 && { notice: 'The full grading has found what the quick one missed.', chosen: found[0]?.id }),
+    ...(missed && { notice: { text: 'The full grading has found what the quick one missed.' } }),
   };
   const isSameTopic = topicOf(shown)?.id === topicOf(state)?.id;
   const turned = {
@@ -120,26 +115,31 @@ export function finish(before: WatchState, depth: Depth, outcome: WatchOutcome):
     offset: isSame && isSameTopic ? state.offset : 0,
     hint: partOf(shown)?.id === state.hint?.part ? state.hint : undefined,
   };
-  return after(
-    entries.length === 0 ? [] : [{ kind: 'errand', errand: { kind: 'log', entries } }],
-    goOn(turned, report),
-  );
+  return after(logged(entries), goOn(turned, report));
 }
 
-function remembered(known: readonly FailedBefore[], found: readonly TestResult[]): FailedBefore[] {
-  const fresh = found.map(({ id, kind, failure }) => ({
-    test: id,
-    seed: kind === 'storm' ? (failure?.seed ?? null) : null,
-  }));
-  return [...known.filter(({ test }) => !fresh.some((it) => it.test === test)), ...fresh];
+const logged = (entries: readonly LogbookEntry[]): WatchEffect[] =>
+  entries.length === 0 ? [] : [{ kind: 'errand', errand: { kind: 'log', entries } }];
+
+/** The student's choice must not hide a new mistake that stands before it. */
+function stillChosen(before: WatchState, report: GradeReport): string | undefined {
+  const old = topics(before).map(({ id }) => id);
+  const now = topicsOf(report).map(({ id }) => id);
+  const place = now.indexOf(before.chosen ?? '');
+  return place >= 0 && now.slice(0, place).every((id) => old.includes(id)) ? before.chosen : undefined;
 }
 
 /** A failure stays on the screen as it is: the student is reading it. */
 function goOn(state: WatchState, report: GradeReport): Turn {
-  if (state.test !== undefined && report.tests.every(({ verdict }) => verdict === 'passed'))
-    return start({ ...state, test: undefined, notice: `${state.test} passes now, so all tests run again.` }, 'quick');
+  if (state.test !== undefined && report.tests.every(({ verdict }) => verdict === 'passed')) {
+    const notice = { text: `${state.test} passes now, so all tests run again.` };
+    return start({ ...state, test: undefined, notice }, 'quick');
+  }
   const depth = nextDepth(state);
-  const isBusy = topics(state).some(({ kind }) => kind === 'failure' || kind === 'problems');
+  // With all points, a bonus part that has none is usually one that was not begun.
+  const isUntried = (part: PartResult) =>
+    part.bonus && part.points === 0 && report.of > 0 && report.points === report.of;
+  const isBusy = topics(state).some((it) => it.kind === 'problems' || (it.kind === 'failure' && !isUntried(it.part)));
   if (depth === undefined || isBusy || (depth === 'more' && !state.more.isWanted))
     return { state: { ...state, more: { ...state.more, isWanted: false } }, effects: [] };
   return start(state, depth);
@@ -147,10 +147,18 @@ function goOn(state: WatchState, report: GradeReport): Turn {
 
 function finishRound(state: WatchState, report: GradeReport): Turn {
   const runs = report.tests.reduce((sum, test) => sum + test.runs.tried, state.more.runs);
-  const found = failedIn(report);
-  const [first] = found;
+  const [first] = failedIn(report);
   if (first === undefined)
     return start({ ...state, more: { ...state.more, rounds: state.more.rounds + 1, runs } }, 'more');
-  const notice = `Found within ${plural(runs, 'more run')}: seed ${first.failure?.seed} of ${first.id}.`;
-  return start({ ...state, failedBefore: remembered(state.failedBefore, found), chosen: first.id, notice }, 'quick');
+  const within = `Found within ${plural(runs, 'more run')}`;
+  // Nobody knows in which seed a program had to be stopped.
+  if (first.failure === null)
+    return {
+      state: { ...state, more: noMore, notice: { text: `${within}, in ${first.id}. ${first.because}` } },
+      effects: [],
+    };
+  const entries = failureEntries(state.lab.id, [first]);
+  const notice = { text: `${within}: seed ${first.failure.seed} of ${first.id}.` };
+  const found = { ...state, logbook: withEntries(state.logbook, entries), chosen: first.id, notice };
+  return after(logged(entries), start(found, 'quick'));
 }

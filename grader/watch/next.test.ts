@@ -32,12 +32,13 @@ describe('gradings', () => {
     expect(play([quick(halfWay), 'm']).grading?.depth).toBe('full');
     expect(play([quick(halfWay), 'm', full(halfWay)]).state).toMatchObject({
       phase: { kind: 'idle' },
-      failedBefore: [],
+      notice: undefined,
     });
   });
 
-  test('a seed that only the full grading has found is part of every later quick one', () => {
-    const { grading, states } = play([quick({}), full(rare), ...save, quick({}, changed), ...save]);
+  test('a seed that only the full grading has found is part of the quick ones until it passes', () => {
+    const { grading, states } = play([quick({}), full(rare), ...save, quick(rare, changed), ...save]);
+    expect(play([quick({}), full(rare), ...save, quick({}, changed), ...save]).grading?.asked.failedBefore).toEqual([]);
     expect(grading?.asked.failedBefore).toEqual([{ test: 'grants-storm', seed: 17 }]);
     expect(states.slice(1, 3).map(({ logbook }) => partsDone(logbook, LAB).join(''))).toEqual(['ABD', 'AD']);
     expect(states[2]?.cheer).toBeUndefined();
@@ -54,7 +55,12 @@ describe('gradings', () => {
     });
     const found = play([...twoRounds, full(rare)]);
     expect(found.grading).toMatchObject({ depth: 'quick', asked: { failedBefore: [{ seed: 17 }] } });
-    expect(found.state.notice).toContain('seed 17 of grants-storm');
+    expect(found.state.notice?.text).toContain('seed 17 of grants-storm');
+    const hung = play([...twoRounds, full({ 'grants-storm': { verdict: 'stopped', because: 'It hung.' } })]);
+    expect(hung.state).toMatchObject({
+      phase: { kind: 'idle' },
+      notice: { text: expect.stringContaining('It hung.') },
+    });
   });
 
   test('one test only, and all of them again once it passes', () => {
@@ -96,11 +102,18 @@ describe('keys', () => {
       'grants-storm',
     ]);
     expect(after('n', ...save, quick(halfWay, changed))).toBe('pauses-storm');
+    const earlier = quick({ ...halfWay, 'clock-storm': halfWay['grants-storm']! }, changed);
+    expect(after('n', ...save, earlier), 'unless a new mistake stands before it').toBe('clock-storm');
   });
 
   test('the next step of a half-written part stands before its failures', () => {
     const todo = { 'late-request': halfWay['ring-of-clocks']! };
     expect(topicOf(play([quick({ ...halfWay, ...todo })]).state)).toMatchObject({ kind: 'step', id: 'B' });
+  });
+
+  test('a rule that broke before a Todo was reached is a failure, not a step', () => {
+    const broken = { 'grants-storm': { ...rare['grants-storm'], verdict: 'todo' as const } };
+    expect(topicOf(play([quick(broken)]).state)).toMatchObject({ kind: 'failure', test: { verdict: 'violated' } });
   });
 
   test('scrolling stops at both ends', () => {

@@ -12,7 +12,7 @@ export function next(state: WatchState, event: WatchEvent): Turn {
   switch (event.kind) {
     case 'saved':
       return {
-        state: { ...state, phase: { kind: 'saving' }, notice: undefined },
+        state: { ...state, phase: { kind: 'saving' }, notice: state.notice?.lasts ? state.notice : undefined },
         effects: [{ kind: 'abort' }, { kind: 'settle' }],
       };
     case 'settled':
@@ -33,7 +33,7 @@ export function next(state: WatchState, event: WatchEvent): Turn {
       if (phase.kind !== 'grading' || event.grading !== state.gradings) return unchanged;
       return finish(state, phase.depth, event.outcome);
     case 'notice':
-      return { state: { ...state, notice: event.text }, effects: [] };
+      return { state: { ...state, notice: { text: event.text, lasts: true } }, effects: [] };
     case 'stop':
       return { state, effects: [{ kind: 'quit' }] };
     default:

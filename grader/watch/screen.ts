@@ -15,13 +15,14 @@ import {
   standingOf,
   styleOf,
 } from '../reports/index.ts';
-import { takeColumns, widthOf } from '../trace/text.ts';
+import { takeColumns, widthOf, wrap } from '../trace/text.ts';
 import { keysOf, type Scrolling } from './keys.ts';
 import { menuOf, newsOf, statusOf, topicSection } from './sections.ts';
 import { isStale, reportOf, topicOf, topics, type WatchState } from './state.ts';
 
 /** From this many lines on, each part has a line of its own. */
 const TALL = 32;
+const LEAST = { width: 60, height: 10 };
 /** Lines for the keys; they stay free when there are fewer keys, so that nothing jumps. */
 const KEY_LINES = 2;
 
@@ -48,6 +49,14 @@ export const scrollingOf = (state: WatchState): Scrolling =>
 export function screen(state: WatchState): string[] {
   const { view, menu } = state;
   const style = styleOf(view);
+  if (view.width < LEAST.width || (view.height ?? 0) < LEAST.height) {
+    const lines = wrap(
+      `Make this window at least ${LEAST.width} columns wide and ${LEAST.height} lines high, or press q.`,
+      view.width,
+      9,
+    );
+    return Array.from({ length: view.height ?? 0 }, (_, i) => lines[i] ?? '');
+  }
   const frame = frameOf(state);
   const { top, body, room, offsetMax } = frame;
   const offset = Math.min(offsetMax, menu === undefined ? state.offset : Math.max(0, menu.cursor + 3 - room));
@@ -72,7 +81,7 @@ export function screen(state: WatchState): string[] {
 /** A path or a command that is wider than the window goes on in the next line. */
 function broken(line: string, width: number): string[] {
   const plain = stripVTControlCharacters(line);
-  if (widthOf(plain) <= width || width < 2) return [line];
+  if (widthOf(plain) <= width || width < LEAST.width) return [line];
   const head = takeColumns(plain, width);
   return [head, ...broken(plain.slice(head.length), width)];
 }

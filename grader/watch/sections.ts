@@ -21,7 +21,7 @@ export function newsOf(state: WatchState, style: Style): string[][] {
   const hints = partOf(state)?.hints ?? [];
   return [
     cheer ? cheerLines(cheer, style, (lab) => (view.keys ? 'press l' : `npx lockstep watch ${lab}`)) : [],
-    notice ? say('', notice).map(style.ink.yellow) : [],
+    notice ? say('', notice.text).map(style.ink.yellow) : [],
     hint ? say(`Hint ${hint.level} of ${hints.length}  `, hints[hint.level - 1] ?? '').map(style.ink.cyan) : [],
   ];
 }

@@ -1,7 +1,7 @@
 /** The state of the watch, and what follows from it. */
 import type { Logbook } from '../course/logbook.ts';
 import type { Manifest } from '../course/manifest.ts';
-import type { FailedBefore, Progress } from '../judge/api.ts';
+import type { Progress } from '../judge/api.ts';
 import type { GradeReport } from '../judge/report.ts';
 import { type Cheer, type Standing, type Topic, topicsOf } from '../reports/index.ts';
 import type { Depth, View, WatchEffect, WatchOutcome } from './events.ts';
@@ -29,8 +29,6 @@ export interface WatchState {
   readonly gradings: number;
   /** The result of the last quick or full grading that came to its end. */
   readonly outcome: Exclude<WatchOutcome, { readonly kind: 'interrupted' }> | undefined;
-  /** What longer gradings have found: quick ones look for it until it is mended. */
-  readonly failedBefore: readonly FailedBefore[];
   /** Seeds beyond a full grading: whether the student wants them, and how many rounds and runs this program has passed. */
   readonly more: { readonly isWanted: boolean; readonly rounds: number; readonly runs: number };
   /** The id of the topic that the student has turned to. Default: the first. */
@@ -38,7 +36,8 @@ export interface WatchState {
   /** The hint that is shown, from 1. */
   readonly hint: { readonly part: string; readonly level: number } | undefined;
   readonly cheer: Cheer | undefined;
-  readonly notice: string | undefined;
+  /** It goes with the next key, and unless it `lasts` also with the next save. */
+  readonly notice: { readonly text: string; readonly lasts?: boolean } | undefined;
   /** A list that covers the report, and the entry under the cursor. */
   readonly menu: { readonly kind: 'labs' | 'reset'; readonly cursor: number } | undefined;
   /** How many lines the report is scrolled down. */

@@ -1,6 +1,7 @@
 /** `lockstep grade [lab]`: judges a program, prints the report and keeps the failing runs. */
 import { resolve } from 'node:path';
 import { CourseError, UsageError } from '../../course/errors.ts';
+import { failedBefore } from '../../course/logbook.ts';
 import type { Manifest } from '../../course/manifest.ts';
 import { nearest } from '../../course/nearest.ts';
 import type { ProgramSource } from '../../course/read-program.ts';
@@ -37,6 +38,8 @@ export interface GradeArguments {
 }
 
 export async function grade(args: GradeArguments, context: Context): Promise<ExitCode> {
+  if (args.lab === undefined && isForPoints(args))
+    throw new UsageError('With --path or --official, name the lab: npx lockstep grade 01 …');
   const opening = context.openJudge(); // starts the guest process while the files are read
   opening.catch(() => {}); // awaited below; without this, an early rejection would count as unhandled
   try {
@@ -47,7 +50,9 @@ export async function grade(args: GradeArguments, context: Context): Promise<Exi
     const program = await course.program(lab, args.source);
     if (args.inspect) context.terminal.err(inspectText(lab));
     const kept = isForPoints(args) ? undefined : readKept(context.cwd, lab.id);
-    const outcome = await judge.grade({ ...requestOf(args, lab, program, context), ...(kept && { kept }) });
+    const failed = isOwn(args) && !args.full ? failedBefore(readLogbook(course.root), lab.id) : [];
+    const remembered = { ...(kept && { kept }), ...(failed.length > 0 && { failedBefore: failed }) };
+    const outcome = await judge.grade({ ...requestOf(args, lab, program, context), ...remembered });
     if (kept && outcome.kind === 'graded' && !context.signal.aborted) writeKept(context.cwd, lab.id, kept);
     context.terminal.status(null);
     return await conclude(outcome, { args, lab, course }, context);
@@ -60,6 +65,9 @@ export async function grade(args: GradeArguments, context: Context): Promise<Exi
 /** Somebody else's program gets a full grading, and nothing that a student could have edited is read for it. */
 const isForPoints = ({ official, source }: GradeArguments): boolean =>
   official !== undefined || source.kind === 'folder';
+
+/** The student's own program, of which the logbook speaks. */
+const isOwn = (args: GradeArguments): boolean => args.source.kind === 'handed-in' && !isForPoints(args);
 
 /** Checks the names of part and test before anything runs, so that a typing mistake does not cost a minute. */
 async function checkNames(args: GradeArguments, lab: Manifest, judge: Judge): Promise<void> {
@@ -146,7 +154,7 @@ async function showReport(
   if (!asJson && args.source.kind === 'handed-in' && code !== exit.ok && report.problems.length === 0) {
     terminal.out(await typeErrorLines(course.root, graded.lab, terminal, context.signal));
   }
-  if (args.source.kind === 'handed-in' && !isForPoints(args)) await noteAchievements(report, graded, context);
+  if (isOwn(args)) await noteAchievements(report, graded, context);
   return result;
 }
 

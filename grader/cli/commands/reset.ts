@@ -35,7 +35,8 @@ export async function reset(args: ResetArguments, { terminal, course }: Context)
     }
   }
   say(resetFiles(known.root, lab, files));
-  if (files.length > 0 && file === undefined)
+  // The next grading says which parts the other files still earn.
+  if (files.length > 0)
     log(
       known.root,
       lab.parts.map(({ id }) => ({ kind: 'done', lab: lab.id, part: id, isDone: false })),

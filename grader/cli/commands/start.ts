@@ -28,6 +28,11 @@ export async function startLab(args: StartArguments, { terminal, course }: Conte
     const how = isInClass ? '' : ', as a comment: move them into your class';
     say(`Copied ${source} to ${path}, and added the new steps at line ${line}${how}.`);
   }
+  const earlier = lab.continues?.lab ?? '';
+  if (args.from === 'own' && files.some(({ own }) => /\btodo\(/.test(own)))
+    say(
+      `Your program of lab ${shortLab(earlier)} still has a todo. To go on with ours instead, run \`npx lockstep reset ${shortLab(lab.id)}\` and repeat this command with --from reference.`,
+    );
   if (files.length > 0) say('Where the types have grown, the compiler shows what else must change.');
   const trouble = log(known.root, [{ kind: 'current', lab: lab.id }]);
   say(trouble ?? `Lab ${shortLab(lab.id)} is your current lab now: commands that name no lab mean this one.`);

@@ -57,7 +57,7 @@ export async function watchLab(args: WatchArguments, context: Context): Promise<
       read: (one) => course.program(one, { kind: 'handed-in' }),
       grade,
       run: (errand) => runErrand(errand, course.root, context, window),
-      draw: (state) => (isWhole ? window?.draw(screen(state)) : terminal.out(tell(state))),
+      draw: (state) => (isWhole ? window?.draw(screen(state)) : (window?.print ?? terminal.out)(tell(state))),
       listen(post) {
         window?.onInput((chunk) => {
           for (const text of keysIn(chunk)) post({ kind: 'typed', text });

@@ -5,6 +5,8 @@ import type { Symmetry } from './symmetry.ts';
 
 export interface SearchOptions {
   readonly statesMax: number;
+  /** The bound on states from the moment at which a property is broken. */
+  readonly statesOnceBroken: number;
   readonly depthMax: number;
   readonly crashesMax: number;
   readonly bits: number;

@@ -114,7 +114,8 @@ export class Search {
       if (this.breaches.isDecided(this.reached)) return { kind: 'decided' };
       const frontier = this.waiting.next(machine.vector);
       if (frontier.size === 0) return undefined;
-      if (this.states > this.statesMax) return tooManyStates(this.statesMax, this.depth, frontier.size);
+      const most = this.breaches.bits === 0 ? this.statesMax : Math.min(this.statesMax, options.statesOnceBroken);
+      if (this.states > most) return tooManyStates(most, this.depth, frontier.size);
       frontier.take(state);
       const depth = state[machine.vector] as number; // set by `addRoot` or `visit`
       if (depth > this.depth) this.depth = depth;
@@ -284,10 +285,9 @@ export class Search {
   }
 
   private addSymmetric(state: Int32Array, at: number, observers: number): boolean {
-    const { machine, visited, options } = this;
-    const child = state.slice(0, machine.vector);
-    machine.apply(child, at, observers);
-    return options.symmetry?.add(visited, child) ?? false;
+    const child = state.slice(0, this.machine.vector);
+    this.machine.apply(child, at, observers);
+    return this.options.symmetry?.add(this.visited, child) ?? false;
   }
 
   private goal(state: Int32Array, ordinal: number): void {

@@ -4,7 +4,7 @@ import type { AnyProperty } from '../../checkers/property.ts';
 import { compileProtocol } from '../../course/compile-protocol.ts';
 import { choicesOf, makeWorld, type Run } from '../../course/make-world.ts';
 import type { Exploration } from '../../course/suite.ts';
-import { type Exploration as Explored, explore } from '../../explorer/explore.ts';
+import { type Exploration as Explored, type ExploreHooks, explore } from '../../explorer/explore.ts';
 import { defaults } from '../../explorer/model.ts';
 import type { NodeAnswerer } from '../../explorer/nodes/node-answerer.ts';
 import type { PathStep } from '../../explorer/paths/path.ts';
@@ -30,12 +30,14 @@ export interface JudgedExploration {
   readonly failure: Failure | null;
 }
 
+interface LimitedExploration extends Pick<ExploreHooks, 'statesOnceBroken'> {
+  readonly test: Exploration;
+  readonly bounds: Bounds;
+  readonly statesMax?: number | undefined;
+}
+
 export function judgeExploration(
-  {
-    test,
-    bounds,
-    statesMax = Number.POSITIVE_INFINITY,
-  }: { readonly test: Exploration; readonly bounds: Bounds; readonly statesMax?: number | undefined },
+  { test, bounds, statesMax = Number.POSITIVE_INFINITY, statesOnceBroken }: LimitedExploration,
   answering: NodeAnswerer,
   origin: Origin,
   onProgress: (states: number) => void,
@@ -45,7 +47,7 @@ export function judgeExploration(
     { ...test, bounds: { ...test.bounds, states: of } },
     compileProtocol(test.protocol),
     answering,
-    { onProgress },
+    { onProgress, statesOnceBroken },
   );
   const { states, transitions, depth, resting, crashes, collisionBound, end } = explored;
   const figures = { states, transitions, depth, resting, crashes, collisionBound };

@@ -59,14 +59,15 @@ function judgeKind(job: TestJob, answerer: Answerer): JudgedTest {
 
 function judgeExplorationTest(job: TestJob, test: Exploration, answerer: Answerer): JudgedTest {
   const { bounds, origin, onRun, share } = job;
-  const world = { test, bounds, statesMax: share?.size ?? job.statesMax };
+  const statesMax = share === undefined || share.goesOn ? job.statesMax : share.size;
+  const world = { test, bounds, statesMax, statesOnceBroken: share?.size };
   const { explored, failure, ...found } = judgeExploration(world, answerer.explore(test), origin, onRun);
   const isCut = share !== undefined && !explored.exhausted && explored.states > share.size;
-  if (isCut && share.goesOn && failure === null)
-    return judgeExplorationTest({ ...job, share: undefined }, test, answerer);
-  const ruleVerdicts = isCut
-    ? deferred(found.ruleVerdicts, ['cut-short', 'other-rule-broken'], failure === null ? onlyBegun() : notJudgedYet())
-    : found.ruleVerdicts;
+  const ruleVerdicts = !isCut
+    ? found.ruleVerdicts
+    : failure === null
+      ? deferred(found.ruleVerdicts, ['cut-short'], onlyBegun())
+      : deferred(found.ruleVerdicts, ['cut-short', 'bound', 'other-rule-broken'], notJudgedYet());
   const runs = { tried: 1, failed: failure === null ? 0 : 1 };
   return { ruleVerdicts, result: resultOf(job, verdictOf(job, ruleVerdicts), { runs, explored, failure }) };
 }

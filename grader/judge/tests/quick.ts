@@ -18,7 +18,7 @@ export interface Share {
    * left out.
    */
   readonly size: number;
-  /** An exploration that has found nothing in these states goes on to its end. */
+  /** An exploration that has found nothing in these states goes on, to its end or to the first broken rule. */
   readonly goesOn?: boolean;
 }
 
@@ -27,13 +27,14 @@ export function shareOf(job: LabJob, test: Test, runs: number): Share | undefine
   if (!isQuick(job)) return undefined;
   const stated = job.manifest.quick?.[test.id];
   const isNamed = job.test === test.id;
-  const hasFailed = job.failedBefore?.some((it) => it.test === test.id) ?? false;
+  const failed = job.failedBefore?.find((it) => it.test === test.id);
+  const hasFailed = failed !== undefined;
   switch (test.kind) {
     case 'scenario':
     case 'law':
       return undefined;
     case 'storm': {
-      if (isNamed || job.seed !== undefined || job.seeds !== undefined) return undefined;
+      if (isNamed || failed?.seed === null || job.seed !== undefined || job.seeds !== undefined) return undefined;
       const size = stated ?? Math.min(SEEDS_MAX, Math.max(SEEDS_MIN, Math.ceil(runs * SEEDS_SHARE)));
       return { size: hasFailed ? size + 1 : size };
     }
