@@ -4,17 +4,12 @@ import * as warmUp from '#lab/00-warm-up';
 
 const { anyWorld, question, world } = warmUp;
 
+/** Without the rules of part B: while a student is halfway through that part, part A keeps its points. */
 export const manyQuestions = warmUp.partA.storm({
   id: 'many-questions',
   title: 'one to three clients ask many questions at a time; nothing is lost, and machines pause',
   seeds: 100,
-  properties: [
-    warmUp.answeredOnce,
-    warmUp.answerMatches,
-    warmUp.messagesPerAnswer,
-    warmUp.statusCountsQuestions,
-    warmUp.everyQuestionAnswered,
-  ],
+  properties: [warmUp.answerMatches, warmUp.statusCountsQuestions, warmUp.everyQuestionAnswered],
   world: (draw) =>
     anyWorld(draw, 400, (clients) => ({
       faults: [0, 1, 2].map((i) => ({
