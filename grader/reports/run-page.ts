@@ -11,7 +11,8 @@ body { font: 16px/1.5 system-ui, sans-serif; max-width: 75rem; margin: 2rem auto
 dl { display: grid; grid-template-columns: max-content minmax(0, 50rem); gap: .3rem 1.2rem; }
 dt { font-weight: 600; } dd { margin: 0; }
 pre { font: 14px/1.17 "DejaVu Sans Mono", Menlo, Consolas, monospace; overflow-x: auto; }
-pre b { background: Mark; color: MarkText; scroll-margin: 40vh; }`;
+pre b { background: Mark; color: MarkText; scroll-margin: 40vh; }
+pre span { display: inline-block; width: 1ch; }`;
 
 export function renderRunPage(report: GradeReport, given: FailedTest): string {
   const test = shown(given, true);
@@ -33,7 +34,8 @@ export function renderRunPage(report: GradeReport, given: FailedTest): string {
   ];
   const lines = [...drawingLines(failure, style), ...runLines(failure, style, failure.events.length)].map((line) =>
     marks.reduce(
-      (html, mark, i) => (line.slice(0, 4).includes(mark) ? `<b id="fact-${i}">${html}</b>` : html),
+      (html, mark, i) =>
+        line.slice(0, 4).includes(mark) ? `<b id="fact-${i}">${html.replace(mark, `<span>${mark}</span>`)}</b>` : html,
       escaped(line),
     ),
   );

@@ -165,6 +165,11 @@ describe.each(cases)('$lab, variant $id', ({ lab, id, breaks, one }) => {
   });
 });
 
+test('a scenario whose answer never comes names its own request, not one of the traffic around it', async () => {
+  const { facts } = await shown('01-lamport-clock', 'delivers-when-quiet', 'delivered-everywhere', 'never-quiet');
+  expect(facts[0]?.text).toBe('p1 is asked broadcast(id=b1)');
+});
+
 describe('a saved run has its choices', () => {
   const lab = '01-lamport-clock';
   test('today’s program meets the same choices, and the solution gets through them', async () => {
