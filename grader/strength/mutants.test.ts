@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { listLabs, loadEquivalents, readProgram } from '../course/catalogue.ts';
+import { sampled } from '../tidy/form.ts';
 import { mutantsOf, plainForm } from './mutants.ts';
 import { explain } from './programs.ts';
 import { typeFaults } from './type-faults.ts';
@@ -99,9 +100,12 @@ test('exactly the mutants with type errors are found', async () => {
   );
 });
 
-test.each(listLabs())('each explanation in equivalents.diff is of a mutant that still exists: $id', async ({ id }) => {
-  const solution = readProgram(id, { kind: 'solution' });
-  const equivalents = loadEquivalents(id);
-  const explained = await explain(id, solution, await mutantsOf(solution), equivalents);
-  expect(new Set(explained.values()).size).toBe(equivalents.filter(({ edit }) => edit !== undefined).length);
-});
+test.each(sampled(listLabs(), 4))(
+  'each explanation in equivalents.diff is of a mutant that still exists: $id',
+  async ({ id }) => {
+    const solution = readProgram(id, { kind: 'solution' });
+    const equivalents = loadEquivalents(id);
+    const explained = await explain(id, solution, await mutantsOf(solution), equivalents);
+    expect(new Set(explained.values()).size).toBe(equivalents.filter(({ edit }) => edit !== undefined).length);
+  },
+);

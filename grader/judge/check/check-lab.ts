@@ -25,10 +25,8 @@ export interface CheckOptions {
   readonly seeds?: number;
   /** For the alternatives: they must break nothing within these limits. Default: no limits, and full points. */
   readonly limits?: Limits;
-  /** Only what quick gradings can show. */
+  /** Only quick gradings of the skeleton, the solution and the variants. */
   readonly quickOnly?: boolean;
-  /** How many alternatives get a quick grading. Default: all. */
-  readonly alternativesMax?: number;
   /** Whether to shrink the runs of the variants that this test is to catch. Default: all. */
   readonly tries?: (test: Test) => boolean;
   readonly onLine: (line: CheckLine) => void;

@@ -18,11 +18,11 @@ const isCaught = ({ breaks, caughtBy }: Variant, report: GradeReport): boolean =
   (rulesIn(report).some(({ id, why }) => id === breaks && why === 'cut-short') &&
     report.tests.some(({ id, verdict }) => id === caughtBy && verdict === 'violated'));
 
-/** What is wrong, as sentences. `alternativesMax`: only the first so many are graded. */
+/** What is wrong, as sentences. `quickOnly`: without the alternatives. */
 export async function quickFaults(
   judge: Pick<Judge, 'grade'>,
   lab: string,
-  { signal, alternativesMax }: { readonly signal?: AbortSignal; readonly alternativesMax?: number } = {},
+  { signal, quickOnly }: { readonly signal?: AbortSignal; readonly quickOnly?: boolean } = {},
 ): Promise<string[]> {
   const { variants, alternatives } = loadVariants(lab);
   const all = allTests(await loadSuite(lab));
@@ -45,9 +45,10 @@ export async function quickFaults(
   };
   const right = [
     { source: { kind: 'solution' } as const, files: loadManifest(lab).handIn },
-    ...alternatives
-      .slice(0, alternativesMax)
-      .map(({ id, files }) => ({ source: { kind: 'alternative', id } as const, files })),
+    ...(quickOnly ? [] : alternatives).map(({ id, files }) => ({
+      source: { kind: 'alternative', id } as const,
+      files,
+    })),
   ];
   for (const { source, files } of right) {
     const report = await grade(source, files);

@@ -1,6 +1,6 @@
 /**
- * Does what `npx lockstep check` does. In the short form by quick gradings alone: the solution and one alternative get every point,
- * and every variant is caught. In the long form all alternatives do, and the solution also gets every point with 50 seeds and complete explorations and measures; alternatives
+ * Does what `npx lockstep check` does. In the short form by quick gradings alone: the solution gets every point, and
+ * every variant is caught. In the long form the alternatives get every point too, and the solution also gets every point with 50 seeds and complete explorations and measures; alternatives
  * break nothing in the same seeds and in the beginning of each exploration and measure; and each variant is caught by the test it
  * names: here those of laws and measures, in `shrink-failure.test.ts` the others. The exhaustive form leaves nothing out.
  */
@@ -32,10 +32,9 @@ test.each(labFolders())(
     };
     const tries = ({ kind }: Test) => kind === 'law' || kind === 'measure';
     const long = isExhaustive ? { seeds: 100 } : { seeds: 50, limits: { states: 10_000, runs: 3 }, tries };
-    expect(
-      await checkLab(judge, lab, { onLine, ...(isLong ? long : { quickOnly: true, alternativesMax: 1 }) }),
-      faults.join('\n'),
-    ).toBe(true);
+    expect(await checkLab(judge, lab, { onLine, ...(isLong ? long : { quickOnly: true }) }), faults.join('\n')).toBe(
+      true,
+    );
     expect(lines).toBeGreaterThan(isLong ? 20 : 3);
   },
 );

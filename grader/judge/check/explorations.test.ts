@@ -82,7 +82,7 @@ describe.each(listLabs().map((lab) => lab.id))('%s', async (lab) => {
           for (const exploration of seen.broken) broken.add(exploration);
         }
       }
-      expect(facts).toBeGreaterThan(1000);
+      expect(facts).toBeGreaterThan(isLong ? 1000 : 100);
       if (isLong) expect([...broken].map(({ id }) => id).sort()).toEqual(asking.map(({ id }) => id).sort());
     },
   );

@@ -70,7 +70,7 @@ const LONG: { readonly [test: string]: number } = {
 };
 
 const labs = listLabs().map(({ id }) => id);
-const cases = sampled((await Promise.all(labs.map(casesOf))).flat(), 16);
+const cases = sampled((await Promise.all(labs.map(casesOf))).flat(), 25);
 
 /** A law has no run, and no single run of a measure breaks its rule. */
 async function casesOf(lab: string) {
