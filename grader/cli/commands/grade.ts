@@ -5,7 +5,7 @@ import { failedBefore } from '../../course/logbook.ts';
 import type { Manifest } from '../../course/manifest.ts';
 import { nearest } from '../../course/nearest.ts';
 import type { ProgramSource } from '../../course/read-program.ts';
-import type { GradeOutcome, GradeRequest, Judge } from '../../judge/api.ts';
+import type { Asked, GradeOutcome, GradeRequest, Judge } from '../../judge/api.ts';
 import type { GradeReport } from '../../judge/report.ts';
 import { cheerLines, renderJson, renderText, styleOf } from '../../reports/index.ts';
 import type { Program } from '../../sandbox/build/program.ts';
@@ -21,17 +21,11 @@ import { save } from '../save.ts';
 import { lookOf } from '../terminal.ts';
 import { typeErrorLines } from '../type-check.ts';
 
-export interface GradeArguments {
+export interface GradeArguments
+  extends Pick<Asked, 'part' | 'test' | 'seed' | 'seeds' | 'states' | 'runs' | 'official'> {
   readonly lab: string | undefined;
   readonly source: ProgramSource;
   readonly full?: boolean | undefined;
-  readonly part?: string | undefined;
-  readonly test?: string | undefined;
-  readonly seed?: number | undefined;
-  readonly seeds?: number | undefined;
-  readonly states?: number | undefined;
-  readonly runs?: number | undefined;
-  readonly official?: { readonly key: string; readonly student: string } | undefined;
   readonly inspect?: boolean | undefined;
   readonly format: 'text' | 'json';
   readonly out?: string | undefined;
@@ -93,19 +87,14 @@ async function checkNames(args: GradeArguments, lab: Manifest, judge: Judge): Pr
 }
 
 function requestOf(args: GradeArguments, lab: Manifest, program: Program, context: Context): GradeRequest {
+  const { part, test, seed, seeds, states, runs, official } = args;
   const onProgress = progressOn(context.terminal, context.now);
   return {
     lab: lab.id,
     program,
     signal: context.signal,
     ...(args.full || isForPoints(args) ? {} : { quick: true }),
-    ...(args.part === undefined ? {} : { part: args.part }),
-    ...(args.test === undefined ? {} : { test: args.test }),
-    ...(args.seed === undefined ? {} : { seed: args.seed }),
-    ...(args.seeds === undefined ? {} : { seeds: args.seeds }),
-    ...(args.states === undefined ? {} : { states: args.states }),
-    ...(args.runs === undefined ? {} : { runs: args.runs }),
-    ...(args.official === undefined ? {} : { official: args.official }),
+    ...{ part, test, seed, seeds, states, runs, official },
     ...(args.inspect ? { inspect: true, onGuestStderr: (text: string) => context.terminal.err(text) } : {}),
     ...(onProgress === undefined ? {} : { onProgress }),
   };
