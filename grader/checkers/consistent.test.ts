@@ -61,7 +61,10 @@ describe.each([
     const violation = run(property, factsOf(wrong)).atEnd(99).broken[0]!.violation;
     expect(violation.because).toMatch(/x=0/);
     expect(violation.first).toBeLessThan(violation.second);
-    expect(violation.drawing?.operations.map((it) => it.mark)).toContain(1);
+    expect(violation.drawing).toHaveProperty(
+      'operations',
+      expect.arrayContaining([expect.objectContaining({ mark: 1 })]),
+    );
   });
   test('accepts', () => {
     expect(run(property, factsOf(right)).atEnd(99)).toEqual(holds);

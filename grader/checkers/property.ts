@@ -7,7 +7,9 @@ import type { Json, NodeId } from '#contract';
 import type { ClientLines } from '../trace/client-lines.ts';
 import type { Ref, StoreContent } from '../trace/events.ts';
 import type { FactKind, Facts } from '../trace/facts.ts';
+import type { Quorums } from '../trace/quorums.ts';
 
+export type Drawing = ClientLines | Quorums;
 export type { FactKind, Facts } from '../trace/facts.ts';
 
 /** Two facts that contradict each other, and the sentence that says how. `second` is where the run ends. */
@@ -16,10 +18,10 @@ export class Violation {
   readonly first: Ref;
   readonly second: Ref;
   /** A drawing that shows the violation better than the run does. */
-  readonly drawing: ClientLines | undefined;
+  readonly drawing: Drawing | undefined;
   /** The rule that broke, where a property holds several (`inherited.ts`). */
   readonly earlier: EarlierRule | undefined;
-  constructor(because: string, first: Ref, second: Ref, drawing?: ClientLines, earlier?: EarlierRule) {
+  constructor(because: string, first: Ref, second: Ref, drawing?: Drawing, earlier?: EarlierRule) {
     this.earlier = earlier;
     this.because = because;
     this.first = first;

@@ -5,6 +5,7 @@
 import { type Static, Type } from '@sinclair/typebox';
 import type { ClientLines } from '../trace/client-lines.ts';
 import type { TraceEvent } from '../trace/events.ts';
+import type { Quorums } from '../trace/quorums.ts';
 import { reasons, verdicts } from './verdict.ts';
 
 const closed = { additionalProperties: false };
@@ -17,6 +18,39 @@ export type Verdict = Static<typeof Verdict>;
 
 /** Why a rule is not established, or why the grader stopped the program (see `verdict.ts`); null for other verdicts. */
 const Why = nullable(oneOf(...reasons));
+
+const ClientsDrawing = Type.Unsafe<ClientLines>(
+  Type.Object(
+    {
+      operations: Type.Array(
+        Type.Object(
+          {
+            client: Type.String(),
+            text: Type.String(),
+            asked: Type.Number(),
+            answered: nullable(Type.Number()),
+            mark: Type.Integer({ minimum: 0, maximum: 3 }),
+          },
+          closed,
+        ),
+      ),
+      hidden: Type.Integer(),
+      orders: Type.Array(Type.Object({ texts: Type.Array(Type.String()), state: Type.String() }, closed)),
+    },
+    closed,
+  ),
+);
+
+const Ids = Type.Array(Type.String());
+const QuorumsDrawing = Type.Unsafe<Quorums>(
+  Type.Object(
+    {
+      servers: Ids,
+      decisions: Type.Array(Type.Object({ text: Type.String(), carriers: Ids, voters: Type.Array(Ids) }, closed)),
+    },
+    closed,
+  ),
+);
 
 /** One side of the contradiction, or the event of an exception. */
 export const FactText = Type.Object(
@@ -47,30 +81,8 @@ export const Failure = Type.Object(
     events: Type.Array(
       Type.Unsafe<TraceEvent>(Type.Object({ n: Type.Integer(), at: Type.Integer(), kind: Type.String() })),
     ),
-    /** Operations of clients, where they show the contradiction better than the run does; see `trace/client-lines.ts`. */
-    drawing: Type.Optional(
-      Type.Unsafe<ClientLines>(
-        Type.Object(
-          {
-            operations: Type.Array(
-              Type.Object(
-                {
-                  client: Type.String(),
-                  text: Type.String(),
-                  asked: Type.Number(),
-                  answered: nullable(Type.Number()),
-                  mark: Type.Integer({ minimum: 0, maximum: 3 }),
-                },
-                closed,
-              ),
-            ),
-            hidden: Type.Integer(),
-            orders: Type.Array(Type.Object({ texts: Type.Array(Type.String()), state: Type.String() }, closed)),
-          },
-          closed,
-        ),
-      ),
-    ),
+    /** What shows the contradiction better than the run does: see `trace/client-lines.ts` and `trace/quorums.ts`. */
+    drawing: Type.Optional(Type.Union([ClientsDrawing, QuorumsDrawing])),
     /** File name under .lockstep/ and its bytes (base64): replays on any machine. null for a law. */
     transcript: nullable(Type.Object({ name: Type.String(), base64: Type.String() }, closed)),
   },

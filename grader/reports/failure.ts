@@ -1,6 +1,6 @@
 /** One failure as text: the rule, what contradicts it, the run as a diagram, the likely cause, where to read, how to replay. */
 import type { Failure, GradeReport, TestResult, Verdict } from '../judge/report.ts';
-import { clientLines, diagram, excerpt, type Trouble, timeOf } from '../trace/index.ts';
+import { clientLines, diagram, excerpt, quorumLines, type Trouble, timeOf } from '../trace/index.ts';
 import { gradeCommand, handoutPath, sourceFolder, transcriptPath } from './commands.ts';
 import { measureWords } from './figures.ts';
 import { hang, padEnd } from './layout.ts';
@@ -117,8 +117,12 @@ export const causeLines = ({ cause }: Failure, style: Style): string[] =>
 export const readLines = ({ lecture }: Failure, style: Style): string[] =>
   lecture === null ? [] : command('Read', `lectures/${lecture}`, style);
 
-export const drawingLines = ({ drawing }: Failure, { width, unicode }: Style): string[] =>
-  drawing === undefined ? [] : [...clientLines(drawing, { width: width - 2, unicode }).map((it) => `  ${it}`), ''];
+export function drawingLines({ drawing }: Failure, { width, unicode }: Style): string[] {
+  if (drawing === undefined) return [];
+  const look = { width: width - 2, unicode };
+  const lines = 'decisions' in drawing ? quorumLines(drawing, look) : clientLines(drawing, look);
+  return [...lines.map((it) => `  ${it}`), ''];
+}
 
 /** Events shown of a run: about one screen. Those further from the two facts are counted, not shown. */
 export const eventsMax = 24;

@@ -11,5 +11,6 @@ export { type DiagramOptions, diagram } from './diagram.ts';
 export { effectOf, eventOf, type Ref, refOf, type TraceEffect, type TraceEvent, type Trouble } from './events.ts';
 export { excerpt } from './excerpt.ts';
 export type { FactKind, Facts } from './facts.ts';
+export { quorumLines } from './quorums.ts';
 export { type Choice, decodeTranscript, encodeTranscript, type Transcript } from './transcript.ts';
 export { explainTranscript, transcriptName } from './transcript-words.ts';

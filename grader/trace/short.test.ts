@@ -20,6 +20,7 @@ const feedback = [false, true].map((needed) => ({ key: 'k1', stamp, needed }));
 test.each<[Json, number, string]>([
   [{ type: 'request', time: 3 }, 60, 'request(time=3)'],
   [{ time: 3, type: 'request' }, 60, 'request(time=3)'],
+  [{ next: null, voters: ['s1', 's2', 's3'], learners: [] }, 30, '{voters:[s1,s2,s3],…}'],
   [{ type: 'heartbeat' }, 60, 'heartbeat'],
   [{ type: 'granted', id: 'a' }, 60, 'granted(id=a)'],
   [{ type: 'decided', value: 'null', n: null }, 60, 'decided(value="null", n=null)'], // a text and a null are told apart

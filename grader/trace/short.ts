@@ -90,9 +90,13 @@ const keyOf = (name: string, is: string): string => `${shorten(word(name), 24)}$
 /**
  * All fields in full while they fit. Otherwise the longest values are cut first; if that is not enough, short values come
  * before nested ones and the last fields are left out. A short value is never cut: a number without its end is another
- * number.
+ * number. In a record of nothing but lists, such as a configuration, the empty ones go first.
  */
 function fieldList(fields: readonly Field[], max: number, signs: Signs): string {
+  const lists = fields.filter((field) => !isEmpty(field));
+  const isOfLists = lists.length > 0 && lists.length < fields.length && lists.every(([, it]) => Array.isArray(it));
+  if (isOfLists && max > 12 && wholeList(fields, max, ['', signs.comma, ''], wholeField(signs)) === undefined)
+    return `${fieldList(lists, max - signs.comma.length - 1, signs).replace(/, ?…$/, '')}${signs.comma}…`;
   const all = fields.length > max ? undefined : sharing(fields, max, signs);
   if (all !== undefined) return all;
   const ordered = [...fields.filter(isShort), ...fields.filter((field) => !isShort(field))];
@@ -118,6 +122,7 @@ function sharing(fields: readonly Field[], max: number, { is, comma }: Signs): s
   return text;
 }
 
+const isEmpty = ([, value]: Field): boolean => value === null || (Array.isArray(value) && value.length === 0);
 const isShort = ([, value]: Field): boolean => isShortValue(value);
 const isShortValue = (value: Json): boolean =>
   typeof value === 'string' ? value.length <= shortText : typeof value !== 'object' || value === null;

@@ -3,14 +3,13 @@
  * failing run afterwards is described in `reports/index.ts`.
  */
 import { type Broken, Folds } from '../../checkers/folds.ts';
-import { type AnyProperty, contextOf, type EarlierRule } from '../../checkers/property.ts';
+import { type AnyProperty, contextOf, type Drawing, type EarlierRule } from '../../checkers/property.ts';
 import { makeWorld, type Run, type WorldTest } from '../../course/make-world.ts';
 import type { Measure } from '../../course/suite.ts';
 import type { Bounds } from '../../simulator/effects.ts';
 import type { Host } from '../../simulator/host.ts';
 import type { Observer } from '../../simulator/observer.ts';
 import type { World } from '../../simulator/world.ts';
-import type { ClientLines } from '../../trace/client-lines.ts';
 import { type Ref, refOf, type Trouble } from '../../trace/events.ts';
 
 export interface Breach {
@@ -21,7 +20,7 @@ export interface Breach {
   readonly second: Ref;
   /** Where a run that ends at its first violation ends. */
   readonly found: Ref;
-  readonly drawing?: ClientLines | undefined;
+  readonly drawing?: Drawing | undefined;
   readonly earlier?: EarlierRule | undefined;
 }
 
