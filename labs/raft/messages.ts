@@ -22,12 +22,13 @@ export const Operation = Type.Union([
 ]);
 export type Operation = Static<typeof Operation>;
 
-/** Who belongs to the cluster (lab 07). `next`: the new voters during joint consensus (§6). */
-const configuration = {
+/** Who belongs to the cluster (lab 07). `next`: the new voters during joint consensus (§6). Order does not matter. */
+export const Configuration = record({
   voters: Type.Array(ServerId),
   next: Type.Union([Type.Array(ServerId), Type.Null()]),
   learners: Type.Array(ServerId),
-};
+});
+export type Configuration = Static<typeof Configuration>;
 
 /** An entry of `storage.log('log')`. Elections look only at its term. */
 export const Entry = record({
@@ -35,7 +36,7 @@ export const Entry = record({
   command: Type.Union([
     tagged('noop', {}),
     tagged('client', { client: Type.String(), seq: Count, op: Operation }),
-    tagged('configuration', configuration),
+    tagged('configuration', Configuration.properties),
   ]),
 });
 export type Entry = Static<typeof Entry>;
@@ -45,7 +46,7 @@ export type Command = Entry['command'];
 export const Snapshot = record({
   lastIncludedIndex: Count,
   lastIncludedTerm: Count,
-  configuration: record(configuration),
+  configuration: Configuration,
   data: record({
     store: Type.Array(record({ key: Type.String(), value: Type.String() })),
     sessions: Type.Array(record({ client: Type.String(), seq: Count, result: Type.String() })),
@@ -107,6 +108,7 @@ export type SnapshotReply = Static<typeof SnapshotReply>;
 
 /** Leader → its successor: begin an election now (thesis §3.10, lab 07). */
 export const TimeoutNow = tagged('timeoutNow', { term: Count });
+export type TimeoutNow = Static<typeof TimeoutNow>;
 
 export const ElectionMessage = Type.Union([RequestVote, VoteReply, PreVote, PreVoteReply, AppendEntries, AppendReply]);
 export type ElectionMessage = Static<typeof ElectionMessage>;
@@ -172,3 +174,44 @@ export const ReplicationOutput = Type.Union([
   tagged('notLeader', { ...operationId, leader: ServerOrNull }),
 ]);
 export type ReplicationOutput = Static<typeof ReplicationOutput>;
+
+// ── Lab 07 ──────────────────────────────────────────────────────────────────────────────────────────────────────────
+
+export type MembershipOptions = ReplicationOptions & {
+  /** The configuration at index 0: the same for all servers, and never a joint one. */
+  readonly configuration: Configuration;
+};
+
+export const MembershipStatus = record({ ...ReplicationStatus.properties, configuration: Configuration });
+export type MembershipStatus = Static<typeof MembershipStatus>;
+
+/** What the operator asks. No two requests have the same `id`. */
+export const OperatorRequest = Type.Union([
+  tagged('addLearner', { id: Count, server: ServerId }),
+  tagged('promote', { id: Count, server: ServerId }),
+  tagged('remove', { id: Count, server: ServerId }),
+  tagged('reconfigure', { id: Count, voters: Type.Array(ServerId) }),
+  tagged('transfer', { id: Count, server: ServerId }),
+]);
+export type OperatorRequest = Static<typeof OperatorRequest>;
+/** A request for another configuration. */
+export type Change = Exclude<OperatorRequest, { type: 'transfer' }>;
+
+export const Reason = Type.Union([
+  Type.Literal('notLeader'),
+  Type.Literal('invalid'),
+  Type.Literal('busy'),
+  Type.Literal('notCaughtUp'),
+  Type.Literal('timedOut'),
+]);
+export type Reason = Static<typeof Reason>;
+
+export const MembershipRequest = Type.Union([...ClientRequest.anyOf, ...OperatorRequest.anyOf]);
+export type MembershipRequest = Static<typeof MembershipRequest>;
+
+export const MembershipOutput = Type.Union([
+  ...ReplicationOutput.anyOf,
+  tagged('changed', { id: Count }),
+  tagged('refused', { id: Count, reason: Reason }),
+]);
+export type MembershipOutput = Static<typeof MembershipOutput>;

@@ -2,18 +2,21 @@
 import type { NodeId, PropertyContext } from '#course';
 import {
   type AppendEntries,
+  type Cluster,
+  configurationOf,
   describeVotes,
   entryAt,
   holds,
+  isAlone,
   isFromLeader,
+  isQuorum,
   lastIndexOf,
-  majorityOf,
   type StoredLog,
   sentIn,
   termAt,
 } from '#lab/raft';
 import { describeAt, describeEntry, isNoop, sameEntry } from './entries.ts';
-import { acknowledged, logRule, type RaftFacts, type Replica } from './log-rule.ts';
+import { acknowledged, hasLed, logRule, type RaftFacts, type Replica } from './log-rule.ts';
 
 /** What a server's followers have acknowledged to it in the latest term that it has heard of. */
 export class Matches {
@@ -38,11 +41,25 @@ export class Matches {
   }
 }
 
-const counting = { memory: () => new Matches(), shared: ({ nodes }: PropertyContext) => nodes };
-const deliver = (fact: RaftFacts['deliver'], { memory }: Replica<Matches>) => memory.add(fact);
+/** What a leader counts: acknowledgements, by the configuration at that moment. */
+class Count extends Matches {
+  /** The last index of its log when this handler began. */
+  began = 0;
 
-const leaderCommits = ({ before, after }: RaftFacts['handled']): boolean =>
-  after.role === 'leader' && after.commitIndex > (before?.commitIndex ?? 0);
+  /** The configurations by which this handler may have committed the index: it may have appended one before, or after. */
+  clustersFor(index: number, log: StoredLog): Cluster[] {
+    const clusters = [configurationOf(log)];
+    for (let at = lastIndexOf(log); at > Math.max(index, this.began, log.first - 1, log.snapshotIndex); at--)
+      if (entryAt(log, at)?.command?.type === 'configuration') clusters.push(configurationOf(log, at - 1));
+    return clusters;
+  }
+}
+
+const counting = { memory: () => new Count(), shared: ({ nodes }: PropertyContext) => nodes };
+const deliver = (fact: RaftFacts['deliver'], { memory }: Replica<Count>) => memory.add(fact);
+
+const leaderCommits = (handler: RaftFacts['handled']): boolean =>
+  handler.after.commitIndex > (handler.before?.commitIndex ?? 0) && hasLed(handler);
 
 export const commitByMajority = logRule({
   id: 'commit-by-majority',
@@ -55,15 +72,17 @@ export const commitByMajority = logRule({
   ...counting,
   on: {
     deliver,
-    handled(handler, { log, memory }, cluster) {
-      if (!leaderCommits(handler)) return false;
+    handled(handler, { log, memory }) {
       const { node, after } = handler;
       const { commitIndex, term } = after;
+      const clusters = leaderCommits(handler) && memory.clustersFor(commitIndex, log);
+      memory.began = lastIndexOf(log);
+      if (!clusters) return false;
       if (commitIndex > lastIndexOf(log))
         return `${node} commits index ${commitIndex}, and its log ${describeAt(log, commitIndex)}.`;
-      const followers = memory.followersWith(commitIndex, term);
-      if (followers.length + 1 >= majorityOf(cluster)) return true;
-      return `${node} commits index ${commitIndex}. By the replies of term ${term}, these servers have it: ${describeVotes(new Set([node, ...followers]), cluster)}.`;
+      const having = new Set([node, ...memory.followersWith(commitIndex, term)]);
+      if (clusters.some((cluster) => isQuorum(cluster, (id) => having.has(id)))) return true;
+      return `${node} commits index ${commitIndex}. By the replies of term ${term}, these servers have it: ${describeVotes(having, configurationOf(log))}.`;
     },
   },
 });
@@ -91,10 +110,12 @@ export const ownTermCommit = logRule({
 });
 
 /** A sentence if the leader of this term needs itself for a majority at `index`, and a crash would lose its copy. */
-function countsLazyCopy(node: NodeId, index: number, server: Replica<Matches>, cluster: readonly NodeId[]) {
-  const { log, durable, memory } = server;
+function countsLazyCopy(node: NodeId, index: number, { log, durable, memory }: Replica<Count>) {
   if (durable === null || index <= lastIndexOf(durable)) return false;
-  if (memory.followersWith(index, termAt(log, index) ?? 0).length + 1 !== majorityOf(cluster)) return false;
+  const followers = memory.followersWith(index, termAt(log, index) ?? 0);
+  const suffice = (...ids: NodeId[]) =>
+    memory.clustersFor(index, log).some((cluster) => isQuorum(cluster, (id) => ids.includes(id)));
+  if (suffice(...followers) || !suffice(node, ...followers)) return false;
   return `${node} commits index ${index}, and counts itself. If it crashed now, it would find that its log ${describeAt(durable, index)}.`;
 }
 
@@ -109,14 +130,17 @@ export const durableBeforeCommit = logRule({
   on: {
     deliver,
     // A server that is alone applies entries in the handler in which it wins.
-    output: ({ node, value }, server, cluster) =>
+    output: ({ node, value }, server) =>
       value.type === 'applied' &&
-      (server.memory.leads !== null || cluster.length === 1) &&
-      countsLazyCopy(node, value.index, server, cluster),
-    handled(handler, server, cluster) {
+      server.durable !== null &&
+      (server.memory.leads !== null || (server.log.base.isFixed && isAlone(server.log.base, node))) &&
+      countsLazyCopy(node, value.index, server),
+    handled(handler, server) {
       const { node, after } = handler;
+      const found = leaderCommits(handler) && (countsLazyCopy(node, after.commitIndex, server) || true);
       server.memory.leads = after.role === 'leader' ? after.term : null;
-      return leaderCommits(handler) && (countsLazyCopy(node, after.commitIndex, server, cluster) || true);
+      server.memory.began = lastIndexOf(server.log);
+      return found;
     },
   },
 });
@@ -150,12 +174,11 @@ export const followerCommit = logRule({
   /** `agreed`: how far its log is known to be that of the leader of `term`, who has committed up to `told`. */
   memory: () => ({ term: 0, agreed: 0, told: 0 }),
   /** `known`: the highest index that each server can ever have known to be committed. `last`: the last entries that it got. */
-  shared: ({ nodes }) => ({
-    isAlone: nodes.length === 1,
-    known: new Map<NodeId, number>(),
-    last: new Map<NodeId, AppendEntries>(),
-  }),
+  shared: () => ({ known: new Map<NodeId, number>(), last: new Map<NodeId, AppendEntries>() }),
   on: {
+    written({ node }, { log }, { known }) {
+      if (isAlone(configurationOf(log), node)) known.set(node, Math.max(known.get(node) ?? 0, lastIndexOf(log)));
+    },
     deliver({ node, message }, { log, memory }, { known, last }) {
       if (message.type === 'appendEntries' && message.entries.length > 0) last.set(node, message);
       if (message.term > memory.term && isFromLeader(message))
@@ -172,7 +195,7 @@ export const followerCommit = logRule({
       const index = acknowledged(message) || Math.min(memory.agreed, memory.told);
       if (index > (known.get(node) ?? 0)) known.set(node, index);
     },
-    handled(handler, { log, memory }, { isAlone, known, last }) {
+    handled(handler, { log, memory }, { known, last }) {
       const { node, from, message, before, after } = handler;
       const { commitIndex } = after;
       if (before === null) {
@@ -180,12 +203,12 @@ export const followerCommit = logRule({
         const entry = commitIndex <= leaderCommit ? entries[commitIndex - prevLogIndex - 1] : undefined;
         if (entry !== undefined && !holds(log, commitIndex, entry.term))
           return `${node} boots with commitIndex ${commitIndex}. Its leader has committed ${commitIndex}@${entry.term}, but its log ${describeAt(log, commitIndex)}.`;
-        if (isAlone || commitIndex <= (known.get(node) ?? 0)) return false;
+        if (isAlone(configurationOf(log), node) || commitIndex <= (known.get(node) ?? 0)) return false;
         return `${node} boots with commitIndex ${commitIndex}. It has never learned that its entry at this index is committed.`;
       }
       if (commitIndex < before.commitIndex)
         return `The commitIndex of ${node} falls from ${before.commitIndex} to ${commitIndex}.`;
-      if (after.role === 'leader' || (before.role === 'leader' && before.term === after.term)) return false;
+      if (hasLed(handler)) return false;
       if (message?.type === 'appendEntries' && sentIn(handler, 'appendReply', from)?.success) {
         const { prevLogIndex, entries, leaderCommit } = message;
         const end = prevLogIndex + entries.length;

@@ -1,5 +1,16 @@
 /** Entries compared and put into words. They may come from storage, where any field can be missing. */
-import { type Command, type Entry, entryAt, lastIndexOf, type Operation, type StoredLog, termAt } from '#lab/raft';
+import {
+  type Command,
+  configurationFrom,
+  describeConfiguration,
+  type Entry,
+  entryAt,
+  lastIndexOf,
+  type Operation,
+  type StoredLog,
+  sameConfiguration,
+  termAt,
+} from '#lab/raft';
 
 const oldOf = (op: Operation | undefined) => (op?.type === 'cas' ? op.old : undefined);
 
@@ -7,6 +18,8 @@ export const sameOperation = (a: Operation | undefined, b: Operation | undefined
   a?.type === b?.type && a?.key === b?.key && a?.value === b?.value && oldOf(a) === oldOf(b);
 
 function sameCommand(a: Command | undefined, b: Command | undefined): boolean {
+  if (a?.type === 'configuration' && b?.type === 'configuration')
+    return sameConfiguration(configurationFrom(a), configurationFrom(b));
   if (a?.type !== 'client' || b?.type !== 'client') return a?.type === b?.type;
   return a.client === b.client && a.seq === b.seq && sameOperation(a.op, b.op);
 }
@@ -27,6 +40,8 @@ export const nameOf = (client: string): string => (/^[a-z]\w{0,7}$/.test(client)
 
 /** `3@2 (put "x" "1")` */
 export function describeEntry(index: number, { term, command }: Entry): string {
+  if (command?.type === 'configuration')
+    return `${index}@${term} (${describeConfiguration(configurationFrom(command))})`;
   if (command?.type !== 'client' || typeof command.op?.type !== 'string')
     return `${index}@${term} (${command?.type === 'noop' ? 'a no-op' : 'no command of a client'})`;
   return `${index}@${term} (${command.op.type} ${quoted(command.op.key)} ${quoted(command.op.value)})`;

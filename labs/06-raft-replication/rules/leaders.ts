@@ -25,7 +25,7 @@ export const leaderAppendOnly = logRule({
       if (added !== undefined) memory.added.push(added);
       memory.cut ??= truncated(fact, log);
     },
-    handled({ node, after }, { memory }) {
+    handled({ node, after }, { log, memory }) {
       const { added, cut, given } = memory;
       if (added.length === 0 && cut === undefined) return false;
       memory.added = [];
@@ -36,6 +36,7 @@ export const leaderAppendOnly = logRule({
       for (const { index, entry } of added) {
         const { term, command } = entry;
         if (term !== after.term) return `${leader} appends ${describeEntry(index, entry)}.`;
+        if (command?.type === 'configuration' && !log.base.isFixed) continue; // lab 07 has rules for these
         const isGiven =
           command?.type === 'client' &&
           given.get(command.seq)?.some(({ client, op }) => client === command.client && sameOperation(op, command.op));

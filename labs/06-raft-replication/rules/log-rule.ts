@@ -21,6 +21,7 @@ export interface RaftFacts {
   readonly written: Facts['write'];
   /** The rule's memory is still there. */
   readonly crash: Facts['crash'];
+  readonly resume: Facts['resume'];
 }
 
 export interface Replica<M> extends raft.Stored {
@@ -30,7 +31,7 @@ export interface Replica<M> extends raft.Stored {
 
 /** A sentence or a violation: the fact breaks the rule. True: it reaches the goal. */
 // biome-ignore lint/suspicious/noConfusingVoidType: a step that only takes notes returns nothing
-type Finding = string | Violation | boolean | void;
+export type Finding = string | Violation | boolean | void;
 
 interface LogRule<M, S> extends Rule {
   readonly goal: string;
@@ -102,3 +103,13 @@ export function truncated({ op }: Facts['write'], log: raft.StoredLog): number |
 /** The index up to which this message acknowledges its sender's log; 0 if it does not. */
 export const acknowledged = (message: raft.RaftMessage | null): number =>
   message?.type === 'snapshotReply' || (message?.type === 'appendReply' && message.success) ? message.matchIndex : 0;
+
+/** Whether it leads at the end of this handler, or has stepped down in it by itself, as a leader does that is removed. */
+export const hasLed = ({ before, after }: Pick<RaftFacts['status'], 'before' | 'after'>): boolean =>
+  after.role === 'leader' || (before?.role === 'leader' && before.term === after.term);
+
+/** The configuration that this write appends to the log, if it does. */
+export function appendedConfiguration(fact: Facts['write']): raft.Configuration | undefined {
+  const command = appended(fact)?.entry.command;
+  return command?.type === 'configuration' ? raft.configurationFrom(command) : undefined;
+}

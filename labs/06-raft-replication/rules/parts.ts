@@ -54,14 +54,14 @@ const rulesA = [
   safety.stateMachineSafety,
 ];
 const rulesB = [...rulesA, commits.durableBeforeReply, commits.durableBeforeCommit, followers.conflictHints];
-const rulesC = [
+export const rulesC = [
   ...rulesB,
   replies.replyAfterApply,
   replies.storeOperations,
   replies.exactlyOnce,
   replies.readsWithoutWrites,
 ];
-const rulesD = [
+export const rulesD = [
   snapshots.snapshotInstalled,
   snapshots.snapshotDurable,
   snapshots.snapshotComplete,
@@ -106,15 +106,20 @@ interface Script {
   readonly script: readonly Step[];
 }
 
-function part(id: string, rules: readonly AnyProperty[]) {
-  const { scenario, storm, exploration } = testsOf(id, protocol);
+/** One rule may be several properties, each with a goal of its own. */
+const isFormOf = (one: AnyProperty, other: AnyProperty): boolean =>
+  one.id === other.id && ('goal' in one && one.goal) === ('goal' in other && other.goal);
+
+/** The words for the tests of one part, whose scenarios hold these rules. Lab 07 uses them too. */
+export function part(id: string, rules: readonly AnyProperty[], roles = protocol) {
+  const { scenario, storm, exploration } = testsOf(id, roles);
   return {
     storm,
     exploration,
     /** Links keep the order of messages, and lose none, unless the script says so. It holds all safety rules so far. */
     scenario({ about, also = [], nodes, delay = raft.DELAY, requests = [], script, ...test }: Script) {
       const own = 'kind' in about && about.kind === 'always' ? [about, ...also] : also;
-      const others = rules.filter((rule) => !own.some((it) => it.id === rule.id)).map(inPassing);
+      const others = rules.filter((rule) => !own.some((it) => isFormOf(it, rule))).map(inPassing);
       const ids = nodes.map((node) => node.id);
       return scenario({
         ...test,
@@ -135,7 +140,7 @@ function part(id: string, rules: readonly AnyProperty[]) {
 
 /** For scripts: one that is about it ends at the first wrong answer. In the others, a rule that names the mistake speaks first. */
 export const linearizable = linearizableStore('answers');
-const linearizableInTheEnd = linearizableStore('end');
+export const linearizableInTheEnd = linearizableStore('end');
 
 export const partA = part('A', [electionRules, ...rulesA]);
 export const partB = part('B', [electionRules, ...rulesB]);

@@ -1,8 +1,15 @@
 /** What clients are told (§8; thesis §6.3, §6.4). A reply counts only while its operation is the client's latest. */
 import { type NodeId, type Ref, type Rule, Violation } from '#course';
-import { type ClientRequest, describeVotes, majorityOf, type ReplicationOutput } from '#lab/raft';
+import {
+  type ClientRequest,
+  type Cluster,
+  configurationOf,
+  describeVotes,
+  isQuorum,
+  type ReplicationOutput,
+} from '#lab/raft';
 import { isNoop, nameOf, quoted } from './entries.ts';
-import { appended, logRule, type OfNode, type RaftFacts } from './log-rule.ts';
+import { appended, appendedConfiguration, logRule, type OfNode, type RaftFacts } from './log-rule.ts';
 import { StateMachine } from './state-machine.ts';
 
 export type Reply = Extract<ReplicationOutput, { type: 'reply' }>;
@@ -176,22 +183,28 @@ export const readConfirmed = logRule({
     'Begin a new round for the read, and wait for successes of that round or a later one, from different servers. A reply that arrives after the read may have left long before it.',
   lecture: 'reads',
   goal: 'a read gets its reply',
-  memory: () => ({ term: 0, answered: new Map<NodeId, Ref>() }),
+  /** `earlier`: the configurations that it has left, and when. */
+  memory: () => ({ term: 0, answered: new Map<NodeId, Ref>(), earlier: [] as { cluster: Cluster; until: Ref }[] }),
   shared: ({ nodes }) => ({ nodes, operations: new Operations() }),
   on: {
     request: (fact, _, { operations }) => void operations.add(fact),
     status({ after }, { memory }) {
       if (after.role === 'leader') memory.term = after.term;
     },
+    write(fact, { log, memory }) {
+      if (appendedConfiguration(fact)) memory.earlier.push({ cluster: configurationOf(log), until: fact.ref });
+    },
     deliver({ from, message, sent }, { memory: { term, answered } }) {
       if (message.term === term && sent > (answered.get(from) ?? 0)) answered.set(from, sent);
     },
-    output({ node, ref, value }, { memory }, { nodes, operations }) {
+    output({ node, ref, value }, { log, memory }, { nodes, operations }) {
       const asked = operations.answeredBy(value);
       if (asked?.request.type !== 'read') return false;
       const backers = nodes.filter((id) => id === node || (memory.answered.get(id) ?? 0) > asked.ref);
-      if (backers.length >= majorityOf(nodes)) return true;
-      const because = `${node} answers the read of ${nameOf(asked.request.client)}. Since this read began, these servers have backed it as leader: ${describeVotes(new Set(backers), nodes)}.`;
+      const confirms = (cluster: Cluster) => isQuorum(cluster, (id) => backers.includes(id));
+      const cluster = configurationOf(log);
+      if (confirms(cluster) || memory.earlier.some((it) => it.until > asked.ref && confirms(it.cluster))) return true;
+      const because = `${node} answers the read of ${nameOf(asked.request.client)}. Since this read began, these servers have backed it as leader: ${describeVotes(new Set(backers), cluster)}.`;
       return new Violation(because, asked.ref, ref);
     },
   },

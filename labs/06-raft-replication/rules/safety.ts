@@ -2,7 +2,7 @@
 import { type NodeId, property, type Ref, Violation } from '#course';
 import { type Entry, holds, preparedLog, type ReplicationOutput, termAt } from '#lab/raft';
 import { describeAt, describeEntry, sameEntry } from './entries.ts';
-import { appended, logRule } from './log-rule.ts';
+import { appended, hasLed, logRule } from './log-rule.ts';
 
 /** By term and index: the entry, and the term of the one before it. `ref` is null if it was there before the run. */
 interface Written {
@@ -60,9 +60,10 @@ export const leaderCompleteness = logRule({
   goal: 'a server becomes leader after an entry was committed',
   shared: (): Committed => ({}),
   on: {
-    status({ node, ref, before, after }, { log }, committed) {
-      const { role, commitIndex: index } = after;
-      if (role !== 'leader') return false;
+    status(fact, { log }, committed) {
+      if (!hasLed(fact)) return false;
+      const { node, ref, before, after } = fact;
+      const index = after.commitIndex;
       const term = index > (before?.commitIndex ?? 0) ? termAt(log, index) : undefined;
       if (term !== undefined) committed[after.term] = { index, term, node, ref };
       if (before?.role === 'leader') return false;

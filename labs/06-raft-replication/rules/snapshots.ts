@@ -1,5 +1,5 @@
 /** Compaction and InstallSnapshot (§7, Figure 13). */
-import type { Json, NodeId } from '#course';
+import type { Json } from '#course';
 import * as raft from '#lab/raft';
 import { describeAt, isNoop, quoted } from './entries.ts';
 import { logRule, optionsOf } from './log-rule.ts';
@@ -29,11 +29,6 @@ export const logCompacted = logRule({
 class States {
   readonly known = new Map([[0, new StateMachine()]]);
   readonly applied = new Map<number, raft.Entry>();
-  readonly servers: readonly NodeId[];
-
-  constructor(servers: readonly NodeId[]) {
-    this.servers = servers;
-  }
 
   /** For an index of this log. Undefined if no server has applied that far. */
   at(last: number, log: raft.StoredLog): StateMachine | undefined {
@@ -73,7 +68,7 @@ function flawOf(stored: Json, log: raft.StoredLog, states: States): string | und
     !isRecords(data.sessions)
   )
     return 'does not have the layout of the handout';
-  const missing = states.servers.find((id) => !configuration.voters.includes(id));
+  const missing = log.base.isFixed ? log.base.voters.find((id) => !configuration.voters.includes(id)) : undefined;
   if (missing !== undefined) return `does not have ${missing} among its voters`;
   const right = states.at(index, log);
   if (right === undefined) return `ends at index ${index}, and no server has applied that far`;
@@ -102,7 +97,7 @@ export const snapshotComplete = logRule({
     'Index, term and data must come from the same moment, also in a message. Sessions are part of the state: save them, and replace them with the store, at a boot and when you install a snapshot.',
   lecture: 'snapshots',
   goal: 'a server stores a snapshot',
-  shared: ({ nodes }) => new States(nodes),
+  shared: () => new States(),
   on: {
     output({ value }, _, { applied }) {
       if (value.type === 'applied') applied.set(value.index, value);

@@ -52,14 +52,16 @@ interface Stormy extends Workload {
   readonly crashes: boolean;
   readonly compactAfter?: number;
   readonly sizes?: readonly number[];
+  /** As for `rough`. */
+  readonly ours?: readonly number[];
 }
 
 /** A world for storms: each run has its own cluster, times, and mixture of faults. */
 export function stormy(
   draw: Draw,
-  { timeouts: [trouble, calm], crashes, compactAfter, sizes, ...workload }: Stormy,
+  { timeouts: [trouble, calm], crashes, compactAfter, sizes, ours, ...workload }: Stormy,
 ): PlannedWorld {
-  const { plan } = raft.rough(draw, { timeouts: trouble, logs: draw.chance('logs') < 0.4, heals: true, sizes });
+  const { plan } = raft.rough(draw, { timeouts: trouble, logs: draw.chance('logs') < 0.4, heals: true, sizes, ours });
   const { electionTimeoutMin: min, electionTimeoutMax: max } = (plan.nodes[0] as NodePlan)
     .options as raft.ElectionOptions; // the same for all
   const ids = plan.nodes.map(({ id }) => id);

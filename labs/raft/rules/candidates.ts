@@ -1,6 +1,7 @@
 /** How an election begins, and when it is won (§5.2). */
 import type { NodeId } from '#course';
-import { becomesLeader, beginsTerm, handlerRule, leftOut, sentIn } from './handler-rule.ts';
+import { describeVotes, isAlone, isQuorum } from './configurations.ts';
+import { becomesLeader, beginsTerm, configurationIn, handlerRule, leftOut, sentIn } from './handler-rule.ts';
 import { describeEnd, isFromLeader } from './servers.ts';
 import { lastEntryOf } from './stored-log.ts';
 
@@ -27,22 +28,19 @@ export const candidateAsks = handlerRule({
   },
 });
 
-export const describeVotes = (voters: ReadonlySet<NodeId>, cluster: readonly NodeId[]): string =>
-  `${voters.size} of ${cluster.length} (${[...voters].join(', ')})`;
-
 /** The answers to one question, beginning with the asker's own yes. */
 export class Answers {
   readonly yes = new Set<NodeId>();
   readonly no = new Set<NodeId>();
-  /** How many said yes in their first answer. Only those must be counted: etcd ignores every later answer of a server. */
-  binding = 0;
+  /** Those that said yes in their first answer. Only those must be counted: etcd ignores every later answer of a server. */
+  readonly binding = new Set<NodeId>();
 
   constructor(asker: NodeId) {
     this.add(asker, true);
   }
 
   add(voter: NodeId, granted: boolean): void {
-    if (granted && !this.yes.has(voter) && !this.no.has(voter)) this.binding++;
+    if (granted && !this.no.has(voter)) this.binding.add(voter);
     (granted ? this.yes : this.no).add(voter);
   }
 }
@@ -58,7 +56,7 @@ export const electedByMajority = handlerRule({
   memory: ({ node }) => new Answers(node),
   judge(handler, server) {
     const { node, message, from, before, after } = handler;
-    const { cluster, majority } = server;
+    const cluster = configurationIn(before, server);
     if (after.role !== 'leader' && before.role !== 'leader' && sentIn(handler, 'appendEntries'))
       return `${node} is ${after.role} in term ${after.term}, and sends appendEntries.`;
     if (after.term !== before.term) server.memory = new Answers(node);
@@ -66,16 +64,16 @@ export const electedByMajority = handlerRule({
     if (stands && message.type === 'voteReply' && from !== null) server.memory.add(from, message.granted);
     const { yes, no, binding } = server.memory;
     if (becomesLeader(handler)) {
-      if (yes.size >= majority && (stands || majority === 1)) return true;
+      if (isQuorum(cluster, (id) => yes.has(id)) && (stands || isAlone(cluster, node))) return true;
       const votes = `with these votes: ${describeVotes(yes, cluster)}`;
       const how =
         before.role === 'candidate' || beginsTerm(handler) ? votes : `though it was ${before.role}, not candidate`;
       return `${node} becomes leader of term ${after.term}, ${how}.`;
     }
-    if (after.role === 'candidate' && binding >= majority)
+    if (after.role === 'candidate' && isQuorum(cluster, (id) => binding.has(id)))
       return `${node} stays candidate in term ${after.term}, with these votes: ${describeVotes(yes, cluster)}.`;
     const givesUp = stands && after.role === 'follower' && !isFromLeader(message);
-    if (!givesUp || cluster.length - no.size < majority) return false;
+    if (!givesUp || !isQuorum(cluster, (id) => !no.has(id))) return false;
     return `${node} gives up at ${message.type} from ${from}, though it can still win term ${after.term}.`;
   },
 });
@@ -88,7 +86,8 @@ export const logReported = handlerRule({
   lecture: 'the-up-to-date-rule',
   goal: 'a server with entries in its log asks for votes',
   readsLog: true,
-  judge({ node, sends }, { log }) {
+  judge({ node, sends, after }, { log }) {
+    if (after.role === 'leader') return false; // it needed no vote, and may have appended since it asked
     let reports = false;
     for (const { message } of sends) {
       if (message.type !== 'requestVote' && message.type !== 'preVote') continue;

@@ -1,6 +1,16 @@
 /** With the option `checkQuorum`, followers stay with their leader, and a leader that has lost them lets go. */
 import { Violation } from '#course';
-import { elapsed, grantsVote, handlerRule, hearsLeader, isOverdue, isWithin, sentIn } from './handler-rule.ts';
+import { describeVotes, isQuorum, isVoter, sameConfiguration } from './configurations.ts';
+import {
+  configurationIn,
+  elapsed,
+  grantsVote,
+  handlerRule,
+  hearsLeader,
+  isOverdue,
+  isWithin,
+  sentIn,
+} from './handler-rule.ts';
 import { byPeer, noteAnswer } from './leaders.ts';
 
 export const leaderStickiness = handlerRule({
@@ -37,15 +47,21 @@ export const checkQuorum = handlerRule({
   memory: byPeer,
   judge(handler, server) {
     const { node, message, before, after } = handler;
-    const { memory, options, majority, cluster } = server;
+    const { memory, options } = server;
     if (!options.checkQuorum) return false;
     noteAnswer(handler, server);
     if (before.role !== 'leader') return false;
     if (after.role !== 'leader') return message === null;
+    const cluster = configurationIn(after, server);
+    // The last check has counted other voters.
+    if (!sameConfiguration(configurationIn(before, server), cluster))
+      for (const peer of memory.keys()) memory.set(peer, handler);
     const patience = 2 * options.electionTimeoutMax;
-    let heard = 1;
-    for (const last of memory.values()) if (!isOverdue(patience, last, handler, server)) heard++;
-    if (heard >= majority) return false;
-    return `${node} still leads term ${after.term}. In the last ${patience} ms ${heard - 1} of its ${cluster.length - 1} peers answered a heartbeat of this term.`;
+    const heard = [...memory].flatMap(([peer, last]) => (isOverdue(patience, last, handler, server) ? [] : peer));
+    if (isQuorum(cluster, (id) => id === node || heard.includes(id))) return false;
+    const who = cluster.isFixed
+      ? `${heard.length} of its ${memory.size} peers`
+      : `only ${describeVotes(new Set(heard.filter((id) => isVoter(cluster, id))), cluster)}`;
+    return `${node} still leads term ${after.term}. In the last ${patience} ms ${who} answered a heartbeat of this term.`;
   },
 });

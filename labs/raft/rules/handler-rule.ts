@@ -5,7 +5,8 @@
  */
 import { type Facts, type NodeId, type PropertyContext, property, type Ref, type Rule, Violation } from '#course';
 import type { ElectionOptions, ElectionStatus, RaftMessage } from '../messages.ts';
-import { isFromLeader, isJudged, majorityOf } from './servers.ts';
+import { type Cluster, isVoter } from './configurations.ts';
+import { isFromLeader, isJudged } from './servers.ts';
 import { followCrash, followWrite, preparedLog, type Stored } from './stored-log.ts';
 
 /** A handler begins at `began` and ends at `at`, in µs: with a slow disk, they differ. */
@@ -28,9 +29,8 @@ export interface Handler extends Moment {
 /** What a rule knows of a server. Its log is followed only for a rule that `readsLog`. */
 export interface Server<M = unknown> extends Stored {
   readonly options: ElectionOptions;
-  /** All servers, this one included. */
+  /** All servers, this one included, whether they are members or not. */
   readonly cluster: readonly NodeId[];
-  readonly majority: number;
   /** When its last pause or wait for the disk ended, µs. */
   resumed: number;
   /** The last handler before this one, since its boot, in which it led or heard from the leader of its term. */
@@ -59,7 +59,6 @@ export function handlerRule<M = undefined>({ memory, judge, readsLog = false, ..
   const known = (context: PropertyContext, node: NodeId): Server<M> => ({
     options: context.options[node] as ElectionOptions, // as `worlds.ts` makes them
     cluster: context.nodes,
-    majority: majorityOf(context.nodes),
     log: preparedLog(context, node),
     durable: null,
     resumed: 0,
@@ -108,7 +107,7 @@ const serverOf = <M>({ cluster, servers }: State<M>, node: NodeId) => servers[cl
 /** A server that is no follower after its boot must have begun an election in it. */
 function booted({ ref, began, at, node, from, message, sends, after }: Handler): Handler {
   const term = after.role === 'candidate' || after.role === 'leader' ? after.term - 1 : after.term;
-  const before = { role: 'follower', term, votedFor: after.votedFor, leader: null } as const;
+  const before = { ...after, role: 'follower', term, leader: null } as const;
   return { ref, began, at, node, from, message, sends, before, after };
 }
 
@@ -136,9 +135,19 @@ export function sentIn<T extends Type>({ sends }: Pick<Handler, 'sends'>, type: 
   return undefined;
 }
 
-/** A peer to which it sent no message of this type. */
-export const leftOut = (handler: Handler, { cluster }: Server, type: Type): NodeId | undefined =>
-  cluster.find((peer) => peer !== handler.node && sentIn(handler, type, peer) === undefined);
+/** From lab 07 on, the status shows it. */
+export const configurationIn = (
+  status: ElectionStatus & { readonly configuration?: Cluster },
+  { log }: Server,
+): Cluster => status.configuration ?? log.base;
+
+/** A voter to which it sent no message of this type. */
+export function leftOut(handler: Handler, server: Server, type: Type): NodeId | undefined {
+  const configuration = configurationIn(handler.before, server);
+  return server.cluster.find(
+    (peer) => peer !== handler.node && isVoter(configuration, peer) && sentIn(handler, type, peer) === undefined,
+  );
+}
 
 export const hearsLeader = ({ message, before }: Handler): boolean =>
   message !== null && isFromLeader(message) && message.term >= before.term;
@@ -157,15 +166,17 @@ export const beginsTerm = ({ before, after, message }: Handler): boolean =>
 /** Clocks are this much too fast or too slow, at most. */
 export const DRIFT = 0.01;
 
+type Timed = Pick<Server, 'options' | 'resumed'>;
+
 /** A server may count ticks, so every deadline has a margin of half a heartbeat interval. */
-const margin = (ms: number, { options }: Server): number => options.heartbeatInterval / 2 + 2 * DRIFT * ms;
+const margin = (ms: number, { options }: Timed): number => options.heartbeatInterval / 2 + 2 * DRIFT * ms;
 
 /** Whether clearly less than `ms` have passed between two moments. */
-export const isWithin = (ms: number, since: Moment, now: Moment, server: Server): boolean =>
+export const isWithin = (ms: number, since: Moment, now: Moment, server: Timed): boolean =>
   (now.at - since.began) / 1000 < ms - margin(ms, server);
 
 /** Whether clearly more than `ms` have passed. After a pause the wait begins again. */
-export const isOverdue = (ms: number, since: Moment, now: Moment, server: Server): boolean =>
+export const isOverdue = (ms: number, since: Moment, now: Moment, server: Timed): boolean =>
   (now.at - Math.max(since.at, server.resumed)) / 1000 > ms + margin(ms, server);
 
 export const elapsed = (since: Moment, now: Moment): string => `${Math.round((now.at - since.at) / 1000)} ms`;

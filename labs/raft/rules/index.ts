@@ -6,6 +6,7 @@ export * from '../messages.ts';
 export * from './all.ts';
 export * from './candidates.ts';
 export * from './check-quorum.ts';
+export * from './configurations.ts';
 export * from './domain.ts';
 export * from './handler-rule.ts';
 export * from './leaders.ts';

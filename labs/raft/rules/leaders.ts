@@ -1,7 +1,9 @@
 /** A leader keeps its place by heartbeats, and a healthy cluster has one (§5.2). */
 import { type Json, type NodeId, property, Violation } from '#course';
+import { isMember, isQuorum } from './configurations.ts';
 import {
   becomesLeader,
+  configurationIn,
   elapsed,
   type Handler,
   handlerRule,
@@ -27,9 +29,10 @@ export const heartbeats = handlerRule({
     const { node, before, after, sends, ref } = handler;
     const { memory: sent, options } = server;
     if (after.role !== 'leader') return false;
+    const cluster = configurationIn(after, server);
     if (before.role !== 'leader') {
       const isTold = (peer: NodeId) => sends.some(({ to, message }) => to === peer && isFromLeader(message));
-      const peer = server.cluster.find((id) => id !== node && !isTold(id));
+      const peer = server.cluster.find((id) => id !== node && isMember(cluster, id) && !isTold(id));
       if (peer !== undefined) return `${node} becomes leader of term ${after.term}, and does not tell ${peer}.`;
     } else {
       for (const peer of server.cluster) {
@@ -40,6 +43,10 @@ export const heartbeats = handlerRule({
       }
     }
     for (const { to, message } of sends) if (isFromLeader(message)) sent.set(to, handler);
+    for (const peer of cluster.isFixed ? [] : server.cluster) {
+      if (peer === node || !isMember(cluster, peer)) sent.delete(peer);
+      else if (!sent.has(peer)) sent.set(peer, handler); // the wait of a new member begins
+    }
     return before.role === 'leader' && isFromLeader(sends[0]?.message ?? null);
   },
 });
@@ -49,7 +56,11 @@ export function noteAnswer(handler: Handler, { memory, cluster }: Server<Map<Nod
   const { node, from, message, before } = handler;
   if (becomesLeader(handler)) {
     for (const peer of cluster) if (peer !== node) memory.set(peer, handler);
-  } else if (message?.type === 'appendReply' && message.term === before.term && from !== null)
+  } else if (
+    (message?.type === 'appendReply' || message?.type === 'snapshotReply') &&
+    message.term === before.term &&
+    from !== null
+  )
     memory.set(from, handler);
 }
 
@@ -61,18 +72,24 @@ export const leaderStays = handlerRule({
   lecture: 'heartbeats',
   goal: 'a leader gets an answer to a heartbeat',
   memory: byPeer,
-  judge(handler, server) {
-    const { node, message, before, after } = handler;
-    if (message?.type !== 'appendReply' || message.success) noteAnswer(handler, server); // a refusal need not count
-    if (before.role !== 'leader') return false;
-    if (after.role === 'leader' && after.term === before.term) return message?.type === 'appendReply';
-    if (message !== null && (message.term !== before.term || isFromLeader(message))) return false;
-    const { memory, options, majority } = server;
-    const heard = [...memory.values()].filter((last) => isWithin(options.electionTimeoutMin, last, handler, server));
-    if (heard.length + 1 < majority) return false;
-    return `${node} leads term ${before.term} and has just heard from a majority. Yet it becomes ${after.role} in term ${after.term}.`;
-  },
+  judge: staysLeader,
 });
+
+export function staysLeader(handler: Handler, server: Server<Map<NodeId, Moment>>): string | boolean {
+  const { node, message, before, after } = handler;
+  // A refusal need not count, nor the answer to a snapshot.
+  if (message?.type === 'appendReply' ? message.success : message?.type !== 'snapshotReply')
+    noteAnswer(handler, server);
+  if (before.role !== 'leader') return false;
+  if (after.role === 'leader' && after.term === before.term) return message?.type === 'appendReply';
+  if (message !== null && (message.term !== before.term || isFromLeader(message))) return false;
+  const isHeard = (peer: NodeId) => {
+    const last = server.memory.get(peer);
+    return last !== undefined && isWithin(server.options.electionTimeoutMin, last, handler, server);
+  };
+  if (!isQuorum(configurationIn(after, server), (id) => id === node || isHeard(id))) return false;
+  return `${node} leads term ${before.term} and has just heard from a majority. Yet it becomes ${after.role} in term ${after.term}.`;
+}
 
 /** The most requests to one server in `INTERVALS` heartbeat intervals of one term. */
 const [REQUESTS_MAX, INTERVALS] = [12, 3];

@@ -1,7 +1,8 @@
 /** With the option `preVote`, a server asks whether it could win before it disturbs anybody (thesis §9.6). */
 import type { NodeId } from '#course';
-import { Answers, describeVotes } from './candidates.ts';
-import { beginsTerm, handlerRule, leftOut, maySayNo, sentIn } from './handler-rule.ts';
+import { Answers } from './candidates.ts';
+import { describeVotes, isAlone, isQuorum } from './configurations.ts';
+import { beginsTerm, configurationIn, handlerRule, leftOut, maySayNo, sentIn } from './handler-rule.ts';
 import { isUpToDate } from './servers.ts';
 import { lastEntryOf } from './stored-log.ts';
 import { describeLogs } from './voters.ts';
@@ -20,7 +21,8 @@ export const preVoteFirst = handlerRule({
   memory: ({ node }) => noAnswers(node),
   judge(handler, server) {
     const { node, message, from, before, after } = handler;
-    const { memory, cluster, majority, options } = server;
+    const { memory, options } = server;
+    const cluster = configurationIn(before, server);
     if (!options.preVote || message?.type === 'timeoutNow') return false;
     const next = before.term + 1;
     const wasAsking = before.role === 'preCandidate';
@@ -28,14 +30,14 @@ export const preVoteFirst = handlerRule({
     const { all, latest } = server.memory;
     if (wasAsking && message?.type === 'preVoteReply' && from !== null) {
       if (message.asked === next) for (const answers of [all, latest]) answers.add(from, message.granted);
-      if (after.role === 'follower' && after.term === before.term && cluster.length - all.no.size >= majority)
+      if (after.role === 'follower' && after.term === before.term && isQuorum(cluster, (id) => !all.no.has(id)))
         return `${node} gives up at the answer of ${from}, though it can still get a majority of pre-votes.`;
     }
     if (beginsTerm(handler)) {
-      if (all.yes.size >= majority) return majority > 1;
+      if (isQuorum(cluster, (id) => all.yes.has(id))) return !isAlone(cluster, node);
       return `${node}, ${before.role} until now, begins term ${after.term} with these pre-votes: ${describeVotes(all.yes, cluster)}.`;
     }
-    if (latest.binding >= majority && (wasAsking || after.role === 'preCandidate'))
+    if ((wasAsking || after.role === 'preCandidate') && isQuorum(cluster, (id) => latest.binding.has(id)))
       return `${node} does not begin term ${next}, with these pre-votes: ${describeVotes(latest.yes, cluster)}.`;
     const asks = sentIn(handler, 'preVote');
     if (asks !== undefined) {

@@ -1,9 +1,9 @@
-/** Who takes part, and what the rules know of a server before a run. Servers are s1, s2, …; the test itself plays p1, p2, …. */
+/** Who takes part, and what the rules know of a server before a run. Servers are s1, s2, … (ours: r1, …); the test plays p1, p2, …. */
 import type { Json, NodeId, PropertyContext } from '#course';
 import type { ElectionStatus, HardState, RaftMessage } from '../messages.ts';
 
 /** No rule judges a server that the test plays. */
-export const isJudged = (id: NodeId): boolean => id[0] === 's';
+export const isJudged = (id: NodeId): boolean => id[0] === 's' || id[0] === 'r';
 
 export const majorityOf = (servers: readonly unknown[]): number => Math.floor(servers.length / 2) + 1;
 

@@ -1,6 +1,7 @@
 /** A server's log and snapshot, as the rules follow them from its writes. Plain data, so explorations can keep it too. */
 import type { Facts, Json, NodeId, PropertyContext } from '#course';
 import type { Entry } from '../messages.ts';
+import { type Cluster, configurationFrom, firstConfiguration } from './configurations.ts';
 import type { LogEnd } from './servers.ts';
 
 export interface StoredLog {
@@ -11,6 +12,8 @@ export interface StoredLog {
   /** Of the last entry that the snapshot includes; 0 without a snapshot. */
   snapshotIndex: number;
   snapshotTerm: number;
+  /** The configuration of the snapshot, or else that at index 0. */
+  base: Cluster;
 }
 
 export interface Stored {
@@ -28,21 +31,29 @@ function countIn(stored: Json, field: string): number {
 
 export const entryOf = (stored: Json) => (countIn(stored, 'term') > 0 ? stored : { term: 0, command: null }) as Entry;
 
-export function preparedLog({ storage }: PropertyContext, node: NodeId): StoredLog {
-  const entries = storage(node)?.logs.find(([name]) => name === 'log')?.[2] ?? [];
-  return { first: 1, entries: entries.map(entryOf), snapshotIndex: 0, snapshotTerm: 0 };
+export function preparedLog(context: PropertyContext, node: NodeId): StoredLog {
+  const entries = context.storage(node)?.logs.find(([name]) => name === 'log')?.[2] ?? [];
+  return {
+    first: 1,
+    entries: entries.map(entryOf),
+    snapshotIndex: 0,
+    snapshotTerm: 0,
+    base: firstConfiguration(context, node),
+  };
 }
 
 export function followWrite(stored: Stored, { op, lazy }: Facts['write']): void {
   const { log } = stored;
-  const { first, entries, snapshotIndex, snapshotTerm } = log;
-  if (lazy) stored.durable ??= { first, entries: entries.slice(), snapshotIndex, snapshotTerm };
+  const { first, entries, snapshotIndex, snapshotTerm, base } = log;
+  if (lazy) stored.durable ??= { first, entries: entries.slice(), snapshotIndex, snapshotTerm, base };
   else stored.durable = null;
   if (op.kind === 'set' || op.kind === 'delete') {
     if (op.key !== 'snapshot') return;
     const snapshot = op.kind === 'set' ? op.value : null;
     log.snapshotIndex = countIn(snapshot, 'lastIncludedIndex');
     log.snapshotTerm = countIn(snapshot, 'lastIncludedTerm');
+    if (!base.isFixed && log.snapshotIndex > 0)
+      log.base = configurationFrom((snapshot as { configuration?: Json } | null)?.configuration);
   } else if (op.log === 'log') {
     if (op.kind === 'append') entries.push(entryOf(op.value));
     else if (op.kind === 'truncate') entries.splice(Math.max(0, op.from - first));
@@ -79,4 +90,19 @@ export const holds = (log: StoredLog, index: number, term: number): boolean =>
 export function lastEntryOf(log: StoredLog): LogEnd {
   const lastLogIndex = lastIndexOf(log);
   return { lastLogIndex, lastLogTerm: termAt(log, lastLogIndex) ?? 0 };
+}
+
+/** The index of the latest configuration up to `last`; the snapshot's, or 0, if no entry after it holds one. */
+export function configurationIndexOf(log: StoredLog, last = lastIndexOf(log)): number {
+  if (log.base.isFixed) return log.snapshotIndex;
+  let index = Math.min(last, lastIndexOf(log));
+  while (index >= log.first && index > log.snapshotIndex && entryAt(log, index)?.command?.type !== 'configuration')
+    index--;
+  return index < log.first ? log.snapshotIndex : Math.max(index, log.snapshotIndex);
+}
+
+/** The latest configuration up to `last`. Without `last`, the one that is in force (thesis §4.1). */
+export function configurationOf(log: StoredLog, last?: number): Cluster {
+  const index = configurationIndexOf(log, last);
+  return index === log.snapshotIndex ? log.base : configurationFrom(entryAt(log, index)?.command);
 }

@@ -1,7 +1,9 @@
 /** The election timer: what must reset it, what must not, and how long it runs (§5.2). */
 import { Violation } from '#course';
+import { isAlone, isVoter } from './configurations.ts';
 import {
   beginsTerm,
+  configurationIn,
   elapsed,
   grantsVote,
   type Handler,
@@ -41,7 +43,8 @@ export const noEarlyElection = handlerRule({
     const reason = reasonToReset(handler);
     const votesAgain = message?.type === 'requestVote' && before.term === after.term && before.votedFor !== null;
     if (reason !== undefined && !votesAgain) server.memory = reset(handler, reason);
-    if (!timesOut(handler) || server.majority === 1 || message?.type === 'timeoutNow') return false;
+    if (!timesOut(handler) || message?.type === 'timeoutNow') return false;
+    if (isAlone(configurationIn(before, server), node)) return false;
     const { electionTimeoutMin } = server.options;
     if (!isWithin(electionTimeoutMin, since, handler, server)) return server.contact !== null;
     const because = `${node} times out ${elapsed(since, handler)} after it ${did}. Its shortest timeout is ${electionTimeoutMin} ms.`;
@@ -70,7 +73,8 @@ export const noLateElection = handlerRule({
     const { node, before, ref } = handler;
     const { handler: since, did } = server.memory;
     const { electionTimeoutMax } = server.options;
-    if (before.role !== 'leader' && isOverdue(electionTimeoutMax, since, handler, server)) {
+    const isLate = before.role !== 'leader' && isOverdue(electionTimeoutMax, since, handler, server);
+    if (isLate && isVoter(configurationIn(before, server), node)) {
       const because = `${node} ${did}, and then began no election for ${elapsed(since, handler)}. Its longest timeout is ${electionTimeoutMax} ms.`;
       return new Violation(because, since.ref, ref);
     }

@@ -4,7 +4,7 @@ import { describeEnd, isUpToDate, type LogEnd } from './servers.ts';
 import { lastEntryOf, lastIndexOf } from './stored-log.ts';
 
 /** Whether nothing but the logs could speak against this request for a vote. */
-function isFree(handler: Handler, server: Server): boolean {
+export function isFree(handler: Handler, server: Server): boolean {
   const { message, from, before, after } = handler;
   if (message?.term !== after.term || server.contact?.after.term === after.term) return false;
   if (maySayNo(handler, server)) return false;

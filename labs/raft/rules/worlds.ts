@@ -76,14 +76,19 @@ interface Rough extends Partial<Pick<ElectionOptions, 'preVote' | 'checkQuorum'>
   readonly heals: boolean;
   /** The sizes of cluster to draw from. Default: 1 to 7. */
   readonly sizes?: readonly number[] | undefined;
+  /** The places of the servers that are ours, r1, r2, …. Default: none. */
+  readonly ours?: readonly number[] | undefined;
 }
 
 /** A world for storms: each run has its own cluster, times, and mixture of faults. */
-export function rough(draw: Draw, { timeouts, logs = false, heals, sizes, ...switches }: Rough): PlannedWorld {
+export function rough(draw: Draw, { timeouts, logs = false, heals, sizes, ours, ...switches }: Rough): PlannedWorld {
   const size = draw.pick(sizes ?? [1, 2, 3, 3, 3, 4, 4, 4, 5, 5, 5, 6, 7], 'servers');
   const plain = (place: number) => `${place + 1}`;
   const names = draw.chance('odd ids') < 0.1 ? textsOf(draw, promises.ids, size, plain) : undefined;
-  const ids = Array.from({ length: size }, (_, place) => `s${names?.[place] ?? plain(place)}`);
+  const ids = Array.from(
+    { length: size },
+    (_, place) => `${ours?.includes(place) ? 'r' : 's'}${names?.[place] ?? plain(place)}`,
+  );
   const min = 60 * within(draw, { from: 1, to: promises.timeoutMin.to / 60 }, 'timeout');
   const max = min * draw.pick([1.5, 2], 'range');
   const heartbeatInterval = Math.max(promises.heartbeat.from, min / draw.pick([2, 2, 3, 3, 5], 'heartbeats'));
