@@ -1,9 +1,10 @@
 /**
  * A lab that continues another one begins with the student's earlier program. Its skeleton holds a class whose last members, from a
- * line `// ── New in lab NN` on, are the new steps; they are added to the student's class of the same name. Nothing here writes.
+ * line `// ── New in lab NN` on, are the new steps; they are added to the student's class of the same name. A file without
+ * such steps is copied as it is. Nothing here writes.
  */
 import { join } from 'node:path';
-import { CourseError, UsageError } from './errors.ts';
+import { UsageError } from './errors.ts';
 import type { Manifest } from './manifest.ts';
 import { readProgram } from './read-program.ts';
 import { readText } from './read-text.ts';
@@ -15,10 +16,13 @@ export interface CarriedFile {
   readonly text: string;
   /** The file of the earlier lab. */
   readonly own: string;
-  /** Where the new steps begin, from 1. */
-  readonly line: number;
-  /** False: the end of the class was not found, or it has a member of the same name, so the steps stand below it as a comment. */
-  readonly isInClass: boolean;
+  /** Undefined: the file has no new steps. */
+  readonly steps?: {
+    /** Where they begin, from 1. */
+    readonly line: number;
+    /** False: the end of the class was not found, or it has a member of the same name, so they stand below it as a comment. */
+    readonly isInClass: boolean;
+  };
 }
 
 /**
@@ -38,7 +42,7 @@ export function carryOver(
     const present = readText(join(root, path));
     if (present.kind !== 'missing' && (present.kind !== 'text' || present.text !== skeleton))
       throw new UsageError(
-        `${path} is no longer the skeleton, so nothing was changed. If you have begun, go on: npx lockstep watch ${id.slice(0, 2)}. To begin again, first run: npx lockstep reset ${id.slice(0, 2)} --file ${name}`,
+        `${path} is no longer the skeleton, so nothing was changed. If you have begun, go on: npx lockstep watch ${id.slice(0, 2)}. To begin again, first run: npx lockstep reset ${id.slice(0, 2)}`,
       );
     const own = earlier.files.get(name);
     if (own === undefined)
@@ -46,22 +50,22 @@ export function carryOver(
         `labs/${continues.lab}/${name} is missing or cannot be read, so nothing was changed. Put it back, or begin with ours: npx lockstep start ${id.slice(0, 2)} --from reference`,
       );
     const steps = stepsIn(skeleton);
-    if (steps === undefined) throw new CourseError(withoutSteps(path));
+    if (steps === undefined) return { name, own, text: own };
     return { name, own, ...withSteps(missingImports(skeleton, own, steps.text) + own, steps) };
   });
 }
 
 /** What keeps `carryOver` from working with the skeletons as they are shipped, as sentences. */
 export function skeletonFaults({ id, continues }: Manifest, root = projectRoot): string[] {
-  return (continues?.files ?? []).flatMap((name) => {
-    const path = `labs/${id}/${name}`;
+  const paths = continues?.files.map((name) => `labs/${id}/${name}`) ?? [];
+  // A missing hand-in file is reported as such.
+  const lacksSteps = (path: string) => {
     const skeleton = readText(join(root, path));
-    // A missing hand-in file is reported as such.
-    return skeleton.kind === 'text' && stepsIn(skeleton.text) === undefined ? withoutSteps(path) : [];
-  });
+    return skeleton.kind === 'text' && stepsIn(skeleton.text) === undefined;
+  };
+  if (paths.length === 0 || !paths.every(lacksSteps)) return [];
+  return [`No exported class in ${paths.join(', ')} has a line "// ── New in lab NN".`];
 }
-
-const withoutSteps = (path: string): string => `${path} has no exported class with a line "// ── New in lab NN".`;
 
 interface Steps {
   readonly className: string;
@@ -83,7 +87,8 @@ function withSteps(own: string, { className, text }: Steps): Omit<CarriedFile, '
   const at = found === null ? own.length : found.index + found[0].length;
   const before = `${own.slice(0, at)}\n`;
   const added = found === null ? text.replace(/^(?=.)/gm, '// ') : text;
-  return { text: before + added + own.slice(at), line: before.split('\n').length, isInClass: found !== null };
+  const steps = { line: before.split('\n').length, isInClass: found !== null };
+  return { text: before + added + own.slice(at), steps };
 }
 
 /** The names that begin a line at the indentation of the first member. */

@@ -21,12 +21,12 @@ export async function startLab(args: StartArguments, { terminal, course }: Conte
   const say = (text: string) => terminal.out(`${hang('', text, width).join('\n')}\n`);
   const step = (verb: string, text: string) => terminal.out(`  ${verb.padEnd(5)}  ${ink.cyan(text)}\n`);
   const files = carryOver(lab, args.from === 'own' ? 'handed-in' : 'solution', known.root);
-  for (const { name, text, line, isInClass } of files) {
+  for (const { name, text, steps } of files) {
     const path = `labs/${lab.id}/${name}`;
     write(known.root, path, text);
     const source = `${args.from === 'own' ? 'labs' : 'solutions'}/${lab.continues?.lab}/${name}`;
-    const how = isInClass ? '' : ', as a comment: move them into your class';
-    say(`Copied ${source} to ${path}, and added the new steps at line ${line}${how}.`);
+    const how = steps?.isInClass ? '' : ', as a comment: move them into your class';
+    say(`Copied ${source} to ${path}${steps ? `, and added the new steps at line ${steps.line}${how}` : ''}.`);
   }
   const earlier = lab.continues?.lab ?? '';
   if (args.from === 'own' && files.some(({ own }) => /\btodo\(/.test(own)))

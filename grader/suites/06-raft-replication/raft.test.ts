@@ -69,7 +69,7 @@ test('a vote may be repeated after the log has grown', async () => {
 
 test('the solution of lab 05, carried over, earns nothing and is told its next step', async () => {
   const [server] = carryOver(loadManifest(lab), 'solution');
-  expect(server?.isInClass).toBe(true);
+  expect(server?.steps?.isInClass).toBe(true);
   const skeleton = programOf({ kind: 'handed-in' });
   const program = { ...skeleton, files: new Map(skeleton.files).set('server.ts', server?.text ?? '') };
   const report = await reportOf({ program, part: 'A', seeds: 2, states: 100 });
