@@ -101,7 +101,12 @@ class CommandLine {
   }
 
   private grade() {
-    withProgram(this.command('grade', 'grade a lab and show what fails, and why').argument('[lab]', currentLab))
+    withProgram(
+      this.command('grade', 'grade a lab and show what fails, and why').argument(
+        '[lab]',
+        `${currentLab}; all: a line for each lab`,
+      ),
+    )
       .option('--full', 'all seeds and all schedules, as for your points (always so with --path and --official)')
       .option('--part <letter>', 'only this part', partLetter)
       .option('--test <id>', 'only this test')
@@ -123,7 +128,10 @@ class CommandLine {
       .option('--inspect', 'run the program under a debugger, without time limits')
       .action(async (lab: string | undefined, flags: GradeFlags) => {
         const args = { ...flags, lab, source: sourceOf(flags), official: officialOf(flags, this.context.env) };
-        const { grade } = await import('./commands/grade.ts');
+        const grade =
+          lab === 'all'
+            ? (await import('./commands/grade-all.ts')).gradeAll
+            : (await import('./commands/grade.ts')).grade;
         this.code = await grade(args, this.context);
       });
   }

@@ -135,7 +135,12 @@ export const pointsNotJudged = ({ parts }: GradeReport): number =>
     .reduce((sum, it) => sum + (standingOf(it) === 'not-yet' ? it.of : 0), 0);
 
 /** Without "0 of 0 points" when only a bonus part was asked for. */
-export function scoreWords({ points, of, bonus, bonusOf }: GradeReport): string {
+export function scoreWords({
+  points,
+  of,
+  bonus,
+  bonusOf,
+}: Pick<GradeReport, 'points' | 'of' | 'bonus' | 'bonusOf'>): string {
   const bonusWords = `${bonus} of ${plural(bonusOf, 'bonus point')}`;
   if (of === 0 && bonusOf > 0) return bonusWords;
   return `${points} of ${plural(of, 'point')}${bonusOf === 0 ? '' : `, and ${bonusWords}`}`;
