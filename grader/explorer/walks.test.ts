@@ -16,7 +16,7 @@ import {
 import { compileProtocol } from '../course/compile-protocol.ts';
 import { ask, message, request, setting, walk } from '../course/local-nodes.fixture.ts';
 import { boundsOf, makeWorld, worldSeed } from '../course/make-world.ts';
-import { allTests } from '../course/suite.ts';
+import { allTests, type Storm } from '../course/suite.ts';
 import { entriesIn } from '../judge/lab/lab-files.ts';
 import { loadPlain } from '../sandbox/guest/load.ts';
 import { buildProgram } from '../sandbox/index.ts';
@@ -128,9 +128,14 @@ describe.each(listLabs().map((lab) => lab.id))('%s', async (lab) => {
   const suite = await loadSuite(lab);
   const { variants, alternatives } = loadVariants(lab);
   const bounds: Bounds = boundsOf(loadManifest(lab));
-  // Explorations have no disks.
+  // Explorations have no disks, and tell classes apart by their names: a mixed cluster has two of each.
+  const isMixed = ({ protocol: { roles } }: Storm) =>
+    new Set(Object.values(roles).map((it) => it.export)).size <
+    new Set(Object.values(roles).map((it) => `${it.file} ${it.export}`)).size;
   const storms = allTests(suite).flatMap((it) =>
-    it.kind === 'storm' && !it.world(drawFrom(worldSeed(it, SEED))).plan.nodes.some(({ disk }) => disk) ? [it] : [],
+    it.kind === 'storm' && !isMixed(it) && !it.world(drawFrom(worldSeed(it, SEED))).plan.nodes.some(({ disk }) => disk)
+      ? [it]
+      : [],
   );
   const sources: ProgramSource[] = [
     { kind: 'solution' },

@@ -50,7 +50,7 @@ describe('a fault names its file and line', () => {
     ['see :figure[falseAlam]', 0, 'Did you mean "falseAlarm"?'],
     [':::exercise A\nb\n\n:::answer\nc\n[@rafts]\n:::\n:::', 5, 'no work "rafts"'],
     [':lab[04 Z]', 0, 'no part "Z"'],
-    [':lab[07]', 0, 'no lab "07"'],
+    [':lab[77]', 0, 'no lab "77"'],
     ['::snippet ./figures.ts "class Manager"', 0, 'The snippet is gone'],
     ['::snippet ./gone.ts "class"', 0, 'The snippet is gone'],
     ['::snippet ./figures.ts "class"', 0, 'stands in the lines 3, 13'],

@@ -67,6 +67,18 @@ const LONG: { readonly [test: string]: number } = {
   'slow-reads': 2854,
   'repair-under-commands': 3536,
   'repair-under-reads': 3536,
+  // Lab 07. Heartbeats or clients go on until a deadline:
+  'added-again': 77,
+  'removal-behind-a-command': 99,
+  'two-of-ours': 119,
+  'joint-inherited': 136,
+  'leader-removed': 158,
+  'outsider-under-load': 208,
+  'all-voters-replaced': 317,
+  'three-to-five-at-once': 411,
+  'transfer-under-load': 416,
+  'promotion-under-load': 1111,
+  'joint-under-load': 2134,
 };
 
 const labs = listLabs().map(({ id }) => id);

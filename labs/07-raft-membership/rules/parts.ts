@@ -1,0 +1,193 @@
+/** Who takes part, which rules each part holds, and the words for its tests. */
+import {
+  type AnyProperty,
+  beside,
+  type Facts,
+  inherited,
+  inPassing,
+  type Protocol,
+  type Rule,
+  record,
+  roleOf,
+  Type,
+} from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { answersTrue, transferAnswersTrue } from './answers.ts';
+import * as changes from './changes.ts';
+import { inForceWhenAppended, rolledBack, snapshotConfiguration, snapshotInForce } from './in-force.ts';
+import * as leaving from './leaving.ts';
+import { quorumsOverlap } from './overlap.ts';
+import * as quorums from './quorums.ts';
+import { changesMade, mixedClusterWorks, recovers } from './recovery.ts';
+import { outputIn, requestIn, statusIn } from './requests.ts';
+import * as transfers from './transfers.ts';
+
+const server = roleOf('Server', {
+  request: raft.MembershipRequest,
+  output: raft.MembershipOutput,
+  status: raft.MembershipStatus,
+});
+
+export const protocol: Protocol = {
+  id: 'raft-membership',
+  message: raft.RaftMessage,
+  roles: { server, played: roleOf('Scripted', { request: record({ to: Type.String(), message: raft.RaftMessage }) }) },
+};
+
+const mixed = beside({ ...protocol, id: 'raft-mixed', roles: { server, reference: server } }, 'reference');
+
+// ── Earlier rules ───────────────────────────────────────────────────────────────────────────────────────────────────
+
+/** A rule of lab 06 sees the clients, and not the operator. */
+function ofClients({ on, ...rule }: AnyProperty): AnyProperty {
+  const request = (state: unknown, fact: Facts['request']) =>
+    'id' in requestIn(fact) ? state : on.request?.(state, fact);
+  const output = (state: unknown, fact: Facts['output']) => ('id' in outputIn(fact) ? state : on.output?.(state, fact));
+  return { ...rule, on: { ...on, ...(on.request && { request }), ...(on.output && { output }) } };
+}
+
+const { onlyIn, isAmongVoters } = quorums;
+
+type Handler = raft.RaftFacts['handled'];
+
+/** A voter may adopt its term and stand, in one handler. */
+const isLateSuccessor = ({ message, before }: Handler): boolean =>
+  message?.type === 'timeoutNow' && message.term > (before?.term ?? 0);
+
+/** The reply of a server that is no member may be ignored. Where a request is, `anybody-answered` speaks. */
+function ignoresStranger(handler: Handler): boolean {
+  const { from, message, sends, before, after } = handler;
+  if (from === null || after.term !== before?.term) return false;
+  if (message?.type === 'appendEntries' || message?.type === 'requestVote')
+    return !isAmongVoters(handler) && !sends.some(({ to, message }) => to === from && message.type.endsWith('Reply'));
+  return message?.type !== 'installSnapshot' && !raft.isMember(statusIn(before).configuration, from);
+}
+
+/** Where these rules still speak. The other cases are judged by rules of this lab, or are liberties of it. */
+const narrowed = new Map<AnyProperty, (handler: Handler) => boolean>([
+  [raft.electedByMajority, quorums.sendsAsFollower],
+  [raft.leaderStays, ({ node, after }) => raft.isVoter(statusIn(after).configuration, node)],
+  [raft.stepsDown, (it) => !ignoresStranger(it) && !isLateSuccessor(it)],
+  [raft.candidateAsks, (it) => !isLateSuccessor(it)],
+  [raft.requestsAnswered, isAmongVoters],
+  [raft.freshLogAccepted, isAmongVoters],
+  [raft.consistencyCheck, (it) => isAmongVoters(it) || raft.sentIn(it, 'appendReply')?.success === true],
+]);
+
+const replaced: readonly AnyProperty[] = [raft.commitByMajority, raft.heartbeats, raft.leaderInTheEnd];
+
+const kept = (rules: readonly AnyProperty[]): AnyProperty[] =>
+  rules.flatMap((rule) => {
+    const applies = narrowed.get(rule);
+    return replaced.includes(rule) ? [] : ofClients(applies ? onlyIn(applies, rule) : rule);
+  });
+
+export const earlierRules: Rule = {
+  id: 'earlier-rules-kept',
+  rule: 'The rules of labs 05 and 06, and of the earlier parts, still hold.',
+  source: 'the handout',
+  cause: 'New code has changed what the old code relied on.',
+  lecture: 'the-model',
+};
+
+const held = (from: string, notes: string, properties: readonly AnyProperty[], rule = earlierRules): AnyProperty =>
+  inherited({ ...rule, from, notes, properties, goalOf: inForceWhenAppended });
+
+const ofLab05 = held('lab 05', '05-raft-election', kept([...raft.voteRules, ...raft.timerRules, ...raft.logRules]));
+const ofLab06 = (...more: AnyProperty[]) =>
+  held('lab 06', '06-raft-replication', kept([...raft.rulesC, raft.linearizableInTheEnd, ...more]));
+const ofParts = (parts: string, ...rules: AnyProperty[]) => held(parts, '07-raft-membership', rules);
+
+// ── The parts ───────────────────────────────────────────────────────────────────────────────────────────────────────
+
+const rulesA = [
+  inForceWhenAppended,
+  rolledBack,
+  quorums.onlyVotersStand,
+  quorums.anybodyAnswered,
+  changes.ownTermFirst,
+  changes.oneChangeAtATime,
+  changes.changeAsAsked,
+  changes.learnerCaughtUp,
+  quorums.electedByQuorum,
+  quorums.commitByQuorum,
+  ofClients(quorums.readByQuorum),
+  quorums.membersServed,
+  answersTrue,
+  quorumsOverlap,
+];
+const rulesB = [
+  transfers.successorLevel,
+  transfers.transferQuiet,
+  transfers.successorStands,
+  transfers.transferVoteHeard,
+  transferAnswersTrue,
+];
+const rulesC = [
+  quorums.outsiderElected,
+  quorums.outsiderCommits,
+  leaving.leadsUntilCommitted,
+  leaving.removedLeaderLeaves,
+  leaving.removedServersIgnored,
+  leaving.quorumChecked,
+  leaving.othersLeftAlone,
+];
+const rulesD = [changes.jointSteps, quorums.jointElected, quorums.jointCommits];
+const rulesE = [snapshotConfiguration, snapshotInForce];
+
+/** The rules that say what a message means. Our server relies on them, and never throws where one is broken. */
+const ofWire: Rule = {
+  id: 'wire-rules-kept',
+  rule: 'Your messages mean what the handouts say, so that our servers can answer them.',
+  source: 'the handout',
+  cause: 'Your servers agree with each other, and not with the handout.',
+  lecture: 'the-model',
+};
+const wireRules = [
+  held('lab 05', '05-raft-election', [raft.statusAgrees, raft.logReported], ofWire),
+  held('lab 06', '06-raft-replication', [raft.consistencyCheck, raft.entriesSent, raft.conflictHints], ofWire),
+  held('this lab', '07-raft-membership', [transfers.successorStands, changes.changeAsAsked], ofWire),
+];
+
+const ofMixed = [
+  ...wireRules,
+  held('lab 05', '05-raft-election', [raft.electionSafety]),
+  held(
+    'lab 06',
+    '06-raft-replication',
+    kept([raft.leaderCompleteness, raft.stateMachineSafety, raft.linearizableInTheEnd]),
+  ),
+];
+
+const before = {
+  A: [ofLab05, ofLab06()],
+  B: [ofParts('part A', ...rulesA), ofLab05, ofLab06()],
+  C: [ofParts('parts A and B', ...rulesA, ...rulesB), ofLab05, ofLab06()],
+  D: [ofParts('parts A to C', ...rulesA, ...rulesB, ...rulesC), ofLab05, ofLab06()],
+  E: [ofParts('parts A to C', ...rulesA, ...rulesB, ...rulesC), ofLab05, ofLab06(...raft.rulesD)],
+};
+
+export const partA = raft.part('A', [...rulesA, ...before.A], protocol);
+export const partB = raft.part('B', [...rulesB, ...before.B], protocol);
+export const partC = raft.part('C', [...rulesC, ...before.C], protocol);
+export const partMixed = raft.part('C', ofMixed, mixed);
+export const partD = raft.part('D', [...rulesD, ...before.D], protocol);
+export const partE = raft.part('E', [...rulesE, ...before.E], protocol);
+
+/** For tests that show the harm: no rule ends their runs at its cause. */
+export const harmA = raft.part('A', [], protocol);
+export const harmD = raft.part('D', [], protocol);
+
+/** Scenarios bring about what these rules are about; too few runs of a storm do, in some designs. */
+const passing = (rules: readonly AnyProperty[]) => rules.map(inPassing);
+
+export const stormRules = {
+  growing: [...passing(rulesA), ...before.A, recovers(changesMade)],
+  /** Without stickiness, removed servers may keep a cluster from working. */
+  shrinking: [...passing(rulesA), ...before.A],
+  B: [...passing(rulesB), ...before.B, recovers(transfers.transferAbandoned)],
+  C: [...passing(rulesC), ...before.C, recovers(changesMade)],
+  mixed: [...ofMixed, recovers(mixedClusterWorks)],
+  D: [...passing(rulesD), ...before.D, recovers(changesMade)],
+  E: [...passing(rulesE), ...before.E, recovers(earlierRules)],
+};

@@ -1,0 +1,87 @@
+/** What must happen when all servers are up and the network behaves. */
+import { type NodeId, property, type Ref, type Rule } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { describeRequest, outputIn, requestIn, statusIn } from './requests.ts';
+
+/** The operator's ids from here on are those of the changes that it insists on, after healing. */
+export const INSISTS = 1000;
+
+export const changesMade: Rule = {
+  id: 'changes-made',
+  rule: 'A leader makes the valid changes that it is asked for, refuses the others, and serves its clients meanwhile.',
+  source: 'thesis §4.1, §4.2',
+  cause:
+    'Follow one request. Does anything of an earlier one still make you busy? Do you count again after each append, also when no reply is needed? Must a learner reach an index that keeps moving?',
+  lecture: 'one-server-at-a-time',
+};
+
+export const mixedClusterWorks: Rule = {
+  id: 'mixed-cluster-works',
+  rule: 'A cluster of your servers and ours elects, replicates, hands over and changes its members.',
+  source: 'the handout',
+  cause:
+    'Your servers rely on something that only they do. After a refusal, go on at conflictIndex or before it; and expect a no-op, and heartbeats with entries.',
+  lecture: 'the-model',
+};
+
+interface Cluster {
+  /** The latest one that any server has applied. */
+  configuration: raft.Configuration | undefined;
+  index: number;
+  lateIndex: number | null;
+  /** What the operator has insisted on since that configuration. */
+  pending: { readonly change: raft.Change; readonly ref: Ref }[];
+  readonly commitIndices: Map<NodeId, number>;
+}
+
+/** A storm's form of the rule: the operator gets its way, and all members apply a new command. */
+export const recovers = (rule: Rule) =>
+  property<Cluster>({
+    ...rule,
+    kind: 'eventually',
+    initial: (context) => ({
+      configuration: context.nodes.map((node) => raft.firstConfiguration(context, node))[0],
+      index: 0,
+      lateIndex: null,
+      pending: [],
+      commitIndices: new Map(),
+    }),
+    on: {
+      request(state, fact) {
+        const change = requestIn(fact);
+        if ('id' in change && change.id >= INSISTS && change.type !== 'transfer')
+          state.pending.push({ change, ref: fact.ref });
+        return state;
+      },
+      output(state, fact) {
+        const value = outputIn(fact);
+        if (value.type !== 'applied') return state;
+        state.lateIndex ??= raft.lateIndexOf(value);
+        if (value.command.type !== 'configuration' || value.index <= state.index) return state;
+        state.configuration = value.command;
+        state.index = value.index;
+        state.pending = [];
+        return state;
+      },
+      status(state, { node, after }) {
+        state.commitIndices.set(node, statusIn(after).commitIndex);
+        return state;
+      },
+    },
+    missing({ configuration, index, lateIndex, pending, commitIndices }) {
+      if (configuration === undefined) return undefined;
+      const stays = `The last committed configuration is ${raft.describeConfiguration(configuration)}.`;
+      if (lateIndex === null)
+        return `No server has applied the command that ${raft.LATECOMER} has been sending since the network healed. ${stays}`;
+      if (configuration.next !== null) return `The joint configuration is never completed. ${stays}`;
+      const last = pending.at(-1);
+      // The requests of two rounds may have been on their way when the wish came true.
+      if (last !== undefined && pending.length > 2 * commitIndices.size)
+        return `The operator keeps asking for ${describeRequest(last.change)} in vain. ${stays}`;
+      const needed = Math.max(index, lateIndex);
+      const [node, commitIndex] =
+        [...commitIndices].find(([id, it]) => it < needed && raft.isMember(configuration, id)) ?? [];
+      return node && `Index ${needed} is committed. In the end the member ${node} has commitIndex ${commitIndex}.`;
+    },
+    shownBy: ({ pending }) => pending[0]?.ref,
+  });

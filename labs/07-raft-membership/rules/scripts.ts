@@ -1,0 +1,127 @@
+/** Requests, entries and steps for the scripts of this lab. They wait as long as the slowest design that the handout allows. */
+import { type Json, type NodeId, type RequestPlan, type Step, steps, type Watch } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { describeRequest, fulfils, outputIn } from './requests.ts';
+import { configuration } from './worlds.ts';
+
+export { carriesChange } from './worlds.ts';
+
+export const addLearner = (id: number, server: NodeId): raft.Change => ({ type: 'addLearner', id, server });
+export const promote = (id: number, server: NodeId): raft.Change => ({ type: 'promote', id, server });
+export const remove = (id: number, server: NodeId): raft.Change => ({ type: 'remove', id, server });
+/** `voters`: "s1 s2" */
+export const reconfigure = (id: number, voters: string): raft.Change => ({
+  type: 'reconfigure',
+  id,
+  voters: voters.split(' ').filter(Boolean),
+});
+export const transfer = (id: number, server: NodeId): raft.OperatorRequest => ({ type: 'transfer', id, server });
+
+/** The entry of a configuration; arguments as for `configuration`. */
+export const change = (term: number, voters: string, learners?: string): raft.Entry => ({
+  term,
+  command: { type: 'configuration', ...configuration(voters, learners) },
+});
+
+/** A leader that the test plays, with this log: entries, or the terms of commands. It sends s1 those after `prevLogIndex`, up to `last`. */
+export function leaderOf(id: NodeId, term: number, log: readonly (number | raft.Entry)[]) {
+  const entries = log.map((it, i) => (typeof it === 'number' ? raft.oldEntry(i + 1, it) : it));
+  const { append } = raft.messagesOf(
+    term,
+    entries.map((it) => it.term),
+    [],
+    (index) => entries[index - 1] as raft.Entry,
+  ); // within the log
+  return (...piece: Parameters<typeof append>): Step[] => raft.says(id, append(...piece));
+}
+
+/** What a settled leader may take for a change or a transfer, and for a promotion; ms, with the margin. */
+export const CHANGE = raft.PATIENCE + raft.MOMENT;
+export const PROMOTION = 12 * raft.INTERVAL + raft.MOMENT;
+/** And one that times out after 200 ms for `reconfigure`. */
+export const JOINT = PROMOTION + 10 * 200 + CHANGE;
+
+const timeFor = ({ type }: raft.OperatorRequest): number =>
+  type === 'reconfigure' ? JOINT : type === 'promote' ? PROMOTION : CHANGE;
+
+/** It wins, and commits an entry of its term: a design without a no-op needs a command for that. */
+export const takesOffice = (node: NodeId, client = 'ann'): Step[] => [
+  raft.leads(node),
+  ...raft.commits(node, raft.put(client, 1, 'a')),
+];
+
+/** Every learner that is up has been level for two heartbeat intervals afterwards. */
+export const learnersKeepUp: Step = steps.wait(2 * raft.INTERVAL + raft.MOMENT);
+
+export const answers = (node: NodeId, { id }: raft.OperatorRequest): Watch => steps.output(node, { id });
+
+/** The script goes on after a moment, whatever comes of the request. */
+export const requests = (node: NodeId, request: raft.OperatorRequest, ms = raft.MOMENT): Step[] => [
+  steps.ask(node, request),
+  steps.wait(ms),
+];
+
+/** The script goes on at the answer, which the rules judge. */
+export const orders = (node: NodeId, request: raft.OperatorRequest): Step[] => [
+  steps.ask(node, request),
+  steps.may(answers(node, request), timeFor(request)),
+];
+
+export const mustChange = (node: NodeId, request: raft.Change, within = timeFor(request)): Step =>
+  steps.expect(
+    steps.output(node, { type: 'changed', id: request.id }),
+    within,
+    `${node} does not answer ${describeRequest(request)} with changed within ${within} ms.`,
+  );
+
+/** Without `changed`, the scenario's own rule is broken. A refusal that comes at once ends the run at once. */
+export const makes = (node: NodeId, request: raft.Change): Step[] => [
+  steps.ask(node, request),
+  steps.never(
+    steps.output(node, { type: 'refused', id: request.id }),
+    0.1,
+    `${node} refuses ${describeRequest(request)}.`,
+  ),
+  mustChange(node, request),
+];
+
+export const mustRefuse = (node: NodeId, request: raft.OperatorRequest, reason: raft.Reason, within = CHANGE): Step =>
+  steps.expect(
+    steps.output(node, { type: 'refused', id: request.id, reason }),
+    within,
+    `${node} does not refuse ${describeRequest(request)} with ${reason} within ${within} ms.`,
+  );
+
+/** Without a reply, the scenario's own rule is broken. */
+export const serves = (node: NodeId, client: string): Step[] => raft.gets(node, raft.put(client, 1, 'x'));
+
+/** Whoever leads by then: some server applies a configuration that is as the change asks. */
+export function mustBeMade(request: raft.Change, within: number): Step {
+  function where(output: Json) {
+    const value = outputIn({ value: output });
+    return value.type === 'applied' && value.command.type === 'configuration' && fulfils(value.command, request);
+  }
+  const sentence = `Within ${within} ms no server applies a configuration that is as ${describeRequest(request)} asks.`;
+  return steps.expect({ kind: 'output', where }, within, sentence);
+}
+
+export const mustLead = (node: NodeId, within = CHANGE): Step =>
+  steps.expect(raft.becomes(node, 'leader'), within, `${node} does not become leader within ${within} ms.`);
+
+/** A leader that is to leave may hand over instead. So from `at` ms on, the operator asks the others too, again and again. */
+export const askingOthers = (request: raft.Change, others: string, at: number): RequestPlan[] =>
+  [0, 1, 2, 3].flatMap((round) =>
+    others.split(' ').map((node, place) => ({
+      at: at + round * raft.PATIENCE,
+      node,
+      request: { ...request, id: 100 + 10 * round + place },
+    })),
+  );
+
+/** Among the voters s1, s2 and p1: p1 claims this term, and s1 wins the next one, without a restart. */
+export const leadsAgain = (term: number): Step[] => [
+  ...raft.says('p1', raft.heartbeat(term)),
+  steps.wait(raft.MOMENT),
+  ...raft.reboots('s2'),
+  raft.leads('s1'),
+];
