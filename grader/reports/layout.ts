@@ -1,7 +1,7 @@
 /** Fits words into columns of a terminal. It works on plain text: colours are added afterwards. */
-import { takeColumns, widthOf } from '../trace/text.ts';
+import { padEnd, takeColumns, widthOf } from '../trace/text.ts';
 
-export const padEnd = (text: string, width: number): string => text + ' '.repeat(Math.max(0, width - widthOf(text)));
+export { padEnd };
 export const padStart = (text: string, width: number): string => ' '.repeat(Math.max(0, width - widthOf(text))) + text;
 
 /** Cuts a text to `width` columns; an ellipsis stands for the rest. */

@@ -1,5 +1,5 @@
 /** Two decisions of a cluster as text, one line for each set of voters: who carried each, and that nobody carried both. */
-import { asciiOf, harmless, shorten, widthOf } from './text.ts';
+import { asciiOf, harmless, padEnd, shorten, widthOf } from './text.ts';
 
 /** Plain data: part of a report. */
 export interface Quorums {
@@ -9,7 +9,7 @@ export interface Quorums {
   readonly decisions: readonly Decision[];
 }
 
-export interface Decision {
+interface Decision {
   /** "s2 commits 2@2" */
   readonly text: string;
   /** The servers that voted or acknowledged. */
@@ -28,12 +28,11 @@ export function quorumLines(
   const pen = unicode ? unicodePen : asciiPen;
   const shown = (text: string, max: number) =>
     shorten(unicode ? harmless(text) : asciiOf(harmless(text)), max, pen.ellipsis);
-  const padded = (text: string, columns: number) => text + ' '.repeat(Math.max(0, columns - widthOf(text)));
   const names = servers.map((id) => shown(id, 8));
-  const cells = (texts: readonly string[]) => texts.map((it, i) => padded(it, widthOf(names[i] ?? '') + 2)).join('');
+  const cells = (texts: readonly string[]) => texts.map((it, i) => padEnd(it, widthOf(names[i] ?? '') + 2)).join('');
   const room = Math.max(12, width - widthOf(cells(names)) - '  0 of 0'.length);
   const labels = decisions.map(({ text }, i) => shown(`${pen.marks[i]} ${text}`, room));
-  const line = (label: string, rest: string) => (padded(label, Math.max(...labels.map(widthOf)) + 2) + rest).trimEnd();
+  const line = (label: string, rest: string) => (padEnd(label, Math.max(...labels.map(widthOf)) + 2) + rest).trimEnd();
   let hasOthers = false;
   const rows = decisions.flatMap(({ carriers, voters }, i) =>
     voters.map((set, nth) => {

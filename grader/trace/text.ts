@@ -252,3 +252,5 @@ function headOf(text: string, max: number): string {
   }
   return head === '' ? ([...text][0] ?? '') : head; // a wide character in a column of one: the last line clips it
 }
+
+export const padEnd = (text: string, width: number): string => text + ' '.repeat(Math.max(0, width - widthOf(text)));

@@ -66,7 +66,7 @@ export const publicTests: readonly Test[] = [
     id: 'hands-over',
     title: 'a leader hands over to a follower that has its whole log',
     about: raft.transferCompletes,
-    nodes: machines('s1 s2 s3', configuration('s1 s2 s3')),
+    nodes: machines('s1 s2 s3', configuration('s1 s2 s3'), { s1: raft.timeout(500) }),
     script: [...takesOffice('s1'), steps.ask('s1', raft.transfer(1, 's3')), raft.mustLead('s3')],
   }),
 

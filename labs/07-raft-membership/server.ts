@@ -34,7 +34,7 @@ export class Server extends Node<Message, Request, Output, Options> {
 
   /** Call it for a change that you have accepted. */
   makeChange(change: Change): void {
-    // C1: what if the server that goes is you?
+    // C1: what if the server that goes is you? C3: a server that has gone keeps asking for votes. Who listens to it?
     if (change.type === 'promote') todo('A6: how do you know that the learner runs, and has caught up?');
     todo('A5: append the new configuration. Who needs heartbeats now, and when may you answer?');
   }

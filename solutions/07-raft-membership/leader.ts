@@ -43,6 +43,7 @@ export class Leader {
     this.term = term;
     this.termStart = this.log.lastIndex + 1;
     this.membership = new Membership(node, this);
+    this.followMembers(this.termStart);
     this.append({ type: 'noop' }); // §8: only an entry of my own can show me what is committed
     this.advance();
   }
@@ -64,7 +65,7 @@ export class Leader {
   /** A follower that is behind has a request under way, and gets the entry when it has answered. */
   append(command: Command): number {
     const index = this.log.append({ term: this.term, command });
-    if (command.type !== 'client') this.followMembers(index);
+    if (command.type === 'configuration') this.followMembers(index);
     for (const follower of this.followers) if (follower.nextIndex === index) this.replicate(follower);
     return index;
   }

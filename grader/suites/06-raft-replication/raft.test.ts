@@ -1,31 +1,13 @@
 /** What lab 06 promises beyond its verdicts. */
 import { expect, test } from 'vitest';
 import { carryOver } from '../../course/carry-over.ts';
-import { loadManifest, loadSuite, type ProgramSource, readProgram } from '../../course/catalogue.ts';
+import { loadManifest, loadSuite } from '../../course/catalogue.ts';
 import { allTests, type Storm } from '../../course/suite.ts';
+import { gradingOf } from '../../judge/check/edited.fixture.ts';
 import { rightPrograms } from '../../judge/runs/right-programs.ts';
-import { gradeLocally } from '../../judge/workers/grade-locally.ts';
 
 const lab = '06-raft-replication';
-
-/** `edits`: by file, what to replace. */
-function programOf(source: ProgramSource, edits: { readonly [file: string]: readonly [string, string][] } = {}) {
-  const program = readProgram(lab, source);
-  const files = new Map(program.files);
-  for (const [file, replacements] of Object.entries(edits)) {
-    for (const [old, text] of replacements) {
-      expect(files.get(file)).toContain(old);
-      files.set(file, files.get(file)?.replace(old, text) ?? '');
-    }
-  }
-  return { ...program, files };
-}
-
-async function reportOf(request: Omit<Parameters<typeof gradeLocally>[0], 'lab'>) {
-  const outcome = await gradeLocally({ lab, ...request });
-  if (outcome.kind !== 'graded') throw new Error(outcome.kind);
-  return outcome.report;
-}
+const { programOf, reportOf } = gradingOf(lab);
 
 test.each([
   ['last-term-checked', 'figure-8-five'],

@@ -98,7 +98,7 @@ export const changeTests: readonly Test[] = [
 
   scenario({
     id: 'idle-and-nonsense',
-    title: 'no client ever writes; the operator asks twice for a change, and then for two that are not valid',
+    title: 'no client ever writes; the operator asks for three changes, and then for two that are not valid',
     about: raft.changesMade,
     nodes: machines('s1 s2 s3', configuration('s1')),
     script: [
@@ -109,15 +109,14 @@ export const changeTests: readonly Test[] = [
       ...makes('s1', remove(3, 's3')),
       ask('s1', promote(4, 's3')),
       raft.mustRefuse('s1', promote(4, 's3'), 'invalid'),
-      ask('s1', addLearner(6, 's1')),
-      steps.expect(raft.answers('s1', addLearner(6, 's1')), raft.CHANGE, 's1 does not answer addLearner s1 (id 6).'),
+      ask('s1', addLearner(5, 's1')),
+      steps.expect(raft.answers('s1', addLearner(5, 's1')), raft.CHANGE, 's1 does not answer addLearner s1 (id 5).'),
     ],
   }),
 
   scenario({
-    id: 'answers-after-overwrite',
-    title:
-      'a leader’s change is overwritten and that index committed; it is asked as follower, and again when it leads',
+    id: 'answers-across-terms',
+    title: 'a leader is deposed with an open change; it is asked as follower, and again when it leads',
     about: raft.answersTrue,
     nodes: machines('s1 s2 p1 p2', configuration('s1 s2 p1')),
     script: [

@@ -19,17 +19,18 @@ const {
 const { scenario, storm } = raft.partA;
 const { hold, wait } = steps;
 
-const withLearner = change(1, 's1 p1 p2', 'p3');
-const first = leaderOf('p1', 1, [1, withLearner, change(1, 's1 p1 p2 p3')]);
-const second = leaderOf('p2', 2, [1, withLearner, 2, change(2, 's1 p2', 'p3')]);
-const third = leaderOf('p1', 3, [1, withLearner, 2, 3]);
+const FIVE = 's1 p1 p2 p3 p4';
+const withLearner = change(1, FIVE, 'p5');
+const first = leaderOf('p1', 1, [1, withLearner, change(1, `${FIVE} p5`)]);
+const second = leaderOf('p2', 2, [1, withLearner, 2, change(2, 's1 p2 p3 p4', 'p5')]);
+const third = leaderOf('p3', 3, [1, withLearner, 2, 3]);
 
 export const countingTests: readonly Test[] = [
   scenario({
     id: 'rolled-back-twice',
     title: 'two leaders in a row overwrite a follower’s configuration; it has restarted before the first',
     about: raft.rolledBack,
-    nodes: machines('s1 p1 p2 p3', configuration('s1 p1 p2')),
+    nodes: machines(`${FIVE} p5`, configuration(FIVE)),
     script: [...first(0, 3, 2), ...reboots('s1'), wait(1), ...second(2, 3), ...second(3, 4, 3), ...third(3, 4)],
   }),
 
@@ -84,7 +85,7 @@ export const countingTests: readonly Test[] = [
   scenario({
     id: 'new-quorum-at-once',
     title:
-      'the entry that makes two voters of one does not reach the second; then a removal reaches only the server that it removes',
+      'the entry that makes two voters of one does not reach the second; later only a server that is being removed acknowledges a command',
     about: raft.commitByQuorum,
     nodes: machines('s1 s2 s3', configuration('s1', 's2 s3')),
     script: [
@@ -165,7 +166,7 @@ export const countingTests: readonly Test[] = [
     nodes: machines('s1 p1 p2 p3', configuration('s1 p1 p2')),
     script: [
       ...raft.says('p3', raft.requestVote(2, [1, 1, 1])),
-      ...leaderOf('p3', 2, [1, withLearner, change(1, 's1 p1 p2 p3')])(0, 3),
+      ...leaderOf('p3', 2, [1, change(1, 's1 p1 p2', 'p3'), change(1, 's1 p1 p2 p3')])(0, 3),
     ],
   }),
 

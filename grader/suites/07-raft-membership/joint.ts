@@ -14,6 +14,7 @@ const [OLD, NEW] = [
   ['s2', 's3'],
   ['s4', 's5'],
 ];
+const toOne = [1, change(1, 's2 s3 p1 + s1')];
 const allNew = reconfigure(1, 's3 s4');
 
 /** s1 hears first from the servers `early`, and then from `late`: their votes, and then their acknowledgements. */
@@ -151,11 +152,11 @@ export const jointTests: readonly Test[] = [
 
   scenario({
     id: 'new-voter-takes-over',
-    title: 'only a server that is among the new voters alone can win, and it knows that the joint entry is committed',
+    title: 'the leader dies when the joint entry is committed; the first to time out is among the new voters only',
     about: raft.changesMade,
-    nodes: machines('s1 s2 p1', configuration('s2', 's1'), { all, s2: { log: [1, change(1, 's2 + s1')] } }),
+    nodes: machines('s1 s2 s3 p1', configuration('s2 s3 p1', 's1'), { all: { ...all, log: toOne } }),
     script: [
-      ...raft.leaderOf('p1', 2, [1, change(1, 's2 + s1')])(0, 2, 2),
+      ...raft.leaderOf('p1', 1, toOne)(2, 2, 2),
       raft.mustLead('s1', 500),
       raft.mustBeMade(reconfigure(1, 's1'), raft.JOINT),
     ],

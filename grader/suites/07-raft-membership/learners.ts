@@ -55,7 +55,7 @@ export const learnerTests: readonly Test[] = [
 
   scenario({
     id: 'learner-lags',
-    title: 'a learner with an empty log answers, but gets only the first of twelve entries',
+    title: 'a learner with an empty log answers, but gets only the first few of twelve entries',
     about: raft.learnerCaughtUp,
     nodes: machines('s1 s2', configuration('s1', 's2'), { s1: { log: longLog, maxEntries: 2 } }),
     script: [

@@ -148,9 +148,9 @@ export const leavingTests: readonly Test[] = [
     about: raft.removedServersIgnored,
     nodes: machines('s1 p1 p2', configuration('p1 p2'), { all }),
     script: [
-      ...raft.leaderOf('p1', 2, [2, change(2, 'p1'), change(2, 'p1', 's1')])(2, 3, 2),
-      ...raft.says('p2', { type: 'requestVote', term: 1, lastLogIndex: 0, lastLogTerm: 0, transfer: true }),
-      ...raft.says('p2', raft.requestVote(5, [2])),
+      ...raft.leaderOf('p1', 3, [3, change(3, 'p1'), change(3, 'p1', 's1')])(2, 3, 2),
+      ...raft.says('p2', { type: 'requestVote', term: 2, lastLogIndex: 0, lastLogTerm: 0, transfer: true }),
+      ...raft.says('p2', raft.requestVote(5, [3])),
     ],
   }),
 

@@ -15,6 +15,7 @@ function story(first: NodeId, second: NodeId, third: NodeId, spare: NodeId) {
     ...makes(first, raft.promote(2, spare)),
     steps.ask(first, raft.transfer(3, second)),
     raft.mustLead(second),
+    ...raft.commits(second, raft.put('cy', 1, 'c', 'y')), // until then it may drop a read
     ...raft.gets(second, raft.read('ann', 2), 'a'),
     ...makes(second, raft.remove(4, first)),
     ...raft.cutOff(first, third),

@@ -4,32 +4,14 @@ import { expect, test } from 'vitest';
 import { steps } from '#course';
 import * as raft from '#lab/07-raft-membership';
 import { carryOver } from '../../course/carry-over.ts';
-import { loadManifest, type ProgramSource, readProgram } from '../../course/catalogue.ts';
+import { loadManifest } from '../../course/catalogue.ts';
+import { gradingOf } from '../../judge/check/edited.fixture.ts';
 import { rightPrograms } from '../../judge/runs/right-programs.ts';
-import { gradeLocally } from '../../judge/workers/grade-locally.ts';
 import { drawingLines } from '../../reports/failure.ts';
 import { plainPage, styleOf } from '../../reports/style.ts';
 
 const lab = '07-raft-membership';
-
-/** `edits`: by file, what to replace. */
-function programOf(source: ProgramSource, edits: { readonly [file: string]: readonly [string, string][] } = {}) {
-  const program = readProgram(lab, source);
-  const files = new Map(program.files);
-  for (const [file, replacements] of Object.entries(edits)) {
-    for (const [old, text] of replacements) {
-      expect(files.get(file)).toContain(old);
-      files.set(file, files.get(file)?.replace(old, text) ?? '');
-    }
-  }
-  return { ...program, files };
-}
-
-async function reportOf(request: Omit<Parameters<typeof gradeLocally>[0], 'lab'>) {
-  const outcome = await gradeLocally({ lab, ...request });
-  if (outcome.kind !== 'graded') throw new Error(outcome.kind);
-  return outcome.report;
-}
+const { programOf, reportOf } = gradingOf(lab);
 
 const BUSY = '    if (this.isBusy())';
 /** The leader throws at these requests, as the skeleton does. */

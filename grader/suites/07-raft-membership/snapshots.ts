@@ -6,16 +6,18 @@ const { change, configuration, leaderOf, machines, put } = raft;
 const { scenario, storm } = raft.partE;
 
 const all = { checkQuorum: true, compactAfter: 1 };
-const promoted = [1, change(1, 's1 p1 p2'), 1, 1, 1];
+const FIVE = 's1 p1 p2 p3 p4';
+const FOUR = 'p1 p2 p3 p4';
+const promoted = [1, change(1, FIVE), 1, 1, 1];
 
 /** The nth round: p1 leaves s1 a configuration, which the snapshot of p2 replaces. s1 crashes after n effects of installing it. */
 function crashesWhileInstalling(nth: number): Step[] {
   const before = Array.from({ length: 5 * (nth - 1) }, (_, i) => 2 * Math.floor(i / 5) + 2);
   const [old, term, base] = [2 * nth - 1, 2 * nth, before.length];
   const log = [...before, term, term, term, term, term];
-  const snapshot = raft.says('p2', raft.messagesOf(term, log).snapshot(base + 2));
+  const snapshot = raft.says('p2', raft.messagesOf(term, log, FIVE.split(' ')).snapshot(base + 2));
   return [
-    ...leaderOf('p1', old, [...before, old, old, change(old, 's1 p1')])(base, base + 3, base),
+    ...leaderOf('p1', old, [...before, old, old, change(old, 's1 p1 p2 p3')])(base, base + 3, base),
     ...raft.says('p2', raft.heartbeat(term)),
     { kind: 'crash-inside', node: 's1', keep: nth },
     ...snapshot,
@@ -33,9 +35,9 @@ export const snapshotTests: readonly Test[] = [
       'a follower takes a snapshot between the append of a configuration and its commit, and the entry is overwritten',
     about: raft.snapshotConfiguration,
     also: [raft.snapshotInForce],
-    nodes: machines('s1 p1 p2', configuration('p1 p2', 's1'), { all }),
+    nodes: machines(FIVE, configuration(FOUR, 's1'), { all }),
     script: [
-      ...leaderOf('p1', 1, [...promoted, change(1, 's1 p1')])(0, 6, 5),
+      ...leaderOf('p1', 1, [...promoted, change(1, 's1 p1 p2 p3')])(0, 6, 5),
       ...leaderOf('p2', 2, [...promoted, 2])(5, 6),
     ],
   }),
@@ -52,9 +54,9 @@ export const snapshotTests: readonly Test[] = [
     id: 'outsider-after-snapshot',
     title: 'the entry that made a server a voter is discarded; then it gets its own removal, which is not committed',
     about: raft.snapshotConfiguration,
-    nodes: machines('s1 p1 p2', configuration('p1 p2', 's1'), { all }),
+    nodes: machines(FIVE, configuration(FOUR, 's1'), { all }),
     script: [
-      ...leaderOf('p1', 1, [...promoted, change(1, 'p1 p2')])(0, 6, 5),
+      ...leaderOf('p1', 1, [...promoted, change(1, FOUR)])(0, 6, 5),
       steps.expect(
         raft.becomes('s1', 'candidate'),
         450,
@@ -68,7 +70,7 @@ export const snapshotTests: readonly Test[] = [
     title:
       'a snapshot replaces a log with a configuration, and the follower crashes after each effect in turn; then its log grows again',
     about: inPassing(raft.snapshotInForce),
-    nodes: machines('s1 p1 p2', configuration('s1 p1 p2'), { all: { ...all, compactAfter: 30 } }),
+    nodes: machines(FIVE, configuration(FIVE), { all: { ...all, compactAfter: 30 } }),
     script: raft.times(6, crashesWhileInstalling),
   }),
 

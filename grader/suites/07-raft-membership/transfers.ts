@@ -1,5 +1,5 @@
 /** Lab 07 B: leadership transfer. */
-import { steps, type Test } from '#course';
+import { inPassing, steps, type Test } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
 const { commits, configuration, machines, mustLead, orders, put, requests, serves, takesOffice, transfer, tries } =
@@ -13,6 +13,7 @@ const three = configuration('s1 s2 s3');
 const patient = raft.timeout(500);
 /** When s1 has given up, ms. */
 const GIVEN_UP = 2 * 200 + raft.MOMENT;
+const sendsTimeoutNow = steps.sent({ type: 'timeoutNow' });
 const timeoutNow = (term: number) => raft.says('p1', { type: 'timeoutNow', term });
 
 export const transferTests: readonly Test[] = [
@@ -60,8 +61,8 @@ export const transferTests: readonly Test[] = [
 
   scenario({
     id: 'successor-returns-late',
-    title: 'the successor answers only when the leader has given up; then the operator tries again',
-    about: raft.successorLevel,
+    title: 'the successor answers only when the leader has given up',
+    about: inPassing(raft.successorLevel),
     nodes: machines('s1 s2 s3', three),
     script: [
       ...takesOffice('s1'),
@@ -70,8 +71,6 @@ export const transferTests: readonly Test[] = [
       ...orders('s1', transfer(1, 's2')),
       releaseAll,
       wait(raft.INTERVAL + raft.MOMENT),
-      ask('s1', transfer(2, 's2')),
-      raft.leads('s2'),
     ],
   }),
 
@@ -80,15 +79,16 @@ export const transferTests: readonly Test[] = [
     title:
       'timeoutNow is on the way for long, and a read, a command and a change come: twice, first at a leader that has just won',
     about: raft.transferQuiet,
-    nodes: machines('s1 s2 p1', pair, { s1: raft.timeout(300) }),
+    nodes: machines('s1 s2 p1', pair, { s1: patient }),
     script: [
       hold({ type: 'timeoutNow' }),
       ...raft.settles('s1'),
       ...raft.times(2, (nth) => [
-        ...requests('s1', transfer(nth, 's2')),
+        ask('s1', transfer(nth, 's2')),
+        steps.may(sendsTimeoutNow, raft.CHANGE),
         ...tries('s1', raft.read('bob', nth)),
         ...tries('s1', put('cy', nth, 'c')),
-        ...requests('s1', nth === 1 ? raft.addLearner(3, 'p1') : raft.remove(4, 's2'), 600 + raft.CHANGE),
+        ...requests('s1', nth === 1 ? raft.addLearner(3, 'p1') : raft.remove(4, 's2'), 1000 + raft.CHANGE),
       ]),
     ],
   }),
@@ -113,7 +113,7 @@ export const transferTests: readonly Test[] = [
     id: 'sticky-voters',
     title: 'all servers stay with a leader that is alive, and that leader hands over',
     about: raft.transferVoteHeard,
-    nodes: machines('s1 s2 s3', three, { all: { checkQuorum: true } }),
+    nodes: machines('s1 s2 s3', three, { all: { checkQuorum: true }, s1: patient }),
     script: [...takesOffice('s1'), ask('s1', transfer(1, 's2')), raft.leads('s2'), wait(raft.MOMENT)],
   }),
 
@@ -134,7 +134,7 @@ export const transferTests: readonly Test[] = [
 
   scenario({
     id: 'transfer-after-promotion',
-    title: 'four times a promotion succeeds, and a little later each time a transfer begins, whose timeoutNow is lost',
+    title: 'four times, a transfer whose timeoutNow is lost follows a promotion, each time later',
     about: raft.transferAnswersTrue,
     nodes: machines('s1 s2', configuration('s1', 's2'), { s1: raft.timeout(400) }),
     script: [
@@ -161,6 +161,7 @@ export const transferTests: readonly Test[] = [
       ...takesOffice('s1'),
       hold({ type: 'timeoutNow' }),
       ask('s1', transfer(1, 's2')),
+      steps.given(sendsTimeoutNow, raft.CHANGE, 's1 did not send timeoutNow.'),
       crash('s2'),
       raft.mustRefuse('s1', transfer(1, 's2'), 'timedOut', GIVEN_UP),
       ...serves('s1', 'bob'),

@@ -23,7 +23,7 @@ function check([configuration, servers]: readonly Json[], answer: Json): string 
   return `${counts.map(({ text }) => text).join(' and ')} ${next === null ? 'is' : 'are each'} more than half, so the answer is true.`;
 }
 
-/** `next`: what it is in the generated configurations. */
+/** A law over generated configurations, all joint or none. */
 export const quorumLaw = (test: { id: string; title: string; part: string; ownRule: Rule }, isJoint: boolean) =>
   law({
     ...test,

@@ -69,11 +69,14 @@ export const othersLeftAlone = leaderRule({
   cause:
     'A broadcast, or a list of followers that never shrinks. A removed server may have been switched off, and never answer.',
   lecture: 'removed-servers-that-disrupt',
-  goal: 'a leader has had a committed configuration for that long',
+  goal: 'a leader has had a committed configuration for that long, after a removal',
   /** Since when it has led with this configuration committed. */
-  memory: () => ({ since: null as raft.Moment | null }),
-  append({ configuration }, { memory }) {
-    if (configuration !== undefined) memory.since = null;
+  memory: () => ({ since: null as raft.Moment | null, hasRemoved: false }),
+  append({ configuration }, { log, memory }) {
+    if (configuration === undefined) return;
+    const { voters, learners } = raft.configurationOf(log);
+    memory.since = null;
+    memory.hasRemoved ||= [...voters, ...learners].some((id) => !raft.isMember(configuration, id));
   },
   handled(handler, { log, office, options, memory }) {
     const { node, after, sends, ref } = handler;
@@ -88,7 +91,7 @@ export const othersLeftAlone = leaderRule({
       return false;
     const { configuration } = statusIn(after);
     const sent = sends.find(({ to, message }) => raft.isFromLeader(message) && !raft.isMember(configuration, to));
-    if (sent === undefined) return true;
+    if (sent === undefined) return memory.hasRemoved;
     const because = `${node} has led ${raft.describeConfiguration(configuration)} for ${raft.elapsed(since, handler)}, and sends ${sent.message.type} to ${sent.to}.`;
     return new Violation(because, since.ref, ref);
   },

@@ -7,7 +7,7 @@ import { outputIn, requestIn, without } from './requests.ts';
 /** `removeOther`: a removal of any server but the one that is asked. */
 export type Kind = raft.OperatorRequest['type'] | 'removeOther';
 
-export interface Setting {
+interface Setting {
   /** What it asks for until the network heals. */
   readonly kinds: readonly Kind[];
   readonly servers: readonly NodeId[];

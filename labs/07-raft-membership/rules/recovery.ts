@@ -24,7 +24,7 @@ export const mixedClusterWorks: Rule = {
   lecture: 'the-model',
 };
 
-interface Cluster {
+interface Recovery {
   /** The latest one that any server has applied. */
   configuration: raft.Configuration | undefined;
   index: number;
@@ -36,7 +36,7 @@ interface Cluster {
 
 /** A storm's form of the rule: the operator gets its way, and all members apply a new command. */
 export const recovers = (rule: Rule) =>
-  property<Cluster>({
+  property<Recovery>({
     ...rule,
     kind: 'eventually',
     initial: (context) => ({

@@ -2,7 +2,7 @@
 import { type Json, type NodeId, type RequestPlan, type Step, steps, type Watch } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { describeRequest, fulfils, outputIn } from './requests.ts';
-import { configuration } from './worlds.ts';
+import { configuration, entriesOf } from './worlds.ts';
 
 export { carriesChange } from './worlds.ts';
 
@@ -25,7 +25,7 @@ export const change = (term: number, voters: string, learners?: string): raft.En
 
 /** A leader that the test plays, with this log: entries, or the terms of commands. It sends s1 those after `prevLogIndex`, up to `last`. */
 export function leaderOf(id: NodeId, term: number, log: readonly (number | raft.Entry)[]) {
-  const entries = log.map((it, i) => (typeof it === 'number' ? raft.oldEntry(i + 1, it) : it));
+  const entries = entriesOf(log);
   const { append } = raft.messagesOf(
     term,
     entries.map((it) => it.term),
@@ -38,7 +38,7 @@ export function leaderOf(id: NodeId, term: number, log: readonly (number | raft.
 /** What a settled leader may take for a change or a transfer, and for a promotion; ms, with the margin. */
 export const CHANGE = raft.PATIENCE + raft.MOMENT;
 export const PROMOTION = 12 * raft.INTERVAL + raft.MOMENT;
-/** And one that times out after 200 ms for `reconfigure`. */
+/** For `reconfigure`, at a leader whose timeout is 200 ms. */
 export const JOINT = PROMOTION + 10 * 200 + CHANGE;
 
 const timeFor = ({ type }: raft.OperatorRequest): number =>
@@ -67,7 +67,7 @@ export const orders = (node: NodeId, request: raft.OperatorRequest): Step[] => [
   steps.may(answers(node, request), timeFor(request)),
 ];
 
-export const mustChange = (node: NodeId, request: raft.Change, within = timeFor(request)): Step =>
+const mustChange = (node: NodeId, request: raft.Change, within = timeFor(request)): Step =>
   steps.expect(
     steps.output(node, { type: 'changed', id: request.id }),
     within,

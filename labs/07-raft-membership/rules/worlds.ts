@@ -16,6 +16,10 @@ export interface Setup extends Omit<raft.Setup, 'log'> {
   readonly log?: readonly (number | raft.Entry)[];
 }
 
+/** A number stands for a command of that term. */
+export const entriesOf = (log: readonly (number | raft.Entry)[]): raft.Entry[] =>
+  log.map((it, i) => (typeof it === 'number' ? raft.oldEntry(i + 1, it) : it));
+
 const LATE = { electionTimeoutMin: promises.timeoutMin.to, electionTimeoutMax: promises.timeoutMax.to };
 
 const roleOf = (id: NodeId): string => (id[0] === 'r' ? 'reference' : raft.isJudged(id) ? 'server' : 'played');
@@ -31,7 +35,7 @@ export function machines(
 ): NodePlan[] {
   return ids.split(' ').map((id, place) => {
     const { log = [], term = 0, ...options } = { ...setups.all, ...setups[id] };
-    const entries = log.map((it, i) => (typeof it === 'number' ? raft.oldEntry(i + 1, it) : it));
+    const entries = entriesOf(log);
     const usual = { heartbeatInterval: raft.INTERVAL, maxEntries: promises.maxEntries.to, compactAfter: null };
     const setup = {
       ...usual,

@@ -41,7 +41,7 @@ export const isAlone = (configuration: Configuration, node: NodeId): boolean =>
   isQuorum(configuration, (id) => id === node);
 
 export const sameServers = (a: readonly NodeId[], b: readonly NodeId[]): boolean =>
-  a === b || (a.length === b.length && a.every((id, i) => id === b[i] || (b.includes(id) && a.includes(b[i] ?? id))));
+  a === b || (a.length === b.length && a.every((id) => b.includes(id)) && b.every((id) => a.includes(id)));
 
 export const sameConfiguration = (a: Configuration, b: Configuration): boolean =>
   sameServers(a.voters, b.voters) &&
