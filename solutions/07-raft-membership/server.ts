@@ -9,8 +9,6 @@ import type {
   Message,
   Options,
   Output,
-  PreVote,
-  PreVoteReply,
   Request,
   RequestVote,
   Role,
@@ -32,7 +30,7 @@ export class Server extends Node<Message, Request, Output, Options> {
   private role: Role = 'follower';
   private leader: NodeId | null = null;
   private leading: Leader | null = null;
-  /** The peers that back me in this role: by a pre-vote, by a vote, or by an answer since the last quorum check. */
+  /** The peers that back me in this role: by a vote, or by an answer since the last quorum check. */
   private readonly backers = new Set<NodeId>();
 
   override onStart(): void {
@@ -59,8 +57,8 @@ export class Server extends Node<Message, Request, Output, Options> {
 
   override onMessage(from: NodeId, message: Message): void {
     if (message.type === 'requestVote' && !message.transfer && this.isSticky()) return;
-    // §5.1. Nobody has begun the term of a pre-vote yet.
-    if (message.term > this.currentTerm && message.type !== 'preVote') {
+    // §5.1
+    if (message.term > this.currentTerm) {
       this.persist(message.term, null);
       this.becomeFollower(null);
     }
@@ -77,9 +75,8 @@ export class Server extends Node<Message, Request, Output, Options> {
       case 'snapshotReply':
         return this.handleReply(from, message);
       case 'preVote':
-        return this.handlePreVote(from, message);
       case 'preVoteReply':
-        return this.handlePreVoteReply(from, message);
+        return; // this lab has none
       case 'timeoutNow':
         return this.handleTimeoutNow(message);
       default:
@@ -116,7 +113,7 @@ export class Server extends Node<Message, Request, Output, Options> {
     return votersOf(this.replica.log.configuration).includes(this.self);
   }
 
-  private askVoters(request: RequestVote | PreVote): void {
+  private askVoters(request: RequestVote): void {
     const voters = votersOf(this.replica.log.configuration);
     for (const peer of this.peers) if (voters.includes(peer)) this.send(peer, request);
   }
@@ -135,7 +132,7 @@ export class Server extends Node<Message, Request, Output, Options> {
   }
 
   /** §5.4.1: the later last term wins; with equal terms, the longer log. */
-  private isUpToDate({ lastLogIndex, lastLogTerm }: RequestVote | PreVote): boolean {
+  private isUpToDate({ lastLogIndex, lastLogTerm }: RequestVote): boolean {
     const mine = this.lastEntry();
     return lastLogTerm > mine.lastLogTerm || (lastLogTerm === mine.lastLogTerm && lastLogIndex >= mine.lastLogIndex);
   }
@@ -188,8 +185,7 @@ export class Server extends Node<Message, Request, Output, Options> {
 
   private handleTimeout(): void {
     if (!this.isVoter && !this.isLeaving()) return; // only a leader can change this, and its message sets the timer again
-    if (this.options.preVote) this.becomePreCandidate();
-    else this.becomeCandidate();
+    this.becomeCandidate();
   }
 
   /** Thesis §4.2.2: until my removal is committed, I may be the only one who can win. */
@@ -199,7 +195,7 @@ export class Server extends Node<Message, Request, Output, Options> {
     return votersOf(log.configurationAt(log.configurationIndex - 1).configuration).includes(this.self);
   }
 
-  /** Thesis §3.10. The leader wants this election, so it needs no pre-vote. */
+  /** Thesis §3.10 */
   private handleTimeoutNow({ term }: TimeoutNow): void {
     if (term === this.currentTerm && this.isVoter) this.becomeCandidate({ transfer: true });
   }
@@ -241,27 +237,6 @@ export class Server extends Node<Message, Request, Output, Options> {
     this.backers.add(follower);
     this.leading.handleReply(follower, reply);
     if (!this.isVoter && this.replica.isConfigurationCommitted) this.becomeFollower(null); // thesis §4.2.2
-  }
-
-  // ── Beyond Figure 2: pre-vote (thesis §9.6) ───────────────────────────────────────────────────────────────────────
-
-  private becomePreCandidate(): void {
-    this.become('preCandidate', null);
-    this.resetElectionTimer(); // too few may answer
-    this.askVoters({ type: 'preVote', term: this.currentTerm + 1, ...this.lastEntry() });
-    if (this.hasQuorum()) this.becomeCandidate(); // a cluster of one
-  }
-
-  private handlePreVote(from: NodeId, request: PreVote): void {
-    const granted = request.term > this.currentTerm && this.isUpToDate(request) && !this.isSticky();
-    this.send(from, { type: 'preVoteReply', term: this.currentTerm, asked: request.term, granted });
-  }
-
-  /** The voter's own term may be older than mine: only `asked` says which question it answers. */
-  private handlePreVoteReply(from: NodeId, reply: PreVoteReply): void {
-    if (this.role !== 'preCandidate' || reply.asked !== this.currentTerm + 1 || !reply.granted) return;
-    this.backers.add(from);
-    if (this.hasQuorum()) this.becomeCandidate();
   }
 
   // ── Beyond Figure 2: stickiness (thesis §4.2.3) and the quorum check (thesis §6.2) ────────────────────────────────

@@ -142,6 +142,19 @@ export const jointTests: readonly Test[] = [
   }),
 
   scenario({
+    id: 'change-behind-second-step',
+    title: 'a new leader completes a joint configuration, and is asked for a change before that entry is committed',
+    about: raft.earlierRules,
+    nodes: machines('s1 s2 p1', configuration('s1', 's2'), { all: { ...all, log: [1, change(1, 's1 + s1 s2')] } }),
+    script: [
+      hold({ where: raft.carriesChange }),
+      raft.leads('s1'),
+      steps.may(steps.sent({ where: raft.carriesChange }), raft.JOINT),
+      ...raft.requests('s1', raft.addLearner(1, 'p1')),
+    ],
+  }),
+
+  scenario({
     id: 'joint-under-load',
     title: 'a command comes every 3 ms, so that some entry is always uncommitted',
     about: raft.changesMade,
