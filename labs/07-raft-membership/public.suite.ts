@@ -11,16 +11,6 @@ const leader = raft.leaderOf('p1', 1, [1, change(1, 'p1 p2', 's1'), change(1, 'p
 const leaves = remove(1, 's1');
 
 export const publicTests: readonly Test[] = [
-  raft.quorumLaw(
-    {
-      id: 'quorums',
-      title: 'isQuorum gets configurations with learners, and any servers',
-      part: 'A',
-      ownRule: raft.quorumIsMajority,
-    },
-    false,
-  ),
-
   raft.partA.scenario({
     id: 'configurations-arrive',
     title: 'a new server gets configurations: in order, late and too early; it restarts in between',
@@ -36,6 +26,16 @@ export const publicTests: readonly Test[] = [
       ...leader(5, 5, 5),
     ],
   }),
+
+  raft.quorumLaw(
+    {
+      id: 'quorums',
+      title: 'isQuorum gets configurations with learners, and any servers',
+      part: 'A',
+      ownRule: raft.quorumIsMajority,
+    },
+    false,
+  ),
 
   raft.partA.scenario({
     id: 'replace-a-server',

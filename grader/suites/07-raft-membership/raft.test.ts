@@ -150,7 +150,7 @@ test('the solution of lab 06, carried over, earns nothing and is told its next s
   const report = await reportOf({ program: { ...skeleton, files }, part: 'A', seeds: 2, states: 100 });
   expect(report.points).toBe(0);
   expect(report.tests.slice(0, 2).map(({ because }) => because)).toEqual([
-    expect.stringContaining('A1'),
     expect.stringContaining('configuration'),
+    expect.stringContaining('A1'),
   ]);
 });
