@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { courseOf } from '../course/fixture.ts';
 import type { GradeOutcome } from '../judge/api.ts';
 import { sampleReport } from '../reports/samples.ts';
 import { fakeContext, fakeJudge, graded, sampleCourse, sampleManifest } from './fakes.ts';
@@ -8,7 +9,8 @@ const labs = [sampleManifest, { ...sampleManifest, id: '02-next', title: 'The ne
 
 async function run(line: string, ...outcomes: GradeOutcome[]) {
   const judge = fakeJudge(() => outcomes.shift() as GradeOutcome);
-  const context = fakeContext({ judge, course: async () => ({ ...sampleCourse, labs: async () => labs }) });
+  const root = courseOf({ 'labs/logbook.txt': 'failed 02-next rare-storm 77\n' });
+  const context = fakeContext({ judge, course: async () => ({ ...sampleCourse, root, labs: async () => labs }) });
   return { code: await main(line.split(' '), context), printed: context.terminal.printed, asked: judge.requests };
 }
 
@@ -29,6 +31,11 @@ test('grades each lab, adds up, and names the first that lacks points', async ()
 test('succeeds only if every lab does', async () => {
   const { code, asked } = await run('grade all --full', graded(passing), graded(passing));
   expect([code, ...asked.map(({ quick }) => quick)]).toEqual([0, false, false]);
+});
+
+test('a quick grading looks for what only a full one has found', async () => {
+  const { asked } = await run('grade all', graded(passing), graded(passing));
+  expect(asked.map(({ failedBefore }) => failedBefore)).toEqual([undefined, [{ test: 'rare-storm', seed: 77 }]]);
 });
 
 test('keeps the lines so far when it is interrupted', async () => {

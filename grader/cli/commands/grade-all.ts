@@ -1,9 +1,11 @@
 /** `lockstep grade all`: one line for each lab of the course. The failures themselves are shown by `grade NN`. */
 import { CourseError, UsageError } from '../../course/errors.ts';
+import { failedBefore } from '../../course/logbook.ts';
 import type { GradeReport } from '../../judge/report.ts';
 import { ends, scoreWords, shortLab, styleOf } from '../../reports/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
+import { readLogbook } from '../logbook-file.ts';
 import { progressOn } from '../progress.ts';
 import { exitCodeOf, type GradeArguments } from './grade.ts';
 
@@ -30,7 +32,13 @@ export async function gradeAll(args: GradeArguments, context: Context): Promise<
       const program = await course.program(lab, args.source);
       const onProgress = progressOn(terminal, context.now);
       const request = { lab: lab.id, program, signal, verdictsOnly: true, quick: !args.full };
-      const outcome = await judge.grade({ ...request, ...(onProgress && { onProgress }) });
+      const isOwnAndQuick = args.source.kind === 'handed-in' && !args.full;
+      const failed = isOwnAndQuick ? failedBefore(readLogbook(course.root), lab.id) : [];
+      const outcome = await judge.grade({
+        ...request,
+        ...(failed.length > 0 && { failedBefore: failed }),
+        ...(onProgress && { onProgress }),
+      });
       terminal.status(null);
       if (outcome.kind === 'interrupted' || signal.aborted) {
         terminal.err('Interrupted: the other labs were not graded.\n');

@@ -1,6 +1,6 @@
 import type { AppendEntries, AppendReply, Snapshot } from '../../messages.ts';
+import { Store } from '../../store.ts';
 import { RaftLog, type RaftNode } from './log.ts';
-import { Store } from './store.ts';
 
 /** What every server has, whatever its role: a log, and a store to which it applies the committed entries. */
 export class Replica {
