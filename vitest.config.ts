@@ -22,6 +22,7 @@ export default defineConfig({
   test: {
     include: named ? ['labs/**/*.test.ts'] : ['grader/**/*.test.ts', 'lectures/**/*.test.ts'],
     exclude: [...configDefaults.exclude],
+    setupFiles: ['grader/tidy/fixed-seed.ts'],
     sequence: { sequencer: LongFirst },
     maxWorkers: '100%', // by default one core of two would stay idle
     testTimeout: 120_000,

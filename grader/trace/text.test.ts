@@ -69,14 +69,22 @@ describe('wrap', () => {
   });
 
   test('no line is wider than asked, no line is too many, and little is lost', () => {
+    // A break swallows a space of any kind, and glue comes out as an ordinary one.
+    const withoutSpaces = (text: string) => text.replace(/\s/g, '');
     fc.assert(
       fc.property(fc.string({ unit: 'grapheme', maxLength: 80 }), fc.integer({ min: 1, max: 30 }), (raw, max) => {
         const text = harmless(raw).trim().replace(/ +/g, ' ');
         const lines = wrap(text, max, 4);
         expect(lines.length).toBeLessThanOrEqual(4);
         if (max >= 2) for (const line of lines) expect(widthOf(line)).toBeLessThanOrEqual(max);
-        if (!lines.at(-1)?.endsWith('…')) expect(lines.join('').replaceAll(' ', '')).toBe(text.replaceAll(' ', ''));
+        if (!lines.at(-1)?.endsWith('…')) expect(withoutSpaces(lines.join(''))).toBe(withoutSpaces(text));
       }),
+      {
+        examples: [
+          ['!\u00a0!', 1],
+          ['!\u3000!', 1],
+        ],
+      },
     );
   });
 });
