@@ -6,9 +6,14 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 const named = process.argv.some((word) => /(^|\/)labs\//.test(word) || /^labs\b/.test(word));
 
 /** Whose turn comes first, as they take longest: no core is to wait for one of them at the end. The first is quick, and shows at once that the tests run. */
-const long = ['lab/score', 'check/check', 'check/explorations', 'check/determinism', 'runs/shrink-failure'].map(
-  (name) => `/grader/judge/${name}.test.ts`,
-);
+const long = [
+  'lab/score',
+  'check/check',
+  'check/explorations',
+  'check/determinism',
+  'runs/shrink-failure',
+  'classroom/term',
+].map((name) => `/${name}.test.ts`);
 
 class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

@@ -1,7 +1,8 @@
 /** A copy of the course in a temporary folder, in which a student's files may be edited. It also serves tests. */
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdtempSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { linkPackages } from '../classroom/handout/trial.ts';
 import { loadManifest, projectRoot } from '../course/catalogue.ts';
 import { logbookPath } from '../course/logbook.ts';
 
@@ -9,12 +10,10 @@ import { logbookPath } from '../course/logbook.ts';
 export function copyCourse(): string {
   const root = mkdtempSync(join(tmpdir(), 'lockstep-copy-'));
   const filter = (path: string) => path !== join(projectRoot, logbookPath);
-  for (const name of ['package.json', 'tsconfig.json', 'grader', 'labs', 'solutions', 'lectures'])
+  const tops = ['package.json', 'package-lock.json', 'tsconfig.json', '.npmrc', '.gitignore', 'LICENSE', 'README.md'];
+  for (const name of [...tops, 'grader', 'labs', 'solutions', 'lectures'])
     cpSync(join(projectRoot, name), join(root, name), { recursive: true, filter });
-  // The packages are shared; the command and the cache of its bundles are the copy's own.
-  mkdirSync(join(root, 'node_modules/.bin'), { recursive: true });
-  for (const name of readdirSync(join(projectRoot, 'node_modules')).filter((it) => !it.startsWith('.')))
-    symlinkSync(join(projectRoot, 'node_modules', name), join(root, 'node_modules', name));
+  linkPackages(root);
   symlinkSync(join(root, 'grader/cli/bin.mjs'), join(root, 'node_modules/.bin/lockstep'));
   return root;
 }

@@ -5,7 +5,7 @@ import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Page } from 'playwright-core';
-import { launchChromium } from '../viewer/chromium.fixture.ts';
+import { launchChromium } from '../tidy/chromium.ts';
 import { runPage } from '../viewer/index.ts';
 import { longRun } from '../viewer/long-run.fixture.ts';
 import { copyCourse } from './course-copy.ts';

@@ -1,13 +1,12 @@
 /** The CPU time of a student's commands, through npx, beside that of the commit before the quick grading. Needs Git and `sh`. */
-import { spawnSync } from 'node:child_process';
 import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { loadManifest, projectRoot, resolveLab } from '../course/catalogue.ts';
+import { loadManifest, resolveLab } from '../course/catalogue.ts';
+import { BEFORE, checkOut, timed } from './commands.ts';
 import { copyCourse, solve } from './course-copy.ts';
 import { type Benchmark, fixed, median } from './timing.ts';
 
-const BEFORE = '30613a3';
 /** Lab → the aim for its grading. */
 const aims = [
   ['00', 0.5],
@@ -19,20 +18,7 @@ const aims = [
 /** It breaks its rule within the first states of the largest exploration. */
 const firstStory = 'grade 01 --variant majority-is-enough --test three-ask-once';
 
-/** In seconds, with all processes that the command has waited for. */
-function cpuTime(root: string, command: string): number {
-  const script = `npx lockstep ${command} >/dev/null; echo "exit $?"; times`;
-  const { stdout, stderr } = spawnSync('sh', ['-c', script], { cwd: root, encoding: 'utf8' });
-  if (!/^exit [01]$/m.test(stdout)) throw new Error(`lockstep ${command} failed in ${root}: ${stderr}`);
-  const times = [...stdout.matchAll(/(\d+)m([\d.]+)s/g)];
-  return times.reduce((sum, [, minutes, seconds]) => sum + 60 * Number(minutes) + Number(seconds), 0);
-}
-
-function checkOut(folder: string): void {
-  const script = `git -C "$0" archive ${BEFORE} | tar x && npm ci --no-audit --no-fund`;
-  const { status, stderr } = spawnSync('sh', ['-c', script, projectRoot], { cwd: folder, encoding: 'utf8' });
-  if (status !== 0) throw new Error(`Commit ${BEFORE} could not be set up. Has this clone its history? ${stderr}`);
-}
+const cpuTime = (root: string, command: string): number => timed(root, command).cpu;
 
 export const loop: Benchmark = {
   what: `CPU time now / at commit ${BEFORE}`,

@@ -81,8 +81,8 @@ export interface Rule {
   readonly source: string;
   /** The usual cause of a violation, one or two sentences for the student. */
   readonly cause: string;
-  /** A heading of the lecture notes, as an anchor: "mutual-exclusion". */
-  readonly lecture: string;
+  /** A heading of the lecture notes, as an anchor: "mutual-exclusion". Needed only if the lab has notes. */
+  readonly lecture?: string | undefined;
   /** See `inPassing`. */
   readonly isInPassing?: boolean;
 }

@@ -21,6 +21,8 @@ export interface Context {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** The folder in which the command was given. Relative paths and .lockstep/ start here. */
   readonly cwd: string;
+  /** This is the students' copy of the course, which lacks the teacher's commands. */
+  readonly isHandout: boolean;
   /** Aborted by Ctrl-C. */
   readonly signal: AbortSignal;
   /** In milliseconds. For progress only. */
@@ -35,6 +37,7 @@ export interface Context {
   readonly lectures: () => Promise<typeof import('../../lectures/site/index.ts')>;
   readonly finder: () => Promise<Pick<typeof import('../figures/until.ts'), 'runUntil'>>;
   readonly strength: () => Promise<typeof import('../strength/index.ts')>;
+  readonly classroom: () => Promise<typeof import('../classroom/index.ts')>;
   readonly etcd: () => Promise<typeof import('../etcd/index.ts')>;
   readonly bench: () => Promise<Pick<typeof import('../bench/index.ts'), 'runBench' | 'benchNames'>>;
 }

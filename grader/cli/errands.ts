@@ -2,12 +2,12 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { basename, join } from 'node:path';
+import { save } from '../course/save.ts';
 import { renderRunPage } from '../reports/index.ts';
 import type { Errand } from '../watch/index.ts';
 import { resetFiles } from './commands/reset.ts';
 import type { Context } from './context.ts';
 import { log } from './logbook-file.ts';
-import { save } from './save.ts';
 import type { Screen } from './terminal.ts';
 
 /** Resolves to what the student should be told, if anything. */

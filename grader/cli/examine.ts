@@ -4,8 +4,8 @@ import { createRequire } from 'node:module';
 import { availableParallelism, totalmem } from 'node:os';
 import { delimiter, join } from 'node:path';
 import process from 'node:process';
+import { save } from '../course/save.ts';
 import type { Context } from './context.ts';
-import { save } from './save.ts';
 
 export type Diagnosis =
   | { readonly kind: 'fine'; readonly what: string; readonly found: string }
@@ -132,7 +132,7 @@ async function sandbox(context: Context): Promise<Diagnosis> {
   context.terminal.status('Starting a program …');
   const what = 'Sandbox';
   const cost = 'No program can be graded.';
-  const fix = '`LOCKSTEP_DEBUG=1 npx lockstep grade 00 --solution` shows where it fails.';
+  const fix = '`LOCKSTEP_DEBUG=1 npx lockstep grade 00` shows where it fails.';
   try {
     const course = await context.course();
     const [lab] = await course.labs();
@@ -144,11 +144,14 @@ async function sandbox(context: Context): Promise<Diagnosis> {
         cost,
         fix: 'Is this the whole course folder?',
       };
-    const program = await course.program(lab, { kind: 'solution' });
+    // Students have no solution, and their own program may not run.
+    const program = await course.program(lab, { kind: 'skeleton' });
     const judge = await context.openJudge();
     try {
       const outcome = await judge.grade({ lab: lab.id, program, seeds: 1, signal: context.signal });
-      const answered = outcome.kind === 'graded' && outcome.report.tests.some((test) => test.verdict === 'passed');
+      const answered =
+        outcome.kind === 'graded' &&
+        outcome.report.tests.some(({ verdict }) => verdict === 'passed' || verdict === 'todo');
       if (answered)
         return { kind: 'fine', what, found: 'a program runs in a separate process with restricted permissions' };
       return { kind: 'missing', what, found: `a program could not run (${outcome.kind})`, cost, fix };

@@ -1,10 +1,10 @@
 /** Turns every error into an exit code and a message: what went wrong, whose mistake it is, and what to do. */
 import { tmpdir } from 'node:os';
 import { CommanderError } from 'commander';
+import { describeFileError } from '../course/save.ts';
 import { shown } from '../reports/index.ts';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';
-import { describeFileError } from './save.ts';
 
 export function explain(error: unknown, { terminal, env, signal }: Context): ExitCode {
   terminal.status(null);

@@ -1,8 +1,8 @@
 /** Keeps the failing runs of a report in .lockstep/, in the folder in which the command was given, for `replay`. */
 import { resolve } from 'node:path';
+import { save } from '../course/save.ts';
 import type { GradeReport } from '../judge/report.ts';
 import { isKept, transcriptPath } from '../reports/index.ts';
-import { save } from './save.ts';
 
 export type Kept =
   | { readonly kind: 'kept'; readonly files: readonly string[] }

@@ -56,7 +56,7 @@ export const sampleCourse: Course = {
         ? 'handed in'
         : source.kind === 'folder'
           ? source.path
-          : source.kind === 'solution'
+          : source.kind === 'solution' || source.kind === 'skeleton'
             ? source.kind
             : `${source.kind} ${source.id}`;
     return { label, files: new Map([['lamport-clock.ts', 'export {}']]) };
@@ -73,6 +73,7 @@ export function fakeContext(
   return {
     env: {},
     cwd: '/nowhere',
+    isHandout: false,
     signal: new AbortController().signal,
     now: () => 0,
     openInBrowser: refuse,
@@ -85,6 +86,7 @@ export function fakeContext(
     strength: refuse,
     bench: refuse,
     etcd: refuse,
+    classroom: refuse,
     ...changes,
     terminal: (changes.terminal as FakeTerminal | undefined) ?? new FakeTerminal(), // tests only ever give a fake one
   };

@@ -1,10 +1,19 @@
 /** The values of flags: what they may be, and what they mean. */
-import { type Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+import { type Command, CommanderError, type CommandOptions, InvalidArgumentError, Option } from 'commander';
+import { readCourseKey } from '../course/course-key.ts';
 import { isDay } from '../course/day.ts';
 import type { ProgramSource } from '../course/read-program.ts';
-import { officialKeyOf } from '../judge/lab/official.ts';
+import { type OfficialKey, officialKeyOf } from '../judge/lab/official.ts';
 import type { Context } from './context.ts';
-import { exit } from './exit.ts';
+import { type ExitCode, exit } from './exit.ts';
+
+/** What a file that defines commands gets from `main.ts`. */
+export interface Commands {
+  readonly add: (name: string, description: string, options?: CommandOptions) => Command;
+  readonly context: Context;
+  /** Takes the exit code. */
+  readonly end: (code: ExitCode) => void;
+}
 
 export interface GradeFlags {
   readonly full?: boolean;
@@ -17,7 +26,7 @@ export interface GradeFlags {
   readonly variant?: string;
   readonly alternative?: string;
   readonly path?: string;
-  readonly format: 'text' | 'json' | 'html';
+  readonly format: 'text' | 'json' | 'html' | 'junit';
   readonly out?: string;
   readonly official?: boolean;
   readonly key?: string;
@@ -40,12 +49,12 @@ export function sourceOf(flags: GradeFlags): ProgramSource {
   return flags.path === undefined ? { kind: 'handed-in' } : { kind: 'folder', path: flags.path };
 }
 
-export function officialOf(flags: GradeFlags, env: Context['env']): { key: string; student: string } | undefined {
+export async function officialOf(flags: GradeFlags, { env, course }: Context): Promise<OfficialKey | undefined> {
   if (!flags.official) {
     if (flags.key === undefined && flags.student === undefined) return undefined;
     throw usage('--key and --student choose the seeds of an official run. Add --official, or leave them out.');
   }
-  const key = flags.key ?? env.LOCKSTEP_KEY;
+  const key = flags.key ?? readCourseKey((await course()).root, env);
   if (key === undefined)
     throw usage(
       'An official run draws its seeds from the course key. Pass it with --key KEY or in the variable LOCKSTEP_KEY.',
@@ -83,4 +92,11 @@ export function portNumber(text: string): number {
 export function day(text: string): string {
   if (!isDay(text)) throw new InvalidArgumentError('Write the day as 2027-03-01.');
   return text;
+}
+
+/** In ms since 1970. The time zone is required: a deadline must not depend on the machine. */
+export function moment(text: string): number {
+  const time = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d)?(Z|[+-]\d\d:\d\d)$/.test(text) ? Date.parse(text) : Number.NaN;
+  if (Number.isNaN(time)) throw new InvalidArgumentError('Write it with its time zone: 2027-03-01T23:59:59-08:00.');
+  return time;
 }

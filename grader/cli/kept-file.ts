@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { save } from '../course/save.ts';
 import type { KeptResults } from '../judge/api.ts';
-import { save } from './save.ts';
 
 /** Results per lab: the quick and full gradings of the last few versions. */
 const RESULTS_MAX = 600;

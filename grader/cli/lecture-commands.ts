@@ -3,9 +3,7 @@ import { type Command, Option } from 'commander';
 import { didYouMean } from '../course/nearest.ts';
 import type { EditionFlags } from './commands/lectures.ts';
 import type { ShowArguments } from './commands/show.ts';
-import type { Context } from './context.ts';
-import type { ExitCode } from './exit.ts';
-import { day, portNumber } from './flags.ts';
+import { type Commands, day, portNumber } from './flags.ts';
 
 const withEdition = (command: Command, readers: EditionFlags['edition']): Command =>
   command
@@ -16,13 +14,9 @@ const withEdition = (command: Command, readers: EditionFlags['edition']): Comman
     )
     .option('--date <day>', "the students' edition as of this day (default: today)", day);
 
-/** `end` gets the exit code. */
-export function lectureCommands(
-  lectures: Command,
-  show: Command,
-  context: Context,
-  end: (code: ExitCode) => void,
-): void {
+export function lectureCommands({ add, context, end }: Commands): void {
+  const lectures = add('lectures', 'serve, build or check the lecture notes');
+  const show = add('show', 'find the shortest right run in which something happens');
   const commands = () => import('./commands/lectures.ts');
   withEdition(lectures.command('serve', { isDefault: true }), 'instructors')
     .allowExcessArguments()

@@ -4,8 +4,8 @@ import { UsageError } from '../course/errors.ts';
 import { currentLab, type Logbook, type LogbookEntry, logbookPath, withEntries } from '../course/logbook.ts';
 import type { Manifest } from '../course/manifest.ts';
 import { readText, reasonOf } from '../course/read-text.ts';
+import { save } from '../course/save.ts';
 import type { Course } from './context.ts';
-import { save } from './save.ts';
 
 export function readLogbook(root: string): Logbook {
   const file = readText(join(root, logbookPath));

@@ -1,12 +1,22 @@
 /** Reads the command line, runs the command and returns its exit code. Each command is loaded only when it is used. */
-import { Command, Option } from 'commander';
+import { Command, type CommandOptions, Option } from 'commander';
+import { classroomCommands, studentCommands } from './classroom-commands.ts';
 import type { EtcdArguments } from './commands/etcd.ts';
 import type { ReplayArguments } from './commands/replay.ts';
 import type { StrengthArguments } from './commands/strength.ts';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';
 import { explain } from './explain.ts';
-import { type GradeFlags, officialOf, partLetter, positive, seedNumber, sourceOf, withProgram } from './flags.ts';
+import {
+  type Commands,
+  type GradeFlags,
+  officialOf,
+  partLetter,
+  positive,
+  seedNumber,
+  sourceOf,
+  withProgram,
+} from './flags.ts';
 import { lectureCommands } from './lecture-commands.ts';
 import { swallowedByNpm, swallowedText } from './npm-flags.ts';
 
@@ -46,6 +56,10 @@ class CommandLine {
         getOutHasColors: () => terminal.color,
         getErrHasColors: () => terminal.color,
       })
+      // With "[options]" after each name, too little of 80 columns is left for what the commands do.
+      .configureHelp({
+        subcommandTerm: (command) => `${command.name()} ${command.usage()}`.replace(/ \[options\]/, '').trim(),
+      })
       .helpCommand('help [command]', 'show what a command does and its options')
       .helpOption('-h, --help', 'show this help')
       .addHelpText(
@@ -60,11 +74,23 @@ class CommandLine {
     this.hint();
     this.reset();
     this.etcd();
-    this.lectures();
-    this.check();
-    this.strength();
     this.doctor();
-    this.bench();
+    const commands: Commands = {
+      add: (name, description, options) => this.command(name, description, options),
+      context,
+      end: (code) => {
+        this.code = code;
+      },
+    };
+    if (context.isHandout) studentCommands(commands);
+    else {
+      this.program.commandsGroup('For teachers:');
+      classroomCommands(commands);
+      lectureCommands(commands);
+      this.check();
+      this.strength();
+      this.bench();
+    }
   }
 
   async run(argv: readonly string[]): Promise<ExitCode> {
@@ -73,8 +99,8 @@ class CommandLine {
     return this.code;
   }
 
-  private command(usage: string, description: string): Command {
-    const command = this.program.command(usage).description(description);
+  private command(usage: string, description: string, options?: CommandOptions): Command {
+    const command = this.program.command(usage, options).description(description);
     const name = usage.split(' ')[0] ?? usage;
     return command
       .showHelpAfterError(`Its options: npx lockstep help ${name}`)
@@ -118,16 +144,16 @@ class CommandLine {
       .option('--runs <n>', 'at most this many runs per measure', positive)
       .addOption(
         new Option('--format <format>', 'html: a page that links every failing run')
-          .choices(['text', 'json', 'html'])
+          .choices(['text', 'json', 'html', 'junit'])
           .default('text'),
       )
       .option('--out <file>', 'also write the report to this file')
-      .option('--official', 'seeds from a course key; needs --key and --student')
-      .option('--key <key>', 'the course key (or the variable LOCKSTEP_KEY)')
+      .option('--official', 'seeds from the course key; needs --student')
+      .option('--key <key>', 'the course key (default: the variable LOCKSTEP_KEY, or the file .course-key)')
       .option('--student <id>', 'the student who gets these seeds')
       .option('--inspect', 'run the program under a debugger, without time limits')
       .action(async (lab: string | undefined, flags: GradeFlags) => {
-        const args = { ...flags, lab, source: sourceOf(flags), official: officialOf(flags, this.context.env) };
+        const args = { ...flags, lab, source: sourceOf(flags), official: await officialOf(flags, this.context) };
         const grade =
           lab === 'all'
             ? (await import('./commands/grade-all.ts')).gradeAll
@@ -199,14 +225,6 @@ class CommandLine {
         const { etcd } = await import('./commands/etcd.ts');
         this.code = await etcd(flags, this.context);
       });
-  }
-
-  private lectures() {
-    const lectures = this.command('lectures', 'serve, build or check the lecture notes');
-    const show = this.command('show', 'find the shortest right run in which something happens');
-    lectureCommands(lectures, show, this.context, (code) => {
-      this.code = code;
-    });
   }
 
   private check() {

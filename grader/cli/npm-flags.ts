@@ -14,7 +14,7 @@ const word = /^[a-z0-9]+(-[a-z0-9]+)*$/;
 /** Flags with the narrowest values come first, because they pick their values first. */
 const flags: readonly SwallowedFlag[] = [
   { name: 'part', value: /^[A-Za-z]$/ },
-  { name: 'format', value: /^(text|json|html)$/ },
+  { name: 'format', value: /^(text|json|html|junit)$/ },
   { name: 'seed', value: integer },
   { name: 'seeds', value: integer },
   { name: 'states', value: integer },

@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 import { UsageError } from '../course/errors.ts';
-import { describeFileError } from './save.ts';
+import { describeFileError } from '../course/save.ts';
 
 /** Lists the files of the last build: only these are ours to remove. */
 const list = '.lockstep-site';

@@ -1,6 +1,8 @@
 /** Runs the command line in this process, with its real streams and signals. */
 import { availableParallelism } from 'node:os';
 import process from 'node:process';
+import { isHandout } from '../course/handout.ts';
+import { projectRoot } from '../course/root.ts';
 import { openInBrowser } from './browser.ts';
 import type { Context } from './context.ts';
 import { exit } from './exit.ts';
@@ -20,6 +22,7 @@ export async function start(importSource: <Module>(path: string) => Promise<Modu
     terminal: terminalOf(process, process.env, process.platform),
     env: process.env,
     cwd: folderOfCommand(),
+    isHandout: isHandout(projectRoot),
     signal: interrupted.signal,
     now: () => performance.now(),
     openInBrowser,
@@ -30,6 +33,7 @@ export async function start(importSource: <Module>(path: string) => Promise<Modu
     lectures: () => importSource('../../lectures/site/index.ts'),
     finder: () => importSource('../figures/until.ts'),
     strength: () => importSource('../strength/index.ts'),
+    classroom: () => importSource('../classroom/index.ts'),
     etcd: () => importSource('../etcd/index.ts'),
     bench: () => importSource('../bench/index.ts'),
   };

@@ -170,13 +170,6 @@ describe('programs', () => {
       'reference-one.ts': 'export const one = 1;\nexport const more = 1;\n',
       'reference-two.ts': "import { one } from './reference-one.ts';\nexport const two = one + 1;\n",
     });
-    const built = {
-      ...changes,
-      'grader/suites/03-tiny/reference/one.js': 'built',
-      'grader/suites/03-tiny/reference/two.js': 'built',
-    };
-    const root = courseOf(tiny(built));
-    expect(readProgram(LAB, { kind: 'solution' }, root, root).files.get('reference-one.ts')).toBe('built');
   });
 
   // biome-ignore format: a table

@@ -5,8 +5,10 @@
 import { createHash } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { readRecord } from './handout.ts';
 import { loadManifest } from './load-manifest.ts';
-import { hiddenEntry, publicEntry } from './load-suite.ts';
+import { suiteEntries } from './load-suite.ts';
+import type { Manifest } from './manifest.ts';
 import type { Program } from './program.ts';
 import { readText } from './read-text.ts';
 import { projectRoot } from './root.ts';
@@ -15,14 +17,21 @@ export const sourceHash = (program: Program): string => hashFiles(program.files)
 
 /**
  * The hash of lab.json and of every module that the tests import from the course's own files. Hints, achievements and the shares
- * of a quick grading do not count: no full grading depends on them.
+ * of a quick grading do not count: no full grading depends on them. Built tests have the hash of their sources.
  */
 export function suiteHash(lab: string, root: string = projectRoot): string {
   const { quick, parts, ...manifest } = loadManifest(lab, root);
   const judged = { ...manifest, parts: parts.map(({ hints, achievement, ...part }) => part) };
-  const handIn = new Set(manifest.handIn.map((name) => `labs/${lab}/${name}`));
-  const files = new Map([[`labs/${lab}/lab.json`, JSON.stringify(judged)]]);
-  const waiting = [publicEntry(lab), hiddenEntry(lab, root)];
+  const modules = modulesOf(suiteEntries(lab, root), manifest, root);
+  const hash = hashFiles(modules.set(`labs/${lab}/lab.json`, JSON.stringify(judged)));
+  return readRecord(root)?.suites[hash] ?? hash;
+}
+
+/** Path → text, for these modules of a lab's tests and all of the course's own that they import. */
+export function modulesOf(entries: readonly string[], lab: Pick<Manifest, 'id' | 'handIn'>, root: string) {
+  const handIn = new Set(lab.handIn.map((name) => `labs/${lab.id}/${name}`));
+  const files = new Map<string, string>();
+  const waiting = [...entries];
   for (let name = waiting.pop(); name !== undefined; name = waiting.pop()) {
     // A suite may import types from a hand-in file, but that file belongs to the program.
     if (files.has(name) || handIn.has(name)) continue;
@@ -31,7 +40,7 @@ export function suiteHash(lab: string, root: string = projectRoot): string {
     files.set(name, file.text);
     waiting.push(...importsOf(file.text).map((path) => pathOf(path, name)));
   }
-  return hashFiles(files);
+  return files;
 }
 
 /** The rooms that take part in a verdict. */
@@ -60,12 +69,12 @@ const importsOf = (text: string): string[] =>
   [...text.matchAll(/\b(?:from|import)\s*\(?\s*(['"])(\.[^'"\n]+|#lab\/[^'"\n]+)\1/g)].map((match) => match[2] ?? '');
 
 /** The file behind an import. `#lab/NN-name` is defined in package.json. */
-const pathOf = (imported: string, from: string): string =>
+export const pathOf = (imported: string, from: string): string =>
   imported.startsWith('#lab/')
     ? `labs/${imported.slice('#lab/'.length)}/rules/index.ts`
     : join(from, '..', imported).replaceAll('\\', '/');
 
-function hashFiles(files: ReadonlyMap<string, string>): string {
+export function hashFiles(files: ReadonlyMap<string, string>): string {
   const hash = createHash('sha256');
   for (const [name, text] of [...files].sort(([a], [b]) => (a < b ? -1 : 1))) {
     hash.update(JSON.stringify([name, text.replace(/\r\n?/g, '\n')])); // quoted, so that different lists never give the same text

@@ -6,6 +6,9 @@ import { loadManifest } from './load-manifest.ts';
 import type { Manifest } from './manifest.ts';
 import { nearest } from './nearest.ts';
 import { projectRoot } from './root.ts';
+import { isShort } from './short-form.ts';
+
+export const LAB_FOLDER = /^\d\d-[a-z0-9-]+$/;
 
 /** The folder names of all labs, in their order. */
 export function labFolders(root: string = projectRoot): string[] {
@@ -14,7 +17,7 @@ export function labFolders(root: string = projectRoot): string[] {
     throw new CourseError('The folder labs/ is missing from this copy of the course. Get a fresh copy, or restore it.');
   }
   return readdirSync(labs)
-    .filter((name) => /^\d\d-[a-z0-9-]+$/.test(name) && existsSync(join(labs, name, 'lab.json')))
+    .filter((name) => LAB_FOLDER.test(name) && (existsSync(join(labs, name, 'lab.json')) || isShort(name, root)))
     .sort();
 }
 

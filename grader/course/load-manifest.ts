@@ -1,4 +1,4 @@
-/** Reads `lab.json` and reports all mistakes in it at once: the field, the rule and the value. */
+/** Reads the manifest of a lab and reports all mistakes in it at once: the field, the rule and the value. */
 import { join } from 'node:path';
 import { Ajv, type ErrorObject } from 'ajv';
 import { CourseError } from './errors.ts';
@@ -6,6 +6,7 @@ import { Manifest } from './manifest.ts';
 import { nearest } from './nearest.ts';
 import { readText, reasonOf } from './read-text.ts';
 import { projectRoot } from './root.ts';
+import { isShort, shortManifest } from './short-form.ts';
 
 let validate: ReturnType<typeof compile> | undefined;
 // A test checks the schema against the meta-schema: here that would add a fifth to a short command.
@@ -13,15 +14,9 @@ const compile = () => new Ajv({ allErrors: true, verbose: true, validateSchema: 
 
 /** `lab`: the name of a folder in labs/. Throws a CourseError. */
 export function loadManifest(lab: string, root: string = projectRoot): Manifest {
-  const shown = `labs/${lab}/lab.json`;
-  const file = readText(join(root, 'labs', lab, 'lab.json'));
-  if (file.kind === 'missing') {
-    throw new CourseError(
-      `${shown} is missing: every lab needs one. Copy that of another lab; grader/course/manifest.ts says what belongs in it.`,
-    );
-  }
-  if (file.kind === 'unusable') throw new CourseError(`${shown} ${reasonOf(file)}.`);
-  const value = parse(file.text, shown);
+  const short = isShort(lab, root);
+  const shown = short ? `The front matter of labs/${lab}/README.md` : `labs/${lab}/lab.json`;
+  const value = short ? shortManifest(lab, root) : readJson(join(root, shown), shown);
   validate ??= compile();
   const faults = validate(value)
     ? crossFaults(value, lab)
@@ -34,7 +29,15 @@ export function loadManifest(lab: string, root: string = projectRoot): Manifest 
   return value as Manifest; // validated above
 }
 
-function parse(text: string, shown: string): unknown {
+function readJson(path: string, shown: string): unknown {
+  const file = readText(path);
+  if (file.kind === 'missing') {
+    throw new CourseError(
+      `${shown} is missing: every lab needs one. Copy that of another lab; grader/course/manifest.ts says what belongs in it.`,
+    );
+  }
+  if (file.kind === 'unusable') throw new CourseError(`${shown} ${reasonOf(file)}.`);
+  const { text } = file;
   try {
     return JSON.parse(text);
   } catch (error) {

@@ -10,15 +10,22 @@ import { givenFiles, type Manifest } from './manifest.ts';
 import { nearest } from './nearest.ts';
 import { projectRoot } from './root.ts';
 import { establishes, rulesOf } from './rules-of.ts';
+import { isShort } from './short-form.ts';
 import { allTests, filesOf, type Rule, type Suite, type Test } from './suite.ts';
 
-/** The entry of the hidden tests: source here, but already built (.js) in the students' copy of the course. */
-export function hiddenEntry(lab: string, root: string): string {
+/**
+ * The entry of the hidden tests: source here, but already built (.js) in the students' copy of the course. Undefined for a
+ * short lab that has none.
+ */
+export function hiddenEntry(lab: string, root: string): string | undefined {
   const names = ['index.ts', 'index.js'].map((name) => `grader/suites/${lab}/${name}`);
-  return names.find((name) => existsSync(join(root, name))) ?? `grader/suites/${lab}/index.ts`;
+  return names.find((name) => existsSync(join(root, name))) ?? (isShort(lab, root) ? undefined : names[0]);
 }
 
 export const publicEntry = (lab: string): string => `labs/${lab}/public.suite.ts`;
+
+export const suiteEntries = (lab: string, root: string): string[] =>
+  [publicEntry(lab), hiddenEntry(lab, root) ?? []].flat();
 
 export async function loadSuite(lab: string, root: string = projectRoot): Promise<Suite> {
   const manifest = loadManifest(lab, root);
@@ -26,12 +33,12 @@ export async function loadSuite(lab: string, root: string = projectRoot): Promis
   const suite: Suite = {
     lab,
     public: await importList<Test>(join(root, publicEntry(lab)), publicEntry(lab), 'publicTests'),
-    hidden: await importList<Test>(join(root, hidden), hidden, 'hiddenTests'),
+    hidden: hidden === undefined ? [] : await importList<Test>(join(root, hidden), hidden, 'hiddenTests'),
   };
   const faults = suiteFaults(suite, manifest);
   if (faults.length > 0) {
     throw new CourseError(
-      `The tests of lab ${lab} (${publicEntry(lab)}, ${hidden}) do not fit labs/${lab}/lab.json:\n${faults.map((fault) => `  ${fault}`).join('\n')}`,
+      `The tests of lab ${lab} (${suiteEntries(lab, root).join(', ')}) do not fit labs/${lab}/${isShort(lab, root) ? 'README.md' : 'lab.json'}:\n${faults.map((fault) => `  ${fault}`).join('\n')}`,
     );
   }
   return suite;

@@ -7,6 +7,7 @@ import { type Entry, parseEntries } from './program-edits.ts';
 import { readText, reasonOf } from './read-text.ts';
 import { projectRoot } from './root.ts';
 import { rulesOf } from './rules-of.ts';
+import { variantsIn } from './short-form.ts';
 import { allTests, type Suite } from './suite.ts';
 import type { Alternative, Equivalent, Variant } from './variants.ts';
 
@@ -62,12 +63,19 @@ function load<T extends { readonly id: string }>(
 ): readonly T[] {
   const shown = `solutions/${lab}/${name}.diff`;
   const file = readText(join(root, shown));
-  if (file.kind === 'missing') return [];
   if (file.kind === 'unusable') throw new CourseError(`${shown} ${reasonOf(file)}.`);
   const { handIn } = loadManifest(lab, root);
   const faults: string[] = [];
   const found: T[] = [];
-  for (const entry of parseEntries(file.text, shown)) {
+  const inline = (source: string) => {
+    const solution = readText(join(root, 'solutions', lab, source));
+    return solution.kind === 'text' ? variantsIn(source, solution.text) : [];
+  };
+  const entries = [
+    ...(name === 'variants' ? handIn.flatMap(inline) : []),
+    ...(file.kind === 'text' ? parseEntries(file.text, shown) : []),
+  ];
+  for (const entry of entries) {
     const fault = (text: string) => void faults.push(`"${entry.head}" ${text}`);
     for (const edit of entry.edits) {
       if (!handIn.includes(edit.file)) fault(`edits ${edit.file}, which is not handed in.`);

@@ -51,8 +51,8 @@ export const Manifest = Type.Object(
         closed,
       ),
     ),
-    /** The folder in lectures/ whose notes.md explains the rules. Failures link to its headings. */
-    lecture: Type.String({ pattern: '^[0-9]{2}-[a-z0-9-]+$' }),
+    /** The folder in lectures/ whose notes.md explains the rules. Failures link to its headings. Default: none. */
+    lecture: Type.Optional(Type.String({ pattern: '^[0-9]{2}-[a-z0-9-]+$' })),
     parts: Type.Array(Part, { minItems: 1 }),
     /**
      * Test id → its share in a quick grading, where the default does not suit (`judge/tests/quick.ts`): seeds of a storm, states

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import { labFolders, loadEquivalents, loadVariants, readProgram } from './catalogue.ts';
+import { labFolders, loadEquivalents, loadVariants, projectRoot, readProgram } from './catalogue.ts';
 import { applyEdits } from './program-edits.ts';
+import { isShort } from './short-form.ts';
 
 test.each([
   ['ab\n', 'b\n', 'stands nowhere'], // whole lines only
@@ -16,5 +17,5 @@ test.each(labFolders())('%s: every edit fits the solution as it is', async (lab)
   const { files } = readProgram(lab, { kind: 'solution' });
   for (const { id, edit } of loadEquivalents(lab))
     if (edit !== undefined) applyEdits(`"${id}"`, [edit], edit.file, files.get(edit.file) ?? '', edit.file);
-  expect(variants.length).toBeGreaterThan(20);
+  expect(variants.length).toBeGreaterThan(isShort(lab, projectRoot) ? 0 : 20);
 });

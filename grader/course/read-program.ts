@@ -1,20 +1,24 @@
 /** Reads the files of a program: exactly the hand-in files, and those that the lab gives to every program. */
-import { type Dirent, existsSync, readdirSync, statSync } from 'node:fs';
+import { type Dirent, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { gunzipSync } from 'node:zlib';
 import { CourseError, UsageError } from './errors.ts';
+import { builtReference, isHandout } from './handout.ts';
 import { loadManifest } from './load-manifest.ts';
 import { loadVariants } from './load-variants.ts';
 import { givenFiles, type Manifest, referenceName } from './manifest.ts';
 import { nearest } from './nearest.ts';
 import { missingFile, type Problem, type Program, wholeFile } from './program.ts';
 import { applyEdits, type Edit } from './program-edits.ts';
-import { readText, reasonOf } from './read-text.ts';
+import { readText, reasonOf, type TextFile } from './read-text.ts';
 import { projectRoot } from './root.ts';
+import { shippedSkeleton } from './skeletons.ts';
 
 /** Which program of a lab to read. */
 export type ProgramSource =
   | { readonly kind: 'handed-in' }
+  | { readonly kind: 'skeleton' }
   | { readonly kind: 'solution' }
   | { readonly kind: 'variant'; readonly id: string }
   | { readonly kind: 'alternative'; readonly id: string }
@@ -29,27 +33,35 @@ export function readProgram(
   root: string = projectRoot,
 ): Program {
   const manifest = loadManifest(lab, root);
-  const program = readOwn(manifest, source, cwd, root);
+  return withGiven(readOwn(manifest, source, cwd, root), manifest, root);
+}
+
+/** Adds the files that the lab gives to every program. */
+export function withGiven(program: Program, manifest: Manifest, root: string = projectRoot): Program {
   const given = givenFiles(manifest);
   if (given.length === 0) return program;
   const files = new Map(program.files);
-  const add = (name: string, path: string, edit = (text: string) => text) =>
-    files.set(name, edit(courseFile(join(root, path), path)));
-  for (const name of manifest.given ?? []) add(name, `labs/${lab}/${name}`);
-  for (const name of manifest.reference ?? [])
-    add(referenceName(name), referencePath(lab, name, root), (text) => besideReference(text, manifest));
+  const read = (path: string) => courseFile(join(root, path), path);
+  for (const name of manifest.given ?? []) files.set(name, read(`labs/${manifest.id}/${name}`));
+  for (const name of manifest.reference ?? []) {
+    const [built, source] = [join(root, builtReference(manifest.id, name)), `solutions/${manifest.id}/${name}`];
+    // In a students' copy that was made without it, the student's own file takes its place.
+    const isLeftOut = isHandout(root) && !existsSync(join(root, source));
+    const text = existsSync(built)
+      ? gunzipSync(readFileSync(built)).toString()
+      : isLeftOut
+        ? program.files.get(name)
+        : read(source);
+    if (text !== undefined) files.set(referenceName(name), besideReference(text, manifest));
+  }
   return { ...program, files, given };
-}
-
-/** The solution; in the students' copy of the course, which has none, a built form of it. */
-function referencePath(lab: string, name: string, root: string): string {
-  const built = `grader/suites/${lab}/reference/${name.replace(/\.ts$/, '.js')}`;
-  return existsSync(join(root, built)) ? built : `solutions/${lab}/${name}`;
 }
 
 /** What the solution's version imports from another hand-in file is the solution's version, too. */
 const besideReference = (text: string, { reference = [] }: Manifest): string =>
-  reference.reduce((edited, name) => edited.replaceAll(`from './${name}'`, `from './${referenceName(name)}'`), text);
+  text.replace(/(?<=\b(?:from|import)\s*['"]\.\/)[\w-]+(?=(?:\.[jt]s)?['"])/g, (stem) =>
+    reference.includes(`${stem}.ts`) ? referenceName(stem) : stem,
+  );
 
 function readOwn(manifest: Manifest, source: ProgramSource, cwd: string, root: string): Program {
   const lab = manifest.id;
@@ -65,6 +77,11 @@ function readOwn(manifest: Manifest, source: ProgramSource, cwd: string, root: s
         label: source.path,
         ...readHandIn(manifest, resolve(cwd, source.path), source.path),
         folder: folderUrl(resolve(cwd, source.path)),
+      };
+    case 'skeleton':
+      return {
+        label: 'skeleton',
+        files: new Map(manifest.handIn.map((name) => [name, shippedSkeleton(lab, name, root)])),
       };
     case 'solution':
       return {
@@ -87,40 +104,44 @@ const folderUrl = (folder: string): string => `${pathToFileURL(folder).href}/`;
 function readHandIn(manifest: Manifest, folder: string, shown: string): Pick<Program, 'files' | 'problems'> {
   if (statSync(folder, { throwIfNoEntry: false }) === undefined)
     throw new UsageError(`There is no folder ${shown}. Name the folder that holds ${manifest.handIn.join(', ')}.`);
-  const files = new Map<string, string>();
-  const problems: Problem[] = [];
-  const missing: string[] = [];
-  for (const name of manifest.handIn) {
-    const file = readText(join(folder, name), folder);
-    if (file.kind === 'text') files.set(name, file.text);
-    else if (file.kind === 'missing') missing.push(name);
-    else problems.push({ ...wholeFile(name, `the file ${file.why}`, `${file.fix}.`), line: file.line });
-  }
-  if (missing.length > 0) {
-    const fixOf = whereMissing(manifest, folder, shown);
-    for (const name of missing) problems.push(missingFile(name, fixOf(name)));
-  }
-  return problems.length === 0 ? { files } : { files, problems };
+  const textOf = (name: string) => readText(join(folder, name), folder);
+  return handInOf(manifest, textOf, (name) => whereMissing(manifest, folder, shown, name));
 }
 
-/** For each missing file the most likely reason: another name, the wrong folder, or one level too high. */
-function whereMissing(manifest: Manifest, folder: string, shown: string): (name: string) => string | undefined {
+/** `fixOf`: what to do about a file that is missing, if something better is known than to put it back. */
+export function handInOf(
+  { handIn }: Manifest,
+  textOf: (name: string) => TextFile,
+  fixOf: (name: string) => string | undefined,
+): Pick<Program, 'files' | 'problems'> {
+  const files = new Map<string, string>();
+  const problems: Problem[] = [];
+  const missing: Problem[] = [];
+  for (const name of handIn) {
+    const file = textOf(name);
+    if (file.kind === 'text') files.set(name, file.text);
+    else if (file.kind === 'missing') missing.push(missingFile(name, fixOf(name)));
+    else problems.push({ ...wholeFile(name, `the file ${file.why}`, `${file.fix}.`), line: file.line });
+  }
+  return files.size === handIn.length ? { files } : { files, problems: [...problems, ...missing] };
+}
+
+/** The most likely reason why a file is missing: another name, the wrong folder, or one level too high. */
+function whereMissing(manifest: Manifest, folder: string, shown: string, name: string): string | undefined {
   let here: readonly Dirent[];
   try {
     here = readdirSync(folder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));
   } catch {
-    return () => `${shown} is not a folder that can be read: unpack it, or give yourself the permission to read it.`;
+    return `${shown} is not a folder that can be read: unpack it, or give yourself the permission to read it.`;
   }
   const inner = here.find((entry) => entry.isDirectory() && hasSome(manifest, join(folder, entry.name)));
   const others = here.map((entry) => entry.name).filter((name) => !manifest.handIn.includes(name));
-  return (name) => {
-    const near = nearest(name, others);
-    if (near !== undefined) return `There is a ${near}: call it ${name}.`;
-    if (inner !== undefined) return `Look into ${shown}/${inner.name}: if that is the submission, grade that folder.`;
-    return others.length === here.length
-      ? `${shown} holds none of the files of lab ${manifest.id}. Is it the right folder, and the right lab?`
-      : undefined;
-  };
+  const near = nearest(name, others);
+  if (near !== undefined) return `There is a ${near}: call it ${name}.`;
+  if (inner !== undefined) return `Look into ${shown}/${inner.name}: if that is the submission, grade that folder.`;
+  return others.length === here.length
+    ? `${shown} holds none of the files of lab ${manifest.id}. Is it the right folder, and the right lab?`
+    : undefined;
 }
 
 const hasSome = (manifest: Manifest, folder: string): boolean =>
@@ -129,7 +150,7 @@ const hasSome = (manifest: Manifest, folder: string): boolean =>
 function assertSolutions(lab: string, root: string): void {
   if (statSync(join(root, 'solutions', lab), { throwIfNoEntry: false }) !== undefined) return;
   throw new UsageError(
-    `This copy of the course has no solution of lab ${lab}: only instructors' copies do. Leave out --solution, --variant and the like.`,
+    `This copy of the course has no solution of lab ${lab}: only instructors' copies do, until they hand it out. Leave out --solution, --from reference and the like.`,
   );
 }
 

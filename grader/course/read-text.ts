@@ -19,9 +19,14 @@ export const reasonOf = ({ line, why, fix }: Unusable): string =>
   `${why}${line === 0 ? '' : ` (see line ${line})`}. ${fix}`;
 
 /** The largest file that is read, in bytes: far more than any hand-in file has, but not enough to slow down a build. */
-const SIZE_MAX = 1_000_000;
+export const SIZE_MAX = 1_000_000;
 
 const unusable = (why: string, fix: string, line = 0): Unusable => ({ kind: 'unusable', line, why, fix });
+
+export const tooLargeFile = unusable(
+  `is larger than ${SIZE_MAX / 1_000_000} MB, too large for a program`,
+  'Put the right file there',
+);
 
 const saveAgain = 'Save it again with the encoding UTF-8';
 const fileItself = 'Put the file itself there';
@@ -38,6 +43,11 @@ export function readText(path: string, within?: string): TextFile {
   } catch (error) {
     return whyUnreadable(error);
   }
+  return decodeText(bytes);
+}
+
+/** As `readText`, for bytes that come from elsewhere. */
+export function decodeText(bytes: Uint8Array): TextFile {
   if ((bytes[0] === 0xff && bytes[1] === 0xfe) || (bytes[0] === 0xfe && bytes[1] === 0xff)) {
     return unusable('is saved as UTF-16', `${saveAgain}: PowerShell's \`>\` and some editors write UTF-16`);
   }
@@ -52,9 +62,7 @@ function notTextFile(stats: Stats): Unusable | undefined {
   if (stats.isDirectory()) return unusable('is a folder, but must be a file', fileItself);
   // Reading a pipe or a device might never end.
   if (!stats.isFile()) return unusable('is not an ordinary file', fileItself);
-  if (stats.size > SIZE_MAX)
-    return unusable(`is larger than ${SIZE_MAX / 1_000_000} MB, too large for a program`, 'Put the right file there');
-  return undefined;
+  return stats.size > SIZE_MAX ? tooLargeFile : undefined;
 }
 
 /** Error messages show lines of the source, so a link out of a submission could reveal other people's files. */

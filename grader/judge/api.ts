@@ -39,8 +39,10 @@ export interface GradeRequest extends Asked {
   /** Folder name in labs/: "01-lamport-clock". */
   readonly lab: string;
   readonly program: Program;
-  /** Results of earlier gradings: a test that is among them is not run, and new ones are added. Official gradings ignore it. */
-  readonly kept?: KeptResults;
+  /** Results of earlier gradings: a test that is among them is not run, and new ones are added. Never a student's, where points count. */
+  readonly kept?: Pick<KeptResults, 'get' | 'set' | 'delete'>;
+  /** Test id → what stands for all code that its result depends on, in the keys of `kept`. Default: the whole suite and grader. */
+  readonly testHashes?: { readonly [test: string]: string };
   /** Start the guest with the inspector and without the watchdog. */
   readonly inspect?: boolean;
   /** What the guest writes to its stderr: with `inspect`, where its debugger listens. */

@@ -33,5 +33,5 @@ export const quoted = (word: string): string =>
 export const handoutPath = (lab: string): string => `labs/${lab}/README.md`;
 export const hintCommand = (lab: string, part: string): string => `npx lockstep hint ${shortLab(lab)} ${part}`;
 /** Where a failing run is saved, in the current folder. */
-export const transcriptPath = (name: string): string =>
-  `.lockstep/${name.endsWith('.lockstep') ? name : `${name}.lockstep`}`;
+export const transcriptPath = (name: string, folder = '.lockstep'): string =>
+  `${folder}/${name.endsWith('.lockstep') ? name : `${name}.lockstep`}`;

@@ -11,6 +11,7 @@ export interface ReportContext {
   readonly style: Style;
   /** Failing runs were saved under .lockstep/, where `replay` finds them. */
   readonly saved: boolean;
+  readonly runsFolder?: string | undefined;
   /** What Node itself said of an exception, by test. */
   readonly engineNotes: ReadonlyMap<string, string>;
 }
@@ -32,7 +33,9 @@ export function failureSection(report: GradeReport, test: FailedTest, context: R
     ...labelled('Test', test.title, style),
     ...lines,
     ...publishedLines(test, style),
-    ...(replay ? command('Replay', `npx lockstep replay ${transcriptPath(transcript.name)}`, style) : []),
+    ...(replay
+      ? command('Replay', `npx lockstep replay ${transcriptPath(transcript.name, context.runsFolder)}`, style)
+      : []),
     ...command('Again', againCommand(report, test), style),
   ];
 }
@@ -145,7 +148,10 @@ export function failureLine(report: GradeReport, test: FailedTest, style: Style)
   const lead = `  ${style.mark(test.verdict)} `;
   const words = hang(lead, `${test.id}: ${test.failure.property ?? verdictWords[test.verdict]}`, style.width);
   const line = style.paint(test.verdict, words[0] ?? lead);
-  return [line, ...words.slice(1), `      ${style.ink.dim(gradeCommand(report, `--test ${test.id}`))}`];
+  // A student's own seeds may not show what the official ones have found.
+  const again =
+    report.seeds.kind === 'official' ? againCommand(report, test) : gradeCommand(report, `--test ${test.id}`);
+  return [line, ...words.slice(1), `      ${style.ink.dim(again)}`];
 }
 
 export function labelOf(verdict: Verdict, failure: Failure): string {
@@ -222,10 +228,7 @@ export function factLines(failure: Failure, style: Style): string[] {
 }
 
 export function againCommand(report: GradeReport, test: FailedTest): string {
-  const seeded =
-    (test.kind === 'storm' || test.kind === 'measure') &&
-    test.failure.seed !== null &&
-    report.seeds.kind !== 'official';
+  const seeded = (test.kind === 'storm' || test.kind === 'measure') && test.failure.seed !== null;
   return gradeCommand(report, `--test ${test.id}${seeded ? ` --seed ${test.failure.seed}` : ''}`);
 }
 

@@ -65,8 +65,11 @@ export const renderRunPage = (report: GradeReport, test: FailedTest): Promise<st
 
 const hasRun = ({ verdict, failure }: FailedTest): boolean => verdict !== 'todo' && failure.events.length > 0;
 
-/** The report, and the page of each failing run by its path from there. `folder`: the name of the folder for these pages. */
-export async function renderHtml(given: GradeReport, folder: string) {
+/**
+ * The report, and the page of each failing run by its path from there. `folder`: the name of the folder for these pages.
+ * `lead`: HTML that stands below the title.
+ */
+export async function renderHtml(given: GradeReport, folder: string, lead = '') {
   const report = shown(given, true);
   const runs = new Map<string, string>();
   for (const test of report.parts.flatMap((part) => failuresOf(report, part)).filter(hasRun))
@@ -77,7 +80,7 @@ export async function renderHtml(given: GradeReport, folder: string) {
   const problems =
     report.problems.length === 0 ? '' : renderProblems(report.problems, sourceFolder(report.lab.id, report.program));
   const parts = report.parts.map((part) => partOf(report, part, encodeURIComponent(folder)));
-  const body = `<h1>${escaped(title)}</h1><p><b>${scoreWords(report)}${decides}.</b>${quick}</p>${preOf(problems)}${parts.join('')}`;
+  const body = `<h1>${escaped(title)}</h1>${lead}<p><b>${scoreWords(report)}${decides}.</b>${quick}</p>${preOf(problems)}${parts.join('')}`;
   return { page: await pageOf(title, `<main>${body}</main>`), runs };
 }
 

@@ -23,6 +23,7 @@ export { quoted, shortLab, sourceFolder, transcriptPath } from './commands.ts';
 export { type FailedTest, isKept } from './failure.ts';
 export { renderFailurePage, renderHtml, renderRunPage } from './html.ts';
 export { renderJson } from './json.ts';
+export { renderJunit } from './junit.ts';
 export { clip, ends, hang } from './layout.ts';
 export { renderProblems } from './problems.ts';
 export { progressWords } from './progress.ts';

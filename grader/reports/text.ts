@@ -23,6 +23,8 @@ import { isUnstarted, isUntouched, testsOfPart } from './unstarted.ts';
 export interface ReportTextOptions extends TextOptions {
   /** Failing runs were saved under .lockstep/. Default true. */
   readonly saved?: boolean;
+  /** … or in this folder. */
+  readonly runsFolder?: string;
   /** Node's own messages for exceptions, by test: shown, never part of a report. */
   readonly engineNotes?: readonly { readonly test: string; readonly text: string }[];
 }
@@ -52,6 +54,7 @@ function contextOf(options: ReportTextOptions): ReportContext {
   return {
     style: styleOf(options),
     saved: options.saved ?? true,
+    runsFolder: options.runsFolder,
     engineNotes: new Map(notes.map((note) => [note.test, note.text])),
   };
 }

@@ -143,7 +143,7 @@ export class LiveHost implements Host {
       const raw = (boot.instance as Instance).status; // constructed at START
       const codec = node.codecs.status;
       if (node.status !== null && codec.same(raw, node.status)) return undefined;
-      const copy = codec.copy(raw);
+      const copy = codec.copy(raw ?? null); // where a lab asks for no status, it is null
       if (copy === REFUSED) {
         const what =
           raw === undefined

@@ -1,6 +1,7 @@
 /**
  * Tidy: tests about the code itself. This file holds the tables that they read: which room may import which (`*.test.ts`
  * may import anything), and what the ground floor may not use. A new rule about the code is a test in `tidy.test.ts`.
+ * The other files start what tests need from outside: a browser, Redis, another Node.
  */
 
 /** Pure rooms: no node: imports, no clock, no randomness, no console; they also run in a browser. */
@@ -20,6 +21,7 @@ export const mayImport: { readonly [room: string]: readonly string[] } = {
   reports: ['contract', 'base', 'trace', 'judge', 'course', 'sandbox', 'viewer'],
   strength: [...groundFloor, 'course', 'sandbox', 'judge', 'reports'],
   viewer: ['contract', 'trace'],
+  classroom: ['contract', 'trace', 'course', 'sandbox', 'judge', 'reports', 'viewer'],
   figures: [...groundFloor, 'course', 'sandbox', 'judge', 'viewer'],
   watch: [...groundFloor, 'course', 'judge', 'reports', 'sandbox'],
   cli: [
@@ -30,6 +32,7 @@ export const mayImport: { readonly [room: string]: readonly string[] } = {
     'reports',
     'watch',
     'strength',
+    'classroom',
     'bench',
     'etcd',
     'viewer',
@@ -37,7 +40,19 @@ export const mayImport: { readonly [room: string]: readonly string[] } = {
   ],
   etcd: [...groundFloor, 'course', 'sandbox', 'judge', 'labs'],
   // its workload is lab 01's
-  bench: [...groundFloor, 'course', 'sandbox', 'judge', 'reports', 'watch', 'viewer', 'labs'],
+  bench: [
+    ...groundFloor,
+    'course',
+    'sandbox',
+    'judge',
+    'reports',
+    'watch',
+    'viewer',
+    'strength',
+    'classroom',
+    'tidy',
+    'labs',
+  ],
   tidy: [],
   labs: ['contract', 'course', 'editor', 'labs'],
   // the publisher, and the chapters' figures
@@ -48,7 +63,7 @@ export const mayImport: { readonly [room: string]: readonly string[] } = {
 /** Rooms from which a room may import only types: a report is worded without running a judge. */
 export const typesOnly: { readonly [room: string]: readonly string[] } = {
   reports: ['judge', 'course', 'sandbox'],
-  cli: ['lectures'], // loaded from its sources, beside the suites
+  cli: ['lectures', 'classroom'], // loaded from their sources, beside the suites
 };
 
 /** What the ground floor may not use, and what to use there instead. */

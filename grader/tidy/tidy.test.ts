@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { loadManifest } from '../course/catalogue.ts';
 import { bans, groundFloor, large, mayImport, typesOnly } from './index.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -66,7 +67,7 @@ test('imports that may only be of types are', () => {
 });
 
 test('students and solutions stand on #contract alone', () => {
-  const handIn = (lab: string) => (JSON.parse(text(`labs/${lab}/lab.json`)) as { handIn: string[] }).handIn;
+  const handIn = (lab: string) => loadManifest(lab).handIn;
   const handedIn = files.filter((file) => {
     const [top = '', lab = '', ...rest] = file.split('/');
     if (!/^\d\d-/.test(lab)) return false; // what several labs share

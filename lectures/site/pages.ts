@@ -13,7 +13,7 @@ export interface Site {
   readonly home: Page;
   /** Originals and translations, also those that are not released. */
   readonly notes: readonly Page<Note>[];
-  readonly handouts: readonly Page<Source & { readonly lab: string; readonly chapter: string }>[];
+  readonly handouts: readonly Page<Source & { readonly lab: string; readonly chapter: string | undefined }>[];
   readonly references: References;
   readonly isForInstructors: boolean;
   /** Today: "2027-03-01". */
@@ -102,7 +102,7 @@ export function chapterPage(site: Site, note: Page<Note>): string {
   const forms = [
     words.chapter(shortLab(chapter)),
     to(slidesPath(note), words.slides),
-    ...site.handouts.flatMap((it) => (it.chapter === chapter ? to(it.page, words.handout) : [])),
+    ...site.handouts.flatMap((it) => (it.chapter === chapter && it.isReleased ? to(it.page, words.handout) : [])),
     ...site.notes.flatMap((it) =>
       it.chapter === chapter && it !== note
         ? to(it.page, wordsIn[it.language].name, langOf(it.language, language))
@@ -167,7 +167,7 @@ export function homePage(site: Site): string {
       const forms = [
         `<a href="${slidesPath(note)}">Slides</a>`,
         ...site.handouts.flatMap((it) =>
-          it.chapter === chapter ? `<a href="${it.page}">Lab ${shortLab(it.lab)}</a>` : [],
+          it.chapter === chapter && it.isReleased ? `<a href="${it.page}">Lab ${shortLab(it.lab)}</a>` : [],
         ),
         ...site.notes.flatMap((it) =>
           it.chapter === chapter && it !== note

@@ -2,6 +2,7 @@
 import { listLabs, UsageError } from '../../grader/course/catalogue.ts';
 import type { Manifest } from '../../grader/course/manifest.ts';
 import { didYouMean } from '../../grader/course/nearest.ts';
+import { frontMatterOf } from '../../grader/course/short-form.ts';
 import { shortLab } from '../../grader/reports/commands.ts';
 import { assetsOf } from './assets.ts';
 import { type Figures, noFigures, playFigures } from './figures.ts';
@@ -16,6 +17,8 @@ export interface Edition {
   readonly readers: 'students' | 'instructors';
   /** Today: "2027-03-01". */
   readonly day: string;
+  /** Only the handouts of these labs. Default: those of all released chapters. */
+  readonly labs?: readonly string[] | undefined;
 }
 
 export interface Built {
@@ -131,18 +134,18 @@ export class Publisher {
     const notes = chapters
       .flatMap((chapter) => readNotes(root, chapter, faults))
       .map((note) => ({ ...note, isReleased: isForInstructors || (note.front.release ?? '') <= edition.day }));
-    const plain = (file: string, page: string, otherwise: string) => ({
-      file,
-      page,
-      language: 'en' as const,
-      text: readSource(root, file) ?? otherwise,
-    });
+    const plain = (file: string, page: string, otherwise: string) => {
+      const whole = readSource(root, file) ?? otherwise;
+      const { body } = frontMatterOf(whole); // the manifest of a short lab, with its hints
+      const text = whole.slice(0, whole.length - body.length).replace(/[^\n]/g, '') + body;
+      return { file, page, language: 'en' as const, text };
+    };
     const home = { ...plain(homeFile, 'index.html', '# Lecture notes'), isReleased: true };
     const handouts = labs.map(({ id, lecture, title }) => ({
       ...plain(`labs/${id}/README.md`, `labs/${id}.html`, `# ${title}`),
       lab: id,
       chapter: lecture,
-      isReleased: notes.find(({ chapter }) => chapter === lecture)?.isReleased ?? true,
+      isReleased: edition.labs?.includes(id) ?? notes.find(({ chapter }) => chapter === lecture)?.isReleased ?? true,
     }));
     const places = new Map(
       [home, ...notes, ...handouts].map(({ file, page, isReleased }) => [file, { page, isReleased }]),

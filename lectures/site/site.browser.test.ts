@@ -10,7 +10,7 @@ import { listLabs, projectRoot } from '../../grader/course/catalogue.ts';
 import { renderHtml } from '../../grader/reports/index.ts';
 import { halfWay } from '../../grader/reports/sample-endings.ts';
 import { sampleReport } from '../../grader/reports/samples.ts';
-import { launchChromium } from '../../grader/viewer/chromium.fixture.ts';
+import { launchChromium } from '../../grader/tidy/chromium.ts';
 import { runPage } from '../../grader/viewer/index.ts';
 import { longRun } from '../../grader/viewer/long-run.fixture.ts';
 import { wordsIn } from '../../grader/viewer/words.ts';
@@ -93,9 +93,12 @@ describe('the notes', () => {
     expect(parts.filter((part) => !html.includes(part))).toEqual([]);
   });
 
-  test.each(listLabs())('every part of lab $id leads back to them', ({ id, parts }) => {
-    expect(String(site.files.get(`labs/${id}.html`)).match(/In the notes:/g)?.length).toBe(parts.length);
-  });
+  test.each(listLabs().filter(({ lecture }) => lecture))(
+    'every part of lab $id leads back to them',
+    ({ id, parts }) => {
+      expect(String(site.files.get(`labs/${id}.html`)).match(/In the notes:/g)?.length).toBe(parts.length);
+    },
+  );
 
   test('Chinese figures have no English words', () => {
     const { brief, stepper } = wordsIn.en;

@@ -6,9 +6,10 @@ import { failedBefore } from '../../course/logbook.ts';
 import type { Manifest } from '../../course/manifest.ts';
 import { nearest } from '../../course/nearest.ts';
 import type { ProgramSource } from '../../course/read-program.ts';
+import { type Saved, save } from '../../course/save.ts';
 import type { Asked, GradeOutcome, GradeRequest, Judge } from '../../judge/api.ts';
 import type { GradeReport } from '../../judge/report.ts';
-import { cheerLines, renderHtml, renderJson, renderText, shortLab, styleOf } from '../../reports/index.ts';
+import { cheerLines, renderHtml, renderJson, renderJunit, renderText, shortLab, styleOf } from '../../reports/index.ts';
 import type { Program } from '../../sandbox/build/program.ts';
 import { achievementsOf } from '../../watch/achievements.ts';
 import type { Context, Course } from '../context.ts';
@@ -18,7 +19,6 @@ import { readKept, writeKept } from '../kept-file.ts';
 import { labOf, log, readLogbook } from '../logbook-file.ts';
 import { partOf } from '../part-of.ts';
 import { progressOn } from '../progress.ts';
-import { type Saved, save } from '../save.ts';
 import { lookOf } from '../terminal.ts';
 import { typeErrorLines } from '../type-check.ts';
 
@@ -28,7 +28,7 @@ export interface GradeArguments
   readonly source: ProgramSource;
   readonly full?: boolean | undefined;
   readonly inspect?: boolean | undefined;
-  readonly format: 'text' | 'json' | 'html';
+  readonly format: 'text' | 'json' | 'html' | 'junit';
   readonly out?: string | undefined;
 }
 
@@ -64,6 +64,9 @@ export async function grade(args: GradeArguments, context: Context): Promise<Exi
 /** Somebody else's program gets a full grading, and nothing that a student could have edited is read for it. */
 const isForPoints = ({ official, source }: GradeArguments): boolean =>
   official !== undefined || source.kind === 'folder';
+
+/** For another program to read: nothing else may be printed. */
+const isData = ({ format }: GradeArguments): boolean => format === 'json' || format === 'junit';
 
 /** The student's own program, of which the logbook speaks. */
 const isOwn = (args: GradeArguments): boolean => args.source.kind === 'handed-in' && !isForPoints(args);
@@ -140,15 +143,19 @@ async function showReport(
   const options = { saved: kept.kind === 'kept', engineNotes };
   const text = renderText(report, { ...lookOf(terminal), ...options });
   const code = exitCodeOf(report);
-  const asJson = args.format === 'json';
-  const file = asJson ? renderJson(report) : renderText(report, { width: 80, color: false, unicode: true, ...options });
+  const asData = isData(args);
+  const file = !asData
+    ? renderText(report, { width: 80, color: false, unicode: true, ...options })
+    : args.format === 'json'
+      ? renderJson(report)
+      : renderJunit(report.lab.id, [{ name: report.lab.id, parts: report.parts }]);
   // With --out the file has the format of --format, and the terminal still shows the text.
   const result =
     args.format === 'html'
       ? await deliverPages(text, report, code, graded, context)
-      : deliver(asJson && args.out === undefined ? file : text, file, code, graded, context);
+      : deliver(asData && args.out === undefined ? file : text, file, code, graded, context);
   if (kept.kind === 'refused') terminal.err(kept.text);
-  if (!asJson && args.source.kind === 'handed-in' && code !== exit.ok && report.problems.length === 0) {
+  if (!asData && args.source.kind === 'handed-in' && code !== exit.ok && report.problems.length === 0) {
     terminal.out(await typeErrorLines(course.root, graded.lab, terminal, context.signal));
   }
   if (isOwn(args)) await noteAchievements(report, graded, context);
@@ -159,7 +166,7 @@ async function noteAchievements(report: GradeReport, { args, lab, course }: Grad
   const { entries, cheer } = achievementsOf(report, lab, await course.labs(), readLogbook(course.root));
   const trouble = log(course.root, entries);
   const lines = cheerLines(cheer, styleOf(terminal), (next) => `npx lockstep start ${next}`);
-  if (lines.length > 0 && args.format !== 'json') terminal.out(`\n${lines.join('\n')}\n`);
+  if (lines.length > 0 && !isData(args)) terminal.out(`\n${lines.join('\n')}\n`);
   if (trouble !== undefined) terminal.err(`${trouble}\n`);
 }
 

@@ -45,11 +45,8 @@ export async function hint(args: HintArguments, { terminal, course }: Context): 
         n < last && !args.all ? style.ink.dim : String,
       ),
     );
-  const notes = style.ink.cyan(`lectures/${lab.lecture}/notes.md`);
-  lines.push(
-    '',
-    last < count ? `Still stuck? ${style.ink.cyan(next)}` : `That was the last hint. The lecture notes: ${notes}`,
-  );
+  const notes = lab.lecture ? ` The lecture notes: ${style.ink.cyan(`lectures/${lab.lecture}/notes.md`)}` : '';
+  lines.push('', last < count ? `Still stuck? ${style.ink.cyan(next)}` : `That was the last hint.${notes}`);
   terminal.out(`${lines.join('\n')}\n`);
   return exit.ok;
 }

@@ -15,12 +15,13 @@ export interface EditionFlags {
   readonly edition: Edition['readers'];
   /** Default: today, on this machine's calendar. */
   readonly date?: string | undefined;
+  readonly labs?: Edition['labs'];
 }
 
-function editionOf({ edition, date }: EditionFlags): Edition {
+function editionOf({ edition, date, labs }: EditionFlags): Edition {
   const now = new Date();
   const today = new Date(now.getTime() - now.getTimezoneOffset() * 60_000).toJSON().slice(0, 10);
-  return { readers: edition, day: date ?? today };
+  return { readers: edition, day: date ?? today, labs };
 }
 
 async function open(context: Context) {
@@ -62,6 +63,22 @@ export async function serveLectures(
   return exit.ok;
 }
 
+/** Undefined if the notes have faults, which it has told. */
+export async function builtSite(flags: EditionFlags, context: Context): Promise<Built | undefined> {
+  const { tell, publisher } = await open(context);
+  const built = await publisher.build(editionOf(flags));
+  if (tell(built)) return built;
+  context.terminal.err(`Nothing was written: the notes have ${plural(built.faults.length, 'fault')}.\n`);
+  return undefined;
+}
+
+/** In the students' copy, which holds the built site. */
+export async function openLectures({ terminal, course, openInBrowser }: Context): Promise<ExitCode> {
+  terminal.out('The notes begin at lectures/index.html. If no browser shows them, open that file.\n');
+  await openInBrowser(join((await course()).root, 'lectures/index.html'));
+  return exit.ok;
+}
+
 export async function buildLectures(
   flags: EditionFlags & { readonly out?: string },
   context: Context,
@@ -70,13 +87,9 @@ export async function buildLectures(
   const { out = flags.edition === 'students' ? '.lockstep/site' : '.lockstep/site-for-instructors' } = flags;
   const folder = resolve(context.cwd, out);
   assertSiteFolder(folder, out);
-  const { tell, publisher } = await open(context);
   const edition = editionOf(flags);
-  const built = await publisher.build(edition);
-  if (!tell(built)) {
-    terminal.err(`Nothing was written: the notes have ${plural(built.faults.length, 'fault')}.\n`);
-    return exit.course;
-  }
+  const built = await builtSite({ ...flags, date: edition.day }, context);
+  if (built === undefined) return exit.course;
   if (context.signal.aborted) return exit.interrupted;
   writeSite(folder, out, built.files);
   const { all, released, answered } = built.chapters;

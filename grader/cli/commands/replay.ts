@@ -8,6 +8,7 @@ import { CourseError, UsageError } from '../../course/errors.ts';
 import { isPath } from '../../course/make-world.ts';
 import type { Manifest } from '../../course/manifest.ts';
 import type { ProgramSource } from '../../course/read-program.ts';
+import { describeFileError, save } from '../../course/save.ts';
 import type { Failure, TestResult } from '../../judge/report.ts';
 import type { ReplayOutcome } from '../../judge/runs/replay.ts';
 import {
@@ -28,7 +29,6 @@ import { decodeTranscript, type Transcript } from '../../trace/transcript.ts';
 import { explainTranscript } from '../../trace/transcript-words.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
-import { describeFileError, save } from '../save.ts';
 import { lookOf } from '../terminal.ts';
 
 export interface ReplayArguments {

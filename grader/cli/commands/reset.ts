@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { UsageError } from '../../course/errors.ts';
 import type { Manifest } from '../../course/manifest.ts';
 import { readText } from '../../course/read-text.ts';
+import { save } from '../../course/save.ts';
 import { readSkeleton } from '../../course/skeletons.ts';
 import { hang, shortLab } from '../../reports/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { labOf, log } from '../logbook-file.ts';
-import { save } from '../save.ts';
 
 export interface ResetArguments {
   readonly lab: string | undefined;

@@ -1,12 +1,12 @@
 /** `lockstep show <lab> --until …`: the shortest run of the solution in which something happens. */
 import { resolve } from 'node:path';
 import { UsageError } from '../../course/errors.ts';
+import { save } from '../../course/save.ts';
 import { hang, plural, shortLab, styleOf } from '../../reports/index.ts';
 import { diagram, refOf } from '../../trace/index.ts';
 import { svgFile } from '../../viewer/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
-import { save } from '../save.ts';
 
 export interface ShowArguments {
   readonly lab: string;

@@ -2,12 +2,12 @@
 import { join } from 'node:path';
 import { carryOver } from '../../course/carry-over.ts';
 import { UsageError } from '../../course/errors.ts';
+import { save } from '../../course/save.ts';
 import { handoutPath } from '../../reports/commands.ts';
 import { hang, shortLab, styleOf } from '../../reports/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { log } from '../logbook-file.ts';
-import { save } from '../save.ts';
 
 export interface StartArguments {
   readonly lab: string;

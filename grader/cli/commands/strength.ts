@@ -6,13 +6,13 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { graderHash, suiteHash, UsageError } from '../../course/catalogue.ts';
+import { save } from '../../course/save.ts';
 import { count, hang, plural, type Style, shown, styleOf } from '../../reports/index.ts';
 import type { Figures, Progress } from '../../strength/index.ts';
 import { shorten } from '../../trace/text.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { progressBar } from '../progress.ts';
-import { save } from '../save.ts';
 
 export interface StrengthArguments {
   readonly lab: string;

@@ -3,8 +3,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { skeletonFaults } from '../../course/carry-over.ts';
 import { loadManifest, loadSuite, loadVariants, projectRoot, variantFaults } from '../../course/catalogue.ts';
-import { hiddenEntry, publicEntry } from '../../course/load-suite.ts';
+import { suiteEntries } from '../../course/load-suite.ts';
 import { rulesOf } from '../../course/rules-of.ts';
+import { isShort } from '../../course/short-form.ts';
 import { staleSkeletons } from '../../course/skeletons.ts';
 import { allTests, type Scenario } from '../../course/suite.ts';
 
@@ -23,20 +24,26 @@ export async function lintLab(lab: string): Promise<string[]> {
     read('solutions', lab, file);
     if (!handout.includes(file)) faults.push(`labs/${lab}/README.md never names ${file}, which is handed in.`);
   }
-  faults.push(...staleSkeletons(manifest), ...skeletonFaults(manifest));
-  const notes = read('lectures', manifest.lecture, 'notes.md') ?? '';
-  read('labs', lab, 'lab.test.ts');
-  read('grader', 'suites', lab, 'rules.txt');
-  read('solutions', lab, 'variants.diff');
-  const tests = [read(publicEntry(lab)), read(hiddenEntry(lab, projectRoot))];
+  const { lecture } = manifest;
+  const notes = lecture === undefined ? '' : (read('lectures', lecture, 'notes.md') ?? '');
+  faults.push(...skeletonFaults(manifest));
+  if (!isShort(lab, projectRoot)) {
+    faults.push(...staleSkeletons(manifest));
+    read('labs', lab, 'lab.test.ts');
+    read('grader', 'suites', lab, 'rules.txt');
+    read('solutions', lab, 'variants.diff');
+  }
+  const tests = suiteEntries(lab, projectRoot).map((entry) => read(entry));
   if (tests.includes(undefined)) return faults; // nothing else can be looked at without them
   const anchors = new Set([...notes.matchAll(/^#+ +(.+)$/gm)].map((heading) => anchorOf(heading[1] ?? '')));
   for (const test of allTests(await loadSuite(lab))) {
     for (const rule of rulesOf(test)) {
-      if (!anchors.has(rule.lecture))
-        faults.push(
-          `"${rule.id}" points to lectures/${manifest.lecture}/notes.md#${rule.lecture}, but no heading there has that anchor.`,
-        );
+      if (lecture === undefined || anchors.has(rule.lecture ?? '')) continue;
+      faults.push(
+        rule.lecture === undefined
+          ? `"${rule.id}" needs a \`lecture\`: the anchor of a heading in lectures/${lecture}/notes.md.`
+          : `"${rule.id}" points to lectures/${lecture}/notes.md#${rule.lecture}, but no heading there has that anchor.`,
+      );
     }
     if (test.kind === 'scenario' && !saysWhatItReaches(test))
       faults.push(

@@ -57,16 +57,22 @@ test.each<Partial<GradeRequest>>([
   expect(partsRun(await grade(solution, { part: 'A', kept, ...other }))).toBe('A');
 });
 
-test('an official grading neither reads nor adds results', async () => {
-  const official = { key: 'k', student: 'ada' };
-  const kept = await marked(solution, { part: 'A' });
-  const size = kept.size;
-  const report = await grade(solution, { part: 'A', kept, official });
-  expect([report.seeds.kind, report.tests.some(({ title }) => title === 'kept'), kept.size]).toEqual([
-    'official',
-    false,
-    size,
-  ]);
+test('official gradings share only the results that no seed decides', async () => {
+  const as = (student: string, key = 'k') => ({ part: 'A', official: { key, student } });
+  const kept = await marked(solution, as('ada'));
+  const kindsRun = async (more: Partial<GradeRequest>) => {
+    const { tests } = await grade(solution, { ...more, kept: new Map(kept) });
+    return [...new Set(tests.filter(({ title }) => title !== 'kept').map(({ kind }) => kind))].sort();
+  };
+  expect(await kindsRun(as('ada'))).toEqual([]);
+  for (const other of [as('bob'), as('ada', 'other'), { part: 'A', quick: false }])
+    expect(await kindsRun(other)).toEqual(['law', 'storm']);
+});
+
+test('where each test has a hash, only the one whose hash has changed runs again', async () => {
+  const hashes = (relay: string) => ({ part: 'A', testHashes: { relay } });
+  const { tests } = await grade(solution, { ...hashes('new'), kept: await marked(solution, hashes('old')) });
+  expect(tests.filter(({ title }) => title !== 'kept').map(({ id }) => id)).toEqual(['relay']);
 });
 
 test('a report from kept failures is the same as a fresh one, also after they were text', async () => {

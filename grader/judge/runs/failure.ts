@@ -5,6 +5,7 @@
 import { toBase64 } from '../../base/base64.ts';
 import { Reader } from '../../base/bytes.ts';
 import type { Run, WorldTest } from '../../course/make-world.ts';
+import type { Rule } from '../../course/suite.ts';
 import { Player } from '../../simulator/answers.ts';
 import type { Bounds } from '../../simulator/effects.ts';
 import type { Outcome } from '../../simulator/world-state.ts';
@@ -23,7 +24,13 @@ import { type Ending, type Judged, judgeRun } from './judge-run.ts';
 import type { FailingRun } from './tally.ts';
 
 /** The part of a transcript that says where it comes from. */
-export type Origin = Pick<Transcript, 'lab' | 'suiteHash' | 'sourceHash' | 'program'> & { readonly lecture: string };
+export type Origin = Pick<Transcript, 'lab' | 'suiteHash' | 'sourceHash' | 'program'> & {
+  readonly lecture: string | undefined;
+};
+
+/** Where the notes explain a rule. `notes`: the chapter's folder, if the lab has one. */
+export const sectionOf = (notes: string | undefined, rule: Rule): string | null =>
+  notes === undefined ? null : `${notes}/notes.md#${rule.lecture}`;
 
 export interface PlayedRun {
   readonly judged: Judged;
@@ -75,7 +82,12 @@ export function describeRun(
 }
 
 /** null when the run holds. */
-export function failureOf(test: WorldTest, seed: number, played: PlayedRun, lecture: string): Failure | null {
+export function failureOf(
+  test: WorldTest,
+  seed: number,
+  played: PlayedRun,
+  lecture: string | undefined,
+): Failure | null {
   const { ending, world } = played.judged;
   if (ending.kind !== 'broken' && ending.kind !== 'trouble') return null;
   const scored = ending.kind === 'trouble' ? null : (ending.breach.property ?? ownRuleOf(test));
@@ -87,7 +99,7 @@ export function failureOf(test: WorldTest, seed: number, played: PlayedRun, lect
     because: ending.kind === 'trouble' ? ending.trouble.text : ending.breach.because + repeating(world.outcome),
     where: (ending.kind === 'trouble' ? ending.trouble.at : undefined) ?? null,
     cause: rule?.cause ?? null,
-    lecture: rule === null ? null : `${notes}/notes.md#${rule.lecture}`,
+    lecture: rule === null ? null : sectionOf(notes, rule),
     seed: test.kind === 'exploration' ? null : seed, // an exploration draws nothing
     shrunk: null,
     facts: factsOf(ending, played.events),

@@ -8,7 +8,7 @@ import type { Choice } from '../../trace/transcript.ts';
 import type { JudgedTest } from '../lab/score.ts';
 import type { Failure, TestResult } from '../report.ts';
 import { describeEndless } from '../runs/endless.ts';
-import { describeFailure, type Origin } from '../runs/failure.ts';
+import { describeFailure, type Origin, sectionOf } from '../runs/failure.ts';
 import { judgeRun } from '../runs/judge-run.ts';
 import { shortest } from '../runs/shrink-failure.ts';
 import { type FailingRun, median, Tally } from '../runs/tally.ts';
@@ -171,7 +171,7 @@ function ruleOf(
   if (ruleVerdict.verdict !== 'violated')
     return { property: null, rule: null, source: null, cause: null, lecture: null };
   const { id, rule, source, cause } = of;
-  return { property: id, rule, source, cause, lecture: `${job.origin.lecture}/notes.md#${of.lecture}` };
+  return { property: id, rule, source, cause, lecture: sectionOf(job.origin.lecture, of) };
 }
 
 /** `known`: the fields that this kind of test has. */

@@ -1,6 +1,7 @@
 /** The main thread's side of a grading: builds the program, keeps a pool of workers for its lab, and lets them share the tests. */
 import { createHash } from 'node:crypto';
 import { graderHash, loadManifest, projectRoot, sourceHash, suiteHash } from '../../course/catalogue.ts';
+import { hiddenEntry, publicEntry } from '../../course/load-suite.ts';
 import { type BuildCache, type BuiltProgram, buildProgram } from '../../sandbox/index.ts';
 import { bundleEntry } from '../../sandbox/process/bundle.ts';
 import { tuneEngine } from '../../sandbox/process/tune-engine.ts';
@@ -57,7 +58,17 @@ export function openJudge(options: JudgeOptions = {}): Judge {
   return {
     async grade(request) {
       const manifest = loadManifest(request.lab);
-      const { lab, program, inspect = false, kept: known, onGuestStderr, onProgress, signal, ...asked } = request;
+      const {
+        lab,
+        program,
+        inspect = false,
+        kept: known,
+        testHashes,
+        onGuestStderr,
+        onProgress,
+        signal,
+        ...asked
+      } = request;
       // One test needs one worker, and so does a debugger.
       const chosen = await poolFor(lab, inspect || asked.test !== undefined ? 1 : (options.workers ?? 1), inspect);
       const [{ entries, tests }] = chosen.workers;
@@ -69,7 +80,8 @@ export function openJudge(options: JudgeOptions = {}): Judge {
       const hashes = { sourceHash: sourceHash(program), suiteHash: suiteHash(lab) };
       const job: LabJob = { manifest, program: program.label, ...hashes, ...asked, ...rejected };
       const results = inspect ? undefined : known; // under a debugger the program must run
-      const keys = results ? keysOf(job, tests, program, built, chosen.grader()) : new Map<string, string>();
+      const codeOf = (test: string) => testHashes?.[test] ?? chosen.grader();
+      const keys = results ? keysOf(job, tests, program, built, codeOf) : new Map<string, string>();
       const kept = new Map<string, KeptResult>();
       for (const [id, key] of keys) {
         const result = results?.get(key);
@@ -205,9 +217,10 @@ async function openPool(
 function bundleFor(lab: string, side: 'guest' | 'judge') {
   const [name, file] =
     side === 'guest' ? ['serveGuest', 'sandbox/guest/serve.ts'] : ['serveJudge', 'judge/workers/worker-main.ts'];
+  const hidden = hiddenEntry(lab, projectRoot);
   const entry = `import { ${name} } from './grader/${file}';
-import { publicTests } from './labs/${lab}/public.suite.ts';
-import { hiddenTests } from './grader/suites/${lab}/index.ts';
+import { publicTests } from './${publicEntry(lab)}';
+${hidden === undefined ? 'const hiddenTests = [];' : `import { hiddenTests } from './${hidden}';`}
 ${name}({ lab: '${lab}', public: publicTests, hidden: hiddenTests });
 `;
   return bundleEntry({ entry, resolveDir: projectRoot, outFile: `${side}.cjs` });

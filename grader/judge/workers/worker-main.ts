@@ -62,7 +62,12 @@ export function serveJudge(suite: Suite): void {
   main.on('message', (message: ToWorker) => {
     if (message.kind !== 'begin') return say(answer(message));
     guests = message.guests;
-    const tests = allTests(suite).map((test) => ({ id: test.id, part: test.part, files: filesOf(test) }));
+    const tests = allTests(suite).map((test) => ({
+      id: test.id,
+      part: test.part,
+      kind: test.kind,
+      files: filesOf(test),
+    }));
     say({ kind: 'ready', entries: entriesIn(suite), tests });
   });
 }

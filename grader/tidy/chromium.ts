@@ -1,22 +1,6 @@
 /** Starts the system's Chromium, for tests and benchmarks. Where that is safe, it installs one first. */
-import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
 import { type Browser, chromium } from 'playwright-core';
-
-const onPath = (...names: string[]): string | undefined =>
-  names
-    .flatMap((name) => (process.env.PATH ?? '').split(delimiter).map((folder) => join(folder, name)))
-    .find(existsSync);
-
-/** Only as root, as in a container: a test does not ask for a password. */
-function install(): string | undefined {
-  if (process.getuid?.() !== 0 || onPath('apt-get') === undefined) return undefined;
-  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
-  for (const words of ['update', 'install -y --no-install-recommends chromium fonts-liberation'])
-    spawnSync('apt-get', words.split(' '), { env, stdio: 'ignore' });
-  return onPath('chromium');
-}
+import { installed, onPath } from './system-program.ts';
 
 export async function launchChromium(): Promise<Browser> {
   const launch = (which: { executablePath?: string; channel?: string }) =>
@@ -27,7 +11,7 @@ export async function launchChromium(): Promise<Browser> {
     (await launch({ channel: 'chrome' })) ??
     (await launch({ channel: 'msedge' })) ??
     (await launch({})) ?? // Playwright's own
-    (await at(install()));
+    (await at(installed('chromium', 'fonts-liberation')));
   if (browser !== undefined) return browser;
   throw new Error(
     'The tests of the lecture site need Chromium, Chrome or Edge, and none could be started. Install one (`sudo apt-get install chromium`, or `npx playwright-core install chromium`), or put its path into the variable CHROMIUM.',

@@ -1,0 +1,53 @@
+/** The messages, rules and tests of this lab. */
+import { type Draw, property, roleOf, type Static, Type, tagged, testsOf, Violation } from '#course';
+
+const number = Type.Integer();
+const message = Type.Union([tagged('candidate', { number }), tagged('elected', { number })]);
+export type Message = Static<typeof message>;
+export type Options = { number: number };
+
+const greatestWins = property({
+  id: 'greatest-wins',
+  rule: 'A node outputs no number but the greatest.',
+  source: 'Chang and Roberts 1979',
+  cause: 'A number has won before it went all the way round.',
+  kind: 'always',
+  initial: ({ options }) => ({
+    greatest: Math.max(...Object.values(options).map((it) => (it as Options).number)),
+    isTold: false,
+  }),
+  on: {
+    output: ({ greatest }, { node, value, ref }) =>
+      value === greatest ? { greatest, isTold: true } : new Violation(`${node} outputs ${value}.`, ref, ref),
+  },
+  goal: 'A node outputs a number.',
+  exercised: ({ isTold }) => isTold,
+});
+
+const everybodyLearns = property({
+  id: 'everybody-learns',
+  rule: 'In the end every node has output the winner.',
+  source: 'Chang and Roberts 1979',
+  cause: 'Only the winner knows that it has won: it must tell the others.',
+  kind: 'eventually',
+  initial: ({ nodes }) => nodes,
+  on: { output: (waiting, { node }) => waiting.filter((it) => it !== node) },
+  missing: ([node]) => node && `${node} has output nothing.`,
+});
+
+const roles = { election: roleOf('Election', { output: number }) };
+const { storm, exploration } = testsOf('A', { id: 'ring', message, roles });
+const properties = [greatestWins, everybodyLearns];
+const ring = (numbers: readonly number[]) =>
+  numbers.map((number, place) => ({ id: `p${place + 1}`, role: 'election', options: { number } }));
+
+function world(draw: Draw) {
+  const nodes = ring(Array.from({ length: 50 }, (_, place) => draw.integer(1, 99, 'number', place) * 100 + place));
+  const faults = nodes.map(({ id }) => ({ kind: 'pause' as const, node: id, at: draw.between(0, 200, id), for: 50 }));
+  return { plan: { nodes, faults, network: { delay: [1, 10] as const, fifo: true }, healAt: 300, until: 3000 } };
+}
+
+export const publicTests = [
+  exploration({ id: 'four-nodes', title: 'every schedule', nodes: ring([2, 4, 1, 3]), network: 'fifo', properties }),
+  storm({ id: 'large-rings', title: 'fifty nodes, and each of them pauses', seeds: 50, world, properties }),
+];

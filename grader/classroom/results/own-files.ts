@@ -1,0 +1,46 @@
+/** Writes results without losing what the teacher has written among them: a remark in a feedback, a point in a table. */
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { contentAt, type Files, hashOfFile, remove, removeFile, writeFile } from '../files.ts';
+import { readKept, writeKept } from '../grading/store.ts';
+import { hashOf } from '../grading/version.ts';
+
+export const EDITED = 'edited';
+
+/** Path → the hashes that a file has if it is as Lockstep wrote it: two, while it is being replaced. */
+type Written = Record<string, readonly (string | undefined)[]>;
+
+/**
+ * Replaces the files that were written under this `name` before. An edited file stays as long as its results do; when they
+ * change, it moves to edited/. `out`: the folder of results. Throws an `Unwritten`.
+ */
+export function replaceFiles(out: string, name: string, files: Files): void {
+  const record = `written-${hashOf(name).slice(0, 32)}`;
+  const before = readKept<Written>(out, record) ?? {};
+  const after: Written = Object.fromEntries([...files].map(([path, content]) => [path, [hashOfFile(content)]]));
+  const paths = Object.keys({ ...before, ...after });
+  const both = Object.fromEntries(paths.map((path) => [path, [...(before[path] ?? []), ...(after[path] ?? [])]]));
+  const isSame = isDeepStrictEqual(before, after);
+  if (!isSame) writeKept(out, record, both);
+  for (const path of paths) {
+    const [present, content] = [contentAt(out, path), files.get(path)];
+    const hash = hashOfFile(present);
+    if (hash === hashOfFile(content)) continue;
+    if (present !== undefined && !both[path]?.includes(hash)) {
+      if (isDeepStrictEqual(before[path], after[path])) continue;
+      let place = join(out, EDITED, path);
+      for (let nth = 2; existsSync(place); nth++) place = join(out, EDITED, `${nth}`, path);
+      writeFile(place, present);
+    }
+    if (content === undefined) removeFile(out, path);
+    else writeFile(join(out, path), content);
+  }
+  if (!isSame) writeKept(out, record, after);
+}
+
+/** What a process has left that was killed while it wrote. */
+export function removeDrafts(out: string): void {
+  for (const path of readdirSync(out, { recursive: true, encoding: 'utf8' }))
+    if (/\.\d+\.tmp$/.test(path)) remove(join(out, path));
+}

@@ -1,0 +1,93 @@
+/** Finds the hand-in files among all that a student has uploaded. */
+import { LAB_FOLDER, labFolders } from '../../course/labs.ts';
+import type { Manifest } from '../../course/manifest.ts';
+import { nearest } from '../../course/nearest.ts';
+import type { Problem } from '../../course/program.ts';
+import { handInOf } from '../../course/read-program.ts';
+import { decodeText, SIZE_MAX, tooLargeFile } from '../../course/read-text.ts';
+import { type Entry, inNaturalOrder, limits, tooLarge, type Wants } from './tree.ts';
+
+/** Plain data, which goes to other machines. */
+export interface HandIn {
+  readonly files: readonly (readonly [name: string, text: string])[];
+  readonly problems: readonly Problem[];
+}
+
+export type Found =
+  /** `choices`: where there was more than one way to read the upload, as sentences. */
+  | { readonly kind: 'found'; readonly handIn: HandIn; readonly choices: readonly string[] }
+  | { readonly kind: 'refused'; readonly why: string };
+
+/** Browsers and Canvas number a file that they get again: "server (1).ts", "server-1.ts". */
+const plainName = (name: string): string => name.toLowerCase().replace(/(-\d+| ?\(\d+\))(?=\.ts$)/, '');
+
+/** A platform may put the student's name in front. */
+export const wantsOf =
+  ({ handIn }: Manifest): Wants =>
+  (name, size) =>
+    size <= SIZE_MAX && handIn.some((file) => [name, plainName(name)].some((it) => it.endsWith(file)));
+
+/** `entries`: with paths inside the upload. Of two folders that fit equally well, the higher counts, or else the later. */
+export function findHandIn(entries: readonly Entry[], lab: Manifest): Found {
+  const hostile = entries.find(({ fault }) => fault !== undefined);
+  if (hostile !== undefined) return refused(`${shown(hostile.path) || 'The upload'} ${hostile.fault}.`);
+  if (entries.reduce((sum, { size }) => sum + size, 0) > limits.unpacked) return refused(`The upload ${tooLarge}.`);
+  const files = inNaturalOrder(entries).filter(({ path }) => path.at(-1) !== '');
+  const folders = new Map<string, Map<string, Entry>>();
+  const labs = labFolders();
+  const candidates = files.flatMap((entry) => {
+    const name = lab.handIn.find((it) => [nameOf(entry), plainName(nameOf(entry))].includes(it));
+    return name === undefined || isOfTheCourse(entry.path, lab, labs) ? [] : [{ name, entry }];
+  });
+  for (const { name, entry } of candidates)
+    folders.set(folderOf(entry), (folders.get(folderOf(entry)) ?? new Map()).set(name, entry));
+  const fitOf = ([folder, found]: [string, Map<string, Entry>]) =>
+    found.size + (`/${folder}`.endsWith(`/labs/${lab.id}`) ? 0.5 : 0);
+  const depthOf = ([folder]: [string, unknown]) => (folder === '' ? 0 : folder.split('/').length);
+  const [folder, chosen] = [...folders].sort((a, b) => fitOf(a) - fitOf(b) || depthOf(b) - depthOf(a)).at(-1) ?? [];
+  if (chosen === undefined) return refused(noFiles(files, lab));
+  const textOf = (name: string) => {
+    const entry = chosen.get(name);
+    return entry === undefined ? ({ kind: 'missing' } as const) : entry.bytes ? decodeText(entry.bytes) : tooLargeFile;
+  };
+  const fixOf = (name: string) => {
+    const elsewhere = candidates.find((it) => it.name === name)?.entry;
+    const others = files.filter((it) => folderOf(it) === folder && !lab.handIn.includes(nameOf(it))).map(nameOf);
+    const near = nearest(name, others);
+    if (elsewhere !== undefined) return `There is a ${shown(elsewhere.path)}: put all files into one folder.`;
+    return near === undefined
+      ? `Hand in all of these: ${lab.handIn.join(', ')}.`
+      : `There is a ${near}: call it ${name}.`;
+  };
+  const { files: texts, problems = [] } = handInOf(lab, textOf, fixOf);
+  const differs = ({ name, entry }: (typeof candidates)[number]) =>
+    chosen.has(name) && String(entry.bytes) !== String(chosen.get(name)?.bytes);
+  const other = candidates.find(differs);
+  const taken = other && shown(chosen.get(other.name)?.path ?? []);
+  const choices = other ? [`${taken} was graded, not ${shown(other.entry.path)}, which differs.`] : [];
+  return { kind: 'found', handIn: { files: [...texts], problems }, choices };
+}
+
+const refused = (why: string): Found => ({ kind: 'refused', why });
+const shown = (path: readonly string[]): string => path.join('/').slice(-200);
+const nameOf = ({ path }: Entry): string => path.at(-1) ?? '';
+const folderOf = ({ path }: Entry): string => path.slice(0, -1).join('/');
+
+/** Students hand in their whole copy of the course, where several labs have a server.ts. */
+const isOfTheCourse = (path: readonly string[], { id }: Manifest, labs: readonly string[]): boolean =>
+  path.some(
+    (part, place) =>
+      (part !== id && (labs.includes(part) || (path[place - 1] === 'labs' && LAB_FOLDER.test(part)))) ||
+      (part === id && path[place + 1] === 'rules') ||
+      (part === 'solutions' && path[place + 1] === id) ||
+      (part === 'grader' && place < path.length - 2),
+  );
+
+function noFiles(files: readonly Entry[], { id, handIn }: Manifest): string {
+  if (files.length === 0) return 'The upload is empty.';
+  const likely = files.filter((it) => nameOf(it).endsWith('.ts'));
+  const listed = (likely.length > 0 ? likely : files).slice(0, 3).map(({ path }) => shown(path));
+  const more = files.length > listed.length ? ` and ${files.length - listed.length} more` : '';
+  const unopened = files.some((it) => /\.(rar|7z|xz|bz2|zst)$/i.test(nameOf(it)));
+  return `The upload holds no file of lab ${id.slice(0, 2)} (${handIn.join(', ')}), but ${listed.join(', ')}${more}.${unopened ? ' Only zip, tar and tar.gz archives are opened.' : ''}`;
+}

@@ -1,0 +1,110 @@
+/** Whose file is which: the names that Moodle, Canvas and Gradescope give to what they export, and plain folders. */
+import { parseAllDocuments } from 'yaml';
+import { ARCHIVE, type Entry } from './tree.ts';
+
+export type Platform = 'moodle' | 'canvas' | 'gradescope' | 'folders';
+
+export interface Student {
+  readonly name: string;
+  /** Moodle's participant number, Canvas's user id, the address at Gradescope, or the name of the folder. */
+  readonly id: string;
+}
+
+/** What the name of an entry at the top says. */
+export interface Upload {
+  /** Several: a group. */
+  readonly students: readonly Student[];
+  /** The name that the student gave it, if it is one file of several. Undefined: it is the whole of a try. */
+  readonly file?: string | undefined;
+  /** Of one student's uploads, the later has the greater number. */
+  readonly number: number;
+  readonly isLate: boolean;
+  /** How the platform wants a file of feedback to be named; at Moodle, how such a name begins. */
+  readonly feedbackName?: string;
+}
+
+export interface Layout {
+  readonly platform: Platform;
+  /** Undefined: it belongs to nobody. */
+  readonly uploadOf: (name: string, isFolder: boolean) => Upload | undefined;
+}
+
+export const METADATA = 'submission_metadata.yml';
+
+/** `due`: ms since 1970; only Gradescope says when something was handed in. */
+export function layoutOf(entries: readonly Entry[], due: number | undefined): Layout {
+  const metadata = entries.find(({ path }) => path.length === 1 && path[0] === METADATA)?.bytes;
+  if (metadata !== undefined) return gradescope(metadata.toString(), due);
+  const names = [...new Set(entries.map(({ path }) => path[0] ?? ''))];
+  // By majority, since students choose a part of each name.
+  if (2 * names.filter((name) => moodle.uploadOf(name, false)).length > names.length) return moodle;
+  const students = names.flatMap((name) => canvas.uploadOf(name, false)?.students ?? []);
+  // ada_2027_03_01.zip and bob_2027_03_01.zip only look like it, and so do lab_1_7_ada.zip and lab_1_8_bob.zip.
+  const agree = students.every(({ id, name }) => students.find((other) => other.id === id)?.name === name);
+  const areSeveral =
+    new Set(students.map(({ id }) => id)).size > 1 || names.filter((it) => ARCHIVE.test(it)).length < 2;
+  return 2 * students.length > names.length && agree && areSeveral ? canvas : folders;
+}
+
+/** "Ada Lovelace_123_assignsubmission_file", with "_" at its end before Moodle 4.1, or with "_server.ts" without folders. */
+const moodle: Layout = {
+  platform: 'moodle',
+  uploadOf(top) {
+    const [, name, id, file] = /^(.*?)_(\d+)_assignsubmission_[a-z0-9]+(?:_(.+)?)?$/s.exec(top) ?? [];
+    if (name === undefined || id === undefined) return undefined;
+    const feedbackName = `${name}_${id}_assignsubmission_file_`;
+    return { students: [{ name, id }], file, number: 0, isLate: false, feedbackName };
+  },
+};
+
+/** "lovelaceada_LATE_1234_98765_server-1.ts": the numbers are the user's and the file's. Anonymous: "LATE_anon_aB3xZ_98765_…". */
+const canvas: Layout = {
+  platform: 'canvas',
+  uploadOf(top) {
+    const found =
+      /^(?<late>LATE_)?(?<name>anon)_(?<id>\w{5})_(?:(?<number>\d+)_(?<file>.+)|(?:text|link)\.html)$/s.exec(top) ??
+      /^(?<name>.*?)_(?<late>LATE_|late_)?(?<id>\d+)_(?:(?<number>\d+)_(?<file>.+)|(?:text|link)\.html)$/s.exec(top);
+    if (found === null) return undefined;
+    const { name = '', id = '', late, number, file = 'text.html' } = found.groups ?? {};
+    const upload = {
+      students: [{ name: name || id, id }],
+      file,
+      number: Number(number ?? 0),
+      isLate: late !== undefined,
+    };
+    return number === undefined ? upload : { ...upload, feedbackName: top };
+  },
+};
+
+/** Folders "submission_1001", and one file that says whose they are. */
+function gradescope(metadata: string, due: number | undefined): Layout {
+  type Known = { ':submitters'?: { ':name'?: string; ':email'?: string }[]; ':created_at'?: string };
+  const documents = parseAllDocuments(metadata, { schema: 'failsafe', logLevel: 'silent' }); // all is text: ids keep their zeros
+  const known: Record<string, Known> = Object.assign({}, ...documents.map((it) => it.toJS({ maxAliasCount: -1 })));
+  return {
+    platform: 'gradescope',
+    uploadOf(top) {
+      const number = /^submission_(\d+)$/.exec(top)?.[1];
+      if (number === undefined) return undefined;
+      const { ':submitters': submitters, ':created_at': at = '' } = known[top] ?? {};
+      const students = (submitters?.length ? submitters : [{}]).map((it) => ({
+        name: it[':name'] || top,
+        id: it[':email'] || top,
+      }));
+      const time = Date.parse(at.replace(/^(\S+) (\S+?)(?:\.\d+)? ?(Z|[+-]\d\d:\d\d)$/, '$1T$2$3'));
+      return { students, number: Number(number), isLate: due !== undefined && time > due };
+    },
+  };
+}
+
+/** "ada/" or "ada.zip". Later tries: "ada (2).zip", "ada-try2/", "ada_late.zip". */
+const folders: Layout = {
+  platform: 'folders',
+  uploadOf(top, isFolder) {
+    if (!isFolder || top.startsWith('.')) return undefined;
+    const ending = /^(.+?)([-_ ]late)?(?: ?\((\d+)\)|[-_ ](?:try|attempt|v)[-_ ]?(\d+))?([-_ ]late)?$/is;
+    const [, name = top, lateFirst, copy, attempt, late = lateFirst] = ending.exec(top.replace(ARCHIVE, '')) ?? [];
+    const number = Number(copy ?? attempt ?? 0) + (late === undefined ? 0 : 1e6);
+    return { students: [{ name, id: name }], number, isLate: late !== undefined };
+  },
+};

@@ -1,0 +1,86 @@
+/** `lockstep handout <folder>`: makes the students' copy, and says what it has left out and tried. */
+import { resolve } from 'node:path';
+import { readCourseKey } from '../../course/course-key.ts';
+import { UsageError } from '../../course/errors.ts';
+import type { Selection } from '../../course/handout.ts';
+import type { Manifest } from '../../course/manifest.ts';
+import { count, plural, quoted, shortLab } from '../../reports/index.ts';
+import type { Context, Course } from '../context.ts';
+import { type ExitCode, exit } from '../exit.ts';
+import { listing, paragraph } from '../say.ts';
+import { builtSite } from './lectures.ts';
+
+export interface HandoutArguments {
+  readonly folder: string;
+  readonly upTo?: string;
+  readonly solutions?: readonly string[];
+  readonly reference?: boolean;
+  readonly date?: string;
+}
+
+export async function handout(args: HandoutArguments, context: Context): Promise<ExitCode> {
+  const { terminal, signal, env } = context;
+  const say = (text: string) => terminal.out(paragraph(terminal, text));
+  const [course, classroom] = [await context.course(), await context.classroom()];
+  const [path, shown] = [resolve(context.cwd, args.folder), args.folder];
+  const earlier = await classroom.earlierCopy(path, shown);
+  const selection = await selectionOf(args, course, earlier?.record);
+  const site = await builtSite({ edition: 'students', date: args.date, labs: selection.labs }, context);
+  if (site === undefined) return exit.course;
+  const onStep = (words: string) => terminal.status(`Trying the copy: ${words} …`);
+  const key = readCourseKey(course.root, env);
+  const made = await classroom.makeHandout({ path, shown, earlier, selection, site: site.files, key, signal, onStep });
+  terminal.status(null);
+
+  const numbers = (labs: readonly string[]) => `${labs.length === 1 ? 'lab' : 'labs'} ${labs.map(shortLab).join(', ')}`;
+  const { released, all, answered } = site.chapters;
+  const solutions =
+    selection.solutions.length === 0 ? 'no readable solution' : `the solution of ${numbers(selection.solutions)}`;
+  say(
+    `${shown} holds ${numbers(selection.labs)}, ${solutions}, and ${released} of ${plural(all, 'chapter')} of the notes (${answered} with answers).`,
+  );
+  const left = [...made.leftOut].map(([words, paths]) => [count(paths.length).padStart(5), words] as const);
+  terminal.out(`\nLeft out: the history, and these files.\n${listing(terminal, left)}\n`);
+  say(
+    `Scanned: none of ${count(made.canaries)} passages of solutions and hidden tests is in its ${count(made.files)} files.`,
+  );
+  say(
+    "Tried: the labs have no type errors, the editor's tests run, each skeleton gets no points and each solution all.",
+  );
+  const exposed = (await course.labs())
+    .filter((lab) => selection.reference && isExposed(lab, selection))
+    .map(({ id }) => id);
+  if (exposed.length > 0)
+    say(
+      `Mind: tests of ${numbers(exposed)} run the solution's nodes beside the student's. So the copy holds that code, minified and packed, where a determined student can get at it. \`class\` lists who hands it in; --no-reference leaves it out.`,
+    );
+  terminal.out('\n');
+  if (earlier !== undefined)
+    say(
+      `${plural(made.changed, 'file')} changed since the last time. Students get them with \`git pull\`, or with \`npx lockstep update ${quoted(shown.replace(/^.*[/\\](?=.)/, ''))}\`.`,
+    );
+  else
+    say(
+      `Give ${shown} to your students${/\.zip$/i.test(shown) ? '' : ', as a new Git repository or in an archive'}. Its README.md says how they begin.`,
+    );
+  return exit.ok;
+}
+
+const isExposed = ({ id, reference }: Manifest, { labs, solutions }: Selection): boolean =>
+  reference !== undefined && labs.includes(id) && !solutions.includes(id);
+
+/** What is not named stays as it was: to forget a flag must not hand out the rest of the term. */
+async function selectionOf(args: HandoutArguments, course: Course, earlier: Selection | undefined): Promise<Selection> {
+  const all = (await course.labs()).map(({ id }) => id);
+  const last = args.upTo === undefined ? (earlier?.labs.at(-1) ?? all.at(-1) ?? '') : (await course.lab(args.upTo)).id;
+  const labs = all.filter((id) => id <= last);
+  const named =
+    args.solutions && (await Promise.all(args.solutions.filter((it) => it !== 'none').map((it) => course.lab(it))));
+  const early = named?.find(({ id }) => !labs.includes(id));
+  if (early !== undefined)
+    throw new UsageError(
+      `Lab ${shortLab(early.id)} is not handed out, so neither is its solution. Add --up-to ${shortLab(early.id)}.`,
+    );
+  const solutions = labs.filter((id) => (named?.map((lab) => lab.id) ?? earlier?.solutions)?.includes(id));
+  return { labs, solutions, reference: args.reference ?? earlier?.reference ?? true };
+}

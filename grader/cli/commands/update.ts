@@ -1,0 +1,65 @@
+/** `lockstep update <version>`, in the students' copy: takes a new version of the course, or the last one back. */
+import { resolve } from 'node:path';
+import type { Change } from '../../classroom/index.ts';
+import { UsageError } from '../../course/errors.ts';
+import { plural } from '../../reports/index.ts';
+import type { Context } from '../context.ts';
+import { type ExitCode, exit } from '../exit.ts';
+import { paragraph } from '../say.ts';
+
+export interface UpdateArguments {
+  readonly source: string | undefined;
+  readonly undo: boolean | undefined;
+}
+
+export async function update({ source, undo }: UpdateArguments, context: Context): Promise<ExitCode> {
+  const say = (text: string, lead = '') => context.terminal.out(paragraph(context.terminal, text, lead));
+  if ((source === undefined) !== Boolean(undo))
+    throw new UsageError('Name the zip archive or the folder that your teacher has handed out, or else write --undo.');
+  const [course, classroom] = [await context.course(), await context.classroom()];
+  const before = await course.labs();
+  const changes =
+    source === undefined
+      ? classroom.undoUpdate(course.root)
+      : await classroom.update(course.root, resolve(context.cwd, source), source);
+  if (changes.length === 0) {
+    say('Your copy has this version already.');
+    return exit.ok;
+  }
+  say(`${undo ? 'The update is taken back' : 'The course is updated'}: ${plural(changes.length, 'file')} changed.`);
+  const added = changes.flatMap(({ path, content }) =>
+    content === undefined ? [] : (/^labs\/([^/]+)\/lab\.json$/.exec(path)?.[1] ?? []),
+  );
+  const fresh = added.filter((lab) => !before.some(({ id }) => id === lab));
+  for (const lab of fresh) say(`labs/${lab}/README.md`, '  New lab   ');
+  for (const change of changes) {
+    const isOfOldLab = before.some(
+      ({ id }) => change.path.startsWith(`labs/${id}/`) || change.path === `grader/suites/${id}/index.js`,
+    );
+    if (change.kind !== 'taken' || isOfOldLab) say(...wordsOf(change));
+  }
+  if (changes.some(({ path }) => path === 'package-lock.json')) say('The packages have changed too: run `npm ci` now.');
+  if (!undo) say('To take it back: npx lockstep update --undo');
+  return exit.ok;
+}
+
+function wordsOf({ path, kind, content }: Change): [text: string, lead: string] {
+  switch (kind) {
+    case 'taken':
+      return [
+        path.replace(/^grader\/suites\/(\d\d).*/, 'the hidden tests of lab $1'),
+        content === undefined ? '  Removed   ' : '  Changed   ',
+      ];
+    case 'merged':
+      return [`${path} has your changes and the course's.`, '  Merged    '];
+    case 'replaced':
+      return [`${path} belongs to the course, but had changes of yours.`, '  Replaced  '];
+    case 'beside':
+      return [
+        `${path.replace(/\.\w+$/, '')} stays yours, although the course has changed the same lines. Its version is ${path}.`,
+        '  Compare   ',
+      ];
+    default:
+      return kind satisfies never;
+  }
+}

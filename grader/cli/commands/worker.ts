@@ -1,0 +1,33 @@
+/** `lockstep worker --queue <url>`: grades the submissions that `class --queue` puts there. */
+import { plural, scoreWords, shortLab } from '../../reports/index.ts';
+import type { Context } from '../context.ts';
+import { type ExitCode, exit } from '../exit.ts';
+import { paragraph } from '../say.ts';
+import { toldOnce } from './class.ts';
+
+export async function worker(
+  args: { readonly queue: string; readonly jobs?: number },
+  context: Context,
+): Promise<ExitCode> {
+  const { terminal, signal } = context;
+  const say = (text: string) => terminal.out(paragraph(terminal, text));
+  const classroom = await context.classroom();
+  const { work } = await classroom.loadQueue();
+  const graders = classroom.localGraders(() => context.openJudge({ workers: 1 }), args.jobs ?? classroom.defaultJobs());
+  await work(args.queue, {
+    graders,
+    signal,
+    onReady: (queue) =>
+      say(
+        `Waiting on the queue ${queue}, for ${plural(graders.capacity, 'submission')} at a time. Ctrl-C ends this, and loses nothing.`,
+      ),
+    onWaiting: toldOnce(say),
+    onOutcome({ lab, id }, outcome) {
+      if (outcome.kind !== 'interrupted')
+        say(
+          `Lab ${shortLab(lab)}, ${id.slice(0, 8)}: ${outcome.kind === 'graded' ? `${scoreWords(outcome.report)}.` : outcome.why}`,
+        );
+    },
+  }).finally(() => graders.close());
+  return exit.interrupted;
+}

@@ -1,0 +1,19 @@
+/** Finds the programs of the system that tests and benchmarks need. */
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+
+export const onPath = (...names: string[]): string | undefined =>
+  names
+    .flatMap((name) => (process.env.PATH ?? '').split(delimiter).map((folder) => join(folder, name)))
+    .find(existsSync);
+
+/** Installs Debian's package of this name, and returns its program. Only as root, as in a container: a test does not ask for a password. */
+export function installed(name: string, ...others: string[]): string | undefined {
+  if (process.getuid?.() !== 0 || onPath('apt-get') === undefined) return undefined;
+  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
+  // In turn with other test files that install something.
+  for (const words of [['update'], ['install', '-y', '--no-install-recommends', name, ...others]])
+    spawnSync('flock', ['/var/lock/lockstep-apt', 'apt-get', ...words], { env, stdio: 'ignore' });
+  return onPath(name);
+}
