@@ -28,7 +28,7 @@ export async function runClass(request: ClassRequest & Collected): Promise<Grade
   const changed = await tryWriting(() => notePoints(out, results), onUnwritten);
   await tryWriting(() => writeResults(out, { ...request, results }), onUnwritten);
   const similarity = await compare(lab, request);
-  if (signal.aborted) return undefined; // Ctrl-C ends esbuild's process too, so programs may be missing
+  if (signal.aborted) return undefined;
   await tryWriting(
     () => replaceFiles(out, 'similarity', new Map([['similarity.txt', similarityText(similarity)]])),
     onUnwritten,

@@ -4,7 +4,6 @@
  */
 import { File, type FileEntry, FingerprintIndex, Region, TokenizedFile } from '@dodona/dolos-core';
 import type { AnyNode } from 'acorn';
-import { stop } from 'esbuild';
 import { hang } from '../reports/index.ts';
 import { placeOf, readSource } from '../sandbox/build/source-file.ts';
 import { childrenOf } from '../sandbox/build/syntax.ts';
@@ -58,8 +57,8 @@ const unseen = /^(BlockStatement|ParenthesizedExpression|ExpressionStatement|Exp
 async function tokensOf(sources: Sources, regions: Region[]): Promise<Tokens> {
   const [tokens, names, lines]: [string[], string[], number[]] = [[], [], []];
   for (const [name, text] of sources) {
-    const read = await readSource(name, text).catch(stop); // its process has ended: the next file gets a new one
-    if (read?.kind !== 'read') continue;
+    const read = await readSource(name, text);
+    if (read.kind !== 'read') continue;
     const waiting: AnyNode[] = [read.source.ast];
     for (let node = waiting.pop(); node !== undefined && tokens.length < TOKENS_MAX; node = waiting.pop()) {
       if (node.type === 'ImportDeclaration' || (node.type === 'ExportNamedDeclaration' && !node.declaration)) continue;

@@ -66,7 +66,7 @@ describe('a class', () => {
   test('gets points, feedback and files for its platform', async () => {
     const printed = await run('class 08 class.zip');
     expect(printed).toMatch(
-      /^0 .* =Ada Lovelace 100 100 Bob Wrong 0 0 not established Cy Broken 0 0 cannot run Di Lost - - no grade/,
+      /^0 .* =Ada Lovelace 100 100 Bob Wrong 0 0 no points, not established Cy Broken 0 0 cannot run Di Lost - - no grade/,
     );
     expect(read(out, 'moodle.csv')).toContain("Participant 1,'=Ada Lovelace,100,");
     const feedback = contentsOf(at(out, 'feedback/Bob-Wrong-2'));
@@ -136,7 +136,7 @@ describe('a class', () => {
     edit('labs/08-ring/public.suite.ts', 'missing: ([node]) => node &&', 'missing: ([node]) => undefined &&');
     expect(await run('class 08 class.zip')).toContain('Add --diff');
     expect(await run('class 08 class.zip --diff')).toContain(
-      'Gain: 3. Lose: 0. As before: 6. +40 Bob Wrong: 0 → 40 (A everybody-learns +40)',
+      'Gain: 3. Lose: 0. Same points: 6. +40 Bob Wrong: 0 → 40 (A everybody-learns +40)',
     );
     writeFile(at('labs/08-ring/public.suite.ts'), suite);
   });
@@ -155,7 +155,8 @@ describe('a class', () => {
     const elsewhere = started(root, ['class', '08', 'class.zip'], ['env', 'LOCKSTEP_KEY=other']);
     expect([await elsewhere.ended, elsewhere.printed()]).toEqual([2, expect.stringContaining('another course key')]);
     expect(await run('class 08 class.zip --out labs')).toContain('2 labs holds other files.');
-    expect(await run(`class 00 class.zip --out ${out}`)).toContain('holds the results of lab 08-ring.');
+    writeFile(at('other/ada/client.ts'), 'export {};');
+    expect(await run(`class 00 other --out ${out}`)).toContain('holds the results of lab 08-ring.');
   });
 });
 
@@ -211,12 +212,16 @@ test("the students' copy works, takes an update, and is never written over someb
   timeout: 300_000,
 }, async () => {
   cpSync(at('solutions/00-warm-up/client.ts'), at('labs/00-warm-up/client.ts')); // the teacher has tried the lab
+  expect(await run('handout students --up-to 00')).toMatch(
+    /^3 .* If that is the skeleton: cp .* npx lockstep reset 00 $/,
+  );
+  await run('reset 00 --yes');
   writeFile(at('labs/00-warm-up/exam.ts'), '');
   const made = await run('handout students --up-to 00');
   expect(made).toMatch(
     /^0 students holds lab 00, no readable solution.* labs\/00-warm-up\/exam.ts, which nothing imports/,
   );
-  expect(read('students/labs/00-warm-up/client.ts')).toContain('todo(');
+  expect(read('students/README.md')).not.toMatch(/lockstep (\w+ 0[1-9]|check)/);
   expect(read('students/lectures/00-warm-up/notes.md')).toMatch(
     /^## .*\n\n\[Read this in your browser\]\(index\.html#/m,
   );

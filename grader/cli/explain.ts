@@ -6,7 +6,8 @@ import { shown } from '../reports/index.ts';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';
 
-export function explain(error: unknown, { terminal, env, signal }: Context): ExitCode {
+/** `isTeacher`: the command is one for teachers. */
+export function explain(error: unknown, { terminal, env, signal }: Context, isTeacher = false): ExitCode {
   terminal.status(null);
   if (error instanceof CommanderError) return explainCommandLine(error, (text) => terminal.err(text));
   if (signal.aborted) {
@@ -29,7 +30,9 @@ export function explain(error: unknown, { terminal, env, signal }: Context): Exi
   }
   if (name === 'CourseError') {
     terminal.err(
-      `This is a mistake in the course, not in your program:\n\n${message}\n\nPlease show it to your instructor.\n`,
+      isTeacher
+        ? `${message}\n`
+        : `This is a mistake in the course, not in your program:\n\n${message}\n\nPlease show it to your instructor.\n`,
     );
     return exit.course;
   }

@@ -20,6 +20,7 @@ import {
 import { lectureCommands } from './lecture-commands.ts';
 import { swallowedByNpm, swallowedText } from './npm-flags.ts';
 
+const teachers = 'For teachers:';
 const currentLab = '01, or a part of its name (default: your current lab)';
 
 export async function main(argv: readonly string[], context: Context): Promise<ExitCode> {
@@ -32,7 +33,7 @@ export async function main(argv: readonly string[], context: Context): Promise<E
   try {
     return await line.run(argv);
   } catch (error) {
-    return explain(error, context);
+    return explain(error, context, line.isForTeachers(argv[0]));
   }
 }
 
@@ -84,7 +85,7 @@ class CommandLine {
     };
     if (context.isHandout) studentCommands(commands);
     else {
-      this.program.commandsGroup('For teachers:');
+      this.program.commandsGroup(teachers);
       classroomCommands(commands);
       lectureCommands(commands);
       this.check();
@@ -97,6 +98,10 @@ class CommandLine {
     if (argv.length === 0) this.program.outputHelp();
     else await this.program.parseAsync([...argv], { from: 'user' });
     return this.code;
+  }
+
+  isForTeachers(name: string | undefined): boolean {
+    return this.program.commands.some((it) => it.name() === name && it.helpGroup() === teachers);
   }
 
   private command(usage: string, description: string, options?: CommandOptions): Command {

@@ -14,7 +14,7 @@ export function readSkeleton(lab: string, file: string, root = projectRoot): str
   const copy = readText(join(root, skeletonPath(lab, file)));
   if (copy.kind === 'missing' && isShort(lab, root))
     throw new UsageError(
-      `Lab ${lab} is in the short form, so only the students' copy keeps its skeleton apart. Here Git has it: git restore labs/${lab}/${file}`,
+      `Lab ${lab} is in the short form, so only the students' copy keeps its skeleton apart. Here only Git can have it, if you have committed the lab: git restore labs/${lab}/${file}`,
     );
   if (copy.kind !== 'text') throw new CourseError(`${skeletonPath(lab, file)} is missing or cannot be read.`);
   return copy.text;

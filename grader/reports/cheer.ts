@@ -39,7 +39,9 @@ export function cheerLines(
   const bonus =
     left[0] === undefined ? [] : say('  ', `For bonus points: part ${left[0].id}, ${sentence(left[0].title)}`);
   const number = shortLab(nextLab?.id ?? '');
-  const then = nextLab ? `Next: lab ${number}, ${nextLab.title} (${howTo(number)}).` : 'That was the last lab.';
+  const then = nextLab
+    ? `Next: lab ${number}, ${nextLab.title} (${howTo(number)}).`
+    : 'That was the last lab in this copy of the course.';
   const whole = say(`${stars} `, `Lab ${shortLab(lab.id)} is done. Well done!`).map((line) =>
     ink.bold(ink.green(line)),
   );

@@ -1,6 +1,5 @@
 /** Grades submissions on this machine, several at a time. `queue.ts` does the same on others. */
 import { availableParallelism, totalmem } from 'node:os';
-import { stop } from 'esbuild';
 import { loadManifest, UsageError } from '../../course/catalogue.ts';
 import { withGiven } from '../../course/read-program.ts';
 import type { Judge, KeptResult, KeptResults } from '../../judge/api.ts';
@@ -60,19 +59,14 @@ const SHARED_MAX = 5000;
 export function localGraders(openJudge: () => Promise<Judge>, capacity: number): Graders {
   const idle: Judge[] = [];
   const shared: KeptResults = new Map();
-  let inTurn: Promise<unknown> = Promise.resolve();
   return {
     capacity,
     async grade(task, signal) {
       const judge = idle.pop() ?? (await openJudge());
       try {
-        return await gradeWith(judge, task, shared, signal).catch(async () => {
-          // All gradings share esbuild's process, and one program can end it. So it starts anew, and they try again in turn.
-          const again = inTurn.then(stop).then(() => gradeWith(judge, task, shared, signal));
-          inTurn = again.catch(stop);
-          return again;
-        });
+        return await gradeWith(judge, task, shared, signal);
       } catch (error) {
+        if (signal.aborted) return { kind: 'interrupted' };
         const { name, message, syscall } = error as NodeJS.ErrnoException; // only errors are thrown
         // What is wrong with the course or the machine is wrong for the next student too.
         if (name === 'UsageError' || name === 'CourseError' || syscall !== undefined) throw error;
@@ -86,7 +80,6 @@ export function localGraders(openJudge: () => Promise<Judge>, capacity: number):
 }
 
 async function gradeWith(judge: Judge, task: Task, shared: KeptResults, signal: AbortSignal): Promise<Outcome> {
-  if (signal.aborted) return { kind: 'interrupted' };
   const { lab, handIn, official, testHashes } = task;
   // With this label, the commands in a report are right in the student's own copy of the course.
   const own = { label: 'handed in', files: new Map(handIn.files), problems: handIn.problems };

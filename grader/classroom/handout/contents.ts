@@ -12,7 +12,7 @@ import { pathOf } from '../../course/hash.ts';
 import { hiddenEntry, publicEntry } from '../../course/load-suite.ts';
 import type { Manifest } from '../../course/manifest.ts';
 import { frontMatterOf, isShort } from '../../course/short-form.ts';
-import { shippedSkeleton, skeletonPath } from '../../course/skeletons.ts';
+import { shippedSkeleton, skeletonPath, staleSkeletons } from '../../course/skeletons.ts';
 import type { Content } from '../files.ts';
 import { topFiles } from './top-files.ts';
 
@@ -48,7 +48,7 @@ export async function courseFiles(selection: Selection, root: string): Promise<M
   };
   follow(entrances, (path) => path.startsWith('grader/') && !teachers.test(path));
   for (const lab of labs) for (const [path, content] of await labFiles(lab, selection, root)) files.set(path, content);
-  // Somebody may have solved a lab in place: a hand-in file comes from its skeleton, or not at all.
+  // Somebody may have solved another lab in place: a hand-in file comes from its skeleton, or not at all.
   const isHandIn = (path: string) => existsSync(join(root, path.replace(/^labs/, 'solutions')));
   const sources = [...files.keys()].filter((path) => /^(labs|grader\/suites)\/.*\.[jt]s$/.test(path));
   follow(sources, (path) => path.startsWith('labs/') && !isHandIn(path));
@@ -63,6 +63,9 @@ async function labFiles(lab: Manifest, selection: Selection, root: string): Prom
     throw new CourseError(`${path} is missing. \`npx lockstep check ${id.slice(0, 2)}\` lists all that the lab lacks.`);
   };
   const copy = (path: string) => files.set(path, read(path));
+  const [stale] = isShort(id, root) ? [] : staleSkeletons(lab, root);
+  if (stale !== undefined)
+    throw new CourseError(`${stale}\nIf you have tried the lab there: npx lockstep reset ${id.slice(0, 2)}`);
   const handout = frontMatterOf(read(`labs/${id}/README.md`).toString().replace(/\r\n/g, '\n')).body;
   files.set(`labs/${id}/README.md`, handout);
   for (const name of filesUnder(`labs/${id}`, root).map((path) => posix.relative(`labs/${id}`, path)))

@@ -32,7 +32,13 @@ function readme(whole: string, labs: readonly Manifest[]): string {
   const rowOf = ({ id, title }: Manifest) =>
     section.split('\n').find((line) => line.startsWith('|') && line.includes(`(labs/${id}/README.md)`)) ??
     `| [${shortLab(id)} ${title}](labs/${id}/README.md) | | 100 |`;
-  const withLabs = section.replace(/(^\| \[\d\d .*\n)+/m, () => `${labs.map(rowOf).join('\n')}\n`);
+  const has = (number: string) => labs.some(({ id }) => id.startsWith(number));
+  // Its examples must work with the labs that are there.
+  const withLabs = section
+    .replace(/(^\| \[\d\d .*\n)+/m, () => `${labs.map(rowOf).join('\n')}\n`)
+    .replace(/(?<=lockstep \w+ |labs\/)01\b/g, has('01') ? '01' : shortLab(labs[0]?.id ?? ''))
+    .replace(/^\| `npx lockstep (start 06|etcd)`.*\n/gm, (row) => (has('06') ? row : ''))
+    .replace(' (`npx lockstep check` proves it)', '');
   return `# Lockstep
 
 You implement the protocols of distributed systems as small TypeScript programs. Lockstep plays the world around them, finds a

@@ -40,7 +40,10 @@ export async function feedbackOf(lab: Manifest, result: Result, report: GradeRep
   const { page, runs } = await renderHtml(
     report,
     RUNS,
-    htmlOf([`${title}.`, ...result.concerns.filter(({ kind }) => kind === 'choice').map(({ text }) => text)]),
+    htmlOf([
+      `${title}.${transcripts.length === 0 ? '' : ' feedback.txt says how to replay the failing runs with your own program.'}`,
+      ...result.concerns.filter(({ kind }) => kind === 'choice').map(({ text }) => text),
+    ]),
   );
   const text = renderText(report, { ...plainPage, runsFolder: RUNS });
   return new Map<string, Content>([

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { isAlive } from '../../sandbox/process/temp-folder.ts';
 import { contentAt, type Files, hashOfFile, remove, removeFile, writeFile } from '../files.ts';
 import { readKept, writeKept } from '../grading/store.ts';
 import { hashOf } from '../grading/version.ts';
@@ -41,6 +42,8 @@ export function replaceFiles(out: string, name: string, files: Files): void {
 
 /** What a process has left that was killed while it wrote. */
 export function removeDrafts(out: string): void {
-  for (const path of readdirSync(out, { recursive: true, encoding: 'utf8' }))
-    if (/\.\d+\.tmp$/.test(path)) remove(join(out, path));
+  for (const path of readdirSync(out, { recursive: true, encoding: 'utf8' })) {
+    const pid = /\.\w+\.(\d+)\.tmp$/.exec(path)?.[1];
+    if (pid !== undefined && !isAlive(Number(pid)) && contentAt(out, path) !== undefined) remove(join(out, path));
+  }
 }

@@ -1,6 +1,6 @@
 /** What is left of a student's grading for the tables of the class, and what a person should look at. */
 import type { GradeReport, PartResult, PropertyResult } from '../../judge/report.ts';
-import { todoText } from '../../reports/unstarted.ts';
+import { verdictWords } from '../../reports/style.ts';
 import { harmless } from '../../trace/text.ts';
 import type { Submission } from '../submissions/collect.ts';
 
@@ -19,7 +19,7 @@ export const concerns = {
   stopped: ['stopped', 'The program had to be stopped. This may depend on the machine: the next run tries again'],
   open: ['not established', 'Points are missing, but no mistake was found in that part'],
   rejected: ['cannot run', 'Files that cannot run. Their tests give no points, although the mistake may be small'],
-  untouched: ['nothing written', 'No points, and parts are still to do. Is this the skeleton, or the wrong version?'],
+  zero: ['no points', 'No points at all. Is this the skeleton, or the wrong version?'],
   choice: ['several tries', 'More than one version was handed in'],
   hidden: ['not established', 'Rules that are not established, perhaps because of a mistake in the same part'],
 } as const;
@@ -39,11 +39,12 @@ export function resultOf({ found: upload, ...student }: Submission, found: Grade
   if ('why' in found)
     return { ...student, score: undefined, concerns: [{ kind: found.kind, text: harmless(found.why) }] };
   const { points, of, bonus, bonusOf, parts, problems } = found;
-  const todo = parts.flatMap(({ properties }) => properties).find(({ verdict }) => verdict === 'todo');
+  // The others have concerns of their own.
+  const first = parts.flatMap(({ properties }) => properties).find((it) => it.verdict !== 'rejected' && !isOpen(it));
   const all: Concern[] = [
     ...parts.flatMap(concernsOf),
-    ...(points + bonus === 0 && todo
-      ? [{ kind: 'untouched' as const, text: `Still to do: ${todoText(todo.because ?? '')}.` }]
+    ...(points + bonus === 0 && first
+      ? [{ kind: 'zero' as const, text: `${first.id}, ${verdictWords[first.verdict]}: ${first.because}` }]
       : []),
     ...problems
       .filter((it, place) => problems.findIndex(({ file }) => file === it.file) === place)

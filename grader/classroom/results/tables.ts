@@ -45,7 +45,7 @@ export function overviewLines(results: readonly Result[], style: Style): string[
   const median = ((points[(points.length - 1) >> 1] ?? 0) + (points[points.length >> 1] ?? 0)) / 2;
   const whole = scores.filter((it) => it.points === it.of).length;
   const broken = new Map<string, number>();
-  for (const part of scores.flatMap(({ parts }) => parts))
+  for (const part of scores.flatMap(({ parts }) => parts.filter(({ bonus }) => !bonus)))
     for (const { id, verdict } of part.properties)
       if (verdict === 'violated') broken.set(`${part.id} ${id}`, (broken.get(`${part.id} ${id}`) ?? 0) + 1);
   const most = [...broken].sort((a, b) => b[1] - a[1]).slice(0, 4);
@@ -96,11 +96,15 @@ export function diffLines(before: Points, now: Points, style: Style): string[] {
     });
     if (rules.length === 0 && wordsOf(old) === wordsOf(fresh)) return [];
     const text = `${nameOf(student)}: ${wordsOf(old)} ${style.arrow} ${wordsOf(fresh)}${rules.length === 0 ? '' : ` (${rules.join(', ')})`}`;
-    return [{ change: sumOf(fresh) - sumOf(old), text }];
+    return [{ change: sumOf(fresh) - sumOf(old), isNew: !old || !fresh, text }];
   });
   const [gain, lose] = [1, -1].map((sign) => changes.filter(({ change }) => Math.sign(change) === sign).length);
   const lines = changes
+    .filter(({ change, isNew }) => change !== 0 || isNew)
     .sort((a, b) => a.change - b.change)
     .flatMap(({ change, text }) => hang(`${padStart(signed(change), 6)}  `, shown(text, style.unicode), style.width));
-  return [style.ink.bold(`Gain: ${gain}. Lose: ${lose}. As before: ${everybody.length - changes.length}.`), ...lines];
+  return [
+    style.ink.bold(`Gain: ${gain}. Lose: ${lose}. Same points: ${everybody.length - (gain ?? 0) - (lose ?? 0)}.`),
+    ...lines,
+  ];
 }

@@ -1,7 +1,7 @@
 /** Goes through a folder, a zip archive or a tar archive in the same way. Nothing is unpacked to the disk, and no link is followed. */
 import { isUtf8 } from 'node:buffer';
 import { closeSync, createReadStream, lstatSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
-import { join } from 'node:path';
+import { sep } from 'node:path';
 import { pipeline, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { createGunzip } from 'node:zlib';
@@ -23,15 +23,19 @@ export interface Member {
 /** Whether to read a file, or to enter a folder. */
 export type Needs = (member: Member) => boolean;
 
-export function* inFolder(top: string, needs: Needs, below = ''): Generator<Member> {
-  for (const each of readdirSync(join(top, below)).sort()) {
-    const name = below + each;
+/** Paths are bytes here, since an old tool may have unpacked names in another encoding than UTF-8. */
+export function* inFolder(folder: Buffer, needs: Needs, above = ''): Generator<Member> {
+  for (const each of readdirSync(folder, 'buffer').sort(Buffer.compare)) {
+    const [path, name] = [
+      Buffer.concat([folder, Buffer.from(sep), each]),
+      above + each.toString(isUtf8(each) ? 'utf8' : 'latin1'),
+    ];
     try {
-      const stats = lstatSync(join(top, name));
+      const stats = lstatSync(path);
       const kind = stats.isDirectory() ? 'folder' : stats.isFile() ? 'file' : 'special';
       const member = { name, kind, size: kind === 'file' ? stats.size : 0 } as const;
-      yield kind === 'file' && needs(member) ? { ...member, content: readFileSync(join(top, name)) } : member;
-      if (kind === 'folder' && needs(member)) yield* inFolder(top, needs, `${name}/`);
+      yield kind === 'file' && needs(member) ? { ...member, content: readFileSync(path) } : member;
+      if (kind === 'folder' && needs(member)) yield* inFolder(path, needs, `${name}/`);
     } catch (error) {
       yield { name, kind: 'file', size: 0, content: `cannot be read: ${describeFileError(error)}` };
     }
@@ -113,8 +117,8 @@ async function* inTar(chunks: AsyncIterable<Buffer>, needs: Needs): AsyncGenerat
     isOver = true; // the rest is only counted, and checked by gzip
   });
   for await (const chunk of chunks) {
-    // The parser would unpack a second layer by itself, where nobody counts the bytes.
-    if (isFirst && chunk.toString('latin1', 257, 262) !== 'ustar') throw new Error('not a tar archive');
+    // The parser would unpack a second layer of gzip or zstd by itself, where nobody counts the bytes.
+    if (isFirst && /^(1f8b|28b52ffd)/.test(chunk.toString('hex', 0, 4))) throw new Error('not a tar archive');
     isFirst = false;
     if (!isOver) parser.write(chunk);
     yield* ready.splice(0);

@@ -131,13 +131,14 @@ describe('folders and archives', () => {
   });
 
   test('every student has a folder of feedback that is safe, and no other has it', async () => {
-    const names = ['Ada', 'ada', '=1+1', '…', 'a\u001b[2Jb', 'é'.repeat(100)];
+    const names = ['Ada', 'ada', 'CON', '=1+1', '…', 'a\u001b[2Jb', 'é'.repeat(100)];
     const { submissions } = await exported(await zip(Object.assign({}, ...names.map((name) => both(`${name}/`, 'x')))));
     expect(submissions.map(({ folder }) => folder)).toEqual([
       '1-1',
       'a-2Jb',
       'Ada',
       'ada-2',
+      '_CON',
       'é'.repeat(30),
       'student',
     ]);
@@ -148,6 +149,7 @@ describe('folders and archives', () => {
     await expect(read('/nowhere')).rejects.toThrow('There is no folder or archive class.');
     await expect(read(folderOf({}))).rejects.toThrow('class holds no submissions.');
     await expect(read(folderOf(both('', 'a')))).rejects.toThrow('class is one submission.');
+    await expect(linesOf({ 'ada/x.ts': '', 'bob/x.ts': '' })).rejects.toThrow('Is 03-tiny the right lab?');
     await expect(exported('<html>')).rejects.toThrow('class is no folder, and no sound zip or tar archive.');
     expect((await read(folderOf({ ...both('ada/', 'a'), 'notes.txt': '' }))).strays).toEqual(['notes.txt']);
   });
@@ -175,6 +177,8 @@ describe('an upload is refused with a word, and the others go on', async () => {
     ['bob.tgz', gzipSync(Buffer.concat([tar(good), Buffer.alloc(17_000_000)])), 'bob.tgz is damaged'],
     ['bob.tgz', gzipSync(gzipSync(tar(good))), 'bob.tgz is damaged'],
     ['bob.zip', listed(await zip(both('', 'more than it claims')), (it) => it.writeUInt32LE(1, 24)), 'bob.zip/one.ts is damaged'],
+    ['bob.zip', await zip(both('a/'.repeat(100), 'x')), 'lies in too many folders.'],
+    ['bob.zip', await zip({ 'one.ts': ' \n' }), 'There is nothing in bob.zip/one.ts.'],
     ['bob.zip', await nested(3), 'lies in too many archives.'],
     ['bob.zip', leaving, 'bob.zip/../note has a path that leaves its folder.'],
     ['bob.tar', tar({ ...good, '/nowhere/note': '' }), 'has a path that leaves its folder.'],
@@ -231,7 +235,9 @@ describe('exports', () => {
         'lovelaceada_LATE_7_100_two.ts': 'a',
         'ивановиван_8_50_lab_3_2.zip': await zip(both('', 'i')),
         'hoppergrace_9_text.html': '',
-        lovelaceada_LATE_7_98_assignsubmission_file_x: '',
+        ...Object.fromEntries(
+          Array.from({ length: 9 }, (_, n) => [`lovelaceada_LATE_7_${n}_${n}_assignsubmission_file`, '']),
+        ),
         'anon_aB3xZ_60_one.ts': 'n',
         'anon_aB3xZ_61_two.ts': 'n',
       }),
@@ -256,7 +262,7 @@ describe('exports', () => {
   test('Gradescope: groups, the deadline, and metadata in several documents', async () => {
     const entry = (number: number, at: string, ...names: string[]) =>
       `submission_${number}:\n  :submitters:\n${names.map((name) => `  - :name: ${name}\n    :sid: '007'\n    :email: ${name}@example.edu\n`).join('')}  :created_at: ${at}\n`;
-    const metadata = `---\n${entry(1, '2027-03-01 23:59:00.123456000 -08:00', 'Cy', 'Ada')}...\n${entry(2, '2027-03-02 08:00:01.000000000 Z', 'Bob')}`;
+    const metadata = `---\n${entry(1, '2027-03-01 23:59:00.123456000 -08:00', 'Cy', 'Ada').replace('name: Cy', 'name: !binary Q3k=')}...\n${entry(2, '2027-03-02 08:00:01.000000000 Z', 'Bob')}`;
     const { platform, submissions } = await exported(
       await zip({
         'assignment_5_export/submission_metadata.yml': metadata,

@@ -1,6 +1,7 @@
 /** Reads the submissions of a class from a folder or an export. */
 import { UsageError } from '../../course/errors.ts';
 import type { Manifest } from '../../course/manifest.ts';
+import { quoted } from '../../reports/index.ts';
 import { harmless } from '../../trace/text.ts';
 import { type Found, findHandIn, wantsOf } from './hand-in.ts';
 import { layoutOf, METADATA, type Platform, type Student, type Upload } from './layouts.ts';
@@ -60,7 +61,7 @@ export async function collect(path: string, shown: string, options: CollectOptio
   }
   if (layout.platform === 'folders' && strays.some((name) => options.lab.handIn.includes(name)))
     throw new UsageError(
-      `${shown} is one submission. Name the folder that holds everybody's, or grade this one: npx lockstep grade ${options.lab.id.slice(0, 2)} --path ${shown}`,
+      `${shown} is one submission. Name the folder that holds everybody's, or grade this one: npx lockstep grade ${options.lab.id.slice(0, 2)} --path ${quoted(shown)}`,
     );
   if (byStudent.size === 0)
     throw new UsageError(
@@ -76,6 +77,15 @@ export async function collect(path: string, shown: string, options: CollectOptio
       folder: folderOf(student, taken),
       ...submissionOf(parts, options),
     }));
+  const [first, second] = submissions;
+  if (
+    second !== undefined &&
+    first?.found.kind === 'refused' &&
+    submissions.every(({ found }) => found.kind === 'refused')
+  )
+    throw new UsageError(
+      `None of the ${submissions.length} submissions in ${shown} can be graded. Is ${options.lab.id} the right lab?\n${first.name}: ${first.found.why}`,
+    );
   return { platform: layout.platform, submissions, strays };
 }
 
@@ -136,7 +146,7 @@ function folderOf({ name, id }: Student, taken: Set<string>): string {
       .join('')
       .replace(/^[.-]+|[.-]+$/g, '');
   const plain = [...new Set([safe(name), safe(id)])].filter((it) => it !== '').join('-') || 'student';
-  let folder = plain;
+  let folder = /^(con|prn|aux|nul|com\d|lpt\d)(\.|$)/i.test(plain) ? `_${plain}` : plain; // Windows keeps these for devices
   for (let nth = 2; taken.has(folder.toLowerCase()); nth++) folder = `${plain}-${nth}`;
   taken.add(folder.toLowerCase());
   return folder;

@@ -46,6 +46,8 @@ export function findHandIn(entries: readonly Entry[], lab: Manifest): Found {
   const depthOf = ([folder]: [string, unknown]) => (folder === '' ? 0 : folder.split('/').length);
   const [folder, chosen] = [...folders].sort((a, b) => fitOf(a) - fitOf(b) || depthOf(b) - depthOf(a)).at(-1) ?? [];
   if (chosen === undefined) return refused(noFiles(files, lab));
+  if ([...chosen.values()].every(({ bytes }) => bytes?.toString().trim() === ''))
+    return refused(`There is nothing in ${[...chosen.values()].map(({ path }) => shown(path)).join(', ')}.`);
   const textOf = (name: string) => {
     const entry = chosen.get(name);
     return entry === undefined ? ({ kind: 'missing' } as const) : entry.bytes ? decodeText(entry.bytes) : tooLargeFile;
@@ -85,7 +87,7 @@ const isOfTheCourse = (path: readonly string[], { id }: Manifest, labs: readonly
 
 function noFiles(files: readonly Entry[], { id, handIn }: Manifest): string {
   if (files.length === 0) return 'The upload is empty.';
-  const likely = files.filter((it) => nameOf(it).endsWith('.ts'));
+  const likely = files.filter((it) => nameOf(it).endsWith('.ts') && !it.path.includes('grader'));
   const listed = (likely.length > 0 ? likely : files).slice(0, 3).map(({ path }) => shown(path));
   const more = files.length > listed.length ? ` and ${files.length - listed.length} more` : '';
   const unopened = files.some((it) => /\.(rar|7z|xz|bz2|zst)$/i.test(nameOf(it)));

@@ -1,5 +1,8 @@
 /** Whose file is which: the names that Moodle, Canvas and Gradescope give to what they export, and plain folders. */
+import { type Static, Type } from '@sinclair/typebox';
+import { Value } from '@sinclair/typebox/value';
 import { parseAllDocuments } from 'yaml';
+import { UsageError } from '../../course/errors.ts';
 import { ARCHIVE, type Entry } from './tree.ts';
 
 export type Platform = 'moodle' | 'canvas' | 'gradescope' | 'folders';
@@ -36,14 +39,20 @@ export function layoutOf(entries: readonly Entry[], due: number | undefined): La
   const metadata = entries.find(({ path }) => path.length === 1 && path[0] === METADATA)?.bytes;
   if (metadata !== undefined) return gradescope(metadata.toString(), due);
   const names = [...new Set(entries.map(({ path }) => path[0] ?? ''))];
-  // By majority, since students choose a part of each name.
-  if (2 * names.filter((name) => moodle.uploadOf(name, false)).length > names.length) return moodle;
   const students = names.flatMap((name) => canvas.uploadOf(name, false)?.students ?? []);
-  // ada_2027_03_01.zip and bob_2027_03_01.zip only look like it, and so do lab_1_7_ada.zip and lab_1_8_bob.zip.
-  const agree = students.every(({ id, name }) => students.find((other) => other.id === id)?.name === name);
-  const areSeveral =
-    new Set(students.map(({ id }) => id)).size > 1 || names.filter((it) => ARCHIVE.test(it)).length < 2;
-  return 2 * students.length > names.length && agree && areSeveral ? canvas : folders;
+  // ada_2027_03_01.zip and bob_2027_03_01.zip only look like Canvas's, and so do lab_1_7_ada.zip and lab_1_8_bob.zip.
+  const nameOf = new Map(students.map(({ id, name }) => [id, name]));
+  const agree = students.every(({ id, name }) => nameOf.get(id) === name);
+  const areSeveral = nameOf.size > 1 || names.filter((it) => ARCHIVE.test(it)).length < 2;
+  // Students are counted, not files: one student chooses a part of as many names as they like.
+  const atMoodle = new Set(
+    names.flatMap((name) =>
+      canvas.uploadOf(name, false) ? [] : (moodle.uploadOf(name, false)?.students[0]?.id ?? []),
+    ),
+  );
+  const others = names.filter((name) => !canvas.uploadOf(name, false) && !moodle.uploadOf(name, false)).length;
+  if (atMoodle.size >= Math.max(1, nameOf.size, others)) return moodle;
+  return nameOf.size >= Math.max(1, others) && agree && areSeveral ? canvas : folders;
 }
 
 /** "Ada Lovelace_123_assignsubmission_file", with "_" at its end before Moodle 4.1, or with "_server.ts" without folders. */
@@ -52,7 +61,7 @@ const moodle: Layout = {
   uploadOf(top) {
     const [, name, id, file] = /^(.*?)_(\d+)_assignsubmission_[a-z0-9]+(?:_(.+)?)?$/s.exec(top) ?? [];
     if (name === undefined || id === undefined) return undefined;
-    const feedbackName = `${name}_${id}_assignsubmission_file_`;
+    const feedbackName = `${name.replace(/[:\\]/g, ' ')}_${id}_assignsubmission_file_`; // an archive takes "J:" for a drive
     return { students: [{ name, id }], file, number: 0, isLate: false, feedbackName };
   },
 };
@@ -76,21 +85,36 @@ const canvas: Layout = {
   },
 };
 
+const Text = Type.Optional(Type.String());
+const Known = Type.Object({
+  ':submitters': Type.Array(Type.Object({ ':name': Text, ':email': Text }), { minItems: 1 }),
+  ':created_at': Text,
+});
+
+/** It may come in several documents. All values are texts; Ruby writes some names in base64. */
+function metadataIn(text: string): Record<string, unknown> {
+  const binary = { tag: '!binary', resolve: (base64: string) => Buffer.from(base64, 'base64').toString() };
+  const documents = parseAllDocuments(text, { schema: 'failsafe', customTags: [binary], logLevel: 'silent' });
+  try {
+    return Object.assign({}, ...documents.map((it) => it.toJS({ maxAliasCount: -1 })));
+  } catch {
+    throw new UsageError(`${METADATA} is damaged, so nobody knows whose submission is which. Export them again.`);
+  }
+}
+
 /** Folders "submission_1001", and one file that says whose they are. */
 function gradescope(metadata: string, due: number | undefined): Layout {
-  type Known = { ':submitters'?: { ':name'?: string; ':email'?: string }[]; ':created_at'?: string };
-  const documents = parseAllDocuments(metadata, { schema: 'failsafe', logLevel: 'silent' }); // all is text: ids keep their zeros
-  const known: Record<string, Known> = Object.assign({}, ...documents.map((it) => it.toJS({ maxAliasCount: -1 })));
+  const known = metadataIn(metadata);
   return {
     platform: 'gradescope',
     uploadOf(top) {
       const number = /^submission_(\d+)$/.exec(top)?.[1];
       if (number === undefined) return undefined;
-      const { ':submitters': submitters, ':created_at': at = '' } = known[top] ?? {};
-      const students = (submitters?.length ? submitters : [{}]).map((it) => ({
-        name: it[':name'] || top,
-        id: it[':email'] || top,
-      }));
+      const entry = known[top];
+      const { ':submitters': submitters, ':created_at': at = '' }: Static<typeof Known> = Value.Check(Known, entry)
+        ? entry
+        : { ':submitters': [{}] };
+      const students = submitters.map((it) => ({ name: it[':name'] || top, id: it[':email'] || top }));
       const time = Date.parse(at.replace(/^(\S+) (\S+?)(?:\.\d+)? ?(Z|[+-]\d\d:\d\d)$/, '$1T$2$3'));
       return { students, number: Number(number), isLate: due !== undefined && time > due };
     },

@@ -21,7 +21,14 @@ export type Wants = (name: string, size: number) => boolean;
 export const ARCHIVE = /\.(zip|tar|tar\.gz|tgz)$/i;
 
 /** For one archive with those inside it. A whole course with its node_modules stays far below them. */
-export const limits = { packed: 200_000_000, unpacked: 1_000_000_000, kept: 20_000_000, files: 200_000, depth: 3 };
+export const limits = {
+  packed: 200_000_000,
+  unpacked: 1_000_000_000,
+  kept: 20_000_000,
+  files: 200_000,
+  depth: 3,
+  parts: 100,
+};
 
 const isClutter = (part: string): boolean => /^(node_modules|\.git|\.lockstep|__MACOSX|\.DS_Store|\._.*)$/.test(part);
 const partsOf = (name: string): string[] =>
@@ -37,7 +44,12 @@ export async function readTree(path: string, shown: string, wants: Wants): Promi
   const needs = needing(wants);
   try {
     if (!stats.isDirectory() && !stats.isFile()) throw new Error('a pipe or a device');
-    return await entriesOf(stats.isDirectory() ? inFolder(path, needs) : inArchive(path, needs), wants, [], undefined);
+    return await entriesOf(
+      stats.isDirectory() ? inFolder(Buffer.from(path), needs) : inArchive(path, needs),
+      wants,
+      [],
+      undefined,
+    );
   } catch (error) {
     throw new UsageError(
       (error as NodeJS.ErrnoException).syscall === undefined // any error has this field, or lacks it
@@ -80,17 +92,18 @@ async function entriesOf(
   const entries: Entry[] = [];
   for await (const { name, kind, size, content } of members) {
     const parts = partsOf(name);
-    const path = [...above, ...parts];
+    const path = [...above, ...parts.slice(0, limits.parts)];
     const isArchive = kind === 'file' && ARCHIVE.test(name);
     if (used !== undefined) {
       used.unpacked += size;
-      used.kept += name.length + (content === undefined || isArchive ? 0 : size);
+      used.kept += path.join().length + (content === undefined || isArchive ? 0 : size);
       if (used.unpacked > limits.unpacked) throw new Bomb(tooLarge);
       if (++used.files > limits.files || used.kept > limits.kept) throw new Bomb('holds far too many files');
     }
     const fault = (why: string) => entries.push({ path, size, fault: why });
     if (/^([/\\]|[a-z]:[/\\])/i.test(name) || parts.includes('..')) fault('has a path that leaves its folder');
     else if (parts.length === 0 || parts.some(isClutter)) continue;
+    else if (path.length >= limits.parts) fault('lies in too many folders');
     else if (kind === 'special') fault('is a link, or no ordinary file');
     else if (kind === 'folder') entries.push({ path: [...path, ''], size });
     else if (typeof content === 'string') fault(content);

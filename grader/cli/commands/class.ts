@@ -122,13 +122,18 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
 function contentsOf({ results, similarity, hasEdited }: GradedClass, platform: string): (readonly [string, string])[] {
   const concerned = results.filter(({ concerns }) => concerns.length > 0).length;
   const alike = `${plural(similarity.pairs.length + similarity.more, 'pair')} of similar programs, ${plural(new Set(similarity.solution.map(({ names }) => names[0])).size, 'program')} like the solution`;
+  const ungraded = results.filter(({ score }) => score === undefined).length;
+  const without = ungraded === 0 ? '' : `. Without the ${plural(ungraded, 'student')} who got no grade`;
   const uploads: Record<string, (readonly [string, string])[]> = {
     moodle: [
-      ['moodle.csv', 'for "Upload grading worksheet"; tick "Allow updating records". Not for group assignments'],
+      [
+        'moodle.csv',
+        `for "Upload grading worksheet"; tick "Allow updating records". Not for group assignments${without}`,
+      ],
       ['moodle-feedback.zip', 'for "Upload multiple feedback files in a zip"'],
     ],
     canvas: [
-      ['canvas.csv', 'for Grades, "Import"'],
+      ['canvas.csv', `for Grades, "Import"${without}`],
       ['canvas-feedback.zip', 'for "Re-upload submissions"'],
     ],
   };
@@ -168,7 +173,7 @@ function progressOf({ terminal, now }: Context) {
     last = progress;
     const minutes = Math.round((((now() - began) / graded) * (all - done)) / 60_000);
     const left =
-      graded < 3 || done === all
+      graded < 2 || done === all
         ? ''
         : minutes === 0
           ? ', less than a minute left'

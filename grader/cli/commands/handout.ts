@@ -4,7 +4,7 @@ import { readCourseKey } from '../../course/course-key.ts';
 import { UsageError } from '../../course/errors.ts';
 import type { Selection } from '../../course/handout.ts';
 import type { Manifest } from '../../course/manifest.ts';
-import { count, plural, quoted, shortLab } from '../../reports/index.ts';
+import { count, plural, shortLab } from '../../reports/index.ts';
 import type { Context, Course } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { listing, paragraph } from '../say.ts';
@@ -36,8 +36,9 @@ export async function handout(args: HandoutArguments, context: Context): Promise
   const { released, all, answered } = site.chapters;
   const solutions =
     selection.solutions.length === 0 ? 'no readable solution' : `the solution of ${numbers(selection.solutions)}`;
+  const when = released === all ? '; lectures/README.md says how to hold chapters back' : '';
   say(
-    `${shown} holds ${numbers(selection.labs)}, ${solutions}, and ${released} of ${plural(all, 'chapter')} of the notes (${answered} with answers).`,
+    `${shown} holds ${numbers(selection.labs)}, ${solutions}, and ${released} of ${plural(all, 'chapter')} of the notes (${answered} with answers${when}).`,
   );
   const left = [...made.leftOut].map(([words, paths]) => [count(paths.length).padStart(5), words] as const);
   terminal.out(`\nLeft out: the history, and these files.\n${listing(terminal, left)}\n`);
@@ -55,13 +56,15 @@ export async function handout(args: HandoutArguments, context: Context): Promise
       `Mind: tests of ${numbers(exposed)} run the solution's nodes beside the student's. So the copy holds that code, minified and packed, where a determined student can get at it. \`class\` lists who hands it in; --no-reference leaves it out.`,
     );
   terminal.out('\n');
-  if (earlier !== undefined)
+  const isZip = /\.zip$/i.test(shown);
+  if (earlier === undefined)
     say(
-      `${plural(made.changed, 'file')} changed since the last time. Students get them with \`git pull\`, or with \`npx lockstep update ${quoted(shown.replace(/^.*[/\\](?=.)/, ''))}\`.`,
+      `Give ${shown} to your students${isZip ? '' : ', as a new Git repository or in an archive'}. Its README.md says how they begin.`,
     );
+  else if (made.changed === 0) say('Nothing has changed since the last time.');
   else
     say(
-      `Give ${shown} to your students${/\.zip$/i.test(shown) ? '' : ', as a new Git repository or in an archive'}. Its README.md says how they begin.`,
+      `${plural(made.changed, 'file')} changed since the last time. ${isZip ? 'Give it to your students again: they' : 'Commit and push there, and students run `git pull`. Or give them an archive of it: then they'} run \`npx lockstep update ARCHIVE\`.`,
     );
   return exit.ok;
 }

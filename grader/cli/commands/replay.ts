@@ -65,7 +65,7 @@ function read(file: string, folder: string): Transcript {
   }
   if (bytes === undefined) {
     throw new UsageError(
-      `${file} cannot be read: ${why}.\nFailing runs are kept in .lockstep/, in the folder where you ran \`npx lockstep grade\`. Each failing test names its file.`,
+      `${file} cannot be read: ${why}.\nFailing runs are kept in .lockstep/, in the folder where you ran \`npx lockstep grade\`. Each failing test names its file. Those of your teacher's feedback are in its folder runs/.`,
     );
   }
   const decoded = decodeTranscript(bytes);

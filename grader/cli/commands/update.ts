@@ -32,10 +32,14 @@ export async function update({ source, undo }: UpdateArguments, context: Context
   );
   const fresh = added.filter((lab) => !before.some(({ id }) => id === lab));
   for (const lab of fresh) say(`labs/${lab}/README.md`, '  New lab   ');
+  const gone = before.filter(({ id }) =>
+    changes.some((it) => it.path === `labs/${id}/lab.json` && it.content === undefined),
+  );
+  for (const { id } of gone) say(`lab ${id}; what you have written there stays.`, '  Removed   ');
   for (const change of changes) {
-    const isOfOldLab = before.some(
-      ({ id }) => change.path.startsWith(`labs/${id}/`) || change.path === `grader/suites/${id}/index.js`,
-    );
+    const isOfOldLab = before
+      .filter((lab) => !gone.includes(lab))
+      .some(({ id }) => change.path.startsWith(`labs/${id}/`) || change.path === `grader/suites/${id}/index.js`);
     if (change.kind !== 'taken' || isOfOldLab) say(...wordsOf(change));
   }
   if (changes.some(({ path }) => path === 'package-lock.json')) say('The packages have changed too: run `npm ci` now.');
@@ -56,7 +60,7 @@ function wordsOf({ path, kind, content }: Change): [text: string, lead: string] 
       return [`${path} belongs to the course, but had changes of yours.`, '  Replaced  '];
     case 'beside':
       return [
-        `${path.replace(/\.\w+$/, '')} stays yours, although the course has changed the same lines. Its version is ${path}.`,
+        `${path.replace(/\.\w+$/, '')} stays yours: it cannot be merged with the course's version, which is now ${path}.`,
         '  Compare   ',
       ];
     default:

@@ -190,7 +190,7 @@ const exploredText = (id: string, { states, transitions, depth }: NonNullable<Te
   `exploration ${id}: ${states} states, ${transitions} steps, depth ${depth}`;
 
 const intensityText = ({ id, intensity, runs }: TestResult): string =>
-  `storm ${id}: median of ${runs.tried} runs ${workOf(intensity)} ${intensity.deliveries === 0 ? 'events' : 'deliveries'} (≥ ${intensityMin.deliveries}), ${intensity.faults} faults that met work (≥ ${intensityMin.faults})`;
+  `storm ${id}: median of ${runs.tried} runs ${workOf(intensity)} ${intensity.deliveries === 0 ? 'events' : 'deliveries'} (needs ${intensityMin.deliveries}), ${intensity.faults} faults that met work (needs ${intensityMin.faults})`;
 
 const verdictsOf = (report: GradeReport): string => {
   const missed = report.parts.flatMap((part) => part.properties).filter((property) => property.verdict !== 'passed');

@@ -2,6 +2,7 @@
 import { loadManifest, loadSuite, loadVariants, type ProgramSource, readProgram } from '../../course/catalogue.ts';
 import { allTests } from '../../course/suite.ts';
 import type { Variant } from '../../course/variants.ts';
+import { gradeCommand } from '../../reports/commands.ts';
 import type { Judge } from '../api.ts';
 import { affectedTests } from '../lab/affected.ts';
 import type { GradeReport } from '../report.ts';
@@ -56,7 +57,12 @@ export async function quickFaults(
     const denied = rulesIn(report).filter(
       ({ points, why }) => points === 0 && (why !== 'not-run' || source.kind === 'solution'),
     );
-    faults.push(...denied.map(({ id, because }) => `${report.program}: a quick grading denies ${id} (${because})`));
+    faults.push(
+      ...denied.map(
+        ({ id, because }) =>
+          `${report.program}: a quick grading denies ${id} (${because}); see ${gradeCommand(report, '')}`,
+      ),
+    );
   }
   for (const variant of variants) {
     const { id, caughtBy, breaks, edits } = variant;

@@ -50,7 +50,12 @@ export async function lintLab(lab: string): Promise<string[]> {
         `The scenario ${test.id} passes if nothing ever happens. Let it \`expect\` something, or say before its \`never\` what must be \`given\`.`,
       );
   }
-  faults.push(...variantFaults(loadVariants(lab).variants, await loadSuite(lab)));
+  const { variants } = loadVariants(lab);
+  faults.push(...variantFaults(variants, await loadSuite(lab)));
+  // In the long form, rules.txt shows of each rule that it can fail.
+  for (const rule of isShort(lab, projectRoot) ? manifest.parts.flatMap(({ points }) => Object.keys(points)) : [])
+    if (!variants.some(({ breaks }) => breaks === rule))
+      faults.push(`No variant breaks "${rule}", so nothing shows that its tests can fail.`);
   return [...new Set(faults)];
 }
 

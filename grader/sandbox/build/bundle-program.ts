@@ -1,5 +1,6 @@
 /** Bundles instrumented files with esbuild, in a file system that exists only in memory. */
 import { build, type Plugin } from 'esbuild';
+import { inTurn } from './compiler.ts';
 import { resolveFile } from './imports.ts';
 
 export interface BundledFile {
@@ -23,23 +24,25 @@ export async function bundleProgram(
   sourceMaps: boolean,
 ): Promise<ReadonlyMap<string, BundledFile>> {
   const files = [...wanted.keys()];
-  const result = await build({
-    entryPoints: files.map((file, i) => ({ in: entryPrefix + file, out: `${i}` })),
-    bundle: true,
-    write: false,
-    format: 'esm',
-    target: 'esnext',
-    platform: 'neutral',
-    outdir: '/',
-    charset: 'utf8',
-    legalComments: 'none',
-    // also drops esbuild's comments, which name paths of this machine
-    minifyWhitespace: !sourceMaps,
-    logLevel: 'silent',
-    sourcemap: sourceMaps ? 'external' : false,
-    sourcesContent: false,
-    plugins: [virtualFiles(modules, wanted)],
-  });
+  const result = await inTurn(() =>
+    build({
+      entryPoints: files.map((file, i) => ({ in: entryPrefix + file, out: `${i}` })),
+      bundle: true,
+      write: false,
+      format: 'esm',
+      target: 'esnext',
+      platform: 'neutral',
+      outdir: '/',
+      charset: 'utf8',
+      legalComments: 'none',
+      // also drops esbuild's comments, which name paths of this machine
+      minifyWhitespace: !sourceMaps,
+      logLevel: 'silent',
+      sourcemap: sourceMaps ? 'external' : false,
+      sourcesContent: false,
+      plugins: [virtualFiles(modules, wanted)],
+    }),
+  );
   const text = (ending: string) => result.outputFiles.find(({ path }) => path.replace(/^.*[\\/]/, '') === ending)?.text;
   return new Map(files.map((file, i) => [file, { code: text(`${i}.js`) ?? '', map: text(`${i}.js.map`) }]));
 }

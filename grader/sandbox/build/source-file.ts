@@ -2,6 +2,8 @@
 import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
 import { type AnyNode, type Program as Ast, parse } from 'acorn';
 import { type Message, type TransformFailure, transform } from 'esbuild';
+import { wholeFile } from '../../course/program.ts';
+import { CompilerGaveUp, inTurn } from './compiler.ts';
 import type { Problem } from './program.ts';
 
 export interface SourceFile {
@@ -26,19 +28,22 @@ const tsconfigRaw = { compilerOptions: { target: 'es2022', useDefineForClassFiel
 export async function readSource(name: string, text: string): Promise<ReadResult> {
   let output: { readonly code: string; readonly map: string };
   try {
-    output = await transform(text, {
-      loader: 'ts',
-      // esbuild then rewrites no newer syntax, so acorn sees what the student wrote, and refuses at the right place what is
-      // newer than the language of the course (ES2022, as every supported Node runs it).
-      target: 'esnext',
-      sourcemap: 'external',
-      sourcefile: name,
-      sourcesContent: false,
-      legalComments: 'none',
-      logLevel: 'silent',
-      tsconfigRaw,
-    });
+    output = await inTurn(() =>
+      transform(text, {
+        loader: 'ts',
+        // esbuild then rewrites no newer syntax, so acorn sees what the student wrote, and refuses at the right place what is
+        // newer than the language of the course (ES2022, as every supported Node runs it).
+        target: 'esnext',
+        sourcemap: 'external',
+        sourcefile: name,
+        sourcesContent: false,
+        legalComments: 'none',
+        logLevel: 'silent',
+        tsconfigRaw,
+      }),
+    );
   } catch (error) {
+    if (error instanceof CompilerGaveUp) return tooIntricate(name);
     const errors = (error as Partial<TransformFailure>).errors;
     if (errors === undefined) throw error;
     return { kind: 'unreadable', problems: errors.map((message) => syntaxProblem(name, text, message)) };
@@ -54,6 +59,7 @@ export async function readSource(name: string, text: string): Promise<ReadResult
   } catch (error) {
     const offset = (error as { readonly pos?: number }).pos;
     if (offset === undefined) throw error;
+    if (String(error).includes('stack space')) return tooIntricate(name);
     const newer =
       'this syntax is newer than the language of the course (TypeScript over ES2022), or not valid in a module';
     const fix =
@@ -61,6 +67,17 @@ export async function readSource(name: string, text: string): Promise<ReadResult
     return { kind: 'unreadable', problems: [problemAt(at, offset, { text: newer, fix })] };
   }
 }
+
+const tooIntricate = (file: string): ReadResult => ({
+  kind: 'unreadable',
+  problems: [
+    wholeFile(
+      file,
+      'the compiler gave up on this file',
+      'Look for an expression or a block that is nested hundreds of times.',
+    ),
+  ],
+});
 
 function syntaxProblem(file: string, text: string, message: Message): Problem {
   const fix = 'Fix the syntax here: often a bracket, comma or quote is missing on this line or the one before.';

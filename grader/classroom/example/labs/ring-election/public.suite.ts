@@ -8,20 +8,24 @@ export type Options = { number: number };
 
 const greatestWins = property({
   id: 'greatest-wins',
-  rule: 'A node outputs no number but the greatest.',
+  rule: 'A node outputs no number but the greatest, and that only once.',
   source: 'Chang and Roberts 1979',
-  cause: 'A number has won before it went all the way round.',
+  cause: 'A number has won before it went all the way round, or the news goes round again.',
   kind: 'always',
   initial: ({ options }) => ({
     greatest: Math.max(...Object.values(options).map((it) => (it as Options).number)),
-    isTold: false,
+    told: [] as string[],
   }),
   on: {
-    output: ({ greatest }, { node, value, ref }) =>
-      value === greatest ? { greatest, isTold: true } : new Violation(`${node} outputs ${value}.`, ref, ref),
+    output({ greatest, told }, { node, value, ref }) {
+      if (value !== greatest)
+        return new Violation(`${node} outputs ${value}, but the greatest is ${greatest}.`, ref, ref);
+      if (told.includes(node)) return new Violation(`${node} outputs the winner again.`, ref, ref);
+      return { greatest, told: [...told, node].sort() };
+    },
   },
   goal: 'A node outputs a number.',
-  exercised: ({ isTold }) => isTold,
+  exercised: ({ told }) => told.length > 0,
 });
 
 const everybodyLearns = property({
