@@ -40,15 +40,23 @@ export const wholeClass: Benchmark = {
           ),
         );
       const [each, now] = [whole.wall / names.length, oneByOne(root)];
-      const before = existsSync(join(old, 'labs', lab)) ? oneByOne(old) : undefined;
-      const beside = before === undefined ? '' : `, ${fixed(before / each)} × then (${fixed(before, 1)} s)`;
-      say(`${lab}: ${fixed(each, 1)} s each; ${fixed(now / each)} × now (${fixed(now, 1)} s)${beside}`);
-      return { ...whole, each, now, before };
+      say(`${lab}: ${fixed(each, 1)} s each; ${fixed(now / each)} × one by one (${fixed(now, 1)} s)`);
+      if (!existsSync(join(old, 'labs', lab))) return { ...whole, each, now, before: undefined, same: undefined };
+      const before = oneByOne(old);
+      const same = timed(root, `class ${lab} ${folder} --same-seeds --out ${folder}-same`).wall / names.length;
+      say(
+        `  ${fixed(before / each)} × that commit (${fixed(before, 1)} s); with --same-seeds ${fixed(before / same)} ×`,
+      );
+      return { ...whole, each, now, before, same };
     });
+    type Figure = 'each' | 'now' | 'before' | 'same';
+    const ratio = (those: typeof rows, one: Figure, other: Figure) =>
+      fixed(mean(those.map((it) => it[one] ?? 0)) / mean(those.map((it) => it[other] ?? 0)));
     const then = rows.filter(({ before }) => before !== undefined);
-    const ratio = (those: typeof rows, of: 'now' | 'before') =>
-      fixed(mean(those.map((it) => it[of] ?? 0)) / mean(those.map(({ each }) => each)));
-    say(`all labs: ${ratio(rows, 'now')} × now; labs of that commit: ${ratio(then, 'before')} × then`);
+    say(`all labs: ${ratio(rows, 'now', 'each')} × one by one`);
+    say(
+      `labs of that commit: ${ratio(then, 'before', 'each')} ×; with --same-seeds ${ratio(then, 'before', 'same')} ×`,
+    );
     const [time, cpu] = [mean(rows.map((it) => it.wall)), mean(rows.map((it) => it.cpu))];
     say(
       `wall time / (CPU time / cores): ${fixed((time * availableParallelism()) / cpu)} (aim: ≤ 1.1; ${fixed((time * labs.length) / 60, 1)} min)`,

@@ -123,6 +123,16 @@ describe('a class', () => {
     );
   });
 
+  test('with --same-seeds, two students with one mistake get the same failing run', async () => {
+    const seedsIn = (folder: string) =>
+      ['Bob-Wrong-2', '学生-6-6'].map((it) => read(folder, 'feedback', it, 'report.json').match(/"seed": \d+/g));
+    expect(await run('class 08 class.zip --out same --same-seeds')).toMatch(/^0 /);
+    const [[one, other], [own, others]] = [seedsIn('same'), seedsIn(out)];
+    expect(one).toEqual(other);
+    expect(own).not.toEqual(others);
+    expect(await run('class 08 class.zip --out same')).toContain('were graded with --same-seeds');
+  });
+
   test.runIf(existsSync('/dev/full'))('still gets its table on a full disk', async () => {
     rmSync(at('pieces/grades.csv'));
     symlinkSync('/dev/full', at('pieces/grades.csv'));

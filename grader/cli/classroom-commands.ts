@@ -32,6 +32,7 @@ export function classroomCommands({ add, context, end }: Commands): void {
     )
     .option('--out <folder>', 'where the results go (default: beside the submissions, in NAME-results/NN)')
     .option('--diff', 'show who has gained and who has lost since the last different results, instead of the table')
+    .option('--same-seeds', 'the same secret seeds for everybody, so that equal programs get equal points')
     .option('--due <time>', "mark what came later than this; only Gradescope's export has the times", moment)
     .addOption(jobs().conflicts('queue'))
     .option('--queue <url>', 'let workers grade: redis://host:6379')

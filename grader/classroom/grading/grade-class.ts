@@ -23,6 +23,8 @@ export interface ClassRequest {
   readonly lab: Manifest;
   readonly submissions: readonly Submission[];
   readonly key: string;
+  /** Everybody gets the seeds of the id `everybody`. */
+  readonly sameSeeds: boolean;
   /** The folder of results. */
   readonly out: string;
   readonly graders: Graders;
@@ -61,7 +63,7 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
     results.set(submission, result);
     onProgress({ done: results.size, all: submissions.length, graded });
   };
-  // The members of a group have one task.
+  // The same program with the same seeds is one task.
   const waiting = new Map<string, { task: Omit<Task, 'testHashes' | 'results'>; owners: Submission[] }>();
   for (const submission of submissions) {
     if (signal.aborted) return undefined;
@@ -70,7 +72,7 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
       await conclude(submission, found);
       continue;
     }
-    const [{ handIn }, official] = [found, officialKeyOf(key, team)];
+    const [{ handIn }, official] = [found, officialKeyOf(key, request.sameSeeds ? 'everybody' : team)];
     const id = hashOf([version, handIn, official]);
     const kept = readKept<Kept>(out, nameOf(submission));
     if (isValid(kept, id)) await conclude(submission, kept.report);

@@ -52,7 +52,7 @@ export const defaultJobs = (): number =>
     ),
   );
 
-/** How many results are kept for other students who have the same file. */
+/** How many results are kept for other students who have the same file, and for that test the same seeds. */
 const SHARED_MAX = 5000;
 
 /** `openJudge`: with one worker, and not warm: no two students share a guest. */
@@ -99,7 +99,7 @@ async function gradeWith(judge: Judge, task: Task, shared: KeptResults, signal: 
     return { kind: 'failed', why: 'The judge ended early, perhaps for lack of memory.' };
   if (outcome.kind === 'course-bug') return { kind: 'failed', why: `The tests have a mistake: ${outcome.text}` };
   for (const [key, it] of now) {
-    if (it.result.failure !== null || !['scenario', 'exploration'].includes(it.result.kind)) continue;
+    if (it.result.failure !== null) continue; // failing runs are large
     shared.delete(key);
     shared.set(key, it);
   }

@@ -21,6 +21,7 @@ interface History {
   readonly lab: string;
   /** The hash of the course key. */
   readonly key: string;
+  readonly sameSeeds: boolean;
   /** The points of the last grading, and of the last before it that gave others. */
   readonly last?: Points;
   readonly before?: Points | undefined;
@@ -29,13 +30,13 @@ interface History {
 const historyOf = (out: string) => readKept<History>(out, 'history');
 
 /**
- * Throws a UsageError unless the folder is new, empty, or holds results of this lab and key. `shown`: as the user typed it.
+ * Throws a UsageError unless the folder is new, empty, or holds results of this lab and these seeds. `shown`: as the user typed it.
  * `makeKey` is called if there is no key, and none is needed for what the folder holds. Returns the key.
  */
 export function claimFolder(
   out: string,
   shown: string,
-  lab: string,
+  { lab, sameSeeds }: Pick<History, 'lab' | 'sameSeeds'>,
   known: string | undefined,
   makeKey: () => string,
 ): string {
@@ -49,8 +50,12 @@ export function claimFolder(
     throw new UsageError(
       `The results in ${shown} were graded with another course key, and other seeds may give other points. Put that key into ${KEY_FILE} or LOCKSTEP_KEY, or name a new folder with --out.`,
     );
+  if (history !== undefined && history.sameSeeds !== sameSeeds)
+    throw new UsageError(
+      `The results in ${shown} were graded ${sameSeeds ? 'without' : 'with'} --same-seeds. Do so again, or name a new folder with --out.`,
+    );
   const key = known ?? makeKey();
-  if (history === undefined) writeKept(out, 'history', { lab, key: hashOf(key.trim()) });
+  if (history === undefined) writeKept(out, 'history', { lab, sameSeeds, key: hashOf(key.trim()) });
   return key;
 }
 

@@ -16,6 +16,7 @@ export interface ClassArguments {
   readonly submissions: string;
   readonly out?: string;
   readonly diff?: boolean;
+  readonly sameSeeds?: boolean;
   /** In ms since 1970. */
   readonly due?: number;
   readonly jobs?: number;
@@ -34,6 +35,7 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
   const source = resolve(cwd, args.submissions);
   const collected = await classroom.collect(source, args.submissions, { lab, due: args.due });
   const { platform, submissions, strays } = collected;
+  const { sameSeeds = false } = args;
   const beside = join(
     dirname(source),
     `${basename(source).replace(/\.(zip|tar|tar\.gz|tgz)$/i, '')}-results`,
@@ -47,8 +49,12 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
     );
   if (args.due !== undefined && platform !== 'gradescope')
     throw new UsageError("Only Gradescope's export says when a submission came. Leave --due out.");
-  const key = classroom.claimFolder(out, shownOut, lab.id, readCourseKey(course.root, context.env), () =>
-    courseKey(course.root, context),
+  const key = classroom.claimFolder(
+    out,
+    shownOut,
+    { lab: lab.id, sameSeeds },
+    readCourseKey(course.root, context.env),
+    () => courseKey(course.root, context),
   );
   const from = platform === 'folders' ? args.submissions : platformNames[platform];
   warn(`Lab ${shortLab(lab.id)}: ${plural(submissions.length, 'student')} in ${from}.`);
@@ -67,6 +73,7 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
     ...collected,
     lab,
     key,
+    sameSeeds,
     out,
     graders,
     signal,
