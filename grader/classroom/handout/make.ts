@@ -91,7 +91,7 @@ function assertUntouched({ path, shown, earlier }: HandoutRequest, files: Files)
   });
   if (edited.length > 0)
     throw new UsageError(
-      `Somebody has changed files in ${shown}, so nothing was written:\n  ${edited.slice(0, 10).join('\n  ')}\nMove these files away, or name another folder. What students should get belongs into the course itself.`,
+      `Somebody has changed files in ${shown}, so nothing was written:\n  ${edited.slice(0, 10).join('\n  ')}\nMove these files away, or name another folder. What students should get belongs in the course itself.`,
     );
 }
 

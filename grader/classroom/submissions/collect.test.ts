@@ -151,7 +151,7 @@ describe('folders and archives', () => {
     await expect(read(folderOf(both('', 'a')))).rejects.toThrow('class is one submission.');
     await expect(linesOf({ 'ada/x.ts': '', 'bob/x.ts': '' })).rejects.toThrow('Is 03-tiny the right lab?');
     await expect(exported('<html>')).rejects.toThrow('class is no folder, and no sound zip or tar archive.');
-    expect((await read(folderOf({ ...both('ada/', 'a'), 'notes.txt': '' }))).strays).toEqual(['notes.txt']);
+    expect((await read(folderOf({ ...both('ada/', 'a'), 'one.ts': '' }))).strays).toEqual(['one.ts']);
   });
 });
 
@@ -215,7 +215,7 @@ describe('exports', () => {
         ...both('Ada Lovelace_11_assignsubmission_file/', 'a'),
         'Ada Lovelace_11_assignsubmission_onlinetext/onlinetext.html': '',
         'Ada Lovelace_12_assignsubmission_file_/lab.zip': await zip(both('lab/', 'b')),
-        ...both('李 雷_13_assignsubmission_file_', 'l'),
+        '李 雷_13_assignsubmission_file_lab_3_1_x.zip': await zip(both('', 'l')),
       }),
     );
     expect([platform, ...submissions.map(lineOf)]).toEqual([

@@ -54,19 +54,12 @@ export async function collect(path: string, shown: string, options: CollectOptio
     const isFolder = own.some(({ path, fault }) => path.length > 1 || fault !== undefined);
     const upload = layout.uploadOf(top, isFolder);
     if (upload === undefined && top !== METADATA && !/^\.[^.]/.test(top)) strays.push(harmless(top));
-    for (const student of upload?.students ?? []) {
-      const known = byStudent.get(student.id) ?? { student, parts: [] };
-      if (upload) byStudent.set(student.id, { student, parts: [...known.parts, { top, upload, entries: own }] });
+    if (upload === undefined) continue;
+    for (const student of upload.students) {
+      const parts = [...(byStudent.get(student.id)?.parts ?? []), { top, upload, entries: own }];
+      byStudent.set(student.id, { student, parts });
     }
   }
-  if (layout.platform === 'folders' && strays.some((name) => options.lab.handIn.includes(name)))
-    throw new UsageError(
-      `${shown} is one submission. Name the folder that holds everybody's, or grade this one: npx lockstep grade ${options.lab.id.slice(0, 2)} --path ${quoted(shown)}`,
-    );
-  if (byStudent.size === 0)
-    throw new UsageError(
-      `${shown} holds no submissions. It needs a folder, a zip or a tar archive for each student, or what Moodle, Canvas or Gradescope export.`,
-    );
   const taken = new Set<string>();
   const keyOf = ({ student }: { student: Student }) => `${student.name.toLowerCase()}\0${student.id}`;
   const submissions = [...byStudent.values()]
@@ -77,16 +70,26 @@ export async function collect(path: string, shown: string, options: CollectOptio
       folder: folderOf(student, taken),
       ...submissionOf(parts, options),
     }));
+  const collected = { platform: layout.platform, submissions, strays };
+  if (!submissions.some(({ found }) => found.kind === 'found')) assertIsClass(collected, shown, options.lab);
+  return collected;
+}
+
+/** Where nobody has a program, the path or the lab is probably wrong. */
+function assertIsClass({ submissions, strays }: Collected, shown: string, { id, handIn }: Manifest): void {
   const [first, second] = submissions;
-  if (
-    second !== undefined &&
-    first?.found.kind === 'refused' &&
-    submissions.every(({ found }) => found.kind === 'refused')
-  )
+  if (strays.some((name) => handIn.includes(name)))
     throw new UsageError(
-      `None of the ${submissions.length} submissions in ${shown} can be graded. Is ${options.lab.id} the right lab?\n${first.name}: ${first.found.why}`,
+      `${shown} is one submission. Name the folder that holds everybody's, or grade this one: npx lockstep grade ${id.slice(0, 2)} --path ${quoted(shown)}`,
     );
-  return { platform: layout.platform, submissions, strays };
+  if (first === undefined)
+    throw new UsageError(
+      `${shown} holds no submissions. It needs a folder, a zip or a tar archive for each student, or what Moodle, Canvas or Gradescope export.`,
+    );
+  if (second !== undefined && first.found.kind === 'refused')
+    throw new UsageError(
+      `None of the ${submissions.length} submissions in ${shown} can be graded. Is ${id} the right lab?\n${first.name}: ${first.found.why}`,
+    );
 }
 
 function byTop(entries: readonly Entry[]): Map<string, Entry[]> {

@@ -39,27 +39,23 @@ export function layoutOf(entries: readonly Entry[], due: number | undefined): La
   const metadata = entries.find(({ path }) => path.length === 1 && path[0] === METADATA)?.bytes;
   if (metadata !== undefined) return gradescope(metadata.toString(), due);
   const names = [...new Set(entries.map(({ path }) => path[0] ?? ''))];
+  if (names.some((name) => moodle.uploadOf(name, false))) return moodle;
   const students = names.flatMap((name) => canvas.uploadOf(name, false)?.students ?? []);
   // ada_2027_03_01.zip and bob_2027_03_01.zip only look like Canvas's, and so do lab_1_7_ada.zip and lab_1_8_bob.zip.
   const nameOf = new Map(students.map(({ id, name }) => [id, name]));
   const agree = students.every(({ id, name }) => nameOf.get(id) === name);
   const areSeveral = nameOf.size > 1 || names.filter((it) => ARCHIVE.test(it)).length < 2;
-  // Students are counted, not files: one student chooses a part of as many names as they like.
-  const atMoodle = new Set(
-    names.flatMap((name) =>
-      canvas.uploadOf(name, false) ? [] : (moodle.uploadOf(name, false)?.students[0]?.id ?? []),
-    ),
-  );
-  const others = names.filter((name) => !canvas.uploadOf(name, false) && !moodle.uploadOf(name, false)).length;
-  if (atMoodle.size >= Math.max(1, nameOf.size, others)) return moodle;
-  return nameOf.size >= Math.max(1, others) && agree && areSeveral ? canvas : folders;
+  // Students are counted, not files: one student may upload any number.
+  return nameOf.size >= Math.max(1, names.length - students.length) && agree && areSeveral ? canvas : folders;
 }
 
 /** "Ada Lovelace_123_assignsubmission_file", with "_" at its end before Moodle 4.1, or with "_server.ts" without folders. */
 const moodle: Layout = {
   platform: 'moodle',
   uploadOf(top) {
-    const [, name, id, file] = /^(.*?)_(\d+)_assignsubmission_[a-z0-9]+(?:_(.+)?)?$/s.exec(top) ?? [];
+    // The first number must be Moodle's, or a student at Canvas could give a file such a name.
+    const form = /^(?!(?:LATE_)?anon_)((?:[^_]|_(?!\d+_))*)_(\d+)_assignsubmission_[a-z0-9]+(?:_(.+)?)?$/s;
+    const [, name, id, file] = form.exec(top) ?? [];
     if (name === undefined || id === undefined) return undefined;
     const feedbackName = `${name.replace(/[:\\]/g, ' ')}_${id}_assignsubmission_file_`; // an archive takes "J:" for a drive
     return { students: [{ name, id }], file, number: 0, isLate: false, feedbackName };
