@@ -30,11 +30,26 @@ export class Figures {
     });
   }
 
-  /** Whether the other runs of the measure would hardly change a verdict. */
+  /** Whether the other runs of the measure would hardly change a verdict: enough for a quick grading. */
   areClear(tried: number): boolean {
-    return this.test.figures.every((figure, place) => {
+    return !this.decisions(tried, QUICK).includes(undefined);
+  }
+
+  /**
+   * Whether a figure is wrong, and the verdicts on all are as sure as after all runs. A measure that may still pass has all its
+   * runs, since a mistake may show in only a few.
+   */
+  areFinal(tried: number): boolean {
+    if (tried < RUNS_MIN) return false;
+    const decisions = this.decisions(tried, FULL);
+    return decisions.includes('wrong') && !decisions.includes(undefined);
+  }
+
+  private decisions(tried: number, thresholds: Thresholds): readonly Decision[] {
+    return this.test.figures.map((figure, place) => {
       const values = this.found[place] ?? [];
-      return values.length < tried || isClear(figure, values, this.test.runs);
+      if (values.length < tried) return figure.held === undefined ? 'right' : 'wrong';
+      return decisionOn(figure, values, this.test.runs, thresholds);
     });
   }
 
@@ -62,23 +77,33 @@ export class Figures {
 
 /** A fair tolerance is at least this many standard errors of the mean of all runs. That bounds the spread of a single run. */
 const ERRORS_IN_TOLERANCE = 5.5;
-/** ln 100 and ln 1,000,000: a wrong figure is taken for right once in 100 gradings, a right one for wrong once in a million. */
-const [FOR_RIGHT, FOR_WRONG] = [4.61, 13.82];
+
+/** The logarithms of the odds at which a figure is taken for right, and for wrong. */
+type Thresholds = Readonly<Record<'right' | 'wrong', number>>;
+/** A wrong figure is taken for right once in 100 gradings, a right one for wrong once in a million. */
+const QUICK: Thresholds = { right: 4.61, wrong: 13.82 };
+/** Once in 50 million: as seldom as a mean is off by `ERRORS_IN_TOLERANCE` standard errors. */
+const FULL: Thresholds = { right: 17.8, wrong: 17.8 };
+/** A right program has rare runs that are far off: an epidemic that dies at once. Among several, such a run shows in the spread. */
+const RUNS_MIN = 4;
+
+/** `wrong` also if a run had no such figure; undefined if it takes more runs. */
+type Decision = 'right' | 'wrong' | undefined;
 
 /**
  * The sequential probability ratio test (Wald 1945) for a normal mean: the reference's, against one that is off by twice the
  * tolerance. A few runs say little about their own spread, so it is never taken to be less than the tolerance allows.
  */
-function isClear(figure: Figure, values: readonly number[], runs: number): boolean {
-  if (figure.row !== undefined || figure.held?.reference.median !== undefined) return false; // percentiles need all runs
-  if (figure.held === undefined) return true;
+function decisionOn(figure: Figure, values: readonly number[], runs: number, thresholds: Thresholds): Decision {
+  if (figure.row !== undefined || figure.held?.reference.median !== undefined) return undefined; // percentiles need all runs
+  if (figure.held === undefined) return 'right';
   const { mean: wanted, tolerance, atMost } = figure.held.reference;
   const { mean, spread } = shownOf(figure, values);
   const allowed = (tolerance * Math.sqrt(runs)) / ERRORS_IN_TOLERANCE;
   const variance = Math.max(spread * spread, allowed * allowed);
   const distance = atMost ? mean - wanted : Math.abs(mean - wanted);
   const logRatio = (2 * values.length * tolerance * (distance - tolerance)) / variance;
-  return logRatio <= -FOR_RIGHT || logRatio >= FOR_WRONG;
+  return logRatio <= -thresholds.right ? 'right' : logRatio >= thresholds.wrong ? 'wrong' : undefined;
 }
 
 /** Three decimal places; below 1, four significant digits. */

@@ -87,7 +87,10 @@ function playRuns(job: TestJob, test: WorldTest, answerer: Answerer) {
   const seeds = test.kind === 'scenario' || test.kind === 'exploration' ? job.seeds.slice(0, 1) : job.seeds;
   const tally = new Tally(test, ({ id }) => !isOwn(job, id));
   const figures = test.kind === 'measure' ? new Figures(test) : undefined;
-  const isDecided = () => tally.decided && (tally.failed >= FAILURES_MAX || tally.trouble?.kind === 'todo');
+  const isDecided = () =>
+    tally.decided
+      ? tally.failed >= FAILURES_MAX || tally.trouble?.kind === 'todo'
+      : figures?.areFinal(tally.tried) === true;
   const isClear = () =>
     tally.failed > 0 ||
     (test.kind === 'measure'

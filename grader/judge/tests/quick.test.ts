@@ -1,5 +1,5 @@
-/** When a test of a quick grading ends. `check.test.ts` shows that this is enough for all programs of the course. */
-import { afterAll, expect, test } from 'vitest';
+/** When a test ends early. `check.test.ts` shows that a quick grading is enough for all programs of the course. */
+import { afterAll, describe, expect, test } from 'vitest';
 import { drawFrom } from '../../base/draw.ts';
 import { type ProgramSource, readProgram } from '../../course/catalogue.ts';
 import type { Measure } from '../../course/suite.ts';
@@ -68,26 +68,52 @@ test('a measure of lab 03 ends when its figures are clear', async () => {
   expect(of('table-1-k3')?.why).toBe('quick');
 });
 
-test('the sequential test keeps its stated errors, at the largest spread that a tolerance allows', () => {
+test('in a full grading, only a measure that has a wrong figure ends early', async () => {
+  const asked = { tests: ['blind-counter'], quick: false };
+  const right = await grade(solution, asked, '03-gossip');
+  expect(right.of('blind-counter')).toMatchObject({ verdict: 'passed', runs: { tried: 24 } });
+  const { of } = await grade({ kind: 'variant', id: 'rumour-passed-on-at-once-figures' }, asked, '03-gossip');
+  expect(of('blind-counter')?.verdict).toBe('violated');
+  expect(of('blind-counter')?.runs.tried).toBeLessThan(24);
+});
+
+describe('the sequential test, at the largest spread that a tolerance allows', () => {
   const [runs, tolerance, gradings] = [60, 1, 4000];
   const spread = (tolerance * Math.sqrt(runs)) / 5.5;
-  const figures = [{ of: (value: number) => value, unit: '', held: { reference: { mean: 0, tolerance } } }];
   const draw = drawFrom(1);
   let drawn = 0;
   const normal = () => Array.from({ length: 12 }, () => draw.chance('run', drawn++)).reduce((a, b) => a + b) - 6;
-  const gradingsOf = (mean: number) =>
+  /** A figure for each of `means`; the right mean is 0. */
+  const gradingsOf = (means: readonly number[], ends: 'areClear' | 'areFinal', firstRun = 0) =>
     Array.from({ length: gradings }, () => {
+      const held = { reference: { mean: 0, tolerance } };
+      const figures = means.map((_, place) => ({ of: (run: number[]) => run[place], unit: '', held }));
       const seen = new Figures({ runs, figures } as unknown as Measure); // the fields that are read
-      let [tried, sum] = [0, 0];
+      let [tried, sums] = [0, means.map(() => 0)];
       do {
-        const value = mean + spread * normal();
-        seen.add(value);
-        sum += value;
-      } while (++tried < runs && !seen.areClear(tried));
-      return { tried, passes: Math.abs(sum / tried) <= tolerance };
+        const run = means.map((mean) => mean + spread * normal() + (tried === 0 ? firstRun : 0));
+        seen.add(run);
+        sums = sums.map((sum, place) => sum + (run[place] ?? 0));
+      } while (++tried < runs && !seen[ends](tried));
+      return { tried, passes: sums.map((sum) => Math.abs(sum / tried) <= tolerance).join() };
     });
-  const [right, off] = [gradingsOf(0), gradingsOf(2 * tolerance)];
-  expect(right.filter(({ passes }) => !passes).length).toBe(0);
-  expect(off.filter(({ passes }) => passes).length).toBeLessThanOrEqual(gradings / 100);
-  expect(right.reduce((sum, { tried }) => sum + tried, 0) / gradings).toBeLessThan(runs / 5);
+  const meanRuns = (all: readonly { tried: number }[]) => all.reduce((sum, { tried }) => sum + tried, 0) / gradings;
+
+  test('keeps the stated errors of a quick grading', () => {
+    const [right, off] = [gradingsOf([0], 'areClear'), gradingsOf([2 * tolerance], 'areClear')];
+    expect(right.filter(({ passes }) => passes !== 'true').length).toBe(0);
+    expect(off.filter(({ passes }) => passes === 'true').length).toBeLessThanOrEqual(gradings / 100);
+    expect(meanRuns(right)).toBeLessThan(runs / 5);
+  });
+
+  test('gives a right program all runs of a full grading, even if its first run is far off', () => {
+    expect(meanRuns(gradingsOf([0, 0], 'areFinal'))).toBe(runs);
+    expect(meanRuns(gradingsOf([0], 'areFinal', 20 * spread))).toBe(runs);
+  });
+
+  test('waits for the other figures if one is plainly wrong', () => {
+    const all = gradingsOf([50 * tolerance, 0, 2 * tolerance], 'areFinal');
+    expect(new Set(all.map(({ passes }) => passes))).toEqual(new Set(['false,true,false']));
+    expect(meanRuns(all)).toBeLessThan(runs / 2);
+  });
 });

@@ -54,6 +54,7 @@ export class GuestAnswerer implements Answerer {
   discarded = false;
   private test = '';
   private runs: readonly Run[] = [];
+  private batch = BATCH;
   private asked = 0;
   private taken = 0;
   private bytes = new Uint8Array(0);
@@ -78,6 +79,8 @@ export class GuestAnswerer implements Answerer {
   begin(test: WorldTest, runs: readonly Run[]): void {
     this.test = test.id;
     this.runs = runs;
+    // The guest plays what it was asked for even if the test ends early, and a measure may have few, long runs.
+    this.batch = test.kind === 'measure' ? Math.min(BATCH, Math.ceil(runs.length / BATCH)) : BATCH;
     this.asked = 0;
     this.taken = 0;
     this.ask();
@@ -85,7 +88,7 @@ export class GuestAnswerer implements Answerer {
   }
 
   next(): Host {
-    if (this.taken > 0 && this.taken % BATCH === 0) this.ask();
+    if (this.taken > 0 && this.taken % this.batch === 0) this.ask();
     this.bytes = this.run();
     this.reader.open(this.bytes);
     this.reader.forget();
@@ -123,7 +126,7 @@ export class GuestAnswerer implements Answerer {
   }
 
   private ask(): void {
-    const runs = this.runs.slice(this.asked, this.asked + BATCH);
+    const runs = this.runs.slice(this.asked, this.asked + this.batch);
     if (runs.length === 0) return;
     this.asked += runs.length;
     this.send({ kind: 'runs', test: this.test, runs, bounds: this.bounds });
