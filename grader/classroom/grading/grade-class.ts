@@ -3,6 +3,7 @@ import { setMaxListeners } from 'node:events';
 import type { Manifest } from '../../course/manifest.ts';
 import { officialKeyOf } from '../../judge/lab/official.ts';
 import type { GradeReport } from '../../judge/report.ts';
+import { GAVE_UP } from '../../sandbox/build/source-file.ts';
 import { tryWriting, type Unwritten } from '../files.ts';
 import { writeFeedback } from '../results/feedback.ts';
 import { type NoGrade, type Result, resultOf } from '../results/result.ts';
@@ -41,9 +42,11 @@ interface Kept {
   readonly results: TestResults;
 }
 
-/** That a program had to be stopped depends on the machine, so each run tries again. */
+/** That a program or its compiler had to be stopped depends on the machine, so each run tries again. */
 const isValid = (kept: Kept | undefined, id: string): kept is Kept =>
-  kept?.id === id && !kept.report.tests.some(({ verdict }) => verdict === 'stopped');
+  kept?.id === id &&
+  !kept.report.tests.some(({ verdict }) => verdict === 'stopped') &&
+  !kept.report.problems.some(({ text }) => text === GAVE_UP);
 
 const nameOf = ({ id }: Submission): string => hashOf(id).slice(0, 32);
 

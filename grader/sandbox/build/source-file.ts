@@ -68,15 +68,12 @@ export async function readSource(name: string, text: string): Promise<ReadResult
   }
 }
 
+/** The text of the only problem that depends on the machine. */
+export const GAVE_UP = 'the compiler gave up on this file';
+
 const tooIntricate = (file: string): ReadResult => ({
   kind: 'unreadable',
-  problems: [
-    wholeFile(
-      file,
-      'the compiler gave up on this file',
-      'Look for an expression or a block that is nested hundreds of times.',
-    ),
-  ],
+  problems: [wholeFile(file, GAVE_UP, 'Look for an expression or a block that is nested hundreds of times.')],
 });
 
 function syntaxProblem(file: string, text: string, message: Message): Problem {
