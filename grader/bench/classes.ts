@@ -14,7 +14,8 @@ import { writeClass } from './sample-class.ts';
 import { type Benchmark, fixed, type Say, wall } from './timing.ts';
 
 const SIZE = 180;
-const mean = (values: readonly number[]) => values.reduce((a, b) => a + b, 0) / values.length;
+type Timed = Readonly<Record<'wall' | 'cpu', number>>;
+const sum = (all: readonly Timed[], of: keyof Timed) => all.reduce((total, it) => total + it[of], 0);
 
 /** In a copy, so that nobody's edits disturb it. */
 const inCopy = (run: (root: string, say: Say) => Promise<void>) => async (say: Say) => {
@@ -22,44 +23,32 @@ const inCopy = (run: (root: string, say: Say) => Promise<void>) => async (say: S
   await run(root, say).finally(() => rmSync(root, { recursive: true }));
 };
 
+/** Some wrong programs take five times as long as others, so both sides grade the very same submissions. */
 export const wholeClass: Benchmark = {
-  what: `${SIZE} submissions over all labs; submissions an hour with \`class\` / one by one, now and at commit ${BEFORE} (aim: ≥ 4)`,
+  what: `${SIZE} submissions over all labs; submissions an hour with \`class\` / one by one at commit ${BEFORE} (aim: ≥ 4)`,
   run: inCopy(async (root, say) => {
     const old = makeTempFolder();
     checkOut(old);
     const labs = labFolders();
-    const rows = labs.map((lab, place) => {
+    const [all, inClass, oneByOne]: [Timed[], Timed[], Timed[]] = [[], [], []];
+    for (const [place, lab] of labs.entries()) {
       const folder = join(root, `class-${lab}`);
       const names = writeClass(folder, lab, Math.floor((SIZE + place) / labs.length), false);
+      const each = (seconds: number) => `${fixed(seconds / names.length, 1)} s each`;
       const whole = timed(root, `class ${lab} ${folder}`);
-      const sample = names.filter((_, nth) => nth % 8 === 3); // one of each kind
-      const oneByOne = (course: string) =>
-        mean(
-          sample.map(
-            (name) => timed(course, `grade ${lab} --path ${folder}/${name} --official --student ${name}`).wall,
-          ),
-        );
-      const [each, now] = [whole.wall / names.length, oneByOne(root)];
-      say(`${lab}: ${fixed(each, 1)} s each; ${fixed(now / each)} × one by one (${fixed(now, 1)} s)`);
-      if (!existsSync(join(old, 'labs', lab))) return { ...whole, each, now, before: undefined, same: undefined };
-      const before = oneByOne(old);
-      const same = timed(root, `class ${lab} ${folder} --same-seeds --out ${folder}-same`).wall / names.length;
-      say(
-        `  ${fixed(before / each)} × that commit (${fixed(before, 1)} s); with --same-seeds ${fixed(before / same)} ×`,
-      );
-      return { ...whole, each, now, before, same };
-    });
-    type Figure = 'each' | 'now' | 'before' | 'same';
-    const ratio = (those: typeof rows, one: Figure, other: Figure) =>
-      fixed(mean(those.map((it) => it[one] ?? 0)) / mean(those.map((it) => it[other] ?? 0)));
-    const then = rows.filter(({ before }) => before !== undefined);
-    say(`all labs: ${ratio(rows, 'now', 'each')} × one by one`);
+      all.push(whole);
+      say(`${lab}: ${each(whole.wall)}`);
+      if (!existsSync(join(old, 'labs', lab))) continue;
+      const before = names.map((it) => timed(old, `grade ${lab} --path ${folder}/${it} --official --student ${it}`));
+      inClass.push(whole);
+      oneByOne.push(...before);
+      say(`  ${fixed(sum(before, 'wall') / whole.wall)} × one by one (${each(sum(before, 'wall'))})`);
+    }
+    const ratio = (of: keyof Timed) => fixed(sum(oneByOne, of) / sum(inClass, of));
+    say(`all labs of that commit: ${ratio('wall')} × one by one, which takes ${ratio('cpu')} × the CPU time`);
+    const time = sum(all, 'wall');
     say(
-      `labs of that commit: ${ratio(then, 'before', 'each')} ×; with --same-seeds ${ratio(then, 'before', 'same')} ×`,
-    );
-    const [time, cpu] = [mean(rows.map((it) => it.wall)), mean(rows.map((it) => it.cpu))];
-    say(
-      `wall time / (CPU time / cores): ${fixed((time * availableParallelism()) / cpu)} (aim: ≤ 1.1; ${fixed((time * labs.length) / 60, 1)} min)`,
+      `wall time / (CPU time / cores): ${fixed((time * availableParallelism()) / sum(all, 'cpu'))} (aim: ≤ 1.1; ${fixed(time / 60, 1)} min)`,
     );
   }),
 };
