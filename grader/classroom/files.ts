@@ -6,10 +6,8 @@ import {
   createWriteStream,
   existsSync,
   mkdirSync,
-  readdirSync,
   readFileSync,
   renameSync,
-  rmdirSync,
   rmSync,
   statSync,
 } from 'node:fs';
@@ -19,7 +17,7 @@ import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { ZipFile } from 'yazl';
 import { UsageError } from '../course/errors.ts';
-import { describeFileError, save } from '../course/save.ts';
+import { describeFileError, removeBelow, save } from '../course/save.ts';
 
 export type Content = string | Buffer;
 /** Path, with `/` between its parts → content. */
@@ -89,9 +87,11 @@ export function remove(path: string): void {
 
 /** With the folders that this leaves empty, below `folder`. */
 export function removeFile(folder: string, path: string): void {
-  remove(join(folder, path));
-  const isEmpty = (up: string) => existsSync(join(folder, up)) && readdirSync(join(folder, up)).length === 0;
-  for (let up = dirname(path); up !== '.' && isEmpty(up); up = dirname(up)) rmdirSync(join(folder, up));
+  try {
+    removeBelow(folder, path);
+  } catch (error) {
+    throw new Unwritten(join(folder, path), describeFileError(error));
+  }
 }
 
 export const inside = (folder: string, files: Files): Files =>

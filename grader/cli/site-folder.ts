@@ -1,17 +1,8 @@
 /** Writes the lecture site into its folder. `shownAs` is the folder as the user typed it. Both functions throw a `UsageError`. */
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmdirSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 import { UsageError } from '../course/errors.ts';
-import { describeFileError } from '../course/save.ts';
+import { describeFileError, removeBelow } from '../course/save.ts';
 
 /** Lists the files of the last build: only these are ours to remove. */
 const list = '.lockstep-site';
@@ -51,18 +42,12 @@ export function writeSite(folder: string, shownAs: string, files: ReadonlyMap<st
     const old = existsSync(join(folder, list)) ? readFileSync(join(folder, list), 'utf8').split(/\r?\n/) : [];
     note([...old, ...files.keys()]); // in case this build is cut short
     for (const path of files.keys()) renameSync(join(draft, path), place(folder, path));
-    for (const path of old) if (!files.has(path)) remove(folder, join(folder, path));
+    for (const path of old)
+      if (!files.has(path) && join(folder, path).startsWith(folder + sep)) removeBelow(folder, path);
     note(files.keys());
   } catch (error) {
     throw unwritable(shownAs, error);
   } finally {
     if (existsSync(draft)) rmSync(draft, { recursive: true });
   }
-}
-
-/** With the folders that this leaves empty. */
-function remove(folder: string, file: string): void {
-  if (!file.startsWith(folder + sep) || !existsSync(file)) return;
-  rmSync(file);
-  for (let up = dirname(file); up !== folder && readdirSync(up).length === 0; up = dirname(up)) rmdirSync(up);
 }

@@ -5,16 +5,19 @@
 import {
   closeSync,
   constants,
+  existsSync,
   lstatSync,
   mkdirSync,
   openSync,
+  readdirSync,
   realpathSync,
   renameSync,
+  rmdirSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 
 export type Saved = { readonly kind: 'saved' } | { readonly kind: 'refused'; readonly why: string };
 
@@ -53,6 +56,13 @@ function writeThrough(path: string, data: string | Uint8Array): void {
   } finally {
     if (held !== undefined) closeSync(held);
   }
+}
+
+/** Removes the file if it is there, and the folders below `folder` that this leaves empty. Throws what the file system throws. */
+export function removeBelow(folder: string, path: string): void {
+  rmSync(join(folder, path), { force: true });
+  const isEmpty = (up: string) => existsSync(join(folder, up)) && readdirSync(join(folder, up)).length === 0;
+  for (let up = dirname(path); up !== '.' && isEmpty(up); up = dirname(up)) rmdirSync(join(folder, up));
 }
 
 const exists = 'another process is writing it';

@@ -11,7 +11,7 @@ import { readText } from './read-text.ts';
 
 /** The lines between the two `---` with which a Markdown text begins, and the text after them. */
 export function frontMatterOf(text: string): { readonly yaml: string | undefined; readonly body: string } {
-  const [head = '', yaml] = /^---\n([\s\S]*?\n)---(?:\n|$)/.exec(text) ?? [];
+  const [head = '', yaml] = /^---\n((?:[\s\S]*?\n)??)---(?:\n|$)/.exec(text) ?? [];
   return { yaml, body: text.slice(head.length) };
 }
 

@@ -8,6 +8,7 @@ import { isMap, isNode, LineCounter, parseDocument } from 'yaml';
 import { isDay } from '../../grader/course/day.ts';
 import { didYouMean } from '../../grader/course/nearest.ts';
 import { record } from '../../grader/course/schemas.ts';
+import { frontMatterOf } from '../../grader/course/short-form.ts';
 import { type Language, languages } from '../../grader/viewer/index.ts';
 
 /** A mistake in a source. `file`: from the folder of the course, with `/`. */
@@ -155,16 +156,18 @@ export function readNotes(root: string, chapter: string, faults: Fault[]): Note[
       refuse(1, 'This file is missing or cannot be read. Every chapter has one.');
       return [];
     }
-    const [head = '', yaml = ''] = /^---\n([\s\S]*?\n)?---(?:\n|$)/.exec(whole) ?? [];
-    if (head === '') refuse(1, 'The front matter is missing: a line "---", a line "summary: …", and another "---".');
+    const { yaml, body } = frontMatterOf(whole);
+    if (yaml === undefined)
+      refuse(1, 'The front matter is missing: a line "---", a line "summary: …", and another "---".');
     const schema = original === undefined ? Original : Translation;
-    const own: Note['front'] = (head && readYaml(yaml, schema, (line, text) => refuse(line + 1, text))) || {};
+    const own: Note['front'] =
+      (yaml !== undefined && readYaml(yaml, schema, (line, text) => refuse(line + 1, text))) || {};
     const hash = original && createHash('sha256').update(original.text.trim()).digest('hex').slice(0, 10);
     notes.push({
       file,
       page: `${chapter}/${inLanguage('index', language, 'html')}`,
       language,
-      text: head.replace(/[^\n]/g, '') + whole.slice(head.length),
+      text: whole.slice(0, whole.length - body.length).replace(/[^\n]/g, '') + body,
       chapter,
       front: { ...original?.front, ...own },
       ...(hash !== undefined && own.original !== hash && { lagsBehind: hash }),

@@ -11,7 +11,7 @@ const stepsMax = 10_000_000;
 /**
  * Legal if the object could have followed some order of the operations that keeps real time: an operation that was answered
  * before another was asked comes before it. Objects that share no state are judged one by one: linearizability is local
- * (Herlihy and Wing 1990, §3.2).
+ * (Herlihy and Wing 1990, §3.1).
  */
 export function checkLinearizable<S, I>(history: History<I>, model: Model<S, I>, limits: Limits = {}): CheckResult {
   const objects = objectsOf(history, model);
