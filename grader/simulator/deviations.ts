@@ -51,7 +51,7 @@ export class Deviations {
   constructor(choices: readonly Choice[], plan: WorldPlan) {
     this.map = new Map(choices.map(({ identity, deviation }) => [identity, deviation]));
     this.places = new Map(plan.nodes.map((node, place) => [node.id, place]));
-    const gone = plan.nodes.filter(({ id }) => this.map.get(`node ${id}`) === 'out' && !isNamed(id, plan.nodes));
+    const gone = unnamed(plan.nodes).filter(({ id }) => this.map.get(`node ${id}`) === 'out');
     this.absent = new Set(gone.map(({ id }) => id));
     this.aboutMessages = choices.some(({ identity }) => identity.startsWith('message'));
     const draws = this.map.get('draws');
@@ -94,7 +94,7 @@ export class Deviations {
 
   /** The request names a node that is left out, so no program could carry it out. */
   namesAbsent(request: Json): boolean {
-    return [...this.absent].some((id) => mentions(request, id));
+    return this.absent.size > 0 && textsIn(request).some((text) => this.absent.has(text));
   }
 
   /** The node's place in the whole plan: draws depend on it. */
@@ -202,13 +202,16 @@ export function deviated(drawn: number, wanted: MessageDeviation['delay'], from:
 /** Whether a filter may be left out. One that delivers may not: its delay may be what a link promises. */
 export const mayBeLeftOut = (filter: MessageFilter): boolean => filter.then.kind !== 'deliver';
 
-/** A node that the options of another node name cannot be left out. */
-export const isNamed = (id: NodeId, nodes: readonly NodePlan[]): boolean =>
-  nodes.some((node) => node.id !== id && mentions(node.options ?? null, id));
+/** The nodes that may be left out: no other node's options name them. */
+export function unnamed(nodes: readonly NodePlan[]): readonly NodePlan[] {
+  const named = new Set(nodes.flatMap(({ id, options = null }) => textsIn(options).filter((text) => text !== id)));
+  return nodes.filter(({ id }) => !named.has(id));
+}
 
-function mentions(value: Json, id: NodeId): boolean {
-  if (typeof value !== 'object' || value === null) return value === id;
-  return Object.entries(value).some(([key, item]) => key === id || mentions(item, id));
+/** Keys too. */
+function textsIn(value: Json): readonly string[] {
+  if (typeof value !== 'object' || value === null) return typeof value === 'string' ? [value] : [];
+  return Object.entries(value).flatMap(([key, item]) => [key, ...textsIn(item)]);
 }
 
 /** The fault as it strikes those nodes; none when it strikes none of them. */

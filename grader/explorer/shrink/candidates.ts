@@ -1,6 +1,6 @@
 /** What the shrinker can try on a run: lists of choices, in the order in which it tries them. */
 import type { Json, NodeId } from '#contract';
-import { isNamed, mayBeLeftOut } from '../../simulator/deviations.ts';
+import { mayBeLeftOut, unnamed } from '../../simulator/deviations.ts';
 import type { ChoicePoint } from '../../simulator/observer.ts';
 import type { WorldPlan } from '../../simulator/plan.ts';
 import type { Choice } from '../../trace/transcript.ts';
@@ -119,8 +119,7 @@ const linkOf = (identity: string): string => identity.slice(0, identity.lastInde
 /** Whole milliseconds: the shrinker may have rounded requests down to them. */
 const whole = (micros: number): number => Math.floor(micros / 1000);
 
-export const nodes = (plan: WorldPlan): readonly Choice[] =>
-  plan.nodes.filter(({ id }) => !isNamed(id, plan.nodes)).map(({ id }) => out(`node ${id}`));
+export const nodes = (plan: WorldPlan): readonly Choice[] => unnamed(plan.nodes).map(({ id }) => out(`node ${id}`));
 
 export const healing = ({ healAt = 0 }: WorldPlan): readonly (readonly Choice[])[] =>
   healAt > 0 ? [[{ identity: 'healing', deviation: healAt }]] : [];
