@@ -215,3 +215,21 @@ describe('a saved run has its choices', () => {
     expect(brokenPromises(lab, [deliver(3, 2), deliver(4, 1)])).toEqual(['#4 overtakes on p1>p2']);
   });
 });
+
+/** The solution, with a first line in onMessage that throws. */
+function throwing(lab: string) {
+  const program = readProgram(lab, { kind: 'solution' });
+  const broken = (text: string) => text.replace(/override onMessage\(.*\{\n/g, "$&throw new Error('always');\n");
+  return { ...program, files: new Map([...program.files].map(([name, text]) => [name, broken(text)])) };
+}
+
+test.each([
+  ['its fold throws without s1 or s2', '06-raft-replication', 'random-logs'],
+  ['it has 1,000 nodes', '03-gossip', 'table-1-k1'],
+])('an exception in a measure is shown in a short run, although %s', async (_, lab, test) => {
+  const outcome = await gradeLocally({ lab, program: throwing(lab), tests: [test], runs: 1 });
+  if (outcome.kind !== 'graded') throw new Error(outcome.kind);
+  const [result] = outcome.report.tests;
+  expect(result?.verdict).toBe('threw');
+  expect(result?.failure?.events.length).toBeLessThan(10);
+});

@@ -82,7 +82,7 @@ function shrunk(
     return { run: simpler, ending, length: events, answers, shrunk: { fromEvents: length, replays } };
   } catch (error) {
     alive();
-    if (!(error instanceof Misfit || error instanceof Malformed || error instanceof GuestGone)) throw error;
+    if (!isOfGuest(error)) throw error;
     // The program had to be stopped in a replay, but it had already failed in a run of its own seed: that one is shown.
     answerer.discard();
     return undefined;
@@ -97,7 +97,7 @@ const replayer =
     answerer.begin(test, runs);
     for (const [place, run] of runs.entries()) {
       alive();
-      const trial = tried(test, run, answerer.next(), bounds);
+      const trial = triedIfPossible(test, run, answerer.next(), bounds);
       if (trial?.failure !== failure || trial.events > eventsMax) continue;
       found = { place, trial };
       break;
@@ -105,6 +105,19 @@ const replayer =
     answerer.end();
     return found;
   };
+
+const isOfGuest = (error: unknown): boolean =>
+  error instanceof Misfit || error instanceof Malformed || error instanceof GuestGone;
+
+/** A test may rely on a node or a request that a smaller world lacks, and throw there. That must not cost the student the report. */
+function triedIfPossible(test: WorldTest, run: Run, host: Host, bounds: Bounds): Trial | undefined {
+  try {
+    return tried(test, run, host, bounds);
+  } catch (error) {
+    if (isOfGuest(error)) throw error;
+    return undefined;
+  }
+}
 
 function tried(test: WorldTest, run: Run, host: Host, bounds: Bounds): Trial | undefined {
   const choicePoints: ChoicePoint[] = [];
