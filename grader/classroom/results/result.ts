@@ -1,6 +1,8 @@
 /** What is left of a student's grading for the tables of the class, and what a person should look at. */
+
 import type { GradeReport, PartResult, PropertyResult } from '../../judge/report.ts';
 import { verdictWords } from '../../reports/style.ts';
+import { GAVE_UP } from '../../sandbox/build/source-file.ts';
 import { harmless } from '../../trace/text.ts';
 import type { Submission } from '../submissions/collect.ts';
 
@@ -49,7 +51,7 @@ export function resultOf({ found: upload, ...student }: Submission, found: Grade
     ...problems
       .filter((it, place) => problems.findIndex(({ file }) => file === it.file) === place)
       .map(({ file, line, text }) => ({
-        kind: 'rejected' as const,
+        kind: text === GAVE_UP ? ('stopped' as const) : ('rejected' as const),
         text: `${file}${line ? `:${line}` : ''}: ${text}.`,
       })),
     ...(upload.kind === 'found' ? upload.choices : []).map((text) => ({ kind: 'choice' as const, text })),

@@ -1,8 +1,9 @@
 import { originalPositionFor, TraceMap } from '@jridgewell/trace-mapping';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { LoadHooks } from '../guest/load-boot.ts';
 import { loadPlain } from '../guest/load-plain.ts';
 import { type BuildCache, buildProgram } from './build-program.ts';
+import * as compiler from './compiler.ts';
 import type { BuildResult, BuiltProgram } from './program.ts';
 
 const hooks: LoadHooks = {
@@ -148,6 +149,14 @@ test('the text of a program depends on its sources alone', async () => {
   expect(warm).toEqual([cold, cold]);
   expect(after).toEqual(await buildProgram({ files: edited, entries }));
   expect(after).not.toEqual(cold);
+});
+
+test('a file on which the compiler gave up is tried again', async () => {
+  const cache: BuildCache = new Map();
+  const gaveUp = vi.spyOn(compiler, 'inTurn').mockRejectedValueOnce(new compiler.CompilerGaveUp());
+  const kinds = [await buildProgram({ files, entries, cache }), await buildProgram({ files, entries, cache })];
+  gaveUp.mockRestore();
+  expect(kinds.map(({ kind }) => kind)).toEqual(['rejected', 'built']);
 });
 
 test('for a debugger: a source map to the files as the student has them', async () => {

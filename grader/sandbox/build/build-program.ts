@@ -8,7 +8,7 @@ import { instrument, type Positions } from './instrument.ts';
 import type { BuildResult, Problem } from './program.ts';
 import { checkRestrictions } from './restrictions.ts';
 import { namesOf } from './scope.ts';
-import { type ReadResult, readSource, type SourceFile } from './source-file.ts';
+import { GAVE_UP, type ReadResult, readSource, type SourceFile } from './source-file.ts';
 import { composeMaps, inlineMap, programMap } from './source-maps.ts';
 import { isStateless } from './stateless.ts';
 import { wrap } from './wrap.ts';
@@ -45,7 +45,7 @@ async function check(name: string, text: string, cache: BuildCache): Promise<Che
   const read = await readSource(name, text);
   const problems = read.kind === 'read' ? checkRestrictions(read.source, namesOf(read.source.ast)) : read.problems;
   const checked = { text, read, problems };
-  cache.set(name, checked);
+  if (problems[0]?.text !== GAVE_UP) cache.set(name, checked); // the next try may succeed
   return checked;
 }
 
