@@ -60,8 +60,9 @@ function writeThrough(path: string, data: string | Uint8Array): void {
 
 /** Removes the file if it is there, and the folders below `folder` that this leaves empty. Throws what the file system throws. */
 export function removeBelow(folder: string, path: string): void {
-  rmSync(join(folder, path), { force: true });
-  const isEmpty = (up: string) => existsSync(join(folder, up)) && readdirSync(join(folder, up)).length === 0;
+  if (!existsSync(join(folder, path))) return;
+  rmSync(join(folder, path));
+  const isEmpty = (up: string) => readdirSync(join(folder, up)).length === 0;
   for (let up = dirname(path); up !== '.' && isEmpty(up); up = dirname(up)) rmdirSync(join(folder, up));
 }
 
