@@ -101,7 +101,7 @@ export interface Law extends TestBase {
   readonly check: (args: readonly Json[], answer: Json) => string | undefined;
 }
 
-/** Figures: means over one set of runs. */
+/** Figures: means over one set of runs. It ends early once a figure is plainly wrong and the others are clear. */
 export interface Measure extends TestBase {
   readonly kind: 'measure';
   readonly protocol: Protocol;
@@ -148,7 +148,7 @@ export interface Row {
  */
 export interface Reference {
   readonly mean: number;
-  /** Applies to the mean of all `runs` of the measure, and says nothing about the mean of fewer. */
+  /** For the mean of all `runs` of the measure: at least 5.5 standard errors, since an early end counts on that. */
   readonly tolerance: number;
   readonly runs: number;
   readonly atMost?: boolean;

@@ -113,7 +113,7 @@ function judgeOne(testJob: TestJob, job: LabJob, session: GradingSession): Judge
   const answerer = session.answerer();
   try {
     const found = judgeTest(testJob, answerer);
-    return job.runs !== undefined || job.seed !== undefined ? onAllRuns(testJob.test, found) : found;
+    return job.runs !== undefined || job.seed !== undefined ? onAllRuns(testJob, found) : found;
   } catch (error) {
     if (session.calledOff()) throw new CalledOff();
     const ruleVerdict = stoppedBy(error);

@@ -36,8 +36,8 @@ export class Figures {
   }
 
   /**
-   * Whether a figure is wrong, and the verdicts on all are as sure as after all runs. A measure that may still pass has all its
-   * runs, since a mistake may show in only a few.
+   * Whether a figure is wrong, and the means of all are judged as surely as after all runs. A measure that may still pass has all
+   * its runs, since a mistake may show in only a few. Such a second mistake of a wrong program may go unseen.
    */
   areFinal(tried: number): boolean {
     if (tried < RUNS_MIN) return false;

@@ -69,7 +69,7 @@ test('a measure of lab 03 ends when its figures are clear', async () => {
 });
 
 test('in a full grading, only a measure that has a wrong figure ends early', async () => {
-  const asked = { tests: ['blind-counter'], quick: false };
+  const asked = { tests: ['blind-counter'], quick: false, runs: 24 };
   const right = await grade(solution, asked, '03-gossip');
   expect(right.of('blind-counter')).toMatchObject({ verdict: 'passed', runs: { tried: 24 } });
   const { of } = await grade({ kind: 'variant', id: 'rumour-passed-on-at-once-figures' }, asked, '03-gossip');
