@@ -45,7 +45,8 @@ export class Store {
 
   read(log: string, index: number): Json | undefined {
     const entries = this.logs.get(log);
-    return entries?.values[index - entries.first];
+    // The engine looks a negative index up as a name, which is so slow that a runaway loop would seem to hang.
+    return entries === undefined || index < entries.first ? undefined : entries.values[index - entries.first];
   }
 
   /** Performs one write; it stays open until `settle` or `crash`. */
