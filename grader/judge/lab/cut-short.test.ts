@@ -36,7 +36,11 @@ test.each<[string, ProgramSource]>([
 });
 
 test('more runs than a measure asks for are not made', async () => {
-  expect(await cost(wrong, { runs: 1000 })).toMatchObject({ verdict: 'violated', runs: { tried: 100 } });
+  expect(await cost({ kind: 'solution' }, { runs: 1000 })).toMatchObject({ verdict: 'passed', runs: { tried: 100 } });
+});
+
+test('a measure that ends early by itself keeps its verdict', async () => {
+  expect(await cost(wrong, { runs: 1000 })).toMatchObject({ verdict: 'violated', runs: { tried: 4 } });
 });
 
 test('an exploration to some of its states', async () => {
