@@ -22,8 +22,7 @@ export function protocolOf({ roles }: SmallProgram): ProtocolCodecs {
 
 export function answeringOf(model: Model, program: SmallProgram): LocalStates {
   const setting = { nodes: model.nodes, protocol: protocolOf(program), bounds: { stepsMax: 1e6, effectsMax: 1e4 } };
-  const unordered = model.symmetry !== undefined;
-  return new LocalStates({ ...setting, unordered }, modelProgram(program.make, program.roles));
+  return new LocalStates(setting, modelProgram(program.make, program.roles));
 }
 
 export const exploreModel = (
@@ -35,11 +34,7 @@ export const exploreModel = (
 export function plainly(model: Model, { make, roles }: SmallProgram, statesMax?: number): PlainResult {
   const made = make(SharedNode);
   const classes = Object.fromEntries(Object.entries(roles).map(([role, name]) => [role, made[name]]));
-  const unordered = model.symmetry !== undefined;
-  return plainSearch(model, classes as Parameters<typeof plainSearch>[1], {
-    unordered,
-    ...(statesMax === undefined ? {} : { statesMax }),
-  });
+  return plainSearch(model, classes as Parameters<typeof plainSearch>[1], statesMax === undefined ? {} : { statesMax });
 }
 
 const lengths = (broken: Iterable<readonly [AnyProperty, number]>) =>

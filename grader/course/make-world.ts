@@ -105,7 +105,6 @@ export const hostOf = (test: WorldTest, program: LiveProgram, bounds: Bounds): H
 /** The nodes of an exploration, as `LocalStates` and the guest need them. */
 export const settingOf = (test: Exploration, bounds: Bounds): Setting => ({
   nodes: test.nodes,
-  unordered: test.symmetry !== undefined,
   protocol: compileProtocol(test.protocol),
   bounds,
 });

@@ -10,7 +10,7 @@ import type { NodeAnswerer } from './nodes/node-answerer.ts';
 import * as odd from './odd-models.fixture.ts';
 import { about } from './parts.fixture.ts';
 import * as small from './small-models.fixture.ts';
-import { counter, smallWorlds } from './small-worlds.fixture.ts';
+import { counter } from './small-worlds.fixture.ts';
 
 const because = ({ end }: Exploration) => (end.kind === 'not-established' ? end.because : end.kind);
 
@@ -79,17 +79,12 @@ describe('the error names what is wrong in', () => {
     [{ crashes: { most: 1, nodes: [] } }, 'crashes.nodes is empty, so crashes.most can never be reached.'],
     [{ crashes: { most: 1, nodes: ['x'] } }, 'crashes.nodes names x, which is not among the nodes.'],
     [{ randoms: { outcomes: [0, 1] } }, 'randoms.outcomes must be numbers from 0 to below 1, but they are [0, 1].'],
-    [{ symmetry: [['c']] }, 'symmetry[0] needs two nodes or more to interchange.'],
     [{ bounds: { states: 0 } }, 'bounds.states must be a whole number from 1 to 1,999,999,999, but it is 0.'],
     [{ bounds: { depth: 1.5 } }, 'bounds.depth must be a whole number from 1 to 1,999,999,999, but it is 1.5.'],
     [{ stages: [{ goal: 'x' }] }, 'stages[0].goal is "x", which is not among the properties.'],
     [
       { stages: [{ goal: 'never-back' }] },
       'stages[0].goal is "never-back", which is not a `sometimes` property: no state reaches it.',
-    ],
-    [
-      { reduction: 'partial-order' },
-      "reduction 'partial-order' needs the network 'fifo': on 'set' a later message may always come first.",
     ],
   ])('a model with %o', (change, words) => {
     expect(modelErrors({ ...one, ...change })).toContain(words);
@@ -125,16 +120,6 @@ describe('the error names what is wrong in', () => {
     const found = exploreModel(model, counter, answering);
     expect(because(found)).toContain('onRequest of c leaves something else in the field `last` (');
     expect(found.broken).toEqual([]); // they broke in states that may not exist
-  });
-
-  test('fingerprints too narrow for the states seen', () => {
-    const { program, model } = smallWorlds.find(
-      ({ name }) => name === 'ping-pong with crashes',
-    ) as (typeof smallWorlds)[number]; // it is there
-    const narrow = exploreModel({ ...model, network: 'fifo', fingerprint: 32 }, program);
-    expect(because(narrow)).toBe(
-      'Fingerprints of 32 bits are too narrow for 241 states: the chance that two were taken for one may be above 10⁻⁹.',
-    );
   });
 
   test('memory that runs out', () => {

@@ -2,7 +2,7 @@
 import type { AnyProperty } from '../checkers/property.ts';
 import type { ProtocolCodecs } from '../simulator/effects.ts';
 import type { Trouble } from '../trace/events.ts';
-import { COLLISION_MAX, defaults, type Goal, judgesCycles, type Model, modelErrors, type Stage } from './model.ts';
+import { defaults, type Goal, judgesCycles, type Model, modelErrors, type Stage } from './model.ts';
 import type { NodeAnswerer } from './nodes/node-answerer.ts';
 import { boot } from './paths/boots.ts';
 import { follow, idleAt, type PathStep, type ReachedState } from './paths/path.ts';
@@ -10,7 +10,6 @@ import type { Path } from './search/ancestry.ts';
 import { collisionBound } from './search/fingerprints.ts';
 import { notEstablished, type SearchEnd, type SearchOptions, type Unfinished } from './search/options.ts';
 import { Search } from './search/search.ts';
-import { symmetryOf } from './search/symmetry.ts';
 import { ClockRead, Renumbered } from './states/answers.ts';
 import { Machine } from './states/machine.ts';
 import type { Failure } from './states/transitions.ts';
@@ -37,7 +36,7 @@ export interface Exploration {
   readonly states: number;
   /** Steps taken, to new states and to known ones. */
   readonly transitions: number;
-  /** The most steps from a stage's beginning to one of its states: by a shortest way, if the search is breadth-first. */
+  /** The most steps from a stage's beginning to one of its states: by a shortest path. */
   readonly depth: number;
   /** States that no step but a crash can change. A `set` may still deliver messages that every node ignores. */
   readonly resting: number;
@@ -51,10 +50,7 @@ export interface Exploration {
   readonly reached: ReadonlySet<AnyProperty>;
   /** Goals of prunes that no path reached. */
   readonly missed: readonly Goal[];
-  /**
-   * The first way found to break each property. A breadth-first search finds a shortest one (among those that a reduction
-   * leaves).
-   */
+  /** The first path found that violates each property. The search is breadth-first, so it is a shortest one. */
   readonly broken: readonly BrokenProperty[];
   readonly end:
     | { readonly kind: 'exhausted' }
@@ -142,27 +138,22 @@ class Explorer {
       const options = { ...this.options(stage), cycles };
       const search = new Search(this.machine, options);
       const end = search.run(roots.map((root) => root.state));
-      if (end.kind === 'cycles-noticed') cycles = 'judged';
-      if (end.kind === 'cycles-noticed' || end.kind === 'assumed-wrongly') continue;
-      return this.ended(search, options, end, roots, stage === undefined);
+      if (end.kind !== 'cycles-noticed') return this.ended(search, options, end, roots, stage === undefined);
+      cycles = 'judged';
     }
   }
 
   private options(stage: Stage | undefined): Omit<SearchOptions, 'cycles'> {
-    const { model, machine, hooks } = this;
+    const { model, hooks } = this;
     const bounds = stage?.bounds ?? model.bounds;
     return {
       statesMax: bounds?.states ?? defaults.states,
       statesOnceBroken: hooks.statesOnceBroken ?? Number.POSITIVE_INFINITY,
       depthMax: bounds?.depth ?? Number.POSITIVE_INFINITY,
       crashesMax: stage?.crashes ?? model.crashes?.most ?? 0,
-      bits: model.fingerprint ?? defaults.fingerprint,
-      depthFirst: model.order === 'depth-first',
       goal: stage === undefined ? 0 : 1 << model.properties.indexOf(this.property(stage.goal)),
       keep: stage?.keep ?? defaults.keep,
       decided: this.decided,
-      assumed: model.reduction === undefined || judgesCycles(model) ? undefined : new Set(machine.transitions.used),
-      symmetry: judgesCycles(model) ? undefined : symmetryOf(model, machine, this.answering),
       onProgress: hooks.onProgress,
     };
   }
@@ -182,7 +173,7 @@ class Explorer {
   private ended(
     search: Search,
     options: SearchOptions,
-    end: Exclude<SearchEnd, { kind: 'assumed-wrongly' | 'cycles-noticed' }>,
+    end: Exclude<SearchEnd, { kind: 'cycles-noticed' }>,
     roots: readonly ReachedState[],
     isLast: boolean,
   ): { readonly next: readonly ReachedState[] } | { readonly end: Exploration['end'] } {
@@ -194,7 +185,7 @@ class Explorer {
     totals.depth = Math.max(totals.depth, search.depth);
     totals.crashes = Math.max(totals.crashes, search.crashes);
     this.reached |= search.reached;
-    this.collision += collisionBound(search.states, options.bits);
+    this.collision += collisionBound(search.states);
     const reach = (path: Path): ReachedState =>
       follow(this.machine, roots[path.root] as ReachedState, path, options.crashesMax); // a root
     for (const { property, because, path, isAtRest, cycle } of search.breaches.all) {
@@ -257,20 +248,14 @@ class Explorer {
         ...end,
         because: `${end.because} A node reads now(), so states that differ only in time count as different. A timer would avoid that.`,
       };
-    const narrow = this.collision > COLLISION_MAX && end.kind === 'exhausted';
     return {
       ...this.totals,
       collisionBound: this.collision,
       reached: new Set(properties.filter((_, place) => isReached(place))),
       missed: prunes.flatMap(({ goal }, i) => (goal === undefined || isReached(properties.length + i) ? [] : [goal])),
       broken: this.broken,
-      end: narrow ? notEstablished('bound', this.tooNarrow()) : end,
+      end,
     };
-  }
-
-  private tooNarrow(): string {
-    const bits = this.model.fingerprint ?? defaults.fingerprint;
-    return `Fingerprints of ${bits} bits are too narrow for ${this.totals.states} states: the chance that two were taken for one may be above 10⁻⁹.`;
   }
 }
 

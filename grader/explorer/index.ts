@@ -4,7 +4,7 @@
  * `Model` in `model.ts` (what is explored) and `explore.ts` (how).
  *
  * `nodes/`: what one handler does in one local state. `states/`: global states and their steps, as numbers. `search/`: the
- * search through them, with its reductions, and the schedules that go on for ever (`cycles.ts`). `paths/`: a found path as an
+ * breadth-first search through them, and the schedules that go on for ever (`cycles.ts`). `paths/`: a found path as an
  * ordinary run. `shrink/`: makes any failing run simpler, also those of storms. `plain/`: the same search without any tricks,
  * for tests and the benchmark. `models/`: programs with published numbers of states.
  *

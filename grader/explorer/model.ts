@@ -66,8 +66,6 @@ export interface Model {
   readonly properties: readonly AnyProperty[];
   readonly prunes?: readonly Prune[];
   readonly bounds?: Bounds;
-  /** Default 'breadth-first': it finds a shortest way to break each property (among those that a reduction leaves). */
-  readonly order?: 'breadth-first' | 'depth-first';
   /** Searches before the last one. Default: none. */
   readonly stages?: readonly Stage[];
   /**
@@ -75,18 +73,6 @@ export interface Model {
    * (`OUTCOMES_MAX`). Without it, each call has one outcome, which depends on what the node can see.
    */
   readonly randoms?: { readonly outcomes: readonly number[]; readonly nodes?: readonly NodeId[] };
-  /**
-   * 'partial-order' takes steps that commute, and that no property sees, in one order only. For `fifo` networks. Default: none.
-   * Does nothing where cycles are judged: a schedule is fair only if no step is put off for ever.
-   */
-  readonly reduction?: 'partial-order';
-  /**
-   * Groups of interchangeable nodes. Only for a suite's own models: a student's program may compare ids. The order of Sets and
-   * Maps is then ignored. Nodes are not interchanged where cycles are judged: fairness is owed to each node by name.
-   */
-  readonly symmetry?: readonly (readonly NodeId[])[];
-  /** Bits of a state's fingerprint. Default 96. 64 saves memory where no points depend on the exploration. */
-  readonly fingerprint?: 32 | 64 | 96;
 }
 
 /** Whether the model's partition lies between the nodes at these places. */
@@ -95,13 +81,10 @@ export function isCut({ nodes, partition }: Model, from: number, to: number): bo
   return (one === 0 && other === 1) || (one === 1 && other === 0);
 }
 
-export const defaults = { states: 5_000_000, keep: 1, fingerprint: 96 } as const;
+export const defaults = { states: 5_000_000, keep: 1 } as const;
 
 /** Whether `eventually` properties are judged on cycles too (`search/cycles.ts`). */
 export const judgesCycles = ({ properties }: Model): boolean => properties.some(({ kind }) => kind === 'eventually');
-
-/** The highest allowed chance that two states were taken for one. Above it, an exploration earns no points. */
-export const COLLISION_MAX = 1e-9;
 
 /** What is wrong with a model, as sentences: names that do not exist, bounds that no search can keep or reach. */
 export function modelErrors(model: Model): string[] {
@@ -127,22 +110,8 @@ export function modelErrors(model: Model): string[] {
     if (outcomes.length === 0 || outcomes.some((outcome) => !(outcome >= 0 && outcome < 1)))
       errors.push(`randoms.outcomes must be numbers from 0 to below 1, but they are [${outcomes.join(', ')}].`);
   }
-  for (const [i, group] of (model.symmetry ?? []).entries()) {
-    known(`symmetry[${i}]`, group);
-    if (group.length < 2) errors.push(`symmetry[${i}] needs two nodes or more to interchange.`);
-  }
   errors.push(...boundErrors('bounds', model.bounds));
   for (const [i, stage] of (model.stages ?? []).entries()) errors.push(...stageErrors(model, stage, `stages[${i}]`));
-  if (model.reduction !== undefined && model.network !== 'fifo')
-    errors.push(
-      `reduction 'partial-order' needs the network 'fifo': on '${model.network}' a later message may always come first.`,
-    );
-  if (model.reduction !== undefined && model.symmetry !== undefined)
-    errors.push('reduction and symmetry do not go together: choose one.');
-  if (model.symmetry !== undefined && model.partition !== undefined)
-    errors.push('symmetry would interchange nodes across the partition: leave out one of them.');
-  if (model.symmetry !== undefined && model.nodes.some(({ storage }) => storage !== undefined))
-    errors.push('symmetry does not know what a prepared storage holds: leave out one of them.');
   return errors;
 }
 

@@ -130,45 +130,6 @@ export const pastThreeHands: Prune = {
   when: ({ hands }) => hands >= 3,
 };
 
-/** A listener remembers whom it heard first, and outputs it only when it hears a second message. */
-export function hearsay(Node: NodeConstructor) {
-  class Teller extends Node<Word, Word, Word, { readonly eager?: boolean }> {
-    override onStart(): void {
-      if (this.options.eager === true) this.broadcast({ type: 'word' });
-    }
-    override onRequest(): void {
-      this.broadcast({ type: 'word' });
-    }
-    override onMessage(): void {}
-    get status() {
-      return {};
-    }
-  }
-  class Listener extends Node<Word, Word, Word> {
-    private first = '';
-    override onMessage(from: NodeId): void {
-      if (this.first === '') this.first = from;
-      else this.output({ type: this.first });
-    }
-    get status() {
-      return {};
-    }
-  }
-  return { Teller, Listener };
-}
-
-export const eagerFirst = property({
-  ...about('eager-first'),
-  kind: 'always',
-  goal: 'somebody was heard first',
-  initial: () => ({ heard: false }),
-  on: {
-    output: (_state, { value }) =>
-      (value as Word).type === 'late' ? new Violation('the late one was heard first', 0, 0) : { heard: true },
-  },
-  exercised: ({ heard }) => heard,
-});
-
 /** Keeps functions in a field, which cannot be written down. */
 export function hoarder(Node: NodeConstructor) {
   class Hoarder extends Node<Word, Word, Word> {

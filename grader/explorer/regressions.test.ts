@@ -15,17 +15,6 @@ function agree(model: Model, it: SmallProgram): readonly string[] {
   return Object.keys(said.broken);
 }
 
-test('the reduction takes the other nodes into account when an observer can see a message to oneself', () => {
-  const it = program({
-    s: { start: (node) => node.send('a', 'm') },
-    a: { message: (node, message) => (message === 'm' ? node.send('a', 'own') : node.output('a')) },
-    u: { start: (node) => node.setTimer('t', 1), timer: (node) => node.output('u') },
-  });
-  const model: Model = { nodes: nodes('s', 'a', 'u'), network: 'fifo', properties: [before('a', 'u')] };
-  expect(agree(model, it)).toEqual(['a-before-u']);
-  expect(saidBy(exploreModel({ ...model, reduction: 'partial-order' }, it)).broken).toHaveProperty('a-before-u');
-});
-
 test('while a message to oneself waits, no timer fires, not even one that a crash cuts short', () => {
   const it = program({
     a: {
@@ -126,48 +115,6 @@ test('when a bound is reached because a program reads its clock, the reason says
   });
   const { end } = exploreModel({ nodes: nodes('a'), network: 'set', properties: [], bounds: { states: 50 } }, it);
   expect(end).toMatchObject({ kind: 'not-established', because: expect.stringContaining('now()') });
-});
-
-test('symmetry renames what a node that is down has stored', () => {
-  const it = program({
-    p: {
-      start: (node) => {
-        const stored = node.storage.get('id');
-        if (stored !== undefined) node.output(stored === node.self ? 'own' : 'other');
-        else {
-          node.setTimer('own', 1);
-          node.setTimer('other', 1);
-        }
-      },
-      timer: (node, name) => {
-        node.cancelTimer('own');
-        node.cancelTimer('other');
-        node.storage.set('id', name === 'own' ? node.self : (node.peers[0] ?? ''));
-      },
-    },
-  });
-  const never = (word: string) =>
-    property<number>({
-      ...about(`never-both-${word}`),
-      kind: 'always',
-      goal: word,
-      exercised: (count) => count > 0,
-      initial: () => 0,
-      on: {
-        output: (count, { value }) =>
-          value !== word ? count : count === 1 ? new Violation(`both ${word}`, 0, 0) : count + 1,
-      },
-    });
-  const model: Model = {
-    nodes: ['p1', 'p2'].map((id) => ({ id, role: 'p' })),
-    network: 'set',
-    crashes: { most: 2 },
-    properties: [never('own'), never('other')],
-  };
-  const [whole, folded] = [model, { ...model, symmetry: [['p1', 'p2']] }].map((it2) => saidBy(exploreModel(it2, it)));
-  expect(whole?.broken).toEqual({ 'never-both-other': 5, 'never-both-own': 5 });
-  expect(folded?.broken).toEqual(whole?.broken);
-  expect(folded?.states).toBeLessThan(whole?.states ?? 0);
 });
 
 test('a bound holds even if one state has more steps than that', () => {

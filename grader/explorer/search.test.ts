@@ -1,4 +1,4 @@
-/** The options of a search and how it ends: order, reduction, symmetry, stages and bounds. */
+/** The options of a search and how it ends: stages and bounds. */
 import { describe, expect, test } from 'vitest';
 import type { Json } from '#contract';
 import { answeringOf, exploreModel, plainly, saidBy } from '../course/explored.fixture.ts';
@@ -8,23 +8,9 @@ import type { NodeAnswerer } from './nodes/node-answerer.ts';
 import * as odd from './odd-models.fixture.ts';
 import { before, nodes, type Part, program } from './parts.fixture.ts';
 import * as small from './small-models.fixture.ts';
-import {
-  commit,
-  counter,
-  election,
-  lock,
-  lockers,
-  type SmallProgram,
-  smallWorlds,
-  voters,
-} from './small-worlds.fixture.ts';
+import { counter, lock, lockers, type SmallProgram, smallWorlds } from './small-worlds.fixture.ts';
 import { type ArmedTimer, mayFire } from './states/node-states.ts';
 
-const verdicts = ({ broken, reached, end }: Exploration) => ({
-  broken: broken.map(({ property }) => property.id).sort(),
-  reached: [...reached].map(({ id }) => id).sort(),
-  end: end.kind,
-});
 const world = (name: string) => smallWorlds.find((it) => it.name === name) as (typeof smallWorlds)[number]; // all below are there
 const because = ({ end }: Exploration) => (end.kind === 'not-established' ? end.because : end.kind);
 
@@ -34,17 +20,6 @@ const wrongLock: Model = {
   network: 'fifo',
   properties: [small.oneHolder],
 };
-
-test.each(smallWorlds)('$name: depth first finds what breadth first finds', ({ program, model, threw }) => {
-  if (threw !== undefined || model.bounds?.depth !== undefined) return; // the order changes where such a search ends
-  for (const network of ['set', 'multiset', 'fifo'] as const) {
-    const [wide, deep] = (['breadth-first', 'depth-first'] as const).map((order) =>
-      exploreModel({ ...model, network, order }, program),
-    ) as [Exploration, Exploration]; // two orders
-    expect([deep.states, deep.transitions, deep.resting]).toEqual([wide.states, wide.transitions, wide.resting]);
-    expect(verdicts(deep)).toEqual(verdicts(wide));
-  }
-});
 
 test.each(smallWorlds)(
   '$name: the same result the second time, and with one question at a time',
@@ -75,58 +50,6 @@ test('nothing crosses a partition, in either direction, and the plain search agr
   }
 });
 
-describe('partial-order reduction', () => {
-  const relay = (properties: Model['properties'], more: Partial<Model> = {}): Model => ({
-    nodes: ['k', 'l']
-      .map((id, i) => ({ id, role: 'clerk', options: { peer: i === 0 ? 'x' : 'y' } }))
-      .concat(['x', 'y'].map((id) => ({ id, role: 'clerk', options: { peer: id } }))),
-    requests: ['k', 'l'].flatMap((node) => [1, 2, 3].map((n) => ({ at: n, node, request: { type: 'word', n } }))),
-    network: 'fifo',
-    properties,
-    ...more,
-  });
-  const clerk = { make: odd.clerk, roles: { clerk: 'Clerk' } };
-  const crashing = seesCrashes('no-crash');
-
-  test.each([
-    { name: 'steps that no property sees', properties: [crashing], all: 340, reduced: 190 },
-    { name: 'a property that sees every step of the clerks', properties: [odd.silenced], all: 340, reduced: 340 },
-  ])('$name: $all states, $reduced of them enough', ({ properties, all, reduced }) => {
-    const plain = exploreModel(relay(properties), clerk);
-    const less = exploreModel(relay(properties, { reduction: 'partial-order' }), clerk);
-    expect(verdicts(less)).toEqual(verdicts(plain));
-    expect([plain.states, less.states]).toEqual([all, reduced]);
-  });
-
-  test('a node with an empty link is not enough by itself: another node may still send to it first', () => {
-    const model: Model = {
-      nodes: [
-        { id: 'eager', role: 'teller', options: { eager: true } },
-        { id: 'late', role: 'teller' },
-        { id: 'x', role: 'listener' },
-      ],
-      requests: [{ at: 1, node: 'late', request: {} }],
-      network: 'fifo',
-      properties: [odd.eagerFirst, odd.unbroken],
-    };
-    const hearsay = { make: odd.hearsay, roles: { teller: 'Teller', listener: 'Listener' } };
-    const plain = exploreModel(model, hearsay);
-    const less = exploreModel({ ...model, reduction: 'partial-order' }, hearsay);
-    expect([saidBy(plain).broken, saidBy(less).broken]).toEqual([{ 'eager-first': 3 }, { 'eager-first': 4 }]);
-    expect(verdicts(less)).toEqual(verdicts(plain));
-    expect([plain.states, less.states]).toEqual([24, 20]);
-  });
-
-  test.each(smallWorlds)('$name: the same verdicts', ({ program, model, threw }) => {
-    if (model.symmetry !== undefined || threw !== undefined || model.bounds?.depth !== undefined) return;
-    const whole: Model = { ...model, network: 'fifo' };
-    const plain = exploreModel(whole, program);
-    const less = exploreModel({ ...whole, reduction: 'partial-order' }, program);
-    expect(verdicts(less)).toEqual(verdicts(plain));
-    expect(less.states).toBeLessThanOrEqual(plain.states);
-  });
-});
-
 /** A property that sees crashes and nothing else. It never breaks. */
 function seesCrashes(id: string): Model['properties'][number] {
   return {
@@ -139,33 +62,6 @@ function seesCrashes(id: string): Model['properties'][number] {
     exercised: () => true,
   };
 }
-
-test.each([
-  ['set', 430, 80],
-  ['fifo', 750, 144],
-] as const)('symmetry on %s: %i states are %i orbits, with the same verdicts', (network, states, orbits) => {
-  const nodes = [
-    ...['rm1', 'rm2', 'rm3'].map((id) => ({ id, role: 'rm', options: { tm: 'tm' } })),
-    { id: 'tm', role: 'tm' },
-  ];
-  const model: Model = { nodes, network, properties: [small.oneDecision] };
-  const symmetric: Model = { ...model, symmetry: [['rm1', 'rm2', 'rm3']] };
-  const [plain, less] = [exploreModel(model, commit), exploreModel(symmetric, commit)];
-  expect([plain.states, less.states]).toEqual([states, orbits]);
-  expect(verdicts(less)).toEqual(verdicts(plain));
-});
-
-test('symmetry still catches a wrong program', () => {
-  const model: Model = {
-    nodes: voters({ wrong: true }),
-    crashes: { most: 1, nodes: ['v'] },
-    network: 'set',
-    properties: [small.oneLeader],
-  };
-  const [plain, less] = [exploreModel(model, election), exploreModel({ ...model, symmetry: [['c1', 'c2']] }, election)];
-  expect([plain.states, less.states]).toEqual([31, 18]);
-  expect(less.broken.map(({ property, steps }) => [property.id, steps.length])).toEqual([['one-leader', 5]]);
-});
 
 describe('stages', () => {
   const shallow: Model = { ...wrongLock, bounds: { depth: 5 } };

@@ -195,7 +195,7 @@ const worlds: readonly SmallWorld[] = [
       nodes: [...['rm1', 'rm2'].map((id) => ({ id, role: 'rm', options: { tm: 'tm' } })), { id: 'tm', role: 'tm' }],
       properties: [small.oneDecision],
     },
-    states: [65, 93, 93],
+    states: [56, 84, 84],
   },
   {
     name: 'Paxos, one crash',

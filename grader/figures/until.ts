@@ -89,9 +89,9 @@ export function named<T extends { readonly id: string }>(among: readonly T[], id
   throw new UsageError(`${missing} "${id}".${didYouMean(id, ids)} There are: ${ids.join(', ')}.`);
 }
 
-/** Prunes, stages and reductions skip ways that may be the shortest. */
-function everySchedule({ stages: _, reduction: __, ...test }: Exploration, wish: AnyProperty): Exploration {
-  return { ...test, order: 'breadth-first', properties: [wish], prunes: [], bounds: {} };
+/** Prunes and stages skip paths that may be the shortest. */
+function everySchedule({ stages: _, ...test }: Exploration, wish: AnyProperty): Exploration {
+  return { ...test, properties: [wish], prunes: [], bounds: {} };
 }
 
 /** The exploration as the lab has it, which gets much deeper, for one rule alone. */

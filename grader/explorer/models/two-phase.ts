@@ -41,7 +41,8 @@ export function twoPhase(Node: NodeConstructor) {
 
   class TransactionManager extends Node<TwoPhaseMessage, never, never> {
     private state: 'init' | 'committed' | 'aborted' = 'init';
-    private readonly prepared = new Set<NodeId>();
+    /** Sorted: a Set remembers the order of arrival, which would tell apart states that TLA+ counts as one. */
+    private prepared: readonly NodeId[] = [];
 
     override onStart(): void {
       this.setTimer('abort', 1);
@@ -49,8 +50,8 @@ export function twoPhase(Node: NodeConstructor) {
 
     override onMessage(from: NodeId): void {
       if (this.state !== 'init') return;
-      this.prepared.add(from);
-      if (this.prepared.size === this.peers.length) this.setTimer('commit', 1);
+      this.prepared = [...new Set([...this.prepared, from])].sort();
+      if (this.prepared.length === this.peers.length) this.setTimer('commit', 1);
     }
 
     override onTimer(name: string): void {

@@ -61,16 +61,5 @@ function kindOf(value: unknown): string {
   return `a ${(value as { constructor?: { name?: string } }).constructor?.name ?? 'strange object'}`;
 }
 
-/** A text of the value with ids replaced wherever they are a whole string or a key. Several may be replaced by one. */
-export function renamedText(value: Json, ids: ReadonlyMap<string, string>): string {
-  if (typeof value === 'string') return JSON.stringify(ids.get(value) ?? value);
-  if (typeof value !== 'object' || value === null) return canonical(value);
-  if (Array.isArray(value)) return `[${value.map((item: Json) => renamedText(item, ids)).join()}]`;
-  const fields = Object.entries(value).map(
-    ([key, field]) => `${JSON.stringify(ids.get(key) ?? key)}:${renamedText(field as Json, ids)}`,
-  );
-  return `{${fields.sort().join()}}`;
-}
-
 /** The value that a canonical text stands for: a new copy at each call. */
 export const valueIn = (text: string): Json => JSON.parse(text) as Json; // written by `canonical`

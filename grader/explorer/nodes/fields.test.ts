@@ -152,36 +152,6 @@ test('a copy shares nothing with its original but fixed objects', () => {
   expect(({} as { polluted?: boolean }).polluted).toBe(undefined);
 });
 
-test('unordered: the order of Maps and Sets does not matter, unless objects are shared', () => {
-  const sorted = (it: object) => written(it, new FieldWriter(new Kinds(Base.prototype), true)).text;
-  expect(sorted(of(new Set(['b', 'a'])))).toBe(sorted(of(new Set(['a', 'b']))));
-  expect(
-    sorted(
-      of(
-        new Map([
-          [1, [2]],
-          [3, [4]],
-        ]),
-      ),
-    ),
-  ).toBe(
-    sorted(
-      of(
-        new Map([
-          [3, [4]],
-          [1, [2]],
-        ]),
-      ),
-    ),
-  );
-  expect(sorted(of(new Set(['a'])))).not.toBe(sorted(of(new Set(['b']))));
-  expect(sorted(of({ b: 1, a: 2 }))).not.toBe(sorted(of({ a: 2, b: 1 })));
-  const [x, y] = [{ n: 1 }, { n: 2 }];
-  expect(sorted(holding(['set', new Set([x, y])], ['one', x]))).not.toBe(
-    sorted(holding(['set', new Set([x, y])], ['one', y])),
-  );
-});
-
 describe('a value that cannot be written is named', () => {
   const chain = () => {
     let it: unknown = null;

@@ -48,11 +48,7 @@ const { apply, ownKeys, getOwnPropertyDescriptor } = Reflect;
 
 export class FieldWriter {
   readonly kinds: Kinds;
-  /** Sorts the entries of Maps and Sets: for models whose handlers never see their order. */
-  private readonly unordered: boolean;
-  private readonly rename: ((text: string) => string) | undefined;
   private fixedName: FixedName = () => undefined;
-  private sorting = false;
   private readonly seen = new Map<object, number>();
   private readonly path: unknown[] = [];
   private out = '';
@@ -65,11 +61,8 @@ export class FieldWriter {
   private readonly open = new Map<object, number>();
   private partsMax = PARTS_MAX;
 
-  /** `rename` replaces strings. */
-  constructor(kinds: Kinds, unordered = false, rename?: (text: string) => string) {
+  constructor(kinds: Kinds) {
     this.kinds = kinds;
-    this.unordered = unordered;
-    this.rename = rename;
   }
 
   /** All fields of `node`, an instance of a node's class. It may hold itself. */
@@ -89,13 +82,8 @@ export class FieldWriter {
   private whole(fixedName: FixedName, write: () => void): Written | Refused {
     this.fixedName = fixedName;
     try {
-      this.begin(this.unordered);
+      this.begin();
       write();
-      if (this.shared && this.sorting) {
-        // numbers that refer to earlier objects mean nothing once entries have moved
-        this.begin(false);
-        write();
-      }
       const { out: text, shared, odd } = this;
       return { kind: 'written', text, value: shared ? this.repeated(text, write) : text, shared, odd };
     } catch (error) {
@@ -108,7 +96,7 @@ export class FieldWriter {
   /** `text` itself if the other would be much longer. */
   private repeated(text: string, write: () => void): string {
     this.partsMax = Math.min(PARTS_MAX, 4 * this.parts + 100);
-    this.begin(this.unordered);
+    this.begin();
     this.repeating = true;
     try {
       write();
@@ -123,8 +111,7 @@ export class FieldWriter {
     }
   }
 
-  private begin(sorting: boolean): void {
-    this.sorting = sorting;
+  private begin(): void {
     this.seen.clear();
     this.out = '';
     this.depth = -1;
@@ -138,11 +125,9 @@ export class FieldWriter {
       case 'number':
         this.out += Object.is(value, -0) ? '-0;' : `${value};`;
         return;
-      case 'string': {
-        const text = this.rename === undefined ? value : this.rename(value);
-        this.out += `"${text.length}:${text}`;
+      case 'string':
+        this.out += `"${value.length}:${value}`;
         return;
-      }
       case 'boolean':
         this.out += value ? 't' : 'f';
         return;
@@ -281,19 +266,12 @@ export class FieldWriter {
   }
 
   private entries(each: (visit: (value: unknown, key: unknown) => void) => void, pairs: boolean): void {
-    const outer = this.out;
-    const texts: string[] = [];
-    if (this.sorting) this.out = '';
     each((value, key) => {
       this.path[this.depth] = new Entry(key);
       if (++this.parts > this.partsMax) throw new Unwritable(`more than ${PARTS_MAX} values`, 'keep less');
       if (pairs) this.any(key);
       this.any(value);
-      if (!this.sorting) return;
-      texts.push(this.out);
-      this.out = '';
     });
-    if (this.sorting) this.out = outer + texts.sort().join('');
     this.out += '|';
   }
 }

@@ -16,8 +16,6 @@ export interface Setting {
   readonly nodes: readonly NodePlan[];
   readonly protocol: ProtocolCodecs;
   readonly bounds: Bounds;
-  /** Ignores the order of Maps and Sets: for a suite's own models, whose handlers never see it. Default false. */
-  readonly unordered?: boolean;
   /** States differ from the beginning where one has an object in two places, and the other two equal ones: for single runs. */
   readonly tellsApart?: boolean;
 }

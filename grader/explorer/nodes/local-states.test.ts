@@ -330,23 +330,3 @@ test('an audit names what cannot be written down, even if only the second run sh
   const { history } = walk(of, [request('go')]);
   expect(of.audit(history)).toMatch(/^After onRequest, p1's field `handlers\.request` holds a function\./);
 });
-
-test('unordered: the order of a Set makes no new state', () => {
-  const make: Make = (Node) =>
-    class T extends base(Node) {
-      names = new Set<string>();
-      override onRequest({ text }: Word) {
-        this.names.add(text);
-      }
-    };
-  const after = (unordered: boolean) => {
-    const of = states(make, true, { unordered });
-    return [walk(of, [request('a'), request('b')]), walk(of, [request('b'), request('a')])].map(
-      ({ last }) => last.state,
-    );
-  };
-  const [ab, ba] = after(true);
-  expect(ab).toBe(ba);
-  const [one, two] = after(false);
-  expect(one).not.toBe(two);
-});

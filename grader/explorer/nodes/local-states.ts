@@ -4,16 +4,14 @@
  * runs one handler. Some programs are evaluated again for every boot, so their classes differ from boot to boot; there
  * the node's history is run again instead.
  */
-import type { Json } from '#contract';
 import { mix, mixText } from '../../base/draw.ts';
 import { SharedNode } from '../../simulator/current-node.ts';
 import { type Effect, START } from '../../simulator/effects.ts';
 import { handlerNames, type LiveProgram } from '../../simulator/live-host.ts';
-import { renamedText } from './canonical.ts';
 import { differenceIn } from './difference.ts';
 import { FieldWriter, type Refused, type Written } from './fields.ts';
 import { type HandlerRun, HandlerRunner, type Setting } from './handler-runner.ts';
-import type { Answer, History, NodeAnswerer, Question, Renaming } from './node-answerer.ts';
+import type { Answer, History, NodeAnswerer, Question } from './node-answerer.ts';
 import { Kinds } from './object-kinds.ts';
 import { restore } from './restore.ts';
 import { contentText, type Held, StoreContents } from './store-contents.ts';
@@ -263,26 +261,8 @@ export class LocalStates implements NodeAnswerer {
     return local;
   }
 
-  renamed(state: number, ids: Renaming): string {
-    const { node, instance, writer, held } = this.local(state);
-    const rename = (text: string) => ids.get(text) ?? text;
-    const fields = new FieldWriter(writer.kinds, this.setting.unordered, rename).node(
-      instance,
-      this.runner.fixedName(node),
-    );
-    if (fields.kind === 'refused') throw new Error(`${fields.path} could be written before, but no longer`);
-    const { keys, logs } = held.content;
-    const stored = renamedText([keys, logs] as unknown as Json, ids);
-    return `${stored} ${this.renamedLeft(held.left, ids)} ${fields.text}`;
-  }
-
-  renamedLeft(left: number, ids: Renaming): string {
-    const { keys, logs } = this.contents.of(left, 0); // under symmetry, all nodes begin with nothing
-    return renamedText([keys, logs] as unknown as Json, ids);
-  }
-
   private newWriter(): FieldWriter {
-    return new FieldWriter(new Kinds(SharedNode.prototype), this.setting.unordered);
+    return new FieldWriter(new Kinds(SharedNode.prototype));
   }
 
   private name({ kind }: Question): string {

@@ -67,9 +67,6 @@ export interface History {
   readonly states: readonly number[];
 }
 
-/** Node id → the id of the node it is exchanged for. */
-export type Renaming = ReadonlyMap<string, string>;
-
 export interface NodeAnswerer {
   /** Answers in the order of the questions. */
   answer(questions: readonly Question[]): readonly Answer[];
@@ -79,11 +76,4 @@ export interface NodeAnswerer {
    * the field.
    */
   audit(history: History): string | undefined;
-  /**
-   * Everything a program can see in that local state, as a text, with node ids renamed wherever they are a whole string.
-   * Only programs in this process can answer this.
-   */
-  renamed?(state: number, ids: Renaming): string;
-  /** The same for what a crash left of the storage. */
-  renamedLeft?(left: number, ids: Renaming): string;
 }

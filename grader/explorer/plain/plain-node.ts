@@ -247,16 +247,14 @@ export const mayBeNext = (timers: readonly PlainTimer[], { name, ms, set }: Plai
     (other) => other.name !== name && ((other.set < set && other.ms <= ms) || (other.set === set && other.ms < ms)),
   );
 
-/** Fields as a text, in their own order, which handlers can see. `unordered` sorts Maps and Sets. */
-export function fieldsText(value: unknown, unordered: boolean): string {
+/** Fields as a text, in their own order, which handlers can see. */
+export function fieldsText(value: unknown): string {
   if (typeof value !== 'object' || value === null) return value === undefined ? 'u' : JSON.stringify(value);
-  const texts = (items: readonly unknown[]) => items.map((item) => fieldsText(item, unordered));
+  const texts = (items: readonly unknown[]) => items.map((item) => fieldsText(item));
   if (Array.isArray(value)) return `[${texts(value).join()}]`;
-  if (value instanceof Set || value instanceof Map) {
-    const items = texts([...value]);
-    return `${value instanceof Set ? 'S' : 'M'}[${(unordered ? items.sort() : items).join()}]`;
-  }
+  if (value instanceof Set || value instanceof Map)
+    return `${value instanceof Set ? 'S' : 'M'}[${texts([...value]).join()}]`;
   return `{${Object.entries(value)
-    .map(([key, item]) => `${JSON.stringify(key)}:${fieldsText(item, unordered)}`)
+    .map(([key, item]) => `${JSON.stringify(key)}:${fieldsText(item)}`)
     .join()}}`;
 }

@@ -23,13 +23,13 @@ export interface PlainResult {
   readonly threw: number | undefined;
 }
 
-/** `unordered` ignores the order of Maps and Sets. The search stops after `statesMax` states. */
+/** The search stops after `statesMax` states. */
 export function plainSearch(
   model: Model,
   classes: PlainClasses,
-  { unordered = false, statesMax = Number.POSITIVE_INFINITY } = {},
+  { statesMax = Number.POSITIVE_INFINITY } = {},
 ): PlainResult {
-  return new PlainSearch(model, classes, unordered).run(statesMax);
+  return new PlainSearch(model, classes).run(statesMax);
 }
 
 class PlainSearch {
@@ -48,9 +48,9 @@ class PlainSearch {
   private readonly graph = new Map<string, PlainStep[]>();
   private readonly most = { depth: 0, crashes: 0, resting: 0 };
 
-  constructor(model: Model, classes: PlainClasses, unordered: boolean) {
+  constructor(model: Model, classes: PlainClasses) {
     this.model = model;
-    this.steps = new PlainSteps(model, classes, unordered);
+    this.steps = new PlainSteps(model, classes);
     this.observers = new PlainObservers(model);
   }
 

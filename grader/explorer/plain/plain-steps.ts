@@ -43,13 +43,11 @@ export interface Change {
 
 export class PlainSteps {
   private readonly model: Model;
-  private readonly unordered: boolean;
   private readonly handlers: PlainHandlers;
   private readonly wants: ReadonlySet<FactKind>;
 
-  constructor(model: Model, classes: PlainClasses, unordered: boolean) {
+  constructor(model: Model, classes: PlainClasses) {
     this.model = model;
-    this.unordered = unordered;
     this.handlers = new PlainHandlers(model.nodes, classes);
     const kinds = [...model.properties, ...(model.prunes ?? [])].flatMap(({ on }) => Object.keys(on) as FactKind[]);
     this.wants = new Set(model.environment?.onOutput === undefined ? kinds : [...kinds, 'output']);
@@ -185,7 +183,7 @@ export class PlainSteps {
     const { instance, content, kept, timers, boot, status } = node;
     const armed = JSON.stringify(timers.map((timer) => [timer.name, timer.ms, timer.set]));
     const stored = content === kept ? kept : `${kept} ${content}`;
-    const text = `${place} ${fieldsText(instance, this.unordered)} ${stored} ${boot} ${armed}`;
+    const text = `${place} ${fieldsText(instance)} ${stored} ${boot} ${armed}`;
     return { instance, content, kept, timers, boot, status, text };
   }
 

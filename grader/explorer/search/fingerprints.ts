@@ -1,9 +1,13 @@
 /** The fingerprints of the states that a search has seen (`states/hashes.ts` says how they are made). */
+import { LANES } from '../states/hashes.ts';
 
-/** Upper bound of the chance that two of n states share a fingerprint: n²/2^(bits+1). */
-export function collisionBound(states: number, bits: number): number {
+/**
+ * An upper bound on the probability that two of n states share a 96-bit fingerprint: n²/2⁹⁷. Even for the largest search
+ * that a model may ask for (2·10⁹ states), it is below 10⁻¹⁰.
+ */
+export function collisionBound(states: number): number {
   let bound = (states * states) / 2;
-  for (let bit = 0; bit < bits; bit++) bound /= 2;
+  for (let lane = 0; lane < LANES; lane++) bound /= 0x1_0000_0000;
   return bound;
 }
 
@@ -13,7 +17,6 @@ const FULLEST = 0.72;
 /** A set of fingerprints: open addressing in one flat array, which never grows much beyond what `statesMax` needs. */
 export class Visited {
   size = 0;
-  private readonly lanes: number;
   /** Numbers for each state: its lanes and, if it is kept, its own. One beside the other, a look at them costs no more. */
   private readonly stride: number;
   private readonly capacityMax: number;
@@ -24,12 +27,11 @@ export class Visited {
   last = 0;
 
   /**
-   * `statesMax`: the number of states that a search may see; few more are added. `bits`: 32, 64 or 96. `numbered`: keeps the
+   * `statesMax`: the number of states that a search may see; few more are added. `numbered`: keeps the
    * numbers of the states.
    */
-  constructor(statesMax: number, bits: number, numbered = false) {
-    this.lanes = bits / 32;
-    this.stride = this.lanes + (numbered ? 1 : 0);
+  constructor(statesMax: number, numbered = false) {
+    this.stride = LANES + (numbered ? 1 : 0);
     this.capacityMax = Math.ceil(statesMax / FULLEST) + 16;
     this.capacity = Math.min(this.capacityMax, 1 << 16);
     this.room = Math.floor(this.capacity * FULLEST);
@@ -45,7 +47,7 @@ export class Visited {
   }
 
   private put(a: number, b: number, c: number, number: number): boolean {
-    const { data, lanes, stride, capacity } = this;
+    const { data, stride, capacity } = this;
     // All zero marks an empty place.
     const first = a === 0 ? 1 : a;
     let at = Math.floor((first >>> 0) * (capacity / 0x1_0000_0000));
@@ -54,13 +56,13 @@ export class Visited {
       const found = data[base] as number; // at < capacity
       if (found === 0) {
         data[base] = first;
-        if (lanes > 1) data[base + 1] = b;
-        if (lanes > 2) data[base + 2] = c;
-        if (stride > lanes) data[base + lanes] = this.last = number;
+        data[base + 1] = b;
+        data[base + 2] = c;
+        if (stride > LANES) data[base + LANES] = this.last = number;
         return true;
       }
-      if (found === first && (lanes < 2 || data[base + 1] === b) && (lanes < 3 || data[base + 2] === c)) {
-        if (stride > lanes) this.last = data[base + lanes] as number; // at < capacity
+      if (found === first && data[base + 1] === b && data[base + 2] === c) {
+        if (stride > LANES) this.last = data[base + LANES] as number; // at < capacity
         return false;
       }
       at = at + 1 === capacity ? 0 : at + 1;
@@ -68,14 +70,14 @@ export class Visited {
   }
 
   private grow(): void {
-    const { data, lanes, stride } = this;
+    const { data, stride } = this;
     // The steps of one state may exceed the bound: there must be room for them too.
     const most = this.capacity < this.capacityMax ? this.capacityMax : 2 * this.capacity;
     this.capacity = Math.min(most, 2 * this.capacity);
     this.room = Math.floor(this.capacity * FULLEST);
     this.data = new Int32Array(this.capacity * stride);
     for (let at = 0; at < data.length; at += stride) {
-      if (data[at] !== 0) this.put(data[at] as number, data[at + 1] ?? 0, data[at + 2] ?? 0, data[at + lanes] ?? 0); // at < length
+      if (data[at] !== 0) this.put(data[at] as number, data[at + 1] ?? 0, data[at + 2] ?? 0, data[at + LANES] ?? 0); // at < length
     }
   }
 }

@@ -1,7 +1,6 @@
 /** The options of a search, and the ways it can end. */
 import type { Failure } from '../states/transitions.ts';
 import type { Path } from './ancestry.ts';
-import type { Symmetry } from './symmetry.ts';
 
 export interface SearchOptions {
   readonly statesMax: number;
@@ -9,8 +8,6 @@ export interface SearchOptions {
   readonly statesOnceBroken: number;
   readonly depthMax: number;
   readonly crashesMax: number;
-  readonly bits: number;
-  readonly depthFirst: boolean;
   /** Bit of the `sometimes` property that ends the search; 0 for none. */
   readonly goal: number;
   /** How many states that reach the goal the search looks for. */
@@ -19,12 +16,6 @@ export interface SearchOptions {
   readonly decided: number;
   /** `judged`: `eventually` properties are judged on cycles too. That takes more memory, so a first search may only notice them. */
   readonly cycles: 'ignored' | 'noticed' | 'judged';
-  /**
-   * For the partial-order reduction: the links and requests that steps are assumed to use, as in `Transitions.used`.
-   * Undefined: no reduction.
-   */
-  readonly assumed: ReadonlySet<number> | undefined;
-  readonly symmetry: Symmetry | undefined;
   readonly onProgress: ((states: number) => void) | undefined;
 }
 
@@ -51,9 +42,7 @@ export type SearchEnd =
   | Unfinished
   | { readonly kind: 'threw'; readonly failure: Failure; readonly path: Path }
   /** Everything was seen, and there are cycles: begin again and judge them. */
-  | { readonly kind: 'cycles-noticed' }
-  /** A step used something that is not in `assumed`: begin again with what is known now. */
-  | { readonly kind: 'assumed-wrongly' };
+  | { readonly kind: 'cycles-noticed' };
 
 export const notEstablished = (why: Unfinished['why'], because: string): Unfinished => ({
   kind: 'not-established',

@@ -17,7 +17,6 @@ import { StepGraph } from './cycles.ts';
 import { Visited } from './fingerprints.ts';
 import { Waiting } from './frontier.ts';
 import { failed, notEstablished, type SearchEnd, type SearchOptions, tooDeep, tooManyStates } from './options.ts';
-import { persistent } from './partial-order.ts';
 
 /** A program may break a rule in its first steps: so many states after a breach are explored in any case. */
 const LATE_MIN = 100_000;
@@ -54,9 +53,9 @@ export class Search {
     this.machine = machine;
     this.options = options;
     this.statesMax = options.statesMax;
-    this.visited = new Visited(options.statesMax, options.bits, options.cycles !== 'ignored');
+    this.visited = new Visited(options.statesMax, options.cycles !== 'ignored');
     this.graph = options.cycles === 'judged' ? new StepGraph() : undefined;
-    this.waiting = new Waiting(machine.vector + 2, options.depthFirst);
+    this.waiting = new Waiting(machine.vector + 2);
     this.asking = new Asking(machine, options.crashesMax);
     this.breaches = new Breaches(machine.observers, this.ancestry, options.decided);
   }
@@ -92,7 +91,7 @@ export class Search {
     const { machine } = this;
     const frontier = this.waiting.for(false);
     const [a = 0, b = 0, c = 0] = machine.fingerprint(root);
-    const fresh = this.options.symmetry?.add(this.visited, root) ?? this.visited.add(a, b, c, this.states);
+    const fresh = this.visited.add(a, b, c, this.states);
     const ordinal = this.states++;
     this.graph?.add(root[machine.seen] as number); // inside the state, here and below
     this.ancestry.addRoot();
@@ -129,8 +128,6 @@ export class Search {
         return notEstablished('bound', `A state has ${count} steps; a search supports ${STEPS_MAX}.`);
       const end = this.expand(state, count, depth);
       if (end !== undefined) return end;
-      if (options.assumed !== undefined && machine.transitions.used.size > options.assumed.size)
-        return { kind: 'assumed-wrongly' };
     }
   }
 
@@ -142,27 +139,18 @@ export class Search {
   }
 
   private expand(state: Int32Array, count: number, depth: number): SearchEnd | undefined {
-    const { machine, options } = this;
-    const { assumed, crashesMax } = options;
-    const chosen = assumed === undefined ? -1 : persistent(machine, state, count, assumed, crashesMax);
+    const { machine } = this;
     this.moved = false;
-    if (chosen < 0) {
-      const end = this.visit(state, count, depth, -1, false);
-      if (!this.moved && end === undefined) {
-        this.resting++;
-        this.breaches.atRest(state[machine.seen] as number, state[machine.vector + 1] as number); // inside the state
-      }
-      return end;
+    const end = this.visit(state, count, depth);
+    if (!this.moved && end === undefined) {
+      this.resting++;
+      this.breaches.atRest(state[machine.seen] as number, state[machine.vector + 1] as number); // inside the state
     }
-    const before = this.states;
-    const end = this.visit(state, count, depth, chosen, false);
-    if (end !== undefined) return end;
-    // If they lead to no new state, take the other steps now: otherwise a cycle could put them off for ever.
-    return this.states > before ? undefined : this.visit(state, count, depth, chosen, true);
+    return end;
   }
 
-  /** The hot loop. `only`: the node whose steps are taken, or left out if `others` is set; −1: all steps are taken. */
-  private visit(state: Int32Array, count: number, depth: number, only: number, others: boolean): SearchEnd | undefined {
+  /** The hot loop. */
+  private visit(state: Int32Array, count: number, depth: number): SearchEnd | undefined {
     const { machine, visited, options, graph, waiting } = this;
     const { size, vector, observers, transitions, steps } = machine;
     const { outboxes } = transitions;
@@ -181,7 +169,6 @@ export class Search {
     for (let place = 0; place < count; place++) {
       const at = place * STEP;
       const node = steps[at] as number; // inside the list, here and below
-      if (only >= 0 && (node === only) === others) continue;
       const row = ROW * (steps[at + STEP_ROW] as number);
       const facts = rows[row + FACTS] as number;
       let next = seen;
@@ -253,16 +240,14 @@ export class Search {
         fb += (outboxHashes[to + 1] as number) - (outboxHashes[from + 1] as number);
         fc += (outboxHashes[to + 2] as number) - (outboxHashes[from + 2] as number);
       }
-      if (options.symmetry === undefined) {
-        const isNew = visited.add(fa | 0, fb | 0, fc | 0, this.states);
-        if (graph !== undefined && crashes === crashed)
-          graph.step(visited.last, plain[rows[row + EVENT] as number] as number, place);
-        if (!isNew) {
-          if (visited.last < ordinal) this.leadsBack = true;
-          continue;
-        }
-        graph?.add(next);
-      } else if (!this.addSymmetric(state, at, next)) continue;
+      const isNew = visited.add(fa | 0, fb | 0, fc | 0, this.states);
+      if (graph !== undefined && crashes === crashed)
+        graph.step(visited.last, plain[rows[row + EVENT] as number] as number, place);
+      if (!isNew) {
+        if (visited.last < ordinal) this.leadsBack = true;
+        continue;
+      }
+      graph?.add(next);
       const frontier = waiting.for(observers.isAfterBreach(next));
       const to = frontier.add();
       const { data } = frontier;
@@ -282,12 +267,6 @@ export class Search {
       if (options.onProgress !== undefined && (this.states & 0x3fff) === 0) options.onProgress(this.states);
     }
     return undefined;
-  }
-
-  private addSymmetric(state: Int32Array, at: number, observers: number): boolean {
-    const child = state.slice(0, this.machine.vector);
-    this.machine.apply(child, at, observers);
-    return this.options.symmetry?.add(this.visited, child) ?? false;
   }
 
   private goal(state: Int32Array, ordinal: number): void {

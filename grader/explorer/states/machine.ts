@@ -30,8 +30,6 @@ export class Machine {
   readonly seen: number;
   /** Whether a delivery uses up its message, so that each message has its own steps. */
   private readonly perEvent: boolean;
-  /** Whether links are queues. */
-  readonly ordered: boolean;
   /** The steps out of the state that `fill` was last called with. */
   steps = new Int32Array(STEP * 1024);
   private readonly answering: NodeAnswerer;
@@ -43,7 +41,6 @@ export class Machine {
     this.seen = 2 * this.size;
     this.vector = this.seen + 2;
     this.perEvent = model.network !== 'set';
-    this.ordered = model.network === 'fifo';
     this.observers = new Observers(model, protocol, this.events);
     this.transitions = new Transitions(model, this.events, this.observers, clocked);
     for (let crashes = 0; crashes <= 255; crashes++) this.crashHashes.add();

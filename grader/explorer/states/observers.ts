@@ -38,8 +38,6 @@ export class Observers {
   /** The kinds of facts that some observer uses. */
   readonly wants: ReadonlySet<FactKind>;
   readonly properties: readonly AnyProperty[];
-  private readonly model: Model;
-  private readonly events: Events;
   private readonly folds: readonly NumberedFold[];
   /** The application's state, then each fold's. */
   private readonly parts: TupleInterner;
@@ -52,8 +50,6 @@ export class Observers {
   readonly initial: number;
 
   constructor(model: Model, protocol: ProtocolCodecs, events: Events) {
-    this.model = model;
-    this.events = events;
     this.properties = model.properties;
     const prunes = model.prunes ?? [];
     this.folds = [
@@ -139,21 +135,6 @@ export class Observers {
       const found = 'atEnd' in property ? property.atEnd?.(this.foldState(observers, place)) : undefined;
       return found instanceof Violation ? found.because : found;
     });
-  }
-
-  /** The observers' state as plain data. */
-  plainData(observers: number): Json {
-    const { state, pending, wakes } = this.applicationAt(observers);
-    const requests = this.model.nodes.map(({ id }, node) => [
-      id,
-      (pending[node] ?? []).map((event) => this.events.at(event).subject),
-    ]);
-    return [
-      state,
-      Object.fromEntries(requests),
-      wakes,
-      this.folds.map((_, fold) => (this.partOf(observers, fold) === BROKEN ? [] : [this.foldState(observers, fold)])),
-    ] as Json;
   }
 
   private compute(observers: number, facts: number): number {

@@ -33,11 +33,6 @@ export class Outboxes {
     this.posting({ sends: [], own: 'kept' });
   }
 
-  /** The outbox's node, and the messages under way by receiver. */
-  at(outbox: number): { readonly node: number; readonly lists: Lists } {
-    return { node: this.nodes[outbox] as number, lists: this.lists[outbox] as Lists }; // known numbers
-  }
-
   /** The events that can come next for this receiver: the head of a queue, all messages of a set. */
   deliverable(outbox: number, to: number): readonly number[] {
     return (this.firsts[outbox] as Lists)[to] as readonly number[]; // known numbers
@@ -53,11 +48,6 @@ export class Outboxes {
   /** The number of a posting; 0 is the one that changes nothing. */
   posting(posting: Posting): number {
     return this.postingNumbers.of(`${posting.own} ${posting.sends.join(' ')}`, () => this.postings.push(posting));
-  }
-
-  /** Whether `node` sends itself something. */
-  isToItself(posting: number, node: number): boolean {
-    return (this.postings[posting] as Posting).sends.some(([to]) => to === node); // known numbers
   }
 
   /** The outbox after a posting. */

@@ -4,7 +4,7 @@
  * sent it. The lists leave out steps that change nothing, so the search never looks at those, except where it judges cycles.
  */
 import type { NodeId } from '#contract';
-import { MESSAGE, REQUEST, START, TIMER } from '../../simulator/effects.ts';
+import { MESSAGE, START, TIMER } from '../../simulator/effects.ts';
 import { isCut, judgesCycles, type Model } from '../model.ts';
 import type { Answer } from '../nodes/node-answerer.ts';
 import { Answers } from './answers.ts';
@@ -28,8 +28,6 @@ export class Transitions {
   readonly locals = new Locals();
   readonly outboxes: Outboxes;
   readonly ids: readonly NodeId[];
-  /** Links that have carried a message (`from * n + to`), and nodes that have had a request (`n * n + node`), of n nodes. */
-  readonly used = new Set<number>();
   private readonly model: Model;
   private readonly events: Events;
   private readonly observers: Observers;
@@ -174,7 +172,6 @@ export class Transitions {
   private whole(local: number, before: Local, event: number, answer: Answer | null): number | undefined {
     const what = this.events.at(event);
     const cause = this.observations.cause(before, what);
-    if (what.kind === REQUEST) this.used.add(this.ids.length * this.ids.length + before.node);
     if (answer === null) {
       // The node is down, so the event is lost: a message leaves its sender's outbox, a request leaves its queue.
       const taken = cause.filter(({ kind }) => kind === 'take');
@@ -259,7 +256,6 @@ export class Transitions {
     const { node } = before;
     const sends = answer.effects.slice(0, effects).flatMap((effect): [number, number][] => {
       if (effect.kind !== 'send' || isCut(this.model, node, effect.to)) return [];
-      this.used.add(node * this.ids.length + effect.to);
       return [[effect.to, this.events.message(effect.to, effect.message, node)]];
     });
     const own = crashes ? 'gone' : kind === MESSAGE && from === node ? 'first-taken' : 'kept';

@@ -110,12 +110,6 @@ describe('schedules that go on for ever', () => {
     expect(failure?.events.filter(({ kind }) => kind === 'handler')).toHaveLength(5); // two boots, the request, and the cycle
   });
 
-  test('symmetry does not hide it', () => {
-    const symmetric: Model = { ...model, nodes: nodes('a', 'b', 'c', 'd'), symmetry: [['c', 'd']] };
-    const { ruleVerdicts } = judged(symmetric, program({ a, b, c: {}, d: {} }));
-    expect(ruleVerdicts.get('done-said')).toEqual(violated('nobody said done'));
-  });
-
   test('what came before is there', () => {
     const { ruleVerdicts } = judged(model, program({ a: { ...a, start: (node) => node.output('done') }, b }));
     expect(ruleVerdicts.get('done-said')).toEqual(passed);
