@@ -6,7 +6,7 @@ import { plainSearch } from '../../bench/plain-wing-gong.ts';
 import { checkLinearizable, checkSequential } from './check.ts';
 import { answeredAt, type History, type Operation } from './history.ts';
 import { type AnyModel, perKey } from './model.ts';
-import { keyValue, lock, queue, register, set } from './models.ts';
+import { keyValue, register } from './models.ts';
 
 type Draft = readonly [input: { readonly kind: string; readonly [field: string]: Json }, output: Json];
 const value = fc.constantFrom(1, 2, 3);
@@ -33,28 +33,6 @@ const objects: readonly (readonly [name: string, model: AnyModel, drafts: fc.Arb
   ['text with append', register(''), fc.oneof(get, get, append, append, put)],
   ['text with append and cas', register(''), fc.oneof(get, append, put, textCas)],
   ['key-value', keyValue(), keyed(fc.oneof(get, get, append, put))],
-  [
-    'queue',
-    queue(),
-    fc.oneof(
-      draft(fc.record({ kind: kinds('enqueue'), value }), fc.constant(null)),
-      draft(fc.record({ kind: kinds('dequeue') }), fc.constantFrom(null, 1, 2, 3)),
-    ),
-  ],
-  [
-    'queue, mostly of different values',
-    queue(),
-    fc.oneof(
-      draft(fc.record({ kind: kinds('enqueue'), value: fc.integer({ min: 1, max: 6 }) }), fc.constant(null)),
-      draft(fc.record({ kind: kinds('dequeue') }), fc.constantFrom(null, 1, 2, 3, 4, 5, 6)),
-    ),
-  ],
-  ['set', set(), draft(fc.record({ kind: kinds('add', 'remove', 'contains'), value }), fc.boolean())],
-  [
-    'lock',
-    lock(),
-    draft(fc.record({ kind: kinds('acquire', 'release'), owner: kinds('A', 'B') }), fc.constantFrom(null, false)),
-  ],
 ];
 
 const small = (drafts: fc.Arbitrary<Draft>, max: number): fc.Arbitrary<Operation<Draft[0]>[]> =>

@@ -83,13 +83,11 @@ function firstOf(history: History<unknown>, wrong: readonly Wrong[]): Illegal {
 
 const all = (history: History<unknown>): readonly number[] => history.map((_, i) => i);
 
-/** The operations of each object, in the order in which the objects first appear; undefined when some input touches all objects. */
+/** The operations of each object, in order of first appearance; undefined if the model is a single object. */
 function objectsOf<S, I>(history: History<I>, model: Model<S, I>): readonly (readonly number[])[] | undefined {
+  const { partition } = model;
+  if (partition === undefined) return undefined;
   const byObject = new Map<string, number[]>();
-  for (const [i, { input }] of history.entries()) {
-    const object = model.partition?.(input);
-    if (object === undefined) return undefined;
-    addTo(byObject, object, i);
-  }
+  for (const [i, { input }] of history.entries()) addTo(byObject, partition(input), i);
   return [...byObject.values()];
 }

@@ -5,12 +5,12 @@
 import type { Json } from '#contract';
 import type { Operation } from './history.ts';
 import { type AnyModel, perKey } from './model.ts';
-import { keyValue, lock, queue, register, set } from './models.ts';
+import { keyValue, register } from './models.ts';
 
 type Label = readonly [input: { readonly kind: string; readonly [field: string]: Json }, output: Json];
 
 const scalar = (text: string): Json => (/^-?\d+$/.test(text) ? Number(text) : text === 'null' ? null : text);
-const yes: { readonly [word: string]: Json } = { yes: true, ok: true, no: false, '': null, empty: null };
+const yes: { readonly [word: string]: Json } = { ok: true, no: false };
 
 const labels: readonly (readonly [RegExp, (...found: string[]) => Label])[] = [
   [/^w (?:(\w+)=)?(\w+)$/, (key, value) => [{ kind: 'write', ...named(key), value: scalar(value ?? '') }, null]],
@@ -25,19 +25,6 @@ const labels: readonly (readonly [RegExp, (...found: string[]) => Label])[] = [
       yes[word ?? ''] ?? null,
     ],
   ],
-  [/^enq (?:(\w+)=)?(\w+)$/, (key, value) => [{ kind: 'enqueue', ...named(key), value: scalar(value ?? '') }, null]],
-  [
-    /^deq (?:(\w+)=)?(\w+)$/,
-    (key, value) => [{ kind: 'dequeue', ...named(key) }, yes[value ?? ''] ?? scalar(value ?? '')],
-  ],
-  [
-    /^(add|remove|contains) (\w+) ?(yes|no|)$/,
-    (kind, value, word) => [{ kind: kind ?? '', value: scalar(value ?? '') }, yes[word ?? ''] ?? null],
-  ],
-  [
-    /^(acquire|release) (\w+) ?(no|)$/,
-    (kind, owner, word) => [{ kind: kind ?? '', owner: owner ?? '' }, yes[word ?? ''] ?? null],
-  ],
 ];
 
 const named = (key: string | undefined) => (key === undefined ? {} : { key });
@@ -46,10 +33,6 @@ export const objects: { readonly [name: string]: AnyModel } = {
   register: register(0),
   registers: perKey(register(0)),
   'key-value': keyValue(),
-  queue: queue(),
-  queues: perKey(queue()),
-  set: set(),
-  lock: lock(),
 };
 
 /** Line by line, each client's operations as they stand. */

@@ -25,13 +25,8 @@ export interface Model<S, I> {
   readonly adds?: (input: I) => string | undefined;
   /** Whether the three above are right for this history. Default: always. */
   readonly sound?: (history: History<I>) => boolean;
-  /**
-   * For a history: whether `operation` must wait for one of `others`, which could also come next, so that later answers can
-   * be right. All are places in the history. It only saves the search what would fail later; undefined when nothing is known.
-   */
-  readonly waits?: (history: History<I>) => ((operation: number, others: readonly number[]) => boolean) | undefined;
-  /** Where one state is many independent objects: the object that an input touches; undefined: all of them. */
-  readonly partition?: (input: I) => string | undefined;
+  /** Where one state is many independent objects: the object that an input touches. */
+  readonly partition?: (input: I) => string;
   /** The model of one of those objects. Default: this model. */
   readonly alone?: AnyModel;
   /** An operation in a few columns: "w x=1". `output` is undefined when there was no answer. */

@@ -123,7 +123,6 @@ class Search {
   private readonly frontier: Frontier;
   private readonly states: States;
   readonly demand: Demand | undefined;
-  private readonly waits: ReturnType<NonNullable<AnyModel['waits']>>;
   private readonly thorough: boolean;
   private readonly seen = new Memory();
   private seenWithout = new Memory();
@@ -142,7 +141,6 @@ class Search {
     this.frontier = new Frontier(operations, groupOf);
     this.states = new States(model);
     if (foresight === undefined) return;
-    this.waits = model.waits?.(operations);
     if (model.sees !== undefined && (model.sound?.(operations) ?? true))
       this.demand = new Demand(operations, model, this.frontier);
   }
@@ -237,14 +235,7 @@ class Search {
       // Without an effect it can wait.
       if (state !== -1 && state !== from) moves.push({ operation: i, state });
     }
-    return this.promisingFirst(this.hopeful(this.timely(moves), from), answered[0]);
-  }
-
-  private timely(moves: readonly Move[]): readonly Move[] {
-    const { waits } = this;
-    if (waits === undefined) return moves;
-    const others = [...this.answered, ...this.open];
-    return moves.filter((it) => !waits(it.operation, others));
+    return this.promisingFirst(this.hopeful(moves, from), answered[0]);
   }
 
   private hopeful(moves: readonly Move[], from: number): readonly Move[] {
