@@ -30,16 +30,19 @@ export function loadVariants(lab: string, root: string = projectRoot): Variants 
       lab,
       root,
       'alternatives',
-      /^(\S+), part (\S+)$/,
+      /^(\S+)(?: of ([^\s/]+)(?:\/(\S+))?)?, part (\S+)$/,
       (words, { description: title, edits }, fault) => {
-        const [id = '', part = ''] = words;
+        const [id = '', baseLab, baseId, part = ''] = words;
+        const base = baseLab === undefined ? undefined : { lab: baseLab, id: baseId };
+        if (baseLab === lab) throw new CourseError(`The alternative "${id}" must be based on another lab than ${lab}.`);
+        const inherited = base && loadVariants(base.lab, root).alternatives.find((one) => one.id === baseId)?.files;
         const folder = join(root, 'solutions', lab, 'alternatives', id);
         const whole = existsSync(folder) ? readdirSync(folder) : [];
-        const files = [...new Set([...whole, ...edits.map(({ file }) => file)])].sort();
+        const files = [...new Set([...whole, ...(inherited ?? []), ...edits.map(({ file }) => file)])].sort();
         if (files.length === 0) fault('changes nothing: it is the solution.');
         for (const file of whole) if (!handIn.includes(file)) fault(`replaces ${file}, which is not handed in.`);
         if (!parts.some((one) => one.id === part)) fault(`is for part ${part}, which the lab does not have.`);
-        return { id, title, part, files, edits };
+        return { id, title, part, base, files, edits };
       },
     ),
   };

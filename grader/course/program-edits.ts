@@ -11,6 +11,8 @@
  * Lines are whole lines. Those marked `-` and ` ` (unchanged) must follow each other at exactly one place of the solution.
  * A second place in the same file needs a second `@@`. Text before the first entry is a comment.
  * A variant whose head begins `ID of ALTERNATIVE breaks` changes that alternative instead of the solution.
+ * An alternative whose head begins `ID of LAB` or `ID of LAB/ALTERNATIVE` changes that program of an earlier lab. A
+ * file which that program does not have is written as `+` lines only. A blank line is a `+` or `-` on its own.
  */
 import { CourseError } from './errors.ts';
 
@@ -88,6 +90,7 @@ export function applyEdits(owner: string, edits: readonly Edit[], file: string, 
 
 /** The offsets at which these whole lines begin. */
 function placesOf(lines: string, text: string): number[] {
+  if (text === '' && lines === '') return [0]; // a new file
   const places: number[] = [];
   for (let at = text.indexOf(lines); lines !== '' && at >= 0; at = text.indexOf(lines, at + 1))
     if (at === 0 || text[at - 1] === '\n') places.push(at);

@@ -14,6 +14,7 @@ import { applyEdits, type Edit } from './program-edits.ts';
 import { readText, reasonOf, type TextFile } from './read-text.ts';
 import { projectRoot } from './root.ts';
 import { shippedSkeleton } from './skeletons.ts';
+import type { Alternative } from './variants.ts';
 
 /** Which program of a lab to read. */
 export type ProgramSource =
@@ -176,12 +177,17 @@ function readAlternative(manifest: Manifest, id: string, root: string): Map<stri
   const folder = `solutions/${manifest.id}/alternatives/${id}`;
   // In solutions/, an alternative lies two folders below the files that it keeps from the solution. Graded, it lies beside them.
   const beside = (text: string) => text.replaceAll(/(from ')\.\.\/\.\.\//g, '$1./');
-  const { edits } = alternative;
+  const { base, edits } = alternative;
+  const start = base && readBase(base, root);
   for (const name of alternative.files)
-    if (!edits.some(({ file }) => file === name))
+    if (start !== undefined) files.set(name, start.get(name) ?? '');
+    else if (!edits.some(({ file }) => file === name))
       files.set(name, beside(courseFile(join(root, folder, name), `${folder}/${name}`)));
   return edited(files, edits, `alternative "${id}"`, manifest.id);
 }
+
+const readBase = ({ lab, id }: NonNullable<Alternative['base']>, root: string): Map<string, string> =>
+  id === undefined ? readSolution(loadManifest(lab, root), root) : readAlternative(loadManifest(lab, root), id, root);
 
 function readVariant(manifest: Manifest, id: string, root: string): Map<string, string> {
   assertSolutions(manifest.id, root);

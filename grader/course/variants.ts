@@ -27,7 +27,9 @@ export interface Alternative {
   readonly title: string;
   /** The part it is about: "A". */
   readonly part: string;
-  /** The hand-in files that differ from the solution. Those without edits are whole files in `alternatives/<id>/`. */
+  /** The program of another lab from which `files` start, instead of the solution. No `id` means that lab's solution. */
+  readonly base?: { readonly lab: string; readonly id: string | undefined } | undefined;
+  /** The hand-in files that differ from the solution. Those without edits are the base's, or in `alternatives/<id>/`. */
   readonly files: readonly string[];
   readonly edits: readonly Edit[];
 }
