@@ -2,6 +2,9 @@
  * Codec: turns a schema into functions that check, copy, compare and encode values of it, each in one pass. The code of
  * these functions is generated. The main type is `Codec`. Nothing here knows about nodes or messages. To support
  * another keyword of JSON Schema, begin in `shape.ts`.
+ *
+ * Generating code is worth its complexity because every message passes through here: without it, grading takes 1.06 to
+ * 1.28 times the CPU time.
  */
 import type { TSchema } from '@sinclair/typebox';
 import { type Codec, REFUSED } from '../../base/codec.ts';
