@@ -38,7 +38,7 @@ export interface Running {
 /** `before`: a command that starts it, such as taskset. */
 export function started(root: string, words: readonly string[], before: readonly string[] = [], cwd = root): Running {
   const [program = '', ...rest] = [...before, process.execPath, join(root, 'grader/cli/bin.mjs'), ...words];
-  const env = { ...process.env, LOCKSTEP_KEY: 'the-key-of-a-test', NO_COLOR: '1', npm_lifecycle_event: '' };
+  const env = { ...process.env, LOCKSTEP_KEY: 'the-key-of-a-test', NO_COLOR: '1' };
   const child = spawn(program, rest, { cwd, env, detached: true });
   let printed = '';
   for (const stream of [child.stdout, child.stderr])

@@ -1,22 +1,19 @@
 /**
- * The explorer on single-decree Paxos: states per second against the plain search on the same world, and bytes per
- * state. Times are user CPU time, because the machine may be busy.
+ * The model checker on single-decree Paxos: states per second, compared with the reference search on the same world.
+ * Times are user CPU time, because the machine may be busy.
  */
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import { property, Violation } from '../checkers/property.ts';
 import { anyJson } from '../course/codec/index.ts';
 import { type Exploration, explore } from '../explorer/explore.ts';
 import type { Model } from '../explorer/model.ts';
 import { paxos } from '../explorer/models/paxos.ts';
 import { modelProgram } from '../explorer/models/program.ts';
-import { twoPhase } from '../explorer/models/two-phase.ts';
 import { LocalStates } from '../explorer/nodes/local-states.ts';
 import type { PlainClasses } from '../explorer/plain/plain-node.ts';
 import { plainSearch } from '../explorer/plain/plain-search.ts';
 import { SharedNode } from '../simulator/current-node.ts';
 import type { ProtocolCodecs } from '../simulator/effects.ts';
-import { type Benchmark, fixed, median, type Say } from './timing.ts';
+import { type Benchmark, fixed, median } from './timing.ts';
 
 const PLAIN_STATES = 20_000;
 
@@ -41,10 +38,10 @@ const oneValue = property({
 const acceptors = ['a1', 'a2', 'a3'];
 
 /**
- * Proposers with a timer each, and three acceptors that may crash `crashes` times in all. Messages may be lost,
+ * Proposers with a timer each, and three acceptors that may crash once in total. Messages may be lost,
  * duplicated and reordered.
  */
-function synod(proposers: number, states: number, crashes = 1): Model {
+function synod(proposers: number, states: number): Model {
   const proposer = (i: number) => ({ id: `p${i}`, role: 'proposer', options: { acceptors, n: i } });
   return {
     nodes: [
@@ -52,7 +49,7 @@ function synod(proposers: number, states: number, crashes = 1): Model {
       ...Array.from({ length: proposers }, (_, i) => proposer(i + 1)),
     ],
     network: 'set',
-    crashes: { most: crashes, nodes: acceptors },
+    crashes: { most: 1, nodes: acceptors },
     properties: [oneValue],
     bounds: { states },
   };
@@ -107,60 +104,4 @@ export const exploring: Benchmark = {
   },
 };
 
-/** Two-phase commit with six resource managers, which are interchangeable. */
-export const symmetry: Benchmark = {
-  what: 'a search that counts states with exchanged nodes once, against the whole search (aim: ≤ 1 of its time)',
-  async run(say) {
-    const managers = Array.from({ length: 6 }, (_, i) => `rm${i + 1}`);
-    const nodes = [...managers.map((id) => ({ id, role: 'rm', options: { tm: 'tm' } })), { id: 'tm', role: 'tm' }];
-    const program = modelProgram(twoPhase, { rm: 'ResourceManager', tm: 'TransactionManager' });
-    const roles = { ...protocol, roles: { rm: codecs, tm: codecs } };
-    const search = (more: Partial<Model>) =>
-      timed(() => {
-        const answering = new LocalStates({ nodes, protocol: roles, bounds, unordered: true }, program);
-        return explore({ nodes, network: 'set', properties: [], ...more }, roles, answering).states;
-      });
-    const rounds = Array.from({ length: 5 }, () => [search({ symmetry: [managers] }), search({})] as const).slice(1);
-    const ratio = median(rounds.map(([folded, whole]) => folded.seconds / whole.seconds));
-    const [folded, whole] = rounds[0]!; // there are four
-    say(
-      `six managers: ${folded.result} instead of ${whole.result} states in ${fixed(ratio, 2)} of the time (${fixed(whole.seconds, 2)} s)`,
-    );
-  },
-};
-
-export const exploringLarge: Benchmark = {
-  what: 'memory of a search of 25,000,000 states (aim: ≤ 64 bytes per state)',
-  run: async (say) => large(25_000_000, say),
-};
-
-function large(states: number, say: Say): void {
-  const model = synod(3, states, 2); // with one crash it has 19,781,757 states
-  const program = modelProgram(paxos, { acceptor: 'Acceptor', proposer: 'Proposer' });
-  const before = memory();
-  let [held, most] = [before, 0];
-  const { seconds, result } = timed(() =>
-    explore(model, protocol, new LocalStates({ nodes: model.nodes, protocol, bounds }, program), {
-      onProgress: (seen) => {
-        most = Math.max(most, process.memoryUsage.rss());
-        if (seen > states - 20_000 && held === before) held = memory();
-      },
-    }),
-  );
-  const bytes = (size: number) => fixed(size / states, 1);
-  say(
-    `${result.states} states in ${fixed(seconds, 1)} s, ${fixed(result.states / seconds, 0)} per second (${ending(result)})`,
-  );
-  say(
-    `bytes per state: ${bytes(held.rss - before.rss)} of the process, ${bytes(held.arrayBuffers - before.arrayBuffers)} of them in arrays; at worst, while a table grew, ${bytes(most - before.rss)}`,
-  );
-}
-
 const ending = ({ end }: Exploration): string => (end.kind === 'not-established' ? end.because : end.kind);
-
-function memory() {
-  setFlagsFromString('--expose-gc');
-  (runInNewContext('gc') as () => void)();
-  const { rss, arrayBuffers } = process.memoryUsage();
-  return { rss, arrayBuffers };
-}

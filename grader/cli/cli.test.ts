@@ -80,16 +80,14 @@ const conversations: readonly (readonly [line: string, changes?: Parameters<type
   ['hint 01 X'],
   ['list'],
   ['replay missing.lockstep'],
-  ['01 5 --solution', { env: { npm_lifecycle_event: 'grade', npm_config_seed: 'true' } }],
 ];
 
 test('conversations', async () => {
   const transcript: string[] = [];
   for (const [line, changes] of conversations) {
-    const argv = changes?.env ? `grade ${line}` : line;
-    const { code, printed } = await run(argv, changes);
+    const { code, printed } = await run(line, changes);
     transcript.push(
-      `$ lockstep ${argv}`.trimEnd(),
+      `$ lockstep ${line}`.trimEnd(),
       printed.replaceAll(folder, '<folder>').trimEnd(),
       `exit ${code}`,
       '',

@@ -39,5 +39,4 @@ export interface Context {
   readonly strength: () => Promise<typeof import('../strength/index.ts')>;
   readonly classroom: () => Promise<typeof import('../classroom/index.ts')>;
   readonly etcd: () => Promise<typeof import('../etcd/index.ts')>;
-  readonly bench: () => Promise<Pick<typeof import('../bench/index.ts'), 'runBench' | 'benchNames'>>;
 }

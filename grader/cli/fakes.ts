@@ -84,7 +84,6 @@ export function fakeContext(
     lectures: refuse,
     finder: refuse,
     strength: refuse,
-    bench: refuse,
     etcd: refuse,
     classroom: refuse,
     ...changes,

@@ -18,17 +18,11 @@ import {
   withProgram,
 } from './flags.ts';
 import { lectureCommands } from './lecture-commands.ts';
-import { swallowedByNpm, swallowedText } from './npm-flags.ts';
 
 const teachers = 'For teachers:';
 const currentLab = '01, or a part of its name (default: your current lab)';
 
 export async function main(argv: readonly string[], context: Context): Promise<ExitCode> {
-  const intended = swallowedByNpm(argv, context.env);
-  if (intended !== undefined) {
-    context.terminal.err(swallowedText(intended));
-    return exit.usage;
-  }
   const line = new CommandLine(context);
   try {
     return await line.run(argv);
@@ -90,7 +84,6 @@ class CommandLine {
       lectureCommands(commands);
       this.check();
       this.strength();
-      this.bench();
     }
   }
 
@@ -259,17 +252,6 @@ class CommandLine {
     this.command('doctor', 'check whether Lockstep works on this machine').action(async () => {
       const { doctor } = await import('./commands/doctor.ts');
       this.code = await doctor(this.context);
-    });
-  }
-
-  private bench() {
-    const command = this.command('bench', 'measure how fast the grader is on this machine').argument(
-      '[names...]',
-      'only these benchmarks',
-    );
-    command.action(async (names: string[]) => {
-      const { bench } = await import('./commands/bench.ts');
-      this.code = await bench(names, this.context);
     });
   }
 }

@@ -58,8 +58,7 @@ test('a failing run of one test is replayed in another process', async () => {
   expect(replayed.out).toContain('If it crashed now');
 });
 
-test('check and bench find their sources too', async () => {
-  expect(await lockstep('bench nothing')).toMatchObject({ code: 2, err: expect.stringContaining('There are: step') });
+test('check finds its sources too', async () => {
   const checking = await lockstep('check 00', (child) => child.stdout?.once('data', () => child.kill('SIGINT')));
   expect(checking.out).toContain('Lab 00-warm-up');
 });

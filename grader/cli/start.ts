@@ -21,12 +21,12 @@ export async function start(importSource: <Module>(path: string) => Promise<Modu
   const context: Context = {
     terminal: terminalOf(process, process.env, process.platform),
     env: process.env,
-    cwd: folderOfCommand(),
+    cwd: process.cwd(),
     isHandout: isHandout(projectRoot),
     signal: interrupted.signal,
     now: () => performance.now(),
     openInBrowser,
-    course: async () => (await import('./this-course.ts')).thisCourse(folderOfCommand()),
+    course: async () => (await import('./this-course.ts')).thisCourse(process.cwd()),
     openJudge: async (options) => (await import('../judge/workers/open-judge.ts')).openJudge({ workers, ...options }),
     checker: () => importSource('../judge/check/check-lab.ts'),
     replayer: () => importSource('../judge/runs/replay.ts'),
@@ -35,7 +35,6 @@ export async function start(importSource: <Module>(path: string) => Promise<Modu
     strength: () => importSource('../strength/index.ts'),
     classroom: () => importSource('../classroom/index.ts'),
     etcd: () => importSource('../etcd/index.ts'),
-    bench: () => importSource('../bench/index.ts'),
   };
   onSignals(interrupted, context);
   // The reader has closed the pipe (`| head`): nothing more can be printed.
@@ -47,14 +46,9 @@ export async function start(importSource: <Module>(path: string) => Promise<Modu
   process.stdout.write('', () => process.stderr.write('', () => process.exit(code)));
 }
 
-/** npm runs scripts in the folder of package.json, but the user may have typed the command in another one. */
-function folderOfCommand(): string {
-  return (process.env.npm_lifecycle_event && process.env.INIT_CWD) || process.cwd();
-}
-
 /** 128 and the number of the signal, as shells have it; undefined as long as none has come. */
 let codeOfSignal: number | undefined;
-/** A benchmark, for example, does not look at the signal. */
+/** How long a command may take to end after a signal. Not every command checks for one. */
 const patienceMs = 5000;
 
 /** The first Ctrl-C lets the command end cleanly, a second one ends it at once. */

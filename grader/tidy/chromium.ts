@@ -1,4 +1,4 @@
-/** Starts the system's Chromium, for tests and benchmarks. Where that is safe, it installs one first. */
+/** Starts the system's Chromium, for tests. Where that is safe, it installs one first. */
 import { type Browser, chromium } from 'playwright-core';
 import { installed, onPath } from './system-program.ts';
 

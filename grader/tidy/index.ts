@@ -33,7 +33,6 @@ export const mayImport: { readonly [room: string]: readonly string[] } = {
     'watch',
     'strength',
     'classroom',
-    'bench',
     'etcd',
     'viewer',
     'lectures',

@@ -1,4 +1,4 @@
-/** Starts a real Valkey or Redis that keeps nothing on the disk, for tests and benchmarks of the queue. */
+/** Starts a real Valkey or Redis that keeps nothing on the disk, for tests of the queue. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';

@@ -1,4 +1,4 @@
-/** Finds the programs of the system that tests and benchmarks need. */
+/** Finds the programs of the system that tests need. */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';

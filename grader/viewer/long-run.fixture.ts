@@ -1,4 +1,4 @@
-/** A run of any length, for tests and benchmarks: five nodes pass three tokens around. */
+/** A run of any length, for tests: five nodes pass three tokens around. */
 import { refOf, type TraceEvent } from '../trace/events.ts';
 import type { ShownRun } from './space-time.ts';
 

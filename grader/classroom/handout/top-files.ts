@@ -11,10 +11,7 @@ export function topFiles(labs: readonly Manifest[], root: string): Files {
     [name, `${JSON.stringify(change(JSON.parse(read(name))), null, 2)}\n`] as const;
   return new Map([
     ...['package-lock.json', '.npmrc', '.gitignore', 'LICENSE'].map((name) => [name, read(name)] as const),
-    changed('package.json', (it) => ({
-      ...it,
-      scripts: { grade: 'node grader/cli/bin.mjs grade', test: 'vitest run' },
-    })),
+    changed('package.json', (it) => ({ ...it, scripts: { test: 'vitest run' } })),
     changed('tsconfig.json', (it) => ({
       compilerOptions: { ...it.compilerOptions, rootDirs: ['labs', 'solutions'] },
       include: ['labs', 'solutions'],

@@ -15,10 +15,7 @@ import { LocalAnswerer } from './answerer.ts';
 
 export async function gradeLocally(
   { lab, program: given, ...asked }: Pick<GradeRequest, 'lab' | 'program'> & Asked,
-  {
-    load = loadPlain,
-    ...build
-  }: { readonly counted?: boolean; readonly cache?: BuildCache; readonly load?: typeof loadPlain } = {},
+  { load = loadPlain, ...build }: { readonly cache?: BuildCache; readonly load?: typeof loadPlain } = {},
 ): Promise<GradeOutcome> {
   const manifest = loadManifest(lab);
   const suite = await loadSuite(lab);

@@ -1,5 +1,4 @@
 /** Builds hand-in files into one function: read, check, instrument, bundle. Nothing here runs the student's code. */
-import MagicString from 'magic-string';
 import { missingFile } from '../../course/program.ts';
 import { bundleProgram } from './bundle-program.ts';
 import { evade } from './evade.ts';
@@ -26,8 +25,6 @@ export interface BuildInput {
   readonly cache?: BuildCache | undefined;
   /** URL of the folder the files come from (`file:///…/labs/01-lamport-clock/`): adds a source map for a debugger. */
   readonly sourceRoot?: string | undefined;
-  /** False leaves the counters out, to measure what they cost. */
-  readonly counted?: boolean | undefined;
 }
 
 interface CheckedFile {
@@ -96,8 +93,7 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
   const modules = new Map<string, string>();
   files.forEach((name, file) => {
     const source = sources.get(name)!; // `files` are its keys
-    const instrumented =
-      input.counted === false ? new MagicString(source.js) : instrument(source, positionsIn(file, positions));
+    const instrumented = instrument(source, positionsIn(file, positions));
     const map = input.sourceRoot === undefined ? undefined : composeMaps(instrumented, source);
     modules.set(name, instrumented.toString() + (map === undefined ? '' : `\n${inlineMap(map)}`));
   });
