@@ -27,7 +27,7 @@ export interface SmallWorld {
 }
 
 export const ping: SmallProgram = { make: small.pingPong, roles: { pinger: 'Pinger', ponger: 'Ponger' } };
-export const pingNodes = (options: { [key: string]: Json }) => [
+const pingNodes = (options: { [key: string]: Json }) => [
   { id: 'a', role: 'pinger', options: { to: 'b', tries: 3, ...options } },
   { id: 'b', role: 'ponger' },
 ];
@@ -46,7 +46,7 @@ export const voters = (options: { [key: string]: Json }) => [
   { id: 'v', role: 'voter', options },
 ];
 export const commit: SmallProgram = { make: twoPhase, roles: { rm: 'ResourceManager', tm: 'TransactionManager' } };
-export const synod: SmallProgram = { make: paxos, roles: { acceptor: 'Acceptor', proposer: 'Proposer' } };
+const synod: SmallProgram = { make: paxos, roles: { acceptor: 'Acceptor', proposer: 'Proposer' } };
 export const acceptors = ['a1', 'a2', 'a3'];
 
 const clerk: SmallProgram = { make: odd.clerk, roles: { clerk: 'Clerk' } };

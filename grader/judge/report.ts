@@ -53,7 +53,7 @@ const QuorumsDrawing = Type.Unsafe<Quorums>(
 );
 
 /** One side of the contradiction, or the event of an exception. */
-export const FactText = Type.Object(
+const FactText = Type.Object(
   { ref: Type.Integer(), event: Type.Integer(), atMicros: Type.Integer(), text: Type.String() },
   closed,
 );

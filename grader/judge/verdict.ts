@@ -15,7 +15,7 @@ export const verdicts = ['rejected', 'stopped', 'threw', 'todo', 'violated', 'no
 export type Verdict = (typeof verdicts)[number];
 
 /** Why a rule is not established: nothing broke it, and nothing shows that the program keeps it. */
-export const openReasons = [
+const openReasons = [
   /** The test was not run. */
   'not-run',
   /** The grading asked for fewer states or runs than the test needs. This says nothing about the program. */

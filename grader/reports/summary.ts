@@ -196,7 +196,7 @@ function runWords({ seeds }: GradeReport, test: TestResult): string {
   return test.visibility === 'hidden' ? `${words}, hidden` : words;
 }
 
-export function exploredWords(explored: NonNullable<TestResult['explored']>): string {
+function exploredWords(explored: NonNullable<TestResult['explored']>): string {
   const { exhausted, states, transitions, depth, crashes } = explored;
   const faults = crashes === 0 ? '' : `, with up to ${plural(crashes, 'crash', 'crashes')}`;
   const seen = `${plural(states, 'state')} by ${plural(transitions, 'step')}, up to ${plural(depth, 'step')} deep${faults}`;

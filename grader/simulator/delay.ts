@@ -5,7 +5,7 @@ import type { Distribution } from './plan.ts';
 export const toMicros = (ms: number): number => Math.round(ms * 1000);
 
 /** The value at place u ∈ [0, 1) of the distribution, in whole microseconds. */
-export function delayAt(distribution: Distribution, u: number): number {
+function delayAt(distribution: Distribution, u: number): number {
   if (typeof distribution === 'number') return toMicros(distribution);
   if ('mean' in distribution) return toMicros(Math.min(distribution.max, -distribution.mean * naturalLog(1 - u)));
   return toMicros(distribution[0] + u * (distribution[1] - distribution[0]));
@@ -23,7 +23,7 @@ export function delayMax(distribution: Distribution): number {
 export const delayMin = (distribution: Distribution): number => delayAt(distribution, 0);
 
 /** ln x for x in (0, 1], to about 1e−15, by doublings and the series of artanh: `Math.log` may differ between engines. */
-export function naturalLog(x: number): number {
+function naturalLog(x: number): number {
   let m = x;
   let doublings = 0;
   while (m < 0.5) {

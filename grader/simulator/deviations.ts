@@ -177,7 +177,7 @@ export const askedIdentity = (node: NodeId, nth: number): string => `asked ${nod
 export const diskIdentity = (node: NodeId, what: 'put' | 'get', copy: Copy, page: number, nth: number): string =>
   `${what} ${node} ${copy}/${page} ${nth}`;
 
-export const linkOf = ({ from, to }: Sent): string => `${from.id}>${to.id}`;
+const linkOf = ({ from, to }: Sent): string => `${from.id}>${to.id}`;
 
 export const messageIdentity = ({ from, to, type, nth }: Sent): string =>
   `message ${from.id}/${from.boot}>${to.id} ${type} ${nth}`;

@@ -46,7 +46,7 @@ export class Entry implements HeapItem {
 }
 
 /** Ties: control entries come before everything else of the same moment, observations after it. */
-export const FIRST = -1;
+const FIRST = -1;
 export const LAST = 0x1_0000_0000;
 
 export const controlEntry = (time: number, act: () => void, tie: number = FIRST): Entry =>

@@ -22,7 +22,7 @@ export const variantEntries =
   entry('nine-too breaks live in live-law ()', '< 9', '<= 9');
 
 /** `f` says whether a number lies in 2 … 8. No test asks about 1. */
-export const strengthLab = (changes: Files = {}): Files =>
+const strengthLab = (changes: Files = {}): Files =>
   tiny({
     'solutions/03-tiny/one.ts': `${LINE}\n`,
     // The third test asks for it, and so for one.ts as well.
@@ -76,7 +76,7 @@ export const numbersJudge = (before: (request: GradeRequest) => void = () => {})
 });
 
 /** The fields of a report that strength reads. */
-export const gradedAs = (verdicts: { readonly [test: string]: Verdict }): GradeOutcome =>
+const gradedAs = (verdicts: { readonly [test: string]: Verdict }): GradeOutcome =>
   ({
     kind: 'graded',
     report: {

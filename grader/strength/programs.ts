@@ -46,7 +46,7 @@ export interface Trial {
 }
 
 /** The path of that report, relative to the root of the course. */
-export const trialFile = (lab: string): string => `grader/suites/${lab}/trial.md`;
+const trialFile = (lab: string): string => `grader/suites/${lab}/trial.md`;
 
 function loadTrial(lab: string, root: string): Trial | undefined {
   const path = join(root, trialFile(lab));

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** Exact versions, so that a test means the same tomorrow. */
-export const otherVersions = { 22: '22.23.3', 24: '24.21.0', 26: '26.10.0' } as const;
+const otherVersions = { 22: '22.23.3', 24: '24.21.0', 26: '26.10.0' } as const;
 
 const cache = fileURLToPath(new URL('../../node_modules/.cache/lockstep-node', import.meta.url));
 

@@ -84,7 +84,7 @@ export class Makers {
 }
 
 /** Texts that operations bring or add, to be found inside a longer text. */
-export class Pieces {
+class Pieces {
   readonly textOf: ReadonlyMap<number, string>;
   private readonly byText = new Map<string, number[]>();
   private readonly lengths: readonly number[];

@@ -12,7 +12,7 @@ import type { Graders, Outcome, Task } from './graders.ts';
 import { versionOf } from './version.ts';
 
 /** Each version of the course has a queue of its own, so no worker grades with other tests than the teacher's. */
-export const queueName = (): string => `lockstep-${versionOf(...listLabs()).slice(0, 12)}`;
+const queueName = (): string => `lockstep-${versionOf(...listLabs()).slice(0, 12)}`;
 
 /** Tasks in the queue at a time: enough for that many workers, and the memory does not grow with the class. */
 const WINDOW = 128;

@@ -25,7 +25,7 @@ export async function doctor(context: Context): Promise<ExitCode> {
 
 const whatWidth = 12;
 
-export function findingLines(finding: Diagnosis, style: Style): string[] {
+function findingLines(finding: Diagnosis, style: Style): string[] {
   const mark = { fine: style.mark('passed'), limited: '!', missing: style.mark('violated') }[finding.kind];
   const paint = { fine: style.ink.green, limited: style.ink.yellow, missing: style.ink.red }[finding.kind];
   const lead = `  ${mark} ${finding.what.padEnd(whatWidth)}  `;

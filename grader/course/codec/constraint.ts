@@ -12,7 +12,7 @@ import {
 
 export const quote = (text: string): string => JSON.stringify(text.length > 40 ? `${text.slice(0, 40)}…` : text);
 
-export const literal = (value: Scalar): string => (typeof value === 'string' ? quote(value) : String(value));
+const literal = (value: Scalar): string => (typeof value === 'string' ? quote(value) : String(value));
 
 export const fieldsOf = (shape: ObjectShape): string =>
   shape.fields.length === 0

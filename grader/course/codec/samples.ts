@@ -31,7 +31,7 @@ export const vectorClock = message('event', {
 });
 
 /** Lab 01 D. */
-export const physicalClock = message('sync', { time: Type.Number() });
+const physicalClock = message('sync', { time: Type.Number() });
 
 const Command = Type.Union([
   message('noop', {}),
@@ -115,7 +115,7 @@ export const gossip = Type.Union([
 ]);
 
 /** The keywords that no lab uses yet. */
-export const oddities = Type.Object(
+const oddities = Type.Object(
   {
     tuple: Type.Tuple([Type.Integer({ exclusiveMinimum: -3, exclusiveMaximum: 3 }), Type.Null()]),
     constructor: Type.Optional(Type.Union([Type.Literal(0), Type.Literal('zero'), Type.Boolean(), Type.Array(Node)])),

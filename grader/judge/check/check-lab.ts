@@ -34,7 +34,7 @@ export interface CheckOptions {
 }
 
 /** The fewest deliveries and faults with which a storm tests anything: medians over its runs. */
-export const intensityMin = { deliveries: 200, faults: 2 } as const;
+const intensityMin = { deliveries: 200, faults: 2 } as const;
 
 /** Whether the report blames the program for this rule, in this test. */
 export const catches = (report: GradeReport, test: string, breaks: string): boolean =>
