@@ -27,9 +27,9 @@ export interface Alternative {
   readonly title: string;
   /** The part it is about: "A". */
   readonly part: string;
-  /** The program of another lab from which `files` start, instead of the solution. No `id` means that lab's solution. */
+  /** The program of another lab that `files` start from. Without `id`, it is that lab's solution. */
   readonly base?: { readonly lab: string; readonly id: string | undefined } | undefined;
-  /** The hand-in files that differ from the solution. Those without edits are the base's, or in `alternatives/<id>/`. */
+  /** The hand-in files that differ from the solution. Unedited ones come from `base` or `alternatives/<id>/`. */
   readonly files: readonly string[];
   readonly edits: readonly Edit[];
 }

@@ -2,8 +2,8 @@
 import { LANES } from '../states/hashes.ts';
 
 /**
- * An upper bound on the probability that two of n states share a 96-bit fingerprint: n²/2⁹⁷. Even for the largest search
- * that a model may ask for (2·10⁹ states), it is below 10⁻¹⁰.
+ * An upper bound on the probability that two of n states share a 96-bit fingerprint: n²/2⁹⁷. Even for the largest
+ * search that a model may ask for (2·10⁹ states), it is below 10⁻¹⁰.
  */
 export function collisionBound(states: number): number {
   let bound = (states * states) / 2;
