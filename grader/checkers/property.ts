@@ -6,7 +6,7 @@
 import type { Json, NodeId } from '#contract';
 import type { ClientLines } from '../trace/client-lines.ts';
 import type { Ref, StoreContent } from '../trace/events.ts';
-import type { FactKind, Facts } from '../trace/facts.ts';
+import type { FactKind, Facts, JsonTypes, ProtocolTypes } from '../trace/facts.ts';
 import type { Quorums } from '../trace/quorums.ts';
 
 export type Drawing = ClientLines | Quorums;
@@ -43,10 +43,10 @@ export interface RanOut {
 }
 
 /** What a property knows of the world before the run. */
-export interface PropertyContext {
+export interface PropertyContext<T extends ProtocolTypes = JsonTypes> {
   readonly nodes: readonly NodeId[];
   /** What each node is given as `this.options`: the constants of this world, such as Δ. */
-  readonly options: { readonly [node: NodeId]: Json };
+  readonly options: { readonly [node: NodeId]: T['options'] };
   /** What each node's storage holds before its first boot; undefined: nothing. */
   readonly storage: (node: NodeId) => StoreContent | undefined;
   /** ms, as is `until`. */
@@ -66,9 +66,9 @@ export const contextOf = (
   until,
 });
 
-export interface Fold<S> {
-  readonly initial: (context: PropertyContext) => S;
-  readonly on: { readonly [K in FactKind]?: (state: S, fact: Facts[K]) => S | Violation };
+export interface Fold<S, T extends ProtocolTypes = JsonTypes> {
+  readonly initial: (context: PropertyContext<T>) => S;
+  readonly on: { readonly [K in FactKind]?: (state: S, fact: Facts<T>[K]) => S | Violation };
 }
 
 /** A sentence of the handout that earns points. A property includes its rule; scenarios, laws and measures add their own. */
@@ -87,8 +87,8 @@ export interface Rule {
   readonly isInPassing?: boolean;
 }
 
-export type Property<S> = Rule &
-  Fold<S> &
+export type Property<S, T extends ProtocolTypes = JsonTypes> = Rule &
+  Fold<S, T> &
   (
     | {
         /** `always`: no violation, ever. `atMost`: the same, for a bound on a cost. */

@@ -3,11 +3,17 @@
  * fails where the tests never reach an end of a range.
  */
 import type { Draw, DrawKey } from '../base/draw.ts';
-import type { WorldPlan } from '../simulator/plan.ts';
+import type { EnvironmentRequest, WorldPlan } from '../simulator/plan.ts';
+import type { JsonTypes, ProtocolTypes } from '../trace/facts.ts';
 import type { PlannedWorld } from './suite.ts';
 
+/** The part of a `PlannedWorld` that shows which requests its workload starts with. */
+export interface FirstRequests<T extends ProtocolTypes = JsonTypes> {
+  readonly environment?: { readonly init: () => { readonly requests?: readonly EnvironmentRequest<T['request']>[] } };
+}
+
 /** All numbers from one end to the other; whole ones if both ends are. */
-export interface Range {
+export interface Range<T extends ProtocolTypes = JsonTypes> {
   /** For the handout: "Δ, the longest time that a message takes". */
   readonly what: string;
   readonly from: number;
@@ -15,20 +21,20 @@ export interface Range {
   /** "ms". Default: a count. */
   readonly unit?: string;
   /** The values that this world has; none where it has no such thing. */
-  readonly seen: (plan: WorldPlan, world: PlannedWorld) => readonly number[];
+  readonly seen: (plan: WorldPlan<T>, world: FirstRequests<T>) => readonly number[];
 }
 
 /** Texts of any form. The worlds use an example of each form that a program may easily treat wrongly. */
-export interface Texts {
+export interface Texts<T extends ProtocolTypes = JsonTypes> {
   /** For the handout: "keys". */
   readonly what: string;
   /** "with a slash" → "user/7" */
   readonly forms: { readonly [form: string]: string };
-  readonly seen: (plan: WorldPlan, world: PlannedWorld) => readonly string[];
+  readonly seen: (plan: WorldPlan<T>, world: FirstRequests<T>) => readonly string[];
 }
 
-export interface Domain {
-  readonly [name: string]: Range | Texts;
+export interface Domain<T extends ProtocolTypes = JsonTypes> {
+  readonly [name: string]: Range<T> | Texts<T>;
 }
 
 /** Lets the compiler keep which entries are ranges. */

@@ -2,6 +2,7 @@
  * Course: what a lab is. This file is `#course`, the words in which rules and tests are written; main type: `Test`.
  * `catalogue.ts` reads labs, solutions and suites from the disk. This room never runs a test and never prints.
  *
+ * `typed.ts` gives rules and tests the types of a lab's protocol.
  * `domain.ts`: what a lab promises about its worlds. `codec/` compiles the schemas of messages; `histories/` reads hand-written
  * histories for the tests of rules. A new kind of test begins in `suite.ts`, a new field of `lab.json` in `manifest.ts`.
  */
@@ -38,8 +39,9 @@ export type {
 } from '../simulator/plan.ts';
 export type { Step, Watch } from '../simulator/script.ts';
 export { eventOf, type Ref } from '../trace/events.ts';
-export { domain, maybe, sharesOf, textsOf, within } from './domain.ts';
+export { domain, type FirstRequests, maybe, sharesOf, textsOf, within } from './domain.ts';
 export { entry, own } from './entry.ts';
 export { record, tagged } from './schemas.ts';
 export * as steps from './steps.ts';
 export * from './suite.ts';
+export { type Loose, optionsAt, sharedOptions, type TypesOf, typed } from './typed.ts';

@@ -2,7 +2,7 @@
  * The types of a lab's tests. A test is data and pure functions. The judge and the guest both run it, so it may not depend on
  * the clock or the machine, and `Draw` is its only source of chance.
  */
-import { type TSchema, Type } from '@sinclair/typebox';
+import { type TNull, type TSchema, Type } from '@sinclair/typebox';
 import type { Arbitrary } from 'fast-check';
 import type { Json } from '#contract';
 import type { Draw } from '../base/draw.ts';
@@ -15,23 +15,29 @@ import { referenceName } from './manifest.ts';
 export type { Rule } from '../checkers/property.ts';
 
 /** One class of a protocol: its file, and the schemas of what it exchanges with the application. */
-export interface Role {
+export interface Role<Request = TSchema, Output = TSchema, Status = TSchema> {
   readonly file: string;
   readonly export: string;
-  readonly request: TSchema;
-  readonly output: TSchema;
-  readonly status: TSchema;
+  readonly request: Request;
+  readonly output: Output;
+  readonly status: Status;
 }
 
 /** The class `LamportClock` of `lamport-clock.ts`. What is left out of `schemas` is always null. */
-export const roleOf = (name: string, schemas: Partial<Omit<Role, 'file' | 'export'>>): Role => ({
-  file: `${name.replace(/(?!^)[A-Z]/g, '-$&').toLowerCase()}.ts`,
-  export: name,
-  request: Type.Null(),
-  output: Type.Null(),
-  status: Type.Null(),
-  ...schemas,
-});
+export function roleOf<Request extends TSchema = TNull, Output extends TSchema = TNull, Status extends TSchema = TNull>(
+  name: string,
+  schemas: { readonly request?: Request; readonly output?: Output; readonly status?: Status },
+): Role<NoInfer<Request>, NoInfer<Output>, NoInfer<Status>>;
+export function roleOf(name: string, schemas: Partial<Omit<Role, 'file' | 'export'>>): Role {
+  return {
+    file: `${name.replace(/(?!^)[A-Z]/g, '-$&').toLowerCase()}.ts`,
+    export: name,
+    request: Type.Null(),
+    output: Type.Null(),
+    status: Type.Null(),
+    ...schemas,
+  };
+}
 
 export interface Protocol {
   readonly id: string;

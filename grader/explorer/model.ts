@@ -2,6 +2,7 @@
 import type { NodeId } from '#contract';
 import type { AnyProperty, Fold } from '../checkers/property.ts';
 import type { AnyEnvironment, NodePlan, RequestPlan } from '../simulator/plan.ts';
+import type { JsonTypes, ProtocolTypes } from '../trace/facts.ts';
 
 /**
  * `set`: a message may arrive any number of times, or never: loss, duplication and reordering all at once.
@@ -13,7 +14,10 @@ export type ExploredNetwork = 'set' | 'multiset' | 'fifo';
 
 /** Ends a path where `when` holds. The last step is still judged, but its state is neither counted nor explored. */
 // biome-ignore lint/suspicious/noExplicitAny: only the fold knows the type of its state
-export type Prune = Fold<any> & { readonly when: (state: any) => boolean; readonly goal?: Goal };
+export type Prune<S = any, T extends ProtocolTypes = JsonTypes> = Fold<S, T> & {
+  readonly when: (state: S) => boolean;
+  readonly goal?: Goal;
+};
 
 /**
  * What some path must reach, as a prune's state shows it: otherwise the search has not tried what the exploration is about, and

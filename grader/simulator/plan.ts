@@ -4,6 +4,7 @@
  */
 import type { Json, NodeId } from '#contract';
 import type { StoreContent } from '../trace/events.ts';
+import type { JsonTypes, ProtocolTypes } from '../trace/facts.ts';
 
 /** Milliseconds: a constant, uniform between two bounds, or exponential with a mean, cut off at `max`. */
 export type Distribution =
@@ -11,12 +12,12 @@ export type Distribution =
   | readonly [from: number, to: number]
   | { readonly mean: number; readonly max: number };
 
-export interface NodePlan {
+export interface NodePlan<Options = Json> {
   readonly id: NodeId;
   /** The class of the protocol that it runs. */
   readonly role: string;
   /** Given to the program as `this.options`. Default {}. */
-  readonly options?: Json;
+  readonly options?: Options;
   /** The node's own clock at time 0. Default: offset 0 ms, rate 1 (local ms per real ms). */
   readonly clock?: { readonly offset?: number; readonly rate?: number };
   /** How long a durable write takes; the node is busy meanwhile. Default: none. */
@@ -126,18 +127,18 @@ export type Fault =
       readonly oneWay?: boolean;
     };
 
-export interface RequestPlan {
+export interface RequestPlan<Request = Json> {
   readonly at: number;
   readonly node: NodeId;
-  readonly request: Json;
+  readonly request: Request;
 }
 
-export interface WorldPlan {
+export interface WorldPlan<T extends ProtocolTypes = JsonTypes> {
   /** The order here is the order of `nodes`. */
-  readonly nodes: readonly NodePlan[];
+  readonly nodes: readonly NodePlan<T['options']>[];
   readonly network: NetworkPlan;
   readonly faults?: readonly Fault[];
-  readonly requests?: readonly RequestPlan[];
+  readonly requests?: readonly RequestPlan<T['request']>[];
   /** At each of these moments the status of every node that is up is read. */
   readonly observe?: readonly number[];
   /**
@@ -164,10 +165,10 @@ export interface WorldPlan {
 export const defaults = { eventsMax: 200_000, crashWaitMs: 100 } as const;
 
 /** A request to a node, `after` ms from now. */
-export interface EnvironmentRequest {
+export interface EnvironmentRequest<Request = Json> {
   readonly node: NodeId;
   readonly after: number;
-  readonly request: Json;
+  readonly request: Request;
   /** The application could also ask a little later, or not at all: a shrunk run may do so. Never for what it owes, such as a release. */
   readonly optional?: boolean;
 }
@@ -181,12 +182,12 @@ export interface EnvironmentStep<S> {
 }
 
 /** The application around the nodes, as pure functions. */
-export interface Environment<S = Json> {
+export interface Environment<S = Json, T extends ProtocolTypes = JsonTypes> {
   readonly init: () => EnvironmentStep<S>;
-  readonly onOutput?: (state: S, node: NodeId, output: Json) => EnvironmentStep<S>;
+  readonly onOutput?: (state: S, node: NodeId, output: T['output']) => EnvironmentStep<S>;
   readonly onTime?: (state: S, key: string) => EnvironmentStep<S>;
   /** What it does instead of an optional request that this run leaves out, which was due `after` ms from now. Default: nothing. */
-  readonly onLeftOut?: (state: S, request: EnvironmentRequest) => EnvironmentStep<S>;
+  readonly onLeftOut?: (state: S, request: EnvironmentRequest<T['request']>) => EnvironmentStep<S>;
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: only the environment reads its state; the world just hands it back

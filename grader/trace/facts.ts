@@ -9,13 +9,25 @@ interface At {
   readonly node: NodeId;
 }
 
-export interface Facts {
+/** What the nodes of a protocol exchange. A lab infers these types from its schemas (`course/typed.ts`). */
+export interface ProtocolTypes {
+  readonly message: unknown;
+  readonly request: unknown;
+  readonly output: unknown;
+  readonly status: unknown;
+  readonly options: unknown;
+}
+
+/** The engine's view of any protocol. */
+export type JsonTypes = { readonly [K in keyof ProtocolTypes]: Json };
+
+export interface Facts<T extends ProtocolTypes = JsonTypes> {
   /** A request of the application reached a node that is up. */
-  readonly request: At & { readonly request: Json };
-  readonly send: At & { readonly to: NodeId; readonly message: Json };
+  readonly request: At & { readonly request: T['request'] };
+  readonly send: At & { readonly to: NodeId; readonly message: T['message'] };
   /** `sent` is the `ref` of the `send` fact. */
-  readonly deliver: At & { readonly from: NodeId; readonly message: Json; readonly sent: Ref };
-  readonly output: At & { readonly value: Json };
+  readonly deliver: At & { readonly from: NodeId; readonly message: T['message']; readonly sent: Ref };
+  readonly output: At & { readonly value: T['output'] };
   readonly write: At & { readonly op: WriteOp; readonly lazy: boolean };
   readonly put: At & { readonly copy: Copy; readonly page: number; readonly data: Json; readonly fate: PutFate };
   /** One copy of a page becomes bad or good by itself. A torn page revives with `data`, any other with what it had. */
@@ -26,7 +38,7 @@ export interface Facts {
     readonly data?: Json;
   };
   /** The node's status changed in this handler; `before` is null in the first of a boot. */
-  readonly status: At & { readonly before: Json; readonly after: Json };
+  readonly status: At & { readonly before: T['status'] | null; readonly after: T['status'] };
   /**
    * A handler has run to its end: for rules that say what a node must do at once. `before` and `after` are the node's status
    * (`before` is null at a boot); `from` and `message` are null unless a message arrived. Not in explorations.
@@ -37,12 +49,12 @@ export interface Facts {
     /** Earlier than `at` if the handler waited for a write. */
     readonly began: Micros;
     readonly from: NodeId | null;
-    readonly message: Json;
-    readonly sends: readonly { readonly to: NodeId; readonly message: Json }[];
-    readonly before: Json;
-    readonly after: Json;
+    readonly message: T['message'] | null;
+    readonly sends: readonly { readonly to: NodeId; readonly message: T['message'] }[];
+    readonly before: T['status'] | null;
+    readonly after: T['status'];
   };
-  readonly observe: At & { readonly status: Json };
+  readonly observe: At & { readonly status: T['status'] };
   readonly crash: At;
   /** A pause ends; what came due in it follows. */
   readonly resume: At;
