@@ -1,17 +1,19 @@
 /** Lab 00, every schedule of a small world. */
-import type { Exploration, Json } from '#course';
+import { type Exploration, typed } from '#course';
 import * as warmUp from '#lab/00-warm-up';
+
+const { prune } = typed<warmUp.WarmUpTypes>();
 
 /** A client may ask for ever: a schedule ends after four asks that left, or arrived. */
 const fourAsks = (kind: 'send' | 'deliver'): NonNullable<Exploration['prunes']> => [
-  {
+  prune({
     initial: () => ({ asks: 0 }),
     on: {
-      [kind]: (state: { asks: number }, { message }: { message: Json }) =>
-        (message as warmUp.Message).type === 'ask' ? { asks: Math.min(state.asks + 1, 5) } : state,
+      [kind]: (state: { asks: number }, { message }: { message: warmUp.Message }) =>
+        message.type === 'ask' ? { asks: Math.min(state.asks + 1, 5) } : state,
     },
     when: ({ asks }: { asks: number }) => asks > 4,
-  },
+  }),
 ];
 
 export const explorations = [

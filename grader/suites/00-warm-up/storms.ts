@@ -1,6 +1,8 @@
 /** Lab 00, random schedules: many questions, partitions, what an answer costs, and crashes of the server. */
-import { type Draw, type Environment, type Fault, type MessageFilter, maybe, measure, type NodeId } from '#course';
+import { type Draw, type Fault, type MessageFilter, maybe, measure, type NodeId, typed } from '#course';
 import * as warmUp from '#lab/00-warm-up';
+
+const { environment, fold } = typed<warmUp.WarmUpTypes>();
 
 const { anyWorld, question, world } = warmUp;
 
@@ -68,13 +70,13 @@ export const partitionStorm = warmUp.partB.storm({
 
 const asks = 6;
 /** Asks the next question when the one before is answered, so that the figure counts only the work for one answer. */
-const oneByOne: Environment<number> = {
+const oneByOne = environment<number>({
   init: () => ({ state: 1, requests: [{ node: 'c1', after: 0, request: question('q1') }] }),
   onOutput: (state, _node, output) =>
-    (output as warmUp.Answered).id === `q${state}` && state < asks
+    output.id === `q${state}` && state < asks
       ? { state: state + 1, requests: [{ node: 'c1', after: 1, request: question(`q${state + 1}`) }] }
       : { state },
-};
+});
 
 /**
  * A try is an ask and, four times in five, an answer; both arrive in 0.8² of the tries: (1 + 0.8) / 0.64 = 2.8125
@@ -92,19 +94,19 @@ export const cost = measure({
     ...world(1, { filters: [{ chance: 0.2, then: { kind: 'drop' } }], until: 12_000 }, warmUp.anyPatience(draw)),
     environment: oneByOne,
   }),
-  fold: {
+  fold: fold({
     initial: () => ({ messages: 0, answers: 0, arrived: false }),
     on: {
       deliver: (state, fact) =>
         warmUp.answerFrom('s', fact)?.id === `q${state.answers + 1}` ? { ...state, arrived: true } : state,
       send: (state, { node, to }) => ({ ...state, messages: state.messages + (node === to ? 0 : 1) }),
       output: (state, { value }) =>
-        state.arrived && (value as warmUp.Answered).id === `q${state.answers + 1}`
+        state.arrived && value.id === `q${state.answers + 1}`
           ? { ...state, answers: state.answers + 1, arrived: false }
           : state,
     },
     figure: ({ messages, answers }) => (answers === asks ? messages / asks : undefined),
-  },
+  }),
   unit: 'messages per answer',
   reference: { mean: 2.8136, tolerance: 0.5, runs: 6000, atMost: true },
 });

@@ -3,7 +3,7 @@
  * grant or delivery that never comes: in the middle of a script that is `given`, and at the end another rule reports
  * it.
  */
-import { type Environment, type Json, steps, type Test } from '#course';
+import { steps, type Test, typed } from '#course';
 import * as clocks from '#lab/01-lamport-clock';
 
 const { asks, broadcastAndReach, calm, calmFifo, expectReceipt, named, partA, partB, partC } = clocks;
@@ -54,13 +54,13 @@ const clockScenarios: readonly Test[] = [
 const turn = { think: 2, hold: 3 };
 
 /** The application when the script itself makes the requests: it releases whatever is granted. */
-const releasing: Environment<null> = {
+const releasing = typed<clocks.MutexTypes>().environment<null>({
   init: () => ({ state: null }),
   onOutput: (state, node, output) => ({
     state,
-    requests: [{ node, after: 3, request: { type: 'release', id: (output as clocks.MutexOutput).id } }],
+    requests: [{ node, after: 3, request: { type: 'release', id: output.id } }],
   }),
-};
+});
 
 const mutexScenarios: readonly Test[] = [
   /**
@@ -199,7 +199,7 @@ const broadcastScenarios: readonly Test[] = [
       ...broadcastAndReach('p1', 'b3', 'p2'),
       asks('p2', 'broadcast', 'b4'),
       nothingYet,
-      release({ from: 'p1', to: 'p3', where: (message) => (message as { id?: Json }).id === 'b3' }),
+      release({ from: 'p1', to: 'p3', where: typed<clocks.VectorTypes>().whereMessage(({ id }) => id === 'b3') }),
       nothingYet,
       releaseAll,
     ],

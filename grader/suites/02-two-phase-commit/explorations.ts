@@ -2,20 +2,23 @@
  * Lab 02, every schedule of a small world: one transaction, or two that conflict. Messages are lost, doubled and overtaken; with
  * one transaction, nodes crash between any two effects. Most mistakes in commit protocols show in such a world.
  */
-import { type Exploration, type NodeId, testsOf } from '#course';
+import { type Exploration, type NodeId, testsOf, typed } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
+
+const { prune } = typed<lab.CommitTypes>();
 
 type Prune = NonNullable<Exploration['prunes']>[number];
 
 /** Only these nodes ask: the questions of another participant would lead to the same. */
-const asking = (...allowed: readonly NodeId[]): Prune => ({
-  initial: () => ({ others: false }),
-  on: {
-    send: (state: { others: boolean }, { node, message }) =>
-      (message as lab.CommitMessage).type === 'inquire' && !allowed.includes(node) ? { others: true } : state,
-  },
-  when: ({ others }: { others: boolean }) => others,
-});
+const asking = (...allowed: readonly NodeId[]) =>
+  prune({
+    initial: () => ({ others: false }),
+    on: {
+      send: (state: { others: boolean }, { node, message }) =>
+        message.type === 'inquire' && !allowed.includes(node) ? { others: true } : state,
+    },
+    when: ({ others }: { others: boolean }) => others,
+  });
 
 interface Said {
   readonly said: { [node: NodeId]: string[] };

@@ -1,6 +1,8 @@
 /** Lab 02 B, hand-written schedules: votes that are missing, doubled, late, or no. */
-import { type NodeId, type Step, steps, testsOf } from '#course';
+import { type NodeId, type Step, testsOf, typed } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
+
+const { steps } = typed<lab.CommitTypes>();
 
 const { add, begins, calm, delay, expectDecided, read, transfer } = lab;
 const { scenario } = testsOf('B', lab.commitProtocol);
@@ -29,7 +31,7 @@ const doubledVote = scenario({
     begins('t1', transfer(30, 'p1.a', 'p2.a', 'p3.a')),
     steps.given(steps.delivered({ from: 'p1', type: 'vote' }), 5 * delay, 'p1 did not vote.'),
     steps.never(
-      steps.sent({ type: 'decision', where: (message) => (message as { outcome: string }).outcome === 'commit' }),
+      steps.sent({ type: 'decision', where: ({ outcome }) => outcome === 'commit' }),
       30 * delay,
       'A commit was sent, although p3, which takes part, has not even heard of the transaction.',
     ),

@@ -1,7 +1,9 @@
 /** Lab 03 D, hidden: obsolete copies that come back long after every site has forgotten the deletion. */
-import { type Environment, type NodeId, type Step, steps } from '#course';
+import { type NodeId, type Step, typed } from '#course';
 import * as gossip from '#lab/03-gossip';
 import { lateMessages } from './late-messages.ts';
+
+const { environment, steps } = typed<gossip.CertificateTypes>();
 
 const { scenario } = gossip.partD;
 const two = ['n2', 'n10'];
@@ -68,22 +70,23 @@ const attempts = (from: number, count: number, node: NodeId, ...until: readonly 
   Array.from({ length: count }, (_, i) => ({ at: from + 20 * i, node, from, until }));
 
 /** As `owed`, and the attempts that are still needed when their time comes. Its state: the sites that stored something. */
-const owedUntil = (requests: gossip.Requests, tries: readonly Attempt[]): Environment<readonly NodeId[]> => ({
-  init: () => ({
-    ...gossip.owed(requests).init(),
-    state: [],
-    wake: tries.map(({ at }, i) => ({ after: at, key: `${i}` })),
-  }),
-  onOutput: (state, node, output) => ({
-    state: (output as gossip.GossipOutput).type === 'stored' ? [...state, node] : state,
-  }),
-  onTime(before, key) {
-    const { at, from, node, until } = tries[Number(key)] as Attempt; // as `init` made the keys
-    const state = at === from ? [] : before;
-    if (until.some((it) => state.includes(it))) return { state };
-    return { state, requests: [{ node, after: 0, request: { type: 'cycle', n: Number(key) + 1 } }] };
-  },
-});
+const owedUntil = (requests: gossip.Requests, tries: readonly Attempt[]) =>
+  environment<readonly NodeId[]>({
+    init: () => ({
+      ...gossip.owed(requests).init(),
+      state: [],
+      wake: tries.map(({ at }, i) => ({ after: at, key: `${i}` })),
+    }),
+    onOutput: (state, node, output) => ({
+      state: output.type === 'stored' ? [...state, node] : state,
+    }),
+    onTime(before, key) {
+      const { at, from, node, until } = tries[Number(key)] as Attempt; // as `init` made the keys
+      const state = at === from ? [] : before;
+      if (until.some((it) => state.includes(it))) return { state };
+      return { state, requests: [{ node, after: 0, request: { type: 'cycle', n: Number(key) + 1 } }] };
+    },
+  });
 
 /** n1 has the certificate, and meets n10, which still has the obsolete copy; n2 has updated the item meanwhile. */
 const reinstated = scenario({
@@ -167,7 +170,7 @@ const justDeleted = scenario({
     gossip.ask(gossip.deletion(0, 'n2', 'x')),
     steps.expect(
       steps.status('n2', (status) => {
-        const { items, certificates, dormant } = status as gossip.CertificateStatus;
+        const { items, certificates, dormant } = status;
         return items === 1 && certificates === 1 && dormant === 0;
       }),
       50,

@@ -7,8 +7,10 @@
  * 15.7), and blind from feedback (m = 2.8). From k = 3 on so few sites are left over that s is only shown; and
  * so is t_last, since m needs few runs.
  */
-import { type Facts, type Measure, measure, type NodeId } from '#course';
+import { type Measure, measure, type NodeId, typed } from '#course';
 import * as gossip from '#lab/03-gossip';
+
+const { fold } = typed<gossip.RumourTypes>();
 
 /** Runs; s, m and t_last with their tolerances; the paper's s, m, t_last and t_avg. */
 type Row = readonly [
@@ -82,16 +84,15 @@ const partners = measure({
     },
     environment: gossip.rounds(nodes, { most: cycles }),
   }),
-  fold: {
+  fold: fold({
     initial: (): Asked => ({}),
     on: {
-      send(asked: Asked, { node, to, message }: Facts['send']): Asked {
-        const sent = message as gossip.RumourMessage;
-        if (sent.type !== 'rumours' || !sent.pull) return asked;
+      send(asked, { node, to, message }) {
+        if (message.type !== 'rumours' || !message.pull) return asked;
         return { ...asked, [node]: [...(asked[node] ?? []), to] };
       },
     },
-  },
+  }),
   figures: [
     {
       unit: 'of its cycles: the most frequent partner',

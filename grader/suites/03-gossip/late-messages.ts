@@ -1,6 +1,8 @@
 /** Lab 03 D, hidden: messages that come when certificates are dormant. An item awakens one, and a certificate does not. */
-import { type Json, type MessageFilter, type NodeId, type Step, steps, within } from '#course';
+import { type MessageFilter, type NodeId, type Step, steps, typed, within } from '#course';
 import * as gossip from '#lab/03-gossip';
+
+const { whereMessage } = typed<gossip.GossipTypes>();
 
 const { scenario, storm } = gossip.partD;
 const two = ['n2', 'n10'];
@@ -20,7 +22,7 @@ const held = (from: NodeId, window: readonly [number, number], until: number): M
 const unheard: MessageFilter = { from: 'n2', window: [1450, 1890], then: { kind: 'drop' } };
 
 function sendsLate(from: NodeId, value: string, within: number): Step {
-  const where = (message: Json) => gossip.entriesOf(message).some((entry) => entry.value === value);
+  const where = whereMessage((message) => gossip.entriesOf(message).some((entry) => entry.value === value));
   return steps.given(steps.sent({ from, where }), within, `${from} never sent x = ${value}, so it cannot come late.`);
 }
 

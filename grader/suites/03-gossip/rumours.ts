@@ -1,7 +1,9 @@
 /** Lab 03 C, hidden: storms of rounds, and anti-entropy behind the rumours. */
-import { type MessageFilter, steps, type Test, within } from '#course';
+import { type MessageFilter, steps, type Test, typed, within } from '#course';
 import * as gossip from '#lab/03-gossip';
 import { figures } from './figures.ts';
+
+const { whereMessage } = typed<gossip.RumourTypes>();
 
 const { scenario, storm } = gossip.partC;
 const two = ['a', 'b'];
@@ -27,8 +29,8 @@ const pair = ({ options = {}, filters = [], requests }: Pair) => ({
   environment: gossip.rounds(two, { most: 12 }),
 });
 
-const isAbout = (value: string) => (message: unknown) =>
-  (message as { entries: readonly { value: string }[] }).entries.some((entry) => entry.value === value);
+const isAbout = (value: string) =>
+  whereMessage((message) => gossip.entriesOf(message).some((entry) => entry.value === value));
 
 /** One in each cycle. */
 const tells = (site: string, value: string, times: number) =>

@@ -1,6 +1,8 @@
 /** Lab 04, every schedule of a small world. A message may arrive any number of times, in any order, or never. */
-import { type Exploration, entry, type Facts, type Json, type NodeId, type Test } from '#course';
+import { type Exploration, entry, type Json, type NodeId, type Test, typed } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
+
+const { prune } = typed<paxos.PaxosTypes>();
 
 const { accept, agents, isProposer, prepare, propose, send } = paxos;
 
@@ -24,12 +26,11 @@ const atMostNumbers = (
   most: { readonly [proposer: NodeId]: number },
   counts: 'counts acceptances' | undefined = undefined,
 ): NonNullable<Exploration['prunes']> => [
-  {
+  prune({
     initial: (): Used => ({ numbers: {}, sent: {}, over: false }),
     on: {
-      send(state: Used, fact: Facts['send']) {
-        const { node, to } = fact;
-        const message = paxos.messageOf(fact);
+      send(state: Used, fact) {
+        const { node, to, message } = fact;
         const { type } = message;
         state.over ||= type === 'refused' || (type === 'promise' && message.n === message.accepted?.n);
         if (!isProposer(node) || (type !== 'prepare' && type !== 'accept')) return state;
@@ -47,8 +48,8 @@ const atMostNumbers = (
         if (isProposer(node)) state.sent = {};
         return state;
       },
-      deliver(state: Used, fact: Facts['deliver']) {
-        const message = paxos.messageOf(fact);
+      deliver(state: Used, fact) {
+        const { message } = fact;
         const tooMany = message.type === 'promise' && isOut(state, message.n);
         state.over ||= isProposer(fact.node) && (tooMany || (message.type === 'accepted' && counts === undefined));
         return state;
@@ -63,7 +64,7 @@ const atMostNumbers = (
           return used.length === count && isOut(state, Math.max(...used));
         }),
     },
-  },
+  }),
 ];
 
 const ask = (node: NodeId, request: Json, at = 0) => ({ at, node, request });

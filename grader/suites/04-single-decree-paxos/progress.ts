@@ -1,6 +1,8 @@
 /** Lab 04 D: duels, and what a decision costs. */
-import { steps, type Test, within } from '#course';
+import { type Test, typed, within } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
+
+const { steps } = typed<paxos.PaxosTypes<'proposer'>>();
 
 const { calm, DELTA, learns, promises, propose } = paxos;
 const { scenario } = paxos.partD;
@@ -76,7 +78,7 @@ export const progressTests: readonly Test[] = [
     script: [
       ask('p1', paxos.lead),
       expect(
-        steps.status('p1', (status) => (status as paxos.ProposerStatus).phase === 'ready'),
+        steps.status('p1', ({ phase }) => phase === 'ready'),
         5 * DELTA,
         'p1 was told to lead, and nothing was lost. In 5 Δ its status never said `ready`.',
       ),

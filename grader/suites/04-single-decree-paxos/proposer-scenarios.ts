@@ -2,7 +2,7 @@
  * Lab 04 B, hand-written schedules. s1 is a proposer that the test plays. A proposer
  * may use any numbers, so a script waits for what an attempt brings and not for a number.
  */
-import { type NodeId, type Rule, type Step, steps, type Test } from '#course';
+import { type NodeId, type Rule, type Step, steps, type Test, typed } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 type ProposerStatus = paxos.ProposerStatus;
@@ -57,10 +57,7 @@ const AHEAD = 1_000_000;
 const proposers = paxos.named('p', 5);
 
 const shows = (phase: ProposerStatus['phase'], proposer = 'p1') =>
-  steps.status(proposer, (status) => {
-    const now = status as ProposerStatus;
-    return now.phase === phase && now.n > 0;
-  });
+  typed<paxos.PaxosTypes<'proposer'>>().steps.status(proposer, (now) => now.phase === phase && now.n > 0);
 
 /**
  * s1 is ahead of p1 with every number, so each attempt is refused. A proposer that listens to refusals gets past the

@@ -2,10 +2,10 @@
  * Lab 05, every schedule of a small cluster. A message may arrive any number of times or never, and any timer may fire at any time:
  * that covers every timeout that a server can draw.
  */
-import type { Exploration, Facts, Test } from '#course';
+import { type Test, typed } from '#course';
 import * as raft from '#lab/05-raft-election';
 
-type Prune = NonNullable<Exploration['prunes']>[number];
+const { prune } = typed<raft.RaftTypes>();
 
 interface Terms {
   over: boolean;
@@ -13,26 +13,26 @@ interface Terms {
 }
 
 /** A path ends beyond this term. */
-const termsUpTo = (last: number): Prune => ({
-  initial: (): Terms => ({ over: false, won: false }),
-  on: {
-    write(state: Terms, { op }) {
-      state.over ||= op.kind === 'set' && raft.hardStateOf(op.value).currentTerm > last;
-      return state;
+const termsUpTo = (last: number) =>
+  prune({
+    initial: (): Terms => ({ over: false, won: false }),
+    on: {
+      write(state: Terms, { op }) {
+        state.over ||= op.kind === 'set' && raft.hardStateOf(op.value).currentTerm > last;
+        return state;
+      },
+      send(state: Terms, fact) {
+        state.over ||= fact.message.term > last;
+        return state;
+      },
+      status(state: Terms, { after: status }) {
+        state.won ||= status?.role === 'leader' && status.term === last;
+        return state;
+      },
     },
-    send(state: Terms, fact) {
-      state.over ||= raft.messageOf(fact).term > last;
-      return state;
-    },
-    status(state: Terms, { after }) {
-      const status = raft.statusOf(after);
-      state.won ||= status?.role === 'leader' && status.term === last;
-      return state;
-    },
-  },
-  when: ({ over }: Terms) => over,
-  goal: { what: `a server wins term ${last}`, reached: ({ won }: Terms) => won },
-});
+    when: ({ over }: Terms) => over,
+    goal: { what: `a server wins term ${last}`, reached: ({ won }: Terms) => won },
+  });
 
 interface Detour {
   over: boolean;
@@ -45,11 +45,11 @@ interface Detour {
  * down (a slow one does the same); a vote is refused, or a heartbeat answered. The step itself is still judged, and
  * `crashes-anywhere` and the storms go on from there.
  */
-const detours: Prune = {
+const detours = prune({
   initial: (): Detour => ({ over: false, begun: false, down: false }),
   on: {
-    send(state: Detour, fact: Facts['send']) {
-      const message = raft.messageOf(fact);
+    send(state: Detour, fact) {
+      const { message } = fact;
       const isNoVote = message.type === 'appendReply' || (message.type === 'voteReply' && !message.granted);
       return { ...state, over: state.over || isNoVote || (!state.begun && fact.node !== 's1'), begun: true };
     },
@@ -61,7 +61,7 @@ const detours: Prune = {
     }),
   },
   when: ({ over }: Detour) => over,
-};
+});
 
 /** The shortest times, so that a server which counts ticks has few of them to count. */
 const servers = (size: number) =>

@@ -2,8 +2,10 @@
  * Figure 16 of the paper (§9.3): how long five servers are without a leader. The leader sends all a heartbeat at once, and
  * crashes within its interval. Only two of the four survivors have logs that can win.
  */
-import { type Facts, type Json, measure, type Row, type Rule, type Test } from '#course';
+import { measure, type Row, type Rule, type Test, typed } from '#course';
 import * as raft from '#lab/05-raft-election';
+
+const { fold } = typed<raft.RaftTypes>();
 
 const electionTime: Rule = {
   id: 'election-time',
@@ -18,7 +20,7 @@ const electionTime: Rule = {
 const CUT_OFF = 10_000;
 const HEARTBEAT_AT = 50;
 
-const leads = (status: Json): boolean => raft.statusOf(status)?.role === 'leader';
+const leads = (status: raft.ElectionStatus | null): boolean => status?.role === 'leader';
 
 /** µs. */
 interface Downtime {
@@ -40,7 +42,7 @@ function row(max: number, runs: number, published: Row['published'], share?: num
     request: { to: id, message: raft.heartbeat(1) },
   }));
   const network = { delay: [0.3, 0.6], filters: [{ to: 'p1', then: { kind: 'drop' } }] } as const;
-  const endsWhen = { holds: (statuses: readonly Json[]) => statuses.some(leads), for: 0 };
+  const endsWhen = typed<raft.RaftTypes>().endsWhen({ holds: (statuses) => statuses.some(leads), for: 0 });
   return measure({
     id: `timeouts-150-${max}`,
     title: `the leader of five crashes; timeouts of 150 to ${max} ms`,
@@ -55,13 +57,13 @@ function row(max: number, runs: number, published: Row['published'], share?: num
       );
       return { plan: { nodes, network, requests, faults: [crash, ...phases], endsWhen, until: crash.at + CUT_OFF } };
     },
-    fold: {
+    fold: fold({
       initial: (): Downtime => ({ from: 0, to: Infinity }),
       on: {
-        crash: (time: Downtime, { at }: Facts['crash']) => ({ ...time, from: at }),
-        status: (time: Downtime, { at, after }: Facts['status']) => (leads(after) ? { ...time, to: at } : time),
+        crash: (time: Downtime, { at }) => ({ ...time, from: at }),
+        status: (time: Downtime, { at, after }) => (leads(after) ? { ...time, to: at } : time),
       },
-    },
+    }),
     figures: [
       {
         of: ({ from, to }: Downtime) => Math.min((to - from) / 1000, CUT_OFF),

@@ -1,11 +1,13 @@
 /** Lab 05, part B: timeouts and heartbeats. */
-import { type Facts, type Json, measure, steps, type Test } from '#course';
+import { measure, steps, type Test, typed } from '#course';
 import * as raft from '#lab/05-raft-election';
+
+const { fold } = typed<raft.RaftTypes>();
 
 const { amongPlayed, appendReply, becomes, heartbeat, partB, requestVote, says, times, wins } = raft;
 const { expect } = steps;
 
-const stands = (status: Json): boolean => raft.statusOf(status)?.role === 'candidate';
+const stands = (status: raft.ElectionStatus | null): boolean => status?.role === 'candidate';
 
 /** The means are those of a uniform draw. Each tolerance is five standard errors and the handout's margin. */
 const held = (mean: number, tolerance: number) => ({
@@ -27,13 +29,13 @@ const timeoutAfter = (id: string, does: string, messages: readonly raft.RaftMess
         node: 'p1',
         request: { to: 's1', message },
       }));
-      const endsWhen = { holds: (statuses: readonly Json[]) => statuses.some(stands), for: 0 };
+      const endsWhen = typed<raft.RaftTypes>().endsWhen({ holds: (statuses) => statuses.some(stands), for: 0 });
       return { plan: { ...amongPlayed(2, 3000, raft.wideRange).plan, requests, endsWhen } };
     },
-    fold: {
-      initial: () => undefined,
-      on: { status: (ms, { at, after }: Facts['status']) => (stands(after) ? at / 1000 - 20 * messages.length : ms) },
-    },
+    fold: fold({
+      initial: (): number | undefined => undefined,
+      on: { status: (ms, { at, after }) => (stands(after) ? at / 1000 - 20 * messages.length : ms) },
+    }),
     figures: [
       { of: (ms) => ms, unit: 'ms until it stands', held: held(900, 72) },
       { of: (ms) => ms && Math.abs(ms - 900), unit: 'ms away from the middle of the range', held: held(150, 41) },

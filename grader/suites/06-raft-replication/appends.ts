@@ -1,14 +1,15 @@
 /** Lab 06, part A: hand-written schedules. */
-import { type Json, type NodeId, type Step, steps, type Test } from '#course';
+import { type NodeId, type Step, steps, type Test, typed } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { SLOW_DEADLINE, slowNetwork } from './long-stories.ts';
+
+const { whereMessage } = typed<raft.RaftTypes>();
 
 const { commits, cutOff, leads, mustApply, partA, playedLeader, put, reconnect, says, servers, settles, tries } = raft;
 const { ask, hold, may, wait } = steps;
 
 const [first, second] = [playedLeader('p1', 1, [1, 1, 1, 1]), playedLeader('p2', 2, [1, 1, 2])];
 const command = put('ann', 1, 'a');
-const requestOf = (message: Json) => message as Partial<raft.AppendEntries>; // any other message lacks its fields
 
 /**
  * From (b) on. s1 has entry 2 of term 2, the last server has one of term 3. In (c), s1 wins again and copies its old entry to
@@ -53,7 +54,11 @@ export const wins = (term: number): Step[] => [
 export function secondReign(
   id: string,
   title: string,
-  { part = partA, isLate = false, between = [] as readonly Step[] } = {},
+  {
+    part = partA,
+    isLate = false,
+    between = [],
+  }: { part?: typeof partA; isLate?: boolean; between?: readonly Step[] } = {},
 ): Test {
   return part.scenario({
     id,
@@ -225,9 +230,9 @@ export const appendTests: readonly Test[] = [
       hold({ type: 'appendEntries' }),
       leads('s1'),
       // Of the first requests, s2 gets those that it must refuse; afterwards all but those with an entry of the new term.
-      steps.release({ where: (message) => (requestOf(message).prevLogIndex ?? 0) > 1 }),
+      steps.release({ where: whereMessage(({ prevLogIndex = 0 }) => prevLogIndex > 1) }),
       ...reconnect,
-      hold({ from: 's1', where: (message) => requestOf(message).entries?.some(({ term }) => term > 3) ?? false }),
+      hold({ from: 's1', where: whereMessage(({ entries }) => entries?.some(({ term }) => term > 3) ?? false) }),
       wait(600),
       ...playedLeader('p1', 20, [1, 3, 20]).sends(1, 3, 1),
     ],

@@ -2,8 +2,10 @@
  * Lab 06, every schedule of three servers, in stages: the first search finds a shortest way to make s1 leader, and the second goes
  * on from there until s3 has won the next term. A message may arrive any number of times or never, and a timer may fire at any time.
  */
-import { type AnyProperty, type Exploration, inPassing, property, type Test } from '#course';
+import { type AnyProperty, inPassing, type Test, typed } from '#course';
 import * as raft from '#lab/06-raft-replication';
+
+const { property, prune } = typed<raft.RaftTypes>();
 
 const firstLeader = property<boolean>({
   id: 'first-leader',
@@ -13,11 +15,9 @@ const firstLeader = property<boolean>({
   lecture: 'earlier-rules',
   kind: 'sometimes',
   initial: () => false,
-  on: { status: (leads, { node, after }) => leads || (node === 's1' && raft.statusOf(after)?.role === 'leader') },
+  on: { status: (leads, { node, after }) => leads || (node === 's1' && after?.role === 'leader') },
   reached: (leads) => leads,
 });
-
-type Prune = NonNullable<Exploration['prunes']>[number];
 
 interface Path {
   over: boolean;
@@ -25,34 +25,34 @@ interface Path {
 }
 
 /** A path ends when anybody stands but s1 in `term`, and s3 in that or the next. */
-const twoLeaders = (term: number): Prune => ({
-  initial: (): Path => ({ over: false, succeeded: false }),
-  on: {
-    write(path: Path, { node, op }) {
-      const { currentTerm, votedFor } = raft.hardStateOf(op.kind === 'set' ? op.value : undefined);
-      path.over ||= votedFor === node && currentTerm > (node === 's1' ? term : node === 's3' ? term + 1 : 0);
-      return path;
+const twoLeaders = (term: number) =>
+  prune({
+    initial: (): Path => ({ over: false, succeeded: false }),
+    on: {
+      write(path: Path, { node, op }) {
+        const { currentTerm, votedFor } = raft.hardStateOf(op.kind === 'set' ? op.value : undefined);
+        path.over ||= votedFor === node && currentTerm > (node === 's1' ? term : node === 's3' ? term + 1 : 0);
+        return path;
+      },
+      status(path: Path, { node, after: status }) {
+        path.over ||= (status?.term ?? 0) > term + 1;
+        path.succeeded ||= node === 's3' && status?.role === 'leader';
+        return path;
+      },
     },
-    status(path: Path, { node, after }) {
-      const status = raft.statusOf(after);
-      path.over ||= (status?.term ?? 0) > term + 1;
-      path.succeeded ||= node === 's3' && status?.role === 'leader';
-      return path;
-    },
-  },
-  when: ({ over }: Path) => over,
-  goal: { what: 's3 succeeds s1 as leader', reached: ({ succeeded }: Path) => succeeded },
-});
+    when: ({ over }: Path) => over,
+    goal: { what: 's3 succeeds s1 as leader', reached: ({ succeeded }: Path) => succeeded },
+  });
 
 /** The different requests to s2, by their JSON. */
 type Sent = { readonly [request: string]: { readonly term: number; readonly round: number } };
 
 /** A leader may number its requests without end, and each multiplies the states. So a path ends after five, or three if their rounds differ. */
-const fewRequests: Prune = {
+const fewRequests = prune({
   initial: (): Sent => ({}),
   on: {
     send(sent: Sent, fact) {
-      const message = raft.messageOf(fact);
+      const { message } = fact;
       if (fact.to !== 's2' || message.type !== 'appendEntries') return sent;
       return { ...sent, [JSON.stringify(message)]: { term: message.term, round: message.round } };
     },
@@ -62,7 +62,7 @@ const fewRequests: Prune = {
     const isNumbered = all.some((one) => all.some((other) => one.term === other.term && one.round !== other.round));
     return all.length > (isNumbered ? 3 : 5);
   },
-};
+});
 
 /** The shortest times, so that a server which counts ticks has few of them to count. */
 const quick = { electionTimeoutMin: 60, electionTimeoutMax: 90, heartbeatInterval: 30 };

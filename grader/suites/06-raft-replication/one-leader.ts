@@ -2,8 +2,10 @@
  * A world for storms in which s1 leads from beginning to end, and no client repeats a request for lack of a reply. In other storms, a new
  * election or a patient client makes up for a request that a leader has dropped, or for a follower that it has given up.
  */
-import { type Draw, type Environment, type Fault, type MessageFilter, maybe, type PlannedWorld } from '#course';
+import { type Draw, type Environment, type Fault, type MessageFilter, maybe, type PlannedWorld, typed } from '#course';
 import * as raft from '#lab/06-raft-replication';
+
+const { endsWhen, environment } = typed<raft.ReplicationTypes>();
 
 /** Requests come in waves, each when the latest operations of the one before have their replies. */
 const [WAVES, WAVE] = [8, 5];
@@ -54,7 +56,7 @@ interface Clients {
 /** The crowd comes when s1 has answered a first command, since a leader may drop reads until then. */
 function clientsOf(planned: readonly Planned[], start: number): Environment<Clients> {
   const next = ({ left }: Clients) => left.slice(0, 1).map(({ gap }) => ({ after: gap, key: 'next' }));
-  return {
+  return environment<Clients>({
     init: () => ({
       state: { left: [...planned], isWaiting: true, latest: new Map([['first', 1]]), open: new Set(['first']) },
       requests: [{ node: 's1', after: start, request: raft.put('first', 1, 'a', 'y') }],
@@ -70,8 +72,7 @@ function clientsOf(planned: readonly Planned[], start: number): Environment<Clie
       const requests = [{ node: 's1', after: 0, request, optional: true }];
       return { state, requests, wake: state.isWaiting ? [] : next(state) };
     },
-    onOutput(state, _, value) {
-      const output = value as raft.ReplicationOutput; // the schema has checked it
+    onOutput(state, _, output) {
       if (output.type === 'reply' && state.latest.get(output.client) === output.seq) state.open.delete(output.client);
       if (!state.isWaiting || state.open.size > 0) return { state };
       state.isWaiting = false;
@@ -79,10 +80,10 @@ function clientsOf(planned: readonly Planned[], start: number): Environment<Clie
     },
     /** A shrunk run must not wait for its reply. */
     onLeftOut(state, { request }) {
-      const { client, seq } = request as raft.ClientRequest; // one of those above
+      const { client, seq } = request;
       return this.onOutput?.(state, 's1', { type: 'reply', client, seq, result: '' }) ?? { state };
     },
-  };
+  });
 }
 
 /** The log of s1 ends in the latest term, so it wins. The others have parts of a log that conflicts with it. */
@@ -154,7 +155,7 @@ export function oneLeader(draw: Draw, compactAfter: number | null): PlannedWorld
       healAt,
       up,
       until,
-      endsWhen: { holds: isOver, for: raft.INTERVAL },
+      endsWhen: endsWhen({ holds: isOver, for: raft.INTERVAL }),
     },
     environment: clientsOf(
       [...crowd(draw, isSlow ? 2 * delay[1] : draw.pick([4, 4, 20], 'pace')), ...(isSlow ? [] : [last])],
@@ -163,8 +164,7 @@ export function oneLeader(draw: Draw, compactAfter: number | null): PlannedWorld
   };
 }
 
-function isOver(statuses: readonly unknown[], environment: unknown): boolean {
-  const { left, open } = environment as Clients; // as `clientsOf` makes it
+function isOver(statuses: readonly (raft.ReplicationStatus | null)[], { left, open }: Clients): boolean {
   if (left.length + open.size > 0) return false;
-  return new Set(statuses.map((it) => (it as raft.ReplicationStatus | null)?.commitIndex)).size === 1;
+  return new Set(statuses.map((it) => it?.commitIndex)).size === 1;
 }

@@ -1,6 +1,8 @@
 /** How many round trips a leader needs to find where a follower's log agrees with its own (§5.3), for logs of any shape. */
-import { type Draw, type Facts, measure, type Test } from '#course';
+import { type Draw, measure, type Test, typed } from '#course';
 import * as raft from '#lab/06-raft-replication';
+
+const { fold, whereMessage } = typed<raft.ReplicationTypes>();
 
 /** The leader's log and the follower's. They share the first terms, and a part of the next; later terms are in one log only. */
 function logsOf(draw: Draw): number[][] {
@@ -43,7 +45,7 @@ export const randomLogs: Test = measure({
       { at: 1070, node: 's1', request: raft.put('ann', 1, 'a') },
     ];
     // The search is over at the first success; copying the entries would only take time.
-    const where = (message: unknown) => (message as raft.AppendReply).success;
+    const where = whereMessage(({ success }) => success === true);
     const then = { kind: 'hold', until: 2 * UNTIL } as const;
     const filters = [
       { type: 'appendReply', where, then },
@@ -51,22 +53,21 @@ export const randomLogs: Test = measure({
     ];
     return { plan: { nodes, requests, network: { delay: raft.DELAY, fifo: true, filters }, until: UNTIL } };
   },
-  fold: {
+  fold: fold({
     initial: (context): Tries => ({
       k: raft.conflictingTerms(context, 's1', 's2'),
       refused: new Set(),
       hasMatched: false,
     }),
     on: {
-      handled(tries: Tries, fact: Facts['handled']) {
-        const handler = fact as unknown as raft.Handler; // the schemas have checked it
+      handled(tries, handler) {
         if (handler.message?.type !== 'appendEntries') return tries;
         if (raft.sentIn(handler, 'appendReply')?.success) tries.hasMatched = true;
         else tries.refused.add(handler.message.prevLogIndex);
         return tries;
       },
     },
-  },
+  }),
   figures: [
     { of: ({ k }: Tries) => k, unit: 'conflicting terms (k)' },
     { of: ({ refused }: Tries) => refused.size, unit: 'refused tries' },

@@ -1,6 +1,8 @@
 /** Lab 07 A: a learner becomes a voter when it has caught up, and no sooner. */
-import { inPassing, type Json, steps, type Test } from '#course';
+import { inPassing, type Json, steps, type Test, typed } from '#course';
 import * as raft from '#lab/07-raft-membership';
+
+const { whereMessage } = typed<raft.MembershipTypes>();
 
 const { addLearner, configuration, machines, makes, orders, promote, put, remove, requests, serves, takesOffice } =
   raft;
@@ -40,7 +42,7 @@ export const learnerTests: readonly Test[] = [
     about: inPassing(raft.learnerCaughtUp),
     nodes: machines('s1 s2', configuration('s1', 's2'), { s1: { log: [1] } }),
     script: [
-      hold({ from: 's2', nth: [1, 2], where: (message) => !(message as raft.AppendReply).success }),
+      hold({ from: 's2', nth: [1, 2], where: whereMessage(({ success }) => !success) }),
       ...takesOffice('s1'),
       wait(2 * raft.INTERVAL + raft.MOMENT),
       crash('s2'),

@@ -1,6 +1,8 @@
 /** Lab 07 A: schedules in which a wrong change leads to two quorums that miss each other. They hold no other rule, and so show the harm. */
-import { type Exploration, property, type Step, steps, type Test } from '#course';
+import { type Step, steps, type Test, typed } from '#course';
 import * as raft from '#lab/07-raft-membership';
+
+const { property, prune } = typed<raft.RaftTypes>();
 
 const { configuration, machines, promote, put, reboots, remove, requests, tries } = raft;
 const { hold, wait } = steps;
@@ -47,7 +49,7 @@ const asked = (node: string, term: number) =>
     initial: () => 'waits',
     on: {
       status(step, fact) {
-        const status = raft.statusOf(fact.after);
+        const status = fact.after;
         return step === 'waits' && fact.node === node && status?.role === 'leader' && status.term === term
           ? 'leads'
           : step;
@@ -66,25 +68,25 @@ interface Path {
  * A path ends when anybody stands but s1 in terms 1 and 3, and s2 in term 2; when a vote is refused, which a lost request shows as
  * well; and when the third leader begins its work.
  */
-const threeTerms: NonNullable<Exploration['prunes']>[number] = {
+const threeTerms = prune({
   initial: (): Path => ({ isOver: false, hasReturned: false }),
   on: {
     send(path: Path, fact) {
-      const message = raft.messageOf(fact);
+      const { message } = fact;
       path.isOver ||= message.type === 'requestVote' && fact.node !== ['', 's1', 's2', 's1'][message.term];
       path.isOver ||= message.type === 'voteReply' && !message.granted;
       path.hasReturned ||= message.type === 'appendEntries' && message.term === 3;
       return path;
     },
     deliver(path: Path, fact) {
-      const { type, term } = raft.messageOf(fact);
+      const { type, term } = fact.message;
       path.isOver ||= type === 'appendEntries' && term === 3;
       return path;
     },
   },
   when: ({ isOver }: Path) => isOver,
   goal: { what: 's1 wins term 3', reached: ({ hasReturned }: Path) => hasReturned },
-};
+});
 
 export const rivalTests: readonly Test[] = [
   raft.harmA.scenario({

@@ -1,6 +1,8 @@
 /** How a client asks: again and again until the answer is there, but not more often than it needs to. */
-import { entry, type NodeId, own, property, type Ref, Violation } from '#course';
-import { answerFrom, asked, sent, toldTo } from './protocols.ts';
+import { entry, type NodeId, own, type Ref, typed, Violation } from '#course';
+import { answerFrom, toldTo, type WarmUpTypes } from './protocols.ts';
+
+const { property } = typed<WarmUpTypes>();
 
 /** The longest that a client may wait before it asks again, in ms. */
 const waitMax = 500;
@@ -40,7 +42,7 @@ export const lostAskIsSentAgain = property<Asking>({
       return state;
     },
     send(state, { node, at, message, ref }) {
-      const { type, id } = sent(message);
+      const { type, id } = message;
       if (type !== 'ask') return state;
       const question = entry(state.questions, id, { node, at, ref, answered: false });
       if (question.ref === ref || question.answered) return state;
@@ -84,7 +86,7 @@ export const messagesPerAnswer = property<Patience>({
   initial: (context) => ({ ...toldTo(context), questions: {}, again: false }),
   on: {
     request(state, { at, ref, request }) {
-      entry(state.questions, asked(request).id, { at, ref, asks: 0, answered: null });
+      entry(state.questions, request.id, { at, ref, asks: 0, answered: null });
       return state;
     },
     deliver(state, fact) {
@@ -93,7 +95,7 @@ export const messagesPerAnswer = property<Patience>({
       return state;
     },
     send(state, { node, at, message, ref }) {
-      const { type, id } = sent(message);
+      const { type, id } = message;
       const question = type === 'ask' ? own(state.questions, id) : undefined;
       if (question === undefined) return state;
       if (question.answered !== null)

@@ -1,9 +1,11 @@
 /** What this lab promises about its worlds. The storms draw from it, and the handout shows it as a table. */
-import { domain, type WorldPlan } from '#course';
-import type { ClientOptions, Request } from '../messages.ts';
+import { typed, type WorldPlan } from '#course';
+import type { WarmUpTypes } from './protocols.ts';
 
-const clientsIn = ({ nodes }: WorldPlan): ClientOptions[] =>
-  nodes.flatMap(({ role, options }) => (role === 'client' ? [options as unknown as ClientOptions] : []));
+const { domain } = typed<WarmUpTypes>();
+
+const clientsIn = ({ nodes }: WorldPlan<WarmUpTypes>) =>
+  nodes.flatMap(({ role, options }) => (role === 'client' ? [options] : []));
 
 export const promises = domain({
   clients: { what: 'clients', from: 1, to: 3, seen: (plan) => [clientsIn(plan).length] },
@@ -12,7 +14,7 @@ export const promises = domain({
     from: 40,
     to: 250,
     unit: 'ms',
-    seen: (plan) => clientsIn(plan).map(({ resendMs }) => resendMs),
+    seen: (plan) => clientsIn(plan).flatMap((options) => options?.resendMs ?? []),
   },
   ids: {
     what: 'ids of questions',
@@ -26,6 +28,6 @@ export const promises = domain({
       'the id of a node': 'c1',
       'long ones': 'long'.repeat(100),
     },
-    seen: ({ requests = [] }) => requests.map(({ request }) => (request as Request).id),
+    seen: ({ requests = [] }) => requests.map(({ request }) => request.id),
   },
 });

@@ -1,7 +1,7 @@
 /** What is graded: your client beside a server that works, and in part D your server beside a client that works. */
 import {
   beside,
-  type Json,
+  type Loose,
   type NodeId,
   type PropertyContext,
   type Protocol,
@@ -12,7 +12,6 @@ import {
 import {
   type Answer,
   Answered,
-  type Message as AnyMessage,
   type ClientOptions,
   ClientStatus,
   Message,
@@ -32,26 +31,29 @@ export const partA = testsOf('A', clientProtocol);
 export const partB = testsOf('B', clientProtocol);
 export const partD = testsOf('D', serverProtocol);
 
+/** Written out because `Nothing` has no values, which its inferred type does not show. The server has no options. */
+export interface WarmUpTypes {
+  readonly message: Message;
+  readonly request: Request;
+  readonly output: Answered;
+  readonly status: Loose<ClientStatus | ServerStatus>;
+  readonly options: Partial<ClientOptions>;
+}
+
 /** Something of each question, by its id. */
 export type ByQuestion<V> = { [id: string]: V };
 
 /** What all clients of a world are told. */
-export function toldTo({ options }: Pick<PropertyContext, 'options'>): ClientOptions {
-  const told = Object.values(options) as readonly Partial<ClientOptions>[]; // the server is told nothing
-  const { server = '', resendMs = 0 } = told.find((it) => it.server !== undefined) ?? {};
+export function toldTo({ options }: Pick<PropertyContext<WarmUpTypes>, 'options'>): ClientOptions {
+  const { server = '', resendMs = 0 } = Object.values(options).find((it) => it.server !== undefined) ?? {};
   return { server, resendMs };
 }
-
-// The world checks every value against its schema before a rule sees it, so these casts hold.
-export const asked = (request: Json) => request as Request;
-export const told = (value: Json) => value as Answered;
-export const sent = (message: Json) => message as AnyMessage;
 
 /** The answer that arrives, if it comes from the server: what a client sends to itself, or to another, answers nothing. */
 export function answerFrom(
   server: NodeId,
-  fact: { readonly from: NodeId; readonly message: Json },
+  fact: { readonly from: NodeId; readonly message: Message },
 ): Answer | undefined {
-  const it = sent(fact.message);
+  const it = fact.message;
   return it.type === 'answer' && fact.from === server ? it : undefined;
 }

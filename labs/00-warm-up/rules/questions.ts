@@ -1,7 +1,8 @@
 /** The rules that your client is graded by. Each one only watches what happens between the nodes; none looks inside them. */
-import { entry, type NodeId, own, property, type Ref, type Rule, Violation } from '#course';
-import type { ClientStatus } from '../messages.ts';
-import { answerFrom, asked, type ByQuestion, told, toldTo } from './protocols.ts';
+import { entry, type NodeId, own, type Ref, type Rule, typed, Violation } from '#course';
+import { answerFrom, type ByQuestion, toldTo, type WarmUpTypes } from './protocols.ts';
+
+const { property } = typed<WarmUpTypes>();
 
 export const answeredOnce = property<{ readonly server: NodeId; readonly told: ByQuestion<Ref>; again: boolean }>({
   kind: 'always',
@@ -18,7 +19,7 @@ export const answeredOnce = property<{ readonly server: NodeId; readonly told: B
       return state;
     },
     output: (state, { ref, node, value }) => {
-      const { id } = told(value);
+      const { id } = value;
       const first = own(state.told, id);
       if (first !== undefined) return new Violation(`${node} reported the answer to ${id} twice.`, first, ref);
       entry(state.told, id, ref);
@@ -47,7 +48,7 @@ export const answerMatches = property<{ readonly server: NodeId; readonly open: 
   initial: (context) => ({ server: toldTo(context).server, open: {}, told: false }),
   on: {
     request: (state, { ref, node, request }) => {
-      entry(state.open, asked(request).id, { node, ref, arrived: [] });
+      entry(state.open, request.id, { node, ref, arrived: [] });
       return state;
     },
     deliver: (state, fact) => {
@@ -59,7 +60,7 @@ export const answerMatches = property<{ readonly server: NodeId; readonly open: 
       return state;
     },
     output: (state, { ref, node, value }) => {
-      const { id, ticket } = told(value);
+      const { id, ticket } = value;
       const question = own(state.open, id);
       if (question?.node !== node)
         return new Violation(`${node} reported an answer to ${id}, which it was never asked.`, ref, ref);
@@ -97,11 +98,11 @@ export const everyQuestionAnswered = property<{ readonly server: NodeId; readonl
   initial: (context) => ({ server: toldTo(context).server, open: {} }),
   on: {
     request: (state, { at, node, request }) => {
-      entry(state.open, asked(request).id, { node, at, arrived: false, told: false });
+      entry(state.open, request.id, { node, at, arrived: false, told: false });
       return state;
     },
     deliver: (state, fact) => without(state, answerFrom(state.server, fact)?.id, 'arrived'),
-    output: (state, { value }) => without(state, told(value).id, 'told'),
+    output: (state, { value }) => without(state, value.id, 'told'),
   },
   missing: ({ open }) => {
     const [first, ...others] = Object.entries(open);
@@ -151,13 +152,13 @@ export const statusCountsQuestions = property<Counts>({
   on: {
     request(state, { node, request, ref }) {
       const result = rightStatus(state, node, ref);
-      entry(state.open, asked(request).id, node);
+      entry(state.open, request.id, node);
       state.waiting[node] = (state.waiting[node] ?? 0) + 1;
       return result;
     },
     deliver: (state, { node, ref }) => rightStatus(state, node, ref),
     output(state, { value }) {
-      const { id } = told(value);
+      const { id } = value;
       const client = own(state.open, id);
       if (client === undefined) return state;
       delete state.open[id];
@@ -165,7 +166,7 @@ export const statusCountsQuestions = property<Counts>({
       return state;
     },
     status(state, { node, after, ref }) {
-      const { waiting } = after as Partial<ClientStatus>; // a server has none
+      const { waiting } = after;
       if (waiting === undefined) return state;
       state.shown[node] = { waiting, ref };
       state.counted ||= waiting > 1;

@@ -1,6 +1,8 @@
 /** Part D: the rules for the server. */
-import { entry, own, property, type Ref, type Rule, Violation } from '#course';
-import { type ByQuestion, sent } from './protocols.ts';
+import { entry, own, type Ref, type Rule, typed, Violation } from '#course';
+import type { ByQuestion, WarmUpTypes } from './protocols.ts';
+
+const { property } = typed<WarmUpTypes>();
 
 interface Tickets {
   /** The questions that reached the server, each with the first message that brought it. */
@@ -28,12 +30,12 @@ export const executedAtMostOnce = property<Tickets>({
       return state;
     },
     deliver: (state, { ref, message }) => {
-      const { type, id } = sent(message);
+      const { type, id } = message;
       if (type === 'ask') entry(state.reached, id, ref);
       return state;
     },
     send: (state, { ref, node, message }) => {
-      const it = sent(message);
+      const it = message;
       if (it.type !== 'answer') return state;
       const { id, ticket } = it;
       if (own(state.reached, id) === undefined)

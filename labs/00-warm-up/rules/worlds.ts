@@ -6,11 +6,14 @@ import {
   type PlannedWorld,
   steps,
   textsOf,
+  typed,
   type WorldPlan,
   within,
 } from '#course';
-import type { Answered } from '../messages.ts';
 import { promises } from './domain.ts';
+import type { WarmUpTypes } from './protocols.ts';
+
+const { whereMessage } = typed<WarmUpTypes>();
 
 const named = (clients: number): NodeId[] => Array.from({ length: clients }, (_, i) => `c${i + 1}`);
 
@@ -49,10 +52,8 @@ export const question = (id: string) => ({ type: 'ask', id });
 export const asks = (node: string, id: string) => steps.ask(node, question(id));
 
 /** A message about that question, with that ticket if one is named. */
-export const about = (id: string, ticket?: number) => (value: unknown) => {
-  const it = value as Partial<Answered>; // the world has checked it
-  return it.id === id && (ticket === undefined || it.ticket === ticket);
-};
+export const about = (id: string, ticket?: number) =>
+  whereMessage((it) => it.id === id && (ticket === undefined || it.ticket === ticket));
 
 /** The server's answer reaches a client. */
 export const answered = (client: NodeId, id: string) =>

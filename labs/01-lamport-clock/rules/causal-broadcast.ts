@@ -3,8 +3,10 @@
  * before, not on what had merely arrived there: a broadcast may overtake another one that its sender was still keeping
  * back.
  */
-import { eventOf, type NodeId, property, type Ref, Violation } from '#course';
-import type { VectorMessage, VectorOutput, VectorRequest } from '../messages.ts';
+import { eventOf, type NodeId, type Ref, typed, Violation } from '#course';
+import type { VectorTypes } from './protocols.ts';
+
+const { property } = typed<VectorTypes>();
 
 interface Broadcast {
   readonly id: string;
@@ -42,7 +44,7 @@ export const causalDelivery = property<CausalOrder>({
   }),
   on: {
     request(state, { node, request, ref }) {
-      const { type, id } = request as VectorRequest;
+      const { type, id } = request;
       if (type !== 'broadcast') return state;
       const place = state.nodes.indexOf(node);
       const made = state.made[place] ?? [];
@@ -51,8 +53,7 @@ export const causalDelivery = property<CausalOrder>({
       made.push({ id, after, early: [], ref });
       return state;
     },
-    send(state, { node, message, ref }) {
-      const it = message as VectorMessage;
+    send(state, { node, message: it, ref }) {
       const place = state.nodes.indexOf(node);
       const broadcast = it.type === 'broadcast' ? state.made[place]?.find((made) => made.id === it.id) : undefined;
       if (it.type !== 'broadcast' || broadcast === undefined) return state;
@@ -65,15 +66,14 @@ export const causalDelivery = property<CausalOrder>({
       return state;
     },
     deliver(state, { node, from, message }) {
-      const { type, id } = message as VectorMessage;
+      const { type, id } = message;
       if (type !== 'broadcast') return state;
       const broadcast = state.made[state.nodes.indexOf(from)]?.find((made) => made.id === id);
       const here = state.delivered[state.nodes.indexOf(node)] ?? [];
       if (broadcast?.after.some((count, i) => (here[i] ?? 0) < count)) broadcast.early.push(node);
       return state;
     },
-    output(state, { node, value, ref }) {
-      const output = value as VectorOutput;
+    output(state, { node, value: output, ref }) {
       if (output.type !== 'deliver') return state;
       const { id, origin } = output;
       const own = state.nodes.indexOf(origin);
@@ -116,7 +116,7 @@ export const deliveredEverywhere = property<Owed>({
   initial: ({ nodes }) => ({ nodes, broadcasts: [], atOnce: null }),
   on: {
     request(state, { node, request, ref }) {
-      const { type, id } = request as VectorRequest;
+      const { type, id } = request;
       const late = ownMissed(state, ref);
       if (late !== undefined || type !== 'broadcast') return late ?? state;
       state.broadcasts.push({ id, owed: [...state.nodes] });
@@ -125,7 +125,7 @@ export const deliveredEverywhere = property<Owed>({
     },
     deliver: (state, { ref }) => ownMissed(state, ref) ?? state,
     output(state, { node, value, ref }) {
-      const { type, id } = value as VectorOutput;
+      const { type, id } = value;
       if (type !== 'deliver') return state;
       if (state.atOnce?.id === id && eventOf(state.atOnce.ref) === eventOf(ref)) state.atOnce = null;
       const owed = state.broadcasts.find((broadcast) => broadcast.id === id)?.owed ?? [];

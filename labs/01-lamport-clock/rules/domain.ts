@@ -1,13 +1,16 @@
 /** What this lab promises about its worlds. The storms draw from it, and the handout shows it as a table. */
-import { domain, type Json, type WorldPlan } from '#course';
+import { typed, type WorldPlan } from '#course';
 import type { PhysicalOptions } from '../messages.ts';
 import { diameterOf } from './graphs.ts';
+import type { AnyPartTypes } from './protocols.ts';
+
+const { domain } = typed<AnyPartTypes>();
 
 /** None in parts A to C. */
-const optionsIn = ({ nodes }: WorldPlan): PhysicalOptions[] =>
-  nodes.flatMap(({ options }) => (options === undefined ? [] : [options as unknown as PhysicalOptions])); // of part D
+const optionsIn = ({ nodes }: WorldPlan<AnyPartTypes>): PhysicalOptions[] =>
+  nodes.flatMap(({ options }) => (options === undefined ? [] : [options]));
 
-const idOf = ({ request }: { readonly request: Json }): string => (request as { readonly id: string }).id;
+const idOf = ({ request }: { readonly request: AnyPartTypes['request'] }): string => request.id;
 
 export const promises = domain({
   processes: { what: 'processes', from: 1, to: 10, seen: ({ nodes }) => [nodes.length] },
@@ -55,7 +58,7 @@ export const promises = domain({
     seen: ({ nodes }) =>
       nodes[0]?.options === undefined
         ? []
-        : [diameterOf(Object.fromEntries(nodes.map(({ id, options }) => [id, options as unknown as PhysicalOptions])))],
+        : [diameterOf(Object.fromEntries(nodes.flatMap(({ id, options }) => (options ? [[id, options]] : []))))],
   },
   start: {
     what: 'D: what `now()` shows at the start',

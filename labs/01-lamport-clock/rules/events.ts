@@ -3,16 +3,8 @@
  * message and output before a rule sees it, so the casts in this folder are safe.
  */
 import { eventOf, type Facts, type NodeId, type Ref, Violation } from '#course';
-import type {
-  ClockMessage,
-  ClockOutput,
-  ClockStatus,
-  Vector,
-  VectorMessage,
-  VectorOutput,
-  VectorRequest,
-  VectorStatus,
-} from '../messages.ts';
+import type { ClockOutput, Vector } from '../messages.ts';
+import type { LogicalTypes } from './protocols.ts';
 
 interface Context {
   readonly nodes: readonly NodeId[];
@@ -104,18 +96,18 @@ export const accounts = {
     clock: {},
   }),
   on: {
-    request<S extends Accounts>(state: S, { node, request, ref }: Facts['request']): S | Violation {
-      const asked = request as VectorRequest; // part A has the same, without `broadcast`
+    request<S extends Accounts>(state: S, { node, request, ref }: Facts<LogicalTypes>['request']): S | Violation {
+      const asked = request;
       const kind = asked.type === 'local' ? 'local' : 'send';
       const others = asked.type === 'broadcast' ? state.nodes.filter((other) => other !== node) : [];
       return begin(state, { node, kind, id: asked.id, ref }, asked.type === 'send' ? [asked.to] : others);
     },
-    deliver<S extends Accounts>(state: S, { node, message, ref }: Facts['deliver']): S | Violation {
-      const { id } = message as ClockMessage | VectorMessage;
+    deliver<S extends Accounts>(state: S, { node, message, ref }: Facts<LogicalTypes>['deliver']): S | Violation {
+      const { id } = message;
       return begin(state, { node, kind: 'receive', id, ref }, []);
     },
-    send<S extends Accounts>(state: S, { node, to, message, ref }: Facts['send']): S | Violation {
-      const { id, stamp } = message as ClockMessage | VectorMessage;
+    send<S extends Accounts>(state: S, { node, to, message, ref }: Facts<LogicalTypes>['send']): S | Violation {
+      const { id, stamp } = message;
       const event = during(state, ref);
       const place = event?.id === id ? event.owed.indexOf(to) : -1;
       if (event === undefined || place < 0) {
@@ -125,8 +117,8 @@ export const accounts = {
       event.owed.splice(place, 1);
       return stamped(state, event, stamp, ref);
     },
-    output<S extends Accounts>(state: S, { node, value, ref }: Facts['output']): S | Violation {
-      const output = value as ClockOutput | VectorOutput;
+    output<S extends Accounts>(state: S, { node, value, ref }: Facts<LogicalTypes>['output']): S | Violation {
+      const output = value;
       if (output.type !== 'event') return state;
       const event = during(state, ref);
       if (event?.output === false && event.kind === output.kind && event.id === output.id) {
@@ -140,8 +132,8 @@ export const accounts = {
         : `${said}; what happened in this handler was ${describe(event)}.`;
       return new Violation(because, event.ref, ref);
     },
-    status<S extends Accounts>(state: S, { node, after }: Facts['status']): S {
-      state.clock[node] = (after as ClockStatus | VectorStatus).time;
+    status<S extends Accounts>(state: S, { node, after }: Facts<LogicalTypes>['status']): S {
+      state.clock[node] = after.time;
       return state;
     },
   },

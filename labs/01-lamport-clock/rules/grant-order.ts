@@ -1,7 +1,10 @@
 /** Part B: the order ⇒ of the requests, and what an entry costs. */
-import { type NodeId, property, type Ref, Violation } from '#course';
-import type { MutexMessage, MutexOutput, MutexRequest, Stamped } from '../messages.ts';
+import { type NodeId, type Ref, typed, Violation } from '#course';
+import type { Stamped } from '../messages.ts';
 import { before } from './lamport-clock.ts';
+import type { MutexTypes } from './protocols.ts';
+
+const { property } = typed<MutexTypes>();
 
 interface Outstanding {
   readonly id: string;
@@ -33,7 +36,7 @@ export const grantOrder = property<GrantOrder>({
   initial: ({ nodes }) => ({ nodes, outstanding: {}, last: null, contested: false }),
   on: {
     request(state, { node, request, ref }) {
-      const { type, id } = request as MutexRequest;
+      const { type, id } = request;
       const last = state.outstanding[node];
       if (type === 'request') state.outstanding[node] = { id, time: null, ref, granted: false };
       else delete state.outstanding[node];
@@ -45,7 +48,7 @@ export const grantOrder = property<GrantOrder>({
       );
     },
     send(state, { node, to, message, ref }) {
-      const { type, time } = message as MutexMessage;
+      const { type, time } = message;
       if (type !== 'request' || to === node) return state;
       const own = state.outstanding[node];
       if (own === undefined) {
@@ -61,7 +64,7 @@ export const grantOrder = property<GrantOrder>({
       return new Violation(because, own.ref, ref);
     },
     output(state, { node, value, ref }) {
-      const { id } = value as MutexOutput;
+      const { id } = value;
       const own = state.outstanding[node];
       if (own?.id !== id || own.granted)
         return new Violation(`${node} is granted ${id}, which it does not wait for.`, own?.ref ?? ref, ref);
@@ -112,7 +115,7 @@ export const messagesPerEntry = property<Cost>({
   initial: ({ nodes }) => ({ others: nodes.length - 1, requests: 0, lastRequest: 0, messages: 0, granted: 0 }),
   on: {
     request(state, { request, ref }) {
-      if ((request as MutexRequest).type === 'release') return state;
+      if (request.type === 'release') return state;
       state.requests++;
       state.lastRequest = ref;
       return state;

@@ -1,7 +1,10 @@
 /** Part A: the rules for the outputs and messages of logical clocks. */
-import { type Json, type Law, type NodeId, property, Violation } from '#course';
-import type { ClockOutput, Stamped } from '../messages.ts';
+import { type Law, type NodeId, typed, Violation } from '#course';
+import type { Stamped } from '../messages.ts';
 import { type Accounts, accounts, describe, type NamedEvent } from './events.ts';
+import type { ClockTypes } from './protocols.ts';
+
+const { property } = typed<ClockTypes>();
 
 export const oneOutputPerEvent = property<Accounts>({
   id: 'one-output-per-event',
@@ -53,7 +56,7 @@ export const clockCondition = property<ClockState>({
       return state;
     },
     output(state, { node, value, ref }) {
-      const { kind, id, stamp } = value as ClockOutput;
+      const { kind, id, stamp } = value;
       const before = state.past[node];
       const event = { time: stamp, node, kind, id, ref };
       if (before !== undefined && stamp <= before.time) {
@@ -70,7 +73,7 @@ export const clockCondition = property<ClockState>({
 });
 
 /** The message and the output both carry the id of the request. */
-const sendingOf = (node: NodeId, it: Json): string => `${node} ${(it as { readonly id: string }).id}`;
+const sendingOf = (node: NodeId, { id }: { readonly id: string }): string => `${node} ${id}`;
 
 /** a ⇒ b */
 export const before = (a: Stamped, b: Stamped, nodes: readonly NodeId[]): boolean =>

@@ -1,8 +1,11 @@
 /** Part B: what a process says of itself, in the times of its messages and in its status. */
-import { type NodeId, own, property, type Ref, Violation } from '#course';
-import type { MutexMessage, MutexRequest, MutexStatus } from '../messages.ts';
+import { type NodeId, own, type Ref, typed, Violation } from '#course';
+import type { MutexStatus } from '../messages.ts';
 import { grantOrder, messagesPerEntry } from './grant-order.ts';
 import { gc1OneHolder, gc2RequestOrder, gc3EveryRequestGranted } from './mutual-exclusion.ts';
+import type { MutexTypes } from './protocols.ts';
+
+const { property } = typed<MutexTypes>();
 
 /** What a process must know, from what it was asked, sent and received. */
 interface Known {
@@ -58,7 +61,7 @@ export const clockAndStatus = property<Accounts>({
   on: {
     request(state, { node, request, ref }) {
       const wrong = wrongStatus(state, node, ref);
-      const asked = (request as MutexRequest).type === 'request';
+      const asked = request.type === 'request';
       Object.assign(state.known[node] ?? {}, { asked, requested: null, holding: false, ref });
       return wrong ?? state;
     },
@@ -66,7 +69,7 @@ export const clockAndStatus = property<Accounts>({
       const wrong = wrongStatus(state, node, ref);
       const known = state.known[node];
       if (known === undefined || wrong !== undefined) return wrong ?? state;
-      const { type, time } = message as MutexMessage;
+      const { type, time } = message;
       known.ref = ref;
       known.heard = Math.max(known.heard, time);
       if (type === 'request' && from !== node) known.queue[from] = time;
@@ -76,7 +79,7 @@ export const clockAndStatus = property<Accounts>({
     send(state, { node, to, message, ref }) {
       const known = state.known[node];
       if (known === undefined || to === node) return state;
-      const { type, time } = message as MutexMessage;
+      const { type, time } = message;
       const latest = Math.max(known.heard + 1, known.said);
       known.said = time;
       if (type === 'request') known.requested ??= time;

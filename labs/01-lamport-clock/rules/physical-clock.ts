@@ -2,9 +2,11 @@
  * Part D ★: clocks of a strongly connected graph of processes. All are asked for their reading at one instant; virtual
  * time is the t of the paper, in ms here.
  */
-import { eventOf, type NodeId, type PropertyContext, property, type Ref, Violation } from '#course';
-import type { PhysicalMessage, PhysicalOptions, PhysicalOutput, PhysicalRequest, PhysicalStatus } from '../messages.ts';
+import { eventOf, type NodeId, optionsAt, type PropertyContext, type Ref, typed, Violation } from '#course';
 import { diameterOf } from './graphs.ts';
+import type { PhysicalTypes } from './protocols.ts';
+
+const { property } = typed<PhysicalTypes>();
 
 /** A graph and its figures, in ms. */
 export interface Network {
@@ -29,16 +31,12 @@ export const skewMax = (network: Network): number =>
   network.diameter * network.xi + 2 * network.kappa * settledAt(network);
 
 /** What the processes are told of their world. τ, κ and ξ are the same for all. */
-export function networkOf(options: PropertyContext['options']): Network {
-  const told = options as unknown as { readonly [node: NodeId]: PhysicalOptions }; // as the worlds of part D are made
-  const all = Object.values(told);
+export function networkOf(options: PropertyContext<PhysicalTypes>['options']): Network {
+  const all = Object.values(options);
   const { tau = 0, kappa = 0, xi = 0 } = all[0] ?? {};
   const mu = Math.max(0, ...all.flatMap((it) => Object.values(it.mu)));
-  return { diameter: diameterOf(told), kappa, tau, mu, xi };
+  return { diameter: diameterOf(options), kappa, tau, mu, xi };
 }
-
-const toldTo = ({ options }: Pick<PropertyContext, 'options'>, node: NodeId): PhysicalOptions =>
-  options[node] as unknown as PhysicalOptions; // as above
 
 /** In thousandths, for sentences. */
 const round = (value: number): number => Math.round(value * 1000) / 1000;
@@ -55,7 +53,7 @@ interface Reading {
   readonly ref: Ref;
 }
 
-interface Skew extends Pick<PropertyContext, 'options'> {
+interface Skew extends Pick<PropertyContext<PhysicalTypes>, 'options'> {
   readonly bound: number;
   readonly settled: number;
   /** Those of the latest instant. */
@@ -76,7 +74,7 @@ interface Skew extends Pick<PropertyContext, 'options'> {
 /** What is wrong when nothing has left for a neighbour at the start, or then for longer than τ. */
 function silent({ options, sent }: Skew, node: NodeId, to: NodeId, at: number, ref: Ref): Violation | undefined {
   const last = sent[node]?.[to];
-  const { tau } = toldTo({ options }, node);
+  const { tau } = optionsAt({ options }, node);
   if (ms(at) <= (last === undefined ? tick : ms(last.at) + tau + tick)) return undefined;
   const because =
     last === undefined
@@ -131,35 +129,34 @@ export const pc2SkewBound = property<Skew>({
       const late = silent(state, node, to, at, ref);
       const sent = state.sent[node];
       if (sent !== undefined) sent[to] = { at, ref };
-      const { time } = message as PhysicalMessage;
+      const { time } = message;
       const shown = state.shown[node];
       state.says[node] = { node, at, time, ref };
       if (late !== undefined || shown === undefined) return late ?? state;
-      const least = shown.time + ms(at - shown.at) * (1 - toldTo(state, node).kappa);
+      const least = shown.time + ms(at - shown.at) * (1 - optionsAt(state, node).kappa);
       if (time >= least - tick) return state;
       const because = `${node} sends T_m = ${round(time)}, though its clock showed ${round(shown.time)} ${ms(at - shown.at)} ms before (IR2′(a)).`;
       return new Violation(because, shown.ref, ref);
     },
     deliver(state, { node, from, message, at, ref }) {
-      const time = (message as PhysicalMessage).time + (toldTo(state, node).mu[from] ?? 0);
+      const time = message.time + (optionsAt(state, node).mu[from] ?? 0);
       state.heard[node] = { node, at, time, ref };
       return state;
     },
-    status: (state, { node, after, at, ref }) =>
-      follows(state, { node, at, time: (after as PhysicalStatus).time, ref }) ?? state,
+    status: (state, { node, after, at, ref }) => follows(state, { node, at, time: after.time, ref }) ?? state,
     request(state, { node, request, at, ref }) {
       const unanswered = state.asked[node];
       if (unanswered !== undefined) {
         const because = `${node} was asked for its reading and gave none in that handler.`;
         return new Violation(because, unanswered.ref, ref);
       }
-      state.asked[node] = { id: (request as PhysicalRequest).id, ref };
-      const { neighbours } = toldTo(state, node);
+      state.asked[node] = { id: request.id, ref };
+      const { neighbours } = optionsAt(state, node);
       return neighbours.map((to) => silent(state, node, to, at, ref)).find((late) => late !== undefined) ?? state;
     },
     output(state, { node, value, at, ref }) {
       const asked = state.asked[node];
-      const { id, time } = value as PhysicalOutput;
+      const { id, time } = value;
       if (asked?.id !== id || eventOf(asked.ref) !== eventOf(ref)) {
         const because = `${node} gives a reading that nobody asked for in this handler.`;
         return new Violation(because, asked?.ref ?? ref, ref);
@@ -211,14 +208,12 @@ export const neverSetBack = property<Shown>({
   exercised: ({ compared }) => compared,
   initial: () => ({ last: {}, compared: false }),
   on: {
-    output: (state, { node, at, value, ref }) =>
-      notBack(state, { node, at, time: (value as PhysicalOutput).time, ref }),
-    status: (state, { node, at, after, ref }) =>
-      notBack(state, { node, at, time: (after as PhysicalStatus).time, ref }),
+    output: (state, { node, at, value, ref }) => notBack(state, { node, at, time: value.time, ref }),
+    status: (state, { node, at, after, ref }) => notBack(state, { node, at, time: after.time, ref }),
   },
 });
 
-interface Running extends Shown, Pick<PropertyContext, 'options'> {
+interface Running extends Shown, Pick<PropertyContext<PhysicalTypes>, 'options'> {
   /** By process: the latest T_m + μ since the clock was last shown, as it would run on from there. */
   readonly set: { [node: NodeId]: Reading };
   readonly status: { [node: NodeId]: number };
@@ -242,16 +237,16 @@ export const clockRate = property<Running>({
       return new Violation(because, last.ref, ref);
     },
     deliver(state, { node, from, message, at, ref }) {
-      const { mu, kappa } = toldTo(state, node);
-      const time = (message as PhysicalMessage).time + (mu[from] ?? 0);
+      const { mu, kappa } = optionsAt(state, node);
+      const time = message.time + (mu[from] ?? 0);
       const before = state.set[node];
       const ranOn = before === undefined ? time : before.time + ms(at - before.at) * (1 + kappa);
       state.set[node] = { node, at, time: Math.max(time, ranOn), ref };
       return state;
     },
-    output: (state, { node, at, value, ref }) => runs(state, { node, at, time: (value as PhysicalOutput).time, ref }),
+    output: (state, { node, at, value, ref }) => runs(state, { node, at, time: value.time, ref }),
     status(state, { node, at, after, ref }) {
-      const { time } = after as PhysicalStatus;
+      const { time } = after;
       state.status[node] = time;
       return runs(state, { node, at, time, ref });
     },
@@ -261,7 +256,7 @@ export const clockRate = property<Running>({
 function runs(state: Running, shown: Reading): Running | Violation {
   const { node, at, time, ref } = shown;
   const [last, set] = [state.last[node], state.set[node]];
-  const { kappa } = toldTo(state, node);
+  const { kappa } = optionsAt(state, node);
   state.last[node] = shown;
   delete state.set[node];
   if (last === undefined) return state;

@@ -1,8 +1,12 @@
 /** What is graded: one class for each part. `partA.scenario(…)` and the like write a test of that part. */
-import { type Protocol, type Role, roleOf, type TSchema, testsOf } from '#course';
+import { roleOf, type TSchema, type TypesOf, testsOf } from '#course';
 import * as messages from '../messages.ts';
 
-const protocol = (name: string, message: TSchema, schemas: Omit<Role, 'file' | 'export'>): Protocol => ({
+const protocol = <Message extends TSchema, Request extends TSchema, Output extends TSchema, Status extends TSchema>(
+  name: string,
+  message: Message,
+  schemas: { request: Request; output: Output; status: Status },
+) => ({
   id: name,
   message,
   roles: { process: roleOf(name, schemas) },
@@ -31,6 +35,18 @@ export const physicalProtocol = protocol('PhysicalClock', messages.PhysicalMessa
   output: messages.PhysicalOutput,
   status: messages.PhysicalStatus,
 });
+
+export type ClockTypes = TypesOf<typeof clockProtocol>;
+export type MutexTypes = TypesOf<typeof mutexProtocol>;
+export type VectorTypes = TypesOf<typeof vectorProtocol>;
+/** For the rules that parts A and C share. */
+export type LogicalTypes = TypesOf<typeof clockProtocol | typeof vectorProtocol>;
+export type PhysicalTypes = TypesOf<typeof physicalProtocol, messages.PhysicalOptions>;
+/** Only the nodes of part D have options. */
+export type AnyPartTypes = TypesOf<
+  typeof clockProtocol | typeof mutexProtocol | typeof vectorProtocol | typeof physicalProtocol,
+  messages.PhysicalOptions
+>;
 
 export const partA = testsOf('A', clockProtocol);
 export const partB = testsOf('B', mutexProtocol);

@@ -7,13 +7,17 @@ import {
   type NodeId,
   type PlannedWorld,
   textsOf,
+  typed,
   type WorldPlan,
   within,
 } from '#course';
-import type { MutexOutput, PhysicalOptions } from '../messages.ts';
+import type { PhysicalOptions } from '../messages.ts';
 import { promises } from './domain.ts';
 import type { Arc } from './graphs.ts';
 import { networkOf, settledAt } from './physical-clock.ts';
+import type { MutexTypes } from './protocols.ts';
+
+const { environment } = typed<MutexTypes>();
 
 export const processes = (nodes: readonly NodeId[]) => nodes.map((id) => ({ id, role: 'process' }));
 
@@ -64,14 +68,14 @@ export function application(turns: Turns): Environment<{ readonly [node: NodeId]
       request: { type: 'request', id: idOf(node, place) },
       optional: true,
     }));
-  return {
+  return environment({
     /** By process: which of its turns is under way. */
     init: () => ({
       state: Object.fromEntries(Object.keys(turns).map((node) => [node, 0])),
       requests: Object.keys(turns).flatMap((node) => ask(node, 0, 0)),
     }),
     onOutput(state, node, output) {
-      const { id } = output as MutexOutput; // the only output there is
+      const { id } = output;
       const place = state[node] ?? 0;
       const turn = turns[node]?.[place];
       if (turn === undefined || id !== idOf(node, place)) return { state }; // unexpected: a property reports it
@@ -83,7 +87,7 @@ export function application(turns: Turns): Environment<{ readonly [node: NodeId]
       const place = (state[node] ?? 0) + 1;
       return { state: { ...state, [node]: place }, requests: ask(node, place, after) };
     },
-  };
+  });
 }
 
 /** `counts`: how many turns each process takes. */

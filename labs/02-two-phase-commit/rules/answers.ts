@@ -1,7 +1,10 @@
 /** Part A: each request is answered, and lost pages are reported. */
-import { eventOf, own, property, type Ref, Violation } from '#course';
-import type { StableOutput, StableRequest, StableStatus } from '../messages.ts';
+import { eventOf, own, type Ref, typed, Violation } from '#course';
+import type { StableOutput, StableRequest } from '../messages.ts';
 import { holding, isLost, onDisk, onPut, type Pages, pagesOf } from './pages.ts';
+import type { StableTypes } from './protocols.ts';
+
+const { property } = typed<StableTypes>();
 
 interface Disasters {
   readonly pages: Pages;
@@ -28,7 +31,7 @@ export const disastersAreLost = property<Disasters>({
   initial: () => ({ pages: {}, lost: {}, reported: {}, asked: null, listed: [], exercised: false }),
   on: {
     request: (state, { request, ref, node }) =>
-      wrongStatus(Object.assign(state, { asked: request as StableRequest }), node, ref) ?? state,
+      wrongStatus(Object.assign(state, { asked: request }), node, ref) ?? state,
     boot: (state) => Object.assign(state, { listed: [], reported: {} }),
     put: onPut,
     disk(state, fact) {
@@ -38,7 +41,7 @@ export const disastersAreLost = property<Disasters>({
     },
     output(state, { value, ref, node }) {
       const { pages, lost, reported, asked } = state;
-      const output = value as StableOutput;
+      const output = value;
       if (output.type === 'put' && asked?.type === 'put') {
         delete lost[asked.page];
         delete reported[asked.page];
@@ -57,7 +60,7 @@ export const disastersAreLost = property<Disasters>({
       return new Violation(`${node} ${verdict}: ${holding(pages, wrong)}.`, lost[wrong] ?? ref, ref);
     },
     status: (state, { after, ref, node }) =>
-      wrongStatus(Object.assign(state, { listed: (after as StableStatus).lost }), node, ref) ?? state,
+      wrongStatus(Object.assign(state, { listed: after.lost }), node, ref) ?? state,
   },
 });
 
@@ -90,12 +93,11 @@ export const everyRequestAnswered = property<Answers>({
   initial: () => ({ open: {} }),
   on: {
     request(state, { request, ref }) {
-      state.open[(request as StableRequest).id] = { request: request as StableRequest, ref };
+      state.open[request.id] = { request: request, ref };
       return state;
     },
     crash: (state) => Object.assign(state, { open: {} }),
-    output(state, { value, node, ref }) {
-      const output = value as StableOutput;
+    output(state, { value: output, node, ref }) {
       const asked = own(state.open, output.id);
       delete state.open[output.id];
       if (asked === undefined || !fits(asked.request, output))

@@ -1,7 +1,10 @@
 /** Part C: a participant in doubt asks the other writers, about each transaction. For worlds in which no node pauses. */
-import { type NodeId, property, type Ref, Violation } from '#course';
-import { type ByTx, delayIn, learnWork, messageOf, newsIn, type Tx, type Work, writersOf } from './ledger.ts';
+import { type NodeId, type Ref, typed, Violation } from '#course';
+import { type ByTx, delayIn, learnWork, newsIn, type Tx, type Work, writersOf } from './ledger.ts';
 import { cooperativeTermination } from './progress.ts';
+import type { CommitTypes } from './protocols.ts';
+
+const { property } = typed<CommitTypes>();
 
 /** The longest time between two questions, in Δ. */
 const patience = 15;
@@ -56,7 +59,7 @@ export const asksInDoubt = property<Asking>({
         const because = `${late.node} is in doubt about ${late.tx}, and for ${patience}Δ it has not asked ${late.to}.`;
         return new Violation(because, late.ref, ref);
       }
-      const { type, tx } = messageOf(fact);
+      const { type, tx } = fact.message;
       const asked = state.owed.find((it) => it.node === node && it.tx === tx && it.to === to);
       if (type !== 'inquire' || asked === undefined) return state;
       Object.assign(asked, { at, ref });

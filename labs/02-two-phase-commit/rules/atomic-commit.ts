@@ -1,18 +1,10 @@
 /** AC1 to AC3 (Bernstein, Hadzilacos & Goodman 1987, §7.3): which decisions are right. */
-import { entry, type NodeId, own, property, type Ref, Violation } from '#course';
+import { entry, type NodeId, own, type Ref, typed, Violation } from '#course';
 import type { Outcome } from '../messages.ts';
-import {
-  type ByNode,
-  type ByTx,
-  commitIn,
-  done,
-  messageOf,
-  newsIn,
-  outcomeOf,
-  requestOf,
-  type Tx,
-  type Work,
-} from './ledger.ts';
+import { type ByNode, type ByTx, commitIn, done, newsIn, type Tx, type Work } from './ledger.ts';
+import type { CommitTypes } from './protocols.ts';
+
+const { property } = typed<CommitTypes>();
 
 const book = 'Bernstein, Hadzilacos & Goodman 1987, §7.3';
 
@@ -37,7 +29,7 @@ export const ac1Agreement = property<Agreement>({
   on: {
     output(state, fact) {
       const { node, ref } = fact;
-      const { tx, outcome } = outcomeOf(fact);
+      const { tx, outcome } = fact.value;
       const first = entry(state.first, tx, { node, outcome, ref });
       if (first.node === node) return state;
       state.exercised = true;
@@ -73,7 +65,7 @@ export const ac2NoReversal = property<Reversal>({
     },
     /** A reader votes as often as it is asked. */
     send(state, fact) {
-      const message = messageOf(fact);
+      const { message } = fact;
       if (message.type !== 'vote' || message.vote === 'read-only') return state;
       const { tx, vote } = message;
       const before = own(state.decided[fact.node], tx);
@@ -82,7 +74,7 @@ export const ac2NoReversal = property<Reversal>({
       return new Violation(because, before.ref, fact.ref);
     },
     output(state, fact) {
-      const { tx, outcome } = outcomeOf(fact);
+      const { tx, outcome } = fact.value;
       return reported(state, fact.node, tx, done(outcome), fact.ref);
     },
     status(state, fact) {
@@ -132,8 +124,7 @@ export const ac3AllVotedYes = property<AllYes>({
   initial: () => ({ begun: {}, voted: {}, refused: {}, exercised: false }),
   on: {
     request(state, fact) {
-      const { node, ref } = fact;
-      const request = requestOf(fact);
+      const { node, ref, request } = fact;
       if (request.type === 'begin') entry(state.begun, request.tx, { work: request.work, ref });
       else if (!own(state.voted, request.tx)?.[node]) entry(entry(state.refused, node, {}), request.tx, ref);
       return state;
@@ -143,8 +134,7 @@ export const ac3AllVotedYes = property<AllYes>({
       return state;
     },
     send(state, fact) {
-      const { node, ref } = fact;
-      const message = messageOf(fact);
+      const { node, ref, message } = fact;
       if (message.type !== 'vote') return commits(state, node, commitIn(message), ref);
       const { tx, vote } = message;
       if (vote === 'no') return state;
@@ -155,7 +145,7 @@ export const ac3AllVotedYes = property<AllYes>({
       return state;
     },
     output(state, fact) {
-      const { tx, outcome } = outcomeOf(fact);
+      const { tx, outcome } = fact.value;
       return commits(state, fact.node, outcome === 'commit' ? tx : undefined, fact.ref);
     },
   },

@@ -2,22 +2,22 @@
  * The bank: locks, intentions, money. At any moment a participant holds what it held in the beginning plus the work of every
  * transaction that is committed here. What a prepared transaction touches is locked until it is decided.
  */
-import { entry, type Facts, type NodeId, own, property, type Ref, Violation } from '#course';
-import type { Balances, CommitMessage, CoordinatorOutput, Op, ParticipantStatus } from '../messages.ts';
+import { entry, type Facts, type Loose, type NodeId, own, type Ref, typed, Violation } from '#course';
+import type { Balances, CommitMessage, Op } from '../messages.ts';
 import {
   type ByNode,
   type ByTx,
   coordinatorIn,
   learnWork,
-  messageOf,
   newsIn,
   openingIn,
   opsOf,
-  outcomeOf,
-  requestOf,
   type Tx,
   type Work,
 } from './ledger.ts';
+import type { CommitTypes } from './protocols.ts';
+
+const { property } = typed<CommitTypes>();
 
 interface Locks {
   readonly work: ByTx<Work>;
@@ -45,8 +45,7 @@ export const locksUntilDecided = property<Locks>({
   on: {
     request: learnWork,
     send(state, fact) {
-      const { node, ref } = fact;
-      const message = messageOf(fact);
+      const { node, ref, message } = fact;
       if (message.type !== 'vote') return state;
       const { tx, vote } = message;
       const open = entry(state.open, node, {});
@@ -70,12 +69,12 @@ export const locksUntilDecided = property<Locks>({
       return state;
     },
     output(state, fact) {
-      delete state.open[fact.node]?.[outcomeOf(fact).tx];
+      delete state.open[fact.node]?.[fact.value.tx];
       return state;
     },
     status(state, fact) {
       const { node, after, ref } = fact;
-      const { tx, locks } = after as Partial<ParticipantStatus>;
+      const { tx, locks } = after;
       if (tx === undefined || locks === undefined) return state; // the coordinator's
       const open = state.open[node] ?? {};
       for (const id of Object.keys(open)) if ((own(tx, id) ?? 'prepared') !== 'prepared') delete open[id];
@@ -142,7 +141,7 @@ export const trueBalances = property<Ledger>({
   }),
   on: {
     request(state, fact) {
-      const request = requestOf(fact);
+      const { request } = fact;
       if (request.type === 'begin') entry(state.remembered, request.tx, fact.ref);
       return learnWork(state, fact);
     },
@@ -151,15 +150,15 @@ export const trueBalances = property<Ledger>({
       return state;
     },
     send(state, fact) {
-      const message = messageOf(fact);
+      const { message } = fact;
       return message.type === 'vote' ? voted(state, fact.node, message, fact.ref) : state;
     },
     output(state, fact) {
       const { node, value, ref } = fact;
-      const { tx, outcome } = outcomeOf(fact);
+      const { tx, outcome } = value;
       if (outcome === 'commit') commit(state, node, tx, ref);
       if (node !== state.coordinator) return state;
-      const { read } = value as CoordinatorOutput;
+      const { read }: Loose<CommitTypes['output']> = value;
       const reads = read ?? {};
       for (const [account, found] of Object.entries(reads)) {
         if (!own(own(state.voted, tx), account)?.includes(found))
@@ -190,9 +189,9 @@ function commit({ committed, due, work }: Ledger, node: NodeId, tx: Tx, ref: Ref
   entry(entry(committed, node, {}), tx, ref);
 }
 
-function shown(state: Ledger, fact: Facts['status']): Ledger | Violation {
+function shown(state: Ledger, fact: Facts<CommitTypes>['status']): Ledger | Violation {
   const { node, after, ref } = fact;
-  const { tx, balances } = after as Partial<ParticipantStatus>;
+  const { tx, balances } = after;
   if (tx === undefined || balances === undefined) return state; // the coordinator's
   const committed = entry(state.committed, node, {});
   for (const [id, word] of newsIn(fact)) if (word === 'committed') commit(state, node, id, ref);
@@ -274,7 +273,7 @@ export const moneyConserved = property<Money>({
   initial: (context) => ({ opening: openingIn(context), balances: openingIn(context) }),
   on: {
     status(state, { node, after }) {
-      const { balances } = after as Partial<ParticipantStatus>;
+      const { balances } = after;
       if (balances !== undefined) state.balances[node] = balances;
       return state;
     },

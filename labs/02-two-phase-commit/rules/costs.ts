@@ -2,10 +2,13 @@
  * What a transaction costs while nothing fails. The worlds of these rules run one transaction after the other and delay no
  * message, so nothing needs to be sent twice.
  */
-import { entry, type NodeId, own, type Property, property, type Ref, Violation } from '#course';
-import type { CommitMessage, Vote } from '../messages.ts';
-import { type ByTx, messageOf, requestOf, type Tx, type Work, writersOf } from './ledger.ts';
+import { entry, type NodeId, own, type Property, type Ref, typed, Violation } from '#course';
+import type { Vote } from '../messages.ts';
+import { type ByTx, type Tx, type Work, writersOf } from './ledger.ts';
+import type { CommitTypes } from './protocols.ts';
 import { recordOf } from './records.ts';
+
+const { property } = typed<CommitTypes>();
 
 interface Cost {
   readonly work: Work;
@@ -45,7 +48,7 @@ const atMost = (
     initial: () => ({ of: {}, last: '' }),
     on: {
       request(state, fact) {
-        const request = requestOf(fact);
+        const { request } = fact;
         if (request.type !== 'begin') return state;
         entry(state.of, request.tx, {
           work: request.work,
@@ -59,7 +62,7 @@ const atMost = (
         return state;
       },
       send(state, fact) {
-        const message = messageOf(fact);
+        const { message } = fact;
         const cost = own(state.of, message.tx);
         if (message.type === 'vote' && cost !== undefined) cost.votes[fact.node] ??= message.vote;
         if (message.type === 'decision' && message.outcome === 'abort' && cost !== undefined) cost.isAborted = true;
@@ -67,7 +70,7 @@ const atMost = (
         return state;
       },
       deliver(state, fact) {
-        const message = fact.message as CommitMessage; // checked when it was sent
+        const { message } = fact;
         const cost = own(state.of, message.tx);
         if (message.type === 'vote' && message.vote !== 'yes' && cost?.isAborted === false)
           cost.excused.push(fact.from);

@@ -1,29 +1,27 @@
 /** What the worlds of this lab may be like: the storms draw from these ranges, and the handout shows them. */
-import { domain, type WorldPlan } from '#course';
-import type { CommitOptions, CoordinatorRequest, Op, StableOptions, StableRequest } from '../messages.ts';
+import { typed, type WorldPlan } from '#course';
+import type { CommitOptions, CoordinatorRequest, Op, StableOptions } from '../messages.ts';
+import type { CommitTypes, StableTypes } from './protocols.ts';
 
-const stableOptions = ({ nodes }: WorldPlan): StableOptions[] =>
-  nodes.flatMap(({ disk, options }) => (disk === undefined ? [] : [options as unknown as StableOptions]));
+const { domain } = typed<StableTypes | CommitTypes>();
 
-const commitOptions = ({ nodes }: WorldPlan): CommitOptions[] =>
-  nodes.flatMap(({ disk, options }) => (disk === undefined ? [options as unknown as CommitOptions] : []));
+type Plan = WorldPlan<StableTypes | CommitTypes>;
 
-const openings = (plan: WorldPlan) => commitOptions(plan).flatMap(({ accounts }) => Object.entries(accounts));
+const stableOptions = ({ nodes }: Plan): StableOptions[] =>
+  nodes.flatMap(({ options }) => (options && 'softReads' in options ? [options] : []));
 
-const begun = (plan: WorldPlan): CoordinatorRequest[] =>
-  commitOptions(plan).length === 0
-    ? []
-    : (plan.requests ?? []).flatMap(({ node, request }) => (node === 'c' ? [request as CoordinatorRequest] : []));
+const commitOptions = ({ nodes }: Plan): CommitOptions[] =>
+  nodes.flatMap(({ options }) => (options && 'coordinator' in options ? [options] : []));
 
-const works = (plan: WorldPlan): Op[][] => begun(plan).flatMap(({ work }) => Object.values(work));
+const openings = (plan: Plan) => commitOptions(plan).flatMap(({ accounts }) => Object.entries(accounts));
 
-const put = (plan: WorldPlan): string[] =>
-  stableOptions(plan).length === 0
-    ? []
-    : (plan.requests ?? []).flatMap(({ request }) => {
-        const it = request as StableRequest;
-        return it.type === 'put' ? [it.data] : [];
-      });
+const begun = ({ requests = [] }: Plan): CoordinatorRequest[] =>
+  requests.flatMap(({ request }) => (request.type === 'begin' ? [request] : []));
+
+const works = (plan: Plan): Op[][] => begun(plan).flatMap(({ work }) => Object.values(work));
+
+const put = ({ requests = [] }: Plan): string[] =>
+  requests.flatMap(({ request }) => (request.type === 'put' ? [request.data] : []));
 
 /** Ids are keys of the records in messages and status. So none is a name that every object has, such as `constructor`. */
 const ids = {

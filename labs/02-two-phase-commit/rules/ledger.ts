@@ -1,17 +1,7 @@
-/**
- * What rules and worlds share: what the nodes know of their world, and how to read requests, messages and outputs. The schemas
- * have checked these, so the casts are safe.
- */
-import { entry, type Facts, type NodeId, own, type PropertyContext } from '#course';
-import type {
-  Balances,
-  CommitMessage,
-  CommitOptions,
-  CoordinatorRequest,
-  Op,
-  Outcome,
-  ParticipantRequest,
-} from '../messages.ts';
+/** What rules and worlds share: what the nodes know of their world, and how to read messages and statuses. */
+import { entry, type Facts, type NodeId, optionsAt, own, type PropertyContext } from '#course';
+import type { Balances, CommitMessage, CommitOptions, CoordinatorRequest, Op, Outcome } from '../messages.ts';
+import type { CommitTypes } from './protocols.ts';
 
 export type Tx = string;
 export type Work = CoordinatorRequest['work'];
@@ -23,24 +13,20 @@ export type ByNode<V> = { [node: NodeId]: ByTx<V> };
 /** After this many Δ without a failure, everything that was going on must be over. */
 export const settle = 60;
 
-const optionsOf = ({ nodes, options }: PropertyContext): CommitOptions[] =>
-  nodes.map((node) => options[node] as unknown as CommitOptions);
+const optionsOf = (context: PropertyContext<CommitTypes>): CommitOptions[] =>
+  context.nodes.map((node) => optionsAt(context, node));
 
 /** Δ of this world, in µs. */
-export const delayIn = (context: PropertyContext): number => 1000 * (optionsOf(context)[0]?.delay ?? 0);
-export const coordinatorIn = (context: PropertyContext): NodeId => optionsOf(context)[0]?.coordinator ?? '';
+export const delayIn = (context: PropertyContext<CommitTypes>): number => 1000 * (optionsOf(context)[0]?.delay ?? 0);
+export const coordinatorIn = (context: PropertyContext<CommitTypes>): NodeId =>
+  optionsOf(context)[0]?.coordinator ?? '';
 /** What each participant held in the beginning. */
-export const openingIn = (context: PropertyContext): { [node: NodeId]: Balances } =>
+export const openingIn = (context: PropertyContext<CommitTypes>): { [node: NodeId]: Balances } =>
   Object.fromEntries(optionsOf(context).map(({ accounts }, i) => [context.nodes[i] ?? '', { ...accounts }]));
 
-export const requestOf = ({ request }: Facts['request']) => request as CoordinatorRequest | ParticipantRequest;
-export const messageOf = ({ message }: Facts['send']) => message as CommitMessage;
-/** Outputs of coordinator and participants both have `tx` and `outcome`. */
-export const outcomeOf = ({ value }: Facts['output']) => value as { readonly tx: Tx; readonly outcome: Outcome };
-
 /** For folds that need the work of each transaction. */
-export function learnWork<S extends { readonly work: ByTx<Work> }>(state: S, fact: Facts['request']): S {
-  const request = requestOf(fact);
+export function learnWork<S extends { readonly work: ByTx<Work> }>(state: S, fact: Facts<CommitTypes>['request']): S {
+  const { request } = fact;
   if (request.type === 'begin') entry(state.work, request.tx, request.work);
   return state;
 }
@@ -59,13 +45,13 @@ export const writersOf = (work: Work): NodeId[] =>
 
 type News = readonly (readonly [tx: Tx, word: string])[];
 /** Several rules ask about the same fact, one after the other. */
-let latest: { readonly fact: Facts['status']; readonly news: News } | undefined;
+let latest: { readonly fact: Facts<CommitTypes>['status']; readonly news: News } | undefined;
 
 /** What a status says of transactions, without the decisions that the one before it told too: there are more and more of these. */
-export function newsIn(fact: Facts['status']): News {
+export function newsIn(fact: Facts<CommitTypes>['status']): News {
   if (latest?.fact === fact) return latest.news;
   const { before, after } = fact;
-  const [told, tells] = [before, after].map((status) => (status as { tx: ByTx<string> } | null)?.tx ?? {});
+  const [told, tells] = [before, after].map((status): ByTx<string> => status?.tx ?? {});
   const news: [Tx, string][] = [];
   for (const tx in tells) {
     const word = tells[tx] as string; // a key of the record

@@ -1,19 +1,10 @@
 /** AC4 and AC5, and what may and may not be done about a coordinator that is gone. */
-import { entry, type Facts, type NodeId, own, type PropertyContext, property, type Rule, Violation } from '#course';
+import { entry, type Facts, type NodeId, own, type PropertyContext, type Rule, typed, Violation } from '#course';
 import type { Outcome } from '../messages.ts';
-import {
-  type ByTx,
-  coordinatorIn,
-  delayIn,
-  done,
-  messageOf,
-  newsIn,
-  outcomeOf,
-  requestOf,
-  settle,
-  type Work,
-  writersOf,
-} from './ledger.ts';
+import { type ByTx, coordinatorIn, delayIn, done, newsIn, settle, type Work, writersOf } from './ledger.ts';
+import type { CommitTypes } from './protocols.ts';
+
+const { property } = typed<CommitTypes>();
 
 const book = 'Bernstein, Hadzilacos & Goodman 1987';
 
@@ -56,7 +47,7 @@ export const ac4NoFailuresCommit = property<NoFailures>({
   on: {
     request(state, fact) {
       const { late, wanted, delay, lateFrom, until } = state;
-      const request = requestOf(fact);
+      const { request } = fact;
       if (request.type !== 'begin') return state;
       const { tx, work } = request;
       const accounts = new Set(
@@ -73,7 +64,7 @@ export const ac4NoFailuresCommit = property<NoFailures>({
       return state;
     },
     output(state, fact) {
-      const { tx, outcome } = outcomeOf(fact);
+      const { tx, outcome } = fact.value;
       if (outcome === 'commit') entry(entry(state.committed, tx, {}), fact.node, fact.at);
       return state;
     },
@@ -108,7 +99,7 @@ interface Doubts {
 }
 
 const doubts = {
-  initial: (context: PropertyContext): Doubts => ({
+  initial: (context: PropertyContext<CommitTypes>): Doubts => ({
     work: {},
     voted: {},
     prepared: {},
@@ -119,8 +110,8 @@ const doubts = {
     lastBegin: context.until * 1000 - settle * delayIn(context),
   }),
   on: {
-    request(state: Doubts, fact: Facts['request']) {
-      const request = requestOf(fact);
+    request(state: Doubts, fact: Facts<CommitTypes>['request']) {
+      const { request } = fact;
       if (request.type !== 'begin' || fact.at > state.lastBegin) return state;
       entry(state.begun, request.tx, true);
       entry(state.work, request.tx, request.work);
@@ -130,17 +121,17 @@ const doubts = {
       if (node === state.coordinator) state.begun = {};
       return state;
     },
-    send(state: Doubts, fact: Facts['send']) {
-      const message = messageOf(fact);
+    send(state: Doubts, fact: Facts<CommitTypes>['send']) {
+      const { message } = fact;
       if (message.type === 'vote' && message.vote === 'yes') entry(state.voted, message.tx, {})[fact.node] = true;
       return state;
     },
-    output(state: Doubts, fact: Facts['output']) {
-      const { tx, outcome } = outcomeOf(fact);
+    output(state: Doubts, fact: Facts<CommitTypes>['output']) {
+      const { tx, outcome } = fact.value;
       entry(state.decided, tx, {})[fact.node] = outcome;
       return state;
     },
-    status(state: Doubts, fact: Facts['status']) {
+    status(state: Doubts, fact: Facts<CommitTypes>['status']) {
       const { node } = fact;
       for (const [tx, word] of newsIn(fact)) {
         if (word !== 'prepared') continue;
@@ -193,9 +184,8 @@ export const ac5EverybodyDecides = property<Doubts>({
 });
 
 /** Few runs have a participant that needs just this writer, so the prepare itself is judged. */
-function unnamedWriter({ work }: Doubts, fact: Facts['send']): Violation | undefined {
-  const { to, ref } = fact;
-  const message = messageOf(fact);
+function unnamedWriter({ work }: Doubts, fact: Facts<CommitTypes>['send']): Violation | undefined {
+  const { to, ref, message } = fact;
   if (message.type !== 'prepare') return undefined;
   const writers = writersOf(own(work, message.tx) ?? {});
   const unnamed = writers.find((writer) => writer !== to && !message.writers.includes(writer));

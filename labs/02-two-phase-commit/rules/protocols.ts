@@ -1,9 +1,9 @@
 /** What is graded: which class speaks which messages. */
-import { type Protocol, roleOf } from '#course';
+import { type Protocol, roleOf, type TypesOf } from '#course';
 import * as messages from '../messages.ts';
 
 /** Part A. */
-export const stableProtocol: Protocol = {
+export const stableProtocol = {
   id: 'stable-storage',
   message: messages.StableMessage,
   roles: {
@@ -13,10 +13,11 @@ export const stableProtocol: Protocol = {
       status: messages.StableStatus,
     }),
   },
-};
+} satisfies Protocol;
+export type StableTypes = TypesOf<typeof stableProtocol, messages.StableOptions>;
 
 /** Parts B and C. */
-export const commitProtocol: Protocol = {
+export const commitProtocol = {
   id: 'two-phase-commit',
   message: messages.CommitMessage,
   roles: {
@@ -31,4 +32,5 @@ export const commitProtocol: Protocol = {
       status: messages.ParticipantStatus,
     }),
   },
-};
+} satisfies Protocol;
+export type CommitTypes = TypesOf<typeof commitProtocol, messages.CommitOptions>;

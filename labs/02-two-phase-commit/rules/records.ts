@@ -2,9 +2,12 @@
  * Which records must be on disk before a message says so: a crash may come between the two. A lazy write counts from the next
  * forced write of the same node on. Records are the entries of log('tx'), objects with a field `tx`.
  */
-import { entry, type Facts, type NodeId, own, type Property, property, type Ref, Violation } from '#course';
+import { entry, type Facts, type NodeId, own, type Property, type Ref, typed, Violation } from '#course';
 import type { CommitMessage } from '../messages.ts';
-import { type ByTx, commitIn, coordinatorIn, messageOf, outcomeOf, requestOf, type Tx, writersOf } from './ledger.ts';
+import { type ByTx, commitIn, coordinatorIn, type Tx, writersOf } from './ledger.ts';
+import type { CommitTypes } from './protocols.ts';
+
+const { property } = typed<CommitTypes>();
 
 type WriteOp = Facts['write']['op'];
 
@@ -27,7 +30,7 @@ type Change = { readonly index: number; readonly tx: Tx } | { readonly from: num
 /** The transaction that this write records something of. */
 export function recordOf(op: WriteOp): Tx | undefined {
   if (op.kind !== 'append' || op.log !== 'tx') return undefined;
-  const { tx } = Object(op.value) as { tx?: unknown };
+  const { tx }: { tx?: unknown } = Object(op.value);
   return typeof tx === 'string' ? tx : undefined;
 }
 
@@ -89,7 +92,7 @@ const recordFirst = (
     }),
     on: {
       request(state, fact) {
-        const request = requestOf(fact);
+        const { request } = fact;
         if (request.type === 'begin' && writersOf(request.work).length === 0) entry(state.reading, request.tx, true);
         return state;
       },
@@ -108,14 +111,14 @@ const recordFirst = (
         return state;
       },
       send(state, fact) {
-        const message = messageOf(fact);
+        const { message } = fact;
         const commit = commitIn(message);
         if (commit !== undefined) entry(state.told, commit, 'commit');
         if (message.type === 'decision') entry(state.told, message.tx, message.outcome);
         return judge({ state, node: fact.node, message, commit }, fact.ref);
       },
       output(state, fact) {
-        const { tx, outcome } = outcomeOf(fact);
+        const { tx, outcome } = fact.value;
         if (fact.node === state.coordinator) entry(state.told, tx, outcome);
         return judge({ state, node: fact.node, commit: outcome === 'commit' ? tx : undefined }, fact.ref);
       },
@@ -158,7 +161,7 @@ export const acknowledgedIsRecorded = property<Records>({
   on: {
     ...acknowledged.on,
     send(state, fact) {
-      const { type, tx } = messageOf(fact);
+      const { type, tx } = fact.message;
       if (type !== 'acknowledge' || fact.to === state.coordinator) return acknowledged.on.send?.(state, fact) ?? state;
       const because = `${fact.node} acknowledges ${tx} to ${fact.to}; only ${state.coordinator} waits for that.`;
       return new Violation(because, fact.ref, fact.ref);

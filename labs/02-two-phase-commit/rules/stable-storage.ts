@@ -1,7 +1,10 @@
 /** Part A: what stable storage promises, and how it keeps that. There is one node, and it answers one request at a time. */
-import { type Json, property, type Ref, Violation } from '#course';
-import type { StableOptions, StableOutput, StableRequest } from '../messages.ts';
+import { type Json, type Ref, typed, Violation } from '#course';
+import type { StableRequest } from '../messages.ts';
 import { dirtyPage, holding, holds, isClean, isLost, onDisk, onPut, type Pages, pagesOf } from './pages.ts';
+import type { StableTypes } from './protocols.ts';
+
+const { property } = typed<StableTypes>();
 
 const source = 'Lampson & Sturgis 1979, §4';
 const lecture = 'stable-storage';
@@ -38,7 +41,7 @@ export const stableValue = property<Values>({
   exercised: ({ exercised }) => exercised,
   initial: () => ({ pages: {}, struck: {}, values: {}, asked: null, since: {}, exercised: false }),
   on: {
-    request: (state, { request }) => Object.assign(leaveOpen(state), { asked: request as StableRequest }),
+    request: (state, { request }) => Object.assign(leaveOpen(state), { asked: request }),
     crash: leaveOpen,
     put: onPut,
     disk(state, fact) {
@@ -46,7 +49,7 @@ export const stableValue = property<Values>({
       return onDisk(state, fact);
     },
     output(state, { value, ref, node }) {
-      const output = value as StableOutput;
+      const output = value;
       const { asked, values, since, pages, struck } = state;
       if (output.type === 'lost' && isLost(pages, output.page) && !struck[output.page]) {
         const because = `${node} has lost page ${output.page}: both copies are bad, and no disaster has made them so.`;
@@ -97,8 +100,7 @@ export const bothCopiesWritten = property<Written>({
   exercised: ({ exercised }) => exercised,
   initial: () => ({ pages: {}, asked: null, since: 0, unlucky: false, exercised: false }),
   on: {
-    request: (state, { request, ref }) =>
-      Object.assign(state, { asked: request as StableRequest, since: ref, unlucky: false }),
+    request: (state, { request, ref }) => Object.assign(state, { asked: request, since: ref, unlucky: false }),
     put(state, fact) {
       if (fact.fate !== 'good') state.unlucky = true;
       return onPut(state, fact);
@@ -106,7 +108,7 @@ export const bothCopiesWritten = property<Written>({
     disk: onDisk,
     output(state, { value, ref, node }) {
       const { asked, pages, since } = state;
-      if ((value as StableOutput).type !== 'put' || asked?.type !== 'put') return state;
+      if (value.type !== 'put' || asked?.type !== 'put') return state;
       if (!isClean(pages, asked.page))
         return new Violation(`${node} says that page ${asked.page} is put: ${holding(pages, asked.page)}.`, since, ref);
       if (state.unlucky) state.exercised = true;
@@ -187,7 +189,7 @@ export const cleanBeforeAnswer = property<Boot>({
     },
     output(state, { value, ref, node }) {
       const { pages, harmed, answered, boot, since } = state;
-      const output = value as StableOutput;
+      const output = value;
       if (output.type === 'clean') {
         const dirty = dirtyPage(pages);
         if (dirty === undefined) return state;
@@ -246,7 +248,7 @@ export const cleanedUpInTime = property<Cleaning>({
   goal: 'a page decays and is good again',
   exercised: ({ exercised }) => exercised,
   initial: ({ options, until }) => {
-    const [first] = Object.values(options) as StableOptions[];
+    const [first] = Object.values(options);
     return { pages: {}, since: {}, every: 1000 * (first?.cleanupEvery ?? 0), until: 1000 * until, exercised: false };
   },
   on: {

@@ -1,7 +1,10 @@
 /** What the scripts of parts B and C are made of: the bank, and its transactions. `storms.ts` has the worlds of storms. */
-import { type Json, type NodeId, type NodePlan, type PlannedWorld, type Step, steps, type Watch } from '#course';
+import { type NodeId, type NodePlan, type PlannedWorld, type Step, steps, typed, type Watch } from '#course';
 import type { Balances, CommitOptions, CoordinatorRequest, Op, Outcome } from '../messages.ts';
 import type { Tx, Work } from './ledger.ts';
+import type { CommitTypes } from './protocols.ts';
+
+const { whereMessage } = typed<CommitTypes>();
 
 /** Δ of scripts, ms. */
 export const delay = 10;
@@ -53,7 +56,7 @@ export const decides = (node: NodeId, tx: Tx, outcome?: Outcome): Watch =>
   steps.output(node, { tx, ...(outcome !== undefined && { outcome }) });
 
 /** For `where`. */
-export const isOf = (tx: Tx) => (message: Json) => (message as { readonly tx?: Tx }).tx === tx;
+export const isOf = (tx: Tx) => whereMessage((message) => message.tx === tx);
 
 /** Each of the nodes must decide within this many Δ; `why` begins the sentence about one that does not. */
 export const expectDecided = (
@@ -73,7 +76,7 @@ export const givenCommit = (node: NodeId, tx: Tx, delays: number): Step =>
   steps.given(decides(node, tx, 'commit'), delays * delay, `Nothing failed, and ${node} did not commit ${tx}.`);
 
 /** For `where`. */
-export const isYes = (message: Json) => (message as { vote?: Json }).vote === 'yes';
+export const isYes = whereMessage(({ vote }) => vote === 'yes');
 
 /** The same for a yes that reaches the coordinator. */
 export const givenYes = (node: NodeId): Step => {

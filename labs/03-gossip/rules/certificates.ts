@@ -1,14 +1,10 @@
 /** Part D: how long a death certificate lives. The rules about the deleted items themselves are in `convergence.ts`. */
-import { type NodeId, property, type Ref, Violation } from '#course';
-import type {
-  CertificateOptions,
-  CertificateRequest,
-  CertificateStatus,
-  Entry,
-  GossipOutput,
-  Stamp,
-} from '../messages.ts';
+import { type NodeId, type Ref, sharedOptions, typed, Violation } from '#course';
+import type { CertificateOptions, Entry, Stamp } from '../messages.ts';
 import { compare, entriesOf, table } from './entries.ts';
+import type { CertificateTypes } from './protocols.ts';
+
+const { property } = typed<CertificateTypes>();
 
 /** ms: what clocks differ by, and some cycles in which a site may notice that a certificate is too old. */
 export const grace = 100;
@@ -60,7 +56,7 @@ export const certificatesExpire = property<Lives>({
   goal: 'a site has an active certificate, and τ₁ passes',
   exercised: ({ exercised }) => exercised,
   initial: ({ nodes, options }) => ({
-    ...(options[nodes[0] ?? ''] as Lifetimes), // the same at all sites
+    ...sharedOptions({ nodes, options }),
     nodes,
     activated: 0,
     ref: 0,
@@ -74,7 +70,7 @@ export const certificatesExpire = property<Lives>({
   }),
   on: {
     request(state, fact) {
-      const request = fact.request as CertificateRequest;
+      const { request } = fact;
       if (request.type !== 'delete') return state;
       state.deletions++;
       state.activated = Math.max(state.activated, fact.at / 1000);
@@ -83,8 +79,7 @@ export const certificatesExpire = property<Lives>({
       remember(state, request.key, fact.at / 1000);
       return state;
     },
-    output(state, { value }) {
-      const output = value as GossipOutput;
+    output(state, { value: output }) {
       if (output.type !== 'stored' || output.value !== null) return state;
       const deletion = state.deleted[output.key];
       if (deletion !== undefined && (!deletion.stamp || compare(output.stamp, deletion.stamp, state.nodes) > 0))
@@ -110,11 +105,11 @@ export const certificatesExpire = property<Lives>({
       return state;
     },
     status(state, { after }) {
-      state.wasActive ||= (after as CertificateStatus).certificates > 0;
+      state.wasActive ||= after.certificates > 0;
       return state;
     },
     observe(state, { node, status, at, ref }) {
-      const { certificates, dormant } = status as CertificateStatus;
+      const { certificates, dormant } = status;
       const { tau1, tau2, retention } = state;
       const age = at / 1000 - state.activated - grace;
       state.dormant = dormant + (state.moment === at ? state.dormant : 0);

@@ -1,7 +1,10 @@
 /** Whether all copies are the same in the end: judged by answers to `get`, which every world asks for at its end. */
-import { type Facts, type NodeId, type Property, property, type Ref } from '#course';
-import type { CertificateStatus, GossipOutput } from '../messages.ts';
+import { type Facts, type NodeId, type Property, type Ref, typed } from '#course';
+import type { CertificateStatus } from '../messages.ts';
 import { type Change, changeOf, compare, handlers, named, show, type Told, table, toldBy } from './entries.ts';
+import type { GossipTypes } from './protocols.ts';
+
+const { property } = typed<GossipTypes>();
 
 interface Answer {
   /** null: no such item. */
@@ -69,13 +72,13 @@ const fold = {
       delete state.owed[node];
       return state;
     },
-    status(state: Ending, fact: Facts['status']): Ending {
-      state.status[fact.node] = fact.after as Partial<CertificateStatus>;
+    status(state: Ending, fact: Facts<GossipTypes>['status']): Ending {
+      state.status[fact.node] = fact.after;
       return state;
     },
-    output(state: Ending, fact: Facts['output']): Ending {
+    output(state: Ending, fact: Facts<GossipTypes>['output']): Ending {
       const { node, ref } = fact;
-      const output = fact.value as GossipOutput;
+      const output = fact.value;
       const site = state.answers[node];
       let told = toldBy(fact);
       // An answer to another question answers nothing.

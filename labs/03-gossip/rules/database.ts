@@ -1,6 +1,6 @@
 /** Part B: what holds of every site's copy, however entries travel. */
-import { type Facts, type NodeId, property, type Ref, Violation } from '#course';
-import type { CertificateRequest, GossipOutput } from '../messages.ts';
+import { type Facts, type NodeId, type Ref, typed, Violation } from '#course';
+import type { GossipOutput } from '../messages.ts';
 import {
   type Change,
   changeOf,
@@ -13,6 +13,9 @@ import {
   table,
   toldBy,
 } from './entries.ts';
+import type { GossipTypes } from './protocols.ts';
+
+const { property } = typed<GossipTypes>();
 
 interface Asked extends Omit<Change, 'id'> {
   readonly site: NodeId;
@@ -45,7 +48,7 @@ export const nothingInvented = property<Origins>({
   initial: () => ({ asked: table(), open: table(), spread: false }),
   on: {
     request(state, fact) {
-      const change = changeOf(fact.request as CertificateRequest, fact);
+      const change = changeOf(fact.request, fact);
       if (change === undefined) return state;
       state.open[fact.node] = change;
       const { key, value, ref } = change;
@@ -57,7 +60,7 @@ export const nothingInvented = property<Origins>({
     send: (state, fact) => first(entriesOf(fact.message), (entry) => foreign(state, entry, fact)) ?? state,
     output(state, fact) {
       const { node } = fact;
-      const output = fact.value as GossipOutput;
+      const output = fact.value;
       const change = state.open[node];
       if (output.type === 'updated') {
         delete state.open[node];
@@ -76,7 +79,11 @@ export const nothingInvented = property<Origins>({
 const first = (entries: readonly Told[], violationOf: (entry: Told) => Violation | undefined): Violation | undefined =>
   entries.map(violationOf).find((found) => found !== undefined);
 
-function foreign({ asked }: Origins, told: Told, { node, ref }: Facts['output'] | Facts['send']) {
+function foreign(
+  { asked }: Origins,
+  told: Told,
+  { node, ref }: Facts<GossipTypes>['output'] | Facts<GossipTypes>['send'],
+) {
   const { value, stamp } = told;
   const origin = asked[originOf(stamp.site, told)];
   if (origin === undefined) {
@@ -139,13 +146,13 @@ export const nothingRolledBack = property<Outputs>({
       return state;
     },
     request(state, fact) {
-      const change = changeOf(fact.request as CertificateRequest, fact);
+      const change = changeOf(fact.request, fact);
       if (change !== undefined) state.owed[fact.node] = change;
       return state;
     },
     output(state, fact) {
       const { node, ref } = fact;
-      const output = fact.value as GossipOutput;
+      const output = fact.value;
       if (output.type === 'updated') return reported(state, fact, output);
       const site = state.held[node] ?? {};
       const held = site[output.key];
@@ -174,7 +181,7 @@ export const nothingRolledBack = property<Outputs>({
 });
 
 /** What a site has reported as done, it has from then on. */
-function reported(state: Outputs, { node, ref }: Facts['output'], { id, stamp }: Updated): Outputs {
+function reported(state: Outputs, { node, ref }: Facts<GossipTypes>['output'], { id, stamp }: Updated): Outputs {
   const change = state.owed[node];
   const site = state.held[node];
   delete state.owed[node];
@@ -218,7 +225,7 @@ export const stampsRise = property<Stamps>({
     send: (state, fact) => first(entriesOf(fact.message), (entry) => usedTwice(state, entry, fact)) ?? state,
     output(state, fact) {
       const { node, ref } = fact;
-      const output = fact.value as GossipOutput;
+      const output = fact.value;
       const change = state.owed[node];
       if (output.type === 'updated') {
         const { id, stamp } = output;
@@ -253,7 +260,11 @@ export const stampsRise = property<Stamps>({
 export const databaseRules = [nothingInvented, nothingRolledBack, stampsRise];
 
 /** An update whose stamp comes before that of the entry which it replaces. */
-function notLater({ held, nodes }: Stamps, told: Told, { node, ref }: Facts['output']): Violation | undefined {
+function notLater(
+  { held, nodes }: Stamps,
+  told: Told,
+  { node, ref }: Facts<GossipTypes>['output'],
+): Violation | undefined {
   const before = held[node]?.[told.key];
   if (before === undefined || compare(told.stamp, before.stamp, nodes) >= 0) return undefined;
   const because = `${node} gives ${named(told)} the stamp ${show(told.stamp)}, which is not later than ${show(before.stamp)} of ${named(before)}, which it had: the update is lost.`;
@@ -264,7 +275,7 @@ function notLater({ held, nodes }: Stamps, told: Told, { node, ref }: Facts['out
 function usedTwice(
   { used }: Stamps,
   { key, value, stamp }: Told,
-  { node, ref }: Facts['output'] | Facts['send'],
+  { node, ref }: Facts<GossipTypes>['output'] | Facts<GossipTypes>['send'],
 ): Violation | undefined {
   if (stamp.site !== node) return undefined;
   used[show(stamp)] ??= { key, value, stamp, ref };

@@ -1,18 +1,24 @@
 /** What the handout promises of this lab's worlds: its table is made from this, and storms draw from it. */
-import { domain, type PlannedWorld, type WorldPlan } from '#course';
-import type { CertificateOptions, CertificateRequest, RumourOptions } from '../messages.ts';
+import { type FirstRequests, typed, type WorldPlan } from '#course';
+import type { CertificateRequest } from '../messages.ts';
+import type { GossipTypes } from './protocols.ts';
 
-type Options = Partial<RumourOptions & CertificateOptions>;
+const { domain } = typed<GossipTypes>();
+
+type Plan = WorldPlan<GossipTypes>;
 
 /** The same at all sites of a run. */
-const optionsOf = ({ nodes }: WorldPlan): Options => (nodes[0]?.options ?? {}) as Options;
+const optionsOf = ({ nodes }: Plan): GossipTypes['options'] => nodes[0]?.options ?? {};
 
 const only = <T>(value: T | null | undefined): readonly T[] => (value === undefined || value === null ? [] : [value]);
 
-const requestsOf = ({ requests = [] }: WorldPlan, { environment }: PlannedWorld): readonly CertificateRequest[] =>
-  [...requests, ...(environment?.init().requests ?? [])].map(({ request }) => request as CertificateRequest);
+const requestsOf = (
+  { requests = [] }: Plan,
+  { environment }: FirstRequests<GossipTypes>,
+): readonly CertificateRequest[] =>
+  [...requests, ...(environment?.init().requests ?? [])].map(({ request }) => request);
 
-const keysOf = (plan: WorldPlan, world: PlannedWorld): readonly string[] =>
+const keysOf = (plan: Plan, world: FirstRequests<GossipTypes>): readonly string[] =>
   requestsOf(plan, world).flatMap((it) => ('key' in it ? [it.key] : []));
 
 /** A name that a program may take apart at any of these letters. */

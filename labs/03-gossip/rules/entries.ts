@@ -2,8 +2,9 @@
  * The words of this lab's rules. The schemas have checked every message, request and output before a rule sees it, so
  * the casts in the rules are safe.
  */
-import type { Facts, Json, NodeId, Ref, Rule, Violation } from '#course';
-import type { CertificateRequest, Entry, GossipOutput, Stamp } from '../messages.ts';
+import type { Facts, Json, Loose, NodeId, Ref, Rule, Violation } from '#course';
+import type { CertificateRequest, Entry, Stamp } from '../messages.ts';
+import type { GossipTypes } from './protocols.ts';
 
 /** What a site tells of a key; `value` null: a death certificate. */
 export type Told = Pick<Entry, 'key' | 'value' | 'stamp'>;
@@ -43,9 +44,9 @@ export function checkNewer(args: readonly Json[], answer: Json): string | undefi
 export const table = <V>(): { [name: string]: V } => Object.create(null);
 
 /** Everything that travels in a message, whatever its type. */
-export function entriesOf(message: Json): readonly Entry[] {
-  const { type, entry, entries = [] } = message as { type: string; entry?: Entry; entries?: readonly Entry[] };
-  if (type === 'feedback') return []; // answers name entries, and bring none
+export function entriesOf(message: Loose<GossipTypes['message']>): readonly Entry[] {
+  if (message.type === 'feedback') return []; // answers name entries, and bring none
+  const { entry, entries = [] } = message;
   return entry === undefined ? entries : [entry];
 }
 
@@ -61,8 +62,8 @@ export function changeOf(request: CertificateRequest, { ref }: { readonly ref: R
 }
 
 /** What an output says of the local copy; undefined when it says that there is nothing. */
-export function toldBy(fact: Facts['output']): Told | undefined {
-  const output = fact.value as GossipOutput;
+export function toldBy(fact: Facts<GossipTypes>['output']): Told | undefined {
+  const output = fact.value;
   if (output.type === 'updated' || output.stamp === null) return undefined;
   return { key: output.key, value: output.value, stamp: output.stamp };
 }
@@ -77,10 +78,17 @@ interface Owing<Debt> {
  * is left. The handler is over when the next event of the site begins; a crash cuts it off.
  */
 export function handlers<Debt, State extends Owing<Debt>>(
-  debtOf: (request: CertificateRequest, fact: Facts['request'], state: State) => Debt | undefined,
-  unpaid: (debt: Debt, fact: Facts['request'] | Facts['deliver'], state: State) => Violation | undefined,
+  debtOf: (request: CertificateRequest, fact: Facts<GossipTypes>['request'], state: State) => Debt | undefined,
+  unpaid: (
+    debt: Debt,
+    fact: Facts<GossipTypes>['request'] | Facts<GossipTypes>['deliver'],
+    state: State,
+  ) => Violation | undefined,
 ) {
-  const end = (state: State, fact: Facts['request'] | Facts['deliver']): State | Violation => {
+  const end = (
+    state: State,
+    fact: Facts<GossipTypes>['request'] | Facts<GossipTypes>['deliver'],
+  ): State | Violation => {
     const debt = state.owed[fact.node];
     delete state.owed[fact.node];
     return (debt === undefined ? undefined : unpaid(debt, fact, state)) ?? state;
@@ -91,9 +99,9 @@ export function handlers<Debt, State extends Owing<Debt>>(
       delete state.owed[node];
       return state;
     },
-    request(state: State, fact: Facts['request']): State | Violation {
+    request(state: State, fact: Facts<GossipTypes>['request']): State | Violation {
       const next = end(state, fact);
-      const debt = debtOf(fact.request as CertificateRequest, fact, state);
+      const debt = debtOf(fact.request, fact, state);
       if (debt !== undefined) state.owed[fact.node] = debt;
       return next;
     },

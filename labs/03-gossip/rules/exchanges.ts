@@ -1,15 +1,10 @@
 /** What sites may send: mails (part A), exchanges (part B), and the exchanges behind rumours (part C). */
-import { eventOf, type NodeId, property, type Ref, type Rule, Violation } from '#course';
-import type {
-  AntiEntropyRequest,
-  AntiEntropyStatus,
-  MailMessage,
-  RumourMessage,
-  RumourOptions,
-  RumourRequest,
-} from '../messages.ts';
+import { eventOf, type NodeId, type Ref, type Rule, sharedOptions, typed, Violation } from '#course';
 import { converges } from './convergence.ts';
 import { handlers, named, show, table, toldBy } from './entries.ts';
+import type { CycleTypes, ExchangeTypes, GossipTypes, MailTypes } from './protocols.ts';
+
+const { property } = typed<GossipTypes>();
 
 interface Mailing {
   readonly key: string;
@@ -25,7 +20,7 @@ interface Mailings {
   complete: boolean;
 }
 
-export const mailToAll = property<Mailings>({
+export const mailToAll = typed<MailTypes>().property<Mailings>({
   id: 'mail-to-all',
   rule: 'In the handler of an update its site mails the entry once to each of the n − 1 other sites; nobody sends anything else.',
   source: 'Demers et al. 1987, §1.2: n messages for an update',
@@ -48,7 +43,7 @@ export const mailToAll = property<Mailings>({
     ),
     send(state, { node, to, message, ref }) {
       const mailing = state.owed[node];
-      const { entry } = message as MailMessage;
+      const { entry } = message;
       const place = mailing?.left.indexOf(to) ?? -1;
       const broken = (because: string) =>
         new Violation(`${node} mails ${named(entry)} to ${to}${because}.`, mailing?.ref ?? ref, ref);
@@ -94,7 +89,7 @@ export const checksumFirst = property<Costs>({
   },
   on: {
     request(state, { request, ref }) {
-      if ((request as AntiEntropyRequest).type !== 'cycle') return state;
+      if (request.type !== 'cycle') return state;
       const copies = Object.values(state.held).map((copy) => Object.entries(copy).sort().join());
       const items = Object.keys(Object.values(state.held)[0] ?? {}).length;
       return { ...state, equal: items >= itemsMin && new Set(copies).size === 1, began: ref, sent: 0 };
@@ -158,13 +153,13 @@ const often = (every: number) => (every === 1 ? 'in every cycle' : `every ${ever
  * one. `rule`: the one that needs the exchanges.
  */
 export const exchangesBegin = ({ id, rule, source, cause, lecture }: Rule) =>
-  property<Beginnings>({
+  typed<CycleTypes>().property<Beginnings>({
     ...{ id, rule, source, cause, lecture },
     kind: 'always',
     goal: 'a site begins two exchanges',
     exercised: ({ exercised }) => exercised,
     initial({ nodes, options }) {
-      const { antiEntropy, cycles, period } = options[nodes[0] ?? ''] as RumourOptions; // part B has fewer
+      const { antiEntropy, cycles, period } = sharedOptions({ nodes, options });
       const site = (): Beginning => ({ cycles: 0, begun: 0, last: 0, ref: 0, event: -1, partners: table() });
       return {
         every: antiEntropy ?? 1,
@@ -182,7 +177,7 @@ export const exchangesBegin = ({ id, rule, source, cause, lecture }: Rule) =>
           const because = `${node} has begun no exchange for ${Math.floor(idle)} cycles; it should begin one ${often(state.every)}.`;
           return new Violation(because, site.ref, ref);
         }
-        if ((request as RumourRequest).type === 'cycle') site.cycles++;
+        if (request.type === 'cycle') site.cycles++;
         else site.event = eventOf(ref);
         return state;
       },
@@ -192,7 +187,7 @@ export const exchangesBegin = ({ id, rule, source, cause, lecture }: Rule) =>
       },
       send(state, { node, to, message, at, ref }) {
         const site = state.sites[node] as Beginning;
-        const { type } = message as RumourMessage;
+        const { type } = message;
         if (site.event === eventOf(ref) || type === 'rumours' || type === 'feedback') return state;
         const now = cyclesAt(state, site, at);
         const before = site.ref;
@@ -223,7 +218,7 @@ interface Sums {
 }
 
 /** For worlds without crashes, in which sites are observed. */
-export const sumsTell = property<Sums>({
+export const sumsTell = typed<ExchangeTypes>().property<Sums>({
   id: converges.id,
   rule: converges.rule,
   source: 'Demers et al. 1987, §1.3: checksums',
@@ -246,7 +241,7 @@ export const sumsTell = property<Sums>({
     },
     observe(state, { node, status, ref }) {
       const { held, sums, copies } = state;
-      const { sum } = status as AntiEntropyStatus;
+      const { sum } = status;
       const copy = JSON.stringify(Object.entries(held[node] ?? {}).sort());
       const equal = sums[copy] ?? { node, sum, ref };
       const other = copies[sum] ?? { node, copy, ref };

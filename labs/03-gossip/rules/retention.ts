@@ -2,11 +2,14 @@
  * Part D: a site keeps a certificate for as long as it should. A certificate that goes too early seldom lets its item come back
  * in the same run, so this rule looks at the certificate itself. For worlds whose clocks all show the true time.
  */
-import { entry, type Facts, type NodeId, property, type Ref, Violation } from '#course';
-import type { CertificateRequest, CertificateStatus, Entry, GossipOutput, Stamp } from '../messages.ts';
+import { entry, type Facts, type NodeId, type Ref, sharedOptions, typed, Violation } from '#course';
+import type { Entry, Stamp } from '../messages.ts';
 import { grace, type Lifetimes } from './certificates.ts';
 import { staysDeleted } from './convergence.ts';
 import { changeOf, compare, entriesOf, named } from './entries.ts';
+import type { CertificateTypes } from './protocols.ts';
+
+const { property } = typed<CertificateTypes>();
 
 /** What is known of one key at one site. Times are ms. */
 interface Slot {
@@ -44,7 +47,11 @@ const order = ({ nodes }: Retention, stamp: Stamp, slot: Slot): number =>
   slot.stamp === 'none' ? 1 : slot.stamp === 'unknown' ? -1 : compare(stamp, slot.stamp, nodes);
 
 /** The site sends this entry, or receives it. */
-function sees(state: Retention, seen: Entry, { node, at, ref }: Facts['send'] | Facts['deliver']): void {
+function sees(
+  state: Retention,
+  seen: Entry,
+  { node, at, ref }: Facts<CertificateTypes>['send'] | Facts<CertificateTypes>['deliver'],
+): void {
   const { key, value, stamp, activated = 0, sites = [] } = seen;
   const [slot, now] = [slotOf(state, node, key), at / 1000];
   if (order(state, stamp, slot) > 0) Object.assign(slot, { stamp, sure: null });
@@ -83,10 +90,10 @@ export const certificatesAreKept = property<Retention>({
   kind: 'always',
   goal: 'an obsolete item comes to a site that has its certificate',
   exercised: ({ exercised }) => exercised,
-  initial: ({ nodes, options }) => ({ ...(options[nodes[0] ?? ''] as Lifetimes), nodes, slots: {}, exercised: false }),
+  initial: ({ nodes, options }) => ({ ...sharedOptions({ nodes, options }), nodes, slots: {}, exercised: false }),
   on: {
     request(state, fact) {
-      const change = changeOf(fact.request as CertificateRequest, fact);
+      const change = changeOf(fact.request, fact);
       if (change !== undefined)
         Object.assign(slotOf(state, fact.node, change.key), { stamp: 'unknown', latest: fact.at / 1000, sure: null });
       return state;
@@ -121,8 +128,7 @@ export const certificatesAreKept = property<Retention>({
       }
       return state;
     },
-    output(state, { node, value, at, ref }) {
-      const output = value as GossipOutput;
+    output(state, { node, value: output, at, ref }) {
       if (output.type !== 'stored') return state;
       const slot = slotOf(state, node, output.key);
       const sure = kept(state, slot, at / 1000);
@@ -132,7 +138,7 @@ export const certificatesAreKept = property<Retention>({
       return state;
     },
     status(state, { node, after, at, ref }) {
-      const { certificates, dormant } = after as CertificateStatus;
+      const { certificates, dormant } = after;
       let [all, active] = [0, 0];
       for (const [key, slot] of Object.entries(state.slots[node] ?? {})) {
         const sure = kept(state, slot, at / 1000);

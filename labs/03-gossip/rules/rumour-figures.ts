@@ -1,7 +1,7 @@
 /** Part C: the figures of an epidemic, §1.4: one update, injected before cycle 1 in a world of rounds. */
-import { type Facts, type Figure, type Measure, measure, type NodeId, type Rule } from '#course';
-import type { GossipOutput, RumourMessage, RumourOptions } from '../messages.ts';
-import { rumours } from './protocols.ts';
+import { type Figure, type Measure, measure, type NodeId, type Rule, typed } from '#course';
+import type { RumourOptions } from '../messages.ts';
+import { type RumourTypes, rumours } from './protocols.ts';
 import { hop, period, rounds, sites, update } from './worlds.ts';
 
 const tables = { source: 'Demers et al. 1987, §1.4, Tables 1 to 3', lecture: 'residue-traffic-and-delay' };
@@ -35,20 +35,19 @@ interface Epidemic {
   sent: number;
 }
 
-const fold = {
+const fold = typed<RumourTypes>().fold({
   initial: (): Epidemic => ({ reached: {}, sent: 0 }),
   on: {
-    output(state: Epidemic, { node, value, at }: Facts['output']): Epidemic {
-      if ((value as GossipOutput).type === 'stored') state.reached[node] ??= Math.floor(at / 1000 / period);
+    output(state, { node, value, at }) {
+      if (value.type === 'stored') state.reached[node] ??= Math.floor(at / 1000 / period);
       return state;
     },
-    send(state: Epidemic, { node, to, message }: Facts['send']): Epidemic {
-      const rumour = message as RumourMessage;
+    send(state, { node, to, message: rumour }) {
       if (rumour.type === 'rumours' && node !== to) state.sent += rumour.entries.length;
       return state;
     },
   },
-};
+});
 
 /** Mean and tolerance; without a tolerance the figure is only shown. */
 export type Expected = readonly [mean: number, tolerance?: number];

@@ -2,8 +2,9 @@
  * Part C: what §1.4 promises of each cycle. It is judged in worlds of rounds: a site's cycle begins with its `cycle`
  * request and lasts until the next one, and each key gets only one update.
  */
-import { type NodeId, property, Violation } from '#course';
-import type { RumourMessage, RumourOptions, RumourStatus } from '../messages.ts';
+import { type NodeId, typed, Violation } from '#course';
+import type { RumourOptions } from '../messages.ts';
+import type { RumourTypes } from './protocols.ts';
 import {
   answered,
   isCycle,
@@ -18,6 +19,8 @@ import {
   stored,
 } from './rumour-rounds.ts';
 
+const { property } = typed<RumourTypes>();
+
 export const neededBeforeTheCycle = property<Rounds>({
   ...rounds,
   id: 'needed-before-the-cycle',
@@ -31,7 +34,7 @@ export const neededBeforeTheCycle = property<Rounds>({
     deliver(state, fact) {
       const site = siteOf(state, fact);
       const { arrived, cycle, known } = site;
-      if ((fact.message as RumourMessage).type === 'contents') site.exchanged = cycle;
+      if (fact.message.type === 'contents') site.exchanged = cycle;
       for (const entry of rumoursOf(fact.message)) {
         const mine = known[nameOf(entry)];
         const isNews = mine === undefined || mine.cycle === cycle;
@@ -50,8 +53,7 @@ export const neededBeforeTheCycle = property<Rounds>({
       return state;
     },
     send(state, fact) {
-      const { node, to, ref } = fact;
-      const message = fact.message as RumourMessage;
+      const { node, to, ref, message } = fact;
       if (message.type !== 'feedback') return state;
       if (message.entries.length === 0)
         return new Violation(`${node} sends ${to} a feedback without answers.`, ref, ref);
@@ -146,7 +148,7 @@ export const hotRumoursAreTold = property<Rounds>({
     output: stored,
     deliver: answered,
     status(state, fact) {
-      siteOf(state, fact).hot = (fact.after as RumourStatus).hot;
+      siteOf(state, fact).hot = fact.after.hot;
       return state;
     },
     send(state, fact) {
@@ -154,7 +156,7 @@ export const hotRumoursAreTold = property<Rounds>({
       const { exchange, lose } = state.options;
       const push = exchange === 'push';
       const site = siteOf(state, fact);
-      const message = fact.message as RumourMessage;
+      const { message } = fact;
       if (message.type === 'feedback' && !lose.feedback)
         return new Violation(`${node} answers ${to}; with feedback: false, no site does.`, ref, ref);
       if (message.type !== 'rumours') return state;
@@ -216,7 +218,7 @@ export const interestIsLost = property<Rounds>({
     deliver(state, fact) {
       answered(state, fact);
       const [, must] = limits(state.options);
-      if ((fact.message as RumourMessage).type === 'feedback' && Number.isFinite(must))
+      if (fact.message.type === 'feedback' && Number.isFinite(must))
         state.exercised ||= Object.values(siteOf(state, fact).known).some(({ unnecessary }) => unnecessary >= must);
       return state;
     },

@@ -1,6 +1,7 @@
 /** Part C: what the rules of cycles remember of each site, of each rumour that it knows, and of the cycle under way. */
-import type { Facts, NodeId, PropertyContext, Ref } from '#course';
-import type { Entry, GossipOutput, RumourMessage, RumourOptions, RumourRequest } from '../messages.ts';
+import { type Facts, type NodeId, type PropertyContext, type Ref, sharedOptions } from '#course';
+import type { Entry, RumourMessage, RumourOptions } from '../messages.ts';
+import type { RumourTypes } from './protocols.ts';
 
 export interface Known {
   readonly key: string;
@@ -60,11 +61,9 @@ export interface Rounds {
 
 export const nameOf = ({ key, stamp }: Pick<Entry, 'key' | 'stamp'>): string => `${key} ${stamp.time} ${stamp.site}`;
 export const siteOf = ({ sites }: Rounds, { node }: { readonly node: NodeId }) => sites[node] as SiteState; // nodes of the plan
-export const isCycle = ({ request }: Facts['request']): boolean => (request as RumourRequest).type === 'cycle';
-export const rumoursOf = (message: unknown): readonly Entry[] => {
-  const sent = message as RumourMessage;
-  return sent.type === 'rumours' ? sent.entries : [];
-};
+export const isCycle = ({ request }: Facts<RumourTypes>['request']): boolean => request.type === 'cycle';
+export const rumoursOf = (message: RumourMessage): readonly Entry[] =>
+  message.type === 'rumours' ? message.entries : [];
 
 /**
  * After how many unnecessary contacts in a row a site may lose interest, and after how many it must. A coin decides at the first
@@ -79,8 +78,8 @@ export const rounds = {
   lecture: 'rumour-mongering',
   kind: 'always',
   exercised: ({ exercised }: Rounds): boolean => exercised,
-  initial: ({ nodes, options }: Pick<PropertyContext, 'nodes' | 'options'>): Rounds => ({
-    options: options[nodes[0] ?? ''] as RumourOptions,
+  initial: ({ nodes, options }: Pick<PropertyContext<RumourTypes>, 'nodes' | 'options'>): Rounds => ({
+    options: sharedOptions({ nodes, options }),
     sites: Object.fromEntries(
       nodes.map((node) => [node, { cycle: 0, partner: null, hot: null, known: {}, arrived: {} }]),
     ),
@@ -89,8 +88,8 @@ export const rounds = {
   }),
 } as const;
 
-export function stored(state: Rounds, fact: Facts['output']): Rounds {
-  const output = fact.value as GossipOutput;
+export function stored(state: Rounds, fact: Facts<RumourTypes>['output']): Rounds {
+  const output = fact.value;
   if (output.type !== 'stored') return state;
   const { cycle, known } = siteOf(state, fact);
   const { ref } = fact;
@@ -110,8 +109,8 @@ export function stored(state: Rounds, fact: Facts['output']): Rounds {
   return state;
 }
 
-export function answered(state: Rounds, fact: Facts['deliver']): Rounds {
-  const message = fact.message as RumourMessage;
+export function answered(state: Rounds, fact: Facts<RumourTypes>['deliver']): Rounds {
+  const { message } = fact;
   for (const answer of message.type === 'feedback' && state.options.lose.feedback ? message.entries : []) {
     const known = siteOf(state, fact).known[nameOf(answer)];
     if (known === undefined) continue;

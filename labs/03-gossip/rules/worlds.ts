@@ -11,12 +11,16 @@ import {
   type Step,
   steps,
   textsOf,
+  typed,
   type Watch,
   type WorldPlan,
   within,
 } from '#course';
-import type { GossipOutput, RumourOptions } from '../messages.ts';
+import type { RumourOptions } from '../messages.ts';
 import { promises } from './domain.ts';
+import type { GossipTypes } from './protocols.ts';
+
+const { environment } = typed<GossipTypes>();
 
 export type Requests = NonNullable<WorldPlan['requests']>;
 type Request = Requests[number];
@@ -251,10 +255,10 @@ export function rounds(
   { most, quiet = most, at = 'all', each = period }: Cycles,
 ): Environment<Rounds> {
   const wake = [{ after: each, key: 'cycle' }];
-  return {
+  return environment<Rounds>({
     init: () => ({ state: { n: 0, news: 0, storing: null }, wake }),
     onOutput(state, node, output) {
-      if ((output as GossipOutput).type !== 'stored') return { state };
+      if (output.type !== 'stored') return { state };
       return { state: { ...state, news: state.n, storing: { node, before: state.storing } } };
     },
     onTime(state) {
@@ -266,5 +270,5 @@ export function rounds(
       const requests = beginning.map((node) => ({ node, after: 0, request: { type: 'cycle', n } }));
       return { state: { ...state, n }, requests, wake };
     },
-  };
+  });
 }

@@ -2,9 +2,11 @@
  * Part A: what an acceptor has said binds it. Three rules read what it says, in messages and in its status. How it keeps
  * this is its own business.
  */
-import { type NodeId, property, type Ref, type Rule, Violation } from '#course';
+import { type NodeId, type Ref, type Rule, typed, Violation } from '#course';
 import type { AcceptorStatus, PaxosMessage, Proposal } from '../messages.ts';
-import { isAcceptor, messageOf } from './protocol.ts';
+import { isAcceptor, type PaxosTypes } from './protocol.ts';
+
+const { property } = typed<PaxosTypes<'acceptor' | 'scripted'>>();
 
 /** What an acceptor has said, and must know from then on. */
 interface Word {
@@ -109,8 +111,7 @@ const remembering = (about: About, tries: (word: Word, message: PaxosMessage) =>
     }),
     on: {
       send(state, fact) {
-        const { node, to, ref } = fact;
-        const message = messageOf(fact);
+        const { node, to, ref, message } = fact;
         const asked = state.of[to]?.asked;
         if (message.type === 'accept' && asked !== undefined) asked[message.n] ??= message.value;
         const word = state.of[node];
@@ -131,13 +132,13 @@ const remembering = (about: About, tries: (word: Word, message: PaxosMessage) =>
       status(state, { node, ref, after }) {
         const word = state.of[node];
         if (word === undefined || after === null) return state; // null: the test plays this acceptor
-        const found = shows(node, word, after as AcceptorStatus, ref);
+        const found = shows(node, word, after, ref);
         word.crashed = false; // what it knows now was not lost in the crash
         return judged(state, found, ref);
       },
       deliver(state, fact) {
         const word = state.of[fact.node];
-        if (word !== undefined) state.exercised ||= tries(word, messageOf(fact));
+        if (word !== undefined) state.exercised ||= tries(word, fact.message);
         return state;
       },
       crash(state, { node }) {

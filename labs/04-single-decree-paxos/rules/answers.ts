@@ -1,7 +1,9 @@
 /** Part A: an acceptor answers, and says the truth when it refuses. */
-import { type Facts, type NodeId, property, type Ref, Violation } from '#course';
+import { type Facts, type NodeId, type Ref, typed, Violation } from '#course';
 import type { PaxosMessage } from '../messages.ts';
-import { deltaOf, isAcceptor, isLearner, messageOf, optionsOf } from './protocol.ts';
+import { deltaOf, isAcceptor, isLearner, optionsOf, type PaxosTypes } from './protocol.ts';
+
+const { property } = typed<PaxosTypes>();
 
 interface Duty {
   /** µs. */
@@ -42,9 +44,8 @@ const answer = (message: PaxosMessage, to: NodeId): string =>
     ? `accepted ${message.n} (${message.value}) to ${to}`
     : `${message.type} ${'n' in message ? message.n : ''} to ${to}`;
 
-function asked(state: Answers, desk: Desk, fact: Facts['deliver']): Answers {
-  const { node, from, at, ref } = fact;
-  const message = messageOf(fact);
+function asked(state: Answers, desk: Desk, fact: Facts<PaxosTypes>['deliver']): Answers {
+  const { node, from, at, ref, message } = fact;
   if (message.type !== 'prepare' && message.type !== 'accept') return state;
   const { type, n } = message;
   const owe = (what: string, answers: readonly string[]) =>
@@ -71,9 +72,8 @@ function asked(state: Answers, desk: Desk, fact: Facts['deliver']): Answers {
   return state;
 }
 
-function answered(state: Answers, desk: Desk, fact: Facts['send']): Answers | Violation {
-  const { node, to, ref } = fact;
-  const message = messageOf(fact);
+function answered(state: Answers, desk: Desk, fact: Facts<PaxosTypes>['send']): Answers | Violation {
+  const { node, to, ref, message } = fact;
   const said = answer(message, to);
   for (const duty of desk.duties) duty.answers = duty.answers.filter((it) => it !== said);
   desk.duties = desk.duties.filter(({ answers }) => answers.length > 0);

@@ -1,6 +1,8 @@
 /** Part B: a proposer that has a value goes on trying, soon enough. */
-import { entry, type NodeId, property, type Ref, Violation } from '#course';
-import { deltaOf, isProposer, majorityOf, messageOf, valueIn } from './protocol.ts';
+import { entry, type NodeId, type Ref, typed, Violation } from '#course';
+import { deltaOf, isProposer, majorityOf, type PaxosTypes, valueIn } from './protocol.ts';
+
+const { property } = typed<PaxosTypes>();
 
 /** The longest silence of a proposer that has a value, in Δ. */
 const SILENCE_MAX = 30;
@@ -80,7 +82,7 @@ export const nextAttempt = property<Patience>({
       const found = silent(state, fact.at);
       if (found !== undefined) return found;
       const its = state.of[fact.node];
-      const message = messageOf(fact);
+      const { message } = fact;
       if (its === undefined || (message.type !== 'prepare' && message.type !== 'accept')) return state;
       its.since = moment(fact);
       if (message.type !== 'prepare' || message.n === its.n) return state;
@@ -92,7 +94,7 @@ export const nextAttempt = property<Patience>({
       const found = silent(state, fact.at);
       if (found !== undefined) return found;
       const its = state.of[fact.node];
-      const message = messageOf(fact);
+      const { message } = fact;
       if (its === undefined) return state;
       if (message.type === 'refused' && message.n === its.n) its.since = moment(fact);
       const accepted = message.type === 'promise' ? message.accepted : message.type === 'accepted' ? message : null;

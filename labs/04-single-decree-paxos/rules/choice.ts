@@ -1,7 +1,9 @@
 /** What is chosen (parts B and C): the heart of the matter. */
-import { entry, type Facts, type NodeId, own, property, type Ref, Violation } from '#course';
-import type { LearnerOutput, LearnerStatus } from '../messages.ts';
-import { isAcceptor, isLearner, isProposer, majorityOf, messageOf } from './protocol.ts';
+import { entry, type Facts, type NodeId, own, type Ref, typed, Violation } from '#course';
+import { isAcceptor, isLearner, isProposer, majorityOf, type PaxosTypes } from './protocol.ts';
+
+/** Only learners have outputs. The status of a learner that the test plays is null. */
+const { property } = typed<Omit<PaxosTypes, 'output'> & Pick<PaxosTypes<'learner'>, 'output'>>();
 
 export interface Choice {
   readonly majority: number;
@@ -21,9 +23,8 @@ export const noChoice = (nodes: readonly NodeId[]): Choice => ({
 });
 
 /** Counts an `accepted`. Returns the proposal if this one made it chosen. */
-export function count(state: Choice, fact: Facts['send']): Choice['chosen'] {
-  const { node, ref } = fact;
-  const message = messageOf(fact);
+export function count(state: Choice, fact: Facts<PaxosTypes>['send']): Choice['chosen'] {
+  const { node, ref, message } = fact;
   if (message.type !== 'accepted' || !isAcceptor(node)) return null;
   const { n, value } = message;
   const votes = entry(state.votes, `${n} ${value}`, {});
@@ -72,14 +73,13 @@ export const learnedWasChosen = property<Choice & { exercised: boolean }>({
   on: {
     send(state, fact) {
       count(state, fact);
-      const { node, to, ref } = fact;
-      const message = messageOf(fact);
+      const { node, to, ref, message } = fact;
       if (message.type !== 'learned' || !(isLearner(node) || isProposer(node))) return state;
       state.exercised = true;
       return unchosen(state, message.value, ref, `${node} tells ${to} that ${message.value} was chosen`) ?? state;
     },
     output(state, { node, ref, value }) {
-      const learned = (value as LearnerOutput).value;
+      const learned = value.value;
       state.exercised = true;
       return unchosen(state, learned, ref, `${node} learns ${learned}`) ?? state;
     },
@@ -122,20 +122,20 @@ export const learnedOnce = property<Told>({
       return state;
     },
     output(state, { node, ref, value: output }) {
-      const { value } = output as LearnerOutput;
+      const { value } = output;
       const before = state.told[node];
       state.told[node] = { value, ref };
       if (before === undefined) return state;
       return new Violation(`${node} reports a second time what it has learned: ${value}.`, before.ref, ref);
     },
     deliver(state, fact) {
-      const { type } = messageOf(fact);
+      const { type } = fact.message;
       state.exercised ||= fact.node in state.told && (type === 'accepted' || type === 'learned');
       return state;
     },
     status(state, { node, ref, after }) {
       if (!isLearner(node) || after === null) return state; // null: the test plays this learner
-      const { learned } = after as LearnerStatus;
+      const { learned } = after;
       const told = state.told[node];
       if (learned === (told?.value ?? null)) return state;
       const because = `The status of ${node} says that it has learned ${learned ?? 'nothing'}; it told the application ${told?.value ?? 'nothing'}.`;

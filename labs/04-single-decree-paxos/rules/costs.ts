@@ -1,9 +1,20 @@
 /** Part D: what a decision costs when nothing goes wrong. */
-import { type Draw, type Measure, measure, type PlannedWorld, type Rule, type SingleMeasure, within } from '#course';
+import {
+  type Draw,
+  type Measure,
+  measure,
+  type PlannedWorld,
+  type Rule,
+  type SingleMeasure,
+  typed,
+  within,
+} from '#course';
 import { promises } from './domain.ts';
-import { deltaOf, isLearner, ofPartD, protocol, valueIn } from './protocol.ts';
+import { deltaOf, isLearner, ofPartD, type PaxosTypes, protocol, valueIn } from './protocol.ts';
 import { lead, propose } from './scripts.ts';
 import { agents, type Cast } from './worlds.ts';
+
+const { fold } = typed<PaxosTypes>();
 
 export const decisionDelays: Rule = {
   id: 'decision-delays',
@@ -64,29 +75,30 @@ interface Decision {
 }
 
 /** The figure of a run in which all learners learn. */
-const figure = (of: (state: Decision) => number): SingleMeasure['fold'] => ({
-  initial: (context): Decision => ({
-    learners: context.nodes.filter(isLearner).length,
-    delta: deltaOf(context),
-    asked: 0,
-    learned: 0,
-    last: 0,
-    before: 0,
-    since: 0,
-  }),
-  on: {
-    request(state: Decision, fact) {
-      if (valueIn(fact) !== undefined) state.asked ||= fact.at;
-      return state;
+const figure = (of: (state: Decision) => number): SingleMeasure['fold'] =>
+  fold({
+    initial: (context): Decision => ({
+      learners: context.nodes.filter(isLearner).length,
+      delta: deltaOf(context),
+      asked: 0,
+      learned: 0,
+      last: 0,
+      before: 0,
+      since: 0,
+    }),
+    on: {
+      request(state: Decision, fact) {
+        if (valueIn(fact) !== undefined) state.asked ||= fact.at;
+        return state;
+      },
+      output: (state: Decision, { at }) => ({ ...state, learned: state.learned + 1, last: at }),
+      send(state: Decision, { node, to }) {
+        if (node !== to) state[state.asked === 0 ? 'before' : 'since'] += 1;
+        return state;
+      },
     },
-    output: (state: Decision, { at }) => ({ ...state, learned: state.learned + 1, last: at }),
-    send(state: Decision, { node, to }) {
-      if (node !== to) state[state.asked === 0 ? 'before' : 'since'] += 1;
-      return state;
-    },
-  },
-  figure: (state: Decision) => (state.learned < state.learners ? undefined : of(state)),
-});
+    figure: (state: Decision) => (state.learned < state.learners ? undefined : of(state)),
+  });
 
 export const delays = figure(({ asked, last, delta }) => (last - asked) / delta);
 export const messages = figure(({ before, since }) => before + since);

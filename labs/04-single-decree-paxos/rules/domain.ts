@@ -1,16 +1,18 @@
 /** What the handout promises about the worlds of this lab. Storms and measures draw from it; its table is made from it. */
-import { domain, type WorldPlan } from '#course';
-import type { PaxosMessage, PaxosOptions, ProposerRequest, ScriptedRequest } from '../messages.ts';
+import { typed, type WorldPlan } from '#course';
+import type { PaxosMessage, PaxosOptions } from '../messages.ts';
+import type { PaxosTypes } from './protocol.ts';
+
+const { domain } = typed<PaxosTypes>();
 
 /** All agents of a world have the same options. */
-const optionsOf = ({ nodes }: WorldPlan) => nodes[0]?.options as PaxosOptions;
+const optionsOf = ({ nodes }: WorldPlan<PaxosTypes>) => nodes[0]?.options as PaxosOptions; // no world is empty
 
 /** What proposers that the test plays send to acceptors. */
-const played = ({ requests = [] }: WorldPlan): Extract<PaxosMessage, { type: 'accept' }>[] =>
-  requests.flatMap(({ request }) => {
-    const { type, message } = request as ScriptedRequest;
-    return type === 'send' && message.type === 'accept' ? [message] : [];
-  });
+const played = ({ requests = [] }: WorldPlan<PaxosTypes>): Extract<PaxosMessage, { type: 'accept' }>[] =>
+  requests.flatMap(({ request }) =>
+    request.type === 'send' && request.message.type === 'accept' ? [request.message] : [],
+  );
 
 export const promises = domain({
   delta: {
@@ -55,7 +57,7 @@ export const promises = domain({
     seen: (plan) => [
       ...played(plan).map(({ value }) => value),
       ...(plan.requests ?? []).flatMap(({ request }) => {
-        const asked = request as ProposerRequest;
+        const asked = request;
         return asked.type === 'propose' ? [asked.value] : [];
       }),
     ],

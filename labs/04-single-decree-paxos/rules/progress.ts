@@ -1,7 +1,9 @@
 /** What must happen in the end, once the network behaves (parts B, C and D). */
-import { type Fold, type NodeId, property, type Ref, Violation } from '#course';
+import { type Fold, type NodeId, type Ref, typed, Violation } from '#course';
 import { type Choice, count, noChoice } from './choice.ts';
-import { isLearner, isProposer, messageOf, valueIn } from './protocol.ts';
+import { isLearner, isProposer, type PaxosTypes, valueIn } from './protocol.ts';
+
+const { property } = typed<PaxosTypes>();
 
 interface Progress extends Choice {
   /** By proposer: the value that the application gave it in this boot. */
@@ -45,7 +47,7 @@ const progress = {
     healed: (state) => ({ ...state, attempts: {} }),
     send(state, fact) {
       count(state, fact);
-      const message = messageOf(fact);
+      const { message } = fact;
       if (message.type === 'prepare') state.attempts[message.n] = true;
       return state;
     },
@@ -54,7 +56,7 @@ const progress = {
       return state;
     },
   },
-} satisfies Fold<Progress>;
+} satisfies Fold<Progress, PaxosTypes>;
 
 function nothingChosen({ chosen, wanted, attempts }: Progress): string | undefined {
   const [first] = Object.entries(wanted);
@@ -112,8 +114,7 @@ export const duelsEnd = property<Progress>({
     ...progress.on,
     send(state, fact) {
       progress.on.send(state, fact);
-      const { node, ref } = fact;
-      const message = messageOf(fact);
+      const { node, ref, message } = fact;
       const { out } = state;
       // A run that heals is judged by its end alone.
       if (state.heals || state.chosen !== null || !isProposer(node)) return state;

@@ -1,10 +1,12 @@
 /**
  * Part B: what a proposer may send out. Judged from messages alone, so the program may keep its accounts as it likes.
  */
-import { entry, type NodeId, own, property, type Ref, Violation } from '#course';
-import type { PaxosMessage, Proposal, ProposerStatus } from '../messages.ts';
+import { entry, type NodeId, own, type Ref, typed, Violation } from '#course';
+import type { PaxosMessage, Proposal } from '../messages.ts';
 import { show } from './acceptor.ts';
-import { isAcceptor, isProposer, majorityOf, messageOf, valueIn } from './protocol.ts';
+import { isAcceptor, isProposer, majorityOf, type PaxosTypes, valueIn } from './protocol.ts';
+
+const { property } = typed<PaxosTypes>();
 
 interface Numbers {
   /** By number: the proposer that used it first. */
@@ -30,8 +32,7 @@ export const uniqueNumbers = property<Numbers>({
       return state;
     },
     send(state, fact) {
-      const { node, ref } = fact;
-      const message = messageOf(fact);
+      const { node, ref, message } = fact;
       if (!isProposer(node) || (message.type !== 'prepare' && message.type !== 'accept')) return state;
       const { n } = message;
       const owner = entry(state.owner, n, { node, ref });
@@ -81,8 +82,7 @@ export const p2c = property<Promises>({
   initial: ({ nodes }) => ({ majority: majorityOf(nodes), reports: {}, known: {}, done: {}, adopted: false }),
   on: {
     send(state, fact) {
-      const { node, to, ref } = fact;
-      const message = messageOf(fact);
+      const { node, to, ref, message } = fact;
       if (message.type === 'promise' && isAcceptor(node) && isProposer(to)) hears(state, node, to, message);
       // If it is out already, `unique-numbers` says that it has the same value.
       if (message.type !== 'accept' || !isProposer(node) || state.done[message.n]) return state;
@@ -169,8 +169,7 @@ export const onlyProposed = property<Wanted>({
       return state;
     },
     send(state, fact) {
-      const { node, to, ref } = fact;
-      const message = messageOf(fact);
+      const { node, to, ref, message } = fact;
       if (message.type === 'promise' && message.accepted !== null) allow(state, to, message.accepted.value);
       if (message.type !== 'accept' || !isProposer(node)) return state;
       state.sent = true;
@@ -203,15 +202,14 @@ export const proposerStatus = property<Shown>({
       return state;
     },
     send(state, fact) {
-      const { node, ref } = fact;
-      const message = messageOf(fact);
+      const { node, ref, message } = fact;
       if (isProposer(node) && message.type === 'prepare') state.last[node] = { n: message.n, ref };
       return state;
     },
     status(state, { node, ref, after }) {
       const last = state.last[node];
       if (last === undefined || after === null) return state;
-      const { n } = after as ProposerStatus;
+      const { n } = after;
       if (n === last.n) return state;
       return new Violation(`${node} prepared ${last.n} last, and its status says ${n}.`, last.ref, ref);
     },

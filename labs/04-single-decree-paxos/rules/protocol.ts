@@ -5,16 +5,17 @@
 import {
   beside,
   type Facts,
-  type Json,
   type NodeId,
   type PropertyContext,
   type Protocol,
   roleOf,
+  sharedOptions,
+  type TypesOf,
   testsOf,
 } from '#course';
 import * as messages from '../messages.ts';
 
-export const protocol: Protocol = {
+export const protocol = {
   id: 'single-decree-paxos',
   message: messages.PaxosMessage,
   roles: {
@@ -23,7 +24,11 @@ export const protocol: Protocol = {
     learner: roleOf('Learner', { output: messages.LearnerOutput, status: messages.LearnerStatus }),
     scripted: roleOf('Scripted', { request: messages.ScriptedRequest }),
   },
-};
+} satisfies Protocol;
+
+type RoleName = keyof typeof protocol.roles;
+/** `PaxosTypes<'learner'>` is for a rule that reads the requests, outputs and statuses of learners only. */
+export type PaxosTypes<Name extends RoleName = RoleName> = TypesOf<typeof protocol, messages.PaxosOptions, Name>;
 
 /** The solution plays all other agents, so a slip in one part costs no points in another. */
 const onlyOwn = (role: 'acceptor' | 'proposer' | 'learner'): Protocol =>
@@ -46,18 +51,14 @@ export const isLearner = (id: NodeId): boolean => id.startsWith('l');
 /** This many different acceptors are a majority. */
 export const majorityOf = (nodes: readonly NodeId[]): number => Math.floor(nodes.filter(isAcceptor).length / 2) + 1;
 
-/** The schema has checked it before any rule sees it. */
-export const messageOf = (fact: { readonly message: Json }) => fact.message as messages.PaxosMessage;
-
 /** The value, if the application asks a proposer to propose one. */
-export function valueIn({ node, request }: Facts['request']): string | undefined {
-  const asked = request as messages.ProposerRequest;
-  return isProposer(node) && asked.type === 'propose' ? asked.value : undefined;
+export function valueIn({ node, request }: Facts<PaxosTypes>['request']): string | undefined {
+  return isProposer(node) && request.type === 'propose' ? request.value : undefined;
 }
 
 /** All agents of a world have the same. */
-export const optionsOf = ({ nodes, options }: Pick<PropertyContext, 'nodes' | 'options'>): messages.PaxosOptions =>
-  options[nodes[0] ?? ''] as unknown as messages.PaxosOptions;
+export const optionsOf = (context: Pick<PropertyContext<PaxosTypes>, 'nodes' | 'options'>): messages.PaxosOptions =>
+  sharedOptions(context);
 
 /** Δ in µs, as the times of facts are. */
-export const deltaOf = (context: PropertyContext): number => 1000 * optionsOf(context).delay;
+export const deltaOf = (context: PropertyContext<PaxosTypes>): number => 1000 * optionsOf(context).delay;

@@ -1,8 +1,10 @@
 /** Part C: when a learner asks, and who must tell others what was chosen. */
-import { eventOf, type Fold, type NodeId, property, type Ref, Violation } from '#course';
+import { eventOf, type Fold, type NodeId, type Ref, typed, Violation } from '#course';
 import type { ProposerStatus } from '../messages.ts';
 import { messagesPerDecision } from './costs.ts';
-import { deltaOf, isLearner, isProposer, majorityOf, messageOf, optionsOf } from './protocol.ts';
+import { deltaOf, isLearner, isProposer, majorityOf, optionsOf, type PaxosTypes } from './protocol.ts';
+
+const { property } = typed<PaxosTypes<'proposer'>>();
 
 /** How long a learner waits before it asks, in Δ. */
 const [ASKS_FROM, ASKS_TO] = [10, 20];
@@ -53,7 +55,7 @@ export const learnerAsks = property<Asking>({
       const late = overdue(state, fact.at);
       if (late !== undefined) return late;
       const { node, at, ref } = fact;
-      if (!isLearner(node) || messageOf(fact).type !== 'query') return state;
+      if (!isLearner(node) || fact.message.type !== 'query') return state;
       const last = state.since[node];
       if (last === undefined) return new Violation(`${node} has learned, and still asks.`, ref, ref);
       state.asked = true;
@@ -78,9 +80,8 @@ interface Knowledge {
 const knowledge = {
   initial: ({ nodes }) => ({ majority: majorityOf(nodes), of: {} }),
   on: {
-    status(state, { node, after }) {
+    status(state, { node, after: status }) {
       if (!isProposer(node)) return state;
-      const status = after as ProposerStatus;
       const its = state.of[node];
       const votes = its?.status.n === status.n ? its.votes : {};
       state.of[node] = { status, votes, knows: its?.knows ?? null };
@@ -92,7 +93,7 @@ const knowledge = {
     },
     deliver(state, fact) {
       const its = state.of[fact.node];
-      const message = messageOf(fact);
+      const { message } = fact;
       if (its === undefined || message.type !== 'accepted' || its.status.phase !== 'accept') return state;
       if (message.n !== its.status.n) return state;
       its.votes[fact.from] = true;
@@ -100,7 +101,7 @@ const knowledge = {
       return state;
     },
   },
-} satisfies Fold<Knowledge>;
+} satisfies Fold<Knowledge, PaxosTypes<'proposer'>>;
 
 /** In storms; measures and scripts say the rest of the rule. */
 export const nothingAfterChoice = property<Knowledge>({
@@ -114,7 +115,7 @@ export const nothingAfterChoice = property<Knowledge>({
     send(state, fact) {
       const { node, ref } = fact;
       const knows = state.of[node]?.knows ?? null;
-      const { type } = messageOf(fact);
+      const { type } = fact.message;
       if (knows === null || (type !== 'prepare' && type !== 'accept')) return state;
       return new Violation(`${node} knows what was chosen, and still sends ${type}.`, knows, ref);
     },
@@ -191,7 +192,7 @@ export const whoKnowsTells = property<Telling>({
       const { node, from, at, ref } = fact;
       if (node === state.distinguished) state.heard = eventOf(ref);
       const knows = state.of[node]?.knows ?? null;
-      if (knows === null || messageOf(fact).type !== 'query') return state;
+      if (knows === null || fact.message.type !== 'query') return state;
       state.owes = true;
       state.owed.push({ from: node, to: from, until: at + state.delta, ref, why: `${from} asks` });
       return state;
@@ -209,7 +210,7 @@ export const whoKnowsTells = property<Telling>({
     send(state, fact) {
       const found = untold(state, fact.at);
       const { node, to } = fact;
-      if (found !== undefined || messageOf(fact).type !== 'learned') return found ?? state;
+      if (found !== undefined || fact.message.type !== 'learned') return found ?? state;
       state.owed = state.owed.filter((it) => it.from !== node || it.to !== to);
       if (node === state.distinguished) state.told[to] = true;
       return state;

@@ -1,6 +1,8 @@
 /** What follows from the up-to-date rule while logs do not change. With replication, it becomes Leader Completeness. */
-import { type NodeId, property, Violation } from '#course';
-import { describeEnd, isUpToDate, type LogEnd, lastEntryOf, majorityOf, preparedLog, statusOf } from '#lab/raft';
+import { type NodeId, typed, Violation } from '#course';
+import { describeEnd, isUpToDate, type LogEnd, lastEntryOf, majorityOf, preparedLog, type RaftTypes } from '#lab/raft';
+
+const { property } = typed<RaftTypes>();
 
 export const leaderUpToDate = property<{ readonly logs: readonly (readonly [NodeId, LogEnd])[]; exercised: boolean }>({
   id: 'leader-up-to-date',
@@ -16,7 +18,7 @@ export const leaderUpToDate = property<{ readonly logs: readonly (readonly [Node
   on: {
     status(state, { node, after, ref }) {
       const { logs } = state;
-      const own = statusOf(after)?.role === 'leader' ? logs.find(([id]) => id === node)?.[1] : undefined;
+      const own = after?.role === 'leader' ? logs.find(([id]) => id === node)?.[1] : undefined;
       if (own === undefined) return state;
       state.exercised = true;
       const ahead = logs.flatMap(([id, log]) => (isUpToDate(own, log) ? [] : id));

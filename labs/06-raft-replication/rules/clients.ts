@@ -1,7 +1,10 @@
 /** The clients of a storm. Each works on one operation at a time, and looks for the leader. */
-import type { Draw, Environment, EnvironmentStep, NodeId } from '#course';
-import type { ClientRequest, ReplicationOutput } from '#lab/raft';
+import { type Draw, type Environment, type EnvironmentStep, type NodeId, typed } from '#course';
+import type { ClientRequest } from '#lab/raft';
+import type { ReplicationTypes } from './log-rule.ts';
 import { LATECOMER, lateIndexOf } from './progress.ts';
+
+const { environment } = typed<ReplicationTypes>();
 
 export interface Workload {
   readonly clients: number;
@@ -98,7 +101,7 @@ export function clients(
     servers[(servers.indexOf(asked.at(-1) ?? '') + 1) % servers.length] as NodeId; // within the list
   const named = ({ all }: Clients, name: string) => all.find((it) => it.name === name);
 
-  return {
+  return environment<Clients>({
     init() {
       const names = [...NAMES.slice(0, count), LATECOMER];
       const all = names.map((name) => ({ name, seq: 0, request: null, asked: [], attempt: 0, alarm: name }));
@@ -118,8 +121,7 @@ export function clients(
         !state.isHealed && client.seq < operations && draw.chance('gives up', client.name, client.attempt) < 0.3;
       return (givesUp ? begin : ask)(state, client, nextServer(client), 0, false);
     },
-    onOutput(state, node, value) {
-      const output = value as ReplicationOutput; // the schema has checked it
+    onOutput(state, node, output) {
       state.lateIndex ??= lateIndexOf(output);
       const about =
         output.type !== 'applied' ? output : !replies && output.command.type === 'client' ? output.command : undefined;
@@ -138,9 +140,9 @@ export function clients(
     },
     /** In a shrunk run, the client stops here. */
     onLeftOut(state, { request }) {
-      const client = named(state, (request as ClientRequest).client); // one of those above
+      const client = named(state, request.client);
       if (client !== undefined) client.request = null;
       return { state };
     },
-  };
+  });
 }

@@ -55,7 +55,7 @@ class Count extends Matches {
   }
 }
 
-const counting = { memory: () => new Count(), shared: ({ nodes }: PropertyContext) => nodes };
+const counting = { memory: () => new Count(), shared: ({ nodes }: Pick<PropertyContext, 'nodes'>) => nodes };
 const deliver = (fact: RaftFacts['deliver'], { memory }: Replica<Count>) => memory.add(fact);
 
 const leaderCommits = (handler: RaftFacts['handled']): boolean =>

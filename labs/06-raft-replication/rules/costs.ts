@@ -1,7 +1,7 @@
 /** What replication may cost. These rules are for calm worlds with one leader, in which messages keep their order. */
 import type { NodeId, PropertyContext } from '#course';
 import { type Operation, preparedLog, sentIn } from '#lab/raft';
-import { logRule, optionsOf } from './log-rule.ts';
+import { logRule, optionsOf, type ReplicationTypes } from './log-rule.ts';
 
 /** So many doubled steps lead back through the longest log. */
 export const DOUBLINGS = 7;
@@ -14,7 +14,7 @@ export function commonLength(one: readonly number[], other: readonly number[]): 
 }
 
 /** The handout's k, for the logs with which these two servers begin. */
-export function conflictingTerms(context: PropertyContext, leader: NodeId, follower: NodeId): number {
+export function conflictingTerms(context: PropertyContext<ReplicationTypes>, leader: NodeId, follower: NodeId): number {
   const termsOf = (node: NodeId) => preparedLog(context, node).entries.map(({ term }) => term);
   const [one, other] = [termsOf(leader), termsOf(follower)];
   const common = commonLength(one, other);
@@ -59,7 +59,11 @@ export const messagesPerCommand = logRule({
   cause: 'A reply causes a request though the follower lacks nothing, or a request to all followers.',
   lecture: 'costs',
   goal: 'a leader sends entries after it got a command',
-  memory: () => ({ commands: 0, since: null as number | null, got: new Map<NodeId, number>() }),
+  memory: (): { commands: number; since: number | null; got: Map<NodeId, number> } => ({
+    commands: 0,
+    since: null,
+    got: new Map(),
+  }),
   shared: (context) => context,
   on: {
     request(_, { memory }) {

@@ -1,19 +1,21 @@
 /** What the handout promises about the worlds of this lab. Storms draw from it. */
-import { domain, type WorldPlan } from '#course';
-import { promises as ofElections, type ReplicationOptions } from '#lab/raft';
+import { typed, type WorldPlan } from '#course';
+import { promises as ofElections } from '#lab/raft';
+import type { ReplicationTypes } from './log-rule.ts';
+
+const { domain } = typed<ReplicationTypes>();
 
 const option = (name: 'maxEntries' | 'compactAfter', to: number) => ({
   what: `\`${name}\``,
   from: 1,
   to,
-  seen: ({ nodes }: WorldPlan) => nodes.flatMap(({ options }) => (options as ReplicationOptions)[name] ?? []),
+  seen: ({ nodes }: WorldPlan<ReplicationTypes>) => nodes.flatMap(({ options }) => options?.[name] ?? []),
 });
 
 /** Logs grow here. */
 const { entries: _, ...kept } = ofElections;
 
-export const promises = domain({
+export const promises = {
   ...kept,
-  maxEntries: option('maxEntries', 64),
-  compactAfter: option('compactAfter', 30),
-});
+  ...domain({ maxEntries: option('maxEntries', 64), compactAfter: option('compactAfter', 30) }),
+};

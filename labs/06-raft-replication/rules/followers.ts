@@ -24,7 +24,7 @@ export const consistencyCheck = logRule({
     'Check prevLogIndex and prevLogTerm in every request, also in a heartbeat. matchIndex is prevLogIndex + entries.length: what you have after that may differ from the leader’s log.',
   lecture: 'the-consistency-check',
   goal: 'a follower refuses entries that do not fit its log',
-  memory: () => ({ misfit: null as string | null, isCompacted: false }),
+  memory: (): { misfit: string | null; isCompacted: boolean } => ({ misfit: null, isCompacted: false }),
   on: {
     deliver({ message }, { log, memory }) {
       if (message.type !== 'appendEntries') return;
@@ -137,7 +137,7 @@ export const conflictHints = logRule({
     'conflictTerm is the term of your own entry at prevLogIndex. With a conflictIndex after prevLogIndex, the leader would try the same again.',
   lecture: 'backing-up',
   goal: 'a follower refuses entries that do not fit its log',
-  memory: () => ({ term: undefined as number | undefined }),
+  memory: (): { term: number | undefined } => ({ term: undefined }),
   on: {
     deliver({ message }, { log, memory }) {
       if (message.type === 'appendEntries') memory.term = termAt(log, message.prevLogIndex);

@@ -5,7 +5,7 @@
 import { type NodeId, type PropertyContext, type Ref, type Rule, Violation } from '#course';
 import { lastIndexOf, type ReplicationStatus } from '#lab/raft';
 import { Matches } from './commits.ts';
-import { logRule, optionsOf, type RaftFacts } from './log-rule.ts';
+import { logRule, optionsOf, type RaftFacts, type ReplicationTypes } from './log-rule.ts';
 
 export const commitLatency: Rule = {
   id: 'commit-latency',
@@ -44,7 +44,7 @@ class Network {
 }
 
 interface Cluster {
-  readonly context: PropertyContext;
+  readonly context: PropertyContext<ReplicationTypes>;
   /** The status of each server that is up. */
   readonly up: Map<NodeId, ReplicationStatus>;
   readonly network: Network;

@@ -11,11 +11,11 @@ export const leaderAppendOnly = logRule({
     "An entry is { term, command: { type: 'client', client, seq, op } }. Leave the entries of earlier terms as they are: they may be committed.",
   lecture: 'the-leader',
   goal: 'a leader appends a command',
-  memory: () => ({
-    given: new Map<number, { client: string; op: Operation }[]>(),
-    added: [] as { index: number; entry: Entry }[],
-    cut: undefined as number | undefined,
-  }),
+  memory: (): {
+    given: Map<number, { client: string; op: Operation }[]>;
+    added: { index: number; entry: Entry }[];
+    cut: number | undefined;
+  } => ({ given: new Map(), added: [], cut: undefined }),
   on: {
     request({ request }, { memory: { given } }) {
       if (request.type === 'command') given.set(request.seq, [request, ...(given.get(request.seq) ?? [])]);
@@ -89,7 +89,7 @@ export const clientsRedirected = logRule({
   cause: 'Output notLeader in onRequest, with the client and seq of the request, and the leader of your status.',
   lecture: 'the-leader',
   goal: 'a follower names its leader to a client',
-  memory: () => ({ asked: null as ClientRequest | null, named: undefined as string | null | undefined }),
+  memory: (): { asked: ClientRequest | null; named: string | null | undefined } => ({ asked: null, named: undefined }),
   on: {
     request({ request }, { memory }) {
       memory.asked = request;

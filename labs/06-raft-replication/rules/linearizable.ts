@@ -1,9 +1,11 @@
 /** The store as its clients see it (§8). */
-import { type AnyProperty, type Facts, keyValue, linearizable, type Ref } from '#course';
-import { type ClientRequest, isJudged, type ReplicationOutput } from '#lab/raft';
-import type { RaftFacts } from './log-rule.ts';
+import { type AnyProperty, type Facts, keyValue, linearizable, type Ref, typed } from '#course';
+import { type ClientRequest, isJudged } from '#lab/raft';
+import type { ReplicationTypes } from './log-rule.ts';
 import { Operations, type Reply } from './replies.ts';
 import { Witness } from './witness.ts';
+
+const { property } = typed<ReplicationTypes>();
 
 function inputOf(request: ClientRequest) {
   if (request.type === 'read') return { kind: 'get', key: request.key } as const;
@@ -23,7 +25,7 @@ export function linearizableStore(judged: 'end' | 'answers' | 'doubling'): AnyPr
     lecture: 'reads',
     model: keyValue(),
     invoke(fact: Facts['request']) {
-      const request = fact.request as ClientRequest; // the schemas have checked it, here and below
+      const request = fact.request as ClientRequest; // `on`, below, passes on only requests of clients, and replies
       return { client: request.client, id: `${request.seq}`, input: inputOf(request) };
     },
     answer(fact: Facts['output']) {
@@ -37,7 +39,8 @@ export function linearizableStore(judged: 'end' | 'answers' | 'doubling'): AnyPr
     readonly answered: Set<Ref>;
     readonly witness: Witness;
   };
-  return {
+  // biome-ignore lint/suspicious/noExplicitAny: the checker's steps return the `State` that they get, but are typed with less
+  return property<any>({
     ...checker,
     kind: 'always',
     goal: 'a read gets its reply',
@@ -52,20 +55,20 @@ export function linearizableStore(judged: 'end' | 'answers' | 'doubling'): AnyPr
     on: {
       request(state: State, fact) {
         if (!isJudged(fact.node)) return state;
-        state.latest.add(fact as RaftFacts['request']);
-        state.witness.ask(fact.request as ClientRequest);
+        state.latest.add(fact);
+        state.witness.ask(fact.request);
         return checker.on.request?.(state, fact);
       },
       output(state: State, fact) {
-        const value = fact.value as ReplicationOutput;
+        const { value } = fact;
         if (value.type === 'applied' && value.command.type === 'client') state.witness.apply(value.command);
         const asked = state.latest.answeredBy(value);
         if (asked === undefined || state.answered.has(asked.ref)) return state;
         state.answered.add(asked.ref);
-        state.witness.answer(value as Reply);
+        state.witness.answer(value as Reply); // `answeredBy` accepts only replies
         return (state.witness.holds ? recorder : checker).on.output?.(state, fact);
       },
     },
     atEnd: (state: State) => (state.witness.holds || !('atEnd' in checker) ? undefined : checker.atEnd?.(state)),
-  };
+  });
 }

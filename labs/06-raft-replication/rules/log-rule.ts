@@ -1,19 +1,29 @@
 /** The rules of replication see each fact of a server beside its stored log. Servers that the test plays are not judged. */
-import { type Facts, type NodeId, type PropertyContext, property, type Rule, Violation } from '#course';
+import { type Facts, type NodeId, optionsAt, type PropertyContext, type Rule, typed, Violation } from '#course';
 import * as raft from '#lab/raft';
+
+const { property } = typed<ReplicationTypes>();
 
 type With<F, T> = Omit<F, keyof T> & Readonly<T>;
 /** What all facts about a server have. */
 export type OfNode = Pick<Facts['output'], 'node' | 'ref'>;
 type Status = raft.ReplicationStatus;
 
-/** The facts with the types that the schemas have checked. `before` is null at a boot. */
-export interface RaftFacts {
-  readonly request: With<Facts['request'], { request: raft.ClientRequest }>;
-  readonly deliver: With<Facts['deliver'], { message: raft.RaftMessage }>;
-  readonly send: With<Facts['send'], { message: raft.RaftMessage }>;
-  readonly output: With<Facts['output'], { value: raft.ReplicationOutput }>;
-  readonly status: With<Facts['status'], { before: Status | null; after: Status }>;
+/** For rules that ignore played servers, and for worlds that have none. */
+export interface ReplicationTypes {
+  readonly message: raft.RaftMessage;
+  readonly request: raft.ClientRequest;
+  readonly output: raft.ReplicationOutput;
+  readonly status: Status;
+  readonly options: raft.ReplicationOptions;
+}
+
+/** Lab 07 adds requests and outputs. */
+type Extended = Omit<ReplicationTypes, 'request' | 'output'> & { readonly request: unknown; readonly output: unknown };
+
+/** The facts that a `logRule` can watch. `before` is null at a boot. */
+export interface RaftFacts<T extends Extended = ReplicationTypes>
+  extends Pick<Facts<T>, 'request' | 'deliver' | 'send' | 'output' | 'status'> {
   readonly handled: With<raft.Handler, { before: Status | null; after: Status }>;
   /** The log is still as before this write. */
   readonly write: Facts['write'];
@@ -33,12 +43,12 @@ export interface Replica<M> extends raft.Stored {
 // biome-ignore lint/suspicious/noConfusingVoidType: a step that only takes notes returns nothing
 export type Finding = string | Violation | boolean | void;
 
-interface LogRule<M, S> extends Rule {
+interface LogRule<M, S, T extends Extended> extends Rule {
   readonly goal: string;
   readonly memory?: () => M;
   /** What the rule knows of the whole run. */
-  readonly shared?: (context: PropertyContext) => S;
-  readonly on: { readonly [K in keyof RaftFacts]?: (fact: RaftFacts[K], server: Replica<M>, shared: S) => Finding };
+  readonly shared?: (context: PropertyContext<ReplicationTypes>) => S;
+  readonly on: { readonly [K in keyof RaftFacts]?: (fact: RaftFacts<T>[K], server: Replica<M>, shared: S) => Finding };
 }
 
 interface State<M, S> {
@@ -48,7 +58,12 @@ interface State<M, S> {
 }
 
 /** Explorations can judge a rule that does not watch `handled`, and keeps only plain data. */
-export function logRule<M = null, S = null>({ memory, shared, on, ...rule }: LogRule<M, S>) {
+export function logRule<M = null, S = null, T extends Extended = ReplicationTypes>({
+  memory,
+  shared,
+  on,
+  ...rule
+}: LogRule<M, S, T>) {
   const forgotten = () => (memory?.() ?? null) as M; // null for a rule without one, as is `shared`
   const step =
     <F extends OfNode>(judge: (fact: F, server: Replica<M>, shared: S) => Finding) =>
@@ -87,7 +102,7 @@ export function logRule<M = null, S = null>({ memory, shared, on, ...rule }: Log
   });
 }
 
-export const optionsOf = ({ options }: PropertyContext, node: NodeId) => options[node] as raft.ReplicationOptions; // as `worlds.ts` makes them
+export const optionsOf = (context: PropertyContext<ReplicationTypes>, node: NodeId) => optionsAt(context, node);
 
 /** The entry that this write appends to the log, if it does. */
 export const appended = ({ op }: Facts['write']) =>

@@ -1,7 +1,10 @@
 /** What must happen when a majority is up and the network behaves. */
-import { type Facts, type NodeId, type PropertyContext, property, type Ref } from '#course';
+import { type Facts, type NodeId, type PropertyContext, type Ref, typed } from '#course';
 import { type ClientRequest, majorityOf, type ReplicationOutput, type ReplicationStatus } from '#lab/raft';
 import { nameOf } from './entries.ts';
+import type { ReplicationTypes } from './log-rule.ts';
+
+const { property } = typed<ReplicationTypes>();
 
 /** The client that begins when a storm has healed. */
 export const LATECOMER = 'zoe';
@@ -20,15 +23,14 @@ interface Cluster {
   hasChanged: boolean;
 }
 
-const clusterOf = ({ nodes }: PropertyContext): Cluster => ({
+const clusterOf = ({ nodes }: Pick<PropertyContext, 'nodes'>): Cluster => ({
   majority: majorityOf(nodes),
   up: new Map(),
   hasChanged: false,
 });
 
 const followServers = {
-  status<S extends Cluster>(state: S, { node, after }: Facts['status']): S {
-    const status = after as ReplicationStatus; // the schemas have checked it, here and below
+  status<S extends Cluster>(state: S, { node, after: status }: Facts<ReplicationTypes>['status']): S {
     state.hasChanged ||= state.up.get(node)?.role === 'leader' && status.role !== 'leader';
     state.up.set(node, status);
     return state;
@@ -56,7 +58,7 @@ export const appliedInTheEnd = property<Cluster & { index: number | null }>({
   on: {
     ...followServers,
     output(state, { value }) {
-      state.index ??= lateIndexOf(value as ReplicationOutput);
+      state.index ??= lateIndexOf(value);
       return state;
     },
   },
@@ -92,7 +94,7 @@ const answered = (isOnce: boolean) =>
     on: {
       ...followServers,
       request(state, fact) {
-        const request = fact.request as ClientRequest;
+        const { request } = fact;
         const latest = state.latest.get(request.client)?.request.seq ?? 0;
         const isOwed = request.seq > latest || (isOnce && request.seq === latest);
         // The latecomer's further commands never end.
@@ -101,7 +103,7 @@ const answered = (isOnce: boolean) =>
         return state;
       },
       output(state, fact) {
-        const value = fact.value as ReplicationOutput;
+        const { value } = fact;
         if (value.type !== 'reply') return state;
         const asked = state.latest.get(value.client);
         if (asked?.request.seq === value.seq) asked.isAnswered = true;

@@ -184,7 +184,11 @@ export const readConfirmed = logRule({
   lecture: 'reads',
   goal: 'a read gets its reply',
   /** `earlier`: the configurations that it has left, and when. */
-  memory: () => ({ term: 0, answered: new Map<NodeId, Ref>(), earlier: [] as { cluster: Cluster; until: Ref }[] }),
+  memory: (): { term: number; answered: Map<NodeId, Ref>; earlier: { cluster: Cluster; until: Ref }[] } => ({
+    term: 0,
+    answered: new Map(),
+    earlier: [],
+  }),
   shared: ({ nodes }) => ({ nodes, operations: new Operations() }),
   on: {
     request: (fact, _, { operations }) => void operations.add(fact),

@@ -1,8 +1,10 @@
 /** Figure 3: what holds across servers and crashes. Explorations judge these too. */
-import { type NodeId, property, type Ref, Violation } from '#course';
-import { type Entry, holds, preparedLog, type ReplicationOutput, termAt } from '#lab/raft';
+import { type NodeId, type Ref, typed, Violation } from '#course';
+import { type Entry, holds, preparedLog, termAt } from '#lab/raft';
 import { describeAt, describeEntry, sameEntry } from './entries.ts';
-import { appended, hasLed, logRule } from './log-rule.ts';
+import { appended, hasLed, logRule, type ReplicationTypes } from './log-rule.ts';
+
+const { property } = typed<ReplicationTypes>();
 
 /** By term and index: the entry, and the term of the one before it. `ref` is null if it was there before the run. */
 interface Written {
@@ -92,8 +94,7 @@ export const stateMachineSafety = property<Applied>({
   kind: 'always',
   initial: () => ({ first: {}, exercised: false }),
   on: {
-    output(state, { node, ref, value }) {
-      const entry = value as ReplicationOutput; // the schema has checked it
+    output(state, { node, ref, value: entry }) {
       if (entry.type !== 'applied') return state;
       const { index } = entry;
       state.first[index] ??= { entry, node, ref };

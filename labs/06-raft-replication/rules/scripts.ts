@@ -1,8 +1,11 @@
 /** Messages, requests and steps for the scripts of this lab. They wait as long as the slowest design that the handout allows. */
-import { type Json, type NodeId, type Step, steps, type Watch } from '#course';
+import { type NodeId, type Step, steps, typed, type Watch } from '#course';
 import * as raft from '#lab/raft';
+import type { ReplicationTypes } from './log-rule.ts';
 import { StateMachine } from './state-machine.ts';
 import { INTERVAL, oldEntry } from './worlds.ts';
+
+const { whereMessage } = typed<ReplicationTypes>();
 
 // ── A leader that the test plays ────────────────────────────────────────────────────────────────────────────────────
 
@@ -135,23 +138,19 @@ export const reconnect: readonly Step[] = [steps.discard({}), steps.releaseAll];
 
 export const catchesUp = (node: NodeId, index: number, within = REPAIR): Step =>
   steps.expect(
-    steps.status(node, (status) => (status as raft.ReplicationStatus).commitIndex >= index), // the schema has checked it
+    typed<ReplicationTypes>().steps.status(node, (status) => status.commitIndex >= index),
     within,
     `${node} is back and lacks entries. After ${within} ms it has still not committed index ${index}.`,
   );
 
-export const isOfTerm =
-  (term: number) =>
-  (message: Json): boolean =>
-    raft.messageOf({ message }).term === term;
+export const isOfTerm = (term: number) => whereMessage((message) => message.term === term);
 
 /** Whether a message is a heartbeat without entries. */
-export const isEmpty = (message: Json): boolean => (message as Partial<raft.AppendEntries>).entries?.length === 0;
+export const isEmpty = whereMessage(({ entries }) => entries?.length === 0);
 
 /** Whether a message carries this command. */
-export const carries =
-  (client: string, seq = 1) =>
-  (message: Json): boolean =>
-    (message as Partial<raft.AppendEntries>).entries?.some(
-      ({ command }) => 'client' in command && command.client === client && command.seq === seq,
-    ) ?? false;
+export const carries = (client: string, seq = 1) =>
+  whereMessage(
+    ({ entries }) =>
+      entries?.some(({ command }) => 'client' in command && command.client === client && command.seq === seq) ?? false,
+  );

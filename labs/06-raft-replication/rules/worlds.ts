@@ -8,11 +8,15 @@ import {
   type NodeId,
   type NodePlan,
   type PlannedWorld,
+  typed,
   type WorldPlan,
 } from '#course';
 import * as raft from '#lab/raft';
 import { areDone, type Clients, clients, type Workload } from './clients.ts';
 import { promises } from './domain.ts';
+import type { ReplicationTypes } from './log-rule.ts';
+
+const { endsWhen } = typed<ReplicationTypes>();
 
 export type Setup = raft.Setup & Partial<raft.ReplicationOptions>;
 
@@ -97,15 +101,17 @@ export const withClients = (
   timeout: number,
   workload: Workload,
 ): PlannedWorld => ({
-  plan: { ...plan, endsWhen: { holds: (statuses, state) => isOver(statuses, state, workload), for: 0 } },
+  plan: {
+    ...plan,
+    endsWhen: endsWhen<Clients>({ holds: (statuses, state) => isOver(statuses, state, workload), for: 0 }),
+  },
   environment: clients(draw, { servers: plan.nodes.map(({ id }) => id), timeout, healAt: plan.healAt, ...workload }),
 });
 
-function isOver(statuses: readonly Json[], environment: Json, workload: Workload): boolean {
-  const state = environment as unknown as Clients; // as `withClients` makes it
+function isOver(statuses: readonly (raft.ReplicationStatus | null)[], state: Clients, workload: Workload): boolean {
   const { lateIndex } = state;
   if (lateIndex === null || !areDone(state, workload) || !raft.isSettled(statuses)) return false;
-  return statuses.every((it) => (it as raft.ReplicationStatus).commitIndex >= lateIndex);
+  return statuses.every((it) => (it?.commitIndex ?? 0) >= lateIndex);
 }
 
 /** In a long run, one minority after the other is cut off. A leader among them is replaced while clients still reach it. */

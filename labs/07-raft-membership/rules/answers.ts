@@ -10,8 +10,6 @@ import {
   leadsTo,
   mayTransferFor,
   momentOf,
-  outputIn,
-  requestIn,
 } from './requests.ts';
 
 type Answer = Extract<raft.MembershipOutput, { id: number }>;
@@ -91,7 +89,7 @@ const answerRule = (rule: Rule & { readonly goal: string }, judges: (request: ra
     ...rule,
     memory: () => ({ asked: new Map(), answers: [], arrived: undefined }),
     request(fact, leader) {
-      const request = requestIn(fact);
+      const { request } = fact;
       if (!('id' in request)) return;
       const { log, office, memory } = leader;
       memory.arrived = {
@@ -114,7 +112,7 @@ const answerRule = (rule: Rule & { readonly goal: string }, judges: (request: ra
       if (asked !== undefined) asked.index = index;
     },
     output(fact, leader) {
-      const [value, { office, memory }] = [outputIn(fact), leader];
+      const [value, { office, memory }] = [fact.value, leader];
       if (value.type === 'applied' && value.command.type === 'configuration')
         for (const asked of memory.asked.values())
           if (!asked.isAnswered) noteCommitted(asked, value.index, value.command);

@@ -1,6 +1,9 @@
 /** What the handout promises about the worlds of this lab. Storms draw from it. */
-import { domain, type WorldPlan } from '#course';
-import { type MembershipOptions, promises as ofReplication } from '#lab/06-raft-replication';
+import { typed, type WorldPlan } from '#course';
+import { promises as ofReplication } from '#lab/06-raft-replication';
+import type { MembershipTypes } from './requests.ts';
+
+const { domain } = typed<MembershipTypes>();
 
 const { servers, ...kept } = ofReplication;
 
@@ -10,8 +13,8 @@ export const promises = domain({
     what: 'voters at index 0',
     from: 1,
     to: 5,
-    seen: ({ nodes }: WorldPlan) =>
-      nodes.map(({ options }) => (options as MembershipOptions).configuration.voters.length),
+    seen: ({ nodes }: WorldPlan<MembershipTypes>) =>
+      nodes.flatMap(({ options }) => options?.configuration.voters.length ?? []),
   },
   ...kept,
 });

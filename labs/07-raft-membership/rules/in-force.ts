@@ -1,7 +1,7 @@
 /** A server's configuration is the latest one in its log (thesis §4.1). Three rules share the ways in which that can change. */
 import type { Rule } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { outputIn, statusIn } from './requests.ts';
+import { statusIn } from './requests.ts';
 
 type Cause = 'append' | 'truncation' | 'snapshot';
 
@@ -9,7 +9,12 @@ const inForce = (judged: Cause, rule: Rule & { readonly goal: string }) =>
   raft.logRule({
     ...rule,
     /** `right` and its `index`: after the last handler. */
-    memory: () => ({ right: null as raft.Configuration | null, index: 0, hasWritten: false, isCut: false }),
+    memory: (): { right: raft.Configuration | null; index: number; hasWritten: boolean; isCut: boolean } => ({
+      right: null,
+      index: 0,
+      hasWritten: false,
+      isCut: false,
+    }),
     on: {
       write(fact, { log, memory }) {
         memory.hasWritten = true;
@@ -84,7 +89,7 @@ export const snapshotConfiguration = raft.logRule({
   shared: (context) => new Map(context.nodes.slice(0, 1).map((node) => [0, raft.firstConfiguration(context, node)])),
   on: {
     output(fact, _, applied) {
-      const value = outputIn(fact);
+      const { value } = fact;
       if (value.type === 'applied' && value.command.type === 'configuration') applied.set(value.index, value.command);
     },
     deliver({ from, message }, _, applied) {

@@ -25,6 +25,7 @@ export {
 } from './parts.ts';
 export * from './quorums.ts';
 export * from './recovery.ts';
+export type { MembershipTypes } from './requests.ts';
 export * from './scripts.ts';
 export * from './transfers.ts';
 export { configuration, machines, stormy } from './worlds.ts';

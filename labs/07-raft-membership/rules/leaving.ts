@@ -71,7 +71,7 @@ export const othersLeftAlone = leaderRule({
   lecture: 'removed-servers-that-disrupt',
   goal: 'a leader has had a committed configuration for that long, after a removal',
   /** Since when it has led with this configuration committed. */
-  memory: () => ({ since: null as raft.Moment | null, hasRemoved: false }),
+  memory: (): { since: raft.Moment | null; hasRemoved: boolean } => ({ since: null, hasRemoved: false }),
   append({ configuration }, { log, memory }) {
     if (configuration === undefined) return;
     const { voters, learners } = raft.configurationOf(log);

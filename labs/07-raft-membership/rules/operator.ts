@@ -1,8 +1,10 @@
 /** The operator of a storm, beside the clients of lab 06. It asks who has lately acted as leader, and some others. */
-import type { Draw, Environment, EnvironmentStep, NodeId } from '#course';
+import { type Draw, type Environment, type EnvironmentStep, type NodeId, typed } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { INSISTS } from './recovery.ts';
-import { outputIn, requestIn, without } from './requests.ts';
+import { type MembershipTypes, without } from './requests.ts';
+
+const { environment } = typed<MembershipTypes>();
 
 /** `removeOther`: a removal of any server but the one that is asked. */
 export type Kind = raft.OperatorRequest['type'] | 'removeOther';
@@ -112,7 +114,7 @@ export function withOperator(
 
   const beside = (state: Operated, step: EnvironmentStep<raft.Clients> | undefined): Step => ({ ...step, state });
 
-  return {
+  return environment<Operated>({
     init() {
       const step = clients.init();
       const state = {
@@ -141,13 +143,12 @@ export function withOperator(
       state.id = Math.max(state.id, INSISTS);
       return { ...insist(state), wake: [{ after: 2 * timeout, key }] };
     },
-    onOutput(state, node, output) {
-      const value = outputIn({ value: output });
+    onOutput(state, node, value) {
       if (value.type === 'applied') state.applied[node] = value.index;
       else state.leads[node] = (value.type === 'refused' ? value.reason : value.type) !== 'notLeader';
       if ('id' in value) return { state };
       if (value.type !== 'applied' || value.command.type !== 'configuration')
-        return beside(state, clients.onOutput?.(state.clients, node, output));
+        return beside(state, clients.onOutput?.(state.clients, node, value));
       if (value.index <= state.index) return { state };
       // A wrong program may name any server.
       const known = (ids: readonly NodeId[]) => ids.filter((id) => servers.includes(id));
@@ -157,6 +158,6 @@ export function withOperator(
       return next === null ? insist(state) : { state };
     },
     onLeftOut: (state, asked) =>
-      'id' in requestIn(asked) ? { state } : beside(state, clients.onLeftOut?.(state.clients, asked)),
-  };
+      'id' in asked.request ? { state } : beside(state, clients.onLeftOut?.(state.clients, asked)),
+  });
 }

@@ -56,7 +56,11 @@ export const quorumsOverlap = raft.logRule({
   lecture: 'why-it-is-safe',
   goal: 'two terms have a leader',
   /** The votes and acknowledgements of `term` that it has got. */
-  memory: () => ({ term: 0, votes: {} as { [from: NodeId]: true }, matches: {} as { [from: NodeId]: number } }),
+  memory: (): { term: number; votes: { [from: NodeId]: true }; matches: { [from: NodeId]: number } } => ({
+    term: 0,
+    votes: {},
+    matches: {},
+  }),
   shared: ({ nodes }): Decisions => ({ servers: nodes, wins: {}, commits: {} }),
   on: {
     deliver({ from, message }, { memory }) {

@@ -10,6 +10,7 @@ import {
   record,
   roleOf,
   Type,
+  typed,
 } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { answersTrue, transferAnswersTrue } from './answers.ts';
@@ -19,8 +20,10 @@ import * as leaving from './leaving.ts';
 import { quorumsOverlap } from './overlap.ts';
 import * as quorums from './quorums.ts';
 import { changesMade, mixedClusterWorks, recovers } from './recovery.ts';
-import { outputIn, requestIn, statusIn } from './requests.ts';
+import { type MembershipTypes, statusIn } from './requests.ts';
 import * as transfers from './transfers.ts';
+
+const { property } = typed<MembershipTypes>();
 
 const server = roleOf('Server', {
   request: raft.MembershipRequest,
@@ -40,15 +43,16 @@ const mixed = beside({ ...protocol, id: 'raft-mixed', roles: { server, reference
 
 /** A rule of lab 06 sees the clients, and not the operator. */
 function ofClients({ on, ...rule }: AnyProperty): AnyProperty {
-  const request = (state: unknown, fact: Facts['request']) =>
-    'id' in requestIn(fact) ? state : on.request?.(state, fact);
-  const output = (state: unknown, fact: Facts['output']) => ('id' in outputIn(fact) ? state : on.output?.(state, fact));
-  return { ...rule, on: { ...on, ...(on.request && { request }), ...(on.output && { output }) } };
+  const request = (state: unknown, fact: Facts<MembershipTypes>['request']) =>
+    'id' in fact.request ? state : on.request?.(state, fact);
+  const output = (state: unknown, fact: Facts<MembershipTypes>['output']) =>
+    'id' in fact.value ? state : on.output?.(state, fact);
+  return property({ ...rule, on: { ...on, ...(on.request && { request }), ...(on.output && { output }) } });
 }
 
 const { onlyIn, isAmongVoters } = quorums;
 
-type Handler = raft.RaftFacts['handled'];
+type Handler = raft.RaftFacts<MembershipTypes>['handled'];
 
 /** A voter may adopt its term and stand, in one handler. */
 const isLateSuccessor = ({ message, before }: Handler): boolean =>

@@ -1,20 +1,22 @@
 /** Who counts, who stands and who is answered, now that not every server is a voter (thesis §4.1, §4.2). */
-import { type AnyProperty, type Facts, type NodeId, type Rule, Violation } from '#course';
+import { type AnyProperty, type Facts, type NodeId, type Rule, typed, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { quorumsOverlap } from './overlap.ts';
-import { statusIn } from './requests.ts';
+import { type MembershipTypes, statusIn } from './requests.ts';
+
+const { property } = typed<MembershipTypes>();
 
 /** A rule of `handlerRule` or `logRule` that speaks only about some handlers. It still follows all. */
 export function onlyIn(applies: (handler: raft.RaftFacts['handled']) => boolean, rule: AnyProperty): AnyProperty {
-  function handled(state: { exercised: boolean }, fact: Facts['handled']) {
+  function handled(state: { exercised: boolean }, fact: Facts<MembershipTypes>['handled']) {
     const { exercised } = state;
     const found = rule.on.handled?.(state, fact);
     const isNews = found instanceof Violation || state.exercised !== exercised;
-    if (!isNews || applies(fact as unknown as raft.RaftFacts['handled'])) return found; // the schemas have checked it
+    if (!isNews || applies(fact)) return found;
     state.exercised = exercised;
     return state;
   }
-  return { ...rule, on: { ...rule.on, handled } };
+  return property({ ...rule, on: { ...rule.on, handled } });
 }
 
 type Case = 'plain' | 'outsider' | 'joint';

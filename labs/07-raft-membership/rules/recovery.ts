@@ -1,7 +1,9 @@
 /** What must happen when all servers are up and the network behaves. */
-import { type NodeId, property, type Ref, type Rule } from '#course';
+import { type NodeId, type Ref, type Rule, typed } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { describeRequest, outputIn, requestIn, statusIn } from './requests.ts';
+import { describeRequest, type MembershipTypes } from './requests.ts';
+
+const { property } = typed<MembershipTypes>();
 
 /** The operator's ids from here on are those of the changes that it insists on, after healing. */
 export const INSISTS = 1000;
@@ -48,13 +50,13 @@ export const recovers = (rule: Rule) =>
     }),
     on: {
       request(state, fact) {
-        const change = requestIn(fact);
+        const change = fact.request;
         if ('id' in change && change.id >= INSISTS && change.type !== 'transfer')
           state.pending.push({ change, ref: fact.ref });
         return state;
       },
       output(state, fact) {
-        const value = outputIn(fact);
+        const { value } = fact;
         if (value.type !== 'applied') return state;
         state.lateIndex ??= raft.lateIndexOf(value);
         if (value.command.type !== 'configuration' || value.index <= state.index) return state;
@@ -64,7 +66,7 @@ export const recovers = (rule: Rule) =>
         return state;
       },
       status(state, { node, after }) {
-        state.commitIndices.set(node, statusIn(after).commitIndex);
+        state.commitIndices.set(node, after.commitIndex);
         return state;
       },
     },

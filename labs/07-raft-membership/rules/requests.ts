@@ -1,12 +1,18 @@
 /** What the operator's requests mean, and what a leader knows when it acts on them. */
-import type { Facts, Json, NodeId, Rule } from '#course';
+import type { Facts, NodeId, Rule } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
 type Configuration = raft.Configuration;
 
-/** The schemas have checked these. */
-export const requestIn = ({ request }: { readonly request: Json }) => request as raft.MembershipRequest;
-export const outputIn = ({ value }: { readonly value: Json }) => value as raft.MembershipOutput;
+export interface MembershipTypes {
+  readonly message: raft.RaftMessage;
+  readonly request: raft.MembershipRequest;
+  readonly output: raft.MembershipOutput;
+  readonly status: raft.MembershipStatus;
+  readonly options: raft.MembershipOptions;
+}
+
+/** The helpers of labs 05 and 06 type a status with their own fields only. This lab's schema has checked the rest. */
 export const statusIn = (status: unknown) => status as raft.MembershipStatus;
 
 export const without = (all: readonly NodeId[], ...some: NodeId[]): NodeId[] => all.filter((id) => !some.includes(id));
@@ -118,10 +124,10 @@ type Judge<F, M> = (fact: F, leader: Leader<M>) => raft.Finding;
 interface LeaderRule<M> extends Rule {
   readonly goal: string;
   readonly memory?: () => M;
-  readonly request?: Judge<raft.RaftFacts['request'], M>;
+  readonly request?: Judge<raft.RaftFacts<MembershipTypes>['request'], M>;
   readonly append?: Judge<Appending, M>;
   readonly send?: Judge<raft.RaftFacts['send'], M>;
-  readonly output?: Judge<raft.RaftFacts['output'], M>;
+  readonly output?: Judge<raft.RaftFacts<MembershipTypes>['output'], M>;
   readonly handled?: Judge<raft.RaftFacts['handled'], M>;
 }
 
@@ -133,7 +139,7 @@ export function leaderRule<M = null>({ memory, request, append, send, output, ha
     return step?.(fact, { log: server.log, office, options: options(fact.node), memory: own });
   };
   type Options = (node: NodeId) => raft.ReplicationOptions;
-  return raft.logRule<Server['memory'], Options>({
+  return raft.logRule<Server['memory'], Options, MembershipTypes>({
     ...rule,
     memory: () => ({ office: new Office(), own: (memory?.() ?? null) as M }), // null for a rule without one
     shared:
@@ -143,7 +149,7 @@ export function leaderRule<M = null>({ memory, request, append, send, output, ha
     on: {
       request(fact, server, options) {
         const found = judge(request, fact, server, options);
-        const asked = requestIn(fact);
+        const asked = fact.request;
         if ('id' in asked) server.memory.office.open.set(asked.id, asked);
         return found;
       },
@@ -167,7 +173,7 @@ export function leaderRule<M = null>({ memory, request, append, send, output, ha
       ...(send && { send: (fact, server, options) => judge(send, fact, server, options) }),
       output(fact, server, options) {
         const found = judge(output, fact, server, options);
-        const answer = outputIn(fact);
+        const answer = fact.value;
         if ('id' in answer) server.memory.office.open.delete(answer.id);
         return found;
       },

@@ -1,8 +1,10 @@
 /** Requests, entries and steps for the scripts of this lab. They wait as long as the slowest design that the handout allows. */
-import { type Json, type NodeId, type RequestPlan, type Step, steps, type Watch } from '#course';
+import { type NodeId, type RequestPlan, type Step, steps, typed, type Watch } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { describeRequest, fulfils, outputIn } from './requests.ts';
+import { describeRequest, fulfils, type MembershipTypes } from './requests.ts';
 import { configuration, entriesOf } from './worlds.ts';
+
+const { whereOutput } = typed<MembershipTypes>();
 
 export { carriesChange } from './worlds.ts';
 
@@ -97,10 +99,9 @@ export const serves = (node: NodeId, client: string): Step[] => raft.gets(node, 
 
 /** Whoever leads by then: some server applies a configuration that is as the change asks. */
 export function mustBeMade(request: raft.Change, within: number): Step {
-  function where(output: Json) {
-    const value = outputIn({ value: output });
-    return value.type === 'applied' && value.command.type === 'configuration' && fulfils(value.command, request);
-  }
+  const where = whereOutput(
+    (value) => value.type === 'applied' && value.command.type === 'configuration' && fulfils(value.command, request),
+  );
   const sentence = `Within ${within} ms no server applies a configuration that is as ${describeRequest(request)} asks.`;
   return steps.expect({ kind: 'output', where }, within, sentence);
 }

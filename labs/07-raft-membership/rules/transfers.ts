@@ -1,7 +1,7 @@
 /** Leadership transfer (thesis §3.10). */
 import { type NodeId, type Ref, type Rule, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { leaderRule, mayTransferFor, type Office, requestIn, statusIn } from './requests.ts';
+import { leaderRule, mayTransferFor, type Office, statusIn } from './requests.ts';
 
 /** The ids of the open requests for which this leader may hand over to this server. */
 const askedFor = ({ open }: Office, leader: NodeId, successor: NodeId): number[] =>
@@ -46,8 +46,8 @@ export const transferQuiet = leaderRule({
   lecture: 'leadership-transfer',
   goal: 'a leader gets a command after its timeoutNow',
   /** It is judged when the handler ends: a leader that gives up may append first, and then say so. */
-  memory: () => ({ sent: null as { ids: number[]; to: NodeId; ref: Ref; violation?: Violation } | null }),
-  request: (fact, { memory }) => memory.sent !== null && requestIn(fact).type === 'command',
+  memory: (): { sent: { ids: number[]; to: NodeId; ref: Ref; violation?: Violation } | null } => ({ sent: null }),
+  request: (fact, { memory }) => memory.sent !== null && fact.request.type === 'command',
   send({ node, to, message, ref }, { log, office, memory }) {
     if (message.type !== 'timeoutNow' || memory.sent?.ids.every((id) => office.open.has(id))) return;
     const ids = askedFor(office, node, to);

@@ -1,9 +1,11 @@
 /** The clusters of lab 06, among machines that are not all members. */
-import type { Draw, Json, MessageFilter, NodeId, NodePlan, PlannedWorld } from '#course';
-import { maybe } from '#course';
+import { type Draw, type MessageFilter, maybe, type NodeId, type NodePlan, type PlannedWorld, typed } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { promises } from './domain.ts';
 import { isContent, type Kind, type Operated, withOperator } from './operator.ts';
+import type { MembershipTypes } from './requests.ts';
+
+const { endsWhen, whereMessage } = typed<MembershipTypes>();
 
 /** `configuration('s1 s2 + s2 s3', 's4')`: voters, perhaps the next ones, and learners. */
 export function configuration(voters: string, learners = ''): raft.Configuration {
@@ -96,16 +98,19 @@ export function stormy(draw: Draw, { kinds, checkQuorum, heals, isMixed = false,
     healAt,
   });
   if (!heals) return { plan: { ...plan, nodes, network, until: healAt - 1 }, environment };
-  const holds = (statuses: readonly Json[], state: Json) =>
-    !statuses.includes(null) && isContent(state as unknown as Operated); // as made above
-  return { plan: { ...plan, nodes, network, healAt, endsWhen: { holds, for: 0 } }, environment };
+  const ending = endsWhen<Operated>({
+    holds: (statuses, state) => !statuses.includes(null) && isContent(state),
+    for: 0,
+  });
+  return { plan: { ...plan, nodes, network, healAt, endsWhen: ending }, environment };
 }
 
 type Clients = Parameters<typeof withOperator>[1];
 
 /** Whether a message carries a configuration. */
-export const carriesChange = (message: Json): boolean =>
-  (message as Partial<raft.AppendEntries>).entries?.some(({ command }) => command.type === 'configuration') ?? false;
+export const carriesChange = whereMessage(
+  ({ entries }) => entries?.some(({ command }) => command.type === 'configuration') ?? false,
+);
 
 /** A change that reaches few servers stays uncommitted, and may meet an election. */
 const slowChanges = (draw: Draw): readonly MessageFilter[] =>

@@ -1,13 +1,14 @@
 /** Who counts in a cluster (thesis §4.1; §6). Before lab 07 that is every server, for ever. */
 import type { Json, NodeId, PropertyContext } from '#course';
 import type { Configuration } from '../messages.ts';
+import { fieldsOf, type RaftTypes } from './servers.ts';
 
 /** `isFixed`: the world knows no changes, and its reports speak of "2 of 3". */
 export type Cluster = Configuration & { readonly isFixed?: true };
 
 /** The configuration at index 0. */
-export const firstConfiguration = ({ nodes, options }: PropertyContext, node: NodeId): Cluster =>
-  (options[node] as { configuration?: Configuration }).configuration ?? {
+export const firstConfiguration = ({ nodes, options }: PropertyContext<RaftTypes>, node: NodeId): Cluster =>
+  options[node]?.configuration ?? {
     voters: [...nodes],
     next: null,
     learners: [],
@@ -16,7 +17,7 @@ export const firstConfiguration = ({ nodes, options }: PropertyContext, node: No
 
 /** A program may store anything: what is no list of ids counts as an empty one. */
 export function configurationFrom(stored: Json | undefined): Configuration {
-  const { voters, next = null, learners } = (stored ?? {}) as { readonly [K in keyof Configuration]?: Json };
+  const { voters, next = null, learners } = fieldsOf(stored);
   const ids = (list: Json | undefined) => (Array.isArray(list) ? list.filter((id) => typeof id === 'string') : []);
   return { voters: ids(voters), next: next === null ? null : ids(next), learners: ids(learners) };
 }

@@ -1,14 +1,15 @@
 /** What the handouts of the Raft labs promise about their worlds. Storms draw from it. */
-import { domain, type WorldPlan } from '#course';
-import type { ElectionOptions } from '../messages.ts';
-import { hardStateOf } from './servers.ts';
+import { typed, type WorldPlan } from '#course';
+import { hardStateOf, type RaftTypes } from './servers.ts';
+
+const { domain } = typed<RaftTypes>();
 
 const option = (name: 'electionTimeoutMin' | 'electionTimeoutMax' | 'heartbeatInterval', from: number, to: number) => ({
   what: `\`${name}\``,
   from,
   to,
   unit: 'ms',
-  seen: ({ nodes }: WorldPlan) => nodes.map(({ options }) => (options as ElectionOptions)[name]),
+  seen: ({ nodes }: WorldPlan<RaftTypes>) => nodes.flatMap(({ options }) => options?.[name] ?? []),
 });
 
 export const promises = domain({

@@ -3,11 +3,22 @@
  * that it got, the messages that it sent, and the status after it. A report then shows the first wrong step, not the two leaders
  * that it may lead to much later.
  */
-import { type Facts, type NodeId, type PropertyContext, property, type Ref, type Rule, Violation } from '#course';
+import {
+  type Facts,
+  type NodeId,
+  optionsAt,
+  type PropertyContext,
+  type Ref,
+  type Rule,
+  typed,
+  Violation,
+} from '#course';
 import type { ElectionOptions, ElectionStatus, RaftMessage } from '../messages.ts';
 import { type Cluster, isVoter } from './configurations.ts';
-import { isFromLeader, isJudged } from './servers.ts';
+import { isFromLeader, isJudged, type RaftTypes } from './servers.ts';
 import { followCrash, followWrite, preparedLog, type Stored } from './stored-log.ts';
+
+const { property } = typed<RaftTypes>();
 
 /** A handler begins at `began` and ends at `at`, in µs: with a slow disk, they differ. */
 export interface Moment {
@@ -56,8 +67,8 @@ interface State<M> {
 }
 
 export function handlerRule<M = undefined>({ memory, judge, readsLog = false, ...rule }: HandlerRule<M>) {
-  const known = (context: PropertyContext, node: NodeId): Server<M> => ({
-    options: context.options[node] as ElectionOptions, // as `worlds.ts` makes them
+  const known = (context: PropertyContext<RaftTypes>, node: NodeId): Server<M> => ({
+    options: optionsAt(context, node),
     cluster: context.nodes,
     log: preparedLog(context, node),
     durable: null,
@@ -84,7 +95,7 @@ export function handlerRule<M = undefined>({ memory, judge, readsLog = false, ..
       handled(state, fact) {
         const server = state.servers[fact.place];
         if (!server) return state;
-        let handler = fact as unknown as Handler; // the schemas have checked it
+        let handler = fact as Handler; // a judged server has a status, and `booted` fills in `before`
         if (fact.before === null) {
           handler = booted(handler);
           server.contact = null;

@@ -1,5 +1,5 @@
 /** A leader keeps its place by heartbeats, and a healthy cluster has one (§5.2). */
-import { type Json, type NodeId, property, Violation } from '#course';
+import { type NodeId, typed, Violation } from '#course';
 import { isMember, isQuorum } from './configurations.ts';
 import {
   becomesLeader,
@@ -12,7 +12,9 @@ import {
   type Moment,
   type Server,
 } from './handler-rule.ts';
-import { isFromLeader, majorityOf, statusOf } from './servers.ts';
+import { isFromLeader, majorityOf, type RaftTypes } from './servers.ts';
+
+const { property } = typed<RaftTypes>();
 
 export const byPeer = () => new Map<NodeId, Moment>();
 
@@ -120,8 +122,7 @@ export const fewMessages = handlerRule({
 });
 
 /** One of these servers leads, and the others follow in its term. */
-export function isSettled(statuses: readonly Json[]): boolean {
-  const all = statuses.map(statusOf);
+export function isSettled(all: readonly RaftTypes['status'][]): boolean {
   const leader = all.find((status) => status?.role === 'leader');
   return Boolean(leader) && all.every((it) => it === leader || (it?.role === 'follower' && it.term === leader?.term));
 }
@@ -129,7 +130,7 @@ export function isSettled(statuses: readonly Json[]): boolean {
 /** A cluster has this many of its longest timeouts to elect a leader. */
 export const TIMEOUTS_MAX = 20;
 
-export const leaderInTheEnd = property<{ readonly majority: number; readonly up: Map<NodeId, Json> }>({
+export const leaderInTheEnd = property<{ readonly majority: number; readonly up: Map<NodeId, RaftTypes['status']> }>({
   id: 'leader-in-the-end',
   rule: `When a majority is up and the network behaves, all follow one leader within ${TIMEOUTS_MAX} election timeouts.`,
   source: 'Raft §5.2, §5.6',
@@ -150,7 +151,7 @@ export const leaderInTheEnd = property<{ readonly majority: number; readonly up:
   },
   missing({ majority, up }) {
     if (up.size < majority || isSettled([...up.values()])) return undefined;
-    const all = [...up].map(([node, it]) => `${node} is ${statusOf(it)?.role} in term ${statusOf(it)?.term}`);
+    const all = [...up].map(([node, it]) => `${node} is ${it?.role} in term ${it?.term}`);
     return `In the end ${all.sort().join(', ')}.`;
   },
 });

@@ -1,7 +1,9 @@
 /** The rules that hold across servers and crashes. They look at single effects, so explorations can judge them too. */
-import { type Facts, type NodeId, property, type Ref, Violation } from '#course';
+import { type Facts, type NodeId, type Ref, typed, Violation } from '#course';
 import type { HardState } from '../messages.ts';
-import { describeState, hardStateOf, isFromLeader, isJudged, messageOf, preparedState, statusOf } from './servers.ts';
+import { describeState, hardStateOf, isFromLeader, isJudged, preparedState, type RaftTypes } from './servers.ts';
+
+const { property } = typed<RaftTypes>();
 
 interface Leaders {
   [term: number]: { readonly node: NodeId; readonly ref: Ref };
@@ -25,11 +27,11 @@ export const electionSafety = property<Leaders>({
   initial: () => ({}),
   on: {
     status(leaders, fact) {
-      const status = statusOf(fact.after);
+      const status = fact.after;
       return status?.role === 'leader' ? leads(leaders, fact, status.term) : leaders;
     },
     send(leaders, fact) {
-      const message = messageOf(fact);
+      const { message } = fact;
       return isFromLeader(message) && isJudged(fact.node) ? leads(leaders, fact, message.term) : leaders;
     },
   },
@@ -38,8 +40,8 @@ export const electionSafety = property<Leaders>({
 });
 
 /** The candidate that gets the sender's vote by this message. A candidate has voted for itself. */
-function voteIn(fact: Facts['send']): NodeId | undefined {
-  const message = messageOf(fact);
+function voteIn(fact: Facts<RaftTypes>['send']): NodeId | undefined {
+  const { message } = fact;
   if (message.type === 'requestVote') return fact.node;
   return message.type === 'voteReply' && message.granted ? fact.to : undefined;
 }
@@ -78,8 +80,7 @@ export const oneVotePerTerm = property<Votes>({
   initial: () => ({ latest: {}, leaders: {}, exercised: false }),
   on: {
     send(votes, fact) {
-      const { node, ref } = fact;
-      const message = messageOf(fact);
+      const { node, ref, message } = fact;
       if (isFromLeader(message)) votes.leaders[message.term] ??= node;
       const votedFor = voteIn(fact);
       if (votedFor === undefined || !isJudged(node)) return votes;
@@ -135,7 +136,7 @@ export const survivesCrashes = property<Disks>({
     },
     send(state, fact) {
       const { node, ref } = fact;
-      const { type, term } = messageOf(fact);
+      const { type, term } = fact.message;
       const durable = state.disks[node]?.durable;
       if (durable === undefined || type === 'preVote' || term < durable.currentTerm) return state;
       const vote = voteIn(fact);
@@ -145,7 +146,7 @@ export const survivesCrashes = property<Disks>({
       return new Violation(because, ref, ref);
     },
     status(state, { node, ref, before, after }) {
-      const [status, stored] = [statusOf(after), state.disks[node]?.latest];
+      const [status, stored] = [after, state.disks[node]?.latest];
       if (before !== null || status === null || stored === undefined) return state;
       state.exercised ||= stored.votedFor !== null;
       if (status.term === stored.currentTerm && status.votedFor === stored.votedFor) return state;

@@ -1,7 +1,7 @@
 /** Messages and steps for scripts in which the test plays the peers of s1. */
-import { type NodeId, type Step, steps, type Watch } from '#course';
+import { type NodeId, type Step, steps, typed, type Watch } from '#course';
 import type { RaftMessage, Role } from '../messages.ts';
-import { endOf, statusOf } from './servers.ts';
+import { endOf, type RaftTypes } from './servers.ts';
 import { DELAY } from './worlds.ts';
 
 /** `log`: the terms of the sender's entries. */
@@ -47,7 +47,7 @@ export const says = (from: NodeId, message: RaftMessage, ms = DELAY + 1): Step[]
 
 /** The server changes to this role, in this term or in any. */
 export const becomes = (node: NodeId, role: Role, term?: number): Watch =>
-  steps.status(node, (it) => statusOf(it)?.role === role && (term === undefined || statusOf(it)?.term === term));
+  typed<RaftTypes>().steps.status(node, (it) => it?.role === role && (term === undefined || it?.term === term));
 
 /** Waits until s1 has timed out, patiently: a timeout that is too long breaks a rule of its own. */
 export const stands = (term: number, role: Role = 'candidate'): Step =>

@@ -1,29 +1,37 @@
 /** Who takes part, and what the rules know of a server before a run. Servers are s1, s2, … (ours: r1, …); the test plays p1, p2, …. */
 import type { Json, NodeId, PropertyContext } from '#course';
-import type { ElectionStatus, HardState, RaftMessage } from '../messages.ts';
+import type { Configuration, ElectionOptions, ElectionStatus, HardState, RaftMessage } from '../messages.ts';
 
 /** No rule judges a server that the test plays. */
 export const isJudged = (id: NodeId): boolean => id[0] === 's' || id[0] === 'r';
 
 export const majorityOf = (servers: readonly unknown[]): number => Math.floor(servers.length / 2) + 1;
 
-/** The schemas have checked these before any rule sees them. The status of a played server is null. */
-export const messageOf = (fact: { readonly message: Json }) => fact.message as RaftMessage;
-export const statusOf = (status: Json) => status as ElectionStatus | null;
+/** What all Raft labs have in common: later labs add fields to the status. The status of a played server is null. */
+export interface RaftTypes {
+  readonly message: RaftMessage;
+  readonly request: unknown;
+  readonly output: unknown;
+  readonly status: ElectionStatus | null;
+  readonly options: ElectionOptions & { readonly configuration?: Configuration };
+}
 
 export const isFromLeader = (message: RaftMessage | null): boolean =>
   message?.type === 'appendEntries' || message?.type === 'installSnapshot';
 
+/** Storage has no schema. A field of something that is not an object reads as undefined. */
+export const fieldsOf = (stored: Json | undefined) => (stored ?? {}) as { readonly [field: string]: Json };
+
 /** A program may store anything: what is no term counts as term 0, and what is no id as no vote. */
 export function hardStateOf(stored: Json | undefined): HardState {
-  const { currentTerm, votedFor } = (stored ?? {}) as { readonly [K in keyof HardState]?: Json };
+  const { currentTerm, votedFor } = fieldsOf(stored);
   return {
     currentTerm: typeof currentTerm === 'number' ? currentTerm : 0,
     votedFor: typeof votedFor === 'string' ? votedFor : null,
   };
 }
 
-export const preparedState = ({ storage }: PropertyContext, node: NodeId): HardState =>
+export const preparedState = ({ storage }: Pick<PropertyContext, 'storage'>, node: NodeId): HardState =>
   hardStateOf(storage(node)?.keys.find(([key]) => key === 'hardState')?.[1]);
 
 export interface LogEnd {

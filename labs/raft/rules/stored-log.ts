@@ -2,7 +2,7 @@
 import type { Facts, Json, NodeId, PropertyContext } from '#course';
 import type { Entry } from '../messages.ts';
 import { type Cluster, configurationFrom, firstConfiguration } from './configurations.ts';
-import type { LogEnd } from './servers.ts';
+import { fieldsOf, type LogEnd, type RaftTypes } from './servers.ts';
 
 export interface StoredLog {
   /** The index of `entries[0]`. */
@@ -25,13 +25,13 @@ export interface Stored {
 
 /** A program may store anything: what is no whole number counts as 0. */
 function countIn(stored: Json, field: string): number {
-  const value = (stored as { readonly [field: string]: Json } | null)?.[field];
+  const value = fieldsOf(stored)[field];
   return typeof value === 'number' && Number.isSafeInteger(value) && value > 0 ? value : 0;
 }
 
 export const entryOf = (stored: Json) => (countIn(stored, 'term') > 0 ? stored : { term: 0, command: null }) as Entry;
 
-export function preparedLog(context: PropertyContext, node: NodeId): StoredLog {
+export function preparedLog(context: PropertyContext<RaftTypes>, node: NodeId): StoredLog {
   const entries = context.storage(node)?.logs.find(([name]) => name === 'log')?.[2] ?? [];
   return {
     first: 1,
@@ -52,8 +52,7 @@ export function followWrite(stored: Stored, { op, lazy }: Facts['write']): void 
     const snapshot = op.kind === 'set' ? op.value : null;
     log.snapshotIndex = countIn(snapshot, 'lastIncludedIndex');
     log.snapshotTerm = countIn(snapshot, 'lastIncludedTerm');
-    if (!base.isFixed && log.snapshotIndex > 0)
-      log.base = configurationFrom((snapshot as { configuration?: Json } | null)?.configuration);
+    if (!base.isFixed && log.snapshotIndex > 0) log.base = configurationFrom(fieldsOf(snapshot).configuration);
   } else if (op.log === 'log') {
     if (op.kind === 'append') entries.push(entryOf(op.value));
     else if (op.kind === 'truncate') entries.splice(Math.max(0, op.from - first));

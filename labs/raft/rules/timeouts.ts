@@ -94,7 +94,7 @@ export const randomTimeouts = handlerRule({
   cause: 'Draw again for every election: min + this.random() · (max − min).',
   lecture: 'split-votes',
   goal: `a server begins ${DRAWS} elections in a row`,
-  memory: () => ({ last: null as Handler | null, timeouts: [] as number[] }),
+  memory: (): { last: Handler | null; timeouts: number[] } => ({ last: null, timeouts: [] }),
   judge(handler, { memory, options }) {
     if (!timesOut(handler)) return false;
     const { timeouts } = memory;

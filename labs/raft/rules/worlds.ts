@@ -8,6 +8,7 @@ import {
   type NodePlan,
   type PlannedWorld,
   textsOf,
+  typed,
   type WorldPlan,
   within,
 } from '#course';
@@ -15,7 +16,7 @@ import type { ElectionOptions, Entry } from '../messages.ts';
 import { promises } from './domain.ts';
 import { DRIFT } from './handler-rule.ts';
 import { isSettled, TIMEOUTS_MAX } from './leaders.ts';
-import { isJudged, majorityOf } from './servers.ts';
+import { isJudged, majorityOf, type RaftTypes } from './servers.ts';
 
 export interface Setup extends Partial<ElectionOptions> {
   /** What the server has stored before its first boot: its term, and the terms of its entries. */
@@ -103,7 +104,7 @@ export function rough(draw: Draw, { timeouts, logs = false, heals, sizes, ours, 
   const plan = { nodes, network, faults: faults(draw, ids, span, max), until: span };
   if (!heals) return { plan };
   const up = draw.chance('all return') < 0.5 ? ids : some(draw, ids, majorityOf(ids), 'up');
-  const endsWhen = { holds: isSettled, for: 10 * heartbeatInterval };
+  const endsWhen = typed<RaftTypes>().endsWhen({ holds: isSettled, for: 10 * heartbeatInterval });
   return { plan: { ...plan, healAt: span, up, endsWhen, until: span + TIMEOUTS_MAX * max } };
 }
 
