@@ -1,20 +1,23 @@
 /** The messages, rules and tests of this lab. */
-import { type Draw, property, roleOf, type Static, Type, tagged, testsOf, Violation } from '#course';
+import { type Draw, roleOf, type Static, Type, type TypesOf, tagged, testsOf, typed, Violation } from '#course';
 
 const number = Type.Integer();
 const message = Type.Union([tagged('candidate', { number }), tagged('elected', { number })]);
 export type Message = Static<typeof message>;
 export type Options = { number: number };
 
-const greatestWins = property({
+const protocol = { id: 'ring', message, roles: { election: roleOf('Election', { output: number }) } };
+const { property } = typed<TypesOf<typeof protocol, Options>>();
+
+const greatestWins = property<{ greatest: number; told: string[] }>({
   id: 'greatest-wins',
   rule: 'A node outputs no number but the greatest, and that only once.',
   source: 'Chang and Roberts 1979',
   cause: 'A number has won before it went all the way round, or the news goes round again.',
   kind: 'always',
   initial: ({ options }) => ({
-    greatest: Math.max(...Object.values(options).map((it) => (it as Options).number)),
-    told: [] as string[],
+    greatest: Math.max(...Object.values(options).map((it) => it.number)),
+    told: [],
   }),
   on: {
     output({ greatest, told }, { node, value, ref }) {
@@ -39,8 +42,7 @@ const everybodyLearns = property({
   missing: ([node]) => node && `${node} has output nothing.`,
 });
 
-const roles = { election: roleOf('Election', { output: number }) };
-const { storm, exploration } = testsOf('A', { id: 'ring', message, roles });
+const { storm, exploration } = testsOf('A', protocol);
 const properties = [greatestWins, everybodyLearns];
 const ring = (numbers: readonly number[]) =>
   numbers.map((number, place) => ({ id: `p${place + 1}`, role: 'election', options: { number } }));
