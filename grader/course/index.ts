@@ -41,6 +41,7 @@ export type { Step, Watch } from '../simulator/script.ts';
 export { eventOf, type Ref } from '../trace/events.ts';
 export { domain, type FirstRequests, maybe, sharesOf, textsOf, within } from './domain.ts';
 export { entry, own } from './entry.ts';
+export { type Amount, drawFaults, type FaultProfile, type FaultScope } from './fault-profile.ts';
 export { record, tagged } from './schemas.ts';
 export * as steps from './steps.ts';
 export * from './suite.ts';

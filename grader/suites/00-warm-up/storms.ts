@@ -1,5 +1,15 @@
 /** Lab 00, random schedules: many questions, partitions, what an answer costs, and crashes of the server. */
-import { type Draw, type Fault, type MessageFilter, maybe, measure, type NodeId, typed } from '#course';
+import {
+  type Draw,
+  drawFaults,
+  type Fault,
+  type FaultProfile,
+  type MessageFilter,
+  maybe,
+  measure,
+  type NodeId,
+  typed,
+} from '#course';
 import * as warmUp from '#lab/00-warm-up';
 
 const { environment, fold } = typed<warmUp.WarmUpTypes>();
@@ -42,6 +52,11 @@ function cuts(draw: Draw, clients: readonly NodeId[]): Fault[] {
   });
 }
 
+const lossy: FaultProfile = {
+  loss: { probability: 0.1 },
+  duplication: { probability: 0.15, copies: 2, maxDelay: 400 },
+};
+
 /** Questions keep coming for long after the network has healed, so that a timer which they put off is seen. */
 export const partitionStorm = warmUp.partB.storm({
   id: 'partition-storm',
@@ -56,12 +71,7 @@ export const partitionStorm = warmUp.partB.storm({
   ],
   world: (draw) =>
     anyWorld(draw, 3000, (clients) => ({
-      filters: [
-        ...maybe<MessageFilter>(draw, 'loss', [{ chance: 0.1, then: { kind: 'drop' } }]),
-        ...maybe<MessageFilter>(draw, 'copies', [
-          { chance: 0.15, then: { kind: 'duplicate', copies: 2, spread: [0, 400] } },
-        ]),
-      ],
+      filters: drawFaults(draw, lossy, { nodes: [...clients, 's'], before: 2300 }).filters,
       faults: cuts(draw, clients),
       healAt: 2300,
       until: 3700,

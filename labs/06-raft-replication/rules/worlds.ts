@@ -1,7 +1,9 @@
 /** The clusters of lab 05, with commands in their logs, and with clients. */
 import {
   type Draw,
+  drawFaults,
   type Fault,
+  type FaultProfile,
   type Json,
   type MessageFilter,
   maybe,
@@ -83,7 +85,7 @@ export function stormy(
       : options;
     return replicating(isSlow ? { writeLatency: [0, min / 40], ...node } : node, more);
   });
-  const network = { delay: plan.network.delay, filters: filters(draw, trouble, max) };
+  const network = { delay: plan.network.delay, filters: filters(draw, ids, trouble, max) };
   const faults = [
     ...(plan.faults ?? []).filter(({ kind }) => crashes || kind !== 'crash'),
     ...isolations(draw, ids, trouble, max),
@@ -127,7 +129,7 @@ function isolations(draw: Draw, ids: readonly NodeId[], timeouts: number, timeou
 }
 
 /** In a blackout few requests of any leader get through: it is replaced, and leaves entries on a minority. */
-function filters(draw: Draw, timeouts: number, timeout: number): MessageFilter[] {
+function filters(draw: Draw, ids: readonly NodeId[], timeouts: number, timeout: number): MessageFilter[] {
   const blackouts = Array.from({ length: Math.ceil(timeouts / 5) }, (_, i): MessageFilter => {
     const from = draw.between(1, timeouts - 1, 'blackout', i) * timeout;
     return {
@@ -137,15 +139,12 @@ function filters(draw: Draw, timeouts: number, timeout: number): MessageFilter[]
       then: { kind: 'drop' },
     };
   });
-  const later = (key: string) => [0, draw.pick([0.1, 0.5, 2], key) * timeout] as const;
-  return [
-    ...maybe(draw, 'blackouts', blackouts),
-    ...maybe<MessageFilter>(draw, 'loss', [{ chance: draw.between(0, 0.15, 'loss'), then: { kind: 'drop' } }]),
-    ...maybe<MessageFilter>(draw, 'copies', [
-      { chance: 0.1, then: { kind: 'duplicate', copies: 1, spread: later('copies') } },
-    ]),
-    ...maybe<MessageFilter>(draw, 'late', [
-      { chance: draw.between(0.05, 0.4, 'late'), then: { kind: 'reorder', by: later('by') } },
-    ]),
-  ];
+  const profile: FaultProfile = {
+    timeUnit: timeout,
+    loss: { probability: [0, 0.15] },
+    duplication: { probability: 0.1, maxDelay: { oneOf: [0.1, 0.5, 2] } },
+    reordering: { probability: [0.05, 0.4], maxDelay: { oneOf: [0.1, 0.5, 2] } },
+  };
+  const drawn = drawFaults(draw, profile, { nodes: ids, before: timeouts * timeout });
+  return [...maybe(draw, 'blackouts', blackouts), ...drawn.filters];
 }

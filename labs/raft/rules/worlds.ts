@@ -1,7 +1,8 @@
 /** Clusters of servers, and what goes wrong in them. */
 import {
   type Draw,
-  type Fault,
+  drawFaults,
+  type FaultProfile,
   type MessageFilter,
   maybe,
   type NodeId,
@@ -100,8 +101,9 @@ export function rough(draw: Draw, { timeouts, logs = false, heals, sizes, ours, 
     clock: { offset: draw.integer(0, 5000, 'offset', place), rate: 1 + DRIFT * draw.integer(-1, 1, 'rate', place) },
   }));
   const span = timeouts * max;
-  const network = { delay: [min / 100, min / 20], filters: filters(draw, max) } as const;
-  const plan = { nodes, network, faults: faults(draw, ids, span, max), until: span };
+  const { faults, filters } = drawFaults(draw, faultProfile(size, max), { nodes: ids, before: span });
+  const network = { delay: [min / 100, min / 20], filters: [...weakLeaders(draw), ...filters] } as const;
+  const plan = { nodes, network, faults, until: span };
   if (!heals) return { plan };
   const up = draw.chance('all return') < 0.5 ? ids : some(draw, ids, majorityOf(ids), 'up');
   const endsWhen = typed<RaftTypes>().endsWhen({ holds: isSettled, for: 10 * heartbeatInterval });
@@ -126,44 +128,22 @@ function storedBy(draw: Draw, size: number, hasLogs: boolean): Setup[] {
   });
 }
 
-/** Late messages and copies arrive up to two elections later. Lost heartbeats keep the elections coming. */
-const filters = (draw: Draw, timeout: number): MessageFilter[] => [
-  ...maybe<MessageFilter>(draw, 'weak leaders', [
-    { type: 'appendEntries', chance: draw.between(0.5, 0.95, 'weak'), then: { kind: 'drop' } },
-  ]),
-  ...maybe<MessageFilter>(draw, 'loss', [{ chance: draw.between(0, 0.2, 'loss'), then: { kind: 'drop' } }]),
-  ...maybe<MessageFilter>(draw, 'copies', [
-    { chance: 0.3, then: { kind: 'duplicate', copies: 1, spread: [0, draw.pick([0.05, 2], 'copies') * timeout] } },
-  ]),
-  ...maybe<MessageFilter>(draw, 'late', [
-    { chance: draw.between(0.1, 0.7, 'late'), then: { kind: 'reorder', by: [0, draw.pick([0.5, 2], 'by') * timeout] } },
-  ]),
-];
+/** Durations are in election timeouts, so late messages and copies arrive up to two elections later. */
+const faultProfile = (servers: number, timeout: number): FaultProfile => ({
+  timeUnit: timeout,
+  loss: { probability: [0, 0.2] },
+  duplication: { probability: 0.3, maxDelay: { oneOf: [0.05, 2] } },
+  reordering: { probability: [0.1, 0.7], maxDelay: { oneOf: [0.5, 2] } },
+  crashes: { count: servers, duration: { oneOf: [0.01, 0.1, 1] }, insideHandler: 0.7, handlerWait: 1 },
+  pauses: { count: 1, duration: [0.5, 3] },
+  partitions: { count: 2, duration: [1, 4], oneWay: 0.4, partial: true },
+});
 
-function faults(draw: Draw, ids: readonly NodeId[], span: number, timeout: number): Fault[] {
-  const several = (kind: string, count: number, make: (node: NodeId, at: number, i: number) => Fault) =>
-    maybe(draw, kind, [...Array(count).keys()]).map((i) =>
-      make(draw.pick(ids, kind, 'node', i), draw.between(0, span, kind, 'at', i), i),
-    );
-  return [
-    ...several('crash', ids.length, (node, at, i) => ({
-      kind: 'crash',
-      node,
-      at,
-      ...(draw.chance('inside', i) < 0.7 && { u: draw.chance('u', i), waitMs: timeout }),
-      restartAfter: draw.pick([0.01, 0.1, 1], 'down for', i) * timeout,
-    })),
-    ...several('pause', 1, (node, at) => ({ kind: 'pause', node, at, for: draw.between(0.5, 3, 'pause') * timeout })),
-    ...several('cut', ids.length > 1 ? 2 : 0, (_, at, i) => {
-      // Where the two sides are not all servers, the partition is partial.
-      const all = some(draw, ids, within(draw, { from: 2, to: ids.length }, 'cut', i), `cut ${i}`);
-      const border = draw.integer(1, all.length - 1, 'border', i);
-      const sides = [all.slice(0, border), all.slice(border)] as const;
-      const oneWay = draw.chance('one way', i) < 0.4;
-      return { kind: 'partition', at, for: draw.between(1, 4, 'cut for', i) * timeout, sides, oneWay };
-    }),
-  ];
-}
+/** Lost heartbeats keep the elections coming. */
+const weakLeaders = (draw: Draw): readonly MessageFilter[] =>
+  maybe<MessageFilter>(draw, 'weak leaders', [
+    { type: 'appendEntries', chance: draw.between(0.5, 0.95, 'weak'), then: { kind: 'drop' } },
+  ]);
 
 function some(draw: Draw, ids: readonly NodeId[], count: number, key: string): NodeId[] {
   const first = draw.integer(0, ids.length - 1, 'first', key);

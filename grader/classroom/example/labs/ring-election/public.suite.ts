@@ -1,5 +1,17 @@
 /** The messages, rules and tests of this lab. */
-import { type Draw, roleOf, type Static, Type, type TypesOf, tagged, testsOf, typed, Violation } from '#course';
+import {
+  type Draw,
+  drawFaults,
+  type FaultProfile,
+  roleOf,
+  type Static,
+  Type,
+  type TypesOf,
+  tagged,
+  testsOf,
+  typed,
+  Violation,
+} from '#course';
 
 const number = Type.Integer();
 const message = Type.Union([tagged('candidate', { number }), tagged('elected', { number })]);
@@ -47,13 +59,20 @@ const properties = [greatestWins, everybodyLearns];
 const ring = (numbers: readonly number[]) =>
   numbers.map((number, place) => ({ id: `p${place + 1}`, role: 'election', options: { number } }));
 
+// The algorithm assumes reliable links and no crashes. A profile can also lose messages, crash nodes and cut links.
+const profile: FaultProfile = {
+  slowMessages: { probability: 0.05, minDelay: 10, maxDelay: 30 },
+  pauses: { count: 50, duration: [10, 100] },
+};
+
 function world(draw: Draw) {
   const nodes = ring(Array.from({ length: 50 }, (_, place) => draw.integer(1, 99, 'number', place) * 100 + place));
-  const faults = nodes.map(({ id }) => ({ kind: 'pause' as const, node: id, at: draw.between(0, 200, id), for: 50 }));
-  return { plan: { nodes, faults, network: { delay: [1, 10] as const, fifo: true }, healAt: 300, until: 3000 } };
+  const { faults, filters } = drawFaults(draw, profile, { nodes: nodes.map(({ id }) => id), before: 200 });
+  const network = { delay: [1, 10], fifo: true, filters } as const;
+  return { plan: { nodes, faults, network, healAt: 300, until: 3000 } };
 }
 
 export const publicTests = [
   exploration({ id: 'four-nodes', title: 'every schedule', nodes: ring([2, 4, 1, 3]), network: 'fifo', properties }),
-  storm({ id: 'large-rings', title: 'fifty nodes, and each of them pauses', seeds: 50, world, properties }),
+  storm({ id: 'large-rings', title: 'fifty nodes, pauses and slow messages', seeds: 50, world, properties }),
 ];
