@@ -2,7 +2,6 @@
 import {
   type Draw,
   drawFaults,
-  type FaultProfile,
   roleOf,
   type Static,
   Type,
@@ -60,10 +59,10 @@ const ring = (numbers: readonly number[]) =>
   numbers.map((number, place) => ({ id: `p${place + 1}`, role: 'election', options: { number } }));
 
 // The algorithm assumes reliable links and no crashes. A profile can also lose messages, crash nodes and cut links.
-const profile: FaultProfile = {
+const profile = {
   slowMessages: { probability: 0.05, minDelay: 10, maxDelay: 30 },
   pauses: { count: 50, duration: [10, 100] },
-};
+} as const;
 
 function world(draw: Draw) {
   const nodes = ring(Array.from({ length: 50 }, (_, place) => draw.integer(1, 99, 'number', place) * 100 + place));
