@@ -7,9 +7,9 @@ import { domainTable } from '../course/domain.ts';
 const BEGIN = '<!-- domain: labs/…/rules/domain.ts -->\n';
 const END = '<!-- end of domain -->';
 
-test.each(labFolders())('%s', async (lab) => {
+test.for(labFolders())('%s', async (lab, { skip }) => {
   const promises = await loadDomain(lab);
-  if (promises === undefined) return;
+  if (promises === undefined) return skip('the lab declares no domain');
   const file = new URL(`../../labs/${lab}/README.md`, import.meta.url);
   const [before = '', rest = ''] = readFileSync(file, 'utf8').split(BEGIN);
   const after = rest.slice(rest.indexOf(END));

@@ -6,7 +6,19 @@ import { judgedText } from '../course/histories/index.ts';
 
 const written = labFolders().filter((lab) => existsSync(new URL(`${lab}/rules.txt`, import.meta.url)));
 
-test.each(written)('%s', async (lab) => {
+test.each(written)('%s: every history has the outcome that it expects', async (lab) => {
   const file = new URL(`${lab}/rules.txt`, import.meta.url);
   await expect(judgedText(readFileSync(file, 'utf8'), await loadSuite(lab))).toMatchFileSnapshot(`${lab}/rules.txt`);
+});
+
+test('updating the file changes explanations, but never an outcome', async () => {
+  expect(written).toContain('02-two-phase-commit');
+  const suite = await loadSuite('02-two-phase-commit');
+  const update = (value: string, ending: string) => () =>
+    judgedText(`nodes d1\n== stable-value\n\na get\n  d1 asked get r 1; d1 says value r 1 ${value}\n${ending}`, suite);
+  expect(update('x', '  => violated: old words')()).toMatch(/=> violated: d1 gives "x" for page 1/);
+  expect(update('x', '  => holds')).toThrow('"a get": expected holds, got violated: d1 gives "x"');
+  expect(update('x', '')).toThrow('expected nothing, got violated');
+  expect(update('-', '  => violated: old words')).toThrow('expected violated, got holds');
+  expect(update('-', '  => holds')).toThrow('expected holds, got holds, not exercised');
 });

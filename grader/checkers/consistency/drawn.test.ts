@@ -1,6 +1,6 @@
 /**
- * Histories from the literature, with the verdict of each judge. After a change look at the file, then
- * `npx vitest run grader/checkers -u`.
+ * Histories from the literature, with the verdict of each checker. The verdicts are written by hand;
+ * `npx vitest run grader/checkers -u` only updates the explanation that follows a "no".
  */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
@@ -13,7 +13,8 @@ import type { AnyModel } from './model.ts';
 import { checkSessions, guarantees } from './sessions.ts';
 
 const isSaid = (line: string) => /^(linearizable|sequential|session|told) /.test(line);
-const blocks = readFileSync(new URL('histories.txt', import.meta.url), 'utf8')
+const handWritten = readFileSync(new URL('histories.txt', import.meta.url), 'utf8');
+const blocks = handWritten
   .split('\n\n')
   .map((block) => block.split('\n').filter((line) => line !== '' && !isSaid(line)));
 
@@ -43,6 +44,8 @@ test('the verdicts on every history', async () => {
       [title, name, ...drawing, ...said(name, drawing.join('\n'))].join('\n'),
     )
     .join('\n\n');
+  const withoutExplanations = (file: string) => file.replace(/ no: .*/g, ' no').trimEnd();
+  expect(withoutExplanations(text)).toBe(withoutExplanations(handWritten));
   await expect(`${text}\n`).toMatchFileSnapshot('histories.txt');
 });
 

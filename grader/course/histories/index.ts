@@ -1,6 +1,9 @@
 /**
- * Hand-written histories for the rules of every lab: `rules.txt` beside its hidden tests. Each case is a name, what happened,
- * and what the rule says of it, which `npx vitest run grader/suites/rules.test.ts -u` writes.
+ * Hand-written histories for the rules of every lab: `rules.txt` beside its hidden tests. Each case has a name, the
+ * steps, and the expected outcome: `=> holds`, `=> holds, not exercised`, `=> violated` or `=> undecided`.
+ *
+ * The outcome is always written by hand, and a rule that disagrees with it fails the test even with `-u`.
+ * `npx vitest run grader/suites/rules.test.ts -u` only writes the rule's explanation after `violated` or `undecided`.
  *
  *     == promise-kept                            the rule; `in TEST` where a test gives it other parameters
  *     nodes a1 a2 s1 s2                          valid from here on, like `heals MS`, `until MS` (default 1000)
@@ -36,7 +39,12 @@ import { wrap } from '../../trace/text.ts';
 import { allTests, type Protocol, type Suite, type Test } from '../suite.ts';
 import { StepReader } from './history.ts';
 
-/** The text of a `rules.txt` with the verdicts that the rules give now. */
+interface Judgement {
+  readonly outcome: 'holds' | 'holds, not exercised' | 'violated' | 'undecided';
+  readonly because?: string;
+}
+
+/** A `rules.txt` with up-to-date explanations. Throws if any history does not have the outcome that it expects. */
 export function judgedText(text: string, suite: Suite): string {
   const names = new Map<string, string>();
   const world = {
@@ -47,8 +55,9 @@ export function judgedText(text: string, suite: Suite): string {
     until: 1000,
   };
   let rule: RuleInTest | undefined;
+  const surprises: string[] = [];
   const blocks = text.trimEnd().split(/\n{2,}/);
-  return `${blocks
+  const judged = `${blocks
     .map((block) => {
       const lines = block.split('\n');
       const [first = ''] = lines;
@@ -71,14 +80,19 @@ export function judgedText(text: string, suite: Suite): string {
       if (rule === undefined) throw new Error(`"${first}" comes before any rule.`);
       const end = lines.findIndex((line) => line.startsWith('  => '));
       const steps = lines.slice(1, end < 0 ? undefined : end);
-      const verdict = judge(
+      const { outcome, because } = judgementOf(
         rule,
         expanded(steps.map((line) => line.trim()).join(' '), names),
         contextOf(nodesOf(world), world),
       );
+      const verdict = because === undefined ? outcome : `${outcome}: ${because}`;
+      const expected = lines[end]?.slice('  => '.length).split(':')[0] ?? 'nothing';
+      if (expected !== outcome) surprises.push(`${rule.property.id}, "${first}": expected ${expected}, got ${verdict}`);
       return [first, ...steps, ...wrap(`=> ${verdict}`, 118, 99).map((line) => `  ${line}`)].join('\n');
     })
     .join('\n\n')}\n`;
+  if (surprises.length > 0) throw new Error(`Fix the rule, or edit the outcome by hand:\n${surprises.join('\n')}`);
+  return judged;
 }
 
 interface Nodes {
@@ -112,7 +126,12 @@ const expanded = (steps: string, names: ReadonlyMap<string, string>): string =>
   });
 
 /** What the rule says of these steps. The number after ① or ② is that of a step, from 1. */
-export function judge({ property, protocol }: RuleInTest, steps: string, context: PropertyContext): string {
+export function judge(rule: RuleInTest, steps: string, context: PropertyContext): string {
+  const { outcome, because } = judgementOf(rule, steps, context);
+  return because ?? outcome;
+}
+
+function judgementOf({ property, protocol }: RuleInTest, steps: string, context: PropertyContext): Judgement {
   const folds = new Folds([property], context);
   const stepOf = new Map<number, number>();
   const marks = (first: number, second: number) =>
@@ -122,16 +141,17 @@ export function judge({ property, protocol }: RuleInTest, steps: string, context
     stepOf.set(fact.ref, step);
     if (!folds.fact(kind, fact)) continue;
     const { because, first, second } = folds.broken[0]!.violation; // it has just broken
-    return because + marks(first, second);
+    return { outcome: 'violated', because: because + marks(first, second) };
   }
   const { broken, ranOut } = folds.atEnd(-1);
   const [end] = broken;
   if (end !== undefined) {
     const { because, first } = end.violation;
     // Only some rules name the fact that shows what is missing.
-    return property.kind === 'eventually' && stepOf.has(first) ? `${because} ①${stepOf.get(first)}` : because;
+    const mark = property.kind === 'eventually' && stepOf.has(first) ? ` ①${stepOf.get(first)}` : '';
+    return { outcome: 'violated', because: because + mark };
   }
   const undecided = ranOut.get(property);
-  if (undecided !== undefined) return undecided;
-  return folds.reached(property) ? 'holds' : 'holds, not exercised';
+  if (undecided !== undefined) return { outcome: 'undecided', because: undecided };
+  return { outcome: folds.reached(property) ? 'holds' : 'holds, not exercised' };
 }

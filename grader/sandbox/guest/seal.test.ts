@@ -1,9 +1,11 @@
 /** What a program can reach under the seal, and what it cannot. */
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { builtTrial, readTrials, trySealed } from './load-trial.ts';
 
 test('hostile programs reach nothing that is shared', async () => {
   const trials = readTrials('hostile');
+  expect(trials).not.toEqual([]);
   const outcomes = await trySealed(await Promise.all(trials.map(({ text }) => builtTrial(text))), 100_000);
   expect(trials.map(({ title }, i) => [title, outcomes[i]])).toEqual(
     trials.map(({ title, outcome }) => [title, outcome]),
@@ -26,5 +28,7 @@ const reach = `export const main = () => {
 test('the language is exactly the one in language.txt, whatever Node it runs on', async () => {
   const [outcome] = await trySealed([await builtTrial(reach)], 100_000);
   const { value } = outcome as { readonly value: readonly string[] };
-  await expect(`${value.join('\n')}\n`).toMatchFileSnapshot('./trials/language.txt');
+  // Not a snapshot: this is an allowlist, and `-u` must not be able to widen it.
+  const allowed = readFileSync(new URL('./trials/language.txt', import.meta.url), 'utf8');
+  expect(value).toEqual(allowed.trimEnd().split(/\r?\n/));
 });
