@@ -21,7 +21,7 @@ interface Disasters {
 export const disastersAreLost = property<Disasters>({
   id: 'disasters-are-lost',
   rule: 'A page whose two copies are bad is reported as lost, and no other is.',
-  source: 'Lampson & Sturgis 1979, §4',
+  source: 'Lampson & Sturgis 1979, §5.1',
   cause:
     'A page that cannot be read is answered with null, or with its old data; or a few soft read errors, or one bad copy, are taken for a disaster; or a get says lost and the status does not; or a cleanup still reports a page that has revived.',
   lecture: 'stable-storage',

@@ -34,7 +34,7 @@ const accountsOf = ({ work }: Locks, node: NodeId, tx: Tx): string[] =>
 export const locksUntilDecided = property<Locks>({
   id: 'locks-until-decided',
   rule: 'A prepared transaction locks every account that it touches until it is decided. Meanwhile another transaction that touches one of them gets a no. A second prepare of the same transaction gets a yes again.',
-  source: 'Lampson & Sturgis 1979, §5: locks are held until the intentions are carried out',
+  source: 'Lampson & Sturgis 1979, §7: locks are held until the intentions are carried out',
   cause:
     'Locks are taken when the work is done, or not taken again after a restart, or checked for writes only; or a prepare that comes again is refused because of its own transaction’s locks.',
   lecture: 'intentions-and-locks',
@@ -121,7 +121,7 @@ interface Ledger {
 export const trueBalances = property<Ledger>({
   id: 'true-balances',
   rule: 'An account holds, and a read finds, what the account held in the beginning plus the work of every transaction that is committed there; never less than 0. The coordinator reports what the reads found.',
-  source: 'Lampson & Sturgis 1979, §5: intentions are carried out when the transaction is committed, all of them, once',
+  source: 'Lampson & Sturgis 1979, §7: intentions are carried out when the transaction is committed, all of them, once',
   cause:
     'The work is done at the vote and not at the commit, or twice (a decision that comes again, a restart), or not again after a restart; or the participant does not check before each add that there is enough money.',
   lecture: 'intentions-and-locks',

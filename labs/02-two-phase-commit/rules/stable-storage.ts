@@ -6,7 +6,7 @@ import type { StableTypes } from './protocols.ts';
 
 const { property } = typed<StableTypes>();
 
-const source = 'Lampson & Sturgis 1979, §4';
+const source = 'Lampson & Sturgis 1979, §5.1';
 const lecture = 'stable-storage';
 
 interface Values {
