@@ -1,6 +1,7 @@
 /**
  * etcd: the raft library of etcd as a server of lab 06, in our simulator and over our messages. It shows whether our rules accept
- * a production library, and lets students run their own server beside it. It needs Go, so `npm test` does not run it.
+ * a production library, and lets students run their own server beside it. The real library needs Go, so
+ * `npm test` uses a fake one, and only `npm run test:long` builds it.
  *
  * `go/` wraps the library, `library.ts` builds and calls it, `translation.ts` translates messages, and `server.ts` is the node.
  */
