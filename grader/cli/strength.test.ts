@@ -39,9 +39,9 @@ test('a sound lab: the page, the line in the README, exit 0; the second run prin
   live-law)
   The others catch nothing more, but may still teach something: quick-law.
 
-Written: grader/suites/03-tiny/STRENGTH.md, and a line of README.md
+Written: grader/suites/03-tiny/STRENGTH.md, and the table in solutions/README.md
 `);
-  expect(read(root, 'README.md')).toContain('| 100 % of 9 |');
+  expect(read(root, 'solutions/README.md')).toContain('| 100 % of 9 |');
   const page = read(root, 'grader/suites/03-tiny/STRENGTH.md');
   const second = await strength(root);
   expect(second).toEqual({ ...first, gradings: 0 });
@@ -61,7 +61,7 @@ test('a lab with faults: exit 3, and the mutants that survive; --out writes noth
   expect(printed).toContain('  ✘ The explanation "nine" is stale');
   expect(existsSync(join(root, 'page.md'))).toBe(true);
   expect(existsSync(join(root, 'grader/suites/03-tiny/STRENGTH.md'))).toBe(false);
-  expect(read(root, 'README.md')).not.toContain('[03]');
+  expect(read(root, 'solutions/README.md')).not.toContain('[03]');
 });
 
 test('Ctrl-C: exit 130, no page, and the results so far are kept', async () => {

@@ -24,6 +24,7 @@ export interface Figures {
   readonly lab: string;
   readonly suiteHash: string;
   readonly solutionHash: string;
+  readonly knownProgramsHash: string;
   readonly seeds: Seeds;
   readonly tests: readonly TestFigures[];
   /** The smallest set of tests that catches every variant and mutant that the whole suite catches. */
@@ -86,6 +87,7 @@ export function figuresOf(programs: Programs, results: Results, seedsAsked: numb
     lab: programs.lab,
     suiteHash: programs.suiteHash,
     solutionHash: sourceHash(programs.solution),
+    knownProgramsHash: programs.knownProgramsHash,
     seeds,
     tests: programs.tests.map((test) => testFigures(test, variants, killed)),
     smallestSet: smallestSet(

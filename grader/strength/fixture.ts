@@ -31,8 +31,7 @@ const strengthLab = (changes: Files = {}): Files =>
     'solutions/03-tiny/variants.diff': variantEntries,
     'solutions/03-tiny/equivalents.diff': entry('one-too', 'a > 1 &&', '(a >= 1) &&', 'Nobody asks about 1.'),
     'grader/contract/index.ts': 'export {};\n',
-    'README.md':
-      '# Tiny\n<!-- strength: npx lockstep strength -->\n| lab | a |\n| --- | --- |\n<!-- end of strength -->\n',
+    'solutions/README.md': '# Tiny\n<!-- strength: npx lockstep strength -->\n<!-- end of strength -->\n',
     'package.json': '{ "type": "module" }',
     'tsconfig.json': JSON.stringify({
       compilerOptions: { strict: true, target: 'es2022', module: 'nodenext', noEmit: true },

@@ -10,5 +10,5 @@ export { renderPage, smallestSetSentences, strengthFile } from './page.ts';
 export { loadPrograms, type Programs } from './programs.ts';
 export { decodeResults, encodeResults, type Results } from './results.ts';
 export { staleness } from './staleness.ts';
-export { renderRow, withRow } from './summary.ts';
+export { summaryFile, withTable } from './summary.ts';
 export { collateralText, surenessText } from './variant-figures.ts';

@@ -30,10 +30,11 @@ export function renderPage(figures: Figures): string {
   return `${sections.filter((section) => section !== '').join('\n\n')}\n`;
 }
 
-const head = ({ lab, suiteHash, solutionHash, seeds }: Figures): string =>
+const head = ({ lab, suiteHash, solutionHash, knownProgramsHash, seeds }: Figures): string =>
   `# Lab ${lab}: how strong the tests are
 
-Written by \`npx lockstep strength ${lab.slice(0, 2)}\` from suite \`${shownHash(suiteHash)}\` and solution \`${shownHash(solutionHash)}\`.
+Written by \`npx lockstep strength ${lab.slice(0, 2)}\` from suite \`${shownHash(suiteHash)}\`, solution \`${shownHash(solutionHash)}\`
+and known programs \`${shownHash(knownProgramsHash)}\`.
 
 Seeds per storm: ${count(seeds.passing)} for the solution and the alternatives, which must pass; ${fullSeeds(seeds.full)} for the variants;
 ${count(seeds.quick)} for a mutant at first (with ${count(QUICK.states)} states per exploration and ${plural(QUICK.runs, 'run')} per measure), and if it survives,
@@ -45,12 +46,12 @@ const fullSeeds = (full: number | undefined): string => (full === undefined ? 'e
 function summary({ variants, slips, mutants, passing, trial, faults }: Figures): string {
   const judged = mutants.killed + mutants.survivors.length;
   const rows = [
+    ['programs written from the handout alone', trial?.result ?? 'no blind trial'],
     ['mutation score', `**${mutants.score} %**: ${mutants.killed} of ${judged} (the aim is at least ${scoreMin} %)`],
     ['known-wrong variants caught', caughtText(variants)],
     ['… how surely', surenessText(variants)],
     ['… points that they lose in rules which they keep', collateralText(variants)],
     ['their slips, made in right programs of other designs', slipText(slips)],
-    ['programs written from the handout alone', trial?.result ?? 'not tried yet'],
     ['false alarms', alarmText(passing)],
     ['mutants made', `${mutants.made}`],
     ['… in notes, which no test sees', `${mutants.ignored}`],
@@ -63,13 +64,13 @@ function summary({ variants, slips, mutants, passing, trial, faults }: Figures):
   return `${table(['figure', ''], rows)}${list}`;
 }
 
-export const caughtText = (variants: Figures['variants']): string =>
+const caughtText = (variants: Figures['variants']): string =>
   `${variants.filter((variant) => killersOf(variant).length > 0).length} of ${variants.length}`;
 
 const slipText = ({ caught, explained, survivors }: Figures['slips']): string =>
   `${caught} of ${caught + survivors.length} caught${explained.length === 0 ? '' : `; ${explained.length} do no harm there`}`;
 
-export function alarmText(passing: Figures['passing']): string {
+function alarmText(passing: Figures['passing']): string {
   const sum = (key: 'tried' | 'failed') => passing.reduce((total, program) => total + program[key], 0);
   return `${count(sum('failed'))} in ${plural(sum('tried'), 'run')} of ${plural(passing.length, 'right program')}`;
 }

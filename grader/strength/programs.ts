@@ -1,6 +1,4 @@
 /** Loads every program that the tests of a lab are measured on. */
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import {
   applyEdits,
   CourseError,
@@ -15,13 +13,16 @@ import {
 import type { Program } from '../course/program.ts';
 import { allTests, type Test } from '../course/suite.ts';
 import type { Alternative, Equivalent, Variant } from '../course/variants.ts';
+import { knownProgramsHash } from './known-programs.ts';
 import { type Mutant, mutantsOf, plainForm } from './mutants.ts';
 import { type Slip, slipsOf } from './slips.ts';
+import { loadTrial, type Trial } from './trial.ts';
 import { typeFaults } from './type-faults.ts';
 
 export interface Programs {
   readonly lab: string;
   readonly suiteHash: string;
+  readonly knownProgramsHash: string;
   readonly tests: readonly Test[];
   readonly solution: Program;
   readonly alternatives: readonly { readonly alternative: Alternative; readonly program: Program }[];
@@ -35,24 +36,6 @@ export interface Programs {
   })[];
   readonly equivalents: readonly Equivalent[];
   readonly trial: Trial | undefined;
-}
-
-/** What became of programs that were written from the handout alone, by people who had not seen the tests. */
-export interface Trial {
-  /** With its date: "2026-12-19: 9 of 10 wrong programs caught, 3 of 3 right ones accepted". */
-  readonly result: string;
-  /** What each program that got through has taught. */
-  readonly lessons: string;
-}
-
-/** The path of that report, relative to the root of the course. */
-const trialFile = (lab: string): string => `grader/suites/${lab}/trial.md`;
-
-function loadTrial(lab: string, root: string): Trial | undefined {
-  const path = join(root, trialFile(lab));
-  if (!existsSync(path)) return undefined;
-  const [result = '', ...lessons] = readFileSync(path, 'utf8').trim().split('\n');
-  return { result, lessons: lessons.join('\n').trim() };
 }
 
 export async function loadPrograms(lab: string, signal: AbortSignal, root: string = projectRoot): Promise<Programs> {
@@ -75,6 +58,7 @@ export async function loadPrograms(lab: string, signal: AbortSignal, root: strin
   return {
     lab,
     suiteHash: suiteHash(lab, root),
+    knownProgramsHash: knownProgramsHash(lab, root),
     tests: allTests(suite),
     solution,
     alternatives,

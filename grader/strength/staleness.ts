@@ -1,20 +1,39 @@
-/** Whether the published figures of a lab were made from its present tests and solution. */
+/** Whether the published numbers of a lab were measured on its current tests and programs. */
 import { join } from 'node:path';
 import { projectRoot, readProgram, sourceHash, suiteHash } from '../course/catalogue.ts';
 import { readText } from '../course/read-text.ts';
+import { knownProgramsHash } from './known-programs.ts';
 import { shownHash, strengthFile } from './page.ts';
 
-/** What is wrong, as a sentence. Undefined when the figures are up to date. */
+const commandOf = (lab: string): string => `\`npx lockstep strength ${lab.slice(0, 2)}\``;
+
+/** The inputs whose current hash is not on the page. Empty if the page is up to date. */
+export function changedInputs(page: string, lab: string, root: string): string[] {
+  const hashes = {
+    suite: suiteHash(lab, root),
+    solution: sourceHash(readProgram(lab, { kind: 'solution' }, root, root)),
+    'known programs': knownProgramsHash(lab, root),
+  };
+  return Object.entries(hashes).flatMap(([name, hash]) =>
+    page.includes(`${name} \`${shownHash(hash)}\``) ? [] : name,
+  );
+}
+
+/** What is wrong, as a sentence. Undefined when the numbers are up to date. */
 export async function staleness(lab: string, root: string = projectRoot): Promise<string | undefined> {
   const shown = strengthFile(lab);
-  const command = `npx lockstep strength ${lab.slice(0, 2)}`;
   const file = readText(join(root, shown));
-  if (file.kind !== 'text') return `${shown} is missing: \`${command}\` writes it.`;
-  const parts = [
-    ['suite', shownHash(suiteHash(lab, root))],
-    ['solution', shownHash(sourceHash(readProgram(lab, { kind: 'solution' }, root, root)))],
-  ];
-  const changed = parts.filter(([name, hash]) => !file.text.includes(`${name} \`${hash}\``)).map(([name]) => name);
+  if (file.kind !== 'text') return `${shown} is missing: ${commandOf(lab)} writes it.`;
+  const changed = changedInputs(file.text, lab, root);
   if (changed.length === 0) return undefined;
-  return `${shown} was made from another ${changed.join(' and another ')}: \`${command}\` updates it.`;
+  return `${shown} is stale (it does not match the current ${changed.join(', ')}): ${commandOf(lab)} updates it.`;
+}
+
+/** The page with a warning below its title if it is stale, and without one if it is not. */
+export function withStaleMark(page: string, lab: string, root: string = projectRoot): string {
+  const unmarked = page.replace(/^> \*\*Stale\.\*\*.*\n(>.*\n)*\n/m, '');
+  if (changedInputs(page, lab, root).length === 0) return unmarked;
+  const mark = `> **Stale.** These numbers were measured on an earlier version of this lab's tests or programs.
+> ${commandOf(lab)} measures them again.`;
+  return unmarked.replace('\n\n', `\n\n${mark}\n\n`);
 }

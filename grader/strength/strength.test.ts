@@ -15,14 +15,18 @@ import {
   type Programs,
   type Results,
   renderPage,
-  renderRow,
   staleness,
   strengthFile,
-  withRow,
+  summaryFile,
+  withTable,
 } from './index.ts';
 import { resultOf } from './results.ts';
+import { withStaleMark } from './staleness.ts';
+import { trialFile } from './trial.ts';
 import { collateralFaults, judgedVariant, surenessFaults } from './variant-figures.ts';
 
+const TRIAL =
+  'First blind trial: 9 of 10 wrong programs caught, 2 of 3 correct programs accepted\n\n- One asked about 7.5.\n';
 const never = new AbortController().signal;
 
 /** The sound lab, loaded once: nothing changes it. */
@@ -55,9 +59,6 @@ test('the page of a small lab', async () => {
   const figures = figuresOf(programs, results, 1000);
   expect(figures.faults).toEqual([]);
   await expect(renderPage(figures)).toMatchFileSnapshot('golden/sound.md');
-  expect(renderRow(figures)).toBe(
-    '| [03](grader/suites/03-tiny/STRENGTH.md) | 100 % of 9 | 2 of 2 | 0 in 40 runs of 2 right programs |',
-  );
 });
 
 test('the page of a lab with faults', async () => {
@@ -67,7 +68,7 @@ test('the page of a lab with faults', async () => {
       entry('one-and-a-half breaks safe in safe-law ()', 'a > 1', 'a > 1.5') +
       entry('nine-too breaks safe in safe-law ()', '< 9', '<= 9'),
     'solutions/03-tiny/equivalents.diff': entry('nine', '< 9', '<= 9', 'Nobody asks about 9.'),
-    'grader/suites/03-tiny/trial.md': '2026-12-19: 9 of 10 wrong programs caught\n\n- One asked about 7.5.\n',
+    'grader/suites/03-tiny/trial.md': TRIAL,
   });
   const programs = await loadPrograms(LAB, never, root);
   const { results } = await run(programs);
@@ -243,30 +244,49 @@ test('an explanation that fits no mutant, or gives no reason, or finds no text',
   await expect(load('=== x\nSo.\n@@ one.ts\n-8\n')).rejects.toThrow('stands nowhere in solutions/03-tiny/one.ts.');
 });
 
-test('a page is stale when the suite or the solution is another', async () => {
+/** A course with an up-to-date page. */
+async function measuredCourse() {
   const root = strengthCourse();
-  const page = join(root, strengthFile(LAB));
-  expect(await staleness(LAB, root)).toBe(`${strengthFile(LAB)} is missing: \`npx lockstep strength 03\` writes it.`);
   const programs = await soundPrograms();
-  mkdirSync(dirname(page), { recursive: true });
-  writeFileSync(page, renderPage(figuresOf(programs, (await run(programs)).results, 1000)));
+  const page = renderPage(figuresOf(programs, (await run(programs)).results, 1000));
+  mkdirSync(dirname(join(root, strengthFile(LAB))), { recursive: true });
+  writeFileSync(join(root, strengthFile(LAB)), page);
+  return { root, page };
+}
+const tableOf = (root: string) => withTable(readFileSync(join(root, summaryFile), 'utf8'), root);
+
+test.each([
+  ['labs/03-tiny/messages.ts', '//', 'suite'],
+  ['solutions/03-tiny/two.ts', '//', 'solution'],
+  ['solutions/03-tiny/alternatives/other/two.ts', '//', 'known programs'],
+  ['solutions/03-tiny/variants.diff', entry('new breaks safe in safe-law ()', '< 9', '< 8'), 'known programs'],
+])('a change of %s marks the page and its row as stale', async (file, more, input) => {
+  const { root, page } = await measuredCourse();
   expect(await staleness(LAB, root)).toBeUndefined();
-  const suite = join(root, 'labs/03-tiny/messages.ts');
-  writeFileSync(suite, `${readFileSync(suite, 'utf8')}//`);
-  expect(await staleness(LAB, root)).toContain('was made from another suite:');
-  writeFileSync(join(root, 'solutions/03-tiny/two.ts'), 'export const two = 3;');
-  expect(await staleness(LAB, root)).toContain('was made from another suite and another solution:');
+  expect(withStaleMark(page, LAB, root)).toBe(page);
+  expect(tableOf(root)).toContain('| no blind trial |  | 100 % of 9 | 2 of 2 | 0 in 40 runs of 2 programs |');
+
+  const before = readFileSync(join(root, file), 'utf8');
+  writeFileSync(join(root, file), before + more);
+  expect(await staleness(LAB, root)).toContain(`is stale (it does not match the current ${input})`);
+  expect(tableOf(root)).toContain('| 100 % of 9 (stale) | 2 of 2 (stale) | 0 in 40 runs of 2 programs (stale) |');
+  const marked = withStaleMark(page, LAB, root);
+  expect(marked).toMatch(/^# .*\n\n> \*\*Stale\.\*\*/);
+  expect(withStaleMark(marked, LAB, root)).toBe(marked);
+
+  writeFileSync(join(root, file), before);
+  expect(withStaleMark(marked, LAB, root)).toBe(page);
 });
 
-test('a new row of the README goes to its place, or replaces the old one', () => {
-  const page = (...rows: string[]) =>
-    ['Before', '<!-- strength: npx lockstep strength -->', '| lab |', '| --- |', ...rows, '<!-- end of strength -->', 'After'].join('\n'); // biome-ignore format: one line
-  expect(withRow(page(), '| [01](x) | a |')).toBe(page('| [01](x) | a |'));
-  expect(withRow(page('| [00](x) | a |', '| [02](x) | a |'), '| [01](x) | b |')).toBe(
-    page('| [00](x) | a |', '| [01](x) | b |', '| [02](x) | a |'),
+test('the table starts with the first blind trial, and says what was never measured', async () => {
+  const root = strengthCourse({ [trialFile(LAB)]: TRIAL });
+  expect(await staleness(LAB, root)).toBe(`${strengthFile(LAB)} is missing: \`npx lockstep strength 03\` writes it.`);
+  expect(tableOf(root)).toMatch(/^\| 03 \| \[9 of 10\]\(.*trial.md\) \| 2 of 3 \| not measured \|/m);
+  expect(tableOf(root)).toContain('| all | **9 of 10** | **2 of 3** |');
+  expect(() => withTable('nothing', root)).toThrow('has no place for the table');
+  expect(() => tableOf(strengthCourse({ [trialFile(LAB)]: 'Latest trial: all caught' }))).toThrow(
+    'must have the form "First blind trial: N of N wrong',
   );
-  expect(withRow(page('| [01](x) | a |'), '| [01](x) | b |')).toBe(page('| [01](x) | b |'));
-  expect(() => withRow('nothing', '| [01](x) | b |')).toThrow('README.md has no place for the figures');
 });
 
 test('the real judge grades mutants', async () => {

@@ -1,24 +1,70 @@
-/** The row of a lab in README.md, in a table between two marks. */
+/** The table of all labs, between two markers. It is derived from each lab's page and trial report, and grades nothing. */
+import { join, posix } from 'node:path';
+import { labFolders, projectRoot } from '../course/catalogue.ts';
 import { CourseError } from '../course/errors.ts';
-import type { Figures } from './figures.ts';
-import { alarmText, caughtText, strengthFile } from './page.ts';
+import { readText } from '../course/read-text.ts';
+import { strengthFile } from './page.ts';
+import { changedInputs } from './staleness.ts';
+import { loadTrial, type Trial, trialFile } from './trial.ts';
+
+/** Relative to the root of the course. */
+export const summaryFile = 'solutions/README.md';
 
 const BEGIN = '<!-- strength: npx lockstep strength -->';
 const END = '<!-- end of strength -->';
+const HEADS = [
+  'lab',
+  'first blind trial: wrong programs caught',
+  'correct programs accepted',
+  'mutants killed',
+  'variants caught',
+  'false alarms',
+];
 
-export function renderRow(figures: Figures): string {
-  const { lab, mutants, variants, passing } = figures;
-  const killed = `${mutants.score} % of ${mutants.killed + mutants.survivors.length}`;
-  return `| [${lab.slice(0, 2)}](${strengthFile(lab)}) | ${killed} | ${caughtText(variants)} | ${alarmText(passing)} |`;
+const link = (text: string, path: string) => `[${text}](${posix.relative(posix.dirname(summaryFile), path)})`;
+
+/** The cells for mutants, variants and false alarms, read back from what `renderPage` wrote. */
+function measuredCells(page: string, lab: string, root: string): string[] {
+  const mark = changedInputs(page, lab, root).length === 0 ? '' : ' (stale)';
+  const read = (pattern: RegExp) => {
+    const found = pattern.exec(page);
+    if (found === null) throw new CourseError(`${strengthFile(lab)} has no row that matches ${pattern.source}.`);
+    return found.slice(1);
+  };
+  const [score, mutants] = read(/\| \*\*([\d.]+ %)\*\*: \d+ of (\d+)/);
+  const [variants] = read(/variants caught \| (\d+ of \d+)/);
+  const [alarms, programs] = read(/false alarms \| ([\d,]+ in [\d,]+ runs?) of (\d+)/);
+  return [`${score} of ${mutants}`, `${variants}`, `${alarms} of ${programs} programs`].map((cell) => cell + mark);
 }
 
-/** The text of README.md with this row in place of the lab's old one. Rows are in the order of the labs. */
-export function withRow(readme: string, row: string): string {
-  const [from, to] = [readme.indexOf(`${BEGIN}\n`), readme.indexOf(END)];
-  if (from < 0 || to < from) throw new CourseError(`README.md has no place for the figures: ${BEGIN} … ${END}.`);
-  const start = from + BEGIN.length + 1;
-  const [heads = '', rule = '', ...rows] = readme.slice(start, to).trimEnd().split('\n');
-  const lab = row.slice(0, row.indexOf(']'));
-  const kept = [...rows.filter((other) => !other.startsWith(lab)), row].sort((a, b) => (a < b ? -1 : 1));
-  return `${readme.slice(0, start)}${[heads, rule, ...kept].join('\n')}\n${readme.slice(to)}`;
+function rowOf(lab: string, trial: Trial | undefined, root: string): string[] {
+  const blind =
+    trial === undefined
+      ? ['no blind trial', '']
+      : [link(`${trial.caught} of ${trial.wrong}`, trialFile(lab)), `${trial.accepted} of ${trial.correct}`];
+  const page = readText(join(root, strengthFile(lab)));
+  if (page.kind !== 'text') return [lab.slice(0, 2), ...blind, 'not measured', '', ''];
+  return [link(lab.slice(0, 2), strengthFile(lab)), ...blind, ...measuredCells(page.text, lab, root)];
+}
+
+function totalOf(trials: readonly Trial[]): string[][] {
+  if (trials.length === 0) return [];
+  const sum = (key: 'caught' | 'wrong' | 'accepted' | 'correct') => trials.reduce((total, it) => total + it[key], 0);
+  return [
+    ['all', `**${sum('caught')} of ${sum('wrong')}**`, `**${sum('accepted')} of ${sum('correct')}**`, '', '', ''],
+  ];
+}
+
+/** The text of the summary page with an up-to-date table. */
+export function withTable(text: string, root: string = projectRoot): string {
+  const [from, to] = [text.indexOf(BEGIN), text.indexOf(END)];
+  if (from < 0 || to < from) throw new CourseError(`${summaryFile} has no place for the table: ${BEGIN} … ${END}.`);
+  const labs = labFolders(root).map((lab) => ({ lab, trial: loadTrial(lab, root) }));
+  const rows = [
+    HEADS,
+    HEADS.map(() => '---'),
+    ...labs.map(({ lab, trial }) => rowOf(lab, trial, root)),
+    ...totalOf(labs.flatMap(({ trial }) => trial ?? [])),
+  ];
+  return `${text.slice(0, from)}${BEGIN}\n${rows.map((cells) => `| ${cells.join(' | ')} |\n`).join('')}${text.slice(to)}`;
 }

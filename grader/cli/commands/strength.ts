@@ -56,10 +56,10 @@ export async function strength(args: StrengthArguments, context: Context): Promi
   const page = args.out === undefined ? join(course.root, room.strengthFile(lab.id)) : resolve(context.cwd, args.out);
   write(page, room.renderPage(figures));
   if (args.out === undefined) {
-    const readme = join(course.root, 'README.md');
-    write(readme, room.withRow(readFileSync(readme, 'utf8'), room.renderRow(figures)));
+    const readme = join(course.root, room.summaryFile);
+    write(readme, room.withTable(readFileSync(readme, 'utf8'), course.root));
   }
-  terminal.out(`\nWritten: ${args.out ?? `${room.strengthFile(lab.id)}, and a line of README.md`}\n`);
+  terminal.out(`\nWritten: ${args.out ?? `${room.strengthFile(lab.id)}, and the table in ${room.summaryFile}`}\n`);
   return figures.faults.length === 0 ? exit.ok : exit.course;
 }
 
