@@ -1,7 +1,7 @@
 /** Files that need nothing beside them: the page of a failing run, and a diagram for other programs. */
 import { bundle } from './bundle.ts';
 import { type ShownRun, spaceTimeOf } from './space-time.ts';
-import { escaped, layoutOf, namesOf, svgOf, TOP } from './svg.ts';
+import { escaped, layoutOf, namesOf, svgOf, TOP, WHOLE_MAX } from './svg.ts';
 
 const here = (name: string) => new URL(name, import.meta.url);
 
@@ -21,13 +21,15 @@ export async function runPage(title: string, about: string, run: ShownRun): Prom
   const spaceTime = spaceTimeOf(run);
   const layout = layoutOf(spaceTime);
   const alt = `Space-time diagram of ${run.events.length} events. The controls read them out one by one.`;
+  // The script redraws the diagram from this data as soon as the page loads, so the HTML has only the first rows.
+  // Drawing all of them would take quadratic time (labels avoid each other), and the browser would have to parse them.
   const data = JSON.stringify(spaceTime).replaceAll('<', '\\u003c');
   return pageOf(
     title,
     `<main class="run"><div class="about" tabindex="0"><h1>${escaped(title)}</h1>${about}</div>
 <div class="scroller" tabindex="0" role="group" aria-label="Diagram" style="--width:${layout.width}px">
 <svg class="space-time names" width="${layout.width}" height="${TOP}" viewBox="0 0 ${layout.width} ${TOP}" aria-hidden="true">${namesOf(spaceTime, layout)}</svg>
-${svgOf(spaceTime, alt)}</div></main>
+${svgOf(spaceTime, alt, '', WHOLE_MAX)}</div></main>
 <script type="application/json" id="run">${data}</script>
 <script>${await bundle(here('./run-page.browser.ts'))}</script>`,
   );

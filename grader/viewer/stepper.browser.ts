@@ -1,9 +1,8 @@
 /** Lets a reader step through a diagram: slider, buttons, arrow keys, or a click on a row. */
 import { type Relation, relationsTo, type SpaceTime, statesAt } from './rows.ts';
-import { escaped, layoutOf, namesOf, ROW, rowsOf, TOP } from './svg.ts';
+import { escaped, layoutOf, namesOf, ROW, rowsOf, TOP, WHOLE_MAX } from './svg.ts';
 
-/** A run of more rows than this is drawn only around what is in view, in blocks of so many rows. */
-const WHOLE_MAX = 200;
+/** A long run is drawn in blocks of this many rows. */
 const BLOCK = 16;
 
 /** Adds the controls to `holder`, and draws into `svg` from now on. Returns the function that goes to a row. */

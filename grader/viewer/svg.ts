@@ -34,13 +34,16 @@ export function layoutOf({ lanes, rows }: SpaceTime): Layout {
 }
 
 /** The whole diagram. `alt`: its text alternative. `inside` goes first: a style, for a file of its own. */
-export function svgOf(run: SpaceTime, alt: string, inside = ''): string {
+export function svgOf(run: SpaceTime, alt: string, inside = '', rows = run.rows.length): string {
   const layout = layoutOf(run);
   const { width, height } = layout;
   const size = `width="${width}" height="${height}" viewBox="0 0 ${width} ${height}"`;
   const head = `<svg xmlns="http://www.w3.org/2000/svg" class="space-time" ${size} role="img" aria-label="${escaped(alt)}">`;
-  return `${head}${inside}${namesOf(run, layout)}${rowsOf(run, layout, 0, run.rows.length)}</svg>`;
+  return `${head}${inside}${namesOf(run, layout)}${rowsOf(run, layout, 0, rows)}</svg>`;
 }
+
+/** A page draws a run with more rows than this only around what is in view. */
+export const WHOLE_MAX = 200;
 
 export const namesOf = ({ lanes }: SpaceTime, layout: Layout): string =>
   `<text class="ms" x="${layout.times}" y="19">ms</text>${lanes

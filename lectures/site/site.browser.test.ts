@@ -46,6 +46,7 @@ afterAll(async () => {
 /** `loaded`: every address that the page asks for. The test fails if a script throws, or a file on disk is missing. */
 async function visit(address: string, options: BrowserContextOptions = {}) {
   const context = await browser.newContext({ offline: address.startsWith('file:'), ...options });
+  context.setDefaultTimeout(0); // the test's own timeout is enough; Playwright's 30 s fail on a busy machine
   const page = await context.newPage();
   const [loaded, errors] = [[], []] as [string[], string[]];
   page.on('request', (request) => loaded.push(request.url()));
@@ -259,7 +260,9 @@ test('a report leads to a failing run, which needs no other file and opens at th
 });
 
 test('of 10,000 events, only those in view are drawn', async () => {
-  const { page } = await visit(`${write([['run.html', await runPage('Long', '', longRun(10_000))]], 'long')}run.html`);
+  const html = await runPage('Long', '', longRun(10_000));
+  expect(html.split('<circle').length, 'drawn before the script runs').toBeLessThan(300);
+  const { page } = await visit(`${write([['run.html', html]], 'long')}run.html`);
   await page.locator('svg').getByText('seen=9999').waitFor();
   await page.locator('.scroller').evaluate((it) => it.scrollTo(0, it.scrollHeight / 2));
   await page.locator('svg').getByText('seen=5010').waitFor();

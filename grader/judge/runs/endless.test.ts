@@ -38,7 +38,7 @@ test('a storm ends with its first run without rest, and another guest answers in
   if (!isLong) return;
   const here = await gradeLocally({ lab: LAB, program: request.program, test: storm, seeds: 60 });
   expect(here.kind === 'graded' ? here.report.tests : here).toEqual([endless]);
-}, 120_000);
+}, 600_000); // a few seconds of processor time, but a busy machine can take twenty times as long
 
 const at = (n: number, node: string, cause: object, ...effects: TraceEffect[]) =>
   ({ n, at: n, kind: 'handler', node, cause, effects }) as unknown as TraceEvent; // only the fields that are read

@@ -36,6 +36,8 @@ interface Open {
   readonly ref: Ref;
   /** The tickets that reached the client so far, each with the first answer that brought it. */
   readonly arrived: { readonly ticket: number; readonly ref: Ref }[];
+  /** The same tickets as keys. Searching the list would take quadratic time if a client never stops asking. */
+  readonly tickets: { [ticket: number]: true };
 }
 
 export const answerMatches = property<{ readonly server: NodeId; readonly open: ByQuestion<Open>; told: boolean }>({
@@ -48,15 +50,15 @@ export const answerMatches = property<{ readonly server: NodeId; readonly open: 
   initial: (context) => ({ server: toldTo(context).server, open: {}, told: false }),
   on: {
     request: (state, { ref, node, request }) => {
-      entry(state.open, request.id, { node, ref, arrived: [] });
+      entry(state.open, request.id, { node, ref, arrived: [], tickets: {} });
       return state;
     },
     deliver: (state, fact) => {
       const answer = answerFrom(state.server, fact);
       const question = answer && own(state.open, answer.id);
       if (answer === undefined || question?.node !== fact.node) return state;
-      if (!question.arrived.some(({ ticket }) => ticket === answer.ticket))
-        question.arrived.push({ ticket: answer.ticket, ref: fact.ref });
+      if (!question.tickets[answer.ticket]) question.arrived.push({ ticket: answer.ticket, ref: fact.ref });
+      question.tickets[answer.ticket] = true;
       return state;
     },
     output: (state, { ref, node, value }) => {
@@ -68,7 +70,7 @@ export const answerMatches = property<{ readonly server: NodeId; readonly open: 
       const reported = `${node} reported ticket ${ticket} for ${id}`;
       if (last === undefined)
         return new Violation(`${reported} before any answer of the server to ${id} reached it.`, question.ref, ref);
-      if (!question.arrived.some((answer) => answer.ticket === ticket))
+      if (!question.tickets[ticket])
         return new Violation(`${reported}; the answer that reached it says ${last.ticket}.`, last.ref, ref);
       state.told = true;
       return state;
