@@ -5,6 +5,7 @@ import { loadDomain, loadSuite, loadVariants, type ProgramSource, readProgram } 
 import { coverageOf } from '../../course/domain.ts';
 import { type Run, type WorldTest, worldOf } from '../../course/make-world.ts';
 import { allTests, type Suite, type Test } from '../../course/suite.ts';
+import type { Alternative } from '../../course/variants.ts';
 import { decodeTranscript } from '../../trace/transcript.ts';
 import type { GradeRequest, Judge, Limits } from '../api.ts';
 import { affectedParts } from '../lab/affected.ts';
@@ -25,8 +26,10 @@ export interface CheckOptions {
   readonly seeds?: number;
   /** For the alternatives: they must break nothing within these limits. Default: no limits, and full points. */
   readonly limits?: Limits;
-  /** Only quick gradings of the skeleton, the solution and the variants. */
+  /** Only quick runs: of the skeleton, the solution, the alternatives and the variants. */
   readonly quickOnly?: boolean;
+  /** The alternatives that get a quick run. Default: all. */
+  readonly sample?: (all: readonly Alternative[]) => readonly Alternative[];
   /** Whether to shrink the runs of the variants that this test is to catch. Default: all. */
   readonly tries?: (test: Test) => boolean;
   readonly onLine: (line: CheckLine) => void;
@@ -96,8 +99,8 @@ export async function checkLab(judge: Pick<Judge, 'grade'>, lab: string, options
     `skeleton: ${typeof skeleton === 'string' ? skeleton : `${pointsOf(skeleton)}, ${skeleton.tests.filter((it) => it.verdict === 'todo').length} of ${skeleton.tests.length} tests name the next step`}`,
   );
   const quick = await quickFaults(judge, lab, options);
-  for (const fault of quick) say(false, fault);
-  if (quick.length === 0) say(true, 'quick grading: gives the right programs every point, and catches every variant');
+  for (const fault of quick.faults) say(false, fault);
+  if (quick.faults.length === 0) say(true, quick.summary);
   if (options.quickOnly) return good;
 
   const solution = await grade({ kind: 'solution' }, options.seeds);

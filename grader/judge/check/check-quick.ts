@@ -1,7 +1,7 @@
 /** A quick grading is as good as a full one for all programs that the course knows: it accepts the right ones and catches the wrong. */
 import { loadManifest, loadSuite, loadVariants, type ProgramSource, readProgram } from '../../course/catalogue.ts';
 import { allTests } from '../../course/suite.ts';
-import type { Variant } from '../../course/variants.ts';
+import type { Alternative, Variant } from '../../course/variants.ts';
 import { gradeCommand } from '../../reports/commands.ts';
 import type { Judge } from '../api.ts';
 import { affectedTests } from '../lab/affected.ts';
@@ -19,15 +19,29 @@ const isCaught = ({ breaks, caughtBy }: Variant, report: GradeReport): boolean =
   (rulesIn(report).some(({ id, why }) => id === breaks && why === 'cut-short') &&
     report.tests.some(({ id, verdict }) => id === caughtBy && verdict === 'violated'));
 
-/** What is wrong, as sentences. `quickOnly`: without the alternatives. */
+interface QuickOptions {
+  readonly signal?: AbortSignal;
+  /** The alternatives to grade. Default: all. */
+  readonly sample?: (all: readonly Alternative[]) => readonly Alternative[];
+}
+
+/** `faults`: what is wrong, as sentences. `summary`: what was graded, counted as it happened. */
 export async function quickFaults(
   judge: Pick<Judge, 'grade'>,
   lab: string,
-  { signal, quickOnly }: { readonly signal?: AbortSignal; readonly quickOnly?: boolean } = {},
-): Promise<string[]> {
+  { signal, sample = (all) => all }: QuickOptions = {},
+): Promise<{ readonly faults: readonly string[]; readonly summary: string }> {
   const { variants, alternatives } = loadVariants(lab);
   const all = allTests(await loadSuite(lab));
   const faults: string[] = [];
+  const graded = { solution: 0, alternative: 0, variant: 0 };
+  const result = () => ({
+    faults,
+    summary:
+      `quick run: the solution and ${graded.alternative} of ${alternatives.length} alternatives pass, ` +
+      `${graded.variant} of ${variants.length} variants are caught` +
+      (graded.alternative < alternatives.length ? ' (the other alternatives were not graded)' : ''),
+  });
   /** Runs the tests that are named, or else those that use the changed files: in the others the program is the solution. */
   const grade = async (source: ProgramSource, changed: readonly string[], named?: readonly string[]) => {
     const program = readProgram(lab, source);
@@ -46,14 +60,16 @@ export async function quickFaults(
   };
   const right = [
     { source: { kind: 'solution' } as const, files: loadManifest(lab).handIn },
-    ...(quickOnly ? [] : alternatives).map(({ id, files }) => ({
+    ...sample(alternatives).map(({ id, files }) => ({
       source: { kind: 'alternative', id } as const,
       files,
     })),
   ];
   for (const { source, files } of right) {
     const report = await grade(source, files);
-    if (report === undefined) return faults;
+    if (report === undefined) return result();
+    graded[source.kind]++;
+    if (report.tests.length === 0) faults.push(`${report.program}: no test uses the files that it changes`);
     const denied = rulesIn(report).filter(
       ({ points, why }) => points === 0 && (why !== 'not-run' || source.kind === 'solution'),
     );
@@ -69,11 +85,12 @@ export async function quickFaults(
     const changed = edits.map(({ file }) => file);
     let report = await grade({ kind: 'variant', id }, changed, [caughtBy]);
     if (report !== undefined && !isCaught(variant, report)) report = await grade({ kind: 'variant', id }, changed);
-    if (report === undefined) return faults;
+    if (report === undefined) return result();
+    graded.variant++;
     if (!isCaught(variant, report))
       faults.push(
         `variant ${id}: NOT caught by a quick grading (${breaks}). If ${caughtBy} catches it in a full one, give that test a larger share under "quick" in lab.json`,
       );
   }
-  return faults;
+  return result();
 }

@@ -1,17 +1,20 @@
 /**
- * Does what `npx lockstep check` does. In the short form by quick gradings alone: the solution gets every point, and
- * every variant is caught. In the long form the alternatives get every point too, and the solution also gets every point with 50 seeds and complete explorations and measures; alternatives
- * break nothing in the same seeds and in the beginning of each exploration and measure; and each variant is caught by the test it
- * names: here those of laws and measures, in `shrink-failure.test.ts` the others. The exhaustive form leaves nothing out.
+ * Does what `npx lockstep check` does. The short form uses quick runs only: the solution and every second alternative
+ * get every point, and every variant is caught.
+ *
+ * The long form gives every alternative a quick run. In addition, the solution gets every point with 50 seeds and with
+ * complete model checks and statistical tests, and the alternatives violate nothing with the same seeds and at the
+ * start of each model check and statistical test. Each variant is caught by the test that it names: here if that is a
+ * property test or a statistical test, otherwise in `shrink-failure.test.ts`. The exhaustive form leaves nothing out.
  */
 import { afterAll, expect, test } from 'vitest';
-import { labFolders } from '../../course/catalogue.ts';
+import { labFolders, loadVariants, type ProgramSource, readProgram } from '../../course/catalogue.ts';
 import type { Test } from '../../course/suite.ts';
-import { isExhaustive, isLong } from '../../tidy/form.ts';
+import { isExhaustive, isLong, sampled } from '../../tidy/form.ts';
 import type { Judge } from '../api.ts';
 import { gradeLocally } from '../workers/grade-locally.ts';
 import { openJudge } from '../workers/open-judge.ts';
-import { checkLab } from './check-lab.ts';
+import { type CheckLine, checkLab } from './check-lab.ts';
 
 // Without a guest each world is played once instead of twice. `determinism.test.ts` shows that the reports are the same.
 const cache = new Map();
@@ -21,20 +24,35 @@ const judge: Omit<Judge, 'tests'> = isLong
 afterAll(() => judge.close());
 
 test.each(labFolders())(
-  '%s: the skeleton fails kindly, solution and alternatives pass, each variant is caught',
+  `%s: the skeleton fails kindly, the solution and every ${isLong ? '' : 'second '}alternative pass, each variant is caught`,
   { timeout: isExhaustive ? 0 : 900_000 },
   async (lab) => {
-    const faults: string[] = [];
-    let lines = 0;
-    const onLine = ({ ok, text }: { ok: boolean; text: string }) => {
-      lines++;
-      if (!ok) faults.push(text);
+    const lines: CheckLine[] = [];
+    const programs = new Set<string>();
+    const watched: Pick<Judge, 'grade'> = {
+      grade(request) {
+        programs.add(request.program.label);
+        return judge.grade(request);
+      },
     };
     const tries = ({ kind }: Test) => kind === 'law' || kind === 'measure';
     const long = isExhaustive ? { seeds: 100 } : { seeds: 50, limits: { states: 10_000, runs: 3 }, tries };
-    expect(await checkLab(judge, lab, { onLine, ...(isLong ? long : { quickOnly: true }) }), faults.join('\n')).toBe(
-      true,
+    const sample = <T>(all: readonly T[]) => sampled(all, 2);
+    const form = isLong ? long : { quickOnly: true, sample };
+    const isSound = await checkLab(watched, lab, { onLine: (line) => lines.push(line), ...form });
+    expect(lines.flatMap(({ ok, text }) => (ok ? [] : [text]))).toEqual([]);
+    expect(isSound).toBe(true);
+
+    const { alternatives, variants } = loadVariants(lab);
+    const sources: ProgramSource[] = [
+      { kind: 'handed-in' },
+      { kind: 'solution' },
+      ...sample(alternatives).map(({ id }) => ({ kind: 'alternative', id }) as const),
+      ...variants.map(({ id }) => ({ kind: 'variant', id }) as const),
+    ];
+    expect(programs).toEqual(new Set(sources.map((source) => readProgram(lab, source).label)));
+    expect(lines.map(({ text }) => text)).toContainEqual(
+      expect.stringContaining(`the solution and ${sample(alternatives).length} of ${alternatives.length} alternatives`),
     );
-    expect(lines).toBeGreaterThan(isLong ? 20 : 3);
   },
 );
