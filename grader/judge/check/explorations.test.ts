@@ -105,14 +105,28 @@ describe.each(listLabs().map((lab) => lab.id))('%s', async (lab) => {
     }
     return shown.get(id);
   };
-  test.each(sampled(compared, 16))(
-    'variant $id in $world: the run shown is at most three times the shortest',
-    async (it) => {
-      const events = await shownOf(it.id, it.caughtBy, it.breaks);
-      if (events === undefined) return; // another rule, or an exception
-      const shortest = shortestOf(it.exploration, it.breaks, await built({ kind: 'variant', id: it.id }));
-      if (shortest === undefined) return; // too small a world for this bug
-      expect(events).toBeLessThanOrEqual(3 * shortest);
+  /** Undefined if the storm shows another rule or an exception, or if the world is too small for this bug. */
+  const lengthsOf = async ({ id, caughtBy, breaks, exploration }: (typeof compared)[number]) => {
+    const events = await shownOf(id, caughtBy, breaks);
+    if (events === undefined) return undefined;
+    const shortest = shortestOf(exploration, breaks, await built({ kind: 'variant', id }));
+    return shortest === undefined ? undefined : { events, shortest };
+  };
+  // A test for the whole lab, because not every pair can be compared and at least one must be.
+  test.runIf(compared.length > 0)(
+    `the counterexample of a storm is at most three times the shortest (${isLong ? 'all' : 'a sample of the'} variants)`,
+    { timeout: 1_800_000 },
+    async () => {
+      let count = 0;
+      const sample = sampled(compared, 16);
+      for (const it of new Set([...sample, ...compared])) {
+        if (count > 0 && !sample.includes(it)) break;
+        const lengths = await lengthsOf(it);
+        if (lengths === undefined) continue;
+        count++;
+        expect.soft(lengths.events, `variant ${it.id} in ${it.world}`).toBeLessThanOrEqual(3 * lengths.shortest);
+      }
+      expect(count, 'variants compared').toBeGreaterThan(0);
     },
   );
 

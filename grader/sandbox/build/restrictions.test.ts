@@ -95,7 +95,7 @@ describe('restrictions refuse, with line and fix', () => {
   test('one mistake makes one problem', async () => {
     for (const [program] of forbidden) {
       const result = await buildTrial(program);
-      if (result.kind === 'rejected') expect(result.problems.length, program).toBe(1);
+      expect(result.kind === 'rejected' ? result.problems : [], program).toHaveLength(1);
     }
   });
 });
