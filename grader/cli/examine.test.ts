@@ -4,14 +4,17 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { troubles } from '../reports/sample-endings.ts';
 import { sampleReport } from '../reports/samples.ts';
-import { cores, type Diagnosis, examine, memory, node, terminal, writing } from './examine.ts';
+import { otherVersions } from '../tidy/other-node.ts';
+import { cores, type Diagnosis, examine, memory, node, terminal, tested, writing } from './examine.ts';
 import { FakeTerminal, fakeContext, fakeJudge, graded } from './fakes.ts';
 import { main } from './main.ts';
 
 test.each([
   [node('20.19.0'), 'fine'],
   [node('24.1.0'), 'fine'],
-  [node('22.18.0'), 'limited'],
+  [node('22.18.0'), 'fine'],
+  [node('26.0.0'), 'fine'],
+  [node('23.11.0'), 'limited'],
   [cores(8), 'fine'],
   [cores(1), 'limited'],
   [memory(4e9), 'fine'],
@@ -72,4 +75,8 @@ test('the quick findings come first', async () => {
     'TypeScript',
     'Chromium',
   ]);
+});
+
+test('the versions of Node that doctor calls tested are the ones that the tests run', () => {
+  expect(tested).toEqual(Object.keys(otherVersions).map(Number));
 });

@@ -30,14 +30,14 @@ export async function* examine(context: Context): AsyncGenerator<Diagnosis> {
   yield browser(context.env, process.platform);
 }
 
-/** The major versions on which all tests run. */
-const tested = [20, 24];
+/** The major versions on which `npm run test:long` checks that grading gives the same report, byte for byte. */
+export const tested = [20, 22, 24, 26];
 
 export function node(version: string): Diagnosis {
   const major = Number(version.split('.')[0]);
   if (tested.includes(major))
     return { kind: 'fine', what: 'Node.js', found: `${version}, one of the versions that Lockstep is tested on` };
-  const cost = `Lockstep is tested on Node ${tested.join(' and ')}. This version should work, but is not tested.`;
+  const cost = `Lockstep is tested on Node ${tested.slice(0, -1).join(', ')} and ${tested.at(-1)}. This version should work, but is not tested.`;
   return {
     kind: 'limited',
     what: 'Node.js',

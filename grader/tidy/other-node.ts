@@ -7,18 +7,27 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** Exact versions, so that a test means the same tomorrow. */
-const otherVersions = { 22: '22.23.3', 24: '24.21.0', 26: '26.10.0' } as const;
+/** Exact versions, so that a test means the same tomorrow. The first is the oldest that Lockstep supports. */
+export const otherVersions = { 20: '20.19.0', 22: '22.23.3', 24: '24.21.0', 26: '26.10.0' } as const;
+type Major = keyof typeof otherVersions;
+
+/** The long form compares every supported version with the running one; the short form compares one other version. */
+export const comparedMajors = (long: boolean): readonly Major[] =>
+  long ? (Object.keys(otherVersions).map(Number) as Major[]) : [process.versions.node.startsWith('24.') ? 20 : 24];
 
 const cache = fileURLToPath(new URL('../../node_modules/.cache/lockstep-node', import.meta.url));
+const name = `node-${process.platform === 'win32' ? 'win' : process.platform}-${process.arch}`;
+
+const programOf = (major: Major): string =>
+  join(cache, otherVersions[major], 'node_modules', name, 'bin', process.platform === 'win32' ? 'node.exe' : 'node');
+
+export const hasNode = (major: Major): boolean => existsSync(programOf(major));
 
 /** Path of the executable; installs it when it is not there. */
-export function otherNode(major: keyof typeof otherVersions): string {
+export function otherNode(major: Major): string {
   const version = otherVersions[major];
-  const system = process.platform === 'win32' ? 'win' : process.platform;
-  const name = `node-${system}-${process.arch}`;
   const folder = join(cache, version);
-  const program = join(folder, 'node_modules', name, 'bin', process.platform === 'win32' ? 'node.exe' : 'node');
+  const program = programOf(major);
   if (existsSync(program)) return program;
   mkdirSync(folder, { recursive: true });
   try {

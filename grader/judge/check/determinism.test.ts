@@ -15,7 +15,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { listLabs, loadSuite, loadVariants, type ProgramSource, readProgram } from '../../course/catalogue.ts';
 import { allTests, type Test } from '../../course/suite.ts';
 import { isExhaustive, isLong } from '../../tidy/form.ts';
-import { otherNode } from '../../tidy/other-node.ts';
+import { comparedMajors, otherNode } from '../../tidy/other-node.ts';
 import type { GradeOutcome } from '../api.ts';
 import { gradeLocally } from '../workers/grade-locally.ts';
 import { openJudge } from '../workers/open-judge.ts';
@@ -97,7 +97,7 @@ describe('the same report, whatever the machine is like', async () => {
     ['00', '--solution'],
     ['01', '--variant', loadVariants('01-lamport-clock').variants[0]?.id ?? ''],
   ] as const;
-  const node24 = otherNode(24);
+  const nodes = comparedMajors(isLong).map((major) => ({ major, program: otherNode(major) }));
 
   test.each(cases)('lab %s %s %s', async (...which) => {
     const [lab, ...rest] = which as [string, ...string[]];
@@ -111,7 +111,7 @@ describe('the same report, whatever the machine is like', async () => {
         ...rest,
       ),
     ).toBe(plain);
-    expect(await run(node24, {}, lab, ...rest), 'Node 24').toBe(plain);
+    for (const { major, program } of nodes) expect(await run(program, {}, lab, ...rest), `Node ${major}`).toBe(plain);
     const spin = [0, 1].map(() => new Worker('for (;;) {}', { eval: true }));
     const busy = await run(process.execPath, {}, lab, ...rest);
     await Promise.all(spin.map((worker) => worker.terminate()));
