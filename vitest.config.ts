@@ -1,4 +1,4 @@
-import { configDefaults, defineConfig } from 'vitest/config';
+import { configDefaults, defineConfig, type ViteUserConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 // labs/*/lab.test.ts are the student's own tests: the skeletons fail them as shipped, so `npm test` leaves them out
@@ -23,8 +23,19 @@ class LongFirst extends BaseSequencer {
   }
 }
 
+/** For the kit's own tests. A student's tests throw their counterexample instead of calling `expect`. */
+const strictAndQuiet: ViteUserConfig['test'] = {
+  expect: { requireAssertions: true },
+  globalSetup: ['grader/tidy/install-notice.ts'],
+  // One line for each file. Single tests and their console output are listed only if they fail.
+  reporters: [['default', { summary: false }], ...(process.env.GITHUB_ACTIONS ? ['github-actions' as const] : [])],
+  slowTestThreshold: 2 ** 31,
+  silent: 'passed-only',
+};
+
 export default defineConfig({
   test: {
+    ...(named ? {} : strictAndQuiet),
     include: named ? ['labs/**/*.test.ts'] : ['grader/**/*.test.ts', 'lectures/**/*.test.ts'],
     exclude: [...configDefaults.exclude],
     setupFiles: ['grader/tidy/fixed-seed.ts'],

@@ -180,6 +180,7 @@ describe('an autograder runs as its platform starts it', () => {
   const host = (folder: string, command: string, more: object = {}) =>
     execFileSync('sh', ['-c', command], {
       cwd: at(folder),
+      stdio: 'pipe', // otherwise its stderr is copied to ours; a failure still includes it
       env: { PATH: `${at('bin')}:${process.env.PATH}`, ...more },
     });
 

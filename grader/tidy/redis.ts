@@ -19,8 +19,10 @@ async function freePort(): Promise<number> {
   return port;
 }
 
+export const findRedis = (): string | undefined => onPath('valkey-server', 'redis-server');
+
 export async function startRedis(wanted?: number): Promise<RedisServer> {
-  const program = onPath('valkey-server', 'redis-server') ?? installed('redis-server');
+  const program = findRedis() ?? installed('redis-server');
   if (program === undefined)
     throw new Error(
       'The tests of the queue need Valkey or Redis. Install one: `sudo apt-get install redis-server`, or `brew install valkey`.',

@@ -8,9 +8,12 @@ export const onPath = (...names: string[]): string | undefined =>
     .flatMap((name) => (process.env.PATH ?? '').split(delimiter).map((folder) => join(folder, name)))
     .find(existsSync);
 
-/** Installs Debian's package of this name, and returns its program. Only as root, as in a container: a test does not ask for a password. */
+/** Only as root, as in a container: a test never asks for a password. */
+export const canInstall = (): boolean => process.getuid?.() === 0 && onPath('apt-get') !== undefined;
+
+/** Installs Debian's package of this name, and returns its program. */
 export function installed(name: string, ...others: string[]): string | undefined {
-  if (process.getuid?.() !== 0 || onPath('apt-get') === undefined) return undefined;
+  if (!canInstall()) return undefined;
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
   // In turn with other test files that install something.
   for (const words of [['update'], ['install', '-y', '--no-install-recommends', name, ...others]])

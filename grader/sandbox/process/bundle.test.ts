@@ -9,7 +9,7 @@ const here = import.meta.dirname;
 const folder = mkdtempSync(join(tmpdir(), 'lockstep-test-bundle-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const run = (file: string) => execFileSync(process.execPath, [file], { encoding: 'utf8' });
+const run = (file: string) => execFileSync(process.execPath, [file], { encoding: 'utf8', stdio: 'pipe' });
 
 describe('a bundle', () => {
   it('holds everything it needs: ses, typebox, fast-check, our TypeScript by path and by name', async () => {
