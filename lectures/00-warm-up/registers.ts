@@ -1,16 +1,16 @@
-/** Three small ways to share the variables x and y, and the rules that judge their histories. No node crashes. */
+/** Three small stores for the variables x and y, and the rules that check their histories. No node crashes. */
 import { keyValue, linearizable, sequentiallyConsistent } from '#course';
 import { type Json, Node, type NodeId } from '#figure';
 
 type Write = { readonly type: 'write'; readonly key: string; readonly value: number };
 type Read = { readonly type: 'read'; readonly key: string };
-/** `id` tells the operations of a history apart. */
+/** `id` identifies the operation within a history. */
 export type Request = (Write | Read) & { readonly id: string };
 type Done = { readonly type: 'done'; readonly id: string; readonly key: string; readonly value: number };
 type Update = { readonly type: 'update'; readonly id: string; readonly key: string; readonly value: number };
 export type Message = Request | Done | Update;
 
-/** A copy of the variables, which are 0 at first. */
+/** A copy of the variables, which start at 0. */
 abstract class Copy extends Node<Message, Request, Done> {
   status: { [key: string]: number } = { x: 0, y: 0 };
 
@@ -19,7 +19,7 @@ abstract class Copy extends Node<Message, Request, Done> {
   }
 }
 
-/** Holds the only copy, and executes operations in the order of their arrival. */
+/** Holds the only copy, and executes operations in arrival order. */
 export class Server extends Copy {
   override onMessage(from: NodeId, message: Message) {
     if (message.type === 'write') this.status[message.key] = message.value;
@@ -27,7 +27,7 @@ export class Server extends Copy {
   }
 }
 
-/** Passes every operation to the server `s`, and waits. It never retries. */
+/** Forwards every operation to the server `s` and waits for the reply. It never retries. */
 export class Caller extends Node<Message, Request, Done> {
   override onRequest(request: Request) {
     this.send('s', request);
@@ -37,14 +37,14 @@ export class Caller extends Node<Message, Request, Done> {
   }
 }
 
-/** Puts all writes into one order, and tells every replica. The links must be FIFO. */
+/** Orders all writes and broadcasts them to the replicas. The links must be FIFO. */
 export class Orderer extends Node<Message, never, never> {
   override onMessage(_from: NodeId, message: Message) {
     if (message.type === 'write') this.broadcast({ ...message, type: 'update' });
   }
 }
 
-/** Reads its own copy. A write returns when it has come back from the orderer `s`. */
+/** Reads its own copy. A write returns once it has come back from the orderer `s`. */
 export class OrderedReplica extends Copy {
   private writing = '';
 
@@ -60,7 +60,7 @@ export class OrderedReplica extends Copy {
   }
 }
 
-/** Reads and writes its own copy at once, and tells the others afterwards. It does not resolve conflicts. */
+/** Reads and writes its own copy immediately, then notifies the others. It does not resolve conflicts. */
 export class LocalReplica extends Copy {
   override onRequest(request: Request) {
     if (request.type === 'write') {
@@ -74,7 +74,7 @@ export class LocalReplica extends Copy {
   }
 }
 
-// The nodes above are asked only `Request`s and output only `Done`s, so the casts hold.
+// The nodes above receive only `Request`s and output only `Done`s, so the casts are safe.
 const history = {
   source: '',
   cause: '',
