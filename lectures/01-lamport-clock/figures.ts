@@ -1,4 +1,4 @@
-/** The figures of chapter 1: the solution of lab 01 and two of its known-wrong variants, in small hand-written worlds. */
+/** Chapter 1's figures: lab 01's solution and two of its known-wrong variants, in small hand-written worlds. */
 import { type Figure, figure, type NodeId, steps } from '#figure';
 import { asks, gc1OneHolder, named, type PhysicalOptions, processes, type Stamped } from '#lab/01-lamport-clock';
 
@@ -11,11 +11,11 @@ const world = (count: number, fifo = false) => ({
   until: 40,
 });
 
-/** A message or an output of parts A and C: its name and its stamp. */
+/** Labels a message or output of parts A and C with its name and timestamp. */
 const stamped: Figure['label'] = ({ type, id, stamp }) =>
   stamp === undefined ? `${type} ${id}` : `${id} stamp=${JSON.stringify(stamp)}`;
 
-/** Shared by the two kinds of clock: word of a travels from p1 over p2 to p3, while c and f happen aside. */
+/** Used for both kinds of clock: news of a travels from p1 via p2 to p3, while c and f happen independently. */
 const relay = [
   asks('p1', 'local', 'a'),
   wait(1),
@@ -178,7 +178,7 @@ export const earlyAnswer = figure({
   ],
 });
 
-/** A process of part D whose own clock starts at `offset`. */
+/** A part D process whose own clock starts at `offset`. */
 function clock(id: NodeId, peer: NodeId, offset: number) {
   const options = { neighbours: [peer], tau: 100, mu: { [peer]: 8 }, xi: 2, kappa: 0.0001 } satisfies PhysicalOptions;
   return { id, role: 'process', options, clock: { offset } };
