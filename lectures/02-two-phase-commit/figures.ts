@@ -1,13 +1,13 @@
 import { type Figure, figure, steps } from '#figure';
 import * as lab from '#lab/02-two-phase-commit';
 
-/** The last record of the log, and the balance of the account that the transfers use. */
+/** Shows the last log record, and the balance of the account used in the transfers. */
 const state: Figure['state'] = ({ node, status, log }) => {
   const last = log('tx').at(-1);
   return { log: last?.outcome ?? last?.kind ?? [], [`${node}.a`]: status.balances?.[`${node}.a`] };
 };
 
-/** Leaves out the id of t1, which most figures are about. */
+/** Omits the id of t1, which most figures are about. */
 const label: Figure['label'] = ({ type, tx, vote, outcome }) => {
   const isOutput = type === 'outcome' || type === 'decided';
   return [!isOutput && type, tx !== 't1' && tx, vote ?? outcome].filter(Boolean).join(' ');
