@@ -3,7 +3,7 @@ import * as gossip from '#lab/03-gossip';
 
 const { askAll, calm, cycle, deletion, update } = gossip;
 
-/** `x=red@10`: key, value and the time of the stamp. */
+/** `x=red@10`: key, value and the time part of the timestamp. */
 const brief = ({ key, value, stamp }: gossip.Entry) => `${key}=${value}@${stamp.time}`;
 
 const label: Figure['label'] = (it) => {
@@ -16,7 +16,7 @@ const label: Figure['label'] = (it) => {
   return it.value === undefined ? `${it.type} ${it.key}` : `${it.type} ${it.key}=${it.value}`;
 };
 
-/** What the outputs do not show of a certificate. */
+/** The parts of a certificate's state that the outputs do not show. */
 const state: Figure['state'] = ({ stored, status }) => ({
   activated: stored('entry/x')?.activated,
   dormant: status.dormant || undefined,
@@ -132,7 +132,7 @@ export const rumourDies = figure({
   never: ['d receives', '… cycle(n=4); sends', '… cycle(n=3); status … hot=[]'],
 });
 
-/** Both sites have x. Then b is down while a deletes it, and comes back at the given time. */
+/** Both sites start with x. Site a deletes it while b is down, and b restarts at the given time. */
 const missedDeletion = (back: number) =>
   calm(
     ['a', 'b'],
