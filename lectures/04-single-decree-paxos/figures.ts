@@ -1,4 +1,6 @@
-/** Runs of lab 04's solution and of its known-wrong variants. With two proposers, p1 has the even numbers and p2 the odd ones. */
+/**
+ * Runs of lab 04's solution and its known-wrong variants. With two proposers, p1 uses even numbers and p2 odd ones.
+ */
 import type { Fault, MessageFilter, NodeId, WorldPlan } from '#course';
 import { type Figure, figure } from '#figure';
 import * as paxos from '#lab/04-single-decree-paxos';
@@ -16,11 +18,11 @@ const state: Figure['state'] = ({ node, status }) => {
   return paxos.isProposer(node) ? { n: status.n } : {};
 };
 
-/** p2 is drawn to the right of the acceptors, so that the arrows of two proposers do not cross. */
+/** p2 is drawn to the right of the acceptors, so that the two proposers' arrows do not cross. */
 const lanes = ['p1', 'a1', 'a2', 'a3', 'p2', 'l1'];
 const agents = (cast: paxos.Cast) => paxos.agents(cast).toSorted((a, b) => lanes.indexOf(a.id) - lanes.indexOf(b.id));
 
-/** The test lends only its protocol, in which a variant may replace any agent. */
+/** Only the test's protocol is used, because it lets a variant replace any agent. */
 const common = { lab: '04', test: 'all-together', properties: [paxos.oneValueChosen], label, state };
 
 const asked = (at: number, node: NodeId, value: string) => ({ at, node, request: paxos.propose(value) });
