@@ -1,6 +1,4 @@
-/**
- * Runs of lab 04's solution and its known-wrong variants. With two proposers, p1 uses even numbers and p2 odd ones.
- */
+/** Runs of lab 04's solution and its known-wrong variants. With two proposers, p1 uses even numbers and p2 odd. */
 import type { Fault, MessageFilter, NodeId, WorldPlan } from '#course';
 import { type Figure, figure } from '#figure';
 import * as paxos from '#lab/04-single-decree-paxos';
