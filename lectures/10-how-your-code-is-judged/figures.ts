@@ -1,4 +1,4 @@
-/** The figures of chapter 10: wrong programs of lab 00 as the grader meets them, and two histories of a register. */
+/** The figures of chapter 10: counterexamples to lab 00's known-wrong variants, and two histories of a register. */
 import { figure, steps } from '#figure';
 import * as warmUp from '#lab/00-warm-up';
 import { Client, Copy, isLinearizable } from './register.ts';
@@ -6,7 +6,7 @@ import { Client, Copy, isLinearizable } from './register.ts';
 /** A client that reports every answer that arrives. */
 const careless = { lab: '00', variant: 'no-duplicate-check', test: 'lossy-storm', state: () => ({}) };
 
-/** One question, on a network whose round trip may be longer than the client's patience of 100 ms. */
+/** One question, on a network whose round trip may be longer than the client's 100 ms timeout. */
 const oneQuestion = {
   ...careless,
   properties: [warmUp.answeredOnce],
@@ -46,7 +46,7 @@ export const explored = figure({
   ],
 });
 
-/** ann's write reaches a. Then she crashes, and b never hears of it. */
+/** ann's write reaches a. Then she crashes, and b never receives it. */
 const halfWritten = (first: string, second: string) => ({
   roles: { client: Client, copy: Copy },
   properties: [isLinearizable],

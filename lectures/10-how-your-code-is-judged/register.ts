@@ -5,7 +5,7 @@ import { Node, type NodeId } from '#figure';
 type Request = { type: 'write'; value: number } | { type: 'read' };
 type Reply = { type: 'value'; value: number };
 
-/** One copy. It answers reads at once, and never acknowledges a write. */
+/** One copy. It answers reads immediately, and never acknowledges a write. */
 export class Copy extends Node<Request | Reply, never, never> {
   status = { value: 0 };
   override onMessage(from: NodeId, message: Request | Reply) {
@@ -14,7 +14,7 @@ export class Copy extends Node<Request | Reply, never, never> {
   }
 }
 
-/** It passes its request on to these copies, and reports the value that comes back. */
+/** Forwards its request to the given copies, and reports the value that comes back. */
 export class Client extends Node<Request | Reply, Request, Reply, { copies: NodeId[] }> {
   override onRequest(request: Request) {
     for (const copy of this.options.copies) this.send(copy, request);
@@ -27,13 +27,13 @@ export class Client extends Node<Request | Reply, Request, Reply, { copies: Node
 /** The grader's own checker, for clients that have one operation each. */
 export const isLinearizable = linearizable({
   id: 'linearizable',
-  rule: 'Each operation seems to happen at one moment between its request and its reply.',
+  rule: 'Each operation appears to take effect at a single instant between its request and its reply.',
   source: 'Herlihy & Wing 1990',
   cause: 'A reader trusts one copy.',
   lecture: 'checking-linearizability',
   model: register(0),
   invoke({ node, request }) {
-    const it = request as Request; // the figures ask nothing else
+    const it = request as Request; // the figures make no other requests
     return {
       client: node,
       id: '1',
