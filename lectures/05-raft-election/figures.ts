@@ -4,7 +4,7 @@ import * as raft from '#lab/05-raft-election';
 
 const { calm, cluster, timeout } = raft;
 
-/** Servers whose timeouts are fixed, so that the scenario decides who stands when. */
+/** Servers whose timeouts are fixed, so that the scenario decides which server campaigns when. */
 const servers = (timeouts: readonly number[], setup: raft.Setup = {}) =>
   cluster(...timeouts.map((ms) => ({ ...timeout(ms), ...setup })));
 
@@ -19,7 +19,7 @@ function label(message: { type: string; term: number; granted?: boolean; success
   return `${message.type} ${message.term}${answer === undefined ? '' : answer ? ' ✓' : ' ✗'}`;
 }
 
-/** The label, and in a request for a vote also where the candidate's log ends. */
+/** Like the label, but a vote request also shows where the candidate's log ends. */
 const withLastEntry = (message: { type: string; term: number; lastLogTerm?: number; lastLogIndex?: number }): string =>
   message.type === 'requestVote'
     ? `${label(message)}, lastLogTerm=${message.lastLogTerm}, lastLogIndex=${message.lastLogIndex}`
