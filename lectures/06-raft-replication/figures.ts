@@ -44,7 +44,7 @@ function label(it: raft.RaftMessage | raft.ClientRequest | raft.ReplicationOutpu
 const withCommit = (it: Parameters<typeof label>[0]) =>
   it.type === 'appendEntries' ? `${label(it)} commit=${it.leaderCommit}` : label(it);
 
-/** Its test lends the rules of parts A to C. */
+/** The test supplies the rules of parts A to C. */
 const lab = { lab: '06', test: 'each-operation', state: logs, label };
 
 export const oneCommand = figure({
@@ -149,7 +149,7 @@ export const repair = figure({
   world: raft.calm(servers(figure7.map((log) => ({ term: 7, log }))), 320, {
     network: {
       delay: raft.DELAY,
-      // One follower after the other, and no commit until both are repaired.
+      // Repair one follower at a time, and commit nothing until both are done.
       filters: [
         { to: 's3', window: [0, 300], then: { kind: 'hold', until: 315 } },
         { from: 's2', window: [213, 315], then: { kind: 'hold', until: 315 } },
