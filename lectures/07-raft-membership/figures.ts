@@ -34,7 +34,7 @@ interface Cluster {
   readonly show: readonly (keyof Status)[];
 }
 
-/** What all figures share. Every message takes about 1 ms, and both safety properties judge the run. */
+/** Shared by all figures. Every message takes about 1 ms, and both safety properties are checked. */
 function cluster({ all, voters, leader = 's1', rules, filters = [], show }: Cluster): Omit<Figure, 'marks'> {
   const options = { voters: servers(voters), leader, several: 'refused', ownTermFirst: true, sticky: false, ...rules };
   const nodes = servers(all).map((id) => ({ id, role: 'server', options }));

@@ -1,4 +1,4 @@
-/** Two of Raft's safety properties, judged from the status of the model's servers. */
+/** Two of Raft's safety properties, checked against the status of the model's servers. */
 import { property, type Ref, Violation } from '#course';
 import type { Status } from './server.ts';
 
@@ -29,7 +29,7 @@ export const electionSafety = property<Sighting[]>({
 export const leaderCompleteness = property<{ leaders: Sighting[]; commits: Sighting[] }>({
   kind: 'always',
   id: 'leader-completeness',
-  rule: 'A leader holds every entry that was committed in an earlier term.',
+  rule: 'A leader has every entry that was committed in an earlier term.',
   source: 'Raft, Figure 3',
   cause: 'The majority that elected the leader shares no server with the one that stored the entry.',
   lecture: 'the-correction-of-2015',

@@ -20,7 +20,7 @@ export type Request =
 export type Output = { type: 'refused' };
 
 export type Rules = {
-  /** Changes of several servers are refused, made in one step, or made by joint consensus. */
+  /** Changes of several servers are rejected, made in one step, or made by joint consensus. */
   readonly several: 'refused' | 'direct' | 'joint';
   /** No change before the leader has committed an entry of its own term. */
   readonly ownTermFirst: boolean;
@@ -38,7 +38,10 @@ const ELECTION_TIMEOUT_MIN = 150;
 /** `C123` for s1, s2 and s3; `C123+345` for a joint configuration. */
 export const nameOf = (config: Configuration) => `C${config.map((set) => set.join('').replaceAll('s', '')).join('+')}`;
 
-/** Raft's membership rules. It ships whole logs, has no storage, retries or timers, and holds elections only on request. */
+/**
+ * Raft's membership rules. This model sends whole logs, has no storage, retries or timers, and starts an election only
+ * on request.
+ */
 export class Server extends Node<Message, Request, Output, Options> {
   private role: 'follower' | 'candidate' | 'leader' = this.self === this.options.leader ? 'leader' : 'follower';
   private term = 1;
