@@ -18,7 +18,10 @@ const NODE_TIMEOUT_MS = 25;
 const TICK_MS = 10;
 const RANK_DELAY_MS = 4;
 
-/** A Cluster node that tracks only the slots first owned by m1, whose replica is r1. It has no data, disk or expiry of reports. */
+/**
+ * A Cluster node that tracks only the slots originally owned by m1, whose replica is r1. It has no data or disk, and
+ * its failure reports never expire.
+ */
 export class ClusterNode extends Node<Message, never, never, { firstTick: number }> {
   status = { flag: 'ok' as Flag, epoch: 3, owner: 'm1', configEpoch: 1 };
   lastVoteEpoch = 0;

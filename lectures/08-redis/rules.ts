@@ -17,14 +17,14 @@ const kept = (id: string, rule: string, promisedBy: (reply: Reply) => string[]) 
       // Only servers have outputs.
       output: (promised, { value, ref }) => [...promised, ...promisedBy(value as Reply).map((key) => ({ key, ref }))],
       status(promised, fact) {
-        // A sentinel has no `data`, and is passed over.
+        // A sentinel has no `data`, so it is skipped.
         const [before, after] = [fact.before, fact.after] as (Partial<ServerStatus> | null)[];
         if (before?.data === undefined || after?.data === undefined) return promised;
         const isPromoted = before.master !== fact.node && after.master === fact.node;
         const lost = promised.find(
           ({ key }) => (isPromoted || before.data?.includes(key)) && !after.data?.includes(key),
         );
-        return lost ? new Violation(`${fact.node} goes on without ${lost.key}.`, lost.ref, fact.ref) : promised;
+        return lost ? new Violation(`${fact.node} continues without ${lost.key}.`, lost.ref, fact.ref) : promised;
       },
     },
   });
@@ -49,7 +49,7 @@ export const oneMasterPerEpoch = property<{ [configEpoch: number]: { master: Nod
   initial: () => ({}),
   on: {
     status(named, { after, ref }) {
-      // A server has no `configEpoch`, and is passed over.
+      // A server has no `configEpoch`, so it is skipped.
       const { master, configEpoch } = after as { master: NodeId; configEpoch?: number };
       if (configEpoch === undefined) return named;
       const first = named[configEpoch] ?? { master, ref };

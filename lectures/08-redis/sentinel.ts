@@ -14,10 +14,13 @@ export type SentinelOptions = { servers: NodeId[]; downAfter: number; quorum: nu
 
 const TICK_MS = 10;
 const INFO_WAIT_MS = 5;
-/** A server is corrected after so many pongs that name a wrong master: time enough to hear of a newer configuration. */
+/** How many pongs may name the wrong master before we correct a server. The wait lets a newer configuration arrive. */
 const PATIENCE = 3;
 
-/** A sentinel that tries one failover and reads offsets only once elected. It has no disk, discovery, priorities or retries. */
+/**
+ * A sentinel that attempts one failover, and reads offsets only after it is elected. It has no disk, discovery,
+ * priorities or retries.
+ */
 export class Sentinel extends Node<Message, never, never, SentinelOptions> {
   status = { sees: 'up', epoch: 0, votedFor: '', master: 'a', configEpoch: 0 };
   sentinels = this.peers.filter((id) => !this.options.servers.includes(id));

@@ -16,7 +16,7 @@ export type ServerMessage =
 type Wait = { type: 'wait'; client: string; replicas: number };
 type Request = { type: 'set'; client: string; key: string } | Wait;
 
-/** `keys`: what this client has written, for the rules to judge. */
+/** `keys`: what this client has written, so that the rules can check it. */
 export type Reply = { type: 'ok'; key: string } | { type: 'waited'; client: string; replicas: number; keys: string[] };
 
 /** A master names itself as `master`. */
@@ -24,7 +24,10 @@ export type ServerStatus = { master: NodeId; data: string[] };
 
 const WAIT_TIMEOUT_MS = 10;
 
-/** A Redis server whose offset counts writes. It has no values, disk, replication IDs or partial resynchronisation, and one WAIT at a time. */
+/**
+ * A Redis server whose offset counts writes. It has no values, disk, replication IDs or partial resynchronisation, and
+ * handles one WAIT at a time.
+ */
 export class Server extends Node<ServerMessage, Request, Reply, { servers: NodeId[] }> {
   status: ServerStatus = { master: 'a', data: [] };
   /** The offset that each replica has acknowledged. */
