@@ -1,4 +1,4 @@
-/** A tablet of one cell moves from `t1` to `t2`. Left out: SSTables, and the locks of the master and of `t2`. */
+/** A one-cell tablet moves from `t1` to `t2`. Not modelled: SSTables, and the locks of the master and of `t2`. */
 import { Node, type NodeId } from '#figure';
 import { LEASE_MS, type Message as LockMessage } from './chubby.ts';
 
@@ -46,7 +46,7 @@ export class TabletServer extends Node<Message, Request, Output> {
   }
 }
 
-/** The request `suspect` stands for the polls that `t1` has not answered. */
+/** The `suspect` request represents the polls that `t1` has not answered. */
 export class Master extends Node<Message, { type: 'suspect' }, never> {
   override onRequest() {
     this.onTimer();

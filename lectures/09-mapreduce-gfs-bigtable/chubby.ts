@@ -1,4 +1,4 @@
-/** One lock of Chubby, and a file that it guards. The cell is a single node that never fails; caching is left out. */
+/** One Chubby lock and a file that it guards. The cell is a single node that never fails, and there is no caching. */
 import { Node, type NodeId } from '#figure';
 
 export const LEASE_MS = 30;
@@ -38,7 +38,7 @@ export class Chubby extends Node<Message, never, never> {
   }
 }
 
-/** Takes the lock, and then writes one value. It is done before its lease needs extending. */
+/** Takes the lock, and then writes one value. It finishes before its lease needs extending. */
 export class Writer extends Node<Message, { type: 'put'; value: string }, never> {
   private value = '';
 
@@ -63,7 +63,7 @@ export class TrustingStore extends Node<Message, never, never> {
   }
 }
 
-/** Rejects a sequencer that is older than the newest that it has seen. */
+/** Rejects a sequencer that is older than the newest one it has seen. */
 export class CheckingStore extends Node<Message, never, never> {
   status = { value: '', newest: 0 };
 

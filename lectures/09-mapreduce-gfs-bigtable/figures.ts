@@ -7,7 +7,7 @@ import * as mapReduce from './mapreduce.ts';
 
 const { ask, crash, pause, restart, resume, wait } = steps;
 
-/** A message with the values of its fields in this order; the last few keep their names. */
+/** Labels a message with its field values in this order. The last few fields are shown with their names. */
 const label = (message: { readonly [field: string]: Json }) =>
   ['type', 'task', 'file', 'to', 'text', 'words', 'places', 'record', 'value', 'values', 'at']
     .flatMap((field) => message[field] ?? [])

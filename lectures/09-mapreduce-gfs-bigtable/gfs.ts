@@ -1,6 +1,6 @@
 /**
- * One chunk of GFS, whose records are single letters. Left out: the separate flow of data, the end of a chunk, the expiry
- * of the lease, and crashes of the master.
+ * One GFS chunk, whose records are single letters. Not modelled: the separate data flow, the end of a chunk, lease
+ * expiry, and master crashes.
  */
 import { Node, type NodeId } from '#figure';
 
@@ -29,7 +29,7 @@ export class Client extends Node<Message, Append, Appended> {
 
 export class Chunkserver extends Node<Message, never, never> {
   private secondaries: readonly NodeId[] = [];
-  /** Offset → an append for which secondaries have still to answer. */
+  /** Offset → an append that is still waiting for replies from secondaries. */
   private readonly open = new Map<number, { client: NodeId; record: string; missing: number }>();
 
   /** `_` is a hole in the chunk. */
@@ -82,7 +82,10 @@ export class Chunkserver extends Node<Message, never, never> {
   }
 }
 
-/** `grant` raises the version, and gives the lease to the first replica that follows; `locate` names the current replicas. */
+/**
+ * `grant` raises the version and gives the lease to the first replica that adopts it. `locate` lists the current
+ * replicas.
+ */
 export class Master extends Node<Message, { type: 'grant' | 'locate' }, { type: 'replicas'; at: NodeId[] }> {
   status: { version: number; current: NodeId[]; stale: NodeId[] } = { version: 1, current: [], stale: [] };
 

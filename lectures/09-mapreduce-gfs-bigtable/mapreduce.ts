@@ -1,6 +1,6 @@
 /**
- * A word count in the manner of MapReduce. Workers send heartbeats instead of answering pings. Left out: backup tasks,
- * locality, the loss of messages between living nodes, and the return of a worker that was given up.
+ * A MapReduce-style word count. Workers send heartbeats instead of answering pings. Not modelled: backup tasks,
+ * locality, message loss between live nodes, and the return of a worker that was presumed dead.
  */
 import { Node, type NodeId } from '#figure';
 
@@ -21,7 +21,7 @@ export type Job = {
   /** Map task → its input. */
   readonly splits: { readonly [task: string]: string };
   readonly reduces: readonly string[];
-  /** Each word goes to a reduce task drawn at random: a map function that is not deterministic. */
+  /** Each word goes to a reduce task chosen at random, which makes the map function nondeterministic. */
   readonly scatters?: boolean;
 };
 
@@ -49,7 +49,7 @@ export class Master extends Node<Message, never, { type: 'finished' }, Job> {
     else if (message.task in this.options.splits) this.schedule();
   }
 
-  /** A worker is silent: what it was running is lost, and so is the map output on its disk. */
+  /** A worker has timed out. Its running tasks are lost, and so is the map output on its disk. */
   override onTimer(worker: NodeId) {
     this.failed.add(worker);
     this.free = this.free.filter((it) => it !== worker);
@@ -68,7 +68,7 @@ export class Master extends Node<Message, never, { type: 'finished' }, Job> {
       if (this.status[task] !== 'done') this.assign({ type: 'reduce', task, places: Object.fromEntries(maps) });
   }
 
-  /** A task that is running stays where it is: its worker only learns the new places of the map output. */
+  /** A running task is not moved. Its worker is just told the new locations of the map output. */
   private assign(message: Message & { readonly task: string }) {
     const { task } = message;
     const worker = this.status[task] === 'idle' ? this.free.shift() : this.workerOf[task];
