@@ -82,10 +82,7 @@ export class Chunkserver extends Node<Message, never, never> {
   }
 }
 
-/**
- * `grant` raises the version and gives the lease to the first replica that adopts it. `locate` lists the current
- * replicas.
- */
+/** `grant` raises the version and leases to the first replica that adopts it. `locate` lists the current replicas. */
 export class Master extends Node<Message, { type: 'grant' | 'locate' }, { type: 'replicas'; at: NodeId[] }> {
   status: { version: number; current: NodeId[]; stale: NodeId[] } = { version: 1, current: [], stale: [] };
 

@@ -49,6 +49,6 @@ export async function etcd({ plays, solution, part, seeds }: EtcdArguments, cont
     '',
     `${results.length - failed.length} of ${plural(results.length, 'test')} passed, in ${plural(runs, 'run')}. No points depend on this.`,
   );
-  say('', `Where etcd differs from the handout: lectures/${lab.lecture}/notes.md#beside-etcd`);
+  say('', `Where etcd differs from the handout: lectures/${lab.lecture}/notes.md#running-alongside-etcd`);
   return failed.length === 0 ? exit.ok : exit.missing;
 }
