@@ -1,17 +1,20 @@
 import { configDefaults, defineConfig, type ViteUserConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-// labs/*/lab.test.ts are the student's own tests: the skeletons fail them as shipped, so `npm test` leaves them out
-// unless a lab is asked for by name (`npx vitest labs/01`).
+// labs/*/tests/lab.test.ts are the student's own tests: the skeletons fail them as shipped, so `npm test` leaves them
+// out unless a lab is asked for by name (`npx vitest labs/01`).
 const named = process.argv.some((word) => /(^|\/)labs\//.test(word) || /^labs\b/.test(word));
 
-/** Whose turn comes first, as they take longest: no core is to wait for one of them at the end. The first is quick, and shows at once that the tests run. */
+/**
+ * The slowest files start first, so that no core sits idle at the end. The very first is quick, and shows immediately
+ * that the tests are running.
+ */
 const long = [
   'lab/score',
   'check/check',
-  'check/explorations',
+  'check/model-checks',
   'check/determinism',
-  'runs/shrink-failure',
+  'runs/shrink-counterexample',
   'classroom/term',
 ].map((name) => `/${name}.test.ts`);
 
@@ -26,7 +29,7 @@ class LongFirst extends BaseSequencer {
 /** For the kit's own tests. A student's tests throw their counterexample instead of calling `expect`. */
 const strictAndQuiet: ViteUserConfig['test'] = {
   expect: { requireAssertions: true },
-  globalSetup: ['grader/tidy/install-notice.ts'],
+  globalSetup: ['grader/dev/support/install-notice.ts'],
   // One line for each file. Single tests and their console output are listed only if they fail.
   reporters: [['default', { summary: false }], ...(process.env.GITHUB_ACTIONS ? ['github-actions' as const] : [])],
   slowTestThreshold: 2 ** 31,
@@ -36,9 +39,9 @@ const strictAndQuiet: ViteUserConfig['test'] = {
 export default defineConfig({
   test: {
     ...(named ? {} : strictAndQuiet),
-    include: named ? ['labs/**/*.test.ts'] : ['grader/**/*.test.ts', 'lectures/**/*.test.ts'],
+    include: named ? ['labs/**/*.test.ts'] : ['grader/**/*.test.ts', 'solutions/**/*.test.ts'],
     exclude: [...configDefaults.exclude],
-    setupFiles: ['grader/tidy/fixed-seed.ts'],
+    setupFiles: ['grader/dev/support/fixed-seed.ts'],
     sequence: { sequencer: LongFirst },
     maxWorkers: '100%', // by default one core of two would stay idle
     testTimeout: 120_000,

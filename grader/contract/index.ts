@@ -1,60 +1,78 @@
 /**
- * The contract: everything a student's program may know of the world. A node is a class of synchronous handlers, and acts
- * only through what it inherits from `Node`. This room imports nothing and decides nothing: the world behind the `Port` does.
- * To give nodes a new ability, add it to `Port`, `NodeMembers` and `nodeClass`, to `simulator/port.ts`, and to the handouts.
+ * The contract: everything that your program can see of the world around it. A node is a class with synchronous
+ * handlers, and it acts only through the members that it inherits from `Node`. Start reading at `NodeMembers`.
+ *
+ * For maintainers: this module has no imports and no logic of its own; the world behind the `Port` does the work. To
+ * give nodes a new capability, add it to `Port`, `NodeMembers`, `nodeClass`, `engine/simulator/port.ts` and the
+ * handouts.
  */
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
-/** The name of a node, for instance `p1`. Compare with `===`; order by position in `nodes` (`'n10' < 'n2'` is true). */
+/**
+ * The name of a node, such as `p1`. Compare ids with `===`. To order them, use their position in `nodes`, because as
+ * strings `'n10' < 'n2'`.
+ */
 export type NodeId = string;
 
 export interface WriteOptions {
-  /** A crash loses a lazy write, unless a durable write of the same node followed. Default: false, durable at once. */
+  /**
+   * A lazy write is lost in a crash unless the same node made a durable write after it. Default: false (the write is
+   * durable immediately).
+   */
   readonly lazy?: boolean;
 }
 
-/** An append-only list with a movable start. Indices begin at 1, as in the papers. */
+/** A list that grows at the end and can be trimmed at either end. Indices start at 1, as in the papers. */
 export interface Log {
-  /** Index of the oldest entry still kept: 1, or one past the last discarded entry. */
+  /** The index of the oldest entry: 1, or one past the last discarded entry. */
   readonly first: number;
-  /** Index of the newest entry; `first - 1` when nothing is kept (0 in a new log). */
+  /** The index of the newest entry, or `first - 1` if the log is empty (0 for a new log). */
   readonly length: number;
-  /** Adds `value` and returns its index. */
+  /** Appends `value` and returns its index. */
   append(value: Json, options?: WriteOptions): number;
-  /** Your own copy of the entry at `index`; `undefined` outside `first … length`. */
+  /** Returns a copy of the entry at `index`, or `undefined` if `index` is outside `first … length`. */
   read(index: number): Json | undefined;
-  /** Removes the entries `index … length`: none if `index` is beyond the end, all if it is before `first`. */
+  /**
+   * Removes the entries `index … length`. Removes nothing if `index` is past the end, and everything if it is before
+   * `first`.
+   */
   truncateFrom(index: number, options?: WriteOptions): void;
-  /** Removes the entries before `index`; the others keep their indices. If none is left, the next entry gets `index`. */
+  /**
+   * Removes the entries before `index`; the rest keep their indices. If that empties the log, the next entry is
+   * appended at `index`.
+   */
   discardBefore(index: number, options?: WriteOptions): void;
 }
 
-/** What survives a crash of the node. */
+/** Stable storage: its contents survive a crash of the node. */
 export interface Storage {
   get(key: string): Json | undefined;
   set(key: string, value: Json, options?: WriteOptions): void;
   delete(key: string, options?: WriteOptions): void;
-  /** The keys that begin with `prefix`, sorted by UTF-16 code unit. */
+  /** Returns the keys that start with `prefix`, sorted by UTF-16 code unit. */
   keys(prefix?: string): string[];
-  /** The log of that name; it exists, empty, from the start. */
+  /** Returns the log with this name. You don't need to create it: every log starts out empty. */
   log(name: string): Log;
 }
 
-/** The result of reading a page. `looksBad`: the page is bad, or only this reading failed (a soft read error). */
+/**
+ * The result of reading a page. `looksBad` means either that the page is bad or that just this read failed (a soft read
+ * error).
+ */
 export type PageRead = { readonly status: 'good'; readonly data: Json } | { readonly status: 'looksBad' };
 
-/** Two disks that may fail. Each page exists twice, as copy 0 and copy 1. New pages are good and hold `null`. */
+/** A pair of unreliable disks. Each page exists twice, as copy 0 and copy 1. New pages are good and contain `null`. */
 export interface Disk {
-  /** Pages are 0 … pairs − 1. */
+  /** The number of pages. They are numbered 0 … pairs − 1. */
   readonly pairs: number;
-  /** Writes one copy of a page. It may fail silently: the page is unchanged, or bad. */
+  /** Writes one copy of a page. The write may fail silently, leaving the page unchanged or bad. */
   put(copy: 0 | 1, page: number, data: Json): void;
   /** Reads one copy of a page. */
   get(copy: 0 | 1, page: number): PageRead;
 }
 
-/** What connects a node to its world. Students use it through the members of `Node`. */
+/** A node's connection to its world. You use it only through the members of `Node`. */
 export interface Port {
   readonly self: NodeId;
   readonly peers: readonly NodeId[];
@@ -72,42 +90,57 @@ export interface Port {
   note(text: string, data?: unknown): void;
 }
 
-/** What every node inherits. The lab fixes `Message`, `Request`, `Output` and `Options`, which are plain data. */
+/**
+ * The members that every node inherits. Each lab defines `Message`, `Request`, `Output` and `Options`, all of which are
+ * JSON data.
+ */
 export interface NodeMembers<Message, Request, Output, Options> {
-  /** My own id. */
+  /** This node's id. */
   readonly self: NodeId;
   /** The other nodes. */
   readonly peers: readonly NodeId[];
-  /** All nodes, me included, in an order that is the same everywhere: use it to break ties. */
+  /** All nodes, including this one. Every node sees the same order, so you can use it to break ties. */
   readonly nodes: readonly NodeId[];
-  /** What the lab tells this node: read-only. */
+  /** This node's configuration, supplied by the lab. Read-only. */
   readonly options: Options;
-  /** Survives crashes. Each write becomes durable at its place among the handler's effects. */
+  /**
+   * Survives crashes. A handler's effects (writes, sends, outputs and so on) happen in program order, and each write
+   * becomes durable when its turn comes.
+   */
   readonly storage: Storage;
-  /** Survives crashes too, but can fail. Only in labs whose handout says so. */
+  /** Also survives crashes, but can fail. Available only in labs whose handout says so. */
   readonly disk: Disk;
-  /** Puts a copy of `message` on the network. A message to `self` is never lost, keeps its order, and arrives as a separate event. */
+  /**
+   * Sends a copy of `message` over the network. Messages to `self` are never lost or reordered, and each arrives as a
+   * separate event.
+   */
   send(to: NodeId, message: Message): void;
-  /** `send` to every peer, in the order of `nodes`. */
+  /** Sends `message` to every peer, in the order of `nodes`. */
   broadcast(message: Message): void;
-  /** Sets a timer that fires once, `ms` milliseconds (≥ 0) from now on this node's own clock. It replaces a timer of the same name. */
+  /**
+   * Sets a timer that fires once, `ms` milliseconds (≥ 0) from now by this node's own clock. Replaces any timer with
+   * the same name.
+   */
   setTimer(name: string, ms: number): void;
   cancelTimer(name: string): void;
-  /** This node's own clock, in milliseconds. It drifts, differs from other nodes' clocks, and may jump forward. */
+  /**
+   * Reads this node's own clock, in milliseconds. The clock drifts, differs from other nodes' clocks, and may jump
+   * forward.
+   */
   now(): number;
-  /** A random number, uniform in [0, 1). */
+  /** Returns a random number, uniformly distributed in [0, 1). */
   random(): number;
-  /** Gives `value` to the application. */
+  /** Passes `value` up to the application. */
   output(value: Output): void;
-  /** Adds a remark to the trace of a run; it has no other effect. */
+  /** Adds a note to the trace of the run, for debugging. It has no other effect. */
   note(text: string, data?: Json): void;
-  /** Called at every boot. After a crash only `storage` and `disk` are left. */
+  /** Called every time the node boots. Only `storage` and `disk` survive a crash. */
   onStart(): void;
-  /** Called when the application asks for something. */
+  /** Called when the application makes a request. */
   onRequest(request: Request): void;
-  /** Called when a message arrives. `message` is your own copy. */
+  /** Called when a message arrives. `message` is a copy, so you may modify it. */
   onMessage(from: NodeId, message: Message): void;
-  /** Called when a timer that was set in this boot fires. */
+  /** Called when a timer fires. Timers do not survive a crash. */
   onTimer(name: string): void;
 }
 
@@ -119,8 +152,8 @@ export type NodeConstructor = abstract new <Message, Request, Output, Options = 
 >;
 
 /**
- * The base class of nodes. `current` returns the port of the node under construction; each instance keeps its port where no
- * program can reach it. The class is frozen, so that boots may share it.
+ * Creates the base class of all nodes. `current` returns the port of the node being constructed, which each instance
+ * stores out of the program's reach. The class is frozen so that boots can safely share it.
  */
 export function nodeClass(current: () => Port): NodeConstructor {
   abstract class Node {
@@ -178,7 +211,10 @@ export function nodeClass(current: () => Port): NodeConstructor {
   return Object.freeze(Node) as unknown as NodeConstructor; // its type parameters exist only for the compiler
 }
 
-/** A handler that does nothing. It is an accessor, so that instances may assign their own (`this.onTimer = …`) although the prototype is frozen. */
+/**
+ * A default handler that does nothing. It is an accessor so that an instance can assign its own (`this.onTimer = …`)
+ * even though the prototype is frozen.
+ */
 function overridable(name: string): PropertyDescriptor {
   const nothing = Object.freeze(() => {});
   return {
@@ -192,14 +228,14 @@ function overridable(name: string): PropertyDescriptor {
 /** The port of a node outside any world: every use throws. */
 export const nowhere = new Proxy({} as Port, {
   get() {
-    throw new Error('A node lives in a world: run it with `npx lockstep grade`, or `npx vitest labs/NN`.');
+    throw new Error('A node can only run inside a simulation: use `npx lockstep grade`, or `npx vitest labs/NN`.');
   },
 });
 
 export const Node: NodeConstructor = nodeClass(() => nowhere);
 export type Node<Message, Request, Output, Options = unknown> = NodeMembers<Message, Request, Output, Options>;
 
-/** Marks a part that is still to be written: the grader shows `what` instead of an error. */
+/** Marks code that you have yet to write. The grader shows `what` instead of reporting an error. */
 export function todo(what: string): never {
   throw new Error(`Still to do: ${what}`);
 }

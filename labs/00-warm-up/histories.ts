@@ -2,7 +2,7 @@ import { todo } from '#contract';
 
 export type Model = 'linearizable' | 'sequential' | 'causal' | 'eventual';
 
-/** The strongest model that a history of the handout satisfies; `history` is 'h0' … 'h9'. */
+/** Returns the strongest model that a history in the handout satisfies. `history` is 'h0' … 'h9'. */
 export function classify(history: string): Model {
   switch (history) {
     default:

@@ -1,13 +1,16 @@
-/** What clients, servers and the application say to each other: the types you program with, and the schemas they are checked against. */
+/**
+ * The messages between clients, servers and the application. Each one is both a type for you to program with and a
+ * schema that is checked at run time.
+ */
 import { record, type Static, Type, tagged } from '#course';
 
 const Id = Type.String({ minLength: 1 });
 
-/** The application to a client: get me an answer. No two questions of a run have the same `id`. */
+/** Application to client: asks a question. `id` is unique in the whole run. */
 export const Request = tagged('ask', { id: Id });
 export type Request = Static<typeof Request>;
 
-/** Client to server: a ticket for question `id`, please. */
+/** Client to server: requests a ticket for question `id`. */
 export const Ask = tagged('ask', { id: Id });
 export type Ask = Static<typeof Ask>;
 
@@ -18,18 +21,18 @@ export type Answer = Static<typeof Answer>;
 export const Message = Type.Union([Ask, Answer]);
 export type Message = Static<typeof Message>;
 
-/** A client to the application: question `id` is answered, with this ticket. */
+/** Client to application: question `id` has been answered with this ticket. */
 export const Answered = tagged('answered', { id: Id, ticket: Type.Integer({ minimum: 1 }) });
 export type Answered = Static<typeof Answered>;
 
-/** The application asks servers for nothing, and they tell it nothing: no value fits this schema. */
+/** Servers have no requests and no outputs, so no value matches this schema. */
 export const Nothing = Type.Integer({ minimum: 1, maximum: 0 });
 
-/** A client's status: how many of its questions it has reported no answer to. */
+/** A client's status: the number of its questions for which it has not yet reported an answer. */
 export const ClientStatus = record({ waiting: Type.Integer({ minimum: 0 }) });
 export type ClientStatus = Static<typeof ClientStatus>;
 
-/** A server's status: how many tickets it has handed out. */
+/** A server's status: the number of tickets it has issued. */
 export const ServerStatus = record({ tickets: Type.Integer({ minimum: 0 }) });
 export type ServerStatus = Static<typeof ServerStatus>;
 

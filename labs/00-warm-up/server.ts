@@ -1,7 +1,7 @@
 import { Node, type NodeId } from '#contract';
 import type { Message, ServerStatus } from './messages.ts';
 
-/** Hands out numbered tickets. It works as it stands, until it crashes: that is part D ★. */
+/** Issues numbered tickets. This version works as long as it does not crash. Part D ★ adds crashes. */
 export class Server extends Node<Message, never, never> {
   private tickets = 0;
 

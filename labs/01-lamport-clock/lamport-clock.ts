@@ -8,11 +8,12 @@ export class LamportClock extends Node<ClockMessage, ClockRequest, ClockOutput> 
 
   override onRequest(request: ClockRequest): void {
     todo('A1: an event happens here. Advance the clock (IR1), and output the event with its stamp.');
-    if (request.type === 'send') todo('A2: a message to request.to carries the stamp of its sending (IR2(a)).');
+    if (request.type === 'send')
+      todo('A2: send a message to request.to, carrying the stamp of the send event (IR2(a)).');
   }
 
   override onMessage(_from: NodeId, _message: ClockMessage): void {
-    todo('A3: the receipt of a message is an event too. Where must the clock stand after it (IR2(b))?');
+    todo('A3: receiving a message is an event too. What must the clock show afterwards (IR2(b))?');
   }
 
   get status(): ClockStatus {
@@ -22,5 +23,5 @@ export class LamportClock extends Node<ClockMessage, ClockRequest, ClockOutput> 
 
 /** a ⇒ b, the total order: true when a comes first. `nodes` is the order of processes that breaks ties. */
 export function before(_a: Stamped, _b: Stamped, _nodes: readonly NodeId[]): boolean {
-  return todo('A4: compare two events by time, and where the times are equal by the order of their processes.');
+  return todo('A4: compare two events by time, and break ties by the order of their processes.');
 }

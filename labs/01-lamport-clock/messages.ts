@@ -1,6 +1,6 @@
 /**
- * What the processes of lab 01 say to each other, to the application, and about themselves. Each schema is a type and a
- * check at run time. Every object is closed: an extra field is refused just like a missing one.
+ * The messages, requests, outputs and statuses of lab 01. Each schema is both a type and a run-time check. Every object
+ * is closed: an extra field is rejected, just like a missing one.
  */
 import { record, type Static, Type, tagged } from '#course';
 
@@ -20,7 +20,7 @@ export type ClockRequest = Static<typeof ClockRequest>;
 
 const EventKind = Type.Union([Type.Literal('local'), Type.Literal('send'), Type.Literal('receive')]);
 
-/** Exactly one for each event, in the handler in which it happens; `id` is that of the request or of the message. */
+/** Output exactly one per event, from the handler in which it happens. `id` is the id of the request or message. */
 export const ClockOutput = tagged('event', { kind: EventKind, id: Id, stamp: Time });
 export type ClockOutput = Static<typeof ClockOutput>;
 
@@ -35,7 +35,7 @@ export interface Stamped {
 
 // ── B. Mutual exclusion ─────────────────────────────────────────────────────────────────────────────────────────────
 
-/** `time` is the time of the event that sent the message; a request has one time for all its receivers. */
+/** `time` is the time of the event that sent the message. A request has the same time for all receivers. */
 export const MutexMessage = Type.Union([
   tagged('request', { time: Time }),
   tagged('acknowledge', { time: Time }),
@@ -47,23 +47,23 @@ export type MutexMessage = Static<typeof MutexMessage>;
 export const MutexRequest = Type.Union([tagged('request', { id: Id }), tagged('release', { id: Id })]);
 export type MutexRequest = Static<typeof MutexRequest>;
 
-/** From this output to the `release` request, the process holds the resource. */
+/** The process holds the resource from this output until the `release` request. */
 export const MutexOutput = tagged('granted', { id: Id });
 export type MutexOutput = Static<typeof MutexOutput>;
 
 export const MutexStatus = record({
   time: Time,
-  /** T_m of the request that is outstanding or held; null when there is none. */
+  /** The T_m of this process's request while it is waiting or granted, otherwise null. */
   requested: Type.Union([Time, Type.Null()]),
   holding: Type.Boolean(),
-  /** The requests this process knows of and has not seen released, its own among them, in any order. */
+  /** The requests that this process knows of and has not seen released, including its own, in any order. */
   queue: Type.Array(record({ process: Process, time: Time })),
 });
 export type MutexStatus = Static<typeof MutexStatus>;
 
 // ── C. Vector clock and causal broadcast ────────────────────────────────────────────────────────────────────────────
 
-/** One entry per process, in the order of `nodes`. Only what crosses the interface needs this form: inside, do as you like. */
+/** One entry per process, in the order of `nodes`. You may use a different representation inside your class. */
 export const Vector = Type.Array(Time);
 export type Vector = Static<typeof Vector>;
 
@@ -71,9 +71,9 @@ export const VectorMessage = Type.Union([
   /** Sent on a `send` request. */
   tagged('event', { id: Id, stamp: Vector }),
   /**
-   * Sent on a `broadcast` request, the same to every other process; the process it comes `from` is its origin.
-   * `stamp` orders events; `after` orders deliveries: how many broadcasts of each process must be delivered before this
-   * one. The stamp cannot say that: it counts receipts, and local events too.
+   * Sent to every other process on a `broadcast` request. The sender (`from`) is its origin. `stamp` orders events, and
+   * `after` orders deliveries: it counts how many of each process's broadcasts must be delivered before this one. The
+   * stamp cannot do that, because it also counts receive events and local events.
    */
   tagged('broadcast', { id: Id, stamp: Vector, after: Vector }),
 ]);
@@ -87,9 +87,11 @@ export const VectorRequest = Type.Union([
 export type VectorRequest = Static<typeof VectorRequest>;
 
 export const VectorOutput = Type.Union([
-  /** As in part A. A broadcast is one event of kind `send`; each arrival of it is one of kind `receive`. */
+  /** As in part A. A broadcast is one event of kind `send`, and each of its arrivals is one of kind `receive`. */
   tagged('event', { kind: EventKind, id: Id, stamp: Vector }),
-  /** The process hands a broadcast to the application: its own in the handler that broadcasts it. This is not an event. */
+  /**
+   * Delivers a broadcast to the application. Deliver your own in the handler that sends it. A delivery is not an event.
+   */
   tagged('deliver', { id: Id, origin: Process }),
 ]);
 export type VectorOutput = Static<typeof VectorOutput>;
@@ -99,32 +101,32 @@ export type VectorStatus = Static<typeof VectorStatus>;
 
 // ── D ★. Physical clock ─────────────────────────────────────────────────────────────────────────────────────────────
 
-/** `time` is T_m in ms: what the sender's clock C showed when it sent the message. */
+/** `time` is T_m in ms: the value of the sender's clock C when it sent the message. */
 export const PhysicalMessage = tagged('sync', { time: Type.Number() });
 export type PhysicalMessage = Static<typeof PhysicalMessage>;
 
 export const PhysicalRequest = tagged('read', { id: Id });
 export type PhysicalRequest = Static<typeof PhysicalRequest>;
 
-/** In the handler of the `read` request. `time` is C now, in ms. */
+/** Output from the handler of the `read` request. `time` is the current value of C, in ms. */
 export const PhysicalOutput = tagged('reading', { id: Id, time: Type.Number() });
 export type PhysicalOutput = Static<typeof PhysicalOutput>;
 
-/** `time` is C now, in ms. */
+/** `time` is the current value of C, in ms. */
 export const PhysicalStatus = record({ time: Type.Number() });
 export type PhysicalStatus = Static<typeof PhysicalStatus>;
 
-/** What each process knows of its world: `this.options`. */
+/** `this.options`: what each process knows about its world. */
 export const PhysicalOptions = record({
-  /** Where this process sends its time. */
+  /** The processes that this one sends its time to. */
   neighbours: Type.Array(Process),
-  /** τ: a message leaves on every out-arc at least once every τ ms of real time. */
+  /** τ: a message must be sent on every out-arc at least once every τ ms of real time. */
   tau: Type.Number({ exclusiveMinimum: 0 }),
-  /** μ in ms, for each process that sends to this one: no message from it takes less. */
+  /** μ in ms: the minimum delay of a message from each process that sends to this one. */
   mu: Type.Record(Process, Type.Number({ minimum: 0 })),
   /** ξ in ms: every message from p takes less than mu[p] + ξ. */
   xi: Type.Number({ exclusiveMinimum: 0 }),
-  /** κ: a ms of `now()` lasts between 1/(1+κ) and 1/(1−κ) ms of real time. */
+  /** κ: one ms of `now()` lasts between 1/(1+κ) and 1/(1−κ) ms of real time. */
   kappa: Type.Number({ minimum: 0, exclusiveMaximum: 1 }),
 });
 export type PhysicalOptions = Static<typeof PhysicalOptions>;

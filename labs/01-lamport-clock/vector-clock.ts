@@ -3,20 +3,20 @@ import type { Vector, VectorMessage, VectorOutput, VectorRequest, VectorStatus }
 
 /** Part C. A vector clock, and broadcasts that are delivered in causal order. */
 export class VectorClock extends Node<VectorMessage, VectorRequest, VectorOutput> {
-  /** One entry per process, in the order of `nodes`. (A map by process is as good, if you write it out as a Vector.) */
+  /** One entry per process, in the order of `nodes`. (A map works too, if you convert it to a Vector.) */
   private time: Vector = this.nodes.map(() => 0);
 
   override onRequest(request: VectorRequest): void {
-    todo('C1: each request is one event here. Which entry counts it? Output the event with its stamp.');
+    todo('C1: each request is one event. Which entry counts it? Output the event with its stamp.');
     switch (request.type) {
       case 'local':
         break;
       case 'send':
-        todo('C2: the message to request.to carries the stamp of its sending.');
+        todo('C2: send a message to request.to, carrying the stamp of the send event.');
         break;
       case 'broadcast':
         todo(
-          'C5: one message to all others. What comes before it? And you deliver it to your own application at once.',
+          'C5: send one message to all others. What must precede it? Deliver it to your own application immediately.',
         );
         break;
     }
@@ -25,10 +25,10 @@ export class VectorClock extends Node<VectorMessage, VectorRequest, VectorOutput
   override onMessage(_from: NodeId, message: VectorMessage): void {
     switch (message.type) {
       case 'event':
-        todo('C3: a receipt: everything the sender knew is known here now, and it is an event of its own.');
+        todo('C3: a receive event. You now know everything the sender knew, and the event itself counts too.');
         break;
       case 'broadcast':
-        todo('C6: a receipt, as in C3; then deliver what may be delivered, and let the rest wait.');
+        todo('C6: a receive event, as in C3. Then deliver whatever you can, and hold back the rest.');
         break;
     }
   }
@@ -38,12 +38,12 @@ export class VectorClock extends Node<VectorMessage, VectorRequest, VectorOutput
   }
 }
 
-/** u → v, for the stamps of two events. */
+/** Whether u → v, given the stamps of two events. */
 export function happenedBefore(_u: Vector, _v: Vector): boolean {
-  return todo('C4: compare the vectors entry by entry. True exactly if the event of u happened before that of v.');
+  return todo('C4: compare the vectors entry by entry. Return true exactly when u’s event happened before v’s.');
 }
 
-/** Neither u → v nor v → u, for the stamps of two different events. */
+/** Whether neither u → v nor v → u, given the stamps of two different events. */
 export function concurrent(_u: Vector, _v: Vector): boolean {
-  return todo('C4: say it with happenedBefore.');
+  return todo('C4: express this with happenedBefore.');
 }

@@ -8,11 +8,12 @@ import type {
 } from './messages.ts';
 
 /**
- * Parts B and C. Asks all participants, decides once, and tells them. Write records to `this.storage.log('tx')`, as objects
- * with a field `tx`. After a crash, whoever asks about one without a record hears "abort".
+ * Parts B and C. Collects the participants' votes, decides once, and tells them. Write records to
+ * `this.storage.log('tx')`, as objects with a field `tx`. After a crash, answer "abort" to any inquiry about a
+ * transaction that has no record.
  */
 export class Coordinator extends Node<CommitMessage, CoordinatorRequest, CoordinatorOutput, CommitOptions> {
-  // B1: what must it remember of a transaction while it collects votes, and what after the decision?
+  // B1: what must it remember about a transaction while it collects votes, and after the decision?
 
   override onStart(): void {
     // C1: what does the log say was decided, and who may not know it yet?
@@ -26,7 +27,7 @@ export class Coordinator extends Node<CommitMessage, CoordinatorRequest, Coordin
   override onMessage(_from: NodeId, message: CommitMessage): void {
     switch (message.type) {
       case 'vote':
-        todo('B4: one vote of one participant. When are there enough votes to decide, and what do you decide?');
+        todo('B4: a participant has voted. When are there enough votes to decide, and what do you decide?');
         break;
       case 'acknowledge':
         todo('B6: who still does not know? When may this transaction be forgotten?');
@@ -42,10 +43,10 @@ export class Coordinator extends Node<CommitMessage, CoordinatorRequest, Coordin
   }
 
   override onTimer(_name: string): void {
-    todo('B5: a vote is missing for too long; or an acknowledgement.');
+    todo('B5: a vote or an acknowledgement has been missing for too long.');
   }
 
   get status(): CoordinatorStatus {
-    return todo('B1: report what you know of transactions, as CoordinatorStatus says.');
+    return todo('B1: report what you know about transactions, as a CoordinatorStatus.');
   }
 }

@@ -8,31 +8,33 @@ import type {
 } from './messages.ts';
 
 /**
- * Parts B and C. Keeps some accounts of the bank. Once it has voted yes, it must be able to commit and to abort until it learns
- * which. Write records to `this.storage.log('tx')`, as objects with a field `tx`.
+ * Parts B and C. Manages some of the bank's accounts. Once it has voted yes, it must remain able to either commit or
+ * abort until it learns the outcome. Write records to `this.storage.log('tx')`, as objects with a field `tx`.
  */
 export class Participant extends Node<CommitMessage, ParticipantRequest, ParticipantOutput, CommitOptions> {
   // B1: what must it remember: accounts, locks, intentions, outcomes?
 
   override onStart(): void {
-    // C1: what does the log say: which transactions are prepared, which decided, what do the accounts hold?
+    // C1: according to the log, which transactions are prepared, which are decided, and what are the balances?
     if (this.storage.log('tx').length > 0) todo('C1: read the log after a crash. Which transactions are in doubt?');
   }
 
   override onRequest(_request: ParticipantRequest): void {
-    todo('B7: refuse. Nothing is sent now; what must happen when the prepare comes?');
+    todo('B7: refuse. Nothing is sent now, but what must happen when the prepare arrives?');
   }
 
   override onMessage(_from: NodeId, message: CommitMessage): void {
     switch (message.type) {
       case 'prepare':
-        todo('B3: can you do this work? Record your intentions, then vote. (Was this prepare here before?)');
+        todo('B3: can you do this work? Record your intentions, then vote. (Have you seen this prepare before?)');
         break;
       case 'decision':
-        todo('B6: do it, or undo it; then acknowledge. (Was this decision here before?)');
+        todo('B6: apply the work or discard it; then acknowledge. (Have you seen this decision before?)');
         break;
       case 'inquire':
-        todo('C4: another participant is in doubt. What can you say: decided, in doubt too, or not voted yet?');
+        todo(
+          'C4: another participant is in doubt. What do you say if you have decided, are in doubt, or have not voted?',
+        );
         break;
       case 'answer':
         todo('B8: an answer to your inquiry. Are you still in doubt? (C5: what does "uncertain" allow you to do?)');
@@ -44,10 +46,10 @@ export class Participant extends Node<CommitMessage, ParticipantRequest, Partici
   }
 
   override onTimer(_name: string): void {
-    todo('B8: in doubt for too long: ask the coordinator, and again. (C2: whom else can you ask?)');
+    todo('B8: in doubt for too long. Ask the coordinator, and keep asking. (C2: who else can you ask?)');
   }
 
   get status(): ParticipantStatus {
-    return todo('B1: report transactions, balances and locks, as ParticipantStatus says.');
+    return todo('B1: report transactions, balances and locks, as a ParticipantStatus.');
   }
 }

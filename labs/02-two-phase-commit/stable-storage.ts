@@ -2,40 +2,40 @@ import { Node, todo } from '#contract';
 import type { StableMessage, StableOptions, StableOutput, StableRequest, StableStatus } from './messages.ts';
 
 /**
- * Part A. Two disks that fail, and storage on top of them that does not. `this.disk` has `pairs`, `put(copy, page, data)` and
- * `get(copy, page)`; `this.options` says what the disks promise.
+ * Part A. Reliable storage on top of two unreliable disks. `this.disk` has `pairs`, `put(copy, page, data)` and
+ * `get(copy, page)`. `this.options` says what the disks promise.
  */
 export class StableStorage extends Node<StableMessage, StableRequest, StableOutput, StableOptions> {
   override onStart(): void {
-    todo('A4: what may the last crash have left behind? And when will you look again?');
+    todo('A4: what might the last crash have left behind? When will you check again?');
   }
 
   override onRequest(request: StableRequest): void {
     switch (request.type) {
       case 'put':
-        todo('A2: stable put. Both copies; in which order, and when may you begin with the second?');
+        todo('A2: stable put. Write both copies. In which order, and when may you start on the second?');
         break;
       case 'get':
-        todo('A3: stable get. And what if neither copy is good?');
+        todo('A3: stable get. What if neither copy is good?');
         break;
       case 'cleanup':
-        todo('A4: cleanup, page by page. Which copy is the right one?');
+        todo('A4: cleanup, page by page. Which copy is the correct one?');
         break;
     }
   }
 
   override onTimer(_name: string): void {
-    todo('A5: every T_D (this.options.cleanupEvery).');
+    todo('A5: clean up every T_D (this.options.cleanupEvery).');
   }
 
-  /** Reads one copy, in spite of soft read errors: its data, or undefined when the page is bad. */
+  /** Reads one copy despite soft read errors. Returns its data, or undefined if the page is bad. */
   protected carefulGet(_copy: 0 | 1, _page: number): { readonly data: string | null } | undefined {
-    return todo('A1: careful get. How often do you read before you believe that a page is bad?');
+    return todo('A1: careful get. How many times do you read before you conclude that a page is bad?');
   }
 
-  /** Writes one copy, in spite of null and bad writes. */
+  /** Writes one copy despite null and bad writes. */
   protected carefulPut(_copy: 0 | 1, _page: number, _data: string | null): void {
-    todo('A1: careful put. How do you know that it is done?');
+    todo('A1: careful put. How do you know that it has worked?');
   }
 
   get status(): StableStatus {

@@ -2,14 +2,14 @@ import { type NodeId, todo } from '#contract';
 import type { AntiEntropyMessage, AntiEntropyOptions, AntiEntropyRequest, AntiEntropyStatus } from './messages.ts';
 import { Site } from './replica.ts';
 
-/** Part B. §1.3: every site, again and again, compares its copy with that of another site chosen at random. */
+/** Part B. §1.3: every site periodically compares its copy with that of another site, chosen at random. */
 export class AntiEntropy<
   Request extends { readonly type: string } = AntiEntropyRequest,
   Options extends AntiEntropyOptions = AntiEntropyOptions,
 > extends Site<AntiEntropyMessage, AntiEntropyRequest | Request, Options> {
   override onStart(): void {
     super.onStart();
-    if (this.options.cycles === 'timer') todo('B1: begin an exchange every this.options.period ms.');
+    if (this.options.cycles === 'timer') todo('B1: start an exchange every this.options.period ms.');
   }
 
   override onRequest(request: AntiEntropyRequest): void {
@@ -27,16 +27,16 @@ export class AntiEntropy<
   }
 
   override onTimer(_name: string): void {
-    todo('B1: the next exchange.');
+    todo('B1: start the next exchange.');
   }
 
   override onMessage(_from: NodeId, message: AntiEntropyMessage): void {
     switch (message.type) {
       case 'checksum':
-        todo('B4: the sums are equal, or they differ. Whose contents travel, in push, pull and push-pull?');
+        todo('B4: compare the sums. If they differ, which site sends its contents in push, in pull and in push-pull?');
         break;
       case 'contents':
-        todo('B5: ResolveDifference.');
+        todo('B5: merge the entries (ResolveDifference in the paper).');
         break;
     }
   }
@@ -46,6 +46,6 @@ export class AntiEntropy<
   }
 
   get status(): AntiEntropyStatus {
-    return todo('B2: the number of items, and a checksum that is equal where the copies are equal.');
+    return todo('B2: return the number of items, and a checksum that is the same for equal copies.');
   }
 }

@@ -3,15 +3,15 @@ import type { AntiEntropyMessage, CertificateOptions, CertificateRequest, Certif
 import { Site } from './replica.ts';
 
 /**
- * Part D ★. §2: anti-entropy of a database from which items are deleted. You may extend your `AntiEntropy` instead of
+ * Part D ★. §2: anti-entropy for a database that supports deletion. You may extend your `AntiEntropy` instead of
  * `Site`: `extends AntiEntropy<CertificateRequest, CertificateOptions>`.
  */
 export class DeathCertificates extends Site<AntiEntropyMessage, CertificateRequest, CertificateOptions> {
   override onRequest(request: CertificateRequest): void {
-    // A certificate needs `activated` and `sites` before it is stored: give `Site` a method that makes an entry, so
-    // that this class can override or call it.
+    // A certificate needs `activated` and `sites` before it is stored. Give `Site` a method that creates an entry,
+    // which this class can then override or call.
     if (request.type === 'delete') todo('D1: a delete is an update whose value is a death certificate.');
-    else todo('D1: updates, gets and cycles as in part B.');
+    else todo('D1: handle updates, gets and cycles as in part B.');
   }
 
   override onMessage(_from: NodeId, _message: AntiEntropyMessage): void {
@@ -23,6 +23,8 @@ export class DeathCertificates extends Site<AntiEntropyMessage, CertificateReque
   }
 
   get status(): CertificateStatus {
-    return todo('D2: items, sum (without dormant certificates), and both kinds of certificates.');
+    return todo(
+      'D2: return items, sum (excluding dormant certificates), and the counts of active and dormant certificates.',
+    );
   }
 }

@@ -2,7 +2,7 @@ import { type NodeId, todo } from '#contract';
 import type { MailMessage, MailRequest, MailStatus } from './messages.ts';
 import { Site } from './replica.ts';
 
-/** Part A. §1.2: the site of an update mails it to all others. */
+/** Part A. §1.2: the site where an update is made mails it to all the others. */
 export class DirectMail extends Site<MailMessage, MailRequest> {
   override onRequest(request: MailRequest): void {
     switch (request.type) {
@@ -16,7 +16,7 @@ export class DirectMail extends Site<MailMessage, MailRequest> {
   }
 
   override onMessage(_from: NodeId, _message: MailMessage): void {
-    todo('A2: what does a site do with the entry of another (R4 in replica.ts)?');
+    todo('A2: what does a site do with an entry from another site (R4 in replica.ts)?');
   }
 
   get status(): MailStatus {

@@ -1,6 +1,6 @@
 /**
- * What the sites of lab 03 say to each other, to the application, and about themselves. Each schema is a type and a
- * check at run time. Every record is closed: an extra field is refused just like a missing one.
+ * The messages, requests, outputs and statuses of lab 03. Each schema is both a type and a run-time check. Every record
+ * is closed: an extra field is rejected, just like a missing one.
  */
 import { record, type Static, Type, tagged } from '#course';
 
@@ -11,18 +11,18 @@ const Count = Type.Integer({ minimum: 0 });
 
 // ── The database ────────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** When and where a value was given to a key. Ordered by `time`, then by the place of `site` in `nodes`. */
+/** When and where a key was assigned a value. Ordered by `time`, then by the position of `site` in `nodes`. */
 export const Stamp = record({ time: Type.Number({ minimum: 0 }), site: Name });
 export type Stamp = Static<typeof Stamp>;
 
-/** A key with its value, or (part D only) a death certificate: `value` is null, and the two optional fields are there. */
+/** A key with its value or, in part D, a death certificate, which has a null `value` and both optional fields. */
 export const Entry = record({
   key: Name,
   value: Value,
   stamp: Stamp,
-  /** The activation timestamp, in ms: `now()` of the site that deleted the item, or of the one that awakened this. */
+  /** The activation timestamp, in ms: `now()` at the site that deleted the item or awakened the certificate. */
   activated: Type.Optional(Type.Number({ minimum: 0 })),
-  /** The retention sites, which keep it when it is dormant. */
+  /** The retention sites, which keep the certificate while it is dormant. */
   sites: Type.Optional(Type.Array(Name)),
 });
 export type Entry = Static<typeof Entry>;
@@ -33,25 +33,28 @@ export type Entry = Static<typeof Entry>;
 export const MailMessage = tagged('mail', { entry: Entry });
 export type MailMessage = Static<typeof MailMessage>;
 
-/** Begins an exchange, or (`reply`) says only that the sums differ. */
+/** Starts an exchange or, with `reply`, answers that the sums differ. */
 const Checksum = tagged('checksum', {
   sum: Type.String(),
   reply: Type.Boolean(),
-  /** For designs that compare more than one sum: sums of parts of the database, by names of your own. */
+  /** For designs that compare more than one sum: sums of parts of the database, under names that you choose. */
   parts: Type.Optional(Type.Record(Type.String(), Type.String())),
 });
 
-/** Entries for the receiver to resolve; `reply`: whether the sender asks for the receiver's own in return. */
+/** Entries for the receiver to merge. `reply` requests the receiver's entries in return. */
 const Contents = tagged('contents', { entries: Type.Array(Entry), reply: Type.Boolean() });
 
 /** Parts B and D. */
 export const AntiEntropyMessage = Type.Union([Checksum, Contents]);
 export type AntiEntropyMessage = Static<typeof AntiEntropyMessage>;
 
-/** Hot rumours for the receiver. With `pull` it also asks for the receiver's own; these come as `rumours` with `pull` false, or not at all. */
+/**
+ * Hot rumours for the receiver. `pull` also requests the receiver's hot rumours, which come back (if there are any) as
+ * `rumours` with `pull: false`.
+ */
 const Rumours = tagged('rumours', { entries: Type.Array(Entry), pull: Type.Boolean() });
 
-/** What became of each entry of a `rumours` message: `needed` says that it was news. */
+/** An answer for each entry of a `rumours` message. `needed` means that the entry was news. */
 const Feedback = tagged('feedback', {
   entries: Type.Array(record({ key: Name, stamp: Stamp, needed: Type.Boolean() })),
 });
@@ -66,8 +69,8 @@ const Update = tagged('update', { id: Name, key: Name, value: Type.String() });
 const Get = tagged('get', { id: Name, key: Name });
 const Delete = tagged('delete', { id: Name, key: Name });
 /**
- * Only in worlds with `cycles: 'world'`: begin one exchange now (B, D); or cycle n begins (C). The latter comes to all
- * sites at one instant; with 200 or 1,000 sites that push, only to those that have stored the update.
+ * Only in worlds with `cycles: 'world'`. In parts B and D: start one exchange now. In part C: cycle n starts, at the
+ * same instant at all sites. In push with 200 or 1,000 sites, only those that have stored the update receive it.
  */
 const Cycle = tagged('cycle', { n: Type.Integer({ minimum: 1 }) });
 
@@ -81,11 +84,14 @@ export type MailRequest = Exclude<AntiEntropyRequest, { type: 'cycle' }>;
 // ── Outputs ─────────────────────────────────────────────────────────────────────────────────────────────────────────
 
 export const GossipOutput = Type.Union([
-  /** In the handler of the `update` or `delete` request: it is done, durably, with this stamp. */
+  /** Output from the handler of `update` or `delete`: the operation is complete and durable, with this stamp. */
   tagged('updated', { id: Name, stamp: Stamp }),
-  /** In the handler of the `get` request. Both null: no such item here. */
+  /** Output from the handler of `get`. `value` and `stamp` are both null if this site has no such item. */
   tagged('value', { id: Name, key: Name, value: Value, stamp: Type.Union([Stamp, Type.Null()]) }),
-  /** The local copy of the key has changed, durably. At the site of the update too. `value` null: a death certificate. */
+  /**
+   * The local copy of the key has changed durably. The site that made the update outputs this too. A null `value` is a
+   * death certificate.
+   */
   tagged('stored', { key: Name, value: Value, stamp: Stamp }),
 ]);
 export type GossipOutput = Static<typeof GossipOutput>;
@@ -96,7 +102,7 @@ export type GossipOutput = Static<typeof GossipOutput>;
 export const MailStatus = record({ items: Count });
 export type MailStatus = Static<typeof MailStatus>;
 
-/** `sum`: the checksum of the local copy, equal at sites whose copies are equal, whatever order the entries came in. */
+/** `sum`: the checksum of the local copy. Equal copies have equal sums, whatever order their entries arrived in. */
 export const AntiEntropyStatus = record({ items: Count, sum: Type.String() });
 export type AntiEntropyStatus = Static<typeof AntiEntropyStatus>;
 
@@ -108,13 +114,13 @@ export type RumourStatus = Static<typeof RumourStatus>;
 export const CertificateStatus = record({ items: Count, sum: Type.String(), certificates: Count, dormant: Count });
 export type CertificateStatus = Static<typeof CertificateStatus>;
 
-// ── Options (the same in a whole run) ───────────────────────────────────────────────────────────────────────────────
+// ── Options (constant throughout a run) ─────────────────────────────────────────────────────────────────────────────
 
 export type Exchange = 'push' | 'pull' | 'push-pull';
 
 export type AntiEntropyOptions = {
   readonly exchange: Exchange;
-  /** What begins a cycle: a `cycle` request of the world, or a timer of the site's own, every `period` ms. */
+  /** What starts a cycle: a `cycle` request from the world, or the site's own timer, every `period` ms. */
   readonly cycles: 'world' | 'timer';
   readonly period: number;
 };
@@ -122,15 +128,15 @@ export type AntiEntropyOptions = {
 export type RumourOptions = AntiEntropyOptions & {
   /** How a site loses interest in a rumour: see the handout. */
   readonly lose: { readonly feedback: boolean; readonly by: 'counter' | 'coin'; readonly k: number };
-  /** How many cycles from one exchange of anti-entropy to the next; null: no exchanges. */
+  /** The number of cycles from one anti-entropy exchange to the next, or null for no exchanges. */
   readonly antiEntropy: number | null;
 };
 
 export type CertificateOptions = AntiEntropyOptions & {
-  /** τ₁ in ms: a certificate is active this long after its activation. */
+  /** τ₁ in ms: how long a certificate is active after its activation. */
   readonly tau1: number;
-  /** τ₂ in ms: and dormant this long after that, at its retention sites. */
+  /** τ₂ in ms: how long it then stays dormant at its retention sites. */
   readonly tau2: number;
-  /** r: how many retention sites a certificate gets (all sites, if there are fewer). */
+  /** r: how many retention sites a certificate has (all sites, if there are fewer). */
   readonly retention: number;
 };

@@ -2,20 +2,20 @@ import { Node, type NodeId, todo } from '#contract';
 import type { Entry, GossipOutput, Stamp } from './messages.ts';
 
 /**
- * A site with its copy of the database; the classes of parts A to D extend it. Its methods are a suggestion: the grader
- * looks at what the other classes send, output and report, and calls only `newer`.
+ * A site with its copy of the database. The classes of parts A to D extend it. Its methods are only a suggestion: the
+ * grader checks what those classes send, output and report, and the only function that it calls is `newer`.
  */
 export abstract class Site<Message, Request, Options = unknown> extends Node<Message, Request, GossipOutput, Options> {
   // What must a site remember, and where, so that it is still there after a crash?
 
   override onStart(): void {
-    // R1: after a crash only this.storage is left. What has to be read from it?
+    // R1: only this.storage survives a crash. What do you need to read from it?
   }
 
   /**
-   * The application gives `key` a value; in part D null deletes it. Returns the entry, so that a class can spread it.
-   * In part D an entry has more fields, and not only the stamp decides which of two wins: that part will override what
-   * you make here.
+   * The application assigns a value to `key` (in part D, null deletes it). Returns the entry so that a subclass can
+   * spread it. Part D will override what you write here, because its entries have more fields, and the stamp alone does
+   * not decide which of two entries wins.
    */
   protected update(_id: string, _key: string, _value: string | null): Entry {
     return todo('R2: make a stamp, store the entry, then output `stored` and `updated`.');
@@ -25,7 +25,7 @@ export abstract class Site<Message, Request, Options = unknown> extends Node<Mes
     todo('R3: output the value and the stamp of the local copy.');
   }
 
-  /** An entry of another site. Returns whether it was news. */
+  /** Merges an entry from another site. Returns whether it was news. */
   protected resolve(_entry: Entry): boolean {
     return todo('R4: the last writer wins. Store the entry if it is newer than yours, and output `stored`.');
   }
@@ -35,7 +35,7 @@ export abstract class Site<Message, Request, Options = unknown> extends Node<Mes
   }
 }
 
-/** a comes after b in the order of stamps. `nodes` is the order of sites that breaks ties. */
+/** Whether stamp a comes after stamp b. Ties are broken by the order of sites in `nodes`. */
 export function newer(_a: Stamp, _b: Stamp, _nodes: readonly NodeId[]): boolean {
-  return todo('R4: compare two stamps by time, and where the times are equal by the order of their sites.');
+  return todo('R4: compare two stamps by time, and break ties by the order of their sites.');
 }

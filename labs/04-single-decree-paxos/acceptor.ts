@@ -3,7 +3,7 @@ import type { AcceptorStatus, Nothing, PaxosMessage, PaxosOptions, Proposal } fr
 
 /** Part A. Acceptors are the memory of the whole system: after a crash an acceptor must still know what it has said. */
 export class Acceptor extends Node<PaxosMessage, Nothing, never, PaxosOptions> {
-  /** The highest number promised; 0: none. */
+  /** The highest number promised, or 0 if none. */
   private promised = 0;
   /** The highest-numbered proposal accepted. */
   private accepted: Proposal | null = null;
@@ -11,15 +11,15 @@ export class Acceptor extends Node<PaxosMessage, Nothing, never, PaxosOptions> {
   override onMessage(_from: NodeId, message: PaxosMessage): void {
     switch (message.type) {
       case 'prepare':
-        todo('A1: phase 1(b). When do you promise, and what does the promise have to say?');
+        todo('A1: phase 1(b). When do you promise, and what must the promise report?');
         break;
       case 'accept':
-        todo('A2: phase 2(b). When do you accept, and who must hear of it?');
+        todo('A2: phase 2(b). When do you accept, and whom must you notify?');
         break;
     }
   }
 
-  // A3: onStart. A crash wipes every field above. What must be in `this.storage`, and from which moment on?
+  // A3: onStart. A crash wipes every field above. What must be in `this.storage`, and by when?
 
   get status(): AcceptorStatus {
     return { promised: this.promised, accepted: this.accepted };

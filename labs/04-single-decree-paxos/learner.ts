@@ -1,21 +1,22 @@
 import { Node, type NodeId, todo } from '#contract';
 import type { LearnerOutput, LearnerStatus, Nothing, PaxosMessage, PaxosOptions } from './messages.ts';
 
-/** Part C. A learner hears what acceptors accept, and finds out when that makes a value chosen. */
+/** Part C. A learner is notified of what acceptors accept, and works out when a value has been chosen. */
 export class Learner extends Node<PaxosMessage, Nothing, LearnerOutput, PaxosOptions> {
   private learned: string | null = null;
 
   override onStart(): void {
-    // C2: you may miss everything. Set a timer: until you know the value, ask a proposer again and again, whatever you hear.
+    // C2: you may miss every message. Set a timer, and keep asking proposers until you know the value, whatever else
+    // you receive.
   }
 
   override onMessage(_from: NodeId, message: PaxosMessage): void {
     switch (message.type) {
       case 'accepted':
-        todo('C1: when do `accepted` messages make a value chosen? And if you are the distinguished learner?');
+        todo('C1: when do `accepted` messages show that a value is chosen? What if you are the distinguished learner?');
         break;
       case 'learned':
-        todo('C1: another agent knows the value. Tell the application once.');
+        todo('C1: another agent knows the value. Report it to the application once.');
         break;
     }
   }

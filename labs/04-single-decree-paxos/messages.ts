@@ -1,13 +1,12 @@
 /**
- * What the agents of lab 04 say to each other, to the application, and about themselves. Each schema is a type and a
- * check at run time. Every object is closed: an extra field is refused just like a missing one.
+ * The messages, requests, outputs and statuses of lab 04. Each schema is both a type and a run-time check. Every object
+ * is closed: an extra field is rejected, just like a missing one.
  */
 import { record, type Static, Type, tagged } from '#course';
 
 const Agent = Type.String({ minLength: 1 });
-/** Number of a proposal. */
 const ProposalNumber = Type.Integer({ minimum: 1 });
-/** The same, or 0: none. */
+/** A proposal number, or 0 for none. */
 const NumberOrNone = Type.Integer({ minimum: 0 });
 const Value = Type.String({ minLength: 1 });
 
@@ -35,19 +34,19 @@ export const PaxosMessage = Type.Union([
 ]);
 export type PaxosMessage = Static<typeof PaxosMessage>;
 
-/** What each agent knows of its world: `this.options`. */
+/** What each agent knows about its world: `this.options`. */
 export const PaxosOptions = record({
   proposers: Type.Array(Agent),
   acceptors: Type.Array(Agent),
   learners: Type.Array(Agent),
-  /** If there is one, acceptors tell it instead of all learners, and it tells the others. */
+  /** If set, acceptors notify no other learner, and this learner notifies the rest. */
   distinguishedLearner: Type.Optional(Agent),
-  /** Δ in ms: when the network behaves, no message takes longer. */
+  /** Δ in ms: when the network is healthy, no message takes longer. */
   delay: Type.Number({ exclusiveMinimum: 0 }),
 });
 export type PaxosOptions = Static<typeof PaxosOptions>;
 
-/** The application asks acceptors and learners for nothing, and hears nothing from acceptors and proposers. */
+/** Acceptors and learners receive no requests, and acceptors and proposers have no outputs. */
 export const Nothing = Type.Null();
 export type Nothing = Static<typeof Nothing>;
 
@@ -61,7 +60,7 @@ export type AcceptorStatus = Static<typeof AcceptorStatus>;
 
 export const ProposerRequest = Type.Union([
   tagged('propose', { value: Value }),
-  /** Do phase 1 now: the value comes later (§3). */
+  /** Run phase 1 now. The value comes later (§3). */
   tagged('lead', {}),
 ]);
 export type ProposerRequest = Static<typeof ProposerRequest>;
@@ -76,15 +75,15 @@ export type ProposerStatus = Static<typeof ProposerStatus>;
 
 // ── C. Learner ──────────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** Once in every boot in which it finds out. */
+/** Output once in every boot in which the learner learns the value. */
 export const LearnerOutput = tagged('learned', { value: Value });
 export type LearnerOutput = Static<typeof LearnerOutput>;
 
 export const LearnerStatus = record({ learned: Type.Union([Value, Type.Null()]) });
 export type LearnerStatus = Static<typeof LearnerStatus>;
 
-// ── Played by the tests ─────────────────────────────────────────────────────────────────────────────────────────────
+// ── Scripted by tests ───────────────────────────────────────────────────────────────────────────────────────────────
 
-/** What a test asks of an agent that it plays itself (`scripted.ts`). */
+/** A test's request to one of its scripted agents (`tests/scripted.ts`). */
 export const ScriptedRequest = tagged('send', { to: Agent, message: PaxosMessage });
 export type ScriptedRequest = Static<typeof ScriptedRequest>;

@@ -1,6 +1,6 @@
 /**
- * The types of your server in lab 05; their fields are in `../raft/messages.ts`. The next labs use the same names for wider
- * types, so import them from here.
+ * Your server's types for lab 05. Their fields are defined in `labs/shared/raft/messages.ts`. Later labs use the same
+ * names for wider types, so import them from here.
  */
 export type {
   AppendEntries,
@@ -15,7 +15,7 @@ export type {
   RequestVote,
   Role,
   VoteReply,
-} from '../raft/messages.ts';
+} from '../shared/raft/messages.ts';
 
 /** There are no clients yet. */
 export type Request = never;

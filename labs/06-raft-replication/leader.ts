@@ -1,5 +1,5 @@
 /**
- * Optional: what only a leader knows. An object that is made anew at each election cannot remember an earlier term.
+ * Optional: the leader's state. If you create it afresh after each election, nothing can leak from an earlier term.
  * The tests load only `server.ts`, which may import this file.
  */
 export {};

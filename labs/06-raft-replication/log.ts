@@ -1,5 +1,5 @@
 /**
- * Optional: the log in storage, behind methods such as `lastIndex` and `termAt`. Then part D changes only them.
- * The tests load only `server.ts`, which may import this file.
+ * Optional: a wrapper around the stored log, with methods such as `lastIndex` and `termAt`. Part D then only has to
+ * change these methods. The tests load only `server.ts`, which may import this file.
  */
 export {};

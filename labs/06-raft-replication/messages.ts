@@ -1,4 +1,7 @@
-/** The types of your server in lab 06; their fields are in `../raft/messages.ts`. All names of lab 05 are here, some with wider types. */
+/**
+ * The types for your lab 06 server. Their fields are defined in `labs/shared/raft/messages.ts`. Every name from lab 05
+ * is still here, some with wider types.
+ */
 export type {
   AppendEntries,
   AppendReply,
@@ -19,4 +22,4 @@ export type {
   Snapshot,
   SnapshotReply,
   VoteReply,
-} from '../raft/messages.ts';
+} from '../shared/raft/messages.ts';

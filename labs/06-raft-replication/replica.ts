@@ -1,5 +1,5 @@
 /**
- * Optional: what every server does with entries: it accepts, commits and applies them.
+ * Optional: the code that every server uses to accept, commit and apply entries.
  * The tests load only `server.ts`, which may import this file.
  */
 export {};

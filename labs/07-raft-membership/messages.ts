@@ -1,4 +1,7 @@
-/** The types of your server in lab 07; their fields are in `../raft/messages.ts`. All names of lab 06 are here, some with wider types. */
+/**
+ * The types for your lab 07 server. Their fields are defined in `labs/shared/raft/messages.ts`. Every name from lab 06
+ * is still here, some with wider types.
+ */
 export type {
   AppendEntries,
   AppendReply,
@@ -25,4 +28,4 @@ export type {
   SnapshotReply,
   TimeoutNow,
   VoteReply,
-} from '../raft/messages.ts';
+} from '../shared/raft/messages.ts';

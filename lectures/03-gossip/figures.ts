@@ -118,7 +118,7 @@ export const rumourDies = figure({
       requests: [update(10, 'a', 'x', 'red')],
       until: 700,
     },
-    environment: gossip.rounds(four, { most: 6, at: 'storing' }),
+    workload: gossip.rounds(four, { most: 6, at: 'storing' }),
   },
   state: ({ status }) => ({ hot: status.hot }),
   seed: 136,

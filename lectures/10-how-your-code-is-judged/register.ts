@@ -1,4 +1,6 @@
-/** A register whose writer updates two copies, and whose readers each trust one copy. It has no quorums and no retries. */
+/**
+ * A register whose writer updates two copies, and whose readers each trust one copy. It has no quorums and no retries.
+ */
 import { linearizable, register } from '#course';
 import { Node, type NodeId } from '#figure';
 

@@ -11,7 +11,10 @@ import type {
   Vote,
 } from './messages.ts';
 
-/** Entries of log('tx'). A commit is decided when its record is there; an end says that all writers know. No abort is recorded. */
+/**
+ * Entries of log('tx'). A commit is decided when its record is there; an end says that all writers know. No abort is
+ * recorded.
+ */
 type Entry =
   | { readonly kind: 'commit'; readonly tx: string; readonly writers: readonly NodeId[] }
   | { readonly kind: 'end'; readonly tx: string };

@@ -20,7 +20,10 @@ interface Waiting {
   readonly round: number;
 }
 
-/** Figure 2's "volatile state on leaders" and "rules for leaders". It lives for one term, so nothing is left from an earlier one. */
+/**
+ * Figure 2's "volatile state on leaders" and "rules for leaders". It lives for one term, so nothing is left from an
+ * earlier one.
+ */
 export class Leader {
   private readonly node: RaftNode;
   private readonly replica: Replica;
@@ -71,7 +74,10 @@ export class Leader {
     node.send(follower.id, { type: 'appendEntries', term, prevLogIndex, prevLogTerm, entries, leaderCommit, round });
   }
 
-  /** Only a reply that moves nextIndex causes a request. Otherwise each copy of a reply would begin an exchange of its own. */
+  /**
+   * Only a reply that moves nextIndex causes a request. Otherwise each copy of a reply would begin an exchange of its
+   * own.
+   */
   handleReply(from: NodeId, reply: AppendReply | SnapshotReply): void {
     const follower = this.followers[this.node.peers.indexOf(from)] as Follower;
     const before = follower.nextIndex;

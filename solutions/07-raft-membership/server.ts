@@ -184,7 +184,8 @@ export class Server extends Node<Message, Request, Output, Options> {
   }
 
   private handleTimeout(): void {
-    if (!this.isVoter && !this.isLeaving()) return; // only a leader can change this, and its message sets the timer again
+    // Only a leader can change this, and its message sets the timer again.
+    if (!this.isVoter && !this.isLeaving()) return;
     this.becomeCandidate();
   }
 

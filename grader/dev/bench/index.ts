@@ -1,0 +1,33 @@
+/**
+ * Benchmarks of the grader. Most print the ratio between two ways to do the same work, next to the absolute numbers,
+ * because ratios vary less between machines. They run on demand (`npm run bench -- NAME`), never as tests. To add one,
+ * export a `Benchmark` and list it here. Tests also use `rumour-model.ts` and `sample-class.ts`.
+ */
+import type { Benchmark, Say } from './timing.ts';
+
+const benchmarks: { readonly [name: string]: () => Promise<Benchmark> } = {
+  step: async () => (await import('./step.ts')).step,
+  pipeline: async () => (await import('./pipeline.ts')).pipeline,
+  watch: async () => (await import('./watching.ts')).watching,
+  loop: async () => (await import('./loop.ts')).loop,
+  linearizability: async () => (await import('./linearizability.ts')).linearizability,
+  porcupine: async () => (await import('./porcupine.ts')).porcupine,
+  explore: async () => (await import('./exploring.ts')).exploring,
+  rumours: async () => (await import('./rumours.ts')).rumours,
+  class: async () => (await import('./classes.ts')).wholeClass,
+};
+
+export const benchNames: readonly string[] = Object.keys(benchmarks);
+
+/** These take minutes. */
+const onlyByName: readonly string[] = ['rumours', 'loop', 'class'];
+
+/** Runs the benchmarks with these names. Without names it runs all, except those of `onlyByName`. */
+export async function runBench(names: readonly string[], say: Say): Promise<void> {
+  for (const [name, load] of Object.entries(benchmarks)) {
+    if (names.length === 0 ? onlyByName.includes(name) : !names.includes(name)) continue;
+    const { what, run } = await load();
+    say(`${name}: ${what}`);
+    await run((line) => say(`  ${line}`));
+  }
+}

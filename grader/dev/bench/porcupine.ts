@@ -1,0 +1,143 @@
+/**
+ * The linearizability checker compared with Porcupine (in Go), on the histories that come with Porcupine: 102 from
+ * etcd, which Jepsen recorded, and 6 from a key-value store. `porcupine/` contains the Go program and pins the version.
+ * Without Go there is nothing to compare with.
+ */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Operation } from '#engine';
+import { checkLinearizable, keyValue } from '#engine';
+import type { KeyedInput } from '../support/random-histories.ts';
+import { type Benchmark, fixed, median, type Say } from './timing.ts';
+
+const source = fileURLToPath(new URL('porcupine', import.meta.url));
+const module = 'github.com/anishathalye/porcupine';
+
+/**
+ * Each history is judged this many times, or for this many milliseconds. The shortest time counts, since noise only
+ * adds to it.
+ */
+const [rounds, enough] = [20, 200];
+
+interface Judged {
+  readonly verdict: string;
+  readonly ms: number;
+}
+
+export const porcupine: Benchmark = {
+  what:
+    "the linearizability checker against Porcupine, on Porcupine's histories (aim: " +
+    '≤ 2× on legal ones, ≤ 5× on illegal ones with the explanation)',
+  async run(say) {
+    if (spawnSync('go', ['version']).status !== 0) {
+      say('Go is not installed, so there is no Porcupine to compare with.');
+      return;
+    }
+    const folder = mkdtempSync(join(tmpdir(), 'lockstep-bench-'));
+    try {
+      const program = join(folder, 'porcupine');
+      go('build', '-o', program, '.');
+      await compare(program, go('list', '-m', '-f', '{{.Dir}}', module).trim(), say);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  },
+};
+
+const go = (...args: readonly string[]): string => execFileSync('go', args, { cwd: source, encoding: 'utf8' });
+
+async function compare(program: string, dir: string, say: Say): Promise<void> {
+  const histories = historiesIn(join(dir, 'test_data'));
+  const input = JSON.stringify({ rounds, enough, histories: [...histories.values()].map(eventsOf) });
+  const theirs: readonly Judged[] = JSON.parse(execFileSync(program, { input, encoding: 'utf8', maxBuffer: 1e8 }));
+  const pairs = [...histories].map(([name, history], i) => ({
+    name,
+    theirs: theirs[i] as Judged,
+    ours: judged(history),
+  })); // as many
+  const differ = pairs.filter(({ theirs, ours }) => theirs.verdict.toLowerCase() !== ours.verdict);
+  say(`${pairs.length} histories, ${differ.length} verdicts differ${differ.map(({ name }) => ` ${name}`).join()}`);
+  for (const verdict of ['ok', 'illegal']) {
+    const some = pairs.filter(({ ours }) => ours.verdict === verdict);
+    const sum = (side: 'ours' | 'theirs') => some.reduce((total, pair) => total + pair[side].ms, 0);
+    const ratios = some.map(({ ours, theirs }) => ours.ms / theirs.ms);
+    say(
+      `${some.length} ${verdict}: ours ${fixed(sum('ours'))} ms, Porcupine ${fixed(sum('theirs'))} ms: ` +
+        `${fixed(sum('ours') / sum('theirs'))}× (median of the histories ${fixed(median(ratios))}×, worst ` +
+        `${fixed(Math.max(...ratios))}×)`,
+    );
+  }
+}
+
+function judged(history: readonly Operation<KeyedInput>[]): Judged {
+  let [verdict, best, spent] = ['', Number.POSITIVE_INFINITY, 0];
+  for (let round = 0; round < rounds && spent < enough; round++) {
+    const from = performance.now();
+    verdict = checkLinearizable(history, keyValue()).kind;
+    const ms = performance.now() - from;
+    [best, spent] = [Math.min(best, ms), spent + ms];
+  }
+  return { verdict, ms: best };
+}
+
+function historiesIn(folder: string): ReadonlyMap<string, Operation<KeyedInput>[]> {
+  const found = new Map<string, Operation<KeyedInput>[]>();
+  for (const part of ['jepsen', 'kv'])
+    for (const file of readdirSync(join(folder, part)).sort())
+      found.set(file, historyOf(readFileSync(join(folder, part, file), 'utf8')));
+  found.delete('etcd_095.log'); // empty: that cluster never started
+  return found;
+}
+
+const logged = [
+  // INFO  jepsen.util - 4	:invoke	:cas	[0 3]
+  /util\s+-\s+(?<client>\d+)\s+:(?<type>\w+)\s+:(?<kind>\w+)\s+(?<value>.*)/,
+  // {:process 9, :type :invoke, :f :append, :key "0", :value "x 9 0 y"}
+  /:process (?<client>\d+), :type :(?<type>\w+), :f :(?<kind>\w+), :key "(?<key>.*)", :value "?(?<value>.*?)"?\}/,
+];
+
+/**
+ * Line numbers serve as times. An answer that does not say what happened (`:info`, a read that timed out) counts as
+ * missing.
+ */
+function historyOf(log: string): Operation<KeyedInput>[] {
+  const history: Operation<KeyedInput>[] = [];
+  const latest = new Map<string, number>();
+  for (const [at, line] of log.split('\n').entries()) {
+    const found = logged.map((it) => it.exec(line)?.groups).find((it) => it !== undefined);
+    if (found === undefined) continue;
+    const { client = '', type, kind, key = '', value = '' } = found;
+    const written = value === 'nil' ? '' : value;
+    if (type === 'invoke') {
+      const [from = '', to = ''] = value.replace(/[[\]]/g, '').split(' ');
+      const input =
+        kind === 'cas'
+          ? { kind, key, from, to }
+          : kind === 'get' || kind === 'read'
+            ? { kind, key }
+            : { kind: kind === 'append' ? kind : ('write' as const), key, value: written };
+      latest.set(client, history.push({ client, input: input as KeyedInput, asked: at }) - 1);
+      continue;
+    }
+    const place = latest.get(client) ?? -1;
+    const asked = history[place];
+    if (asked === undefined || type === 'info' || value === ':timed-out') continue;
+    const output = kind === 'cas' ? type === 'ok' : kind === 'get' || kind === 'read' ? written : null;
+    history[place] = { ...asked, answer: { at, output } };
+  }
+  return history;
+}
+
+/** Porcupine needs an answer to every call, so unknown answers are placed at the end. */
+function eventsOf(history: readonly Operation<KeyedInput>[]): readonly unknown[] {
+  const events = history.flatMap(({ client, input, asked, answer }, id) => {
+    const kind = input.kind === 'get' ? 'read' : input.kind;
+    const call = { at: asked, event: { id, client: Number(client), input: { ...input, kind } } };
+    const output = answer === undefined ? null : String(answer.output);
+    return [call, { at: answer?.at ?? Number.POSITIVE_INFINITY, event: { id, client: Number(client), output } }];
+  });
+  return events.sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0)).map(({ event }) => event);
+}

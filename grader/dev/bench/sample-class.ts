@@ -1,0 +1,37 @@
+/** A class as a folder of submissions: solutions, alternatives, variants and ported variants. */
+import { join } from 'node:path';
+import { loadManifest, loadVariants, readProgram } from '#grading';
+import { portedVariantsOf, writeFiles } from '#tools';
+
+/**
+ * Writes s001, s002, … and returns their names. `ownFiles`: a comment makes every file the student's own, as in a real
+ * class; otherwise a wrong program shares its other files with many.
+ */
+export function writeClass(folder: string, lab: string, size: number, ownFiles: boolean): string[] {
+  const known = loadVariants(lab);
+  const variants = known.variants.map((variant) => ({
+    variant,
+    program: readProgram(lab, { kind: 'variant', id: variant.id }),
+  }));
+  const alternatives = known.alternatives.map((alternative) => ({
+    alternative,
+    program: readProgram(lab, { kind: 'alternative', id: alternative.id }),
+  }));
+  const portedVariants = portedVariantsOf(variants, alternatives);
+  const kinds = [
+    [{ program: readProgram(lab, { kind: 'solution' }) }, ...alternatives],
+    variants,
+    portedVariants,
+  ].filter((it) => it.length > 0);
+  return Array.from({ length: size }, (_, place) => {
+    const name = `s${String(place + 1).padStart(3, '0')}`;
+    const kind = kinds[place % kinds.length] ?? [];
+    // A prime: spread over the list.
+    const { files } = kind[(7919 * Math.floor(place / kinds.length)) % kind.length]?.program ?? {};
+    const texts = loadManifest(lab).handIn.map(
+      (file) => [file, `${files?.get(file)}${ownFiles ? `// ${name}\n` : ''}`] as const,
+    );
+    writeFiles(join(folder, name), new Map(texts));
+    return name;
+  });
+}

@@ -1,0 +1,213 @@
+/**
+ * Tests of the code base itself. Each rule about imports is also tried on a planted mistake, to show that it can fail.
+ */
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { listLabs, projectRoot } from '#grading';
+import { ImportGraph, isCode, isProduct, isTest, withoutComments } from './import-graph.ts';
+import { bans, columnsMax, groups, linesPerFileMax, wideLinesMax } from './rules.ts';
+
+const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
+  cwd: projectRoot,
+  encoding: 'utf8',
+})
+  .split('\n')
+  .filter((file) => file !== '' && existsSync(join(projectRoot, file)));
+const tree = new Map(files.map((file) => [file, readFileSync(join(projectRoot, file), 'utf8')]));
+const text = (file: string) => tree.get(file) ?? '';
+const code = files.filter(isCode);
+const product = code.filter(isProduct);
+const markdown = files.filter((file) => file.endsWith('.md'));
+const graph = new ImportGraph(tree);
+
+/** The graph after these lines are appended to these files, which may be new. */
+const planted = (lines: { readonly [file: string]: string }) =>
+  new ImportGraph(
+    new Map([...tree, ...Object.entries(lines).map(([file, line]) => [file, `${text(file)}${line}\n`] as const)]),
+  );
+
+describe('imports', () => {
+  test('go through entries, and only point down', () => expect(graph.forbiddenImports()).toEqual([]));
+
+  test.each([
+    ['grader/tools/cli/say.ts', "import { World } from '../../engine/simulator/world.ts';", 'use the entry #engine'],
+    ['grader/tools/cli/say.ts', "import('../../grading/judge/api.ts');", 'use the entry #grading'],
+    ['grader/views/tests/a.test.ts', "import '../../engine/base/draw.ts';", 'use the entry #engine'],
+    ['grader/engine/base/draw.ts', "import { loadSuite } from '#grading';", 'grading is above engine'],
+    ['grader/engine/base/draw.ts', "import '../simulator/world.ts';", 'base may not import simulator'],
+    ['grader/tools/cli/say.ts', "import '#lab/00-warm-up';", 'the grader knows no lab'],
+    ['grader/tools/cli/say.ts', "import '../tests/cli/fakes.ts';", 'must not use test code'],
+    ['labs/00-warm-up/messages.ts', "import '../../solutions/00-warm-up/client.ts';", 'may import only'],
+  ])('%s: %s is refused', (file, line, why) => {
+    expect(planted({ [file]: line }).forbiddenImports()).toEqual([expect.stringContaining(why)]);
+  });
+
+  test('form no cycle', () => {
+    expect(graph.cycle()).toEqual([]);
+    expect(planted({ 'grader/engine/base/bytes.ts': "import './index.ts';" }).cycle()).not.toEqual([]);
+  });
+
+  test('of a hand-in file are only #contract, other hand-in files, and types', () => {
+    const handIn = listLabs().flatMap(({ id, handIn }) => handIn.map((name) => `labs/${id}/${name}`));
+    const wrong = graph.imports.filter(
+      ({ file, target, specifier, kind }) =>
+        handIn.includes(file) && kind !== 'type' && specifier !== '#contract' && !handIn.includes(target),
+    );
+    expect(wrong).toEqual([]);
+    expect(handIn.length).toBeGreaterThan(10);
+  });
+});
+
+describe('dead code', () => {
+  test('every file is used, and the product contains no file that only tests use', () => {
+    expect(graph.deadFiles()).toEqual([]);
+    expect(product.filter(isTest)).toEqual([]);
+  });
+
+  test('is found even if it imports itself, has a common name, is in an entry, or has a test', () => {
+    const dead = {
+      'grader/engine/base/a.ts': "import './b.ts';",
+      'grader/engine/base/b.ts': "import './a.ts';",
+      'grader/engine/base/more/index.ts': '',
+      'grader/views/viewer/text.ts': 'export const dead = 1;',
+      'grader/dev/support/unused.ts': '',
+      'solutions/00-warm-up/tests/forgotten.ts': '',
+    };
+    const users = {
+      'grader/views/viewer/index.ts': "export { dead } from './text.ts';",
+      'grader/tools/tests/a.test.ts': "import { dead } from '#views';",
+    };
+    expect(planted({ ...dead, ...users }).deadFiles()).toEqual(Object.keys(dead));
+  });
+
+  test('every name in an entry is imported somewhere', () => {
+    expect(graph.unusedExports()).toEqual([]);
+    const line = "export { unused } from './draw.ts';";
+    expect(planted({ 'grader/engine/base/index.ts': line }).unusedExports()).toEqual(['#engine: unused']);
+  });
+});
+
+describe('layout', () => {
+  const entriesOf = (folder: string) =>
+    [
+      ...new Set(files.flatMap((file) => (file.startsWith(folder) ? file.slice(folder.length).split('/', 1) : []))),
+    ].sort();
+
+  test('grader/ contains the groups and the documentation, and each entry says what its group is for', () => {
+    expect(entriesOf('grader/')).toEqual([...groups, 'docs'].sort());
+    // See its README.
+    expect(groups.filter((group) => !text(`grader/${group}/index.ts`).startsWith('/**\n * '))).toEqual(['dev']);
+  });
+
+  test.each(listLabs())(
+    '$id shows a student only the handout, the message types and their own files',
+    ({ id, handIn }) => {
+      expect(entriesOf(`labs/${id}/`)).toEqual(['README.md', 'lab.json', 'messages.ts', 'tests', ...handIn].sort());
+      expect(entriesOf(`solutions/${id}/`).filter((it) => it !== 'tests' && it !== 'evidence')).toEqual(
+        [...handIn].sort(),
+      );
+    },
+  );
+});
+
+test('the core is pure', () => {
+  const pure = product.filter((file) => /^grader\/(contract|engine)\//.test(file));
+  const wrong = pure.flatMap((file) =>
+    bans
+      .filter(({ pattern }) => pattern.test(withoutComments(text(file))))
+      .map(({ pattern, instead }) => `${file}: ${pattern.source}; use ${instead}`),
+  );
+  expect(wrong).toEqual([]);
+  expect(pure.length).toBeGreaterThan(20);
+});
+
+test('only the CLI prints or exits', () => {
+  const printing = product.filter(
+    (file) =>
+      !file.startsWith('grader/tools/cli/') &&
+      /\bconsole\.|process\.(exit\(|stdout|exitCode)/.test(withoutComments(text(file))),
+  );
+  expect(printing).toEqual([]);
+});
+
+describe('size', () => {
+  const wideLines = (paths: readonly string[], linesOf = (file: string) => text(file).split('\n')) =>
+    paths.flatMap((file) =>
+      linesOf(file).flatMap((line, place) =>
+        [...line].length > columnsMax ? { at: `${file}:${place + 1}`, line } : [],
+      ),
+    );
+
+  test('files stay small', () => {
+    expect(code.filter((file) => !isTest(file) && text(file).split('\n').length - 1 > linesPerFileMax)).toEqual([]);
+  });
+
+  test('comments are wrapped, and few lines of code are too wide', () => {
+    const wide = wideLines(code);
+    const comments = wide.filter(({ line }) => /^\s*(\/\/|\/?\*)|\s\/\/ /.test(line) && !line.includes('biome-ignore'));
+    expect(comments.map(({ at }) => at)).toEqual([]);
+    expect(wide.length).toBeLessThanOrEqual(wideLinesMax);
+  });
+
+  test('Markdown is wrapped, except for tables, headings and code', () => {
+    const blank = (block: string) => block.replace(/.+/g, '');
+    const prose = (file: string) =>
+      text(file)
+        .replace(/^(`{3,})[\s\S]*?^\1$|^\s*[|#].*$/gm, blank)
+        .split('\n');
+    expect(wideLines(markdown, prose).map(({ at }) => at)).toEqual([]);
+  });
+});
+
+describe('documentation', () => {
+  test('links lead to files that exist', () => {
+    const broken = markdown
+      .filter((file) => !/^lectures\/\d|\/golden\//.test(file)) // the publisher checks the notes
+      .flatMap((file) =>
+        [
+          ...text(file)
+            .replace(/^```[\s\S]*?^```$|`[^`\n]*`/gm, '')
+            .matchAll(/\]\(([^):#\s]+)[^):]*\)/g),
+        ].flatMap(([, link = '']) =>
+          existsSync(join(projectRoot, posix.dirname(file), link)) ? [] : `${file}: ${link}`,
+        ),
+      );
+    expect(broken).toEqual([]);
+  });
+
+  test('source files that comments and guides name exist', () => {
+    const exists = (name: string) => files.some((file) => `/${file}`.endsWith(`/${name}`));
+    const missing = [...product, ...markdown.filter((file) => /^(grader\/docs|\.github)\//.test(file))].flatMap(
+      (file) =>
+        [...text(file).matchAll(/`((?:[a-z][\w-]*\/)+[\w.-]+\.ts)`/g)].flatMap(([, name = '']) =>
+          exists(name) || /NN-|08-name/.test(name) ? [] : `${file}: ${name}`,
+        ),
+    );
+    expect(missing).toEqual([]);
+  });
+});
+
+test('the project names no machine and no registry', () => {
+  const home = process.env.HOME ?? '';
+  const wrong = files.filter(
+    (file) =>
+      text(file).includes(projectRoot) ||
+      (home.length > 5 && text(file).includes(`${home}/`)) ||
+      /"resolved": "https?:/.test(text(file)),
+  );
+  expect(wrong).toEqual([]);
+});
+
+test('the lock file holds what it names, for every platform: otherwise `npm ci` refuses it', () => {
+  type Locked = { optionalDependencies?: { [name: string]: string } };
+  const { packages } = JSON.parse(text('package-lock.json')) as { packages: { [path: string]: Locked } };
+  const missing = Object.entries(packages).flatMap(([path, { optionalDependencies = {} }]) =>
+    Object.keys(optionalDependencies).filter(
+      (name) =>
+        packages[`node_modules/${name}`] === undefined && packages[`${path}/node_modules/${name}`] === undefined,
+    ),
+  );
+  expect(missing).toEqual([]);
+});

@@ -1,0 +1,65 @@
+/**
+ * Whole commands, as a user runs them: in this course, a copy of it, or an earlier commit. Needs Git and `sh`. Used by
+ * benchmarks and tests.
+ */
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { projectRoot } from '#grading';
+
+/** The commit before quick runs and the classroom tools. It has labs 00 to 04. */
+export const BEFORE = '30613a3';
+
+export function checkOut(folder: string): void {
+  const script = `git -C "$0" archive ${BEFORE} | tar x && npm ci --no-audit --no-fund`;
+  const { status, stderr } = spawnSync('sh', ['-c', script, projectRoot], { cwd: folder, encoding: 'utf8' });
+  if (status !== 0) throw new Error(`Commit ${BEFORE} could not be set up. Is this a shallow clone? ${stderr}`);
+}
+
+/** In seconds; `cpu` includes all processes that the command has waited for. */
+export function timed(root: string, command: string): { readonly wall: number; readonly cpu: number } {
+  const script = `LOCKSTEP_KEY=bench npx lockstep ${command} >/dev/null; echo "exit $?"; times`;
+  const from = performance.now();
+  const { stdout, stderr } = spawnSync('sh', ['-c', script], { cwd: root, encoding: 'utf8' });
+  if (!/^exit [014]$/m.test(stdout)) throw new Error(`lockstep ${command} failed in ${root}: ${stderr}`);
+  const times = [...stdout.matchAll(/(\d+)m([\d.]+)s/g)];
+  const cpu = times.reduce((sum, [, minutes, seconds]) => sum + 60 * Number(minutes) + Number(seconds), 0);
+  return { wall: (performance.now() - from) / 1000, cpu };
+}
+
+export interface Running {
+  readonly pid: number;
+  /** Both streams, so far. */
+  printed(): string;
+  /** The exit code; null after a signal that it could not catch. */
+  readonly ended: Promise<number | null>;
+  /** Signals its guests too, as a terminal does. Resolves as `ended` does. */
+  kill(signal: NodeJS.Signals): Promise<number | null>;
+}
+
+/** `before`: a command that starts it, such as taskset. */
+export function started(root: string, words: readonly string[], before: readonly string[] = [], cwd = root): Running {
+  const [program = '', ...rest] = [...before, process.execPath, join(root, 'grader/tools/cli/bin.mjs'), ...words];
+  const env = { ...process.env, LOCKSTEP_KEY: 'the-key-of-a-test', NO_COLOR: '1' };
+  const child = spawn(program, rest, { cwd, env, detached: true });
+  let printed = '';
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding('utf8').on('data', (text) => {
+      printed += text;
+    });
+  const ended = once(child, 'close').then(([code]) => code);
+  const pid = child.pid ?? Number.NaN;
+  const kill = (signal: NodeJS.Signals) => {
+    if (child.exitCode === null && child.signalCode === null) process.kill(-pid, signal);
+    return ended;
+  };
+  return { pid, printed: () => printed, ended, kill };
+}
+
+/** Path → content, for a folder of results, without its cache. */
+export function contentsOf(folder: string): Record<string, string> {
+  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort();
+  const files = paths.filter((path) => !path.startsWith('.cache') && statSync(join(folder, path)).isFile());
+  return Object.fromEntries(files.map((path) => [path, readFileSync(join(folder, path), 'latin1')]));
+}

@@ -1,0 +1,25 @@
+/**
+ * A copy of the course in a temporary folder, in which a student's files may be edited. Used by benchmarks and tests.
+ */
+import { cpSync, mkdtempSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { loadManifest, logbookPath, projectRoot } from '#grading';
+import { linkPackages } from '#tools';
+
+/** Returns its folder, which the caller removes. */
+export function copyCourse(): string {
+  const root = mkdtempSync(join(tmpdir(), 'lockstep-copy-'));
+  const filter = (path: string) => path !== join(projectRoot, logbookPath);
+  const tops = ['package.json', 'package-lock.json', 'tsconfig.json', '.npmrc', '.gitignore', 'LICENSE', 'README.md'];
+  for (const name of [...tops, 'grader', 'labs', 'solutions', 'lectures'])
+    cpSync(join(projectRoot, name), join(root, name), { recursive: true, filter });
+  linkPackages(root);
+  symlinkSync(join(root, 'grader/tools/cli/bin.mjs'), join(root, 'node_modules/.bin/lockstep'));
+  return root;
+}
+
+/** Puts the solution in place of the skeleton. */
+export function solve(root: string, lab: string, files: readonly string[] = loadManifest(lab).handIn): void {
+  for (const file of files) cpSync(join(root, 'solutions', lab, file), join(root, 'labs', lab, file));
+}

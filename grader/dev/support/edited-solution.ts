@@ -1,0 +1,26 @@
+/** For tests that grade a lab's solution with small edits. */
+import { expect } from 'vitest';
+import { gradeLocally, type ProgramSource, readProgram } from '#grading';
+
+export function gradingOf(lab: string) {
+  /** `edits`: by file, what to replace. */
+  function programOf(source: ProgramSource, edits: { readonly [file: string]: readonly [string, string][] } = {}) {
+    const program = readProgram(lab, source);
+    const files = new Map(program.files);
+    for (const [file, replacements] of Object.entries(edits)) {
+      for (const [old, text] of replacements) {
+        expect(files.get(file)).toContain(old);
+        files.set(file, files.get(file)?.replace(old, text) ?? '');
+      }
+    }
+    return { ...program, files };
+  }
+
+  async function reportOf(request: Omit<Parameters<typeof gradeLocally>[0], 'lab'>) {
+    const outcome = await gradeLocally({ lab, ...request });
+    if (outcome.kind !== 'graded') throw new Error(outcome.kind);
+    return outcome.report;
+  }
+
+  return { programOf, reportOf };
+}

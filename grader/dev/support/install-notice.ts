@@ -1,0 +1,34 @@
+/** Vitest's global set-up: before any test runs, it says what the selected test files are going to install. */
+import { readFileSync } from 'node:fs';
+import type { TestProject } from 'vitest/node';
+import { launchExisting } from './chromium.ts';
+import { comparedMajors, hasNode, otherNode, otherVersions } from './other-node.ts';
+import { findRedis, startRedis } from './redis.ts';
+import { canInstall } from './system-program.ts';
+
+/** Empty if nothing will be installed. `sources`: the text of each test file of this run. */
+export async function installNotice(sources: readonly string[], long: boolean): Promise<string> {
+  const calls = (name: string) => sources.some((source) => source.includes(`${name}(`));
+  const lines: string[] = [];
+  if (canInstall() && calls('launchChromium') && !(await hasBrowser()))
+    lines.push('chromium and fonts-liberation, system-wide with apt-get, for the tests of the lecture site');
+  if (canInstall() && calls(startRedis.name) && findRedis() === undefined)
+    lines.push('redis-server, system-wide with apt-get, for the tests of the grading queue');
+  const nodes = comparedMajors(long).flatMap((major) => (hasNode(major) ? [] : [otherVersions[major]]));
+  if (calls(otherNode.name) && nodes.length > 0)
+    lines.push(`Node.js ${nodes.join(', ')}, from npm into node_modules/.cache, to compare reports across versions`);
+  if (lines.length === 0) return '';
+  return `These tests will install what is missing (Ctrl-C cancels):\n${lines.map((line) => `  - ${line}\n`).join('')}`;
+}
+
+async function hasBrowser(): Promise<boolean> {
+  const browser = await launchExisting();
+  await browser?.close();
+  return browser !== undefined;
+}
+
+export async function setup({ vitest }: TestProject): Promise<void> {
+  const sources = vitest.state.getPaths().map((path) => readFileSync(path, 'utf8'));
+  const notice = await installNotice(sources, ['long', 'exhaustive'].includes(vitest.vite.config.mode));
+  if (notice !== '') vitest.logger.log(notice);
+}

@@ -1,0 +1,33 @@
+/**
+ * The search of Wing and Gong (1993) as in their paper: it tries every order that respects real time and memoises
+ * nothing. For small histories.
+ */
+
+import type { AnyModel } from '#engine';
+import { answeredAt, type History, type Operation } from '#engine';
+
+/** `keeps`: whether `a` must come before `b`. Default: when `a` was answered before `b` was asked. */
+export function referenceSearch(
+  history: History<unknown>,
+  model: AnyModel,
+  keeps: (a: Operation<unknown>, b: Operation<unknown>) => boolean = (a, b) => answeredAt(a) < b.asked,
+): { readonly legal: boolean; readonly steps: number } {
+  let steps = 0;
+  const place = (left: History<unknown>, state: unknown): boolean => {
+    steps++;
+    if (left.every(({ answer }) => answer === undefined)) return true;
+    return left.some((next) => {
+      if (left.some((other) => other !== next && keeps(other, next))) return false;
+      const after = model.step(state, next.input, next.answer?.output);
+      return (
+        after !== undefined &&
+        place(
+          left.filter((other) => other !== next),
+          after,
+        )
+      );
+    });
+  };
+  const legal = place(history, model.init);
+  return { legal, steps };
+}

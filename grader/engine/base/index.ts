@@ -1,0 +1,14 @@
+/**
+ * Small utilities that any module may use: random draws (`draw.ts`), binary encoding (`bytes.ts`, `base64.ts`), the
+ * event heap, grouping by key, and the `Codec` interface. They know nothing about worlds, labs or the machine, so they
+ * also run in a browser.
+ *
+ * Add a utility here, in its own file, once two modules need it.
+ */
+export { fromBase64, toBase64 } from './base64.ts';
+export { Malformed, Reader, Writer } from './bytes.ts';
+export { type Codec, REFUSED } from './codec.ts';
+export { type Draw, type DrawKey, drawFrom, finish, mix, mixText, unit } from './draw.ts';
+export { groupBy } from './groups.ts';
+export { Heap, type HeapItem } from './heap.ts';
+export { didYouMean, nearest } from './nearest.ts';

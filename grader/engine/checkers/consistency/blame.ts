@@ -1,0 +1,179 @@
+/**
+ * Chooses the two operations of an illegal history that a report shows.
+ *
+ * The second is the operation at which the history became illegal. In real-time order: the answer that ends the
+ * shortest illegal prefix (prefixes of linearizable histories are linearizable). In program order, where later
+ * operations can explain earlier ones: an operation at which the longest legal orders end.
+ *
+ * The first is an operation without which the second would fit: for a stale read the write in between; for two reads
+ * that go back in time the earlier read; for two successful cas of one value the other cas. If there are several, it is
+ * the latest. If no single operation is to blame, it is the last change that completed before the second started, or
+ * else the last change. If there is no change at all, it is the second itself.
+ */
+import type { DeadEnd } from './dead-ends.ts';
+import { answeredAt, type CheckResult, type History, type LegalOrder, type Operation } from './history.ts';
+import type { Budget } from './memory.ts';
+import type { AnyModel } from './model.ts';
+import { culprit, type Found, type Keeping, search } from './search.ts';
+
+/**
+ * How many operations before the second are searched for the first, so that a long history costs no more than a short
+ * one.
+ */
+const backMax = 48;
+/** The step budget for that search. */
+const triesMax = 2_000;
+/** Steps allowed in the search for the longest legal orders: if they run out, a single legal order is shown. */
+const thoroughMax = 5_000;
+/**
+ * Steps allowed for searching all prefixes together, and the same again for the order that is shown: if they run out,
+ * the second may be later than necessary.
+ */
+const prefixesMax = 600_000;
+
+type Illegal = Extract<CheckResult, { kind: 'illegal' }>;
+
+/** `found`: the search's result for the whole history. */
+export function blameInTime(
+  history: History<unknown>,
+  places: readonly number[],
+  model: AnyModel,
+  keeping: Keeping,
+  found: Extract<Found, { kind: 'illegal' }>,
+): Illegal {
+  const at = (place: number) => answeredAt(history[place] as Operation<unknown>); // indices into this history
+  const answered = places.filter((it) => Number.isFinite(at(it))).sort((a, b) => at(a) - at(b) || a - b);
+  const budget = { left: prefixesMax };
+  const judge = (length: number, how: Keeping, steps: Budget) => {
+    const cut = cutAfter(history, places, answered, length);
+    return search(cut.history, cut.places, model, how, steps);
+  };
+  const thorough = (length: number) => judge(length, { ...keeping, thorough: true }, { left: thoroughMax });
+  const lengthTo = (place: number) => answered.indexOf(place) + 1;
+  // The shortest illegal prefix has from `low` to `high` answers, most often `low`, or else about as many as `guess`
+  // says.
+  let [low, high, guess] = [lengthTo(found.until), answered.length, lengthTo(found.guess)];
+  let ends = thorough(low);
+  if (ends.kind === 'illegal') high = low;
+  if (ends.kind === 'ok') low++;
+  for (let stride = 1; low < high; stride *= 2) {
+    const middle = stride > high - low ? (low + high) >> 1 : Math.min(Math.max(guess, low), high - 1);
+    const prefix = judge(middle, { ...keeping, hard: ends.kind === 'ran-out' }, budget);
+    if (prefix.kind === 'illegal') {
+      [low, high] = [Math.max(low, lengthTo(prefix.until)), middle];
+      guess = Math.min(lengthTo(prefix.guess), middle - stride);
+    } else {
+      low = middle + 1;
+      guess = middle + stride;
+    }
+    if (low === high) ends = thorough(high);
+  }
+  const second = answered[high - 1] as number; // an illegal history contains an answer
+  const cut = cutAfter(history, places, answered, high);
+  const deadEnds = ends.kind === 'illegal' ? ends.deadEnds : [withoutIt()];
+  return blame(history, cut.history, model, keeping, deadEnds, [second]);
+
+  /** One legal order up to `second`, for when the thorough search takes too long. */
+  function withoutIt(): DeadEnd {
+    const before = cutAfter(history, places, answered, high - 1);
+    const others = cut.places.filter((it) => it !== second);
+    const found = search(before.history, others, model, keeping, { left: prefixesMax });
+    const order = found.kind === 'ok' ? found.order : [];
+    return { order, state: stateAfter(before.history, model, order), blocked: [second] };
+  }
+}
+
+export function blameOrder(
+  history: History<unknown>,
+  model: AnyModel,
+  keeping: Keeping,
+  deadEnds: readonly DeadEnd[],
+): Illegal {
+  return blame(history, history, model, keeping, deadEnds, deadEnds[0]?.blocked ?? []);
+}
+
+/** The history as it was when the first `length` of the `answered` operations had their answers. */
+function cutAfter(
+  history: History<unknown>,
+  places: readonly number[],
+  answered: readonly number[],
+  length: number,
+): { readonly history: History<unknown>; readonly places: readonly number[] } {
+  const now = answeredAt(history[answered[length - 1] ?? -1] ?? never);
+  const cut = [...history];
+  for (const later of answered.slice(length)) {
+    const { client, input, asked } = history[later] as Operation<unknown>; // indices into it
+    cut[later] = { client, input, asked };
+  }
+  return { history: cut, places: places.filter((i) => (history[i]?.asked ?? 0) <= now) };
+}
+
+const never: Operation<unknown> = { client: '', input: null, asked: 0 };
+
+/** `known`: the part of the history that may be used; `history`: all of it, for the explanation. */
+function blame(
+  history: History<unknown>,
+  known: History<unknown>,
+  model: AnyModel,
+  keeping: Keeping,
+  deadEnds: readonly DeadEnd[],
+  seconds: readonly number[],
+): Illegal {
+  const order = deadEnds[0]?.order ?? [];
+  const earliest = seconds[0];
+  if (earliest === undefined) throw new Error('a history is illegal, but it has no answer to blame');
+  const prefixes: LegalOrder[] = deadEnds.map((it) => ({ order: it.order, state: model.describeState(it.state) }));
+  for (const second of seconds) {
+    const first = partner(known, model, keeping, order, second);
+    if (first === undefined) continue;
+    const because = `No order explains both ${named(history, model, first)} and ${named(history, model, second)}.`;
+    return { kind: 'illegal', because, first, second, prefixes };
+  }
+  const wrong = named(history, model, earliest);
+  const { asked } = history[earliest] as Operation<unknown>; // an index into this history
+  const changes = order.filter((place) => mayChange(history, model, place));
+  const over = changes.findLast((place) => answeredAt(history[place] as Operation<unknown>) < asked); // as above
+  const first = over ?? changes.at(-1);
+  const because =
+    first === undefined
+      ? `No request explains ${wrong}.`
+      : `No order explains ${wrong}: ${named(history, model, first)} ` +
+        `${over === undefined ? 'is the last that could' : 'completed before it started'}.`;
+  return { kind: 'illegal', because, first: first ?? earliest, second: earliest, prefixes };
+}
+
+function named(history: History<unknown>, model: AnyModel, place: number): string {
+  const { client, input, answer } = history[place] as Operation<unknown>; // indices into this history
+  return `${client}'s "${model.describe(input, answer?.output)}"`;
+}
+
+/**
+ * The first operation to show, if a single one is to blame. Only the last operations of the order are reconsidered, so
+ * a long history costs no more than a short one.
+ */
+function partner(
+  history: History<unknown>,
+  model: AnyModel,
+  keeping: Keeping,
+  order: readonly number[],
+  second: number,
+): number | undefined {
+  const from = Math.max(0, order.length - backMax);
+  const init = stateAfter(history, model, order.slice(0, from));
+  const judged = [...order.slice(from), second];
+  return culprit(history, judged, { ...model, init }, keeping, { left: triesMax }, second);
+}
+
+function stateAfter(history: History<unknown>, model: AnyModel, order: readonly number[]): unknown {
+  let state: unknown = model.init;
+  for (const place of order) {
+    const { input, answer } = history[place] as Operation<unknown>; // as above
+    state = model.step(state, input, answer?.output);
+  }
+  return state;
+}
+
+function mayChange(history: History<unknown>, model: AnyModel, place: number): boolean {
+  const { input, answer } = history[place] as Operation<unknown>; // as above
+  return answer === undefined || model.reads?.(input, answer.output) !== true;
+}

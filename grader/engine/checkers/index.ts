@@ -1,0 +1,29 @@
+/**
+ * The checkers: properties of one run, and consistency checkers for histories. They are pure: they run no world and
+ * write no report. A `Property` folds the facts of a run into a state and finds a `Violation`; `Folds` runs all
+ * properties of a test.
+ *
+ * `consistency/` judges what clients saw of a shared object: linearizability, sequential consistency, session
+ * guarantees. Add a new kind of property to `property.ts`, and a new shared object to `consistency/models.ts`.
+ */
+export { checkLinearizable, checkSequential } from './consistency/check.ts';
+export { answeredAt, type CheckResult, type History, type Operation } from './consistency/history.ts';
+export { type AnyModel, type Model, perKey } from './consistency/model.ts';
+export { keyValue, type RegisterInput, register } from './consistency/models.ts';
+export { checkSessions, type Guarantee, guarantees } from './consistency/sessions.ts';
+export { linearizable, sequentiallyConsistent, sessionGuarantees } from './consistent.ts';
+export { Folds, type Violated } from './folds.ts';
+export { inherited } from './inherited.ts';
+export {
+  type AnyProperty,
+  contextOf,
+  type Drawing,
+  type EarlierRule,
+  type Fold,
+  type Property,
+  type PropertyContext,
+  property,
+  type Rule,
+  unscored,
+  Violation,
+} from './property.ts';

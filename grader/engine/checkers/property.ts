@@ -1,0 +1,135 @@
+/**
+ * Properties: pure folds over the facts of a run. `initial` creates the state; for each watched kind of fact a function
+ * maps (state, fact) to the next state or to a violation. The state is JSON data, which the fold may change in place
+ * and return: to keep an old state, copy it first.
+ */
+import type { Json, NodeId } from '#contract';
+import type { ClientLines } from '../trace/client-lines.ts';
+import type { Ref, StoreContent } from '../trace/events.ts';
+import type { FactKind, Facts, JsonTypes, ProtocolTypes } from '../trace/facts.ts';
+import type { Quorums } from '../trace/quorums.ts';
+
+export type Drawing = ClientLines | Quorums;
+export type { FactKind, Facts } from '../trace/facts.ts';
+
+/** Two facts that contradict each other, and the sentence that says how. `second` is where the run ends. */
+export class Violation {
+  readonly because: string;
+  readonly first: Ref;
+  readonly second: Ref;
+  /** A drawing that shows the violation better than the run does. */
+  readonly drawing: Drawing | undefined;
+  /** The rule that was violated, if the property combines several (`inherited.ts`). */
+  readonly earlier: EarlierRule | undefined;
+  constructor(because: string, first: Ref, second: Ref, drawing?: Drawing, earlier?: EarlierRule) {
+    this.earlier = earlier;
+    this.because = because;
+    this.first = first;
+    this.second = second;
+    this.drawing = drawing;
+  }
+}
+
+/** A rule of an earlier lab or part, and the folder in lectures/ that explains it. */
+export interface EarlierRule {
+  readonly rule: Rule;
+  readonly notes: string;
+}
+
+/** A bound ran out before it was known whether there is a violation. */
+export interface RanOut {
+  readonly kind: 'ran-out';
+  readonly because: string;
+}
+
+/** What a property knows about the world before the run. */
+export interface PropertyContext<T extends ProtocolTypes = JsonTypes> {
+  readonly nodes: readonly NodeId[];
+  /** What each node is given as `this.options`: the constants of this world, such as Δ. */
+  readonly options: { readonly [node: NodeId]: T['options'] };
+  /** What each node's storage contains before its first boot; undefined: nothing. */
+  readonly storage: (node: NodeId) => StoreContent | undefined;
+  /** ms, as is `until`. */
+  readonly healAt: number | null;
+  readonly until: number;
+}
+
+/** `until`: 0 for a model check, which has no clock. */
+export const contextOf = (
+  nodes: readonly { readonly id: NodeId; readonly options?: Json; readonly storage?: StoreContent }[],
+  { healAt = null, until = 0 }: { readonly healAt?: number | null | undefined; readonly until?: number } = {},
+): PropertyContext => ({
+  nodes: nodes.map(({ id }) => id),
+  options: Object.fromEntries(nodes.map(({ id, options }) => [id, options ?? {}])),
+  storage: (node) => nodes.find(({ id }) => id === node)?.storage,
+  healAt,
+  until,
+});
+
+export interface Fold<S, T extends ProtocolTypes = JsonTypes> {
+  readonly initial: (context: PropertyContext<T>) => S;
+  readonly on: { readonly [K in FactKind]?: (state: S, fact: Facts<T>[K]) => S | Violation };
+}
+
+/**
+ * A sentence of the handout that earns points. A property includes its rule; scenarios, property tests and statistical
+ * tests add their own.
+ */
+export interface Rule {
+  /** Kebab-case; unique in its lab. */
+  readonly id: string;
+  /** The sentence itself. */
+  readonly rule: string;
+  /** Its source: "Lamport 1978, rule 5". */
+  readonly source: string;
+  /** The usual cause of a violation, one or two sentences for the student. */
+  readonly cause: string;
+  /** A heading of the lecture notes, as an anchor: "mutual-exclusion". Needed only if the lab has notes. */
+  readonly lecture?: string | undefined;
+  /** See `unscored`. */
+  readonly isUnscored?: boolean;
+}
+
+export type Property<S, T extends ProtocolTypes = JsonTypes> = Rule &
+  Fold<S, T> &
+  (
+    | {
+        /** `always`: a safety property, which must never be violated. `atMost`: the same, for a bound on a cost. */
+        readonly kind: 'always' | 'atMost';
+        /** What a run of the student's nodes must reach, since a run that does nothing violates nothing: in words … */
+        readonly goal: string;
+        /** … and as a test of the state at the end of a run. One run of the test must reach it. */
+        readonly exercised: (state: S) => boolean;
+        /** Judges the whole run at its end: for checks that are too expensive to run at every fact. */
+        readonly atEnd?: (state: S) => Violation | RanOut | undefined;
+      }
+    | {
+        /** A liveness property, judged when a run reaches its end, after healing. */
+        readonly kind: 'eventually';
+        /** What is still missing, as a sentence; undefined when all is well. */
+        readonly missing: (state: S) => string | undefined;
+        /** The event that shows what is missing; undefined: the report points at the last one. */
+        readonly shownBy?: (state: S) => Ref | undefined;
+      }
+    | {
+        /** At least one run of the test reaches it. */
+        readonly kind: 'sometimes';
+        readonly reached: (state: S) => boolean;
+      }
+  );
+
+// biome-ignore lint/suspicious/noExplicitAny: only the property reads its state; `Folds` just hands it back
+export type AnyProperty = Property<any>;
+
+/** Lets the compiler infer the fold's state. */
+export const property = <S>(definition: Property<S>): Property<S> => definition;
+
+/**
+ * For a test that is about another rule: a violation counts, but the test need not reach this goal, and earns no points
+ * for this rule.
+ */
+export const unscored = (rule: AnyProperty): AnyProperty => ({
+  ...rule,
+  isUnscored: true,
+  ...('exercised' in rule && { exercised: () => true }),
+});

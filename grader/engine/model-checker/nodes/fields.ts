@@ -1,0 +1,283 @@
+/**
+ * Serialises a node's own fields. Two nodes yield equal strings exactly when no handler can tell their fields apart:
+ * the string captures the order of fields and of Maps and Sets, holes, −0, shared objects, classes, and what is frozen.
+ *
+ * Getters are never run. A value that cannot be serialised is refused, with the path to it. Bounds are counts, so every
+ * machine refuses the same values.
+ */
+import { Entry, pathText } from './field-path.ts';
+import { type Kind, type Kinds, Unwritable } from './object-kinds.ts';
+
+export interface Written {
+  readonly kind: 'written';
+  readonly text: string;
+  /** Like `text`, but it does not distinguish one shared object from two equal ones. */
+  readonly value: string;
+  /** Some object is reached by two paths. */
+  readonly shared: boolean;
+  /**
+   * Objects with unusual properties, which `restore` copies by descriptor. Undefined if there are none, as is usual.
+   */
+  readonly odd: ReadonlySet<object> | undefined;
+}
+
+export interface Refused {
+  readonly kind: 'refused';
+  /** For example "queue[2].after". */
+  readonly path: string;
+  /** For example "a function". */
+  readonly what: string;
+  /** What to do instead, as the end of a sentence. */
+  readonly advice: string;
+}
+
+/**
+ * Names an immutable object, so that the name can be serialised in its place: something that Lockstep gives a node (its
+ * storage, a log, `this.nodes`), or a constant outside the program's nodes. Undefined for any other object.
+ */
+export type FixedName = (value: object) => string | undefined;
+
+/** Bounds on the fields of one node: how deeply values may be nested, and how many there may be in all. */
+const DEPTH_MAX = 400;
+const PARTS_MAX = 200_000;
+
+/** These built-ins are captured when this file loads, so that no program can replace them. */
+export const mapEach = Map.prototype.forEach;
+export const setEach = Set.prototype.forEach;
+// The language has both.
+const getterOf = (key: string) => Object.getOwnPropertyDescriptor(RegExp.prototype, key)?.get as () => string;
+export const [sourceOf, flagsOf] = [getterOf('source'), getterOf('flags')];
+const { apply, ownKeys, getOwnPropertyDescriptor } = Reflect;
+
+export class FieldWriter {
+  readonly kinds: Kinds;
+  private fixedName: FixedName = () => undefined;
+  private readonly seen = new Map<object, number>();
+  private readonly path: unknown[] = [];
+  private out = '';
+  private depth = 0;
+  private parts = 0;
+  private shared = false;
+  private odd: Set<object> | undefined;
+  /**
+   * Write a shared object in full each time, not as a reference. `open` then has the objects in progress, with their
+   * depths.
+   */
+  private repeating = false;
+  private readonly open = new Map<object, number>();
+  private partsMax = PARTS_MAX;
+
+  constructor(kinds: Kinds) {
+    this.kinds = kinds;
+  }
+
+  /** All fields of `node`, an instance of a node's class. It may refer to itself. */
+  node(node: object, fixedName: FixedName): Written | Refused {
+    return this.whole(fixedName, () => this.body(node, this.kinds.ofNode(node)));
+  }
+
+  /** One value that `node` holds. */
+  value(value: unknown, node: object, fixedName: FixedName): Written | Refused {
+    return this.whole(fixedName, () => {
+      this.seen.set(node, 0);
+      if (this.repeating) this.open.set(node, -1);
+      this.any(value);
+    });
+  }
+
+  private whole(fixedName: FixedName, write: () => void): Written | Refused {
+    this.fixedName = fixedName;
+    try {
+      this.begin();
+      write();
+      const { out: text, shared, odd } = this;
+      return { kind: 'written', text, value: shared ? this.repeated(text, write) : text, shared, odd };
+    } catch (error) {
+      const path = pathText(this.path, this.depth);
+      if (error instanceof Unwritable) return { kind: 'refused', path, what: error.what, advice: error.advice };
+      return { kind: 'refused', path, what: 'something that throws when it is read', advice: 'store only data' };
+    }
+  }
+
+  /** The string with shared objects repeated, or `text` if that would be much longer. */
+  private repeated(text: string, write: () => void): string {
+    this.partsMax = Math.min(PARTS_MAX, 4 * this.parts + 100);
+    this.begin();
+    this.repeating = true;
+    try {
+      write();
+      return this.out;
+    } catch (error) {
+      if (!(error instanceof Unwritable)) throw error;
+      return text;
+    } finally {
+      this.repeating = false;
+      this.open.clear();
+      this.partsMax = PARTS_MAX;
+    }
+  }
+
+  private begin(): void {
+    this.seen.clear();
+    this.out = '';
+    this.depth = -1;
+    this.parts = 0;
+    this.shared = false;
+    this.odd = undefined;
+  }
+
+  private any(value: unknown): void {
+    switch (typeof value) {
+      case 'number':
+        this.out += Object.is(value, -0) ? '-0;' : `${value};`;
+        return;
+      case 'string':
+        this.out += `"${value.length}:${value}`;
+        return;
+      case 'boolean':
+        this.out += value ? 't' : 'f';
+        return;
+      case 'undefined':
+        this.out += 'u';
+        return;
+      case 'bigint':
+        this.out += `g${value.toString(16)};`; // hexadecimal is fast for long numbers
+        return;
+      case 'symbol':
+        this.symbol(value);
+        return;
+      case 'function':
+        this.function(value);
+        return;
+      default:
+        if (value === null) this.out += 'n';
+        else this.object(value as object); // all other types are handled above
+    }
+  }
+
+  private function(value: object): void {
+    const name = this.fixedName(value);
+    if (name === undefined) throw new Unwritable('a function', 'make it a method, and store what it needs as data');
+    this.out += `p${name.length}:${name}`;
+  }
+
+  private symbol(symbol: symbol): void {
+    const name = this.kinds.symbolName(symbol);
+    this.out += `@${name.length}:${name}`;
+  }
+
+  private object(value: object): void {
+    const before = this.seen.get(value);
+    if (before !== undefined) {
+      this.shared = true;
+      const around = this.open.get(value);
+      if (!this.repeating || around !== undefined) {
+        this.out += around === undefined ? `r${before};` : `^${this.depth - around};`;
+        return;
+      }
+    }
+    if (!Object.isExtensible(value)) {
+      const name = this.fixedName(value);
+      if (name !== undefined) {
+        this.out += `p${name.length}:${name}`;
+        return;
+      }
+    }
+    this.body(value, this.kinds.of(value));
+  }
+
+  private body(value: object, kind: Kind): void {
+    if (++this.depth >= DEPTH_MAX)
+      throw new Unwritable(`values nested more than ${DEPTH_MAX} levels deep`, 'use an array instead of a chain');
+    this.path[this.depth] = undefined; // until the first field
+    this.seen.set(value, this.seen.size);
+    if (this.repeating) this.open.set(value, this.depth);
+    this.out += kind.tag;
+    const keys = ownKeys(value);
+    switch (kind.base) {
+      case 'object':
+        this.fields(value, keys, 0);
+        break;
+      case 'array':
+        this.list(value as readonly unknown[], keys);
+        break;
+      case 'map':
+        this.entries((visit) => apply(mapEach, value, [visit]), true);
+        this.fields(value, keys, 0);
+        break;
+      case 'set':
+        this.entries((visit) => apply(setEach, value, [visit]), false);
+        this.fields(value, keys, 0);
+        break;
+      case 'regexp':
+        this.any(apply(sourceOf, value, []));
+        this.any(apply(flagsOf, value, []));
+        this.fields(value, keys, 0);
+        break;
+      default:
+        kind.base satisfies never;
+    }
+    if (!Object.isExtensible(value)) {
+      this.oddly(value);
+      this.out += 'z';
+    }
+    this.out += '}';
+    if (this.repeating) this.open.delete(value);
+    this.depth--;
+  }
+
+  /** Keys that are whole numbers come first, in order: a list has no holes exactly when `keys[length]` is 'length'. */
+  private list(value: readonly unknown[], keys: readonly PropertyKey[]): void {
+    const { length } = value;
+    this.out += `${length}`;
+    if (keys[length] === 'length') {
+      this.out += ':';
+      for (let i = 0; i < length; i++) this.field(value, i, false);
+      if (keys.length > length + 1) this.oddly(value);
+      this.fields(value, keys, length);
+    } else {
+      this.oddly(value);
+      this.out += ',';
+      this.fields(value, keys, 0);
+    }
+  }
+
+  private fields(value: object, keys: readonly PropertyKey[], from: number): void {
+    for (let i = from; i < keys.length; i++) this.field(value, keys[i] as PropertyKey, true); // i < length
+  }
+
+  private field(value: object, key: PropertyKey, named: boolean): void {
+    this.path[this.depth] = key;
+    if (++this.parts > this.partsMax) throw new Unwritable(`more than ${PARTS_MAX} values`, 'store less');
+    const found = getOwnPropertyDescriptor(value, key) as PropertyDescriptor; // one of its own keys
+    if (!('value' in found)) throw new Unwritable('a getter or setter of its own', 'declare it in the class');
+    if (key === 'length' && Array.isArray(value)) {
+      if (found.writable !== true) this.out += '!';
+      return;
+    }
+    if (found.writable !== true || found.enumerable !== true || found.configurable !== true) {
+      if (key !== 'lastIndex') this.oddly(value); // every regular expression has this one
+      this.out += `!${found.writable ? 'w' : ''}${found.enumerable ? 'e' : ''}${found.configurable ? 'c' : ''}`;
+    }
+    if (typeof key === 'symbol') {
+      this.oddly(value);
+      this.symbol(key);
+    } else if (named) this.out += `${(key as string).length}:${key as string}`; // a list's indexes are not written
+    this.any(found.value);
+  }
+
+  private oddly(value: object): void {
+    this.odd ??= new Set();
+    this.odd.add(value);
+  }
+
+  private entries(each: (visit: (value: unknown, key: unknown) => void) => void, pairs: boolean): void {
+    each((value, key) => {
+      this.path[this.depth] = new Entry(key);
+      if (++this.parts > this.partsMax) throw new Unwritable(`more than ${PARTS_MAX} values`, 'store less');
+      if (pairs) this.any(key);
+      this.any(value);
+    });
+    this.out += '|';
+  }
+}

@@ -1,0 +1,290 @@
+/**
+ * Answers a search's questions by running the program in this process. Each local state is stored as the node instance
+ * that reached it, and that instance never runs again: to answer a question, its fields are copied into a new instance,
+ * which runs one handler. Some programs are evaluated afresh for every boot, so their classes differ from boot to boot.
+ * For those, the node's history is rerun instead.
+ */
+import { mix, mixText } from '../../base/draw.ts';
+import { SharedNode } from '../../simulator/current-node.ts';
+import { type Effect, START } from '../../simulator/effects.ts';
+import { handlerNames, type LiveProgram } from '../../simulator/live-backend.ts';
+import { differenceIn } from './difference.ts';
+import { FieldWriter, type Refused, type Written } from './fields.ts';
+import { type HandlerRun, HandlerRunner, type Setting } from './handler-runner.ts';
+import type { Answer, LocalHistory, NodeRunner, Question } from './node-runner.ts';
+import { Kinds } from './object-kinds.ts';
+import { restore } from './restore.ts';
+import { contentText, type Held, StoreContents } from './store-contents.ts';
+
+/** One representation of a state's values. Forms differ only in which objects are shared. */
+interface Form {
+  readonly instance: object;
+  readonly written: Written;
+  /** The writer of `written`: it knows the classes of `instance`. */
+  readonly writer: FieldWriter;
+  /** The question that first led to it. */
+  readonly reachedBy: Question;
+}
+
+interface LocalState extends Form {
+  readonly node: number;
+  readonly held: Held;
+  /** Hash of everything the program can see; the same in every process. */
+  readonly hash: number;
+  /** Forms with the same values, but different sharing. */
+  readonly others: Form[];
+  /** The questions so far. */
+  readonly asked: Question[];
+}
+
+type Event = Pick<Question, 'kind' | 'subject' | 'from' | 'clock' | 'outcomes'>;
+
+/** The result of a question, before the state has a number. */
+interface Outcome {
+  readonly ran: HandlerRun;
+  /** Undefined after a node error. */
+  readonly instance: object | undefined;
+  readonly fields: Written | Refused | undefined;
+}
+
+const none: readonly Effect[] = Object.freeze([]);
+
+export class LocalStates implements NodeRunner {
+  private readonly setting: Setting;
+  private readonly program: LiveProgram;
+  private readonly runner: HandlerRunner;
+  private writer: FieldWriter;
+  private readonly contents: StoreContents;
+  private readonly numbers = new Map<string, number>();
+  private readonly states: LocalState[] = [];
+  /** Called before each handler runs: the guest counts them. */
+  private readonly beforeHandler: () => void;
+  /** Whether a state with one shared object is distinct from a state with two equal objects. */
+  private tellsApart: boolean;
+
+  constructor(setting: Setting, program: LiveProgram, beforeHandler: () => void = () => {}) {
+    this.setting = setting;
+    this.program = program;
+    this.runner = new HandlerRunner(setting, program);
+    this.contents = new StoreContents(setting.nodes);
+    this.writer = this.newWriter();
+    this.beforeHandler = beforeHandler;
+    this.tellsApart = setting.tellsApart ?? program.fresh === undefined; // only states that can be copied are compared
+  }
+
+  answer(questions: readonly Question[]): readonly Answer[] {
+    return questions.map((question) => this.answerOne(question));
+  }
+
+  answerOne(question: Question): Answer {
+    const before = this.tellsApart;
+    const answer = this.answerFrom(question);
+    if (!this.tellsApart && question.kind !== START) {
+      const { asked, others } = this.local(question.state);
+      asked.push(question);
+      for (const form of others) this.compare(question, answer, form);
+    }
+    return before === this.tellsApart ? answer : { ...answer, tellsApart: true };
+  }
+
+  /** Equal values count as one state only as long as the program behaves the same in each of their forms. */
+  private compare(question: Question, answer: Answer, form: Form): void {
+    if (this.tellsApart) return;
+    const [states, contents] = [this.states.length, this.contents.count];
+    const isSame = JSON.stringify(this.answerFrom(question, form)) === JSON.stringify(answer);
+    if (isSame && !this.tellsApart) return;
+    this.tellsApart = true;
+    this.numbers.clear();
+    this.states.length = states; // the later numbers were never handed out
+    this.contents.forget(contents);
+  }
+
+  private answerFrom(question: Question, form?: Form): Answer {
+    this.beforeHandler();
+    const outcome = this.ask(question, form);
+    const { effects, nodeError, status, readsClock, lacksOutcome } = outcome.ran;
+    const { store } = this.runner.node(question.node);
+    const { left, after } = this.contents.follow(question.node, store, this.heldBefore(question), effects);
+    const answer = (state: number, unreadable?: string): Answer => ({
+      effects: effects.length === 0 ? none : effects,
+      status,
+      nodeError,
+      left,
+      readsClock,
+      lacksOutcome,
+      tellsApart: false,
+      state,
+      unreadable,
+    });
+    const { fields, instance } = outcome;
+    if (fields === undefined || instance === undefined) return answer(-1);
+    if (fields.kind === 'refused') return answer(-1, this.unreadable(question, fields));
+    return answer(this.number(question, instance, fields, after));
+  }
+
+  audit({ node, left, outcomes, events, states }: LocalHistory): string | undefined {
+    const { fresh } = this.program;
+    const runner = new HandlerRunner(
+      this.setting,
+      fresh === undefined ? this.program : { ...this.program, start: fresh },
+    );
+    const writer = this.newWriter();
+    const { store } = runner.node(node);
+    let held: Held = { content: this.contents.of(left, node), left };
+    let before = left;
+    for (const [at, state] of states.entries()) {
+      this.beforeHandler();
+      // One event for each state after the first.
+      const event: Event = at === 0 ? { ...start, outcomes } : (events[at - 1] as Event);
+      const question = { ...event, node, state: before };
+      if (at === 0) runner.hold(node, held.content, held.content);
+      const ran = runner.run(question, this.identity(question));
+      const instance = runner.instance(node);
+      const fields =
+        ran.nodeError === undefined && instance !== undefined
+          ? writer.node(instance, runner.fixedName(node))
+          : undefined;
+      const again = this.ask(question);
+      const local = this.local(state);
+      const fixedName = this.runner.fixedName(node);
+      const reruns = [
+        { instance, fields, writer, fixedName: runner.fixedName(node) },
+        { instance: again.instance, fields: again.fields, writer: this.writer, fixedName },
+      ];
+      for (const { instance, fields, ...reader } of reruns) {
+        if (fields?.kind === 'refused') return this.unreadable(question, fields);
+        if (fields === undefined || instance === undefined) return this.differs(question, undefined);
+        if (this.textOf(fields) !== this.textOf(local.written))
+          return this.differs(question, differenceIn({ ...local, fixedName }, { instance, ...reader }));
+      }
+      if (effectsText(ran) !== effectsText(again.ran)) return this.differs(question, undefined);
+      held = this.contents.follow(node, store, held, ran.effects).after;
+      before = state;
+    }
+    return undefined;
+  }
+
+  /** Seeds a handler's draws with what it can see, so that the same question always has the same answer. */
+  identity({ node, kind, state, subject, from }: Question): number {
+    const before = kind === START ? mix(this.contents.hash(state), node) : this.local(state).hash;
+    return mixText(mix(mix(before, kind), from), JSON.stringify(subject));
+  }
+
+  private unreadable(question: Question, { path, what, advice }: Refused): string {
+    return (
+      `After ${this.name(question)}, ${this.id(question)}'s field \`${path}\` contains ${what}. ` +
+      `The model checker must be able to save a node's state, so ${advice}.`
+    );
+  }
+
+  private differs(question: Question, where: string | undefined): string {
+    const what =
+      where === undefined
+        ? 'behaves differently, although its fields are the same'
+        : `leaves a different value in the field ${where}`;
+    return (
+      `When rerun from the same state, ${this.name(question)} of ${this.id(question)} ${what}. ` +
+      'The program keeps state where the model checker cannot see it: ' +
+      'in a variable outside the class, or in a closure. Move it into a field of the node.'
+    );
+  }
+
+  private textOf({ text, value }: Written): string {
+    return this.tellsApart ? text : value;
+  }
+
+  private ask(question: Question, form?: Form): Outcome {
+    const { node } = question;
+    const { runner } = this;
+    this.prepare(question, form);
+    const ran = runner.run(question, this.identity(question));
+    const instance = runner.instance(node);
+    if (ran.nodeError !== undefined || instance === undefined) return { ran, instance: undefined, fields: undefined };
+    return { ran, instance, fields: this.writer.node(instance, runner.fixedName(node)) };
+  }
+
+  /** Puts the node into the state that the question is about, in the given form. */
+  private prepare(question: Question, form?: Form): void {
+    const { node, state } = question;
+    const { runner } = this;
+    const { content, left } = this.heldBefore(question);
+    if (question.kind === START) {
+      if (this.program.fresh === undefined) this.writer = this.newWriter(); // each evaluation makes new classes
+    } else {
+      const { instance, written, writer } = form ?? this.local(state);
+      if (this.program.fresh === undefined) this.rerun(state);
+      else restore(runner.reopen(node, instance), instance, written, writer.kinds, runner.fixedName(node));
+    }
+    runner.hold(node, content, this.contents.of(left, node));
+  }
+
+  /** Runs the questions that led to a state again. Their answers are known: only the fields matter. */
+  private rerun(state: number): void {
+    const path: Question[] = [];
+    for (let at = this.local(state).reachedBy; ; at = this.local(at.state).reachedBy) {
+      path.push(at);
+      if (at.kind === START) break;
+    }
+    for (const question of path.reverse()) {
+      const { node, kind } = question;
+      if (kind === START) this.prepare(question);
+      else {
+        const { content, left } = this.heldBefore(question);
+        this.runner.hold(node, content, this.contents.of(left, node));
+      }
+      this.runner.run(question, this.identity(question));
+    }
+  }
+
+  private number(question: Question, instance: object, written: Written, held: Held): number {
+    const { node } = question;
+    const { content, left } = held;
+    const lazy = content === this.contents.of(left, node) ? '' : contentText(content);
+    const value = this.textOf(written);
+    const text = `${node} ${left} ${lazy.length} ${lazy}${value}`;
+    let number = this.numbers.get(text);
+    if (number === undefined) {
+      number = this.states.length;
+      this.numbers.set(text, number);
+      const hash = mixText(mixText(mix(this.contents.hash(left), node), lazy), value);
+      const form: Form = { instance, written, writer: this.writer, reachedBy: question };
+      this.states.push({ node, held, hash, others: [], asked: [], ...form });
+    } else if (!this.tellsApart) this.addForm(number, { instance, written, writer: this.writer, reachedBy: question });
+    return number;
+  }
+
+  private addForm(state: number, form: Form): void {
+    const known = this.local(state);
+    const { text } = form.written;
+    if ([known, ...known.others].some(({ written }) => written.text === text)) return;
+    known.others.push(form);
+    for (const question of [...known.asked]) this.compare(question, this.answerFrom(question), form);
+  }
+
+  private heldBefore({ kind, state, node }: Question): Held {
+    return kind === START ? { content: this.contents.of(state, node), left: state } : this.local(state).held;
+  }
+
+  private local(state: number): LocalState {
+    const local = this.states[state];
+    if (local === undefined) throw new Error(`no local state has the number ${state}`);
+    return local;
+  }
+
+  private newWriter(): FieldWriter {
+    return new FieldWriter(new Kinds(SharedNode.prototype));
+  }
+
+  private name({ kind }: Question): string {
+    return handlerNames[kind];
+  }
+
+  private id({ node }: Question): string {
+    return this.runner.node(node).id;
+  }
+}
+
+const start: Event = { kind: START, subject: null, from: -1 };
+
+const effectsText = ({ effects, nodeError, status }: HandlerRun): string =>
+  JSON.stringify([effects, nodeError?.text ?? '', status]);

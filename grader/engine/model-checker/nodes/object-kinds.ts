@@ -1,0 +1,135 @@
+/** The kind of an object: its built-in base (a list, a Map …) and its class in the program. */
+
+export type Base = 'object' | 'array' | 'map' | 'set' | 'regexp';
+
+export interface Kind {
+  /** The prefix of the object's string. Different kinds have different tags. */
+  readonly tag: string;
+  readonly base: Base;
+  readonly prototype: object | null;
+}
+
+/** A value that cannot be serialised. `what` it is and the `advice` are two halves of a sentence. */
+export class Unwritable extends Error {
+  readonly what: string;
+  readonly advice: string;
+
+  constructor(what: string, way: string) {
+    super(what);
+    this.what = what;
+    this.advice = way;
+  }
+}
+
+const prototypeOf = (value: object): object => Object.getPrototypeOf(value);
+const dataOnly = 'store only JSON data, Maps, Sets or instances of your own classes';
+
+const baseOf = new Map<object, Base>([
+  [Object.prototype, 'object'],
+  [Array.prototype, 'array'],
+  [Map.prototype, 'map'],
+  [Set.prototype, 'set'],
+  [RegExp.prototype, 'regexp'],
+]);
+
+const letters: { readonly [base in Base]: string } = { object: '{', array: '[', map: 'M', set: 'S', regexp: 'X' };
+
+/** Built-in kinds whose data cannot be read from outside. */
+const unreadable = new Map<object, string>([
+  [WeakMap.prototype, 'a WeakMap'],
+  [WeakSet.prototype, 'a WeakSet'],
+  [prototypeOf(prototypeOf([].values())), 'an iterator'],
+  [Error.prototype, 'an Error'],
+  [Number.prototype, 'a Number object'],
+  [String.prototype, 'a String object'],
+  [Boolean.prototype, 'a Boolean object'],
+  [Symbol.prototype, 'a Symbol object'],
+  [BigInt.prototype, 'a BigInt object'],
+  [Promise.prototype, 'a promise'],
+]);
+
+const lists: Kind = { tag: letters.array, base: 'array', prototype: Array.prototype };
+
+/** The classes of one evaluation of a program. Another evaluation makes other classes. */
+export class Kinds {
+  private readonly known = new Map<object, Kind>();
+  private readonly nodes = new Map<object, Kind>();
+  private readonly named = new Map<string, unknown>();
+  private readonly nodeClass: object;
+
+  /** `nodeClass`: the prototype from which all nodes inherit. */
+  constructor(nodeClass: object) {
+    this.nodeClass = nodeClass;
+    for (const [prototype, base] of baseOf) this.known.set(prototype, { tag: letters[base], base, prototype });
+  }
+
+  of(value: object): Kind {
+    const prototype: object | null = Object.getPrototypeOf(value);
+    if (Array.isArray(value)) return prototype === Array.prototype ? lists : this.listKind(prototype);
+    if (prototype === null) return bare;
+    let kind = this.known.get(prototype);
+    if (kind === undefined) {
+      kind = this.classKind(prototype);
+      this.known.set(prototype, kind);
+    }
+    return kind;
+  }
+
+  /** The kind of a node's instance: `of` refuses it, as a field may not hold another node. */
+  ofNode(value: object): Kind {
+    const prototype: object = Object.getPrototypeOf(value);
+    let kind = this.nodes.get(prototype);
+    if (kind === undefined) {
+      kind = { tag: `N${this.className(prototype)}{`, base: 'object', prototype };
+      this.nodes.set(prototype, kind);
+    }
+    return kind;
+  }
+
+  /** A symbol is written as its description, so no two symbols may share one. */
+  symbolName(symbol: symbol): string {
+    const name = symbol.description ?? '';
+    this.claim(`@${name}`, symbol, `one of several symbols called \`${name}\` (each node makes its own)`);
+    return name;
+  }
+
+  private listKind(prototype: object | null): Kind {
+    const name = prototype === null ? '' : this.className(prototype);
+    return { tag: `c${name.length}:${name}[`, base: 'array', prototype };
+  }
+
+  private classKind(prototype: object): Kind {
+    let base: Base | undefined;
+    for (let at: object | null = prototype; at !== null && base === undefined; at = Object.getPrototypeOf(at)) {
+      const what = at === this.nodeClass ? 'another node' : unreadable.get(at);
+      if (what !== undefined) throw new Unwritable(what, dataOnly);
+      base = baseOf.get(at);
+    }
+    const name = this.className(prototype);
+    return { tag: `c${name.length}:${name}${letters[base ?? 'object']}`, base: base ?? 'object', prototype };
+  }
+
+  private className(prototype: object): string {
+    const made: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value;
+    const name: unknown = typeof made === 'function' ? Object.getOwnPropertyDescriptor(made, 'name')?.value : undefined;
+    if (typeof name !== 'string') throw new Unwritable('an object whose prototype is not a class', dataOnly);
+    this.claim(
+      name,
+      prototype,
+      `an object of one of several classes called \`${name}\` (each call of a function makes its own)`,
+    );
+    return name;
+  }
+
+  /**
+   * Gives a name to one owner only. A function that makes a class makes a new one at every call, with its own
+   * variables.
+   */
+  private claim(name: string, value: unknown, what: string): void {
+    const owner = this.named.get(name);
+    if (owner === undefined) this.named.set(name, value);
+    else if (owner !== value) throw new Unwritable(what, 'declare it once, at the top of a file, under a unique name');
+  }
+}
+
+const bare: Kind = { tag: '0{', base: 'object', prototype: null };

@@ -1,0 +1,184 @@
+/**
+ * Replays a search's path in an ordinary world, one step per millisecond. Nothing happens spontaneously: every event
+ * waits for its step. If the program has changed since, a step whose message, timer or node no longer exists is
+ * skipped.
+ */
+import type { Json, NodeId } from '#contract';
+import { crash, restart } from '../../simulator/crashes.ts';
+import { toMicros } from '../../simulator/delay.ts';
+import type { HeldMessage, Sent } from '../../simulator/messages.ts';
+import type { NodeState } from '../../simulator/node-state.ts';
+import type { RequestPlan, WorkloadRequest, WorkloadStep } from '../../simulator/plan.ts';
+import { controlEntry, Entry } from '../../simulator/queue.ts';
+import { requestEntry, wake } from '../../simulator/workload.ts';
+import type { Director, WorldState } from '../../simulator/world-state.ts';
+import type { Facts } from '../../trace/facts.ts';
+import type { ExploredNetwork } from '../model.ts';
+import { canonical } from '../nodes/canonical.ts';
+import type { PathStep } from './path.ts';
+
+/** Virtual time for a path: one millisecond for each step, and one more. */
+export const durationOf = (steps: readonly PathStep[]): number => steps.length + 1;
+
+interface InFlight extends HeldMessage {
+  /** The sender's boot when it sent the message. */
+  readonly boot: number;
+  /** Whether it has arrived at least once. On a `set` it stays in flight even then. */
+  arrived: boolean;
+}
+
+export class PathDirector implements Director {
+  private readonly network: ExploredNetwork;
+  private readonly steps: readonly PathStep[];
+  private world!: WorldState; // set by `begin`, before anything happens
+  private messages: InFlight[] = [];
+  private readonly pending = new Map<NodeId, Json[]>();
+  private readonly wakes: string[] = [];
+  /** How many of the latest steps were followed without a gap. */
+  private followed = 0;
+  /** How many steps may repeat forever after the path. */
+  private again: number | undefined;
+  /** By index of the node: its timers that have fired since something else last happened to it. */
+  private readonly fired: Set<string>[] = [];
+
+  constructor(network: ExploredNetwork, steps: readonly PathStep[]) {
+    this.network = network;
+    this.steps = steps;
+  }
+
+  begin(world: WorldState): void {
+    this.world = world;
+    for (const step of this.steps) if (step.kind === 'boot') this.draw(step.node, step.outcomes);
+    for (const [i, step] of this.steps.entries())
+      world.queue.push(controlEntry(toMicros(i + 1), () => this.take(step)));
+  }
+
+  settle(): void {}
+  delivered(): void {}
+  output(): void {}
+  status(): void {}
+  /** At the end of a path that stops halfway, nothing counts as missing: it could still happen. */
+  unfinished(): ReturnType<Director['unfinished']> {
+    if (this.again !== undefined) return { kind: 'finished', again: this.again };
+    const requests = [...this.pending.values()].flat();
+    const messages = this.messages.filter((message) => !message.arrived && mayArrive(message));
+    const resting = requests.length + messages.length + this.wakes.length === 0 && this.world.states.every(this.rests);
+    return resting ? undefined : { kind: 'not-given', because: 'The path ends before everything has come to rest.' };
+  }
+
+  private readonly rests = ({ up, index, timers }: NodeState): boolean =>
+    up && [...timers.keys()].every((name) => this.fired[index]?.has(name));
+
+  sent(sent: Sent, fact: Facts['send']): 'sent' {
+    this.messages.push({ sent, ref: fact.ref, boot: sent.from.boot, arrived: false });
+    return 'sent';
+  }
+
+  readonly takesOver = {
+    planned: (requests: readonly RequestPlan[]): void => {
+      for (const { node, request } of [...requests].sort((a, b) => a.at - b.at)) this.asked(node, request);
+    },
+    applied: (step: WorkloadStep<Json>): void => {
+      const requests: WorkloadRequest[] = [...(step.requests ?? [])].sort((a, b) => a.after - b.after);
+      for (const { node, request } of requests) this.asked(node, request);
+      this.wakes.push(...(step.wake ?? []).map(({ key }) => key));
+    },
+  };
+
+  private asked(node: NodeId, request: Json): void {
+    const waiting = this.pending.get(node);
+    if (waiting === undefined) this.pending.set(node, [request]);
+    else waiting.push(request);
+  }
+
+  private take(step: PathStep): void {
+    const { world } = this;
+    if (world.outcome !== undefined) return;
+    if (step.kind === 'again') {
+      this.again = step.steps <= this.followed ? step.steps : undefined;
+      return;
+    }
+    this.followed = this.follow(step) ? this.followed + 1 : 0;
+  }
+
+  /** False when the step no longer exists. */
+  private follow(step: Exclude<PathStep, { kind: 'again' }>): boolean {
+    const { world } = this;
+    if (step.kind === 'boot') return true;
+    if (step.kind === 'wake') return this.wake(step.key);
+    const node = world.states[world.placeOf.get(step.kind === 'deliver' ? step.to : step.node) ?? -1];
+    if (node === undefined) return false;
+    if (step.kind !== 'timer') this.fired[node.index] = new Set();
+    if (step.kind === 'crash') {
+      crash(world, node, undefined, false);
+      return true;
+    }
+    const { keep } = step;
+    node.outcomes = step.outcomes;
+    if (keep !== undefined) node.armed = { keep: () => keep, restartAfter: undefined, deadline: undefined };
+    const entry = this.entry(step, node);
+    if (entry !== undefined) world.step(entry);
+    else if (step.kind === 'restart') restart(world, node);
+    node.armed = undefined;
+    return entry !== undefined || step.kind === 'restart';
+  }
+
+  private draw(id: NodeId, outcomes: readonly number[]): void {
+    const node = this.world.states[this.world.placeOf.get(id) ?? -1];
+    if (node !== undefined) node.outcomes = outcomes;
+  }
+
+  private wake(key: string): boolean {
+    const place = this.wakes.indexOf(key);
+    if (place < 0) return false;
+    this.wakes.splice(place, 1);
+    wake(this.world, key);
+    return true;
+  }
+
+  /** What starts the step's handler. Undefined for a restart, and for what no longer exists. */
+  private entry(
+    step: Exclude<PathStep, { kind: 'wake' | 'crash' | 'again' | 'boot' }>,
+    node: NodeState,
+  ): Entry | undefined {
+    const { world } = this;
+    switch (step.kind) {
+      case 'restart':
+        return undefined;
+      case 'timer': {
+        const timer = node.timers.get(step.name);
+        if (timer !== undefined) this.fired[node.index] = new Set(this.fired[node.index]).add(step.name);
+        return timer;
+      }
+      case 'request': {
+        const request = this.pending.get(step.node)?.shift();
+        return request === undefined ? undefined : requestEntry(world, step.node, world.now, request);
+      }
+      case 'deliver': {
+        const found = this.message(step);
+        if (found === undefined) return undefined;
+        const { sent, ref } = found;
+        return new Entry(world.now, 0, 'message', node.index, sent.message, sent.from.index, ref);
+      }
+      default:
+        return step satisfies never;
+    }
+  }
+
+  /** The first message in flight that matches the step. A `set` keeps it. */
+  private message(step: Extract<PathStep, { kind: 'deliver' }>): InFlight | undefined {
+    const own = step.from === step.to;
+    const wanted = canonical(step.message);
+    const found = this.messages.find((inFlight) => {
+      const { from, to, message } = inFlight.sent;
+      return from.id === step.from && to.id === step.to && mayArrive(inFlight) && canonical(message) === wanted;
+    });
+    if (found === undefined) return undefined;
+    found.arrived = true;
+    if (own || this.network !== 'set') this.messages = this.messages.filter((message) => message !== found);
+    return found;
+  }
+}
+
+/** A node's messages to itself are lost in a crash. */
+const mayArrive = ({ sent, boot }: InFlight): boolean => sent.from !== sent.to || boot === sent.from.boot;

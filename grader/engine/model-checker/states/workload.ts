@@ -1,0 +1,134 @@
+/** The workload as numbered states: its own state, and the pending requests and wake-ups. */
+import type { Json, NodeId } from '#contract';
+import { REFUSED } from '../../base/codec.ts';
+import type { ProtocolCodecs } from '../../simulator/effects.ts';
+import type { WorkloadStep } from '../../simulator/plan.ts';
+import type { WorldModel } from '../model.ts';
+import { canonical, valueIn } from '../nodes/canonical.ts';
+import type { Events } from './event-numbers.ts';
+import { guarded } from './numbered-fold.ts';
+import type { Observation } from './observations.ts';
+import { ABSENT, Interner, PairMap } from './tables.ts';
+
+export interface WorkloadState {
+  readonly isWaiting: boolean;
+  readonly state: Json;
+  /** Request events by node, in the order in which the node receives them. */
+  readonly pending: readonly (readonly number[])[];
+  /** Keys for `onTime`, sorted. */
+  readonly wakes: readonly string[];
+}
+
+export class WorkloadStates {
+  private readonly model: WorldModel;
+  private readonly protocol: ProtocolCodecs;
+  private readonly events: Events;
+  private readonly ids: readonly NodeId[];
+  private readonly states: WorkloadState[] = [];
+  private readonly numbers = new Interner();
+  private readonly memo = new PairMap();
+  readonly initial: number;
+
+  constructor(model: WorldModel, protocol: ProtocolCodecs, events: Events) {
+    this.model = model;
+    this.protocol = protocol;
+    this.events = events;
+    this.ids = model.nodes.map((node) => node.id);
+    this.initial = this.number(this.first());
+  }
+
+  at(number: number): WorkloadState {
+    return this.states[number] as WorkloadState; // known numbers
+  }
+
+  private first(): WorkloadState {
+    const { workload, requests } = this.model;
+    const planned = [...(requests ?? [])].sort((a, b) => a.at - b.at);
+    const empty = { isWaiting: false, state: null, pending: this.ids.map(() => []), wakes: [] };
+    const asked = planned.reduce(
+      (state, { node, request }) => this.asking(state, node, request),
+      empty as WorkloadState,
+    );
+    return workload === undefined
+      ? asked
+      : this.after(
+          asked,
+          guarded('The workload', 'its start', () => workload.init()),
+        );
+  }
+
+  private number({ state, pending, wakes }: WorkloadState): number {
+    const isWaiting = wakes.length > 0 || pending.some((events) => events.length > 0);
+    return this.numbers.of(canonical([state, pending, wakes]), () =>
+      this.states.push({ isWaiting, state, pending, wakes }),
+    );
+  }
+
+  /** The state after these observations, whose number is `facts`. */
+  step(workloadStates: number, facts: number, observations: readonly Observation[]): number {
+    const known = this.memo.get(workloadStates, facts);
+    if (known !== ABSENT) return known;
+    const before = this.at(workloadStates);
+    const after = observations.reduce((state, observation) => this.applied(state, observation), before);
+    const next = after === before ? workloadStates : this.number(after);
+    this.memo.set(workloadStates, facts, next);
+    return next;
+  }
+
+  private applied(before: WorkloadState, observation: Observation): WorkloadState {
+    const { workload } = this.model;
+    switch (observation.kind) {
+      case 'take': {
+        const { node } = observation;
+        return { ...before, pending: before.pending.with(node, (before.pending[node] ?? []).slice(1)) };
+      }
+      case 'wake': {
+        const { key } = observation;
+        const rest = { ...before, wakes: without(before.wakes, key) };
+        if (workload?.onTime === undefined) return rest;
+        const { onTime } = workload;
+        return this.after(
+          rest,
+          guarded('The workload', `onTime(${key})`, () => onTime(copyOf(before.state), key)),
+        );
+      }
+      case 'output': {
+        if (workload?.onOutput === undefined) return before;
+        const { onOutput } = workload;
+        const { node, value } = observation.fact;
+        return this.after(
+          before,
+          guarded('The workload', `an output of ${node}`, () => onOutput(copyOf(before.state), node, value)),
+        );
+      }
+      default: // other facts are for properties
+        return before;
+    }
+  }
+
+  private after(before: WorkloadState, step: WorkloadStep<Json>): WorkloadState {
+    const requests = [...(step.requests ?? [])].sort((a, b) => a.after - b.after);
+    const wakes = [...before.wakes, ...(step.wake ?? []).map(({ key }) => key)].sort();
+    const next: WorkloadState = { ...before, state: step.state, wakes };
+    return requests.reduce((state, { node, request }) => this.asking(state, node, request), next);
+  }
+
+  private asking(before: WorkloadState, id: NodeId, request: Json): WorkloadState {
+    const node = this.ids.indexOf(id);
+    const plan = this.model.nodes[node];
+    if (plan === undefined) throw new Error(`A request goes to ${id}, which is not a node of the model check.`);
+    const codec = this.protocol.roles[plan.role]?.request;
+    const copy = codec?.copy(request);
+    if (copy === undefined || copy === REFUSED)
+      throw new Error(`The suite sends ${id} a request that does not fit the protocol: ${codec?.refusal(request)}.`);
+    const event = this.events.request(node, copy);
+    return { ...before, pending: before.pending.with(node, [...(before.pending[node] ?? []), event]) };
+  }
+}
+
+const copyOf = (state: Json): Json => valueIn(canonical(state));
+
+const without = (list: readonly string[], item: string): readonly string[] => {
+  const place = list.indexOf(item);
+  return [...list.slice(0, place), ...list.slice(place + 1)];
+};

@@ -1,0 +1,187 @@
+/**
+ * Makes a failing run simpler: it leaves out what the failure does not need, and gives the rest rounder times. It
+ * expresses both as choices (`engine/simulator/deviations.ts`). A run counts as simpler if it fails in the same way and
+ * has no more events. Faults go first, then requests, nodes, messages and times, in chunks and then one by one, until
+ * nothing more can be removed or the bound on replays is reached. The shrinker uses no randomness and leaves the
+ * running to its caller, so it always shrinks the same run in the same way.
+ */
+import type { Json } from '#contract';
+import type { WorldPlan } from '../simulator/plan.ts';
+import type { Choice } from '../trace/transcript.ts';
+import * as simplify from './candidates.ts';
+import type { Choices, Trial } from './trial.ts';
+
+/**
+ * Finds the first candidate that fails as named by `failure`, within `eventsMax` events; undefined when none does.
+ * Later candidates need not run, and no run needs to continue beyond `eventsMax`.
+ */
+export type Replay = (
+  candidates: readonly (readonly Choice[])[],
+  failure: string,
+  eventsMax: number,
+) => { readonly place: number; readonly trial: Trial } | undefined;
+
+export interface Shrinkable {
+  /** As the seed drew it. */
+  readonly plan: WorldPlan;
+  readonly trial: Trial;
+  /** The run has a script. A script names nodes and waits for specific times, so neither may change. */
+  readonly scripted: boolean;
+}
+
+export interface Shrunk {
+  readonly choices: readonly Choice[];
+  readonly trial: Trial;
+  readonly replays: number;
+}
+
+/** Candidates in one call of `Replay`, which may run several of them in advance. */
+const BATCH = 6;
+/** Only a run with more events than this is worth a `jump`. */
+const LONG = 20;
+
+export function shrink({ plan, trial, scripted }: Shrinkable, replay: Replay, replaysMax: number): Shrunk {
+  const shrinker = new Shrinker(trial, replay, replaysMax);
+  const chances = simplify.filterDecisions(trial);
+  if (chances.length > 0) shrinker.step([shrinker.with(chances)], trial.events);
+  const mayBeLate = simplify.delaysVary(plan);
+  const passes: readonly (() => boolean)[] = [
+    () => shrinker.leaveOut(() => simplify.faults(plan, shrinker.trial)),
+    () => shrinker.leaveOut(() => simplify.goodDisks(plan)),
+    () =>
+      shrinker.leaveOut(() => simplify.requests(plan, shrinker.trial), {
+        also: (choices, chunk) => simplify.renumbered(plan, shrinker.trial, shrinker.choices, choices, chunk),
+      }),
+    () => !scripted && shrinker.leaveOut(() => simplify.nodes(plan)),
+    () => !scripted && shrinker.either(simplify.healing(plan)),
+    () => shrinker.leaveOut(() => simplify.unfiltered(shrinker.trial)),
+    () => shrinker.leaveOut(() => simplify.disks(plan, shrinker.trial)),
+    () => mayBeLate && shrinker.leaveOut(() => simplify.kindsLate(shrinker.trial), { fewer: true }),
+    () => mayBeLate && shrinker.leaveOut(() => simplify.messagesLate(shrinker.trial), { fewer: true }),
+    () =>
+      !scripted &&
+      simplify.earlierRequests(plan, shrinker.choices, shrinker.trial).some((moves) => shrinker.either(moves, true)),
+    () => !scripted && shrinker.jump(simplify.redrawn(shrinker.trial, shrinker.choices)),
+    () => shrinker.leaveOut(() => simplify.clocks(plan)),
+    () => !scripted && shrinker.either([[{ identity: 'times', deviation: 'whole' }]]),
+    () => shrinker.either(simplify.delays(plan)),
+  ];
+  for (let progress = true; progress; ) {
+    progress = false;
+    for (const pass of passes) if (pass()) progress = true;
+  }
+  return shrinker.ended(plan);
+}
+
+interface LeavingOut {
+  /** Accept a run only if it has fewer events: delaying a message does not in itself simplify a run. */
+  readonly fewer?: boolean;
+  /** Other ways to leave a chunk out, tried after the direct one. */
+  readonly also?: (choices: Choices, chunk: readonly Choice[]) => readonly Choices[];
+}
+
+class Shrinker {
+  trial: Trial;
+  choices: Choices = new Map();
+  private replays = 0;
+  private readonly replay: Replay;
+  private readonly replaysMax: number;
+
+  constructor(trial: Trial, replay: Replay, replaysMax: number) {
+    this.trial = trial;
+    this.replay = replay;
+    this.replaysMax = replaysMax;
+  }
+
+  /**
+   * Tries to leave out everything, then halves, quarters and so on down to single items. Calls `list` again after each
+   * success, because leaving out one item may remove others too.
+   */
+  leaveOut(list: () => readonly Choice[], how: LeavingOut = {}): boolean {
+    let progress = false;
+    for (let size = this.open(list()).length; size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
+      let rest = this.open(list());
+      while (rest.length > 0 && this.replays < this.replaysMax) {
+        const chunks = chunked(rest, size).slice(0, BATCH);
+        const tries = chunks.flatMap((chunk, place) => this.ways(chunk, how).map((choices) => ({ choices, place })));
+        const taken = this.step(
+          tries.map(({ choices }) => choices),
+          this.trial.events - (how.fewer ? 1 : 0),
+        );
+        rest = rest.slice(size * (taken === undefined ? chunks.length : (tries[taken]?.place ?? 0) + 1));
+        if (taken === undefined) continue;
+        progress = true;
+        const still = new Set(list().map(({ identity }) => identity));
+        rest = rest.filter(({ identity }) => still.has(identity));
+      }
+    }
+    return progress;
+  }
+
+  /** Takes the first of these ways that works. */
+  either(ways: readonly (readonly Choice[])[], fewer = false): boolean {
+    if (!fewer && ways.some((way) => this.open(way).length === 0)) return false;
+    const candidates = ways.map((way) => this.with(way));
+    return this.step(candidates, this.trial.events - (fewer ? 1 : 0)) !== undefined;
+  }
+
+  /** Moves on to a different, shorter run that fails in the same way: for when small steps make no progress. */
+  jump(candidates: readonly Choices[]): boolean {
+    if (this.trial.events <= LONG) return false;
+    for (const some of chunked(candidates, BATCH))
+      if (this.step(some, this.trial.events - 1) !== undefined) return true;
+    return false;
+  }
+
+  /** Continues from the first candidate that makes the run simpler, and returns its index. */
+  step(wanted: readonly Choices[], eventsMax: number): number | undefined {
+    const candidates = wanted.slice(0, Math.max(0, this.replaysMax - this.replays));
+    if (candidates.length === 0) return undefined;
+    const simpler = this.replay(candidates.map(asList), this.trial.failure, eventsMax);
+    this.replays += simpler === undefined ? candidates.length : simpler.place + 1;
+    if (simpler === undefined) return undefined;
+    this.trial = simpler.trial;
+    this.choices = candidates[simpler.place] as Choices; // one of the candidates
+    return simpler.place;
+  }
+
+  with(chunk: readonly Choice[]): Choices {
+    const map = new Map(this.choices);
+    for (const { identity, deviation } of chunk) map.set(identity, merged(map.get(identity), deviation));
+    return map;
+  }
+
+  /** The result, without choices that turned out to have no effect. */
+  ended(plan: WorldPlan): Shrunk {
+    const needed = simplify.needed(plan, this.trial, this.choices);
+    const { trial, replays, choices } = this;
+    const enough =
+      needed.size < choices.size && this.replay([asList(needed)], trial.failure, trial.events)?.trial.end === trial.end;
+    return { choices: asList(enough ? needed : choices), trial, replays };
+  }
+
+  private ways(chunk: readonly Choice[], { also }: LeavingOut): readonly Choices[] {
+    const direct = this.with(chunk);
+    return [direct, ...(also?.(direct, chunk) ?? [])];
+  }
+
+  private open(list: readonly Choice[]): readonly Choice[] {
+    return list.filter(({ identity, deviation }) => {
+      const had = this.choices.get(identity);
+      return had === undefined || JSON.stringify(merged(had, deviation)) !== JSON.stringify(had);
+    });
+  }
+}
+
+const chunked = <T>(list: readonly T[], size: number): readonly (readonly T[])[] =>
+  Array.from({ length: Math.ceil(list.length / size) }, (_, i) => list.slice(i * size, (i + 1) * size));
+
+const asList = (choices: Choices): readonly Choice[] =>
+  [...choices].map(([identity, deviation]) => ({ identity, deviation }));
+
+const isRecord = (value: Json | undefined): value is { readonly [key: string]: Json } =>
+  typeof value === 'object' && value !== null;
+
+/** Two deviations of one message are merged field by field. */
+const merged = (had: Json | undefined, more: Json): Json =>
+  isRecord(had) && isRecord(more) ? { ...had, ...more } : more;

@@ -1,0 +1,15 @@
+/** A run that the shrinker tried, and the choices that made it differ from the drawn one. */
+import type { Json } from '#contract';
+import type { ChoicePoint } from '../simulator/observer.ts';
+
+export interface Trial {
+  /** What went wrong, named so that the same failure has the same name. */
+  readonly failure: string;
+  readonly events: number;
+  /** When the run ended, in virtual µs. */
+  readonly end: number;
+  readonly choicePoints: readonly ChoicePoint[];
+}
+
+/** Identity of what was drawn → what happens instead (`engine/simulator/deviations.ts`). */
+export type Choices = ReadonlyMap<string, Json>;

@@ -1,0 +1,36 @@
+/** Describes what a program threw, in the same words on every JavaScript engine. */
+const LONGEST = 300;
+
+/** Quotes the student's own messages but not the engine's, because engines word the same error differently. */
+export function describeThrown(error: unknown, engineNote: (text: string) => void): string {
+  if (typeof error === 'string') return `threw "${error.slice(0, LONGEST)}"`;
+  if (!(error instanceof Error))
+    return `threw ${error === null ? 'null' : typeof error === 'object' ? 'an object' : `a ${typeof error}`}`;
+  const name = String(error.name);
+  const message = String(error.message).slice(0, LONGEST);
+  const engines =
+    error instanceof TypeError ||
+    error instanceof RangeError ||
+    error instanceof ReferenceError ||
+    error instanceof SyntaxError;
+  if (engines || name === 'URIError' || name === 'EvalError') {
+    engineNote(`${name}: ${message}`);
+    return `threw a ${/^[A-Za-z]+$/.test(name) ? name : 'TypeError'}`;
+  }
+  return message === '' ? 'threw an Error without a message' : `threw "${message}"`;
+}
+
+/**
+ * The depth of the native stack differs between machines. Recursion through the program's functions hits our own depth
+ * limit first, but recursion through `JSON.stringify` may not, so a stack overflow also counts as exceeding that limit.
+ */
+export function isStackOverflow(error: unknown): boolean {
+  return error instanceof RangeError && error.message === 'Maximum call stack size exceeded';
+}
+
+/** The message for infinite recursion, whether our depth limit or the native stack stopped it. */
+export const tooDeep = (name: string): string => `${name} calls itself too deeply. Look for infinite recursion.`;
+
+export const tooLong = (name: string, stepsMax: number): string =>
+  `${name} took more than ${stepsMax} steps. Look for a loop that never ends; ` +
+  'work on long arrays and strings counts too.';

@@ -1,0 +1,200 @@
+/** Delivers a boot, request, message or timer to a node: runs its handler, then applies the effects one by one. */
+import type { Json, NodeId } from '#contract';
+import { finish, mix } from '../base/draw.ts';
+import { type Cause, type Ref, refOf } from '../trace/events.ts';
+import { applyEffect } from './apply-effect.ts';
+import { catchUp, crashInside } from './crashes.ts';
+import { delayFrom } from './delay.ts';
+import { type CallKind, type Effect, MESSAGE, REQUEST, START, TIMER } from './effects.ts';
+import type { NodeState } from './node-state.ts';
+import { Entry } from './queue.ts';
+import type { WorldState } from './world-state.ts';
+
+const WRITE = 0x57524954;
+
+export function start(world: WorldState, node: NodeState): void {
+  node.beginBoot();
+  node.disk?.boot(world.now);
+  world.nextEvent();
+  if (world.wants.boot)
+    world.emit('boot', { ref: refOf(world.event, 0), at: world.now, node: node.id, boot: node.boot });
+  if (world.outcome === undefined) handle(world, node, START, null, -1, 0);
+}
+
+export function deliverRequest(world: WorldState, node: NodeState, request: Json): void {
+  world.nextEvent();
+  if (!node.up) return world.record({ kind: 'lost-request', node: node.id, request });
+  world.setup.director?.requested?.();
+  if (
+    world.wants.request &&
+    world.emit('request', { ref: refOf(world.event, 0), at: world.now, node: node.id, request })
+  ) {
+    return world.record({ kind: 'handler', node: node.id, cause: { kind: 'request', request }, effects: [] });
+  }
+  handle(world, node, REQUEST, request, -1, 0);
+}
+
+export function deliverMessage(world: WorldState, node: NodeState, entry: Entry): void {
+  world.nextEvent();
+  const from = world.states[entry.from] as NodeState; // entries name nodes of the plan
+  const cut = world.network.isCut(entry.from, entry.node);
+  if (cut || !node.up) {
+    if (cut) world.faults++;
+    return world.record({
+      kind: 'lost',
+      node: node.id,
+      from: from.id,
+      message: entry.subject,
+      sent: entry.ref,
+      why: cut ? 'cut' : 'down',
+    });
+  }
+  world.deliveries++;
+  if (world.wants.deliver || world.setup.director !== undefined) {
+    const fact = {
+      ref: refOf(world.event, 0),
+      at: world.now,
+      node: node.id,
+      from: from.id,
+      message: entry.subject,
+      sent: entry.ref,
+    };
+    world.setup.director?.delivered(from, node, fact);
+    if (world.wants.deliver && world.emit('deliver', fact)) {
+      return world.record({
+        kind: 'handler',
+        node: node.id,
+        cause: { kind: 'deliver', from: from.id, message: entry.subject, sent: entry.ref },
+        effects: [],
+      });
+    }
+  }
+  handle(world, node, MESSAGE, entry.subject, entry.from, entry.ref);
+}
+
+export function fire(world: WorldState, node: NodeState, entry: Entry): void {
+  const name = entry.subject as string; // timers carry their name
+  if (!node.up || node.timers.get(name) !== entry) return; // replaced, cancelled, or from an earlier boot
+  node.timers.delete(name);
+  world.nextEvent();
+  handle(world, node, TIMER, name, -1, 0);
+}
+
+function handle(world: WorldState, node: NodeState, kind: CallKind, subject: Json, from: number, sent: Ref): void {
+  node.beginHandler();
+  node.message = kind === MESSAGE ? subject : null;
+  node.sender = from;
+  node.began = world.now;
+  if (world.setup.observer.event !== undefined) {
+    world.draft = {
+      n: world.event,
+      at: world.now,
+      kind: 'handler',
+      node: node.id,
+      cause: causeOf(world, node, kind, subject, from, sent),
+      effects: [],
+    };
+    world.setup.observer.event(world.draft);
+  }
+  world.setup.backend.handle(node, kind, subject, from);
+  const { run, armed } = node;
+  if (armed !== undefined) return crashInside(world, node, armed.keep(run.count), armed.restartAfter, armed.torn);
+  const before = node.status;
+  const after = run.nodeError === undefined ? world.setup.backend.status(node) : undefined;
+  if (after !== undefined) node.status = after;
+  carryOut(world, node, run.effects, 0, before);
+}
+
+/** Applies the effects from index `from` onwards, stopping at the end or at a durable write that takes time. */
+function carryOut(world: WorldState, node: NodeState, effects: readonly Effect[], from: number, before: Json): void {
+  const event = world.event;
+  for (let place = from; place < effects.length; place++) {
+    const effect = effects[place] as Effect; // place < length
+    applyEffect(world, node, effect, refOf(event, place + 1));
+    if (world.outcome !== undefined) break;
+    if (effect.kind === 'write' && !effect.lazy && node.plan.writeLatency !== undefined)
+      return waitForWrite(world, node, effects, place + 1, before);
+  }
+  if (world.outcome === undefined) finishHandler(world, node, before);
+  world.draft = undefined;
+}
+
+function finishHandler(world: WorldState, node: NodeState, before: Json): void {
+  const { nodeError } = node.run;
+  if (nodeError !== undefined) {
+    if (world.draft !== undefined) world.draft.nodeError = nodeError;
+    world.outcome = { kind: 'node-error', node: node.id, event: world.event, nodeError };
+    return;
+  }
+  if (node.status !== before) showStatus(world, node, before);
+  if (world.wants.handled) showHandled(world, node, before);
+}
+
+function showHandled(world: WorldState, node: NodeState, before: Json): void {
+  const { nodes, event, now: at } = world;
+  const sends = [];
+  // An index into `nodes`.
+  for (const effect of node.run.effects)
+    if (effect.kind === 'send') sends.push({ to: nodes[effect.to] as NodeId, message: effect.message });
+  const { id, index: place, began, sender, message, status: after } = node;
+  const from = sender < 0 ? null : (nodes[sender] as NodeId); // as above
+  world.emit('handled', { ref: refOf(event, 0), at, node: id, place, began, from, message, sends, before, after });
+}
+
+function showStatus(world: WorldState, node: NodeState, before: Json): void {
+  const after = node.status;
+  world.statusChanged = true;
+  if (world.draft !== undefined) world.draft.status = after;
+  if (!world.wants.status && world.setup.director === undefined) return;
+  const fact = { ref: refOf(world.event, node.run.effects.length + 1), at: world.now, node: node.id, before, after };
+  world.setup.director?.status(fact);
+  if (world.wants.status) world.emit('status', fact);
+}
+
+/** The node is busy until its write is durable; anything that reaches it in the meantime is deferred. */
+function waitForWrite(
+  world: WorldState,
+  node: NodeState,
+  effects: readonly Effect[],
+  next: number,
+  before: Json,
+): void {
+  const latency = delayFrom(node.plan.writeLatency ?? 0, finish(mix(mix(node.handlerIdentity, WRITE), next)));
+  const { event, draft } = world;
+  world.draft = undefined;
+  node.busy = true;
+  const boot = node.boot;
+  node.recordCut = (): void => {
+    if (draft !== undefined) draft.cut = { lost: effects.length - next };
+  };
+  const proceed = () => {
+    if (!node.up || node.boot !== boot) return;
+    node.busy = false;
+    world.statusChanged = true;
+    node.recordCut = undefined;
+    const current = world.event;
+    world.event = event;
+    world.draft = draft;
+    carryOut(world, node, effects, next, before);
+    world.event = current;
+    if (!node.busy) catchUp(world, node);
+  };
+  world.queue.push(
+    new Entry(world.now + latency, world.tie(node.handlerIdentity, next), 'continue', node.index, null, -1, 0, proceed),
+  );
+}
+
+function causeOf(world: WorldState, node: NodeState, kind: CallKind, subject: Json, from: number, sent: Ref): Cause {
+  switch (kind) {
+    case START:
+      return { kind: 'start', boot: node.boot };
+    case REQUEST:
+      return { kind: 'request', request: subject };
+    case MESSAGE:
+      return { kind: 'deliver', from: world.nodes[from] as NodeId, message: subject, sent };
+    case TIMER:
+      return { kind: 'timer', name: subject as string }; // timers carry their name
+    default:
+      return kind satisfies never;
+  }
+}

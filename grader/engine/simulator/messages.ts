@@ -1,0 +1,57 @@
+/** How the network identifies a message, and how filters and script steps match one. */
+import type { Json, NodeId } from '#contract';
+import type { Ref } from '../trace/events.ts';
+import { toMicros } from './delay.ts';
+import type { NodeState } from './node-state.ts';
+import type { MessageMatch } from './plan.ts';
+
+export interface Sent {
+  readonly from: NodeState;
+  readonly to: NodeState;
+  readonly message: Json;
+  readonly type: string;
+  /** The nth of its type on this link in this boot of the sender, from 1. */
+  readonly nth: number;
+  /** Every draw about the message is a hash of this. */
+  readonly identity: number;
+  /** Orders it among everything that happens at the same moment. */
+  readonly tie: number;
+}
+
+/** A message that a director holds back, or delivers itself. */
+export interface HeldMessage {
+  readonly sent: Sent;
+  /** The effect that sent it. */
+  readonly ref: Ref;
+}
+
+export const typeOf = (message: Json): string => {
+  const type = (message as { readonly type?: Json } | null)?.type;
+  return typeof type === 'string' ? type : '';
+};
+
+/** `now`: virtual µs. */
+export type Matcher = (sent: Sent, now: number) => boolean;
+
+const listed = <T>(want: T | readonly T[] | undefined): ReadonlySet<T> | undefined =>
+  want === undefined ? undefined : new Set<T>(Array.isArray(want) ? want : [want as T]);
+
+/** Compiles a match to a predicate, once per world: lists become sets, and milliseconds become microseconds. */
+export function matcher(match: MessageMatch): Matcher {
+  const [from, to, types, nths] = [
+    listed<NodeId>(match.from),
+    listed<NodeId>(match.to),
+    listed(match.type),
+    listed(match.nth),
+  ];
+  const [begin, end] = match.window === undefined ? [0, Number.POSITIVE_INFINITY] : match.window.map(toMicros);
+  const { where } = match;
+  return (sent, now) =>
+    now >= (begin as number) &&
+    now < (end as number) &&
+    (from === undefined || from.has(sent.from.id)) &&
+    (to === undefined || to.has(sent.to.id)) &&
+    (types === undefined || types.has(sent.type)) &&
+    (nths === undefined || nths.has(sent.nth)) &&
+    (where === undefined || where(sent.message));
+}

@@ -1,0 +1,230 @@
+/**
+ * Executes a script while the world runs. A step that waits for a fact looks back to the last action, so that the order
+ * of two effects of one handler does not matter.
+ */
+import type { Json } from '#contract';
+import { type Ref, refOf } from '../trace/events.ts';
+import type { Facts } from '../trace/facts.ts';
+import { release } from './apply-effect.ts';
+import { crash, restart } from './crashes.ts';
+import { toMicros } from './delay.ts';
+import { changePage, pause, resume } from './faults.ts';
+import { type HeldMessage, type Matcher, matcher, type Sent } from './messages.ts';
+import type { NodeState } from './node-state.ts';
+import { controlEntry, type Entry } from './queue.ts';
+import type { Action, Step, Watch } from './script.ts';
+import { request } from './workload.ts';
+import type { Director, WorldState } from './world-state.ts';
+
+type Seen =
+  | { readonly kind: 'sent' | 'delivered'; readonly ref: Ref; readonly sent: Sent; readonly at: number }
+  | { readonly kind: 'output' | 'status'; readonly ref: Ref; readonly node: string; readonly value: Json };
+
+export class ScriptRunner implements Director {
+  private readonly steps: readonly Step[];
+  private world!: WorldState; // set by `begin`, before anything happens
+  private at = 0;
+  /** Facts since the last action that no step has consumed. */
+  private seen: Seen[] = [];
+  /** How many of `seen` the current step has looked at; −1: it has not started. */
+  private looked = -1;
+  /** When the current step started waiting, in virtual µs. */
+  private waitsSince = 0;
+  private fits: (seen: Seen) => boolean = () => false;
+  /** The last action or fact that a step consumed; the current step waits from that point. */
+  private lastRef: Ref = 0;
+  private deadline: Entry | undefined;
+  private readonly holds: Matcher[] = [];
+  private held: HeldMessage[] = [];
+  private readonly identities = new Map<Ref, Sent>();
+
+  constructor(steps: readonly Step[]) {
+    this.steps = steps;
+  }
+
+  begin(world: WorldState): void {
+    this.world = world;
+    world.queue.push(controlEntry(1, () => this.settle()));
+  }
+
+  settle(): void {
+    const { world } = this;
+    while (world.outcome === undefined) {
+      const step = this.steps[this.at];
+      if (step === undefined || world.now === 0) return;
+      if (step.kind === 'wait') {
+        return this.after(step.ms, () => this.next());
+      } else if ('what' in step) {
+        if (!this.look(step)) return;
+      } else {
+        this.seen = [];
+        const before = world.event;
+        this.act(step);
+        if (world.event > before) this.lastRef = refOf(world.event, 0);
+        this.next();
+      }
+    }
+  }
+
+  /** A request that arrives while a step is already waiting is unrelated to that step. */
+  requested(): void {
+    const isWaiting = this.looked >= 0 && this.world.now > this.waitsSince;
+    if (!isWaiting || this.lastRef === 0) this.lastRef = refOf(this.world.event, 0);
+  }
+
+  sent(sent: Sent, fact: Facts['send']): 'held' | undefined {
+    this.identities.set(fact.ref, sent);
+    this.seen.push({ kind: 'sent', ref: fact.ref, sent, at: fact.at });
+    if (sent.from === sent.to || !this.holds.some((holds) => holds(sent, fact.at))) return undefined;
+    this.held.push({ sent, ref: fact.ref });
+    return 'held';
+  }
+
+  delivered(_from: NodeState, _to: NodeState, fact: Facts['deliver']): void {
+    const sent = this.identities.get(fact.sent);
+    if (sent !== undefined) this.seen.push({ kind: 'delivered', ref: fact.ref, sent, at: fact.at });
+  }
+
+  output(fact: Facts['output']): void {
+    this.seen.push({ kind: 'output', ref: fact.ref, node: fact.node, value: fact.value });
+  }
+
+  status(fact: Facts['status']): void {
+    this.seen.push({ kind: 'status', ref: fact.ref, node: fact.node, value: fact.after });
+  }
+
+  unfinished(): ReturnType<Director['unfinished']> {
+    const left = this.steps.length - this.at;
+    return left === 0
+      ? undefined
+      : {
+          kind: 'not-given',
+          because: `The run ended with ${left} of the script's ${this.steps.length} steps remaining.`,
+        };
+  }
+
+  private next(): void {
+    this.at++;
+    this.looked = -1;
+    if (this.deadline !== undefined) this.world.queue.remove(this.deadline);
+    this.deadline = undefined;
+  }
+
+  /** Calls `then` `ms` after the step started, if the step is still the current one. */
+  private after(ms: number, then: () => void): void {
+    if (this.deadline !== undefined) return;
+    const at = this.at;
+    this.deadline = controlEntry(this.world.now + toMicros(ms), () => {
+      if (this.at === at) then();
+    });
+    this.world.queue.push(this.deadline);
+  }
+
+  /** True when the fact that the step waits for was seen. */
+  private look(step: Exclude<Step, Action>): boolean {
+    if (this.looked < 0) {
+      this.looked = 0;
+      this.waitsSince = this.world.now;
+      this.fits = fitting(step.what);
+    }
+    let place = this.looked;
+    while (place < this.seen.length && !this.fits(this.seen[place] as Seen)) place++; // place < length
+    this.looked = place;
+    const found = this.seen[place];
+    if (found !== undefined) {
+      this.seen.splice(place, 1);
+      if (step.kind === 'never')
+        this.world.outcome = { kind: 'unexpected', because: step.sentence, first: this.lastRef, second: found.ref };
+      this.lastRef = found.ref;
+      this.next();
+      return true;
+    }
+    this.after(step.within, () => {
+      const { world } = this;
+      if (step.kind === 'expect') {
+        world.outcome = {
+          kind: 'unexpected',
+          because: step.sentence,
+          first: this.lastRef,
+          second: refOf(Math.max(0, world.event), 0),
+        };
+      } else if (step.kind === 'given') {
+        world.outcome = { kind: 'not-given', because: step.sentence };
+      }
+      this.next();
+    });
+    return false;
+  }
+
+  private act(action: Exclude<Action, { kind: 'wait' }>): void {
+    const { world } = this;
+    const node =
+      'node' in action ? (world.states[world.placeOf.get(action.node) ?? -1] as NodeState | undefined) : undefined;
+    if ('node' in action && node === undefined)
+      throw new Error(`The script names ${action.node}, which its world does not have.`);
+    switch (action.kind) {
+      case 'request':
+        return request(world, action.node, world.now, action.request);
+      case 'crash':
+        return crash(world, node as NodeState, undefined, false);
+      case 'restart':
+        return restart(world, node as NodeState);
+      case 'pause':
+        return pause(world, node as NodeState);
+      case 'resume':
+        return resume(world, node as NodeState);
+      case 'crash-inside':
+        (node as NodeState).armed = {
+          keep: () => action.keep,
+          restartAfter: undefined,
+          deadline: undefined,
+          torn: action.torn,
+        };
+        return;
+      case 'decay':
+      case 'revive':
+        return changePage(world, action.kind === 'decay' ? { ...action, kind: 'decay', disaster: true } : action);
+      case 'disk-outcomes':
+        return (node as NodeState).disk?.setNext(action.puts ?? [], action.softGets ?? []);
+      case 'hold':
+        this.holds.push(matcher(action.match));
+        return;
+      case 'release':
+      case 'discard':
+      case 'release-all':
+        return this.release(action);
+      default:
+        return action satisfies never;
+    }
+  }
+
+  private release(action: Extract<Action, { kind: 'release' | 'discard' | 'release-all' }>): void {
+    if (action.kind === 'release-all') this.holds.length = 0;
+    const stillHeld: typeof this.held = [];
+    const wanted = action.kind === 'release-all' ? () => true : matcher(action.match);
+    for (const item of this.held) {
+      if (!wanted(item.sent, this.world.now)) stillHeld.push(item);
+      else if (action.kind !== 'discard') release(this.world, item.sent, item.ref);
+    }
+    this.held = stillHeld;
+  }
+}
+
+function fitting(what: Watch): (seen: Seen) => boolean {
+  switch (what.kind) {
+    case 'sent':
+    case 'delivered': {
+      const matches = matcher(what.match);
+      return (seen) => seen.kind === what.kind && 'sent' in seen && matches(seen.sent, seen.at);
+    }
+    case 'output':
+      return (seen) =>
+        seen.kind === 'output' &&
+        (what.node === undefined || seen.node === what.node) &&
+        (what.where === undefined || what.where(seen.value));
+    case 'status':
+      return (seen) => seen.kind === 'status' && seen.node === what.node && what.where(seen.value);
+    default:
+      return what satisfies never;
+  }
+}

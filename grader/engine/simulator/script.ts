@@ -1,0 +1,52 @@
+/**
+ * A script: the schedule of a scenario, written step by step. It names messages by link, type, predicate and nth, and
+ * waits up to a bound in virtual time. `ScriptRunner` executes it.
+ */
+import type { Json, NodeId } from '#contract';
+import type { MessageMatch } from './plan.ts';
+
+/** What a step waits for: a fact since the last action, or within the bound. Each fact satisfies at most one step. */
+export type Watch =
+  | { readonly kind: 'sent' | 'delivered'; readonly match: MessageMatch }
+  | { readonly kind: 'output'; readonly node?: NodeId; readonly where?: (value: Json) => boolean }
+  | { readonly kind: 'status'; readonly node: NodeId; readonly where: (status: Json) => boolean };
+
+export type Action =
+  | { readonly kind: 'request'; readonly node: NodeId; readonly request: Json }
+  | { readonly kind: 'crash' | 'restart' | 'pause' | 'resume'; readonly node: NodeId }
+  /**
+   * The node crashes inside its next handler, after the first `keep` effects. `torn`: what is left of a put cut off.
+   */
+  | { readonly kind: 'crash-inside'; readonly node: NodeId; readonly keep: number; readonly torn?: 'bad' | 'old' }
+  /** One copy of a page becomes bad, even if the other is bad too, or good again. */
+  | { readonly kind: 'decay' | 'revive'; readonly node: NodeId; readonly copy: 0 | 1; readonly page: number }
+  /**
+   * The outcomes of the node's next puts and gets, as far as the bounds of its disks allow; those after them are drawn.
+   */
+  | {
+      readonly kind: 'disk-outcomes';
+      readonly node: NodeId;
+      readonly puts?: readonly ('good' | 'null' | 'bad')[];
+      readonly softGets?: readonly boolean[];
+    }
+  /** From now on the network holds messages that match … */
+  | { readonly kind: 'hold'; readonly match: MessageMatch }
+  /**
+   * … until a release, which forwards those that match, in the order in which they were sent; a discard drops them. The
+   * hold stays for later messages.
+   */
+  | { readonly kind: 'release' | 'discard'; readonly match: MessageMatch }
+  /** Ends every hold and releases all held messages. */
+  | { readonly kind: 'release-all' }
+  | { readonly kind: 'wait'; readonly ms: number };
+
+export type Step =
+  | Action
+  /** Must happen within `within` ms: otherwise the scenario's own rule is violated, and `sentence` explains how. */
+  | { readonly kind: 'expect'; readonly what: Watch; readonly within: number; readonly sentence: string }
+  /** Must not happen within `within` ms: otherwise that rule is violated, and `sentence` explains how. */
+  | { readonly kind: 'never'; readonly what: Watch; readonly within: number; readonly sentence: string }
+  /** May happen within `within` ms: an alternative design may leave it out. */
+  | { readonly kind: 'may'; readonly what: Watch; readonly within: number }
+  /** Without it the scenario is `not established`; `sentence` says what never happened. */
+  | { readonly kind: 'given'; readonly what: Watch; readonly within: number; readonly sentence: string };

@@ -1,0 +1,93 @@
+/**
+ * `this.storage`: what a program sees of its store. Frozen closures, so that a program cannot attach anything to them
+ * that would survive a crash.
+ */
+import type { Json, Log, Storage, WriteOptions } from '#contract';
+import type { NodeActions } from './node-actions.ts';
+import type { Store } from './store.ts';
+
+const isLazy = (options: WriteOptions | undefined): boolean => options?.lazy === true;
+
+/**
+ * The getters of a log. They are in a frozen class because getters on an individual object keep its whole world from
+ * being garbage-collected early, which took a quarter of the time of a short run.
+ */
+class LogBounds {
+  readonly #store: Store;
+  readonly #name: string;
+  constructor(store: Store, name: string) {
+    this.#store = store;
+    this.#name = name;
+  }
+  get first(): number {
+    return this.#store.first(this.#name);
+  }
+  get length(): number {
+    return this.#store.length(this.#name);
+  }
+  static nameOf(log: object): string | undefined {
+    return #name in log ? log.#name : undefined;
+  }
+}
+// All boots share the prototype, so no program may change it or reach the class through it.
+Reflect.deleteProperty(LogBounds.prototype, 'constructor');
+for (const { get } of Object.values(Object.getOwnPropertyDescriptors(LogBounds.prototype))) Object.freeze(get);
+Object.freeze(LogBounds.prototype);
+
+/** The name of a log that `storage.log` returned; undefined for anything else. */
+export const nameOfLog = LogBounds.nameOf;
+
+/** Stored values were checked when they were written. */
+const copyOut = ({ world }: NodeActions, value: Json | undefined) =>
+  value === undefined ? undefined : world.protocol.json.clone(value);
+
+export function storageFor(actions: NodeActions, store: Store): Storage {
+  const key = (value: unknown) => actions.text('a storage key', value);
+  const logs = new Map<string, Log>();
+  return deepFreeze({
+    get: (name: unknown) => copyOut(actions, store.get(key(name))),
+    set: (name: unknown, value: unknown, options?: WriteOptions) =>
+      actions.write({ kind: 'set', key: key(name), value: actions.json('storage.set', value) }, isLazy(options)),
+    delete: (name: unknown, options?: WriteOptions) =>
+      actions.write({ kind: 'delete', key: key(name) }, isLazy(options)),
+    keys: (prefix: unknown = '') => store.keys(key(prefix)),
+    log: (name: unknown) => {
+      const text = actions.text('a log name', name);
+      let log = logs.get(text);
+      if (log === undefined) {
+        log = logFor(actions, store, text);
+        logs.set(text, log);
+      }
+      return log;
+    },
+  });
+}
+
+function logFor(actions: NodeActions, store: Store, log: string): Log {
+  const index = (what: string, value: unknown): number => {
+    if (typeof value !== 'number' || !Number.isSafeInteger(value))
+      actions.nodeError('refused', `log("${log}").${what}() takes a whole number.`);
+    return value;
+  };
+  const methods = {
+    append: (value: unknown, options?: WriteOptions) => {
+      const at = store.length(log) + 1;
+      if (!Number.isSafeInteger(at))
+        actions.nodeError('refused', `log("${log}") has no index left: was too much discarded?`);
+      actions.write({ kind: 'append', log, index: at, value: actions.json('log.append', value) }, isLazy(options));
+      return at;
+    },
+    read: (at: unknown) => copyOut(actions, store.read(log, index('read', at))),
+    truncateFrom: (from: unknown, options?: WriteOptions) =>
+      actions.write({ kind: 'truncate', log, from: index('truncateFrom', from) }, isLazy(options)),
+    discardBefore: (before: unknown, options?: WriteOptions) =>
+      actions.write({ kind: 'discard', log, before: index('discardBefore', before) }, isLazy(options)),
+  };
+  return deepFreeze(Object.assign(new LogBounds(store, log), methods));
+}
+
+/** Freezes an object and the functions in it. */
+function deepFreeze<T extends object>(target: T): T {
+  for (const name in target) Object.freeze(target[name]);
+  return Object.freeze(target);
+}

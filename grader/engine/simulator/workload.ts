@@ -1,0 +1,75 @@
+/** Issues requests to the nodes: those listed in the plan, and those that the workload makes. */
+import type { Json, NodeId } from '#contract';
+import { REFUSED } from '../base/codec.ts';
+import { mix, mixText } from '../base/draw.ts';
+import { toMicros } from './delay.ts';
+import { askedIdentity } from './deviations.ts';
+import type { NodeState } from './node-state.ts';
+import type { RequestPlan, WorkloadRequest, WorkloadStep } from './plan.ts';
+import { controlEntry, Entry } from './queue.ts';
+import type { WorldState } from './world-state.ts';
+
+/** Stores the workload's next state and schedules its requests. */
+export function applyStep(world: WorldState, step: WorkloadStep<Json>): void {
+  world.workload = step.state;
+  world.statusChanged = true;
+  const { director } = world.setup;
+  if (director?.takesOver !== undefined) return director.takesOver.applied(step);
+  for (const asked of step.requests ?? []) ask(world, asked);
+  for (const { after, key } of step.wake ?? [])
+    world.queue.push(controlEntry(world.now + toMicros(after), () => wake(world, key)));
+}
+
+export function wake(world: WorldState, key: string): void {
+  const { workload } = world.setup;
+  if (workload?.onTime !== undefined) applyStep(world, workload.onTime(world.workload, key));
+}
+
+/** The plan's nth request, unless the run leaves it out. */
+export function planRequest(world: WorldState, { node, at, request: content }: RequestPlan, nth: number): void {
+  const { deviations } = world.setup;
+  if (deviations?.isAbsent(node)) return;
+  if (deviations?.out('request', nth) || deviations?.namesAbsent(content)) {
+    const state = stateOf(world, node);
+    if (state !== undefined) state.requests++; // those after it keep their numbers
+  } else {
+    const micros = deviations?.moment(toMicros(deviations.requestAt(nth, at))) ?? toMicros(at);
+    request(world, node, micros, content);
+  }
+}
+
+/** A request from the workload, unless it is optional and the run leaves it out. */
+function ask(world: WorldState, asked: WorkloadRequest): void {
+  const { node, after, request: content, optional = false } = asked;
+  const { deviations, observer, workload } = world.setup;
+  if (deviations?.isAbsent(node) || deviations?.namesAbsent(content)) return;
+  const state = stateOf(world, node);
+  const nth = optional && state !== undefined ? ++state.asked : 0;
+  if (optional && deviations?.leavesOutAsked(node, nth)) {
+    if (workload?.onLeftOut !== undefined) applyStep(world, workload.onLeftOut(world.workload, asked));
+    return;
+  }
+  const drawn = world.now + toMicros(after);
+  const at = Math.max(world.now, deviations?.moment(drawn, optional) ?? drawn);
+  if (optional) observer.choicePoint?.({ kind: 'asked', identity: askedIdentity(node, nth), at });
+  request(world, node, at, content);
+}
+
+/** `at`: virtual µs. */
+export function request(world: WorldState, node: NodeId, at: number, content: Json): void {
+  world.queue.push(requestEntry(world, node, at, content));
+}
+
+export function requestEntry(world: WorldState, id: NodeId, at: number, content: Json): Entry {
+  const node = stateOf(world, id);
+  if (node === undefined) throw new Error(`A request goes to ${id}, which the world's plan does not have.`);
+  const copy = node.codecs.request.copy(content);
+  if (copy === REFUSED)
+    throw new Error(
+      `The suite sends ${id} a request that the protocol does not allow: ${node.codecs.request.refusal(content)}.`,
+    );
+  const identity = mix(mixText(node.identity, 'request'), ++node.requests);
+  return new Entry(at, world.tie(identity, 2), 'request', node.index, copy, -1, 0);
+}
+
+const stateOf = (world: WorldState, id: NodeId): NodeState | undefined => world.states[world.placeOf.get(id) ?? -1];

@@ -1,0 +1,177 @@
+/**
+ * The state of a running world, shared by everything that changes it: handlers, effects, crashes, faults, directors.
+ * `World` (`world.ts`) adds the loop.
+ */
+import type { Json, NodeId } from '#contract';
+import { finish, mix, unit } from '../base/draw.ts';
+import { Heap } from '../base/heap.ts';
+import type { NodeError, Ref, TraceEffect, TraceEvent } from '../trace/events.ts';
+import type { FactKind, Facts } from '../trace/facts.ts';
+import type { NodeBackend, WorldView } from './backend.ts';
+import { toMicros } from './delay.ts';
+import type { Deviations } from './deviations.ts';
+import type { Bounds, ProtocolCodecs } from './effects.ts';
+import type { Sent } from './messages.ts';
+import { Network } from './network.ts';
+import { NodeState, namesIn } from './node-state.ts';
+import type { Observer } from './observer.ts';
+import { type AnyWorkload, defaults, type RequestPlan, type WorkloadStep, type WorldPlan } from './plan.ts';
+import { Entry } from './queue.ts';
+
+export interface WorldSetup {
+  readonly plan: WorldPlan;
+  readonly workload?: AnyWorkload | undefined;
+  readonly seed: number;
+  readonly backend: NodeBackend;
+  readonly protocol: ProtocolCodecs;
+  readonly bounds: Bounds;
+  readonly observer: Observer;
+  readonly director?: Director | undefined;
+  /** Where the run departs from what the seed says; whatever it leaves out is already removed from `plan`. */
+  readonly deviations?: Deviations | undefined;
+}
+
+/** How a run ended. */
+export type Outcome =
+  /** `again`: this many steps at the end may repeat forever. */
+  | { readonly kind: 'finished'; readonly again?: number }
+  /** The observer had seen enough. */
+  | { readonly kind: 'stopped' }
+  | { readonly kind: 'node-error'; readonly node: NodeId; readonly event: number; readonly nodeError: NodeError }
+  /** An `expect` or `never` of the script did not hold. */
+  | { readonly kind: 'unexpected'; readonly because: string; readonly first: Ref; readonly second: Ref }
+  /** A `given` of the script never happened. */
+  | { readonly kind: 'not-given'; readonly because: string }
+  | { readonly kind: 'events-max'; readonly max: number };
+
+/** Directs a run from outside the nodes: a scenario's script, or a path that a model check found. */
+export interface Director {
+  begin(world: WorldState): void;
+  /** Called after each event. */
+  settle(): void;
+  /** Called when any request reaches a node. */
+  requested?(): void;
+  /**
+   * 'held': the director holds the message back. 'sent': it is in flight, and the director delivers it. Undefined: the
+   * network routes it.
+   */
+  sent(sent: Sent, fact: Facts['send']): 'held' | 'sent' | undefined;
+  delivered(from: NodeState, to: NodeState, fact: Facts['deliver']): void;
+  output(fact: Facts['output']): void;
+  status(fact: Facts['status']): void;
+  /**
+   * Why the director did not reach its end within the world's time; undefined when it did, unless the end is a special
+   * one.
+   */
+  unfinished(): Extract<Outcome, { kind: 'not-given' | 'finished' }> | undefined;
+  /**
+   * If set, nothing happens automatically: requests, timers and wakes wait for the director, and boots keep the order
+   * of `nodes`.
+   */
+  readonly takesOver?: {
+    planned(requests: readonly RequestPlan[]): void;
+    applied(step: WorkloadStep<Json>): void;
+  };
+}
+
+type HandlerEvent = Extract<TraceEvent, { kind: 'handler' }>;
+/**
+ * The current handler's event. The observer receives it immediately, to keep events in order, and effects are added as
+ * they are applied.
+ */
+type Draft = { -readonly [K in keyof HandlerEvent]: HandlerEvent[K] } & { readonly effects: TraceEffect[] };
+/** A TraceEvent without its number and time. */
+type Recorded = TraceEvent extends infer E ? (E extends TraceEvent ? Omit<E, 'n' | 'at'> : never) : never;
+
+export abstract class WorldState implements WorldView {
+  readonly setup: WorldSetup;
+  readonly nodes: readonly NodeId[];
+  readonly placeOf = new Map<NodeId, number>();
+  readonly states: readonly NodeState[];
+  readonly protocol: ProtocolCodecs;
+  readonly bounds: Bounds;
+  readonly network: Network;
+  readonly queue = new Heap<Entry>();
+  now = 0;
+  /** Number of the current event. */
+  event = -1;
+  deliveries = 0;
+  /** Faults that actually disrupted a message or an active node. */
+  faults = 0;
+  outcome: Outcome | undefined;
+  isHealed = false;
+  /** The plan's `endsWhen` may now give a different answer. */
+  statusChanged = false;
+  /** The workload's state. */
+  workload: Json = null;
+  readonly wants: { readonly [K in FactKind]: boolean };
+  readonly eventsMax: number;
+  /** Undefined when no handler is running, or when the run is not recorded. */
+  draft: Draft | undefined;
+
+  constructor(setup: WorldSetup) {
+    const { plan, protocol, deviations } = setup;
+    this.setup = setup;
+    this.protocol = protocol;
+    this.bounds = setup.bounds;
+    this.wants = setup.observer.wants;
+    this.eventsMax = plan.eventsMax ?? defaults.eventsMax;
+    this.nodes = namesIn(plan.nodes);
+    this.states = plan.nodes.map((node, index) => {
+      this.placeOf.set(node.id, index);
+      const codecs = protocol.roles[node.role];
+      if (codecs === undefined)
+        throw new Error(`The world's plan gives ${node.id} the role "${node.role}", which the protocol does not have.`);
+      return new NodeState(
+        index,
+        node,
+        this.nodes,
+        codecs,
+        setup.seed,
+        deviations?.placeOf(node.id),
+        deviations?.disk(node.id),
+      );
+    });
+    if (plan.network.fifo && plan.faults?.some((fault) => fault.kind === 'partition'))
+      throw new Error('A FIFO network is reliable: it cannot be partitioned. Use a hold filter.');
+    this.network = new Network(
+      plan.network,
+      this.nodes.length,
+      plan.healAt === undefined ? undefined : toMicros(plan.healAt),
+      deviations,
+    );
+    setup.backend.begin(this);
+  }
+
+  /** Processes one entry now, or defers it if its node is paused or busy. */
+  abstract step(entry: Entry): void;
+
+  /** Gives the next event its number, and stops a run that has too many. */
+  nextEvent(): void {
+    this.event++;
+    if (this.event >= this.eventsMax && this.outcome === undefined)
+      this.outcome = { kind: 'events-max', max: this.eventsMax };
+  }
+
+  /** Shows the observer a fact; true when the run ends at it. */
+  emit<K extends FactKind>(kind: K, fact: Facts[K]): boolean {
+    if (this.outcome !== undefined || !this.setup.observer.fact(kind, fact)) return false;
+    this.outcome = { kind: 'stopped' };
+    return true;
+  }
+
+  record(event: Recorded): void {
+    this.setup.observer.event?.({ n: this.event, at: this.now, ...event } as TraceEvent);
+  }
+
+  /** Boots come before messages at the same moment; the seed orders them among themselves. */
+  startEntry(node: NodeState): Entry {
+    const ordered = this.setup.director?.takesOver !== undefined;
+    const tie = ordered ? node.index - this.nodes.length : unit(this.tie(node.identity, node.boot)) - 1;
+    return new Entry(this.now, tie, 'start', node.index, null, -1, 0);
+  }
+
+  tie(identity: number, salt: number): number {
+    return finish(mix(identity, salt));
+  }
+}

@@ -1,0 +1,222 @@
+/**
+ * Runs the programs of all labs, correct and wrong, in their own storms. The answers about local states must match what
+ * the same program does when it simply runs. Both sides have the same draws, and clocks that only timers move.
+ */
+import { describe, expect, test } from 'vitest';
+import type { Json } from '#contract';
+import { sampled } from '#dev/form';
+import { ask, message, request, setting, walk } from '#dev/model-checking/local-nodes';
+import {
+  allTests,
+  boundsOf,
+  buildProgram,
+  compileProtocol,
+  entriesIn,
+  listLabs,
+  loadManifest,
+  loadSuite,
+  loadUnsandboxed,
+  loadVariants,
+  makeWorld,
+  type ProgramSource,
+  readProgram,
+  type Storm,
+  worldSeed,
+} from '#grading';
+import { drawFrom } from '../../base/draw.ts';
+import { LocalStates } from '../../model-checker/nodes/local-states.ts';
+import type { LocalHistory, Question } from '../../model-checker/nodes/node-runner.ts';
+import { StateBackend } from '../../model-checker/paths/state-backend.ts';
+import type { NodeBackend, WorldView } from '../../simulator/backend.ts';
+import { type Bounds, type CallKind, START } from '../../simulator/effects.ts';
+import { LiveBackend, type LiveProgram } from '../../simulator/live-backend.ts';
+import { NodeState } from '../../simulator/node-state.ts';
+import { blind } from '../../simulator/observer.ts';
+
+const AUDITED = 40;
+const SEED = 7;
+
+/** Answers for a world's nodes by asking about local states, and runs the program alongside to compare. */
+class Twin implements NodeBackend {
+  private readonly live: LiveBackend;
+  private readonly states: LocalStates;
+  private readonly asked: StateBackend;
+  private readonly mirrors: { readonly node: NodeState; settled: number }[] = [];
+  private view!: { -readonly [K in keyof WorldView]: WorldView[K] }; // set by `begin`
+  private question!: Question; // set by every answer
+  private reached = -1;
+  readonly histories: LocalHistory[] = [];
+  private readonly growing: { node: number; left: number; events: Question[]; states: number[] }[] = [];
+  handlers = 0;
+
+  constructor(states: LocalStates, program: LiveProgram) {
+    this.states = states;
+    this.live = new LiveBackend({ ...program, start: program.fresh ?? program.start });
+    this.asked = new StateBackend({
+      answer: (questions) => {
+        this.question = questions[0] as Question; // backends ask one at a time
+        const answers = states.answer(questions);
+        this.reached = answers[0]?.state ?? -1;
+        return answers;
+      },
+      audit: () => undefined,
+    });
+  }
+
+  begin(world: WorldView): void {
+    this.view = { ...pick(world), now: 0 };
+    this.live.begin(this.view);
+  }
+
+  handle(node: NodeState, kind: CallKind, subject: Json, from: number): void {
+    this.handlers++;
+    this.mirrors[node.index] ??= {
+      // a clock that moves with timers alone, as in a model check
+      node: new NodeState(
+        node.index,
+        { ...node.plan, clock: { offset: node.plan.clock?.offset ?? 0 } },
+        this.view.nodes,
+        node.codecs,
+        0,
+      ),
+      settled: 0,
+    };
+    const mirror = this.mirrors[node.index] as { node: NodeState; settled: number };
+    const { node: twin } = mirror;
+    for (const effect of twin.run.effects)
+      if (effect.kind === 'write' && mirror.settled < node.store.settled) {
+        twin.store.settle(effect.lazy);
+        mirror.settled++;
+      }
+    if (kind === START) twin.store.crash();
+    this.asked.handle(node, kind, subject, from);
+    twin.beginHandler();
+    twin.run.effects = [];
+    twin.status = null;
+    twin.handlerIdentity = this.states.identity(this.question);
+    this.view.now = this.question.clock ?? 0;
+    this.live.handle(twin, kind, subject, from);
+    const status = twin.run.nodeError === undefined ? this.live.status(twin) : undefined;
+    same(node.run.effects, twin.run.effects);
+    same(node.run.nodeError ?? null, twin.run.nodeError ?? null);
+    if (twin.run.nodeError === undefined) same(this.asked.status(node) ?? node.status, status ?? null);
+    this.remember(node.index, kind);
+  }
+
+  status(node: NodeState): Json | undefined {
+    return this.asked.status(node);
+  }
+
+  private remember(node: number, kind: CallKind): void {
+    if (kind === START) {
+      const history = { node, left: this.question.state, events: [], states: [] };
+      this.growing[node] = history;
+      this.histories.push(history);
+    }
+    const history = this.growing[node];
+    if (history === undefined || this.reached < 0 || history.states.length > AUDITED) return;
+    if (kind !== START) history.events.push(this.question);
+    history.states.push(this.reached);
+  }
+}
+
+const pick = ({ nodes, placeOf, protocol, bounds }: WorldView) => ({ nodes, placeOf, protocol, bounds });
+
+/** `toEqual` alone is too slow for this many comparisons. */
+function same(found: unknown, wanted: unknown): void {
+  if (JSON.stringify(found) !== JSON.stringify(wanted)) expect(found).toEqual(wanted);
+}
+
+describe.each(listLabs().map((lab) => lab.id))('%s', async (lab) => {
+  const suite = await loadSuite(lab);
+  const { variants, alternatives } = loadVariants(lab);
+  const bounds: Bounds = boundsOf(loadManifest(lab));
+  // Model checks have no disks, and tell classes apart by their names: a mixed cluster has two of each.
+  const isMixed = ({ protocol: { roles } }: Storm) =>
+    new Set(Object.values(roles).map((it) => it.export)).size <
+    new Set(Object.values(roles).map((it) => `${it.file} ${it.export}`)).size;
+  const storms = allTests(suite).flatMap((it) =>
+    it.kind === 'storm' && !isMixed(it) && !it.world(drawFrom(worldSeed(it, SEED))).plan.nodes.some(({ disk }) => disk)
+      ? [it]
+      : [],
+  );
+  const sources: ProgramSource[] = [
+    { kind: 'solution' },
+    ...sampled(alternatives, 6).map(({ id }) => ({ kind: 'alternative', id }) as const),
+    ...sampled(variants, 20).map(({ id }) => ({ kind: 'variant', id }) as const),
+  ];
+  /** A variant runs in the storm that catches it, or else in the first one. */
+  const stormsFor = (source: ProgramSource) => {
+    if (source.kind !== 'variant') return sampled(storms, 4);
+    const caughtBy = variants.find(({ id }) => id === source.id)?.caughtBy;
+    return [storms.find(({ id }) => id === caughtBy) ?? storms[0]].flatMap((storm) => storm ?? []);
+  };
+  const cache = new Map();
+
+  test.each(sources.map((source) => ({ name: 'id' in source ? source.id : source.kind, source })))(
+    '$name',
+    async ({ source }) => {
+      const { files } = readProgram(lab, source);
+      const built = await buildProgram({ files, entries: entriesIn(suite), cache });
+      if (built.kind === 'rejected') throw new Error('does not build');
+      const { code, stateless } = built.program;
+      let handlers = 0;
+      for (const storm of stormsFor(source)) {
+        const program: LiveProgram = {
+          start: loadUnsandboxed(code, stateless),
+          ...(stateless ? { fresh: loadUnsandboxed(code) } : {}),
+          classes: storm.protocol.roles,
+          where: () => undefined,
+        };
+        const { plan } = storm.world(drawFrom(worldSeed(storm, SEED)));
+        const states = new LocalStates(
+          { nodes: plan.nodes, protocol: compileProtocol(storm.protocol), bounds, tellsApart: true },
+          program,
+        );
+        const twin = new Twin(states, program);
+        makeWorld(storm, { seed: SEED, choices: [] }, twin, () => blind, bounds).run();
+        handlers += twin.handlers;
+        for (const history of twin.histories.slice(0, 6)) expect(states.audit(history)).toBe(undefined);
+      }
+      expect(handlers).toBeGreaterThan(30);
+    },
+  );
+});
+
+test('constants outside the nodes are not copied, not even functions', async () => {
+  const text = `import { Node } from '#contract';
+    const follower = { name: 'role' }, idle = { name: 'role' }; const other = { name: 'role' };
+    const leader = other;
+    const table = { up: (n: number) => n + 1, down: (n: number) => n - 1 };
+    export class Tried extends Node<{}, { text: string }, {}> {
+      role = follower;
+      step = table.up;
+      held = [table];
+      seen = 0;
+      onRequest({ text }) {
+        if (text === 'lead') this.role = leader;
+        if (this.held[0] !== table || (this.role !== leader && this.role !== follower)) throw new Error('copied');
+        this.seen = this.step(this.seen);
+        if (this.role === leader) this.step = table.down;
+      }
+      onMessage() { this.later = () => 1; }
+      get status() { return { seen: this.seen }; }
+    }`;
+  const built = await buildProgram({
+    files: new Map([['tried.ts', text]]),
+    entries: [{ file: 'tried.ts', export: 'Tried' }],
+  });
+  if (built.kind === 'rejected') throw new Error(JSON.stringify(built.problems));
+  const { code, stateless } = built.program;
+  expect(stateless).toBe(true);
+  for (const fresh of [loadUnsandboxed(code), undefined]) {
+    const start = loadUnsandboxed(code, fresh !== undefined);
+    const classes = { node: { file: 'tried.ts', export: 'Tried' } };
+    const of = new LocalStates(setting, { start, classes, where: () => undefined, ...(fresh ? { fresh } : {}) });
+    const { answers, history } = walk(of, ['a', 'b', 'lead', 'c', 'd'].map(request));
+    expect(answers.map(({ status }) => status)).toEqual([0, 1, 2, 3, 2, 1].map((seen) => ({ seen })));
+    expect(new Set(history.states).size).toBe(6); // the roles are different objects with equal fields
+    expect(of.audit(history)).toBe(undefined);
+    expect(ask(of, 0, message(1, 'x')).unreadable).toContain('`later` contains a function');
+  }
+});

@@ -1,0 +1,128 @@
+/**
+ * What happened in a run, as data: the common format of properties, diagrams, reports and transcripts.
+ * Times are integer microseconds of virtual time.
+ */
+import type { Json, NodeId } from '#contract';
+
+export type Micros = number;
+
+/** Identifies a fact in a run: event number × 2²⁰ + position among the effects of that event (0: the event itself). */
+export type Ref = number;
+export const refOf = (event: number, effect: number): Ref => event * 0x100000 + effect;
+export const eventOf = (ref: Ref): number => Math.floor(ref / 0x100000);
+export const effectOf = (ref: Ref): number => ref % 0x100000;
+
+export type WriteOp =
+  | { readonly kind: 'set'; readonly key: string; readonly value: Json }
+  | { readonly kind: 'delete'; readonly key: string }
+  | { readonly kind: 'append'; readonly log: string; readonly index: number; readonly value: Json }
+  | { readonly kind: 'truncate'; readonly log: string; readonly from: number }
+  | { readonly kind: 'discard'; readonly log: string; readonly before: number };
+
+/**
+ * The contents of a store as immutable JSON data. Keys and logs are sorted by name, and logs that were never written to
+ * are omitted.
+ */
+export interface StoreContent {
+  readonly keys: readonly (readonly [key: string, value: Json])[];
+  readonly logs: readonly (readonly [log: string, first: number, values: readonly Json[]])[];
+}
+
+/** Which of the two disks of a pair. */
+export type Copy = 0 | 1;
+
+/** The outcome of a put: it succeeded, changed nothing, or left the page bad. */
+export type PutFate = 'good' | 'null' | 'bad';
+
+/**
+ * Why a node's program could not continue. `at` is the location in the student's source, if the guest could determine
+ * it.
+ */
+export interface NodeError {
+  readonly kind: 'threw' | 'refused' | 'overrun' | 'thenable' | 'todo' | 'missing';
+  /** Written by Lockstep or by the student, never by the JavaScript engine. */
+  readonly text: string;
+  readonly at?: { readonly file: string; readonly line: number };
+}
+
+/** What the network did with a message. */
+export type Fate = 'sent' | 'dropped' | 'cut' | 'held';
+
+export type TraceEffect =
+  | { readonly kind: 'send'; readonly to: NodeId; readonly message: Json; readonly fate: Fate; readonly copies: number }
+  | { readonly kind: 'set-timer'; readonly name: string; readonly ms: number }
+  | { readonly kind: 'cancel-timer'; readonly name: string }
+  | { readonly kind: 'write'; readonly op: WriteOp; readonly lazy: boolean }
+  | { readonly kind: 'put'; readonly copy: Copy; readonly page: number; readonly data: Json; readonly fate: PutFate }
+  /** A get that looked bad; the others are not recorded. `soft`: the page was actually good. */
+  | { readonly kind: 'get'; readonly copy: Copy; readonly page: number; readonly soft: boolean }
+  | { readonly kind: 'output'; readonly value: Json }
+  | { readonly kind: 'note'; readonly text: string; readonly data?: Json };
+
+/** Why a node's handler ran. */
+export type Cause =
+  | { readonly kind: 'start'; readonly boot: number }
+  | { readonly kind: 'request'; readonly request: Json }
+  /** `sent`: the send effect that put the message on the network. */
+  | { readonly kind: 'deliver'; readonly from: NodeId; readonly message: Json; readonly sent: Ref }
+  | { readonly kind: 'timer'; readonly name: string };
+
+/**
+ * One event of a run, in order. A handler's event carries its effects, or only a prefix of them if a crash interrupted
+ * it.
+ */
+export type TraceEvent = { readonly n: number; readonly at: Micros } & (
+  | {
+      readonly kind: 'handler';
+      readonly node: NodeId;
+      readonly cause: Cause;
+      /** The effects that took place. */
+      readonly effects: readonly TraceEffect[];
+      /** Set if the node crashed inside this handler: `effects` happened, and this many more were lost. */
+      readonly cut?: { readonly lost: number };
+      /** The status that the node reported afterwards, if it changed. */
+      readonly status?: Json;
+      readonly nodeError?: NodeError;
+    }
+  /** A message that was not delivered: the link was cut, or the node was down. */
+  | {
+      readonly kind: 'lost';
+      readonly node: NodeId;
+      readonly from: NodeId;
+      readonly message: Json;
+      readonly sent: Ref;
+      readonly why: 'cut' | 'down';
+    }
+  | { readonly kind: 'lost-request'; readonly node: NodeId; readonly request: Json }
+  /** A crash inside the previous event's handler (`inHandler`), or at any other moment, such as during a slow write. */
+  | { readonly kind: 'crash'; readonly node: NodeId; readonly inHandler: boolean }
+  | { readonly kind: 'pause' | 'resume'; readonly node: NodeId }
+  /**
+   * One copy of a page changed spontaneously, or was `torn` because the previous event was a crash in the middle of a
+   * put.
+   */
+  | {
+      readonly kind: 'disk';
+      readonly node: NodeId;
+      readonly copy: Copy;
+      readonly page: number;
+      readonly change: 'decays' | 'revives' | 'torn';
+    }
+  | { readonly kind: 'clock'; readonly node: NodeId; readonly rate?: number; readonly stepMs?: number }
+  | {
+      readonly kind: 'partition' | 'heal';
+      readonly sides: readonly [readonly NodeId[], readonly NodeId[]];
+      readonly oneWay: boolean;
+    }
+  | { readonly kind: 'healed' }
+  | { readonly kind: 'observe'; readonly node: NodeId; readonly status: Json }
+);
+
+export type HandlerEvent = Extract<TraceEvent, { readonly kind: 'handler' }>;
+export type Send = Extract<TraceEffect, { readonly kind: 'send' }>;
+
+/** The send effect whose message this event received or lost. */
+export function sentOf(event: TraceEvent): Ref | undefined {
+  if (event.kind === 'lost') return event.sent;
+  return event.kind === 'handler' && event.cause.kind === 'deliver' ? event.cause.sent : undefined;
+}

@@ -1,0 +1,39 @@
+/**
+ * Codec: turns a schema into functions that check, copy, compare and encode values of it, each in one pass. The code of
+ * these functions is generated. The main type is `Codec`. Nothing here knows about nodes or messages. To support
+ * another keyword of JSON Schema, start in `shape.ts`.
+ *
+ * Generating code is worth its complexity because every message passes through here: without it, grading takes 1.06 to
+ * 1.28 times the CPU time.
+ */
+import type { TSchema } from '@sinclair/typebox';
+import { type Codec, REFUSED } from '#engine';
+import { Module } from './emit.ts';
+import { decodedInto, encoded } from './emit-bytes.ts';
+import { cloned, compared, copyInto } from './emit-copy.ts';
+import { explain } from './explain.ts';
+import { SIZE_MAX, shapeOf } from './shape.ts';
+
+export { type Codec, REFUSED };
+
+type Functions = Omit<Codec, 'refusal'>;
+
+/** `name`: the name of the value in a refusal: "message", "request", "output" or "status". */
+export function compileCodec(schema: TSchema, name = 'value'): Codec {
+  const shape = shapeOf(schema, name);
+  const module = new Module();
+  // A getter of the value may itself call `copy`. That inner call must not reset the budget of the outer one.
+  const nested = `const outer = budget.left; budget.left = ${SIZE_MAX};`;
+  const reset = `budget.left = ${SIZE_MAX};`;
+  const functions = module.link(`{
+    copy(x) { ${nested} ${copyInto(module, shape, 'x')} budget.left = outer; return x; },
+    clone(x) { return ${cloned(module, shape, 'x')}; },
+    same(raw, last) { return ${compared(module, shape, 'raw', 'last')}; },
+    encode(w, x) { ${encoded(module, shape, 'x')} },
+    decode(r) { ${reset} let x; ${decodedInto(module, shape, 'x')} return x; },
+  }`) as Functions; // the object literal above
+  return { ...functions, refusal: (value) => explain(shape, value, name) };
+}
+
+/** Any JSON value, up to DEPTH_MAX levels and SIZE_MAX parts. */
+export const anyJson: Codec = compileCodec({} as TSchema);

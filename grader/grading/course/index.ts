@@ -1,0 +1,62 @@
+/**
+ * Course: the definition of a lab. This file is `#course`, the API in which rules and tests are written. Its main type
+ * is `Test`. This module never runs a test and never prints; `grading/loader/` reads labs, solutions and suites from
+ * disk.
+ *
+ * `typed.ts` gives rules and tests the types of a lab's protocol, `domain.ts` describes what a lab promises about its
+ * worlds, and `fault-profile.ts` describes the faults of a storm. To add a kind of test, start in `suite.ts`. To add a
+ * field to `lab.json`, start in `manifest.ts`.
+ */
+export { type Static, type TSchema, Type } from '@sinclair/typebox';
+export * as fc from 'fast-check';
+export type { Json, NodeId } from '#contract';
+export type {
+  CheckResult,
+  Fault,
+  History,
+  MessageFilter,
+  MessageMatch,
+  NodePlan,
+  Operation,
+  RequestPlan,
+  Step,
+  Watch,
+  Workload,
+  WorkloadStep,
+  WorldPlan,
+} from '#engine';
+export {
+  type AnyProperty,
+  checkLinearizable,
+  checkSequential,
+  checkSessions,
+  type Draw,
+  drawFrom,
+  eventOf,
+  type Facts,
+  type Fold,
+  type Guarantee,
+  guarantees,
+  inherited,
+  keyValue,
+  linearizable,
+  type Model,
+  type Property,
+  type PropertyContext,
+  perKey,
+  property,
+  type Ref,
+  type RegisterInput,
+  register,
+  sequentiallyConsistent,
+  sessionGuarantees,
+  unscored,
+  Violation,
+} from '#engine';
+export { domain, type FirstRequests, maybe, sharesOf, textsOf, within } from './domain.ts';
+export { entry, own } from './entry.ts';
+export { type Amount, drawFaults, type FaultProfile, type FaultScope } from './fault-profile.ts';
+export { record, tagged } from './schemas.ts';
+export * as steps from './steps.ts';
+export * from './suite.ts';
+export { type Loose, optionsAt, sharedOptions, type TypesOf, typed } from './typed.ts';

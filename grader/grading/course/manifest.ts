@@ -1,0 +1,97 @@
+/**
+ * The format of `labs/NN-name/lab.json`: the files, parts and points of a lab. One schema serves both TypeScript and
+ * Ajv.
+ */
+import { type Static, Type } from '@sinclair/typebox';
+
+const closed = { additionalProperties: false };
+const Kebab = Type.String({ pattern: '^[a-z0-9]+(-[a-z0-9]+)*$' });
+
+export const Part = Type.Object(
+  {
+    id: Type.String({ pattern: '^[A-Z]$' }),
+    title: Type.String({ minLength: 1 }),
+    /** Bonus parts (★) do not count towards the 100 points. */
+    bonus: Type.Optional(Type.Boolean()),
+    /** Property or rule id → points. */
+    points: Type.Record(Kebab, Type.Integer({ minimum: 1 }), closed),
+    /** Hints in the form of questions, from the gentlest to the most explicit. */
+    hints: Type.Array(Type.String({ minLength: 1 }), { minItems: 1 }),
+    /** What the student's program can do once the part has all its points: one sentence. */
+    achievement: Type.Optional(Type.String({ minLength: 1 })),
+  },
+  closed,
+);
+
+export const Manifest = Type.Object(
+  {
+    format: Type.Literal(1),
+    id: Type.String({ pattern: '^[0-9]{2}-[a-z0-9-]+$' }),
+    title: Type.String({ minLength: 1 }),
+    order: Type.Integer({ minimum: 0 }),
+    hours: Type.Integer({ minimum: 1 }),
+    /** The files of the lab's folder that a student hands in. The grader reads no other file of a submission. */
+    handIn: Type.Array(Type.String({ pattern: '^[a-z0-9-]+\\.ts$' }), { minItems: 1, uniqueItems: true }),
+    /**
+     * Files in the lab's `tests/` folder that are part of every program: nodes whose behaviour the tests control. They
+     * are never taken from a submission.
+     */
+    given: Type.Optional(Type.Array(Type.String({ pattern: '^[a-z0-9-]+\\.ts$' }), { minItems: 1, uniqueItems: true })),
+    /**
+     * Hand-in files whose solution is also part of every program, under another name (`withReference` in `suite.ts`),
+     * so that a mistake in one part loses no points in another.
+     */
+    reference: Type.Optional(
+      Type.Array(Type.String({ pattern: '^[a-z0-9-]+\\.ts$' }), { minItems: 1, uniqueItems: true }),
+    ),
+    /** The lab that this one continues, and the files that are carried over (`grading/loader/carry-over.ts`). */
+    continues: Type.Optional(
+      Type.Object(
+        {
+          lab: Type.String({ pattern: '^[0-9]{2}-[a-z0-9-]+$' }),
+          files: Type.Array(Type.String(), { minItems: 1, uniqueItems: true }),
+        },
+        closed,
+      ),
+    ),
+    /**
+     * The folder in lectures/ whose notes.md explains the rules. Counterexamples link to its headings. Default: none.
+     */
+    lecture: Type.Optional(Type.String({ pattern: '^[0-9]{2}-[a-z0-9-]+$' })),
+    parts: Type.Array(Part, { minItems: 1 }),
+    /**
+     * Test id → its share in a quick run, overriding the default (`judge/kinds/quick.ts`): seeds of a storm, states of
+     * a model check, or runs of a statistical test between two checks of its metrics. 0: the test is only part of a
+     * full run.
+     */
+    quick: Type.Optional(Type.Record(Kebab, Type.Integer({ minimum: 0 }), closed)),
+    bounds: Type.Optional(
+      Type.Object(
+        {
+          /**
+           * The maximum number of steps in one handler: loop iterations, calls, and built-in work on long lists and
+           * strings. Default 1,000,000. On average a handler may take a twentieth of them.
+           */
+          stepsMax: Type.Optional(Type.Integer({ minimum: 1 })),
+          /** The maximum number of effects in one handler. Default 10,000. */
+          effectsMax: Type.Optional(Type.Integer({ minimum: 1 })),
+        },
+        closed,
+      ),
+    ),
+  },
+  closed,
+);
+export type Manifest = Static<typeof Manifest>;
+
+/** The name of the solution's version of a hand-in file, in a program that has both. */
+export const referenceName = (file: string): string => `reference-${file}`;
+
+/** Where a file that the manifest lists under `given` is stored. */
+export const givenPath = (lab: string, file: string): string => `labs/${lab}/tests/${file}`;
+
+/** The files of a program that are not handed in. */
+export const givenFiles = ({ given = [], reference = [] }: Manifest): readonly string[] => [
+  ...given,
+  ...reference.map(referenceName),
+];

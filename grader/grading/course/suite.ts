@@ -1,0 +1,235 @@
+/**
+ * The types of a lab's tests. A test is data and pure functions. The judge and the guest both run it, so it must not
+ * depend on the clock or the machine, and `Draw` is its only source of randomness.
+ */
+import { type TNull, type TSchema, Type } from '@sinclair/typebox';
+import type { Arbitrary } from 'fast-check';
+import type { Json } from '#contract';
+import type {
+  AnyProperty,
+  AnyWorkload,
+  Draw,
+  FactKind,
+  Facts,
+  PropertyContext,
+  Rule,
+  Step,
+  WorldModel,
+  WorldPlan,
+} from '#engine';
+import { referenceName } from './manifest.ts';
+
+export type { Rule } from '#engine';
+
+/** One class of a protocol: its file, and the schemas of what it exchanges with the application. */
+export interface Role<Request = TSchema, Output = TSchema, Status = TSchema> {
+  readonly file: string;
+  readonly export: string;
+  readonly request: Request;
+  readonly output: Output;
+  readonly status: Status;
+}
+
+/** The class `LamportClock` of `lamport-clock.ts`. A schema that is omitted allows only null. */
+export function roleOf<Request extends TSchema = TNull, Output extends TSchema = TNull, Status extends TSchema = TNull>(
+  name: string,
+  schemas: { readonly request?: Request; readonly output?: Output; readonly status?: Status },
+): Role<NoInfer<Request>, NoInfer<Output>, NoInfer<Status>>;
+export function roleOf(name: string, schemas: Partial<Omit<Role, 'file' | 'export'>>): Role {
+  return {
+    file: `${name.replace(/(?!^)[A-Z]/g, '-$&').toLowerCase()}.ts`,
+    export: name,
+    request: Type.Null(),
+    output: Type.Null(),
+    status: Type.Null(),
+    ...schemas,
+  };
+}
+
+export interface Protocol {
+  readonly id: string;
+  /** The messages between nodes of all roles: a union tagged by `type`. */
+  readonly message: TSchema;
+  readonly roles: { readonly [role: string]: Role };
+}
+
+/**
+ * The protocol with these roles filled by the solution, so that a test of one part judges only that part. The
+ * manifest's `reference` names their files.
+ */
+export const withReference = (protocol: Protocol, ...roles: readonly string[]): Protocol => ({
+  ...protocol,
+  roles: Object.fromEntries(
+    Object.entries(protocol.roles).map(([name, role]) => [
+      name,
+      roles.includes(name) ? { ...role, file: referenceName(role.file) } : role,
+    ]),
+  ),
+});
+
+export interface PlannedWorld {
+  readonly plan: WorldPlan;
+  readonly workload?: AnyWorkload;
+}
+
+interface TestBase {
+  /** Kebab-case, unique in the lab. */
+  readonly id: string;
+  /** One line for the report: what the test tries. */
+  readonly title: string;
+  /** The part it belongs to: "A". */
+  readonly part: string;
+}
+
+/** Random schedules from seeds. */
+export interface Storm extends TestBase {
+  readonly kind: 'storm';
+  readonly protocol: Protocol;
+  readonly properties: readonly AnyProperty[];
+  /** Default 500. */
+  readonly seeds?: number;
+  readonly world: (draw: Draw) => PlannedWorld;
+}
+
+/** A hand-written schedule. */
+export interface Scenario extends TestBase {
+  readonly kind: 'scenario';
+  readonly protocol: Protocol;
+  readonly properties: readonly AnyProperty[];
+  /** The rule that the `expect` and `never` steps check. */
+  readonly ownRule: Rule;
+  readonly world: PlannedWorld;
+  readonly script: readonly Step[];
+}
+
+/** A property of one pure exported function, checked on a table of inputs or on generated ones. */
+export interface PropertyTest extends TestBase {
+  readonly kind: 'property-test';
+  readonly ownRule: Rule;
+  readonly call: { readonly file: string; readonly export: string };
+  readonly cases:
+    | { readonly table: readonly (readonly Json[])[] }
+    | { readonly arbitrary: Arbitrary<Json[]>; readonly runs: number };
+  /** What is wrong with the answer, as a sentence; undefined when it is correct. */
+  readonly check: (args: readonly Json[], answer: Json) => string | undefined;
+}
+
+/**
+ * Metrics, averaged over one set of runs. The test ends early once one metric is clearly wrong and the others are
+ * decided.
+ */
+export interface StatisticalTest extends TestBase {
+  readonly kind: 'statistical-test';
+  readonly protocol: Protocol;
+  readonly runs: number;
+  readonly world: (draw: Draw) => PlannedWorld;
+  readonly fold: {
+    // biome-ignore lint/suspicious/noExplicitAny: the fold's state is its own business
+    readonly initial: (context: PropertyContext) => any;
+    // biome-ignore lint/suspicious/noExplicitAny: as above
+    readonly on: { readonly [K in FactKind]?: (state: any, fact: Facts[K]) => any };
+  };
+  /** If none of them is checked against a rule, the test awards no points. */
+  readonly metrics: readonly Metric[];
+}
+
+export interface Metric {
+  /** The value for one run; undefined when the run has none (the test is then `not established`). */
+  // biome-ignore lint/suspicious/noExplicitAny: the state of the test's fold
+  readonly of: (state: any) => number | undefined;
+  /** "messages per answer". */
+  readonly unit: string;
+  /**
+   * The rule and reference that the metric is checked against; without them, it is only shown. Several may share one
+   * rule.
+   */
+  readonly held?: { readonly rule: Rule; readonly reference: Reference };
+  /** The published value, shown for comparison. */
+  readonly published?: { readonly value: string; readonly source: string };
+  /** Shows the metric's percentiles, as one row of a table and a plot. */
+  readonly row?: Row;
+}
+
+/** Tests of one part that name the same table are shown together, each next to the published numbers. */
+export interface Row {
+  /** Its caption. */
+  readonly table: string;
+  /** "150–300" */
+  readonly name: string;
+  readonly published: { readonly [K in 'p5' | 'p50' | 'p90' | 'p99' | 'max' | 'mean']: number };
+  /** A run ends when its metric reaches this, so the true value is greater. */
+  readonly cutOff: number;
+}
+
+/**
+ * What a metric is compared with, and how far from it is still correct. The mean is a published one, or is taken over
+ * at least 4,000 runs of the reference solution or of a simulation that agrees with it. With `atMost`, any smaller
+ * value is correct too.
+ */
+export interface Reference {
+  readonly mean: number;
+  /** For the mean of all `runs` of the test. At least 5.5 standard errors, because stopping early relies on that. */
+  readonly tolerance: number;
+  readonly runs: number;
+  readonly atMost?: boolean;
+  /** The median of the runs must match this, with the same tolerance. Default: not checked. */
+  readonly median?: number;
+}
+
+/** A statistical test of one metric. */
+export interface SingleMetricTest
+  extends Omit<StatisticalTest, 'kind' | 'metrics' | 'fold'>,
+    Pick<Metric, 'unit' | 'published'> {
+  readonly ownRule: Rule;
+  readonly reference: Reference;
+  readonly fold: StatisticalTest['fold'] & { readonly metric: Metric['of'] };
+}
+
+/** Every schedule of a small world, up to stated bounds. */
+export interface ModelCheck extends TestBase, WorldModel {
+  readonly kind: 'model-check';
+  readonly protocol: Protocol;
+}
+
+export type Test = Storm | Scenario | ModelCheck | PropertyTest | StatisticalTest;
+
+export type Visibility = 'public' | 'hidden';
+export interface Suite {
+  /** The lab's folder name. */
+  readonly lab: string;
+  readonly public: readonly Test[];
+  readonly hidden: readonly Test[];
+}
+
+export const allTests = (suite: Suite): readonly Test[] => [...suite.public, ...suite.hidden];
+
+/** The hand-in files that a test uses. A file may appear twice. */
+export const filesOf = (test: Test): readonly string[] =>
+  test.kind === 'property-test' ? [test.call.file] : Object.values(test.protocol.roles).map((role) => role.file);
+
+/** Constructors for the tests of one part: `const { scenario, storm } = testsOf('B', protocol);` */
+export const testsOf = (part: string, protocol: Protocol) => ({
+  storm: (test: Omit<Storm, 'kind' | 'part' | 'protocol'>): Storm => ({ kind: 'storm', part, protocol, ...test }),
+  scenario: (test: Omit<Scenario, 'kind' | 'part' | 'protocol'>): Scenario => ({
+    kind: 'scenario',
+    part,
+    protocol,
+    ...test,
+  }),
+  modelCheck: (test: Omit<ModelCheck, 'kind' | 'part' | 'protocol'>): ModelCheck => ({
+    kind: 'model-check',
+    part,
+    protocol,
+    ...test,
+  }),
+});
+
+export const propertyTest = (test: Omit<PropertyTest, 'kind'>): PropertyTest => ({ kind: 'property-test', ...test });
+
+export function statisticalTest(test: SingleMetricTest | Omit<StatisticalTest, 'kind'>): StatisticalTest {
+  if ('metrics' in test) return { kind: 'statistical-test', ...test };
+  const { ownRule, reference, unit, published, fold, ...rest } = test;
+  const { metric, ...folding } = fold;
+  const only: Metric = { of: metric, unit, held: { rule: ownRule, reference }, ...(published && { published }) };
+  return { kind: 'statistical-test', ...rest, fold: folding, metrics: [only] };
+}

@@ -1,0 +1,42 @@
+/**
+ * Grading: turns a lab and a program into a report. Import it as `#grading`.
+ *
+ * `course/` defines what a lab is, `loader/` reads labs and programs from disk, `codec/` checks values against their
+ * schemas, `sandbox/` runs student code, and `judge/` derives verdicts and points. Rules and tests use the smaller
+ * entry `#course`.
+ */
+
+export { anyJson, compileCodec } from './codec/index.ts';
+export { compileProtocol } from './course/compile-protocol.ts';
+export { coverageOf, domainTable } from './course/domain.ts';
+export { CourseError, UsageError } from './course/errors.ts';
+export {
+  backendOf,
+  boundsOf,
+  choicesOf,
+  isPath,
+  makeWorld,
+  type Run,
+  type WorldTest,
+  worldOf,
+  worldSeed,
+} from './course/make-world.ts';
+export { givenPath, Manifest } from './course/manifest.ts';
+export { rulesOf } from './course/rules-of.ts';
+export { record } from './course/schemas.ts';
+export * as steps from './course/steps.ts';
+export {
+  allTests,
+  type ModelCheck,
+  type PlannedWorld,
+  type Protocol,
+  type Scenario,
+  type StatisticalTest,
+  type Storm,
+  type Suite,
+  type Test,
+  testsOf,
+} from './course/suite.ts';
+export * from './judge/index.ts';
+export * from './loader/index.ts';
+export * from './sandbox/index.ts';

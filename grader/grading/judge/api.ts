@@ -1,0 +1,115 @@
+/** What a front end (CLI, watch, editor, classroom) asks of the judge, and what it gets back. */
+
+import type { Choice } from '#engine';
+import type { Program } from '../sandbox/build/program.ts';
+import type { GradeReport, TestResult } from './report.ts';
+import type { RuleVerdict } from './verdict.ts';
+
+/** What to judge. It contains only data, because it is sent between threads. */
+export interface Asked {
+  /** A quick run, which executes a share of each long test (`kinds/quick.ts`). An official run is never quick. */
+  readonly quick?: boolean | undefined;
+  /**
+   * Failures found by an earlier, longer run. A quick run adds the failing seed to a storm, and runs any other such
+   * test to completion.
+   */
+  readonly failedBefore?: readonly FailedBefore[] | undefined;
+  /** Only this part, only this test (ids as in the manifest and the suite). */
+  readonly part?: string | undefined;
+  readonly test?: string | undefined;
+  /** Only these tests. */
+  readonly tests?: readonly string[] | undefined;
+  /** Only this seed, in every storm and statistical test. */
+  readonly seed?: number | undefined;
+  /** With `test` and `seed`: where the run deviates from its seed. */
+  readonly choices?: readonly Choice[] | undefined;
+  /** Seeds per storm instead of each storm's own number. */
+  readonly seeds?: number | undefined;
+  /** The first seed of each storm. Default 1. */
+  readonly firstSeed?: number | undefined;
+  /** At most this many states per model check. One that needs more is not established. */
+  readonly states?: number | undefined;
+  /** At most this many runs per statistical test. One that needs more is not established. */
+  readonly runs?: number | undefined;
+  /**
+   * Failing runs are neither shrunk nor described: each `counterexample` is null. Used when grading thousands of
+   * programs.
+   */
+  readonly verdictsOnly?: boolean | undefined;
+  /** Derives the seeds from a course key, so that no local run reveals them. Pass the result of `officialKeyOf`. */
+  readonly official?: { readonly key: string; readonly student: string } | undefined;
+  /** Tests to run before the others (`watch` puts earlier failures first). */
+  readonly first?: readonly string[] | undefined;
+}
+
+export interface GradeRequest extends Asked {
+  /** Folder name in labs/: "01-lamport-clock". */
+  readonly lab: string;
+  readonly program: Program;
+  /**
+   * Cached results. A test that is in the cache is not run, and new results are added. Never use a student's cache when
+   * the points count.
+   */
+  readonly cached?: Pick<CachedResults, 'get' | 'set' | 'delete'>;
+  /**
+   * Test id → a hash of all code that its result depends on, used in the keys of `cached`. Default: the whole suite and
+   * grader.
+   */
+  readonly testHashes?: { readonly [test: string]: string };
+  /** Start the guest with the inspector and without the watchdog. */
+  readonly inspect?: boolean;
+  /** Receives the guest's stderr. With `inspect`, that includes the debugger's address. */
+  readonly onGuestStderr?: (text: string) => void;
+  readonly onProgress?: (progress: Progress) => void;
+  readonly signal?: AbortSignal;
+}
+
+/** Limits for one test. A test that needs more is cut short, and says nothing about the program. */
+export type Limits = Pick<GradeRequest, 'states' | 'runs'>;
+
+/** A test's result in JSON form (`lab/cached-results.ts`). */
+export interface CachedResult {
+  readonly result: TestResult;
+  readonly ruleVerdicts: readonly (readonly [rule: string, verdict: RuleVerdict])[];
+  readonly engineNotes: readonly string[];
+}
+
+/** Key → result, with the most recently used last. */
+export type CachedResults = Map<string, CachedResult>;
+
+export interface FailedBefore {
+  readonly test: string;
+  readonly seed: number | null;
+}
+
+export interface Progress {
+  readonly testsDone: number;
+  readonly tests: number;
+  /** The test in progress. */
+  readonly test: string;
+  /** The work done in it; absent when it has ended. */
+  readonly work?: { readonly done: number; readonly unit: 'run' | 'state' };
+  /** Its verdict, when it has just ended. */
+  readonly ended?: Pick<TestResult, 'verdict' | 'why'>;
+}
+
+export type GradeOutcome =
+  | {
+      readonly kind: 'graded';
+      readonly report: GradeReport;
+      /** What Node itself said about an exception, by test id. For the terminal only: never part of a report. */
+      readonly engineNotes: readonly { readonly test: string; readonly text: string }[];
+    }
+  /** A bug in the course itself, such as a suite that throws or a manifest that does not match. */
+  | { readonly kind: 'course-bug'; readonly text: string }
+  | { readonly kind: 'interrupted' };
+
+export interface Judge {
+  grade(request: GradeRequest): Promise<GradeOutcome>;
+  /**
+   * The tests of a lab. They come from a worker, because loading the suite in the main thread too would take a second.
+   */
+  tests(lab: string): Promise<readonly Pick<TestResult, 'id' | 'part'>[]>;
+  /** Ends the guest and the worker. */
+  close(): Promise<void>;
+}

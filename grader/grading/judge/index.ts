@@ -1,0 +1,48 @@
+/**
+ * The judge derives verdicts from what a program's nodes did, and returns them as data (`GradeReport`). It never prints
+ * or formats a report.
+ *
+ * Every run is simulated twice. The guest process simulates the world with the student's nodes and records each
+ * handler's effects. The judge then simulates the same world again, with that recording in place of the nodes, and
+ * checks the rules against the facts of its own simulation. The reason is that the judge does not trust the guest:
+ * student code never runs in the judge's process, so even a program that escaped the language sandbox could only submit
+ * effects, never a fact or a verdict. The simulator is deterministic, so both sides see the same run, and a recording
+ * that does not fit is a replay mismatch.
+ *
+ * A model check divides the work differently: the judge runs the search, and asks the guest only what one handler does
+ * in one local state. `gradeLocally`, `LocalRunner` and `correctPrograms` use no guest, so they are only for trusted
+ * programs.
+ *
+ * - `verdict.ts`: `judgeRule` chooses a test's verdict on a rule, and records why a rule is "not established".
+ * - `lab/`: `judge-tests.ts` judges a lab's tests, `score.ts` turns verdicts into points, and `lab-report.ts` builds
+ *   the report.
+ * - `kinds/`: each kind of test, from its seeds to its result.
+ * - `runs/`: a single run, its counterexample, shrinking and replay.
+ * - `workers/`: worker threads and their guest processes.
+ *
+ * To add a kind of test, start with `course/suite.ts` and `kinds/judge-test.ts`.
+ */
+export type { Asked, CachedResult, CachedResults, GradeOutcome, GradeRequest, Judge, Limits, Progress } from './api.ts';
+export { answersOn } from './kinds/judge-model-check.ts';
+export { judgeTest } from './kinds/judge-test.ts';
+export { affectedParts, affectedTests } from './lab/affected.ts';
+export { runsOf } from './lab/judge-tests.ts';
+export { entriesIn } from './lab/lab-files.ts';
+export { type OfficialKey, officialKeyOf } from './lab/official.ts';
+export {
+  Counterexample,
+  GradeReport,
+  MetricResult,
+  PartResult,
+  PropertyResult,
+  TestResult,
+  Verdict,
+} from './report.ts';
+export { accused, type CorrectPrograms, correctPrograms } from './runs/correct-programs.ts';
+export { counterexampleOf, replayRecorded } from './runs/counterexample.ts';
+export { judgeRun, propertiesOf } from './runs/judge-run.ts';
+export { type ReplayOutcome, replayTranscript } from './runs/replay.ts';
+export { median } from './runs/tally.ts';
+export { gradeLocally } from './workers/grade-locally.ts';
+export { LocalRunner } from './workers/guest-runner.ts';
+export { type JudgeOptions, openJudge } from './workers/open-judge.ts';

@@ -1,0 +1,129 @@
+/** Judges one model check. The search runs here; the guest only answers what a node does in one of its local states. */
+
+import type { AnyProperty, Bounds, NodeRunner, PathStep } from '#engine';
+import {
+  blind,
+  defaults,
+  type ModelCheck as Explored,
+  type ExploreHooks,
+  explore,
+  Recorder,
+  StateBackend,
+  Unreadable,
+  Writer,
+} from '#engine';
+import { compileProtocol } from '../../course/compile-protocol.ts';
+import { choicesOf, makeWorld, type Run } from '../../course/make-world.ts';
+import type { ModelCheck } from '../../course/suite.ts';
+import type { Counterexample, TestResult } from '../report.ts';
+import { describeRun, type Origin } from '../runs/counterexample.ts';
+import {
+  byRule,
+  judgeRule,
+  neverAtRest,
+  neverHappened,
+  neverReached,
+  notEstablished,
+  type RuleVerdict,
+} from '../verdict.ts';
+
+export interface JudgedModelCheck {
+  readonly ruleVerdicts: ReadonlyMap<string, RuleVerdict>;
+  readonly explored: NonNullable<TestResult['explored']>;
+  readonly counterexample: Counterexample | null;
+}
+
+interface LimitedModelCheck extends Pick<ExploreHooks, 'statesAfterViolation'> {
+  readonly test: ModelCheck;
+  readonly bounds: Bounds;
+  readonly statesMax?: number | undefined;
+}
+
+export function judgeModelCheck(
+  { test, bounds, statesMax = Number.POSITIVE_INFINITY, statesAfterViolation }: LimitedModelCheck,
+  nodeRunner: NodeRunner,
+  origin: Origin,
+  onProgress: (states: number) => void,
+): JudgedModelCheck {
+  const of = Math.min(statesMax, test.bounds?.states ?? defaults.states);
+  const explored = explore(
+    { ...test, bounds: { ...test.bounds, states: of } },
+    compileProtocol(test.protocol),
+    nodeRunner,
+    { onProgress, statesAfterViolation },
+  );
+  const { states, transitions, depth, resting, crashes, collisionBound, end } = explored;
+  const metrics = { states, transitions, depth, resting, crashes, collisionBound };
+  const counterexample = counterexampleOf(test, explored, nodeRunner, bounds, origin);
+  // A violation that cannot be reproduced is not a counterexample, and makes the whole search unreliable.
+  const because = typeof counterexample === 'string' ? counterexample : undefined;
+  const ruleVerdict = (property: AnyProperty): RuleVerdict =>
+    because === undefined ? verdictOn(property, explored, statesMax) : notEstablished('hidden-state', because);
+  return {
+    ruleVerdicts: byRule(test.properties, ruleVerdict),
+    explored: { exhausted: end.kind === 'exhausted' && because === undefined, ...metrics },
+    counterexample: typeof counterexample === 'string' ? null : counterexample,
+  };
+}
+
+/** `statesMax`: the limit set by the grade request. */
+function verdictOn(
+  property: AnyProperty,
+  { end, violated, reached, missed, states, resting, lasts }: Explored,
+  statesMax: number,
+): RuleVerdict {
+  const lasting = property.kind === 'eventually';
+  const [goal] = missed;
+  return judgeRule({
+    nodeError: end.kind === 'threw' ? end.nodeError : undefined,
+    violation: violated.find((it) => it.property === property)?.because,
+    open:
+      end.kind === 'not-established' && !(property.kind === 'sometimes' && reached.has(property))
+        ? notEstablished(end.statesMax === statesMax ? 'cut-short' : end.why, end.because)
+        : goal && neverReached(states, goal.what),
+    tested: lasting ? resting > 0 || lasts : reached.has(property),
+    untested: () => (lasting ? neverAtRest(states) : neverHappened(`${states} states`, property)),
+  });
+}
+
+/**
+ * Replays the path as a run in an ordinary world, querying the program again. Returns an explanation if that run does
+ * not violate the same rule.
+ */
+function counterexampleOf(
+  test: ModelCheck,
+  { end, violated }: Explored,
+  nodeRunner: NodeRunner,
+  bounds: Bounds,
+  origin: Origin,
+): Counterexample | string | null {
+  const first = end.kind === 'threw' ? end : violated[0];
+  if (first === undefined) return null;
+  const steps = 'idle' in first ? [...first.steps, ...first.idle] : first.steps;
+  const run: Run = { seed: 0, choices: choicesOf(steps) };
+  try {
+    const counterexample = describeRun(test, run, answersOn(test, steps, nodeRunner, bounds), bounds, origin);
+    if (counterexample !== null && counterexample.property === ('property' in first ? first.property.id : null))
+      return counterexample;
+  } catch (error) {
+    if (!(error instanceof Unreadable)) throw error;
+    return error.message;
+  }
+  return (
+    'The search found a schedule that violates a rule, but the program behaves differently when that schedule is ' +
+    'replayed. It keeps state where the model checker cannot see it. Keep all state in fields of the node.'
+  );
+}
+
+/** The answers of the nodes on the path, in transcript form. */
+export function answersOn(
+  test: ModelCheck,
+  steps: readonly PathStep[],
+  nodeRunner: NodeRunner,
+  bounds: Bounds,
+): Uint8Array {
+  const writer = new Writer();
+  const backend = new Recorder(new StateBackend(nodeRunner), writer);
+  makeWorld(test, { seed: 0, choices: choicesOf(steps) }, backend, () => blind, bounds).run();
+  return writer.take();
+}

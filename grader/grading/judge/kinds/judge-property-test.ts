@@ -1,0 +1,68 @@
+/**
+ * Judges a property test by calling one pure function of the program with each case of a table, or with generated ones.
+ */
+import fc from 'fast-check';
+import type { Json } from '#contract';
+import { finish, mix, mixText } from '#engine';
+import type { PropertyTest } from '../../course/suite.ts';
+import type { Counterexample } from '../report.ts';
+import { passed, type RuleVerdict, violated, withError } from '../verdict.ts';
+import type { Runner } from '../workers/guest-runner.ts';
+
+export interface PropertyTestResult {
+  readonly ruleVerdict: RuleVerdict;
+  readonly tried: number;
+  readonly counterexample: Omit<Counterexample, 'rule' | 'source' | 'cause' | 'lecture' | 'property'> | null;
+}
+
+interface Wrong {
+  readonly ruleVerdict: RuleVerdict;
+  readonly where: Counterexample['where'];
+}
+
+/** Finds the smallest failing case: the first in the table, or the one fast-check shrinks to. */
+export function judgePropertyTest(propertyTest: PropertyTest, seed: number, runner: Runner): PropertyTestResult {
+  let tried = 0;
+  let last: Wrong | undefined;
+  const ask = (args: readonly Json[]): Wrong | undefined => {
+    tried++;
+    const answer = runner.call(propertyTest, args);
+    if (answer.kind === 'node-error') {
+      return { ruleVerdict: withError(answer.nodeError), where: answer.nodeError.at ?? null };
+    }
+    const because = propertyTest.check(args, answer.value);
+    if (because === undefined) return undefined;
+    const sentence = `${callText(propertyTest, args)} returned ${JSON.stringify(answer.value)}: ${because}`;
+    return { ruleVerdict: violated(sentence), where: null };
+  };
+
+  if ('table' in propertyTest.cases) {
+    for (const args of propertyTest.cases.table) {
+      last = ask(args);
+      if (last !== undefined) break;
+    }
+  } else {
+    const details = fc.check(
+      fc.property(propertyTest.cases.arbitrary, (args) => {
+        const wrong = ask(args);
+        if (wrong === undefined) return true;
+        last = wrong;
+        return false;
+      }),
+      { seed: finish(mixText(mix(0, seed), propertyTest.id)) | 0, numRuns: propertyTest.cases.runs },
+    );
+    if (details.failed) {
+      // `last` is the case of the last successful shrink.
+      tried = details.numRuns;
+    }
+  }
+  if (last === undefined) return { ruleVerdict: passed, tried, counterexample: null };
+  const { ruleVerdict, where } = last;
+  return { ruleVerdict, tried, counterexample: { ...withoutRun, because: ruleVerdict.because ?? '', where } };
+}
+
+/** The fields of a counterexample that has no run to show. */
+export const withoutRun = { where: null, seed: null, shrunk: null, facts: [], nodes: [], events: [], transcript: null };
+
+const callText = (propertyTest: PropertyTest, args: readonly Json[]): string =>
+  `${propertyTest.call.export}(${args.map((arg) => JSON.stringify(arg)).join(', ')})`;

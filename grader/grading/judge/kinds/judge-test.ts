@@ -1,0 +1,206 @@
+/** Judges one test of a suite: from its seeds to its result. */
+
+import type { Bounds, Choice } from '#engine';
+import type { Run, WorldTest } from '../../course/make-world.ts';
+import type { Manifest } from '../../course/manifest.ts';
+import { partOf, rulesOf } from '../../course/rules-of.ts';
+import type { ModelCheck, Rule, Test, Visibility } from '../../course/suite.ts';
+import type { JudgedTest } from '../lab/score.ts';
+import type { Counterexample, TestResult } from '../report.ts';
+import { describeCounterexample, type Origin, sectionOf } from '../runs/counterexample.ts';
+import { describeEndless } from '../runs/endless.ts';
+import { judgeRun } from '../runs/judge-run.ts';
+import { shortest } from '../runs/shrink-counterexample.ts';
+import { type FailingRun, median, Tally } from '../runs/tally.ts';
+import { byRule, notEstablished, notJudgedYet, onlyBegun, type Reason, type RuleVerdict, worstOf } from '../verdict.ts';
+import type { Runner } from '../workers/guest-runner.ts';
+import { judgeModelCheck } from './judge-model-check.ts';
+import { judgePropertyTest, withoutRun } from './judge-property-test.ts';
+import { Metrics } from './metrics.ts';
+import type { Share } from './quick.ts';
+
+export interface TestJob {
+  readonly manifest: Manifest;
+  readonly test: Test;
+  readonly visibility: Visibility;
+  /** In order; scenarios and property tests use only the first. */
+  readonly seeds: readonly number[];
+  /** Where the runs deviate from their seeds. */
+  readonly choices: readonly Choice[];
+  /** The maximum number of states per model check. A model check's own bound applies if it is lower. */
+  readonly statesMax?: number | undefined;
+  /** When the test may stop in a quick run. */
+  readonly share?: Share | undefined;
+  /** Failing runs are neither shrunk nor described: `counterexample` is null. */
+  readonly verdictsOnly: boolean;
+  readonly bounds: Bounds;
+  readonly origin: Origin;
+  /** `done`: runs, or states of a model check. */
+  readonly onRun: (done: number) => void;
+  /** Called before each replay during shrinking. */
+  readonly onReplay: () => void;
+}
+
+/**
+ * Once all verdicts are known, stop a test after this many failing runs: more would not yield a simpler counterexample.
+ */
+const FAILURES_MAX = 25;
+
+export function judgeTest(job: TestJob, runner: Runner): JudgedTest {
+  const { ruleVerdicts, result } = judgeKind(job, runner);
+  return { ruleVerdicts, result: job.verdictsOnly ? { ...result, counterexample: null } : result };
+}
+
+function judgeKind(job: TestJob, runner: Runner): JudgedTest {
+  const { test } = job;
+  if (test.kind === 'property-test') return propertyTestResult(job, test, runner);
+  // With choices, one path of a model check is replayed.
+  if (test.kind === 'model-check' && job.choices.length === 0) return modelCheckResult(job, test, runner);
+  return judgeWorldTest(job, test, runner);
+}
+
+function modelCheckResult(job: TestJob, test: ModelCheck, runner: Runner): JudgedTest {
+  const { bounds, origin, onRun, share } = job;
+  const statesMax = share === undefined || share.continues ? job.statesMax : share.size;
+  const world = { test, bounds, statesMax, statesAfterViolation: share?.size };
+  const { explored, counterexample, ...found } = judgeModelCheck(world, runner.explore(test), origin, onRun);
+  const isCut = share !== undefined && !explored.exhausted && explored.states > share.size;
+  const ruleVerdicts = !isCut
+    ? found.ruleVerdicts
+    : counterexample === null
+      ? deferred(found.ruleVerdicts, ['cut-short'], onlyBegun())
+      : deferred(found.ruleVerdicts, ['cut-short', 'bound', 'other-rule-violated'], notJudgedYet());
+  const runs = { tried: 1, failed: counterexample === null ? 0 : 1 };
+  return { ruleVerdicts, result: resultOf(job, verdictOf(job, ruleVerdicts), { runs, explored, counterexample }) };
+}
+
+/** A test that has stopped early cannot give these reasons yet. */
+const deferred = (found: ReadonlyMap<string, RuleVerdict>, reasons: readonly (Reason | null)[], instead: RuleVerdict) =>
+  new Map([...found].map(([id, ruleVerdict]) => [id, reasons.includes(ruleVerdict.why) ? instead : ruleVerdict]));
+
+/** Rules of other parts are judged too, but this test does not have to exercise them. */
+const isOwn = ({ test, manifest }: TestJob, ruleId: string): boolean => partOf(ruleId, test, manifest) === test.part;
+
+const verdictOf = (job: TestJob, ruleVerdicts: ReadonlyMap<string, RuleVerdict>): RuleVerdict =>
+  worstOf([...ruleVerdicts].flatMap(([id, found]) => (found.verdict === 'violated' || isOwn(job, id) ? [found] : [])));
+
+/** Simulates runs until more would not change any verdict, or until a quick run's share is done. */
+function simulateRuns(job: TestJob, test: WorldTest, runner: Runner) {
+  const seeds = test.kind === 'scenario' || test.kind === 'model-check' ? job.seeds.slice(0, 1) : job.seeds;
+  const tally = new Tally(test, ({ id }) => !isOwn(job, id));
+  const metrics = test.kind === 'statistical-test' ? new Metrics(test) : undefined;
+  const isDecided = () =>
+    tally.decided
+      ? tally.failed >= FAILURES_MAX || tally.nodeError?.kind === 'todo'
+      : metrics?.areFinal(tally.tried) === true;
+  const isClear = () =>
+    tally.failed > 0 ||
+    (test.kind === 'statistical-test'
+      ? metrics?.areClear(tally.tried)
+      : test.properties.every((it) => !isOwn(job, it.id) || tally.property(it).verdict === 'passed'));
+  let endless: Counterexample | undefined;
+  const size = job.share?.size ?? seeds.length;
+  do {
+    const runs = seeds.slice(tally.tried, tally.tried + size).map((seed): Run => ({ seed, choices: job.choices }));
+    runner.begin(test, runs);
+    for (const run of runs) {
+      const judged = judgeRun(test, run, runner.next(), job.bounds, { toTheEnd: true });
+      tally.add(run, judged, () => runner.answers());
+      metrics?.add(judged.folds.stateAt(0));
+      job.onRun(tally.tried);
+      if (judged.world.outcome?.kind === 'events-max') {
+        endless = describeEndless(test, run, runner.answers().slice(), job.bounds);
+        tally.open = notEstablished('endless', endless.because);
+      }
+      if (isDecided() || endless !== undefined) break;
+    }
+    // The guest runs ahead, and its next runs may be endless too, so replace it.
+    if (endless !== undefined && tally.tried < seeds.length) runner.discard();
+    else runner.end();
+  } while (job.share !== undefined && endless === undefined && tally.tried < seeds.length && !isClear());
+  return { tally, metrics, endless, endedEarly: job.share !== undefined && tally.tried < seeds.length };
+}
+
+function judgeWorldTest(job: TestJob, test: WorldTest, runner: Runner): JudgedTest {
+  const { tally, metrics, endless, endedEarly } = simulateRuns(job, test, runner);
+  const measured = metrics?.judge(tally);
+  const found = byRule(test.kind === 'statistical-test' ? [] : test.properties, (property) => tally.property(property));
+  const ruleVerdicts = endedEarly && tally.failed > 0 ? deferred(found, ['never-happened'], notJudgedYet()) : found;
+  if (test.kind === 'scenario') {
+    const shared = ruleVerdicts.get(test.ownRule.id); // it may also be the rule of a property, word for word
+    ruleVerdicts.set(test.ownRule.id, shared === undefined ? tally.onOwnRule() : worstOf([shared, tally.onOwnRule()]));
+  }
+  for (const [id, ruleVerdict] of measured?.ruleVerdicts ?? []) ruleVerdicts.set(id, ruleVerdict);
+  // An informational statistical test has no rule, but its runs can fail.
+  const ruleVerdict = ruleVerdicts.size === 0 ? tally.onOwnRule() : verdictOf(job, ruleVerdicts);
+  // After an endless run there is no guest to answer shorter ones.
+  const shown = endless === undefined || job.verdictsOnly ? shownOf(job, test, tally, runner) : tally.failing[0];
+  const counterexample =
+    shown !== undefined
+      ? describeCounterexample(test, shown, job.bounds, job.origin)
+      : measured?.wrong !== undefined
+        ? { ...ruleOf(job, measured.wrong, ruleVerdict), ...withoutRun, because: ruleVerdict.because ?? '' }
+        : (endless ?? null);
+  const result = resultOf(job, ruleVerdict, {
+    runs: { tried: tally.tried, failed: tally.failed },
+    intensity: { events: median(tally.events), deliveries: median(tally.deliveries), faults: median(tally.faults) },
+    measured: measured?.shown ?? null,
+    counterexample,
+  });
+  return { ruleVerdicts, result };
+}
+
+function shownOf(job: TestJob, test: WorldTest, tally: Tally, runner: Runner): FailingRun | undefined {
+  if (job.verdictsOnly) return undefined;
+  if (job.choices.length > 0) return tally.failing[0]; // exactly the run that was asked for
+  return shortest(test, tally.failing, runner, job.bounds, () => job.onReplay());
+}
+
+function propertyTestResult(job: TestJob, test: Extract<Test, { kind: 'property-test' }>, runner: Runner): JudgedTest {
+  const { ruleVerdict, tried, counterexample } = judgePropertyTest(test, job.seeds[0] ?? 1, runner);
+  job.onRun(tried);
+  const { ownRule } = test;
+  const result = resultOf(job, ruleVerdict, {
+    runs: { tried, failed: counterexample === null ? 0 : 1 },
+    counterexample: counterexample === null ? null : { ...ruleOf(job, ownRule, ruleVerdict), ...counterexample },
+  });
+  return { ruleVerdicts: new Map([[ownRule.id, ruleVerdict]]), result };
+}
+
+/** The rule that a counterexample without a run violates. An exception has none. */
+function ruleOf(
+  job: TestJob,
+  of: Rule,
+  ruleVerdict: RuleVerdict,
+): Pick<Counterexample, 'property' | 'rule' | 'source' | 'cause' | 'lecture'> {
+  if (ruleVerdict.verdict !== 'violated')
+    return { property: null, rule: null, source: null, cause: null, lecture: null };
+  const { id, rule, source, cause } = of;
+  return { property: id, rule, source, cause, lecture: sectionOf(job.origin.lecture, of) };
+}
+
+/** `known`: the fields that this kind of test has. */
+const resultOf = (
+  { test, visibility }: Pick<TestJob, 'test' | 'visibility'>,
+  ruleVerdict: RuleVerdict,
+  known: Partial<TestResult> = {},
+): TestResult => ({
+  id: test.id,
+  title: test.title,
+  part: test.part,
+  kind: test.kind,
+  visibility,
+  ...ruleVerdict,
+  runs: { tried: 0, failed: 0 },
+  intensity: { events: 0, deliveries: 0, faults: 0 },
+  explored: null,
+  measured: null,
+  counterexample: null,
+  ...known,
+});
+
+/** For a test that could not be run: every rule that it judges has the same verdict. */
+export const unjudged = (job: Pick<TestJob, 'test' | 'visibility'>, ruleVerdict: RuleVerdict): JudgedTest => ({
+  ruleVerdicts: new Map(rulesOf(job.test).map((rule) => [rule.id, ruleVerdict])),
+  result: resultOf(job, ruleVerdict),
+});

@@ -1,0 +1,86 @@
+/**
+ * The result cache. A test's result depends only on the files that it uses, the suite, the grader, the seeds and the
+ * limits, so it is cached under a hash of these. A report built from cached results is byte-for-byte the same as a
+ * fresh one.
+ */
+import { createHash } from 'node:crypto';
+import { decodeTranscript, encodeTranscript, fromBase64, toBase64 } from '#engine';
+import type { Test } from '../../course/suite.ts';
+import type { Program } from '../../loader/program.ts';
+import type { BuiltProgram } from '../../sandbox/build/program.ts';
+import type { CachedResult, CachedResults } from '../api.ts';
+import { isQuick, type LabJob } from './lab-job.ts';
+import type { JudgedTest } from './score.ts';
+
+/** A test, and the files with the classes and functions that it calls. */
+export interface TestFiles {
+  readonly id: string;
+  readonly part: string;
+  readonly kind: Test['kind'];
+  readonly files: readonly string[];
+}
+
+const hashOf = (value: unknown): string => createHash('sha256').update(JSON.stringify(value)).digest('hex');
+
+/**
+ * Test id → key, for the tests whose files can run. `codeOf` returns a hash of the code of a test and of the grader.
+ */
+export function keysOf(
+  job: LabJob,
+  tests: readonly TestFiles[],
+  program: Program,
+  built: BuiltProgram,
+  codeOf: (test: string) => string,
+): ReadonlyMap<string, string> {
+  const { manifest, seed, choices, seeds, firstSeed, states, runs, verdictsOnly } = job;
+  // The number of points that a rule is worth affects no verdict, but the part that it belongs to does.
+  const parts = manifest.parts.map(({ id, points }) => [id, Object.keys(points)]);
+  const lab = [manifest.id, manifest.lecture, manifest.bounds, isQuick(job) && (manifest.quick ?? {}), parts];
+  const common = hashOf([lab, built.stateless, seed, choices, seeds, firstSeed, states, runs]);
+  const texts = new Map([...program.files].map(([name, text]) => [name, hashOf(text)]));
+  const keyOf = ({ id, kind, files }: TestFiles) => {
+    const used = new Set(files);
+    // The loop also visits the names that it adds.
+    for (const file of used) for (const name of built.imports[file] ?? []) used.add(name);
+    const sources = [...used].map((name) => [name, texts.get(name)]);
+    const failed = job.failedBefore?.filter(({ test }) => test === id) ?? [];
+    // These are the same for every student.
+    const drawnFrom = kind === 'scenario' || kind === 'model-check' ? undefined : job.official;
+    return hashOf([common, codeOf(id), drawnFrom, !!verdictsOnly, id, job.test === id, failed, sources]);
+  };
+  const usable = tests.filter(({ files }) => !files.some((file) => job.unusable.has(file)));
+  return new Map(usable.map((test) => [test.id, keyOf(test)]));
+}
+
+/** Adds results to the cache. A `stopped` verdict depends on the machine, so it is not cached. */
+export function cacheResults(
+  cached: Pick<CachedResults, 'set' | 'delete'>,
+  keys: ReadonlyMap<string, string>,
+  judged: readonly JudgedTest[],
+  engineNotes: readonly { readonly test: string; readonly text: string }[],
+): void {
+  for (const { result, ruleVerdicts } of judged) {
+    const key = keys.get(result.id);
+    if (key === undefined || result.verdict === 'stopped') continue;
+    const notes = engineNotes.filter(({ test }) => test === result.id).map(({ text }) => text);
+    cached.delete(key);
+    cached.set(key, { result, ruleVerdicts: [...ruleVerdicts], engineNotes: notes });
+  }
+}
+
+/**
+ * Adapts a cached result to this job. A transcript identifies the whole program, whose other files may have changed.
+ */
+export function restored(
+  { result, ruleVerdicts }: CachedResult,
+  { program, sourceHash, suiteHash }: LabJob,
+): JudgedTest {
+  const judged = { result, ruleVerdicts: new Map(ruleVerdicts) };
+  const { counterexample } = result;
+  if (!counterexample?.transcript) return judged;
+  const decoded = decodeTranscript(fromBase64(counterexample.transcript.base64) ?? new Uint8Array());
+  if (decoded.kind !== 'transcript') return judged;
+  const base64 = toBase64(encodeTranscript({ ...decoded.transcript, program, sourceHash, suiteHash }));
+  const transcript = { ...counterexample.transcript, base64 };
+  return { ...judged, result: { ...result, counterexample: { ...counterexample, transcript } } };
+}

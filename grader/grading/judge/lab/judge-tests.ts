@@ -1,0 +1,161 @@
+/** Judges the tests of a lab. Several workers may do so at the same time, each with its own guest. */
+
+import { Malformed, ReplayMismatch } from '#engine';
+import { boundsOf } from '../../course/make-world.ts';
+import { allTests, filesOf, type Suite, type Test, type Visibility } from '../../course/suite.ts';
+import { GuestGone } from '../../sandbox/process/frames.ts';
+import type { Progress } from '../api.ts';
+import { judgeTest, type TestJob, unjudged } from '../kinds/judge-test.ts';
+import { shareOf } from '../kinds/quick.ts';
+import { leftOut, type RuleVerdict, rejected, stopped } from '../verdict.ts';
+import type { Runner } from '../workers/guest-runner.ts';
+import { restored } from './cached-results.ts';
+import { onAllRuns } from './cut-short.ts';
+import { isQuick, type LabJob } from './lab-job.ts';
+import { officialSeed } from './official.ts';
+import type { JudgedTest } from './score.ts';
+import { type Sharing, TestQueue } from './test-queue.ts';
+
+/** Seeds for a storm that does not set its own number. */
+const SEEDS = 500;
+/** Runs between progress reports. A report takes about as long as a small run. */
+const PROGRESS_EVERY = 16;
+
+/** How many runs a test has when the request sets no number. */
+export const runsOf = (test: Test): number =>
+  test.kind === 'storm' ? (test.seeds ?? SEEDS) : test.kind === 'statistical-test' ? test.runs : 1;
+
+/** What the workers of one job share: the tests still to judge, and where to report. */
+export interface GradingSession {
+  /** Undefined if there is only one worker. */
+  readonly sharing?: Sharing | undefined;
+  /** The runner for the next test. It is replaced after the program has been stopped. */
+  runner(): Runner;
+  /** Whether the report is no longer wanted. */
+  cancelled(): boolean;
+  progress(progress: TestProgress): void;
+  engineNote(test: string, text: string): void;
+}
+
+/** How far one test has got. */
+export type TestProgress = Omit<Progress, 'testsDone'> & {
+  /** The index in `wantedTests`. */
+  readonly place: number;
+};
+
+/** Thrown to abort a cancelled job. */
+export class Cancelled extends Error {}
+
+/** Judges tests until none is left. */
+export function judgeTests(job: LabJob, suite: Suite, session: GradingSession): JudgedTest[] {
+  const wanted = wantedTests(job, suite);
+  const judged: JudgedTest[] = [];
+  const queue = new TestQueue(wanted, job.first, session.sharing);
+  for (;;) {
+    const place = queue.take();
+    const test = wanted[place];
+    if (test === undefined) break;
+    const progress = { place, tests: wanted.length, test: test.id };
+    const found = resultOf(job, suite, test, session, progress);
+    const { verdict, why } = found.result;
+    if (verdict === 'stopped') queue.stopped(place);
+    judged.push(found);
+    session.progress({ ...progress, ended: { verdict, why } });
+  }
+  return judged;
+}
+
+function resultOf(job: LabJob, suite: Suite, test: Test, session: GradingSession, progress: TestProgress): JudgedTest {
+  const cached = job.cached?.get(test.id);
+  if (cached !== undefined) {
+    for (const note of cached.engineNotes) session.engineNote(test.id, note);
+    return restored(cached, job);
+  }
+  const testJob = testJobOf(job, suite, test, session, progress);
+  const problem = filesOf(test).flatMap((file) => job.unusable.get(file) ?? [])[0];
+  if (problem !== undefined) return unjudged(testJob, rejected(problem));
+  return testJob.share?.size === 0 ? unjudged(testJob, leftOut()) : judgeOne(testJob, job, session);
+}
+
+function testJobOf(
+  job: LabJob,
+  suite: Suite,
+  test: Test,
+  session: Pick<GradingSession, 'cancelled' | 'progress'>,
+  progress: TestProgress,
+): TestJob {
+  const { manifest, suiteHash, sourceHash, program } = job;
+  const checkCancelled = () => {
+    if (session.cancelled()) throw new Cancelled();
+  };
+  return {
+    manifest,
+    test,
+    visibility: visibilityOf(test, suite),
+    seeds: test.kind === 'statistical-test' ? seedsFor(job, test).slice(0, job.runs) : seedsFor(job, test),
+    statesMax: job.states,
+    share: shareOf(job, test, runsOf(test)),
+    choices: job.choices ?? [],
+    verdictsOnly: job.verdictsOnly ?? false,
+    bounds: boundsOf(manifest),
+    origin: { lab: manifest.id, suiteHash, sourceHash, program, lecture: manifest.lecture },
+    onRun: (done) => {
+      checkCancelled();
+      const unit = test.kind === 'model-check' ? 'state' : 'run';
+      if (done % PROGRESS_EVERY === 0) session.progress({ ...progress, work: { done, unit } });
+    },
+    onReplay: checkCancelled,
+  };
+}
+
+function judgeOne(testJob: TestJob, job: LabJob, session: GradingSession): JudgedTest {
+  const runner = session.runner();
+  try {
+    const found = judgeTest(testJob, runner);
+    return job.runs !== undefined || job.seed !== undefined ? onAllRuns(testJob, found) : found;
+  } catch (error) {
+    if (session.cancelled()) throw new Cancelled();
+    const ruleVerdict = stoppedBy(error);
+    if (ruleVerdict === undefined) throw error;
+    runner.discard();
+    return unjudged(testJob, ruleVerdict);
+  } finally {
+    for (const note of runner.engineNotes()) session.engineNote(testJob.test.id, note);
+  }
+}
+
+export const visibilityOf = (test: Test, suite: Suite): Visibility =>
+  suite.public.includes(test) ? 'public' : 'hidden';
+
+/** Returns undefined for an error that no program can cause, which is a bug in the grader. */
+function stoppedBy(error: unknown): RuleVerdict | undefined {
+  if (error instanceof ReplayMismatch || error instanceof Malformed) return stopped('senseless-answers', error.message);
+  if (!(error instanceof GuestGone)) return undefined;
+  return stopped(error.kind === 'stalled' || error.kind === 'out-of-memory' ? error.kind : 'process-ended');
+}
+
+/** In the order in which a single worker runs them: `first` come first. The report keeps the suite's order. */
+export function wantedTests({ part, test, tests, first = [] }: LabJob, suite: Suite): readonly Test[] {
+  const wanted = allTests(suite).filter(
+    (it) =>
+      (part === undefined || it.part === part) &&
+      (test === undefined || it.id === test) &&
+      (tests === undefined || tests.includes(it.id)),
+  );
+  return [...wanted.filter((it) => first.includes(it.id)), ...wanted.filter((it) => !first.includes(it.id))];
+}
+
+function seedsFor(job: LabJob, test: Test): readonly number[] {
+  if (job.seed !== undefined) return [job.seed];
+  const count = test.kind === 'storm' ? (job.seeds ?? runsOf(test)) : runsOf(test);
+  // A scenario has one run. Its seed still orders what happens at one instant, so it must not depend on the student's
+  // name.
+  const official = test.kind === 'scenario' ? undefined : job.official;
+  const first = test.kind === 'storm' ? (job.firstSeed ?? 1) : 1;
+  const seeds = Array.from({ length: count }, (_, place) =>
+    official === undefined ? first + place : officialSeed(official, job.manifest.id, test.id, place),
+  );
+  const failed =
+    test.kind === 'storm' && isQuick(job) ? job.failedBefore?.find((it) => it.test === test.id) : undefined;
+  return typeof failed?.seed === 'number' ? [...new Set([failed.seed, ...seeds])] : seeds;
+}

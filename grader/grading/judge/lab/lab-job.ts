@@ -1,0 +1,29 @@
+/**
+ * The job that a worker judges. This file imports neither the simulator nor any tests, because the main thread does not
+ * need them and would start more slowly.
+ */
+import type { Manifest } from '../../course/manifest.ts';
+import type { Problem } from '../../loader/program.ts';
+import type { BuildResult, BuiltProgram } from '../../sandbox/build/program.ts';
+import type { Asked, CachedResult } from '../api.ts';
+
+export const isQuick = ({ quick, official }: Asked): boolean => quick === true && official === undefined;
+
+export interface LabJob extends Asked {
+  readonly manifest: Manifest;
+  readonly program: string;
+  readonly sourceHash: string;
+  readonly suiteHash: string;
+  /** Cached results by test id. These tests need not run. */
+  readonly cached?: ReadonlyMap<string, CachedResult> | undefined;
+  /** Why files cannot run … */
+  readonly problems: readonly Problem[];
+  /** … and those files, each with the problem that stops it. */
+  readonly unusable: ReadonlyMap<string, Problem>;
+}
+
+/** The part of a program that can still be judged, and the problems with the rest. */
+export const usablePart = (built: BuildResult): Pick<LabJob, 'problems' | 'unusable'> & { program: BuiltProgram } =>
+  built.kind === 'built'
+    ? { program: built.program, problems: [], unusable: new Map() }
+    : { program: built.rest, problems: built.problems, unusable: built.unusable };

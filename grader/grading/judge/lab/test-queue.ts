@@ -1,0 +1,72 @@
+/** Which worker judges which test, and when. No report depends on it. */
+import type { Test } from '../../course/suite.ts';
+
+/**
+ * After the program has been stopped in this many tests, those that follow are not run: a stop can take as long as the
+ * watchdog waits, and a program that was stopped twice will be stopped again.
+ */
+export const STOPS_MAX = 2;
+
+/** One worker's view of a job that several workers share. */
+export interface Sharing {
+  /** Its number, from 0. */
+  readonly worker: number;
+  /** Shared by all workers: a byte or more for each test, all 0 at first. */
+  readonly states: Uint8Array;
+}
+
+const FREE = 0;
+const TAKEN = 1;
+const STOPPED = 2;
+
+/**
+ * The ranks of the kinds of tests, for even and for odd workers. Each worker compiles the code that it runs, which
+ * takes a quarter of its time. So the two start with different kinds, and each takes the other's tests only when its
+ * own are done.
+ */
+const ranks: { readonly [K in Test['kind']]: readonly [even: number, odd: number] } = {
+  scenario: [0, 2],
+  'property-test': [0, 2],
+  storm: [0, 2],
+  'statistical-test': [1, 1],
+  'model-check': [2, 0],
+};
+
+export class TestQueue {
+  private readonly states: Uint8Array;
+  /** Indexes into `tests`, in the order in which this worker tries to take them. */
+  private readonly places: readonly number[];
+
+  /** `first`: ids that every worker takes before all others. Without `sharing`, the tests are taken in their order. */
+  constructor(tests: readonly Pick<Test, 'id' | 'kind'>[], first: readonly string[] = [], sharing?: Sharing) {
+    this.states = sharing?.states ?? new Uint8Array(tests.length);
+    const ranked = tests.map(({ id, kind }, place) => {
+      if (sharing === undefined || first.includes(id)) return { place, rank: -1 };
+      return { place, rank: ranks[kind][sharing.worker % 2 === 0 ? 0 : 1] };
+    });
+    this.places = ranked.sort((a, b) => a.rank - b.rank).map(({ place }) => place);
+  }
+
+  /** The index of a test that this worker must now judge; −1 when none is left. */
+  take(): number {
+    const end = this.end();
+    const claim = (place: number) => Atomics.compareExchange(this.states, place, FREE, TAKEN) === FREE;
+    return this.places.find((place) => place < end && claim(place)) ?? -1;
+  }
+
+  /** The program had to be stopped in this test. */
+  stopped(place: number): void {
+    Atomics.store(this.states, place, STOPPED);
+  }
+
+  /**
+   * A stop counts only against the tests after it, even if it came earlier in time: a single worker would run all
+   * before it.
+   */
+  private end(): number {
+    let place = 0;
+    for (let stops = 0; stops < STOPS_MAX && place < this.places.length; place++)
+      if (Atomics.load(this.states, place) === STOPPED) stops++;
+    return place;
+  }
+}

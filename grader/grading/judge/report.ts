@@ -1,0 +1,263 @@
+/**
+ * The result of grading, as data. It contains no durations, nothing about the machine and no text from a JavaScript
+ * engine, so the same source, suite and seeds give a byte-for-byte identical report everywhere. `views/reports/`
+ * renders it.
+ */
+import { type Static, Type } from '@sinclair/typebox';
+import type { ClientLines, Quorums, TraceEvent } from '#engine';
+import { reasons, verdicts } from './verdict.ts';
+
+const closed = { additionalProperties: false };
+const nullable = <T extends Parameters<typeof Type.Union>[0][number]>(schema: T) => Type.Union([schema, Type.Null()]);
+const oneOf = <const T extends readonly string[]>(...words: T) =>
+  Type.Unsafe<T[number]>(Type.Union(words.map((word) => Type.Literal(word))));
+
+export const Verdict = oneOf(...verdicts);
+export type Verdict = Static<typeof Verdict>;
+
+/** Why a rule is not established, or why the grader stopped the program (see `verdict.ts`); null for other verdicts. */
+const Why = nullable(oneOf(...reasons));
+
+const ClientsDrawing = Type.Unsafe<ClientLines>(
+  Type.Object(
+    {
+      operations: Type.Array(
+        Type.Object(
+          {
+            client: Type.String(),
+            text: Type.String(),
+            asked: Type.Number(),
+            answered: nullable(Type.Number()),
+            mark: Type.Integer({ minimum: 0, maximum: 3 }),
+          },
+          closed,
+        ),
+      ),
+      hidden: Type.Integer(),
+      orders: Type.Array(Type.Object({ texts: Type.Array(Type.String()), state: Type.String() }, closed)),
+    },
+    closed,
+  ),
+);
+
+const Ids = Type.Array(Type.String());
+const QuorumsDrawing = Type.Unsafe<Quorums>(
+  Type.Object(
+    {
+      servers: Ids,
+      decisions: Type.Array(Type.Object({ text: Type.String(), carriers: Ids, voters: Type.Array(Ids) }, closed)),
+    },
+    closed,
+  ),
+);
+
+/** One side of the contradiction, or the event of an exception. */
+const FactText = Type.Object(
+  { ref: Type.Integer(), event: Type.Integer(), atMicros: Type.Integer(), text: Type.String() },
+  closed,
+);
+
+export const Counterexample = Type.Object(
+  {
+    /** The property or rule; null for an exception, a refused value, a Todo. */
+    property: nullable(Type.String()),
+    rule: nullable(Type.String()),
+    source: nullable(Type.String()),
+    /** What contradicts what, or what went wrong, in one sentence. */
+    because: Type.String(),
+    /** Where in the student's own source, when it is known. */
+    where: nullable(Type.Object({ file: Type.String(), line: Type.Integer() }, closed)),
+    cause: nullable(Type.String()),
+    /** "01-lamport-clock/notes.md#mutual-exclusion" */
+    lecture: nullable(Type.String()),
+    /** null for a property test. */
+    seed: nullable(Type.Integer()),
+    /** How the run was shrunk; null if it was not. */
+    shrunk: nullable(Type.Object({ fromEvents: Type.Integer(), replays: Type.Integer() }, closed)),
+    facts: Type.Array(FactText),
+    nodes: Type.Array(Type.String()),
+    /** The run up to the violation; empty for a property test. */
+    events: Type.Array(
+      Type.Unsafe<TraceEvent>(Type.Object({ n: Type.Integer(), at: Type.Integer(), kind: Type.String() })),
+    ),
+    /**
+     * A drawing that shows the contradiction better than the run does. See `engine/trace/client-lines.ts` and
+     * `engine/trace/quorums.ts`.
+     */
+    drawing: Type.Optional(Type.Union([ClientsDrawing, QuorumsDrawing])),
+    /** File name under .lockstep/ and its bytes (base64): replays on any machine. null for a property test. */
+    transcript: nullable(Type.Object({ name: Type.String(), base64: Type.String() }, closed)),
+  },
+  closed,
+);
+export type Counterexample = Static<typeof Counterexample>;
+
+export const PropertyResult = Type.Object(
+  {
+    id: Type.String(),
+    rule: Type.String(),
+    source: Type.String(),
+    points: Type.Integer(),
+    of: Type.Integer(),
+    verdict: Verdict,
+    why: Why,
+    /** Why there are no points, in one sentence. */
+    because: nullable(Type.String()),
+    /** The tests that judge it. */
+    tests: Type.Array(Type.String()),
+  },
+  closed,
+);
+
+export type PropertyResult = Static<typeof PropertyResult>;
+
+export const PartResult = Type.Object(
+  {
+    id: Type.String(),
+    title: Type.String(),
+    bonus: Type.Boolean(),
+    points: Type.Integer(),
+    of: Type.Integer(),
+    properties: Type.Array(PropertyResult),
+  },
+  closed,
+);
+
+export type PartResult = Static<typeof PartResult>;
+
+/** Percentiles by nearest rank, the greatest value and the mean. */
+const Summary = Type.Object(
+  {
+    p5: Type.Number(),
+    p50: Type.Number(),
+    p90: Type.Number(),
+    p99: Type.Number(),
+    max: Type.Number(),
+    mean: Type.Number(),
+  },
+  closed,
+);
+
+/** One metric: mean and standard deviation over the runs. Without a reference it is only shown. */
+export const MetricResult = Type.Object(
+  {
+    unit: Type.String(),
+    mean: Type.Number(),
+    spread: Type.Number(),
+    reference: nullable(Type.Number()),
+    tolerance: nullable(Type.Number()),
+    /** Whether any smaller value is also correct. */
+    atMost: Type.Boolean(),
+    published: nullable(Type.String()),
+    /** `Row` of `course/suite.ts`, with what was found. */
+    row: Type.Optional(
+      Type.Object(
+        { table: Type.String(), name: Type.String(), found: Summary, published: Summary, cutOff: Type.Number() },
+        closed,
+      ),
+    ),
+  },
+  closed,
+);
+export type MetricResult = Static<typeof MetricResult>;
+
+export const TestResult = Type.Object(
+  {
+    id: Type.String(),
+    title: Type.String(),
+    part: Type.String(),
+    kind: oneOf('storm', 'scenario', 'model-check', 'property-test', 'statistical-test'),
+    visibility: oneOf('public', 'hidden'),
+    verdict: Verdict,
+    why: Why,
+    /** The reason for the verdict, in one sentence; null for `passed`. */
+    because: nullable(Type.String()),
+    runs: Type.Object({ tried: Type.Integer(), failed: Type.Integer() }, closed),
+    /** Medians over the runs: how hard the test was. */
+    intensity: Type.Object({ events: Type.Integer(), deliveries: Type.Integer(), faults: Type.Integer() }, closed),
+    /** How far a model check got; null for other tests, and when only one of its paths was run. */
+    explored: nullable(
+      Type.Object(
+        {
+          /**
+           * Every state was seen. Otherwise every rule was decided before that, or `because` says what ended the
+           * search.
+           */
+          exhausted: Type.Boolean(),
+          /** Distinct states. */
+          states: Type.Integer(),
+          /** Steps taken from them. */
+          transitions: Type.Integer(),
+          /** Steps from the first boots to the farthest state. */
+          depth: Type.Integer(),
+          /** States in which nothing more can happen. */
+          resting: Type.Integer(),
+          /** The largest number of crashes on the way to a state. */
+          crashes: Type.Integer(),
+          /** An upper bound on the probability that the search mistook two states for one. */
+          collisionBound: Type.Number(),
+        },
+        closed,
+      ),
+    ),
+    /**
+     * A statistical test's metrics with their reference values; null for other tests, or if a run did not produce one.
+     */
+    measured: nullable(Type.Array(MetricResult)),
+    /** The shrunk counterexample: a run with an exception if there is one, otherwise the shortest failing run. */
+    counterexample: nullable(Counterexample),
+  },
+  closed,
+);
+export type TestResult = Static<typeof TestResult>;
+
+/** `Problem` of `loader/program.ts`. */
+const Problem = Type.Object(
+  {
+    file: Type.String(),
+    line: Type.Integer({ minimum: 0 }),
+    column: Type.Integer({ minimum: 0 }),
+    text: Type.String(),
+    fix: Type.String(),
+    source: Type.String(),
+  },
+  closed,
+);
+
+export const GradeReport = Type.Object(
+  {
+    format: Type.Literal(4),
+    lab: Type.Object({ id: Type.String(), title: Type.String() }, closed),
+    /** "handed in", "solution", "variant ID", "alternative ID", or the folder given. */
+    program: Type.String(),
+    /** SHA-256 of the hand-in files and of the suite. With the seeds, they determine every verdict. */
+    sourceHash: Type.String(),
+    suiteHash: Type.String(),
+    seeds: Type.Object(
+      {
+        /** `quick`: the first few of the local seeds, and the beginning of large model checks and statistical tests. */
+        kind: oneOf('quick', 'local', 'official'),
+        only: nullable(Type.Integer()),
+        perStorm: nullable(Type.Integer()),
+        perModelCheck: nullable(Type.Integer()),
+        perStatisticalTest: nullable(Type.Integer()),
+      },
+      closed,
+    ),
+    /** What was requested; null means everything. */
+    asked: Type.Object({ part: nullable(Type.String()), test: nullable(Type.String()) }, closed),
+    points: Type.Integer(),
+    of: Type.Integer(),
+    bonus: Type.Integer(),
+    bonusOf: Type.Integer(),
+    /**
+     * The problems that prevent files from running. The tests that need such a file are `rejected`; all others are
+     * judged.
+     */
+    problems: Type.Array(Problem),
+    parts: Type.Array(PartResult),
+    tests: Type.Array(TestResult),
+  },
+  { ...closed, $id: 'grade-report-4', title: 'Lockstep grade report, format 4' },
+);
+export type GradeReport = Static<typeof GradeReport>;

@@ -1,0 +1,45 @@
+/** The correct programs of a lab, each built once. None of them may fail in a run that is shown to a student. */
+
+import { backendOf, boundsOf, type Run, type WorldTest } from '../../course/make-world.ts';
+import { loadManifest, loadSuite, loadVariants, type ProgramSource, readProgram } from '../../loader/index.ts';
+import { loadUnsandboxed } from '../../sandbox/guest/load.ts';
+import { whereIn } from '../../sandbox/guest/where.ts';
+import { buildProgram } from '../../sandbox/index.ts';
+import { affectedTests } from '../lab/affected.ts';
+import { entriesIn } from '../lab/lab-files.ts';
+import { type Judged, judgeRun } from './judge-run.ts';
+
+/** The correct programs that differ in a test, each with a function that simulates a run of it. */
+export type CorrectPrograms = (
+  test: WorldTest,
+) => readonly { readonly label: string; readonly simulate: (run: Run) => Judged }[];
+
+/** Says which correct programs fail in a run of a test, and why. */
+export const accused = (programs: CorrectPrograms, test: WorldTest, run: Run): readonly string[] =>
+  programs(test).flatMap(({ label, simulate }) => {
+    const { ending } = simulate(run);
+    if (ending.kind === 'violated') return [`${label}: ${ending.violation.because}`];
+    return ending.kind === 'node-error' ? [`${label}: ${ending.nodeError.text}`] : [];
+  });
+
+export async function correctPrograms(lab: string): Promise<CorrectPrograms> {
+  const bounds = boundsOf(loadManifest(lab));
+  const entries = entriesIn(await loadSuite(lab));
+  const cache = new Map();
+  const load = async (source: ProgramSource, changed: readonly string[]) => {
+    const { label, files } = readProgram(lab, source);
+    const built = await buildProgram({ files, entries, cache });
+    if (built.kind === 'rejected') return []; // `check` reports that when it grades the program
+    const start = loadUnsandboxed(built.program.code, built.program.stateless);
+    return [{ label, files, changed, start, where: whereIn(built.program) }];
+  };
+  const solution = await load({ kind: 'solution' }, loadManifest(lab).handIn);
+  const others = loadVariants(lab).alternatives.map(({ id, files }) => load({ kind: 'alternative', id }, files));
+  const programs = [solution, ...(await Promise.all(others))].flat();
+  return (test) =>
+    programs.flatMap(({ label, files, changed, start, where }) => {
+      if (affectedTests([test], files, changed).length === 0) return []; // in this test it is the same as the solution
+      const live = { start, where, classes: test.protocol.roles };
+      return [{ label, simulate: (run) => judgeRun(test, run, backendOf(test, live, bounds), bounds) }];
+    });
+}

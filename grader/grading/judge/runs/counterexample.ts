@@ -1,0 +1,141 @@
+/**
+ * Turns a failing run into a counterexample that can be shown and saved, by replaying its recorded answers and
+ * collecting the events. `views/reports/index.ts` describes how a counterexample reaches the screen.
+ */
+
+import type { Bounds, Outcome } from '#engine';
+import {
+  describeFact,
+  effectOf,
+  encodeTranscript,
+  eventOf,
+  Player,
+  Reader,
+  type Ref,
+  type TraceEvent,
+  type Transcript,
+  toBase64,
+  transcriptName,
+} from '#engine';
+import type { Run, WorldTest } from '../../course/make-world.ts';
+import type { Rule } from '../../course/suite.ts';
+import type { Counterexample } from '../report.ts';
+import { type Ending, type Judged, judgeRun } from './judge-run.ts';
+import type { FailingRun } from './tally.ts';
+
+/** The part of a transcript that says where it comes from. */
+export type Origin = Pick<Transcript, 'lab' | 'suiteHash' | 'sourceHash' | 'program'> & {
+  readonly lecture: string | undefined;
+};
+
+/** Where the notes explain a rule. `notes`: the chapter's folder, if the lab has one. */
+export const sectionOf = (notes: string | undefined, rule: Rule): string | null =>
+  notes === undefined ? null : `${notes}/notes.md#${rule.lecture}`;
+
+export interface ReplayedRun {
+  readonly judged: Judged;
+  readonly events: readonly TraceEvent[];
+}
+
+export function replayRecorded(test: WorldTest, run: Run, answers: Uint8Array, bounds: Bounds): ReplayedRun {
+  const events: TraceEvent[] = [];
+  const judged = judgeRun(test, run, new Player(new Reader(answers)), bounds, {
+    event: (event) => events.push(event),
+  });
+  return { judged, events };
+}
+
+export function describeCounterexample(
+  test: WorldTest,
+  worst: FailingRun,
+  bounds: Bounds,
+  origin: Origin,
+): Counterexample {
+  const counterexample = describeRun(test, worst.run, worst.answers, bounds, origin);
+  if (counterexample === null)
+    throw new Error(`The failing run of ${test.id}, seed ${worst.run.seed}, does not fail when it is replayed.`);
+  return { ...counterexample, shrunk: worst.shrunk ?? null };
+}
+
+/** Returns null if the run does not fail. */
+export function describeRun(
+  test: WorldTest,
+  run: Run,
+  answers: Uint8Array,
+  bounds: Bounds,
+  origin: Origin,
+): Counterexample | null {
+  const { seed, choices } = run;
+  const counterexample = counterexampleOf(test, seed, replayRecorded(test, run, answers, bounds), origin.lecture);
+  if (counterexample === null) return null;
+  const transcript: Transcript = {
+    lab: origin.lab,
+    test: test.id,
+    seed,
+    property: counterexample.property,
+    suiteHash: origin.suiteHash,
+    sourceHash: origin.sourceHash,
+    program: origin.program,
+    choices,
+    bounds,
+    answers,
+  };
+  return {
+    ...counterexample,
+    transcript: { name: transcriptName(transcript), base64: toBase64(encodeTranscript(transcript)) },
+  };
+}
+
+/** Returns null if the run does not fail. */
+export function counterexampleOf(
+  test: WorldTest,
+  seed: number,
+  replayed: ReplayedRun,
+  lecture: string | undefined,
+): Counterexample | null {
+  const { ending, world } = replayed.judged;
+  if (ending.kind !== 'violated' && ending.kind !== 'node-error') return null;
+  const scored = ending.kind === 'node-error' ? null : (ending.violation.property ?? ownRuleOf(test));
+  const { rule, notes } = (ending.kind === 'violated' && ending.violation.earlier) || { rule: scored, notes: lecture };
+  return {
+    property: scored?.id ?? null,
+    rule: rule?.rule ?? null,
+    source: rule?.source ?? null,
+    because: ending.kind === 'node-error' ? ending.nodeError.text : ending.violation.because + repeating(world.outcome),
+    where: (ending.kind === 'node-error' ? ending.nodeError.at : undefined) ?? null,
+    cause: rule?.cause ?? null,
+    lecture: rule === null ? null : sectionOf(notes, rule),
+    seed: test.kind === 'model-check' ? null : seed, // a model check uses no randomness
+    shrunk: null,
+    facts: factsOf(ending, replayed.events),
+    nodes: [...replayed.judged.world.nodes],
+    events: [...replayed.events],
+    ...(ending.kind === 'violated' && ending.violation.drawing && { drawing: ending.violation.drawing }),
+    transcript: null,
+  };
+}
+
+const repeating = (outcome: Outcome | undefined): string =>
+  outcome?.kind === 'finished' && outcome.again !== undefined
+    ? ` The last ${outcome.again} steps can repeat forever.`
+    : '';
+
+const ownRuleOf = (test: WorldTest) => {
+  if (!('ownRule' in test))
+    throw new Error(`The ${test.kind} ${test.id} reported a violation of its own rule, but has no such rule.`);
+  return test.ownRule;
+};
+
+function factsOf(
+  ending: Extract<Ending, { kind: 'violated' | 'node-error' }>,
+  events: readonly TraceEvent[],
+): Counterexample['facts'] {
+  const refs: readonly Ref[] = ending.kind === 'node-error' ? [] : [ending.violation.first, ending.violation.second];
+  const facts: Counterexample['facts'] = [];
+  for (const ref of [...new Set(refs)].sort((a, b) => a - b)) {
+    const event = events.find((it) => it.n === eventOf(ref));
+    if (event !== undefined)
+      facts.push({ ref, event: event.n, atMicros: event.at, text: describeFact(event, effectOf(ref)) });
+  }
+  return facts;
+}

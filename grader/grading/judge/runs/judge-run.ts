@@ -1,0 +1,151 @@
+/**
+ * Judges one run: simulates its world with the answers from `backend`, and folds the properties over the facts.
+ * `views/reports/index.ts` describes what happens to a failing run afterwards.
+ */
+
+import type { Bounds, NodeBackend, Observer, World } from '#engine';
+import {
+  type AnyProperty,
+  contextOf,
+  type Drawing,
+  type EarlierRule,
+  Folds,
+  type NodeError,
+  type Ref,
+  refOf,
+  type Violated,
+} from '#engine';
+import { makeWorld, type Run, type WorldTest } from '../../course/make-world.ts';
+import type { StatisticalTest } from '../../course/suite.ts';
+
+export interface RuleViolation {
+  /** null: the scenario's own rule. */
+  readonly property: AnyProperty | null;
+  readonly because: string;
+  readonly first: Ref;
+  readonly second: Ref;
+  /** Where the run ends if it stops at its first violation. */
+  readonly found: Ref;
+  readonly drawing?: Drawing | undefined;
+  readonly earlier?: EarlierRule | undefined;
+}
+
+export type Ending =
+  | { readonly kind: 'held' }
+  | { readonly kind: 'violated'; readonly violation: RuleViolation }
+  | { readonly kind: 'node-error'; readonly nodeError: NodeError; readonly event: number; readonly node: string }
+  /** Its script was not finished, or a property is undecided. */
+  | { readonly kind: 'not-established' }
+  /** It exceeded the event limit. */
+  | { readonly kind: 'endless' };
+
+export interface Judged {
+  /** The first violation counts. */
+  readonly ending: Ending;
+  /** The first violation of each violated rule. */
+  readonly violations: readonly RuleViolation[];
+  /** The properties that the run leaves open, each with the reason. */
+  readonly undecided: ReadonlyMap<AnyProperty, string>;
+  readonly world: World;
+  readonly folds: Folds;
+  readonly events: number;
+}
+
+export const propertiesOf = (test: WorldTest): readonly AnyProperty[] =>
+  test.kind === 'statistical-test' ? [] : test.properties;
+
+/**
+ * By default the run stops at its first violation, which suits showing and shrinking it. With `toTheEnd`, it continues
+ * so that all rules are judged. `record` receives the run's events or its choice points.
+ */
+export function judgeRun(
+  test: WorldTest,
+  run: Run,
+  backend: NodeBackend,
+  bounds: Bounds,
+  {
+    toTheEnd = false,
+    ...record
+  }: Partial<Pick<Observer, 'event' | 'choicePoint'>> & { readonly toTheEnd?: boolean } = {},
+): Judged {
+  let folds: Folds | undefined;
+  const world = makeWorld(
+    test,
+    run,
+    backend,
+    (plan) => {
+      folds = new Folds(
+        test.kind === 'statistical-test' ? [measured(test)] : test.properties,
+        contextOf(plan.nodes, plan),
+        toTheEnd,
+      );
+      return observing(folds, record);
+    },
+    bounds,
+  );
+  const watched = folds as Folds | undefined;
+  if (watched === undefined) throw new Error('the world was made without its observer');
+  world.run();
+  return { world, folds: watched, events: world.event + 1, ...endingOf(world, watched) };
+}
+
+const observing = (folds: Folds, record: Partial<Pick<Observer, 'event' | 'choicePoint'>>): Observer => ({
+  wants: folds.wants,
+  fact: (kind, it) => folds.fact(kind, it),
+  ...record,
+});
+
+/** A statistical test's fold, as a property that is never violated. */
+const measured = (test: StatisticalTest): AnyProperty => ({
+  initial: test.fold.initial,
+  on: test.fold.on,
+  id: test.id,
+  rule: test.title,
+  source: '',
+  cause: '',
+  lecture: '',
+  kind: 'sometimes',
+  reached: () => true,
+});
+
+function endingOf(world: World, folds: Folds): Pick<Judged, 'ending' | 'violations' | 'undecided'> {
+  const { outcome } = world;
+  if (outcome === undefined) throw new Error('the world has not run');
+  const violations = folds.violated.map(ruleViolationOf);
+  const left = (kind: 'held' | 'not-established' | 'endless', undecided: Judged['undecided'] = new Map()) => ({
+    ending: violations[0] === undefined ? { kind } : ({ kind: 'violated', violation: violations[0] } as const),
+    violations,
+    undecided,
+  });
+  switch (outcome.kind) {
+    case 'stopped':
+      if (violations.length === 0) throw new Error('the run was stopped without a violation');
+      return left('held');
+    case 'unexpected': {
+      const { because, first, second } = outcome;
+      violations.push({ property: null, because, first, second, found: refOf(world.event, 0) });
+      return left('held');
+    }
+    case 'not-given':
+      return left('not-established');
+    case 'events-max':
+      return left('endless');
+    case 'node-error': {
+      const { nodeError, event, node } = outcome;
+      return { ...left('held'), ending: { kind: 'node-error', nodeError, event, node } };
+    }
+    case 'finished': {
+      const { violated, ranOut } = folds.atEnd(refOf(Math.max(0, world.event), 0));
+      violations.push(...violated.map(ruleViolationOf));
+      return left(ranOut.size === 0 ? 'held' : 'not-established', ranOut);
+    }
+    default:
+      return outcome satisfies never;
+  }
+}
+
+const ruleViolationOf = ({ property, violation, found }: Violated): RuleViolation => ({
+  property,
+  ...violation,
+  found,
+});

@@ -1,0 +1,39 @@
+/**
+ * Judges a recorded run again, without student code: the world and the rules come from the course, the answers from the
+ * file.
+ */
+
+import type { Transcript } from '#engine';
+import { boundsOf } from '../../course/make-world.ts';
+import { allTests } from '../../course/suite.ts';
+import { loadManifest, loadSuite, suiteHash } from '../../loader/index.ts';
+import type { Counterexample } from '../report.ts';
+import { counterexampleOf, replayRecorded } from './counterexample.ts';
+
+export type ReplayOutcome =
+  /** The run violates its rule again. `stale`: the lab's tests have changed since it was recorded. */
+  | { readonly kind: 'fails'; readonly counterexample: Counterexample; readonly stale: boolean }
+  | { readonly kind: 'holds'; readonly stale: boolean }
+  | { readonly kind: 'unknown-lab' | 'unknown-test' }
+  /** The answers do not fit the world any more. */
+  | { readonly kind: 'mismatch'; readonly stale: boolean };
+
+export async function replayTranscript(transcript: Transcript, labs: readonly string[]): Promise<ReplayOutcome> {
+  const { lab } = transcript;
+  if (!labs.includes(lab)) return { kind: 'unknown-lab' };
+  const test = allTests(await loadSuite(lab)).find((it) => it.id === transcript.test);
+  if (test === undefined || test.kind === 'property-test') return { kind: 'unknown-test' };
+  const manifest = loadManifest(lab);
+  const stale = suiteHash(lab) !== transcript.suiteHash;
+  try {
+    const replayed = replayRecorded(test, transcript, transcript.answers, {
+      ...boundsOf(manifest),
+      ...transcript.bounds,
+    });
+    const counterexample = counterexampleOf(test, transcript.seed, replayed, manifest.lecture);
+    return counterexample === null ? { kind: 'holds', stale } : { kind: 'fails', counterexample, stale };
+  } catch {
+    // The bytes passed their checksum, so it is the world that has changed and needs different answers.
+    return { kind: 'mismatch', stale };
+  }
+}

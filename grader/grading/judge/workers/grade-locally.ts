@@ -1,0 +1,53 @@
+/**
+ * Grades in this process, without a guest and without isolation: never for another person's program. Used by
+ * benchmarks, by `lockstep etcd`, and by the test that grading with and without a guest gives the same bytes.
+ */
+
+import { boundsOf } from '../../course/make-world.ts';
+import { loadManifest, loadSuite, sourceHash, suiteHash } from '../../loader/index.ts';
+import { loadUnsandboxed } from '../../sandbox/guest/load.ts';
+import { type BuildCache, buildProgram } from '../../sandbox/index.ts';
+import type { Asked, GradeOutcome, GradeRequest } from '../api.ts';
+import { judgeTests } from '../lab/judge-tests.ts';
+import { entriesIn } from '../lab/lab-files.ts';
+import { type LabJob, usablePart } from '../lab/lab-job.ts';
+import { reportOf } from '../lab/lab-report.ts';
+import { LocalRunner } from './guest-runner.ts';
+
+export async function gradeLocally(
+  { lab, program: given, ...asked }: Pick<GradeRequest, 'lab' | 'program'> & Asked,
+  { load = loadUnsandboxed, ...build }: { readonly cache?: BuildCache; readonly load?: typeof loadUnsandboxed } = {},
+): Promise<GradeOutcome> {
+  const manifest = loadManifest(lab);
+  const suite = await loadSuite(lab);
+  const built = await buildProgram({
+    files: given.files,
+    problems: given.problems,
+    given: given.given,
+    entries: entriesIn(suite),
+    ...build,
+  });
+  const { program, ...rejected } = usablePart(built);
+  const engineNotes: { test: string; text: string }[] = [];
+  const runner = new LocalRunner(
+    program,
+    load(program.code, program.stateless),
+    boundsOf(manifest),
+    program.stateless ? load(program.code) : undefined,
+  );
+  const job: LabJob = {
+    manifest,
+    program: given.label,
+    sourceHash: sourceHash(given),
+    suiteHash: suiteHash(lab),
+    ...asked,
+    ...rejected,
+  };
+  const judged = judgeTests(job, suite, {
+    runner: () => runner,
+    cancelled: () => false,
+    progress: () => {},
+    engineNote: (test, text) => engineNotes.push({ test, text }),
+  });
+  return { kind: 'graded', report: reportOf(job, suite, judged), engineNotes };
+}

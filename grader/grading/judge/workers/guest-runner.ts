@@ -1,0 +1,276 @@
+/**
+ * Gets the answers of the student's program: from a guest process, or (benchmarks, tests) from the same program in this
+ * process.
+ */
+import type { Json } from '#contract';
+import type { Bounds, LiveProgram, NodeBackend, NodeRunner, StartBoot } from '#engine';
+import { blind, checkedNodeError, LocalStates, Player, Reader, Recorder, ReplayMismatch, Writer } from '#engine';
+import { anyJson } from '../../codec/index.ts';
+import { backendOf, makeWorld, type Run, settingOf, type WorldTest } from '../../course/make-world.ts';
+import type { ModelCheck, PropertyTest } from '../../course/suite.ts';
+import type { BuiltProgram } from '../../sandbox/build/program.ts';
+import { callFunction } from '../../sandbox/guest/call.ts';
+import { type CallAnswer, type Command, frameKinds } from '../../sandbox/guest/messages.ts';
+import { whereIn } from '../../sandbox/guest/where.ts';
+import { frameHeaderBytes } from '../../sandbox/process/frames.ts';
+import type { WorkerChannel } from '../../sandbox/process/worker-channel.ts';
+import { GuestStates } from './guest-states.ts';
+
+export interface Runner {
+  /** Announces the runs of a test, in the order in which `next` will request them. */
+  begin(test: WorldTest, runs: readonly Run[]): void;
+  /** The node backend for the next run. */
+  next(): NodeBackend;
+  /** The answers of the last run that `next` started, in transcript form. */
+  answers(): Uint8Array;
+  /** No more runs of this test are wanted. */
+  end(): void;
+  call(propertyTest: PropertyTest, args: readonly Json[]): CallAnswer;
+  /** Starts a model check. The result is valid until the next call of another method. */
+  explore(test: ModelCheck): NodeRunner;
+  /** Ends the guest: after an error or an endless run it cannot be used again. */
+  discard(): void;
+  /** What the JavaScript engine said about exceptions since the last call. */
+  engineNotes(): string[];
+}
+
+/**
+ * The maximum size of one run's answers, far more than the largest world of the course needs. The limit keeps a program
+ * from filling the grader's memory.
+ */
+const RUN_BYTES_MAX = 64 * 1024 * 1024;
+/** The maximum number of engine notes from one guest, far more than anyone would read. */
+const NOTES_MAX = 1000;
+/** Runs per command to the guest: enough to keep both processes busy, few enough to stop early. */
+const BATCH = 32;
+
+export class GuestRunner implements Runner {
+  private readonly channel: WorkerChannel;
+  private bounds: Bounds;
+  discarded = false;
+  private test = '';
+  private runs: readonly Run[] = [];
+  private batch = BATCH;
+  private asked = 0;
+  private taken = 0;
+  private bytes = new Uint8Array(0);
+  private notes: string[] = [];
+  private noted = 0;
+  private ready = false;
+  private readonly reader = new Reader();
+
+  constructor(channel: WorkerChannel, program: BuiltProgram, bounds: Bounds) {
+    this.channel = channel;
+    this.bounds = bounds;
+    this.load(program, bounds);
+  }
+
+  /** The guest answers for this program from now on. */
+  load(program: BuiltProgram, bounds: Bounds): void {
+    this.bounds = bounds;
+    this.noted = 0;
+    this.send({ kind: 'load', program });
+  }
+
+  begin(test: WorldTest, runs: readonly Run[]): void {
+    this.test = test.id;
+    this.runs = runs;
+    // The guest simulates every requested run even if the test stops early, and a statistical test may have a few long
+    // runs.
+    this.batch = test.kind === 'statistical-test' ? Math.min(BATCH, Math.ceil(runs.length / BATCH)) : BATCH;
+    this.asked = 0;
+    this.taken = 0;
+    this.ask();
+    this.ask();
+  }
+
+  next(): NodeBackend {
+    if (this.taken > 0 && this.taken % this.batch === 0) this.ask();
+    this.bytes = this.run();
+    this.reader.open(this.bytes);
+    this.reader.forget();
+    return new Player(this.reader);
+  }
+
+  answers(): Uint8Array {
+    return this.bytes;
+  }
+
+  end(): void {
+    while (this.taken < this.asked) this.run();
+  }
+
+  call(propertyTest: PropertyTest, args: readonly Json[]): CallAnswer {
+    this.send({
+      kind: 'call',
+      file: propertyTest.call.file,
+      export: propertyTest.call.export,
+      args,
+      bounds: this.bounds,
+    });
+    return checkedAnswer(this.decode(this.frame(frameKinds.called)));
+  }
+
+  explore(test: ModelCheck): NodeRunner {
+    this.send({ kind: 'explore', test: test.id, bounds: this.bounds });
+    const guest = { send: (command: Command) => this.send(command), frame: (kind: number) => this.frame(kind).body };
+    return new GuestStates(guest, settingOf(test, this.bounds));
+  }
+
+  discard(): void {
+    this.discarded = true;
+    this.channel.close();
+  }
+
+  engineNotes(): string[] {
+    const notes = this.notes;
+    this.notes = [];
+    return notes;
+  }
+
+  private ask(): void {
+    const runs = this.runs.slice(this.asked, this.asked + this.batch);
+    if (runs.length === 0) return;
+    this.asked += runs.length;
+    this.send({ kind: 'runs', test: this.test, runs, bounds: this.bounds });
+  }
+
+  private send(command: Command): void {
+    this.channel.send(command);
+  }
+
+  /** Reads all answers of the next run. The judge works on one run while the guest simulates the next. */
+  private run(): Uint8Array<ArrayBuffer> {
+    this.taken++;
+    const chunks: Uint8Array[] = [];
+    let size = 0;
+    for (;;) {
+      const { kind, body } = this.frame();
+      size += body.length + frameHeaderBytes;
+      if (size > RUN_BYTES_MAX) throw new ReplayMismatch('too many answers in one run');
+      chunks.push(body.slice());
+      if (kind === frameKinds.runEnd) break;
+      if (kind !== frameKinds.chunk) throw new ReplayMismatch(`a frame of kind ${kind} inside a run`);
+    }
+    return concat(chunks);
+  }
+
+  private frame(wanted?: number): { kind: number; body: Uint8Array } {
+    for (;;) {
+      const frame = this.channel.frames.next();
+      if (frame.kind === frameKinds.engineNote) {
+        if (++this.noted > NOTES_MAX) throw new ReplayMismatch('too many engine notes');
+        this.notes.push(String(this.decode(frame)));
+      } else if (frame.kind === frameKinds.ready && !this.ready) {
+        this.ready = true;
+      } else {
+        if (wanted !== undefined && frame.kind !== wanted)
+          throw new ReplayMismatch(`a frame of kind ${frame.kind} instead of ${wanted}`);
+        return frame;
+      }
+    }
+  }
+
+  private decode({ body }: { body: Uint8Array }): Json {
+    return anyJson.decode(new Reader(body));
+  }
+}
+
+/** Accepts what a guest says about a call only in one of these two forms. */
+function checkedAnswer(said: Json): CallAnswer {
+  const { kind, value, nodeError } = (said ?? {}) as { kind?: Json; value?: Json; nodeError?: Json };
+  if (kind === 'answered' && value !== undefined) return { kind, value };
+  if (kind !== 'node-error') throw new ReplayMismatch('a call with neither a result nor a node error');
+  return { kind, nodeError: checkedNodeError(nodeError ?? null) };
+}
+
+function concat(chunks: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
+  const whole = new Uint8Array(chunks.reduce((sum, chunk) => sum + chunk.length, 0));
+  let at = 0;
+  for (const chunk of chunks) {
+    whole.set(chunk, at);
+    at += chunk.length;
+  }
+  return whole;
+}
+
+/** Runs the program in this process, without isolation: only for programs of the course itself. */
+export class LocalRunner implements Runner {
+  private readonly program: BuiltProgram;
+  private readonly start: StartBoot;
+  /** Evaluates the program afresh for each boot. Present only if `start` shares one evaluation among all boots. */
+  private readonly fresh: StartBoot | undefined;
+  private readonly bounds: Bounds;
+  private test: WorldTest | undefined;
+  private runs: readonly Run[] = [];
+  private taken = 0;
+  private notes: string[] = [];
+
+  constructor(program: BuiltProgram, start: StartBoot, bounds: Bounds, fresh?: StartBoot) {
+    this.program = program;
+    this.start = start;
+    this.bounds = bounds;
+    this.fresh = fresh;
+  }
+
+  begin(test: WorldTest, runs: readonly Run[]): void {
+    this.test = test;
+    this.runs = runs;
+    this.taken = 0;
+  }
+
+  next(): NodeBackend {
+    this.taken++;
+    return this.backend((note) => this.notes.push(note));
+  }
+
+  answers(): Uint8Array {
+    const writer = new Writer();
+    const test = this.test as WorldTest; // set by `begin`
+    makeWorld(
+      test,
+      this.runs[this.taken - 1] as Run, // `next` took it
+      new Recorder(this.backend(), writer),
+      () => blind,
+      this.bounds,
+    ).run();
+    return writer.take();
+  }
+
+  end(): void {}
+
+  discard(): void {}
+
+  call(propertyTest: PropertyTest, args: readonly Json[]): CallAnswer {
+    const answer = callFunction(this.start, this.program, {
+      kind: 'call',
+      file: propertyTest.call.file,
+      export: propertyTest.call.export,
+      args,
+      bounds: this.bounds,
+    });
+    if (answer.engineNote !== undefined) this.notes.push(answer.engineNote);
+    return answer;
+  }
+
+  engineNotes(): string[] {
+    const notes = this.notes;
+    this.notes = [];
+    return notes;
+  }
+
+  explore(test: ModelCheck): NodeRunner {
+    const live = this.live(test, (note) => this.notes.push(note));
+    const { fresh } = this;
+    return new LocalStates(settingOf(test, this.bounds), fresh === undefined ? live : { ...live, fresh });
+  }
+
+  private backend(engineNote: (text: string) => void = () => {}): NodeBackend {
+    const test = this.test as WorldTest; // set by `begin`
+    return backendOf(test, this.live(test, engineNote), this.bounds);
+  }
+
+  private live({ protocol }: WorldTest, engineNote: (text: string) => void): LiveProgram {
+    return { start: this.start, classes: protocol.roles, where: whereIn(this.program), engineNote };
+  }
+}

@@ -1,0 +1,232 @@
+/**
+ * The main thread's side of grading. It builds the program, maintains a pool of workers for the lab, and lets them
+ * share the tests.
+ */
+import { createHash } from 'node:crypto';
+import { graderHash, loadManifest, projectRoot, sourceHash, suiteHash } from '../../loader/index.ts';
+import { hiddenEntry, publicEntry } from '../../loader/load-suite.ts';
+import { type BuildCache, type BuiltProgram, buildProgram } from '../../sandbox/index.ts';
+import { bundleEntry } from '../../sandbox/process/bundle.ts';
+import { tuneEngine } from '../../sandbox/process/tune-engine.ts';
+import type { CachedResult, GradeOutcome, GradeRequest, Judge } from '../api.ts';
+import { cacheResults, keysOf } from '../lab/cached-results.ts';
+import type { TestProgress } from '../lab/judge-tests.ts';
+import { type LabJob, usablePart } from '../lab/lab-job.ts';
+import type { JudgedTest } from '../lab/score.ts';
+import { type Ended, type JudgeWorker, openWorker } from './judge-worker.ts';
+import type { Answer } from './worker-messages.ts';
+
+/** Stays open between jobs for the same lab. */
+interface WorkerPool {
+  readonly lab: string;
+  readonly workers: readonly [JudgeWorker, ...JudgeWorker[]];
+  /** See `WorkerData`. */
+  readonly cancelled: Int32Array;
+  /** A hash of the code that these workers and their guests run, and of the code that builds programs. */
+  readonly grader: () => string;
+  /** The number of jobs so far. */
+  jobs: number;
+}
+
+export interface JudgeOptions {
+  /** How many tests are judged at a time; no report depends on it. Default 1. */
+  readonly workers?: number;
+  /**
+   * Reuse each guest, with its compiled code, for the next job, and keep a spare in case it has to be killed. Use this
+   * only for programs by a single author, because they share a process.
+   */
+  readonly warm?: boolean;
+  /** Stop a program that does not answer for this long. Default 10. */
+  readonly silentSecondsMax?: number;
+}
+
+export function openJudge(options: JudgeOptions = {}): Judge {
+  const cache: BuildCache = new Map();
+  let pool: WorkerPool | undefined;
+
+  const close = async () => {
+    const old = pool;
+    pool = undefined;
+    await Promise.all(old?.workers.map((worker) => worker.close()) ?? []);
+  };
+
+  const poolFor = async (lab: string, wanted: number, inspect = false): Promise<WorkerPool> => {
+    // `inspect` always needs a new pool, because a guest that is already running has no debugger.
+    if (!inspect && pool?.lab === lab && pool.workers.length >= wanted) return pool;
+    await close();
+    pool = await openPool(lab, wanted, options, !inspect);
+    return pool;
+  };
+
+  return {
+    async grade(request) {
+      const manifest = loadManifest(request.lab);
+      const {
+        lab,
+        program,
+        inspect = false,
+        cached: known,
+        testHashes,
+        onGuestStderr,
+        onProgress,
+        signal,
+        ...asked
+      } = request;
+      // One test needs one worker, and so does a debugger.
+      const chosen = await poolFor(lab, inspect || asked.test !== undefined ? 1 : (options.workers ?? 1), inspect);
+      const [{ entries, tests }] = chosen.workers;
+      const sourceRoot = inspect ? program.folder : undefined;
+      const { files, problems, given } = program;
+      const { program: built, ...rejected } = usablePart(
+        await buildProgram({ files, problems, given, entries, cache, sourceRoot }),
+      );
+      const hashes = { sourceHash: sourceHash(program), suiteHash: suiteHash(lab) };
+      const job: LabJob = { manifest, program: program.label, ...hashes, ...asked, ...rejected };
+      const results = inspect ? undefined : known; // under a debugger the program must run
+      const codeOf = (test: string) => testHashes?.[test] ?? chosen.grader();
+      const keys = results ? keysOf(job, tests, program, built, codeOf) : new Map<string, string>();
+      const cached = new Map<string, CachedResult>();
+      for (const [id, key] of keys) {
+        const result = results?.get(key);
+        if (result !== undefined) cached.set(id, result);
+      }
+      const { outcome, isPoolDead, judged } = await judgeTogether(chosen, { ...job, cached }, built, request);
+      if (results && outcome.kind === 'graded') cacheResults(results, keys, judged, outcome.engineNotes);
+      // A guest that was interrupted may still send answers.
+      const keepsGuests = options.warm && !inspect && outcome.kind === 'graded';
+      for (const worker of chosen.workers) if (!keepsGuests || !worker.hasGuest()) worker.dismiss();
+      if (isPoolDead) await close();
+      else if (options.warm && pool === chosen) for (const worker of chosen.workers) worker.warmUp();
+      return outcome;
+    },
+    tests: async (lab) => (await poolFor(lab, 1)).workers[0].tests,
+    close,
+  };
+}
+
+type EngineNote = Extract<GradeOutcome, { kind: 'graded' }>['engineNotes'][number];
+
+interface Judged {
+  readonly outcome: GradeOutcome;
+  /** A thread ended without an answer: the pool cannot be used again. */
+  readonly isPoolDead: boolean;
+  readonly judged: readonly JudgedTest[];
+}
+
+async function judgeTogether(
+  pool: WorkerPool,
+  job: LabJob,
+  program: BuiltProgram,
+  request: GradeRequest,
+): Promise<Judged> {
+  const { workers, cancelled } = pool;
+  const number = ++pool.jobs;
+  const states = new Uint8Array(new SharedArrayBuffer(workers[0].tests.length));
+  const cancel = () => {
+    Atomics.store(cancelled, 0, number);
+    for (const worker of workers) worker.dismiss();
+  };
+  const engineNotes: EngineNote[] = [];
+  const progress = progressOf(request);
+  request.signal?.addEventListener('abort', cancel);
+  if (request.signal?.aborted) cancel();
+  try {
+    const answers = await Promise.all(
+      workers.map(async (worker, nth) => {
+        const sharing = workers.length > 1 ? { worker: nth, states } : undefined;
+        const hasGuest = worker.hasGuest();
+        const answer = await worker.ask(
+          { kind: 'grade', number, job, program, sharing, hasGuest },
+          request,
+          (aside) => {
+            if (aside.kind === 'engine-note') return void engineNotes.push({ test: aside.test, text: aside.text });
+            progress(worker, aside.progress);
+          },
+        );
+        if (answer.kind !== 'judged') cancel(); // the answers of the others are not needed any more
+        return answer;
+      }),
+    );
+    const judged = answers.flatMap((answer) => (answer.kind === 'judged' ? answer.judged : []));
+    const failed = answers.filter((answer) => answer.kind !== 'judged');
+    const deciding =
+      failed.length > 0 ? failed : [await workers[0].ask({ kind: 'report', job, judged }, request, () => {})];
+    const isPoolDead = deciding.some(({ kind }) => kind === 'ended');
+    return { outcome: outcomeOf(deciding, engineNotes), isPoolDead, judged };
+  } finally {
+    request.signal?.removeEventListener('abort', cancel);
+  }
+}
+
+/**
+ * Uses the first decisive answer. A bug in the course cancels the other workers, so their answers are less informative.
+ */
+function outcomeOf(answers: readonly (Answer | Ended)[], engineNotes: readonly EngineNote[]): GradeOutcome {
+  for (const answer of answers) {
+    if (answer.kind === 'course-bug') return answer;
+    if (answer.kind === 'ended' && answer.error !== undefined)
+      return { kind: 'course-bug', text: answer.error.message };
+    if (answer.kind !== 'graded') continue;
+    const { report } = answer;
+    // In the order of the report, without tests that do not count there.
+    const inOrder = report.tests
+      .filter(({ why }) => why !== 'not-run')
+      .flatMap(({ id }) => engineNotes.filter(({ test }) => test === id));
+    return { kind: 'graded', report, engineNotes: inOrder };
+  }
+  return { kind: 'interrupted' };
+}
+
+/** Reports each test that ends, and how far the first of the running tests has got. */
+function progressOf({ onProgress }: GradeRequest): (worker: JudgeWorker, progress: TestProgress) => void {
+  const underWay = new Map<JudgeWorker, number>();
+  let testsDone = 0;
+  return (worker, { place, ...progress }) => {
+    if (progress.ended !== undefined) {
+      testsDone++;
+      underWay.delete(worker);
+    } else {
+      underWay.set(worker, place);
+      if (place !== Math.min(...underWay.values())) return;
+    }
+    onProgress?.({ testsDone, ...progress });
+  };
+}
+
+async function openPool(
+  lab: string,
+  size: number,
+  { silentSecondsMax }: JudgeOptions,
+  warm: boolean,
+): Promise<WorkerPool> {
+  const [guest, judge] = await Promise.all([bundleFor(lab, 'guest'), bundleFor(lab, 'judge')]);
+  const cancelled = new SharedArrayBuffer(4);
+  const patience = silentSecondsMax === undefined ? {} : { silentSecondsMax };
+  const open = () => openWorker({ guestFile: guest.file, workerFile: judge.file, patience, cancelled }, warm);
+  const opening = await Promise.allSettled(Array.from({ length: size }, open));
+  const opened = opening.flatMap((it) => (it.status === 'fulfilled' ? [it.value] : []));
+  const [first, ...others] = opened;
+  if (first === undefined || opened.length < size) {
+    await Promise.all(opened.map((worker) => worker.close()));
+    throw opening.find((it) => it.status === 'rejected')?.reason;
+  }
+  tuneEngine();
+  let hash: string | undefined;
+  const grader = () => {
+    hash ??= createHash('sha256').update(guest.code).update(judge.code).update(graderHash()).digest('hex');
+    return hash;
+  };
+  return { lab, workers: [first, ...others], grader, cancelled: new Int32Array(cancelled), jobs: 0 };
+}
+
+function bundleFor(lab: string, side: 'guest' | 'judge') {
+  const [name, file] =
+    side === 'guest' ? ['serveGuest', 'sandbox/guest/serve.ts'] : ['serveJudge', 'judge/workers/worker-main.ts'];
+  const hidden = hiddenEntry(lab, projectRoot);
+  const entry = `import { ${name} } from './grader/grading/${file}';
+import { publicTests } from './${publicEntry(lab)}';
+${hidden === undefined ? 'const hiddenTests = [];' : `import { hiddenTests } from './${hidden}';`}
+${name}({ lab: '${lab}', public: publicTests, hidden: hiddenTests });
+`;
+  return bundleEntry({ entry, resolveDir: projectRoot, outFile: `${side}.cjs` });
+}

@@ -1,0 +1,75 @@
+/**
+ * The main loop of a worker thread. It blocks while it waits for a guest, so judging can be written as sequential code.
+ */
+import { type MessagePort, parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
+import { boundsOf } from '../../course/make-world.ts';
+import { allTests, filesOf, type Suite } from '../../course/suite.ts';
+import { openWorkerChannel } from '../../sandbox/process/worker-channel.ts';
+import { Cancelled, judgeTests } from '../lab/judge-tests.ts';
+import { entriesIn } from '../lab/lab-files.ts';
+import { reportOf } from '../lab/lab-report.ts';
+import { GuestRunner } from './guest-runner.ts';
+import type { Answer, FromWorker, GuestDelivery, ToWorker, WorkerData } from './worker-messages.ts';
+
+type Grade = Extract<ToWorker, { kind: 'grade' }>;
+
+export function serveJudge(suite: Suite): void {
+  const main = parentPort;
+  if (main === null) throw new Error('the judge runs in a worker thread');
+  const say = (message: FromWorker) => main.postMessage(message);
+  const data = workerData as WorkerData;
+  const cancelled = new Int32Array(data.cancelled);
+  const handedOver = new Int32Array(data.guests);
+  let guests: MessagePort | undefined;
+  let taken = 0;
+
+  const newGuest = (): GuestDelivery => {
+    say({ kind: 'need-guest' });
+    Atomics.wait(handedOver, 0, taken);
+    taken++;
+    const delivery = guests === undefined ? undefined : receiveMessageOnPort(guests);
+    if (delivery === undefined) throw new Error('no guest was delivered');
+    return delivery.message as GuestDelivery;
+  };
+
+  let runner: GuestRunner | undefined;
+  const grade = ({ number, job, program, sharing, hasGuest }: Grade): Answer => {
+    if (hasGuest && runner?.discarded === false) runner.load(program, boundsOf(job.manifest));
+    else runner = undefined;
+    const judged = judgeTests(job, suite, {
+      sharing,
+      runner() {
+        if (runner === undefined || runner.discarded) {
+          runner = new GuestRunner(openWorkerChannel(newGuest()), program, boundsOf(job.manifest));
+        }
+        return runner;
+      },
+      cancelled: () => Atomics.load(cancelled, 0) >= number,
+      progress: (progress) => say({ kind: 'progress', progress }),
+      engineNote: (test, text) => say({ kind: 'engine-note', test, text }),
+    });
+    return { kind: 'judged', judged };
+  };
+
+  const answer = (message: Exclude<ToWorker, { kind: 'begin' }>): Answer => {
+    try {
+      if (message.kind === 'grade') return grade(message);
+      return { kind: 'graded', report: reportOf(message.job, suite, message.judged) };
+    } catch (error) {
+      if (error instanceof Cancelled) return { kind: 'cancelled' };
+      return { kind: 'course-bug', text: error instanceof Error ? error.message : String(error) };
+    }
+  };
+
+  main.on('message', (message: ToWorker) => {
+    if (message.kind !== 'begin') return say(answer(message));
+    guests = message.guests;
+    const tests = allTests(suite).map((test) => ({
+      id: test.id,
+      part: test.part,
+      kind: test.kind,
+      files: filesOf(test),
+    }));
+    say({ kind: 'ready', entries: entriesIn(suite), tests });
+  });
+}

@@ -1,0 +1,52 @@
+/** The messages between the main thread and the threads of its workers. */
+import type { MessagePort } from 'node:worker_threads';
+import type { BuiltProgram } from '../../sandbox/build/program.ts';
+import type { ChannelData } from '../../sandbox/process/worker-channel.ts';
+import type { TestFiles } from '../lab/cached-results.ts';
+import type { TestProgress } from '../lab/judge-tests.ts';
+import type { Entry } from '../lab/lab-files.ts';
+import type { LabJob } from '../lab/lab-job.ts';
+import type { JudgedTest } from '../lab/score.ts';
+import type { Sharing } from '../lab/test-queue.ts';
+import type { GradeReport } from '../report.ts';
+
+/** Shared memory for a thread that blocks: 32-bit counters. */
+export interface WorkerData {
+  /** For this thread alone: one counter, the guests handed over to it so far. */
+  readonly guests: SharedArrayBuffer;
+  /** For all threads of a pool: one counter, the number of the last job that was cancelled. */
+  readonly cancelled: SharedArrayBuffer;
+}
+
+export type ToWorker =
+  /** `guests` delivers a `GuestDelivery` for each `need-guest`. */
+  | { readonly kind: 'begin'; readonly guests: MessagePort }
+  /** Take and judge tests until none is left. `number`: counts this pool's jobs. */
+  | {
+      readonly kind: 'grade';
+      readonly number: number;
+      readonly job: LabJob;
+      readonly program: BuiltProgram;
+      readonly sharing: Sharing | undefined;
+      /** The previous job's guest is still running, and may answer for this program too. */
+      readonly hasGuest: boolean;
+    }
+  /** All tests have been judged; build the report. */
+  | { readonly kind: 'report'; readonly job: LabJob; readonly judged: readonly JudgedTest[] };
+
+export type FromWorker =
+  /** The suite is loaded; `entries` are the classes and functions that its tests use. */
+  | { readonly kind: 'ready'; readonly entries: readonly Entry[]; readonly tests: readonly TestFiles[] }
+  | { readonly kind: 'need-guest' }
+  | { readonly kind: 'progress'; readonly progress: TestProgress }
+  | { readonly kind: 'engine-note'; readonly test: string; readonly text: string }
+  | Answer;
+
+/** The last message about a `grade` or a `report`. */
+export type Answer =
+  | { readonly kind: 'judged'; readonly judged: readonly JudgedTest[] }
+  | { readonly kind: 'graded'; readonly report: GradeReport }
+  | { readonly kind: 'cancelled' }
+  | { readonly kind: 'course-bug'; readonly text: string };
+
+export type GuestDelivery = ChannelData;

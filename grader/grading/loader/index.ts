@@ -1,0 +1,41 @@
+/**
+ * Loads the course from disk: its labs, manifests, tests, programs and hashes. These functions read and validate, but
+ * never run a test or print. They throw a UsageError for a user's mistake and a CourseError for a mistake in the
+ * course. The last argument is always the course's root folder, which defaults to the one that contains this file.
+ */
+export { carryOver, skeletonProblems } from './carry-over.ts';
+export { KEY_FILE, makeCourseKey, readCourseKey } from './course-key.ts';
+export { isDay } from './day.ts';
+export { graderHash, hashFiles, modulesOf, pathOf, sourceHash, suiteHash } from './hash.ts';
+export { LAB_FOLDER, labFolders, listLabs, resolveLab } from './labs.ts';
+export { loadManifest } from './load-manifest.ts';
+export { hiddenEntry, loadDomain, loadSuite, publicEntry, suiteEntries } from './load-suite.ts';
+export { loadEquivalents, loadVariants, variantProblems } from './load-variants.ts';
+export {
+  currentLab,
+  failedBefore,
+  hintsUsed,
+  type Logbook,
+  type LogbookEntry,
+  logbookPath,
+  partsDone,
+  withEntries,
+} from './logbook.ts';
+export { type Problem, type Program, wholeFile } from './program.ts';
+export { applyEdits } from './program-edits.ts';
+export { handInOf, type ProgramSource, readProgram, withGiven } from './read-program.ts';
+export { decodeText, readText, reasonOf, SIZE_MAX, tooLargeFile } from './read-text.ts';
+export { projectRoot } from './root.ts';
+export { describeFileError, removeBelow, type Saved, save } from './save.ts';
+export { readSkeleton, shippedSkeleton, skeletonPath, staleSkeletons } from './skeletons.ts';
+export {
+  builtReference,
+  builtTests,
+  isStudentCopy,
+  readRecord,
+  recordIn,
+  recordPath,
+  type Selection,
+  type StudentCopyRecord,
+} from './student-copy.ts';
+export type { Alternative, Equivalent, Variant } from './variants.ts';

@@ -1,0 +1,109 @@
+/** Loads the public and the hidden tests of a lab, and checks them against its manifest. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { nearest } from '#engine';
+import type { Domain } from '../course/domain.ts';
+import { CourseError } from '../course/errors.ts';
+import { givenFiles, type Manifest } from '../course/manifest.ts';
+import { establishes, rulesOf } from '../course/rules-of.ts';
+import { allTests, filesOf, type Rule, type Suite, type Test } from '../course/suite.ts';
+import { importList } from './import-list.ts';
+import { loadManifest } from './load-manifest.ts';
+import { projectRoot } from './root.ts';
+import { builtTests } from './student-copy.ts';
+
+/** The entry of the hidden tests: their source, or the built file in a student copy. Undefined if the lab has none. */
+export const hiddenEntry = (lab: string, root: string): string | undefined =>
+  [`solutions/${lab}/tests/index.ts`, builtTests(lab)].find((path) => existsSync(join(root, path)));
+
+export const publicEntry = (lab: string): string => `labs/${lab}/tests/public.suite.ts`;
+
+export const suiteEntries = (lab: string, root: string): string[] =>
+  [publicEntry(lab), hiddenEntry(lab, root) ?? []].flat();
+
+export async function loadSuite(lab: string, root: string = projectRoot): Promise<Suite> {
+  const manifest = loadManifest(lab, root);
+  const hidden = hiddenEntry(lab, root);
+  const suite: Suite = {
+    lab,
+    public: await importList<Test>(join(root, publicEntry(lab)), publicEntry(lab), 'publicTests'),
+    hidden: hidden === undefined ? [] : await importList<Test>(join(root, hidden), hidden, 'hiddenTests'),
+  };
+  const problems = suiteProblems(suite, manifest);
+  if (problems.length > 0) {
+    throw new CourseError(
+      `The tests of lab ${lab} (${suiteEntries(lab, root).join(', ')}) do not match labs/${lab}/lab.json:\n` +
+        `${problems.map((problem) => `  ${problem}`).join('\n')}`,
+    );
+  }
+  return suite;
+}
+
+/** What the lab promises about its worlds; undefined when it has no such file. */
+export async function loadDomain(lab: string, root: string = projectRoot): Promise<Domain | undefined> {
+  const shown = `labs/${lab}/tests/rules/domain.ts`;
+  const file = join(root, shown);
+  if (!existsSync(file)) return undefined;
+  const module: { readonly promises?: Domain } = await import(/* @vite-ignore */ pathToFileURL(file).href);
+  if (module.promises === undefined) throw new CourseError(`${shown} must export \`promises\`.`);
+  return module.promises;
+}
+
+/** A `sometimes` property only checks that a test reached its goal, so it may have no points. */
+const needsPoints = (rule: Rule): boolean => !('kind' in rule && rule.kind === 'sometimes');
+
+const KINDS = ['storm', 'scenario', 'model-check', 'property-test', 'statistical-test'];
+
+function suiteProblems(suite: Suite, manifest: Manifest): string[] {
+  const tests = allTests(suite);
+  const problems: string[] = [];
+  const rules = new Map<string, { readonly rule: string; readonly test: string }>();
+  const ids = new Set<string>();
+  for (const test of tests) {
+    if (!KINDS.includes(test.kind)) {
+      problems.push(`test "${test.id}" has the unknown kind "${test.kind}"; the kinds are ${KINDS.join(', ')}.`);
+      continue;
+    }
+    if (ids.has(test.id)) problems.push(`two tests are called "${test.id}".`);
+    ids.add(test.id);
+    problems.push(...testProblems(test, manifest));
+    for (const { id, rule } of rulesOf(test)) {
+      const other = rules.get(id);
+      rules.set(id, other ?? { rule, test: test.id });
+      if (other !== undefined && other.rule !== rule) {
+        problems.push(`"${id}" says one thing in test "${other.test}" and another in test "${test.id}".`);
+      }
+    }
+  }
+  for (const id of Object.keys(manifest.quick ?? {})) {
+    const kind = tests.find((test) => test.id === id)?.kind;
+    if (kind !== 'storm' && kind !== 'model-check' && kind !== 'statistical-test')
+      problems.push(`quick names "${id}", but the lab has no storm, model check or statistical test with that name.`);
+  }
+  const sound = tests.filter((test) => KINDS.includes(test.kind));
+  for (const part of manifest.parts) {
+    for (const id of Object.keys(part.points)) {
+      const judged = sound.some((test) => test.part === part.id && establishes(test, id));
+      if (!judged) problems.push(`"${id}" has points in part ${part.id}, but no test of that part judges it.`);
+    }
+  }
+  return problems;
+}
+
+function testProblems(test: Test, manifest: Manifest): string[] {
+  const problems: string[] = [];
+  const part = manifest.parts.find(({ id }) => id === test.part);
+  if (part === undefined) return [`test "${test.id}" belongs to part "${test.part}", which does not exist.`];
+  for (const rule of rulesOf(test)) {
+    if (!needsPoints(rule) || manifest.parts.some(({ points }) => points[rule.id] !== undefined)) continue;
+    const near = nearest(rule.id, Object.keys(part.points));
+    const hint = near === undefined ? '' : ` Did you mean "${near}"?`;
+    problems.push(`test "${test.id}" judges "${rule.id}", for which no part has points.${hint}`);
+  }
+  for (const file of new Set(filesOf(test))) {
+    if (!manifest.handIn.includes(file) && !givenFiles(manifest).includes(file))
+      problems.push(`test "${test.id}" uses ${file}, which is not in handIn.`);
+  }
+  return problems;
+}

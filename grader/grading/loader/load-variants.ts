@@ -1,0 +1,105 @@
+/** Loads the programs of `solutions/NN-name/evidence/` on which the grader itself is tested. */
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { CourseError } from '../course/errors.ts';
+import { rulesOf } from '../course/rules-of.ts';
+import { allTests, type Suite } from '../course/suite.ts';
+import { loadManifest } from './load-manifest.ts';
+import { type Entry, parseEntries } from './program-edits.ts';
+import { readText, reasonOf } from './read-text.ts';
+import { projectRoot } from './root.ts';
+import type { Alternative, Equivalent, Variant } from './variants.ts';
+
+export interface Variants {
+  readonly variants: readonly Variant[];
+  readonly alternatives: readonly Alternative[];
+}
+
+export function loadVariants(lab: string, root: string = projectRoot): Variants {
+  const { parts, handIn } = loadManifest(lab, root);
+  const variantHead = /^(\S+)(?: of (\S+))? breaks (\S+) in (\S+) \((.*)\)$/;
+  return {
+    variants: load(lab, root, 'variants', variantHead, (words, { description, edits }, problem) => {
+      const [id = '', of, breaks = '', caughtBy = '', source = ''] = words;
+      const [title = '', alsoCosts] = description.split(/ ?Also costs other points: /);
+      if (edits.length === 0) problem('changes nothing: it is the solution.');
+      return { id, title, source, caughtBy, breaks, alsoCosts, of, edits };
+    }),
+    alternatives: load(
+      lab,
+      root,
+      'alternatives',
+      /^(\S+)(?: of ([^\s/]+)(?:\/(\S+))?)?, part (\S+)$/,
+      (words, { description: title, edits }, problem) => {
+        const [id = '', baseLab, baseId, part = ''] = words;
+        const base = baseLab === undefined ? undefined : { lab: baseLab, id: baseId };
+        if (baseLab === lab) throw new CourseError(`The alternative "${id}" must be based on a lab other than ${lab}.`);
+        const inherited = base && loadVariants(base.lab, root).alternatives.find((one) => one.id === baseId)?.files;
+        const folder = join(root, 'solutions', lab, 'evidence/alternatives', id);
+        const whole = existsSync(folder) ? readdirSync(folder) : [];
+        const files = [...new Set([...whole, ...(inherited ?? []), ...edits.map(({ file }) => file)])].sort();
+        if (files.length === 0) problem('changes nothing: it is the solution.');
+        for (const file of whole) if (!handIn.includes(file)) problem(`replaces ${file}, which is not handed in.`);
+        if (!parts.some((one) => one.id === part)) problem(`is for part ${part}, which the lab does not have.`);
+        return { id, title, part, base, files, edits };
+      },
+    ),
+  };
+}
+
+/** Explanations of mutants that no test kills. Only `lockstep strength` can say whether each is still needed. */
+export const loadEquivalents = (lab: string, root: string = projectRoot): readonly Equivalent[] =>
+  load(lab, root, 'equivalents', /^(\S+)$/, ([id = ''], { description: why, edits: [edit, ...others] }, problem) => {
+    if (!/\S.*\.$/.test(why)) problem('does not say why, in a sentence that ends in a full stop.');
+    if (others.length > 0) problem('must change the solution in exactly one place.');
+    return { id, why, edit };
+  });
+
+/**
+ * The entries of one file, or none if it does not exist. `problem` completes a sentence that starts with the entry's
+ * head.
+ */
+function load<T extends { readonly id: string }>(
+  lab: string,
+  root: string,
+  name: 'variants' | 'alternatives' | 'equivalents',
+  form: RegExp,
+  read: (words: readonly string[], entry: Entry, problem: (text: string) => void) => T,
+): readonly T[] {
+  const shown = `solutions/${lab}/evidence/${name}.diff`;
+  const file = readText(join(root, shown));
+  if (file.kind === 'unusable') throw new CourseError(`${shown} ${reasonOf(file)}.`);
+  const { handIn } = loadManifest(lab, root);
+  const problems: string[] = [];
+  const found: T[] = [];
+  const entries = file.kind === 'text' ? parseEntries(file.text, shown) : [];
+  for (const entry of entries) {
+    const problem = (text: string) => void problems.push(`"${entry.head}" ${text}`);
+    for (const edit of entry.edits) {
+      if (!handIn.includes(edit.file)) problem(`edits ${edit.file}, which is not handed in.`);
+      if (edit.find === edit.put) problem(`has an edit that changes nothing in ${edit.file}.`);
+    }
+    const words = form.exec(entry.head)?.slice(1);
+    if (words === undefined) {
+      problem(`does not have the form ${form.source}.`);
+      continue;
+    }
+    const one = read(words, entry, problem);
+    if (!/^[a-z0-9]+(-[a-z0-9]+)*$/.test(one.id)) problem('has an id that is not kebab-case.');
+    if (found.some(({ id }) => id === one.id)) problem('has the same id as another entry.');
+    found.push(one);
+  }
+  if (problems.length > 0) throw new CourseError(`${shown}:\n${problems.map((problem) => `  ${problem}`).join('\n')}`);
+  return found;
+}
+
+/** Reports variants that name a test that does not exist, or a rule that their test does not judge. */
+export function variantProblems(variants: readonly Variant[], suite: Suite): string[] {
+  const tests = allTests(suite);
+  return variants.flatMap(({ id, caughtBy, breaks }) => {
+    const test = tests.find((one) => one.id === caughtBy);
+    if (test === undefined) return [`variant "${id}" should be caught by "${caughtBy}", but there is no such test.`];
+    if (rulesOf(test).some((rule) => rule.id === breaks)) return [];
+    return [`variant "${id}" should violate "${breaks}", but the test "${caughtBy}" does not judge that rule.`];
+  });
+}

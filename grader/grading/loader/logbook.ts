@@ -1,0 +1,70 @@
+/**
+ * The student's logbook: the current lab, the finished parts, the hints used, and the failures that only longer runs
+ * have found. It is a text file with one entry per line, so that Git can merge it. Lines that are not entries are
+ * preserved. Nothing here writes to disk, and no full run depends on the logbook.
+ */
+export const logbookPath = 'labs/logbook.txt';
+
+/** The text of the file; '' while there is none. */
+export type Logbook = string;
+
+export type LogbookEntry =
+  | { readonly kind: 'current'; readonly lab: string }
+  | { readonly kind: 'done'; readonly lab: string; readonly part: string; readonly isDone: boolean }
+  | { readonly kind: 'hints'; readonly lab: string; readonly part: string; readonly used: number }
+  /** `seed`: null if the test has none; undefined once the test passes. */
+  | { readonly kind: 'failed'; readonly lab: string; readonly test: string; readonly seed?: number | null };
+
+const head =
+  '# Your progress in the course. Lockstep writes this file; commit it with your work. It does not affect your points.';
+
+const linesOf = (logbook: Logbook): string[] => (logbook.trim() === '' ? [] : logbook.trimEnd().split(/\r?\n/));
+const begins = (line: string, words: string): boolean => `${line.trim()} `.startsWith(`${words} `);
+
+/** What follows these words, in each line that starts with them. */
+const valuesOf = (logbook: Logbook, words: string): string[] =>
+  linesOf(logbook).flatMap((line) => (begins(line, words) ? [line.trim().slice(words.length).trim()] : []));
+
+export const currentLab = (logbook: Logbook): string | undefined => valuesOf(logbook, 'current').at(-1);
+
+export const partsDone = (logbook: Logbook, lab: string): readonly string[] => valuesOf(logbook, `done ${lab}`);
+
+export const hintsUsed = (logbook: Logbook, lab: string, part: string): number =>
+  Math.max(0, ...valuesOf(logbook, `hints ${lab} ${part}`).map((used) => Number.parseInt(used, 10) || 0));
+
+export const failedBefore = (
+  logbook: Logbook,
+  lab: string,
+): { readonly test: string; readonly seed: number | null }[] =>
+  valuesOf(logbook, `failed ${lab}`).map((value) => {
+    const [test = '', seed = ''] = value.split(/\s+/);
+    return { test, seed: /^\d{1,10}$/.test(seed) ? Number(seed) >>> 0 : null };
+  });
+
+export function withEntries(logbook: Logbook, entries: readonly LogbookEntry[]): Logbook {
+  let lines = logbook.trim() === '' ? [head] : linesOf(logbook);
+  for (const entry of entries) {
+    const [words, value] = lineOf(entry, logbook);
+    const place = lines.findIndex((line) => begins(line, words));
+    lines = lines.filter((line) => !begins(line, words));
+    if (value !== undefined) lines.splice(place < 0 ? lines.length : place, 0, `${words} ${value}`.trimEnd());
+  }
+  return `${lines.join('\n')}\n`;
+}
+
+/** The prefix that identifies the entry's line, and the rest of the line (undefined if the line is to be removed). */
+function lineOf(entry: LogbookEntry, logbook: Logbook): [words: string, value: string | number | undefined] {
+  const { kind, lab } = entry;
+  switch (kind) {
+    case 'current':
+      return [kind, lab];
+    case 'done':
+      return [`${kind} ${lab} ${entry.part}`, entry.isDone ? '' : undefined];
+    case 'hints': // more may have been used in another terminal
+      return [`${kind} ${lab} ${entry.part}`, Math.max(entry.used, hintsUsed(logbook, lab, entry.part))];
+    case 'failed':
+      return [`${kind} ${lab} ${entry.test}`, entry.seed === null ? '' : entry.seed];
+    default:
+      return kind satisfies never;
+  }
+}

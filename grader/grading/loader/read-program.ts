@@ -1,0 +1,218 @@
+/** Reads the files of a program: exactly the hand-in files, and those that the lab gives to every program. */
+import { type Dirent, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { gunzipSync } from 'node:zlib';
+import { nearest } from '#engine';
+import { CourseError, UsageError } from '../course/errors.ts';
+import { givenFiles, givenPath, type Manifest, referenceName } from '../course/manifest.ts';
+import { loadManifest } from './load-manifest.ts';
+import { loadVariants } from './load-variants.ts';
+import { missingFile, type Problem, type Program, wholeFile } from './program.ts';
+import { applyEdits, type Edit } from './program-edits.ts';
+import { readText, reasonOf, type TextFile } from './read-text.ts';
+import { projectRoot } from './root.ts';
+import { shippedSkeleton } from './skeletons.ts';
+import { builtReference, isStudentCopy } from './student-copy.ts';
+import type { Alternative } from './variants.ts';
+
+/** Which program of a lab to read. */
+export type ProgramSource =
+  | { readonly kind: 'handed-in' }
+  | { readonly kind: 'skeleton' }
+  | { readonly kind: 'solution' }
+  | { readonly kind: 'variant'; readonly id: string }
+  | { readonly kind: 'alternative'; readonly id: string }
+  /** A folder, as the user typed it. */
+  | { readonly kind: 'folder'; readonly path: string };
+
+/** Reads the files as they are now. `cwd`: the folder from which a relative path starts. */
+export function readProgram(
+  lab: string,
+  source: ProgramSource,
+  cwd: string = process.cwd(),
+  root: string = projectRoot,
+): Program {
+  const manifest = loadManifest(lab, root);
+  return withGiven(readOwn(manifest, source, cwd, root), manifest, root);
+}
+
+/** Adds the files that the lab gives to every program. */
+export function withGiven(program: Program, manifest: Manifest, root: string = projectRoot): Program {
+  const given = givenFiles(manifest);
+  if (given.length === 0) return program;
+  const files = new Map(program.files);
+  const read = (path: string) => courseFile(join(root, path), path);
+  for (const name of manifest.given ?? []) files.set(name, read(givenPath(manifest.id, name)));
+  for (const name of manifest.reference ?? []) {
+    const [built, source] = [join(root, builtReference(manifest.id, name)), `solutions/${manifest.id}/${name}`];
+    // In a student copy that was made without it, the student's own file takes its place.
+    const isLeftOut = isStudentCopy(root) && !existsSync(join(root, source));
+    const text = existsSync(built)
+      ? gunzipSync(readFileSync(built)).toString()
+      : isLeftOut
+        ? program.files.get(name)
+        : read(source);
+    if (text !== undefined) files.set(referenceName(name), withReferenceImports(text, manifest));
+  }
+  return { ...program, files, given };
+}
+
+/** When a reference file imports another hand-in file, it gets the reference version of that file too. */
+const withReferenceImports = (text: string, { reference = [] }: Manifest): string =>
+  text.replace(/(?<=\b(?:from|import)\s*['"]\.\/)[\w-]+(?=(?:\.[jt]s)?['"])/g, (stem) =>
+    reference.includes(`${stem}.ts`) ? referenceName(stem) : stem,
+  );
+
+function readOwn(manifest: Manifest, source: ProgramSource, cwd: string, root: string): Program {
+  const lab = manifest.id;
+  switch (source.kind) {
+    case 'handed-in':
+      return {
+        label: 'handed in',
+        ...readHandIn(manifest, join(root, 'labs', lab), `labs/${lab}`),
+        folder: folderUrl(join(root, 'labs', lab)),
+      };
+    case 'folder':
+      return {
+        label: source.path,
+        ...readHandIn(manifest, resolve(cwd, source.path), source.path),
+        folder: folderUrl(resolve(cwd, source.path)),
+      };
+    case 'skeleton':
+      return {
+        label: 'skeleton',
+        files: new Map(manifest.handIn.map((name) => [name, shippedSkeleton(lab, name, root)])),
+      };
+    case 'solution':
+      return {
+        label: 'solution',
+        files: readSolution(manifest, root),
+        folder: folderUrl(join(root, 'solutions', lab)),
+      };
+    case 'variant':
+      return { label: `variant ${source.id}`, files: readVariant(manifest, source.id, root) };
+    case 'alternative':
+      return { label: `alternative ${source.id}`, files: readAlternative(manifest, source.id, root) };
+    default:
+      return source satisfies never;
+  }
+}
+
+const folderUrl = (folder: string): string => `${pathToFileURL(folder).href}/`;
+
+/** Problems with a submission are part of its report. Only a path that does not exist is a usage error. */
+function readHandIn(manifest: Manifest, folder: string, shown: string): Pick<Program, 'files' | 'problems'> {
+  if (statSync(folder, { throwIfNoEntry: false }) === undefined)
+    throw new UsageError(
+      `There is no folder ${shown}. Specify the folder that contains ${manifest.handIn.join(', ')}.`,
+    );
+  const textOf = (name: string) => readText(join(folder, name), folder);
+  return handInOf(manifest, textOf, (name) => whereMissing(manifest, folder, shown, name));
+}
+
+/** `fixOf` gives advice for a missing file, if there is anything better to suggest than restoring it. */
+export function handInOf(
+  { handIn }: Manifest,
+  textOf: (name: string) => TextFile,
+  fixOf: (name: string) => string | undefined,
+): Pick<Program, 'files' | 'problems'> {
+  const files = new Map<string, string>();
+  const problems: Problem[] = [];
+  const missing: Problem[] = [];
+  for (const name of handIn) {
+    const file = textOf(name);
+    if (file.kind === 'text') files.set(name, file.text);
+    else if (file.kind === 'missing') missing.push(missingFile(name, fixOf(name)));
+    else problems.push({ ...wholeFile(name, `the file ${file.why}`, `${file.fix}.`), line: file.line });
+  }
+  return files.size === handIn.length ? { files } : { files, problems: [...problems, ...missing] };
+}
+
+/** The most likely reason why a file is missing: another name, the wrong folder, or one level too high. */
+function whereMissing(manifest: Manifest, folder: string, shown: string, name: string): string | undefined {
+  let here: readonly Dirent[];
+  try {
+    here = readdirSync(folder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));
+  } catch {
+    return `${shown} is not a readable folder: unpack it, or give yourself permission to read it.`;
+  }
+  const inner = here.find((entry) => entry.isDirectory() && hasSome(manifest, join(folder, entry.name)));
+  const others = here.map((entry) => entry.name).filter((name) => !manifest.handIn.includes(name));
+  const near = nearest(name, others);
+  if (near !== undefined) return `Found ${near}: rename it to ${name}.`;
+  if (inner !== undefined) return `Check ${shown}/${inner.name}: if that is the submission, grade that folder.`;
+  return others.length === here.length
+    ? `${shown} contains none of the files of lab ${manifest.id}. Is it the right folder, and the right lab?`
+    : undefined;
+}
+
+const hasSome = (manifest: Manifest, folder: string): boolean =>
+  manifest.handIn.some((name) => statSync(join(folder, name), { throwIfNoEntry: false }) !== undefined);
+
+function assertSolutions(lab: string, root: string): void {
+  if (statSync(join(root, 'solutions', lab), { throwIfNoEntry: false }) !== undefined) return;
+  throw new UsageError(
+    `This copy of the course has no solution for lab ${lab}: only instructors' copies do, until they release it. ` +
+      'Omit options such as --solution and --from reference.',
+  );
+}
+
+function courseFile(path: string, shown: string): string {
+  const file = readText(path);
+  if (file.kind === 'text') return file.text;
+  throw new CourseError(`${shown} ${file.kind === 'missing' ? 'is missing' : reasonOf(file)}.`);
+}
+
+function readSolution(manifest: Manifest, root: string): Map<string, string> {
+  const lab = manifest.id;
+  assertSolutions(lab, root);
+  return new Map(
+    manifest.handIn.map((name) => [name, courseFile(join(root, 'solutions', lab, name), `solutions/${lab}/${name}`)]),
+  );
+}
+
+function readAlternative(manifest: Manifest, id: string, root: string): Map<string, string> {
+  const files = readSolution(manifest, root);
+  const { alternatives: known } = loadVariants(manifest.id, root);
+  const alternative = known.find((one) => one.id === id);
+  if (alternative === undefined) throw unknown('alternative', id, manifest.id, known);
+  const folder = `solutions/${manifest.id}/evidence/alternatives/${id}`;
+  // In solutions/, an alternative is three folders below the solution files that it reuses. When it is graded, it is
+  // next to them.
+  const withLocalImports = (text: string) => text.replaceAll(/(from ')(?:\.\.\/){3}/g, '$1./');
+  const { base, edits } = alternative;
+  const start = base && readBase(base, root);
+  for (const name of alternative.files)
+    if (start !== undefined) files.set(name, start.get(name) ?? '');
+    else if (!edits.some(({ file }) => file === name))
+      files.set(name, withLocalImports(courseFile(join(root, folder, name), `${folder}/${name}`)));
+  return edited(files, edits, `alternative "${id}"`, manifest.id);
+}
+
+const readBase = ({ lab, id }: NonNullable<Alternative['base']>, root: string): Map<string, string> =>
+  id === undefined ? readSolution(loadManifest(lab, root), root) : readAlternative(loadManifest(lab, root), id, root);
+
+function readVariant(manifest: Manifest, id: string, root: string): Map<string, string> {
+  assertSolutions(manifest.id, root);
+  const { variants: known } = loadVariants(manifest.id, root);
+  const variant = known.find((one) => one.id === id);
+  if (variant === undefined) throw unknown('variant', id, manifest.id, known);
+  const files = variant.of === undefined ? readSolution(manifest, root) : readAlternative(manifest, variant.of, root);
+  return edited(files, variant.edits, `variant "${id}"`, manifest.id);
+}
+
+/** The solution's files with these changes. */
+function edited(files: Map<string, string>, edits: readonly Edit[], owner: string, lab: string): Map<string, string> {
+  for (const name of new Set(edits.map(({ file }) => file)))
+    files.set(name, applyEdits(owner, edits, name, files.get(name) ?? '', `solutions/${lab}/${name}`));
+  return files;
+}
+
+function unknown(kind: string, id: string, lab: string, known: readonly { readonly id: string }[]): UsageError {
+  const ids = known.map((one) => one.id).sort();
+  const near = nearest(id, ids);
+  const hint = near === undefined ? '' : ` Did you mean ${near}?`;
+  const all = ids.length === 0 ? `The lab has no ${kind}s` : `Available: ${ids.join(', ')}`;
+  return new UsageError(`Lab ${lab} has no ${kind} "${id}".${hint} ${all}.`);
+}

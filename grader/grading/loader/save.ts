@@ -1,0 +1,103 @@
+/**
+ * Writes a file atomically, by writing a temporary file next to it and renaming that. Symbolic links, devices and pipes
+ * are not replaced; the data is written through them.
+ */
+import {
+  closeSync,
+  constants,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  realpathSync,
+  renameSync,
+  rmdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
+
+export type Saved = { readonly kind: 'saved' } | { readonly kind: 'refused'; readonly why: string };
+
+/** Synchronous, so that Ctrl-C cannot interrupt it. */
+export function save(path: string, data: string | Uint8Array, options: { readonly makeFolder?: boolean } = {}): Saved {
+  let temporary: string | undefined;
+  try {
+    if (options.makeFolder) mkdirSync(dirname(path), { recursive: true });
+    const file = replaceable(path);
+    if (file === undefined) writeThrough(path, data);
+    else {
+      temporary = `${file}.${process.pid}.tmp`;
+      writeFileSync(temporary, data, { flag: 'wx' });
+      renameSync(temporary, file);
+    }
+    return { kind: 'saved' };
+  } catch (error) {
+    const why = describeFileError(error);
+    // Leave another process's file alone.
+    if (temporary !== undefined && why !== exists) rmSync(temporary, { force: true });
+    return { kind: 'refused', why };
+  }
+}
+
+/**
+ * The file that a new one may replace. Undefined for anything but a file, and for a link to a file that does not exist
+ * yet.
+ */
+function replaceable(path: string): string | undefined {
+  if (lstatSync(path, { throwIfNoEntry: false }) === undefined) return path;
+  return statSync(path, { throwIfNoEntry: false })?.isFile() ? realpathSync(path) : undefined;
+}
+
+function writeThrough(path: string, data: string | Uint8Array): void {
+  // Opening a pipe blocks until it has a reader, and no signal would interrupt that, so fail if there is none.
+  const isPipe = statSync(path, { throwIfNoEntry: false })?.isFIFO();
+  const held = isPipe ? openSync(path, constants.O_WRONLY | constants.O_NONBLOCK) : undefined;
+  try {
+    writeFileSync(path, data);
+  } finally {
+    if (held !== undefined) closeSync(held);
+  }
+}
+
+/**
+ * Removes the file if it is there, and the folders below `folder` that this leaves empty. Throws what the file system
+ * throws.
+ */
+export function removeBelow(folder: string, path: string): void {
+  if (!existsSync(join(folder, path))) return;
+  rmSync(join(folder, path));
+  const isEmpty = (up: string) => readdirSync(join(folder, up)).length === 0;
+  for (let up = dirname(path); up !== '.' && isEmpty(up); up = dirname(up)) rmdirSync(join(folder, up));
+}
+
+const exists = 'another process is writing it';
+
+/** Describes a file system error in words that are the same on every version of Node. */
+export function describeFileError(error: unknown): string {
+  const code = (error as { readonly code?: unknown } | null)?.code; // any thrown value may have a field `code`
+  switch (code) {
+    case 'EACCES':
+    case 'EPERM':
+      return 'permission denied';
+    case 'EROFS':
+      return 'the file system is read-only';
+    case 'ENXIO':
+      return 'nothing reads from it';
+    case 'ENOSPC':
+    case 'EDQUOT':
+      return 'the disk is full';
+    case 'ENOENT':
+      return 'no such file or folder';
+    case 'ENOTDIR':
+      return 'part of the path is a file, not a folder';
+    case 'EISDIR':
+      return 'it is a folder';
+    case 'EEXIST':
+      return exists;
+    default:
+      return typeof code === 'string' ? code : 'it could not be written';
+  }
+}

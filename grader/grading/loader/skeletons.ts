@@ -1,0 +1,49 @@
+/**
+ * The hand-in files as they were shipped. Students edit the originals, so `reset` and `start` need a copy of each. A
+ * lab that is still being written may have no copies yet: `handout` adds them to the student copy.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { CourseError, UsageError } from '../course/errors.ts';
+import type { Manifest } from '../course/manifest.ts';
+import { readText } from './read-text.ts';
+import { projectRoot } from './root.ts';
+import { isStudentCopy } from './student-copy.ts';
+
+const skeletonFolder = (lab: string): string => `labs/${lab}/tests/skeleton`;
+
+/** The extension is not `.ts`, or editors would offer the copy instead of the student's file. */
+export const skeletonPath = (lab: string, file: string): string => `${skeletonFolder(lab)}/${file}.txt`;
+
+const hasCopies = (lab: string, root: string): boolean =>
+  isStudentCopy(root) || existsSync(join(root, skeletonFolder(lab)));
+
+/** Reads the copy. Throws a UsageError if the lab has no copies, and a CourseError if this one is missing. */
+export function readSkeleton(lab: string, file: string, root = projectRoot): string {
+  if (!hasCopies(lab, root))
+    throw new UsageError(
+      `Lab ${lab} has no copy of its skeleton in ${skeletonFolder(lab)}/. ` +
+        `If you have committed the lab, Git has one: git restore labs/${lab}/${file}`,
+    );
+  const copy = readText(join(root, skeletonPath(lab, file)));
+  if (copy.kind !== 'text') throw new CourseError(`${skeletonPath(lab, file)} is missing or cannot be read.`);
+  return copy.text;
+}
+
+/** Like `readSkeleton`, but reads the original if the lab has no copies. */
+export function shippedSkeleton(lab: string, file: string, root = projectRoot): string {
+  const original = hasCopies(lab, root) ? undefined : readText(join(root, 'labs', lab, file));
+  return original?.kind === 'text' ? original.text : readSkeleton(lab, file, root);
+}
+
+/** One sentence for each copy that differs from its original. */
+export function staleSkeletons({ id, handIn }: Manifest, root = projectRoot): string[] {
+  if (!hasCopies(id, root)) return [];
+  return handIn.flatMap((file) => {
+    const [original, copy] = [`labs/${id}/${file}`, skeletonPath(id, file)];
+    const [one, other] = [original, copy].map((path) => JSON.stringify(readText(join(root, path))));
+    return one === other
+      ? []
+      : `${copy} differs from ${original}. If the original is still the skeleton, run: cp ${original} ${copy}`;
+  });
+}

@@ -1,0 +1,48 @@
+/**
+ * How the student copy of the course differs from the instructors' copy. `tools/classroom/student-copy/` creates it.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { readText } from './read-text.ts';
+
+/** What a teacher hands out. */
+export interface Selection {
+  /** The ids of the labs, and of those among them whose solution is handed out too. */
+  readonly labs: readonly string[];
+  readonly solutions: readonly string[];
+  /** Whether it has the built form of the files that a manifest names under `reference`. */
+  readonly reference: boolean;
+}
+
+export interface StudentCopyRecord extends Selection {
+  /** The hash of a suite as it is built here → the hash of its sources. */
+  readonly suites: { readonly [hash: string]: string };
+  /** Path → the hash of the file as it was handed out. */
+  readonly files: { readonly [path: string]: string };
+}
+
+export const recordPath = 'grader/handout.json';
+
+export const isStudentCopy = (root: string): boolean => existsSync(join(root, recordPath));
+
+/** Returns undefined if the text is not such a record. */
+export function recordIn(text: string): StudentCopyRecord | undefined {
+  try {
+    const record: StudentCopyRecord = JSON.parse(text);
+    return record.files && record.suites && record.labs && record.solutions ? record : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export function readRecord(root: string): StudentCopyRecord | undefined {
+  const file = readText(join(root, recordPath));
+  return file.kind === 'text' ? recordIn(file.text) : undefined;
+}
+
+/** The hidden tests, bundled and minified. */
+export const builtTests = (lab: string): string => `labs/${lab}/tests/hidden.js`;
+
+/** Minified and gzipped, so that students do not come across it by accident in a search or an editor. */
+export const builtReference = (lab: string, file: string): string =>
+  `labs/${lab}/tests/reference/${file.replace(/\.ts$/, '.js.gz')}`;

@@ -1,0 +1,51 @@
+/**
+ * The programs that the grader itself is tested on. All are edits of a lab's solution, in the format that
+ * `program-edits.ts` describes.
+ */
+import type { Edit } from './program-edits.ts';
+
+/** A known-wrong program. */
+export interface Variant {
+  /** Kebab-case, unique in the lab. */
+  readonly id: string;
+  /** What is wrong with it, one line. */
+  readonly title: string;
+  /** Where the bug was seen: a paper's section, an issue of a public project, "students". */
+  readonly source: string;
+  /** The test that must catch it … */
+  readonly caughtBy: string;
+  /** … and the rule it must violate there. */
+  readonly breaks: string;
+  /** Why it also loses many points for other rules; undefined if no reason is given. */
+  readonly alsoCosts?: string | undefined;
+  /** The alternative that the edits change (`=== ID of ALTERNATIVE breaks …`); undefined: the solution. */
+  readonly of?: string | undefined;
+  readonly edits: readonly Edit[];
+}
+
+/** A correct program with a different design. */
+export interface Alternative {
+  /** Kebab-case, unique in the lab. */
+  readonly id: string;
+  readonly title: string;
+  /** The part it is about: "A". */
+  readonly part: string;
+  /** The program of another lab that `files` start from. Without `id`, it is that lab's solution. */
+  readonly base?: { readonly lab: string; readonly id: string | undefined } | undefined;
+  /** The hand-in files that differ from the solution. Unedited ones come from `base` or `alternatives/<id>/`. */
+  readonly files: readonly string[];
+  readonly edits: readonly Edit[];
+}
+
+/**
+ * A mutant of the solution, or a variant's edits in an alternative, that still does everything that the lab promises,
+ * so no test can catch it. An entry that explains no survivor is stale, which is an error.
+ */
+export interface Equivalent {
+  /** Kebab-case, unique in the lab. For a variant's edits in an alternative: `<variant>-in-<alternative>`. */
+  readonly id: string;
+  /** One sentence: why nobody who relies on the lab's promises can tell the two programs apart. */
+  readonly why: string;
+  /** The mutant, as an edit of the solution. */
+  readonly edit?: Edit | undefined;
+}

@@ -1,0 +1,43 @@
+/**
+ * Runs esbuild on student code. All calls share one process, which pathological input can crash or hang. The calls
+ * therefore take turns: the one that is running when this happens is to blame, and the next one gets a new process.
+ */
+import { stop } from 'esbuild';
+
+/** Like a program that hangs, this depends on the machine. A hand-in file normally takes a few milliseconds. */
+export class CompilerGaveUp extends Error {}
+
+const CHECKS = 20;
+
+let last: Promise<unknown> = Promise.resolve();
+
+/** Rejects as `call` does if the text has errors, and otherwise with a `CompilerGaveUp`. */
+export function inTurn<T>(call: () => Promise<T>, secondsMax = 20): Promise<T> {
+  const result = last.then(() => limited(call, secondsMax, true));
+  last = result.catch(() => {});
+  return result;
+}
+
+/** `mayRepeat`: something else may have ended the process. */
+async function limited<T>(call: () => Promise<T>, secondsMax: number, mayRepeat: boolean): Promise<T> {
+  let timer: NodeJS.Timeout | undefined;
+  // Count checks instead of seconds, so time that a laptop spends asleep does not count against the program.
+  const late = new Promise<never>((_, reject) => {
+    let checks = 0;
+    timer = setInterval(
+      () => ++checks === CHECKS && reject(new CompilerGaveUp('it took too long')),
+      (secondsMax * 1000) / CHECKS,
+    );
+  });
+  try {
+    return await Promise.race([call(), late]);
+  } catch (error) {
+    if (error instanceof Error && 'errors' in error) throw error;
+    await stop();
+    if (error instanceof CompilerGaveUp) throw error;
+    if (!mayRepeat) throw new CompilerGaveUp('its process ended');
+  } finally {
+    clearInterval(timer);
+  }
+  return limited(call, secondsMax, false);
+}

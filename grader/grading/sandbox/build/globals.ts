@@ -1,0 +1,219 @@
+/**
+ * The global names of the course's language: those that a program may use, and what to use instead of the others. The
+ * build rejects every other free name, so sealed and unsandboxed evaluation resolve all names the same way.
+ */
+
+/** The maximum call depth in one handler, well below what the JavaScript engine's stack allows. */
+export const depthMax = 1_000;
+
+/** Global names a program may use. Each is bound as a constant: under SES a free global costs about 170 ns per use. */
+export const languageGlobals = [
+  'undefined',
+  'NaN',
+  'Infinity',
+  'Object',
+  'Array',
+  'Map',
+  'Set',
+  'WeakMap',
+  'WeakSet',
+  'JSON',
+  'Math',
+  'Number',
+  'String',
+  'Boolean',
+  'Symbol',
+  'RegExp',
+  'BigInt',
+  'Reflect',
+  'Error',
+  'EvalError',
+  'RangeError',
+  'ReferenceError',
+  'SyntaxError',
+  'TypeError',
+  'URIError',
+  'parseInt',
+  'parseFloat',
+  'isNaN',
+  'isFinite',
+  'encodeURI',
+  'encodeURIComponent',
+  'decodeURI',
+  'decodeURIComponent',
+] as const;
+
+/**
+ * Members of `Math`: exact by IEEE 754, or computed by the course's own code, so that every Node agrees on every bit.
+ */
+export const mathExact = [
+  'abs',
+  'ceil',
+  'clz32',
+  'floor',
+  'fround',
+  'imul',
+  'max',
+  'min',
+  'round',
+  'sign',
+  'sqrt',
+  'trunc',
+] as const;
+const mathOwn = ['pow', 'log', 'log2', 'log10', 'exp'] as const;
+export const mathConstants = ['E', 'LN10', 'LN2', 'LOG10E', 'LOG2E', 'PI', 'SQRT1_2', 'SQRT2'] as const;
+
+/** What is wrong, and what to do instead. */
+export interface Advice {
+  readonly text: string;
+  readonly fix: string;
+}
+
+const timers: Advice = {
+  text: 'real timers are not available, because time is simulated',
+  fix: 'Use `this.setTimer(name, ms)` and continue in `onTimer(name)`.',
+};
+const promises: Advice = {
+  text: 'a handler runs to completion in a single instant, so there are no promises',
+  fix: 'Send a message or set a timer, and continue in `onMessage` or `onTimer`.',
+};
+const clock: Advice = {
+  text: "the machine's clock is not available: each node has its own simulated clock",
+  fix: 'Use `this.now()`, in milliseconds.',
+};
+const outside: Advice = {
+  text: 'a node cannot access the real machine: its files, environment variables, modules or network',
+  fix: 'Use what `this` offers: `send`, `storage`, `setTimer`, `now`, `random`, `output`, `note`, `options`.',
+};
+const evaluation: Advice = {
+  text: 'code built from a string at run time cannot be checked',
+  fix: 'Write an ordinary function.',
+};
+const noGlobalObject: Advice = {
+  text: 'there is no global object: nodes share nothing',
+  fix: 'Keep state in fields of the node, and communicate with `this.send`.',
+};
+const bytes: Advice = {
+  text: 'typed arrays are not part of the course: values that cross the interface must be JSON data',
+  fix: 'Use an array of numbers.',
+};
+
+const refusedGlobals: readonly (readonly [names: string, advice: Advice])[] = [
+  ['setTimeout setInterval setImmediate clearTimeout clearInterval clearImmediate requestAnimationFrame', timers],
+  ['Promise AsyncFunction queueMicrotask', promises],
+  ['Date performance Temporal', clock],
+  [
+    'process require module exports __dirname __filename Buffer fetch XMLHttpRequest WebSocket Worker ' +
+      'navigator localStorage',
+    outside,
+  ],
+  ['eval Function WebAssembly', evaluation],
+  ['globalThis global window self top', noGlobalObject],
+  [
+    'ArrayBuffer SharedArrayBuffer Atomics DataView Int8Array Uint8Array Uint8ClampedArray Int16Array Uint16Array',
+    bytes,
+  ],
+  [
+    'Int32Array Uint32Array Float16Array Float32Array Float64Array BigInt64Array BigUint64Array ' +
+      'TextEncoder TextDecoder',
+    bytes,
+  ],
+  [
+    'console',
+    {
+      text: 'there is no console: printed output would not be part of the run',
+      fix: 'Use `this.note(text, data?)`; the note appears in the trace of the run.',
+    },
+  ],
+  [
+    'crypto',
+    {
+      text: 'randomness must come from the simulator, so that a run can be replayed',
+      fix: 'Use `this.random()`, uniform in [0, 1).',
+    },
+  ],
+  [
+    'structuredClone',
+    {
+      text: 'there is no `structuredClone` here',
+      fix:
+        'Messages and stored values are copied for you; ' +
+        'otherwise spread (`{ ...value }`) or use `JSON.parse(JSON.stringify(value))`.',
+    },
+  ],
+  [
+    'Proxy',
+    {
+      text: 'proxies are not part of the course: a value that runs code when it is read is not JSON data',
+      fix: 'Use an object, a `Map` or a class with getters.',
+    },
+  ],
+  [
+    'Intl',
+    {
+      text: 'locales differ between machines, and runs must be deterministic',
+      fix: 'Compare ids by their position in `this.nodes`; build strings with template literals.',
+    },
+  ],
+  [
+    'WeakRef FinalizationRegistry',
+    {
+      text: 'garbage collection differs between machines, and runs must be deterministic',
+      fix: 'Use an ordinary reference, and delete what is no longer needed.',
+    },
+  ],
+  [
+    'Iterator AggregateError',
+    { text: "it is not part of the course's language", fix: 'Use an array, a loop or an ordinary `Error`.' },
+  ],
+  [
+    'arguments',
+    { text: '`arguments` does not exist outside a function', fix: 'Name the parameters, or use `...rest`.' },
+  ],
+];
+
+const adviceByName = new Map(
+  refusedGlobals.flatMap(([names, advice]) => names.split(' ').map((name) => [name, advice] as const)),
+);
+const allowedGlobals: ReadonlySet<string> = new Set(languageGlobals);
+
+/** Why a free name cannot be used; `undefined` for a name of the language. */
+export function adviceForGlobal(name: string): Advice | undefined {
+  if (allowedGlobals.has(name)) return undefined;
+  return (
+    adviceByName.get(name) ?? {
+      text: "this name is not declared in this file and is not part of the course's language",
+      fix: 'Check the spelling, declare it, or import it from another file you hand in.',
+    }
+  );
+}
+
+const allowedMath: ReadonlySet<string> = new Set([...mathExact, ...mathOwn, ...mathConstants]);
+
+export function adviceForMath(member: string): Advice | undefined {
+  if (allowedMath.has(member)) return undefined;
+  if (member === 'random')
+    return {
+      text: 'randomness must come from the simulator, so that a run can be replayed',
+      fix: 'Use `this.random()`, uniform in [0, 1).',
+    };
+  return {
+    text: "its result differs between versions of Node, or it is newer than the course's language",
+    fix: `\`Math\` has ${[...mathExact, ...mathOwn].join(', ')} here; build what you need from these.`,
+  };
+}
+
+/** Methods whose result depends on the machine's locale or its Unicode tables. */
+export function adviceForMethod(name: string): Advice | undefined {
+  if (name === 'localeCompare')
+    return {
+      text: 'its result depends on the locale of the machine, and runs must be deterministic',
+      fix: 'Compare ids by their position in `this.nodes`, other strings with `<`.',
+    };
+  if (/^toLocale[A-Z]/.test(name))
+    return {
+      text: 'its result depends on the locale of the machine',
+      fix: `Use \`${name.replace('Locale', '')}()\` or a template string.`,
+    };
+  return undefined;
+}

@@ -1,0 +1,296 @@
+/**
+ * Adds counters to the program itself, so that a limit means the same on every machine:
+ *
+ *   $lockstep_s  steps left: each call and each loop iteration takes one, built-ins more (`native-work.ts`)
+ *   $lockstep_d  depth of calls; a function keeps its own in `$lockstep_l`
+ *   $lockstep_p  where the program is: an index into `positions`; a function keeps its caller's in `$lockstep_q`
+ *
+ * A function restores depth and position where it returns, not in a `finally`: after an exception both still show where
+ * it was thrown, and the function that catches it restores its own depth. (Measured: cheaper than try/finally in each
+ * body.)
+ */
+import type { AnyNode, BlockStatement, CatchClause, ReturnStatement, TryStatement, YieldExpression } from 'acorn';
+import MagicString from 'magic-string';
+import { depthMax } from './globals.ts';
+import { visitSized } from './native-work.ts';
+import { rewritePow } from './power-operator.ts';
+import { boundNames } from './scope.ts';
+import { isInert, mayRun, mayThrow, movesPosition, throwsFirst } from './side-effects.ts';
+import { placeOf, type SourceFile } from './source-file.ts';
+import { bare, childrenOf, type FunctionNode, isFunction } from './syntax.ts';
+
+const steps = '$lockstep_s';
+const depth = '$lockstep_d';
+const position = '$lockstep_p';
+const ownDepth = '$lockstep_l';
+const callerPosition = '$lockstep_q';
+const result = '$lockstep_r';
+const temporary = '$lockstep_t';
+const over = '$lockstep_over';
+const leave = `${depth}=${ownDepth}-1;${position}=${callerPosition};`;
+const leaveUnmoved = `${depth}=${ownDepth}-1;`;
+
+/** Numbers the places of a program: one for each line of the student's source that can be reported. */
+export interface Positions {
+  numberOf(line: number): number;
+}
+
+export function instrument(source: SourceFile, positions: Positions): MagicString {
+  const text = new MagicString(source.js, { filename: source.name });
+  new Instrumenter(source, text, positions).module();
+  return text;
+}
+
+class Instrumenter {
+  private readonly source: SourceFile;
+  private readonly text: MagicString;
+  private readonly positions: Positions;
+
+  constructor(source: SourceFile, text: MagicString, positions: Positions) {
+    this.source = source;
+    this.text = text;
+    this.positions = positions;
+  }
+
+  module(): void {
+    const constants: string[] = [];
+    for (const statement of this.source.ast.body) {
+      const value = statement.type === 'ExportDefaultDeclaration' ? statement.declaration : undefined;
+      if (value && value.type !== 'ClassDeclaration' && value.type !== 'FunctionDeclaration')
+        this.wrap(value, '$lockstep_harden(', ')');
+      this.statement(statement, undefined, false);
+      const names = namesToHarden(statement);
+      if (names.length > 0) constants.push(`${position}=${this.at(statement)};$lockstep_harden(${names.join(',')});`);
+    }
+    // at the end: a table may be filled by the statements that follow it
+    this.text.append(constants.join('\n'));
+  }
+
+  private at(node: AnyNode): number {
+    return this.positions.numberOf(placeOf(this.source, node.start).line);
+  }
+
+  /** Puts text around `node`. Outer nodes are wrapped first, so their text ends up outside. */
+  private wrap(node: AnyNode, before: string, after: string): void {
+    this.text.appendRight(node.start, before);
+    this.text.prependLeft(node.end, after);
+  }
+
+  private visit(node: AnyNode, fn: FunctionNode | undefined): void {
+    if (isFunction(node)) return this.function(node);
+    switch (node.type) {
+      case 'BlockStatement':
+        return this.statements(node.body, fn);
+      case 'StaticBlock':
+        return this.statements(node.body, fn);
+      case 'SwitchCase':
+        if (node.test) this.visit(node.test, fn);
+        return this.statements(node.consequent, fn);
+      case 'PropertyDefinition':
+        if (node.computed) this.visit(node.key, fn);
+        if (node.value) this.initialiser(node.value, fn);
+        return;
+      case 'YieldExpression':
+        return this.yield(node, fn);
+      default:
+        rewritePow(node, this.text);
+        visitSized(node, (part, steps) =>
+          this.wrap(part, part.type === 'ObjectExpression' ? '$lockstep_keyed(' : '$lockstep_sized(', `,${steps})`),
+        );
+        for (const child of childrenOf(node)) this.visit(child, fn);
+    }
+  }
+
+  private statements(list: readonly AnyNode[], fn: FunctionNode | undefined): void {
+    for (const each of list) this.statement(each, fn, false);
+  }
+
+  /** `alone`: the statement takes the place of a block, as in `if (x) return;`, and may need braces. */
+  private statement(node: AnyNode, fn: FunctionNode | undefined, alone: boolean): void {
+    if (node.type === 'BlockStatement') return this.statements(node.body, fn);
+    if (node.type === 'ReturnStatement' && fn !== undefined) return this.return(node, fn);
+    // esbuild gives the `if` of an `else if` no source position of its own
+    const place = throwsFirst(node) ? `${position}=${this.at(node.type === 'IfStatement' ? node.test : node)};` : '';
+    if (alone) this.wrap(node, `{${place}`, '}');
+    else if (place !== '') this.text.appendRight(node.start, place);
+    if (node.type === 'ThrowStatement') this.wrap(node.argument, '$lockstep_thrown(', ')');
+    this.inside(node, fn);
+  }
+
+  private inside(node: AnyNode, fn: FunctionNode | undefined): void {
+    switch (node.type) {
+      case 'IfStatement':
+        this.visit(node.test, fn);
+        this.statement(node.consequent, fn, true);
+        if (node.alternate) this.statement(node.alternate, fn, true);
+        return;
+      case 'LabeledStatement':
+        return this.inside(node.body, fn);
+      case 'ForStatement':
+        if (node.init) this.visit(node.init, fn);
+        for (const each of [node.test, node.update]) if (each) this.everyIteration(each, fn);
+        return this.loopBody(node.body, fn);
+      case 'WhileStatement':
+      case 'DoWhileStatement':
+        this.everyIteration(node.test, fn);
+        return this.loopBody(node.body, fn);
+      case 'ForOfStatement':
+      case 'ForInStatement':
+        this.visit(node.left, fn);
+        this.visit(node.right, fn);
+        return this.loopBody(node.body, fn);
+      case 'TryStatement':
+        return this.try(node, fn);
+      default:
+        this.visit(node, fn);
+    }
+  }
+
+  /** A test or update runs again after the body, which has moved the position. */
+  private everyIteration(node: AnyNode, fn: FunctionNode | undefined): void {
+    if (mayThrow(node)) this.wrap(node, `(${position}=${this.at(node)},`, ')');
+    this.visit(node, fn);
+  }
+
+  private loopBody(body: AnyNode, fn: FunctionNode | undefined): void {
+    const count = `if(--${steps}<0)${over}(${this.at(body)});`;
+    if (body.type === 'BlockStatement') {
+      this.text.appendLeft(body.start + 1, count);
+      return this.statements(body.body, fn);
+    }
+    this.wrap(body, `{${count}`, '}');
+    this.statement(body, fn, true);
+  }
+
+  private function(fn: FunctionNode): void {
+    for (const parameter of fn.params) this.parameter(parameter);
+    if (isInert(fn)) return this.visit(fn.body, undefined);
+    const enter = this.enter(fn);
+    if (fn.body.type !== 'BlockStatement') return this.expressionBody(fn.body, enter, fn);
+    const last = fn.body.body.at(-1);
+    this.text.appendLeft(fn.body.start + 1, enter);
+    this.statements(fn.body.body, fn);
+    if (last?.type !== 'ReturnStatement' && last?.type !== 'ThrowStatement')
+      this.text.prependLeft(fn.body.end - 1, leaving(fn));
+  }
+
+  private enter(fn: FunctionNode | AnyNode): string {
+    const moves = !isFunction(fn) || movesPosition(fn.body);
+    const keep =
+      isFunction(fn) && fn.generator
+        ? `let ${ownDepth}=++${depth},${callerPosition}=${position},${temporary};`
+        : `const ${ownDepth}=++${depth}${moves ? `,${callerPosition}=${position}` : ''};`;
+    return `${keep}if(--${steps}<0||${ownDepth}>${depthMax})${over}(${this.at(fn)});`;
+  }
+
+  private expressionBody(body: AnyNode, enter: string, fn: FunctionNode): void {
+    const place = mayThrow(body) ? `${position}=${this.at(body)};` : '';
+    this.wrap(body, `{${enter}${place}const ${result}=(`, `);${leaving(fn)}return ${result}}`);
+    this.visit(body, fn);
+  }
+
+  /** A default or computed key runs before the body, where nothing is counted yet: count it as a call of its own. */
+  private parameter(node: AnyNode): void {
+    if (node.type === 'Property' && node.computed) this.initialiser(node.key, undefined);
+    if (node.type === 'Property') return this.parameter(node.value);
+    if (node.type !== 'AssignmentPattern') {
+      for (const child of childrenOf(node)) this.parameter(child);
+      return;
+    }
+    this.parameter(node.left);
+    this.initialiser(node.right, undefined);
+  }
+
+  /** The value of a field or a default becomes an arrow function, which leaves `this` and `arguments` as they are. */
+  private initialiser(value: AnyNode, fn: FunctionNode | undefined): void {
+    if (mayRun(value) && bare(value).type !== 'ClassExpression') {
+      const place = mayThrow(value) ? `${position}=${this.at(value)};` : '';
+      this.wrap(value, `(()=>{${this.enter(value)}${place}const ${result}=(`, `);${leave}return ${result}})()`);
+    }
+    this.visit(value, fn);
+  }
+
+  private return(node: ReturnStatement, fn: FunctionNode): void {
+    const { argument } = node;
+    if (!argument || !mayRun(argument)) {
+      this.wrap(node, `{${leaving(fn)}`, '}');
+      if (argument) this.visit(argument, fn);
+      return;
+    }
+    const place = mayThrow(argument) ? `${position}=${this.at(node)};` : '';
+    this.text.update(node.start, argument.start, `{${place}const ${result}=(`);
+    this.text.prependLeft(argument.end, `);${leaving(fn)}return ${result};}`);
+    // Its semicolon would be a statement of its own, and an `else` may follow. `remove` would take the text of outer
+    // nodes, too.
+    if (argument.end < node.end) this.text.update(argument.end, node.end, ' ');
+    this.visit(argument, fn);
+  }
+
+  private try(node: TryStatement, fn: FunctionNode | undefined): void {
+    // a generator that was resumed by `throw()` or `return()` has not counted itself yet
+    const restoreDepth = fn?.generator
+      ? `if(${ownDepth}===0){${ownDepth}=++${depth};${callerPosition}=${position}}else ${depth}=${ownDepth};`
+      : `${depth}=${ownDepth};`;
+    this.statements(node.block.body, fn);
+    if (node.handler) this.catch(node.handler, restoreDepth, fn);
+    if (node.finalizer) this.finalizer(node.finalizer, restoreDepth, fn);
+  }
+
+  /** The engine's messages differ between versions of Node: `caught` replaces them before the program reads them. */
+  private catch({ param, body }: CatchClause, restoreDepth: string, fn: FunctionNode | undefined): void {
+    if (param === null || param === undefined) this.text.appendLeft(body.start, '($lockstep_e)');
+    if (param?.type === 'Identifier')
+      this.text.appendLeft(body.start + 1, `${restoreDepth}$lockstep_caught(${param.name});`);
+    else this.text.appendLeft(body.start + 1, `${restoreDepth}$lockstep_caught($lockstep_e);`);
+    if (param && param.type !== 'Identifier') {
+      // destructure only after `caught` has replaced the message
+      this.text.appendRight(param.start, 'let ');
+      this.text.prependLeft(param.end, '=$lockstep_e;');
+      this.visit(param, fn);
+      this.text.appendLeft(param.start, '$lockstep_e');
+      this.text.move(param.start, param.end, body.start + 1);
+    }
+    this.statements(body.body, fn);
+  }
+
+  /** An exception may be passing through: after the block, the place where it was thrown must still be known. */
+  private finalizer(block: BlockStatement, restoreDepth: string, fn: FunctionNode | undefined): void {
+    this.text.appendLeft(block.start + 1, `const $lockstep_a=${depth},$lockstep_b=${position};${restoreDepth}`);
+    this.statements(block.body, fn);
+    this.text.prependLeft(
+      block.end - 1,
+      `${position}=$lockstep_b;${depth}=$lockstep_a<${ownDepth}?$lockstep_a:${ownDepth};`,
+    );
+  }
+
+  /** A generator is on the stack only while it runs: it leaves at each `yield` and enters again after it. */
+  private yield(node: YieldExpression, fn: FunctionNode | undefined): void {
+    const pause = `${depth}=${ownDepth}-1,${position}=${callerPosition},${ownDepth}=0`;
+    const resume =
+      `${ownDepth}=++${depth},${callerPosition}=${position},${position}=${this.at(node)},--${steps}<0||${ownDepth}>` +
+      `${depthMax}?${over}(${this.at(node)}):0`;
+    if (!node.argument) return this.wrap(node, `(${pause},${temporary}=`, `,${resume},${temporary})`);
+    const [open, close] = node.delegate ? ['yield* $lockstep_each((', `),${this.at(node)})`] : ['yield (', ')'];
+    this.text.update(node.start, node.argument.start, `(${temporary}=(${open}${temporary}=(`);
+    this.text.prependLeft(node.argument.end, `),${pause},${temporary}${close}),${resume},${temporary})`);
+    this.visit(node.argument, fn);
+  }
+}
+
+function leaving(fn: FunctionNode): string {
+  return fn.generator || movesPosition(fn.body) ? leave : leaveUnmoved;
+}
+
+/** Names of the constants, classes and functions to freeze. A literal needs no freezing. */
+function namesToHarden(statement: AnyNode): string[] {
+  const node =
+    statement.type === 'ExportNamedDeclaration' || statement.type === 'ExportDefaultDeclaration'
+      ? statement.declaration
+      : statement;
+  if (node?.type === 'VariableDeclaration') {
+    const holding = node.declarations.filter((each) => each.init && bare(each.init).type !== 'Literal');
+    return holding.flatMap((each) => boundNames(each.id).map((id) => id.name));
+  }
+  if ((node?.type === 'ClassDeclaration' || node?.type === 'FunctionDeclaration') && node.id) return [node.id.name];
+  return [];
+}

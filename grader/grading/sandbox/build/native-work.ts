@@ -1,0 +1,71 @@
+/**
+ * Accounts for work that the JavaScript engine does inside one call: `indexOf` on a long string, `sort`,
+ * `{ ...large }`. The program's counters do not see it, so the call is charged steps in proportion to the size of its
+ * input and output (`$lockstep_sized` in `wrap.ts`). This catches mistakes, not malice: bound methods, receivers behind
+ * `?.` and backtracking are left to the watchdog.
+ */
+import type { AnyNode } from 'acorn';
+import { isFunction, keyName } from './syntax.ts';
+
+/**
+ * Methods whose work grows with a string or array, and the steps charged per element (or per 8 characters). Methods
+ * that call a function for each element are omitted, because those calls are already counted. (Measured: a step takes
+ * up to 50 ns here, and 2 ns in a loop.)
+ */
+const growing: ReadonlyMap<string, number> = new Map(
+  Object.entries({
+    'concat copyWithin fill flat from includes indexOf lastIndexOf reverse slice splice toReversed toSpliced unshift with': 1,
+    'endsWith exec match matchAll padEnd padStart repeat replace replaceAll search split startsWith substring test': 1,
+    'isWellFormed substr toLowerCase toUpperCase toWellFormed trim trimEnd trimLeft trimRight trimStart': 1,
+    'apply call': 1, // of any of these
+    'assign entries fromEntries getOwnPropertyNames join keys ownKeys parse sort stringify toSorted toString values': 8,
+  }).flatMap(([names, steps]) => names.split(' ').map((name) => [name, steps] as const)),
+);
+
+/** Calls `wrap` for each expression at `node` whose size counts. */
+export function visitSized(node: AnyNode, wrap: (part: AnyNode, steps: number) => void): void {
+  switch (node.type) {
+    case 'ChainExpression': {
+      const steps = stepsOf(node.expression);
+      if (steps !== undefined) wrap(node, steps);
+      return;
+    }
+    case 'CallExpression': {
+      const steps = stepsOf(node);
+      if (steps === undefined || node.callee.type !== 'MemberExpression') return;
+      const { object } = node.callee;
+      // a `?.` skips the rest of its chain, so part of a chain must not be wrapped in a call
+      if (!mayEndEarly(node)) wrap(node, steps);
+      if (object.type !== 'Super' && !mayEndEarly(object)) wrap(object, steps);
+      return argument(node.arguments[0], (part) => wrap(part, steps));
+    }
+    case 'NewExpression':
+      return argument(node.arguments[0], (part) => wrap(part, 8)); // of a Map or a Set
+    case 'ArrayExpression':
+    case 'ObjectExpression': {
+      const parts: readonly (AnyNode | null)[] = node.type === 'ArrayExpression' ? node.elements : node.properties;
+      if (parts.some((part) => part?.type === 'SpreadElement')) wrap(node, node.type === 'ArrayExpression' ? 1 : 8);
+      return;
+    }
+    default:
+  }
+}
+
+/** Written out in the source, or counted as an expression of its own. */
+const small: ReadonlySet<string> = new Set(['Literal', 'ArrayExpression', 'ObjectExpression', 'SpreadElement']);
+
+function argument(node: AnyNode | undefined, wrap: (part: AnyNode) => void): void {
+  if (node && !small.has(node.type) && !isFunction(node)) wrap(node);
+}
+
+function stepsOf(node: AnyNode): number | undefined {
+  if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return undefined;
+  const name = keyName(node.callee);
+  return name === undefined ? 1 : growing.get(name); // a computed name may be any of them
+}
+
+/** Whether a `?.` in this part of a chain can skip what follows. */
+function mayEndEarly(node: AnyNode): boolean {
+  if (node.type === 'CallExpression') return node.optional || mayEndEarly(node.callee);
+  return node.type === 'MemberExpression' && (node.optional || mayEndEarly(node.object));
+}

@@ -1,0 +1,27 @@
+/** What a build takes and returns. */
+import type { Problem } from '../../loader/program.ts';
+
+export type { Problem, Program } from '../../loader/program.ts';
+
+export interface BuiltProgram {
+  /** A function expression: see `wrap.ts` for what it takes and returns. */
+  readonly code: string;
+  /** Position number (see `instrument.ts`) → place in the student's source. `file` is an index into `files`. */
+  readonly positions: readonly (readonly [file: number, line: number])[];
+  readonly files: readonly string[];
+  /** File → the files from which it imports values. */
+  readonly imports: { readonly [file: string]: readonly string[] };
+  /** True when nothing outside the program's nodes can change: see `stateless.ts`. */
+  readonly stateless: boolean;
+}
+
+export type BuildResult =
+  | { readonly kind: 'built'; readonly program: BuiltProgram }
+  | {
+      readonly kind: 'rejected';
+      readonly problems: readonly Problem[];
+      /** The files that cannot run, each with a problem in it or in a file that it imports. */
+      readonly unusable: ReadonlyMap<string, Problem>;
+      /** The program without them. */
+      readonly rest: BuiltProgram;
+    };

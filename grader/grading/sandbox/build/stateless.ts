@@ -1,0 +1,146 @@
+/**
+ * Decides whether anything outside the nodes can change. If a file declares only functions, classes and constants whose
+ * values are written out (no call that could hide a variable in a closure, nothing that freezing does not reach), all
+ * of it can be frozen, and one evaluation serves every boot. Any other program is evaluated again for each boot, which
+ * is slower but always correct. Each form rejected below once let a program keep state across a crash.
+ */
+import type { AnyNode, Class, Pattern, Program } from 'acorn';
+import { childrenOf } from './syntax.ts';
+
+export function isStateless(program: Program): boolean {
+  if (!program.body.every((statement) => isDeclaration(statement))) return false;
+  const fixed = new Set(program.body.flatMap(namesDeclared));
+  const methods = new Set([...nodeHandlers, ...methodNames(program)]);
+  return !reassigns(program, fixed, methods);
+}
+
+/** Methods of the base class. An instance may assign over them, which a frozen prototype would forbid. */
+const nodeHandlers = ['onStart', 'onRequest', 'onMessage', 'onTimer'];
+
+function isDeclaration(node: AnyNode): boolean {
+  switch (node.type) {
+    case 'ImportDeclaration':
+      // esbuild makes the object behind `* as`, and does not freeze it.
+      return node.specifiers.every(({ type }) => type !== 'ImportNamespaceSpecifier');
+    case 'FunctionDeclaration':
+      return !node.generator; // generators have prototypes of their own
+    case 'EmptyStatement':
+      return true;
+    case 'ClassDeclaration':
+      return isSimpleClass(node);
+    case 'ExportNamedDeclaration':
+      return node.declaration === null || node.declaration === undefined || isDeclaration(node.declaration);
+    case 'VariableDeclaration':
+      return (
+        node.kind === 'const' &&
+        node.declarations.every(({ id, init }) => id.type === 'Identifier' && isWrittenOut(init))
+      );
+    case 'ExpressionStatement':
+      return node.expression.type === 'Literal'; // a directive
+    default:
+      return false;
+  }
+}
+
+/**
+ * A value written out in the source: evaluating it runs none of the program's functions, and freezing reaches all of
+ * it.
+ */
+function isWrittenOut(node: AnyNode | null | undefined): boolean {
+  switch (node?.type) {
+    case undefined:
+    case 'Identifier':
+    case 'ArrowFunctionExpression':
+      return true;
+    case 'FunctionExpression':
+      return !node.generator;
+    case 'ArrayExpression':
+      return node.elements.every((element) => element?.type !== 'SpreadElement' && isWrittenOut(element));
+    case 'ObjectExpression':
+      return node.properties.every(
+        (property) =>
+          property.type === 'Property' &&
+          property.kind === 'init' &&
+          !property.computed &&
+          nameOf(property.key) !== '__proto__' &&
+          isWrittenOut(property.value),
+      );
+    case 'ClassExpression':
+      return isSimpleClass(node);
+    default:
+      return isPrimitive(node);
+  }
+}
+
+/**
+ * No identifiers: one may name an object with a `valueOf`. No regular expressions: they remember where they left off.
+ */
+function isPrimitive(node: AnyNode | null | undefined): boolean {
+  switch (node?.type) {
+    case 'Literal':
+      return !('regex' in node) || node.regex === undefined;
+    case 'TemplateLiteral':
+      return node.expressions.every(isPrimitive);
+    case 'UnaryExpression':
+      return node.operator !== 'delete' && isPrimitive(node.argument);
+    case 'BinaryExpression':
+    case 'LogicalExpression':
+      return isPrimitive(node.left) && isPrimitive(node.right);
+    case 'ConditionalExpression':
+      return isPrimitive(node.test) && isPrimitive(node.consequent) && isPrimitive(node.alternate);
+    default:
+      return false;
+  }
+}
+
+function isSimpleClass(node: Class): boolean {
+  const above = node.superClass;
+  if (above !== null && above !== undefined && above.type !== 'Identifier') return false;
+  return node.body.body.every((member) => {
+    if (member.type === 'StaticBlock' || member.computed) return false;
+    if (member.type === 'MethodDefinition')
+      return !member.value.generator && (!member.static || isSimpleStatic(member.key));
+    return !member.static || (isSimpleStatic(member.key) && isPrimitive(member.value));
+  });
+}
+
+/** Every function already has properties with these names, and hardening skips them. */
+const isSimpleStatic = (key: AnyNode): boolean =>
+  !['name', 'length', 'prototype', 'caller', 'arguments'].includes(nameOf(key));
+
+const nameOf = (key: AnyNode): string =>
+  key.type === 'Identifier' ? key.name : key.type === 'Literal' ? String(key.value) : '';
+
+function namesDeclared(statement: AnyNode): string[] {
+  switch (statement.type) {
+    case 'ExportNamedDeclaration':
+      return statement.declaration ? namesDeclared(statement.declaration) : [];
+    case 'FunctionDeclaration':
+    case 'ClassDeclaration':
+      return statement.id === null ? [] : [statement.id.name];
+    default:
+      return [];
+  }
+}
+
+function methodNames(node: AnyNode): string[] {
+  const own = node.type === 'MethodDefinition' ? [nameOf(node.key)] : [];
+  return [...own, ...childrenOf(node).flatMap(methodNames)];
+}
+
+/** Whether the program assigns to a function or class, or over a method of an instance. Ignores scopes. */
+function reassigns(node: AnyNode, fixed: ReadonlySet<string>, methods: ReadonlySet<string>): boolean {
+  if (node.type === 'AssignmentExpression' && isReassigned(node.left, fixed, methods)) return true;
+  if (node.type === 'UpdateExpression' && isReassigned(node.argument, fixed, methods)) return true;
+  if ((node.type === 'ForInStatement' || node.type === 'ForOfStatement') && node.left.type !== 'VariableDeclaration') {
+    if (isReassigned(node.left, fixed, methods)) return true;
+  }
+  return childrenOf(node).some((child) => reassigns(child, fixed, methods));
+}
+
+function isReassigned(target: Pattern | AnyNode, fixed: ReadonlySet<string>, methods: ReadonlySet<string>): boolean {
+  if (target.type === 'Identifier') return fixed.has(target.name);
+  if (target.type === 'MemberExpression')
+    return target.computed ? target.object.type === 'ThisExpression' : methods.has(nameOf(target.property));
+  return childrenOf(target as AnyNode).some((child) => isReassigned(child, fixed, methods));
+}

@@ -1,0 +1,63 @@
+/**
+ * Calls a pure exported function with JSON arguments and a JSON result. The step limit and error messages are the same
+ * as for a handler.
+ */
+
+import type { NodeError, StartBoot } from '#engine';
+import { describeThrown, isStackOverflow, REFUSED, SharedNode, tooDeep, tooLong } from '#engine';
+import { anyJson } from '../../codec/index.ts';
+import type { BuiltProgram } from '../build/program.ts';
+import type { CallAnswer, CallCommand } from './messages.ts';
+import { whereIn } from './where.ts';
+
+export function callFunction(start: StartBoot, program: BuiltProgram, command: CallCommand): CallAnswer {
+  let nodeError: NodeError | undefined;
+  let engineNote: string | undefined;
+  let position = -1;
+  const stop = (kind: NodeError['kind'], text: string): never => {
+    nodeError ??= { kind, text };
+    throw new Error(text);
+  };
+  try {
+    const booted = start({
+      Node: SharedNode,
+      todo: (what) => stop('todo', String(what)),
+      overrun: (kind) =>
+        stop('overrun', kind === 'depth' ? tooDeep(command.export) : tooLong(command.export, command.bounds.stepsMax)),
+      steps: command.bounds.stepsMax,
+    });
+    booted.reset(command.bounds.stepsMax); // a shared program still has the counters from the previous call
+    const found = booted.exports[command.file]?.[command.export];
+    if (typeof found !== 'function')
+      stop('missing', `${command.file} does not export a function called ${command.export}.`);
+    try {
+      const raw: unknown = (found as (...args: unknown[]) => unknown)(...command.args.map((arg) => anyJson.clone(arg)));
+      const value = anyJson.copy(raw);
+      if (value === REFUSED) stop('refused', `${command.export} must return JSON data, but ${anyJson.refusal(raw)}.`);
+      else if (nodeError === undefined) return { kind: 'answered', value };
+    } finally {
+      position = booted.position();
+    }
+  } catch (error) {
+    if (nodeError === undefined && isStackOverflow(error))
+      nodeError = { kind: 'overrun', text: tooDeep(command.export) };
+    if (nodeError === undefined) {
+      let text = 'threw something that cannot be shown';
+      try {
+        text = describeThrown(error, (message) => {
+          engineNote = message;
+        });
+      } catch {
+        // reading the value threw again: keep the text above
+      }
+      nodeError = { kind: 'threw', text: `${command.export} ${text}` };
+    }
+  }
+  const at = whereIn(program)(position);
+  return {
+    kind: 'node-error',
+    // Every path to this line has set it.
+    nodeError: { ...(nodeError as NodeError), ...(at === undefined ? {} : { at }) },
+    ...(engineNote === undefined ? {} : { engineNote }),
+  };
+}

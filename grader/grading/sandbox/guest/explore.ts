@@ -1,0 +1,55 @@
+/** The guest's side of a model check. It answers the judge's questions about the nodes' local states. */
+
+import type { LiveProgram, LocalHistory, Question, RoleCodecs, Setting } from '#engine';
+import { LocalStates, Writer, writeAnswer } from '#engine';
+import { anyJson } from '../../codec/index.ts';
+import type { GuestChannel } from '../process/guest-channel.ts';
+import { frameBytes, frameKinds } from './messages.ts';
+
+/** After this many handlers the guest sends what it has, as a sign of life. */
+const FLUSH_EVERY = 32;
+
+export class Explore {
+  private readonly channel: GuestChannel;
+  private readonly setting: Setting;
+  private readonly roles: readonly RoleCodecs[];
+  private readonly states: LocalStates;
+  private readonly writer = new Writer();
+  private handlers = 0;
+  private flushed = 0;
+
+  constructor(channel: GuestChannel, setting: Setting, program: LiveProgram) {
+    this.channel = channel;
+    this.setting = setting;
+    this.roles = setting.nodes.map(({ role }) => setting.protocol.roles[role] as RoleCodecs); // `LocalStates` checks it
+    this.states = new LocalStates(setting, program, () => this.handlers++);
+  }
+
+  ask(questions: readonly Question[]): void {
+    const { writer } = this;
+    writer.reset();
+    writer.forget();
+    for (const question of questions) {
+      const role = this.roles[question.node] as RoleCodecs; // the judge asks only about nodes of the setting
+      writeAnswer(writer, this.setting.protocol, role, this.states.answerOne(question));
+      const due = this.handlers - this.flushed >= FLUSH_EVERY; // slow handlers must not look like silence
+      if (!due && writer.length < frameBytes) continue;
+      this.send();
+      if (!due) continue;
+      this.flushed = this.handlers;
+      this.channel.flush();
+    }
+    if (writer.length > 0) this.send();
+  }
+
+  audit(history: LocalHistory): void {
+    const note = new Writer();
+    anyJson.encode(note, this.states.audit(history) ?? null);
+    this.channel.write(frameKinds.audited, note.take());
+  }
+
+  private send(): void {
+    this.channel.write(frameKinds.answers, this.writer.view());
+    this.writer.reset();
+  }
+}

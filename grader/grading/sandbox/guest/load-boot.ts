@@ -1,0 +1,58 @@
+/** Boots a loaded program and passes it the loader's hooks. `build/wrap.ts` generates the program's side. */
+import type { BootedProgram, LoadHooks, StartBoot } from '#engine';
+import { makeErrorMessages } from './load-errors.ts';
+import { makeHarden } from './load-harden.ts';
+import type { Language } from './load-language.ts';
+import { pow } from './load-math.ts';
+
+export type { BootedProgram, LoadHooks, StartBoot };
+
+/** What the code of a built program evaluates to. */
+export type EvaluatedProgram = (globals: Language['globals']) => (inside: object) => BootedProgram;
+
+/** Wraps the hooks that a program calls, so that no exception they throw can carry state from one boot to the next. */
+export type Guard = <A extends readonly unknown[], R>(hook: (...args: A) => R) => (...args: A) => R;
+
+/**
+ * `stateless` (see `build/stateless.ts`): nothing outside the nodes can change, so the program is evaluated once and
+ * serves all boots. The engine then keeps what it has learned about the program's classes (measured: runs take half the
+ * time).
+ */
+export function makeStart(
+  evaluated: EvaluatedProgram,
+  language: Language,
+  guard: Guard,
+  stateless: boolean,
+): StartBoot {
+  const boot = evaluated(language.globals);
+  const errorMessages = makeErrorMessages();
+  let latest: LoadHooks | undefined;
+  let shared: BootedProgram | undefined;
+  return (hooks) => {
+    latest = hooks;
+    if (shared !== undefined) {
+      hooks.started?.(shared);
+      return shared;
+    }
+    const currentHooks = stateless ? (): LoadHooks => latest ?? hooks : (): LoadHooks => hooks;
+    let early: BootedProgram | undefined;
+    const { harden, onReset, constantName } = makeHarden(language, stateless, () => early?.position() ?? -1);
+    const booted = boot({
+      Node: hooks.Node,
+      todo: guard((what: unknown) => currentHooks().todo(String(what))),
+      overrun: guard((kind: 'steps' | 'depth') => currentHooks().overrun(kind)),
+      started: (program: BootedProgram) => {
+        early = program;
+        currentHooks().started?.(program);
+      },
+      steps: hooks.steps,
+      pow,
+      harden,
+      onReset,
+      ...errorMessages,
+    });
+    Object.assign(booted, { constantName });
+    if (stateless) shared = booted;
+    return booted;
+  };
+}

@@ -1,0 +1,52 @@
+/**
+ * A `RegExp` that accepts only Node 20's syntax: newer patterns are errors there, so they must be errors everywhere.
+ */
+
+export type RegExpLike = new (pattern: RegExp | string, flags?: string) => RegExp;
+
+/** Rejects `(?i:…)` and duplicate group names. Uses `exec`, because `matchAll` would construct a `RegExp` again. */
+function refuseNewer(source: string): void {
+  const group = /\(\?(?:<([^=!>][^>]*)>|([a-z-]+):)/g;
+  const names = new Set<string>();
+  for (let found = group.exec(source); found !== null; found = group.exec(source)) {
+    const [, name, modifiers] = found;
+    if (modifiers !== undefined) throw new SyntaxError(tooNew('modifiers such as (?i:…)'));
+    if (name !== undefined && names.has(name)) throw new SyntaxError(tooNew(`two groups named ${name}`));
+    if (name !== undefined) names.add(name);
+  }
+}
+
+function tooNew(what: string): string {
+  return `Regular expression with ${what}: this is newer than the course's language.`;
+}
+
+/** The built-in getters, which the object's own properties cannot replace. */
+const getter = (name: 'source' | 'flags') => {
+  const get = Object.getOwnPropertyDescriptor(RegExp.prototype, name)?.get;
+  return (pattern: RegExp): string => String(Reflect.apply(get as () => unknown, pattern, [])); // every engine has it
+};
+const sourceOf = getter('source');
+const flagsOf = getter('flags');
+
+export function courseRegExp(real: RegExpLike): RegExpLike {
+  function Patterns(pattern?: unknown, flags?: unknown): RegExp {
+    // Convert to a string once, so that the engine gets exactly what was checked.
+    const copied = pattern instanceof real;
+    const source = copied ? sourceOf(pattern) : pattern === undefined ? '' : String(pattern);
+    refuseNewer(source);
+    const text = flags === undefined ? (copied ? flagsOf(pattern) : '') : String(flags);
+    return Reflect.construct(real, [source, text], new.target ?? Patterns) as RegExp;
+  }
+  Object.defineProperties(Patterns, {
+    name: { value: 'RegExp' },
+    length: { value: 2 },
+    prototype: { value: real.prototype, writable: false },
+    [Symbol.species]: {
+      configurable: true,
+      get(this: unknown) {
+        return this;
+      },
+    },
+  });
+  return Patterns as unknown as RegExpLike; // a function called with and without `new`
+}

@@ -1,0 +1,124 @@
+/**
+ * Seals the realm: reduces it to the course's language, locks it down, and creates one compartment for all programs.
+ */
+// must come first: SES keeps the `Object.freeze` that it finds when it is imported
+import { restoreFreeze } from './load-freeze.ts';
+import 'ses';
+import { type EvaluatedProgram, type Guard, makeStart, type StartBoot } from './load-boot.ts';
+import { type Language, languageOf, pruneRealm, pruneTamed } from './load-language.ts';
+
+interface Seal {
+  readonly compartment: Compartment;
+  readonly language: Language;
+}
+
+let seal: Seal | undefined;
+
+restoreFreeze();
+
+/**
+ * Takes effect once per process and cannot be undone. Anything outside the language is gone for the grader's code too.
+ */
+export function sealRealm(): void {
+  if (seal !== undefined) return;
+  repairIntrinsics({
+    // hides stacks; the engine's messages stay
+    errorTaming: 'safe',
+    // the grader's own code keeps `eval` and `Function`, to compile codecs; compartments never see them
+    evalTaming: 'unsafe-eval',
+    // `severe` would make `push` and `Map.get` getters (measured: handlers 1.5 times as slow): see `allowOverrides`
+    overrideTaming: 'min',
+    // the grader's own code reports errors itself
+    consoleTaming: 'unsafe',
+    errorTrapping: 'none',
+    unhandledRejectionTrapping: 'none',
+    reporting: 'none',
+    domainTaming: 'unsafe',
+    // nothing to tame: `pruneRealm` removes the locale methods
+    localeTaming: 'unsafe',
+  });
+  // between the two halves of `lockdown`: SES first needs the whole realm, and then freezes what is left
+  pruneRealm(globalThis);
+  const regExp = pruneTamed();
+  allowOverrides();
+  hardenIntrinsics();
+  const compartment = new Compartment();
+  const scope: object = compartment.globalThis;
+  const language = languageOf(scope, regExp);
+  for (const key of Reflect.ownKeys(scope)) {
+    if (key in language.globals) Object.defineProperty(scope, key, { value: language.globals[key as string] });
+    else Reflect.deleteProperty(scope, key);
+  }
+  harden(language.globals);
+  seal = { compartment, language };
+  Object.freeze(scope);
+  for (const each of [String.prototype, Number.prototype]) makeFast(each);
+}
+
+/**
+ * V8 turns an object that has lost members into a hash table, and then does not inline `text.charCodeAt`.
+ * It converts the object back when a `for … in` encounters it as a prototype.
+ */
+function makeFast(target: object): void {
+  for (const _ in Object.create(target)) break;
+}
+
+/**
+ * A frozen prototype would reject `record.constructor = …` on a program's own object, though that changes nothing
+ * shared. With a pair of accessors on the prototype, the object gets a property of its own, as it would without
+ * freezing.
+ */
+function allowOverrides(): void {
+  const plan: readonly (readonly [object, readonly string[]])[] = [
+    [Object.prototype, ['constructor', 'hasOwnProperty', 'isPrototypeOf', 'propertyIsEnumerable', 'valueOf']],
+    ...[Error, EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError].map(
+      (each) => [each.prototype, ['constructor', 'name', 'message', 'toString']] as const,
+    ),
+  ];
+  for (const [prototype, keys] of plan) for (const key of keys) allowOverride(prototype, key);
+}
+
+function allowOverride(prototype: object, key: string): void {
+  const found = Object.getOwnPropertyDescriptor(prototype, key);
+  if (found === undefined || !('value' in found) || found.configurable !== true) return;
+  const value: unknown = found.value;
+  const accessors = {
+    get() {
+      return value;
+    },
+    set(this: object, own: unknown) {
+      if (this === prototype) throw new TypeError(`${key} of a shared prototype cannot change`);
+      Object.defineProperty(this, key, { value: own, writable: true, enumerable: true, configurable: true });
+    },
+  };
+  Object.defineProperty(prototype, key, { ...accessors, enumerable: false, configurable: true });
+}
+
+declare global {
+  /** The two halves of SES's `lockdown`, which its types leave out. */
+  var repairIntrinsics: typeof lockdown;
+  var hardenIntrinsics: () => void;
+}
+
+export function loadSealed(code: string, stateless = false): StartBoot {
+  sealRealm();
+  const { compartment, language } = seal!; // `sealRealm` has set it
+  // What `build/wrap.ts` writes.
+  const program = compartment.evaluate(code, { __rejectSomeDirectEvalExpressions__: false }) as EvaluatedProgram;
+  return makeStart(program, language, guard, stateless);
+}
+
+/**
+ * A program can catch what a hook throws. Freeze the error and its class, so that they cannot carry state to the next
+ * boot.
+ */
+export const guard: Guard =
+  (hook) =>
+  (...args) => {
+    try {
+      return hook(...args);
+    } catch (error) {
+      if (typeof error === 'object' && error !== null) harden(Object.getPrototypeOf(error));
+      throw Object.freeze(error);
+    }
+  };

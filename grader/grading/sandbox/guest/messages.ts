@@ -1,0 +1,49 @@
+/** Messages between judge and guest: the judge sends commands as JSON lines, the guest answers in frames. */
+import type { Json } from '#contract';
+import type { Bounds, LocalHistory, NodeError, Question } from '#engine';
+import type { Run } from '../../course/make-world.ts';
+import type { BuiltProgram } from '../build/program.ts';
+
+export type Command =
+  | { readonly kind: 'load'; readonly program: BuiltProgram }
+  /** Runs of one test, one after the other; each ends with a `runEnd` frame. */
+  | { readonly kind: 'runs'; readonly test: string; readonly runs: readonly Run[]; readonly bounds: Bounds }
+  /** Starts a model check. Each later `ask` and `audit` refers to the nodes of this test. */
+  | { readonly kind: 'explore'; readonly test: string; readonly bounds: Bounds }
+  | { readonly kind: 'ask'; readonly questions: readonly Question[] }
+  | { readonly kind: 'audit'; readonly history: LocalHistory }
+  | CallCommand;
+
+/** Calls an exported function, for a property test. */
+export interface CallCommand {
+  readonly kind: 'call';
+  readonly file: string;
+  readonly export: string;
+  readonly args: readonly Json[];
+  readonly bounds: Bounds;
+}
+
+export type CallAnswer =
+  | { readonly kind: 'answered'; readonly value: Json; readonly engineNote?: string }
+  | { readonly kind: 'node-error'; readonly nodeError: NodeError; readonly engineNote?: string };
+
+/** A guest sends its answers in a frame once they reach this many bytes. */
+export const frameBytes = 48 * 1024;
+
+/** The kinds of frames that a guest sends. */
+export const frameKinds = {
+  /** SES is up; programs may be loaded. */
+  ready: 0,
+  /** Answers of the current run. */
+  chunk: 1,
+  /** The last answers of a run. */
+  runEnd: 2,
+  /** A `CallAnswer`, encoded as `anyJson`. */
+  called: 3,
+  /** The engine's own message for an exception, encoded as `anyJson`. */
+  engineNote: 4,
+  /** Complete answers to the questions of an `ask`, in order. An `ask` may take several frames. */
+  answers: 5,
+  /** The result of an audit: a sentence or null, encoded as `anyJson`. */
+  audited: 6,
+} as const;

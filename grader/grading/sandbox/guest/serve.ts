@@ -1,0 +1,142 @@
+/**
+ * The guest's main loop. It executes the judge's commands with the student's program and streams what the nodes did. It
+ * never judges: the judge derives every verdict itself, whatever a guest sends.
+ */
+import type { Json } from '#contract';
+import type { Bounds, LiveProgram, StartBoot } from '#engine';
+import { blind, Recorder, Writer } from '#engine';
+import { anyJson } from '../../codec/index.ts';
+import { backendOf, makeWorld, type Run, settingOf } from '../../course/make-world.ts';
+import { allTests, type ModelCheck, type Protocol, type Suite, type Test } from '../../course/suite.ts';
+import type { BuiltProgram } from '../build/program.ts';
+import { type GuestChannel, openGuestChannel } from '../process/guest-channel.ts';
+import { tuneEngine } from '../process/tune-engine.ts';
+import { withdrawHost } from '../process/withdraw-host.ts';
+import { callFunction } from './call.ts';
+import { Explore } from './explore.ts';
+import { loadSealed, sealRealm } from './load.ts';
+import { type Command, frameBytes, frameKinds } from './messages.ts';
+import { whereIn } from './where.ts';
+
+/** After this many handlers the guest sends what it has, as a sign of life. */
+const FLUSH_EVERY = 512;
+/**
+ * The maximum number of engine messages per model check, which may hit the same exception in thousands of local states.
+ */
+const ENGINE_NOTES_MAX = 20;
+
+/** Never returns: the process ends when its input does. */
+export function serveGuest(suite: Suite): void {
+  tuneEngine();
+  const channel = openGuestChannel();
+  sealRealm();
+  withdrawHost();
+  const server = new Server(channel, suite);
+  channel.write(frameKinds.ready, new Uint8Array(0));
+  for (;;) server.execute(channel.readCommand() as Command); // the judge sends nothing else
+}
+
+interface Loaded {
+  readonly start: StartBoot;
+  readonly program: BuiltProgram;
+}
+
+class Server {
+  private readonly channel: GuestChannel;
+  private readonly tests: ReadonlyMap<string, Test | ModelCheck>;
+  private readonly writer = new Writer();
+  private loaded: Loaded | undefined;
+  private exploring: Explore | undefined;
+
+  constructor(channel: GuestChannel, suite: Suite) {
+    this.channel = channel;
+    this.tests = new Map(allTests(suite).map((test) => [test.id, test]));
+  }
+
+  execute(command: Command): void {
+    switch (command.kind) {
+      case 'load': {
+        const { program } = command;
+        this.loaded = { start: loadSealed(program.code, program.stateless), program };
+        return;
+      }
+      case 'runs':
+        return this.simulate(command.test, command.runs, command.bounds);
+      case 'explore':
+        return this.explore(command.test, command.bounds);
+      case 'ask':
+        return this.modelCheck().ask(command.questions);
+      case 'audit':
+        return this.modelCheck().audit(command.history);
+      case 'call': {
+        const { start, program } = this.program();
+        return this.sendJson(frameKinds.called, callFunction(start, program, command) as unknown as Json);
+      }
+      default:
+        throw new Error(`unknown command ${JSON.stringify(command satisfies never)}`);
+    }
+  }
+
+  private program(): Loaded {
+    if (this.loaded === undefined) throw new Error('no program is loaded');
+    return this.loaded;
+  }
+
+  private modelCheck(): Explore {
+    if (this.exploring === undefined) throw new Error('no model check has started');
+    return this.exploring;
+  }
+
+  private simulate(id: string, runs: readonly Run[], bounds: Bounds): void {
+    const test = this.tests.get(id);
+    if (test === undefined || test.kind === 'property-test') throw new Error(`no world for ${id}`);
+    const live = this.liveProgram(test, Number.MAX_SAFE_INTEGER);
+    const { channel, writer } = this;
+    for (const run of runs) {
+      writer.forget();
+      let handlers = 0;
+      const recorder = new Recorder(backendOf(test, live, bounds), writer, () => {
+        handlers++;
+        const due = handlers % FLUSH_EVERY === 0; // slow handlers must not look like silence
+        if (writer.length >= frameBytes || (due && writer.length > 0)) {
+          channel.write(frameKinds.chunk, writer.view());
+          writer.reset();
+          if (due) channel.flush();
+        }
+      });
+      makeWorld(test, run, recorder, () => blind, bounds).run();
+      channel.write(frameKinds.runEnd, writer.view());
+      writer.reset();
+      channel.flush(); // every run counts as a sign of life
+    }
+  }
+
+  private explore(id: string, bounds: Bounds): void {
+    const test = this.tests.get(id);
+    if (test?.kind !== 'model-check') throw new Error(`nothing to explore for ${id}`);
+    const live = this.liveProgram(test, ENGINE_NOTES_MAX);
+    const { code, stateless } = this.program().program;
+    const program = stateless ? { ...live, fresh: loadSealed(code) } : live;
+    this.exploring = new Explore(this.channel, settingOf(test, bounds), program);
+  }
+
+  /** The first `notesMax` exceptions are also sent with the JavaScript engine's own message. */
+  private liveProgram({ protocol }: { readonly protocol: Protocol }, notesMax: number): LiveProgram {
+    const { start, program } = this.program();
+    let notesLeft = notesMax;
+    return {
+      start,
+      classes: protocol.roles,
+      where: whereIn(program),
+      engineNote: (text) => {
+        if (notesLeft-- > 0) this.sendJson(frameKinds.engineNote, text);
+      },
+    };
+  }
+
+  private sendJson(kind: number, value: Json): void {
+    const note = new Writer();
+    anyJson.encode(note, anyJson.copy(value) as Json); // a copy has its keys in the order that the decoder requires
+    this.channel.write(kind, note.take());
+  }
+}

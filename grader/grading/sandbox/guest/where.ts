@@ -1,0 +1,11 @@
+/** Converts a position number of a running program to a file and line of the student's source. */
+import type { LiveProgram } from '#engine';
+import type { BuiltProgram } from '../build/program.ts';
+
+export const whereIn =
+  (program: BuiltProgram): LiveProgram['where'] =>
+  (position) => {
+    const [file, line] = program.positions[position] ?? [];
+    const name = file === undefined ? undefined : program.files[file];
+    return name === undefined || line === undefined ? undefined : { file: name, line };
+  };

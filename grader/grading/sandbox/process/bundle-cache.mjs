@@ -1,0 +1,142 @@
+/**
+ * Bundles the grader's own code, and caches each bundle in node_modules/.cache until the content of one of its sources
+ * changes. This file is JavaScript because the command line starts from such a bundle before anything can load
+ * TypeScript.
+ */
+import { createHash, randomUUID } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, realpathSync, renameSync, rm, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+
+/**
+ * @typedef {object} BundleRequest
+ * @property {string} entry TypeScript source.
+ * @property {string} resolveDir The folder from which its imports are resolved.
+ * @property {string} outFile Name of the bundle, such as "guest.cjs": stack traces show it.
+ * @property {readonly string[]} [external] Packages to leave out.
+ */
+
+const root = fileURLToPath(new URL('../../../..', import.meta.url));
+
+/** Every bundle depends on these files too. npm rewrites its hidden lockfile whenever a package changes. */
+const settings = [
+  fileURLToPath(import.meta.url),
+  ...['package.json', 'tsconfig.json', 'node_modules/.package-lock.json'].map((name) => join(root, name)),
+];
+
+/**
+ * A cached file contains the code, this marker, and one line of JSON with the hashes of the code and of its sources.
+ */
+const mark = '\n// built from ';
+
+/**
+ * Returns the bundle as CommonJS. Rejects with esbuild's error if a source is wrong, but never because of the cache.
+ *
+ * @param {BundleRequest} request
+ * @returns {Promise<{ code: string, file: string | undefined }>} `file`: undefined if the bundle was not cached.
+ * Another process may replace it with a newer bundle at any time.
+ */
+export async function cachedBundle(request, cache = join(root, 'node_modules/.cache/lockstep')) {
+  const file = join(cache, `${hashOf(JSON.stringify(request))}-${request.outFile}`);
+  const cached = readIfCurrent(file);
+  if (cached !== undefined) return { code: cached, file };
+  const { code, sources, metafile } = await build(request);
+  const isWritten =
+    !followsLink(metafile) && tryToWrite(file, code + mark + JSON.stringify({ hash: hashOf(code), sources }));
+  return { code, file: isWritten ? file : undefined };
+}
+
+/** @param {string | Buffer} content */
+const hashOf = (content) => createHash('sha256').update(content).digest('hex').slice(0, 24);
+
+/** @param {string} file */
+const hashOfFile = (file) => (existsSync(file) ? hashOf(readFileSync(file)) : 'missing');
+
+/** @param {string} file */
+function readIfCurrent(file) {
+  try {
+    const bytes = readFileSync(file);
+    const code = bytes.subarray(0, bytes.lastIndexOf(mark));
+    const { hash, sources } = JSON.parse(bytes.toString('utf8', code.length + mark.length));
+    const isCurrent = hash === hashOf(code) && Object.keys(sources).every((path) => hashOfFile(path) === sources[path]);
+    return isCurrent ? code.toString() : undefined;
+  } catch {
+    return undefined; // missing or damaged
+  }
+}
+
+/**
+ * Other processes see the old file or the new one, never a partial one.
+ *
+ * @param {string} file
+ * @param {string} text
+ */
+function tryToWrite(file, text) {
+  const draft = `${file}.${randomUUID()}`;
+  try {
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(draft, text);
+    renameSync(draft, file);
+    return true;
+  } catch {
+    rm(draft, () => {});
+    return false;
+  }
+}
+
+/** @param {string} path */
+const isInPackage = (path) => path.replace(root, '').includes('node_modules');
+
+/** @param {BundleRequest} request */
+async function build({ entry, resolveDir, outFile, external = [] }) {
+  const sources = Object.fromEntries(settings.map((path) => [path, hashOfFile(path)]));
+
+  /**
+   * Hashes the exact bytes that go into the bundle, because an editor may save the file during the build.
+   *
+   * @param {{ path: string }} source
+   * @returns {import('esbuild').OnLoadResult | undefined}
+   */
+  const load = ({ path }) => {
+    if (isInPackage(path)) return undefined;
+    const bytes = readFileSync(path);
+    sources[path] = hashOf(bytes);
+    // A module locates other files relative to its source. (The rest of `import.meta` is empty in a bundle.)
+    const contents = bytes.toString().replace(/\bimport\.meta\.url\b/g, () => JSON.stringify(pathToFileURL(path)));
+    return { contents, loader: 'default' };
+  };
+
+  const esbuild = await import('esbuild');
+  const { outputFiles, metafile } = await esbuild.build({
+    stdin: { contents: entry, resolveDir, sourcefile: `entry of ${outFile}`, loader: 'ts' },
+    plugins: [{ name: 'sources', setup: ({ onLoad }) => onLoad({ filter: /./ }, load) }],
+    absWorkingDir: root,
+    bundle: true,
+    platform: 'node',
+    target: 'node20',
+    format: 'cjs',
+    // Modules are strict, but a .cjs file must say so; SES refuses to start in sloppy mode.
+    banner: { js: "'use strict';" },
+    external: [...external],
+    legalComments: 'none',
+    metafile: true,
+    write: false,
+    logLevel: 'silent',
+  });
+  return { code: outputFiles.map(({ text }) => text).join(''), sources, metafile };
+}
+
+/**
+ * Whether a relative import leads through a symbolic link. The hashes would not show that the link's target has
+ * changed.
+ *
+ * @param {import('esbuild').Metafile} metafile
+ */
+const followsLink = ({ inputs }) =>
+  Object.entries(inputs).some(([importer, { imports }]) =>
+    imports.some(({ original = '' }) => {
+      if (isInPackage(importer) || !original.startsWith('.')) return false;
+      const path = resolve(root, importer, '..', original);
+      return existsSync(path) && realpathSync(path) !== path;
+    }),
+  );

@@ -1,0 +1,242 @@
+/**
+ * The counterexample for every known-wrong program is short, fails in the same way, and is a run that its world allows:
+ * no correct program fails in it.
+ */
+import { describe, expect, test } from 'vitest';
+import { sampled } from '#dev/form';
+import type { TraceEvent } from '#engine';
+import { decodeTranscript, fromBase64, type Transcript } from '#engine';
+import { catches } from '#tools';
+import { worldOf } from '../../../course/make-world.ts';
+import { allTests } from '../../../course/suite.ts';
+import type { Counterexample } from '../../../judge/report.ts';
+import { accused, type CorrectPrograms, correctPrograms } from '../../../judge/runs/correct-programs.ts';
+import { replayTranscript } from '../../../judge/runs/replay.ts';
+import { EVENTS_AIM, REPLAYS_MAX } from '../../../judge/runs/shrink-counterexample.ts';
+import { gradeLocally } from '../../../judge/workers/grade-locally.ts';
+import { listLabs, loadSuite, loadVariants, readProgram } from '../../../loader/index.ts';
+
+/** Enough for every storm to catch its variants, and for most model checks. */
+const LIMITS = { seeds: 60, states: 30_000 };
+
+/** The maximum number of events in a hand-written schedule that is shown in full. */
+const WHOLE_MAX = 90;
+/**
+ * Event limits for tests in which many questions, proposals, transactions or cycles follow each other. None may grow.
+ */
+const LONG: { readonly [test: string]: number } = {
+  duel: 270,
+  'three-way-duel': 415,
+  duels: 450,
+  'never-at-rest': 220,
+  'never-at-rest three-delays-put-off': 258, // a shorter timer takes more work to put off
+  'never-quiet': 322,
+  'four-sites': 50,
+  'long-silence': 145,
+  // Lab 06. Two terms of one leader:
+  'shorter-log-leads-again': 65,
+  'reads-of-a-second-reign': 163,
+  'refusals-of-an-earlier-term': 267,
+  'snapshot-of-an-earlier-term': 81,
+  'snapshot-reply-of-an-earlier-term': 79,
+  'reign-storm': 92,
+  'snapshot-reign-storm': 76,
+  'snapshot-replaces-tail': 92,
+  'emptied-key': 53,
+  'crashes-while-installing boot-discards-first': 65,
+  'crashes-while-installing stale-end-after-repair': 67,
+  // Heartbeats or clients continue until a deadline:
+  'two-of-four never-repeats': 128,
+  'acknowledged-and-replaced': 129,
+  'late-repeat': 157,
+  'lost-snapshot': 119,
+  'lost-entries': 221,
+  'command-before-reads': 176,
+  'late-snapshot-replies': 152,
+  'snapshot-leader-storm': 329,
+  'steady-commands': 128,
+  'steady-commands-alone': 557,
+  'read-before-commands': 630,
+  'never-idle': 681,
+  'snapshot-under-commands': 1837,
+  'steady-reads': 1225,
+  'busy-outage': 2253,
+  'busy-and-unheard': 2059,
+  'long-outage': 2087,
+  'snapshot-after-a-minute': 2314,
+  'slow-network': 2705,
+  'slow-reads': 2854,
+  'repair-under-commands': 3536,
+  'repair-under-reads': 3536,
+  // Lab 07. Heartbeats or clients continue until a deadline:
+  'added-again': 77,
+  'removal-behind-a-command': 99,
+  'two-of-ours': 119,
+  'joint-inherited': 136,
+  'leader-removed': 158,
+  'outsider-under-load': 208,
+  'all-voters-replaced': 317,
+  'three-to-five-at-once': 411,
+  'transfer-under-load': 416,
+  'promotion-under-load': 1111,
+  'joint-under-load': 2134,
+};
+
+const labs = listLabs().map(({ id }) => id);
+const cases = sampled((await Promise.all(labs.map(casesOf))).flat(), 25);
+
+/** A property test has no run, and no single run of a statistical test violates its rule. */
+async function casesOf(lab: string) {
+  const tests = allTests(await loadSuite(lab));
+  const { variants } = loadVariants(lab);
+  return variants.flatMap(({ id, breaks, caughtBy }) => {
+    const one = tests.find((it) => it.id === caughtBy);
+    return one === undefined || one.kind === 'property-test' || one.kind === 'statistical-test'
+      ? []
+      : [{ lab, id, breaks, one }];
+  });
+}
+
+/** A model check stops at `LIMITS` if that is enough to show a failure. */
+async function shown(lab: string, id: string, breaks: string, test: string): Promise<Counterexample> {
+  const program = readProgram(lab, { kind: 'variant', id });
+  for (const limits of [LIMITS, { seeds: LIMITS.seeds }, {}]) {
+    const outcome = await gradeLocally({ lab, program, test, ...limits });
+    if (outcome.kind !== 'graded') throw new Error(`${id} is ${outcome.kind}`);
+    const counterexample = outcome.report.tests[0]?.counterexample;
+    if (counterexample && catches(outcome.report, test, breaks)) return counterexample;
+  }
+  throw new Error(`${test} does not catch ${id} (${breaks})`);
+}
+
+const correctByLab = new Map<string, Promise<CorrectPrograms>>();
+function rightIn(lab: string): Promise<CorrectPrograms> {
+  const known = correctByLab.get(lab) ?? correctPrograms(lab);
+  correctByLab.set(lab, known);
+  return known;
+}
+
+function transcriptOf({ transcript }: Counterexample): Transcript {
+  const decoded = decodeTranscript(fromBase64(transcript?.base64 ?? '') ?? new Uint8Array());
+  if (decoded.kind !== 'transcript') throw new Error(decoded.kind);
+  return decoded.transcript;
+}
+
+/** Where a run violates the promises of a FIFO world: links preserve order, and lab 01 has one request at a time. */
+function domainViolations(lab: string, events: readonly TraceEvent[]): string[] {
+  const latest = new Map<string, number>();
+  const asked = new Map<string, string>();
+  return events.flatMap((event) => {
+    if (event.kind === 'lost') return [`#${event.n} lost`];
+    if (event.kind !== 'handler') return [];
+    const { node, cause } = event;
+    if (cause.kind === 'deliver') {
+      const link = `${cause.from}>${node}`;
+      const before = latest.get(link) ?? -1;
+      latest.set(link, cause.sent);
+      return cause.sent > before ? [] : [`#${event.n} overtakes on ${link}`];
+    }
+    if (cause.kind === 'request' && lab === '01-lamport-clock') {
+      const { type } = cause.request as { type: string }; // part B has no other requests
+      const before = asked.get(node) ?? 'release';
+      asked.set(node, type);
+      return type === before ? [`#${event.n} ${node} is asked ${type} twice`] : [];
+    }
+    return event.effects.some((effect) => effect.kind === 'send' && effect.fate !== 'sent')
+      ? [`#${event.n} drops`]
+      : [];
+  });
+}
+
+describe.each(cases)('$lab, variant $id', ({ lab, id, breaks, one }) => {
+  test(`${one.id} shows a short run, which replays`, async () => {
+    const counterexample = await shown(lab, id, breaks, one.id);
+    const most = LONG[`${one.id} ${id}`] ?? LONG[one.id] ?? (counterexample.shrunk === null ? WHOLE_MAX : EVENTS_AIM);
+    expect(counterexample.events.length).toBeLessThanOrEqual(most);
+    if (counterexample.shrunk !== null) {
+      expect(counterexample.shrunk.replays).toBeLessThanOrEqual(REPLAYS_MAX);
+      expect(counterexample.events.length).toBeLessThanOrEqual(counterexample.shrunk.fromEvents);
+    }
+    const transcript = transcriptOf(counterexample);
+    const again = await replayTranscript(transcript, labs);
+    expect(again).toEqual({
+      kind: 'fails',
+      counterexample: { ...counterexample, shrunk: null, transcript: null },
+      stale: false,
+    });
+    if (counterexample.shrunk !== null) expect(accused(await rightIn(lab), one, transcript)).toEqual([]);
+    if (one.kind !== 'storm') return;
+    const program = readProgram(lab, { kind: 'variant', id });
+    // With a choice that fits nothing in the run, the seed's own run is shown, not a shrunk one.
+    const { seed } = transcript;
+    const own = await gradeLocally({
+      lab,
+      program,
+      test: one.id,
+      seed,
+      choices: [{ identity: '', deviation: null }],
+    });
+    const before = own.kind === 'graded' ? own.report.tests[0]?.counterexample : undefined;
+    expect([counterexample.property, counterexample.where]).toEqual([before?.property, before?.where]);
+    if (counterexample.shrunk !== null) expect(counterexample.shrunk.fromEvents).toBe(before?.events.length);
+    if (worldOf(one, transcript.seed).plan.network.fifo === true)
+      expect(domainViolations(lab, counterexample.events)).toEqual([]);
+  });
+});
+
+test('a scenario whose answer never comes names its own request, not one of the traffic around it', async () => {
+  const { facts } = await shown('01-lamport-clock', 'delivers-when-quiet', 'delivered-everywhere', 'never-quiet');
+  expect(facts[0]?.text).toBe('p1 is asked broadcast(id=b1)');
+});
+
+describe('a saved run has its choices', () => {
+  const lab = '01-lamport-clock';
+  test('the current program faces the same choices, and the solution passes with them', async () => {
+    const counterexample = (await shown(lab, 'queue-by-arrival', 'gc1-one-holder', 'mutex-storm')) as Counterexample;
+    const { seed, choices } = transcriptOf(counterexample);
+    expect(choices.length).toBeGreaterThan(0);
+    const live = async (source: Parameters<typeof readProgram>[1]) => {
+      const outcome = await gradeLocally({
+        lab,
+        program: readProgram(lab, source),
+        test: 'mutex-storm',
+        seed,
+        choices,
+      });
+      return outcome.kind === 'graded' ? outcome.report.tests[0]?.counterexample : undefined;
+    };
+    const same = await live({ kind: 'variant', id: 'queue-by-arrival' });
+    expect(same?.events).toEqual(counterexample.events);
+    expect(await live({ kind: 'solution' })).toBeNull();
+  });
+
+  test('domainViolations finds a violation', () => {
+    const deliver = (n: number, sent: number): TraceEvent => ({
+      n,
+      at: n,
+      kind: 'handler',
+      node: 'p2',
+      cause: { kind: 'deliver', from: 'p1', message: null, sent },
+      effects: [],
+    });
+    expect(domainViolations(lab, [deliver(3, 2), deliver(4, 1)])).toEqual(['#4 overtakes on p1>p2']);
+  });
+});
+
+/** The solution, with a first line in onMessage that throws. */
+function throwing(lab: string) {
+  const program = readProgram(lab, { kind: 'solution' });
+  const broken = (text: string) => text.replace(/override onMessage\(.*\{\n/g, "$&throw new Error('always');\n");
+  return { ...program, files: new Map([...program.files].map(([name, text]) => [name, broken(text)])) };
+}
+
+test.each([
+  ['its fold throws without s1 or s2', '06-raft-replication', 'random-logs'],
+  ['it has 1,000 nodes', '03-gossip', 'table-1-k1'],
+])('an exception in a statistical test is shown in a short run, although %s', async (_, lab, test) => {
+  const outcome = await gradeLocally({ lab, program: throwing(lab), tests: [test], runs: 1 });
+  if (outcome.kind !== 'graded') throw new Error(outcome.kind);
+  const [result] = outcome.report.tests;
+  expect(result?.verdict).toBe('threw');
+  expect(result?.counterexample?.events.length).toBeLessThan(10);
+});

@@ -1,0 +1,85 @@
+/**
+ * Finds the problems in a lab that are visible without running it: missing files, and links to lecture headings that do
+ * not exist.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  allTests,
+  loadManifest,
+  loadSuite,
+  loadVariants,
+  projectRoot,
+  rulesOf,
+  type Scenario,
+  skeletonProblems,
+  staleSkeletons,
+  suiteEntries,
+  variantProblems,
+} from '#grading';
+
+export async function lintLab(lab: string): Promise<string[]> {
+  const problems: string[] = [];
+  const manifest = loadManifest(lab);
+  const read = (...path: string[]): string | undefined => {
+    const file = join(projectRoot, ...path);
+    if (existsSync(file)) return readFileSync(file, 'utf8');
+    problems.push(`${path.join('/')} is missing.`);
+    return undefined;
+  };
+  const handout = read('labs', lab, 'README.md') ?? '';
+  for (const file of manifest.handIn) {
+    read('labs', lab, file);
+    read('solutions', lab, file);
+    if (!handout.includes(file)) problems.push(`labs/${lab}/README.md never mentions the hand-in file ${file}.`);
+  }
+  const { lecture } = manifest;
+  const notes = lecture === undefined ? '' : (read('lectures', lecture, 'notes.md') ?? '');
+  problems.push(...skeletonProblems(manifest));
+  problems.push(...staleSkeletons(manifest));
+  const tests = suiteEntries(lab, projectRoot).map((entry) => read(entry));
+  if (tests.includes(undefined)) return problems; // nothing else can be checked without them
+  const anchors = new Set([...notes.matchAll(/^#+ +(.+)$/gm)].map((heading) => anchorOf(heading[1] ?? '')));
+  for (const test of allTests(await loadSuite(lab))) {
+    for (const rule of rulesOf(test)) {
+      if (lecture === undefined || anchors.has(rule.lecture ?? '')) continue;
+      problems.push(
+        rule.lecture === undefined
+          ? `"${rule.id}" needs a \`lecture\`: the anchor of a heading in lectures/${lecture}/notes.md.`
+          : `"${rule.id}" points to lectures/${lecture}/notes.md#${rule.lecture}, but no heading there ` +
+              'has that anchor.',
+      );
+    }
+    if (test.kind === 'scenario' && !saysWhatItReaches(test))
+      problems.push(
+        `The scenario ${test.id} passes if nothing ever happens. ` +
+          `Add an \`expect\`, or put a \`given\` before its \`never\`.`,
+      );
+  }
+  const { variants } = loadVariants(lab);
+  problems.push(...variantProblems(variants, await loadSuite(lab)));
+  // Hand-written histories also show that a rule can fail.
+  const hasHistories = existsSync(join(projectRoot, 'solutions', lab, 'evidence/rules.txt'));
+  for (const rule of hasHistories ? [] : manifest.parts.flatMap(({ points }) => Object.keys(points)))
+    if (!variants.some(({ breaks }) => breaks === rule))
+      problems.push(`No variant violates "${rule}", so nothing shows that its tests can fail.`);
+  return [...new Set(problems)];
+}
+
+/**
+ * Without this, a program that does nothing would satisfy the scenario's own rule. (Properties declare their own
+ * goals.)
+ */
+function saysWhatItReaches({ ownRule, properties, script }: Scenario): boolean {
+  const place = (kind: string) => script.findIndex((step) => step.kind === kind);
+  const hasGiven = place('given') >= 0 && place('given') < place('never');
+  return place('expect') >= 0 || hasGiven || properties.some(({ id }) => id === ownRule.id);
+}
+
+/** The anchor that Markdown renderers give to a heading. */
+const anchorOf = (heading: string): string =>
+  heading
+    .trim()
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N} _-]/gu, '')
+    .replace(/ /g, '-');

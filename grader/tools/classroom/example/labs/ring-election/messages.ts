@@ -1,0 +1,6 @@
+import { type Static, Type, tagged } from '#course';
+
+const number = Type.Integer();
+export const Message = Type.Union([tagged('candidate', { number }), tagged('elected', { number })]);
+export type Message = Static<typeof Message>;
+export type Options = { number: number };

@@ -1,0 +1,62 @@
+/** The rules and tests of this lab. */
+import { type Draw, drawFaults, roleOf, Type, type TypesOf, testsOf, typed, Violation } from '#course';
+import { Message, type Options } from '../messages.ts';
+
+const protocol = { id: 'ring', message: Message, roles: { election: roleOf('Election', { output: Type.Integer() }) } };
+const { property } = typed<TypesOf<typeof protocol, Options>>();
+
+const greatestWins = property<{ greatest: number; told: string[] }>({
+  id: 'greatest-wins',
+  rule: 'A node outputs only the greatest number, and at most once.',
+  source: 'Chang and Roberts 1979',
+  cause: 'A number won before it had gone all the way round, or the announcement goes round twice.',
+  kind: 'always',
+  initial: ({ options }) => ({
+    greatest: Math.max(...Object.values(options).map((it) => it.number)),
+    told: [],
+  }),
+  on: {
+    output({ greatest, told }, { node, value, ref }) {
+      if (value !== greatest)
+        return new Violation(`${node} outputs ${value}, but the greatest is ${greatest}.`, ref, ref);
+      if (told.includes(node)) return new Violation(`${node} outputs the winner again.`, ref, ref);
+      return { greatest, told: [...told, node].sort() };
+    },
+  },
+  goal: 'A node outputs a number.',
+  exercised: ({ told }) => told.length > 0,
+});
+
+const everybodyLearns = property({
+  id: 'everybody-learns',
+  rule: 'Every node eventually outputs the winner.',
+  source: 'Chang and Roberts 1979',
+  cause: 'Only the winner knows that it has won: it must tell the others.',
+  kind: 'eventually',
+  initial: ({ nodes }) => nodes,
+  on: { output: (waiting, { node }) => waiting.filter((it) => it !== node) },
+  missing: ([node]) => node && `${node} has output nothing.`,
+});
+
+const { storm, modelCheck } = testsOf('A', protocol);
+const properties = [greatestWins, everybodyLearns];
+const ring = (numbers: readonly number[]) =>
+  numbers.map((number, place) => ({ id: `p${place + 1}`, role: 'election', options: { number } }));
+
+// The algorithm assumes reliable links and no crashes. A profile can also lose messages, crash nodes and cut links.
+const profile = {
+  slowMessages: { probability: 0.05, minDelay: 10, maxDelay: 30 },
+  pauses: { count: 50, duration: [10, 100] },
+} as const;
+
+function world(draw: Draw) {
+  const nodes = ring(Array.from({ length: 50 }, (_, place) => draw.integer(1, 99, 'number', place) * 100 + place));
+  const { faults, filters } = drawFaults(draw, profile, { nodes: nodes.map(({ id }) => id), before: 200 });
+  const network = { delay: [1, 10], fifo: true, filters } as const;
+  return { plan: { nodes, faults, network, healAt: 300, until: 3000 } };
+}
+
+export const publicTests = [
+  modelCheck({ id: 'four-nodes', title: 'every schedule', nodes: ring([2, 4, 1, 3]), network: 'fifo', properties }),
+  storm({ id: 'large-rings', title: 'fifty nodes, pauses and slow messages', seeds: 50, world, properties }),
+];

@@ -1,0 +1,131 @@
+/** Sets of files, as a folder or a zip archive. Every function that writes throws an `Unwritten` on failure. */
+import { isUtf8 } from 'node:buffer';
+import { createHash } from 'node:crypto';
+import {
+  chmodSync,
+  createWriteStream,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import { ZipFile } from 'yazl';
+import { describeFileError, removeBelow, save, UsageError } from '#grading';
+
+export type Content = string | Buffer;
+/** Path, with `/` as the separator → content. */
+export type Files = ReadonlyMap<string, Content>;
+
+export class Unwritten extends UsageError {
+  /** "the disk is full" */
+  readonly why: string;
+  constructor(path: string, why: string) {
+    super(`${path} cannot be written: ${why}. Fix this and run the command again.`);
+    this.why = why;
+  }
+}
+
+/** Returns undefined if a write fails, and passes the error to `onUnwritten`. */
+export async function tryWriting<T>(
+  write: () => T | Promise<T>,
+  onUnwritten: (error: Unwritten) => void,
+): Promise<T | undefined> {
+  try {
+    return await write();
+  } catch (error) {
+    if (!(error instanceof Unwritten)) throw error;
+    return void onUnwritten(error);
+  }
+}
+
+/** Undefined for binary content. Line endings are normalised, because Git on Windows changes them. */
+export function textOf(content: Content): string | undefined {
+  return typeof content === 'string' || isUtf8(content) ? content.toString().replace(/\r\n/g, '\n') : undefined;
+}
+
+export const hashOfFile = (content: Content | undefined): string | undefined =>
+  content === undefined
+    ? undefined
+    : createHash('sha256')
+        .update(textOf(content) ?? content)
+        .digest('hex')
+        .slice(0, 16);
+
+/** Undefined if there is no such file. */
+export const contentAt = (folder: string, path: string): Buffer | undefined =>
+  existsSync(join(folder, path)) && statSync(join(folder, path)).isFile()
+    ? readFileSync(join(folder, path))
+    : undefined;
+
+const isScript = (content: Content): boolean => String(content.slice(0, 2)) === '#!';
+
+export function writeFile(path: string, content: Content): void {
+  const saved = save(path, content, { makeFolder: true });
+  if (saved.kind === 'refused') throw new Unwritten(path, saved.why);
+  if (isScript(content)) chmodSync(path, 0o755);
+}
+
+export function writeFiles(folder: string, files: Files): void {
+  for (const [path, content] of files) writeFile(join(folder, path), content);
+}
+
+/** Removes a file, or a folder with its contents. */
+export function remove(path: string): void {
+  try {
+    rmSync(path, { recursive: true, force: true });
+  } catch (error) {
+    throw new Unwritten(path, describeFileError(error));
+  }
+}
+
+/** Also removes any folders below `folder` that this leaves empty. */
+export function removeFile(folder: string, path: string): void {
+  try {
+    removeBelow(folder, path);
+  } catch (error) {
+    throw new Unwritten(join(folder, path), describeFileError(error));
+  }
+}
+
+export const inside = (folder: string, files: Files): Files =>
+  new Map([...files].map(([path, content]) => [`${folder}/${path}`, content]));
+
+/** Content given as a function is produced on demand, so that a large archive is never all in memory. */
+export type ZipEntry = readonly [path: string, content: Content | (() => Promise<Content>)];
+
+function zipStream(entries: Iterable<ZipEntry>): NodeJS.ReadableStream {
+  const zip = new ZipFile();
+  zip.on('error', (error) => zip.outputStream.emit('error', error));
+  // An archive stores local time, so this is the same in every time zone.
+  const undated = { mtime: new Date(2000, 0, 1), forceDosTimestamp: true };
+  for (const [path, content] of entries) {
+    if (typeof content === 'function')
+      zip.addReadStreamLazy(path, undated, (give) =>
+        content().then((made) => give(null, Readable.from([Buffer.from(made)])), zip.emit.bind(zip, 'error')),
+      );
+    else zip.addBuffer(Buffer.from(content), path, { ...undated, mode: isScript(content) ? 0o100755 : 0o100644 });
+  }
+  zip.end();
+  return zip.outputStream;
+}
+
+export const zipOf = (entries: Iterable<ZipEntry>): Promise<Buffer> => buffer(zipStream(entries));
+
+/** Writes the archive atomically. */
+export async function writeZip(path: string, entries: Iterable<ZipEntry>): Promise<void> {
+  const draft = `${path}.${process.pid}.tmp`;
+  try {
+    mkdirSync(dirname(path), { recursive: true });
+    await pipeline(zipStream(entries), createWriteStream(draft));
+    renameSync(draft, path);
+  } catch (error) {
+    if (existsSync(draft)) rmSync(draft);
+    throw new Unwritten(path, describeFileError(error));
+  }
+}

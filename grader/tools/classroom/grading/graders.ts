@@ -1,0 +1,105 @@
+/** Grades submissions on this machine, several at a time. `queue.ts` does the same on other machines. */
+import { availableParallelism, totalmem } from 'node:os';
+import type { CachedResult, CachedResults, GradeReport, Judge, OfficialKey } from '#grading';
+import { loadManifest, UsageError, withGiven } from '#grading';
+import type { HandIn } from '../submissions/hand-in.ts';
+import { versionOf } from './version.ts';
+
+/** The results of a submission's tests, by their keys. */
+export type TestResults = readonly (readonly [key: string, result: CachedResult])[];
+
+/** One submission to grade: JSON data that can be sent to other machines. */
+export interface Task {
+  /** The hash of `version`, `handIn` and `official`. The same id means the same report. */
+  readonly id: string;
+  readonly lab: string;
+  /** The result of `versionOf` for the lab. */
+  readonly version: string;
+  readonly handIn: HandIn;
+  readonly official: OfficialKey;
+  readonly testHashes: Readonly<Record<string, string>>;
+  /** Cached from the last time this student was graded. */
+  readonly results: TestResults;
+}
+
+export type Outcome =
+  | { readonly kind: 'graded'; readonly report: GradeReport; readonly results: TestResults }
+  /** The student is not to blame. `why` is a sentence. */
+  | { readonly kind: 'failed'; readonly why: string }
+  | { readonly kind: 'interrupted' };
+
+export interface Graders {
+  /** How many tasks may be in progress at once. */
+  readonly capacity: number;
+  /** Rejects with a UsageError if no further task can be graded either. */
+  grade(task: Task, signal: AbortSignal): Promise<Outcome>;
+  close(): Promise<void>;
+}
+
+/** The bytes that a judge and its guest need for the largest model check. */
+const MEMORY = 1_500_000_000;
+
+/** One job per core, as far as memory allows. */
+export const defaultJobs = (): number =>
+  Math.max(
+    1,
+    Math.min(
+      availableParallelism(),
+      Math.floor(Math.min(totalmem(), process.constrainedMemory() || Infinity) / MEMORY),
+    ),
+  );
+
+/** How many test results are cached for other students who have the same file and the same seeds for that test. */
+const SHARED_MAX = 5000;
+
+/** `openJudge` must open a judge with one worker that is not warm, so that no two students share a guest. */
+export function localGraders(openJudge: () => Promise<Judge>, capacity: number): Graders {
+  const idle: Judge[] = [];
+  const shared: CachedResults = new Map();
+  return {
+    capacity,
+    async grade(task, signal) {
+      const judge = idle.pop() ?? (await openJudge());
+      try {
+        return await gradeWith(judge, task, shared, signal);
+      } catch (error) {
+        if (signal.aborted) return { kind: 'interrupted' };
+        const { name, message, syscall } = error as NodeJS.ErrnoException; // only errors are thrown
+        // A problem with the course or the machine would affect the next student too.
+        if (name === 'UsageError' || name === 'CourseError' || syscall !== undefined) throw error;
+        return { kind: 'failed', why: `The program could not be built or judged (${message}). Check its source.` };
+      } finally {
+        idle.push(judge);
+      }
+    },
+    close: async () => void (await Promise.all(idle.splice(0).map((judge) => judge.close()))),
+  };
+}
+
+async function gradeWith(judge: Judge, task: Task, shared: CachedResults, signal: AbortSignal): Promise<Outcome> {
+  const { lab, handIn, official, testHashes } = task;
+  // With this label, the commands in a report work in the student's own copy of the course.
+  const own = { label: 'handed in', files: new Map(handIn.files), problems: handIn.problems };
+  const [before, now]: [CachedResults, CachedResults] = [new Map(task.results), new Map()];
+  const cached = {
+    get: (key: string) => before.get(key) ?? shared.get(key),
+    set: (key: string, result: CachedResult) => now.set(key, result),
+    delete: (key: string) => now.delete(key),
+  };
+  const program = withGiven(own, loadManifest(lab));
+  const outcome = await judge.grade({ lab, program, official, testHashes, cached, signal });
+  // Ctrl-C reaches the guests too, and that looks like an error in the program.
+  if (signal.aborted) return { kind: 'interrupted' };
+  if (versionOf(loadManifest(lab)) !== task.version)
+    throw new UsageError(`Lab ${lab} or the grader changed during grading. Run the command again.`);
+  if (outcome.kind === 'interrupted')
+    return { kind: 'failed', why: 'The judge exited early, perhaps because it ran out of memory.' };
+  if (outcome.kind === 'course-bug') return { kind: 'failed', why: `The tests have a bug: ${outcome.text}` };
+  for (const [key, it] of now) {
+    if (it.result.counterexample !== null) continue; // counterexamples are large
+    shared.delete(key);
+    shared.set(key, it);
+  }
+  for (const key of shared.keys()) if (shared.size > SHARED_MAX) shared.delete(key);
+  return { kind: 'graded', report: outcome.report, results: [...now] };
+}

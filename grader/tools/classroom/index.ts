@@ -1,0 +1,24 @@
+/**
+ * Classroom: everything a teacher needs around the grader during a term. It distributes the course, collects and grades
+ * a class, and returns the results. It never prints. Main function: `runClass` (`class.ts`).
+ *
+ * - `student-copy/`: `contents.ts` decides what the copy contains, `make.ts` builds it, and `update.ts` updates it.
+ * - `submissions/`: turns folders and archives into programs. To support a new export, add a layout to `layouts.ts`.
+ * - `grading/`: `grade-class.ts` decides what to grade; `graders.ts` grades locally, `queue.ts` on other machines.
+ * - `results/`: pure functions from reports to feedback, tables and other tools' formats; `folder.ts` writes them.
+ * - `autograder.ts` grades on hosted platforms, `similarity.ts` compares programs, and `new-lab.ts` copies `example/`.
+ */
+export { autograderFiles, hostedRequest, hostedResults, type Platform } from './autograder.ts';
+export { type GradedClass, runClass } from './class.ts';
+export { writeFiles, writeZip } from './files.ts';
+export type { ClassProgress } from './grading/grade-class.ts';
+export { defaultJobs, localGraders } from './grading/graders.ts';
+export { newLab } from './new-lab.ts';
+export { claimFolder } from './results/folder.ts';
+export { diffLines, overviewLines, pointsOf, reviewLines, tableLines } from './results/tables.ts';
+export { earlierCopy, makeStudentCopy } from './student-copy/make.ts';
+export { type Change, undoUpdate, update } from './student-copy/update.ts';
+export { collect } from './submissions/collect.ts';
+
+/** Loaded on demand, because its packages are slow to load. */
+export const loadQueue = () => import('./grading/queue.ts');

@@ -1,0 +1,35 @@
+/** Starts a new lab as a copy of `example/`: Chang and Roberts' election on a ring. */
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { LAB_FOLDER, labFolders, projectRoot, UsageError } from '#grading';
+import { writeFiles } from './files.ts';
+
+/** Returns the paths written. If it throws a UsageError, nothing has been overwritten. */
+export function newLab(id: string, root: string = projectRoot): string[] {
+  const labs = labFolders(root);
+  const free = String(Number(labs.at(-1)?.slice(0, 2) ?? -1) + 1).padStart(2, '0');
+  if (!LAB_FOLDER.test(id))
+    throw new UsageError(
+      `A lab's name is two digits followed by lower-case words: npx lockstep new ${free}-ring-election`,
+    );
+  const taken =
+    labs.find((lab) => lab.startsWith(id.slice(0, 2))) ??
+    ['labs', 'solutions'].map((top) => `${top}/${id}`).find((it) => existsSync(join(root, it)));
+  if (taken !== undefined)
+    throw new UsageError(`${taken} already exists. Use the next free number: npx lockstep new ${free}${id.slice(2)}`);
+  const files = ['labs', 'solutions'].flatMap((top) => {
+    const example = join(projectRoot, 'grader/tools/classroom/example', top, 'ring-election');
+    return readdirSync(example, { recursive: true, encoding: 'utf8' })
+      .filter((name) => statSync(join(example, name)).isFile())
+      .map((name) => name.replaceAll('\\', '/'))
+      .sort()
+      .map((name) => {
+        const text = readFileSync(join(example, name), 'utf8')
+          .replace('"00-ring-election"', `"${id}"`)
+          .replace('"order": 0', `"order": ${Number(id.slice(0, 2))}`);
+        return [`${top}/${id}/${name}`, text] as const;
+      });
+  });
+  writeFiles(root, new Map(files));
+  return files.map(([path]) => path);
+}

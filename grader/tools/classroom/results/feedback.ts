@@ -1,0 +1,97 @@
+/** What each student gets back. It mentions no other student and no path on the teacher's machine. */
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { GradeReport, Manifest } from '#grading';
+import {
+  escaped,
+  hang,
+  isSaved,
+  pageOf,
+  plainPage,
+  renderHtml,
+  renderJson,
+  renderText,
+  scoreWords,
+  shortLab,
+} from '#views';
+import { type Content, type Files, inside, type ZipEntry, zipOf } from '../files.ts';
+import type { Platform } from '../submissions/layouts.ts';
+import { replaceFiles } from './own-files.ts';
+import type { Result } from './result.ts';
+
+export const FEEDBACK = 'feedback';
+const RUNS = 'runs';
+
+/** `report`: undefined if there is no grade. */
+export async function feedbackOf(lab: Manifest, result: Result, report: GradeReport | undefined): Promise<Files> {
+  const title = `Feedback on lab ${shortLab(lab.id)} for ${result.name}`;
+  const remarks = result.concerns.flatMap(({ kind, text }) => {
+    // The grader's own error message may contain paths.
+    if (kind === 'failed') return 'The grader failed on your program. This is not your fault.';
+    return kind === 'refused' || kind === 'choice' ? text : [];
+  });
+  const textOf = (paragraphs: readonly string[]) =>
+    paragraphs.map((it) => `${hang('', it, plainPage.width).join('\n')}\n\n`).join('');
+  const htmlOf = (paragraphs: readonly string[]) => paragraphs.map((it) => `<p>${escaped(it)}</p>`).join('');
+  if (report === undefined) {
+    const words = ['Your upload has no grade yet. Please talk to your teacher.', ...remarks];
+    return new Map([
+      ['feedback.txt', textOf([title, ...words])],
+      ['feedback.html', await pageOf(title, `<main><h1>${escaped(title)}</h1>${htmlOf(words)}</main>`)],
+    ]);
+  }
+  const transcripts = report.tests.filter(isSaved).flatMap(({ counterexample }) => counterexample?.transcript ?? []);
+  if (transcripts.length > 0)
+    remarks.push(
+      `feedback.html lets you step through the counterexamples. To replay one, copy the folder ${RUNS}/ into your ` +
+        'copy of the course. With --live, the replay uses your current program.',
+    );
+  const { page, runs } = await renderHtml(
+    report,
+    RUNS,
+    htmlOf([
+      `${title}.` +
+        `${transcripts.length === 0 ? '' : ' feedback.txt says how to replay the counterexamples with your own program.'}`,
+      ...result.concerns.filter(({ kind }) => kind === 'choice').map(({ text }) => text),
+    ]),
+  );
+  const text = renderText(report, { ...plainPage, runsFolder: RUNS });
+  return new Map<string, Content>([
+    ['feedback.txt', textOf([`${title}: ${scoreWords(report)}.`, ...remarks]) + text],
+    ['feedback.html', page],
+    ['report.json', renderJson(report)],
+    ...runs,
+    ...transcripts.map(({ name, base64 }) => [`${RUNS}/${name}`, Buffer.from(base64, 'base64')] as const),
+  ]);
+}
+
+/** `out`: the folder of results. */
+export async function writeFeedback(out: string, ...about: Parameters<typeof feedbackOf>): Promise<void> {
+  const folder = `${FEEDBACK}/${about[1].folder}`;
+  replaceFiles(out, folder, inside(folder, await feedbackOf(...about)));
+}
+
+/**
+ * The entries that Moodle's "Upload multiple feedback files in a zip" and Canvas's "Re-upload submissions" expect,
+ * built from the feedback folders.
+ */
+export function uploadEntries(out: string, platform: Platform, results: readonly Result[]): ZipEntry[] {
+  return results.flatMap(({ folder, feedbackName: name }): ZipEntry[] => {
+    const read = (path: string) => readFileSync(join(out, FEEDBACK, folder, path));
+    const text = async () => read('feedback.txt');
+    const all = () => {
+      const paths = readdirSync(join(out, FEEDBACK, folder), { recursive: true, encoding: 'utf8' });
+      const files = paths
+        .filter((path) => statSync(join(out, FEEDBACK, folder, path)).isFile())
+        .map((path) => path.replaceAll('\\', '/'));
+      return zipOf(files.sort().map((path) => [path, read(path)]));
+    };
+    if (name === undefined) return [];
+    // Canvas names the attachment after the student's file, so it must be of the same type.
+    if (platform === 'canvas') return [[name, /\.zip$/i.test(name) ? all : text]];
+    return [
+      [`${name}feedback.txt`, text],
+      [`${name}feedback.zip`, all],
+    ];
+  });
+}

@@ -1,0 +1,114 @@
+/**
+ * The folder of a class's results: when it is safe to write there, and what it contains besides each student's
+ * feedback.
+ */
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import type { Manifest } from '#grading';
+import { KEY_FILE, UsageError } from '#grading';
+import { plainPage, renderJunit, styleOf } from '#views';
+import { writeZip } from '../files.ts';
+import { CACHE, readCache, writeCache } from '../grading/store.ts';
+import { hashOf } from '../grading/version.ts';
+import type { Platform } from '../submissions/layouts.ts';
+import { FEEDBACK, uploadEntries } from './feedback.ts';
+import { canvasCsv, gradesCsv, moodleCsv } from './gradebooks.ts';
+import { removeDrafts, replaceFiles } from './own-files.ts';
+import type { Result } from './result.ts';
+import { type Points, pointsOf, reviewLines } from './tables.ts';
+
+interface History {
+  readonly lab: string;
+  /** The hash of the course key. */
+  readonly key: string;
+  readonly sameSeeds: boolean;
+  /** The points from the last run, and from the most recent run before it whose points differed. */
+  readonly last?: Points;
+  readonly before?: Points | undefined;
+}
+
+const historyOf = (out: string) => readCache<History>(out, 'history');
+
+/**
+ * Returns the course key. Throws a UsageError unless the folder is new, is empty, or contains results for this lab and
+ * these seeds. `shown` is the path as the user typed it. `makeKey` is called if there is no key and the folder's
+ * contents do not require one.
+ */
+export function claimFolder(
+  out: string,
+  shown: string,
+  { lab, sameSeeds }: Pick<History, 'lab' | 'sameSeeds'>,
+  known: string | undefined,
+  makeKey: () => string,
+): string {
+  const history = historyOf(out);
+  const isEmpty = () => statSync(out).isDirectory() && readdirSync(out).every((it) => it.startsWith('.'));
+  if ((existsSync(out) && !existsSync(join(out, CACHE)) && !isEmpty()) || (history?.lab ?? lab) !== lab)
+    throw new UsageError(
+      `${shown} contains ${history ? `the results of lab ${history.lab}` : 'other files'}. ` +
+        'Choose a new or empty folder with --out.',
+    );
+  if (history !== undefined && history.key !== hashOf(known?.trim() ?? null))
+    throw new UsageError(
+      `The results in ${shown} were graded with a different course key, and different seeds may give different ` +
+        `points. Put that key in ${KEY_FILE} or LOCKSTEP_KEY, or choose a new folder with --out.`,
+    );
+  if (history !== undefined && history.sameSeeds !== sameSeeds)
+    throw new UsageError(
+      `The results in ${shown} were graded ${sameSeeds ? 'without' : 'with'} --same-seeds. ` +
+        'Use the same setting, or choose a new folder with --out.',
+    );
+  const key = known ?? makeKey();
+  if (history === undefined) writeCache(out, 'history', { lab, sameSeeds, key: hashOf(key.trim()) });
+  return key;
+}
+
+/** The most recent points that differ from the current ones, if any. `isNew` means that this run changed them. */
+export interface Changed {
+  readonly before: Points | undefined;
+  readonly isNew: boolean;
+}
+
+export function notePoints(out: string, results: readonly Result[]): Changed {
+  const [history, last] = [historyOf(out), pointsOf(results)];
+  const isNew = !isDeepStrictEqual(history?.last, last);
+  const before = isNew ? history?.last : history?.before;
+  if (history !== undefined) writeCache(out, 'history', { ...history, last, before });
+  return { before, isNew };
+}
+
+export interface ClassResults {
+  readonly lab: Manifest;
+  readonly platform: Platform;
+  readonly results: readonly Result[];
+  readonly strays: readonly string[];
+}
+
+/** Also removes what an earlier run left behind: feedback for students who are gone, and partly written files. */
+export async function writeResults(out: string, { lab, platform, results, strays }: ClassResults): Promise<void> {
+  removeDrafts(out);
+  for (const name of existsSync(join(out, FEEDBACK)) ? readdirSync(join(out, FEEDBACK)) : [])
+    if (!results.some(({ folder }) => folder === name.normalize('NFC')))
+      replaceFiles(out, `${FEEDBACK}/${name}`, new Map());
+  const aside = [
+    "Skipped: not a student's folder, zip or tar archive. If a student sent one of these, put it in a folder:",
+    ...strays.map((it) => `  ${it}`),
+    '',
+  ];
+  const review = [...(strays.length === 0 ? [] : aside), ...reviewLines(results, styleOf(plainPage))];
+  const suites = results.map(({ folder, score, concerns }) => ({
+    name: folder,
+    parts: score?.parts ?? concerns[0]?.text ?? '',
+  }));
+  const files = new Map([
+    ['grades.csv', gradesCsv(lab, results)],
+    ['review.txt', review.length === 0 ? 'Nothing to review.\n' : review.join('\n')],
+    ['junit.xml', renderJunit(lab.id, suites)],
+  ]);
+  const gradebook =
+    platform === 'moodle' ? moodleCsv(results) : platform === 'canvas' ? canvasCsv(lab, results) : undefined;
+  replaceFiles(out, 'tables', gradebook === undefined ? files : files.set(`${platform}.csv`, gradebook));
+  if (gradebook !== undefined)
+    await writeZip(join(out, `${platform}-feedback.zip`), uploadEntries(out, platform, results));
+}

@@ -1,0 +1,125 @@
+/**
+ * A report in the formats of autograding platforms. Each of their "tests" is one rule, in the order of the manifest.
+ */
+import type { GradeReport, PartResult, PropertyResult } from '#grading';
+import { isFailed, renderCounterexample, renderProblems, scoreWords, shown, verdictWords } from '#views';
+import { isOpen, openPoints } from './result.ts';
+
+/** In bytes, for the outputs of all rules: JSON at most doubles them, and PrairieLearn accepts no more than 1 MiB. */
+const OUTPUTS_MAX = 350_000;
+const SENTENCE_MAX = 1000;
+
+/** `choices`: which of several versions in the upload was graded, as sentences. */
+export type Remarked = GradeReport & { readonly choices?: readonly string[] };
+
+function clipped(text: string, bytesMax: number): string {
+  const bytes = Buffer.from(text);
+  return bytes.length <= bytesMax ? text : `${bytes.toString('utf8', 0, bytesMax - 6).replace(/\ufffd+$/, '')}…`;
+}
+
+function rulesOf(report: GradeReport) {
+  const all = report.parts.flatMap((part) => part.properties.map((rule) => ({ part, rule })));
+  return all.map(({ part, rule }) => ({
+    ...rule,
+    name: `Part ${part.id}${part.bonus ? ' (bonus)' : ''}: ${rule.id}`,
+    isBonus: part.bonus,
+    isPassed: rule.verdict === 'passed',
+    message: clipped(shown([verdictWords[rule.verdict], rule.because ?? []].flat().join(': '), true), SENTENCE_MAX),
+    run: clipped(runOf(report, part, rule), Math.floor(OUTPUTS_MAX / all.length)),
+  }));
+}
+
+/** The counterexample that shows why the rule has no points; '' if there is none. */
+function runOf({ tests }: GradeReport, part: PartResult, rule: PropertyResult): string {
+  const failed = tests.filter(isFailed).filter(({ id }) => rule.tests.includes(id));
+  const thrown = failed.find(({ counterexample, part: id }) => counterexample.property === null && id === part.id);
+  const test =
+    failed.find(({ counterexample }) => counterexample.property === rule.id) ??
+    (rule.verdict === 'threw' ? thrown : undefined);
+  return test === undefined || isOpen(rule) ? '' : renderCounterexample(test.counterexample);
+}
+
+function summaryOf(report: Remarked): string {
+  const open = openPoints(report);
+  const unsure =
+    `\nNot established: ${open} of the missing points. No test saw a violation of these rules. ` +
+    'If you think that your program obeys them, ask your teacher to review it.';
+  const problems = report.problems.length === 0 ? '' : `\n\n${renderProblems(report.problems)}`;
+  return clipped(
+    `${[`${scoreWords(report)}.`, ...shown(report.choices ?? [], true)].join('\n')}${open === 0 ? '' : unsure}` +
+      `${problems}`,
+    50_000,
+  );
+}
+
+/** Gradescope's results.json. Bonus rules are extra credit: they have a score, and a maximum of 0. */
+export const gradescopeResults = (report: Remarked) => ({
+  score: report.points + report.bonus,
+  output: summaryOf(report),
+  output_format: 'text', // the default is HTML, and the text quotes the student's program
+  test_output_format: 'text',
+  test_name_format: 'text',
+  tests: rulesOf(report).map((it) => ({
+    name: it.name,
+    score: it.points,
+    max_score: it.isBonus ? 0 : it.of,
+    status: it.isPassed ? 'passed' : 'failed',
+    output: [it.rule, it.isPassed ? '' : it.message, it.run].filter((text) => text !== '').join('\n\n'),
+  })),
+});
+
+/**
+ * PrairieLearn's results.json. `score` is a fraction from 0 to 1, without the bonus. A submission that cannot run does
+ * not use up an attempt.
+ */
+export const prairieLearnResults = (report: Remarked) =>
+  report.tests.every(({ verdict }) => verdict === 'rejected')
+    ? { gradable: false, format_errors: ['Your program cannot run.'], output: summaryOf(report) }
+    : {
+        gradable: true,
+        score: report.points / report.of,
+        output: summaryOf(report),
+        tests: rulesOf(report).map((it) => ({
+          name: it.name,
+          description: it.rule,
+          points: it.points,
+          max_points: it.of,
+          message: it.message,
+          output: it.run,
+        })),
+      };
+
+/**
+ * Classroom 50's result.json, version 1. `env` has the variables that its runner passes to an autograder. Scores are
+ * whole numbers that add up and never exceed their maximum, so bonus rules count 0 of 0.
+ */
+export const classroom50Result = (report: GradeReport, env: Readonly<Record<string, string | undefined>>) => ({
+  schema: 'classroom50/result/v1',
+  classroom: env.CLASSROOM,
+  assignment: env.ASSIGNMENT,
+  assignment_type: env.ASSIGNMENT_TYPE ?? 'individual',
+  owner: env.OWNER ?? env.USERNAME,
+  submission: env.SUBMISSION_TAG,
+  commit: env.COMMIT_URL,
+  release: env.RELEASE_URL,
+  review: env.REVIEW_URL || env.COMMIT_URL,
+  datetime: env.SUBMISSION_TAG?.replace(/^submit\/(.{13})-(\d\d)-(\d\d)Z.*/, '$1:$2:$3Z'),
+  score: report.points,
+  'max-score': report.of,
+  tests: rulesOf(report).map((it) => ({
+    'test-name': it.name,
+    passed: it.isPassed,
+    score: it.isBonus ? 0 : it.points,
+    'max-score': it.isBonus ? 0 : it.of,
+  })),
+});
+
+/** Markdown for a GitHub release or job page. A release allows 125,000 characters. */
+export function githubSummary(report: Remarked): string {
+  const code = (text: string) => text.replace(/^/gm, '    '); // indented: nothing in it can end the block
+  const rules = rulesOf(report);
+  const rows = rules.map((it) => `| ${it.name} | ${verdictWords[it.verdict]} | ${it.points} of ${it.of} |\n`);
+  const details = rules.flatMap((it) => (it.isPassed ? [] : `\n### ${it.name}\n\n${code(it.run || it.message)}\n`));
+  const head = `## ${report.lab.title}\n\n${code(summaryOf(report))}\n\n| rule | verdict | points |\n| --- | --- | --- |\n`;
+  return clipped([head, ...rows, ...details].join(''), 120_000);
+}

@@ -1,0 +1,112 @@
+/** The results of a class as text for its teacher: the table, what to review, and what changed since the last run. */
+
+import { widthOf } from '#engine';
+import type { Manifest } from '#grading';
+import { clip, hang, padEnd, padStart, plural, type Style, shown } from '#views';
+import { concernWords } from './gradebooks.ts';
+import { concerns, type Result } from './result.ts';
+
+const NAME_MAX = 28;
+
+/** Adds the id if the name alone is ambiguous. */
+export function namesOf(
+  results: readonly Pick<Result, 'name' | 'id'>[],
+): (result: Pick<Result, 'name' | 'id'>) => string {
+  return ({ name, id }) => (results.some((other) => other.name === name && other.id !== id) ? `${name} (${id})` : name);
+}
+
+export function tableLines({ parts }: Manifest, results: readonly Result[], style: Style): string[] {
+  const nameOf = namesOf(results);
+  const names = results.map((it) => clip(shown(nameOf(it), style.unicode), NAME_MAX, style.ellipsis));
+  const width = Math.max(7, ...names.map(widthOf));
+  const hasBonus = parts.some(({ bonus }) => bonus);
+  const counted = parts.flatMap(({ id, bonus }, place) => (bonus ? [] : [{ id, place }]));
+  const heads = [...counted.map(({ id }) => ` ${id}`), 'points', ...(hasBonus ? ['bonus'] : [])];
+  const line = (name: string, cells: readonly (string | number | undefined)[]) =>
+    [padEnd(name, width), ...heads.map((head, i) => padStart(String(cells[i] ?? '-'), head.length + 1))].join(' ');
+  const rows = results.map((result, row) => {
+    const { score, isLate } = result;
+    const start = line(names[row] ?? '', [
+      ...counted.map(({ place }) => score?.parts[place]?.points),
+      score?.points,
+      score?.bonus,
+    ]);
+    const words = [...(isLate ? ['late'] : []), ...concernWords(result)].join(', ');
+    const ink = score === undefined ? style.ink.red : style.ink.yellow;
+    return words === '' ? start : `${start}  ${ink(clip(words, style.width - widthOf(start) - 2, style.ellipsis))}`;
+  });
+  return [style.ink.bold(line('student', heads)), ...rows];
+}
+
+/** The median, and the rules that the most students violated. */
+export function overviewLines(results: readonly Result[], style: Style): string[] {
+  const scores = results.flatMap(({ score }) => score ?? []);
+  const points = scores.map((it) => it.points).sort((a, b) => a - b);
+  const median = ((points[(points.length - 1) >> 1] ?? 0) + (points[points.length >> 1] ?? 0)) / 2;
+  const whole = scores.filter((it) => it.points === it.of).length;
+  const violated = new Map<string, number>();
+  for (const part of scores.flatMap(({ parts }) => parts.filter(({ bonus }) => !bonus)))
+    for (const { id, verdict } of part.properties)
+      if (verdict === 'violated') violated.set(`${part.id} ${id}`, (violated.get(`${part.id} ${id}`) ?? 0) + 1);
+  const most = [...violated].sort((a, b) => b[1] - a[1]).slice(0, 4);
+  const sentences = [
+    `Graded: ${scores.length} of ${results.length}.`,
+    ...(scores.length === 0 ? [] : [`Median: ${median} points. Full marks: ${plural(whole, 'student')}.`]),
+    ...(most.length === 0
+      ? []
+      : [`Most often violated: ${most.map(([rule, times]) => `${rule} (${times})`).join(', ')}.`]),
+  ];
+  return hang('', sentences.join(' '), style.width);
+}
+
+/** `kinds`: only these concerns. */
+export function reviewLines(results: readonly Result[], style: Style, kinds = Object.keys(concerns)): string[] {
+  const nameOf = namesOf(results);
+  return Object.entries(concerns).flatMap(([kind, [, heading]]) => {
+    const lines = results.flatMap((result) => {
+      const own = result.concerns.filter((it) => it.kind === kind && kinds.includes(kind));
+      const texts = own.flatMap(({ text }) => hang('    ', shown(text, style.unicode), style.width));
+      return own.length === 0 ? [] : [`  ${shown(nameOf(result), style.unicode)}`, ...texts];
+    });
+    return lines.length === 0 ? [] : [...hang('', `${heading}:`, style.width).map(style.ink.bold), ...lines, ''];
+  });
+}
+
+/** What `diffLines` compares. `rules`: "B one-holder" → its points; null without a grade. */
+export type Points = readonly (Pick<Result, 'name' | 'id'> & { readonly rules: Record<string, number> | null })[];
+
+export const pointsOf = (results: readonly Result[]): Points =>
+  results.map(({ name, id, score }) => {
+    const rules = score?.parts.flatMap((part) => part.properties.map((it) => [`${part.id} ${it.id}`, it.points]));
+    return { name, id, rules: rules === undefined ? null : Object.fromEntries(rules) };
+  });
+
+/** Who gains and who loses points, including the bonus. The greatest loss comes first. */
+export function diffLines(before: Points, now: Points, style: Style): string[] {
+  const everybody = [...now, ...before.filter(({ id }) => !now.some((it) => it.id === id))];
+  const nameOf = namesOf(everybody);
+  const signed = (n: number) => `${n > 0 ? '+' : ''}${n}`;
+  const changes = everybody.flatMap((student) => {
+    const [old, fresh] = [before, now].map((points) => points.find(({ id }) => id === student.id)?.rules);
+    const sumOf = (rules: typeof old) => Object.values(rules ?? {}).reduce((a, b) => a + b, 0);
+    const wordsOf = (rules: typeof old) => (rules ? sumOf(rules) : rules === null ? 'no grade' : 'no upload');
+    const rules = Object.keys({ ...old, ...fresh }).flatMap((rule) => {
+      const change = (fresh?.[rule] ?? 0) - (old?.[rule] ?? 0);
+      return change === 0 || !old || !fresh ? [] : `${rule} ${signed(change)}`;
+    });
+    if (rules.length === 0 && wordsOf(old) === wordsOf(fresh)) return [];
+    const text =
+      `${nameOf(student)}: ${wordsOf(old)} ${style.arrow} ` +
+      `${wordsOf(fresh)}${rules.length === 0 ? '' : ` (${rules.join(', ')})`}`;
+    return [{ change: sumOf(fresh) - sumOf(old), isNew: !old || !fresh, text }];
+  });
+  const [gain, lose] = [1, -1].map((sign) => changes.filter(({ change }) => Math.sign(change) === sign).length);
+  const lines = changes
+    .filter(({ change, isNew }) => change !== 0 || isNew)
+    .sort((a, b) => a.change - b.change)
+    .flatMap(({ change, text }) => hang(`${padStart(signed(change), 6)}  `, shown(text, style.unicode), style.width));
+  return [
+    style.ink.bold(`Gained: ${gain}. Lost: ${lose}. Unchanged: ${everybody.length - (gain ?? 0) - (lose ?? 0)}.`),
+    ...lines,
+  ];
+}

@@ -1,0 +1,174 @@
+/**
+ * Decides what the student copy contains. It starts from the files that a student opens or runs and follows their
+ * imports, so a file that nothing needs stays out, whatever its name. Lecture notes and the record are added in
+ * `make.ts`.
+ */
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { build, transform } from 'esbuild';
+import {
+  builtReference,
+  builtTests,
+  CourseError,
+  givenPath,
+  hiddenEntry,
+  loadManifest,
+  type Manifest,
+  pathOf,
+  publicEntry,
+  type Selection,
+  shippedSkeleton,
+  skeletonPath,
+  staleSkeletons,
+} from '#grading';
+import type { Content } from '../files.ts';
+import { topFiles } from './top-files.ts';
+
+/** Entry points: files that are loaded by name rather than imported. */
+const entryPoints = [
+  ...['contract', 'engine', 'grading', 'views'].map((group) => `${group}/index.ts`),
+  'grading/course/index.ts',
+  'grading/judge/workers/worker-main.ts',
+  'grading/sandbox/guest/serve.ts',
+  'grading/sandbox/process/bundle-cache.mjs',
+  'tools/cli/command/index.mjs',
+  'tools/cli/command/package.json',
+  'tools/editor/index.ts',
+].map((path) => `grader/${path}`);
+
+/** Only the teacher's commands load these modules. */
+const teachers = /^grader\/tools\/(figures|site|strength|classroom\/example)\//;
+
+/** Throws a CourseError. */
+export async function courseFiles(selection: Selection, root: string): Promise<Map<string, Content>> {
+  const labs = selection.labs.map((id) => loadManifest(id, root));
+  const files = new Map<string, Content>(topFiles(labs, root));
+  const read = (path: string) => readFileSync(join(root, path));
+  /** Adds these files and, transitively, every path that they mention in quotes. */
+  const follow = (paths: readonly string[], mayEnter: (path: string) => boolean) => {
+    const found = new Set(paths);
+    for (const path of found) {
+      if (!files.has(path)) files.set(path, read(path));
+      const named = [...String(files.get(path)).matchAll(/(['"])(\.\.?\/[^'"\n]+|#lab\/[^'"\n]+)\1/g)];
+      for (const target of named.map(([, , name = '']) => pathOf(name, path)))
+        if (mayEnter(target) && statSync(join(root, target), { throwIfNoEntry: false })?.isFile()) found.add(target);
+    }
+  };
+  follow(entryPoints, (path) => path.startsWith('grader/') && !teachers.test(path));
+  for (const lab of labs) for (const [path, content] of await labFiles(lab, selection, root)) files.set(path, content);
+  // Another lab may have been solved in place, so a hand-in file comes from its skeleton or not at all.
+  const isHandIn = (path: string) =>
+    !path.includes('/tests/') && existsSync(join(root, path.replace(/^labs/, 'solutions')));
+  const sources = [...files.keys()].filter((path) => /^labs\/.*\.[jt]s$/.test(path));
+  follow(sources, (path) => path.startsWith('labs/') && !isHandIn(path));
+  return files;
+}
+
+async function labFiles(lab: Manifest, selection: Selection, root: string): Promise<Map<string, Content>> {
+  const { id, handIn, given = [], reference = [] } = lab;
+  const files = new Map<string, Content>();
+  const read = (path: string) => {
+    if (existsSync(join(root, path))) return readFileSync(join(root, path));
+    throw new CourseError(
+      `${path} is missing. \`npx lockstep check ${id.slice(0, 2)}\` lists everything the lab is missing.`,
+    );
+  };
+  const copy = (path: string) => files.set(path, read(path));
+  const [stale] = staleSkeletons(lab, root);
+  if (stale !== undefined)
+    throw new CourseError(`${stale}\nIf you worked on the lab in place, run: npx lockstep reset ${id.slice(0, 2)}`);
+  const handout = read(`labs/${id}/README.md`).toString();
+  for (const path of filesUnder(`labs/${id}`, root)) {
+    const name = posix.relative(`labs/${id}`, path);
+    if (/^tests\/(rules\/domain\.ts$|etcd\/)/.test(name) || handout.includes(`](${name})`)) copy(path);
+  }
+  for (const name of ['README.md', 'lab.json']) copy(`labs/${id}/${name}`);
+  for (const path of [publicEntry(id), ...given.map((name) => givenPath(id, name))]) copy(path);
+  const editorTests = `labs/${id}/tests/lab.test.ts`;
+  if (existsSync(join(root, editorTests))) copy(editorTests);
+  else files.set(editorTests, `import { editorTests } from '#editor';\n\nawait editorTests('${id}');\n`);
+  for (const name of handIn) {
+    for (const path of [`labs/${id}/${name}`, skeletonPath(id, name)]) files.set(path, shippedSkeleton(id, name, root));
+    if (selection.solutions.includes(id)) copy(`solutions/${id}/${name}`);
+  }
+  if (!handIn.some((name) => /\btodo\(/.test(String(files.get(skeletonPath(id, name))))))
+    throw new CourseError(`The skeleton of lab ${id} never calls todo(). Was the lab solved in place, in labs/${id}?`);
+  for (const name of selection.reference ? reference : [])
+    files.set(builtReference(id, name), gzipSync(await minified(read(`solutions/${id}/${name}`))));
+  return files.set(builtTests(id), await builtSuite(id, root));
+}
+
+/** Statements are left unchanged, so the code takes the same steps as its source, and no verdict differs. */
+async function minified(source: Buffer): Promise<string> {
+  const options = {
+    loader: 'ts',
+    format: 'esm',
+    legalComments: 'none',
+    minifyWhitespace: true,
+    minifyIdentifiers: true,
+  } as const;
+  return (await transform(source, options)).code;
+}
+
+/** One file, which imports the rules and the grader as its sources do. */
+async function builtSuite(lab: string, root: string): Promise<string> {
+  const entry = hiddenEntry(lab, root);
+  if (entry === undefined) return 'export const hiddenTests=[];\n';
+  const folder = join(root, builtTests(lab), '..');
+  const slashed = (path: string) => path.replaceAll('\\', '/');
+  const resolve = ({ path, resolveDir, kind }: { path: string; resolveDir: string; kind: string }) => {
+    const target = slashed(join(resolveDir, path));
+    if (kind === 'entry-point' || (path.startsWith('.') && target.startsWith(slashed(join(root, 'solutions/')))))
+      return undefined;
+    return { external: true, path: path.startsWith('.') ? `./${posix.relative(slashed(folder), target)}` : path };
+  };
+  const { outputFiles } = await build({
+    entryPoints: [join(root, entry)],
+    plugins: [{ name: 'public', setup: ({ onResolve }) => onResolve({ filter: /./ }, resolve) }],
+    bundle: true,
+    minify: true,
+    format: 'esm',
+    target: 'es2022',
+    legalComments: 'none',
+    write: false,
+    logLevel: 'silent',
+  }).catch((error: Error) => {
+    throw new CourseError(`The hidden tests of lab ${lab} cannot be built: ${error.message}`);
+  });
+  return outputFiles.map(({ text }) => text).join('');
+}
+
+const filesUnder = (folder: string, root: string): string[] =>
+  (existsSync(join(root, folder)) ? readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }) : [])
+    .map((path) => `${folder}/${path.replaceAll('\\', '/')}`)
+    .filter((path) => statSync(join(root, path), { throwIfNoEntry: false })?.isFile());
+
+/** The files of the course, excluding installed packages and caches. */
+export const filesOfCourse = (root: string): string[] =>
+  ['labs', 'solutions', 'grader', 'lectures', 'findings'].flatMap((it) => filesUnder(it, root)).sort();
+
+/** The first matching pattern describes a file. */
+const kinds: readonly (readonly [pattern: RegExp, words: string])[] = [
+  [/^solutions\/[^/]+\/tests\//, 'sources of hidden tests'],
+  [/^solutions\/|^grader\/tools\/classroom\/example\//, 'solutions, other correct designs and known-wrong programs'],
+  [/^grader\/dev\/support\/models\//, "the model checker's test programs for Paxos and two-phase commit"],
+  [/^lectures\//, 'sources of the lecture notes, with their answers'],
+  [/^(grader|findings)\//, 'tests of the kit, benchmarks, and tools for teachers'],
+];
+
+/** Description → the omitted paths that it covers. */
+export function leftOut(
+  files: ReadonlyMap<string, unknown>,
+  labs: readonly string[],
+  root: string,
+): Map<string, string[]> {
+  const left = new Map<string, string[]>();
+  for (const path of filesOfCourse(root).filter((it) => !files.has(it))) {
+    const isOwn = labs.includes(path.split('/')[1] ?? '');
+    const otherwise = isOwn ? `${path}, which nothing imports` : 'labs that are not handed out yet';
+    const words = kinds.find(([pattern]) => pattern.test(path))?.[1] ?? otherwise;
+    left.set(words, [...(left.get(words) ?? []), path]);
+  }
+  return left;
+}

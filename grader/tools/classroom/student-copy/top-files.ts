@@ -1,0 +1,58 @@
+/** The top-level files of the student copy. They are derived from the course's own, to avoid duplication. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Manifest } from '#grading';
+import { shortLab } from '#views';
+import type { Files } from '../files.ts';
+
+export function topFiles(labs: readonly Manifest[], root: string): Files {
+  const read = (name: string) => readFileSync(join(root, name), 'utf8').replace(/\r\n/g, '\n');
+  const changed = (name: string, change: (json: Record<string, object>) => object) =>
+    [name, `${JSON.stringify(change(JSON.parse(read(name))), null, 2)}\n`] as const;
+  return new Map([
+    ...['package-lock.json', '.npmrc', '.gitignore', 'LICENSE'].map((name) => [name, read(name)] as const),
+    changed('package.json', (it) => ({ ...it, scripts: { test: 'vitest run' } })),
+    changed('tsconfig.json', (it) => ({
+      compilerOptions: { ...it.compilerOptions, rootDirs: ['labs', 'solutions'] },
+      include: ['labs', 'solutions'],
+    })),
+    [
+      'vitest.config.ts',
+      "export default { test: { include: ['labs/**/*.test.ts'], testTimeout: 120_000, hookTimeout: 120_000 } };\n",
+    ],
+    ['README.md', readme(shortLab(labs[0]?.id ?? ''))],
+    ['labs/README.md', guide(read('labs/README.md'), labs)],
+  ]);
+}
+
+/** The students' guide, with only the labs that are handed out and with examples that work for those. */
+function guide(whole: string, labs: readonly Manifest[]): string {
+  const rowOf = ({ id, title }: Manifest) =>
+    whole.split('\n').find((line) => line.startsWith('|') && line.includes(`(${id}/README.md)`)) ??
+    `| [${shortLab(id)} ${title}](${id}/README.md) | | 100 |`;
+  const has = (number: string) => labs.some(({ id }) => id.startsWith(number));
+  return whole
+    .replace(/(^\| \[\d\d .*\n)+/m, () => `${labs.map(rowOf).join('\n')}\n`)
+    .replace(/(?<=lockstep \w+ |labs\/)01\b/g, has('01') ? '01' : shortLab(labs[0]?.id ?? ''))
+    .replace(/^\| `npx lockstep (start 06|etcd)`.*\n/gm, (row) => (has('06') ? row : ''));
+}
+
+const readme = (firstLab: string): string => `# Lockstep
+
+You implement distributed protocols as small TypeScript programs. Lockstep simulates their network, disks and clocks,
+finds a schedule that violates a rule, and shows it to you step by step. All you need is Node.js 20.19 or newer.
+
+\`\`\`sh
+npm ci && npx lockstep grade ${firstLab}
+\`\`\`
+
+In Windows PowerShell, write \`npm.cmd ci; npx.cmd lockstep grade ${firstLab}\`.
+
+**Read the [students' guide](labs/README.md) next.** It lists the labs and the commands. Each lab's handout says which
+files to hand in. The lecture notes start at \`lectures/index.html\`.
+
+## When your teacher releases a new version
+
+Run \`npx lockstep update PATH\` with the zip archive or folder. It adds new labs and fixed tests, and keeps every line
+that you have written. \`npx lockstep update --undo\` reverts it. If you cloned this copy with Git, use \`git pull\`.
+`;

@@ -1,0 +1,75 @@
+/** Tries out a student copy as a student would, in a temporary folder. */
+import { execFile } from 'node:child_process';
+import { cpSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import type { GradeReport } from '#grading';
+import { CourseError, loadManifest, makeTempFolder, projectRoot, removeTempFolder } from '#grading';
+import { scoreWords } from '#views';
+import { type Files, writeFiles } from '../files.ts';
+
+/** Links this installation's packages into a copy of the course. The copy keeps its own command and bundle cache. */
+export function linkPackages(copy: string): void {
+  mkdirSync(join(copy, 'node_modules/.bin'), { recursive: true });
+  for (const name of readdirSync(join(projectRoot, 'node_modules')).filter((it) => !it.startsWith('.')))
+    symlinkSync(join(projectRoot, 'node_modules', name), join(copy, 'node_modules', name), 'junction');
+}
+
+export interface TrialOptions {
+  readonly signal: AbortSignal;
+  /** Called before each step. */
+  readonly onStep: (words: string) => void;
+}
+
+/** Throws a CourseError at the first thing that does not work. */
+export async function tryCopy(files: Files, labs: readonly string[], { signal, onStep }: TrialOptions): Promise<void> {
+  const copy = makeTempFolder();
+  /** `problemIn` returns what is wrong with the output, if anything. It may throw. */
+  const step = async (what: string, command: string, problemIn: (output: string) => string | false | undefined) => {
+    onStep(what);
+    const { stdout, stderr } = await new Promise<{ stdout: string; stderr: string }>((resolve) =>
+      execFile(process.execPath, command.split(' '), { cwd: copy, signal, maxBuffer: 2 ** 30 }, (_, stdout, stderr) =>
+        resolve({ stdout, stderr }),
+      ),
+    );
+    signal.throwIfAborted();
+    let problem: ReturnType<typeof problemIn>;
+    try {
+      problem = problemIn(stdout);
+    } catch {
+      problem = (stderr || stdout).slice(0, 2000).trim() || 'It printed nothing.';
+    }
+    if (problem)
+      throw new CourseError(`The student copy was not written, because it fails this check: ${what}.\n${problem}`);
+  };
+  const gradeStep = (what: string, lab: string, isExpected: (report: GradeReport) => boolean) =>
+    step(`lab ${lab.slice(0, 2)}: ${what}`, `grader/tools/cli/bin.mjs grade ${lab} --format json`, (output) => {
+      const report: GradeReport = JSON.parse(output);
+      const [problem] = report.problems;
+      if (problem !== undefined) return `${problem.file}:${problem.line}: ${problem.text}.`;
+      return (
+        !isExpected(report) &&
+        `It scores ${scoreWords(report)}. For details, run \`npx lockstep check ${lab.slice(0, 2)}\`.`
+      );
+    });
+  try {
+    writeFiles(copy, files);
+    linkPackages(copy);
+    await step('the labs have no type errors', 'node_modules/typescript/bin/tsc --pretty false', (output) =>
+      output.slice(0, 2000),
+    );
+    for (const lab of labs)
+      await gradeStep('the skeleton gets no points', lab, ({ points, bonus }) => points + bonus === 0);
+    await step("the editor's tests run", 'node_modules/vitest/vitest.mjs run --reporter=json', (output) => {
+      const ran: { name: string; message: string; assertionResults: unknown[] }[] = JSON.parse(output).testResults;
+      const silent = labs.find((lab) => !ran.some((it) => it.name.includes(lab) && it.assertionResults.length > 0));
+      return silent && `No test of lab ${silent} runs. ${ran.find(({ name }) => name.includes(silent))?.message ?? ''}`;
+    });
+    for (const lab of labs) {
+      for (const name of loadManifest(lab).handIn)
+        cpSync(join(projectRoot, 'solutions', lab, name), join(copy, 'labs', lab, name));
+      await gradeStep('the solution gets all points', lab, (it) => it.points + it.bonus === it.of + it.bonusOf);
+    }
+  } finally {
+    removeTempFolder(copy);
+  }
+}

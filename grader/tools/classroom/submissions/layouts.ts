@@ -1,0 +1,142 @@
+/**
+ * Works out which student each file belongs to, from the names used in Moodle, Canvas and Gradescope exports or in
+ * ordinary folders.
+ */
+import { type Static, Type } from '@sinclair/typebox';
+import { Value } from '@sinclair/typebox/value';
+import { parseAllDocuments } from 'yaml';
+import { UsageError } from '#grading';
+import { ARCHIVE, type Entry } from './tree.ts';
+
+export type Platform = 'moodle' | 'canvas' | 'gradescope' | 'folders';
+
+export interface Student {
+  readonly name: string;
+  /** Moodle's participant number, Canvas's user id, the email address on Gradescope, or the name of the folder. */
+  readonly id: string;
+}
+
+/** What the name of a top-level entry tells us. */
+export interface Upload {
+  /** More than one for a group. */
+  readonly students: readonly Student[];
+  /** The name that the student gave it, if it is one file of several. Undefined if it is a whole attempt. */
+  readonly file?: string | undefined;
+  /** Orders one student's uploads: a later one has a greater number. */
+  readonly number: number;
+  readonly isLate: boolean;
+  /** The name that the platform expects for a feedback file. For Moodle, the prefix of that name. */
+  readonly feedbackName?: string;
+}
+
+export interface Layout {
+  readonly platform: Platform;
+  /** Returns undefined if the entry belongs to no student. */
+  readonly uploadOf: (name: string, isFolder: boolean) => Upload | undefined;
+}
+
+export const METADATA = 'submission_metadata.yml';
+
+/** `due`: ms since 1970; only Gradescope says when something was handed in. */
+export function layoutOf(entries: readonly Entry[], due: number | undefined): Layout {
+  const metadata = entries.find(({ path }) => path.length === 1 && path[0] === METADATA)?.bytes;
+  if (metadata !== undefined) return gradescope(metadata.toString(), due);
+  const names = [...new Set(entries.map(({ path }) => path[0] ?? ''))];
+  if (names.some((name) => moodle.uploadOf(name, false))) return moodle;
+  const students = names.flatMap((name) => canvas.uploadOf(name, false)?.students ?? []);
+  // ada_2027_03_01.zip and bob_2027_03_01.zip only look like Canvas's, and so do lab_1_7_ada.zip and lab_1_8_bob.zip.
+  const nameOf = new Map(students.map(({ id, name }) => [id, name]));
+  const agree = students.every(({ id, name }) => nameOf.get(id) === name);
+  const areSeveral = nameOf.size > 1 || names.filter((it) => ARCHIVE.test(it)).length < 2;
+  // Students are counted, not files: one student may upload any number.
+  return nameOf.size >= Math.max(1, names.length - students.length) && agree && areSeveral ? canvas : folders;
+}
+
+/**
+ * "Ada Lovelace_123_assignsubmission_file", with "_" at its end before Moodle 4.1, or with "_server.ts" without
+ * folders.
+ */
+const moodle: Layout = {
+  platform: 'moodle',
+  uploadOf(top) {
+    // The first number must be Moodle's, or a student on Canvas could give a file such a name.
+    const form = /^(?!(?:LATE_)?anon_)((?:[^_]|_(?!\d+_))*)_(\d+)_assignsubmission_[a-z0-9]+(?:_(.+)?)?$/s;
+    const [, name, id, file] = form.exec(top) ?? [];
+    if (name === undefined || id === undefined) return undefined;
+    // An archive treats "J:" as a drive.
+    const feedbackName = `${name.replace(/[:\\]/g, ' ')}_${id}_assignsubmission_file_`;
+    return { students: [{ name, id }], file, number: 0, isLate: false, feedbackName };
+  },
+};
+
+/**
+ * "lovelaceada_LATE_1234_98765_server-1.ts": the numbers are the user's and the file's. Anonymous:
+ * "LATE_anon_aB3xZ_98765_…".
+ */
+const canvas: Layout = {
+  platform: 'canvas',
+  uploadOf(top) {
+    const found =
+      /^(?<late>LATE_)?(?<name>anon)_(?<id>\w{5})_(?:(?<number>\d+)_(?<file>.+)|(?:text|link)\.html)$/s.exec(top) ??
+      /^(?<name>.*?)_(?<late>LATE_|late_)?(?<id>\d+)_(?:(?<number>\d+)_(?<file>.+)|(?:text|link)\.html)$/s.exec(top);
+    if (found === null) return undefined;
+    const { name = '', id = '', late, number, file = 'text.html' } = found.groups ?? {};
+    const upload = {
+      students: [{ name: name || id, id }],
+      file,
+      number: Number(number ?? 0),
+      isLate: late !== undefined,
+    };
+    return number === undefined ? upload : { ...upload, feedbackName: top };
+  },
+};
+
+const Text = Type.Optional(Type.String());
+const Known = Type.Object({
+  ':submitters': Type.Array(Type.Object({ ':name': Text, ':email': Text }), { minItems: 1 }),
+  ':created_at': Text,
+});
+
+/** The metadata may span several YAML documents. All values are strings; Ruby writes some names in base64. */
+function metadataIn(text: string): Record<string, unknown> {
+  const binary = { tag: '!binary', resolve: (base64: string) => Buffer.from(base64, 'base64').toString() };
+  const documents = parseAllDocuments(text, { schema: 'failsafe', customTags: [binary], logLevel: 'silent' });
+  try {
+    return Object.assign({}, ...documents.map((it) => it.toJS({ maxAliasCount: -1 })));
+  } catch {
+    throw new UsageError(
+      `${METADATA} is damaged, so the submissions cannot be matched to students. Export them again.`,
+    );
+  }
+}
+
+/** Folders "submission_1001", and one file that says whose they are. */
+function gradescope(metadata: string, due: number | undefined): Layout {
+  const known = metadataIn(metadata);
+  return {
+    platform: 'gradescope',
+    uploadOf(top) {
+      const number = /^submission_(\d+)$/.exec(top)?.[1];
+      if (number === undefined) return undefined;
+      const entry = known[top];
+      const { ':submitters': submitters, ':created_at': at = '' }: Static<typeof Known> = Value.Check(Known, entry)
+        ? entry
+        : { ':submitters': [{}] };
+      const students = submitters.map((it) => ({ name: it[':name'] || top, id: it[':email'] || top }));
+      const time = Date.parse(at.replace(/^(\S+) (\S+?)(?:\.\d+)? ?(Z|[+-]\d\d:\d\d)$/, '$1T$2$3'));
+      return { students, number: Number(number), isLate: due !== undefined && time > due };
+    },
+  };
+}
+
+/** "ada/" or "ada.zip". Later attempts: "ada (2).zip", "ada-try2/", "ada_late.zip". */
+const folders: Layout = {
+  platform: 'folders',
+  uploadOf(top, isFolder) {
+    if (!isFolder || top.startsWith('.')) return undefined;
+    const ending = /^(.+?)([-_ ]late)?(?: ?\((\d+)\)|[-_ ](?:try|attempt|v)[-_ ]?(\d+))?([-_ ]late)?$/is;
+    const [, name = top, lateFirst, copy, attempt, late = lateFirst] = ending.exec(top.replace(ARCHIVE, '')) ?? [];
+    const number = Number(copy ?? attempt ?? 0) + (late === undefined ? 0 : 1e6);
+    return { students: [{ name, id: name }], number, isLate: late !== undefined };
+  },
+};

@@ -1,0 +1,12 @@
+/** Shows a page to the user. */
+import { pathToFileURL } from 'node:url';
+
+/** Never fails: without a browser, as over SSH, the caller's message still tells the user where the page is. */
+export async function openInBrowser(file: string): Promise<void> {
+  try {
+    const { default: open } = await import('open');
+    (await open(pathToFileURL(file).href)).on('error', () => {});
+  } catch {
+    // see above
+  }
+}

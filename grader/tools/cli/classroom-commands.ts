@@ -1,0 +1,76 @@
+/** Defines the commands for running a class: the teacher's, and those that exist only in the student copy. */
+import { Argument, Option } from 'commander';
+import type { Platform } from '../classroom/index.ts';
+import type { ClassArguments } from './commands/class.ts';
+import type { HandoutArguments } from './commands/handout.ts';
+import { type Commands, day, moment, positive } from './flags.ts';
+
+const aLab = 'a number such as 01, or part of a name';
+const platform = () =>
+  new Argument('<platform>').choices(['gradescope', 'prairielearn', 'classroom50'] satisfies Platform[]);
+const jobs = () =>
+  new Option('--jobs <n>', 'how many submissions to grade in parallel (default: one per core)').argParser(positive);
+
+export function classroomCommands({ add, context, end }: Commands): void {
+  add('handout', 'create or update the student copy of the course')
+    .argument('<folder>', 'a folder, or a file that ends in .zip')
+    .option('--up-to <lab>', 'include only the labs up to this one (default: same as last time, or all)')
+    .option('--solutions <labs...>', 'include the solutions to these labs, or "none" (default: same as last time)')
+    .option('--reference', "include the minified reference nodes, which some tests run alongside a student's (default)")
+    .option('--no-reference', "omit them; the student's own nodes replace them, except when you grade")
+    .option('--date <day>', 'include the lecture notes as of this day (default: today)', day)
+    .action(async (folder: string, flags: Omit<HandoutArguments, 'folder'>) =>
+      end(await (await import('./commands/handout.ts')).handout({ ...flags, folder }, context)),
+    );
+  add('class', 'grade the submissions of a class, and write grades and feedback')
+    .showHelpAfterError('For example: npx lockstep class 01 ../submissions.zip')
+    .argument('<lab>', aLab)
+    .argument(
+      '<submissions>',
+      'a folder with one subfolder or archive per student, or a Moodle, Canvas or Gradescope export',
+    )
+    .option('--out <folder>', 'where to write the results (default: next to the submissions, in NAME-results/NN)')
+    .option('--diff', 'instead of the table, show who gained or lost points when the results last changed')
+    .option('--same-seeds', 'use the same secret seeds for everyone, so identical programs get identical points')
+    .option('--due <time>', 'flag submissions made after this time (Gradescope exports only)', moment)
+    .addOption(jobs().conflicts('queue'))
+    .option('--queue <url>', 'distribute grading to workers through a queue: redis://host:6379')
+    .action(async (lab: string, submissions: string, flags: Omit<ClassArguments, 'lab' | 'submissions'>) =>
+      end(await (await import('./commands/class.ts')).gradeClass({ ...flags, lab, submissions }, context)),
+    );
+  add('worker', 'grade submissions queued by `class --queue`, until Ctrl-C')
+    .requiredOption('--queue <url>', 'redis://host:6379')
+    .addOption(jobs())
+    .action(async (flags: { queue: string; jobs?: number }) =>
+      end(await (await import('./commands/worker.ts')).worker(flags, context)),
+    );
+  add('autograder', "build a lab's autograder for Gradescope, PrairieLearn or Classroom 50")
+    .argument('<lab>', aLab)
+    .addArgument(platform())
+    .option('--out <path>', 'where to write it (default: in .lockstep/)')
+    .action(async (lab: string, platform: Platform, { out }: { out?: string }) =>
+      end(await (await import('./commands/autograder.ts')).autograder({ lab, platform, out }, context)),
+    );
+  add('new', 'create your own lab from a small working example')
+    .argument('<name>', 'the folder name, such as 08-ring-election')
+    .action(async (name: string) => end(await (await import('./commands/new.ts')).newLab(name, context)));
+}
+
+export function studentCommands({ add, context, end }: Commands): void {
+  add('update', 'update to a new version of the course, keeping your work')
+    .argument('[version]', 'the zip archive or the folder from your teacher')
+    .option('--undo', 'undo the last update')
+    .action(async (source: string | undefined, { undo }: { undo?: boolean }) =>
+      end(await (await import('./commands/update.ts')).update({ source, undo }, context)),
+    );
+  add('lectures', 'open the lecture notes in your browser').action(async () =>
+    end(await (await import('./commands/lectures.ts')).openLectures(context)),
+  );
+  add('autograde', 'grade one submission on a platform, for its autograder', { hidden: true })
+    .argument('<lab>', aLab)
+    .addArgument(platform())
+    .argument('<folder>', "the platform's folder")
+    .action(async (lab: string, platform: Platform, folder: string) =>
+      end(await (await import('./commands/autograder.ts')).autograde({ lab, platform, folder }, context)),
+    );
+}

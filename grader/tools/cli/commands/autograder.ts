@@ -1,0 +1,82 @@
+/**
+ * `lockstep autograder <lab> <platform>` builds the package that a teacher uploads; `lockstep autograde` then runs on
+ * the platform.
+ */
+import { existsSync, readdirSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { CourseError, UsageError } from '#grading';
+import { scoreWords, shortLab } from '#views';
+import type { Platform } from '../../classroom/index.ts';
+import type { Context } from '../context.ts';
+import { type ExitCode, exit } from '../exit.ts';
+import { courseKey } from '../official-key.ts';
+import { paragraph } from '../say.ts';
+
+interface Arguments {
+  readonly lab: string;
+  readonly platform: Platform;
+}
+
+/** For each platform, the file that identifies an autograder's folder, and the instructions for the teacher. */
+const steps: Record<Platform, { readonly mark?: string; readonly words: string }> = {
+  gradescope: {
+    words:
+      'Upload it under "Configure Autograder" in a programming assignment worth 100 points. Give it at least 2 ' +
+      'CPUs and 3 GB in the settings. It contains the secret for its seeds, so never share it with students.',
+  },
+  prairielearn: {
+    mark: 'tests/run.sh',
+    words:
+      'Copy this folder into questions/ in your course. ' +
+      'It contains the secret for its seeds, so that repository must be private.',
+  },
+  classroom50: {
+    mark: 'autograder.py',
+    words:
+      'Copy its files into CLASSROOM/autograders/ASSIGNMENT/ in your classroom50 repository, and give the ' +
+      'assignment the runtime {"node": "22"}. ' +
+      "Those files are public, so it grades with the seeds that students have, and without the solution's " +
+      'nodes. For official grades, run `npx lockstep class` on what `gh teacher download` fetches.',
+  },
+};
+
+export async function autograder(
+  args: Arguments & { readonly out: string | undefined },
+  context: Context,
+): Promise<ExitCode> {
+  const { terminal, cwd } = context;
+  const [course, classroom] = [await context.course(), await context.classroom()];
+  const lab = await course.lab(args.lab);
+  const { mark, words } = steps[args.platform];
+  const { out = `.lockstep/${args.platform}-${shortLab(lab.id)}${mark === undefined ? '.zip' : ''}` } = args;
+  const path = resolve(cwd, out);
+  if ((mark === undefined) !== /\.zip$/i.test(out))
+    throw new UsageError(
+      `For ${args.platform}, --out must be ${mark === undefined ? 'a file that ends in .zip' : 'a folder'}.`,
+    );
+  if (mark !== undefined && existsSync(path) && !existsSync(join(path, mark)) && readdirSync(path).length > 0)
+    throw new UsageError(`${out} contains other files. Use --out to choose a new or empty folder.`);
+  const files = new Map(await classroom.autograderFiles(args.platform, lab, () => courseKey(course.root, context)));
+  // The teacher may have edited the question, and PrairieLearn identifies it by the id it contains.
+  for (const name of ['info.json', 'question.html']) if (existsSync(join(path, name))) files.delete(name);
+  if (mark === undefined) await classroom.writeZip(path, files);
+  else classroom.writeFiles(path, files);
+  terminal.out(`The autograder is in ${out}\n${paragraph(terminal, words)}`);
+  return exit.ok;
+}
+
+/** Exits with 0 regardless of the points, because a platform treats any other code as a failure of the autograder. */
+export async function autograde(args: Arguments & { readonly folder: string }, context: Context): Promise<ExitCode> {
+  const { terminal, env, signal } = context;
+  const [course, classroom] = [await context.course(), await context.classroom()];
+  const folder = resolve(context.cwd, args.folder);
+  const { request, choices } = await classroom.hostedRequest(args.platform, await course.lab(args.lab), folder, env);
+  // A container sees all of the machine's cores, but has its own memory limit.
+  const judge = await context.openJudge({ workers: Math.min(2, classroom.defaultJobs()) });
+  const outcome = await judge.grade({ ...request, signal }).finally(() => judge.close());
+  if (outcome.kind === 'course-bug') throw new CourseError(outcome.text);
+  if (outcome.kind === 'interrupted') return exit.interrupted;
+  classroom.writeFiles(folder, classroom.hostedResults(args.platform, { ...outcome.report, choices }, env));
+  terminal.out(`${scoreWords(outcome.report)}.\n`);
+  return exit.ok;
+}

@@ -1,0 +1,230 @@
+/** `lockstep grade [lab]`: judges a program, prints the report and saves the counterexamples. */
+import { rmSync } from 'node:fs';
+import { join, parse, resolve } from 'node:path';
+import { nearest } from '#engine';
+import type { Asked, GradeOutcome, GradeReport, GradeRequest, Judge, Manifest, Program, ProgramSource } from '#grading';
+import { CourseError, failedBefore, type Saved, save, UsageError } from '#grading';
+import { milestoneLines, renderHtml, renderJson, renderJunit, renderText, shortLab, styleOf } from '#views';
+import { achievementsOf } from '../../watch/achievements.ts';
+import { readCache, writeCache } from '../cache-file.ts';
+import type { Context, Course } from '../context.ts';
+import { saveCounterexamples } from '../counterexamples.ts';
+import { type ExitCode, exit } from '../exit.ts';
+import { labOf, log, readLogbook } from '../logbook-file.ts';
+import { partOf } from '../part-of.ts';
+import { progressOn } from '../progress.ts';
+import { lookOf } from '../terminal.ts';
+import { typeErrorLines } from '../type-check.ts';
+
+export interface GradeArguments
+  extends Pick<Asked, 'part' | 'test' | 'seed' | 'seeds' | 'states' | 'runs' | 'official'> {
+  readonly lab: string | undefined;
+  readonly source: ProgramSource;
+  readonly full?: boolean | undefined;
+  readonly inspect?: boolean | undefined;
+  readonly format: 'text' | 'json' | 'html' | 'junit';
+  readonly out?: string | undefined;
+}
+
+export async function grade(args: GradeArguments, context: Context): Promise<ExitCode> {
+  if (args.lab === undefined && isForPoints(args))
+    throw new UsageError('With --path or --official, name the lab: npx lockstep grade 01 …');
+  if (args.format === 'html' && !/\.html?$/i.test(args.out ?? '.html'))
+    throw new UsageError(
+      'With --format html, --out must be an HTML file, such as report.html. ' +
+        'Counterexamples go into a folder next to it.',
+    );
+  const opening = context.openJudge(); // starts the guest process while the files are read
+  opening.catch(() => {}); // awaited below; without this, an early rejection would count as unhandled
+  try {
+    const course = await context.course();
+    const lab = await labOf(course, args.lab);
+    const judge = await opening;
+    await checkNames(args, lab, judge);
+    const program = await course.program(lab, args.source);
+    if (args.inspect) context.terminal.err(inspectText(lab));
+    const cached = isForPoints(args) ? undefined : readCache(context.cwd, lab.id);
+    const failed = isOwn(args) && !args.full ? failedBefore(readLogbook(course.root), lab.id) : [];
+    const remembered = { ...(cached && { cached }), ...(failed.length > 0 && { failedBefore: failed }) };
+    const outcome = await judge.grade({ ...requestOf(args, lab, program, context), ...remembered });
+    if (cached && outcome.kind === 'graded' && !context.signal.aborted) writeCache(context.cwd, lab.id, cached);
+    context.terminal.status(null);
+    return await conclude(outcome, { args, lab, course }, context);
+  } finally {
+    context.terminal.status(null);
+    await opening.then((judge) => judge.close()).catch(() => {});
+  }
+}
+
+/** Someone else's program always gets a full run, and nothing that a student could have edited is read for it. */
+const isForPoints = ({ official, source }: GradeArguments): boolean =>
+  official !== undefined || source.kind === 'folder';
+
+/** Machine-readable formats, with which nothing else may be printed. */
+const isData = ({ format }: GradeArguments): boolean => format === 'json' || format === 'junit';
+
+/** The student's own program, which is the one that the logbook tracks. */
+const isOwn = (args: GradeArguments): boolean => args.source.kind === 'handed-in' && !isForPoints(args);
+
+/** Checks the names of part and test before anything runs, so that a typo does not waste a minute. */
+async function checkNames(args: GradeArguments, lab: Manifest, judge: Judge): Promise<void> {
+  if (args.part !== undefined) partOf(lab, args.part);
+  if (args.test === undefined) return;
+  const tests = await judge.tests(lab.id);
+  const found = tests.find((test) => test.id === args.test);
+  if (found === undefined) {
+    const near = nearest(
+      args.test,
+      tests.map((test) => test.id),
+    );
+    const guess = near === undefined ? '' : ` Did you mean "${near}"?`;
+    throw new UsageError(
+      `Lab ${lab.id} has no test "${args.test}".${guess}\nAvailable tests: ${tests.map((test) => test.id).join(', ')}.`,
+    );
+  }
+  if (args.part !== undefined && found.part !== args.part) {
+    throw new UsageError(
+      `Test "${found.id}" belongs to part ${found.part}, not ${args.part}. Remove --part, or use --part ${found.part}.`,
+    );
+  }
+}
+
+function requestOf(args: GradeArguments, lab: Manifest, program: Program, context: Context): GradeRequest {
+  const { part, test, seed, seeds, states, runs, official } = args;
+  const onProgress = progressOn(context.terminal, context.now);
+  return {
+    lab: lab.id,
+    program,
+    signal: context.signal,
+    ...(args.full || isForPoints(args) ? {} : { quick: true }),
+    ...{ part, test, seed, seeds, states, runs, official },
+    ...(args.inspect ? { inspect: true, onGuestStderr: (text: string) => context.terminal.err(text) } : {}),
+    ...(onProgress === undefined ? {} : { onProgress }),
+  };
+}
+
+interface Graded {
+  readonly args: GradeArguments;
+  readonly lab: Manifest;
+  readonly course: Course;
+}
+
+async function conclude(outcome: GradeOutcome, graded: Graded, context: Context): Promise<ExitCode> {
+  const { terminal } = context;
+  // Ctrl-C may have ended the guest process first. That looks like a failure of the program, but is not one.
+  if (outcome.kind === 'interrupted' || context.signal.aborted) {
+    terminal.err('Interrupted: nothing was graded or written.\n');
+    return exit.interrupted;
+  }
+  switch (outcome.kind) {
+    case 'course-bug':
+      throw new CourseError(outcome.text);
+    case 'graded':
+      return showReport(outcome, graded, context);
+    default:
+      return outcome satisfies never;
+  }
+}
+
+async function showReport(
+  outcome: Extract<GradeOutcome, { kind: 'graded' }>,
+  graded: Graded,
+  context: Context,
+): Promise<ExitCode> {
+  const { report, engineNotes } = outcome;
+  const { args, course } = graded;
+  const { terminal } = context;
+  const saving = saveCounterexamples(report, context.cwd);
+  const options = { saved: saving.kind === 'saved', engineNotes };
+  const text = renderText(report, { ...lookOf(terminal), ...options });
+  const code = exitCodeOf(report);
+  const asData = isData(args);
+  const file = !asData
+    ? renderText(report, { width: 80, color: false, unicode: true, ...options })
+    : args.format === 'json'
+      ? renderJson(report)
+      : renderJunit(report.lab.id, [{ name: report.lab.id, parts: report.parts }]);
+  // With --out the file has the format of --format, and the terminal still shows the text.
+  const result =
+    args.format === 'html'
+      ? await deliverPages(text, report, code, graded, context)
+      : deliver(asData && args.out === undefined ? file : text, file, code, graded, context);
+  if (saving.kind === 'refused') terminal.err(saving.text);
+  if (!asData && args.source.kind === 'handed-in' && code !== exit.ok && report.problems.length === 0) {
+    terminal.out(await typeErrorLines(course.root, graded.lab, terminal, context.signal));
+  }
+  if (isOwn(args)) await recordAchievements(report, graded, context);
+  return result;
+}
+
+async function recordAchievements(report: GradeReport, { args, lab, course }: Graded, { terminal }: Context) {
+  const { entries, milestone } = achievementsOf(report, lab, await course.labs(), readLogbook(course.root));
+  const logError = log(course.root, entries);
+  const lines = milestoneLines(milestone, styleOf(terminal), (next) => `npx lockstep start ${next}`);
+  if (lines.length > 0 && !isData(args)) terminal.out(`\n${lines.join('\n')}\n`);
+  if (logError !== undefined) terminal.err(`${logError}\n`);
+}
+
+/** Prints `text`, and writes `file` to the --out path. The text is printed even when the file cannot be written. */
+function deliver(text: string, file: string, code: ExitCode, { args }: Graded, { terminal, cwd }: Context): ExitCode {
+  terminal.out(text);
+  if (args.out === undefined) return code;
+  // Write through the open stream, because the file behind it may already contain other output.
+  const stream = args.out === '/dev/stdout' ? 'out' : args.out === '/dev/stderr' ? 'err' : undefined;
+  if (stream !== undefined) {
+    terminal[stream](file);
+    return code;
+  }
+  return tellSaved(save(resolve(cwd, args.out), file), args.out, code, { terminal });
+}
+
+function tellSaved(saved: Saved, out: string, code: ExitCode, { terminal }: Pick<Context, 'terminal'>): ExitCode {
+  if (saved.kind === 'saved') {
+    terminal.err(`The report is in ${out}.\n`);
+    return code;
+  }
+  terminal.err(
+    `The report could not be written to ${out}: ${saved.why}.\nUse --out to choose an existing, writable folder. ` +
+      'The result above is still valid.\n',
+  );
+  return exit.usage;
+}
+
+/** Prints `text`, and writes the report's page, with the pages of its counterexamples in a folder next to it. */
+async function deliverPages(text: string, report: GradeReport, code: ExitCode, { args }: Graded, context: Context) {
+  context.terminal.out(text);
+  const { out = `.lockstep/${shortLab(report.lab.id)}-report.html` } = args;
+  const { dir, base, name } = parse(resolve(context.cwd, out));
+  const { page, runs } = await renderHtml(report, `${name}-runs`);
+  let saved: Saved = { kind: 'saved' };
+  for (const [path, html] of [...runs, [base, page] as const])
+    if (saved.kind === 'saved') saved = save(join(dir, path), html, { makeFolder: true });
+  // Remove the pages of failures that have since been fixed.
+  const stale = report.tests.map(({ id }) => `${name}-runs/${id}.html`).filter((path) => !runs.has(path));
+  if (saved.kind === 'saved') for (const path of stale) rmSync(join(dir, path), { force: true });
+  return tellSaved(saved, out, code, context);
+}
+
+/** The exit code for a report. Bonus points count only when nothing but bonus parts was graded. */
+export function exitCodeOf(report: GradeReport): ExitCode {
+  const complete =
+    report.asked.test === null
+      ? report.of > 0
+        ? report.points === report.of
+        : report.bonus === report.bonusOf
+      : report.tests.every((test) => test.verdict === 'passed');
+  if (complete) return exit.ok;
+  const graded =
+    report.of > 0
+      ? report.parts.filter((part) => !part.bonus).map((part) => part.id)
+      : report.parts.map((part) => part.id);
+  const tests = report.tests.filter((test) => graded.includes(test.part) && test.verdict !== 'passed');
+  const undecided = tests.every((test) => test.verdict === 'not-established' || test.verdict === 'stopped');
+  return undecided ? exit.notEstablished : exit.missing;
+}
+
+const inspectText = (
+  lab: Manifest,
+): string => `The program is waiting for a debugger, and time limits are off. In VS Code: Run and Debug, "Attach to Node Process"; in Chrome: chrome://inspect.
+Set breakpoints in labs/${lab.id}/. To run one test with one seed, add --test ID --seed N.
+`;

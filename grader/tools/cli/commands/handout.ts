@@ -1,0 +1,105 @@
+/** `lockstep handout <folder>`: makes the student copy, and reports what it left out and what it tested. */
+import { resolve } from 'node:path';
+import type { Manifest, Selection } from '#grading';
+import { readCourseKey, UsageError } from '#grading';
+import { count, plural, shortLab } from '#views';
+import type { Context, Course } from '../context.ts';
+import { type ExitCode, exit } from '../exit.ts';
+import { listing, paragraph } from '../say.ts';
+import { builtSite } from './lectures.ts';
+
+export interface HandoutArguments {
+  readonly folder: string;
+  readonly upTo?: string;
+  readonly solutions?: readonly string[];
+  readonly reference?: boolean;
+  readonly date?: string;
+}
+
+export async function handout(args: HandoutArguments, context: Context): Promise<ExitCode> {
+  const { terminal, signal, env } = context;
+  const say = (text: string) => terminal.out(paragraph(terminal, text));
+  const [course, classroom] = [await context.course(), await context.classroom()];
+  const [path, shown] = [resolve(context.cwd, args.folder), args.folder];
+  const earlier = await classroom.earlierCopy(path, shown);
+  const selection = await selectionOf(args, course, earlier?.record);
+  const site = await builtSite({ edition: 'students', date: args.date, labs: selection.labs }, context);
+  if (site === undefined) return exit.course;
+  const onStep = (words: string) => terminal.status(`Testing the copy: ${words} …`);
+  const key = readCourseKey(course.root, env);
+  const made = await classroom.makeStudentCopy({
+    path,
+    shown,
+    earlier,
+    selection,
+    site: site.files,
+    key,
+    signal,
+    onStep,
+  });
+  terminal.status(null);
+
+  const numbers = (labs: readonly string[]) => `${labs.length === 1 ? 'lab' : 'labs'} ${labs.map(shortLab).join(', ')}`;
+  const { released, all, answered } = site.chapters;
+  const solutions =
+    selection.solutions.length === 0 ? 'no readable solution' : `the solution to ${numbers(selection.solutions)}`;
+  const when = released === all ? '; lectures/README.md explains how to withhold chapters' : '';
+  say(
+    `${shown} contains ${numbers(selection.labs)}, ${solutions}, and ${released} of ${plural(all, 'chapter')} of ` +
+      `the notes (${answered} with answers${when}).`,
+  );
+  const left = [...made.leftOut].map(([words, paths]) => [count(paths.length).padStart(5), words] as const);
+  terminal.out(`\nLeft out: the Git history, and these files.\n${listing(terminal, left)}\n`);
+  say(
+    `Scanned: none of ${count(made.canaries)} passages from solutions and hidden tests appears in its ` +
+      `${count(made.files)} files.`,
+  );
+  say(
+    "Tested: the labs have no type errors, the editor's tests run, each skeleton gets no points and each solution " +
+      'gets full points.',
+  );
+  const exposed = (await course.labs())
+    .filter((lab) => selection.reference && isExposed(lab, selection))
+    .map(({ id }) => id);
+  if (exposed.length > 0)
+    say(
+      `Warning: tests in ${numbers(exposed)} run the solution's nodes alongside the student's. ` +
+        'The copy therefore contains that code, minified and packed, and a determined student could extract it. ' +
+        `\`class\` flags anyone who submits it; --no-reference leaves it out.`,
+    );
+  terminal.out('\n');
+  const isZip = /\.zip$/i.test(shown);
+  if (earlier === undefined)
+    say(
+      `Give ${shown} to your students${isZip ? '' : ', as a new Git repository or in an archive'}. ` +
+        'Its README.md tells them how to start.',
+    );
+  else if (made.changed === 0) say('Nothing has changed since last time.');
+  else
+    say(
+      `${plural(made.changed, 'file')} changed since last time. ` +
+        `${isZip ? 'Give it to your students again: they' : 'Commit and push there, and students run `git pull`. Or give them an archive of it, and they'}` +
+        ` run \`npx lockstep update ARCHIVE\`.`,
+    );
+  return exit.ok;
+}
+
+const isExposed = ({ id, reference }: Manifest, { labs, solutions }: Selection): boolean =>
+  reference !== undefined && labs.includes(id) && !solutions.includes(id);
+
+/** Omitted flags keep their previous values, so forgetting one cannot release the rest of the term. */
+async function selectionOf(args: HandoutArguments, course: Course, earlier: Selection | undefined): Promise<Selection> {
+  const all = (await course.labs()).map(({ id }) => id);
+  const last = args.upTo === undefined ? (earlier?.labs.at(-1) ?? all.at(-1) ?? '') : (await course.lab(args.upTo)).id;
+  const labs = all.filter((id) => id <= last);
+  const named =
+    args.solutions && (await Promise.all(args.solutions.filter((it) => it !== 'none').map((it) => course.lab(it))));
+  const early = named?.find(({ id }) => !labs.includes(id));
+  if (early !== undefined)
+    throw new UsageError(
+      `Lab ${shortLab(early.id)} is not in the student copy, so its solution cannot be included. ` +
+        `Add --up-to ${shortLab(early.id)}.`,
+    );
+  const solutions = labs.filter((id) => (named?.map((lab) => lab.id) ?? earlier?.solutions)?.includes(id));
+  return { labs, solutions, reference: args.reference ?? earlier?.reference ?? true };
+}

@@ -1,0 +1,132 @@
+/** `lockstep lectures`: serves the lecture notes, builds them, checks them, or lists the events of a figure. */
+import { once } from 'node:events';
+import { join, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { describeInFull, didYouMean } from '#engine';
+import { UsageError } from '#grading';
+import { plural, quoted, shown } from '#views';
+import type { Built, Edition } from '../../site/index.ts';
+import type { Context } from '../context.ts';
+import { type ExitCode, exit } from '../exit.ts';
+import { assertSiteFolder, writeSite } from '../site-folder.ts';
+
+export interface EditionFlags {
+  readonly edition: Edition['readers'];
+  /** Default: today, on this machine's calendar. */
+  readonly date?: string | undefined;
+  readonly labs?: Edition['labs'];
+}
+
+function editionOf({ edition, date, labs }: EditionFlags): Edition {
+  const now = new Date();
+  const today = new Date(now.getTime() - now.getTimezoneOffset() * 60_000).toJSON().slice(0, 10);
+  return { readers: edition, day: date ?? today, labs };
+}
+
+async function open(context: Context) {
+  context.terminal.status('Simulating the figures …');
+  const site = await context.lectures();
+  const tell = ({ problems, remarks }: Pick<Built, 'problems' | 'remarks'>) => {
+    context.terminal.status(null);
+    for (const problem of [...remarks, ...problems])
+      context.terminal.err(`${shown(site.describeProblem(problem), context.terminal.unicode)}\n`);
+    return problems.length === 0;
+  };
+  return { site, tell, publisher: new site.Publisher((await context.course()).root) };
+}
+
+export async function serveLectures(
+  flags: EditionFlags & { readonly port: number },
+  context: Context,
+): Promise<ExitCode> {
+  const { terminal, signal } = context;
+  const { site, tell, publisher } = await open(context);
+  let last: Pick<Built, 'problems' | 'remarks'> = { problems: [], remarks: [] };
+  const serving = await site.serve(
+    publisher,
+    () => editionOf(flags),
+    flags.port,
+    ({ problems, remarks }) => {
+      const now = { problems, remarks };
+      if (!isDeepStrictEqual(now, last)) tell(now);
+      if (problems.length === 0 && last.problems.length > 0) terminal.out('All problems in the notes are fixed.\n');
+      last = now;
+    },
+  );
+  terminal.status(null);
+  terminal.out(
+    `The ${flags.edition}' edition is at ${serving.address}\nThe page updates when you save. Press Ctrl-C to stop.\n`,
+  );
+  if (!signal.aborted) await once(signal, 'abort');
+  await serving.close();
+  return exit.ok;
+}
+
+/** If the notes have problems, prints them and returns undefined. */
+export async function builtSite(flags: EditionFlags, context: Context): Promise<Built | undefined> {
+  const { tell, publisher } = await open(context);
+  const built = await publisher.build(editionOf(flags));
+  if (tell(built)) return built;
+  context.terminal.err(`Nothing was written: the notes have ${plural(built.problems.length, 'problem')}.\n`);
+  return undefined;
+}
+
+/** For the student copy, which contains the built site. */
+export async function openLectures({ terminal, course, openInBrowser }: Context): Promise<ExitCode> {
+  terminal.out('Opening lectures/index.html. If no browser appears, open that file yourself.\n');
+  await openInBrowser(join((await course()).root, 'lectures/index.html'));
+  return exit.ok;
+}
+
+export async function buildLectures(
+  flags: EditionFlags & { readonly out?: string },
+  context: Context,
+): Promise<ExitCode> {
+  const { terminal } = context;
+  const { out = flags.edition === 'students' ? '.lockstep/site' : '.lockstep/site-for-instructors' } = flags;
+  const folder = resolve(context.cwd, out);
+  assertSiteFolder(folder, out);
+  const edition = editionOf(flags);
+  const built = await builtSite({ ...flags, date: edition.day }, context);
+  if (built === undefined) return exit.course;
+  if (context.signal.aborted) return exit.interrupted;
+  writeSite(folder, out, built.files);
+  const { all, released, answered } = built.chapters;
+  const whose = edition.readers === 'students' ? `The students' edition of ${edition.day}` : "The instructors' edition";
+  terminal.out(
+    `${whose} has ${released} of ${plural(all, 'chapter')}, ${answered} with answers.\n` +
+      `Open ${quoted(join(out, 'index.html'))}` +
+      `${edition.readers === 'students' ? ', or copy its folder to any web server' : ', but do not publish it'}.\n`,
+  );
+  return exit.ok;
+}
+
+export async function checkLectures(typed: string | undefined, context: Context): Promise<ExitCode> {
+  const { tell, publisher } = await open(context);
+  const chapter = typed === undefined ? undefined : publisher.chapter(typed);
+  const built = (edition: Edition['readers']) => publisher.build(editionOf({ edition }), chapter);
+  // Only the students' edition reveals links to content that it withholds.
+  const isSound = tell(await built('instructors')) && tell({ ...(await built('students')), remarks: [] });
+  if (isSound) context.terminal.out(`${chapter ?? 'The notes'}: no problems found.\n`);
+  return isSound ? exit.ok : exit.course;
+}
+
+export async function listRun(typed: string, name: string, context: Context): Promise<ExitCode> {
+  const { terminal } = context;
+  const { tell, publisher } = await open(context);
+  const chapter = publisher.chapter(typed);
+  const { simulated, problem } = await publisher.figuresOf(chapter);
+  if (!tell({ problems: problem === undefined ? [] : [problem], remarks: [] })) return exit.course;
+  const figure = simulated.get(name);
+  if (figure === undefined) {
+    const known = `${didYouMean(name, simulated.keys())} Available figures: ${[...simulated.keys()].join(', ') || 'none'}.`;
+    throw new UsageError(`lectures/${chapter}/figures.ts exports no figure "${name}".${known}`);
+  }
+  if (typeof figure === 'string') throw new UsageError(`The figure ${name} cannot be simulated. ${figure}`);
+  const { events, marks, shown: drawn } = figure.run;
+  terminal.out('Each event is prefixed with the number of its mark, or with * if it is drawn.\n');
+  for (const event of events)
+    terminal.out(`${marks.indexOf(event.n) + 1 || (drawn?.has(event.n) ? '*' : ' ')} ${describeInFull(event)}\n`);
+  for (const text of figure.problems) terminal.err(`The figure does not match its claims: ${text}\n`);
+  return figure.problems.length === 0 ? exit.ok : exit.course;
+}

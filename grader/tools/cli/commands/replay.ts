@@ -1,0 +1,271 @@
+/**
+ * `lockstep replay <file>`: judges the recorded answers of a run again, without the program that gave them. With --live
+ * the current program runs on the same schedule, which shows whether the bug is fixed.
+ */
+import { readFileSync, statSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
+import { decodeTranscript, describeInFull, explainTranscript, harmlessJson, type Transcript } from '#engine';
+import type { Counterexample, Manifest, ProgramSource, ReplayOutcome, TestResult } from '#grading';
+import { CourseError, describeFileError, isPath, save, UsageError } from '#grading';
+import {
+  hang,
+  plural,
+  quoted,
+  renderCounterexample,
+  renderCounterexamplePage,
+  renderProblems,
+  shortLab,
+  shown,
+  sourceFolder,
+  styleOf,
+} from '#views';
+import type { Context } from '../context.ts';
+import { type ExitCode, exit } from '../exit.ts';
+import { lookOf } from '../terminal.ts';
+
+export interface ReplayArguments {
+  readonly file: string;
+  readonly live?: boolean;
+  /** Also list every event of the run, one per line. */
+  readonly full?: boolean;
+  /** Show the run in the browser instead of the terminal. */
+  readonly open?: boolean;
+  readonly format: 'text' | 'json';
+}
+
+export async function replay(args: ReplayArguments, context: Context): Promise<ExitCode> {
+  const transcript = read(args.file, context.cwd);
+  const course = await context.course();
+  const labs = await course.labs();
+  const lab = labs.find((lab) => lab.id === transcript.lab);
+  if (lab === undefined)
+    throw new UsageError(
+      `${args.file} is a run of lab ${transcript.lab}, which this course does not have. Available labs: ` +
+        `${labs.map((lab) => lab.id).join(', ')}.`,
+    );
+  return args.live ? replayLive(args, transcript, lab, context) : replayRecorded(args, transcript, labs, context);
+}
+
+function read(file: string, folder: string): Transcript {
+  const path = resolve(folder, file);
+  let bytes: Uint8Array | undefined;
+  let why = 'it is a pipe or a device, not a file'; // reading it might never end, and no signal could interrupt that
+  try {
+    const stats = statSync(path);
+    if (stats.isFile() || stats.isDirectory()) bytes = readFileSync(path);
+  } catch (error) {
+    why = describeFileError(error);
+  }
+  if (bytes === undefined) {
+    throw new UsageError(
+      `${file} cannot be read: ${why}.\nCounterexamples are saved in .lockstep/, in the folder where you ran \`npx ` +
+        `lockstep grade\`. The report names the file for each failing test. ` +
+        `In your teacher's feedback, they are in the runs/ folder.`,
+    );
+  }
+  const decoded = decodeTranscript(bytes);
+  if (decoded.kind !== 'transcript') throw new UsageError(explainTranscript(decoded, basename(file)));
+  // The file may come from someone else: its text must not contain control characters that move the cursor.
+  return { ...decoded.transcript, ...shown(headerWords(decoded.transcript), true) };
+}
+
+async function replayRecorded(
+  args: ReplayArguments,
+  transcript: Transcript,
+  labs: readonly Manifest[],
+  context: Context,
+): Promise<ExitCode> {
+  const { replayTranscript } = await context.replayer();
+  const outcome = await replayTranscript(
+    transcript,
+    labs.map((lab) => lab.id),
+  );
+  if (args.format === 'json') {
+    context.terminal.out(jsonOf({ format: 1, ...about(transcript), outcome }));
+    return outcome.kind === 'fails' ? exit.missing : exit.notEstablished;
+  }
+  if (args.open && outcome.kind === 'fails') return openPage(args, transcript, outcome.counterexample, context);
+  return showRecorded(args, transcript, outcome, context);
+}
+
+async function openPage(
+  args: ReplayArguments,
+  transcript: Transcript,
+  counterexample: Counterexample,
+  context: Context,
+): Promise<ExitCode> {
+  const title = heading(transcript, styleOf({ ...context.terminal, color: false, unicode: true }));
+  const again = `npx lockstep replay ${quoted(args.file)} --live`;
+  const name = `.lockstep/${basename(args.file, '.lockstep')}${args.live ? '-live' : ''}.html`;
+  const file = resolve(context.cwd, name);
+  const saved = save(file, await renderCounterexamplePage(counterexample, { title, again }), { makeFolder: true });
+  if (saved.kind === 'refused')
+    throw new UsageError(`${name} cannot be written: ${saved.why}. Run the command in a writable folder.`);
+  context.terminal.out(
+    `The run is in ${name}. If no browser appears, open that file yourself; it is self-contained.\n`,
+  );
+  await context.openInBrowser(file);
+  return exit.missing;
+}
+
+const headerWords = ({ lab, test, property, program }: Transcript) => ({ lab, test, property, program });
+
+const about = ({ lab, test, seed, property, program }: Transcript) => ({ lab, test, seed, property, program });
+
+const jsonOf = (value: object): string => `${harmlessJson(JSON.stringify(value, null, 2))}\n`;
+
+function showRecorded(
+  args: ReplayArguments,
+  transcript: Transcript,
+  outcome: ReplayOutcome,
+  { terminal }: Context,
+): ExitCode {
+  const style = styleOf(terminal);
+  const say = (text: string) => terminal.out(`${hang('', text, style.width).join('\n')}\n`);
+  terminal.out(`${heading(transcript, style)}\n`);
+  switch (outcome.kind) {
+    case 'fails': {
+      if (outcome.stale)
+        say(
+          "The lab's tests have changed since this run was recorded. " +
+            'The recording still matches, and this is the verdict of the current tests.',
+        );
+      if (args.full) terminal.out(`\n${everyEvent(outcome.counterexample)}\n`);
+      const folder = sourceFolder(transcript.lab, transcript.program);
+      terminal.out(`\n${renderCounterexample(outcome.counterexample, { ...lookOf(terminal), folder })}\n`);
+      const typed = quoted(args.file);
+      if (!args.full)
+        terminal.out(
+          `Every event, one per line:              ${style.ink.cyan(`npx lockstep replay ${typed} --full`)}\n`,
+        );
+      terminal.out(
+        `Step by step, in your browser:          ${style.ink.cyan(`npx lockstep replay ${typed} --open`)}\n`,
+      );
+      terminal.out(
+        `The current program, same schedule:     ${style.ink.cyan(`npx lockstep replay ${typed} --live`)}\n`,
+      );
+      return exit.missing;
+    }
+    case 'holds':
+      say(
+        outcome.stale
+          ? "The lab's tests have changed since this run was recorded. Under the current tests, it violates no rule."
+          : 'On replay, this run violates no rule. That is a bug in Lockstep: please report it and attach the file.',
+      );
+      return exit.notEstablished;
+    case 'mismatch':
+      say(
+        'The recording does not match the world of this ' +
+          `test${outcome.stale ? ', which has changed since it was made' : ''}. Record the run again: ` +
+          `npx lockstep grade ${shortLab(transcript.lab)} --test ${transcript.test} --seed ${transcript.seed}`,
+      );
+      return exit.notEstablished;
+    case 'unknown-lab':
+    case 'unknown-test':
+      throw new UsageError(
+        `Lab ${transcript.lab} no longer has a test "${transcript.test}", so the run cannot be judged. ` +
+          `To see the current tests: npx lockstep grade ${shortLab(transcript.lab)}`,
+      );
+    default:
+      return outcome satisfies never;
+  }
+}
+
+function heading({ lab, test, seed, choices, program }: Transcript, { ink, dot }: ReturnType<typeof styleOf>): string {
+  const run = isPath(choices) ? plural(choices.length, 'step') : `seed ${seed}`;
+  return ink.bold(`Lab ${shortLab(lab)} ${dot} ${test} ${dot} ${run} ${dot} ${program}`);
+}
+
+/** Every event of the run, one per line. The diagram shows only those that matter. */
+const everyEvent = (counterexample: Counterexample): string => counterexample.events.map(describeInFull).join('\n');
+
+async function replayLive(
+  args: ReplayArguments,
+  transcript: Transcript,
+  lab: Manifest,
+  context: Context,
+): Promise<ExitCode> {
+  const { terminal, signal } = context;
+  const course = await context.course();
+  const program = await course.program(lab, sourceOf(transcript.program));
+  const judge = await context.openJudge();
+  try {
+    const { test, seed, choices } = transcript;
+    const outcome = await judge.grade({ lab: lab.id, program, test, seed, choices, signal });
+    if (outcome.kind === 'interrupted' || signal.aborted) {
+      terminal.err('Interrupted.\n');
+      return exit.interrupted;
+    }
+    if (outcome.kind === 'course-bug') throw new CourseError(outcome.text);
+    const { tests, problems } = outcome.report;
+    const counterexample = tests[0]?.counterexample;
+    if (args.open && counterexample?.events.length) return await openPage(args, transcript, counterexample, context);
+    if (tests[0]?.verdict !== 'rejected') return showLive(args, transcript, tests[0], context);
+    terminal.out(
+      args.format === 'json'
+        ? jsonOf({ format: 1, ...about(transcript), outcome: { kind: 'rejected', problems } })
+        : renderProblems(problems, sourceFolder(lab.id, program.label), lookOf(terminal)),
+    );
+    return exit.missing;
+  } finally {
+    await judge.close();
+  }
+}
+
+/** The program that the label of a transcript names. */
+export function sourceOf(label: string): ProgramSource {
+  if (label === 'handed in') return { kind: 'handed-in' };
+  if (label === 'solution') return { kind: 'solution' };
+  const named = /^(variant|alternative) (\S+)$/.exec(label);
+  if (named?.[1] === 'variant') return { kind: 'variant', id: named[2] ?? '' };
+  if (named?.[1] === 'alternative') return { kind: 'alternative', id: named[2] ?? '' };
+  return { kind: 'folder', path: label };
+}
+
+function showLive(
+  args: ReplayArguments,
+  transcript: Transcript,
+  test: TestResult | undefined,
+  { terminal }: Context,
+): ExitCode {
+  const style = styleOf(terminal);
+  const verdict = test?.verdict ?? 'not-established';
+  const same =
+    test?.counterexample !== null &&
+    test?.counterexample !== undefined &&
+    test.counterexample.property === transcript.property;
+  const kind = same
+    ? 'still-breaks'
+    : verdict === 'passed' || (verdict === 'not-established' && !test?.counterexample)
+      ? 'no-longer-breaks'
+      : 'breaks-otherwise';
+  const code = kind === 'no-longer-breaks' ? exit.ok : exit.missing;
+  if (args.format === 'json') {
+    terminal.out(
+      jsonOf({ format: 1, ...about(transcript), outcome: { kind, counterexample: test?.counterexample ?? null } }),
+    );
+    return code;
+  }
+  const rule = transcript.property;
+  const failure = rule === null ? 'throws' : `violates ${rule}`;
+  const sentence = {
+    'still-breaks': rule === null ? 'Still throws.' : `Still violates ${rule}.`,
+    'no-longer-breaks': `No longer ${failure} on this schedule.`,
+    'breaks-otherwise': `No longer ${failure}, but now fails in another way.`,
+  }[kind];
+  terminal.out(
+    `${heading(transcript, style)}\n${style.paint(kind === 'no-longer-breaks' ? 'passed' : 'violated', sentence)}\n`,
+  );
+  if (test?.counterexample) {
+    terminal.out(
+      '\n' +
+        `${renderCounterexample(test.counterexample, { ...lookOf(terminal), folder: sourceFolder(transcript.lab, transcript.program) })}`,
+    );
+    return code;
+  }
+  terminal.out(
+    `${hang('', `That is only one schedule. To run them all: npx lockstep grade ${shortLab(transcript.lab)} --test ${transcript.test}`, style.width).join('\n')}` +
+      '\n',
+  );
+  return code;
+}

@@ -1,0 +1,70 @@
+/** `lockstep reset [lab]`: restores the skeleton. It asks first, and backs up the student's work. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Manifest } from '#grading';
+import { readSkeleton, readText, save, UsageError } from '#grading';
+import { hang, shortLab } from '#views';
+import type { Context } from '../context.ts';
+import { type ExitCode, exit } from '../exit.ts';
+import { labOf, log } from '../logbook-file.ts';
+
+export interface ResetArguments {
+  readonly lab: string | undefined;
+  readonly file?: string | undefined;
+  readonly yes?: boolean | undefined;
+}
+
+export async function reset(args: ResetArguments, { terminal, course }: Context): Promise<ExitCode> {
+  const known = await course();
+  const lab = await labOf(known, args.lab);
+  const file = args.file?.replace(/^.*[\\/]/, ''); // the shell completes to a path
+  if (file !== undefined && !lab.handIn.includes(file))
+    throw new UsageError(`Lab ${shortLab(lab.id)} has no hand-in file ${file}. It has: ${lab.handIn.join(', ')}.`);
+  const files = changedOf(known.root, lab, file === undefined ? lab.handIn : [file]);
+  const say = (text: string) => terminal.out(`${hang('', text, terminal.width).join('\n')}\n`);
+  if (files.length > 0 && !args.yes) {
+    const what = `This replaces ${files.join(', ')} in labs/${lab.id}/ with the skeleton. A backup will be saved.`;
+    if (!terminal.interactive)
+      throw new UsageError(`${what}\nThere is no terminal to ask for confirmation. Add --yes to proceed.`);
+    say(what);
+    if (!['y', 'yes'].includes(await terminal.ask('Reset? (y/N) '))) {
+      say('Nothing was changed.');
+      return exit.ok;
+    }
+  }
+  say(resetFiles(known.root, lab, files));
+  // The next report will show which parts still pass with the remaining files.
+  if (files.length > 0)
+    log(
+      known.root,
+      lab.parts.map(({ id }) => ({ kind: 'done', lab: lab.id, part: id, isDone: false })),
+    );
+  return exit.ok;
+}
+
+const changedOf = (root: string, { id }: Manifest, files: readonly string[]): readonly string[] =>
+  files.filter((name) => {
+    const file = readText(join(root, 'labs', id, name));
+    return file.kind !== 'text' || file.text !== readSkeleton(id, name, root);
+  });
+
+/**
+ * Returns a description of what happened. No file is replaced before all copies are made. Throws a UsageError if one
+ * cannot be written.
+ */
+export function resetFiles(root: string, lab: Manifest, wanted: readonly string[]): string {
+  const files = changedOf(root, lab, wanted);
+  if (files.length === 0) return 'There is nothing to reset: nothing differs from the skeleton.';
+  const write = (path: string, data: string | Uint8Array) => {
+    const saved = save(join(root, path), data, { makeFolder: true });
+    if (saved.kind === 'refused')
+      throw new UsageError(`${path} cannot be written: ${saved.why}. None of your work is lost.`);
+  };
+  const folderOf = (nth: number) => `.lockstep/before-reset/${shortLab(lab.id)}-${nth}`;
+  let nth = 1;
+  while (existsSync(join(root, folderOf(nth)))) nth++;
+  const work = files.filter((name) => existsSync(join(root, 'labs', lab.id, name)));
+  for (const name of work) write(`${folderOf(nth)}/${name}`, readFileSync(join(root, 'labs', lab.id, name)));
+  for (const name of files) write(`labs/${lab.id}/${name}`, readSkeleton(lab.id, name, root));
+  return `Reset ${files.join(', ')}.${work.length === 0 ? '' : ` Your work is in ${folderOf(nth)}/.`}`;
+}

@@ -1,0 +1,51 @@
+/**
+ * `lockstep start <lab>`: makes a lab the current one, and carries over the program that it continues. It replaces only
+ * skeletons.
+ */
+import { join } from 'node:path';
+import { carryOver, save, UsageError } from '#grading';
+import { handoutPath, hang, shortLab, styleOf } from '#views';
+import type { Context } from '../context.ts';
+import { type ExitCode, exit } from '../exit.ts';
+import { log } from '../logbook-file.ts';
+
+export interface StartArguments {
+  readonly lab: string;
+  readonly from: 'own' | 'reference';
+}
+
+export async function startLab(args: StartArguments, { terminal, course }: Context): Promise<ExitCode> {
+  const known = await course();
+  const lab = await known.lab(args.lab);
+  const { ink, width } = styleOf(terminal);
+  const say = (text: string) => terminal.out(`${hang('', text, width).join('\n')}\n`);
+  const step = (verb: string, text: string) => terminal.out(`  ${verb.padEnd(5)}  ${ink.cyan(text)}\n`);
+  const files = carryOver(lab, args.from === 'own' ? 'handed-in' : 'solution', known.root);
+  for (const { name, text, steps } of files) {
+    const path = `labs/${lab.id}/${name}`;
+    write(known.root, path, text);
+    const source = `${args.from === 'own' ? 'labs' : 'solutions'}/${lab.continues?.lab}/${name}`;
+    const how = steps?.isInClass ? '' : ', as a comment: move them into your class';
+    say(`Copied ${source} to ${path}${steps ? `, and added the new steps at line ${steps.line}${how}` : ''}.`);
+  }
+  const earlier = lab.continues?.lab ?? '';
+  if (args.from === 'own' && files.some(({ own }) => /\btodo\(/.test(own)))
+    say(
+      `Your code from lab ${shortLab(earlier)} still has a todo. To start from the reference solution instead, run ` +
+        `\`npx lockstep reset ${shortLab(lab.id)}\` and repeat this command with --from reference.`,
+    );
+  if (files.length > 0) say('Some types may have been extended. The compiler will show what else needs to change.');
+  const logError = log(known.root, [{ kind: 'current', lab: lab.id }]);
+  say(logError ?? `Lab ${shortLab(lab.id)} is now your current lab. Commands use it by default.`);
+  terminal.out('\n');
+  step('Read', handoutPath(lab.id));
+  if (files.length > 0) step('Check', 'npx tsc');
+  step('Run', `npx lockstep watch ${shortLab(lab.id)}`);
+  return exit.ok;
+}
+
+function write(root: string, path: string, text: string): void {
+  const saved = save(join(root, path), text, { makeFolder: true });
+  if (saved.kind === 'refused')
+    throw new UsageError(`${path} cannot be written: ${saved.why}. Fix this and run the command again.`);
+}

@@ -1,0 +1,106 @@
+/**
+ * `lockstep strength <lab>`: how many known-wrong programs the tests of a lab catch, and the smallest set of tests that
+ * catches as many.
+ */
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { join, resolve } from 'node:path';
+import { shorten } from '#engine';
+import { graderHash, save, suiteHash, UsageError } from '#grading';
+import { count, hang, plural, type Style, shown, styleOf } from '#views';
+import type { Progress, Statistics } from '../../strength/index.ts';
+import type { Context } from '../context.ts';
+import { type ExitCode, exit } from '../exit.ts';
+import { progressBar } from '../progress.ts';
+
+export interface StrengthArguments {
+  readonly lab: string;
+  readonly seeds: number;
+  readonly jobs?: number | undefined;
+  readonly fresh?: boolean | undefined;
+  readonly out?: string | undefined;
+}
+
+export async function strength(args: StrengthArguments, context: Context): Promise<ExitCode> {
+  const { terminal, signal } = context;
+  const course = await context.course();
+  const lab = await course.lab(args.lab);
+  const tool = await context.strength();
+  const style = styleOf(terminal);
+  terminal.status('Making mutants …');
+  const programs = await tool.loadPrograms(lab.id, signal, course.root);
+  if (signal.aborted) return interrupted(context);
+
+  // Written after each result: an interrupted run resumes from here, and a finished one reprints its statistics.
+  const file = resolve(context.cwd, '.lockstep', 'strength', `${lab.id}.json`);
+  const header = { lab: lab.id, suiteHash: suiteHash(lab.id, course.root), graderHash: graderHash() };
+  if (args.fresh) rmSync(file, { force: true });
+  const results = tool.decodeResults(existsSync(file) ? readFileSync(file, 'utf8') : '', header);
+  const ending = await tool.gradeAll({
+    programs,
+    seeds: args.seeds,
+    jobs: args.jobs ?? availableParallelism(),
+    openJudge: () => context.openJudge({ warm: true, workers: 1 }),
+    results,
+    onResult: () => write(file, tool.encodeResults(header, results)),
+    onProgress: (progress) => terminal.status(progressLine(progress, style)),
+    signal,
+  });
+  terminal.status(null);
+  if (ending === 'interrupted') return interrupted(context);
+
+  const statistics = tool.statisticsOf(programs, results, args.seeds);
+  const smallestSet = tool.smallestSetSentences(statistics).flatMap((line) => hang('  ', line, style.width));
+  terminal.out(`${[...summary(statistics, tool, style), '', ...smallestSet].join('\n')}\n`);
+  const page = args.out === undefined ? join(course.root, tool.strengthFile(lab.id)) : resolve(context.cwd, args.out);
+  write(page, tool.renderPage(statistics));
+  if (args.out === undefined) {
+    const readme = join(course.root, tool.summaryFile);
+    write(readme, tool.withTable(readFileSync(readme, 'utf8'), course.root));
+  }
+  terminal.out(`\nWritten: ${args.out ?? `${tool.strengthFile(lab.id)}, and the table in ${tool.summaryFile}`}\n`);
+  return statistics.problems.length === 0 ? exit.ok : exit.course;
+}
+
+function interrupted({ terminal }: Context): ExitCode {
+  terminal.status(null);
+  terminal.err('Interrupted. The results so far are saved. Run the same command again to resume.\n');
+  return exit.interrupted;
+}
+
+function write(file: string, text: string): void {
+  const saved = save(file, text, { makeFolder: true });
+  if (saved.kind === 'refused') throw new UsageError(`${file} cannot be written: ${saved.why}.`);
+}
+
+function progressLine({ done, all, label }: Progress, { width, unicode, ellipsis }: Style): string {
+  const bar = progressBar(all === 0 ? 0 : done / all, unicode);
+  return shorten(`${bar} ${count(done)} of ${plural(all, 'job')}  ${label}`, width - 1, ellipsis);
+}
+
+function summary(
+  { lab, mutants, variants, passing, problems, seeds }: Statistics,
+  tool: Awaited<ReturnType<Context['strength']>>,
+  style: Style,
+): string[] {
+  const lines = [
+    `${plural(passing.length, 'correct program')} (the solution, the alternatives) on ` +
+      `${plural(seeds.passing, 'seed')} per storm`,
+    `${plural(variants.length, 'known-wrong variant')}, caught: ${tool.surenessText(variants)}`,
+    `points lost on rules that they do not violate: ${tool.collateralText(variants)}`,
+    `${plural(mutants.made, 'mutant')}: ${mutants.killed} killed, ${mutants.survivors.length} survive, ` +
+      `${mutants.explained.length} explained, ${mutants.refused} do not compile, ${mutants.ignored} in notes`,
+    `mutation score ${mutants.score} %`,
+  ];
+  const left = mutants.survivors.map(
+    ({ file, line, column, original, replacement }) =>
+      `survives: ${file}:${line}:${column} ${original.replace(/\s+/g, ' ')} ${style.arrow} ` +
+      `${replacement.replace(/\s+/g, ' ')}`,
+  );
+  return [
+    style.ink.bold(`Lab ${lab}`),
+    ...lines.flatMap((line) => hang('  ', line, style.width)),
+    ...left.flatMap((line) => hang(`  ${style.mark('not-established')} `, shown(line, style.unicode), style.width)),
+    ...problems.flatMap((problem) => hang(`  ${style.mark('violated')} `, shown(problem, style.unicode), style.width)),
+  ];
+}

@@ -1,0 +1,99 @@
+/**
+ * `lockstep watch [lab]`: on a terminal, an interactive screen that redraws itself. With `--plain` or in a pipe, it
+ * appends whatever is new.
+ */
+import { join } from 'node:path';
+import type { CachedResults } from '#grading';
+import { scoreWords, shortLab } from '#views';
+import {
+  keysIn,
+  plainRenderer,
+  reportOf,
+  screen,
+  type View,
+  type WatchOptions,
+  type WatchState,
+  watchLab as watchFolder,
+} from '../../watch/index.ts';
+import { readCache, writeCache } from '../cache-file.ts';
+import type { Context } from '../context.ts';
+import { saveCounterexamples } from '../counterexamples.ts';
+import { type ExitCode, exit } from '../exit.ts';
+import { labOf, readLogbook } from '../logbook-file.ts';
+import { partOf } from '../part-of.ts';
+import { runSideEffect } from '../side-effects.ts';
+import { lookOf } from '../terminal.ts';
+
+export interface WatchArguments {
+  readonly lab: string | undefined;
+  readonly part?: string | undefined;
+  readonly plain?: boolean | undefined;
+}
+
+export async function watchLab(args: WatchArguments, context: Context): Promise<ExitCode> {
+  const { terminal, signal } = context;
+  const course = await context.course();
+  const [labs, lab] = [await course.labs(), await labOf(course, args.lab)];
+  if (args.part !== undefined) partOf(lab, args.part);
+  const { grade, close } = await openJudges(context);
+  const isWhole = terminal.interactive && !args.plain;
+  const window = terminal.interactive ? terminal.openScreen(isWhole) : undefined;
+  const viewNow = (): View => ({
+    ...(args.plain ? { width: terminal.width, color: false, unicode: false } : lookOf(terminal)),
+    height: isWhole ? window?.height() : undefined,
+    diagrams: !args.plain,
+    keys: window !== undefined,
+  });
+  const render = plainRenderer();
+  let last: WatchState;
+  try {
+    last = await watchFolder({
+      labs,
+      lab,
+      part: args.part,
+      logbook: readLogbook(course.root),
+      view: viewNow(),
+      folderOf: ({ id }) => join(course.root, 'labs', id),
+      read: (one) => course.program(one, { kind: 'handed-in' }),
+      grade,
+      run: (sideEffect) => runSideEffect(sideEffect, course.root, context, window),
+      draw: (state) => (isWhole ? window?.draw(screen(state)) : (window?.print ?? terminal.out)(render(state))),
+      listen(post) {
+        window?.onInput((chunk) => {
+          for (const text of keysIn(chunk)) post({ kind: 'typed', text });
+        });
+        if (isWhole) window?.onResize(() => post({ kind: 'resized', view: viewNow() }));
+      },
+      signal,
+    });
+  } finally {
+    window?.close();
+    await close();
+  }
+  // The screen has disappeared with its report: print the result.
+  const report = reportOf(last);
+  if (isWhole && report !== undefined)
+    terminal.out(`${scoreWords(report)}. For the full report: npx lockstep grade ${shortLab(last.lab.id)}\n`);
+  return signal.aborted ? exit.interrupted : exit.ok;
+}
+
+/**
+ * Opens two judges, because a save kills the guests of a longer run while those of the quick run must stay warm. The
+ * judge for longer runs has one worker, to keep the machine responsive.
+ */
+async function openJudges({ openJudge, cwd }: Context) {
+  const [quick, longer] = [await openJudge({ warm: true }), await openJudge({ workers: 1 })];
+  const caches = new Map<string, CachedResults>();
+  const grade: WatchOptions['grade'] = async (request, depth) => {
+    if (depth === 'more') return longer.grade(request);
+    const cached = caches.get(request.lab) ?? readCache(cwd, request.lab);
+    caches.set(request.lab, cached);
+    const outcome = await (depth === 'quick' ? quick : longer).grade({ ...request, cached });
+    if (outcome.kind === 'graded') {
+      saveCounterexamples(outcome.report, cwd);
+      writeCache(cwd, request.lab, cached);
+    }
+    return outcome;
+  };
+  return { grade, close: () => Promise.all([quick.close(), longer.close()]) };
+}

@@ -1,0 +1,43 @@
+/**
+ * Everything a command needs from outside. Tests pass a fake terminal and a fake judge (`tools/tests/cli/fakes.ts`).
+ */
+import type { Judge, JudgeOptions, Manifest, Program, ProgramSource } from '#grading';
+import type { Terminal } from './terminal.ts';
+
+/**
+ * The labs of this course. Methods throw a `UsageError` for the user's mistakes and a `CourseError` for mistakes in the
+ * course.
+ */
+export interface Course {
+  /** The folder that contains labs/, solutions/, lectures/ and grader/. */
+  readonly root: string;
+  labs(): Promise<readonly Manifest[]>;
+  /** The lab that the user typed as "01", "1", "lamport" or "01-lamport-clock". */
+  lab(typed: string): Promise<Manifest>;
+  program(lab: Manifest, source: ProgramSource): Promise<Program>;
+}
+
+export interface Context {
+  readonly terminal: Terminal;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** The working directory. Relative paths and .lockstep/ are resolved against it. */
+  readonly cwd: string;
+  /** Whether this is the student copy of the course, which lacks the teacher's commands. */
+  readonly isStudentCopy: boolean;
+  /** Aborted by Ctrl-C. */
+  readonly signal: AbortSignal;
+  /** In milliseconds. For progress only. */
+  readonly now: () => number;
+  /** `file`: an absolute path. */
+  readonly openInBrowser: (file: string) => Promise<void>;
+  readonly course: () => Promise<Course>;
+  /** Default: as many workers as suit this machine. */
+  readonly openJudge: (options?: Pick<JudgeOptions, 'warm' | 'workers'>) => Promise<Judge>;
+  readonly checker: () => Promise<Pick<typeof import('../check/check-lab.ts'), 'checkLab'>>;
+  readonly replayer: () => Promise<typeof import('./replayer.ts')>;
+  readonly lectures: () => Promise<typeof import('../site/index.ts')>;
+  readonly finder: () => Promise<Pick<typeof import('../figures/until.ts'), 'runUntil'>>;
+  readonly strength: () => Promise<typeof import('../strength/index.ts')>;
+  readonly classroom: () => Promise<typeof import('../classroom/index.ts')>;
+  readonly etcd: () => Promise<typeof import('../etcd/index.ts')>;
+}

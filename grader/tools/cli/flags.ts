@@ -1,0 +1,98 @@
+/** Parses and validates the values of flags. */
+import { type Command, CommanderError, type CommandOptions, InvalidArgumentError, Option } from 'commander';
+import type { ProgramSource } from '#grading';
+import { isDay, type OfficialKey, officialKeyOf, readCourseKey } from '#grading';
+import type { Context } from './context.ts';
+import { type ExitCode, exit } from './exit.ts';
+
+/** What `main.ts` passes to a file that defines commands. */
+export interface Commands {
+  readonly add: (name: string, description: string, options?: CommandOptions) => Command;
+  readonly context: Context;
+  /** Sets the exit code. */
+  readonly end: (code: ExitCode) => void;
+}
+
+export interface GradeFlags {
+  readonly full?: boolean;
+  readonly part?: string;
+  readonly test?: string;
+  readonly seed?: number;
+  readonly seeds?: number;
+  readonly states?: number;
+  readonly solution?: boolean;
+  readonly variant?: string;
+  readonly alternative?: string;
+  readonly path?: string;
+  readonly format: 'text' | 'json' | 'html' | 'junit';
+  readonly out?: string;
+  readonly official?: boolean;
+  readonly key?: string;
+  readonly student?: string;
+  readonly inspect?: boolean;
+}
+
+export function withProgram(command: Command): Command {
+  return command
+    .addOption(new Option('--solution', 'grade the reference solution').conflicts(['variant', 'alternative', 'path']))
+    .addOption(new Option('--variant <id>', 'grade a known-wrong variant').conflicts(['alternative', 'path']))
+    .addOption(new Option('--alternative <id>', 'grade an alternative: a different correct design').conflicts('path'))
+    .addOption(new Option('--path <folder>', 'grade the hand-in files in this folder'));
+}
+
+export function sourceOf(flags: GradeFlags): ProgramSource {
+  if (flags.solution) return { kind: 'solution' };
+  if (flags.variant !== undefined) return { kind: 'variant', id: flags.variant };
+  if (flags.alternative !== undefined) return { kind: 'alternative', id: flags.alternative };
+  return flags.path === undefined ? { kind: 'handed-in' } : { kind: 'folder', path: flags.path };
+}
+
+export async function officialOf(flags: GradeFlags, { env, course }: Context): Promise<OfficialKey | undefined> {
+  if (!flags.official) {
+    if (flags.key === undefined && flags.student === undefined) return undefined;
+    throw usage('--key and --student choose the seeds of an official run. Add --official, or remove them.');
+  }
+  const key = flags.key ?? readCourseKey((await course()).root, env);
+  if (key === undefined)
+    throw usage('An official run derives its seeds from the course key. Pass --key KEY, or set LOCKSTEP_KEY.');
+  if (flags.student === undefined)
+    throw usage('In an official run each student has different seeds. Add --student ID.');
+  if (flags.seed !== undefined) throw usage('An official run chooses its own seeds. Remove --seed.');
+  return officialKeyOf(key, flags.student);
+}
+
+const usage = (text: string): CommanderError => new CommanderError(exit.usage, 'lockstep.usage', text);
+
+export function partLetter(text: string): string {
+  if (!/^[A-Za-z]$/.test(text)) throw new InvalidArgumentError('A part is one letter: A, B, …');
+  return text.toUpperCase();
+}
+
+export function seedNumber(text: string): number {
+  if (!/^\d{1,10}$/.test(text) || Number(text) > 0xffffffff)
+    throw new InvalidArgumentError('A seed must be a whole number from 0 to 4294967295.');
+  return Number(text);
+}
+
+export function positive(text: string): number {
+  if (!/^[1-9]\d{0,6}$/.test(text)) throw new InvalidArgumentError('It must be a whole number from 1 to 9999999.');
+  return Number(text);
+}
+
+export function portNumber(text: string): number {
+  if (!/^\d{1,5}$/.test(text) || Number(text) > 65535)
+    throw new InvalidArgumentError('A port is a whole number up to 65535; 0 picks a free one.');
+  return Number(text);
+}
+
+export function day(text: string): string {
+  if (!isDay(text)) throw new InvalidArgumentError('Use the format 2027-03-01.');
+  return text;
+}
+
+/** In ms since 1970. The time zone is required: a deadline must not depend on the machine. */
+export function moment(text: string): number {
+  const time = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d)?(Z|[+-]\d\d:\d\d)$/.test(text) ? Date.parse(text) : Number.NaN;
+  if (Number.isNaN(time)) throw new InvalidArgumentError('Include the time zone, as in 2027-03-01T23:59:59-08:00.');
+  return time;
+}

@@ -1,0 +1,264 @@
+/**
+ * CLI: the `lockstep` command, from the command line to an exit code. This is the only module that prints or exits, and
+ * it does so through a `Context`, so tests can pass fakes. It never judges a program itself. `commands/` has one file
+ * per command, which takes its arguments as data; this file parses them from the command line. To add a command, write
+ * such a file and add a method here that loads it.
+ */
+import { Command, type CommandOptions, Option } from 'commander';
+import { classroomCommands, studentCommands } from './classroom-commands.ts';
+import type { EtcdArguments } from './commands/etcd.ts';
+import type { ReplayArguments } from './commands/replay.ts';
+import type { StrengthArguments } from './commands/strength.ts';
+import type { Context } from './context.ts';
+import { type ExitCode, exit } from './exit.ts';
+import { explain } from './explain.ts';
+import {
+  type Commands,
+  type GradeFlags,
+  officialOf,
+  partLetter,
+  positive,
+  seedNumber,
+  sourceOf,
+  withProgram,
+} from './flags.ts';
+import { lectureCommands } from './lecture-commands.ts';
+
+const teachers = 'For teachers:';
+const currentLab = 'a number such as 01, or part of a name (default: your current lab)';
+
+export async function main(argv: readonly string[], context: Context): Promise<ExitCode> {
+  const line = new CommandLine(context);
+  try {
+    return await line.run(argv);
+  } catch (error) {
+    return explain(error, context, line.isForTeachers(argv[0]));
+  }
+}
+
+/** All commands with their options, for the command reference. */
+export const commandsOf = (context: Context): readonly Command[] => new CommandLine(context).program.commands;
+
+class CommandLine {
+  private code: ExitCode = exit.ok;
+  private readonly context: Context;
+  readonly program = new Command('lockstep');
+
+  constructor(context: Context) {
+    this.context = context;
+    const { terminal } = context;
+    this.program
+      .description('Labs in distributed systems, graded by deterministic fault injection.')
+      .exitOverride()
+      .configureOutput({
+        writeOut: (text) => terminal.out(text),
+        writeErr: (text) => terminal.err(text),
+        outputError: (text, write) => write(text.replace(/^error: (.)/, (_, first: string) => first.toUpperCase())),
+        getOutHelpWidth: () => terminal.width,
+        getErrHelpWidth: () => terminal.width,
+        getOutHasColors: () => terminal.color,
+        getErrHasColors: () => terminal.color,
+      })
+      // Printing "[options]" after each name would leave too few of the 80 columns for the descriptions.
+      .configureHelp({
+        subcommandTerm: (command) => `${command.name()} ${command.usage()}`.replace(/ \[options\]/, '').trim(),
+      })
+      .helpCommand('help [command]', 'show what a command does and its options')
+      .helpOption('-h, --help', 'show this help')
+      .addHelpText(
+        'after',
+        '\nStart with `npx lockstep list`, then `npx lockstep watch 00`.\nExit codes: ' +
+          '0 full points, 1 points missing, 2 usage error, 3 mistake in the course, 4 not established.',
+      );
+    this.list();
+    this.start();
+    this.grade();
+    this.watch();
+    this.replay();
+    this.hint();
+    this.reset();
+    this.etcd();
+    this.doctor();
+    const commands: Commands = {
+      add: (name, description, options) => this.command(name, description, options),
+      context,
+      end: (code) => {
+        this.code = code;
+      },
+    };
+    if (context.isStudentCopy) studentCommands(commands);
+    else {
+      this.program.commandsGroup(teachers);
+      classroomCommands(commands);
+      lectureCommands(commands);
+      this.check();
+      this.strength();
+    }
+  }
+
+  async run(argv: readonly string[]): Promise<ExitCode> {
+    if (argv.length === 0) this.program.outputHelp();
+    else await this.program.parseAsync([...argv], { from: 'user' });
+    return this.code;
+  }
+
+  isForTeachers(name: string | undefined): boolean {
+    return this.program.commands.some((it) => it.name() === name && it.helpGroup() === teachers);
+  }
+
+  private command(usage: string, description: string, options?: CommandOptions): Command {
+    const command = this.program.command(usage, options).description(description);
+    const name = usage.split(' ')[0] ?? usage;
+    return command
+      .showHelpAfterError(`To see its options: npx lockstep help ${name}`)
+      .configureHelp({ showGlobalOptions: false });
+  }
+
+  private list() {
+    this.command('list', 'list the labs with their parts and points, and your progress').action(async () => {
+      const { list } = await import('./commands/list.ts');
+      this.code = await list(this.context);
+    });
+  }
+
+  private start() {
+    this.command('start', 'start a lab, copying your code from the lab that it continues')
+      .argument('<lab>', 'a number such as 01, or part of a name')
+      .addOption(new Option('--from <whose>', 'whose code to start from').choices(['own', 'reference']).default('own'))
+      .action(async (lab: string, { from }: { from: 'own' | 'reference' }) => {
+        const { startLab } = await import('./commands/start.ts');
+        this.code = await startLab({ lab, from }, this.context);
+      });
+  }
+
+  private grade() {
+    withProgram(
+      this.command('grade', 'grade a lab and show what fails, and why').argument(
+        '[lab]',
+        `${currentLab}, or "all" for one line per lab`,
+      ),
+    )
+      .option('--full', 'run all seeds and schedules, as used for your points (implied by --path and --official)')
+      .option('--part <letter>', 'only this part', partLetter)
+      .option('--test <id>', 'only this test')
+      .option('--seed <n>', 'only this seed, in every storm and statistical test', seedNumber)
+      .addOption(
+        new Option('--seeds <n>', 'override the number of seeds per storm').argParser(positive).conflicts('seed'),
+      )
+      .option('--states <n>', 'at most this many states per model check', positive)
+      .option('--runs <n>', 'at most this many runs per statistical test', positive)
+      .addOption(
+        new Option('--format <format>', 'the report format; html links to every counterexample')
+          .choices(['text', 'json', 'html', 'junit'])
+          .default('text'),
+      )
+      .option('--out <file>', 'also write the report to this file')
+      .option('--official', 'derive the seeds from the course key; requires --student')
+      .option('--key <key>', 'the course key (default: the LOCKSTEP_KEY environment variable, or the file .course-key)')
+      .option('--student <id>', 'the student to derive the seeds for')
+      .option('--inspect', 'run the program under a debugger, without time limits')
+      .action(async (lab: string | undefined, flags: GradeFlags) => {
+        const args = { ...flags, lab, source: sourceOf(flags), official: await officialOf(flags, this.context) };
+        const grade =
+          lab === 'all'
+            ? (await import('./commands/grade-all.ts')).gradeAll
+            : (await import('./commands/grade.ts')).grade;
+        this.code = await grade(args, this.context);
+      });
+  }
+
+  private watch() {
+    this.command('watch', 'regrade a lab every time you save')
+      .argument('[lab]', currentLab)
+      .option('--part <letter>', 'only this part', partLetter)
+      .option('--plain', 'print sentences instead of drawing a screen (for screen readers)')
+      .action(async (lab: string | undefined, flags: { part?: string; plain?: boolean }) => {
+        const { watchLab } = await import('./commands/watch.ts');
+        this.code = await watchLab({ lab, ...flags }, this.context);
+      });
+  }
+
+  private replay() {
+    this.command('replay', 'replay a saved counterexample')
+      .argument('<file>', 'a file in .lockstep/')
+      .option('--live', 'run the current program on the same schedule')
+      .option('--full', 'also list every event of the run, one per line')
+      .addOption(new Option('--format <format>', 'text or json').choices(['text', 'json']).default('text'))
+      .addOption(new Option('--open', 'step through the run in your browser').conflicts(['format', 'full']))
+      .action(async (file: string, flags: Omit<ReplayArguments, 'file'>) => {
+        const { replay } = await import('./commands/replay.ts');
+        this.code = await replay({ ...flags, file }, this.context);
+      });
+  }
+
+  private hint() {
+    this.command('hint', 'show the next hint for a part of a lab')
+      .argument('[lab]', currentLab)
+      .argument('[part]', 'A, B, …', partLetter)
+      .option('--level <n>', 'show the nth hint; later hints reveal more', positive)
+      .option('--all', 'show all hints for the part')
+      .action(
+        async (first: string | undefined, second: string | undefined, flags: { level?: number; all?: boolean }) => {
+          const isPart = second === undefined && /^[a-z]$/i.test(first ?? ''); // `hint B`
+          const [lab, part] = isPart ? [undefined, first?.toUpperCase()] : [first, second];
+          const { hint } = await import('./commands/hint.ts');
+          this.code = await hint({ lab, part, ...flags }, this.context);
+        },
+      );
+  }
+
+  private reset() {
+    this.command('reset', 'restore the skeleton, after backing up your work')
+      .argument('[lab]', currentLab)
+      .option('--file <name>', 'only this file')
+      .option('--yes', 'do not ask for confirmation')
+      .action(async (lab: string | undefined, flags: { file?: string; yes?: boolean }) => {
+        const { reset } = await import('./commands/reset.ts');
+        this.code = await reset({ lab, ...flags }, this.context);
+      });
+  }
+
+  private etcd() {
+    this.command('etcd', 'run your lab 06 server alongside etcd (needs Go)')
+      .addOption(
+        new Option('--plays <servers>', 'which servers etcd replaces').choices(['one', 'others', 'all']).default('one'),
+      )
+      .option('--solution', 'run the reference solution instead of your server')
+      .option('--part <letter>', 'only this part', partLetter)
+      .option('--seeds <n>', 'seeds per storm', positive, 20)
+      .action(async (flags: EtcdArguments) => {
+        const { etcd } = await import('./commands/etcd.ts');
+        this.code = await etcd(flags, this.context);
+      });
+  }
+
+  private check() {
+    this.command('check', 'check the course itself: skeletons, solutions, variants, storms')
+      .argument('[lab]', 'only this lab')
+      .option('--seeds <n>', 'seeds per storm', positive)
+      .action(async (lab: string | undefined, flags: { seeds?: number }) => {
+        const { check } = await import('./commands/check.ts');
+        this.code = await check({ lab, seeds: flags.seeds }, this.context);
+      });
+  }
+
+  private strength() {
+    this.command('strength', 'measure how many known-wrong programs the tests of a lab catch')
+      .argument('<lab>', 'a number such as 01, or part of a name')
+      .option('--seeds <n>', 'seeds per storm for the programs that must pass', positive, 1000)
+      .option('--jobs <n>', 'how many programs to grade in parallel (default: one per core)', positive)
+      .option('--fresh', 'grade every program again, ignoring cached results')
+      .option('--out <file>', 'write the page to this file and leave the course unchanged')
+      .action(async (lab: string, flags: Omit<StrengthArguments, 'lab'>) => {
+        const { strength } = await import('./commands/strength.ts');
+        this.code = await strength({ ...flags, lab }, this.context);
+      });
+  }
+
+  private doctor() {
+    this.command('doctor', 'check whether Lockstep works on this machine').action(async () => {
+      const { doctor } = await import('./commands/doctor.ts');
+      this.code = await doctor(this.context);
+    });
+  }
+}

@@ -1,0 +1,68 @@
+/** Performs the side effects of `watch`: writing the logbook, resetting files, and opening an editor or a browser. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { basename, join } from 'node:path';
+import { save } from '#grading';
+import { renderRunPage } from '#views';
+import type { SideEffect } from '../watch/index.ts';
+import { resetFiles } from './commands/reset.ts';
+import type { Context } from './context.ts';
+import { log } from './logbook-file.ts';
+import type { Screen } from './terminal.ts';
+
+/** Resolves to a message for the student, if there is one. */
+export async function runSideEffect(
+  sideEffect: SideEffect,
+  root: string,
+  { cwd, env, openInBrowser }: Context,
+  screen?: Screen,
+): Promise<string | undefined> {
+  switch (sideEffect.kind) {
+    case 'log':
+      return log(root, sideEffect.entries);
+    case 'reset':
+      return resetFiles(root, sideEffect.lab, sideEffect.files);
+    case 'edit': {
+      const file = `labs/${sideEffect.lab.id}/${sideEffect.file}`;
+      const [editor, ...args] = await editorCommand(join(root, file), sideEffect.line, env);
+      const advice = `set VISUAL or EDITOR to your editor, or open ${file}:${sideEffect.line}.`;
+      if (editor === undefined) return `No editor was found: ${advice}`;
+      return screen
+        ?.lend(() => run(editor, args))
+        .then(
+          () => undefined,
+          () => `${editor} could not be started: ${advice}`,
+        );
+    }
+    case 'page': {
+      const file = join(cwd, '.lockstep', sideEffect.name);
+      const saved = save(file, await renderRunPage(sideEffect.report, sideEffect.test), { makeFolder: true });
+      if (saved.kind === 'refused') return `.lockstep/${sideEffect.name} cannot be written: ${saved.why}.`;
+      void openInBrowser(file);
+      return `Opening .lockstep/${sideEffect.name} in your browser.`;
+    }
+    default:
+      return sideEffect satisfies never;
+  }
+}
+
+/** The editor that the student has configured, or else one that is running. Empty if there is none. */
+async function editorCommand(file: string, line: number, env: Context['env']): Promise<string[]> {
+  const { default: guess } = await import('launch-editor/guess.js');
+  const { default: argumentsFor } = await import('launch-editor/get-args.js');
+  const [editor, ...args] = guess(env.VISUAL || env.EDITOR);
+  if (!editor) return [];
+  // launch-editor does not know how to pass a line number to these editors.
+  const takesPlusLine = /^(vi|nvim|nano|pico|micro|hx|kak|mg|ne)$/.test(basename(editor));
+  const place = takesPlusLine ? [`+${line}`, file] : argumentsFor(editor, file, line, 1).map(String);
+  // Git needs a GUI editor to wait, but here waiting would hide `watch` while the student works.
+  return [editor, ...args.filter((flag) => flag !== '--wait' && flag !== '-w'), ...place];
+}
+
+/** A terminal editor occupies the terminal until it exits. Most GUI editors return immediately. */
+async function run(editor: string, args: readonly string[]): Promise<void> {
+  // On Windows, editors are started by scripts, which only the shell can run.
+  const shell = process.platform === 'win32';
+  const word = (text: string) => (shell ? `"${text}"` : text);
+  await once(spawn(word(editor), args.map(word), { stdio: 'inherit', shell }), 'exit');
+}

@@ -1,0 +1,55 @@
+/**
+ * Writes the lecture site into its folder. `shownAs` is the folder as the user typed it. Both functions throw a
+ * `UsageError`.
+ */
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join, sep } from 'node:path';
+import { describeFileError, removeBelow, UsageError } from '#grading';
+
+/** Lists the files of the last build: only these are ours to remove. */
+const list = '.lockstep-site';
+
+const unwritable = (shownAs: string, error: unknown) =>
+  new UsageError(
+    `The site cannot be written to ${shownAs}: ${describeFileError(error)}.\nUse --out to choose a writable folder.`,
+  );
+
+/** The first build requires its own folder, so it cannot overwrite someone's index.html. */
+export function assertSiteFolder(folder: string, shownAs: string): void {
+  let names: string[] = [];
+  try {
+    names = readdirSync(folder);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw unwritable(shownAs, error); // a file system error
+  }
+  if (names.some((name) => !name.startsWith('.') && name !== 'CNAME') && !names.includes(list))
+    throw new UsageError(
+      `${shownAs} contains files that are not part of a Lockstep site. Use --out to choose a new or empty folder.`,
+    );
+}
+
+/**
+ * The previous build is removed only once the new one is on disk, and then completely, because no page of the
+ * instructors' edition may be left behind. Other files in the folder are left alone.
+ */
+export function writeSite(folder: string, shownAs: string, files: ReadonlyMap<string, string | Uint8Array>): void {
+  const draft = join(folder, `${list}-draft`);
+  const place = (under: string, path: string) => {
+    mkdirSync(dirname(join(under, path)), { recursive: true });
+    return join(under, path);
+  };
+  const note = (paths: Iterable<string>) => writeFileSync(join(folder, list), [...paths].join('\n'));
+  try {
+    for (const [path, content] of files) writeFileSync(place(draft, path), content);
+    const old = existsSync(join(folder, list)) ? readFileSync(join(folder, list), 'utf8').split(/\r?\n/) : [];
+    note([...old, ...files.keys()]); // in case this build is cut short
+    for (const path of files.keys()) renameSync(join(draft, path), place(folder, path));
+    for (const path of old)
+      if (!files.has(path) && join(folder, path).startsWith(folder + sep)) removeBelow(folder, path);
+    note(files.keys());
+  } catch (error) {
+    throw unwritable(shownAs, error);
+  } finally {
+    if (existsSync(draft)) rmSync(draft, { recursive: true });
+  }
+}

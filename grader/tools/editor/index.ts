@@ -1,0 +1,53 @@
+/**
+ * `#editor`: runs a lab's public tests in the editor's test runner (`npx vitest labs/01`), in a guest process as usual.
+ */
+import { afterAll, beforeAll, describe, test } from 'vitest';
+import type { GradeOutcome, Judge } from '#grading';
+import { loadManifest, loadSuite, openJudge, readProgram } from '#grading';
+import { renderCounterexample, renderProblems } from '#views';
+
+/** Declares one test for each public test of the lab. */
+export async function editorTests(lab: string): Promise<void> {
+  const manifest = loadManifest(lab);
+  const suite = await loadSuite(lab);
+  describe(`${manifest.title}`, () => {
+    let judge: Judge;
+    beforeAll(() => {
+      judge = openJudge({ warm: true });
+    });
+    afterAll(() => judge.close());
+    for (const part of manifest.parts) {
+      describe(`Part ${part.id}: ${part.title}`, () => {
+        for (const { id, title } of suite.public.filter((it) => it.part === part.id)) {
+          test(title, async () => {
+            const program = readProgram(lab, { kind: 'handed-in' });
+            const outcome = await judge.grade({ lab, program, test: id, seeds: 50 });
+            const text = textOf(outcome);
+            // Omit the stack trace, which would show the grader's code below the student's failure.
+            if (text !== 'passed') throw Object.assign(new Error(`\n${text}`), { name: 'Failed', stack: '' });
+          });
+        }
+      });
+    }
+  });
+}
+
+function textOf(outcome: GradeOutcome): string {
+  switch (outcome.kind) {
+    case 'graded': {
+      const [result] = outcome.report.tests;
+      if (result?.verdict === 'rejected') return renderProblems(outcome.report.problems);
+      if (result === undefined || result.verdict === 'passed')
+        return result === undefined ? 'the test did not run' : 'passed';
+      return result.counterexample === null
+        ? (result.because ?? result.verdict)
+        : renderCounterexample(result.counterexample);
+    }
+    case 'course-bug':
+      return `This is a mistake in the course, not in your program: ${outcome.text}`;
+    case 'interrupted':
+      return 'interrupted';
+    default:
+      return outcome satisfies never;
+  }
+}

@@ -1,0 +1,66 @@
+/**
+ * Runs a lab's tests on clusters in which etcd's raft library replaces some of the student's servers. This shows
+ * whether the rules accept a production library. The adapter depends on the lab's messages, so it belongs to the lab,
+ * in `tests/etcd/`.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { SharedNode } from '#engine';
+import type { GradeRequest, TestResult } from '#grading';
+import { allTests, gradeLocally, labFolders, loadSuite, loadUnsandboxed, projectRoot, UsageError } from '#grading';
+
+/** File name → the exports that replace the student's. */
+export type EtcdExports = { readonly [file: string]: object };
+
+const adapterOf = (lab: string): string => join(projectRoot, 'labs', lab, 'tests/etcd/index.ts');
+
+/** The first lab that has an adapter. Throws a UsageError if there is none. */
+export function labWithEtcd(): string {
+  const lab = labFolders().find((it) => existsSync(adapterOf(it)));
+  if (lab !== undefined) return lab;
+  throw new UsageError('The lab that runs with etcd has not been released yet. `npx lockstep list` shows your labs.');
+}
+
+/** Builds the library. Throws a UsageError if Go is missing. */
+export async function loadEtcd(lab: string, env: NodeJS.ProcessEnv): Promise<EtcdExports> {
+  const adapter: { loadExports(env: NodeJS.ProcessEnv): Promise<EtcdExports> } = await import(
+    /* @vite-ignore */ pathToFileURL(adapterOf(lab)).href
+  );
+  return adapter.loadExports(env);
+}
+
+/** The servers that etcd replaces: the first (the leader in most scripts), all but the first, or all. */
+export type Plays = 'one' | 'others' | 'all';
+
+/** Finds out which node is being constructed. */
+class Probe extends SharedNode<never, never, never> {}
+
+const withEtcd =
+  (etcd: EtcdExports, plays: Plays): typeof loadUnsandboxed =>
+  (code, stateless) => {
+    const start = loadUnsandboxed(code, stateless);
+    return (hooks) => {
+      const program = start(hooks);
+      const { self, nodes } = new Probe();
+      if (plays !== 'all' && (self === nodes[0]) !== (plays === 'one')) return program;
+      const exports = { ...program.exports, ...etcd };
+      return Object.create(program, { exports: { value: exports }, position: { value: () => -1 } });
+    };
+  };
+
+/**
+ * Judges the scenarios and storms of the lab, one at a time. Model checks are skipped because they cannot serialise the
+ * library's state.
+ */
+export async function* judgeWithEtcd(
+  etcd: EtcdExports,
+  plays: Plays,
+  { part, ...request }: Pick<GradeRequest, 'lab' | 'program' | 'seeds'> & { readonly part: string | undefined },
+): AsyncGenerator<TestResult> {
+  for (const test of allTests(await loadSuite(request.lab))) {
+    if ((test.kind !== 'scenario' && test.kind !== 'storm') || (part ?? test.part) !== test.part) continue;
+    const outcome = await gradeLocally({ ...request, test: test.id }, { load: withEtcd(etcd, plays) });
+    if (outcome.kind === 'graded') yield* outcome.report.tests;
+  }
+}

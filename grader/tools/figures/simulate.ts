@@ -1,0 +1,185 @@
+/** Simulates a figure and checks its run against its claims. */
+import type { NodeId } from '#contract';
+import type { Bounds, LiveProgram, NodePlan, TraceEvent } from '#engine';
+import { describeNodeError, Store, timeOf } from '#engine';
+import type { Protocol, Scenario } from '#grading';
+import {
+  backendOf,
+  boundsOf,
+  judgeRun,
+  loadVariants,
+  propertiesOf,
+  resolveLab,
+  runsOf,
+  UsageError,
+  type WorldTest,
+  worldOf,
+} from '#grading';
+import type { ShownRun } from '#views';
+import { select } from './claims.ts';
+import type { Figure } from './figure.ts';
+import { assertFields, assertWorld, guarded } from './mistakes.ts';
+import { labProgram, ownProgram } from './programs.ts';
+import { guided, named, runUntil } from './until.ts';
+
+export interface SimulatedFigure {
+  readonly run: ShownRun;
+  /** Where the run comes from. `test`: only if the scenario is the test's. */
+  readonly origin: { readonly lab?: string; readonly variant?: string; readonly test?: string; readonly seed?: number };
+  /** The claims that the run does not satisfy, as sentences. */
+  readonly problems: readonly string[];
+}
+
+interface Simulated {
+  readonly test: WorldTest;
+  readonly nodes: readonly NodeId[];
+  readonly events: readonly TraceEvent[];
+  readonly seed: number | null;
+  /** The violated rules. `id` is undefined if the script could not continue. */
+  readonly violated: readonly { readonly id: string | undefined; readonly because: string }[];
+}
+
+/**
+ * Throws a `UsageError` if the figure names a lab, a variant or a test that does not exist, if a field is wrong, or if
+ * its program throws.
+ */
+export async function simulate(figure: Figure): Promise<SimulatedFigure> {
+  assertFields(figure);
+  const lab = figure.lab === undefined ? undefined : resolveLab(figure.lab);
+  const simulated = lab === undefined ? simulateOwn(figure) : await simulateLab(figure, lab);
+  const { test, nodes, events, seed, violated } = simulated;
+  // Shrinking may have left some of these out.
+  const plans = test.kind === 'model-check' ? test.nodes : worldOf(test, seed ?? 0).plan.nodes;
+  const { marks, shown, problems } = select(
+    figure,
+    plans.map(({ id }) => id),
+    events,
+  );
+  const { breaks, keeps = [], variant, operations } = figure;
+  const label = guarded('label', figure.label);
+  const unexpected = violated.filter(({ id }) => breaks === undefined || id === undefined || keeps.includes(id));
+  const unjudged = keeps.filter((id) => !propertiesOf(test).some((it) => it.id === id));
+  const others = violated.length === 0 ? '' : `; it violates ${violated.map(({ id }) => id).join(', ')}`;
+  return {
+    run: {
+      nodes,
+      events,
+      marks,
+      shown,
+      label,
+      operations,
+      stateAfter: statesOf(guarded('state', figure.state), plans, events),
+    },
+    origin: {
+      ...(lab && { lab }),
+      ...(variant && { variant }),
+      ...(lab && figure.world === undefined && { test: test.id }),
+      ...(seed !== null && { seed }),
+    },
+    problems: [
+      ...unexpected.map(({ id, because }) => (id === undefined ? because : `the run violates ${id}: ${because}`)),
+      ...(breaks === undefined || violated.some(({ id }) => id === breaks)
+        ? []
+        : [`the run does not violate ${breaks}${others}`]),
+      ...unjudged.map((id) => `no rule ${id} judges the run`),
+      ...problems,
+    ],
+  };
+}
+
+function simulateOwn(figure: Figure): Simulated {
+  if (figure.roles === undefined) throw new UsageError('It has no program: give it a `lab`, or `roles`.');
+  const { protocol, live } = ownProgram(figure.roles);
+  return simulateToEnd(scenarioOf(figure, protocol, []), figure.seed ?? 1, live, boundsOf({}));
+}
+
+async function simulateLab(figure: Figure, lab: string): Promise<Simulated> {
+  const { variant, until, breaks, seed = 1 } = figure;
+  if (until !== undefined) return { ...(await runUntil(lab, until, figure.test)), violated: [] };
+  const program = await labProgram(lab, variant);
+  const id = figure.test ?? loadVariants(lab).variants.find((it) => it.id === variant)?.caughtBy;
+  if (id === undefined) throw new UsageError(`It needs a \`test\` of lab ${lab}, or a \`variant\`.`);
+  const given = named(program.tests, id, `Lab ${lab} has no simulated test called`);
+  const rules = figure.properties ?? propertiesOf(given);
+  const own = given.kind === 'statistical-test' ? given : { ...given, properties: rules };
+  const test = figure.world === undefined ? own : scenarioOf(figure, given.protocol, rules);
+  if (test.kind === 'model-check' && breaks === undefined)
+    throw new UsageError(`${id} is a model check, which has many runs. Choose one with \`breaks\` or \`until\`.`);
+  if (test.kind === 'statistical-test' && breaks !== undefined)
+    throw new UsageError(`${id} is a statistical test, so no single run violates a rule.`);
+  const whole = () => simulateToEnd(test, seed, program.live(test), program.bounds);
+  if (breaks === undefined || test.kind === 'scenario' || test.kind === 'statistical-test') return whole();
+  if (test.kind === 'storm' && figure.unshrunk) return whole();
+  const rule = named(rules, breaks, `${id} has no rule`);
+  const properties = rules.filter((it) => it.id === rule.id); // a rule may have several
+  const judged = test.kind === 'model-check' ? guided(test, ...properties) : { ...test, properties };
+  const last = figure.seed ?? runsOf(test);
+  for (let tried = seed; tried <= last; tried++) {
+    const counterexample = program.counterexample(judged, [tried]);
+    if (counterexample !== null)
+      return {
+        ...counterexample,
+        test: judged,
+        violated: [{ id: counterexample.property ?? undefined, because: counterexample.because }],
+      };
+  }
+  return { test, nodes: [], events: [], seed, violated: [] };
+}
+
+function scenarioOf(figure: Figure, protocol: Protocol, rules: Scenario['properties']): Scenario {
+  const { world, script = [], properties = rules } = figure;
+  if (world === undefined) throw new UsageError('It has no `world`.');
+  const ownRule = { id: '', rule: '', source: '', cause: '', lecture: '' };
+  const planned = 'plan' in world ? world : { plan: world };
+  assertWorld(planned.plan, Object.keys(protocol.roles));
+  return { kind: 'scenario', id: 'figure', title: '', part: '', protocol, properties, ownRule, world: planned, script };
+}
+
+/** The run continues after a violation, because a figure may show its consequences. */
+function simulateToEnd(test: WorldTest, seed: number, live: LiveProgram, bounds: Bounds): Simulated {
+  const events: TraceEvent[] = [];
+  let said = '';
+  const backend = backendOf(test, { ...live, engineNote: (text) => (said = ` Node.js says: ${text}`) }, bounds);
+  const record = { toTheEnd: true, event: (event: TraceEvent) => events.push(event) };
+  const { world, violations } = judgeRun(test, { seed, choices: [] }, backend, bounds, record);
+  const ownRule = (test.kind === 'scenario' && test.ownRule.id) || undefined;
+  const violated = violations.map(({ property, because }) => ({ id: property?.id ?? ownRule, because }));
+  const { outcome } = world;
+  if (outcome?.kind === 'node-error')
+    throw new UsageError(
+      `At ${timeOf(world.now)}, ${outcome.node} ${describeNodeError(outcome.nodeError).replace(/\.?$/, '.')}${said}`,
+    );
+  // A lab's script is written for correct programs, so it may stall once a rule is violated.
+  const mayStall = ownRule !== undefined && violated.length > 0;
+  if (outcome?.kind === 'not-given' && !mayStall) violated.push({ id: undefined, because: outcome.because });
+  if (outcome?.kind === 'events-max') violated.push({ id: undefined, because: 'the run does not end' });
+  return { test, nodes: world.nodes, events, seed, violated };
+}
+
+/** Tracks the status and storage of each node through the run, for the figure's `state`. */
+function statesOf(
+  state: Figure['state'],
+  plans: readonly NodePlan[],
+  events: readonly TraceEvent[],
+): ShownRun['stateAfter'] {
+  if (state === undefined) return undefined;
+  const nodes = new Map(plans.map(({ id }) => [id, { store: new Store(), status: null as unknown }]));
+  for (const { id, storage } of plans) if (storage !== undefined) nodes.get(id)?.store.load(storage);
+  const states = new Map<number, object>();
+  for (const event of events) {
+    const node = 'node' in event ? nodes.get(event.node) : undefined;
+    if (event.kind === 'crash') node?.store.crash();
+    if (event.kind !== 'handler' || node === undefined) continue;
+    const { store } = node;
+    for (const effect of event.effects) {
+      if (effect.kind !== 'write') continue;
+      store.write(effect.op);
+      store.settle(effect.lazy);
+    }
+    node.status = event.status ?? node.status;
+    if (node.status === null) continue; // it crashed in its first handler
+    const log = (name: string) => store.content().logs.find(([it]) => it === name)?.[2] ?? [];
+    states.set(event.n, state({ node: event.node, status: node.status, log, stored: (key) => store.get(key) }));
+  }
+  return states;
+}

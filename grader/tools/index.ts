@@ -1,0 +1,14 @@
+/**
+ * Tools: the `lockstep` command and what its subcommands do. Only tests and benchmarks import this entry, `#tools`.
+ *
+ * `cli/` is the only module that prints or exits. `watch/`, `classroom/`, `check/`, `strength/`, `site/` and `etcd/`
+ * implement subcommands. `figures/` (`#figure`) runs the figures in the lecture notes, and `editor/` (`#editor`) runs a
+ * lab's public tests under Vitest.
+ */
+export { catches } from './check/check-lab.ts';
+export { writeFiles } from './classroom/files.ts';
+export { linkPackages } from './classroom/student-copy/trial.ts';
+export { judgeWithEtcd, labWithEtcd, loadEtcd } from './etcd/index.ts';
+export { portedVariantsOf } from './strength/ported-variants.ts';
+export type { WatchState } from './watch/state.ts';
+export { watchLab } from './watch/watch.ts';

@@ -1,0 +1,195 @@
+/** Renders block directives. */
+import { posix } from 'node:path';
+import hljs from 'highlight.js/lib/common';
+import { didYouMean } from '#engine';
+import { escaped, shortLab, svgOf } from '#views';
+import type { SimulatedFigure } from '../figures/simulate.ts';
+import { isRefused } from './references.ts';
+import { emptyYield, hrefOf, type Rendering } from './rendering.ts';
+import { Facts, inLanguage, readSource, readYaml } from './sources.ts';
+import { type Directive, tokensIn } from './syntax.ts';
+
+type Render = (token: Directive, it: Rendering) => string;
+
+const containers: { readonly [name: string]: Render } = {
+  figure,
+  definition: numbered,
+  theorem: numbered,
+  exercise: numbered,
+  facts,
+  proof: ({ tokens }, it) => `<div class="proof">${headed(`<i>${it.words.proof}</i>`, it.blocks(tokens))}</div>`,
+  slide: ({ tokens }, it) => `<div class="points">${it.blocks(tokens)}</div>`,
+  answer: (token, it) =>
+    withheld(
+      token,
+      !it.showsAnswers,
+      it,
+      () => `<details><summary>${it.words.answer}</summary>${it.blocks(token.tokens)}</details>`,
+    ),
+  instructor: (token, it) =>
+    withheld(token, !it.isForInstructors, it, () => {
+      const { isPrivate } = it;
+      it.isPrivate = true;
+      const html = headed(`<b>${it.words.instructor}</b>`, it.blocks(token.tokens));
+      it.isPrivate = isPrivate;
+      return `<div class="box instructor">${html}</div>`;
+    }),
+};
+
+export function directive(token: Directive, it: Rendering): string {
+  const { name, body, isClosed } = token;
+  if (name === '') return it.refuse(token, 'This line closes a directive, but none is open.');
+  if (name === 'snippet' && body === undefined) return snippet(token, it);
+  const render = Object.hasOwn(containers, name) ? containers[name] : undefined;
+  const names = Object.keys(containers);
+  if (render === undefined)
+    return it.refuse(
+      token,
+      `There is no directive "${name}".${didYouMean(name, names)} Available: :::${names.join(', :::')} and ::snippet.`,
+    );
+  if (body === undefined)
+    return it.refuse(token, `Write :::${name} with three colons, and close it with a line ":::".`);
+  return isClosed ? render(token, it) : it.refuse(token, `This :::${name} is never closed. End it with a line ":::".`);
+}
+
+/** Content that an edition withholds is still rendered, so that its problems are found. */
+function withheld(token: Directive, isWithheld: boolean, it: Rendering, render: () => string): string {
+  const footnote = tokensIn(token).find(({ type }) => type === 'footnote' || type === 'footnoteRef');
+  if (footnote !== undefined)
+    it.refuse(footnote, `Footnotes are visible to every reader, so they are not allowed in :::${token.name}.`);
+  if (!isWithheld) return render();
+  const { out } = it;
+  it.out = { ...emptyYield(), problems: out.problems, quoted: out.quoted, figures: out.figures };
+  render();
+  it.out = out;
+  return '';
+}
+
+/** The heading runs into the first paragraph. */
+const headed = (head: string, html: string): string =>
+  html.startsWith('<p>') ? `<p>${head} ${html.slice(3)}` : `<p>${head}</p>${html}`;
+
+function numbered(token: Directive, it: Rendering): string {
+  const { name, argument, tokens } = token;
+  const { id, label } = it.numbered.get(`${name} ${argument}`) ?? { id: '', label: '' };
+  if (argument === '') return it.refuse(token, `The ${name} has no title. Write it after :::${name}.`);
+  const term = it.inline(argument, it.lineOf(token));
+  const html = it.blocks(tokens);
+  if (name === 'definition') it.out.terms.push({ term, id, html });
+  return `<div class="box ${name}" id="${id}">${headed(`<b>${label} · ${term}</b><br>`, html)}</div>`;
+}
+
+/** On a slide, a diagram with at most this many rows takes the whole width, above its caption. */
+const FLAT_MAX = 12;
+const circled = '①②③④⑤⑥⑦⑧⑨';
+
+function figure(token: Directive, it: Rendering): string {
+  const { argument: name, tokens } = token;
+  const { simulated, problem } = it.figures;
+  const found = simulated.get(name);
+  it.out.figures.push(name);
+  const paragraphs = tokens.filter(({ type }) => type !== 'space');
+  const alt = /^alt:\s*(\S[\s\S]*)/i.exec(paragraphs.at(-1)?.raw ?? '')?.[1];
+  const caption = it.blocks(alt === undefined ? paragraphs : paragraphs.slice(0, -1));
+  if (alt === undefined)
+    it.refuse(
+      token,
+      `The figure has no text alternative. End it with a paragraph "Alt: …" that describes what happens.`,
+    );
+  if (caption === '') it.refuse(token, 'The figure has no caption.');
+  if (problem !== undefined) return ''; // already reported for the file
+  const file = `${posix.dirname(it.source.file)}/figures.ts`;
+  if (found === undefined)
+    return it.refuse(token, `${file} exports no figure "${name}".${didYouMean(name, simulated.keys())}`);
+  if (typeof found === 'string') return it.refuse(token, `The figure ${name} of ${file} cannot be simulated. ${found}`);
+  checkClaims(token, found, caption, it);
+
+  const { source, words } = it;
+  const { id, label } = it.numbered.get(`figure ${name}`) ?? { id: '', label: '' };
+  const run = found.rows[source.language];
+  const data = `${posix.dirname(source.page)}/runs/${inLanguage(name, source.language, 'js')}`;
+  // A script, because a page opened from disk cannot use `fetch`. A separate file, because most readers never need it.
+  it.out.files.set(data, `document.currentScript.data=${JSON.stringify(run)}\n`);
+  const { lab, variant, test, seed } = found.origin;
+  const program = lab && (variant ? words.variant(shortLab(lab), variant) : words.solution(shortLab(lab)));
+  const origin = [program ?? words.model, test && words.test(test), seed !== undefined && words.seed(seed)];
+  const told = [...origin, words.drawn(run.rows.length, found.run.events.length)].filter(Boolean).join(' · ');
+  return `<figure class="run${run.rows.length <= FLAT_MAX ? ' flat' : ''}" id="${id}" data-run="${hrefOf(source.page, data)}">
+<div class="stage"><div class="picture" tabindex="0">${svgOf(run, (alt ?? '').replace(/\s+/g, ' ').trim())}</div></div>
+<figcaption>${headed(`<b>${label}</b>`, caption.replace(/\s([①-⑨])/g, '\u00a0$1'))}<p class="origin"><button type="button" hidden>${words.step}</button> ${escaped(told)}</p></figcaption></figure>`;
+}
+
+function checkClaims(token: Directive, { run, problems }: SimulatedFigure, caption: string, it: Rendering): void {
+  const chapter = shortLab(posix.dirname(it.source.page));
+  const look = `To list its events: npx lockstep lectures run ${chapter} ${token.argument}`;
+  for (const problem of problems)
+    it.refuse(token, `The run no longer shows what the caption claims: ${problem.replace(/\.$/, '')}. ${look}`);
+  if (problems.length > 0) return;
+  const told = [...circled].filter((sign) => caption.includes(sign)).join('');
+  const marked = circled.slice(0, run.marks.length);
+  if (told !== marked || marked === '' || run.marks.length > circled.length)
+    it.refuse(
+      token,
+      `The caption mentions ${told || 'no mark'}, but the figure has ${run.marks.length} in \`marks\`. ` +
+        `It needs 1 to 9, and the caption must mention each: ${circled}.`,
+    );
+}
+
+function facts(token: Directive, it: Rendering): string {
+  const first = it.lineOf(token);
+  const body = token.body ?? '';
+  const starts = body.split('\n').flatMap((line, i) => (line.startsWith('-') ? first + 1 + i : []));
+  const rows = (readYaml(body, Facts, (line, text) => it.refuse(first + line, text)) ?? []).map((fact, i) => {
+    const cell = (text: string) => it.inline(text, starts[i] ?? first);
+    const [, ...heads] = it.words.facts;
+    const cells = [fact.does, fact.textbook, fact.follows].map(
+      (text, j) => `<td data-head="${heads[j]}">${cell(text)}</td>`,
+    );
+    return (
+      `<tr><th scope="row">${cell(fact.system)} ${cell(fact.version)} ` +
+      `<small>${cell(fact.source)}</small></th>${cells.join('')}</tr>`
+    );
+  });
+  const heads = it.words.facts.map((head) => `<th scope="col">${head}</th>`);
+  return `<table class="facts"><thead><tr>${heads.join('')}</tr></thead><tbody>${rows.join('\n')}</tbody></table>`;
+}
+
+export const highlighted = (code: string, language: string): string =>
+  hljs.highlight(code, { language: hljs.getLanguage(language) ? language : 'plaintext' }).value;
+
+/** `::snippet FILE "text"`: the declaration whose first line contains the text, with the comment above it. */
+function snippet(token: Directive, it: Rendering): string {
+  const [, path, wanted = ''] = /^(\S+) +"(.+)"$/.exec(token.argument) ?? [];
+  if (path === undefined) return it.refuse(token, 'Write ::snippet FILE "a part of its first line".');
+  const file = posix.join(path.startsWith('./') ? posix.dirname(it.source.file) : '.', path);
+  it.out.quoted.push(file);
+  if (isRefused(file, token, it)) return '';
+  const lines = file.startsWith('../') ? undefined : readSource(it.root, file)?.split('\n');
+  if (lines === undefined) return it.refuse(token, `Snippet not found: the course has no file ${file}.`);
+  const places = lines.flatMap((line, place) => (line.includes(wanted) ? place : []));
+  const [at] = places;
+  if (at === undefined) return it.refuse(token, `Snippet not found: no line of ${file} contains "${wanted}".`);
+  if (places.length > 1)
+    return it.refuse(
+      token,
+      `"${wanted}" appears on lines ${places.map((place) => place + 1).join(', ')} of ${file}. ` +
+        'Quote more of the line you mean.',
+    );
+  const depthOf = (line = '') => line.search(/\S/);
+  const depth = depthOf(lines[at]);
+  let [from, to] = [at, at + 1];
+  while (/^\s*(\/\*|\*|\/\/)/.test(lines[from - 1] ?? '')) from--;
+  const continues = (line: string) =>
+    depthOf(line) < 0 || depthOf(line) > depth || (depthOf(line) === depth && /^\s*[)}\]]/.test(line));
+  while (to < lines.length && continues(lines[to] ?? '')) to++;
+  const code = lines
+    .slice(from, to)
+    .map((line) => line.slice(depth))
+    .join('\n')
+    .trimEnd();
+  const html = highlighted(code, posix.extname(file).slice(1));
+  return (
+    `<figure class="snippet"><pre><code>${html}</code></pre><figcaption><code>${escaped(file)}:${from + 1}` +
+    '</code></figcaption></figure>'
+  );
+}

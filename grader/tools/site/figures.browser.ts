@@ -1,0 +1,33 @@
+/** Makes figures interactive, on pages and on slides. Without scripts they stay pictures. */
+import type { SpaceTime } from '#views';
+import { stepThrough } from '#views/browser';
+
+/** Loads a script that sets `document.currentScript.data`: unlike `fetch`, this works in a page opened from disk. */
+export const load = <Data>(src: string): Promise<Data> =>
+  new Promise((resolve, reject) => {
+    const script: HTMLScriptElement & { data?: Data } = Object.assign(document.createElement('script'), { src });
+    script.addEventListener('load', () => resolve(script.data as Data)); // the publisher has written it
+    script.addEventListener('error', reject);
+    document.head.append(script);
+  });
+
+/** May be called again for new figures. `onOpened` is called when a figure has grown to show its controls. */
+export function offerSteps(onOpened: () => void = () => {}): void {
+  for (const figure of document.querySelectorAll<HTMLElement>('figure.run')) {
+    const [button, svg, stage] = [
+      figure.querySelector('button'),
+      figure.querySelector('svg'),
+      figure.querySelector<HTMLElement>('.stage'),
+    ];
+    if (button === null || svg === null || stage === null || button.onclick !== null) continue;
+    button.hidden = false;
+    button.onclick = async () => {
+      const run = await load<SpaceTime>(figure.dataset.run ?? '');
+      if (button.hidden) return; // a double click
+      button.hidden = true;
+      const go = stepThrough(run, svg, stage);
+      onOpened();
+      go(0);
+    };
+  }
+}

@@ -1,0 +1,12 @@
+/**
+ * The publisher: turns `lectures/` and the labs' handouts into a static site. It returns files and problems, and never
+ * prints. `lectures/README.md` explains how to write a chapter. Main type: `Publisher`.
+ *
+ * `sources.ts` reads the notes and `figures.ts` simulates their figures. `markdown.ts` renders one file, using marked,
+ * its extensions and our directives (`syntax.ts` finds them; `blocks.ts` and `references.ts` render them). `pages.ts`
+ * and `slides.ts` lay out the result, `publisher.ts` checks the links between pages, and `serve.ts` serves them. To add
+ * a directive, add a line to `blocks.ts`. To add a language, start in `grader/views/viewer/words.ts`.
+ */
+export { type Built, type Edition, Publisher } from './publisher.ts';
+export { serve } from './serve.ts';
+export { describeProblem, type Problem } from './sources.ts';

@@ -1,0 +1,64 @@
+/**
+ * Used only while the site is being served. Updates a changed page in place, and shows the problems of a failed build.
+ */
+let shown = Number(document.querySelector<HTMLMetaElement>('meta[name=version]')?.content);
+let source: EventSource | undefined;
+
+const parts = ['#text', '.columns > aside'];
+/** Each block as it came from the server, before the reader opened anything in it. */
+const served = new WeakMap<Element, string>();
+
+/** Only what has changed is replaced: that is quicker, and a figure stays at its step. */
+function patch(old: Element, fresh: Element): void {
+  const [before, after] = [[...old.children], [...fresh.children]];
+  for (const block of after) served.set(block, block.outerHTML);
+  const isSame = (a?: Element, b?: Element) => a && b && (served.get(a) ?? a.outerHTML) === served.get(b);
+  let next: Element | null = null;
+  while (isSame(before.at(-1), after.at(-1))) [next] = [before.pop() ?? null, after.pop()];
+  while (isSame(before[0], after[0])) for (const blocks of [before, after]) blocks.shift();
+  const isOpen = before.some((block) => block.querySelector('details[open]'));
+  for (const block of before) block.remove();
+  for (const block of after) {
+    if (isOpen) block.querySelector('details')?.setAttribute('open', '');
+    old.insertBefore(block, next);
+  }
+}
+
+async function update({ data }: MessageEvent<string>): Promise<void> {
+  const { version, problems } = JSON.parse(data) as { version: number; problems: string[] }; // as serve.ts writes it
+  if (version !== shown) {
+    shown = version;
+    if (document.querySelector('#text') === null) return location.reload(); // slides keep their position in the URL
+    const page = new DOMParser().parseFromString(await (await fetch(location.href)).text(), 'text/html');
+    if (version !== shown) return;
+    // The first formula brings one.
+    const sheetsOf = (it: Document) => it.querySelectorAll('link[rel=stylesheet]').length;
+    if (page.querySelector('#text') === null || sheetsOf(page) !== sheetsOf(document)) return location.reload();
+    const top = scrollY;
+    // The frame has both.
+    for (const part of parts) patch(document.querySelector(part) as Element, page.querySelector(part) as Element);
+    document.title = page.title;
+    dispatchEvent(new Event('replaced'));
+    scrollTo({ top, behavior: 'instant' });
+  }
+  document.querySelector('.problems')?.remove();
+  if (problems.length === 0) return;
+  const banner = Object.assign(document.createElement('pre'), { className: 'problems', role: 'alert' });
+  banner.textContent = ['The site is not up to date. Fix this and save:', ...problems].join('\n');
+  banner.style.cssText =
+    'position:fixed;inset:auto 0 ' +
+    '0;z-index:99;max-height:40vh;overflow:auto;margin:0;padding:1em;border-radius:0;background:#8f1d14;color:#fff;white-space:pre-wrap';
+  document.body.append(banner);
+}
+
+/** A browser allows six connections to one server, so background tabs release theirs. */
+function listen(): void {
+  source?.close();
+  source = document.hidden ? undefined : new EventSource('/live');
+  source?.addEventListener('message', update);
+}
+addEventListener('DOMContentLoaded', listen);
+document.addEventListener('visibilitychange', listen);
+addEventListener('pagehide', () => source?.close());
+
+export {};

@@ -1,0 +1,180 @@
+/**
+ * Renders one Markdown file, block by block: the page, the slides and the search index are all made of these blocks.
+ */
+import { Marked, type MarkedExtension, type MarkedOptions, Parser, type RendererExtension, type Token } from 'marked';
+import markedAlert from 'marked-alert';
+import markedCjkFriendly from 'marked-cjk-friendly';
+import markedFootnote from 'marked-footnote';
+import { getHeadingList, gfmHeadingId } from 'marked-gfm-heading-id';
+import { markedHighlight } from 'marked-highlight';
+import markedKatex from 'marked-katex-extension';
+import { directive, highlighted } from './blocks.ts';
+import { image, link, mention, numberedKinds } from './references.ts';
+import {
+  type Block,
+  emptyYield,
+  type Heading,
+  type Rendering,
+  type Surroundings,
+  textOf,
+  type Yield,
+} from './rendering.ts';
+import type { Source } from './sources.ts';
+import {
+  type Directive,
+  directiveSyntax,
+  linesOf,
+  type Mention,
+  mentionSyntax,
+  strayDirective,
+  tokensIn,
+} from './syntax.ts';
+import { wordsIn } from './words.ts';
+
+export interface Rendered extends Yield {
+  /** The first heading, without tags, but escaped. */
+  readonly title: string;
+  readonly blocks: readonly Block[];
+  readonly headings: readonly Heading[];
+}
+
+export function render(source: Source, surroundings: Surroundings): Rendered {
+  const lines = new Map<object, number>();
+  let options: MarkedOptions = {};
+  const headings = () => getHeadingList().map(({ level, id, text }) => ({ level, id, text: textOf(text) }));
+  const it: Rendering = {
+    ...surroundings,
+    source,
+    words: wordsIn[source.language],
+    out: emptyYield(),
+    isPrivate: false,
+    numbered: new Map(),
+    section: () => headings().at(-1),
+    lineOf: (token) => lines.get(token) ?? 1,
+    blocks: (tokens) => Parser.parse(tokens, options),
+    inline(text, line) {
+      const tokens = new marked.Lexer(options).inlineTokens(text);
+      for (const [token, at] of linesOf(tokens, text, line)) lines.set(token, at);
+      return Parser.parseInline(tokens, options);
+    },
+    refuse(place, text) {
+      it.out.problems.push({ file: source.file, line: typeof place === 'number' ? place : it.lineOf(place), text });
+      return '';
+    },
+  };
+  let blocks: Block[] = [];
+  const marked = new Marked(...extensionsOf(it), {
+    hooks: {
+      processAllTokens(tokens) {
+        for (const [token, line] of linesOf(tokens, source.text)) lines.set(token, line);
+        const all = tokens.filter(({ type }) => type !== 'footnotes').flatMap(tokensIn);
+        number(all, it);
+        for (const token of all) refuseStray(token, it);
+        return tokens;
+      },
+      provideParser: () => (tokens, given) => {
+        options = given ?? {};
+        const kindOf = (token: Token) => (token.type === 'directive' ? token.name : token.type);
+        blocks = tokens.map((token) => ({ kind: kindOf(token), html: tidied(it.blocks([token]), it) }));
+        return '';
+      },
+    },
+  });
+  marked.parse(source.text);
+  const whole = blocks.map(({ html }) => html).join('');
+  const shown = headings().filter(({ id }) => whole.includes(` id="${id}"`));
+  if (shown[0]?.level !== 1) it.refuse(1, 'The text does not start with a title: "# …".');
+  return { ...it.out, title: shown[0]?.text ?? '', blocks: blocks.filter(({ html }) => html !== ''), headings: shown };
+}
+
+function extensionsOf(it: Rendering): MarkedExtension[] {
+  const { alerts, footnotes, back } = it.words;
+  const common = [
+    gfmHeadingId(),
+    markedHighlight({ highlight: highlighted }),
+    markedAlert({ variants: Object.entries(alerts).map(([type, title]) => ({ type, title, icon: '' })) }),
+    markedCjkFriendly(),
+    {
+      renderer: {
+        link(token) {
+          return link(token, this.parser.parseInline(token.tokens), it);
+        },
+        checkbox: ({ checked }) => `<span class="tick">${checked ? '☑' : '☐'}</span> `, // an input would need a label
+        image: (token) => image(token, it),
+        html: (token) =>
+          /<(a\b[^>]*href|img\b)/i.test(token.raw) && !token.raw.startsWith('<!--')
+            ? it.refuse(token, 'Write links and images in Markdown, [text](url), so that they are checked.')
+            : token.raw.replace(/<!--[\s\S]*?-->/g, ''), // an author's remarks are not for the readers
+      },
+    } satisfies MarkedExtension,
+  ];
+  if (it.number === undefined) return common;
+  const own: MarkedExtension = {
+    extensions: [
+      // Marked sorts tokens by their type.
+      { ...directiveSyntax, renderer: (token) => directive(token as Directive, it) },
+      { ...mentionSyntax, renderer: (token) => mention(token as Mention, it) },
+    ],
+  };
+  return [...common, markedFootnote({ description: footnotes, backRefLabel: back, headingClass: '' }), math(it), own];
+}
+
+/**
+ * KaTeX writes MathML for screen readers and HTML for display. We mark the end of the HTML for `textOf`. A formula that
+ * does not parse is reported at its line.
+ */
+function math(it: Rendering): MarkedExtension {
+  const { extensions } = markedKatex({ nonStandard: true, strict: 'ignore' });
+  const guarded = (extension: RendererExtension): RendererExtension => ({
+    ...extension,
+    renderer(token) {
+      try {
+        return `${String(extension.renderer.call(this, token)).trim()}<!--/math-->`;
+      } catch (error) {
+        const why = (error as { readonly rawMessage?: string }).rawMessage ?? String(error); // KaTeX's errors have one
+        return it.refuse(token, `The formula "${token.text}" does not parse: ${why}. Write \\$ for a dollar sign.`);
+      }
+    },
+  });
+  return { extensions: (extensions as RendererExtension[]).map(guarded) }; // both have a renderer
+}
+
+function refuseStray(token: Token, it: Rendering): void {
+  if (it.number !== undefined && token.type === 'text' && !('tokens' in token) && token.raw.includes('$$'))
+    it.refuse(token, 'This formula is never closed. Put it between two "$$" lines, after a blank line.');
+  const line = strayDirective(token);
+  if (line === undefined) return;
+  const why =
+    it.number === undefined ? 'Only chapters have directives.' : 'Start it at the left margin, after a blank line.';
+  it.refuse(it.lineOf(token) + line, `This directive would be published as text. ${why}`);
+}
+
+/** Runs before anything is rendered, because a sentence may mention a figure that comes later. */
+function number(tokens: readonly Token[], it: Rendering): void {
+  const counts = new Map<string, number>();
+  for (const token of tokens) {
+    const kind = numberedKinds.find((name) => token.type === 'directive' && token.name === name);
+    if (kind === undefined) continue;
+    const { argument } = token as Directive; // checked above
+    const count = (counts.get(kind) ?? 0) + 1;
+    counts.set(kind, count);
+    if (it.numbered.has(`${kind} ${argument}`))
+      it.refuse(token, `The ${kind} "${argument}" appears twice in this chapter.`);
+    const id = `${kind}-${argument.replace(/[^\p{L}\p{N}]+/gu, '-').replace(/^-|-$/g, '')}`;
+    it.numbered.set(`${kind} ${argument}`, {
+      id: kind === 'figure' ? id : id.toLowerCase(),
+      label: `${it.words[kind]}\u00a0${it.number}.${count}`,
+    });
+  }
+}
+
+const han = '[\\p{Script=Han}\\u3000-\\u303f\\uff00-\\uffef]';
+const breakInChinese = new RegExp(`<pre[\\s\\S]*?</pre>|(?<=${han})\\n(?=${han})`, 'gu');
+
+/** Anything that can scroll must be reachable by keyboard. A line break within Chinese text must not become a space. */
+function tidied(html: string, { source }: Rendering): string {
+  const reachable = html
+    .replaceAll('<pre>', '<pre tabindex="0">')
+    .replace(/<table>[\s\S]*?<\/table>|^<span class="katex-display">.*/gs, '<div class="wide" tabindex="0">$&</div>');
+  return source.language === 'zh' ? reachable.replace(breakInChinese, (found) => found.trim()) : reachable;
+}

@@ -1,0 +1,219 @@
+/** Lays out the pages: the shared frame, a chapter, a handout, the home page, the glossary and the references. */
+import { escaped, type Language, shortLab } from '#views';
+import type { Rendered } from './markdown.ts';
+import { type Heading, hrefOf, textOf } from './rendering.ts';
+import { inLanguage, type Note, type References, type Source } from './sources.ts';
+import { wordsIn } from './words.ts';
+
+export type Page<S extends Source = Source> = S & Rendered & { readonly isReleased: boolean };
+
+/** One edition of the site. */
+export interface Site {
+  readonly home: Page;
+  /** Originals and translations, including unreleased ones. */
+  readonly notes: readonly Page<Note>[];
+  readonly handouts: readonly Page<Source & { readonly lab: string; readonly chapter: string | undefined }>[];
+  readonly references: References;
+  readonly isForInstructors: boolean;
+  /** Today: "2027-03-01". */
+  readonly day: string;
+}
+
+type Place = Pick<Source, 'page' | 'language'>;
+
+/** Must run before the first paint, or a dark page would flash white. */
+const savedTheme = `<script>try{const t=localStorage.theme;if(t)document.documentElement.dataset.theme=t}catch{}</script>`;
+
+/** `name` is the name of the page's style sheet and script in assets/. */
+export const documentOf = ({ page, language }: Place, title: string, name: string, body: string) => `<!doctype html>
+<html lang="${wordsIn[language].tag}">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>${title}</title>
+<link rel="icon" href="data:,">
+<link rel="stylesheet" href="${hrefOf(page, `assets/${name}.css`)}">
+${body.includes('class="katex"') ? `<link rel="stylesheet" href="${hrefOf(page, 'assets/math.css')}">` : ''}${savedTheme}
+<script defer src="${hrefOf(page, `assets/${name}.js`)}"></script>
+</head>
+<body>
+${body}
+</body>
+</html>
+`;
+
+const langOf = (language: Language, around: Language) =>
+  language === around ? '' : ` lang="${wordsIn[language].tag}"`;
+
+/** The released chapters, each in this language if it has been translated. */
+const chaptersOf = ({ notes }: Site, language: Language) =>
+  notes
+    .filter((note) => note.language === 'en' && note.isReleased)
+    .map((note) => notes.find((it) => it.chapter === note.chapter && it.language === language) ?? note);
+
+function frame(site: Site, place: Place, title: string, main: string, headings: readonly Heading[] = []): string {
+  const { page, language } = place;
+  const words = wordsIn[language];
+  const item = (to: string, html: string, more = '') =>
+    `<li><a href="${hrefOf(page, to)}"${more}${to === page ? ' aria-current="page"' : ''}>${html}</a></li>`;
+  const chapters = chaptersOf(site, language).map((it) =>
+    item(it.page, `<span>${shortLab(it.chapter)}</span> ${it.title}`, langOf(it.language, language)),
+  );
+  const sections = headings
+    .filter(({ level }) => level === 2)
+    .map(({ id, text }) => `<li><a href="#${id}">${text}</a></li>`);
+  const contents =
+    `<nav class="contents" aria-label="${words.contents}"><p>${words.contents}</p><ul>${sections.join('')}` +
+    '</ul></nav>';
+  const body = `<a class="skip" href="#text">${words.skip}</a>
+<header><a class="home" href="${hrefOf(page, 'index.html')}"${langOf('en', language)}>${site.home.title}</a>
+${site.isForInstructors ? `<span class="edition">${words.edition}</span>` : ''}
+<button type="button" id="search" hidden>${words.search}</button><button type="button" id="theme" hidden>${words.theme}</button></header>
+<div class="columns">
+<main id="text">${main}</main>
+<aside>${sections.length === 0 ? '' : contents}
+<nav aria-label="${words.chapters}"><p>${words.chapters}</p><ul>${chapters.join('')}${item('glossary.html', words.glossary)}${item('references.html', words.references)}</ul></nav></aside>
+</div>
+<dialog aria-label="${words.search}" data-root="${hrefOf(page, '.') || '.'}/" data-nothing="${words.nothingFound}"><form method="dialog"><input type="search" aria-label="${words.search}" autofocus><button>${words.close}</button></form><p role="status"></p><ul></ul></dialog>`;
+  return documentOf(place, page === 'index.html' ? title : `${title} · ${site.home.title}`, 'page', body);
+}
+
+/** The blocks that the page shows. */
+export const bodyOf = ({ blocks }: Rendered): string[] =>
+  blocks.flatMap(({ kind, html }) => (kind === 'slide' ? [] : html));
+
+function worksOf(keys: Iterable<string>, references: References): string {
+  const works = [...new Set(keys)].flatMap((key) => (references[key] ? [{ key, ...references[key] }] : []));
+  const items = works
+    .sort((a, b) => (a.label < b.label ? -1 : 1))
+    .map((work) => {
+      const title = work.url ? `<a href="${escaped(work.url)}">${escaped(work.title)}</a>` : escaped(work.title);
+      return (
+        `<li id="cite-${escaped(work.key)}"><b>${escaped(work.label)}</b> ${escaped(work.authors)}: ` +
+        `<cite>${title}</cite>. ${escaped(work.in)}.</li>`
+      );
+    });
+  return `<ul class="works" lang="en">${items.join('\n')}</ul>`;
+}
+
+export const slidesPath = ({ chapter, language }: Note): string =>
+  `${chapter}/${inLanguage('slides', language, 'html')}`;
+
+export function chapterPage(site: Site, note: Page<Note>): string {
+  const { page, language, chapter, front } = note;
+  const words = wordsIn[language];
+  const to = (target: string, html: string, more = '') => `<a href="${hrefOf(page, target)}"${more}>${html}</a>`;
+  const forms = [
+    words.chapter(shortLab(chapter)),
+    to(slidesPath(note), words.slides),
+    ...site.handouts.flatMap((it) => (it.chapter === chapter && it.isReleased ? to(it.page, words.handout) : [])),
+    ...site.notes.flatMap((it) =>
+      it.chapter === chapter && it !== note
+        ? to(it.page, wordsIn[it.language].name, langOf(it.language, language))
+        : [],
+    ),
+  ];
+  const isLater = (day: string | undefined): day is string => day !== undefined && day > site.day;
+  const notices = [
+    ...(note.lagsBehind === undefined ? [] : [words.lags]),
+    ...(isLater(front.release) ? [words.unreleased(front.release)] : []),
+    ...(isLater(front.answers) ? [words.answersFrom(front.answers)] : []),
+  ].map((text) => `<p class="notice">${text}</p>`);
+  const chapters = chaptersOf(site, language);
+  const turns = ([-1, 1] as const).flatMap((by) => {
+    const other = chapters[chapters.indexOf(note) + by];
+    const title = other && `<span${langOf(other.language, language)}>${other.title}</span>`;
+    return other
+      ? to(
+          other.page,
+          `<small>${by < 0 ? words.previous : words.next}</small> ${title}`,
+          ` rel="${by < 0 ? 'prev' : 'next'}"`,
+        )
+      : [];
+  });
+  const [title, ...rest] = bodyOf(note);
+  const cited = note.cited.length === 0 ? [] : [{ level: 2, id: 'works-cited', text: words.references }];
+  const works = cited.map(({ id, text }) => `<h2 id="${id}">${text}</h2>${worksOf(note.cited, site.references)}`);
+  const main = `<p class="forms">${forms.join(' · ')}</p>${title}<p class="summary">${escaped(front.summary ?? '')}</p>
+${[...notices, ...rest, ...works].join('\n')}<p class="turns">${turns.join('')}</p>`;
+  return frame(site, note, note.title, main, [...note.headings, ...cited]);
+}
+
+/** Each part of the lab links back to the sections that mention it. */
+export function handoutPage(site: Site, handout: Site['handouts'][number]): string {
+  const chapters = chaptersOf(site, 'en');
+  const main = bodyOf(handout).map((html) => {
+    const part = /^<h\d[^>]*>Part ([A-Z])\b/.exec(html)?.[1];
+    if (part === undefined) return html;
+    const sections = chapters.flatMap((note) =>
+      note.labParts
+        .filter((it) => it.lab === handout.lab && it.part === part)
+        .map(
+          ({ section }) =>
+            `<a href="${hrefOf(handout.page, note.page)}#${section.id}">${section.text}` +
+            `${note.chapter === handout.chapter ? '' : ` (${shortLab(note.chapter)})`}</a>`,
+        ),
+    );
+    const back =
+      sections.length === 0 ? '' : `<p class="forms">In the notes: ${[...new Set(sections)].join(' · ')}</p>`;
+    return `<span id="part-${part}"></span>${html}${back}`;
+  });
+  return frame(site, handout, handout.title, main.join('\n'), handout.headings);
+}
+
+export function homePage(site: Site): string {
+  const { home } = site;
+  const chapters = site.notes
+    .filter(({ language }) => language === 'en')
+    .map((note) => {
+      const { chapter, title, front } = note;
+      const number = `<span>${shortLab(chapter)}</span>`;
+      if (!note.isReleased)
+        return `<li>${number}<div><b>${title}</b><p>Available from ${front.release}.</p></div></li>`;
+      const forms = [
+        `<a href="${slidesPath(note)}">Slides</a>`,
+        ...site.handouts.flatMap((it) =>
+          it.chapter === chapter && it.isReleased ? `<a href="${it.page}">Lab ${shortLab(it.lab)}</a>` : [],
+        ),
+        ...site.notes.flatMap((it) =>
+          it.chapter === chapter && it !== note
+            ? `<a href="${it.page}"${langOf(it.language, 'en')}>${wordsIn[it.language].name}</a>`
+            : [],
+        ),
+      ];
+      return (
+        `<li>${number}<div><a href="${note.page}"><b>${title}</b></a><p>${escaped(front.summary ?? '')}</p><p ` +
+        `class="forms">${forms.join(' · ')}</p></div></li>`
+      );
+    });
+  return frame(site, home, home.title, `${bodyOf(home).join('\n')}<ol class="chapters">${chapters.join('\n')}</ol>`);
+}
+
+/** The glossary is made of the chapters' definitions, so it cannot disagree with them. */
+export function glossaryPage(site: Site): string {
+  const released = site.notes.filter(({ isReleased }) => isReleased);
+  const lists = [...new Set(released.map(({ language }) => language))].map((language) => {
+    const terms = released.flatMap((note) =>
+      note.language === language ? note.terms.map((it) => ({ ...it, note })) : [],
+    );
+    // Code points do not give a useful order for Chinese, so its terms stay in chapter order.
+    if (language === 'en') terms.sort((a, b) => (textOf(a.term).toLowerCase() < textOf(b.term).toLowerCase() ? -1 : 1));
+    const items = terms.map(({ term, id, html, note }) => {
+      const chapter = wordsIn[language].chapter(shortLab(note.chapter));
+      // Their URLs are relative to the chapter.
+      const unlinked = html.replace(/<sup><a id="footnote.*?<\/sup>|<\/?a\b[^>]*>/g, '');
+      return `<dt><a href="${note.page}#${id}">${term}</a> <small>${chapter}</small></dt><dd>${unlinked}</dd>`;
+    });
+    const heading = language === 'en' ? '' : `<h2>${wordsIn[language].glossary}</h2>`;
+    return items.length === 0
+      ? ''
+      : `<section${langOf(language, 'en')}>${heading}<dl class="glossary">${items.join('\n')}</dl></section>`;
+  });
+  return frame(site, { page: 'glossary.html', language: 'en' }, 'Glossary', `<h1>Glossary</h1>${lists.join('')}`);
+}
+
+export function referencesPage(site: Site): string {
+  const cited = site.notes.flatMap((note) => (note.isReleased ? note.cited : []));
+  const main = `<h1>References</h1>${worksOf(cited, site.references)}`;
+  return frame(site, { page: 'references.html', language: 'en' }, 'References', main);
+}

@@ -1,0 +1,244 @@
+/**
+ * Builds the whole site in memory. It caches what it has rendered and simulated, so changing one note rebuilds only one
+ * page.
+ */
+
+import { didYouMean } from '#engine';
+import type { Manifest } from '#grading';
+import { listLabs, UsageError } from '#grading';
+import { shortLab } from '#views';
+import { assetsOf } from './assets.ts';
+import { type Figures, noFigures, simulateFigures } from './figures.ts';
+import { type Rendered, render } from './markdown.ts';
+import * as pages from './pages.ts';
+import { type Surroundings, textOf } from './rendering.ts';
+import { slidesPage } from './slides.ts';
+import { chaptersIn, type Note, type Problem, readNotes, readReferences, readSource, type Source } from './sources.ts';
+
+export interface Edition {
+  /** Instructors get every chapter and every answer. Students get them on the dates in the front matter. */
+  readonly readers: 'students' | 'instructors';
+  /** Today: "2027-03-01". */
+  readonly day: string;
+  /** Only the handouts of these labs. Default: those of all released chapters. */
+  readonly labs?: readonly string[] | undefined;
+}
+
+export interface Built {
+  /** Path in the site → content. Do not publish these if there are problems. */
+  readonly files: ReadonlyMap<string, string | Uint8Array>;
+  readonly problems: readonly Problem[];
+  /** Warnings for the author that do not prevent publishing. */
+  readonly remarks: readonly Problem[];
+  /** The sources outside `lectures/`. */
+  readonly outside: readonly string[];
+  readonly chapters: { readonly all: number; readonly released: number; readonly answered: number };
+}
+
+const homeFile = 'lectures/index.md';
+
+export class Publisher {
+  readonly root: string;
+  private readonly figures = new Map<string, Figures>();
+  private readonly rendered = new Map<string, { key: string; figures: Figures; result: Rendered }>();
+  /** Cached state that editing a note cannot change. */
+  private fixed:
+    | { labs: Manifest[]; references: Surroundings['references']; problems: Problem[]; simulated: Set<string> }
+    | undefined;
+
+  /** `root`: the folder that contains lectures/ and labs/. */
+  constructor(root: string) {
+    this.root = root;
+  }
+
+  /** Call this when any file other than a note has changed: figures, references, a snippet's source, an image. */
+  forget(): void {
+    this.fixed = undefined;
+    this.rendered.clear();
+  }
+
+  /** The folder of the chapter that the user typed as "05", "5" or "raft-election". Throws a `UsageError`. */
+  chapter(typed: string): string {
+    const all = chaptersIn(this.root);
+    const word = typed.replace(/^lectures\/|\/$/g, '');
+    const found = all.filter((it) => (/^\d+$/.test(word) ? Number(shortLab(it)) === Number(word) : it.includes(word)));
+    if (found[0] !== undefined && found.length === 1) return found[0];
+    throw new UsageError(`"${typed}" does not match exactly one chapter. Available: ${all.join(', ')}.`);
+  }
+
+  async figuresOf(chapter: string): Promise<Figures> {
+    const figures = await simulateFigures(this.root, chapter, this.figures.get(chapter));
+    this.figures.set(chapter, figures);
+    return figures;
+  }
+
+  /**
+   * `only`: a chapter's folder. If given, only that chapter's figures are simulated and only its problems are reported.
+   */
+  async build(edition: Edition, only?: string): Promise<Built> {
+    const problems: Problem[] = [];
+    const site = await this.read(edition, problems, only);
+    const files = new Map<string, string | Uint8Array>();
+    const whole = new Map<string, string>();
+    const add = (page: pages.Page, html: string) => {
+      whole.set(page.file, html);
+      if (page.isReleased)
+        for (const [path, content] of [[page.page, html] as const, ...page.files]) files.set(path, content);
+    };
+    add(site.home, pages.homePage(site));
+    for (const handout of site.handouts) add(handout, pages.handoutPage(site, handout));
+    for (const note of site.notes) {
+      add(note, pages.chapterPage(site, note));
+      if (note.isReleased) files.set(pages.slidesPath(note), slidesOf(note));
+    }
+    const all = [site.home, ...site.notes, ...site.handouts];
+    files.set('glossary.html', pages.glossaryPage(site)).set('references.html', pages.referencesPage(site));
+    files.set(
+      'assets/search.js',
+      `document.currentScript.data=[${all.flatMap((it) => (it.isReleased ? sectionsOf(it) : []))}]\n`,
+    );
+    for (const [path, content] of await assetsOf()) files.set(path, content);
+    problems.push(
+      ...all.flatMap((page) => [...page.problems, ...brokenAnchors(page, whole)]),
+      ...site.notes.flatMap((it) => otherFigures(it, site)),
+    );
+
+    const isAsked = ({ file }: Problem) =>
+      only === undefined || file.startsWith(`lectures/${only}/`) || !/^lectures\/\d/.test(file);
+    const originals = site.notes.filter(({ language }) => language === 'en');
+    const released = originals.filter(({ isReleased }) => isReleased);
+    return {
+      files,
+      problems: problems
+        .filter(isAsked)
+        .sort((a, b) => (a.file === b.file ? a.line - b.line : a.file < b.file ? -1 : 1)),
+      remarks: site.notes.flatMap(lagOf).filter(isAsked),
+      outside: all.flatMap(({ file, quoted }) => [file, ...quoted]).filter((file) => !/^(lectures|\.\.)\//.test(file)),
+      chapters: {
+        all: originals.length,
+        released: released.length,
+        answered: released.filter((it) => showsAnswers(it, edition)).length,
+      },
+    };
+  }
+
+  private async read(edition: Edition, problems: Problem[], only?: string): Promise<pages.Site> {
+    const { root } = this;
+    if (this.fixed === undefined) {
+      const own: Problem[] = [];
+      this.fixed = { labs: listLabs(root), references: readReferences(root, own), problems: own, simulated: new Set() };
+    }
+    const { labs, references, simulated } = this.fixed;
+    problems.push(...this.fixed.problems);
+    const chapters = chaptersIn(root, problems);
+    for (const chapter of only === undefined ? chapters : [only]) {
+      if (!simulated.has(chapter)) await this.figuresOf(chapter);
+      simulated.add(chapter);
+      const problem = this.figures.get(chapter)?.problem;
+      if (problem !== undefined) problems.push(problem);
+    }
+    const isForInstructors = edition.readers === 'instructors';
+    const notes = chapters
+      .flatMap((chapter) => readNotes(root, chapter, problems))
+      .map((note) => ({ ...note, isReleased: isForInstructors || (note.front.release ?? '') <= edition.day }));
+    const sourceOf = (file: string, page: string, otherwise: string) => {
+      const text = readSource(root, file) ?? otherwise;
+      return { file, page, language: 'en' as const, text };
+    };
+    const home = { ...sourceOf(homeFile, 'index.html', '# Lecture notes'), isReleased: true };
+    const handouts = labs.map(({ id, lecture, title }) => ({
+      ...sourceOf(`labs/${id}/README.md`, `labs/${id}.html`, `# ${title}`),
+      lab: id,
+      chapter: lecture,
+      isReleased: edition.labs?.includes(id) ?? notes.find(({ chapter }) => chapter === lecture)?.isReleased ?? true,
+    }));
+    const places = new Map(
+      [home, ...notes, ...handouts].map(({ file, page, isReleased }) => [file, { page, isReleased }]),
+    );
+    const around = {
+      root,
+      references,
+      labs,
+      pages: places,
+      isForInstructors,
+      number: undefined,
+      figures: noFigures,
+      showsAnswers: false,
+    };
+    return {
+      home: this.render(home, around),
+      handouts: handouts.map((handout) => this.render(handout, around)),
+      notes: notes.map((note) =>
+        this.render(note, {
+          ...around,
+          number: String(Number(shortLab(note.chapter))),
+          figures: this.figures.get(note.chapter) ?? noFigures,
+          showsAnswers: showsAnswers(note, edition),
+        }),
+      ),
+      references,
+      isForInstructors,
+      day: edition.day,
+    };
+  }
+
+  private render<S extends Source>(source: S, around: Surroundings): S & Rendered {
+    const key = JSON.stringify([source, around.showsAnswers, around.isForInstructors, [...around.pages]]);
+    const known = this.rendered.get(source.file);
+    const result = known?.key === key && known.figures === around.figures ? known.result : render(source, around);
+    this.rendered.set(source.file, { key, figures: around.figures, result });
+    return { ...source, ...result };
+  }
+}
+
+const showsAnswers = ({ front }: Note, { readers, day }: Edition): boolean =>
+  readers === 'instructors' || (front.answers !== undefined && front.answers <= day);
+
+/** Caches something derived from a single page until that page is rendered again. */
+function perPage<P extends pages.Page, T>(make: (page: P) => T): (page: P) => T {
+  const made = new WeakMap<P['blocks'], T>();
+  return (page) => {
+    const result = made.get(page.blocks) ?? make(page);
+    made.set(page.blocks, result);
+    return result;
+  };
+}
+
+const slidesOf = perPage(slidesPage);
+
+/** For the search, as JSON: the URL, the titles and the text of each section. */
+const sectionsOf = perPage((page: pages.Page) =>
+  pages
+    .bodyOf(page)
+    .join('')
+    .split(/(?=<h[1-3] id=")/)
+    .map((html) => {
+      const [heading = '', id = ''] = /^<h[1-3] id="(.*?)">.*?<\/h\d>/.exec(html) ?? [];
+      const text = textOf(html.slice(heading.length));
+      return JSON.stringify({ id: `${page.page}#${id}`, page: page.title, title: textOf(heading), text });
+    }),
+);
+
+/** `whole`: source file → its page. */
+function brokenAnchors({ file: from, links }: pages.Page, whole: ReadonlyMap<string, string>): Problem[] {
+  return links.flatMap(({ line, file, anchor }) => {
+    const html = whole.get(file) ?? '';
+    if (html.includes(` id="${anchor}"`)) return [];
+    const anchors = [...html.matchAll(/ id="(.*?)"/g)].map(([, id = '']) => id);
+    return [{ file: from, line, text: `${file} has no anchor #${anchor}.${didYouMean(anchor, anchors)}` }];
+  });
+}
+
+/** A translation that is up to date has the figures of its original. */
+function otherFigures(note: pages.Page<Note>, { notes }: pages.Site): Problem[] {
+  const original = notes.find(({ chapter }) => chapter === note.chapter) ?? note;
+  if (note.lagsBehind !== undefined || String(original.figures) === String(note.figures)) return [];
+  return [{ file: note.file, line: 1, text: `The original has different figures: ${original.figures.join(', ')}.` }];
+}
+
+function lagOf({ file, lagsBehind }: Note): Problem[] {
+  const text =
+    `The original has changed, and the page says so. When the translation is up to date, write "original: ` +
+    `${lagsBehind}".`;
+  return lagsBehind === undefined ? [] : [{ file, line: 1, text }];
+}

@@ -1,0 +1,114 @@
+/** Renders references: links, images, citations, and mentions of labs, figures and definitions. */
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import type { Tokens } from 'marked';
+import { didYouMean } from '#engine';
+import { escaped, shortLab } from '#views';
+import { hrefOf, type Rendering } from './rendering.ts';
+import { referencesFile } from './sources.ts';
+import type { Mention } from './syntax.ts';
+
+export const numberedKinds = ['figure', 'definition', 'theorem', 'exercise'] as const;
+
+const isOutside = (href: string): boolean => /^[a-z][a-z0-9+.-]*:|^\/\//i.test(href);
+
+function decoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text; // a lone %
+  }
+}
+
+/** Links name source files, as they would in an editor: `../04-single-decree-paxos/notes.md#learners`. */
+export function link(token: Pick<Tokens.Link, 'href'>, html: string, it: Rendering): string {
+  if (isOutside(token.href)) return `<a href="${escaped(token.href)}">${html}</a>`;
+  const [path = '', anchor = ''] = token.href.split('#').map(decoded);
+  const file = path === '' ? it.source.file : posix.join(posix.dirname(it.source.file), path);
+  if (it.pages.has(file)) return linkTo(file, anchor, html, token, it);
+  if (!path.startsWith('/') && existsSync(join(it.root, file))) return html; // it is in the kit, but not in the site
+  return it.refuse(
+    token,
+    `The link "${token.href}" is broken: there is no ${file}.${didYouMean(file, it.pages.keys())}`,
+  );
+}
+
+function linkTo(file: string, anchor: string, html: string, token: object, it: Rendering): string {
+  if (anchor !== '') it.out.links.push({ line: it.lineOf(token), file, anchor });
+  const target = it.pages.get(file);
+  if (!target?.isReleased) return html;
+  const page = file === it.source.file && anchor !== '' ? '' : hrefOf(it.source.page, target.page);
+  return `<a href="${page}${anchor === '' ? '' : `#${escaped(anchor)}`}">${html}</a>`;
+}
+
+/** Refuses a solution or a hidden test where students could see it. */
+export function isRefused(file: string, token: object, it: Rendering): boolean {
+  const isSecret = /^solutions\//i.test(file) && !it.isPrivate;
+  if (isSecret) it.refuse(token, `Students must not see ${file}. Put this between ":::instructor" and ":::".`);
+  return isSecret;
+}
+
+export function image(token: Tokens.Image, it: Rendering): string {
+  const { href, text } = token;
+  if (text.trim() === '')
+    return it.refuse(token, `The image has no text alternative. Write ![what it shows](${href}).`);
+  const file = posix.join(posix.dirname(it.source.file), decoded(href));
+  if (isRefused(file, token, it)) return '';
+  const isFile = statSync(join(it.root, file), { throwIfNoEntry: false })?.isFile();
+  if (isOutside(href) || file.startsWith('../') || !isFile)
+    return it.refuse(
+      token,
+      `The image "${href}" is not a file in the course. ` +
+        'The site must work offline, so put the image next to the notes.',
+    );
+  const path = `images/${file}`;
+  it.out.files.set(path, readFileSync(join(it.root, file)));
+  return `<img src="${hrefOf(it.source.page, path)}" alt="${escaped(text)}">`;
+}
+
+export function mention(token: Mention, it: Rendering): string {
+  const { name, argument } = token;
+  if (name === '@') return citation(token, it);
+  if (name === 'lab') return lab(token, it);
+  if (!numberedKinds.some((kind) => kind === name))
+    return it.refuse(token, `There is no directive :${name}[…]. Inline directives: lab, ${numberedKinds.join(', ')}.`);
+  const found = it.numbered.get(`${name} ${argument}`);
+  // A figure without a run is reported separately, and has no anchor.
+  if (found !== undefined && name === 'figure' && typeof it.figures.simulated.get(argument) !== 'object')
+    return found.label;
+  if (found !== undefined) return linkTo(it.source.file, found.id, found.label, token, it);
+  const known = [...it.numbered.keys()].flatMap((key) => (key.startsWith(name) ? key.slice(name.length + 1) : []));
+  return it.refuse(token, `This chapter has no ${name} "${argument}".${didYouMean(argument, known)}`);
+}
+
+/** `[@raft, §5.2; @thesis]` */
+function citation(token: Mention, it: Rendering): string {
+  const works = token.argument.split(/[;；] ?@/).map((cited) => {
+    const [, key = '', place = ''] = /^([^,，]*)(.*)$/.exec(cited) ?? [];
+    const work = Object.hasOwn(it.references, key) ? it.references[key] : undefined;
+    if (work === undefined)
+      return it.refuse(token, `${referencesFile} has no work "${key}".${didYouMean(key, Object.keys(it.references))}`);
+    it.out.cited.push(key);
+    return `<a href="#cite-${escaped(key)}">${escaped(work.label)}</a>${escaped(place)}`;
+  });
+  return `<span class="citation">[${works.join('; ')}]</span>`;
+}
+
+/** `:lab[05]`, `:lab[05 A]` */
+function lab(token: Mention, it: Rendering): string {
+  const [number = '', part] = token.argument.split(' ');
+  const found = it.labs.find(({ id }) => shortLab(id) === number);
+  if (found === undefined)
+    return it.refuse(
+      token,
+      `There is no lab "${number}". Available: ${it.labs.map(({ id }) => shortLab(id)).join(', ')}.`,
+    );
+  if (part !== undefined && !found.parts.some(({ id }) => id === part))
+    return it.refuse(
+      token,
+      `Lab ${number} has no part "${part}". Its parts: ${found.parts.map(({ id }) => id).join(', ')}.`,
+    );
+  const section = it.section();
+  if (part !== undefined && section !== undefined) it.out.labParts.push({ lab: found.id, part, section });
+  return linkTo(`labs/${found.id}/README.md`, part ? `part-${part}` : '', it.words.lab(number, part), token, it);
+}

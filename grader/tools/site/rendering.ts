@@ -1,0 +1,93 @@
+/** The context for rendering one Markdown file, and what is collected along the way. */
+import { posix } from 'node:path';
+import type { Token } from 'marked';
+import type { Manifest } from '#grading';
+import type { Figures } from './figures.ts';
+import type { Problem, References, Source } from './sources.ts';
+import type { Words } from './words.ts';
+
+/** What a file needs to know about the rest of the site. */
+export interface Surroundings {
+  readonly root: string;
+  /** "5" in the numbers of figures, definitions and exercises. Undefined in a handout, which is plain Markdown. */
+  readonly number: string | undefined;
+  readonly figures: Figures;
+  readonly references: References;
+  readonly labs: readonly Manifest[];
+  /** Source file → its page. A page that is not released gets no links. */
+  readonly pages: ReadonlyMap<string, { readonly page: string; readonly isReleased: boolean }>;
+  readonly showsAnswers: boolean;
+  readonly isForInstructors: boolean;
+}
+
+export interface Heading {
+  readonly level: number;
+  readonly id: string;
+  /** Without tags, but escaped. */
+  readonly text: string;
+}
+
+/** A block at the top level of the file. */
+export interface Block {
+  /** The directive's name, or marked's type of token. */
+  readonly kind: string;
+  readonly html: string;
+}
+
+/** Besides HTML, a file yields these. What an edition withholds yields only problems and links. */
+export interface Yield {
+  readonly problems: Problem[];
+  /** Checked once all pages have been rendered. */
+  readonly links: { readonly line: number; readonly file: string; readonly anchor: string }[];
+  /** Path in the site → content: the runs of figures, and images. */
+  readonly files: Map<string, string | Uint8Array>;
+  /** The files from which snippets are taken. */
+  readonly quoted: string[];
+  readonly figures: string[];
+  readonly cited: string[];
+  readonly terms: { readonly term: string; readonly id: string; readonly html: string }[];
+  readonly labParts: { readonly lab: string; readonly part: string; readonly section: Heading }[];
+}
+
+export const emptyYield = (): Yield => ({
+  problems: [],
+  links: [],
+  files: new Map(),
+  quoted: [],
+  figures: [],
+  cited: [],
+  terms: [],
+  labParts: [],
+});
+
+export interface Rendering extends Surroundings {
+  readonly source: Source;
+  readonly words: Words;
+  out: Yield;
+  /** Whether the current content is for instructors only. */
+  isPrivate: boolean;
+  /** "figure splitVote" → its number and anchor. */
+  readonly numbered: Map<string, { readonly label: string; readonly id: string }>;
+  /** The heading above the current content. */
+  section(): Heading | undefined;
+  lineOf(token: object): number;
+  blocks(tokens: Token[]): string;
+  /** `line`: the line that the text is on. */
+  inline(text: string, line: number): string;
+  /** Records the problem and returns an empty string. */
+  refuse(place: object | number, text: string): '';
+}
+
+/** The relative URL from one path in the site to another. */
+export const hrefOf = (from: string, to: string): string =>
+  encodeURI(posix.relative(posix.dirname(`/${from}`), `/${to}`));
+
+/** The text of HTML that we generated: without tags, but escaped. */
+export const textOf = (html: string): string =>
+  html
+    .replace(/<span class="katex-html"[\s\S]*?<!--\/math-->/g, '')
+    .replace(/<(svg|annotation|button)\b[\s\S]*?<\/\1>/g, '')
+    .replace(/<\/(?:p|li|t[dh]|summary|figcaption)>|<br>/g, ' ')
+    .replace(/<[^>]*>/g, '')
+    .replace(/\s+/g, ' ')
+    .trim();

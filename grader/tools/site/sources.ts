@@ -1,0 +1,187 @@
+/** Reads what the site is made of: chapters with their front matter, and the list of references. */
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Static, type TSchema, Type } from '@sinclair/typebox';
+import { Ajv, type ErrorObject } from 'ajv';
+import { isMap, isNode, LineCounter, parseDocument } from 'yaml';
+import { didYouMean } from '#engine';
+import { isDay, record } from '#grading';
+import { type Language, languages } from '#views';
+
+/** The lines between the two `---` that open a Markdown file, and the text after them. */
+function frontMatterOf(text: string): { readonly yaml: string | undefined; readonly body: string } {
+  const [head = '', yaml] = /^---\n((?:[\s\S]*?\n)??)---(?:\n|$)/.exec(text) ?? [];
+  return { yaml, body: text.slice(head.length) };
+}
+
+/** A mistake in a source. `file` is relative to the course root, with `/` as the separator. */
+export interface Problem {
+  readonly file: string;
+  readonly line: number;
+  readonly text: string;
+}
+
+export const describeProblem = ({ file, line, text }: Problem): string => `${file}:${line}: ${text}`;
+
+/** A Markdown file that becomes a page. */
+export interface Source {
+  readonly file: string;
+  /** The page's path in the site. */
+  readonly page: string;
+  readonly language: Language;
+  /** Front matter is replaced by empty lines, so that lines keep their numbers. */
+  readonly text: string;
+}
+
+export interface Note extends Source {
+  /** The chapter's folder: "05-raft-election". */
+  readonly chapter: string;
+  /** A translation has the dates of its original. */
+  readonly front: Partial<FrontMatter>;
+  /** Set only if this translates an older original: the hash of the current original. */
+  readonly lagsBehind?: string;
+}
+
+const Text = Type.String({ minLength: 1, description: 'a string' });
+const Day = Type.Optional(Type.String({ format: 'day', description: 'a date such as 2027-03-01' }));
+const Original = record({ summary: Text, release: Day, answers: Day });
+const Translation = record({ summary: Text, original: Text });
+type FrontMatter = Static<typeof Original> & Static<typeof Translation>;
+
+const Reference = record({
+  label: Text,
+  authors: Text,
+  title: Text,
+  in: Text,
+  url: Type.Optional(Type.String({ pattern: '^https?://', description: 'a URL that starts with https://' })),
+});
+const References = Type.Record(Type.String(), Reference, { description: 'a list of `key:` with their fields' });
+export type References = Static<typeof References>;
+
+export const Facts = Type.Array(
+  record({ system: Text, version: Text, does: Text, textbook: Text, follows: Text, source: Text }),
+  { minItems: 1, description: 'a list: each fact starts with `- system:`' },
+);
+
+const ajv = new Ajv({ allErrors: true, verbose: true, formats: { day: isDay } });
+
+/** Every value stays a string: version 17.10 is not 17.1. `refuse` gets the line within `text`, from 1. */
+export function readYaml<S extends TSchema>(
+  text: string,
+  schema: S,
+  refuse: (line: number, text: string) => void,
+): Static<S> | undefined {
+  const lineCounter = new LineCounter();
+  const document = parseDocument(text, { schema: 'failsafe', lineCounter, prettyErrors: false });
+  const lineAt = (offset = 0) => Math.max(1, lineCounter.linePos(offset).line);
+  const advice = 'A string that contains ": " or starts with punctuation needs quotes.';
+  const [error] = document.errors;
+  if (error !== undefined) {
+    refuse(lineAt(error.pos[0]), `Invalid YAML: ${error.message}. ${advice}`);
+    return undefined;
+  }
+  let value: unknown;
+  try {
+    value = document.toJS() ?? {};
+  } catch {
+    refuse(lineAt(text.search(/(?<=[:-] )\*/)), `Invalid YAML: * starts the name of an anchor. ${advice}`);
+    return undefined;
+  }
+  const validate = ajv.compile<Static<S>>(schema);
+  if (validate(value)) return value;
+  for (const problem of validate.errors ?? []) {
+    const node = document.getIn(problem.instancePath.split('/').slice(1), true);
+    const extra = isMap(node)
+      ? node.items.find(({ key }) => String(key) === problem.params.additionalProperty)
+      : undefined;
+    const place = extra?.key ?? node;
+    refuse(lineAt(isNode(place) ? place.range?.[0] : 0), wordsFor(problem));
+  }
+  return undefined;
+}
+
+function wordsFor({ keyword, params, instancePath, parentSchema }: ErrorObject): string {
+  const fields = Object.keys(parentSchema?.properties ?? {});
+  if (keyword === 'required') return `The field "${params.missingProperty}" is missing.`;
+  if (keyword === 'additionalProperties')
+    return (
+      `There is no field "${params.additionalProperty}".${didYouMean(params.additionalProperty, fields)} ` +
+      `Available: ${fields.join(', ')}.`
+    );
+  const name = instancePath.split('/').at(-1);
+  return (
+    `${name && !/^\d+$/.test(name) ? `"${name}"` : 'This'} must be ` +
+    `${parentSchema?.description ?? `the fields ${fields.join(', ')}`}.`
+  );
+}
+
+/** Normalised so that the text is the same on every system. Undefined if there is no such file. */
+export function readSource(root: string, file: string): string | undefined {
+  try {
+    return readFileSync(join(root, file), 'utf8')
+      .replace(/^\ufeff/, '')
+      .replaceAll('\r\n', '\n');
+  } catch {
+    return undefined;
+  }
+}
+
+export const referencesFile = 'lectures/references.yaml';
+
+export const readReferences = (root: string, problems: Problem[]): References =>
+  readYaml(readSource(root, referencesFile) ?? '', References, (line, text) =>
+    problems.push({ file: referencesFile, line, text }),
+  ) ?? {};
+
+/** The chapters' folders, in order. */
+export function chaptersIn(root: string, problems: Problem[] = []): string[] {
+  const folder = join(root, 'lectures');
+  const entries = existsSync(folder) ? readdirSync(folder, { withFileTypes: true }) : [];
+  const chapters: string[] = [];
+  for (const name of entries.flatMap((entry) => (entry.isDirectory() ? entry.name : [])).sort()) {
+    const refuse = (text: string) => problems.push({ file: `lectures/${name}/notes.md`, line: 1, text });
+    if (chapters.at(-1)?.slice(0, 3) === name.slice(0, 3)) refuse(`${chapters.at(-1)} has the same number.`);
+    if (/^\d\d-/.test(name)) chapters.push(name);
+    else if (existsSync(join(folder, name, 'notes.md')))
+      refuse(`A chapter's folder must start with two digits: 11-${name}.`);
+  }
+  return chapters;
+}
+
+/** `notes.md`, `notes.zh.md`; `index.html`, `index.zh.html`. */
+export const inLanguage = (name: string, language: Language, ending: string): string =>
+  language === 'en' ? `${name}.${ending}` : `${name}.${language}.${ending}`;
+
+/** The chapter's original, then its translations. */
+export function readNotes(root: string, chapter: string, problems: Problem[]): Note[] {
+  const notes: Note[] = [];
+  for (const language of languages) {
+    const file = `lectures/${chapter}/${inLanguage('notes', language, 'md')}`;
+    const whole = readSource(root, file);
+    const [original] = notes;
+    const refuse = (line: number, text: string) => problems.push({ file, line, text });
+    if (whole === undefined && original !== undefined) continue;
+    if (whole === undefined) {
+      refuse(1, 'This file is missing or cannot be read. Every chapter has one.');
+      return [];
+    }
+    const { yaml, body } = frontMatterOf(whole);
+    if (yaml === undefined)
+      refuse(1, 'The front matter is missing: a line "---", a line "summary: …", and another "---".');
+    const schema = original === undefined ? Original : Translation;
+    const own: Note['front'] =
+      (yaml !== undefined && readYaml(yaml, schema, (line, text) => refuse(line + 1, text))) || {};
+    const hash = original && createHash('sha256').update(original.text.trim()).digest('hex').slice(0, 10);
+    notes.push({
+      file,
+      page: `${chapter}/${inLanguage('index', language, 'html')}`,
+      language,
+      text: whole.slice(0, whole.length - body.length).replace(/[^\n]/g, '') + body,
+      chapter,
+      front: { ...original?.front, ...own },
+      ...(hash !== undefined && own.original !== hash && { lagsBehind: hash }),
+    });
+  }
+  return notes;
+}

@@ -1,0 +1,71 @@
+/**
+ * The table of all labs, between two markers. It is derived from each lab's page and trial report, and grades nothing.
+ */
+import { join, posix } from 'node:path';
+import { CourseError, labFolders, projectRoot, readText } from '#grading';
+import { strengthFile } from './page.ts';
+import { changedInputs } from './staleness.ts';
+import { loadTrial, type Trial, trialFile } from './trial.ts';
+
+/** Relative to the root of the course. */
+export const summaryFile = 'solutions/README.md';
+
+const BEGIN = '<!-- strength: npx lockstep strength -->';
+const END = '<!-- end of strength -->';
+const HEADS = [
+  'lab',
+  'first blind trial: wrong programs caught',
+  'correct programs accepted',
+  'mutants killed',
+  'variants caught',
+  'false alarms',
+];
+
+const link = (text: string, path: string) => `[${text}](${posix.relative(posix.dirname(summaryFile), path)})`;
+
+/** The cells for mutants, variants and false alarms, read back from what `renderPage` wrote. */
+function measuredCells(page: string, lab: string, root: string): string[] {
+  const mark = changedInputs(page, lab, root).length === 0 ? '' : ' (stale)';
+  const read = (pattern: RegExp) => {
+    const found = pattern.exec(page);
+    if (found === null) throw new CourseError(`${strengthFile(lab)} has no row that matches ${pattern.source}.`);
+    return found.slice(1);
+  };
+  const [score, mutants] = read(/\| \*\*([\d.]+ %)\*\*: \d+ of (\d+)/);
+  const [variants] = read(/variants caught \| (\d+ of \d+)/);
+  const [alarms, programs] = read(/false alarms \| ([\d,]+ in [\d,]+ runs?) of (\d+)/);
+  return [`${score} of ${mutants}`, `${variants}`, `${alarms} of ${programs} programs`].map((cell) => cell + mark);
+}
+
+function rowOf(lab: string, trial: Trial | undefined, root: string): string[] {
+  const blind =
+    trial === undefined
+      ? ['no blind trial', '']
+      : [link(`${trial.caught} of ${trial.wrong}`, trialFile(lab)), `${trial.accepted} of ${trial.correct}`];
+  const page = readText(join(root, strengthFile(lab)));
+  if (page.kind !== 'text') return [lab.slice(0, 2), ...blind, 'not measured', '', ''];
+  return [link(lab.slice(0, 2), strengthFile(lab)), ...blind, ...measuredCells(page.text, lab, root)];
+}
+
+function totalOf(trials: readonly Trial[]): string[][] {
+  if (trials.length === 0) return [];
+  const sum = (key: 'caught' | 'wrong' | 'accepted' | 'correct') => trials.reduce((total, it) => total + it[key], 0);
+  return [
+    ['all', `**${sum('caught')} of ${sum('wrong')}**`, `**${sum('accepted')} of ${sum('correct')}**`, '', '', ''],
+  ];
+}
+
+/** The text of the summary page with an up-to-date table. */
+export function withTable(text: string, root: string = projectRoot): string {
+  const [from, to] = [text.indexOf(BEGIN), text.indexOf(END)];
+  if (from < 0 || to < from)
+    throw new CourseError(`${summaryFile} is missing the markers for the table: ${BEGIN} … ${END}.`);
+  const labs = labFolders(root).map((lab) => ({ lab, trial: loadTrial(lab, root) }));
+  const rows = [
+    HEADS,
+    HEADS.map(() => '---'),
+    ...labs.map(({ lab, trial }) => rowOf(lab, trial, root)),
+    ...totalOf(labs.flatMap(({ trial }) => trial ?? [])),
+  ];
+  return `${text.slice(0, from)}${BEGIN}\n${rows.map((cells) => `| ${cells.join(' | ')} |\n`).join('')}${text.slice(to)}`;
+}

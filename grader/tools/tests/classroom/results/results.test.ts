@@ -1,0 +1,158 @@
+import { parse } from 'csv-parse/sync';
+import { describe, expect, test } from 'vitest';
+import { cannotRun, halfWay, nodeErrors, unusable } from '#dev/sample-endings';
+import { sampleReport } from '#dev/sample-reports';
+import type { GradeReport, Manifest } from '#grading';
+import { plainPage, renderJunit, styleOf } from '#views';
+import { feedbackOf } from '../../../classroom/results/feedback.ts';
+import { canvasCsv, gradesCsv, moodleCsv } from '../../../classroom/results/gradebooks.ts';
+import {
+  classroom50Result,
+  githubSummary,
+  gradescopeResults,
+  prairieLearnResults,
+} from '../../../classroom/results/platforms.ts';
+import { type NoGrade, resultOf } from '../../../classroom/results/result.ts';
+import { diffLines, overviewLines, pointsOf, reviewLines, tableLines } from '../../../classroom/results/tables.ts';
+
+const [perfect, half] = [sampleReport({}), sampleReport(halfWay)];
+const open = sampleReport({
+  'late-request': { verdict: 'not-established', why: 'endless', because: 'A run did not end.' },
+});
+const lab = { id: perfect.lab.id, parts: perfect.parts } as unknown as Manifest; // tables read only the ids and `bonus`
+const style = styleOf(plainPage);
+
+const of = (name: string, id: string, found: GradeReport | NoGrade, isLate = false, choices: string[] = []) =>
+  resultOf(
+    {
+      name,
+      id,
+      folder: id,
+      team: id,
+      isLate,
+      feedbackName: undefined,
+      found: { kind: 'found', handIn: { files: [], problems: [] }, choices },
+    },
+    found,
+  );
+
+const results = [
+  of('=HYPERLINK("x")', '1', perfect),
+  of('Lovelace, Ada', '2', half, true),
+  of('王小明', '3', open, false, ['b/x.ts was graded, not a/x.ts, which differs.']),
+  of('Sam', '4', { kind: 'refused', why: 'The upload is empty.' }),
+  of('Sam', '5', sampleReport(cannotRun, { problems: Object.values(unusable) })),
+  of('Troubles', '6', sampleReport(nodeErrors)),
+  of('Unlucky', '7', { kind: 'failed', why: 'The tests have a bug: /home/teacher/x' }),
+];
+
+test('what the teacher reads and imports', async () => {
+  const changed = [
+    of('Lovelace, Ada', '2', perfect),
+    of('王小明', '3', half),
+    of('Sam', '4', half),
+    ...results.slice(4),
+    of('New', '8', half),
+  ];
+  const texts = [
+    [...tableLines(lab, results, style), ...overviewLines(results, style)].join('\n'),
+    reviewLines(results, style).join('\n'),
+    diffLines(pointsOf(results), pointsOf(changed), style).join('\n'),
+    gradesCsv(lab, results).slice(1),
+    canvasCsv(lab, results),
+    moodleCsv(results),
+    renderJunit(lab.id, [
+      { name: 'ada', parts: half.parts },
+      { name: '<sam & "co">\u001b\uffff', parts: 'The upload is empty.' },
+    ]),
+  ];
+  await expect(texts.join('\n────\n').replaceAll('\r\n', '\n')).toMatchFileSnapshot('golden/class.txt');
+});
+
+test.each(['=1+1', '+1', '-1', '@SUM(A1)', '＝1', '=a,"b"', 'a\\"b'])(
+  'the name %s is one cell, not a formula',
+  (name) => {
+    const one = [of(name, name, perfect)];
+    for (const csv of [gradesCsv(lab, one), canvasCsv(lab, one), moodleCsv(one)]) {
+      const cells = parse(csv, { bom: true }).flat(); // throws if the rows differ in length
+      expect(cells.filter((cell) => /^[=+\-@＝]/.test(cell))).toEqual([]);
+      expect(cells.some((cell) => cell.endsWith(name.slice(-2)))).toBe(true);
+    }
+  },
+);
+
+test("feedback hides the grader's own error from the student, and escapes names in HTML", async () => {
+  const failed = [...(await feedbackOf(lab, results[6] as (typeof results)[0], undefined)).values()].join();
+  expect([failed.includes('/home'), failed.includes('not your fault')]).toEqual([false, true]);
+  for (const found of [half, { kind: 'refused', why: '<script>' } as const]) {
+    const files = await feedbackOf(
+      lab,
+      of('<script>', '1', found, false, ['<script>']),
+      'why' in found ? undefined : found,
+    );
+    expect(files.get('feedback.html')).not.toContain('<script>');
+  }
+});
+
+describe('platforms', () => {
+  const ids = perfect.parts.flatMap(({ properties }) => properties.map(({ id }) => id));
+  const sum = (values: readonly number[]) => values.reduce((a, b) => a + b, 0);
+  const env = {
+    CLASSROOM: 'ds',
+    ASSIGNMENT: 'one',
+    OWNER: 'ada',
+    SUBMISSION_TAG: 'submit/2027-03-01T14-32-05Z-a1b2c3d',
+    COMMIT_URL: 'c',
+    RELEASE_URL: 'r',
+  };
+
+  test("Gradescope: points, the bonus as extra credit, the rules in the manifest's order, and plain text", () => {
+    const { score, tests, output, ...formats } = gradescopeResults(perfect);
+    expect([score, sum(tests.map((it) => it.score)), sum(tests.map((it) => it.max_score))]).toEqual([80, 80, 65]);
+    expect(tests.map(({ name }) => name.split(': ')[1])).toEqual(ids);
+    expect(Object.values(formats)).toEqual(['text', 'text', 'text']);
+    const failing = gradescopeResults(half).tests.find(({ name }) => name.endsWith('one-holder'));
+    expect(failing).toMatchObject({
+      score: 0,
+      max_score: 20,
+      status: 'failed',
+      output: expect.stringContaining('── request ──►●'),
+    });
+    expect(gradescopeResults(open).output).toMatch(/Not established: \d+ of the missing points/);
+  });
+
+  test('PrairieLearn: a fraction of the points without the bonus; no attempt is used up if nothing can run', () => {
+    expect([perfect, half].map((it) => prairieLearnResults(it).score)).toEqual([1, 25 / 65]);
+    const nothing = { ...perfect, tests: perfect.tests.map((it) => ({ ...it, verdict: 'rejected' as const })) };
+    expect(prairieLearnResults(nothing)).toMatchObject({ gradable: false });
+  });
+
+  test('Classroom 50: whole numbers that add up and stay within their maximum', () => {
+    for (const report of [perfect, half]) {
+      const { tests, ...head } = classroom50Result(report, env);
+      expect([head.score, head['max-score']]).toEqual([
+        sum(tests.map((it) => it.score)),
+        sum(tests.map((it) => it['max-score'])),
+      ]);
+      expect(tests.filter((it) => it.score > it['max-score'])).toEqual([]);
+      expect(head).toMatchObject({ score: report.points, datetime: '2027-03-01T14:32:05Z', review: 'c', owner: 'ada' });
+      expect(Object.values(head)).not.toContain(undefined);
+    }
+  });
+
+  test("a program with a lot of output stays within the platforms' limits", () => {
+    const because = '"王\\ '.repeat(30_000);
+    const [failing] = half.tests.filter(({ verdict }) => verdict === 'violated');
+    const [part] = half.parts;
+    const rule = part?.properties[0];
+    if (!failing?.counterexample || !part || !rule) throw new Error('the sample has changed');
+    const report: GradeReport = {
+      ...half,
+      parts: [{ ...part, properties: Array(12).fill({ ...rule, verdict: 'violated', because, tests: [failing.id] }) }],
+      tests: [{ ...failing, counterexample: { ...failing.counterexample, property: rule.id, because } }],
+    };
+    const json = JSON.stringify(prairieLearnResults(report), null, 2);
+    expect([Buffer.byteLength(json) < 2 ** 20, json.includes('\ufffd')]).toEqual([true, false]);
+    expect(githubSummary(report).length).toBeLessThan(125_000);
+  });
+});

@@ -1,0 +1,116 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { started } from '#dev/commands';
+import type { GradeReport, Selection } from '#grading';
+import { labFolders, makeTempFolder, projectRoot, readProgram } from '#grading';
+import { type Files, writeFiles } from '../../../classroom/files.ts';
+import { scan } from '../../../classroom/student-copy/canaries.ts';
+import { courseFiles, leftOut } from '../../../classroom/student-copy/contents.ts';
+import { withRecord } from '../../../classroom/student-copy/record.ts';
+import { linkPackages, tryCopy } from '../../../classroom/student-copy/trial.ts';
+
+const whole: Selection = { labs: labFolders(), solutions: [], reference: true };
+const files = await courseFiles(whole, projectRoot);
+const source = (path: string) => readFileSync(join(projectRoot, path), 'utf8');
+const only = (lab: string, more: Partial<Selection> = {}): Selection => ({ ...whole, labs: [lab], ...more });
+const copyOf = async (selection: Selection) =>
+  withRecord(await courseFiles(selection, projectRoot), selection, projectRoot);
+
+test('it contains no solution, no hidden test source, and nothing that gives away most of a lab', () => {
+  const secret =
+    /^(solutions|lectures|findings|\.git)\/|^grader\/(dev|\w+\/tests|tools\/classroom\/example)\/|STRENGTH|rules\.txt/;
+  expect([...files.keys()].filter((path) => secret.test(path))).toEqual([]);
+  expect(scan(files, whole, 'the-course-key', projectRoot).leaks).toEqual([]);
+  expect([...leftOut(files, whole.labs, projectRoot).values()].flat()).toContain('grader/dev/support/models/paxos.ts');
+});
+
+test('only the chosen labs and solutions are in it', async () => {
+  const paths = [...(await copyOf(only('02-two-phase-commit', { solutions: ['02-two-phase-commit'] }))).keys()];
+  expect(paths.filter((path) => /\/\d\d-/.test(path) && !path.includes('/02-'))).toEqual([]);
+  expect(paths.filter((path) => path.startsWith('solutions')).length).toBe(3);
+});
+
+const proposer = source('solutions/04-single-decree-paxos/proposer.ts');
+const some = (text: string, from: number) =>
+  text
+    .split('\n')
+    .slice(from, from + 30)
+    .join('\n');
+
+test.each([
+  ['labs/notes.md', some(proposer, 40).replaceAll('  ', '\t'), 'repeats solutions/04-single-decree-paxos/'],
+  [
+    'lectures/index.html',
+    some(proposer, 40)
+      .replace(/[&<>"']/g, (it) => `&#x${it.charCodeAt(0).toString(16)};`)
+      .replaceAll('this', '<b>this</b>'),
+    'repeats solutions/04',
+  ],
+  ['labs/more.ts', some(source('solutions/06-raft-replication/tests/appends.ts'), 40), 'repeats solutions/06'],
+  ['grader/model.ts', source('grader/dev/support/models/paxos.ts'), 'repeats grader/dev/support/models/paxos.ts'],
+  ['README.md', 'key: the-course-key', 'contains the course key'],
+  ['labs/exam.md', '<!-- NOT-FOR-STUDENTS -->', 'is marked NOT-FOR-STUDENTS'],
+])('a leak in %s is found', (path, text, words) => {
+  expect(scan(new Map([[path, text]]), whole, 'the-course-key', projectRoot).leaks).toEqual([
+    expect.stringContaining(words),
+  ]);
+});
+
+describe('in the copy', () => {
+  /** From the copy, and from this course. */
+  async function reports(lab: string, own: Files, flags: string, copy: Files): Promise<GradeReport[]> {
+    const [folder, program] = [makeTempFolder(), makeTempFolder()];
+    writeFiles(folder, copy);
+    writeFiles(program, own);
+    linkPackages(folder);
+    const found: GradeReport[] = [];
+    for (const root of [folder, projectRoot]) {
+      const out = join(makeTempFolder(), 'report.json');
+      await started(
+        root,
+        ['grade', lab, '--path', program, ...flags.split(' '), '--format', 'json', '--out', out],
+        [],
+        program,
+      ).ended;
+      // The hash of the source covers the reference, and a transcript contains that hash.
+      found.push(
+        JSON.parse(readFileSync(out, 'utf8'), (key, value) => (key === 'sourceHash' || key === 'base64' ? '' : value)),
+      );
+    }
+    return found;
+  }
+
+  test.each([
+    ['04-single-decree-paxos', 'promise-in-memory', '--seeds 5 --states 3000'],
+    ['07-raft-membership', 'match-is-next-index', '--part C --seeds 2'],
+  ])('built tests and the built reference give the report of their sources: %s', async (lab, variant, flags) => {
+    const [built, original] = await reports(
+      lab,
+      readProgram(lab, { kind: 'variant', id: variant }).files,
+      flags,
+      await copyOf(only(lab)),
+    );
+    expect(built).toEqual(original);
+    expect(
+      built?.tests.some(({ visibility, counterexample }) => visibility === 'hidden' && counterexample?.events.length),
+    ).toBe(true);
+  });
+
+  test("without the reference, the student's own nodes take its place", async () => {
+    const lab = '04-single-decree-paxos';
+    const copy = await copyOf(only(lab, { reference: false }));
+    expect([...copy.keys()].filter((path) => path.includes('/reference/'))).toEqual([]);
+    const begun = new Map(readProgram(lab, { kind: 'skeleton' }).files).set('proposer.ts', proposer);
+    const both = await reports(lab, begun, '--part B --seeds 2 --states 300', copy);
+    expect(both.map(({ tests }) => tests.some(({ verdict }) => verdict === 'todo'))).toEqual([true, false]);
+  });
+});
+
+test('the trial refuses a copy whose skeleton is a solution', async () => {
+  const lab = '00-warm-up';
+  const copy = new Map(await copyOf(only(lab))).set(`labs/${lab}/client.ts`, source(`solutions/${lab}/client.ts`));
+  await expect(tryCopy(copy, [lab], { signal: new AbortController().signal, onStep() {} })).rejects.toThrow(
+    /lab 00: the skeleton gets no points\.\nIt gets \d+ of 100 points/,
+  );
+});

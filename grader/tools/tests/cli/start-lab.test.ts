@@ -1,0 +1,133 @@
+/** `lockstep start` in a course with the real lab 05, and a small lab 06 that continues it. */
+import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { courseOf, manifest } from '#dev/tiny-course';
+import {
+  loadManifest,
+  loadVariants,
+  projectRoot,
+  readProgram,
+  resolveLab,
+  skeletonPath,
+  skeletonProblems,
+  staleSkeletons,
+} from '#grading';
+import { main } from '../../cli/main.ts';
+import { typeErrorLines } from '../../cli/type-check.ts';
+import { fakeContext, sampleCourse } from './fakes.ts';
+
+const LAB = '05-raft-election';
+const [OWN, NEXT] = [`labs/${LAB}/server.ts`, 'labs/06-next/server.ts'];
+const shipped = (path: string) => readFileSync(join(projectRoot, path), 'utf8');
+
+const steps = `  // ── New in lab 06
+  override onRequest(_request: Request): void {
+    todo('A1: append the command.');
+  }
+`;
+const skeleton = `import { Node, todo } from '#contract';
+import type { Message, Options, Output, Request } from './messages.ts';
+
+export class Server extends Node<Message, Request, Output, Options> {
+  override onStart(): void {
+    todo('npx lockstep start 06');
+  }
+
+${steps}}
+`;
+
+function course(own: string) {
+  const continues = { lab: LAB, files: ['server.ts'] };
+  const copied = [`labs/${LAB}/lab.json`, `labs/${LAB}/tests/scripted.ts`, `solutions/${LAB}/server.ts`];
+  const root = courseOf({
+    ...Object.fromEntries(copied.map((path) => [path, shipped(path)])),
+    'labs/06-next/lab.json': JSON.stringify({ ...manifest, id: '06-next', handIn: ['server.ts'], continues }),
+    'labs/06-next/messages.ts': shipped(`labs/${LAB}/messages.ts`).replace('ElectionMessage', 'RaftMessage'),
+    [OWN]: own,
+    [NEXT]: skeleton,
+    [skeletonPath('06-next', 'server.ts')]: skeleton,
+  });
+  const lab = async (typed: string) => loadManifest(resolveLab(typed, root), root);
+  const start = async (...args: string[]) => {
+    const context = fakeContext({ course: async () => ({ ...sampleCourse, root, lab }) });
+    const code = await main(['start', ...args], context);
+    return `${code} ${context.terminal.printed.replace(/\s+(! )?/g, ' ')}`;
+  };
+  return { root, lab, start, read: (path: string) => readFileSync(join(root, path), 'utf8') };
+}
+
+const head = "import { Node } from '#contract';\nimport type { Request } from './messages.ts';\n";
+const [begin, end] = ['export class Server extends Node { // mine\n  mine = 1;\n', '}\n\nfunction helper() {\n}\n'];
+
+test('adds the new steps and their imports to the student’s class, and says so', async () => {
+  const { start, read } = course(head + begin + end);
+  expect(await start('06')).toContain(`0 Copied ${OWN} to ${NEXT}, and added the new steps at line 7.`);
+  expect(read(NEXT)).toBe(`import { todo } from '#contract';\n${head}${begin}\n${steps}${end}`);
+  expect(read(OWN)).toBe(head + begin + end);
+});
+
+test.each(loadVariants(LAB).alternatives)(
+  'finds the class of the design $id, with Windows line ends',
+  async ({ id }) => {
+    const own = readProgram(LAB, { kind: 'alternative', id }).files.get('server.ts') ?? '';
+    const { start, read } = course(own.replaceAll('\n', '\r\n'));
+    await start('06');
+    expect(read(NEXT)).toContain(`\n${steps}}`);
+  },
+);
+
+test.each([
+  ['its end is in doubt', '  onStart() {\n}\n  onTimer() {}'],
+  ['it has a member of the same name', '\toverride onRequest() {}'],
+])('the steps become a comment below the class if %s', async (_, body) => {
+  const own = `${head}export class Server extends Node {\n${body}\n}`;
+  const { start, read } = course(own);
+  expect(await start('06')).toContain('as a comment: move them into your class');
+  expect(read(NEXT)).toContain(`${own}\n//   // ── New in lab 06\n//   override`);
+});
+
+test('never overwrites work, and begins again when the work is moved away', async () => {
+  const { root, start, read } = course(head + begin + end);
+  await start('06');
+  const work = read(NEXT);
+  expect(await start('06', '--from', 'reference')).toMatch(/^2 .*no longer the skeleton, so nothing was changed/);
+  expect(read(NEXT)).toBe(work);
+  rmSync(join(root, NEXT));
+  expect(await start('06', '--from', 'reference')).toContain('0 Copied solutions/');
+});
+
+test('without a program of one’s own it offers ours, in which the compiler then names the new messages', async () => {
+  const { root, lab, start } = course('');
+  rmSync(join(root, OWN));
+  expect(await start('06')).toMatch(/^2 .*npx lockstep start 06 --from reference/);
+  expect(await start('06', '--from', 'reference')).toContain(`0 Copied solutions/${LAB}/server.ts`);
+  for (const path of ['package.json', 'tsconfig.json', 'labs/shared/raft/messages.ts'])
+    cpSync(join(projectRoot, path), join(root, path));
+  mkdirSync(join(root, 'grader'));
+  for (const path of ['node_modules', 'grader/contract']) symlinkSync(join(projectRoot, path), join(root, path));
+  const look = { width: 999, color: false, unicode: true };
+  const errors = await typeErrorLines(root, await lab('06'), look, new AbortController().signal);
+  expect(new Set(errors.match(/server\.ts:\d+/g)).size).toBe(1);
+  expect(errors).toMatch(/does not satisfy the expected type 'never'/);
+});
+
+test('says so if the earlier program is not finished', async () => {
+  expect(await course(shipped(skeletonPath(LAB, 'server.ts'))).start('06')).toContain('lab 05 still has a todo');
+  expect(await course(head + begin + end).start('06')).not.toContain('still has a todo');
+});
+
+test('a lab that continues no other is left as it is', async () => {
+  expect(await course('').start('05')).toContain('0 Lab 05 is now your current lab');
+});
+
+test('`check` tells an author who has changed a skeleton what to do', async () => {
+  const { root, lab } = course('');
+  const problems = async () => [...staleSkeletons(await lab('06'), root), ...skeletonProblems(await lab('06'), root)];
+  expect(await problems()).toEqual([]);
+  writeFileSync(join(root, NEXT), skeleton.replace('New in', 'Old in'));
+  expect(await problems()).toEqual([
+    expect.stringContaining(`cp ${NEXT} labs/06-next/tests/skeleton/`),
+    expect.stringContaining('New in lab'),
+  ]);
+});

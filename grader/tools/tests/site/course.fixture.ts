@@ -1,0 +1,34 @@
+/** A small course in a temporary folder: the chapter that `lectures/README.md` teaches, and one lab. */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { onTestFinished } from 'vitest';
+import { projectRoot } from '#grading';
+
+const real = (file: string) => readFileSync(join(projectRoot, file), 'utf8');
+const example = (language: string) =>
+  new RegExp(`\`\`\`${language}\\n([^]*?)\`\`\``).exec(real('lectures/README.md'))?.[1] ?? '';
+
+export const notes = 'lectures/11-heartbeats/notes.md';
+export const figures = 'lectures/11-heartbeats/figures.ts';
+export const given = { [notes]: example('md'), [figures]: example('ts') };
+
+/** `files` are added, or take the place of the example's. The folder is removed when the test ends. */
+export function smallCourse(files: { readonly [file: string]: string } = {}) {
+  const root = mkdtempSync(join(tmpdir(), 'lockstep-lectures-'));
+  onTestFinished(() => rmSync(root, { recursive: true, force: true }));
+  const write = (file: string, text: string) => {
+    mkdirSync(dirname(join(root, file)), { recursive: true });
+    writeFileSync(join(root, file), text);
+  };
+  const lab = 'labs/04-single-decree-paxos';
+  const all = {
+    ...given,
+    'lectures/references.yaml': 'raft:\n  label: Raft 2014\n  authors: O. and O.\n  title: In Search\n  in: ATC\n',
+    [`${lab}/lab.json`]: JSON.stringify({ ...JSON.parse(real(`${lab}/lab.json`)), lecture: '11-heartbeats' }),
+    [`${lab}/README.md`]: '# Paxos\n\n## Part A · Acceptor\n',
+    ...files,
+  };
+  for (const [file, text] of Object.entries(all)) write(file, text);
+  return { root, write };
+}

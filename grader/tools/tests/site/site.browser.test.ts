@@ -1,0 +1,268 @@
+/** The course's own site, and the page of a counterexample, in Chromium. */
+import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import axe from 'axe-core';
+import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { launchChromium } from '#dev/chromium';
+import { longRun } from '#dev/long-run';
+import { halfWay } from '#dev/sample-endings';
+import { sampleReport } from '#dev/sample-reports';
+import { listLabs, projectRoot } from '#grading';
+import { renderHtml, runPage, wordsIn } from '#views';
+import { describeProblem, type Edition, Publisher, serve } from '../../site/index.ts';
+import { textOf } from '../../site/rendering.ts';
+import { chaptersIn } from '../../site/sources.ts';
+import { figures, given, notes, smallCourse } from './course.fixture.ts';
+
+const edition: Edition = { readers: 'instructors', day: '2027-01-01' };
+const site = await new Publisher(projectRoot).build(edition);
+const paths = [...site.files.keys()].filter((path) => path.endsWith('.html'));
+const folder = mkdtempSync(join(tmpdir(), 'lockstep-site-'));
+let browser: Browser;
+
+/** The file URL, under a path that the site does not know. */
+function write(files: Iterable<readonly [string, string | Uint8Array]>, under = 'a sub/path'): string {
+  for (const [path, content] of files) {
+    mkdirSync(dirname(join(folder, under, path)), { recursive: true });
+    writeFileSync(join(folder, under, path), content);
+  }
+  return pathToFileURL(join(folder, under, '/')).href;
+}
+const base = write(site.files);
+
+beforeAll(async () => {
+  browser = await launchChromium();
+}, 900_000); // it may have to be installed
+afterAll(async () => {
+  await browser?.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+/** `loaded`: every URL that the page requests. The test fails if a script throws, or a file on disk is missing. */
+async function visit(address: string, options: BrowserContextOptions = {}) {
+  const context = await browser.newContext({ offline: address.startsWith('file:'), ...options });
+  context.setDefaultTimeout(0); // the test's own timeout is enough; Playwright's 30 s fail on a busy machine
+  const page = await context.newPage();
+  const [loaded, errors] = [[], []] as [string[], string[]];
+  page.on('request', (request) => loaded.push(request.url()));
+  page.on('requestfailed', (request) => address.startsWith('file:') && errors.push(request.url()));
+  page.on('pageerror', ({ message }) => errors.push(message));
+  onTestFinished(async () => {
+    await context.close();
+    expect(errors).toEqual([]);
+  });
+  await page.goto(address);
+  return { page, loaded };
+}
+
+/** The violations that axe finds of WCAG 2.1 AA. A theme changes only colours. */
+async function barriers(page: Page): Promise<string[]> {
+  const found: string[] = [];
+  await page.evaluate(axe.source);
+  for (const [colorScheme, runOnly] of [
+    ['light', ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa']],
+    ['dark', ['color-contrast', 'link-in-text-block']],
+  ] as const) {
+    await page.emulateMedia({ colorScheme });
+    const options = JSON.stringify({ runOnly, resultTypes: ['violations'], preload: false });
+    const violations = await page.evaluate<axe.Result[]>(`axe.run(${options}).then((it) => it.violations)`);
+    found.push(
+      ...violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${colorScheme}: ${id}: ${html.slice(0, 120)}`)),
+    );
+  }
+  return found;
+}
+
+describe('the notes', () => {
+  test('have no problems', () => {
+    expect(site.problems.map(describeProblem)).toEqual([]);
+  });
+
+  // An instructor's own chapters, from 11 on, may be as short as they like.
+  test.each(chaptersIn(projectRoot).slice(0, 11))('%s is a whole chapter', (chapter) => {
+    const html = String(site.files.get(`${chapter}/index.html`));
+    const words = textOf(/<main[\s\S]*<h2 id="works-cited"/.exec(html)?.[0] ?? '').split(' ').length;
+    expect(words).toBeGreaterThanOrEqual(2500);
+    expect(words).toBeLessThanOrEqual(5000);
+    const ids = ['what-it-does-not-give', 'in-real-systems', 'exercises', 'further-reading'].map((id) => `id="${id}"`);
+    const parts = [...ids, 'class="run', 'class="box definition"', 'class="facts"', '<details>'];
+    expect(parts.filter((part) => !html.includes(part))).toEqual([]);
+  });
+
+  test.each(listLabs().filter(({ lecture }) => lecture))(
+    'every part of lab $id leads back to them',
+    ({ id, parts }) => {
+      expect(String(site.files.get(`labs/${id}.html`)).match(/In the notes:/g)?.length).toBe(parts.length);
+    },
+  );
+
+  test('Chinese figures have no English words', () => {
+    const { brief, stepper } = wordsIn.en;
+    const phrases = [...Object.values(brief), ...Object.values(stepper), 'receives', 'sends', 'stores'];
+    const english = new RegExp(`(^|[ "])(${phrases.join('|')})[ ",]`);
+    const runs = [...site.files].filter(([path]) => path.endsWith('.zh.js'));
+    const texts = runs.flatMap(
+      ([, script]) => String(script).match(/"(cause|result)":".*?"|"lines":\[".*?"\]|"words":.*/g) ?? [],
+    );
+    expect(texts.map((text) => text.replace(/"\w+":/g, '')).filter((text) => english.test(text))).toEqual([]);
+    expect(runs.length).toBeGreaterThan(12);
+  });
+});
+
+describe.each(paths)('%s', (path) => {
+  test('works offline from disk, is light and accessible, and nothing in it is cut off', async () => {
+    const isSlides = path.includes('/slides');
+    const { page, loaded } = await visit(base + path, { viewport: { width: 1280, height: 720 } });
+    if (isSlides) await page.waitForSelector('.reveal.ready');
+    expect(
+      loaded.filter((url) => !url.endsWith('.woff2')).reduce((sum, url) => sum + statSync(fileURLToPath(url)).size, 0),
+    ).toBeLessThanOrEqual(300_000);
+    const cutOff = await page.evaluate(() => [
+      ...[...document.querySelectorAll<SVGSVGElement>('svg.space-time')].flatMap((svg) =>
+        svg.getBBox().width > svg.viewBox.baseVal.width + 1 ? (svg.closest('figure')?.id ?? '') : [],
+      ),
+      ...[...document.querySelectorAll('.fitted, section > h2')].flatMap((it) =>
+        it.scrollHeight > it.clientHeight + 1 || it.scrollWidth > it.clientWidth + 1 ? it.textContent.slice(0, 80) : [],
+      ),
+    ]);
+    expect(cutOff).toEqual([]);
+    expect(await barriers(page)).toEqual([]);
+    await page.setViewportSize({ width: 320, height: 600 });
+    if (!isSlides) expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(320);
+  });
+});
+
+const example = async () => write((await new Publisher(smallCourse().root).build(edition)).files, 'example');
+
+test('without scripts the picture stays, and no button promises anything', async () => {
+  const { page } = await visit(`${await example()}11-heartbeats/index.html`, { javaScriptEnabled: false });
+  expect(await page.getByRole('img', { name: /A worker sends heartbeats/ }).isVisible()).toBe(true);
+  expect(await page.getByRole('button').count()).toBe(0);
+});
+
+test('a reader steps through a figure with keys, slider and mouse', async () => {
+  const { page } = await visit(`${await example()}11-heartbeats/index.html`);
+  const event = () => page.locator('.stepper .event b').textContent();
+  const words = (relation: string) => page.locator(`svg .${relation} > text:last-child:not(.label)`).allTextContents();
+  await page.getByRole('button', { name: 'Step through' }).click();
+  expect(await event()).toContain('worker: timer beat fires');
+  for (const key of ['ArrowRight', 'ArrowDown', 'ArrowRight', 'ArrowRight', 'ArrowLeft'])
+    await page.keyboard.press(key);
+  expect(await event()).toContain('monitor: timer silence fires');
+  expect(await page.locator('.stepper .changed').innerHTML()).toBe('<del>false</del> <ins>true</ins>');
+  expect([await words('past'), await words('concurrent'), await words('future')]).toEqual([
+    ['timer beat', 'heartbeat'],
+    ['pauses', 'resumes', 'timer beat'],
+    ['heartbeat ⇒ suspects=false'],
+  ]);
+  expect(await barriers(page)).toEqual([]);
+  await page.getByRole('slider').fill('6');
+  expect(await event()).toContain('monitor receives heartbeat');
+  await page.locator('svg').getByText('pauses').click();
+  expect(await event()).toContain('worker pauses');
+});
+
+test.each([
+  ['split vot', 'Split votes', '05-raft-election/index.html#split-votes'],
+  ['多数派', '多数派', 'index.zh.html#'],
+  ['钟', '钟', 'index.zh.html#'],
+])('the search finds "%s"', async (query, found, address) => {
+  const { page } = await visit(`${base}labs/00-warm-up.html`);
+  await page.keyboard.press('/');
+  await page.keyboard.insertText(query);
+  expect(await page.locator('dialog li').first().textContent()).toContain(found);
+  expect(await barriers(page)).toEqual([]);
+  await page.keyboard.press('Enter');
+  await page.waitForURL(({ href }) => href.includes(address));
+  expect(await page.locator(':target').count()).toBe(1);
+});
+
+test('the chosen theme stays, but paper is white and has the answers', async () => {
+  const { page } = await visit(`${base}02-two-phase-commit/index.html`);
+  const paper = () => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
+  const answer = () => page.evaluate(() => document.querySelector('details > p')?.checkVisibility());
+  await page.getByRole('button', { name: 'Dark theme' }).click();
+  await page.reload();
+  expect([await paper(), await answer()]).toEqual(['rgb(20, 23, 29)', false]);
+  await page.emulateMedia({ media: 'print' });
+  expect([await paper(), await answer(), await page.locator('aside').isVisible()]).toEqual([
+    'rgb(255, 255, 255)',
+    true,
+    false,
+  ]);
+});
+
+test("slides have an overview, the speaker's notes, steps of their own, and one page each on paper", async () => {
+  const address = `${await example()}11-heartbeats/slides.html`;
+  const { page } = await visit(address);
+  await page.waitForSelector('.reveal.ready');
+  await page.keyboard.press('o');
+  await page.waitForSelector('.reveal.overview');
+  for (const key of ['o', 'ArrowRight']) await page.keyboard.press(key);
+  const [speaker] = await Promise.all([page.waitForEvent('popup'), page.keyboard.press('s')]);
+  await speaker.getByText('A monitor cannot tell a dead worker').waitFor();
+  await speaker.close();
+  await page.getByRole('button', { name: 'Step through' }).click();
+  await page.waitForSelector('.stepper');
+  await page.getByRole('button', { name: 'Next →' }).click();
+  for (const key of ['ArrowRight', 'ArrowLeft']) await page.keyboard.press(key);
+  expect(await page.locator('.present .stepper .event b').textContent()).toContain('monitor receives heartbeat');
+  expect(await barriers(page)).toEqual([]);
+  await page.goto(`${address}?print-pdf`);
+  await page.waitForSelector('.pdf-page');
+  expect((await page.pdf({ preferCSSPageSize: true })).toString('latin1').match(/\/Type \/Page\b/g)?.length).toBe(2);
+});
+
+test('a save shows at the same scroll position, and a broken one leaves the last good page', async () => {
+  const long = `${given[notes]}\n${'A paragraph.\n\n'.repeat(200)}`;
+  const course = smallCourse({ [notes]: long });
+  const serving = await serve(
+    new Publisher(course.root),
+    () => edition,
+    0,
+    () => {},
+  );
+  onTestFinished(() => serving.close());
+  const { page } = await visit(`${serving.address}11-heartbeats`);
+  await page.evaluate(() => scrollTo(0, 2000));
+  course.write(notes, `${long}First.`);
+  await page.getByText('First.').waitFor();
+  expect(await page.evaluate(() => scrollY)).toBe(2000);
+  course.write(notes, `${long}[Second.](gone.md)`);
+  expect(await page.getByRole('alert').textContent()).toContain(`${notes}:417: The link "gone.md" is broken`);
+  await page.reload();
+  await page.getByRole('alert').waitFor();
+  expect(await page.getByText('First.').count()).toBe(1);
+  course.write(notes, long);
+  await page.getByRole('alert').waitFor({ state: 'detached' });
+  course.write(figures, given[figures].replaceAll('suspects', 'doubts'));
+  await page.getByText('doubts=true').waitFor();
+  await page.getByRole('button', { name: 'Step through' }).click();
+  await page.getByRole('columnheader', { name: 'doubts' }).waitFor();
+});
+
+test('a report links to a counterexample, which needs no other file and opens at the contradiction', async () => {
+  const { page: report, runs } = await renderHtml(sampleReport(halfWay), 'runs');
+  const { page, loaded } = await visit(`${write([['report.html', report], ...runs], 'report')}report.html`);
+  expect(await barriers(page)).toEqual([]);
+  await page.getByRole('link', { name: /grants-storm/ }).click();
+  const [first, second] = halfWay['grants-storm']?.counterexample?.facts ?? [];
+  expect(await page.locator('.event b').textContent()).toContain(`#${second?.event} `);
+  await page.getByRole('button', { name: '①' }).click();
+  expect(await page.locator('.event b').textContent()).toContain(`#${first?.event} `);
+  expect(loaded.length).toBe(2);
+  expect(await barriers(page)).toEqual([]);
+});
+
+test('of 10,000 events, only those in view are drawn', async () => {
+  const html = await runPage('Long', '', longRun(10_000));
+  expect(html.split('<circle').length, 'drawn before the script runs').toBeLessThan(300);
+  const { page } = await visit(`${write([['run.html', html]], 'long')}run.html`);
+  await page.locator('svg').getByText('seen=9999').waitFor();
+  await page.locator('.scroller').evaluate((it) => it.scrollTo(0, it.scrollHeight / 2));
+  await page.locator('svg').getByText('seen=5010').waitFor();
+  expect(await page.locator('svg .dot').count()).toBeLessThan(100);
+});

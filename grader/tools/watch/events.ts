@@ -1,0 +1,56 @@
+/** What can happen while a lab is watched (`WatchEvent`), and what `watch` can do about it (`WatchEffect`). */
+import type { Asked, GradeOutcome, GradeReport, LogbookEntry, Manifest, Progress } from '#grading';
+import type { FailedTest } from '#views';
+
+export type WatchEvent =
+  /** A hand-in file changed on disk. */
+  | { readonly kind: 'saved' }
+  /** The files have not changed for a moment, so the save is complete. */
+  | { readonly kind: 'settled' }
+  /** One character, or one escape sequence. */
+  | { readonly kind: 'typed'; readonly text: string }
+  | { readonly kind: 'resized'; readonly view: View }
+  | { readonly kind: 'progress'; readonly grading: number; readonly progress: Progress }
+  | { readonly kind: 'finished'; readonly grading: number; readonly outcome: WatchOutcome }
+  /** A message for the student about the outcome of a side effect. */
+  | { readonly kind: 'notice'; readonly text: string }
+  /** The abort signal: Ctrl-C when there is no screen, or a signal from another process. */
+  | { readonly kind: 'stop' };
+
+/** How `watch` is displayed. */
+export interface View {
+  readonly width: number;
+  /** Undefined: lines are printed one below the other, and nothing is redrawn. */
+  readonly height: number | undefined;
+  readonly color: boolean;
+  readonly unicode: boolean;
+  readonly diagrams: boolean;
+  /** Whether keyboard input is available. */
+  readonly keys: boolean;
+}
+
+/** How grading ended. `failed`: the files could not be read, or the judge could not start. */
+export type WatchOutcome = GradeOutcome | { readonly kind: 'failed'; readonly text: string };
+
+/**
+ * A save starts a `quick` run. If that finds nothing, a `full` run follows and then, on request, rounds of `more`
+ * seeds.
+ */
+export type Depth = 'quick' | 'full' | 'more';
+
+/** What the command line does on behalf of `watch`. */
+export type SideEffect =
+  | { readonly kind: 'log'; readonly entries: readonly LogbookEntry[] }
+  | { readonly kind: 'edit'; readonly lab: Manifest; readonly file: string; readonly line: number }
+  | { readonly kind: 'page'; readonly name: string; readonly report: GradeReport; readonly test: FailedTest }
+  | { readonly kind: 'reset'; readonly lab: Manifest; readonly files: readonly string[] };
+
+export type WatchEffect =
+  /** The lab has changed: watch its files. */
+  | { readonly kind: 'watch' }
+  | { readonly kind: 'settle' }
+  /** Cancels any grading in progress and starts this request. */
+  | { readonly kind: 'grade'; readonly grading: number; readonly depth: Depth; readonly asked: Asked }
+  | { readonly kind: 'abort' }
+  | { readonly kind: 'side-effect'; readonly sideEffect: SideEffect }
+  | { readonly kind: 'quit' };

@@ -1,0 +1,157 @@
+/** The keys that are currently active, with their labels and actions. To add a key, add one entry here. */
+import { hintsUsed, partsDone, withEntries } from '#grading';
+import { isLabDone, shortLab } from '#views';
+import type { SideEffect } from './events.ts';
+import { nextDepth, open, start } from './grading.ts';
+import { isStale, partOf, reportOf, resetChoices, type Turn, topicOf, topics, type WatchState } from './state.ts';
+
+export interface Key {
+  readonly typed: readonly string[];
+  /** Undefined if another key's label also covers this one. */
+  readonly label?: string | undefined;
+  readonly press: () => Turn;
+}
+
+const csi = (...ends: string[]) => ends.map((end) => `\u001b[${end}`);
+const up = ['k', ...csi('A'), '\u001bOA'];
+const down = ['j', ...csi('B'), '\u001bOB'];
+const enter = ['\r', '\n'];
+/** Ctrl-C and Ctrl-D, which are ordinary keys in raw mode. */
+const interrupt = ['\u0003', '\u0004'];
+
+/** The keys in one chunk of input, which may contain several. */
+export const keysIn = (chunk: string): string[] =>
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: an arrow key is an escape sequence
+  (chunk.match(/\u001b(?:\[[0-9;]*[A-Za-z~]|O[A-Z])|[\s\S]/g) ?? []).map((key) =>
+    key.length === 1 ? key.toLowerCase() : key,
+  );
+
+const key = (typed: readonly string[], label: string | undefined, press: () => Turn): Key => ({ typed, label, press });
+const become = (state: WatchState): Turn => ({ state, effects: [] });
+const send = (state: WatchState, sideEffect: SideEffect): Turn => ({
+  state,
+  effects: [{ kind: 'side-effect', sideEffect }],
+});
+const quit = (state: WatchState) => (): Turn => ({ state, effects: [{ kind: 'quit' }] });
+
+/** How far the report can be scrolled, and how many lines of it the window shows. */
+export interface Scrolling {
+  readonly offsetMax: number;
+  readonly room: number;
+}
+
+export function keysOf(state: WatchState, scrolling: Scrolling): readonly Key[] {
+  if (state.menu !== undefined) return [...menuKeys(state, state.menu), key(interrupt, undefined, quit(state))];
+  const { lab, labs } = state;
+  const place = labs.findIndex(({ id }) => id === lab.id);
+  const isDone = isLabDone(lab, partsDone(state.logbook, lab.id));
+  const cursor = isDone ? Math.min(place + 1, labs.length - 1) : place;
+  const file = Math.max(0, lab.handIn.indexOf(topicOf(state)?.where?.file ?? ''));
+  return [
+    ...scrollKeys(state, scrolling),
+    ...topicKeys(state),
+    ...gradingKeys(state),
+    key(['l'], 'l labs', () => become({ ...state, menu: { kind: 'labs', cursor } })),
+    key(['x'], 'x reset', () => become({ ...state, menu: { kind: 'reset', cursor: file } })),
+    key(['q', ...interrupt], 'q quit', quit(state)),
+  ];
+}
+
+function scrollKeys(state: WatchState, { offsetMax, room }: Scrolling): Key[] {
+  if (offsetMax === 0) return [];
+  const from = Math.min(state.offset, offsetMax);
+  const to = (offset: number) => () => become({ ...state, offset: Math.max(0, Math.min(offsetMax, offset)) });
+  const page = Math.max(1, room - 1);
+  return [
+    key(down, `${state.view.unicode ? '↑↓' : 'up/down'} scroll`, to(from + 1)),
+    key(up, undefined, to(from - 1)),
+    key([' ', ...csi('6~')], undefined, to(from + page)),
+    key(['b', ...csi('5~')], undefined, to(from - page)),
+    key([...csi('H', '1~', '7~'), '\u001bOH'], undefined, to(0)),
+    key([...csi('F', '4~', '8~'), '\u001bOF'], undefined, to(offsetMax)),
+  ];
+}
+
+function topicKeys(state: WatchState): Key[] {
+  const [all, topic, report, { lab }] = [topics(state), topicOf(state), reportOf(state), state];
+  if (topic === undefined || report === undefined) return [];
+  const keys = hintKeys(state);
+  if (all.length > 1) {
+    const place = all.findIndex(({ id }) => id === topic.id);
+    const turn = (by: number) => () => {
+      const next = all.at((place + by) % all.length);
+      const hint = next?.part?.id === state.hint?.part ? state.hint : undefined;
+      return become({ ...state, chosen: next?.id, offset: 0, hint, milestone: undefined });
+    };
+    keys.push(key(['n', ...csi('C')], 'n/p next/prev', turn(1)), key(['p', ...csi('D')], undefined, turn(-1)));
+  }
+  const { where } = topic;
+  if (where && lab.handIn.includes(where.file)) {
+    const line = Math.max(1, where.line);
+    keys.push(key(['e'], 'e edit', () => send(state, { kind: 'edit', lab, file: where.file, line })));
+  }
+  if (topic.kind === 'failure' && topic.test.counterexample.events.length > 0) {
+    const name = `${shortLab(lab.id)}-${topic.test.id}.html`;
+    keys.push(key(['v'], 'v view run', () => send(state, { kind: 'page', name, report, test: topic.test })));
+  }
+  return keys;
+}
+
+/** Starts at the last hint that was used, so rereading it reveals nothing new. */
+function hintKeys(state: WatchState): Key[] {
+  const part = partOf(state);
+  if (part === undefined) return [];
+  const used = Math.min(hintsUsed(state.logbook, state.lab.id, part.id), part.hints.length);
+  const level = state.hint === undefined ? Math.max(1, used) : state.hint.level + 1;
+  if (level > part.hints.length)
+    return [key(['h'], 'h first hint', () => become({ ...state, hint: { part: part.id, level: 1 }, offset: 0 }))];
+  const show = () => {
+    const entries = [{ kind: 'hints', lab: state.lab.id, part: part.id, used: Math.max(used, level) } as const];
+    const logbook = withEntries(state.logbook, entries);
+    const hint = { part: part.id, level };
+    return send({ ...state, logbook, hint, offset: 0, milestone: undefined }, { kind: 'log', entries });
+  };
+  return [key(['h'], state.hint === undefined ? 'h hint' : 'h next hint', show)];
+}
+
+function gradingKeys(state: WatchState): Key[] {
+  const topic = topicOf(state);
+  const again = (only: Partial<Pick<WatchState, 'part' | 'test'>>) => () => start({ ...state, ...only }, 'quick');
+  const keys: Key[] = [];
+  if (state.test === undefined && topic?.kind === 'failure')
+    keys.push(key(['t'], 't this test only', again({ test: topic.test.id })));
+  if (state.test === undefined && state.part === undefined && topic?.part !== undefined)
+    keys.push(key(['o'], `o part ${topic.part.id} only`, again({ part: topic.part.id })));
+  if (state.test !== undefined || state.part !== undefined)
+    keys.push(key(['a'], 'a all tests', again({ part: undefined, test: undefined })));
+  return [...keys, ...moreKeys(state), key(['r', ...enter], 'r rerun', again({}))];
+}
+
+function moreKeys(state: WatchState): Key[] {
+  const depth = nextDepth(state);
+  if (depth === undefined || isStale(state)) return [];
+  if (state.more.isWanted) {
+    const stopped: WatchState = { ...state, phase: { kind: 'idle' }, more: { ...state.more, isWanted: false } };
+    return [key(['m'], 'm stop', () => ({ state: stopped, effects: [{ kind: 'abort' }] }))];
+  }
+  const wanted = { ...state, more: { ...state.more, isWanted: true } };
+  return [key(['m'], 'm more seeds', () => (state.phase.kind === 'idle' ? start(wanted, depth) : become(wanted)))];
+}
+
+function menuKeys(state: WatchState, menu: NonNullable<WatchState['menu']>): Key[] {
+  const { lab, labs } = state;
+  const choices = resetChoices(lab);
+  const size = menu.kind === 'labs' ? labs.length : choices.length;
+  const move = (by: number) => () => become({ ...state, menu: { ...menu, cursor: (menu.cursor + by + size) % size } });
+  const closed = { ...state, menu: undefined };
+  const files = choices[menu.cursor] ?? [];
+  return [
+    ...(size === 1
+      ? []
+      : [key(down, `${state.view.unicode ? '↑↓' : 'up/down'} choose`, move(1)), key(up, undefined, move(-1))]),
+    menu.kind === 'labs'
+      ? key(enter, 'Enter watch this lab', () => open(state, labs[menu.cursor] ?? lab))
+      : key(['y'], 'y yes, reset', () => send(closed, { kind: 'reset', lab, files })),
+    key(['\u001b', 'q', 'n', menu.kind === 'labs' ? 'l' : 'x'], 'Esc back', () => become(closed)),
+  ];
+}

@@ -1,0 +1,42 @@
+/** The state transition for each event. It is a pure function, so tests can try events in any order. */
+import { standingOf } from '#views';
+import type { WatchEvent } from './events.ts';
+import { finish, start } from './grading.ts';
+import { keysOf } from './keys.ts';
+import { scrollingOf } from './screen.ts';
+import type { Turn, WatchState } from './state.ts';
+
+export function next(state: WatchState, event: WatchEvent): Turn {
+  const unchanged = { state, effects: [] };
+  const { phase } = state;
+  switch (event.kind) {
+    case 'saved':
+      return {
+        state: { ...state, phase: { kind: 'saving' }, notice: state.notice?.lasts ? state.notice : undefined },
+        effects: [{ kind: 'abort' }, { kind: 'settle' }],
+      };
+    case 'settled':
+      return start(state, 'quick');
+    case 'typed': {
+      const keys = keysOf({ ...state, notice: undefined }, scrollingOf(state));
+      return keys.find(({ typed }) => typed.includes(event.text))?.press() ?? unchanged;
+    }
+    case 'resized':
+      return { state: { ...state, view: event.view }, effects: [] };
+    case 'progress': {
+      if (phase.kind !== 'grading' || event.grading !== state.latestGrading) return unchanged;
+      const { progress } = event;
+      const ended = progress.ended ? { ...phase.ended, [progress.test]: standingOf(progress.ended) } : phase.ended;
+      return { state: { ...state, phase: { ...phase, progress, ended } }, effects: [] };
+    }
+    case 'finished':
+      if (phase.kind !== 'grading' || event.grading !== state.latestGrading) return unchanged;
+      return finish(state, phase.depth, event.outcome);
+    case 'notice':
+      return { state: { ...state, notice: { text: event.text, lasts: true } }, effects: [] };
+    case 'stop':
+      return { state, effects: [{ kind: 'quit' }] };
+    default:
+      return event satisfies never;
+  }
+}

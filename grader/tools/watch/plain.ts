@@ -1,0 +1,41 @@
+/** Renders `watch` as a stream of lines, for screen readers and pipes. Only what has changed is printed. */
+import { hang, pointsNotJudged, scoreWords, shortLab, shown, styleOf } from '#views';
+import { keysOf } from './keys.ts';
+import { menuOf, newsOf, statusOf, topicSection } from './sections.ts';
+import { isStale, reportOf, type WatchState } from './state.ts';
+
+/** Returns a function that maps each state to the text to print, which is often ''. */
+export function plainRenderer(): (state: WatchState) => string {
+  let printed: readonly string[] = [];
+  return (state) => {
+    if (isStale(state) && state.menu === undefined) {
+      printed = ['', ...printed.slice(1)]; // print the score after each save, even if it has not changed
+      return '';
+    }
+    const sections = sectionsOf(state).map((lines) => lines.join('\n').trimEnd());
+    const fresh = sections.filter((text, i) => text !== '' && text !== printed[i]);
+    printed = sections;
+    return fresh.map((text) => `${text}\n\n`).join('');
+  };
+}
+
+function sectionsOf(state: WatchState): string[][] {
+  const { view, lab } = state;
+  const style = styleOf(view);
+  const say = (text: string) => hang('', shown(text, view.unicode), style.width);
+  const labels = keysOf(state, { offsetMax: 0, room: 0 }).flatMap(({ label }) => label ?? []);
+  const keys = view.keys ? say(`Keys: ${labels.join(', ')}.`) : [];
+  const menu = menuOf(state, style);
+  if (menu !== undefined) {
+    const entry = `${menu.entries[menu.cursor]} (${menu.cursor + 1} of ${menu.entries.length})`;
+    return [say(menu.question), say(entry), keys];
+  }
+  const report = reportOf(state);
+  const waiting = report === undefined ? 0 : pointsNotJudged(report);
+  const score = report && [
+    `Lab ${shortLab(lab.id)}: ${scoreWords(report)}.${waiting === 0 ? '' : ` Not judged yet: ${waiting}.`}`,
+    ...report.parts.map(({ id, title, points, of }) => `Part ${id}, ${title}: ${points} of ${of}.`),
+  ];
+  const topic = topicSection(state, style, Number.POSITIVE_INFINITY);
+  return [score?.flatMap(say) ?? [], ...newsOf(state, style), topic, say(statusOf(state, false)), keys];
+}

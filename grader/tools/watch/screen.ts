@@ -1,0 +1,175 @@
+/** Renders the `watch` screen as lines. It is a pure function of the state. */
+import { stripVTControlCharacters } from 'node:util';
+import { takeColumns, widthOf, wrap } from '#engine';
+import type { GradeReport } from '#grading';
+import {
+  clip,
+  ends,
+  hang,
+  isUntouched,
+  plural,
+  pointsNotJudged,
+  type Standing,
+  type Style,
+  shortLab,
+  shown,
+  standingOf,
+  styleOf,
+} from '#views';
+import { keysOf, type Scrolling } from './keys.ts';
+import { menuOf, newsOf, statusOf, topicSection } from './sections.ts';
+import { isStale, reportOf, topicOf, topics, type WatchState } from './state.ts';
+
+/** In a window at least this tall, each part gets its own line. */
+const TALL = 32;
+const LEAST = { width: 60, height: 10 };
+/** Lines reserved for the keys, even when there are only a few, so the layout does not jump. */
+const KEY_LINES = 2;
+
+interface Frame extends Scrolling {
+  readonly top: readonly string[];
+  readonly body: readonly string[];
+}
+
+function frameOf(state: WatchState): Frame {
+  const { view } = state;
+  const height = view.height ?? 0;
+  const style = styleOf(view);
+  const board = state.menu === undefined ? boardOf(state, style, height >= TALL) : [];
+  const top = [heading(state, style), ...board, ''].flatMap((line) => hardWrap(line, view.width));
+  const room = Math.max(1, height - top.length - 1 - KEY_LINES);
+  const body = bodyOf(state, style, room).flatMap((line) => hardWrap(line, view.width));
+  return { top, body, room, offsetMax: Math.max(0, body.length - room) };
+}
+
+export const scrollingOf = (state: WatchState): Scrolling =>
+  state.view.height === undefined ? { offsetMax: 0, room: 0 } : frameOf(state);
+
+/** Returns exactly as many lines as the window has, none of them wider than the window. */
+export function screen(state: WatchState): string[] {
+  const { view, menu } = state;
+  const style = styleOf(view);
+  if (view.width < LEAST.width || (view.height ?? 0) < LEAST.height) {
+    const lines = wrap(
+      `Make this window at least ${LEAST.width} columns wide and ${LEAST.height} lines tall, or press q.`,
+      view.width,
+      9,
+    );
+    return Array.from({ length: view.height ?? 0 }, (_, i) => lines[i] ?? '');
+  }
+  const frame = frameOf(state);
+  const { top, body, room, offsetMax } = frame;
+  const offset = Math.min(offsetMax, menu === undefined ? state.offset : Math.max(0, menu.cursor + 3 - room));
+  const window = Array.from({ length: room }, (_, i) => body[offset + i] ?? '');
+  const all = topics(state);
+  const place = all.findIndex(({ id }) => id === topicOf(state)?.id) + 1;
+  const where = [
+    ...(offset < offsetMax ? [`${plural(offsetMax - offset, 'more line')}`] : []),
+    ...(all.length > 1 && menu === undefined ? [`${place} of ${all.length}`] : []),
+  ].join(` ${style.dot} `);
+  // The gap becomes a line, which sets the status apart from the report, even without colours.
+  const status = ends(statusOf(state, true), where, view.width, style.ellipsis).replace(
+    / {3,}/,
+    (gap) => ` ${style.divider.repeat(gap.length - 2)} `,
+  );
+  const paint = state.phase.kind === 'idle' ? style.ink.dim : style.ink.cyan;
+  const labels = keysOf(state, frame).flatMap(({ label }) => label ?? []);
+  const lines = [...top, ...window, paint(status), ...keyLines(labels, view.width, style)];
+  return lines.slice(0, view.height);
+}
+
+/** A path or command that is wider than the window continues on the next line. */
+function hardWrap(line: string, width: number): string[] {
+  const uncoloured = stripVTControlCharacters(line);
+  if (widthOf(uncoloured) <= width || width < LEAST.width) return [line];
+  const head = takeColumns(uncoloured, width);
+  return [head, ...hardWrap(uncoloured.slice(head.length), width)];
+}
+
+function heading(state: WatchState, style: Style): string {
+  const { lab, test, part, view } = state;
+  const report = reportOf(state);
+  const only = test ?? (part === undefined ? undefined : `part ${part}`);
+  const waiting = report === undefined ? 0 : pointsNotJudged(report);
+  const right = [
+    ...(only === undefined ? [] : [`only ${only}`]),
+    ...(report === undefined || report.of === 0 ? [] : [`${report.points} of ${plural(report.of, 'point')}`]),
+    ...(report?.bonus ? [`${report.bonus} bonus`] : []),
+    ...(waiting === 0 ? [] : [`${waiting} not judged yet`]),
+  ].join(', ');
+  const left = `Lab ${shortLab(lab.id)} ${style.dot} ${shown(lab.title, style.unicode)}`;
+  return style.ink.bold(ends(left, right, view.width, style.ellipsis).trimEnd());
+}
+
+function bodyOf(state: WatchState, style: Style, room: number): string[] {
+  const menu = menuOf(state, style);
+  if (menu !== undefined) {
+    const entries = menu.entries.map((entry, i) => (i === menu.cursor ? style.ink.bold(`> ${entry}`) : `  ${entry}`));
+    return [...hang('', menu.question, style.width), '', ...entries];
+  }
+  const news = newsOf(state, style).flatMap((lines) => (lines.length === 0 ? [] : [...lines, '']));
+  return [...news, ...topicSection(state, style, room - news.length)];
+}
+
+/** Worst first. */
+const order: readonly Standing[] = [
+  'rejected',
+  'todo',
+  'threw',
+  'stopped',
+  'violated',
+  'not-established',
+  'passed',
+  'not-yet',
+];
+
+/**
+ * The points for each part, with a mark per test if there is space. During a quick run, finished tests show their new
+ * mark.
+ */
+function boardOf(state: WatchState, style: Style, isTall: boolean): string[] {
+  const report = reportOf(state);
+  if (report === undefined) return [];
+  const parts = report.parts.map((part) => ({ part, marks: marksOf(state, report, part.id, style) }));
+  const star = (bonus: boolean) => (!bonus ? '' : style.unicode ? '★' : '*');
+  if (!isTall) {
+    const cells = parts.map(({ part, marks }) => {
+      const worst = order.flatMap((standing) => marks.filter((it) => it.standing === standing))[0];
+      return `${part.id}${star(part.bonus)} ${worst?.text ?? ' '} ${part.points} of ${part.of}`;
+    });
+    return [cells.join('    ')];
+  }
+  return parts.map(({ part, marks }) => {
+    const points = `${part.points} of ${part.of}`.padStart(10);
+    const name = `Part ${part.id}${star(part.bonus).padEnd(1)} ${shown(part.title, style.unicode)}`;
+    const shownMarks = marks.length + 20 + points.length > style.width ? [] : marks;
+    const left = ends(name, '', style.width - shownMarks.length - points.length, style.ellipsis);
+    return left + shownMarks.map(({ text }) => text).join('') + points;
+  });
+}
+
+function marksOf(state: WatchState, report: GradeReport, part: string, style: Style) {
+  const { phase } = state;
+  const ended = phase.kind === 'grading' && phase.depth === 'quick' ? phase.ended : {};
+  const isSkeleton = isUntouched(report);
+  return report.tests
+    .filter((test) => test.part === part)
+    .map((test) => {
+      const standing = ended[test.id] ?? (isSkeleton ? 'todo' : standingOf(test));
+      const isOld = isStale(state) && ended[test.id] === undefined;
+      return { standing, text: style.paint(isOld ? 'not-yet' : standing, style.mark(standing)) };
+    });
+}
+
+/** In a narrow window, the last labels are dropped to make space for "quit". Their keys still work. */
+function keyLines(labels: readonly string[], width: number, style: Style): string[] {
+  const between = ` ${style.dot} `;
+  const lines = [''];
+  for (const label of labels) {
+    const last = lines.pop() ?? '';
+    if (last === '') lines.push(label);
+    else lines.push(...(widthOf(last + between + label) <= width ? [last + between + label] : [last, label]));
+  }
+  if (lines.length > KEY_LINES) return keyLines(labels.toSpliced(-2, 1), width, style);
+  return Array.from({ length: KEY_LINES }, (_, i) => style.ink.dim(clip(lines[i] ?? '', width, style.ellipsis)));
+}

@@ -1,0 +1,93 @@
+/**
+ * The content of `watch`, as sections of lines. `screen.ts` fits them into a window, and `plain.ts` prints the ones
+ * that change.
+ */
+import { partsDone } from '#grading';
+import {
+  ends,
+  hang,
+  isLabDone,
+  milestoneLines,
+  plural,
+  progressWords,
+  type Style,
+  shortLab,
+  shown,
+  topicLines,
+} from '#views';
+import { isStale, partOf, reportOf, resetChoices, topicOf, type WatchState } from './state.ts';
+
+/** The milestone, the notice and the hint. */
+export function newsOf(state: WatchState, style: Style): string[][] {
+  const { milestone, notice, hint, view } = state;
+  const say = (lead: string, text: string) => hang(lead, shown(text, style.unicode), style.width);
+  const hints = partOf(state)?.hints ?? [];
+  return [
+    milestone ? milestoneLines(milestone, style, (lab) => (view.keys ? 'press l' : `npx lockstep watch ${lab}`)) : [],
+    notice ? say('', notice.text).map(style.ink.yellow) : [],
+    hint ? say(`Hint ${hint.level} of ${hints.length}  `, hints[hint.level - 1] ?? '').map(style.ink.cyan) : [],
+  ];
+}
+
+/** Renders the topic, within `room` lines if possible. A stale topic is grey. */
+export function topicSection(state: WatchState, style: Style, room: number): string[] {
+  const { outcome, view } = state;
+  const say = (text: string) => hang('', shown(text, style.unicode), style.width);
+  switch (outcome?.kind) {
+    case undefined:
+      return [];
+    case 'course-bug':
+      return say(`This is a mistake in the course, not in your program: ${outcome.text}`);
+    case 'failed':
+      return say(outcome.text);
+    case 'graded': {
+      const topic = topicOf(state);
+      if (topic === undefined) return say('Every rule holds.');
+      const options = { ...view, room, engineNotes: outcome.engineNotes };
+      if (!isStale(state)) return topicLines(outcome.report, topic, options);
+      return topicLines(outcome.report, topic, { ...options, color: false }).map(style.ink.dim);
+    }
+    default:
+      return outcome satisfies never;
+  }
+}
+
+export interface Menu {
+  readonly question: string;
+  readonly entries: readonly string[];
+  readonly cursor: number;
+}
+
+export function menuOf({ menu, lab, labs, logbook }: WatchState, style: Style): Menu | undefined {
+  if (menu === undefined) return undefined;
+  if (menu.kind === 'reset') {
+    const question = 'Replace your work with the skeleton? A backup will be saved.';
+    const entries = resetChoices(lab).map((files) =>
+      files.length === 1 ? `${files[0]}` : `all ${files.length} files`,
+    );
+    return { question, entries, cursor: menu.cursor };
+  }
+  const entries = labs.map((one) => {
+    const done = partsDone(logbook, one.id);
+    const parts = one.parts.filter(({ id }) => done.includes(id)).length;
+    const words = isLabDone(one, done) ? 'done' : parts === 0 ? '' : `${parts} of ${one.parts.length} parts done`;
+    return ends(`${shortLab(one.id)}  ${shown(one.title, style.unicode)}`, words, 56, style.ellipsis).trimEnd();
+  });
+  return { question: 'Which lab?', entries, cursor: menu.cursor };
+}
+
+/** The status line. `withProgress` adds the progress so far. */
+export function statusOf(state: WatchState, withProgress: boolean): string {
+  const { phase, more } = state;
+  const beyond = plural(more.runs, 'more run');
+  if (phase.kind === 'saving') return 'Grading';
+  if (phase.kind === 'grading') {
+    const doing = { quick: 'Grading', full: 'Continuing with a full run', more: 'Trying more seeds' }[phase.depth];
+    if (!withProgress || phase.progress === undefined) return doing;
+    return `${doing}: ${phase.depth === 'more' ? `nothing found in ${beyond}` : progressWords(phase.progress)}`;
+  }
+  const kind = reportOf(state)?.seeds.kind;
+  if (kind === undefined) return 'Waiting for changes.';
+  const done = kind === 'quick' ? 'Quick run' : `Full run${more.runs === 0 ? '' : ` and ${beyond}`}`;
+  return `${done} done. Waiting for changes.`;
+}

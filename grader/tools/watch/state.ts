@@ -1,0 +1,74 @@
+/** The state of `watch`, and values derived from it. */
+import type { GradeReport, Logbook, Manifest, Progress } from '#grading';
+import { type Milestone, type Standing, type Topic, topicsOf } from '#views';
+import type { Depth, View, WatchEffect, WatchOutcome } from './events.ts';
+
+export interface WatchState {
+  readonly labs: readonly Manifest[];
+  readonly logbook: Logbook;
+  readonly view: View;
+  readonly lab: Manifest;
+  /** If set, only this part or test is graded. */
+  readonly part: string | undefined;
+  readonly test: string | undefined;
+  readonly phase:
+    | { readonly kind: 'idle' }
+    /** The files have changed, and the save may not be complete. */
+    | { readonly kind: 'saving' }
+    | {
+        readonly kind: 'grading';
+        readonly depth: Depth;
+        readonly progress?: Progress;
+        /** The tests that have finished. */
+        readonly ended: { readonly [test: string]: Standing };
+      };
+  /** The number of the latest grading request. Results of earlier requests are ignored. */
+  readonly latestGrading: number;
+  /** The result of the last quick or full run that completed. */
+  readonly outcome: Exclude<WatchOutcome, { readonly kind: 'interrupted' }> | undefined;
+  /** Seeds beyond a full run: whether the student wants them, and how many rounds and runs this program has passed. */
+  readonly more: { readonly isWanted: boolean; readonly rounds: number; readonly runs: number };
+  /** The id of the topic that the student has selected. Default: the first. */
+  readonly chosen: string | undefined;
+  /** The hint that is shown; levels start at 1. */
+  readonly hint: { readonly part: string; readonly level: number } | undefined;
+  readonly milestone: Milestone | undefined;
+  /** Cleared by the next key press and, unless it `lasts`, by the next save. */
+  readonly notice: { readonly text: string; readonly lasts?: boolean } | undefined;
+  /** A list that covers the report, and the entry under the cursor. */
+  readonly menu: { readonly kind: 'labs' | 'reset'; readonly cursor: number } | undefined;
+  /** How many lines the report is scrolled down. */
+  readonly offset: number;
+}
+
+export interface Turn {
+  readonly state: WatchState;
+  readonly effects: readonly WatchEffect[];
+}
+
+export const reportOf = ({ outcome }: WatchState): GradeReport | undefined =>
+  outcome?.kind === 'graded' ? outcome.report : undefined;
+
+export function topics(state: WatchState): readonly Topic[] {
+  const report = reportOf(state);
+  return report === undefined ? [] : topicsOf(report);
+}
+
+export function topicOf(state: WatchState): Topic | undefined {
+  const all = topics(state);
+  return all.find(({ id }) => id === state.chosen) ?? all[0];
+}
+
+/** The part of the topic that is shown. */
+export function partOf(state: WatchState): Manifest['parts'][number] | undefined {
+  const id = topicOf(state)?.part?.id;
+  return state.lab.parts.find((part) => part.id === id);
+}
+
+/** Whether the files have changed since the report was made. */
+export const isStale = ({ phase }: WatchState): boolean =>
+  phase.kind === 'saving' || (phase.kind === 'grading' && phase.depth === 'quick');
+
+/** What can be reset: each hand-in file alone, and all of them. */
+export const resetChoices = ({ handIn }: Manifest): readonly (readonly string[])[] =>
+  handIn.length === 1 ? [handIn] : [...handIn.map((file) => [file]), handIn];

@@ -1,0 +1,203 @@
+/**
+ * Picks the events of a long run that the reader needs: the causal past of the two facts of a violation, nearest first.
+ * The search goes backwards from both facts along program order and messages, following Lamport's happened-before
+ * relation.
+ */
+import { effectOf, eventOf, type HandlerEvent, type Ref, sentOf, type TraceEvent } from '#engine';
+
+/**
+ * Events left out of a diagram. We still need them, because their consequences are visible: which nodes are down, and
+ * which messages arrived.
+ */
+export interface Hidden {
+  readonly kind: 'hidden';
+  readonly events: readonly TraceEvent[];
+}
+export type Shown = TraceEvent | Hidden;
+
+/**
+ * Network faults belong to no node, so they rank as if they were this many steps away. A node's last crash and last
+ * restart are at most this far away: if the node forgot to set a timer then, no event follows and no path leads back to
+ * them.
+ */
+const faultDistance = 4;
+/**
+ * A lost message explains why its sender seemed silent, but matters a little less than one that arrived: it ranks this
+ * far behind its send.
+ */
+const lostDistance = 2;
+/**
+ * When a liveness property is violated, the last events are mostly cycles in which nothing changes, so they rank this
+ * many steps further away. Each node's last change is at most `changeDistance` away.
+ */
+const idleDistance = 8;
+const changeDistance = 3;
+/** The maximum number of nodes whose last changes are promoted. There may be hundreds of nodes. */
+const changesMax = 6;
+
+/** The share of the events shown that may go to the consequences of a request. */
+const followedShare = 2 / 3;
+
+/** Keeps about `max` events, in order, and collapses the others in place. A short run is shown in full. */
+export function excerpt(events: readonly TraceEvent[], facts: readonly Ref[], max: number): Shown[] {
+  if (events.length <= max) return [...events];
+  const end = isAboutTheEnd(events, facts);
+  const distance = distances(events, facts.map(eventOf), end ? lastChanges(events) : []);
+  if (end) pushIdleAway(events, distance);
+  const ranked = [...distance.entries()]
+    .filter(([place]) => !isQuietStart(events[place]))
+    .sort((a, b) => a[1] - b[1] || b[0] - a[0])
+    .map(([place]) => place);
+  // When an answer is missing at the end, the fate of the request says more than the last events do.
+  const [asked, last] = [Math.min(...facts), Math.max(...facts)].map(eventOf);
+  const followed = end && asked !== last ? consequences(events, asked).slice(0, Math.floor(max * followedShare)) : [];
+  const kept = new Set([...ranked.slice(0, 2), ...followed, ...ranked]);
+  return gather(events, new Set([...kept].slice(0, max)));
+}
+
+/** The indexes of an event and of everything it triggered through messages and timers, in run order. */
+function consequences(events: readonly TraceEvent[], first: number | undefined): number[] {
+  const [numbers, timers] = [new Set([first]), new Set<string>()];
+  return events.flatMap((event, place) => {
+    const sent = sentOf(event);
+    const isTimed =
+      event.kind === 'handler' && event.cause.kind === 'timer' && timers.has(`${event.node} ${event.cause.name}`);
+    const follows = event.n === first || isTimed || (sent !== undefined && numbers.has(eventOf(sent)));
+    if (event.kind === 'handler')
+      for (const effect of event.effects) {
+        if (effect.kind !== 'set-timer') continue;
+        if (follows) timers.add(`${event.node} ${effect.name}`);
+        else timers.delete(`${event.node} ${effect.name}`);
+      }
+    if (follows) numbers.add(event.n);
+    return follows ? [place] : [];
+  });
+}
+
+export function* eachEvent(shown: readonly Shown[]): Generator<TraceEvent> {
+  for (const item of shown) {
+    if (item.kind === 'hidden') yield* item.events;
+    else yield item;
+  }
+}
+
+/** Maps an index in `events` to the number of steps back from the nearest fact or change. */
+function distances(
+  events: readonly TraceEvent[],
+  facts: readonly number[],
+  changes: readonly number[],
+): Map<number, number> {
+  const placeOf = new Map(events.map((event, place) => [event.n, place]));
+  const before = programOrder(events);
+  const known = facts.flatMap((n) => placeOf.get(n) ?? []);
+  const roots = known.length > 0 ? known : [events.length - 1];
+  const distance = new Map<number, number>();
+  let front = roots;
+  for (let steps = 0; front.length > 0 || steps <= changeDistance; steps++) {
+    const next: number[] = [];
+    for (const place of steps === changeDistance ? [...front, ...changes] : front) {
+      const event = events[place];
+      if (event === undefined || distance.has(place)) continue;
+      distance.set(place, steps);
+      const sent = sentOf(event);
+      for (const past of [before[place], sent === undefined ? undefined : placeOf.get(eventOf(sent))])
+        if (past !== undefined) next.push(past);
+    }
+    front = next;
+  }
+  const last = Math.max(...roots);
+  for (const place of lastDowntimes(events.slice(0, last + 1)))
+    distance.set(place, Math.min(distance.get(place) ?? faultDistance, faultDistance));
+  for (const [place, event] of events.entries()) {
+    if (place > last || distance.has(place)) continue;
+    if (nodeOf(event) === undefined) distance.set(place, faultDistance);
+    const sender = event.kind === 'lost' ? placeOf.get(eventOf(event.sent)) : undefined;
+    const away = sender === undefined ? undefined : distance.get(sender);
+    if (away !== undefined) distance.set(place, away + lostDistance);
+  }
+  return distance;
+}
+
+/**
+ * Whether the later fact is the run's last event itself rather than one of its effects, which means that something is
+ * missing at the end.
+ */
+function isAboutTheEnd(events: readonly TraceEvent[], facts: readonly Ref[]): boolean {
+  const last = Math.max(...facts);
+  return eventOf(last) === events.at(-1)?.n && effectOf(last) === 0;
+}
+
+/** The index of each node's last change, limited to the most recent ones. */
+function lastChanges(events: readonly TraceEvent[]): readonly number[] {
+  const places = new Map<string, number>();
+  for (const [place, event] of events.entries())
+    if (event.kind === 'handler' && changesNode(event)) places.set(event.node, place);
+  return [...places.values()].sort((a, b) => b - a).slice(0, changesMax);
+}
+
+function pushIdleAway(events: readonly TraceEvent[], distance: Map<number, number>): void {
+  for (const [place, event] of events.entries()) {
+    const away = distance.get(place) ?? 0;
+    if (away > 0 && isIdle(event)) distance.set(place, away + idleDistance);
+  }
+}
+
+/** A lost message, or a handler that left its node as it was; it may have sent messages and set timers. */
+const isIdle = (event: TraceEvent): boolean =>
+  event.kind === 'lost' || (event.kind === 'handler' && event.cause.kind !== 'start' && !changesNode(event));
+
+function changesNode({ effects, status, cut, nodeError }: HandlerEvent): boolean {
+  const changes = effects.some(({ kind }) => kind === 'write' || kind === 'put' || kind === 'output');
+  return changes || status !== undefined || cut !== undefined || nodeError !== undefined;
+}
+
+/** A first boot in which the node does nothing. */
+const isQuietStart = (event: TraceEvent | undefined): boolean =>
+  event?.kind === 'handler' && event.cause.kind === 'start' && event.cause.boot === 1 && event.effects.length === 0;
+
+/** For each event, the index of the previous event on the same node. A lost message is not a step of its receiver. */
+function programOrder(events: readonly TraceEvent[]): (number | undefined)[] {
+  const last = new Map<string, number>();
+  return events.map((event, place) => {
+    const node = nodeOf(event);
+    if (node === undefined || event.kind === 'lost') return undefined;
+    const before = last.get(node);
+    last.set(node, place);
+    return before;
+  });
+}
+
+/** The last crash and the last restart of every node. */
+function lastDowntimes(events: readonly TraceEvent[]): Iterable<number> {
+  const places = new Map<string, number>();
+  for (const [place, event] of events.entries()) {
+    if (event.kind === 'crash') places.set(`crash ${event.node}`, place);
+    if (event.kind === 'handler' && event.cause.kind === 'start' && event.cause.boot > 1)
+      places.set(`restart ${event.node}`, place);
+  }
+  return places.values();
+}
+
+const nodeOf = (event: TraceEvent): string | undefined => ('node' in event ? event.node : undefined);
+
+function gather(events: readonly TraceEvent[], kept: ReadonlySet<number>): Shown[] {
+  const shown: Shown[] = [];
+  let left: TraceEvent[] = [];
+  const flush = () => {
+    const [only] = left;
+    // "… 1 event not shown …" would take as much space as the event itself.
+    if (left.length === 1 && only !== undefined) shown.push(only);
+    else if (left.length > 1) shown.push({ kind: 'hidden', events: left } satisfies Hidden);
+    left = [];
+  };
+  for (const [place, event] of events.entries()) {
+    if (!kept.has(place)) {
+      left.push(event);
+      continue;
+    }
+    flush();
+    shown.push(event);
+  }
+  flush();
+  return shown;
+}

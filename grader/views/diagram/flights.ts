@@ -1,0 +1,86 @@
+/**
+ * What later events say about earlier ones: where every message of a run arrived, and which handler a crash cut short.
+ */
+import type { NodeId } from '#contract';
+import { type HandlerEvent, type Ref, sentOf, type WriteOp, word } from '#engine';
+import { eachEvent, type Shown } from './excerpt.ts';
+
+export interface Landing {
+  readonly n: number;
+  readonly lost: boolean;
+}
+
+export interface Flights {
+  /** Where the copies of one send arrived or were lost, in order; empty while all are in flight. */
+  landings(sent: Ref): readonly Landing[];
+  /** Whether event `n` is in the diagram. */
+  isShown(n: number): boolean;
+  /** Names of the lazy writes that this crash loses: `tx[2]`. */
+  lostBy(crash: number): readonly string[];
+  /** The handler that this crash cut short. */
+  cutBy(crash: number): HandlerEvent | undefined;
+  /** Whether the crash that cut this handler short is part of the run. */
+  crashFollows(handler: number): boolean;
+}
+
+export function flightsOf(shown: readonly Shown[]): Flights {
+  const landings = new Map<Ref, Landing[]>();
+  const open = new Map<NodeId, HandlerEvent>();
+  const cuts = new Map<number, HandlerEvent>();
+  const lazy = new Map<NodeId, readonly string[]>();
+  const lost = new Map<number, readonly string[]>();
+  for (const event of eachEvent(shown)) {
+    if (event.kind === 'handler' && event.cut !== undefined) open.set(event.node, event);
+    if (event.kind === 'handler') lazy.set(event.node, lazyAfter(lazy.get(event.node) ?? [], event));
+    if (event.kind === 'crash') {
+      lost.set(event.n, lazy.get(event.node) ?? []);
+      lazy.delete(event.node);
+      const handler = open.get(event.node);
+      if (handler !== undefined) cuts.set(event.n, handler);
+      open.delete(event.node);
+    }
+    const sent = sentOf(event);
+    if (sent === undefined) continue;
+    const landing = { n: event.n, lost: event.kind === 'lost' };
+    const known = landings.get(sent);
+    if (known === undefined) landings.set(sent, [landing]);
+    else known.push(landing);
+  }
+  const numbers = new Set(shown.flatMap((item) => (item.kind === 'hidden' ? [] : [item.n])));
+  const followed = new Set([...cuts.values()].map((handler) => handler.n));
+  return {
+    landings: (sent) => landings.get(sent) ?? [],
+    lostBy: (crash) => lost.get(crash) ?? [],
+    isShown: (n) => numbers.has(n),
+    cutBy: (crash) => cuts.get(crash),
+    crashFollows: (handler) => followed.has(handler),
+  };
+}
+
+/**
+ * The lazy writes that are not yet durable after this handler. A write that is not lazy makes all earlier ones durable.
+ */
+function lazyAfter(before: readonly string[], { effects }: HandlerEvent): readonly string[] {
+  let names = before;
+  for (const effect of effects) {
+    if (effect.kind !== 'write') continue;
+    names = effect.lazy ? [...names.filter((name) => name !== placeOf(effect.op)), placeOf(effect.op)] : [];
+  }
+  return names;
+}
+
+function placeOf(op: WriteOp): string {
+  switch (op.kind) {
+    case 'set':
+      return word(op.key);
+    case 'append':
+      return `${word(op.log)}[${op.index}]`;
+    case 'delete':
+      return `the deletion of ${word(op.key)}`;
+    case 'truncate':
+    case 'discard':
+      return `the truncation of ${word(op.log)}`;
+    default:
+      return op satisfies never;
+  }
+}

@@ -1,0 +1,189 @@
+/**
+ * The lifelines of a diagram: which nodes have one, how wide everything is, and who is up, paused or cut off in each
+ * row.
+ */
+import type { NodeId } from '#contract';
+import { eventOf, millisOf, name, type Ref, type TraceEvent, typeOf, widthOf } from '#engine';
+import type { Life, Pen, Scene } from './canvas.ts';
+import { eachEvent, type Shown } from './excerpt.ts';
+
+/** The narrowest gap between two lifelines, in columns: a narrower one has no room for the head of an arrow. */
+const gapMin = 4;
+const gapMax = 18;
+
+/** Widths are in terminal columns. */
+export interface Layout {
+  /** The nodes with a lifeline of their own. */
+  readonly columns: readonly NodeId[];
+  /** Whether the other nodes share one more lifeline, to the right. */
+  readonly others: boolean;
+  readonly columnOf: (node: NodeId) => number | undefined;
+  /** From one lifeline to the next. */
+  readonly gap: number;
+  readonly markWidth: number;
+  readonly numberWidth: number;
+  readonly timeWidth: number;
+  readonly textWidth: number;
+}
+
+export function layoutOf(
+  shown: readonly Shown[],
+  nodes: readonly NodeId[],
+  facts: readonly Ref[],
+  width: number,
+  pen: Pen,
+): Layout {
+  let [last, labels, n] = [0, 0, 1];
+  for (const event of shown.flatMap((item) => (item.kind === 'hidden' ? [] : [item]))) {
+    last = Math.max(last, event.at);
+    n = Math.max(n, event.n);
+    labels = Math.max(labels, labelWidth(event));
+  }
+  const markWidth = facts.length === 0 ? 0 : widthOf(pen.marks[0] ?? '') + 1;
+  const numberWidth = String(n).length;
+  const timeWidth = Math.max(millisOf(last).length, 2);
+  const free = width - markWidth - numberWidth - timeWidth - 5;
+  const textMin = Math.max(12, Math.floor(width * 0.43));
+  // A few lifelines with legible names are better than many without.
+  const nameGap = Math.max(gapMin, ...nodes.map((node) => Math.min(widthOf(name(node)), 8) + 1));
+  const columnsMax = Math.max(2, Math.floor((free - 1 - textMin) / nameGap) + 1);
+  const columns = choose(shown, nodes, facts, columnsMax);
+  const others = columns.length < involved(shown, nodes).length;
+  const names = Math.max(...columns.map((node) => widthOf(name(node))));
+  const wanted = Math.max(6, Math.min(gapMax, labels + 4), Math.min(gapMax, names + 2));
+  const spread = columns.length + (others ? 1 : 0) - 1;
+  const gap = spread === 0 ? wanted : Math.max(gapMin, Math.min(wanted, Math.floor((free - 1 - textMin) / spread)));
+  const index = new Map(columns.map((node, i) => [node, i]));
+  const columnOf = (node: NodeId) => index.get(node) ?? (others ? columns.length : undefined);
+  return {
+    columns,
+    columnOf,
+    others,
+    gap,
+    markWidth,
+    numberWidth,
+    timeWidth,
+    textWidth: Math.max(8, free - spread * gap - 1),
+  };
+}
+
+function labelWidth(event: TraceEvent): number {
+  if (event.kind === 'lost') return typeOf(event.message).length;
+  if (event.kind !== 'handler') return 0;
+  const outputs = event.effects.map((effect) => (effect.kind === 'output' ? typeOf(effect.value).length - 1 : 0));
+  return Math.max(0, event.cause.kind === 'deliver' ? typeOf(event.cause.message).length : 0, ...outputs);
+}
+
+/**
+ * Chooses all nodes if they fit, otherwise those involved, otherwise as many of those as fit, starting with the nodes
+ * of the two facts.
+ */
+function choose(
+  shown: readonly Shown[],
+  nodes: readonly NodeId[],
+  facts: readonly Ref[],
+  max: number,
+): readonly NodeId[] {
+  if (nodes.length <= max) return nodes;
+  const some = involved(shown, nodes);
+  if (some.length <= max) return some;
+  const weight = new Map<NodeId, number>();
+  const add = (node: NodeId, by: number) => weight.set(node, (weight.get(node) ?? 0) + by);
+  for (const item of shown) {
+    if (item.kind === 'hidden' || !('node' in item)) continue;
+    add(item.node, facts.some((fact) => eventOf(fact) === item.n) ? 1_000_000 : 1);
+    if (item.kind === 'handler' && item.cause.kind === 'deliver') add(item.cause.from, 1);
+  }
+  const heavy = [...some].sort((a, b) => (weight.get(b) ?? 0) - (weight.get(a) ?? 0)).slice(0, max - 1);
+  return some.filter((node) => heavy.includes(node));
+}
+
+/** The nodes where something visible happens, and those whose messages arrive there. */
+function involved(shown: readonly Shown[], nodes: readonly NodeId[]): readonly NodeId[] {
+  const seen = new Set<NodeId>();
+  for (const item of shown) {
+    if (item.kind === 'hidden' || !('node' in item)) continue;
+    if (item.kind === 'handler' && item.cause.kind === 'start' && item.effects.length === 0) continue;
+    seen.add(item.node);
+    if (item.kind === 'lost') seen.add(item.from);
+    if (item.kind === 'handler' && item.cause.kind === 'deliver') seen.add(item.cause.from);
+  }
+  return seen.size === 0 ? nodes.slice(0, 1) : nodes.filter((node) => seen.has(node));
+}
+
+type Cut = Extract<TraceEvent, { readonly kind: 'partition' | 'heal' }>;
+
+export class Lifelines {
+  private readonly layout: Layout;
+  private readonly lives = new Map<NodeId, Life>();
+  private cuts: Cut[] = [];
+
+  constructor(shown: readonly Shown[], layout: Layout) {
+    this.layout = layout;
+    // A node has no lifeline before its first boot in this run.
+    for (const event of eachEvent(shown))
+      if (event.kind === 'handler' && event.cause.kind === 'start' && !this.lives.has(event.node))
+        this.lives.set(event.node, event.cause.boot > 1 ? 'up' : 'down');
+  }
+
+  /** Call before drawing the event's rows. */
+  enter(event: TraceEvent): void {
+    switch (event.kind) {
+      case 'handler':
+        this.lives.set(event.node, 'up');
+        break;
+      case 'pause': // it is the machine that pauses, so its node may be down
+        if (this.lifeOf(event.node) === 'up') this.lives.set(event.node, 'paused');
+        break;
+      case 'resume':
+        if (this.lifeOf(event.node) === 'paused') this.lives.set(event.node, 'up');
+        break;
+      case 'partition':
+        this.cuts.push(event);
+        break;
+      case 'heal':
+        this.cuts = withoutOne(this.cuts, event);
+        break;
+      case 'healed':
+        this.cuts = [];
+        break;
+      case 'crash': // see leave
+      case 'lost':
+      case 'lost-request':
+      case 'disk':
+      case 'clock':
+      case 'observe':
+        break;
+      default:
+        event satisfies never;
+    }
+  }
+
+  /** Call after drawing the event's rows. */
+  leave(event: TraceEvent): void {
+    if (event.kind === 'crash') this.lives.set(event.node, 'down');
+  }
+
+  private lifeOf(node: NodeId): Life {
+    return this.lives.get(node) ?? 'up';
+  }
+
+  scene(): Scene {
+    const { columns, others, columnOf, gap } = this.layout;
+    const lives = columns.map((node) => this.lifeOf(node));
+    if (others) lives.push('up');
+    const walls = lives.map((_, i) => this.cuts.some((cut) => divides(cut, columns[i], columns[i + 1])));
+    return { columns: lives.length, gap, columnOf, lives, walls };
+  }
+}
+
+function withoutOne(cuts: readonly Cut[], heal: Cut): Cut[] {
+  const key = JSON.stringify([heal.sides, heal.oneWay]);
+  const at = cuts.findIndex((cut) => JSON.stringify([cut.sides, cut.oneWay]) === key);
+  return cuts.filter((_, i) => i !== at);
+}
+
+const divides = ({ sides: [a, b] }: Cut, left: NodeId | undefined, right: NodeId | undefined): boolean =>
+  left !== undefined &&
+  right !== undefined &&
+  ((a.includes(left) && b.includes(right)) || (b.includes(left) && a.includes(right)));

@@ -1,0 +1,37 @@
+/** The commands that a report suggests. They are always complete, so they can be pasted. */
+import type { GradeReport } from '#grading';
+
+/** "01-lamport-clock" → "01": the short form that the command line accepts. */
+export const shortLab = (id: string): string => /^\d+/.exec(id)?.[0] ?? id;
+
+/** The flags that name the graded program; none for the files in the lab's folder. */
+function programFlags(label: string): string {
+  if (label === 'handed in') return '';
+  if (label === 'solution') return ' --solution';
+  const named = /^(variant|alternative) (\S+)$/.exec(label);
+  return named ? ` --${named[1]} ${named[2]}` : ` --path ${quoted(label)}`;
+}
+
+/** The folder that contains the graded program. */
+export function sourceFolder(lab: string, program: string): string {
+  if (program === 'handed in') return `labs/${lab}`;
+  return /^(solution|variant .*|alternative .*)$/.test(program) ? `solutions/${lab}` : program.replace(/[/\\]+$/, '');
+}
+
+/** A quick run may miss what a full run found, so the command requests the same kind of run. */
+export function gradeCommand({ lab, program, seeds }: GradeReport, flags: string): string {
+  const which = programFlags(program);
+  const isFullAnyway = which.startsWith(' --path') || flags.includes('--seed ');
+  const full = seeds.kind === 'quick' || isFullAnyway ? '' : ' --full';
+  return `npx lockstep grade ${shortLab(lab.id)}${which}${flags === '' ? '' : ` ${flags}`}${full}`;
+}
+
+/** Quotes a word if a shell requires it. */
+export const quoted = (word: string): string =>
+  /^[\w@%+=:,./\\-]+$/.test(word) ? word : `"${word.replace(/(["\\$`])/g, '\\$1')}"`;
+
+export const handoutPath = (lab: string): string => `labs/${lab}/README.md`;
+export const hintCommand = (lab: string, part: string): string => `npx lockstep hint ${shortLab(lab)} ${part}`;
+/** Where a counterexample is saved, relative to the current folder. */
+export const transcriptPath = (name: string, folder = '.lockstep'): string =>
+  `${folder}/${name.endsWith('.lockstep') ? name : `${name}.lockstep`}`;

@@ -1,0 +1,68 @@
+/** Shows metrics that have percentiles as a table and a box plot, with each row next to the published one. */
+import { groupBy, widthOf } from '#engine';
+import type { MetricResult, TestResult } from '#grading';
+import { hang, padEnd, padStart } from './layout.ts';
+import { count, type Style } from './style.ts';
+
+type Row = NonNullable<MetricResult['row']>;
+
+interface Line {
+  readonly label: string;
+  readonly values: Row['found'];
+  readonly cutOff: number;
+  readonly paint: (text: string) => string;
+}
+
+const columns = ['p5', 'p50', 'p90', 'p99', 'max', 'mean'] as const;
+
+export function distributions(tests: readonly Pick<TestResult, 'measured'>[], style: Style): string[] {
+  const all = tests.flatMap(({ measured }) => (measured ?? []).flatMap(({ row }) => row ?? []));
+  return [...groupBy(all, ({ table }) => table)].flatMap(([caption, rows]) => {
+    const width = Math.max(...rows.map(({ name }) => widthOf(name)));
+    const lines = rows.flatMap(({ name, found, published, cutOff }): Line[] => [
+      { label: `  ${padEnd(name, width)} here `, values: found, cutOff, paint: String },
+      { label: `  ${padEnd('', width)} paper`, values: published, cutOff: Infinity, paint: style.ink.dim },
+    ]);
+    const indent = ' '.repeat(widthOf(lines[0]?.label ?? ''));
+    return ['', ...hang('  ', caption, style.width), ...table(lines, indent, style), '', ...plot(lines, indent, style)];
+  });
+}
+
+function cell({ values, cutOff }: Line, column: (typeof columns)[number]): string {
+  const isCut = values[column === 'mean' ? 'max' : column] >= cutOff;
+  return `${isCut ? '>' : ''}${count(Math.round(values[column]))}`;
+}
+
+function table(lines: readonly Line[], indent: string, style: Style): string[] {
+  const width = 1 + Math.max(4, ...lines.flatMap((line) => columns.map((column) => cell(line, column).length)));
+  const shown = indent.length + width * columns.length <= style.width ? columns : columns.filter((it) => it !== 'max');
+  return [
+    style.ink.dim(indent + shown.map((column) => padStart(column, width)).join('')),
+    ...lines.map((line) =>
+      line.paint(line.label + shown.map((column) => padStart(cell(line, column), width)).join('')),
+    ),
+  ];
+}
+
+/** The axis is scaled to the typical published row. A row that extends beyond it ends in an arrow. */
+function plot(lines: readonly Line[], indent: string, style: Style): string[] {
+  const [box, median, whisker, beyond] = style.unicode ? ['▒', '█', '─', '→'] : ['=', '#', '-', '>'];
+  const published = lines
+    .flatMap(({ values, cutOff }) => (cutOff === Infinity ? values.p99 : []))
+    .sort((a, b) => a - b);
+  const tick = Number(((published[Math.floor(published.length / 2)] ?? 0) / 3).toPrecision(1)) || 1;
+  const perTick = Math.min(14, Math.floor((style.width - indent.length - 3) / 4));
+  const place = (value: number) => Math.round((value * perTick) / tick);
+  const drawn = ({ p5, p50, p90, p99 }: Line['values']) =>
+    Array.from({ length: 4 * perTick + 1 }, (_, at) => {
+      if (at === 4 * perTick && place(p99) > at) return beyond;
+      if (at < place(p5) || at > place(p99)) return ' ';
+      return at === place(p50) ? median : at <= place(p90) ? box : whisker;
+    }).join('');
+  const axis = [0, 1, 2, 3].map((nth) => padEnd(count(nth * tick), perTick)).join('');
+  return [
+    ...lines.map(({ label, values, paint }) => paint(`${label}  ${drawn(values)}`.trimEnd())),
+    style.ink.dim(`${indent}  ${axis}`.trimEnd()),
+    style.ink.dim(`${indent}  ${box} p5 to p90   ${median} median   ${whisker} to p99`),
+  ];
+}

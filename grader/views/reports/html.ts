@@ -1,0 +1,112 @@
+/**
+ * Self-contained HTML pages: one for each counterexample, with all of its events (a terminal shows only an excerpt),
+ * and a report that links to them.
+ */
+import type { Counterexample, GradeReport, PartResult, Verdict } from '#grading';
+import { escaped, pageOf, runPage } from '../viewer/index.ts';
+import { shortLab, sourceFolder } from './commands.ts';
+import { drawingLines, type FailedTest, labelOf, rerunCommand, ruleWords, runWords } from './counterexample.ts';
+import { renderProblems } from './problems.ts';
+import { plainPage, plural, shown, standingOf, styleOf, verdictWords } from './style.ts';
+import { failuresOf, scoreWords, verdictOf } from './text.ts';
+
+/** The context of a counterexample, taken from a report or from the header of a transcript. */
+export interface RunContext {
+  readonly title: string;
+  readonly verdict?: Verdict;
+  readonly test?: string;
+  readonly run?: string;
+  /** The command that reproduces it. */
+  readonly again: string;
+}
+
+const row = (term: string, text: string | false | null | undefined): string =>
+  text ? `<dt>${term}</dt><dd>${escaped(text)}</dd>\n` : '';
+
+const preOf = (text: string): string => (text === '' ? '' : `<pre tabindex="0">${escaped(text)}</pre>`);
+
+/** The counterexample must have events. */
+export function renderCounterexamplePage(given: Counterexample, around: RunContext): Promise<string> {
+  const [counterexample, context] = shown([given, around] as const, true);
+  const marks = [...new Set(counterexample.facts.map(({ event }) => event))];
+  const facts = counterexample.facts.map(({ event, text }) =>
+    row(
+      `<button type="button" data-event="${event}" title="Go to this event">${'①②'[marks.indexOf(event)]}</button>`,
+      text,
+    ),
+  );
+  const last = counterexample.events.at(-1);
+  const isCutShort = last?.kind === 'handler' && last.status === undefined && marks.includes(last.n);
+  const rows = [
+    row('Test', context.test),
+    row('Rule', counterexample.rule && ruleWords(counterexample.rule, counterexample.source)),
+    row(labelOf(context.verdict ?? verdictOf(counterexample), counterexample), counterexample.because),
+    row('Where', counterexample.where && `${counterexample.where.file}:${counterexample.where.line}`),
+    ...facts,
+    row('Likely cause', counterexample.cause),
+    row('Read', counterexample.lecture && `lectures/${counterexample.lecture}`),
+    row('Run', context.run),
+    row(
+      'End',
+      isCutShort &&
+        'The run stops at the violation, possibly inside the last handler. ' +
+          'The table shows the status before that handler.',
+    ),
+    row('Rerun', context.again),
+  ];
+  const drawing = preOf(drawingLines(counterexample, styleOf(plainPage)).join('\n'));
+  return runPage(context.title, `<dl>${rows.join('')}</dl>${drawing}`, { ...counterexample, marks });
+}
+
+export const renderRunPage = (report: GradeReport, test: FailedTest): Promise<string> =>
+  renderCounterexamplePage(test.counterexample, {
+    title: `Lab ${shortLab(report.lab.id)} · part ${test.part} · ${test.id}`,
+    verdict: test.verdict,
+    test: test.title,
+    run: runWords(test),
+    again: rerunCommand(report, test),
+  });
+
+const hasRun = ({ verdict, counterexample }: FailedTest): boolean =>
+  verdict !== 'todo' && counterexample.events.length > 0;
+
+/**
+ * Returns the report's page, and the page of each counterexample keyed by its relative path. `folder` names the folder
+ * for those pages, and `lead` is HTML to put below the title.
+ */
+export async function renderHtml(given: GradeReport, folder: string, lead = '') {
+  const report = shown(given, true);
+  const runs = new Map<string, string>();
+  for (const test of report.parts.flatMap((part) => failuresOf(report, part)).filter(hasRun))
+    runs.set(`${folder}/${test.id}.html`, await renderRunPage(report, test));
+  const title = `Lab ${shortLab(report.lab.id)} · ${report.lab.title} · ${report.program}`;
+  const decides = report.asked.test === null ? '' : ` for the test ${report.asked.test}`;
+  const quick = report.seeds.kind === 'quick' ? ' This is a quick run. Your points come from a full run (--full).' : '';
+  const problems =
+    report.problems.length === 0 ? '' : renderProblems(report.problems, sourceFolder(report.lab.id, report.program));
+  const parts = report.parts.map((part) => partOf(report, part, encodeURIComponent(folder)));
+  const body =
+    `<h1>${escaped(title)}</h1>${lead}<p><b>${scoreWords(report)}${decides}.</b>${quick}</p>${preOf(problems)}` +
+    `${parts.join('')}`;
+  return { page: await pageOf(title, `<main>${body}</main>`), runs };
+}
+
+function partOf(report: GradeReport, part: PartResult, folder: string): string {
+  const rules = part.properties.map((it) => {
+    const because = it.because === null ? '' : `<br><span class="missing">${escaped(it.because)}</span>`;
+    return (
+      `<tr><th scope="row">${it.id}</th><td>${escaped(it.rule)}${because}</td><td` +
+      `${it.verdict === 'passed' ? '' : ' class="missing"'}>${verdictWords[standingOf(it)]}</td><td>${it.points}` +
+      `&nbsp;of&nbsp;${it.of}</td></tr>\n`
+    );
+  });
+  const failures = failuresOf(report, part).map((test) => {
+    const run =
+      `<a href="${folder}/${test.id}.html">${test.id}: ` +
+      `step through ${plural(test.counterexample.events.length, 'event')}</a>`;
+    return `<li>${hasRun(test) ? run : `<b>${test.id}</b>`}<br>${escaped(test.counterexample.because)}</li>\n`;
+  });
+  const heads = ['rule', 'what it says', 'verdict', 'points'].map((head) => `<th scope="col">${head}</th>`);
+  return `<h2>Part ${part.id}${part.bonus ? ' ★' : ''} · ${escaped(part.title)} · ${part.points} of ${part.of}</h2>
+<table><tr>${heads.join('')}</tr>${rules.join('')}</table>${failures.length === 0 ? '' : `<ul>${failures.join('')}</ul>`}`;
+}

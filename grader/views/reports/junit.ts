@@ -1,0 +1,49 @@
+/**
+ * Formats reports as JUnit XML, which Jenkins, GitLab and most other CI servers can display: one suite per program, one
+ * case per rule.
+ */
+import type { GradeReport, Verdict } from '#grading';
+import { escaped } from '../viewer/index.ts';
+import { shown, verdictWords } from './style.ts';
+
+export interface JunitSuite {
+  readonly name: string;
+  /** A string explains why the program was not graded. */
+  readonly parts: GradeReport['parts'] | string;
+}
+
+/** A rule that is not established counts as skipped: it has not failed, but must not pass unnoticed. */
+const elements: Record<Verdict, 'failure' | 'error' | 'skipped' | undefined> = {
+  passed: undefined,
+  violated: 'failure',
+  todo: 'failure',
+  threw: 'error',
+  rejected: 'error',
+  stopped: 'error',
+  'not-established': 'skipped',
+};
+
+/** XML cannot represent control characters, U+FFFE or U+FFFF. */
+const xml = (text: string): string => escaped(shown(text, true)).replace(/[\ufffe\uffff]/g, '?');
+
+function suiteOf({ name, parts }: JunitSuite): string {
+  const cases =
+    typeof parts === 'string'
+      ? [{ name: 'submission', verdict: 'rejected' as const, because: parts }]
+      : parts.flatMap((part) => part.properties.map((it) => ({ ...it, name: `${part.id} ${it.id}` })));
+  const lines = cases.map(({ name: rule, verdict, because }) => {
+    const element = elements[verdict];
+    const head = `    <testcase classname="${xml(name)}" name="${xml(rule)}"`;
+    if (element === undefined) return `${head}/>\n`;
+    return `${head}><${element} message="${verdictWords[verdict]}">${xml(because ?? '')}</${element}></testcase>\n`;
+  });
+  const countOf = (element: string) => cases.filter(({ verdict }) => elements[verdict] === element).length;
+  const counts =
+    `tests="${cases.length}" failures="${countOf('failure')}" errors="${countOf('error')}" ` +
+    `skipped="${countOf('skipped')}"`;
+  return `  <testsuite name="${xml(name)}" ${counts}>\n${lines.join('')}  </testsuite>\n`;
+}
+
+export const renderJunit = (lab: string, suites: readonly JunitSuite[]): string =>
+  `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="${xml(lab)}">\n` +
+  `${suites.map(suiteOf).join('')}</testsuites>\n`;

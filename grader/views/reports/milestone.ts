@@ -1,0 +1,49 @@
+/** The message for a finished part or lab: what the program can do now, and what comes next. */
+import type { Manifest } from '#grading';
+import { shortLab } from './commands.ts';
+import { hang } from './layout.ts';
+import { type Style, shown } from './style.ts';
+
+export interface Milestone {
+  readonly lab: Manifest;
+  /** `fresh` lists the parts that were just finished, and `done` all finished parts. */
+  readonly fresh: readonly string[];
+  readonly done: readonly string[];
+  readonly nextLab: Manifest | undefined;
+}
+
+/** Ignores bonus parts. */
+export const isLabDone = (lab: Manifest, done: readonly string[]): boolean =>
+  lab.parts.every(({ id, bonus }) => bonus === true || done.includes(id));
+
+const sentence = (title: string): string => (/[.?!]$/.test(title) ? title : `${title}.`);
+
+/** `howTo` says how to start the next lab, given its number. */
+export function milestoneLines(
+  { lab, fresh, done, nextLab }: Milestone,
+  style: Style,
+  howTo: (lab: string) => string,
+): string[] {
+  const { ink, width, unicode } = style;
+  const say = (lead: string, text: string) => hang(lead, shown(text, unicode), width);
+  const mark = `${style.mark('passed')} `;
+  const parts = lab.parts.filter(({ id }) => fresh.includes(id));
+  if (parts.length === 0) return [];
+  const lines = parts.flatMap(({ id, achievement = '' }) =>
+    say(mark, `Part ${id} is done. ${achievement}`).map(ink.green),
+  );
+  const left = lab.parts.filter(({ id }) => !done.includes(id));
+  const next = left.find(({ bonus }) => !bonus);
+  if (next !== undefined) return [...lines, ...say('  ', `Next: part ${next.id}, ${sentence(next.title)}`)];
+  const stars = unicode ? '★ ★ ★' : '* * *';
+  const bonus =
+    left[0] === undefined ? [] : say('  ', `For bonus points: part ${left[0].id}, ${sentence(left[0].title)}`);
+  const number = shortLab(nextLab?.id ?? '');
+  const then = nextLab
+    ? `Next: lab ${number}, ${nextLab.title} (${howTo(number)}).`
+    : 'That was the last lab in this copy of the course.';
+  const whole = say(`${stars} `, `Lab ${shortLab(lab.id)} is complete. Well done!`).map((line) =>
+    ink.bold(ink.green(line)),
+  );
+  return [...lines, ...whole, ...bonus, ...say('  ', then)];
+}

@@ -1,0 +1,224 @@
+/** The score: one line for every part, rule and test. */
+
+import { widthOf } from '#engine';
+import type { GradeReport, PartResult, PropertyResult, TestResult, Verdict } from '#grading';
+import { gradeCommand, handoutPath, sourceFolder } from './commands.ts';
+import { distributions } from './distributions.ts';
+import { clip, ends, hang, padEnd, padStart } from './layout.ts';
+import { metricWords } from './metrics.ts';
+import { count, plural, type Standing, type Style, standingOf, verdictWords } from './style.ts';
+import { isUnstarted, testsOfPart, todoText } from './unstarted.ts';
+
+/** Columns shared by all lines of a report, so that marks and names line up. */
+interface Columns {
+  readonly verdict: number;
+  readonly points: number;
+  readonly name: number;
+}
+
+export function summary(report: GradeReport, style: Style): string[] {
+  const lines = [...heading(report, style)];
+  const columns = columnsOf(report);
+  for (const part of report.parts) {
+    const tests = testsOfPart(report, part);
+    if (part.properties.length + tests.length === 0) continue; // not requested
+    lines.push('', ...partBlock(report, part, tests, columns, style));
+  }
+  return lines;
+}
+
+/** One part, as in the summary. */
+export const partSummary = (report: GradeReport, part: PartResult, style: Style): string[] =>
+  partBlock(report, part, testsOfPart(report, part), columnsOf(report), style);
+
+export function heading(report: GradeReport, style: Style): string[] {
+  const { ink } = style;
+  const number = /^\d+/.exec(report.lab.id)?.[0] ?? '';
+  const title = `Lab ${number} ${style.dot} ${report.lab.title}`;
+  const line = ends(title, programWords(report, style), style.width, style.ellipsis);
+  const asked = askedWords(report);
+  return [ink.bold(line), ...(asked === undefined ? [] : hang('', asked, style.width).map(ink.dim))];
+}
+
+function programWords(report: GradeReport, style: Style): string {
+  return clip(report.program, Math.floor(style.width / 2), style.ellipsis);
+}
+
+function askedWords(report: GradeReport): string | undefined {
+  const { asked, seeds } = report;
+  const words = [
+    ...(asked.part === null ? [] : [`part ${asked.part}`]),
+    ...(asked.test === null ? [] : [`test ${asked.test}`]),
+    ...(seeds.only === null ? [] : [`seed ${seeds.only}`]),
+  ];
+  const perStorm = seeds.perStorm === null ? [] : [`${plural(seeds.perStorm, 'seed')} per storm`];
+  const { perModelCheck, perStatisticalTest } = seeds;
+  const states = perModelCheck === null ? [] : [`up to ${plural(perModelCheck, 'state')} per model check`];
+  const runs = perStatisticalTest === null ? [] : [`up to ${plural(perStatisticalTest, 'run')} per statistical test`];
+  const decides = asked.test === null ? '' : ' Only the points that depend on this test are counted.';
+  const all = [...(words.length === 0 ? [] : [`Only ${words.join(', ')}`]), ...perStorm, ...states, ...runs];
+  const only = all.length === 0 ? undefined : `${all.join(', ')}, as requested.${decides}`;
+  const kinds = {
+    quick: asked.test === null ? ['Quick run: a few seeds per storm, and only the start of the longest tests.'] : [],
+    local: [],
+    official: ['Official run: seeds derived from the course key.'],
+  };
+  return [...kinds[seeds.kind], ...(only === undefined ? [] : [only])].join(' ') || undefined;
+}
+
+function columnsOf(report: GradeReport): Columns {
+  const properties = report.parts.flatMap((part) => part.properties);
+  const verdicts = [...properties, ...report.tests].map((it) => verdictWords[standingOf(it)].length);
+  const names = [...properties, ...report.tests].map((it) => widthOf(it.id));
+  return {
+    verdict: Math.max(6, ...verdicts),
+    points: Math.max(3, ...properties.map((it) => `${it.points}/${it.of}`.length)),
+    name: Math.min(28, Math.max(8, ...names)),
+  };
+}
+
+function partBlock(
+  report: GradeReport,
+  part: PartResult,
+  tests: readonly TestResult[],
+  columns: Columns,
+  style: Style,
+): string[] {
+  const { ink } = style;
+  const star = part.bonus ? (style.unicode ? ' ★' : ' (bonus)') : '';
+  const points = `${part.points} of ${part.of}`;
+  const lines = [ink.bold(ends(`Part ${part.id}${star}  ${part.title}`, points, style.width, style.ellipsis))];
+  if (isUnstarted(report, part)) return [...lines, ...todoLines(report, part, tests, style)];
+  if (tests.length > 0 && tests.every((test) => test.verdict === 'rejected'))
+    return [...lines, ...rejectedLines(tests, style)];
+  for (const property of part.properties) lines.push(...propertyLines(property, tests, columns, style));
+  if (tests.length > 0) lines.push(`  ${ink.dim('Tests')}`);
+  tests.forEach((test, i) => {
+    const isRepeat = tests
+      .slice(0, i)
+      .some((before) => before.counterexample === null && before.because === test.because);
+    lines.push(...testLines(report, test, isRepeat, columns, style));
+  });
+  return [...lines, ...distributions(tests, style)];
+}
+
+/** A part that has not been started is shown as the next step, not as a list of everything that is missing. */
+function todoLines(report: GradeReport, part: PartResult, tests: readonly TestResult[], style: Style): string[] {
+  const lead = `  ${style.mark('todo')} ${verdictWords.todo}  `;
+  const counterexample = tests.find(
+    (test) => test.verdict === 'todo' && test.counterexample?.property === null,
+  )?.counterexample;
+  const what = counterexample ? todoText(counterexample.because) : part.title;
+  const where = counterexample?.where
+    ? `${sourceFolder(report.lab.id, report.program)}/${counterexample.where.file}:${counterexample.where.line}`
+    : handoutPath(report.lab.id);
+  const lines = paintLead(hang(lead, `${what} (${where})`, style.width), lead, 'todo', style);
+  const others = tests.filter((test) => test.verdict !== 'todo' && test.why !== 'quick').length;
+  if (others === 0) return lines;
+  const more = `${plural(others, 'other test')} may depend on it: ${gradeCommand(report, `--part ${part.id}`)}`;
+  return [...lines, ...hang(' '.repeat(lead.length), more, style.width).map(style.ink.dim)];
+}
+
+/** Explains why no test of the part can run, giving each reason once. */
+function rejectedLines(tests: readonly TestResult[], style: Style): string[] {
+  const lead = `  ${style.mark('rejected')} ${verdictWords.rejected}  `;
+  return [...new Set(tests.map((test) => test.because ?? ''))].flatMap((because) =>
+    paintLead(hang(lead, because, style.width), lead, 'rejected', style),
+  );
+}
+
+const needsAttention = (it: Pick<TestResult, 'verdict' | 'why'>): boolean =>
+  !['passed', 'not-yet'].includes(standingOf(it));
+
+function propertyLines(
+  property: PropertyResult,
+  tests: readonly TestResult[],
+  columns: Columns,
+  style: Style,
+): string[] {
+  const { ink } = style;
+  const points = padStart(`${property.points}/${property.of}`, columns.points);
+  const lead = `  ${verdictColumn(standingOf(property), columns, style)}  ${points}  ${padEnd(property.id, columns.name)}`;
+  const leadWidth = 2 + 2 + columns.verdict + 2 + columns.points + 2 + Math.max(columns.name, widthOf(property.id));
+  const room = style.width - leadWidth - 2;
+  const below = needsAttention(property) && widthOf(property.rule) > room;
+  const rule = below || room < 16 ? '' : `  ${ink.dim(clip(property.rule, room, style.ellipsis))}`;
+  const lines = [(lead + rule).trimEnd()];
+  if (below) lines.push(...hang('      ', property.rule, style.width).map(ink.dim));
+  if (property.because !== null && needsAttention(property) && !isGivenBelow(property, tests)) {
+    lines.push(...hang('      ', property.because, style.width).map((line) => style.paint(property.verdict, line)));
+  }
+  return lines;
+}
+
+/** A reason is given once: with the failure, or on the line of the test that gave it. */
+function isGivenBelow(property: PropertyResult, tests: readonly TestResult[]): boolean {
+  const judging = tests.filter((test) => property.tests.includes(test.id));
+  return judging.some((test) =>
+    test.counterexample === null
+      ? test.because === property.because
+      : (test.counterexample.property ?? property.id) === property.id,
+  );
+}
+
+/** `isRepeat`: an earlier test gave the same reason. */
+function testLines(report: GradeReport, test: TestResult, isRepeat: boolean, columns: Columns, style: Style): string[] {
+  const { ink } = style;
+  const runs = runWords(report, test);
+  const leadWidth = 2 + 2 + columns.verdict + 2;
+  const room = style.width - leadWidth - widthOf(runs) - 2;
+  const name = padEnd(test.id, columns.name);
+  const title = room - widthOf(name) - 2;
+  const below = needsAttention(test) && widthOf(test.title) > title;
+  const text =
+    below || title < 12 ? clip(test.id, room, style.ellipsis) : `${name}  ${clip(test.title, title, style.ellipsis)}`;
+  const lines = [`  ${verdictColumn(standingOf(test), columns, style)}  ${padEnd(text, room)}  ${ink.dim(runs)}`];
+  if (below) lines.push(...hang('      ', test.title, style.width).map(ink.dim));
+  if (test.explored !== null) lines.push(...hang('      ', exploredWords(test.explored), style.width).map(ink.dim));
+  // A failure shows its metrics in its own section, and metrics with percentiles go in a table.
+  if (test.measured !== null && test.counterexample === null)
+    for (const metric of test.measured.filter(({ row }) => row === undefined))
+      lines.push(...hang('      ', metricWords(metric), style.width));
+  if (test.because !== null && test.counterexample === null && !isRepeat) {
+    lines.push(...hang('      ', test.because, style.width).map((line) => style.paint(standingOf(test), line)));
+    if (standingOf(test) === 'not-established' && report.asked.test === null)
+      lines.push(`      ${ink.dim(gradeCommand(report, `--test ${test.id}`))}`);
+  }
+  return lines;
+}
+
+/** The judge stops a test after this many failing runs. */
+const failuresMax = 25;
+
+function runWords({ seeds }: GradeReport, test: TestResult): string {
+  const { tried, failed } = test.runs;
+  const stopped = failed === failuresMax && seeds.perStorm !== tried ? '; stopped early' : '';
+  const failing = tried === 1 ? '1 run failed' : `${count(failed)} of ${count(tried)} runs failed${stopped}`;
+  const words = {
+    storm: failed === 0 ? plural(tried, 'run') : failing,
+    scenario: 'scenario',
+    'model-check': 'model check',
+    'property-test':
+      // A property test stops at its first failing case.
+      failed === 0 ? (tried === 0 ? 'property test' : plural(tried, 'case')) : `failed at case ${count(tried)}`,
+    'statistical-test': tried === 0 ? 'statistical test' : plural(tried, 'run'),
+  }[test.kind];
+  return test.visibility === 'hidden' ? `${words}, hidden` : words;
+}
+
+function exploredWords(explored: NonNullable<TestResult['explored']>): string {
+  const { exhausted, states, transitions, depth, crashes } = explored;
+  const faults = crashes === 0 ? '' : `, with up to ${plural(crashes, 'crash', 'crashes')}`;
+  const seen = `${plural(states, 'state')} and ${plural(transitions, 'step')}, up to ${plural(depth, 'step')} deep${faults}`;
+  return exhausted ? `Checked every schedule: ${seen}.` : `Checked some schedules: ${seen}.`;
+}
+
+function verdictColumn(verdict: Standing, columns: Columns, style: Style): string {
+  return style.paint(verdict, `${style.mark(verdict)} ${padEnd(verdictWords[verdict], columns.verdict)}`);
+}
+
+function paintLead(lines: string[], lead: string, verdict: Verdict, style: Style): string[] {
+  return lines.map((line, i) =>
+    i === 0 ? style.paint(verdict, line.slice(0, lead.length)) + line.slice(lead.length) : line,
+  );
+}

@@ -1,0 +1,165 @@
+/**
+ * Draws rows as SVG, both at build time and in the browser. Colours and fonts are in `diagram.css`. Lengths are in
+ * pixels.
+ */
+import { type Arrow, arrowOf, type Point } from './arrows.ts';
+import type { Relation, Row, SpaceTime, Span } from './rows.ts';
+
+export const escaped = (text: string): string => text.replace(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+
+export const ROW = 26;
+/** The space above the first row, for the names of the nodes. */
+export const TOP = 30;
+
+export interface Layout {
+  readonly width: number;
+  readonly height: number;
+  /** The x coordinates of the end of the time column, the first lifeline and the start of the text. */
+  readonly times: number;
+  readonly left: number;
+  readonly words: number;
+  readonly gap: number;
+}
+
+/**
+ * A slightly generous estimate, because no font metrics are available and every machine must produce the same picture.
+ */
+const widthOf = (text: string, size: number): number =>
+  [...text].reduce((sum, sign) => sum + (sign >= '\u2e80' ? 1 : /[ ,.:;()[\]filjrt]/.test(sign) ? 0.38 : 0.62), 0) *
+  size;
+
+export function layoutOf({ lanes, rows }: SpaceTime): Layout {
+  const widest = (of: (row: Row) => number) => rows.reduce((most, row) => Math.max(most, of(row)), 0);
+  const times = Math.round(Math.max(24, widest((row) => widthOf(row.ms, 11)) + 6));
+  const gap = Math.round(Math.max(72, Math.min(170, 360 / Math.max(1, lanes.length - 1))));
+  const left = times + Math.max(26, Math.round(widthOf(lanes[0] ?? '', 16) / 2) + 8);
+  const words = left + gap * (lanes.length - 1) + 30;
+  const width = Math.round(words + widest((row) => widthOf(row.cause, 13) + 1.14 * widthOf(row.result, 13)) + 28);
+  return { width, height: TOP + rows.length * ROW + 8, times, left, words, gap };
+}
+
+/**
+ * The whole diagram. `alt`: its text alternative. `inside` is inserted first, and is used for the styles of a
+ * standalone file.
+ */
+export function svgOf(run: SpaceTime, alt: string, inside = '', rows = run.rows.length): string {
+  const layout = layoutOf(run);
+  const { width, height } = layout;
+  const size = `width="${width}" height="${height}" viewBox="0 0 ${width} ${height}"`;
+  const head = `<svg xmlns="http://www.w3.org/2000/svg" class="space-time" ${size} role="img" aria-label="${escaped(alt)}">`;
+  return `${head}${inside}${namesOf(run, layout)}${rowsOf(run, layout, 0, rows)}</svg>`;
+}
+
+/** If a run has more rows than this, a page draws only those near the viewport. */
+export const WHOLE_MAX = 200;
+
+export const namesOf = ({ lanes }: SpaceTime, layout: Layout): string =>
+  `<text class="ms" x="${layout.times}" y="19">ms</text>${lanes
+    .map((name, lane) => `<text class="name" x="${xOf(layout, lane)}" y="19">${escaped(name)}</text>`)
+    .join('')}`;
+
+const xOf = ({ left, gap }: Layout, lane: number): number => left + gap * lane;
+const yOf = (row: number): number => TOP + ROW * (row + 0.5);
+
+/**
+ * Draws the rows from `from` up to but not including `to`, so a long run can be drawn only where the reader is looking.
+ */
+export function rowsOf(run: SpaceTime, layout: Layout, from: number, to: number, relations?: readonly Relation[]) {
+  const [bands, arrows, events] = [[], [], []] as [string[], string[], string[]];
+  const labels: Point[] = [];
+  const [top, bottom] = [yOf(from - 0.5), yOf(Math.min(to, run.rows.length) - 0.5)];
+  for (let place = from; place < run.rows.length; place++) {
+    const row = run.rows[place] as Row; // place < length
+    const relation = relations?.[place];
+    if (row.arrow !== undefined && row.arrow.row < to) {
+      // A message belongs to the future only if it was sent there.
+      const sender = relations?.[Math.floor(row.arrow.row)];
+      const isEarly = relation === 'future' && sender !== 'future' && sender !== 'now';
+      arrows.push(group(isEarly ? 'concurrent' : relation, arrowOf(messageOf(row, row.arrow, place, layout), labels)));
+    }
+    if (place >= to) continue;
+    if (row.mark !== undefined || relation === 'now') {
+      const kind = relation === 'now' ? 'chosen' : 'marked';
+      bands.push(`<rect class="${kind}" y="${yOf(place - 0.5)}" width="100%" height="${ROW}" rx="5"/>`);
+    }
+    events.push(group(relation, eventOf(row, place, layout, run.rows[place - 1]?.ms !== row.ms)));
+  }
+  const spans = run.spans.filter((span) => span.from < to && span.to >= from - 1);
+  const lines = run.lanes.map((_, lane) => lifelineOf(spans, lane, xOf(layout, lane), top, bottom));
+  return [...bands, ...lines, ...arrows, ...events].join('');
+}
+
+const group = (relation: Relation | undefined, content: string): string =>
+  relation === undefined ? content : `<g class="${relation}">${content}</g>`;
+
+function lifelineOf(spans: readonly Span[], lane: number, x: number, top: number, bottom: number): string {
+  const own = spans.filter((span) => span.lane === lane).sort((a, b) => a.from - b.from);
+  const parts: string[] = [];
+  let y = top;
+  let line = '';
+  for (const { kind, from, to } of own) {
+    const [start, end] = [Math.max(top, yOf(from)), Math.min(bottom, yOf(to))];
+    parts.push(`<path class="${kind}" d="M${x} ${start}V${end}"/>`);
+    if (kind === 'operation') continue;
+    if (start > y) line += `M${x} ${y}V${start}`;
+    y = Math.max(y, end);
+  }
+  return `<path class="lifeline" d="${line}M${x} ${y}V${bottom}"/>${parts.join('')}`;
+}
+
+const messageOf = (row: Row, arrow: NonNullable<Row['arrow']>, place: number, layout: Layout): Arrow => ({
+  from: [xOf(layout, arrow.lane), yOf(arrow.row)],
+  to: [xOf(layout, row.lane), yOf(place)],
+  crosses: Math.abs(arrow.lane - row.lane) - 1,
+  clearance: row.mark === undefined ? 5 : 10,
+  isLost: row.sign === 'lost',
+  label: escaped(arrow.label),
+  room: widthOf(arrow.label, 11),
+});
+
+const cross = (x: number, y: number, size: number): string =>
+  `<path class="cross" d="M${x - size} ${y - size}l${2 * size} ${2 * size}m0 ${-2 * size}l${-2 * size} ${2 * size}"/>`;
+
+function signOf({ sign }: Row, x: number, y: number, { left, words }: Layout): string {
+  switch (sign) {
+    case 'message':
+      return `<circle class="dot" cx="${x}" cy="${y}" r="4"/>`;
+    case 'timer':
+      return `<circle class="ring" cx="${x}" cy="${y}" r="6"/><path class="ring" d="M${x} ${y - 4}v4h3"/>`;
+    case 'request':
+      return `<path class="dot" d="M${x} ${y - 6}l6 6-6 6-6-6z"/>`;
+    case 'other':
+      return `<circle class="ring" cx="${x}" cy="${y}" r="4"/>`;
+    case 'crash':
+      return cross(x, y, 6);
+    case 'lost':
+      return cross(x, y, 4);
+    case 'network':
+      return `<path class="network" d="M${left - 14} ${y}H${words - 12}"/>`;
+    default:
+      return sign satisfies never;
+  }
+}
+
+function eventOf(row: Row, place: number, layout: Layout, isLater: boolean): string {
+  const [x, y] = [row.lane < 0 ? layout.left - 14 : xOf(layout, row.lane), yOf(place)];
+  const stubs = row.stubs.map(({ lane, isDropped }) => {
+    const end = xOf(layout, lane) + (lane > row.lane ? -16 : 16);
+    return (
+      `<path class="message ${isDropped ? 'lost' : 'open'}" d="M${x} ${y}L${end} ` +
+      `${y + 11}"/>${isDropped ? cross(end, y + 11, 3) : ''}`
+    );
+  });
+  const mark =
+    row.mark === undefined
+      ? ''
+      : `<circle class="mark" cx="${x}" cy="${y}" r="9.5"/><text class="number" x="${x}" ` +
+        `y="${y + 4.5}">${row.mark}</text>`;
+  const time = isLater ? `<text class="ms" x="${layout.times}" y="${y + 4}">${row.ms}</text>` : '';
+  const result = row.result === '' ? '' : ` <tspan class="result">⇒ ${escaped(row.result)}</tspan>`;
+  const isFault = row.sign === 'crash' || row.sign === 'lost' || row.sign === 'network';
+  const words =
+    `<text${isFault ? ' class="fault"' : ''} x="${layout.words}" ` +
+    `y="${y + 4.5}">${escaped(row.cause)}${result}</text>`;
+  return stubs.join('') + signOf(row, x, y, layout) + mark + time + words;
+}

@@ -1,0 +1,161 @@
+/** The public tests. `npx lockstep grade 00` runs these and a few hidden ones. */
+import { type Fault, type MessageFilter, maybe, propertyTest, steps, type Test } from '#course';
+import * as warmUp from './rules/index.ts';
+
+const { about, answered, anyWorld, asks, partA, partB, partD, reports, world } = warmUp;
+const { expect, given, hold, never, output, releaseAll, sent, wait } = steps;
+
+const hello = partA.scenario({
+  id: 'hello',
+  title: 'one question on a network that loses nothing',
+  properties: [warmUp.answerMatches],
+  ownRule: warmUp.answerIsTold,
+  world: world(1, { until: 1000 }),
+  script: [
+    asks('c1', 'q1'),
+    given(answered('c1', 'q1'), 100, 'No answer to q1 arrived: c1 never asked the server.'),
+    expect(reports('c1', 'q1'), 100, 'The answer to q1 reached c1, but c1 did not report it.'),
+  ],
+});
+
+const threeClients = partA.scenario({
+  id: 'three-clients',
+  title: 'three clients ask three questions each, and nothing is lost',
+  properties: [warmUp.answerMatches, warmUp.everyQuestionAnswered],
+  ownRule: warmUp.answerIsTold,
+  world: world(3, {
+    requests: ['c1', 'c2', 'c3'].flatMap((node, i) =>
+      [1, 2, 3].map((nth) => ({ at: nth * 2 + i, node, request: warmUp.question(`${node}-q${nth}`) })),
+    ),
+    healAt: 100,
+    until: 1000,
+  }),
+  script: [
+    wait(100),
+    asks('c3', 'c3-q4'),
+    given(answered('c3', 'c3-q4'), 100, 'No answer to c3-q4 arrived: c3 never asked the server.'),
+    expect(reports('c3', 'c3-q4'), 100, 'The answer to c3-q4 reached c3, but c3 did not report it.'),
+  ],
+});
+
+const lostAsk = partB.scenario({
+  id: 'lost-ask',
+  title: 'the first ask is lost',
+  properties: [],
+  ownRule: warmUp.lostAskIsSentAgain,
+  world: world(1, { filters: [{ type: 'ask', window: [0, 20], then: { kind: 'drop' } }], until: 3000 }),
+  script: [
+    asks('c1', 'q1'),
+    given(sent({ from: 'c1', type: 'ask' }), 500, 'c1 never asked.'),
+    wait(20),
+    expect(
+      sent({ from: 'c1', to: 's', type: 'ask' }),
+      500,
+      'The ask for q1 was lost, and c1 did not ask again within 500 ms.',
+    ),
+    given(answered('c1', 'q1'), 100, 'c1 asked q1 again, but no answer arrived.'),
+    expect(reports('c1', 'q1'), 100, 'c1 asked q1 again and got an answer, but did not report it.'),
+  ],
+});
+
+const lateAnswers = partB.scenario({
+  id: 'late-answers',
+  title: 'two answers to one question arrive together, late',
+  properties: [],
+  ownRule: warmUp.lateAnswersAreToldOnce,
+  world: world(1, { until: 5000 }),
+  script: [
+    hold({ from: 's', type: 'answer' }),
+    asks('c1', 'q1'),
+    given(sent({ from: 's', type: 'answer' }), 500, 'c1 never asked.'),
+    given(sent({ from: 's', type: 'answer' }), 1000, 'c1 never asked a second time, so there was no second answer.'),
+    releaseAll,
+    expect(reports('c1', 'q1'), 100, 'Both answers to q1 reached c1, but it reported neither.'),
+    never(reports('c1', 'q1'), 500, 'c1 reported both answers to q1.'),
+  ],
+});
+
+const lossyStorm = partB.storm({
+  id: 'lossy-storm',
+  title: 'messages are lost, duplicated and reordered; nodes pause',
+  seeds: 200,
+  properties: [warmUp.answeredOnce, warmUp.answerMatches, warmUp.statusCountsQuestions, warmUp.everyQuestionAnswered],
+  world: (draw) =>
+    anyWorld(draw, 1500, (clients) => ({
+      filters: [
+        ...maybe<MessageFilter>(draw, 'loss', [{ chance: draw.between(0.1, 0.3, 'loss'), then: { kind: 'drop' } }]),
+        ...maybe<MessageFilter>(draw, 'copies', [
+          { chance: 0.2, then: { kind: 'duplicate', copies: 1, spread: [0, 400] } },
+        ]),
+        ...maybe<MessageFilter>(draw, 'order', [{ chance: 0.2, then: { kind: 'reorder', by: [10, 120] } }]),
+      ],
+      faults: maybe(
+        draw,
+        'pauses',
+        [0, 1, 2].map(
+          (i): Fault => ({
+            kind: 'pause',
+            node: draw.pick([...clients, 's', 's'], 'pause', i),
+            at: draw.between(i * 500, i * 500 + 400, 'pause at', i),
+            for: draw.between(20, 200, 'pause for', i),
+          }),
+        ),
+      ),
+      healAt: 1700,
+      until: 2500,
+    })),
+});
+
+const workedExample = propertyTest({
+  id: 'worked-example',
+  title: 'the history that the handout explains',
+  part: 'C',
+  ownRule: {
+    id: 'histories-worked',
+    rule: 'h0, the worked example in the handout.',
+    source: 'handout, part C',
+    cause: 'The answer is in the handout, with the diagram of h0.',
+    lecture: 'consistency-models',
+  },
+  call: { file: 'histories.ts', export: 'classify' },
+  cases: { table: [['h0']] },
+  check: (_args, answer) =>
+    answer === 'sequential' ? undefined : 'the handout explains, below the diagram, why a different model is correct.',
+});
+
+const restartedServer = partD.scenario({
+  id: 'restarted-server',
+  title: 'the server crashes after answering, and is asked again',
+  properties: [],
+  ownRule: warmUp.sameTicketAfterCrash,
+  world: world(1, { until: 5000 }),
+  script: [
+    asks('c1', 'q1'),
+    given(output('c1'), 500, 'c1 never reported an answer to q1.'),
+    hold({ from: 's', type: 'answer' }),
+    asks('c1', 'q2'),
+    expect(
+      sent({ from: 's', type: 'answer', where: about('q2', 2) }),
+      500,
+      'q2 was the second question, but the server did not give it ticket 2.',
+    ),
+    steps.crash('s'),
+    wait(5),
+    steps.restart('s'),
+    steps.discard({ from: 's', type: 'answer' }),
+    releaseAll,
+    expect(reports('c1', 'q2', 2), 1000, 'After the crash, c1 asked q2 again and did not get ticket 2 again.'),
+    asks('c1', 'q3'),
+    expect(reports('c1', 'q3', 3), 1000, 'After the crash, the next question (q3) did not get the next ticket (3).'),
+  ],
+});
+
+export const publicTests: readonly Test[] = [
+  hello,
+  threeClients,
+  lostAsk,
+  lateAnswers,
+  lossyStorm,
+  workedExample,
+  restartedServer,
+];

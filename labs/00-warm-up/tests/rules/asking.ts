@@ -1,0 +1,117 @@
+/** Rules for retries: a client keeps asking until the answer arrives, but no more often than necessary. */
+import { entry, type NodeId, own, type Ref, typed, Violation } from '#course';
+import { answerFrom, toldTo, type WarmUpTypes } from './protocols.ts';
+
+const { property } = typed<WarmUpTypes>();
+
+/** The longest that a client may wait before it asks again, in ms. */
+const waitMax = 500;
+const ms = (micros: number): number => Math.round(micros / 1000);
+
+interface Asked {
+  readonly node: NodeId;
+  /** The latest ask. */
+  at: number;
+  ref: Ref;
+  answered: boolean;
+}
+
+interface Asking {
+  readonly server: NodeId;
+  readonly until: number;
+  readonly questions: { [id: string]: Asked };
+  again: boolean;
+}
+
+/** Do not use this in worlds where clients pause, because a paused client cannot ask. */
+export const lostAskIsSentAgain = property<Asking>({
+  kind: 'always',
+  id: 'lost-ask-is-sent-again',
+  rule: `A client repeats an unanswered question at most ${waitMax} ms after the previous ask.`,
+  source: 'handout, rule 3',
+  cause:
+    'No timer was set when the question was asked, or onTimer does not ask again, or other questions and answers ' +
+    'keep resetting the timer.',
+  lecture: 'the-message-that-is-lost',
+  goal: 'a question is asked a second time',
+  exercised: ({ again }) => again,
+  initial: (context) => ({ server: toldTo(context).server, until: 1000 * context.until, questions: {}, again: false }),
+  on: {
+    deliver(state, fact) {
+      const question = own(state.questions, answerFrom(state.server, fact)?.id ?? '');
+      if (question?.node === fact.node) question.answered = true;
+      return state;
+    },
+    send(state, { node, at, message, ref }) {
+      const { type, id } = message;
+      if (type !== 'ask') return state;
+      const question = entry(state.questions, id, { node, at, ref, answered: false });
+      if (question.ref === ref || question.answered) return state;
+      if (at - question.at > 1000 * waitMax)
+        return new Violation(`${node} waits ${ms(at - question.at)} ms before asking ${id} again.`, question.ref, ref);
+      Object.assign(question, { at, ref });
+      state.again = true;
+      return state;
+    },
+  },
+  atEnd({ questions, until }) {
+    for (const [id, { node, at, ref, answered }] of Object.entries(questions)) {
+      if (answered || until - at <= 1000 * waitMax) continue;
+      const because = `${node} has no answer to ${id}, but does not ask again in the last ${ms(until - at)} ms of the run.`;
+      return new Violation(because, ref, ref);
+    }
+    return undefined;
+  },
+});
+
+interface Patience {
+  readonly server: NodeId;
+  readonly resendMs: number;
+  readonly questions: {
+    [id: string]: { readonly at: number; readonly ref: Ref; asks: number; answered: Ref | null };
+  };
+  again: boolean;
+}
+
+/** Time is counted from the application's request, so a client may retry all its open questions at the same moment. */
+export const messagesPerAnswer = property<Patience>({
+  kind: 'atMost',
+  id: 'messages-per-answer',
+  rule:
+    'A client sends one ask at a time, the next only after resendMs without an answer, and none once the ' +
+    'answer has arrived.',
+  source: 'handout, rule 4',
+  cause:
+    'The timer keeps running after the answer: cancel it. ' +
+    'Or several copies of an ask are sent, or the timer is shorter than resendMs.',
+  lecture: 'what-patience-costs',
+  goal: 'a question is asked a second time',
+  exercised: ({ again }) => again,
+  initial: (context) => ({ ...toldTo(context), questions: {}, again: false }),
+  on: {
+    request(state, { at, ref, request }) {
+      entry(state.questions, request.id, { at, ref, asks: 0, answered: null });
+      return state;
+    },
+    deliver(state, fact) {
+      const question = own(state.questions, answerFrom(state.server, fact)?.id ?? '');
+      if (question !== undefined) question.answered ??= fact.ref;
+      return state;
+    },
+    send(state, { node, at, message, ref }) {
+      const { type, id } = message;
+      const question = type === 'ask' ? own(state.questions, id) : undefined;
+      if (question === undefined) return state;
+      if (question.answered !== null)
+        return new Violation(`${node} asks ${id} again, although its answer has arrived.`, question.answered, ref);
+      question.asks++;
+      if (question.asks > 1) state.again = true;
+      const waited = ms(at - question.at);
+      if (question.asks <= 2 + Math.floor(waited / state.resendMs)) return state;
+      const because =
+        `${node} has asked ${id} ${question.asks} times in ${waited} ms: ` +
+        `once every resendMs = ${state.resendMs} ms is enough.`;
+      return new Violation(because, question.ref, ref);
+    },
+  },
+});

@@ -1,0 +1,62 @@
+/** What is graded: your client against our server and, in part D, your server against our client. */
+import {
+  type Loose,
+  type NodeId,
+  type PropertyContext,
+  type Protocol,
+  type Role,
+  roleOf,
+  testsOf,
+  withReference,
+} from '#course';
+import {
+  type Answer,
+  Answered,
+  type ClientOptions,
+  ClientStatus,
+  Message,
+  Nothing,
+  Request,
+  ServerStatus,
+} from '../../messages.ts';
+
+const client = roleOf('Client', { request: Request, output: Answered, status: ClientStatus });
+const nothing = { request: Nothing, output: Nothing, status: ServerStatus };
+const protocol = (id: string, server: Role): Protocol => ({ id, message: Message, roles: { client, server } });
+
+export const clientProtocol = protocol('warm-up', roleOf('PlainServer', nothing));
+const serverProtocol = withReference(protocol('tickets', roleOf('Server', nothing)), 'client');
+
+export const partA = testsOf('A', clientProtocol);
+export const partB = testsOf('B', clientProtocol);
+export const partD = testsOf('D', serverProtocol);
+
+/** Written out because `Nothing` has no values, which its inferred type does not show. The server has no options. */
+export interface WarmUpTypes {
+  readonly message: Message;
+  readonly request: Request;
+  readonly output: Answered;
+  readonly status: Loose<ClientStatus | ServerStatus>;
+  readonly options: Partial<ClientOptions>;
+}
+
+/** A value per question, keyed by id. */
+export type ByQuestion<V> = { [id: string]: V };
+
+/** The options that all clients in a world share. */
+export function toldTo({ options }: Pick<PropertyContext<WarmUpTypes>, 'options'>): ClientOptions {
+  const { server = '', resendMs = 0 } = Object.values(options).find((it) => it.server !== undefined) ?? {};
+  return { server, resendMs };
+}
+
+/**
+ * The delivered answer, if it comes from the server. A message from a client, to itself or to another client, is not an
+ * answer.
+ */
+export function answerFrom(
+  server: NodeId,
+  fact: { readonly from: NodeId; readonly message: Message },
+): Answer | undefined {
+  const it = fact.message;
+  return it.type === 'answer' && fact.from === server ? it : undefined;
+}

@@ -1,0 +1,202 @@
+/** The rules for your client. They only observe what happens between the nodes, and never look inside them. */
+import { entry, type NodeId, own, type Ref, type Rule, typed, Violation } from '#course';
+import { answerFrom, type ByQuestion, toldTo, type WarmUpTypes } from './protocols.ts';
+
+const { property } = typed<WarmUpTypes>();
+
+export const answeredOnce = property<{ readonly server: NodeId; readonly told: ByQuestion<Ref>; again: boolean }>({
+  kind: 'always',
+  id: 'answered-once',
+  rule: 'A client reports the answer to a question at most once.',
+  source: 'handout, rule 2',
+  cause:
+    'The network may deliver a message twice, and two asks produce two answers. ' +
+    'A client has to track which questions are still open.',
+  lecture: 'the-answer-that-comes-twice',
+  initial: (context) => ({ server: toldTo(context).server, told: {}, again: false }),
+  on: {
+    deliver: (state, fact) => {
+      if (own(state.told, answerFrom(state.server, fact)?.id ?? '') !== undefined) state.again = true;
+      return state;
+    },
+    output: (state, { ref, node, value }) => {
+      const { id } = value;
+      const first = own(state.told, id);
+      if (first !== undefined) return new Violation(`${node} reported the answer to ${id} twice.`, first, ref);
+      entry(state.told, id, ref);
+      return state;
+    },
+  },
+  goal: 'a second answer arrives for a question whose answer was already reported',
+  exercised: (state) => state.again,
+});
+
+interface Open {
+  readonly node: NodeId;
+  /** The request. */
+  readonly ref: Ref;
+  /** The tickets that have reached the client so far, each with the first answer that carried it. */
+  readonly arrived: { readonly ticket: number; readonly ref: Ref }[];
+  /** The same tickets as keys. Searching the list would take quadratic time if a client never stops asking. */
+  readonly tickets: { [ticket: number]: true };
+}
+
+export const answerMatches = property<{ readonly server: NodeId; readonly open: ByQuestion<Open>; told: boolean }>({
+  kind: 'always',
+  id: 'answer-matches',
+  rule:
+    'A client reports a ticket for a question only after it has received the server’s answer to that question, ' +
+    'with that ticket.',
+  source: 'handout, rule 1',
+  cause: 'Answers need not arrive in the same order as the questions. Look up the question by the id in the message.',
+  lecture: 'which-question-was-that',
+  initial: (context) => ({ server: toldTo(context).server, open: {}, told: false }),
+  on: {
+    request: (state, { ref, node, request }) => {
+      entry(state.open, request.id, { node, ref, arrived: [], tickets: {} });
+      return state;
+    },
+    deliver: (state, fact) => {
+      const answer = answerFrom(state.server, fact);
+      const question = answer && own(state.open, answer.id);
+      if (answer === undefined || question?.node !== fact.node) return state;
+      if (!question.tickets[answer.ticket]) question.arrived.push({ ticket: answer.ticket, ref: fact.ref });
+      question.tickets[answer.ticket] = true;
+      return state;
+    },
+    output: (state, { ref, node, value }) => {
+      const { id, ticket } = value;
+      const question = own(state.open, id);
+      if (question?.node !== node)
+        return new Violation(`${node} reported an answer to ${id}, which it was never asked.`, ref, ref);
+      const last = question.arrived.at(-1);
+      const reported = `${node} reported ticket ${ticket} for ${id}`;
+      if (last === undefined)
+        return new Violation(`${reported} before receiving any answer to ${id} from the server.`, question.ref, ref);
+      if (!question.tickets[ticket])
+        return new Violation(`${reported}, but the answer that it received says ${last.ticket}.`, last.ref, ref);
+      state.told = true;
+      return state;
+    },
+  },
+  goal: 'a client reports an answer',
+  exercised: (state) => state.told,
+});
+
+interface Waiting {
+  readonly node: NodeId;
+  readonly at: number;
+  /** The server's answer has reached the client … */
+  arrived: boolean;
+  /** … and the client has reported an answer. `answer-matches` checks that it is the same one. */
+  told: boolean;
+}
+
+export const everyQuestionAnswered = property<{ readonly server: NodeId; readonly open: ByQuestion<Waiting> }>({
+  kind: 'eventually',
+  id: 'every-question-answered',
+  rule: 'Once the network has healed, every question is eventually answered.',
+  source: 'handout, rule 3',
+  cause:
+    'An ask or its answer was lost, and the client stopped asking. ' +
+    'Keep retrying each question until its own answer arrives.',
+  lecture: 'the-message-that-is-lost',
+  initial: (context) => ({ server: toldTo(context).server, open: {} }),
+  on: {
+    request: (state, { at, node, request }) => {
+      entry(state.open, request.id, { node, at, arrived: false, told: false });
+      return state;
+    },
+    deliver: (state, fact) => without(state, answerFrom(state.server, fact)?.id, 'arrived'),
+    output: (state, { value }) => without(state, value.id, 'told'),
+  },
+  missing: ({ open }) => {
+    const [first, ...others] = Object.entries(open);
+    if (first === undefined) return undefined;
+    const [id, { node, at }] = first;
+    const more = others.length === 0 ? '' : ` (and ${others.length} more)`;
+    return `${id}, which ${node} was asked at ${at / 1000} ms, was never answered${more}.`;
+  },
+});
+
+/** Marks a question, and forgets it once its answer has both arrived and been reported. */
+function without<S extends { readonly open: ByQuestion<Waiting> }>(state: S, id = '', mark: 'arrived' | 'told'): S {
+  const question = own(state.open, id);
+  if (question === undefined) return state;
+  question[mark] = true;
+  if (question.arrived && question.told) delete state.open[id];
+  return state;
+}
+
+interface Counts {
+  /** Questions that have been asked but not yet reported as answered, … */
+  readonly open: ByQuestion<NodeId>;
+  /** … and how many each client has. */
+  readonly waiting: { [node: NodeId]: number };
+  /** Each client's latest status. It is saved here because an unchanged status produces no new fact. */
+  readonly shown: { [node: NodeId]: { readonly waiting: number; readonly ref: Ref } };
+  counted: boolean;
+}
+
+/** Checks the status that the client showed after its latest handler. */
+function checkStatus(state: Counts, node: NodeId, ref: Ref): Counts | Violation {
+  const shown = state.shown[node];
+  const waiting = state.waiting[node] ?? 0;
+  if (shown === undefined || shown.waiting === waiting) return state;
+  const because = `The status of ${node} shows waiting: ${shown.waiting}, but it should be ${waiting}.`;
+  return new Violation(because, shown.ref, ref);
+}
+
+export const statusCountsQuestions = property<Counts>({
+  kind: 'always',
+  id: 'status-counts-questions',
+  rule: 'A client’s status shows the number of its questions for which it has not yet reported an answer.',
+  source: 'handout, the interface',
+  cause: 'A question counts as waiting from its request until its answer is output, not until the next question.',
+  lecture: 'the-first-line',
+  initial: () => ({ open: {}, waiting: {}, shown: {}, counted: false }),
+  on: {
+    request(state, { node, request, ref }) {
+      const result = checkStatus(state, node, ref);
+      entry(state.open, request.id, node);
+      state.waiting[node] = (state.waiting[node] ?? 0) + 1;
+      return result;
+    },
+    deliver: (state, { node, ref }) => checkStatus(state, node, ref),
+    output(state, { value }) {
+      const { id } = value;
+      const client = own(state.open, id);
+      if (client === undefined) return state;
+      delete state.open[id];
+      state.waiting[client] = (state.waiting[client] ?? 0) - 1;
+      return state;
+    },
+    status(state, { node, after, ref }) {
+      const { waiting } = after;
+      if (waiting === undefined) return state;
+      state.shown[node] = { waiting, ref };
+      state.counted ||= waiting > 1;
+      return checkStatus(state, node, ref);
+    },
+  },
+  goal: 'several of a client’s questions are waiting at the same time',
+  exercised: ({ counted }) => counted,
+});
+
+/** The remaining rules are checked by scenario scripts. */
+export const answerIsTold: Rule = {
+  id: 'answer-is-told',
+  rule: 'When an answer arrives, the client tells the application.',
+  source: 'handout, part A',
+  cause: 'onMessage received the answer but did not call this.output(…).',
+  lecture: 'the-first-line',
+};
+
+export const lateAnswersAreToldOnce: Rule = {
+  id: 'late-answers-are-told-once',
+  rule: 'However many late answers to a question arrive, the client reports only one.',
+  source: 'handout, rule 2',
+  cause:
+    'The client asked again, so the server answered again. Both answers eventually arrive, with different tickets.',
+  lecture: 'the-answer-that-comes-twice',
+};

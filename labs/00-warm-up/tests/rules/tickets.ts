@@ -1,0 +1,77 @@
+/** Part D: the rules for the server. */
+import { entry, own, type Ref, type Rule, typed, Violation } from '#course';
+import type { ByQuestion, WarmUpTypes } from './protocols.ts';
+
+const { property } = typed<WarmUpTypes>();
+
+interface Tickets {
+  /** The questions that have reached the server, each with the first message that carried it. */
+  readonly reached: ByQuestion<Ref>;
+  /** By question: the first answer, and how many crashes there were before it. */
+  readonly given: ByQuestion<{ readonly ticket: number; readonly ref: Ref; readonly crashes: number }>;
+  /** By ticket: the question that it was issued for. */
+  readonly owners: { [ticket: number]: string };
+  crashes: number;
+  remembered: boolean;
+}
+
+export const executedAtMostOnce = property<Tickets>({
+  kind: 'always',
+  id: 'executed-at-most-once',
+  rule:
+    'Each question has one ticket, each ticket belongs to one question, and no ticket is wasted, no matter ' +
+    'when crashes occur.',
+  source: 'handout, rule 6',
+  cause:
+    'Only storage survives a crash, and a crash may occur between any two effects. ' +
+    'The execution and its answer must become durable in a single write, before the answer is sent.',
+  lecture: 'executing-once',
+  initial: () => ({ reached: {}, given: {}, owners: {}, crashes: 0, remembered: false }),
+  on: {
+    crash: (state) => {
+      state.crashes += 1;
+      return state;
+    },
+    deliver: (state, { ref, message }) => {
+      const { type, id } = message;
+      if (type === 'ask') entry(state.reached, id, ref);
+      return state;
+    },
+    send: (state, { ref, node, message }) => {
+      const it = message;
+      if (it.type !== 'answer') return state;
+      const { id, ticket } = it;
+      if (own(state.reached, id) === undefined)
+        return new Violation(`${node} answers ${id}, which it never received.`, ref, ref);
+      const before = own(state.given, id);
+      if (before !== undefined && before.ticket !== ticket) {
+        const because = `${node} executed ${id} twice: it gave ticket ${before.ticket}, then ticket ${ticket}.`;
+        return new Violation(because, before.ref, ref);
+      }
+      const owner = entry(state.owners, ticket, id);
+      if (owner !== id) {
+        const because = `${node} gave ticket ${ticket} to ${owner} and again to ${id}.`;
+        return new Violation(because, own(state.given, owner)?.ref ?? ref, ref);
+      }
+      if (before === undefined && ticket > Object.keys(state.reached).length) {
+        const asks = Object.values(state.reached);
+        const questions = asks.length === 1 ? 'one question has' : `${asks.length} questions have`;
+        const because = `${node} is at ticket ${ticket}, but only ${questions} reached it: one was executed twice.`;
+        return new Violation(because, Math.max(...asks), ref);
+      }
+      const given = entry(state.given, id, { ticket, ref, crashes: state.crashes });
+      if (given.crashes < state.crashes) state.remembered = true;
+      return state;
+    },
+  },
+  goal: 'after a crash, the server is asked a question that it answered before the crash',
+  exercised: (state) => state.remembered,
+});
+
+export const sameTicketAfterCrash: Rule = {
+  id: 'same-ticket-after-a-crash',
+  rule: 'After a crash, the server remembers which ticket it gave to which question, and continues counting from there.',
+  source: 'handout, rule 6',
+  cause: 'The fields of the class are lost in a crash. Only this.storage is left when onStart runs again.',
+  lecture: 'executing-once',
+};

@@ -1,0 +1,64 @@
+/** Building blocks for this lab's tests. A world has clients `c1`, `c2`, … and a server `s`. */
+import {
+  type Draw,
+  type MessageFilter,
+  type NodeId,
+  type PlannedWorld,
+  steps,
+  textsOf,
+  typed,
+  type WorldPlan,
+  within,
+} from '#course';
+import { promises } from './domain.ts';
+import type { WarmUpTypes } from './protocols.ts';
+
+const { whereMessage } = typed<WarmUpTypes>();
+
+const named = (clients: number): NodeId[] => Array.from({ length: clients }, (_, i) => `c${i + 1}`);
+
+export const cast = (clients: number, resendMs = 100) => [
+  ...named(clients).map((id) => ({ id, role: 'client', options: { server: 's', resendMs } })),
+  { id: 's', role: 'server' },
+];
+
+type Plan = Omit<WorldPlan, 'nodes' | 'network'> & { readonly filters?: readonly MessageFilter[] };
+
+/** A message takes 1 to 10 ms, and arrives once unless a filter says otherwise. */
+export const world = (clients: number, { filters = [], ...plan }: Plan, resendMs?: number): PlannedWorld => ({
+  plan: { ...plan, nodes: cast(clients, resendMs), network: { delay: [1, 10], filters } },
+});
+
+export const anyPatience = (draw: Draw): number => within(draw, promises.resendMs, 'resendMs');
+
+/** A random world from the lab's domain, with 104 questions at random times before `askedUntil`. */
+export function anyWorld(
+  draw: Draw,
+  askedUntil: number,
+  plan: (clients: readonly NodeId[]) => Omit<Plan, 'requests'>,
+): PlannedWorld {
+  const clients = named(within(draw, promises.clients, 'clients'));
+  const requests = textsOf(draw, promises.ids, 104, (place) => `q${place + 1}`, 'questions').map((id, i) => ({
+    at: draw.between(0, askedUntil, 'question', i),
+    node: clients[i % clients.length] ?? '',
+    request: question(id),
+  }));
+  return world(clients.length, { ...plan(clients), requests }, anyPatience(draw));
+}
+
+export const question = (id: string) => ({ type: 'ask', id });
+
+/** The application asks a client. */
+export const asks = (node: string, id: string) => steps.ask(node, question(id));
+
+/** Matches a message about the given question, and with the given ticket if there is one. */
+export const about = (id: string, ticket?: number) =>
+  whereMessage((it) => it.id === id && (ticket === undefined || it.ticket === ticket));
+
+/** The server's answer reaches a client. */
+export const answered = (client: NodeId, id: string) =>
+  steps.delivered({ from: 's', to: client, type: 'answer', where: about(id) });
+
+/** A client reports the answer to the given question. */
+export const reports = (node: string, id: string, ticket?: number) =>
+  steps.output(node, { id, ...(ticket !== undefined && { ticket }) });

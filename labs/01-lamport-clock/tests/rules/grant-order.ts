@@ -1,0 +1,147 @@
+/** Part B: the order ⇒ of the requests, and the cost of an entry. */
+import { type NodeId, type Ref, typed, Violation } from '#course';
+import type { Stamped } from '../../messages.ts';
+import { before } from './lamport-clock.ts';
+import type { MutexTypes } from './protocols.ts';
+
+const { property } = typed<MutexTypes>();
+
+interface Outstanding {
+  readonly id: string;
+  /** T_m, once a `request` message has shown it. */
+  time: number | null;
+  /** That message or, until it is sent, the application's request. */
+  ref: Ref;
+  granted: boolean;
+}
+
+interface GrantOrder {
+  readonly nodes: readonly NodeId[];
+  readonly outstanding: { [node: NodeId]: Outstanding };
+  /** The latest grant. */
+  last: (Stamped & { readonly ref: Ref }) | null;
+  contested: boolean;
+}
+
+export const grantOrder = property<GrantOrder>({
+  id: 'grant-order',
+  rule:
+    'Requests are granted in the ⇒ order of their request messages: ' +
+    'by T_m, with ties broken by the order of `nodes`. Each request has a single T_m.',
+  source: 'Lamport 1978, rules 1 and 5',
+  cause:
+    'A process enters before every other process has sent it a message stamped later than its request (rule 5, ' +
+    'ii); its queue is in arrival order; ties are not broken by the order of `nodes`; ' +
+    'or a request gets a new stamp for each receiver.',
+  lecture: 'mutual-exclusion',
+  kind: 'always',
+  goal: 'a request is granted while another one, already sent to all processes, is waiting',
+  exercised: ({ contested }) => contested,
+  initial: ({ nodes }) => ({ nodes, outstanding: {}, last: null, contested: false }),
+  on: {
+    request(state, { node, request, ref }) {
+      const { type, id } = request;
+      const last = state.outstanding[node];
+      if (type === 'request') state.outstanding[node] = { id, time: null, ref, granted: false };
+      else delete state.outstanding[node];
+      if (last === undefined || last.time !== null || state.nodes.length === 1) return state;
+      return new Violation(
+        `${node} was granted ${last.id} without having sent a request to any process (rule 1).`,
+        last.ref,
+        ref,
+      );
+    },
+    send(state, { node, to, message, ref }) {
+      const { type, time } = message;
+      if (type !== 'request' || to === node) return state;
+      const own = state.outstanding[node];
+      if (own === undefined) {
+        const because = `${node} sends a request, but its application has not asked for the resource.`;
+        return new Violation(because, ref, ref);
+      }
+      if (own.time === null) {
+        Object.assign(own, { time, ref });
+        return (own.granted ? inOrder(state, { process: node, time, ref }) : undefined) ?? state;
+      }
+      if (own.time === time) return state;
+      const because =
+        `${node}'s request ${own.id} is sent with two times, ${own.time} and ${time}, but it is one ` +
+        'event with one T_m.';
+      return new Violation(because, own.ref, ref);
+    },
+    output(state, { node, value, ref }) {
+      const { id } = value;
+      const own = state.outstanding[node];
+      if (own?.id !== id || own.granted)
+        return new Violation(`${node} is granted ${id}, which it is not waiting for.`, own?.ref ?? ref, ref);
+      own.granted = true;
+      if (own.time === null) return state; // its messages may be sent later in the same handler
+      return inOrder(state, { process: node, time: own.time, ref }) ?? state;
+    },
+  },
+});
+
+/** Checks the grant against the waiting requests and against the previous grant. */
+function inOrder(state: GrantOrder, mine: Stamped & { readonly ref: Ref }): Violation | undefined {
+  const { nodes, last } = state;
+  const granted = `${mine.process} (T_m = ${mine.time}) is granted`;
+  for (const process of nodes) {
+    const theirs = state.outstanding[process];
+    if (theirs === undefined || theirs.granted || theirs.time === null) continue;
+    state.contested = true;
+    if (!before({ process, time: theirs.time }, mine, nodes)) continue;
+    const because = `${granted} before ${process} (T_m = ${theirs.time}), whose request comes first.`;
+    return new Violation(because, theirs.ref, mine.ref);
+  }
+  state.last = mine;
+  if (last === null || !before(mine, last, nodes)) return undefined;
+  const because = `${granted} after ${last.process} (T_m = ${last.time}), although its request comes first.`;
+  return new Violation(because, last.ref, mine.ref);
+}
+
+interface Cost {
+  readonly others: number;
+  requests: number;
+  lastRequest: Ref;
+  messages: number;
+  granted: number;
+}
+
+/** Counted over the whole run, so it does not matter which message belongs to which request. */
+export const messagesPerEntry = property<Cost>({
+  id: 'messages-per-entry',
+  rule: 'At most 3(N − 1) messages are sent per request: N − 1 requests, N − 1 acknowledgements and N − 1 releases.',
+  source: 'Lamport 1978, the five rules and footnote 5',
+  cause:
+    'Something other than a request is acknowledged, or a message is resent although these links lose nothing. ' +
+    'Fewer messages are fine: you may omit an acknowledgement if you have already sent that process ' +
+    'a later message.',
+  lecture: 'mutual-exclusion',
+  kind: 'atMost',
+  goal: 'two grants, one after the other',
+  exercised: ({ granted, messages }) => granted >= 2 && messages > 0,
+  initial: ({ nodes }) => ({ others: nodes.length - 1, requests: 0, lastRequest: 0, messages: 0, granted: 0 }),
+  on: {
+    request(state, { request, ref }) {
+      if (request.type === 'release') return state;
+      state.requests++;
+      state.lastRequest = ref;
+      return state;
+    },
+    send(state, { node, to, ref }) {
+      if (to === node) return state; // a message to oneself does not use the network
+      state.messages++;
+      const { others, requests, messages } = state;
+      const most = 3 * others * requests;
+      if (messages <= most) return state;
+      const because =
+        `This is message ${messages} for ${requests} requests among ${others + 1} processes; ` +
+        `the limit is 3 × ${others} × ${requests} = ${most}.`;
+      return new Violation(because, state.lastRequest, ref);
+    },
+    output(state) {
+      state.granted++;
+      return state;
+    },
+  },
+});

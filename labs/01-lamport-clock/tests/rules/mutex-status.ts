@@ -1,0 +1,146 @@
+/** Part B: what a process reveals about itself, through the times in its messages and through its status. */
+import { type NodeId, own, type Ref, typed, Violation } from '#course';
+import type { MutexStatus } from '../../messages.ts';
+import { grantOrder, messagesPerEntry } from './grant-order.ts';
+import { gc1OneHolder, gc2RequestOrder, gc3EveryRequestGranted } from './mutual-exclusion.ts';
+import type { MutexTypes } from './protocols.ts';
+
+const { property } = typed<MutexTypes>();
+
+/** What a process must know, given its requests and the messages that it has sent and received. */
+interface Known {
+  /** The application wants or has the resource. */
+  asked: boolean;
+  /** The T_m of its own request, once a message has shown it. */
+  requested: number | null;
+  holding: boolean;
+  /** By other process: the time of its request, until its release arrives. */
+  readonly queue: { [node: NodeId]: number };
+  /** The latest time in a message that it received … */
+  heard: number;
+  /** … and in one that it sent. */
+  said: number;
+  /** The latest event here. */
+  ref: Ref;
+  /** The latest status. It is saved here because an unchanged status produces no new fact. */
+  shown: MutexStatus | null;
+}
+
+interface Accounts {
+  readonly nodes: readonly NodeId[];
+  readonly known: { readonly [node: NodeId]: Known };
+  compared: boolean;
+}
+
+const nothingYet = (): Known => ({
+  asked: false,
+  requested: null,
+  holding: false,
+  queue: {},
+  heard: -1,
+  said: 0,
+  ref: 0,
+  shown: null,
+});
+
+export const clockAndStatus = property<Accounts>({
+  id: 'clock-and-status',
+  rule:
+    'A message has a later time than every message that its sender had already received. The status shows the ' +
+    'clock, the process’s own request, whether it is granted, and every known request that has not been released.',
+  source: 'Lamport 1978, IR1 and IR2; handout, part B',
+  cause:
+    '`holding` starts with `granted` and ends with the `release` request; `requested` is the T_m that was sent; ' +
+    'a request stays in the queue from its arrival until its release arrives. ' +
+    'Or the clock does not advance before a message is sent.',
+  lecture: 'mutual-exclusion',
+  kind: 'always',
+  goal: 'a process knows of its own request and of another one',
+  exercised: ({ compared }) => compared,
+  initial: ({ nodes }) => ({
+    nodes,
+    known: Object.fromEntries(nodes.map((node) => [node, nothingYet()])),
+    compared: false,
+  }),
+  on: {
+    request(state, { node, request, ref }) {
+      const wrong = wrongStatus(state, node, ref);
+      const asked = request.type === 'request';
+      Object.assign(state.known[node] ?? {}, { asked, requested: null, holding: false, ref });
+      return wrong ?? state;
+    },
+    deliver(state, { node, from, message, ref }) {
+      const wrong = wrongStatus(state, node, ref);
+      const known = state.known[node];
+      if (known === undefined || wrong !== undefined) return wrong ?? state;
+      const { type, time } = message;
+      known.ref = ref;
+      known.heard = Math.max(known.heard, time);
+      if (type === 'request' && from !== node) known.queue[from] = time;
+      if (type === 'release') delete known.queue[from];
+      return state;
+    },
+    send(state, { node, to, message, ref }) {
+      const known = state.known[node];
+      if (known === undefined || to === node) return state;
+      const { type, time } = message;
+      const latest = Math.max(known.heard + 1, known.said);
+      known.said = time;
+      if (type === 'request') known.requested ??= time;
+      if (time >= latest) return state;
+      const because = `${node} sends a message with time ${time}, although its clock must show ${latest} or more by now.`;
+      return new Violation(because, known.ref, ref);
+    },
+    output(state, { node }) {
+      Object.assign(state.known[node] ?? {}, { holding: true });
+      return state;
+    },
+    status(state, { node, after, ref }) {
+      Object.assign(state.known[node] ?? {}, { shown: after });
+      return wrongStatus(state, node, ref) ?? state;
+    },
+  },
+});
+
+/** Compares the status of a process with what it must know after its latest handler. */
+function wrongStatus(state: Accounts, node: NodeId, ref: Ref): Violation | undefined {
+  const known = state.known[node];
+  if (known === undefined || known.shown === null) return undefined;
+  const { time, requested, holding, queue } = known.shown;
+  const wrong = (field: string, why: string) =>
+    new Violation(`The status of ${node} shows ${field}; ${why}.`, known.ref, ref);
+  if (holding !== known.holding)
+    return wrong(
+      `holding: ${holding}`,
+      holding ? 'it was not granted the resource, or has released it' : 'it was granted the resource',
+    );
+  const least = Math.max(known.heard, known.said);
+  if (time < least) return wrong(`time: ${time}`, `it has sent or received a message with time ${least}`);
+  const waits = known.asked && known.requested === null;
+  if (state.nodes.length === 1 || waits) return undefined; // no message has shown a T_m
+  if (requested !== known.requested)
+    return wrong(
+      `requested: ${requested}`,
+      known.requested === null ? 'it has no request' : `its request was sent with T_m = ${known.requested}`,
+    );
+  if (requested !== null && !queue.some((entry) => entry.process === node && entry.time === requested))
+    return wrong('a queue without its own request', `that request has T_m = ${requested} and has not been released`);
+  const others = queue.filter(({ process }) => process !== node);
+  const count = Object.keys(known.queue).length;
+  if (others.length !== count || others.some((entry) => own(known.queue, entry.process) !== entry.time)) {
+    const shown = others.map((entry) => `${entry.process} (${entry.time})`).join(', ') || 'no other process';
+    const expected = Object.entries(known.queue).map(([process, at]) => `${process} (${at})`);
+    return wrong(`requests from ${shown}`, `it should show requests from ${expected.join(', ') || 'no other process'}`);
+  }
+  if (requested !== null && count > 0) state.compared = true;
+  return undefined;
+}
+
+export const mutexRules = [
+  gc1OneHolder,
+  gc2RequestOrder,
+  grantOrder,
+  messagesPerEntry,
+  clockAndStatus,
+  gc3EveryRequestGranted,
+];

@@ -1,0 +1,145 @@
+/** Part B: GC1–GC3. A process holds the resource from its `granted` output to the `release` request. */
+import { type NodeId, type Ref, typed, Violation } from '#course';
+import { arrives, type Causality, causality, happens, leaves } from './events.ts';
+import type { MutexTypes } from './protocols.ts';
+
+const { property } = typed<MutexTypes>();
+
+interface OneHolder {
+  holder: { readonly node: NodeId; readonly id: string; readonly ref: Ref } | null;
+  readonly waiting: { [node: NodeId]: true };
+  contested: boolean;
+}
+
+export const gc1OneHolder = property<OneHolder>({
+  id: 'gc1-one-holder',
+  rule: 'A process that has been granted the resource must release it before it can be granted to another.',
+  source: 'Lamport 1978, condition I (GC1)',
+  cause:
+    'A process enters before every other process has sent it a message stamped later than its own request, or ' +
+    'while its request is not first in its own queue.',
+  lecture: 'mutual-exclusion',
+  kind: 'always',
+  goal: 'the resource is granted to one process while another waits for it',
+  exercised: ({ contested }) => contested,
+  initial: () => ({ holder: null, waiting: {}, contested: false }),
+  on: {
+    request(state, { node, request }) {
+      if (request.type === 'request') state.waiting[node] = true;
+      else if (state.holder?.node === node) state.holder = null;
+      return state;
+    },
+    output(state, { node, value, ref }) {
+      const { id } = value;
+      const { holder } = state;
+      if (holder !== null) {
+        const second = holder.node === node ? 'again' : `to ${node} (${id})`;
+        const because = `The resource is granted ${second}, but ${holder.node} (${holder.id}) holds it and has not released it.`;
+        return new Violation(because, holder.ref, ref);
+      }
+      state.holder = { node, id, ref };
+      delete state.waiting[node];
+      for (const _ in state.waiting) state.contested = true;
+      return state;
+    },
+  },
+});
+
+interface Asked {
+  readonly node: NodeId;
+  readonly id: string;
+  readonly ref: Ref;
+  /** How many events of each process happened up to and including this request. */
+  readonly past: readonly number[];
+  /** Another process's request, not yet granted, happened before this one. */
+  readonly later: boolean;
+}
+
+interface RequestOrder extends Causality {
+  readonly asked: { [node: NodeId]: Asked };
+  exercised: boolean;
+}
+
+/** Ignores concurrent requests, whose order is checked by `grant-order`. */
+export const gc2RequestOrder = property<RequestOrder>({
+  id: 'gc2-request-order',
+  rule: 'A request that happened before another is granted first.',
+  source: 'Lamport 1978, condition II (GC2)',
+  cause:
+    'A request is stamped with an old time, or requests are granted in arrival order. ' +
+    'A process that has seen your request must not enter before you.',
+  lecture: 'mutual-exclusion',
+  kind: 'always',
+  goal: 'a process that knows of another’s waiting request makes its own, and is granted the resource',
+  exercised: ({ exercised }) => exercised,
+  initial: (context) => ({ ...causality(context), asked: {}, exercised: false }),
+  on: {
+    request(state, fact) {
+      const past = [...happens(state, fact)];
+      const { type, id } = fact.request;
+      const { node, ref } = fact;
+      if (type === 'request')
+        state.asked[node] = { node, id, ref, past, later: earlier(state, node, past) !== undefined };
+      return state;
+    },
+    deliver(state, fact) {
+      arrives(state, fact);
+      return state;
+    },
+    send(state, fact) {
+      leaves(state, fact);
+      return state;
+    },
+    output(state, { node, ref }) {
+      const mine = state.asked[node];
+      if (mine === undefined) return state;
+      delete state.asked[node];
+      if (mine.later) state.exercised = true;
+      const first = earlier(state, node, mine.past);
+      if (first === undefined) return state;
+      const because =
+        `${node} is granted ${mine.id} before ${first.node} is granted ${first.id}, although ${first.node} made ` +
+        `its request before ${node} did.`;
+      return new Violation(because, first.ref, ref);
+    },
+  },
+});
+
+/** Finds another process's waiting request whose event is in `past`, and which therefore happened before. */
+const earlier = ({ nodes, asked }: RequestOrder, node: NodeId, past: readonly number[]): Asked | undefined =>
+  Object.values(asked).find((other) => {
+    const place = nodes.indexOf(other.node);
+    return other.node !== node && (other.past[place] ?? 0) <= (past[place] ?? 0);
+  });
+
+export const gc3EveryRequestGranted = property<{ readonly waiting: { [node: NodeId]: string } }>({
+  id: 'gc3-every-request-granted',
+  rule: 'If every process that is granted the resource releases it, every request is granted exactly once.',
+  source: 'Lamport 1978, condition III (GC3)',
+  cause:
+    'A process did not receive the release, or ignored it; an acknowledgement is missing, or is not later than ' +
+    'the request it answers; or rule 5 is checked only after some messages, although any message ' +
+    'may make it true.',
+  lecture: 'mutual-exclusion',
+  kind: 'eventually',
+  initial: () => ({ waiting: {} }),
+  on: {
+    request(state, { node, request }) {
+      const { type, id } = request;
+      if (type === 'request') state.waiting[node] = id;
+      return state;
+    },
+    output(state, { node, value, ref }) {
+      const { id } = value;
+      if (state.waiting[node] !== id)
+        return new Violation(`${node} is granted ${id}, which it is not waiting for.`, ref, ref);
+      delete state.waiting[node];
+      return state;
+    },
+  },
+  missing({ waiting }) {
+    const left = Object.entries(waiting).map(([node, id]) => `${node} (${id})`);
+    if (left.length === 0) return undefined;
+    return `Every process that was granted the resource has released it; still waiting: ${left.join(', ')}.`;
+  },
+});

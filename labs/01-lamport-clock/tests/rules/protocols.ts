@@ -1,0 +1,54 @@
+/** What is graded: one class per part. `partA.scenario(…)` and similar calls define a test for that part. */
+import { roleOf, type TSchema, type TypesOf, testsOf } from '#course';
+import * as messages from '../../messages.ts';
+
+const protocol = <Message extends TSchema, Request extends TSchema, Output extends TSchema, Status extends TSchema>(
+  name: string,
+  message: Message,
+  schemas: { request: Request; output: Output; status: Status },
+) => ({
+  id: name,
+  message,
+  roles: { process: roleOf(name, schemas) },
+});
+
+export const clockProtocol = protocol('LamportClock', messages.ClockMessage, {
+  request: messages.ClockRequest,
+  output: messages.ClockOutput,
+  status: messages.ClockStatus,
+});
+
+export const mutexProtocol = protocol('MutualExclusion', messages.MutexMessage, {
+  request: messages.MutexRequest,
+  output: messages.MutexOutput,
+  status: messages.MutexStatus,
+});
+
+export const vectorProtocol = protocol('VectorClock', messages.VectorMessage, {
+  request: messages.VectorRequest,
+  output: messages.VectorOutput,
+  status: messages.VectorStatus,
+});
+
+export const physicalProtocol = protocol('PhysicalClock', messages.PhysicalMessage, {
+  request: messages.PhysicalRequest,
+  output: messages.PhysicalOutput,
+  status: messages.PhysicalStatus,
+});
+
+export type ClockTypes = TypesOf<typeof clockProtocol>;
+export type MutexTypes = TypesOf<typeof mutexProtocol>;
+export type VectorTypes = TypesOf<typeof vectorProtocol>;
+/** For the rules that parts A and C share. */
+export type LogicalTypes = TypesOf<typeof clockProtocol | typeof vectorProtocol>;
+export type PhysicalTypes = TypesOf<typeof physicalProtocol, messages.PhysicalOptions>;
+/** Only the nodes of part D have options. */
+export type AnyPartTypes = TypesOf<
+  typeof clockProtocol | typeof mutexProtocol | typeof vectorProtocol | typeof physicalProtocol,
+  messages.PhysicalOptions
+>;
+
+export const partA = testsOf('A', clockProtocol);
+export const partB = testsOf('B', mutexProtocol);
+export const partC = testsOf('C', vectorProtocol);
+export const partD = testsOf('D', physicalProtocol);

@@ -1,0 +1,161 @@
+/** Part C: vector stamps say exactly what happened before what. */
+import { type NodeId, type Rule, typed, Violation } from '#course';
+import type { Vector } from '../../messages.ts';
+import * as events from './events.ts';
+import type { PropertyTestOf } from './lamport-clock.ts';
+import type { VectorTypes } from './protocols.ts';
+
+const { property } = typed<VectorTypes>();
+
+interface StampedEvent extends events.NamedEvent {
+  readonly stamp: Vector;
+}
+
+interface Exactness extends events.Accounts, events.Causality {
+  /** By process: its events, in order. */
+  readonly events: { [node: NodeId]: StampedEvent[] };
+  ordered: boolean;
+  unordered: boolean;
+}
+
+/**
+ * Checks every pair of events with only N comparisons per event. Stamps increase along each process p, so an event that
+ * compares correctly with three of p's events (the last one that happened before it, the next one, and the newest)
+ * compares correctly with all of them.
+ */
+export const vectorExactness = property<Exactness>({
+  id: 'vector-exactness',
+  rule:
+    'Every event is output once, and stamp(a) < stamp(b) exactly when a happened before b; ' +
+    'counts are in the order of `nodes`. The status shows the clock.',
+  source: 'Fidge 1988; Mattern 1989; → as in Lamport 1978',
+  cause:
+    'A receive event must take the larger count for each process, and must also count itself. ' +
+    'Only a process’s own events may increase its own count.',
+  lecture: 'vector-clocks',
+  kind: 'always',
+  goal: 'two events in different processes are ordered by happened-before, and two others are concurrent',
+  exercised: ({ ordered, unordered }) => ordered && unordered,
+  initial: (context) => ({
+    ...events.accounts.initial(context),
+    ...events.causality(context),
+    events: Object.fromEntries(context.nodes.map((node) => [node, []])),
+    ordered: false,
+    unordered: false,
+  }),
+  on: {
+    request(state, fact) {
+      events.happens(state, fact);
+      return events.accounts.on.request(state, fact);
+    },
+    deliver(state, fact) {
+      events.arrives(state, fact);
+      return events.accounts.on.deliver(state, fact);
+    },
+    send(state, fact) {
+      events.leaves(state, fact);
+      return events.accounts.on.send(state, fact);
+    },
+    status: events.accounts.on.status,
+    output(state, fact) {
+      const output = fact.value;
+      const result = events.accounts.on.output(state, fact);
+      if (output.type !== 'event' || result instanceof Violation) return result;
+      const { kind, id, stamp } = output;
+      return exact(state, { node: fact.node, kind, id, stamp, ref: fact.ref }) ?? state;
+    },
+  },
+});
+
+function exact(state: Exactness, event: StampedEvent): Violation | undefined {
+  const { nodes } = state;
+  if (event.stamp.length !== nodes.length) {
+    const because =
+      `${events.describe(event)} is stamped ${events.show(event.stamp)}, but a stamp needs one count for each of ` +
+      `the ${nodes.length} processes.`;
+    return new Violation(because, event.ref, event.ref);
+  }
+  for (const [i, node] of nodes.entries()) {
+    const theirs = state.events[node] ?? [];
+    // How many of their events happened before this one. Its own past includes the event itself.
+    const count = (state.past[event.node]?.[i] ?? 0) - (node === event.node ? 1 : 0);
+    const [last, next, newest] = [theirs[count - 1], theirs[count], theirs.at(-1)];
+    if (last !== undefined) {
+      if (!less(last.stamp, event.stamp)) return wrong(last, 'happened', event, 'is not');
+      if (node !== event.node) state.ordered = true;
+    }
+    if (next === undefined || newest === undefined) continue;
+    if (less(next.stamp, event.stamp)) return wrong(next, 'did not happen', event, 'is');
+    if (less(event.stamp, newest.stamp)) return wrong(event, 'did not happen', newest, 'is');
+    state.unordered = true;
+  }
+  const place = nodes.indexOf(event.node);
+  const last = state.events[event.node]?.at(-1);
+  state.events[event.node]?.push(event);
+  if ((event.stamp[place] ?? 0) > (last?.stamp[place] ?? 0)) return undefined;
+  const because =
+    `${events.describe(event)} is stamped ${events.show(event.stamp)}; ` +
+    `${event.node} is number ${place + 1} of \`nodes\`, but that count has not increased.`;
+  return new Violation(because, last?.ref ?? event.ref, event.ref);
+}
+
+function wrong(a: StampedEvent, happened: string, b: StampedEvent, is: string): Violation {
+  const stamps = `${events.show(a.stamp)} ${is} less than ${events.show(b.stamp)}`;
+  const because = `${events.describe(a)} ${happened} before ${events.describe(b)}, but ${stamps}.`;
+  return new Violation(because, Math.min(a.ref, b.ref), Math.max(a.ref, b.ref));
+}
+
+const noneLarger = (u: Vector, v: Vector): boolean => u.every((count, i) => count <= (v[i] ?? 0));
+const less = (u: Vector, v: Vector): boolean => noneLarger(u, v) && !noneLarger(v, u);
+
+/** Tests a function of two vectors. `expected` computes the correct answer, and `why` explains it. */
+const propertyTestOf = (
+  name: string,
+  ownRule: Rule,
+  expected: typeof less,
+  why: (u: Vector, v: Vector) => string,
+): PropertyTestOf => ({
+  part: 'C',
+  ownRule,
+  call: { file: 'vector-clock.ts', export: name },
+  check(args, answer) {
+    const [u, v] = args as unknown as [Vector, Vector]; // the shape of the test's cases
+    return answer === expected(u, v) ? undefined : `${why(u, v)}: ${expected(u, v)}.`;
+  },
+});
+
+const relation = (u: Vector, v: Vector): string => {
+  if (less(u, v)) return 'no count is larger in u than in v, and one is smaller, so u happened before v';
+  if (less(v, u)) return 'no count is larger in v than in u, and one is smaller, so v happened before u';
+  if (noneLarger(u, v)) return 'u and v are equal, and no event happened before itself';
+  return 'u and v each have a count that is larger than the other’s, so neither happened before the other';
+};
+
+export const happenedBefore = propertyTestOf(
+  'happenedBefore',
+  {
+    id: 'happened-before',
+    rule: 'happenedBefore(u, v): no count is larger in u than in v, and at least one is smaller.',
+    source: 'Fidge 1988; Mattern 1989',
+    cause:
+      'One smaller count is not enough, but they need not all be smaller. ' +
+      'Equal vectors belong to the same event, which does not happen before itself.',
+    lecture: 'vector-clocks',
+  },
+  less,
+  relation,
+);
+
+/** Called only for different events, because whether an event is concurrent with itself is a matter of definition. */
+export const concurrent = propertyTestOf(
+  'concurrent',
+  {
+    id: 'concurrent',
+    rule: 'concurrent(u, v): neither of two events happened before the other.',
+    source: 'Lamport 1978: a and b are concurrent if a ↛ b and b ↛ a',
+    cause: 'Check both directions: if u is not before v, v may still be before u.',
+    lecture: 'vector-clocks',
+  },
+  (u, v) => !less(u, v) && !less(v, u),
+  relation,
+);

@@ -1,0 +1,107 @@
+/**
+ * The public tests. Their rules are in `rules/`. `npx lockstep grade 02` also runs hidden tests, which check the same
+ * rules with more schedules.
+ */
+import { steps, type Test, testsOf } from '#course';
+import * as lab from './rules/index.ts';
+
+const { delay } = lab;
+
+// ── A. Stable storage ───────────────────────────────────────────────────────────────────────────────────────────────
+
+const storage = testsOf('A', lab.stableProtocol);
+
+/** The first write leaves the page bad, and the next one changes nothing. Then the first read of a get fails. */
+const badLuck = storage.scenario({
+  id: 'bad-luck',
+  title: 'a put whose first two writes fail, and a get whose first read fails',
+  properties: [lab.bothCopiesWritten, lab.oneCopyAtATime],
+  ownRule: lab.everyRequestAnswered,
+  world: {
+    plan: { nodes: [lab.storage({ pairs: 2, softReads: 2, badWrites: 3 })], network: { delay: 1 }, until: 300 },
+  },
+  script: [
+    ...lab.ask(lab.put('r1', 1, 'a')),
+    { kind: 'disk-outcomes', node: 'd1', puts: ['bad', 'null', 'good', 'good'] },
+    ...lab.ask(lab.put('r2', 1, 'b')),
+    { kind: 'disk-outcomes', node: 'd1', softGets: [true] },
+    ...lab.finds('r3', 1, 'b'),
+  ],
+});
+
+const gentleDisks = storage.storm({
+  id: 'gentle-disks',
+  title: 'a few writes and reads fail, pages decay, and the node occasionally crashes; some runs have no faults',
+  seeds: 50,
+  properties: lab.stableRules.filter((rule) => rule !== lab.disastersAreLost),
+  world: (draw) =>
+    lab.served(draw, { softRead: 0.2, nullWrite: 0.1, badWrite: 0.1, torn: 0.5, crashes: 12, decays: 12 }),
+});
+
+// ── B. Commit ───────────────────────────────────────────────────────────────────────────────────────────────────────
+
+const commit = testsOf('B', lab.commitProtocol);
+
+/** Without faults, the votes are in after 2Δ, and every process has the decision after 3Δ. */
+const firstTransfer = commit.scenario({
+  id: 'first-transfer',
+  title: 'one transfer, without faults',
+  properties: [lab.ac3AllVotedYes, lab.trueBalances, lab.messagesPerTransaction, lab.forcedPerTransaction],
+  ownRule: lab.ac4NoFailuresCommit,
+  world: lab.calm(2, 30),
+  script: [
+    lab.begins('t1', lab.transfer(30, 'p1.a', 'p2.a')),
+    ...lab.expectDecided('Nothing failed and p1 can pay', ['c', 'p1', 'p2'], 't1', 5, 'commit'),
+  ],
+});
+
+const gentleCommit = commit.storm({
+  id: 'gentle-commit',
+  title:
+    'conflicting transfers; messages are lost, duplicated and reordered, and nodes pause; some runs have no faults',
+  seeds: 30,
+  properties: lab.commitRules,
+  world: (draw) => lab.busy(draw, { lost: 0.1, doubled: 0.3, late: 0.3, pauses: 6 }, { transactions: 27 }),
+});
+
+// ── C. Recovery ─────────────────────────────────────────────────────────────────────────────────────────────────────
+
+const recovery = testsOf('C', lab.commitProtocol);
+
+/** A decision stands even if the coordinator is down for a while. */
+const coordinatorReturns = recovery.scenario({
+  id: 'coordinator-returns',
+  title: 'the coordinator crashes after deciding, before any participant hears the decision',
+  properties: [lab.ac1Agreement, lab.ac2NoReversal, lab.commitIsRecorded],
+  ownRule: lab.ac5EverybodyDecides,
+  world: lab.calm(2, 120),
+  script: [
+    steps.hold({ from: 'c', type: ['decision', 'answer'] }),
+    lab.begins('t1', lab.transfer(30, 'p1.a', 'p2.a')),
+    lab.givenCommit('c', 't1', 10),
+    steps.crash('c'),
+    steps.discard({}),
+    steps.wait(5 * delay),
+    steps.releaseAll,
+    steps.restart('c'),
+    ...lab.expectDecided('c has restarted, its log says that t1 is committed', ['c', 'p1', 'p2'], 't1', 25, 'commit'),
+  ],
+});
+
+const gentleCrashes = recovery.storm({
+  id: 'gentle-crashes',
+  title: 'nodes occasionally crash inside a handler and restart; some runs have no faults',
+  seeds: 30,
+  properties: lab.recoveryRules,
+  world: (draw) => lab.busy(draw, { lost: 0.05, doubled: 0.1, late: 0.1, crashes: 10 }, { transactions: 32 }),
+});
+
+/** In the order of the parts. */
+export const publicTests: readonly Test[] = [
+  badLuck,
+  gentleDisks,
+  firstTransfer,
+  gentleCommit,
+  coordinatorReturns,
+  gentleCrashes,
+];

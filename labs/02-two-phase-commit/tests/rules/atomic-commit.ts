@@ -1,0 +1,170 @@
+/** AC1 to AC3 (Bernstein, Hadzilacos & Goodman 1987, §7.3): which decisions are correct. */
+import { entry, type NodeId, own, type Ref, typed, Violation } from '#course';
+import type { Outcome } from '../../messages.ts';
+import { type ByNode, type ByTx, commitIn, done, newsIn, type Tx, type Work } from './ledger.ts';
+import type { CommitTypes } from './protocols.ts';
+
+const { property } = typed<CommitTypes>();
+
+const book = 'Bernstein, Hadzilacos & Goodman 1987, §7.3';
+
+interface Agreement {
+  /** The first decision of each transaction. */
+  readonly first: ByTx<{ readonly node: NodeId; readonly outcome: Outcome; readonly ref: Ref }>;
+  exercised: boolean;
+}
+
+/** Decisions of crashed processes count too, because what they told the application cannot be taken back. */
+export const ac1Agreement = property<Agreement>({
+  id: 'ac1-agreement',
+  rule: 'All processes that reach a decision reach the same one.',
+  source: `${book}, AC1`,
+  cause:
+    'A process decided without knowing the outcome: a participant in doubt guessed, an answer was based on a ' +
+    'missing record, or a decision was sent before it was recorded.',
+  lecture: 'atomic-commitment',
+  kind: 'always',
+  goal: 'a transaction is decided at one process and then at another',
+  exercised: ({ exercised }) => exercised,
+  initial: () => ({ first: {}, exercised: false }),
+  on: {
+    output(state, fact) {
+      const { node, ref } = fact;
+      const { tx, outcome } = fact.value;
+      const first = entry(state.first, tx, { node, outcome, ref });
+      if (first.node === node) return state;
+      state.exercised = true;
+      if (first.outcome === outcome) return state;
+      const because = `${first.node} has ${done(first.outcome)} ${tx}, but ${node} has ${done(outcome)} it.`;
+      return new Violation(because, first.ref, ref);
+    },
+  },
+});
+
+interface Reversal {
+  /** The decision that each node has reported. `sure`: it has done so since its last crash, and cannot have lost it. */
+  readonly decided: ByNode<{ readonly word: string; readonly ref: Ref; sure: boolean }>;
+  exercised: boolean;
+}
+
+/** Forgetting is not a reversal: a node that lost a lazy record in a crash may ask again. */
+export const ac2NoReversal = property<Reversal>({
+  id: 'ac2-no-reversal',
+  rule: 'A process never reverses its decision, whether in its outputs, in its status or in its votes.',
+  source: `${book}, AC2`,
+  cause:
+    'A late message or a timer decides a transaction again; or a restart forgets the decision and presumes a ' +
+    'different one; or a prepare that arrives after the commit is still answered with a vote.',
+  lecture: 'atomic-commitment',
+  kind: 'always',
+  goal: 'a process decides a transaction',
+  exercised: ({ exercised }) => exercised,
+  initial: () => ({ decided: {}, exercised: false }),
+  on: {
+    crash(state, { node }) {
+      for (const decision of Object.values(state.decided[node] ?? {})) decision.sure = false;
+      return state;
+    },
+    /** A reader votes as often as it is asked. */
+    send(state, fact) {
+      const { message } = fact;
+      if (message.type !== 'vote' || message.vote === 'read-only') return state;
+      const { tx, vote } = message;
+      const before = own(state.decided[fact.node], tx);
+      if (!before?.sure || (vote === 'no' && before.word === 'aborted')) return state;
+      const because = `${fact.node} votes ${vote} on ${tx}, after it had said that it is ${before.word}.`;
+      return new Violation(because, before.ref, fact.ref);
+    },
+    output(state, fact) {
+      const { tx, outcome } = fact.value;
+      return reported(state, fact.node, tx, done(outcome), fact.ref);
+    },
+    status(state, fact) {
+      for (const [tx, word] of newsIn(fact)) {
+        const next = reported(state, fact.node, tx, word, fact.ref);
+        if (next instanceof Violation) return next;
+      }
+      return state;
+    },
+  },
+});
+
+/** `word` is committed or aborted, or else prepared or collecting, which are not decisions. */
+function reported(state: Reversal, node: NodeId, tx: Tx, word: string, ref: Ref): Reversal | Violation {
+  const before = own(state.decided[node], tx);
+  const decides = word === 'committed' || word === 'aborted';
+  if (before !== undefined && before.word !== word && (decides || before.sure)) {
+    const because = `${node} says that ${tx} is ${word}, after it had said that it is ${before.word}`;
+    const excuse = decides ? '' : '; no crash can have made it forget that';
+    return new Violation(`${because}${excuse}.`, before.ref, ref);
+  }
+  if (!decides) return state;
+  state.exercised = true;
+  entry(entry(state.decided, node, {}), tx, { word, ref, sure: true }).sure = true;
+  return state;
+}
+
+interface AllYes {
+  readonly begun: ByTx<{ readonly work: Work; readonly ref: Ref }>;
+  /** Participants that have voted yes or read-only. */
+  readonly voted: ByTx<{ [node: NodeId]: true }>;
+  /** By participant: transactions it was told to refuse, since its last crash, before it voted yes. */
+  readonly refused: ByNode<Ref>;
+  exercised: boolean;
+}
+
+export const ac3AllVotedYes = property<AllYes>({
+  id: 'ac3-all-voted-yes',
+  rule:
+    'A transaction is committed only if all its participants voted yes or read-only. ' +
+    'A participant that is told to refuse before it has voted votes no.',
+  source: `${book}, AC3`,
+  cause:
+    'Votes are counted by message rather than by participant, a missing vote is treated as a yes, or a ' +
+    'participant votes before checking whether it may.',
+  lecture: 'atomic-commitment',
+  kind: 'always',
+  goal: 'a transaction with two or more participants is committed',
+  exercised: ({ exercised }) => exercised,
+  initial: () => ({ begun: {}, voted: {}, refused: {}, exercised: false }),
+  on: {
+    request(state, fact) {
+      const { node, ref, request } = fact;
+      if (request.type === 'begin') entry(state.begun, request.tx, { work: request.work, ref });
+      else if (!own(state.voted, request.tx)?.[node]) entry(entry(state.refused, node, {}), request.tx, ref);
+      return state;
+    },
+    crash(state, fact) {
+      delete state.refused[fact.node]; // it need not be recorded
+      return state;
+    },
+    send(state, fact) {
+      const { node, ref, message } = fact;
+      if (message.type !== 'vote') return commits(state, node, commitIn(message), ref);
+      const { tx, vote } = message;
+      if (vote === 'no') return state;
+      const refused = own(state.refused[node], tx);
+      if (refused !== undefined && !own(state.voted, tx)?.[node])
+        return new Violation(`${node} votes ${vote} on ${tx}, which it was told to refuse.`, refused, ref);
+      entry(state.voted, tx, {})[node] = true;
+      return state;
+    },
+    output(state, fact) {
+      const { tx, outcome } = fact.value;
+      return commits(state, fact.node, outcome === 'commit' ? tx : undefined, fact.ref);
+    },
+  },
+});
+
+function commits(state: AllYes, node: NodeId, tx: Tx | undefined, ref: Ref): AllYes | Violation {
+  if (tx === undefined) return state;
+  const begun = own(state.begun, tx);
+  if (begun === undefined)
+    return new Violation(`${node} says that ${tx} is committed, but it was never begun.`, ref, ref);
+  const participants = Object.keys(begun.work);
+  const missing = participants.filter((participant) => !own(state.voted, tx)?.[participant]).join(' and ');
+  if (missing !== '')
+    return new Violation(`${node} says that ${tx} is committed, but ${missing} never voted yes.`, begun.ref, ref);
+  if (participants.length > 1) state.exercised = true;
+  return state;
+}

@@ -1,0 +1,142 @@
+/**
+ * The cost of a transaction in the absence of faults. The worlds for these rules run one transaction at a time and
+ * delay no message, so nothing needs to be sent twice.
+ */
+import { entry, type NodeId, own, type Property, type Ref, typed, Violation } from '#course';
+import type { Vote } from '../../messages.ts';
+import { type ByTx, type Tx, type Work, writersOf } from './ledger.ts';
+import type { CommitTypes } from './protocols.ts';
+import { recordOf } from './records.ts';
+
+const { property } = typed<CommitTypes>();
+
+interface Cost {
+  readonly work: Work;
+  readonly votes: { [node: NodeId]: Vote };
+  /**
+   * Participants that need not hear of an abort, because the coordinator had their no or `read-only` before announcing
+   * it.
+   */
+  readonly excused: NodeId[];
+  isAborted: boolean;
+  readonly messages: Ref[];
+  readonly 'forced writes': Ref[];
+}
+
+interface Costs {
+  readonly of: ByTx<Cost>;
+  /** The latest transaction begun. It is charged for every write that is not a record of another transaction. */
+  last: Tx;
+}
+
+const votesOf = ({ votes }: Cost, vote: Vote): number => Object.values(votes).filter((it) => it === vote).length;
+const isCommit = (cost: Cost): boolean => votesOf(cost, 'no') === 0 && writersOf(cost.work).length > 0;
+const fateOf = (cost: Cost): string =>
+  isCommit(cost) ? 'is committed' : votesOf(cost, 'no') > 0 ? 'is aborted' : 'only reads';
+
+/** `most`: how many messages or forced writes a transaction may cost. */
+const atMost = (
+  what: 'messages' | 'forced writes',
+  most: (cost: Cost) => number,
+  about: Pick<Property<Costs>, 'id' | 'rule' | 'cause'>,
+) =>
+  property<Costs>({
+    ...about,
+    source: 'Mohan & Lindsay 1983, tables of messages and forced writes for presumed abort',
+    lecture: 'what-it-costs',
+    kind: 'atMost',
+    goal: 'a transaction receives all its votes',
+    exercised: ({ of }) =>
+      Object.values(of).some(({ work, votes }) => Object.keys(work).length === Object.keys(votes).length),
+    initial: () => ({ of: {}, last: '' }),
+    on: {
+      request(state, fact) {
+        const { request } = fact;
+        if (request.type !== 'begin') return state;
+        entry(state.of, request.tx, {
+          work: request.work,
+          votes: {},
+          excused: [],
+          isAborted: false,
+          messages: [],
+          'forced writes': [],
+        });
+        state.last = request.tx;
+        return state;
+      },
+      send(state, fact) {
+        const { message } = fact;
+        const cost = own(state.of, message.tx);
+        if (message.type === 'vote' && cost !== undefined) cost.votes[fact.node] ??= message.vote;
+        if (message.type === 'decision' && message.outcome === 'abort' && cost !== undefined) cost.isAborted = true;
+        if (fact.to !== fact.node) cost?.messages.push(fact.ref);
+        return state;
+      },
+      deliver(state, fact) {
+        const { message } = fact;
+        const cost = own(state.of, message.tx);
+        if (message.type === 'vote' && message.vote !== 'yes' && cost?.isAborted === false)
+          cost.excused.push(fact.from);
+        return state;
+      },
+      write(state, fact) {
+        const cost = own(state.of, recordOf(fact.op) ?? '') ?? own(state.of, state.last);
+        if (!fact.lazy) cost?.['forced writes'].push(fact.ref);
+        return state;
+      },
+    },
+    atEnd({ of }) {
+      for (const [tx, cost] of Object.entries(of)) {
+        const [enough, refs] = [most(cost), cost[what]];
+        const [first, tooMany] = [refs[0], refs[enough]];
+        if (first === undefined || tooMany === undefined) continue;
+        const because =
+          `${tx}, with ${Object.keys(cost.work).length} participants, ${fateOf(cost)} and takes ${refs.length} ` +
+          `${what}; the limit is ${enough}.`;
+        return new Violation(because, first, tooMany);
+      }
+      return undefined;
+    },
+  });
+
+/**
+ * Each participant needs a prepare and a vote. Each yes voter needs the decision and, for a commit, an acknowledgement.
+ * An abort may also go to participants whose votes the coordinator has not yet received.
+ */
+export const messagesPerTransaction = atMost(
+  'messages',
+  (cost) => {
+    const size = Object.keys(cost.work).length;
+    const decisions = votesOf(cost, 'no') > 0 ? size - cost.excused.length : 2 * votesOf(cost, 'yes');
+    return 2 * size + decisions;
+  },
+  {
+    id: 'messages-per-transaction',
+    rule:
+      'In the absence of faults, a commit takes 4 messages per writer. ' +
+      'A participant that only reads, or that votes no, takes 2. An abort takes 1 more for each of the others. ' +
+      'After the repair, once everything is decided, all notifications and inquiries stop.',
+    cause:
+      'The decision is sent to readers, or to participants that voted no; an abort is acknowledged; ' +
+      'or a timer is too short and resends a message that was not lost. ' +
+      'If the messages never stop, a duplicate commit is not acknowledged again.',
+  },
+);
+
+/**
+ * A participant forces each yes, and the outcome if it is a commit. The coordinator forces commits that have a yes
+ * voter.
+ */
+export const forcedPerTransaction = atMost(
+  'forced writes',
+  (cost) => votesOf(cost, 'yes') * (isCommit(cost) ? 2 : 1) + (isCommit(cost) ? 1 : 0),
+  {
+    id: 'forced-writes-per-transaction',
+    rule:
+      'In the absence of faults, a commit with w writers takes 2w + 1 forced writes, an abort takes one per yes ' +
+      'vote, and reading takes none.',
+    cause:
+      'Balances, end records or aborts are forced. ' +
+      'They can be lazy, because whatever a crash loses can be recomputed or requested again.',
+  },
+);

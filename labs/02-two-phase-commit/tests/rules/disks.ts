@@ -1,0 +1,131 @@
+/**
+ * Building blocks for the worlds and scripts of part A: one node with two disks, its workload, and the faults of its
+ * pages.
+ */
+import {
+  type Draw,
+  type Fault,
+  type NodePlan,
+  type PlannedWorld,
+  type Step,
+  sharesOf,
+  steps,
+  textsOf,
+  within,
+} from '#course';
+import type { StableOptions, StableRequest } from '../../messages.ts';
+import { promises } from './domain.ts';
+
+type Disks = NonNullable<NodePlan['disk']>;
+
+/** T_D in scenario scripts, in ms. */
+export const cleanupEvery = 40;
+
+/**
+ * The node `d1`. The probabilities in `disk` are per put or get, and its bounds are the ones that the options promise.
+ */
+export function storage(disk: Disks, every: number = cleanupEvery): NodePlan {
+  const options: StableOptions = {
+    softReads: disk.softReads ?? 1,
+    badWrites: disk.badWrites ?? 1,
+    cleanupEvery: every,
+  };
+  return { id: 'd1', role: 'storage', options, disk: { cleanedWithin: 1.5 * every, ...disk } };
+}
+
+export const put = (id: string, page: number, data: string): StableRequest => ({ type: 'put', id, page, data });
+export const get = (id: string, page: number): StableRequest => ({ type: 'get', id, page });
+export const cleanup = (id: string): StableRequest => ({ type: 'cleanup', id });
+
+/** A request, and its answer. */
+export const ask = (request: StableRequest): Step[] => [
+  steps.ask('d1', request),
+  steps.expect(steps.output('d1', { id: request.id }), 10, `The request ${request.id} was never answered.`),
+];
+
+/** A get, and the only correct answer. */
+export const finds = (id: string, page: number, data: string): Step[] => [
+  steps.ask('d1', get(id, page)),
+  steps.expect(
+    steps.output('d1', { data }),
+    10,
+    `Page ${page} was put, and at least one copy has always been good, but ${id} does not return ` +
+      `${JSON.stringify(data)}.`,
+  ),
+];
+
+/** The maximum for each kind of fault. An omitted kind never occurs. Counts are for the whole run. */
+interface DiskFaults {
+  readonly softRead: number;
+  readonly nullWrite: number;
+  readonly badWrite: number;
+  readonly torn: number;
+  readonly crashes: number;
+  readonly decays: number;
+  readonly disasters?: number;
+}
+
+/**
+ * 200 requests in 30 T_D. Some runs have every kind of fault, and some have one or none. After that the faults stop,
+ * but gets continue to the end, because cleanup must not wait for the node to be idle.
+ */
+export function served(draw: Draw, most: DiskFaults): PlannedWorld {
+  const share = sharesOf<keyof DiskFaults>(draw, most, 0.3);
+  const pairs = within(draw, promises.pairs, 'pairs');
+  const every = within(draw, promises.cleanupEvery, 'T_D');
+  const span = 30 * every;
+  const disk = {
+    pairs,
+    softRead: share('softRead'),
+    nullWrite: share('nullWrite'),
+    badWrite: share('badWrite'),
+    torn: share('torn'),
+    softReads: within(draw, promises.softReads, 'soft in a row'),
+    badWrites: within(draw, promises.badWrites, 'bad in a row'),
+  };
+  const texts = textsOf(draw, promises.data, 10, (i) => `v${i}`, 'data');
+  const requests = Array.from({ length: 200 }, (_, i) => {
+    const [id, page] = [`r${i + 1}`, draw.integer(0, pairs - 1, 'page', i)];
+    const kind = draw.chance('kind', i);
+    const data = draw.chance('plain', i) < 0.5 ? `v${i + 1}` : draw.pick(texts, 'data', i);
+    const request = kind < 0.45 ? put(id, page, data) : kind < 0.97 ? get(id, page) : cleanup(id);
+    return { at: draw.between(1, span, 'request at', i), node: 'd1', request };
+  });
+  const until = span + 2 * every;
+  for (let at = span; at < until; at += every / 4) requests.push({ at, node: 'd1', request: get(`late ${at}`, 0) });
+  // Disasters strike only the last page, which never revives. Otherwise either of two old values could be correct.
+  const disasters = pairs === 1 ? 0 : Math.round(share('disasters'));
+  const faults = [
+    ...crashes(draw, Math.round(share('crashes')), span, every),
+    ...decays(draw, disasters > 0 ? pairs - 1 : pairs, Math.round(share('decays')), span, every),
+    ...Array.from({ length: disasters }, (_, i) => disaster(pairs, draw.between(1, span, 'disaster at', i))).flat(),
+  ];
+  const healAt = span + every / 2;
+  return { plan: { nodes: [storage(disk, every)], network: { delay: 1 }, faults, requests, healAt, until } };
+}
+
+/** Crashes inside handlers. */
+const crashes = (draw: Draw, count: number, span: number, every: number): Fault[] =>
+  Array.from({ length: count }, (_, i) => ({
+    kind: 'crash',
+    node: 'd1',
+    at: draw.between(1, span, 'crash at', i),
+    u: draw.chance('crash u', i),
+    restartAfter: draw.between(0.01, 0.4, 'down for', i) * every,
+  }));
+
+/** Individual copies of the first `pages` pages decay, and some revive. */
+const decays = (draw: Draw, pages: number, count: number, span: number, every: number): Fault[] =>
+  Array.from({ length: count }, (_, i): Fault[] => {
+    const copy = draw.pick([0, 1] as const, 'decay copy', i);
+    const place = { node: 'd1', copy, page: draw.integer(0, pages - 1, 'decay page', i) };
+    const at = draw.between(1, span, 'decay at', i);
+    const revives = at + draw.between(0, 1, 'revives after', i) * every;
+    const revival: Fault[] =
+      draw.chance('revives', i) < 0.3 && revives < span ? [{ kind: 'revive', at: revives, ...place }] : [];
+    return [{ kind: 'decay', at, ...place }, ...revival];
+  }).flat();
+
+/** Both copies of the last page decay at the same moment. */
+const disaster = (pairs: number, at: number): Fault[] =>
+  ([0, 1] as const).map((copy) => ({ kind: 'decay', node: 'd1', at, copy, page: pairs - 1, disaster: true }));

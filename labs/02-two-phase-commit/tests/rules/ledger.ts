@@ -1,0 +1,67 @@
+/** Helpers shared by rules and worlds, for reading the nodes' options, messages and statuses. */
+import { entry, type Facts, type NodeId, optionsAt, own, type PropertyContext } from '#course';
+import type { Balances, CommitMessage, CommitOptions, CoordinatorRequest, Op, Outcome } from '../../messages.ts';
+import type { CommitTypes } from './protocols.ts';
+
+export type Tx = string;
+export type Work = CoordinatorRequest['work'];
+/** A value per transaction. */
+export type ByTx<V> = { [tx: Tx]: V };
+/** A value per node and transaction. */
+export type ByNode<V> = { [node: NodeId]: ByTx<V> };
+
+/** After this many Δ without a fault, everything that was in progress must have finished. */
+export const settle = 60;
+
+const optionsOf = (context: PropertyContext<CommitTypes>): CommitOptions[] =>
+  context.nodes.map((node) => optionsAt(context, node));
+
+/** Δ of this world, in µs. */
+export const delayIn = (context: PropertyContext<CommitTypes>): number => 1000 * (optionsOf(context)[0]?.delay ?? 0);
+export const coordinatorIn = (context: PropertyContext<CommitTypes>): NodeId =>
+  optionsOf(context)[0]?.coordinator ?? '';
+/** Each participant's initial balances. */
+export const openingIn = (context: PropertyContext<CommitTypes>): { [node: NodeId]: Balances } =>
+  Object.fromEntries(optionsOf(context).map(({ accounts }, i) => [context.nodes[i] ?? '', { ...accounts }]));
+
+/** For folds that need the work of each transaction. */
+export function learnWork<S extends { readonly work: ByTx<Work> }>(state: S, fact: Facts<CommitTypes>['request']): S {
+  const { request } = fact;
+  if (request.type === 'begin') entry(state.work, request.tx, request.work);
+  return state;
+}
+
+/** What this node does in the transaction. */
+export const opsOf = (work: ByTx<Work>, tx: Tx, node: NodeId): readonly Op[] => own(work, tx)?.[node] ?? [];
+
+/** The transaction whose commit the message announces, if any. */
+export function commitIn(message: CommitMessage): Tx | undefined {
+  const tells = message.type === 'decision' || message.type === 'answer';
+  return tells && message.outcome === 'commit' ? message.tx : undefined;
+}
+
+export const writersOf = (work: Work): NodeId[] =>
+  Object.keys(work).filter((node) => work[node]?.some((op) => op.type === 'add'));
+
+type News = readonly (readonly [tx: Tx, word: string])[];
+/** Cached, because several rules ask about the same fact in a row. */
+let latest: { readonly fact: Facts<CommitTypes>['status']; readonly news: News } | undefined;
+
+/**
+ * What a status says about transactions, omitting decisions that the previous status already had, since those keep
+ * accumulating.
+ */
+export function newsIn(fact: Facts<CommitTypes>['status']): News {
+  if (latest?.fact === fact) return latest.news;
+  const { before, after } = fact;
+  const [told, tells] = [before, after].map((status): ByTx<string> => status?.tx ?? {});
+  const news: [Tx, string][] = [];
+  for (const tx in tells) {
+    const word = tells[tx] as string; // a key of the record
+    if ((word !== 'committed' && word !== 'aborted') || own(told, tx) !== word) news.push([tx, word]);
+  }
+  latest = { fact, news };
+  return news;
+}
+
+export const done = (outcome: Outcome): string => (outcome === 'commit' ? 'committed' : 'aborted');

@@ -1,0 +1,53 @@
+/** The actual contents of the disks in part A, derived from the puts and from the faults of individual pages. */
+import type { Facts, Json } from '#course';
+
+interface Copy {
+  data: Json;
+  bad: boolean;
+}
+
+/** Page → its two copies. A page that has never been touched is good and contains null. */
+export type Pages = { [page: number]: readonly [Copy, Copy] };
+
+function copiesOf(pages: Pages, page: number): readonly [Copy, Copy] {
+  const blank = { data: null, bad: false };
+  pages[page] ??= [{ ...blank }, { ...blank }];
+  return pages[page];
+}
+
+export function onPut<S extends { readonly pages: Pages }>(state: S, { copy, page, data, fate }: Facts['put']): S {
+  if (fate !== 'null') Object.assign(copiesOf(state.pages, page)[copy], { data, bad: fate === 'bad' });
+  return state;
+}
+
+export function onDisk<S extends { readonly pages: Pages }>(state: S, fact: Facts['disk']): S {
+  const copy = copiesOf(state.pages, fact.page)[fact.copy];
+  copy.bad = fact.change !== 'revives';
+  if (fact.data !== undefined) copy.data = fact.data;
+  return state;
+}
+
+export function holds(pages: Pages, copy: 0 | 1, page: number, data: Json): boolean {
+  const found = copiesOf(pages, page)[copy];
+  return !found.bad && JSON.stringify(found.data) === JSON.stringify(data);
+}
+
+export const isLost = (pages: Pages, page: number): boolean => copiesOf(pages, page).every(({ bad }) => bad);
+
+/** Both copies are good and have the same contents. */
+export function isClean(pages: Pages, page: number): boolean {
+  const [first] = copiesOf(pages, page);
+  return !first.bad && holds(pages, 1, page, first.data);
+}
+
+export const pagesOf = (pages: Pages): number[] => Object.keys(pages).map(Number);
+
+/** A page that cleanup has yet to repair. */
+export const dirtyPage = (pages: Pages): number | undefined =>
+  pagesOf(pages).find((page) => !isClean(pages, page) && !isLost(pages, page));
+
+/** `copy 0 holds "b", copy 1 is bad`. */
+export const holding = (pages: Pages, page: number): string =>
+  copiesOf(pages, page)
+    .map(({ data, bad }, copy) => `copy ${copy} ${bad ? 'is bad' : `holds ${JSON.stringify(data)}`}`)
+    .join(', ');

@@ -1,0 +1,288 @@
+/**
+ * Part A: what stable storage promises, and how it keeps that promise. There is one node, and it answers one request at
+ * a time.
+ */
+import { type Json, type Ref, typed, Violation } from '#course';
+import type { StableRequest } from '../../messages.ts';
+import { dirtyPage, holding, holds, isClean, isLost, onDisk, onPut, type Pages, pagesOf } from './pages.ts';
+import type { StableTypes } from './protocols.ts';
+
+const { property } = typed<StableTypes>();
+
+const source = 'Lampson & Sturgis 1979, §5.1';
+const lecture = 'stable-storage';
+
+interface Values {
+  readonly pages: Pages;
+  /** Pages that a disaster has struck, until they are put. */
+  readonly struck: { [page: number]: true };
+  /** Page → what a get may return: one value or, after a crash during a put, the old value and the new one. */
+  readonly values: { [page: number]: readonly Json[] };
+  /** The request in progress. */
+  asked: StableRequest | null;
+  readonly since: { [page: number]: Ref };
+  exercised: boolean;
+}
+
+/** A put that was interrupted, or never answered, may or may not have taken effect. */
+function leaveOpen(state: Values): Values {
+  const { asked, values } = state;
+  state.asked = null;
+  if (asked?.type === 'put') values[asked.page] = [...(values[asked.page] ?? [null]), asked.data];
+  return state;
+}
+
+export const stableValue = property<Values>({
+  id: 'stable-value',
+  rule:
+    'A get returns what the last put wrote. After a crash during a put, it returns either the old value or the new ' +
+    'one, and keeps returning that same value. Only a disaster causes a page to be lost.',
+  source,
+  cause:
+    'A put is answered although a null write swallowed it; ' +
+    'or both copies are written together, and a crash damages both; or the copies differ after a crash, and gets ' +
+    'read sometimes one and sometimes the other. Cleanup must make them equal first.',
+  lecture,
+  kind: 'always',
+  goal: 'a crash interrupts a put, and the page is read afterwards',
+  exercised: ({ exercised }) => exercised,
+  initial: () => ({ pages: {}, struck: {}, values: {}, asked: null, since: {}, exercised: false }),
+  on: {
+    request: (state, { request }) => Object.assign(leaveOpen(state), { asked: request }),
+    crash: leaveOpen,
+    put: onPut,
+    disk(state, fact) {
+      if (fact.change === 'decays' && isLost(onDisk(state, fact).pages, fact.page)) state.struck[fact.page] = true;
+      return onDisk(state, fact);
+    },
+    output(state, { value, ref, node }) {
+      const output = value;
+      const { asked, values, since, pages, struck } = state;
+      if (output.type === 'lost' && isLost(pages, output.page) && !struck[output.page]) {
+        const because = `${node} has lost page ${output.page}: both copies are bad, although there was no disaster.`;
+        return new Violation(because, since[output.page] ?? ref, ref);
+      }
+      if (output.type === 'put' && asked?.type === 'put') {
+        delete struck[asked.page];
+        values[asked.page] = [asked.data];
+        since[asked.page] = ref;
+      }
+      if (output.type === 'put' || output.type === 'clean') state.asked = null;
+      if (output.type !== 'value') return state;
+      const { page, data } = output;
+      const allowed = values[page] ?? [null];
+      if (!allowed.includes(data)) {
+        const words = allowed.map((it) => JSON.stringify(it)).join(' or ');
+        const because = `${node} returns ${JSON.stringify(data)} for page ${page}, which holds ${words}.`;
+        return new Violation(because, since[page] ?? ref, ref);
+      }
+      if (allowed.length > 1) {
+        state.exercised = true;
+        values[page] = [data];
+        since[page] = ref;
+      }
+      return state;
+    },
+  },
+});
+
+interface Written {
+  readonly pages: Pages;
+  asked: StableRequest | null;
+  since: Ref;
+  /** A write has failed during the request in progress. */
+  unlucky: boolean;
+  exercised: boolean;
+}
+
+export const bothCopiesWritten = property<Written>({
+  id: 'both-copies-written',
+  rule: 'When a put is answered, both copies of the page are good and have the same contents.',
+  source,
+  cause:
+    'A put on the disk does not report whether it succeeded. It may change nothing, or leave the page bad, and ' +
+    'you can only find out by reading the page back. Even a good page may still contain the old data.',
+  lecture,
+  kind: 'always',
+  goal: 'a put is answered although one of its writes failed',
+  exercised: ({ exercised }) => exercised,
+  initial: () => ({ pages: {}, asked: null, since: 0, unlucky: false, exercised: false }),
+  on: {
+    request: (state, { request, ref }) => Object.assign(state, { asked: request, since: ref, unlucky: false }),
+    put(state, fact) {
+      if (fact.fate !== 'good') state.unlucky = true;
+      return onPut(state, fact);
+    },
+    disk: onDisk,
+    output(state, { value, ref, node }) {
+      const { asked, pages, since } = state;
+      if (value.type !== 'put' || asked?.type !== 'put') return state;
+      if (!isClean(pages, asked.page))
+        return new Violation(
+          `${node} says that page ${asked.page} is put, but ${holding(pages, asked.page)}.`,
+          since,
+          ref,
+        );
+      if (state.unlucky) state.exercised = true;
+      return state;
+    },
+  },
+});
+
+interface Unsure {
+  readonly pages: Pages;
+  /** `copy/page` → the put that failed, until a later one succeeds. */
+  wrong: { [place: string]: Ref };
+  exercised: boolean;
+}
+
+export const oneCopyAtATime = property<Unsure>({
+  id: 'one-copy-at-a-time',
+  rule:
+    'One copy of a page is written only once the last put of the other has been read back and found good, with the ' +
+    'data that was written.',
+  source,
+  cause:
+    'Both copies are written first and checked afterwards, so a crash in between can leave both bad. ' +
+    'Or the program gave up on the first copy too early. ' +
+    'Or it checked only the status, but a null write leaves a good page with the old data.',
+  lecture,
+  kind: 'always',
+  goal: 'a write of one copy fails, and is repeated until it succeeds',
+  exercised: ({ exercised }) => exercised,
+  initial: () => ({ pages: {}, wrong: {}, exercised: false }),
+  on: {
+    put(state, fact) {
+      const { copy, page, data, ref, node } = fact;
+      const { pages, wrong } = onPut(state, fact);
+      const [own, other] = [`${copy}/${page}`, `${1 - copy}/${page}`];
+      if (wrong[other] !== undefined) {
+        const because = `${node} puts copy ${copy} of page ${page} although its put of copy ${1 - copy} has not worked.`;
+        return new Violation(because, wrong[other], ref);
+      }
+      // A null write of unchanged data reads back correctly. It cannot be detected, and does not need to be.
+      if (!holds(pages, copy, page, data)) wrong[own] = ref;
+      else if (wrong[own] !== undefined) {
+        state.exercised = true;
+        delete wrong[own];
+      }
+      return state;
+    },
+    disk: onDisk,
+    // Cleanup has to find out what a crash has left behind.
+    crash: (state) => Object.assign(state, { wrong: {} }),
+  },
+});
+
+interface Boot {
+  readonly pages: Pages;
+  /** Pages that have had a fault since the last start, and so need not be clean yet. */
+  harmed: { [page: number]: true };
+  /** Pages that the node has answered a request about since the last start. */
+  answered: { [page: number]: true };
+  since: Ref;
+  boot: number;
+  exercised: boolean;
+}
+
+export const cleanBeforeAnswer = property<Boot>({
+  id: 'clean-before-answer',
+  rule:
+    'After a restart, the two copies of a page are good and equal (or both bad) before the first answer about it. ' +
+    'After a cleanup, this holds for all pages.',
+  source,
+  cause:
+    'There is no cleanup at start-up; or cleanup ignores two good copies that differ because a put was ' +
+    'interrupted between them. Or a single soft read error was mistaken for a bad page.',
+  lecture,
+  kind: 'always',
+  goal: 'a request about a page is answered after a restart',
+  exercised: ({ exercised }) => exercised,
+  initial: () => ({ pages: {}, harmed: {}, answered: {}, since: 0, boot: 0, exercised: false }),
+  on: {
+    boot: (state, { ref, boot }) => Object.assign(state, { harmed: {}, answered: {}, since: ref, boot }),
+    put: onPut,
+    disk(state, fact) {
+      state.harmed[fact.page] = true;
+      return onDisk(state, fact);
+    },
+    output(state, { value, ref, node }) {
+      const { pages, harmed, answered, boot, since } = state;
+      const output = value;
+      if (output.type === 'clean') {
+        const dirty = dirtyPage(pages);
+        if (dirty === undefined) return state;
+        const because = `${node} says that it has cleaned up, but page ${dirty} is not clean: ${holding(pages, dirty)}.`;
+        return new Violation(because, since, ref);
+      }
+      if (output.type === 'put' || answered[output.page] || harmed[output.page]) return state;
+      const { page } = output;
+      answered[page] = true;
+      if (boot > 1) state.exercised = true;
+      if (isClean(pages, page) || isLost(pages, page)) return state;
+      const start = boot > 1 ? 'its restart' : 'it started';
+      const because =
+        `${node} answers a request about page ${page}, which it has not cleaned up since ${start}: ` +
+        `${holding(pages, page)}.`;
+      return new Violation(because, since, ref);
+    },
+  },
+});
+
+interface Cleaning {
+  readonly pages: Pages;
+  /** Page → since when it has needed cleanup while the node is up, because its copies differ or one is bad. */
+  since: { [page: number]: { readonly at: number; readonly ref: Ref; readonly hurt: boolean } };
+  /** µs */
+  readonly every: number;
+  readonly until: number;
+  exercised: boolean;
+}
+
+/** `at` and `ref` are the current moment. The extra millisecond allows for programs that divide T_D and round. */
+function overdue({ pages, since, every }: Cleaning, at: number, ref: Ref): Violation | undefined {
+  const late = Object.entries(since).find(([, it]) => at > it.at + every + 1000);
+  if (late === undefined) return undefined;
+  const [page, from] = late;
+  const because = `Page ${page} has not been cleaned up for more than T_D: ${holding(pages, Number(page))}.`;
+  return new Violation(because, from.ref, ref);
+}
+
+/** `hurt`: whether a fault caused the change. A put also makes the two copies differ, briefly. */
+function look(state: Cleaning, page: number, { at, ref }: { readonly at: number; readonly ref: Ref }, hurt: boolean) {
+  const { pages, since } = state;
+  const clean = isClean(pages, page);
+  if (clean && since[page]?.hurt) state.exercised = true;
+  if (clean || isLost(pages, page)) delete since[page];
+  else since[page] ??= { at, ref, hurt };
+  return state;
+}
+
+export const cleanedUpInTime = property<Cleaning>({
+  id: 'cleaned-up-in-time',
+  rule: 'While the node is up, a copy that decays is good again within T_D, however many requests arrive.',
+  source,
+  cause:
+    'Cleanup runs only at start-up, or its timer is set only once. A timer fires once, and does not survive a ' +
+    'crash. Or every request resets the timer, so it never fires while the node is busy.',
+  lecture,
+  kind: 'always',
+  goal: 'a page decays and is good again',
+  exercised: ({ exercised }) => exercised,
+  initial: ({ options, until }) => {
+    const [first] = Object.values(options);
+    return { pages: {}, since: {}, every: 1000 * (first?.cleanupEvery ?? 0), until: 1000 * until, exercised: false };
+  },
+  on: {
+    request: (state, { at, ref }) => overdue(state, at, ref) ?? state,
+    put: (state, fact) => look(onPut(state, fact), fact.page, fact, false),
+    disk: (state, fact) => overdue(state, fact.at, fact.ref) ?? look(onDisk(state, fact), fact.page, fact, true),
+    crash: (state) => Object.assign(state, { since: {} }),
+    boot(state, fact) {
+      state.since = {};
+      for (const page of pagesOf(state.pages)) look(state, page, fact, true);
+      return state;
+    },
+  },
+  atEnd: (state) => overdue(state, state.until, Object.values(state.since)[0]?.ref ?? 0),
+});

@@ -1,0 +1,116 @@
+/**
+ * Helpers shared by this lab's rules. The schemas check every message, request and output before a rule sees it, so the
+ * casts in the rules are safe.
+ */
+import type { Facts, Json, Loose, NodeId, Ref, Rule, Violation } from '#course';
+import type { CertificateRequest, Entry, Stamp } from '../../messages.ts';
+import type { GossipTypes } from './protocols.ts';
+
+/** What a site reports about a key. A null `value` is a death certificate. */
+export type Told = Pick<Entry, 'key' | 'value' | 'stamp'>;
+
+export const show = (stamp: Stamp): string => `(${stamp.time}, ${stamp.site})`;
+
+/** "x = v3", or "no x" for a death certificate. */
+export const named = ({ key, value }: Pick<Entry, 'key' | 'value'>): string =>
+  value === null ? `no ${key}` : `${key} = ${value}`;
+
+/** Negative when a comes before b: by time, with ties broken by the order of `nodes`. */
+export const compare = (a: Stamp, b: Stamp, nodes: readonly NodeId[]): number =>
+  a.time - b.time || nodes.indexOf(a.site) - nodes.indexOf(b.site);
+
+export const lastWriterWins: Rule = {
+  id: 'last-writer-wins',
+  rule:
+    '`newer` orders any two stamps, in the same way at every site: ' +
+    'by time, with ties broken by the order of `nodes`.',
+  source: 'Demers et al. 1987, §1.1: timestamps are totally ordered',
+  cause: 'Ids are compared as strings (`n10` < `n2`); or a stamp counts as newer than itself.',
+  lecture: 'the-database-and-its-stamps',
+};
+
+/** What is wrong with the answer of newer(a, b, nodes). */
+export function checkNewer(args: readonly Json[], answer: Json): string | undefined {
+  // The property test generates its cases in this shape.
+  const [a, b, nodes] = args as unknown as [Stamp, Stamp, NodeId[]];
+  const expected = compare(a, b, nodes) > 0;
+  if (answer === expected) return undefined;
+  if (a.time !== b.time) return `the times differ, so they decide: ${expected}.`;
+  if (a.site === b.site) return `${show(a)} is not newer than itself: false.`;
+  return (
+    `the times are equal, so the order of nodes decides, in which ${expected ? a.site : b.site} comes last: ` +
+    `${expected}.`
+  );
+}
+
+/**
+ * An empty record for a rule's state. Sites, keys and ids can be any string, and `{}` already has `constructor` and
+ * `__proto__`.
+ */
+export const table = <V>(): { [name: string]: V } => Object.create(null);
+
+/** Everything that travels in a message, whatever its type. */
+export function entriesOf(message: Loose<GossipTypes['message']>): readonly Entry[] {
+  if (message.type === 'feedback') return []; // feedback names entries but carries none
+  const { entry, entries = [] } = message;
+  return entry === undefined ? entries : [entry];
+}
+
+/** A change that the application requests. The value of a deletion is null. */
+export interface Change extends Pick<Entry, 'key' | 'value'> {
+  readonly id: string;
+  readonly ref: Ref;
+}
+
+export function changeOf(request: CertificateRequest, { ref }: { readonly ref: Ref }): Change | undefined {
+  if (request.type !== 'update' && request.type !== 'delete') return undefined;
+  return { id: request.id, key: request.key, value: request.type === 'update' ? request.value : null, ref };
+}
+
+/** What an output says about the local copy, or undefined if it reports no entry. */
+export function toldBy(fact: Facts<GossipTypes>['output']): Told | undefined {
+  const output = fact.value;
+  if (output.type === 'updated' || output.stamp === null) return undefined;
+  return { key: output.key, value: output.value, stamp: output.stamp };
+}
+
+interface Owing<Debt> {
+  /** What each site has yet to do in the current handler. */
+  readonly owed: { [site: NodeId]: Debt };
+}
+
+/**
+ * Checks what a site does in the handler of a request. `debtOf` returns what the site must do, and `unpaid` returns the
+ * violation if something is left undone. A handler has ended when the site's next event starts. A crash cancels the
+ * debt.
+ */
+export function handlers<Debt, State extends Owing<Debt>>(
+  debtOf: (request: CertificateRequest, fact: Facts<GossipTypes>['request'], state: State) => Debt | undefined,
+  unpaid: (
+    debt: Debt,
+    fact: Facts<GossipTypes>['request'] | Facts<GossipTypes>['deliver'],
+    state: State,
+  ) => Violation | undefined,
+) {
+  const end = (
+    state: State,
+    fact: Facts<GossipTypes>['request'] | Facts<GossipTypes>['deliver'],
+  ): State | Violation => {
+    const debt = state.owed[fact.node];
+    delete state.owed[fact.node];
+    return (debt === undefined ? undefined : unpaid(debt, fact, state)) ?? state;
+  };
+  return {
+    deliver: end,
+    crash(state: State, { node }: Facts['crash']): State {
+      delete state.owed[node];
+      return state;
+    },
+    request(state: State, fact: Facts<GossipTypes>['request']): State | Violation {
+      const next = end(state, fact);
+      const debt = debtOf(fact.request, fact, state);
+      if (debt !== undefined) state.owed[fact.node] = debt;
+      return next;
+    },
+  };
+}

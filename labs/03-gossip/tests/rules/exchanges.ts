@@ -1,0 +1,269 @@
+/** What sites may send: mail (part A), exchanges (part B), and the exchanges that back up rumours (part C). */
+import { eventOf, type NodeId, type Ref, type Rule, sharedOptions, typed, Violation } from '#course';
+import { converges } from './convergence.ts';
+import { handlers, named, show, table, toldBy } from './entries.ts';
+import type { CycleTypes, ExchangeTypes, GossipTypes, MailTypes } from './protocols.ts';
+
+const { property } = typed<GossipTypes>();
+
+interface Mailing {
+  readonly key: string;
+  readonly value: string;
+  readonly ref: Ref;
+  /** The sites that have not been sent it. */
+  readonly left: NodeId[];
+}
+
+interface Mailings {
+  readonly nodes: readonly NodeId[];
+  readonly owed: { [site: NodeId]: Mailing };
+  complete: boolean;
+}
+
+export const mailToAll = typed<MailTypes>().property<Mailings>({
+  id: 'mail-to-all',
+  rule:
+    "The site where an update is made mails the entry from that update's handler, once to each of the n − 1 other " +
+    'sites. No site sends anything else.',
+  source: 'Demers et al. 1987, §1.2: n messages for an update',
+  cause: 'A receiver forwards or answers mail; or the sender skips a site, mails itself, or mails twice.',
+  lecture: 'direct-mail',
+  kind: 'always',
+  goal: 'an update is mailed to all other sites',
+  exercised: ({ complete }) => complete,
+  initial: ({ nodes }) => ({ nodes, owed: table(), complete: false }),
+  on: {
+    ...handlers<Mailing, Mailings>(
+      (request, { node, ref }, { nodes }) =>
+        request.type === 'update'
+          ? { key: request.key, value: request.value, ref, left: nodes.filter((it) => it !== node) }
+          : undefined,
+      ({ ref, left, ...entry }, fact) => {
+        const because =
+          `${fact.node} received the update ${named(entry)}, but its handler returned without mailing ` +
+          `it to ${left[0]}.`;
+        return left.length === 0 ? undefined : new Violation(because, ref, fact.ref);
+      },
+    ),
+    send(state, { node, to, message, ref }) {
+      const mailing = state.owed[node];
+      const { entry } = message;
+      const place = mailing?.left.indexOf(to) ?? -1;
+      const violation = (because: string) =>
+        new Violation(`${node} mails ${named(entry)} to ${to}${because}.`, mailing?.ref ?? ref, ref);
+      if (mailing === undefined || entry.key !== mailing.key || entry.value !== mailing.value)
+        return violation(', but was not asked for that update');
+      if (place < 0) return violation(' again, or to itself');
+      mailing.left.splice(place, 1);
+      state.complete ||= mailing.left.length === 0;
+      return state;
+    },
+  },
+});
+
+/** The limit for all the messages of one exchange, in characters of JSON. */
+const exchangeMax = 1000;
+/** The contents of a database this large exceed the limit. */
+const itemsMin = 20;
+
+interface Costs {
+  /** By site: its copy, as keys and stamps. */
+  readonly held: { readonly [site: NodeId]: { [key: string]: string } };
+  /** Whether all copies were equal when the cycle started. */
+  equal: boolean;
+  began: Ref;
+  /** Characters sent since. */
+  sent: number;
+  exercised: boolean;
+}
+
+export const checksumFirst = property<Costs>({
+  id: 'checksum-first',
+  rule:
+    `An exchange between equal copies takes at most ${exchangeMax} characters of messages, however large ` +
+    'the database is.',
+  source: 'Demers et al. 1987, §1.3: exchange checksums first, compare the databases only if they disagree',
+  cause:
+    'Contents are sent without comparing sums first; ' +
+    'or equal copies have different sums, because the sum depends on the order of arrival or of a Map.',
+  lecture: 'checksums',
+  kind: 'atMost',
+  goal: `an exchange starts when all copies are equal, with ${itemsMin} items or more`,
+  exercised: ({ exercised }) => exercised,
+  initial: ({ nodes }) => {
+    const held = Object.fromEntries(nodes.map((node) => [node, table<string>()]));
+    return { held, equal: false, began: 0, sent: 0, exercised: false };
+  },
+  on: {
+    request(state, { request, ref }) {
+      if (request.type !== 'cycle') return state;
+      const copies = Object.values(state.held).map((copy) => Object.entries(copy).sort().join());
+      const items = Object.keys(Object.values(state.held)[0] ?? {}).length;
+      return { ...state, equal: items >= itemsMin && new Set(copies).size === 1, began: ref, sent: 0 };
+    },
+    output(state, fact) {
+      const told = toldBy(fact);
+      const copy = state.held[fact.node];
+      if (told !== undefined && copy !== undefined) copy[told.key] = show(told.stamp);
+      return state;
+    },
+    send(state, { message, ref }) {
+      if (!state.equal) return state;
+      state.exercised = true;
+      state.sent += JSON.stringify(message).length;
+      if (state.sent <= exchangeMax) return state;
+      const because = `All copies were equal when this exchange started, but ${state.sent} characters have been sent in it.`;
+      return new Violation(because, state.began, ref);
+    },
+  },
+});
+
+export const exchangeDirection: Rule = {
+  id: 'exchange-direction',
+  rule:
+    'In push, entries travel from the site that starts the exchange to its partner. ' +
+    'In pull, they travel the other way. In push-pull, they travel both ways.',
+  source: 'Demers et al. 1987, §1.3: ResolveDifference in three forms',
+  cause: 'The answer to a checksum ignores `exchange`; or the program loses track of which site started the exchange.',
+  lecture: 'push-pull-and-both',
+};
+
+interface Beginnings {
+  /** The number of cycles from one exchange to the next. */
+  readonly every: number;
+  /** The length of a cycle in ms if sites have timers, or null if the world starts the cycles. */
+  readonly period: number | null;
+  readonly sites: { readonly [site: NodeId]: Beginning };
+  exercised: boolean;
+}
+
+interface Beginning {
+  cycles: number;
+  begun: number;
+  /** When it last started an exchange, in cycles. `ref` is that send. */
+  last: number;
+  ref: Ref;
+  /** Sends in this event do not start an exchange: they answer a message or announce an update. */
+  event: number;
+  readonly partners: { [site: NodeId]: true };
+}
+
+/** After this many exchanges, a site that chooses at random has met each of three others. */
+const many = 50;
+
+/** How many cycles have elapsed. */
+const cyclesAt = ({ period }: Beginnings, { cycles }: Beginning, at: number): number =>
+  period === null ? cycles : at / 1000 / period;
+
+const often = (every: number) => (every === 1 ? 'in every cycle' : `every ${every} cycles`);
+
+/**
+ * For worlds without crashes. Any unprompted message starts an exchange, unless it is a rumour or an answer to one. The
+ * argument is the rule that depends on the exchanges.
+ */
+export const exchangesBegin = ({ id, rule, source, cause, lecture }: Rule) =>
+  typed<CycleTypes>().property<Beginnings>({
+    ...{ id, rule, source, cause, lecture },
+    kind: 'always',
+    goal: 'a site starts two exchanges',
+    exercised: ({ exercised }) => exercised,
+    initial({ nodes, options }) {
+      const { antiEntropy, cycles, period } = sharedOptions({ nodes, options });
+      const site = (): Beginning => ({ cycles: 0, begun: 0, last: 0, ref: 0, event: -1, partners: table() });
+      return {
+        every: antiEntropy ?? 1,
+        period: cycles === 'timer' ? period : null,
+        sites: Object.fromEntries(nodes.map((node) => [node, site()])),
+        exercised: false,
+      };
+    },
+    on: {
+      request(state, { node, request, at, ref }) {
+        const site = state.sites[node] as Beginning; // nodes of the plan
+        const idle = cyclesAt(state, site, at) - site.last;
+        // A timer may be reset a little early or late.
+        if (idle > 1.25 * state.every + 0.75 && Object.keys(state.sites).length > 1) {
+          const because =
+            `${node} has not started an exchange for ${Math.floor(idle)} cycles; ` +
+            `it should start one ${often(state.every)}.`;
+          return new Violation(because, site.ref, ref);
+        }
+        if (request.type === 'cycle') site.cycles++;
+        else site.event = eventOf(ref);
+        return state;
+      },
+      deliver(state, { node, ref }) {
+        (state.sites[node] as Beginning).event = eventOf(ref);
+        return state;
+      },
+      send(state, { node, to, message, at, ref }) {
+        const site = state.sites[node] as Beginning;
+        const { type } = message;
+        if (site.event === eventOf(ref) || type === 'rumours' || type === 'feedback') return state;
+        const now = cyclesAt(state, site, at);
+        const before = site.ref;
+        site.event = eventOf(ref);
+        site.begun++;
+        site.last = now;
+        site.ref = ref;
+        site.partners[to] = true;
+        state.exercised ||= site.begun > 1;
+        const left = Object.keys(state.sites).find((it) => it !== node && site.partners[it] !== true);
+        const because =
+          site.begun > 2 + (1.2 * now) / state.every
+            ? `${node} has started ${site.begun} exchanges in ${Math.floor(now)} cycles; ` +
+              `it should start one ${often(state.every)}.`
+            : site.begun >= many && left !== undefined
+              ? `${node} has started ${site.begun} exchanges, but none with ${left}.`
+              : undefined;
+        return because === undefined ? state : new Violation(because, before, ref);
+      },
+    },
+  });
+
+interface Sums {
+  /** By site: its copy, as a value and a stamp for each key. */
+  readonly held: { readonly [site: NodeId]: { [key: string]: string } };
+  /** What was observed, by copy and by sum. */
+  readonly sums: { [copy: string]: { readonly node: NodeId; readonly sum: string; readonly ref: Ref } };
+  readonly copies: { [sum: string]: { readonly node: NodeId; readonly copy: string; readonly ref: Ref } };
+}
+
+/** For worlds without crashes, in which sites are observed. */
+export const sumsTell = typed<ExchangeTypes>().property<Sums>({
+  id: converges.id,
+  rule: converges.rule,
+  source: 'Demers et al. 1987, §1.3: checksums',
+  cause: 'The sum covers only keys or counts, or is so short that different copies collide.',
+  lecture: 'checksums',
+  kind: 'always',
+  goal: 'two different copies are observed',
+  exercised: ({ sums }) => Object.keys(sums).length > 1,
+  initial: ({ nodes }) => ({
+    held: Object.fromEntries(nodes.map((node) => [node, table<string>()])),
+    sums: table(),
+    copies: table(),
+  }),
+  on: {
+    output(state, fact) {
+      const told = toldBy(fact);
+      const copy = state.held[fact.node];
+      if (told !== undefined && copy !== undefined) copy[told.key] = `${told.value} ${show(told.stamp)}`;
+      return state;
+    },
+    observe(state, { node, status, ref }) {
+      const { held, sums, copies } = state;
+      const { sum } = status;
+      const copy = JSON.stringify(Object.entries(held[node] ?? {}).sort());
+      const equal = sums[copy] ?? { node, sum, ref };
+      const other = copies[sum] ?? { node, copy, ref };
+      if (equal.sum !== sum)
+        return new Violation(`${equal.node} and ${node} had equal copies but different sums.`, equal.ref, ref);
+      if (other.copy !== copy)
+        return new Violation(`${other.node} and ${node} had different copies but equal sums.`, other.ref, ref);
+      sums[copy] = equal;
+      copies[sum] = other;
+      return state;
+    },
+  },
+});

@@ -1,0 +1,97 @@
+/** Every entry that a site stores or sends comes from a real update. */
+import { type Facts, type NodeId, typed, Violation } from '#course';
+import { type Change, changeOf, entriesOf, named, show, type Told, table, toldBy } from './entries.ts';
+import type { GossipTypes } from './protocols.ts';
+
+const { property } = typed<GossipTypes>();
+
+interface Asked extends Omit<Change, 'id'> {
+  readonly site: NodeId;
+  /** The same value may be assigned to a key several times. */
+  times: number;
+  /** The stamps that it has been seen with. */
+  readonly stamps: string[];
+}
+
+interface Origins {
+  /** By site, key and value. */
+  readonly asked: { [what: string]: Asked };
+  /** By site: the change that it has yet to report as done. */
+  readonly open: { [site: NodeId]: Change };
+  spread: boolean;
+}
+
+const originOf = (site: NodeId, { key, value }: Pick<Told, 'key' | 'value'>) => JSON.stringify([site, key, value]);
+
+export const nothingInvented = property<Origins>({
+  id: 'nothing-invented',
+  rule:
+    'A site stores, sends and returns only updates that the application requested, each with its key, value, site ' +
+    'and a single stamp.',
+  source: 'Demers et al. 1987, §1.1: only the site of an update changes the database of its own accord',
+  cause:
+    'The receiving site gives an entry a new stamp; or the keys, values and stamps of different entries are ' +
+    'mixed up, or altered in transit or in storage; or an empty copy answers with a value.',
+  lecture: 'the-database-and-its-stamps',
+  kind: 'always',
+  goal: 'a site stores an update that was made at another',
+  exercised: ({ spread }) => spread,
+  initial: () => ({ asked: table(), open: table(), spread: false }),
+  on: {
+    request(state, fact) {
+      const change = changeOf(fact.request, fact);
+      if (change === undefined) return state;
+      state.open[fact.node] = change;
+      const { key, value, ref } = change;
+      const origin = originOf(fact.node, change);
+      state.asked[origin] ??= { site: fact.node, key, value, ref, times: 0, stamps: [] };
+      (state.asked[origin] as Asked).times++; // created above if it was missing
+      return state;
+    },
+    send: (state, fact) => first(entriesOf(fact.message), (entry) => foreign(state, entry, fact)) ?? state,
+    output(state, fact) {
+      const { node } = fact;
+      const output = fact.value;
+      const change = state.open[node];
+      if (output.type === 'updated') {
+        delete state.open[node];
+        // `stamps-rise` checks which site the stamp names.
+        if (change?.id !== output.id || output.stamp.site !== node) return state;
+        return foreign(state, { key: change.key, value: change.value, stamp: output.stamp }, fact) ?? state;
+      }
+      const told = toldBy(fact);
+      if (told === undefined) return state;
+      if (told.stamp.site !== node) state.spread = true;
+      return foreign(state, told, fact) ?? state;
+    },
+  },
+});
+
+export const first = (
+  entries: readonly Told[],
+  violationOf: (entry: Told) => Violation | undefined,
+): Violation | undefined => entries.map(violationOf).find((found) => found !== undefined);
+
+function foreign(
+  { asked }: Origins,
+  told: Told,
+  { node, ref }: Facts<GossipTypes>['output'] | Facts<GossipTypes>['send'],
+) {
+  const { value, stamp } = told;
+  const origin = asked[originOf(stamp.site, told)];
+  if (origin === undefined) {
+    const because = `${node} has ${named(told)} with stamp ${show(stamp)}, but no such update was requested at ${stamp.site}.`;
+    const like = Object.values(asked).find((it) => value !== null && it.value === value);
+    return new Violation(because, like?.ref ?? ref, ref);
+  }
+  const { stamps, times } = origin;
+  if (stamps.includes(show(stamp))) return undefined;
+  if (stamps.length < times) {
+    stamps.push(show(stamp));
+    return undefined;
+  }
+  const because =
+    `${named(told)} was updated ${times === 1 ? 'once' : `${times} times`}, but has ` +
+    `${times === 1 ? 'two' : times + 1} stamps: ${stamps.join(', ')}, and at ${node} ${show(stamp)}.`;
+  return new Violation(because, origin.ref, ref);
+}

@@ -1,0 +1,34 @@
+/** What is graded: one protocol for each part, naming the class and the messages that it exchanges. */
+import { type Loose, roleOf, type TSchema, type TypesOf, testsOf } from '#course';
+import * as gossip from '../../messages.ts';
+
+const protocol = <Message extends TSchema, Status extends TSchema>(name: string, message: Message, status: Status) => ({
+  id: name,
+  message,
+  roles: { site: roleOf(name, { request: gossip.GossipRequest, output: gossip.GossipOutput, status }) },
+});
+
+const mail = protocol('DirectMail', gossip.MailMessage, gossip.MailStatus);
+export const exchanges = protocol('AntiEntropy', gossip.AntiEntropyMessage, gossip.AntiEntropyStatus);
+export const rumours = protocol('RumourMongering', gossip.RumourMessage, gossip.RumourStatus);
+const certificates = protocol('DeathCertificates', gossip.AntiEntropyMessage, gossip.CertificateStatus);
+
+export type MailTypes = TypesOf<typeof mail>;
+export type ExchangeTypes = TypesOf<typeof exchanges | typeof certificates, gossip.AntiEntropyOptions>;
+export type RumourTypes = TypesOf<typeof rumours, gossip.RumourOptions>;
+export type CertificateTypes = TypesOf<typeof certificates, gossip.CertificateOptions>;
+/** For the rules of all parts that have cycles. */
+export type CycleTypes = TypesOf<
+  typeof exchanges | typeof rumours | typeof certificates,
+  Loose<gossip.AntiEntropyOptions | gossip.RumourOptions>
+>;
+/** For the rules that several parts share. */
+export type GossipTypes = TypesOf<
+  typeof mail | typeof exchanges | typeof rumours | typeof certificates,
+  Partial<gossip.RumourOptions & gossip.CertificateOptions>
+>;
+
+export const partA = testsOf('A', mail);
+export const partB = testsOf('B', exchanges);
+export const partC = testsOf('C', rumours);
+export const partD = testsOf('D', certificates);

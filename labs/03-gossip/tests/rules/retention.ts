@@ -1,0 +1,173 @@
+/**
+ * Part D: a site keeps a certificate for its full lifetime. Discarding one too early rarely brings its item back in the
+ * same run, so this rule tracks the certificate itself. Only for worlds whose clocks all show the true time.
+ */
+import { entry, type Facts, type NodeId, type Ref, sharedOptions, typed, Violation } from '#course';
+import type { Entry, Stamp } from '../../messages.ts';
+import { grace, type Lifetimes } from './certificates.ts';
+import { staysDeleted } from './convergence.ts';
+import { changeOf, compare, entriesOf, named } from './entries.ts';
+import type { CertificateTypes } from './protocols.ts';
+
+const { property } = typed<CertificateTypes>();
+
+/** What is known about one key at one site. Times are in ms. */
+interface Slot {
+  /** An upper bound on the site's stamp. 'unknown': it received a change request and has stored nothing since. */
+  stamp: Stamp | 'none' | 'unknown';
+  /** An upper bound on its activation timestamp. */
+  latest: number;
+  /**
+   * The site certainly has the certificate for that stamp, with this activation or a later one. `since` and `ref`
+   * identify the evidence.
+   */
+  sure: {
+    readonly activated: number;
+    readonly retains: boolean;
+    readonly since: number;
+    readonly ref: Ref;
+    readonly awakened?: true;
+  } | null;
+}
+
+interface Retention extends Lifetimes {
+  readonly nodes: readonly NodeId[];
+  readonly slots: { [site: NodeId]: { [key: string]: Slot } };
+  exercised: boolean;
+}
+
+const slotOf = ({ slots }: Retention, site: NodeId, key: string): Slot =>
+  entry(entry(slots, site, {}), key, { stamp: 'none', latest: 0, sure: null });
+
+const isActive = ({ tau1 }: Retention, activated: number, now: number): boolean => now < activated + tau1 - grace;
+
+/** The certificate that the site must have now, active or dormant. */
+const required = (state: Retention, { sure }: Slot, now: number): Slot['sure'] =>
+  sure !== null && isActive(state, sure.activated + (sure.retains ? state.tau2 : 0), now) ? sure : null;
+
+/** Positive if the stamp is later than the slot's. */
+const order = ({ nodes }: Retention, stamp: Stamp, slot: Slot): number =>
+  slot.stamp === 'none' ? 1 : slot.stamp === 'unknown' ? -1 : compare(stamp, slot.stamp, nodes);
+
+/** The site sends this entry, or receives it. */
+function sees(
+  state: Retention,
+  seen: Entry,
+  { node, at, ref }: Facts<CertificateTypes>['send'] | Facts<CertificateTypes>['deliver'],
+): void {
+  const { key, value, stamp, activated = 0, sites = [] } = seen;
+  const [slot, now] = [slotOf(state, node, key), at / 1000];
+  if (order(state, stamp, slot) > 0) Object.assign(slot, { stamp, sure: null });
+  if (value !== null) return;
+  slot.latest = Math.max(slot.latest, activated);
+  if (order(state, stamp, slot) === 0 && isActive(state, activated, now) && activated > (slot.sure?.activated ?? -1))
+    slot.sure = { activated, retains: sites.includes(node), since: now, ref };
+}
+
+/** An item has arrived. If the certificate could be either active or dormant, both activations are acceptable. */
+function maybeAwakens(state: Retention, slot: Slot, now: number, ref: Ref): void {
+  const sure = required(state, slot, now);
+  if (sure !== null) state.exercised = true;
+  if (sure !== null && isActive(state, sure.activated, now)) return;
+  if (sure !== null && now > slot.latest + state.tau1 + grace)
+    slot.sure = { ...sure, activated: now, since: now, ref, awakened: true };
+  slot.latest = now;
+}
+
+const had = (node: NodeId, key: string, { activated }: NonNullable<Slot['sure']>): string =>
+  `${node} should have a death certificate for ${key}, activated at ${Math.floor(activated)} ms`;
+
+function tooFewSites({ nodes, retention }: Retention, node: NodeId, { key, sites = [] }: Entry): string | undefined {
+  const wanted = Math.min(retention, nodes.length);
+  if (nodes.filter((it) => sites.includes(it)).length >= wanted) return undefined;
+  return (
+    `${node} sends a death certificate for ${key} with the retention sites [${sites.join(', ')}]; ` +
+    `r is ${retention}, so it needs ${wanted} of the ${nodes.length} sites.`
+  );
+}
+
+export const certificatesAreKept = property<Retention>({
+  id: staysDeleted.id,
+  rule: staysDeleted.rule,
+  source: staysDeleted.source,
+  lecture: staysDeleted.lecture,
+  cause:
+    'A certificate is discarded too early; or the same retention site is drawn twice; ' +
+    'or a new activation timestamp is not written to `storage`; or the certificate does not awaken; ' +
+    'or a site keeps its own activation timestamp when the same certificate arrives with a later one.',
+  kind: 'always',
+  goal: 'an obsolete item reaches a site that has its certificate',
+  exercised: ({ exercised }) => exercised,
+  initial: ({ nodes, options }) => ({ ...sharedOptions({ nodes, options }), nodes, slots: {}, exercised: false }),
+  on: {
+    request(state, fact) {
+      const change = changeOf(fact.request, fact);
+      if (change !== undefined)
+        Object.assign(slotOf(state, fact.node, change.key), { stamp: 'unknown', latest: fact.at / 1000, sure: null });
+      return state;
+    },
+    deliver(state, fact) {
+      for (const seen of entriesOf(fact.message)) {
+        sees(state, seen, fact);
+        if (seen.value !== null) maybeAwakens(state, slotOf(state, fact.node, seen.key), fact.at / 1000, fact.ref);
+      }
+      return state;
+    },
+    crash(state, { node, at }) {
+      // The crash may have interrupted the handler that would have stored the certificate.
+      for (const slot of Object.values(state.slots[node] ?? {})) if (slot.sure?.since === at / 1000) slot.sure = null;
+      return state;
+    },
+    send(state, fact) {
+      const now = fact.at / 1000;
+      for (const sent of entriesOf(fact.message)) {
+        sees(state, sent, fact);
+        const { key, value, activated = 0 } = sent;
+        if (value !== null) continue;
+        const tooFew = tooFewSites(state, fact.node, sent);
+        if (tooFew !== undefined) return new Violation(tooFew, fact.ref, fact.ref);
+        const sure = required(state, slotOf(state, fact.node, key), now);
+        // A site may answer a message before it merges that message's entries.
+        if (sure === null || sure.since === now || activated >= sure.activated - grace) continue;
+        // A certificate that was never dormant could not awaken. `certificates-expire` reports that mistake.
+        if (sure.awakened && now > activated + state.tau1 + grace) continue;
+        const because = `${had(fact.node, key, sure)}, but sends one that was activated at ${Math.floor(activated)} ms.`;
+        return new Violation(because, sure.ref, fact.ref);
+      }
+      return state;
+    },
+    output(state, { node, value: output, at, ref }) {
+      if (output.type !== 'stored') return state;
+      const slot = slotOf(state, node, output.key);
+      const sure = required(state, slot, at / 1000);
+      if (sure !== null && order(state, output.stamp, slot) < 0)
+        return new Violation(`${had(node, output.key, sure)}, but stores the older ${named(output)}.`, sure.ref, ref);
+      if (order(state, output.stamp, slot) !== 0) Object.assign(slot, { stamp: output.stamp, sure: null });
+      return state;
+    },
+    status(state, { node, after, at, ref }) {
+      const { certificates, dormant } = after;
+      let [all, active] = [0, 0];
+      for (const [key, slot] of Object.entries(state.slots[node] ?? {})) {
+        const sure = required(state, slot, at / 1000);
+        if (sure === null) continue;
+        all++;
+        if (isActive(state, sure.activated, at / 1000)) active++;
+        if (active <= certificates && all <= certificates + dormant) continue;
+        const because =
+          `${had(node, key, sure)}. At ${Math.floor(at / 1000)} ms its status counts ${certificates} active and ` +
+          `${dormant} dormant; there must be at least ${all} in total, ${active} of them active.`;
+        return new Violation(because, sure.ref, ref);
+      }
+      return state;
+    },
+  },
+});
+
+/** The same rule, for worlds without obsolete items. */
+export const certificatesAreSent = property<Retention>({
+  ...certificatesAreKept,
+  kind: 'always',
+  goal: 'a site sends an active certificate',
+  exercised: ({ slots }) => Object.values(slots).some((site) => Object.values(site).some(({ sure }) => sure !== null)),
+});

@@ -1,0 +1,110 @@
+/** Part C: the metrics of an epidemic (§1.4). A single update is injected before cycle 1 in a world of rounds. */
+import { type Metric, type NodeId, type Rule, type StatisticalTest, statisticalTest, typed } from '#course';
+import type { RumourOptions } from '../../messages.ts';
+import { type RumourTypes, rumours } from './protocols.ts';
+import { hop, period, rounds, sites, update } from './worlds.ts';
+
+const tables = { source: 'Demers et al. 1987, §1.4, Tables 1 to 3', lecture: 'residue-traffic-and-delay' };
+
+export const residue: Rule = {
+  ...tables,
+  id: 'residue',
+  rule: 'The residue s, the fraction of sites that a rumour never reaches, matches that of the algorithm.',
+  cause:
+    'The partner is not chosen uniformly among the other sites; or a useful contact does not reset the counter; ' +
+    'or counter and coin, or blind and feedback, are mixed up. ' +
+    'If rules about single cycles are violated too, fix those first, because their counterexamples show more.',
+};
+
+export const traffic: Rule = {
+  ...tables,
+  id: 'traffic',
+  rule: 'The traffic m, the number of updates sent per site, matches that of the algorithm.',
+  cause:
+    'Interest is lost too early or too late (in pull, all the contacts of one cycle count as one, which is ' +
+    'useful if any of them was); or rumours are not sent exactly once per cycle; ' +
+    'or a rumour is told in the cycle in which it arrived. See also `residue`.',
+};
+
+export const lastCycle: Rule = {
+  ...tables,
+  id: 'last-cycle',
+  rule: 'The delay t_last, the number of cycles until a rumour reaches its last site, matches that of the algorithm.',
+  cause: 'An infected site tells the rumour in the cycle in which it arrived, or waits a cycle too long.',
+};
+
+interface Epidemic {
+  /** By site: the cycle in which the update arrived. */
+  readonly reached: { [site: NodeId]: number };
+  sent: number;
+}
+
+const fold = typed<RumourTypes>().fold({
+  initial: (): Epidemic => ({ reached: {}, sent: 0 }),
+  on: {
+    output(state, { node, value, at }) {
+      if (value.type === 'stored') state.reached[node] ??= Math.floor(at / 1000 / period);
+      return state;
+    },
+    send(state, { node, to, message: rumour }) {
+      if (rumour.type === 'rumours' && node !== to) state.sent += rumour.entries.length;
+      return state;
+    },
+  },
+});
+
+/** Mean and tolerance. Without a tolerance, the metric is shown but not graded. */
+export type Expected = readonly [mean: number, tolerance?: number];
+
+export interface EpidemicTest extends Pick<StatisticalTest, 'id' | 'title' | 'runs'> {
+  readonly sites: number;
+  readonly options: RumourOptions;
+  /** Cycles without news after which no site is hot any more. */
+  readonly quiet: number;
+  readonly s: Expected;
+  readonly m: Expected;
+  readonly tLast: Expected;
+  /** The paper's s, m, t_last and t_avg. */
+  readonly published: readonly string[];
+}
+
+/** The number of runs from which the reference means were computed. */
+const referenceRuns = 20_000;
+
+export function epidemic(it: EpidemicTest): StatisticalTest {
+  const { id, title, runs, options, quiet, published } = it;
+  const nodes = Array.from({ length: it.sites }, (_, i) => `s${i + 1}`);
+  const plan = {
+    nodes: sites(nodes, options),
+    network: { delay: hop(period) },
+    requests: [update(1, 's1', 'k', 'v')],
+    until: 200 * period,
+  };
+  const workload = rounds(nodes, { most: 150, quiet, at: options.exchange === 'push' ? 'storing' : 'all' });
+  /** Counts only runs in which there was an epidemic at all. */
+  const metric = (
+    unit: string,
+    of: (cycles: readonly number[], sent: number) => number,
+    rule?: Rule,
+    [mean, tolerance]: Partial<Expected> = [],
+  ): Omit<Metric, 'published'> => ({
+    unit,
+    of({ reached, sent }: Epidemic) {
+      const cycles = Object.values(reached);
+      return cycles.length === 0 ? undefined : of(cycles, sent);
+    },
+    ...(rule && mean && tolerance && { held: { rule, reference: { mean, tolerance, runs: referenceRuns } } }),
+  });
+  const metrics = [
+    metric('of the sites never reached (s)', ({ length }) => 1 - length / it.sites, residue, it.s),
+    metric('updates sent per site (m)', (_, sent) => sent / it.sites, traffic, it.m),
+    metric('cycles to the last site (t_last)', (cycles) => Math.max(...cycles), lastCycle, it.tLast),
+    // The paper's t_avg in this table matches no straightforward definition.
+    metric('cycles to a site, on average (t_avg)', (cycles) => cycles.reduce((a, b) => a + b, 0) / cycles.length),
+  ].map((one, i): Metric => {
+    const value = published[i];
+    return value === undefined ? one : { ...one, published: { value, source: 'Demers et al. 1987, Table 1' } };
+  });
+  const world = () => ({ plan, workload });
+  return statisticalTest({ id, title, part: 'C', protocol: rumours, runs, world, fold, metrics });
+}

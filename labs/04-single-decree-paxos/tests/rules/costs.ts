@@ -1,0 +1,127 @@
+/** Part D: what a decision costs when nothing goes wrong. */
+import {
+  type Draw,
+  type PlannedWorld,
+  type Rule,
+  type SingleMetricTest,
+  type StatisticalTest,
+  statisticalTest,
+  typed,
+  within,
+} from '#course';
+import { promises } from './domain.ts';
+import { deltaOf, isLearner, ofPartD, type PaxosTypes, protocol, valueIn } from './protocol.ts';
+import { lead, propose } from './scripts.ts';
+import { agents, type Cast } from './worlds.ts';
+
+const { fold } = typed<PaxosTypes>();
+
+export const decisionDelays: Rule = {
+  id: 'decision-delays',
+  rule: 'A lone proposer’s value is learned four message delays after the request, or five via a distinguished learner.',
+  source: 'Lamport 2001, §2.2 and §2.3',
+  cause:
+    'Something waits unnecessarily. Send the prepares as soon as the request arrives, and the accepts as soon as ' +
+    'a promise completes the majority. A learner learns as soon as an `accepted` completes the majority.',
+  lecture: 'what-a-decision-costs',
+};
+
+export const stableProposer: Rule = {
+  id: 'stable-proposer',
+  rule:
+    'If a proposer was told to lead, its value is learned two message delays after the request, or three via a ' +
+    'distinguished learner.',
+  source: 'Lamport 2001, §3',
+  cause:
+    'On `lead`, run phase 1 and keep the majority’s promises. On `propose`, send the accepts immediately. ' +
+    'A new number throws the promises away, so check whether `propose` restarts phase 1, or the phase 1 timer is ' +
+    'still running while you are `ready`.',
+  lecture: 'what-a-decision-costs',
+};
+
+export const messagesPerDecision: Rule = {
+  id: 'messages-per-decision',
+  rule:
+    'With A acceptors and L learners, a decision takes at most 3A + A(L + 1) messages, or A + A(L + 1) after ' +
+    '`lead`. Nothing more is sent once everyone knows the value.',
+  source: 'Lamport 2001, §2.2 and §2.3',
+  cause:
+    'A message is sent twice, or to agents that do not need it. Or an attempt starts after the value is known, ' +
+    'because of a timer that is still running, a late refusal or another request.',
+  lecture: 'what-a-decision-costs',
+};
+
+/**
+ * One proposer is given a value and runs uncontested, since the other receives no requests. If it leads, the value
+ * arrives after phase 1 and before learners ask. Long after the decision it is asked to propose another value and to
+ * lead, and must do nothing.
+ */
+export function decision(draw: Draw, { leads = false, ...cast }: Cast & { readonly leads?: boolean }): PlannedWorld {
+  const delta = within(draw, promises.delta, 'delta');
+  const node = draw.pick(['p1', 'p2'], 'proposer');
+  const requests = [
+    ...(leads ? [{ at: 1, node, request: lead }] : []),
+    { at: (leads ? 6 : 0) * delta + 1, node, request: propose('x') },
+    { at: 90 * delta, node, request: propose('y') },
+    { at: 95 * delta, node, request: lead },
+  ];
+  const nodes = agents({ proposers: 2, learners: 2, delta, ...cast });
+  return { plan: { nodes, network: { delay: delta }, requests, until: 120 * delta } };
+}
+
+interface Decision {
+  readonly learners: number;
+  /** Δ, µs. */
+  readonly delta: number;
+  /** When the value arrived, or 0 if it has not. */
+  asked: number;
+  learned: number;
+  /** When the last learner learned. */
+  last: number;
+  /** Messages before and after the value arrived. */
+  before: number;
+  since: number;
+}
+
+/** A metric that is defined only for runs in which all learners learn. */
+const metric = (of: (state: Decision) => number): SingleMetricTest['fold'] =>
+  fold({
+    initial: (context): Decision => ({
+      learners: context.nodes.filter(isLearner).length,
+      delta: deltaOf(context),
+      asked: 0,
+      learned: 0,
+      last: 0,
+      before: 0,
+      since: 0,
+    }),
+    on: {
+      request(state: Decision, fact) {
+        if (valueIn(fact) !== undefined) state.asked ||= fact.at;
+        return state;
+      },
+      output: (state: Decision, { at }) => ({ ...state, learned: state.learned + 1, last: at }),
+      send(state: Decision, { node, to }) {
+        if (node !== to) state[state.asked === 0 ? 'before' : 'since'] += 1;
+        return state;
+      },
+    },
+    metric: (state: Decision) => (state.learned < state.learners ? undefined : of(state)),
+  });
+
+export const delays = metric(({ asked, last, delta }) => (last - asked) / delta);
+export const messages = metric(({ before, since }) => before + since);
+export const messagesOnceAsked = metric(({ since }) => since);
+
+type Cost = Pick<SingleMetricTest, 'id' | 'title' | 'ownRule' | 'world' | 'fold' | 'unit'>;
+
+/** A statistical test whose mean must not exceed `most`. Without `lead`, all the agents are the student's. */
+export const cost = (test: Cost, most: number, how: { readonly leads?: boolean } = {}): StatisticalTest =>
+  statisticalTest({
+    ...test,
+    part: 'D',
+    protocol: how.leads ? ofPartD : protocol,
+    runs: 5,
+    reference: { mean: most, tolerance: 0.01, runs: 4000, atMost: true },
+    published: { value: `${most}`, source: test.ownRule.source },
+  });

@@ -1,0 +1,144 @@
+/** Liveness properties: what must eventually happen once the network is healthy (parts B, C and D). */
+import { type Fold, type NodeId, type Ref, typed, Violation } from '#course';
+import { type Choice, count, noChoice } from './choice.ts';
+import { isLearner, isProposer, type PaxosTypes, valueIn } from './protocol.ts';
+
+const { property } = typed<PaxosTypes>();
+
+interface Progress extends Choice {
+  /** By proposer: the value that the application gave it in this boot. */
+  readonly wanted: { [proposer: NodeId]: string };
+  /** Learners that are up and have not learned in this boot. */
+  readonly waiting: { [learner: NodeId]: true };
+  /** Numbers prepared since the network healed, or since the start if it does not heal. */
+  attempts: { [n: number]: true };
+  readonly heals: boolean;
+  /** The last proposal that was sent, until a higher number is prepared. */
+  out: { readonly node: NodeId; readonly n: number; readonly ref: Ref } | null;
+  /** Proposals in a row that were pre-empted in this way. */
+  overtaken: number;
+}
+
+const progress = {
+  initial: ({ nodes, healAt }) => ({
+    ...noChoice(nodes),
+    wanted: {},
+    waiting: {},
+    attempts: {},
+    heals: healAt !== null,
+    out: null,
+    overtaken: 0,
+  }),
+  on: {
+    boot(state, { node }) {
+      if (isLearner(node)) state.waiting[node] = true;
+      return state;
+    },
+    crash(state, { node }) {
+      delete state.waiting[node];
+      delete state.wanted[node];
+      return state;
+    },
+    request(state, fact) {
+      const value = valueIn(fact);
+      if (value !== undefined) state.wanted[fact.node] ??= value;
+      return state;
+    },
+    healed: (state) => ({ ...state, attempts: {} }),
+    send(state, fact) {
+      count(state, fact);
+      const { message } = fact;
+      if (message.type === 'prepare') state.attempts[message.n] = true;
+      return state;
+    },
+    output(state, { node }) {
+      delete state.waiting[node];
+      return state;
+    },
+  },
+} satisfies Fold<Progress, PaxosTypes>;
+
+function nothingChosen({ chosen, wanted, attempts }: Progress): string | undefined {
+  const [first] = Object.entries(wanted);
+  if (chosen !== null || first === undefined) return undefined;
+  const [node, value] = first;
+  const tried = Object.keys(attempts).length;
+  const numbers = tried === 0 ? 'no number was' : tried === 1 ? 'one number was' : `${tried} numbers were`;
+  return (
+    `${node} was asked to propose ${value}, but nothing was ever chosen; ` +
+    `after the network healed, ${numbers} prepared.`
+  );
+}
+
+function nothingLearned(state: Progress): string | undefined {
+  const { chosen, waiting } = state;
+  const learners = Object.keys(waiting).sort().join(', ');
+  if (chosen === null || learners === '') return nothingChosen(state);
+  return `${chosen.value} was chosen, but ${learners} never learned it.`;
+}
+
+export const chosenInTheEnd = property<Progress>({
+  id: 'chosen-in-the-end',
+  rule:
+    'If a proposer has a value, a majority of acceptors is up and the network is healthy, some value is ' +
+    'eventually chosen.',
+  source: 'Lamport 2001, §2.4',
+  cause:
+    'The proposer does not recover from a lost message (with a timer, and a new attempt with a higher number); ' +
+    'or its numbers can never exceed those of another proposer.',
+  lecture: 'numbers',
+  kind: 'eventually',
+  ...progress,
+  missing: nothingChosen,
+});
+
+export const learnedInTheEnd = property<Progress>({
+  id: 'learned-in-the-end',
+  rule: 'Every learner that is up eventually learns the chosen value, even if it missed every message about it.',
+  source: 'Lamport 2001, §2.3',
+  cause:
+    'A learner that hears nothing must keep asking, one proposer after another. A proposer that is asked and ' +
+    'does not know must find out by making an attempt of its own, and then tell the learner.',
+  lecture: 'learners',
+  kind: 'eventually',
+  ...progress,
+  missing: nothingLearned,
+});
+
+/** With proper backoff, this many proposals in a row are hardly ever pre-empted. */
+const OVERTAKEN_MAX = 20;
+
+export const duelsEnd = property<Progress>({
+  id: 'duels-end',
+  rule:
+    'Proposers do not keep pre-empting each other: ' +
+    'once the network is healthy, a value is eventually chosen and learned.',
+  source: 'Lamport 2001, §2.4',
+  cause:
+    'Each refusal is answered immediately with a higher number, which pre-empts the other proposer. ' +
+    'Wait before the next attempt, either for a random time from a growing range, or for a time that always lets ' +
+    'one proposer go first.',
+  lecture: 'progress',
+  kind: 'eventually',
+  ...progress,
+  on: {
+    ...progress.on,
+    send(state, fact) {
+      progress.on.send(state, fact);
+      const { node, ref, message } = fact;
+      const { out } = state;
+      // A run that heals is judged only by how it ends.
+      if (state.heals || state.chosen !== null || !isProposer(node)) return state;
+      if (message.type === 'accept' && message.n > (out?.n ?? 0)) state.out = { node, n: message.n, ref };
+      if (message.type !== 'prepare' || out === null || node === out.node || message.n < out.n) return state;
+      state.out = null;
+      state.overtaken += 1;
+      if (state.overtaken < OVERTAKEN_MAX) return state;
+      const because =
+        `${out.node} sends proposal ${out.n}, and ${node} prepares ${message.n} before it is chosen. ` +
+        `${OVERTAKEN_MAX} proposals in a row were pre-empted like this.`;
+      return new Violation(because, out.ref, ref);
+    },
+  },
+  missing: nothingLearned,
+});

@@ -1,0 +1,235 @@
+/**
+ * Part B: what a proposer may send. Judged from messages alone, so the program may do its bookkeeping however it likes.
+ */
+import { entry, type NodeId, own, type Ref, typed, Violation } from '#course';
+import type { PaxosMessage, Proposal } from '../../messages.ts';
+import { show } from './acceptor.ts';
+import { isAcceptor, isProposer, majorityOf, type PaxosTypes, valueIn } from './protocol.ts';
+
+const { property } = typed<PaxosTypes>();
+
+interface Numbers {
+  /** By number: the proposer that used it first. */
+  readonly owner: { [n: number]: { readonly node: NodeId; readonly ref: Ref } };
+  /** By number: the value it was sent with, and whether its proposer has crashed since. */
+  readonly out: { [n: number]: { readonly value: string; readonly ref: Ref; over: boolean } };
+}
+
+export const uniqueNumbers = property<Numbers>({
+  id: 'unique-numbers',
+  rule:
+    'No two proposers ever use the same number, and no number is sent with two different values. ' +
+    'After a crash, a proposer therefore never prepares the number of a proposal that it has already sent.',
+  source: 'Lamport 2001, §2.5 and §2.2 ("different proposals have different numbers")',
+  cause:
+    'The handler that sends the prepares must also write their number to stable storage (simplest: ' +
+    'before it sends them), and a restarted proposer must continue above it. ' +
+    'Pick the value for a number only once: a late promise must not make the proposer pick again.',
+  lecture: 'numbers',
+  kind: 'always',
+  goal: 'two different numbers are used',
+  exercised: ({ owner }) => Object.keys(owner).length > 1,
+  initial: () => ({ owner: {}, out: {} }),
+  on: {
+    crash(state, { node }) {
+      for (const [n, sent] of Object.entries(state.out)) if (state.owner[Number(n)]?.node === node) sent.over = true;
+      return state;
+    },
+    send(state, fact) {
+      const { node, ref, message } = fact;
+      if (!isProposer(node) || (message.type !== 'prepare' && message.type !== 'accept')) return state;
+      const { n } = message;
+      const owner = entry(state.owner, n, { node, ref });
+      if (owner.node !== node)
+        return new Violation(`${owner.node} and ${node} both use the number ${n}.`, owner.ref, ref);
+      if (message.type === 'prepare') {
+        const before = state.out[n];
+        if (!before?.over) return state;
+        const because = `${node} sent proposal ${n} (${before.value}) and crashed. Now it prepares ${n} again.`;
+        return new Violation(because, before.ref, ref);
+      }
+      const first = entry(state.out, n, { value: message.value, ref, over: false });
+      if (first.value === message.value) return state;
+      const because = `${node} sends number ${n} with two values: ${first.value}, then ${message.value}.`;
+      return new Violation(because, first.ref, ref);
+    },
+  },
+});
+
+type Message<T extends PaxosMessage['type']> = Extract<PaxosMessage, { type: T }>;
+
+/**
+ * What each acceptor reports in its promises for one number. It may promise twice, and report something newer the
+ * second time.
+ */
+interface Reports {
+  [acceptor: NodeId]: (Proposal | null)[];
+}
+
+interface Promises {
+  readonly majority: number;
+  readonly reports: { [n: number]: Reports };
+  /** By proposer and value: the highest number with which any promise has ever reported it. */
+  readonly known: { [proposer: NodeId]: { [value: string]: number } };
+  /** Numbers whose proposal has been sent. */
+  readonly done: { [n: number]: true };
+  adopted: boolean;
+}
+
+export const p2c = property<Promises>({
+  id: 'p2c',
+  rule:
+    'Proposal n is sent only after a majority has promised n. Its value is that of the highest-numbered proposal ' +
+    'reported in promises, and may be freely chosen only if the promises for n report none.',
+  source: 'Lamport 2001, §2.2, P2c and phase 2(a)',
+  cause:
+    'The proposer counts a promise for another number, counts one acceptor twice, or settles for less than a ' +
+    'majority. Or it uses its own value, or the one from the first or last promise, instead of the ' +
+    'highest-numbered report.',
+  lecture: 'proposers',
+  kind: 'always',
+  goal: 'a proposal adopts a value that a promise reports',
+  exercised: ({ adopted }) => adopted,
+  initial: ({ nodes }) => ({ majority: majorityOf(nodes), reports: {}, known: {}, done: {}, adopted: false }),
+  on: {
+    send(state, fact) {
+      const { node, to, ref, message } = fact;
+      if (message.type === 'promise' && isAcceptor(node) && isProposer(to)) hears(state, node, to, message);
+      // If it has already been sent, `unique-numbers` checks that the value is the same.
+      if (message.type !== 'accept' || !isProposer(node) || state.done[message.n]) return state;
+      const { n, value } = message;
+      const reports = state.reports[n] ?? {};
+      const known = own(state.known[node], value) ?? 0;
+      const because = wrongValue(n, known, reports, state.majority);
+      if (because !== undefined)
+        return new Violation(`${node} sends proposal ${n} (${value}), but ${because}.`, ref, ref);
+      state.done[n] = true;
+      state.adopted ||= known > 0;
+      delete state.reports[n];
+      return state;
+    },
+  },
+});
+
+function hears(
+  { reports, known, done }: Promises,
+  from: NodeId,
+  to: NodeId,
+  { n, accepted }: Message<'promise'>,
+): void {
+  if (accepted !== null) {
+    const values = entry(known, to, {});
+    const before = entry(values, accepted.value, accepted.n);
+    if (accepted.n > before) values[accepted.value] = accepted.n;
+  }
+  if (done[n]) return;
+  const its = entry(entry(reports, n, {}), from, []);
+  if (!its.some((report) => report?.n === accepted?.n)) its.push(accepted);
+}
+
+/**
+ * P2c requires some majority S. Any acceptor that has promised may or may not be in S, so the value is allowed if any S
+ * allows it, meaning one that reports nothing, or nothing newer than a proposal with this value. `known` is the highest
+ * number of such a proposal that the proposer has heard of in any attempt, since the proof requires only that it was
+ * sent.
+ */
+function wrongValue(n: number, known: number, reports: Reports, majority: number): string | undefined {
+  const promised = Object.keys(reports).sort();
+  if (promised.length < majority) {
+    const who = promised.length === 0 ? 'nobody' : `only ${promised.join(', ')}`;
+    return `${who} ${promised.length > 1 ? 'have' : 'has'} promised ${n}, and a majority is ${majority}`;
+  }
+  const inS = Object.values(reports).filter((each) => each.some((report) => (report?.n ?? 0) <= known));
+  if (inS.length >= majority) return undefined;
+  const reported = promised.map((acceptor) => `${acceptor} ${reports[acceptor]?.map(show).join(' and ')}`);
+  return `the acceptors that promised ${n} report: ${reported.join(', ')}`;
+}
+
+interface Wanted {
+  /** By proposer: the values that it may propose. */
+  readonly may: { [proposer: NodeId]: { [value: string]: true } };
+  /** Proposers that the application has given a value in this boot. */
+  readonly given: { [proposer: NodeId]: true };
+  sent: boolean;
+}
+
+const allow = ({ may }: Wanted, node: NodeId, value: string): void => {
+  entry(entry(may, node, {}), value, true);
+};
+
+export const onlyProposed = property<Wanted>({
+  id: 'only-proposed',
+  rule:
+    'A proposer proposes only the first value that the application gave it in a boot, or a value reported to ' +
+    'it in a promise.',
+  source: 'Lamport 2001, §2.1; handout, part B',
+  cause:
+    'A proposer with no value of its own (because a learner asked it, or it was told to lead) invented one; ' +
+    'or a later request replaced the first value.',
+  lecture: 'proposers',
+  kind: 'always',
+  goal: 'a proposal is sent',
+  exercised: ({ sent }) => sent,
+  initial: () => ({ may: {}, given: {}, sent: false }),
+  on: {
+    request(state, fact) {
+      const value = valueIn(fact);
+      if (value === undefined || state.given[fact.node]) return state;
+      state.given[fact.node] = true;
+      allow(state, fact.node, value);
+      return state;
+    },
+    crash(state, { node }) {
+      delete state.given[node];
+      return state;
+    },
+    send(state, fact) {
+      const { node, to, ref, message } = fact;
+      if (message.type === 'promise' && message.accepted !== null) allow(state, to, message.accepted.value);
+      if (message.type !== 'accept' || !isProposer(node)) return state;
+      state.sent = true;
+      if (own(state.may[node], message.value)) return state;
+      const because =
+        `${node} proposes the value ${message.value}. ` +
+        `The application gave it ${state.given[node] ? 'another one first' : 'none'}, and no promise reports it.`;
+      return new Violation(because, ref, ref);
+    },
+  },
+});
+
+interface Shown {
+  /** By proposer: the last number that it prepared in this boot. */
+  readonly last: { [proposer: NodeId]: { readonly n: number; readonly ref: Ref } };
+}
+
+export const proposerStatus = property<Shown>({
+  id: 'proposer-status',
+  rule: 'A proposer’s status shows which number it last prepared, and what it is doing.',
+  source: 'handout, the interface',
+  cause:
+    'The phase is not updated when the messages of the next phase are sent, or when a majority has accepted. ' +
+    'Or the status shows a count of attempts instead of the proposal number.',
+  lecture: 'proposers',
+  kind: 'always',
+  goal: 'a proposer prepares a number',
+  exercised: ({ last }) => Object.keys(last).length > 0,
+  initial: () => ({ last: {} }),
+  on: {
+    crash(state, { node }) {
+      delete state.last[node];
+      return state;
+    },
+    send(state, fact) {
+      const { node, ref, message } = fact;
+      if (isProposer(node) && message.type === 'prepare') state.last[node] = { n: message.n, ref };
+      return state;
+    },
+    status(state, { node, ref, after }) {
+      const last = state.last[node];
+      if (last === undefined || after === null) return state;
+      const { n } = after;
+      if (n === last.n) return state;
+      return new Violation(`${node} last prepared ${last.n}, but its status says ${n}.`, last.ref, ref);
+    },
+  },
+});

@@ -1,0 +1,52 @@
+/** Steps for this lab's scripts. The steps common to all labs are in `steps` of `#course`. */
+import { type Json, type NodeId, type Step, steps, type Watch } from '#course';
+import type { PaxosMessage, ProposerRequest } from '../../messages.ts';
+import { DELTA, named } from './worlds.ts';
+
+export const prepare = (n: number): PaxosMessage => ({ type: 'prepare', n });
+export const accept = (n: number, value: string): PaxosMessage => ({ type: 'accept', n, value });
+export const accepted = (n: number, value: string): PaxosMessage => ({ type: 'accepted', n, value });
+
+export const propose = (value: string): ProposerRequest => ({ type: 'propose', value });
+export const lead: ProposerRequest = { type: 'lead' };
+/** A request to a scripted agent. */
+export const send = (to: NodeId, message: PaxosMessage): Json => ({ type: 'send', to, message });
+
+export const says = (node: NodeId, to: NodeId, message: PaxosMessage): Step => steps.ask(node, send(to, message));
+
+/** An agent answers within Δ, and the message that it answers takes another Δ/2. */
+export const soon = 1.5 * DELTA;
+
+export const anyAcceptor: readonly NodeId[] = named('a', 5);
+
+export const prepares = (proposer: NodeId): Watch => steps.sends(proposer, anyAcceptor, { type: 'prepare' });
+
+/** Some acceptor accepts this value and notifies the proposer. */
+export const persuades = (proposer: NodeId, value: string): Watch =>
+  steps.sends(anyAcceptor, proposer, { type: 'accepted', value });
+
+export const learns = (learner: NodeId, value?: string): Watch =>
+  steps.output(learner, value === undefined ? undefined : { value });
+
+/** n is the highest number that a1 has seen, so it must promise. The properties check what it reports. */
+export const expectPromise = (proposer: NodeId, n: number): Step[] => [
+  says(proposer, 'a1', prepare(n)),
+  steps.expect(
+    steps.sends('a1', proposer, { type: 'promise', n }),
+    soon,
+    `a1 was asked to promise ${n}, and had seen no number as high as ${n}, but it sent no promise.`,
+  ),
+];
+
+/** a1 has promised no greater number, so it must accept this proposal and notify these agents. */
+export const expectAcceptance = (proposer: NodeId, n: number, value: string, told: readonly NodeId[]): Step[] => [
+  says(proposer, 'a1', accept(n, value)),
+  ...told.map((to) => {
+    const asked = `a1 has promised no number greater than ${n}. When asked to accept proposal ${n} (${value})`;
+    return steps.expect(
+      steps.sends('a1', to, { type: 'accepted', n, value }),
+      soon,
+      `${asked}, it did not tell ${to} that it had accepted.`,
+    );
+  }),
+];

@@ -1,0 +1,226 @@
+/** Part C: when a learner asks, and who must tell others what was chosen. */
+import { eventOf, type Fold, type NodeId, type Ref, typed, Violation } from '#course';
+import type { ProposerStatus } from '../../messages.ts';
+import { messagesPerDecision } from './costs.ts';
+import { deltaOf, isLearner, isProposer, majorityOf, optionsOf, type PaxosTypes } from './protocol.ts';
+
+const { property } = typed<PaxosTypes<'proposer'>>();
+
+/** How long a learner waits before it asks, in Δ. */
+const [ASKS_FROM, ASKS_TO] = [10, 20];
+
+interface Asking {
+  /** By learner that has not learned in this boot: when it last asked, or else when it booted. */
+  readonly since: { [learner: NodeId]: { readonly at: number; readonly ref: Ref; readonly did: 'booted' | 'asked' } };
+  readonly delta: number;
+  readonly end: number;
+  asked: boolean;
+}
+
+function overdue({ since, delta }: Asking, at: number): Violation | undefined {
+  for (const [node, last] of Object.entries(since)) {
+    if (at <= last.at + ASKS_TO * delta + 1000) continue;
+    const because = `${node} has not learned the value, and has not asked a proposer for ${ASKS_TO} Δ.`;
+    return new Violation(because, last.ref, last.ref);
+  }
+  return undefined;
+}
+
+export const learnerAsks = property<Asking>({
+  id: 'learner-asks',
+  rule:
+    `A learner that has not learned the value asks a proposer every ${ASKS_FROM} to ${ASKS_TO} Δ, and does not ` +
+    'always ask the same one. A learner that has learned it does not ask.',
+  source: 'handout, part C',
+  cause:
+    'The timeout is a fixed number of ms instead of a multiple of Δ; or the timer is not set again; ' +
+    'or every message resets it. A learner that asks too often keeps proposers from finishing an attempt.',
+  lecture: 'learners',
+  kind: 'always',
+  goal: 'a learner asks',
+  exercised: ({ asked }) => asked,
+  initial: (context) => ({ since: {}, delta: deltaOf(context), end: 1000 * context.until, asked: false }),
+  on: {
+    boot(state, { node, at, ref }) {
+      if (isLearner(node)) state.since[node] = { at, ref, did: 'booted' };
+      return state;
+    },
+    crash(state, { node }) {
+      delete state.since[node];
+      return state;
+    },
+    output(state, { node }) {
+      delete state.since[node];
+      return state;
+    },
+    deliver: (state, { at }) => overdue(state, at) ?? state,
+    send(state, fact) {
+      const late = overdue(state, fact.at);
+      if (late !== undefined) return late;
+      const { node, at, ref } = fact;
+      if (!isLearner(node) || fact.message.type !== 'query') return state;
+      const last = state.since[node];
+      if (last === undefined) return new Violation(`${node} has learned the value, but still asks.`, ref, ref);
+      state.asked = true;
+      state.since[node] = { at, ref, did: 'asked' };
+      if (eventOf(last.ref) === eventOf(ref) || at >= last.at + ASKS_FROM * state.delta - 1000) return state;
+      const wait = Math.floor((10 * (at - last.at)) / state.delta) / 10;
+      return new Violation(`${node} ${last.did}, and asks only ${wait} Δ later.`, last.ref, ref);
+    },
+  },
+  atEnd: (state) => overdue(state, state.end),
+});
+
+/** Tracks, from the outside, whether a proposer knows what was chosen because a majority has accepted its proposal. */
+interface Knowledge {
+  readonly majority: number;
+  readonly of: {
+    [proposer: NodeId]: { readonly status: ProposerStatus; votes: { [acceptor: NodeId]: true }; knows: Ref | null };
+  };
+}
+
+/** A proposer counts acceptances while its status says `accept`. */
+const knowledge = {
+  initial: ({ nodes }) => ({ majority: majorityOf(nodes), of: {} }),
+  on: {
+    status(state, { node, after: status }) {
+      if (!isProposer(node)) return state;
+      const its = state.of[node];
+      const votes = its?.status.n === status.n ? its.votes : {};
+      state.of[node] = { status, votes, knows: its?.knows ?? null };
+      return state;
+    },
+    crash(state, { node }) {
+      delete state.of[node];
+      return state;
+    },
+    deliver(state, fact) {
+      const its = state.of[fact.node];
+      const { message } = fact;
+      if (its === undefined || message.type !== 'accepted' || its.status.phase !== 'accept') return state;
+      if (message.n !== its.status.n) return state;
+      its.votes[fact.from] = true;
+      if (Object.keys(its.votes).length >= state.majority) its.knows ??= fact.ref;
+      return state;
+    },
+  },
+} satisfies Fold<Knowledge, PaxosTypes<'proposer'>>;
+
+/** Used in storms. Statistical tests and scenarios check the rest of the rule. */
+export const nothingAfterChoice = property<Knowledge>({
+  ...messagesPerDecision,
+  kind: 'always',
+  goal: 'a proposer knows what was chosen',
+  exercised: ({ of }) => Object.values(of).some(({ knows }) => knows !== null),
+  ...knowledge,
+  on: {
+    ...knowledge.on,
+    send(state, fact) {
+      const { node, ref } = fact;
+      const knows = state.of[node]?.knows ?? null;
+      const { type } = fact.message;
+      if (knows === null || (type !== 'prepare' && type !== 'accept')) return state;
+      return new Violation(`${node} knows what was chosen, but still sends ${type}.`, knows, ref);
+    },
+  },
+});
+
+interface Telling extends Knowledge {
+  readonly delta: number;
+  readonly end: number;
+  /** The distinguished learner and the others, if there is one. */
+  readonly distinguished: NodeId | undefined;
+  readonly others: readonly NodeId[];
+  /** Whom it has told since it booted. */
+  told: { [learner: NodeId]: true };
+  /** The last event in which it received a message. */
+  heard: number;
+  /** What agents owe, ordered by deadline. */
+  owed: {
+    readonly from: NodeId;
+    readonly to: NodeId;
+    readonly until: number;
+    readonly ref: Ref;
+    readonly why: string;
+  }[];
+  owes: boolean;
+}
+
+function untold({ owed }: Telling, at: number): Violation | undefined {
+  const [first] = owed;
+  if (first === undefined || first.until >= at) return undefined;
+  const because = `${first.from} knows what was chosen. ${first.why}, but it did not tell ${first.to} within Δ.`;
+  return new Violation(because, first.ref, first.ref);
+}
+
+export const whoKnowsTells = property<Telling>({
+  id: 'who-knows-tells',
+  rule:
+    'A proposer that knows what was chosen tells any learner that asks. ' +
+    'When the distinguished learner learns the value, it tells the other learners.',
+  source: 'Lamport 2001, §2.3',
+  cause:
+    'The distinguished learner tells the others when it learns from acceptors, but not when it learns by asking. ' +
+    'Or a proposer does not remember what was chosen, or answers only the first learner that asks.',
+  lecture: 'learners',
+  kind: 'always',
+  goal: 'an agent that knows what was chosen must tell another',
+  exercised: ({ owes }) => owes,
+  initial: (context) => {
+    const { learners, distinguishedLearner } = optionsOf(context);
+    return {
+      ...knowledge.initial(context),
+      delta: deltaOf(context),
+      end: 1000 * context.until,
+      distinguished: distinguishedLearner,
+      others: learners.filter((learner) => learner !== distinguishedLearner),
+      told: {},
+      heard: -1,
+      owed: [],
+      owes: false,
+    };
+  },
+  on: {
+    status(state, fact) {
+      knowledge.on.status(state, fact);
+      return state;
+    },
+    crash(state, fact) {
+      knowledge.on.crash(state, fact);
+      state.owed = state.owed.filter(({ from }) => from !== fact.node);
+      if (fact.node === state.distinguished) state.told = {};
+      return state;
+    },
+    deliver(state, fact) {
+      const found = untold(state, fact.at);
+      if (found !== undefined) return found;
+      knowledge.on.deliver(state, fact);
+      const { node, from, at, ref } = fact;
+      if (node === state.distinguished) state.heard = eventOf(ref);
+      const knows = state.of[node]?.knows ?? null;
+      if (knows === null || fact.message.type !== 'query') return state;
+      state.owes = true;
+      state.owed.push({ from: node, to: from, until: at + state.delta, ref, why: `It was asked by ${from}` });
+      return state;
+    },
+    output(state, { node, at, ref }) {
+      // If it learns from its storage at boot, it need not tell the others, because they can ask.
+      if (node !== state.distinguished || state.heard !== eventOf(ref)) return state;
+      for (const to of state.others) {
+        if (state.told[to]) continue;
+        state.owes = true;
+        state.owed.push({ from: node, to, until: at + state.delta, ref, why: 'It is the distinguished learner' });
+      }
+      return state;
+    },
+    send(state, fact) {
+      const found = untold(state, fact.at);
+      const { node, to } = fact;
+      if (found !== undefined || fact.message.type !== 'learned') return found ?? state;
+      state.owed = state.owed.filter((it) => it.from !== node || it.to !== to);
+      if (node === state.distinguished) state.told[to] = true;
+      return state;
+    },
+  },
+  atEnd: (state) => untold(state, state.end),
+});

@@ -1,0 +1,235 @@
+/** Building blocks for the worlds of public and hidden tests: agents, requests and faults. */
+import {
+  type Draw,
+  type Fault,
+  type MessageFilter,
+  type NodeId,
+  type NodePlan,
+  type PlannedWorld,
+  textsOf,
+  type WorldPlan,
+  within,
+} from '#course';
+import type { PaxosOptions } from '../../messages.ts';
+import { promises } from './domain.ts';
+
+/** Δ for hand-written schedules, in ms. Storms and statistical tests draw their own. */
+export const DELTA = 20;
+
+/** A list of ids, or a count. */
+type Who = number | readonly NodeId[];
+
+export interface Cast {
+  /** Default 3. */
+  readonly acceptors?: Who;
+  readonly proposers?: Who;
+  readonly learners?: Who;
+  /** Scripted proposers. They are listed under `proposers` in the options. */
+  readonly scripted?: Who;
+  /** These agents are scripted too. */
+  readonly alsoScripted?: 'acceptors' | 'learners';
+  /** Whether the first learner is distinguished. */
+  readonly distinguishedLearner?: boolean;
+  /** Δ, ms. Default `DELTA`. */
+  readonly delta?: number;
+}
+
+/** `named('a', 3)` is a1, a2, a3. */
+export const named = (letter: string, count: number): NodeId[] =>
+  Array.from({ length: count }, (_, i) => `${letter}${i + 1}`);
+
+export function agents(cast: Cast): NodePlan[] {
+  const ids = (letter: string, who: Who = 0) => (typeof who === 'number' ? named(letter, who) : who);
+  const [acceptors, learners] = [ids('a', cast.acceptors ?? 3), ids('l', cast.learners)];
+  const [proposers, scripted] = [ids('p', cast.proposers), ids('s', cast.scripted)];
+  const options: PaxosOptions = {
+    proposers: [...proposers, ...scripted],
+    acceptors: [...acceptors],
+    learners: [...learners],
+    delay: cast.delta ?? DELTA,
+    ...(cast.distinguishedLearner && learners[0] !== undefined && { distinguishedLearner: learners[0] }),
+  };
+  const all = (members: readonly NodeId[], role: string) => members.map((id) => ({ id, role, options }));
+  return [
+    ...all(proposers, 'proposer'),
+    ...all(scripted, 'scripted'),
+    ...all(acceptors, cast.alsoScripted === 'acceptors' ? 'scripted' : 'acceptor'),
+    ...all(learners, cast.alsoScripted === 'learners' ? 'scripted' : 'learner'),
+  ];
+}
+
+/** A world for scripts that lasts `until` Δ. Nothing goes wrong unless the script or `more` says so. */
+export const calm = (cast: Cast, until: number, more: Partial<WorldPlan> = {}): PlannedWorld => ({
+  plan: { nodes: agents(cast), network: { delay: DELTA / 2 }, until: until * DELTA, ...more },
+});
+
+/** The first message of this type on each link is lost. */
+export const lose = (type: string): MessageFilter => ({ type, nth: 1, then: { kind: 'drop' } });
+
+/** Accepts take Δ and all other messages a fraction of it, so there is always time to pre-empt them. */
+export const slowAccepts = (delta: number, ...share: [number] | [number, number]): WorldPlan['network'] => ({
+  delay: [share[0] * delta, (share[1] ?? share[0]) * delta],
+  filters: [{ type: 'accept', then: { kind: 'deliver', delay: delta } }],
+});
+
+/** This many agents, and in half of the worlds half of them have unusual ids. */
+export const idsOf = (draw: Draw, letter: string, count: number): NodeId[] =>
+  draw.chance('odd ids') < 0.5
+    ? named(letter, count)
+    : textsOf(draw, promises.ids, count, (place) => `${place + 1}`, letter).map((text) => letter + text);
+
+interface Least {
+  readonly acceptors?: number;
+  readonly proposers?: number;
+  readonly learners?: number;
+}
+
+/** Draws a storm's Δ, acceptors, proposers and learners. */
+export const company = (draw: Draw, least: Least = {}) => ({
+  delta: within(draw, promises.delta, 'delta'),
+  acceptors: idsOf(draw, 'a', within(draw, { ...promises.acceptors, from: least.acceptors ?? 1 }, 'acceptors')),
+  proposers: idsOf(draw, 'p', within(draw, { ...promises.proposers, from: least.proposers ?? 1 }, 'proposers')),
+  learners: idsOf(draw, 'l', within(draw, { ...promises.learners, from: least.learners ?? 1 }, 'learners')),
+  distinguishedLearner: draw.chance('distinguished') < 0.4,
+});
+export type Company = ReturnType<typeof company>;
+
+/**
+ * Picks which kinds of fault occur in a run: all, none, or some. A mistake that one fault hides then shows up in the
+ * runs without it.
+ */
+export function mixture(draw: Draw): (kind: string) => boolean {
+  const share = draw.pick([0, 0.3, 0.6, 1], 'mixture');
+  return (kind) => draw.chance('mixed in', kind) < share;
+}
+
+interface Rough {
+  /** The number of requests to proposers. */
+  readonly requests: number;
+  /** How long faults occur, in Δ. After that the network heals. */
+  readonly span: number;
+  /** How long the run continues after healing, in Δ. */
+  readonly calmFor: number;
+  /** Agents that are up from then on. */
+  readonly up: readonly NodeId[];
+  /**
+   * The number of proposer crashes. Four runs in five have them, because once a value is chosen, only a proposer that
+   * has forgotten it does any work.
+   */
+  readonly restarts: number;
+  /** Others that may crash, and how often they do. */
+  readonly crashes?: { readonly [kind: string]: readonly [nodes: readonly NodeId[], count: number] };
+  readonly partitions?: number;
+}
+
+/** A world for storms: each run has its own mixture of faults, until the network heals. */
+export function rough(draw: Draw, who: Company, more: Rough): PlannedWorld {
+  const { delta } = who;
+  const has = mixture(draw);
+  const [span, healAt] = [more.span * delta, (more.span + 10) * delta];
+  const nodes = agents(who);
+  const cut = has('partition') ? (more.partitions ?? 0) : 0;
+  // Otherwise a value is chosen early, and the run never shows whether these agents can still choose one after the
+  // faults.
+  const fruitless = { type: 'accept', window: [0, healAt], then: { kind: 'drop' } } as const;
+  return {
+    plan: {
+      nodes,
+      network: {
+        delay: [delta / 10, delta],
+        filters: [...(draw.chance('fruitless') < 0.3 ? [fruitless] : []), ...lossy(draw, delta, has)],
+      },
+      faults: [
+        ...(draw.chance('restarts') < 0.8
+          ? crashes(draw, who.proposers, more.restarts, { span, delta }, 'proposers')
+          : []),
+        ...Object.entries(more.crashes ?? {}).flatMap(([kind, [some, count]]) =>
+          has(kind) ? crashes(draw, some, count, { span, delta }, kind) : [],
+        ),
+        ...partitions(
+          draw,
+          nodes.map(({ id }) => id),
+          cut,
+          { span, delta },
+        ),
+      ],
+      requests: proposals(draw, who.proposers, more.requests, span),
+      healAt,
+      up: more.up,
+      until: healAt + more.calmFor * delta,
+    },
+  };
+}
+
+/** Some messages are lost, some duplicated, and some reordered. */
+export const lossy = (draw: Draw, delta: number, has: (kind: string) => boolean): MessageFilter[] => [
+  ...(has('loss') ? [{ chance: draw.between(0.02, 0.2, 'loss'), then: { kind: 'drop' } } as const] : []),
+  ...(has('copies') ? [{ chance: 0.1, then: { kind: 'duplicate', copies: 1, spread: [0, 15 * delta] } } as const] : []),
+  ...(has('late') ? [{ chance: 0.15, then: { kind: 'reorder', by: [delta / 2, 12 * delta] } } as const] : []),
+];
+
+/** `count` values, in all the forms that the handout promises. One in ten repeats another. */
+export function valuesOf(draw: Draw, count: number): string[] {
+  const values = textsOf(draw, promises.values, count, (place) => `v${place + 1}`);
+  return values.map((value, i) => (draw.chance('again', i) < 0.1 ? draw.pick(values, 'which again', i) : value));
+}
+
+/**
+ * Each proposer is given a value near the end of the span. The other requests go to any proposer at any time, and one
+ * in four of them is `lead` instead.
+ */
+function proposals(draw: Draw, proposers: readonly NodeId[], count: number, span: number) {
+  return valuesOf(draw, Math.max(count, proposers.length)).map((value, i) => {
+    const propose = { type: 'propose', value };
+    const late = proposers[i];
+    if (late !== undefined) return { at: draw.between(0.9 * span, span, 'late', i), node: late, request: propose };
+    return {
+      at: draw.between(0, span, 'propose at', i),
+      node: draw.pick(proposers, 'proposer', i),
+      request: draw.chance('leads', i) < 0.25 ? { type: 'lead' } : propose,
+    };
+  });
+}
+
+interface Within {
+  /** ms. */
+  readonly span: number;
+  readonly delta: number;
+}
+
+/** This many crashes of agents drawn from `nodes`, seven in ten of them inside a handler. All the agents restart. */
+export const crashes = (
+  draw: Draw,
+  nodes: readonly NodeId[],
+  count: number,
+  { span, delta }: Within,
+  what = 'crash',
+): Fault[] =>
+  Array.from({ length: count }, (_, i) => ({
+    kind: 'crash',
+    node: draw.pick(nodes, what, 'node', i),
+    at: draw.between(0, span, what, 'at', i),
+    ...(draw.chance(what, 'inside', i) < 0.7 && { u: draw.chance(what, 'u', i), waitMs: 6 * delta }),
+    restartAfter: draw.between(delta / 10, 6 * delta, what, 'for', i),
+  }));
+
+/** One or two agents are cut off from all the others, sometimes in one direction only. */
+const partitions = (draw: Draw, nodes: readonly NodeId[], count: number, { span, delta }: Within): Fault[] =>
+  Array.from({ length: count }, (_, i) => {
+    const cut = [...new Set([draw.pick(nodes, 'cut', i), draw.pick(nodes, 'cut too', i)])];
+    const rest = nodes.filter((node) => !cut.includes(node));
+    return {
+      kind: 'partition',
+      at: draw.between(0, span, 'cut at', i),
+      for: draw.between(delta, 10 * delta, 'cut for', i),
+      sides: draw.chance('cut outward', i) < 0.5 ? [cut, rest] : [rest, cut],
+      oneWay: draw.chance('cut one way', i) < 0.4,
+    };
+  });
+
+/** A random bare majority of the acceptors. */
+export function survivors(draw: Draw, acceptors: readonly NodeId[]): NodeId[] {
+  const first = draw.integer(0, acceptors.length - 1, 'first survivor');
+  const inTurn = [...acceptors.slice(first), ...acceptors.slice(0, first)];
+  return inTurn.slice(0, Math.floor(acceptors.length / 2) + 1);
+}

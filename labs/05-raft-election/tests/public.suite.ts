@@ -1,0 +1,106 @@
+/**
+ * This lab's public tests. Their rules are in `labs/shared/raft/tests/rules/`. `npx lockstep grade 05` also runs hidden
+ * tests, which check the same rules with more schedules. Your servers are s1, s2, …, and the scripted ones are p1, p2,
+ * ….
+ */
+import { steps, type Test } from '#course';
+import * as raft from './rules/index.ts';
+
+const { amongScripted, heartbeat, requestVote, says, times } = raft;
+
+export const publicTests: readonly Test[] = [
+  // ── A. Terms and votes ────────────────────────────────────────────────────────────────────────────────────────────
+
+  raft.partA.scenario({
+    id: 'one-voter',
+    title: 'two candidates ask one server, in the same term and in the next; then a leader sends heartbeats',
+    ownRule: raft.requestsAnswered,
+    properties: [raft.requestsAnswered, raft.oneVotePerTerm, raft.staleTermRefused, raft.statusAgrees],
+    world: amongScripted(3, 50),
+    script: [
+      ...says('p1', requestVote(1)),
+      ...says('p2', requestVote(1)),
+      ...says('p1', requestVote(1)),
+      ...says('p2', requestVote(2)),
+      ...says('p2', heartbeat(2, 7)),
+      ...says('p1', heartbeat(1, 3)),
+      ...says('p2', requestVote(1)),
+      ...says('p1', heartbeat(3, 1)),
+      ...says('p2', requestVote(2)),
+      ...says('p2', raft.voteReply(4, false)),
+    ],
+  }),
+
+  raft.partA.scenario({
+    id: 'first-election',
+    title: 'one of three servers times out, and wins',
+    ownRule: raft.candidateAsks,
+    properties: [raft.candidateAsks, raft.electedByMajority, raft.electionSafety],
+    world: raft.calm(raft.cluster(raft.timeout(200), raft.timeout(600), raft.timeout(900)), 500),
+    script: [],
+  }),
+
+  raft.partA.storm({
+    id: 'vote-storm',
+    title: 'one to seven servers crash, pause and are cut off; messages are lost, delayed and duplicated',
+    properties: raft.voteRules,
+    seeds: 300,
+    world: (draw) => raft.rough(draw, { timeouts: 12, heals: false }),
+  }),
+
+  // ── B. Timeouts and heartbeats ────────────────────────────────────────────────────────────────────────────────────
+
+  raft.partB.scenario({
+    id: 'quiet-leader',
+    title: 'one of two servers wins, and nothing goes wrong',
+    ownRule: raft.heartbeats,
+    properties: [raft.heartbeats, raft.leaderStays, raft.fewMessages, raft.leaderInTheEnd],
+    world: raft.calm(raft.cluster(raft.timeout(200), raft.timeout(400)), 900),
+    script: [],
+  }),
+
+  raft.partB.scenario({
+    id: 'leader-falls-silent',
+    title: 'a server votes, hears three heartbeats, and then nothing',
+    ownRule: raft.noLateElection,
+    properties: [raft.noEarlyElection, raft.noLateElection],
+    world: amongScripted(3, 1400),
+    script: [
+      steps.wait(120),
+      ...says('p1', requestVote(1), 120),
+      ...times(3, () => says('p1', heartbeat(1), 120)),
+      steps.expect(raft.becomes('s1', 'candidate'), 300, 'The leader fell silent, but s1 did not start an election.'),
+      steps.expect(
+        raft.becomes('s1', 'candidate'),
+        300,
+        'No server answered s1, but it did not start another election.',
+      ),
+    ],
+  }),
+
+  // ── C. The up-to-date rule ────────────────────────────────────────────────────────────────────────────────────────
+
+  raft.partC.scenario({
+    id: 'seven-logs',
+    title:
+      'a server whose entries have terms 1 1 3 is asked for its vote by candidates with various logs, and then ' +
+      'campaigns itself',
+    ownRule: raft.staleLogRefused,
+    properties: raft.logRules,
+    world: amongScripted(3, 400, { term: 5, log: [1, 1, 3] }),
+    script: [[], [1, 1], [1, 1, 2, 2], [1, 1, 3], [1, 1, 3, 3], [1, 4], [1, 4, 4, 4]].flatMap((log, i) =>
+      says('p1', requestVote(6 + i, log)),
+    ),
+  }),
+
+  // ── D ★. A stable leader ──────────────────────────────────────────────────────────────────────────────────────────
+
+  raft.partD.scenario({
+    id: 'first-pre-vote',
+    title: 'one of three servers times out, wins a pre-vote, and then the election',
+    ownRule: raft.preVoteFirst,
+    properties: [raft.preVoteFirst, raft.preVoteAnswered, raft.earlierParts],
+    world: raft.calm(raft.cluster(...[200, 600, 900].map((ms) => ({ ...raft.timeout(ms), preVote: true }))), 400),
+    script: [],
+  }),
+];

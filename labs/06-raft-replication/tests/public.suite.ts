@@ -1,0 +1,105 @@
+/**
+ * This lab's public tests. Their rules are in `rules/`, and their steps in `rules/scripts.ts`. `npx lockstep grade 06`
+ * also runs hidden tests, which check the same rules with more schedules. Your servers are s1, s2, …; the test
+ * simulates p1, p2, ….
+ */
+import { steps, type Test } from '#course';
+import * as raft from './rules/index.ts';
+
+const { append, cas, commits, gets, mustApply, put, read, servers, settles } = raft;
+
+const leader = raft.playedLeader('p1', 2, [1, 2, 2]);
+const command = put('ann', 1, 'a');
+
+export const publicTests: readonly Test[] = [
+  raft.partA.scenario({
+    id: 'first-entries',
+    title:
+      'a follower receives an entry, then one too far ahead, then the missing ones, and learns that all are committed',
+    about: raft.consistencyCheck,
+    also: [raft.entriesStored, raft.followerCommit, raft.appliedInOrder],
+    nodes: servers([{}], 2),
+    script: [...leader.sends(0, 1), ...leader.sends(2, 3), ...leader.sends(1, 3, 1), ...leader.sends(3, 3, 3)],
+  }),
+
+  raft.partA.scenario({
+    id: 'first-command',
+    title: 'a client asks a follower, and then the leader; all three servers apply its command',
+    about: raft.appliedInTheEnd,
+    nodes: servers([{}, {}, {}]),
+    script: [
+      ...settles('s1'),
+      steps.ask('s2', command),
+      steps.wait(1),
+      steps.ask('s1', command),
+      ...['s1', 's2', 's3'].map((node) => mustApply(node, command)),
+    ],
+  }),
+
+  raft.partA.storm({
+    id: 'append-storm',
+    title: 'servers pause and are cut off; messages are lost, delayed and duplicated',
+    properties: raft.stormRules.A,
+    seeds: 120,
+    world: (draw) =>
+      raft.stormy(draw, { timeouts: [7, 30], crashes: false, clients: 3, operations: 4, replies: false }),
+  }),
+
+  raft.partB.scenario({
+    id: 'follower-returns',
+    title: 'a follower misses two commands while it is down; later it restarts again',
+    about: raft.followerRepaired,
+    nodes: servers([{}, {}, {}]),
+    script: [
+      ...settles('s1'),
+      steps.crash('s3'),
+      ...commits('s1', put('bob', 1, 'b')),
+      ...commits('s1', command),
+      steps.wait(raft.MOMENT),
+      steps.restart('s3'),
+      mustApply('s3', command, raft.REPAIR),
+      steps.wait(2 * raft.INTERVAL),
+      ...raft.cutOff('s2'),
+      ...raft.reboots('s3'),
+      mustApply('s3', command, raft.PATIENCE),
+    ],
+  }),
+
+  raft.partC.scenario({
+    id: 'each-operation',
+    title: 'one client puts, appends, compares and swaps, and reads',
+    about: raft.storeOperations,
+    also: [raft.replyAfterApply, raft.readsWithoutWrites],
+    nodes: servers([{}, {}]),
+    script: [
+      ...settles('s1'),
+      ...gets('s1', append('ann', 1, 'a'), 'ok'),
+      ...gets('s1', append('ann', 2, 'b'), 'ok'),
+      ...gets('s1', cas('ann', 3, 'a', 'c'), 'failed'),
+      ...gets('s1', read('ann', 4), 'ab'),
+      ...gets('s1', put('ann', 5, 'd'), 'ok'),
+      ...gets('s1', cas('ann', 6, 'd', 'e'), 'ok'),
+      ...gets('s1', read('ann', 7), 'e'),
+      ...gets('s1', read('ann', 8, 'y'), ''),
+      ...gets('s1', cas('ann', 9, '', 'f', 'y'), 'ok'),
+    ],
+  }),
+
+  raft.partD.scenario({
+    id: 'first-snapshot',
+    title: 'a lone server compacts its log and restarts; a client retries its command',
+    about: raft.snapshotComplete,
+    also: [raft.logCompacted, raft.snapshotDurable],
+    nodes: servers([{ compactAfter: 2 }]),
+    script: [
+      ...settles('s1'),
+      ...raft.asks('s1', append('ann', 1, 'a')),
+      ...raft.times(5, (seq) => raft.asks('s1', append('bob', seq, 'b'))),
+      ...raft.reboots('s1'),
+      ...settles('s1'),
+      ...raft.asks('s1', append('ann', 1, 'a')),
+      ...raft.times(2, (seq) => raft.asks('s1', append('cy', seq, 'c'))),
+      ...raft.asks('s1', read('ann', 2)),
+    ],
+  }),
+];

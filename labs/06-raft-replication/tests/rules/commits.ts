@@ -1,0 +1,272 @@
+/** When a server may consider an entry committed (§5.3, §5.4.2). */
+import type { NodeId, PropertyContext } from '#course';
+import {
+  type AppendEntries,
+  type Cluster,
+  configurationOf,
+  describeVotes,
+  entryAt,
+  holds,
+  isAlone,
+  isFromLeader,
+  isQuorum,
+  lastIndexOf,
+  type StoredLog,
+  sentIn,
+  termAt,
+} from '#lab/shared/raft';
+import { describeAt } from './entries.ts';
+import { acknowledged, hasLed, logRule, type RaftFacts, type Replica } from './log-rule.ts';
+
+/** What a server's followers have acknowledged to it in the latest term that it has heard of. */
+export class Matches {
+  /** The term that it leads, for a rule that keeps this up to date. */
+  leads: number | null = null;
+  private term = 0;
+  private readonly indices = new Map<NodeId, number>();
+
+  add({ from, message }: RaftFacts['deliver']): void {
+    if (message.term > (this.leads ?? 0)) this.leads = null;
+    const index = acknowledged(message);
+    if (index === 0 || message.term < this.term) return;
+    if (message.term > this.term) this.indices.clear();
+    this.term = message.term;
+    if (index > (this.indices.get(from) ?? 0)) this.indices.set(from, index);
+  }
+
+  followersWith(index: number, term: number): NodeId[] {
+    const found: NodeId[] = [];
+    if (term === this.term) for (const [id, match] of this.indices) if (match >= index) found.push(id);
+    return found;
+  }
+}
+
+/** The acknowledgements that a leader counts, using its configuration at that moment. */
+class Count extends Matches {
+  /** The last index of its log when this handler started. */
+  began = 0;
+
+  /**
+   * The configurations under which this handler may have committed the index. It may have appended one before or after
+   * committing.
+   */
+  clustersFor(index: number, log: StoredLog): Cluster[] {
+    const clusters = [configurationOf(log)];
+    for (let at = lastIndexOf(log); at > Math.max(index, this.began, log.first - 1, log.snapshotIndex); at--)
+      if (entryAt(log, at)?.command?.type === 'configuration') clusters.push(configurationOf(log, at - 1));
+    return clusters;
+  }
+}
+
+const counting = { memory: () => new Count(), shared: ({ nodes }: Pick<PropertyContext, 'nodes'>) => nodes };
+const deliver = (fact: RaftFacts['deliver'], { memory }: Replica<Count>) => memory.add(fact);
+
+const leaderCommits = (handler: RaftFacts['handled']): boolean =>
+  handler.after.commitIndex > (handler.before?.commitIndex ?? 0) && hasLed(handler);
+
+export const commitByMajority = logRule({
+  id: 'commit-by-majority',
+  rule: 'A leader commits an index only when a majority has acknowledged it in this term.',
+  source: 'Raft §5.3',
+  cause:
+    'Take matchIndex from the reply, not from your own log or nextIndex. Drop replies from other terms, and ' +
+    'reset matchIndex to 0 in each term. A majority is more than half of all servers.',
+  lecture: 'commitment',
+  goal: 'a leader commits an entry',
+  ...counting,
+  on: {
+    deliver,
+    handled(handler, { log, memory }) {
+      const { node, after } = handler;
+      const { commitIndex, term } = after;
+      const clusters = leaderCommits(handler) && memory.clustersFor(commitIndex, log);
+      memory.began = lastIndexOf(log);
+      if (!clusters) return false;
+      if (commitIndex > lastIndexOf(log))
+        return `${node} commits index ${commitIndex}, but its log ${describeAt(log, commitIndex)}.`;
+      const having = new Set([node, ...memory.followersWith(commitIndex, term)]);
+      if (clusters.some((cluster) => isQuorum(cluster, (id) => having.has(id)))) return true;
+      return (
+        `${node} commits index ${commitIndex}. According to the replies in term ${term}, these servers have it: ` +
+        `${describeVotes(having, configurationOf(log))}.`
+      );
+    },
+  },
+});
+
+export const ownTermCommit = logRule({
+  id: 'own-term-commit',
+  rule: 'A leader commits an entry by counting replicas only if it is from its own term.',
+  source: 'Raft §5.4.2, Figure 8',
+  cause:
+    'A server whose last entry has a later term can still win and overwrite the old entry on every disk. ' +
+    'Commit index N only if the entry at N has your current term.',
+  lecture: 'figure-8',
+  goal: 'a leader whose log starts in an earlier term receives an acknowledgement',
+  ...counting,
+  on: {
+    deliver,
+    handled(handler, { log, memory }, cluster) {
+      const { node, message, after } = handler;
+      const { commitIndex, term, role } = after;
+      const old = (leaderCommits(handler) && termAt(log, commitIndex)) || term;
+      if (old < term && memory.followersWith(commitIndex, term).length + 1 < cluster.length)
+        return (
+          `${node}, leader of term ${term}, commits ${commitIndex}@${old} without an entry from its ` +
+          'own term after it.'
+        );
+      return role === 'leader' && acknowledged(message) > 0 && (termAt(log, 1) ?? term) < term;
+    },
+  },
+});
+
+/**
+ * Describes the violation if the leader needs its own copy for a majority at `index` and a crash would lose that copy.
+ */
+function countsLazyCopy(node: NodeId, index: number, { log, durable, memory }: Replica<Count>) {
+  if (durable === null || index <= lastIndexOf(durable)) return false;
+  const followers = memory.followersWith(index, termAt(log, index) ?? 0);
+  const suffice = (...ids: NodeId[]) =>
+    memory.clustersFor(index, log).some((cluster) => isQuorum(cluster, (id) => ids.includes(id)));
+  if (suffice(...followers) || !suffice(node, ...followers)) return false;
+  return (
+    `${node} commits index ${index}, counting itself. ` +
+    `If it crashed now, it would find that its log ${describeAt(durable, index)}.`
+  );
+}
+
+export const durableBeforeCommit = logRule({
+  id: 'durable-before-commit',
+  rule: 'A leader counts itself only for entries that are durable.',
+  source: 'thesis §10.2.1',
+  cause: 'A leader that appends lazily needs a matchIndex of its own, which advances after each durable write.',
+  lecture: 'durability',
+  goal: 'a leader commits an entry',
+  ...counting,
+  on: {
+    deliver,
+    // A lone server applies entries in the handler in which it wins.
+    output: ({ node, value }, server) =>
+      value.type === 'applied' &&
+      server.durable !== null &&
+      (server.memory.leads !== null || (server.log.base.isFixed && isAlone(server.log.base, node))) &&
+      countsLazyCopy(node, value.index, server),
+    handled(handler, server) {
+      const { node, after } = handler;
+      const found = leaderCommits(handler) && (countsLazyCopy(node, after.commitIndex, server) || true);
+      server.memory.leads = after.role === 'leader' ? after.term : null;
+      server.memory.began = lastIndexOf(server.log);
+      return found;
+    },
+  },
+});
+
+export const durableBeforeReply = logRule({
+  id: 'durable-before-reply',
+  rule: 'A follower’s entries are durable before it acknowledges them.',
+  source: 'Raft, Figure 2: persistent state',
+  cause: 'Write first, and then send. If you append lazily, the last write before the reply must be a durable one.',
+  lecture: 'durability',
+  goal: 'a follower acknowledges an entry',
+  on: {
+    send({ node, message }, { log, durable }) {
+      const [index, left] = [acknowledged(message), durable ?? log];
+      if (index <= left.snapshotIndex) return false;
+      const term = termAt(left, index);
+      if (term !== undefined && term === (termAt(log, index) ?? term)) return true;
+      return (
+        `${node} acknowledges index ${index}. ` +
+        `If it crashed now, it would find that its log ${describeAt(left, index)}.`
+      );
+    },
+  },
+});
+
+export const followerCommit = logRule({
+  id: 'follower-commit',
+  rule:
+    'A follower commits as far as its leader has committed and their logs are known to agree. ' +
+    'commitIndex never decreases.',
+  source: 'Raft, Figure 2: AppendEntries, step 5',
+  cause:
+    'After a success, and only then: commitIndex = max(commitIndex, min(leaderCommit, prevLogIndex + ' +
+    'entries.length)). The length of your log proves nothing, even at boot.',
+  lecture: 'commitment',
+  goal: 'a follower commits an entry',
+  /**
+   * `agreed`: how far its log is known to match that of the leader of `term`. `told`: how far that leader has
+   * committed.
+   */
+  memory: () => ({ term: 0, agreed: 0, told: 0 }),
+  /**
+   * `known`: the highest index that each server can ever have known to be committed. `last`: the last entries that it
+   * received.
+   */
+  shared: () => ({ known: new Map<NodeId, number>(), last: new Map<NodeId, AppendEntries>() }),
+  on: {
+    written({ node }, { log }, { known }) {
+      if (isAlone(configurationOf(log), node)) known.set(node, Math.max(known.get(node) ?? 0, lastIndexOf(log)));
+    },
+    deliver({ node, message }, { log, memory }, { known, last }) {
+      if (message.type === 'appendEntries' && message.entries.length > 0) last.set(node, message);
+      if (message.term > memory.term && isFromLeader(message))
+        Object.assign(memory, { term: message.term, agreed: 0, told: 0 });
+      if (message.term === memory.term) {
+        if (message.type === 'installSnapshot') learn(memory, message.lastIncludedIndex, message.lastIncludedIndex);
+        if (message.type === 'appendEntries') {
+          const { prevLogIndex, prevLogTerm, entries, leaderCommit } = message;
+          learn(memory, holds(log, prevLogIndex, prevLogTerm) ? prevLogIndex + entries.length : 0, leaderCommit);
+        }
+        // An entry from the leader's own term came from that leader, and so did all earlier entries.
+        if (termAt(log, lastIndexOf(log)) === memory.term) learn(memory, lastIndexOf(log), 0);
+      }
+      const index = acknowledged(message) || Math.min(memory.agreed, memory.told);
+      if (index > (known.get(node) ?? 0)) known.set(node, index);
+    },
+    handled(handler, { log, memory }, { known, last }) {
+      const { node, from, message, before, after } = handler;
+      const { commitIndex } = after;
+      if (before === null) {
+        const { entries = [], prevLogIndex = 0, leaderCommit = 0 } = last.get(node) ?? {};
+        const entry = commitIndex <= leaderCommit ? entries[commitIndex - prevLogIndex - 1] : undefined;
+        if (entry !== undefined && !holds(log, commitIndex, entry.term))
+          return (
+            `${node} boots with commitIndex ${commitIndex}. ` +
+            `Its leader has committed ${commitIndex}@${entry.term}, but its log ${describeAt(log, commitIndex)}.`
+          );
+        if (isAlone(configurationOf(log), node) || commitIndex <= (known.get(node) ?? 0)) return false;
+        return (
+          `${node} boots with commitIndex ${commitIndex}. ` +
+          'It never learned that its entry at this index is committed.'
+        );
+      }
+      if (commitIndex < before.commitIndex)
+        return `The commitIndex of ${node} drops from ${before.commitIndex} to ${commitIndex}.`;
+      if (hasLed(handler)) return false;
+      if (message?.type === 'appendEntries' && sentIn(handler, 'appendReply', from)?.success) {
+        const { prevLogIndex, entries, leaderCommit } = message;
+        const end = prevLogIndex + entries.length;
+        learn(memory, end, 0); // a wrong success violates consistency-check
+        if (prevLogIndex >= before.commitIndex && commitIndex < Math.min(leaderCommit, end))
+          return (
+            `${node} accepts a request up to index ${end} with leaderCommit ${leaderCommit}, but its commitIndex ` +
+            `is then ${commitIndex}.`
+          );
+      }
+      if (commitIndex === before.commitIndex) return false;
+      const { agreed, told } = memory;
+      if (commitIndex > told)
+        return `${node} commits index ${commitIndex}. Its leader has committed only up to ${told}.`;
+      if (commitIndex <= agreed) return true;
+      return (
+        `${node} commits index ${commitIndex}. ` +
+        `Its log is known to agree with the leader’s only up to index ${agreed}.`
+      );
+    },
+  },
+});
+
+function learn(memory: { agreed: number; told: number }, agreed: number, told: number): void {
+  memory.agreed = Math.max(memory.agreed, agreed);
+  memory.told = Math.max(memory.told, told);
+}

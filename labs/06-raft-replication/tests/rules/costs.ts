@@ -1,0 +1,120 @@
+/** Limits on the cost of replication. These rules apply to fault-free worlds with one leader and in-order messages. */
+import type { NodeId, PropertyContext } from '#course';
+import { type Operation, preparedLog, sentIn } from '#lab/shared/raft';
+import { logRule, optionsOf, type ReplicationTypes } from './log-rule.ts';
+
+/** The number of doubling steps needed to go back through the longest log. */
+export const DOUBLINGS = 7;
+
+/** How far two logs agree, by the terms of their entries. */
+export function commonLength(one: readonly number[], other: readonly number[]): number {
+  let length = 0;
+  while (length < one.length && one[length] === other[length]) length++;
+  return length;
+}
+
+/** The handout's k, for the logs with which these two servers start. */
+export function conflictingTerms(context: PropertyContext<ReplicationTypes>, leader: NodeId, follower: NodeId): number {
+  const termsOf = (node: NodeId) => preparedLog(context, node).entries.map(({ term }) => term);
+  const [one, other] = [termsOf(leader), termsOf(follower)];
+  const common = commonLength(one, other);
+  return new Set([...one.slice(common), ...other.slice(common)]).size;
+}
+
+export const fewRoundTrips = logRule({
+  id: 'few-round-trips',
+  rule:
+    `A leader finds where a follower’s log agrees with its own in at most k + ${DOUBLINGS} attempts, for k ` +
+    'conflicting terms.',
+  source: 'Raft §5.3',
+  cause:
+    'nextIndex goes back by one entry at a time. ' +
+    'Have the refusal say where the log ends, or where the conflicting term starts.',
+  lecture: 'backing-up',
+  goal: 'a follower accepts entries',
+  memory: () => new Set<number>(),
+  shared: (context) => context,
+  on: {
+    handled(handler, { memory: refused }, context) {
+      const { node, from, message } = handler;
+      if (message?.type !== 'appendEntries' || from === null) return false;
+      if (sentIn(handler, 'appendReply')?.success) return message.entries.length > 0;
+      const k = conflictingTerms(context, from, node);
+      if (refused.add(message.prevLogIndex).size <= k + DOUBLINGS) return false;
+      return (
+        `${node} has refused ${refused.size} values of prevLogIndex: ${[...refused].join(', ')}. ` +
+        `For these two logs k is ${k}.`
+      );
+    },
+  },
+});
+
+/** Adds to the total that a follower has received, and returns the new total. */
+function charge(got: Map<NodeId, number>, follower: NodeId, amount: number): number {
+  const sum = (got.get(follower) ?? 0) + amount;
+  got.set(follower, sum);
+  return sum;
+}
+
+const [PER_COMMAND, PER_INTERVAL] = [2, 4];
+
+export const messagesPerCommand = logRule({
+  id: 'messages-per-command',
+  rule: `A follower receives at most ${PER_COMMAND} requests per command, plus ${PER_INTERVAL} per heartbeat interval.`,
+  source: 'the handout',
+  cause:
+    'A reply triggers a request even though the follower is missing nothing, or triggers a request to every follower.',
+  lecture: 'costs',
+  goal: 'a leader sends entries after receiving a command',
+  memory: (): { commands: number; since: number | null; got: Map<NodeId, number> } => ({
+    commands: 0,
+    since: null,
+    got: new Map(),
+  }),
+  shared: (context) => context,
+  on: {
+    request(_, { memory }) {
+      memory.commands++;
+    },
+    send({ node, to, message, at }, { memory }, context) {
+      if (message.type !== 'appendEntries') return false;
+      memory.since ??= at;
+      const { commands, since, got } = memory;
+      const interval = 1 + Math.floor((at - since) / 1000 / optionsOf(context, node).heartbeatInterval);
+      const sent = charge(got, to, 1);
+      if (sent <= PER_COMMAND * commands + PER_INTERVAL * interval) return commands > 0 && message.entries.length > 0;
+      return (
+        `${node} has sent ${to} ${sent} requests. Commands so far: ${commands}. Heartbeat intervals started: ` +
+        `${interval}.`
+      );
+    },
+  },
+});
+
+const COPIES_MAX = 3;
+const bytesOf = (op: Operation): number => JSON.stringify(op).length;
+
+export const bytesPerCommand = logRule({
+  id: 'bytes-per-command',
+  rule: `A follower receives at most ${COPIES_MAX} times as many bytes as the commands contain.`,
+  source: 'the handout',
+  cause:
+    'In-flight or acknowledged entries are resent with each new one. ' +
+    'Wait for the reply, or advance nextIndex when you send. A heartbeat that resends a batch must not extend it.',
+  lecture: 'costs',
+  goal: 'a leader replicates a command',
+  memory: () => ({ given: 0, got: new Map<NodeId, number>() }),
+  on: {
+    request({ request }, { memory }) {
+      if (request.type === 'command') memory.given += bytesOf(request.op);
+    },
+    send({ node, to, message }, { memory: { given, got } }) {
+      if (message.type !== 'appendEntries') return false;
+      const bytes = message.entries.reduce((sum, { command }) => sum + ('op' in command ? bytesOf(command.op) : 0), 0);
+      const sent = charge(got, to, bytes);
+      return sent <= COPIES_MAX * given
+        ? sent > 0
+        : `${node} received ${given} bytes of commands, but has sent ${sent} bytes to ${to}.`;
+    },
+  },
+});

@@ -1,0 +1,58 @@
+/** Compares and describes entries. Entries may come from storage, where any field can be missing. */
+import {
+  type Command,
+  configurationFrom,
+  describeConfiguration,
+  type Entry,
+  entryAt,
+  lastIndexOf,
+  type Operation,
+  type StoredLog,
+  sameConfiguration,
+  termAt,
+} from '#lab/shared/raft';
+
+const oldOf = (op: Operation | undefined) => (op?.type === 'cas' ? op.old : undefined);
+
+export const sameOperation = (a: Operation | undefined, b: Operation | undefined): boolean =>
+  a?.type === b?.type && a?.key === b?.key && a?.value === b?.value && oldOf(a) === oldOf(b);
+
+function sameCommand(a: Command | undefined, b: Command | undefined): boolean {
+  if (a?.type === 'configuration' && b?.type === 'configuration')
+    return sameConfiguration(configurationFrom(a), configurationFrom(b));
+  if (a?.type !== 'client' || b?.type !== 'client') return a?.type === b?.type;
+  return a.client === b.client && a.seq === b.seq && sameOperation(a.op, b.op);
+}
+
+export const sameEntry = (a: Entry | undefined, b: Entry): boolean =>
+  a?.term === b.term && sameCommand(a.command, b.command);
+
+export const isNoop = (entry: Entry | undefined): boolean => entry?.command?.type === 'noop';
+
+/** Quotes a value. A long string is shortened to its end, which is where appends differ. */
+export function quoted(value: unknown): string {
+  const text = JSON.stringify(value) ?? 'nothing';
+  return text.length <= 40 ? text : `"…${text.slice(-36)}`;
+}
+
+/** A client’s name, quoted unless it looks like a name. */
+export const nameOf = (client: string): string => (/^[a-z]\w{0,7}$/.test(client) ? client : quoted(client));
+
+/** `3@2 (put "x" "1")` */
+export function describeEntry(index: number, { term, command }: Entry): string {
+  if (command?.type === 'configuration')
+    return `${index}@${term} (${describeConfiguration(configurationFrom(command))})`;
+  if (command?.type !== 'client' || typeof command.op?.type !== 'string')
+    return `${index}@${term} (${command?.type === 'noop' ? 'a no-op' : 'not a client command'})`;
+  return `${index}@${term} (${command.op.type} ${quoted(command.op.key)} ${quoted(command.op.value)})`;
+}
+
+/** Completes "its log …" with what it has at this index. */
+export function describeAt(log: StoredLog, index: number): string {
+  const [entry, last] = [entryAt(log, index), lastIndexOf(log)];
+  if (entry !== undefined) return `has ${describeEntry(index, entry)}`;
+  if (index > last) return last === 0 ? 'is empty' : `ends at index ${last}`;
+  if (index === 0) return 'starts after 0@0, as every log does';
+  if (index > log.snapshotIndex) return `starts at index ${log.first}`;
+  return `has a snapshot up to ${log.snapshotIndex}@${termAt(log, log.snapshotIndex)}`;
+}

@@ -1,0 +1,23 @@
+/**
+ * `#lab/06-raft-replication`: the rules, worlds and script steps for replication. Most rules are built with
+ * `log-rule.ts`.
+ */
+export * from '#lab/shared/raft';
+export * from './applied.ts';
+export type { Clients } from './clients.ts';
+export * from './commits.ts';
+export * from './costs.ts';
+export { promises } from './domain.ts';
+export * from './entries.ts';
+export * from './followers.ts';
+export * from './latency.ts';
+export * from './leaders.ts';
+export * from './log-rule.ts';
+export * from './parts.ts';
+export * from './progress.ts';
+export * from './replies.ts';
+export * from './safety.ts';
+export * from './scripts.ts';
+export * from './snapshots.ts';
+export * from './state-machine.ts';
+export { INTERVAL, oldEntry, type Setup, servers, stormy, withClients } from './worlds.ts';

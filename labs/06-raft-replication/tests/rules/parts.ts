@@ -1,0 +1,179 @@
+/** The protocol's roles, the rules that each part checks, and the builders for its tests. */
+import {
+  type AnyProperty,
+  inherited,
+  type NodePlan,
+  type Protocol,
+  type RequestPlan,
+  type Rule,
+  record,
+  roleOf,
+  type Step,
+  steps,
+  Type,
+  testsOf,
+  unscored,
+} from '#course';
+import * as raft from '#lab/shared/raft';
+import { appliedInOrder } from './applied.ts';
+import * as commits from './commits.ts';
+import * as followers from './followers.ts';
+import { commandsNotDeferred } from './latency.ts';
+import * as leaders from './leaders.ts';
+import { linearizableStore } from './linearizable.ts';
+import { appliedInTheEnd, clientsAnswered, eachRequestAnswered, followerRepaired } from './progress.ts';
+import * as replies from './replies.ts';
+import * as safety from './safety.ts';
+import * as snapshots from './snapshots.ts';
+
+export const protocol: Protocol = {
+  id: 'raft-replication',
+  message: raft.ReplicationMessage,
+  roles: {
+    server: roleOf('Server', {
+      request: raft.ClientRequest,
+      output: raft.ReplicationOutput,
+      status: raft.ReplicationStatus,
+    }),
+    played: roleOf('Scripted', { request: record({ to: Type.String(), message: raft.ReplicationMessage }) }),
+  },
+};
+
+const rulesA = [
+  followers.consistencyCheck,
+  followers.entriesStored,
+  followers.matchingEntriesKept,
+  commits.followerCommit,
+  leaders.leaderAppendOnly,
+  leaders.clientsRedirected,
+  leaders.entriesSent,
+  commits.commitByMajority,
+  commits.ownTermCommit,
+  appliedInOrder,
+  safety.logMatching,
+  safety.leaderCompleteness,
+  safety.stateMachineSafety,
+];
+const rulesB = [...rulesA, commits.durableBeforeReply, commits.durableBeforeCommit, followers.conflictHints];
+export const rulesC = [
+  ...rulesB,
+  replies.replyAfterApply,
+  replies.storeOperations,
+  replies.exactlyOnce,
+  replies.readsWithoutWrites,
+];
+export const rulesD = [
+  snapshots.snapshotInstalled,
+  snapshots.snapshotDurable,
+  snapshots.snapshotComplete,
+  snapshots.logCompacted,
+];
+
+const electionRules = raft.electionRulesKept(followers.entriesStored);
+
+/** A violation that occurs only with snapshots costs only bonus points. */
+export const earlierRules: Rule = {
+  id: 'earlier-rules-kept',
+  rule: 'All earlier rules still hold with snapshots.',
+  source: 'Raft §7',
+  cause: 'Some code still reads a discarded entry, or a follower that needs one is never sent a snapshot.',
+  lecture: 'earlier-rules',
+};
+
+const withSnapshots = (...more: AnyProperty[]): AnyProperty[] => [
+  ...rulesD,
+  inherited({
+    ...earlierRules,
+    from: 'parts A to C',
+    notes: '06-raft-replication',
+    properties: [...rulesC, ...more],
+    goalOf: snapshots.logCompacted,
+  }),
+  { ...electionRules, ...earlierRules },
+];
+
+interface Script {
+  readonly id: string;
+  readonly title: string;
+  /** Either a rule that the script's `expect` steps check, or a property whose goal the run must reach. */
+  readonly about: Rule | AnyProperty;
+  /** More properties whose goals it must reach. */
+  readonly also?: readonly AnyProperty[];
+  readonly nodes: readonly NodePlan[];
+  /** The message delay in ms. Default: `DELAY`. */
+  readonly delay?: number;
+  /** Requests that arrive at fixed times, while the script waits. */
+  readonly requests?: readonly RequestPlan[];
+  readonly script: readonly Step[];
+}
+
+/** One rule may be several properties, each with a goal of its own. */
+const isFormOf = (one: AnyProperty, other: AnyProperty): boolean =>
+  one.id === other.id && ('goal' in one && one.goal) === ('goal' in other && other.goal);
+
+/** The test builders for one part, whose scenarios check these rules. Lab 07 uses them too. */
+export function part(id: string, rules: readonly AnyProperty[], roles = protocol) {
+  const { scenario, storm, modelCheck } = testsOf(id, roles);
+  return {
+    storm,
+    modelCheck,
+    /**
+     * Links deliver every message in order, unless the script says otherwise. The scenario checks all safety properties
+     * so far.
+     */
+    scenario({ about, also = [], nodes, delay = raft.DELAY, requests = [], script, ...test }: Script) {
+      const own = 'kind' in about && about.kind === 'always' ? [about, ...also] : also;
+      const others = rules.filter((rule) => !own.some((it) => isFormOf(it, rule))).map(unscored);
+      const ids = nodes.map((node) => node.id);
+      return scenario({
+        ...test,
+        ownRule: about,
+        properties: [...own, ...others],
+        world: raft.calm(nodes, 100_000, { requests, network: { delay, fifo: true } }),
+        // Deliveries to scripted servers would only clutter the report. The final crashes are needed because a running
+        // cluster never falls silent.
+        script: [
+          steps.hold({ to: ids.filter((it) => !raft.isJudged(it)) }),
+          ...script,
+          steps.wait(1),
+          ...ids.map(steps.crash),
+        ],
+      });
+    },
+  };
+}
+
+/**
+ * For scenarios about linearizability, which end at the first wrong answer. The others check it at the end, so that a
+ * rule that names the mistake is reported first.
+ */
+export const linearizable = linearizableStore('answers');
+export const linearizableInTheEnd = linearizableStore('end');
+
+export const partA = part('A', [electionRules, ...rulesA]);
+export const partB = part('B', [electionRules, ...rulesB]);
+export const partC = part('C', [electionRules, ...rulesC, linearizableInTheEnd, replies.readConfirmed]);
+export const partD = part('D', withSnapshots(linearizableInTheEnd, replies.readConfirmed));
+
+const ofClients = [linearizableStore('doubling'), replies.readConfirmed, appliedInTheEnd, clientsAnswered];
+const ofOneLeader = [linearizableInTheEnd, replies.readConfirmed, eachRequestAnswered, followerRepaired];
+const latency = unscored(commandsNotDeferred);
+
+export const stormRules = {
+  A: [electionRules, ...rulesA, appliedInTheEnd],
+  B: [electionRules, ...rulesB, appliedInTheEnd],
+  C: [electionRules, ...rulesC, ...ofClients],
+  D: withSnapshots(...ofClients),
+  /** For storms in which no judged server ever leads. */
+  followerB: [electionRules, ...rulesB.filter((rule) => rule !== commits.durableBeforeCommit)],
+  followerD: withSnapshots(),
+  /** For storms in which one stable leader receives all requests. */
+  leaderC: [electionRules, ...rulesC, ...ofOneLeader, latency],
+  // Few of these runs restart a server that has a snapshot.
+  leaderD: withSnapshots(...ofOneLeader, latency).map((rule) =>
+    rule === snapshots.snapshotDurable ? unscored(rule) : rule,
+  ),
+  /** For storms with fast disks. */
+  reignC: [electionRules, ...rulesC, ...ofClients, latency],
+  reignD: withSnapshots(...ofClients, latency),
+};

@@ -1,0 +1,146 @@
+/** Liveness properties: what must happen when a majority is up and the network is healthy. */
+import { type Facts, type NodeId, type PropertyContext, type Ref, typed } from '#course';
+import { type ClientRequest, majorityOf, type ReplicationOutput, type ReplicationStatus } from '#lab/shared/raft';
+import { nameOf } from './entries.ts';
+import type { ReplicationTypes } from './log-rule.ts';
+
+const { property } = typed<ReplicationTypes>();
+
+/** The client that starts once a storm's faults have healed. */
+export const LATECOMER = 'zoe';
+
+/** The index of this output, if it applies one of the latecomer's commands. */
+export const lateIndexOf = (output: ReplicationOutput): number | null =>
+  output.type === 'applied' && output.command.type === 'client' && output.command.client === LATECOMER
+    ? output.index
+    : null;
+
+interface Cluster {
+  readonly majority: number;
+  /** The status of each server that is up. */
+  readonly up: Map<NodeId, ReplicationStatus>;
+  /** Whether a leader has stepped down. */
+  hasChanged: boolean;
+}
+
+const clusterOf = ({ nodes }: Pick<PropertyContext, 'nodes'>): Cluster => ({
+  majority: majorityOf(nodes),
+  up: new Map(),
+  hasChanged: false,
+});
+
+const followServers = {
+  status<S extends Cluster>(state: S, { node, after: status }: Facts<ReplicationTypes>['status']): S {
+    state.hasChanged ||= state.up.get(node)?.role === 'leader' && status.role !== 'leader';
+    state.up.set(node, status);
+    return state;
+  },
+  crash<S extends Cluster>(state: S, { node }: Facts['crash']): S {
+    state.up.delete(node);
+    return state;
+  },
+};
+
+function behindOf(up: Cluster['up'], index: number): string | undefined {
+  const [node, status] = [...up].find(([, { commitIndex }]) => commitIndex < index) ?? [];
+  return status && `At the end of the run, ${node} has commitIndex ${status.commitIndex}.`;
+}
+
+export const appliedInTheEnd = property<Cluster & { index: number | null }>({
+  id: 'applied-in-the-end',
+  rule: 'When a majority is up and the network is healthy, every server that is up applies a new command.',
+  source: 'Raft §5.3',
+  cause:
+    'Trace one entry. Is it resent if it is lost? Does nextIndex go back after a refusal? ' +
+    'Does the leader count itself, and look past entries from earlier terms?',
+  lecture: 'the-leader',
+  kind: 'eventually',
+  initial: (context) => ({ index: null, ...clusterOf(context) }),
+  on: {
+    ...followServers,
+    output(state, { value }) {
+      state.index ??= lateIndexOf(value);
+      return state;
+    },
+  },
+  missing({ majority, up, index }) {
+    if (up.size < majority) return undefined;
+    if (index === null)
+      return `No server has applied the command that ${LATECOMER} has been sending since the network healed.`;
+    const behind = behindOf(up, index);
+    return behind && `A command from ${LATECOMER} is committed at index ${index}. ${behind}`;
+  },
+});
+
+interface Asked {
+  readonly request: ClientRequest;
+  readonly ref: Ref;
+  isAnswered: boolean;
+}
+
+/**
+ * With `isOnce`, clients ask a single leader and never retry for lack of a reply. A repeated request then needs its own
+ * reply. Nothing is owed if that leader steps down, which it may do when it does not hear from a majority.
+ */
+const answered = (isOnce: boolean) =>
+  property<Cluster & { readonly latest: Map<string, Asked> }>({
+    id: 'clients-answered',
+    rule: 'When a majority is up and the network is healthy, clients receive their replies.',
+    source: 'Raft §8',
+    cause:
+      'A retry needs a reply too, and an old request must not displace the client’s latest. A read in an idle ' +
+      'cluster needs an entry from the leader’s term and a round of heartbeats. ' +
+      'A lone leader receives no replies.',
+    lecture: 'clients',
+    kind: 'eventually',
+    initial: (context) => ({ latest: new Map(), ...clusterOf(context) }),
+    on: {
+      ...followServers,
+      request(state, fact) {
+        const { request } = fact;
+        const latest = state.latest.get(request.client)?.request.seq ?? 0;
+        const isOwed = request.seq > latest || (isOnce && request.seq === latest);
+        // The latecomer never stops sending commands, so only its first one counts.
+        if (isOwed && (request.client !== LATECOMER || request.seq === 1))
+          state.latest.set(request.client, { request, ref: fact.ref, isAnswered: false });
+        return state;
+      },
+      output(state, fact) {
+        const { value } = fact;
+        if (value.type !== 'reply') return state;
+        const asked = state.latest.get(value.client);
+        if (asked?.request.seq === value.seq) asked.isAnswered = true;
+        return state;
+      },
+    },
+    missing({ majority, up, hasChanged, latest }) {
+      const request = up.size < majority || (isOnce && hasChanged) ? undefined : unanswered(latest)?.request;
+      return (
+        request && `${nameOf(request.client)} never receives a reply to its ${request.type} with seq ${request.seq}.`
+      );
+    },
+    shownBy: ({ latest }) => unanswered(latest)?.ref,
+  });
+
+export const clientsAnswered = answered(false);
+export const eachRequestAnswered = answered(true);
+
+const unanswered = (latest: ReadonlyMap<string, Asked>) => [...latest.values()].find(({ isAnswered }) => !isAnswered);
+
+export const followerRepaired = property<Cluster>({
+  id: 'follower-repaired',
+  rule: 'A follower that is behind, has a conflicting log or has restarted catches up, without further commands.',
+  source: 'Raft §5.3, §5.5',
+  cause:
+    'Heartbeats must discover what a follower is missing and tell it what is committed. ' +
+    'After each reply, send the next entries immediately.',
+  lecture: 'backing-up',
+  kind: 'eventually',
+  initial: clusterOf,
+  on: followServers,
+  missing({ majority, up }) {
+    const index = [...up.values()].find(({ role }) => role === 'leader')?.commitIndex ?? 0;
+    const behind = up.size < majority ? undefined : behindOf(up, index);
+    return behind && `The leader has committed index ${index}. ${behind}`;
+  },
+});

@@ -1,0 +1,231 @@
+/** What clients are told (§8; thesis §6.3, §6.4). A reply counts only while its operation is the client's latest. */
+import { type NodeId, type Ref, type Rule, Violation } from '#course';
+import {
+  type ClientRequest,
+  type Cluster,
+  configurationOf,
+  describeVotes,
+  isQuorum,
+  type ReplicationOutput,
+} from '#lab/shared/raft';
+import { isNoop, nameOf, quoted } from './entries.ts';
+import { appended, appendedConfiguration, logRule, type OfNode, type RaftFacts } from './log-rule.ts';
+import { StateMachine } from './state-machine.ts';
+
+export type Reply = Extract<ReplicationOutput, { type: 'reply' }>;
+
+/** Each client's latest operation, with the first request for it. */
+export class Operations {
+  private readonly latest = new Map<string, RaftFacts['request']>();
+
+  /** Returns false if the request is a retry or is outdated. */
+  add(fact: RaftFacts['request']): boolean {
+    const { client, seq } = fact.request;
+    const isNew = seq > (this.latest.get(client)?.request.seq ?? 0);
+    if (isNew) this.latest.set(client, fact);
+    return isNew;
+  }
+
+  answeredBy(output: ReplicationOutput): RaftFacts['request'] | undefined {
+    if (output.type !== 'reply') return undefined;
+    const asked = this.latest.get(output.client);
+    return asked?.request.seq === output.seq ? asked : undefined;
+  }
+}
+
+/** The state of the store after every entry that any server has applied. */
+class Truth {
+  readonly operations = new Operations();
+  readonly store = new StateMachine();
+  /** By key: every value that it has had. */
+  readonly values = new Map<string, string[]>();
+  /** By key: the last request that retried a command on it, or arrived after its client had moved on. */
+  readonly repeats = new Map<string, RaftFacts['request']>();
+  private applied = 0;
+
+  ask(fact: RaftFacts['request']): void {
+    if (!this.operations.add(fact) && fact.request.type === 'command') this.repeats.set(fact.request.op.key, fact);
+  }
+
+  apply({ index, command }: Extract<ReplicationOutput, { type: 'applied' }>): void {
+    if (index <= this.applied || command.type !== 'client') return;
+    this.applied = index;
+    this.store.apply(command);
+    const { key } = command.op;
+    if (!this.values.has(key)) this.values.set(key, []);
+    this.values.get(key)?.push(this.store.read(key));
+  }
+}
+
+interface ReplyRule extends Rule {
+  readonly goal: string;
+  readonly judge: (reply: Reply & OfNode, request: ClientRequest, truth: Truth) => Violation | boolean;
+}
+
+/** Judges replies when their handler ends: within it, `reply` may come before `applied`. */
+const replyRule = ({ judge, ...rule }: ReplyRule) =>
+  logRule({
+    ...rule,
+    memory: (): RaftFacts['output'][] => [],
+    shared: () => new Truth(),
+    on: {
+      request: (fact, _, truth) => truth.ask(fact),
+      output(fact, { memory }, truth) {
+        if (fact.value.type === 'applied') truth.apply(fact.value);
+        else if (fact.value.type === 'reply') memory.push(fact);
+      },
+      handled(_, { memory }, truth) {
+        let isReached = false;
+        for (let fact = memory.shift(); fact !== undefined; fact = memory.shift()) {
+          const { node, ref, value } = fact;
+          const asked = truth.operations.answeredBy(value);
+          // As collected above.
+          const found = asked !== undefined && judge({ node, ref, ...(value as Reply) }, asked.request, truth);
+          if (found instanceof Violation) return found;
+          isReached ||= found;
+        }
+        return isReached;
+      },
+    },
+  });
+
+export const replyAfterApply = replyRule({
+  id: 'reply-after-apply',
+  rule: 'A server replies to a command only once the command has been applied.',
+  source: 'Raft §5.3',
+  cause:
+    'An entry that is only in the log may still be replaced. ' +
+    'If clients are waiting on an index, check whose command is applied there.',
+  lecture: 'clients',
+  goal: 'a command is answered',
+  judge({ node, ref, client, seq }, request, { store }) {
+    if (request.type === 'read') return false;
+    const because = `${node} replies to command ${seq} from ${nameOf(client)}, which no server has applied.`;
+    return store.sessions.get(client)?.seq === seq || new Violation(because, ref, ref);
+  },
+});
+
+const keyOf = (request: ClientRequest): string => (request.type === 'read' ? request.key : request.op.key);
+
+/** A merely stale value and a premature reply violate other rules. */
+function wrongResult({ node, client, seq, result }: Reply & OfNode, request: ClientRequest, { store, values }: Truth) {
+  const answers = (what: string, expected: string) =>
+    `${node} answers the ${what} from ${nameOf(client)} with ${quoted(result)}. ` +
+    `According to the log, it should be ${quoted(expected)}.`;
+  if (request.type === 'read')
+    return result !== '' && !values.get(request.key)?.includes(result) && answers('read', store.read(request.key));
+  const session = store.sessions.get(client);
+  return session?.seq === seq && session.result !== result && answers(request.op.type, session.result);
+}
+
+export const exactlyOnce = replyRule({
+  id: 'exactly-once',
+  rule: 'A command takes effect once, however many times it is in the log, and each retry receives the original result.',
+  source: 'Raft §8; thesis §6.3',
+  cause:
+    'Keep each client’s last seq and result in the store, on every server. ' +
+    'Check them when you apply an entry, and skip older commands too.',
+  lecture: 'sessions',
+  goal: 'a client retries a command and receives a reply',
+  judge(reply, request, truth) {
+    const repeat = truth.repeats.get(keyOf(request));
+    if (repeat === undefined) return false;
+    const wrong = wrongResult(reply, request, truth);
+    const { client, seq } = repeat.request;
+    return (
+      !wrong ||
+      new Violation(
+        `Command ${seq} from ${nameOf(client)} was retried or arrived late. ${wrong}`,
+        repeat.ref,
+        reply.ref,
+      )
+    );
+  },
+});
+
+export const storeOperations = replyRule({
+  id: 'store-operations',
+  rule: 'put, append, cas and read behave as the handout describes.',
+  source: 'the handout',
+  cause:
+    "A key that was never written has the value '', even for append and cas. An ordinary object already has some " +
+    'keys, so use a Map. Every server applies every command, including after a restart.',
+  lecture: 'clients',
+  goal: 'a client receives a reply',
+  judge(reply, request, truth) {
+    const wrong = !truth.repeats.has(keyOf(request)) && wrongResult(reply, request, truth);
+    return !wrong || new Violation(wrong, reply.ref, reply.ref);
+  },
+});
+
+export const readsWithoutWrites = logRule({
+  id: 'reads-without-writes',
+  rule: 'A read adds nothing to the log: a leader appends at most one no-op in its term.',
+  source: 'Raft §8',
+  cause:
+    'A round of heartbeats proves that you are still the leader just as well as an entry does, and ' +
+    'needs no disk write.',
+  lecture: 'reads',
+  goal: 'a read is answered',
+  shared: () => ({ operations: new Operations(), noops: new Map<number, { index: number; ref: Ref }>() }),
+  on: {
+    request: (fact, _, { operations }) => void operations.add(fact),
+    output: ({ value }, _, { operations }) => operations.answeredBy(value)?.request.type === 'read',
+    write(fact, _, { noops }) {
+      const added = appended(fact);
+      if (added === undefined || !isNoop(added.entry)) return false;
+      const { node, ref } = fact;
+      const { index, entry } = added;
+      const first = noops.get(entry.term) ?? { index, ref };
+      noops.set(entry.term, first);
+      return (
+        first.index !== index && new Violation(`${node} appends a second no-op in term ${entry.term}.`, first.ref, ref)
+      );
+    },
+  },
+});
+
+/** The judge does not need rounds, because it can see whether a follower replied after the read started. */
+export const readConfirmed = logRule({
+  id: 'read-confirmed',
+  rule:
+    'A server answers a read only once a majority has confirmed, after the read arrived, that it is ' +
+    'still the leader.',
+  source: 'Raft §8; thesis §6.4',
+  cause:
+    'Start a new round for the read, and wait for successes from different servers in that round or a later one. ' +
+    'A reply that arrives after the read may have been sent long before it.',
+  lecture: 'reads',
+  goal: 'a read is answered',
+  /** `earlier`: its previous configurations, and when each was replaced. */
+  memory: (): { term: number; answered: Map<NodeId, Ref>; earlier: { cluster: Cluster; until: Ref }[] } => ({
+    term: 0,
+    answered: new Map(),
+    earlier: [],
+  }),
+  shared: ({ nodes }) => ({ nodes, operations: new Operations() }),
+  on: {
+    request: (fact, _, { operations }) => void operations.add(fact),
+    status({ after }, { memory }) {
+      if (after.role === 'leader') memory.term = after.term;
+    },
+    write(fact, { log, memory }) {
+      if (appendedConfiguration(fact)) memory.earlier.push({ cluster: configurationOf(log), until: fact.ref });
+    },
+    deliver({ from, message, sent }, { memory: { term, answered } }) {
+      if (message.term === term && sent > (answered.get(from) ?? 0)) answered.set(from, sent);
+    },
+    output({ node, ref, value }, { log, memory }, { nodes, operations }) {
+      const asked = operations.answeredBy(value);
+      if (asked?.request.type !== 'read') return false;
+      const backers = nodes.filter((id) => id === node || (memory.answered.get(id) ?? 0) > asked.ref);
+      const confirms = (cluster: Cluster) => isQuorum(cluster, (id) => backers.includes(id));
+      const cluster = configurationOf(log);
+      if (confirms(cluster) || memory.earlier.some((it) => it.until > asked.ref && confirms(it.cluster))) return true;
+      const because =
+        `${node} answers the read from ${nameOf(asked.request.client)}. Since that read arrived, these servers ` +
+        `have confirmed it as leader: ${describeVotes(new Set(backers), cluster)}.`;
+      return new Violation(because, asked.ref, ref);
+    },
+  },
+});

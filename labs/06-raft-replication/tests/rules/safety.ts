@@ -1,0 +1,118 @@
+/** The invariants of Figure 3, which hold across servers and crashes. Model checks use them too. */
+import { type NodeId, type Ref, typed, Violation } from '#course';
+import { type Entry, holds, preparedLog, termAt } from '#lab/shared/raft';
+import { describeAt, describeEntry, sameEntry } from './entries.ts';
+import { appended, hasLed, logRule, type ReplicationTypes } from './log-rule.ts';
+
+const { property } = typed<ReplicationTypes>();
+
+/** By term and index: the entry, and the term of the one before it. `ref` is null if it was there before the run. */
+interface Written {
+  [term: number]: { [index: number]: { readonly entry: Entry; readonly after: number; readonly ref: Ref | null } };
+}
+
+function firstWritten(written: Written, index: number, entry: Entry, after: number, ref: Ref | null) {
+  written[entry.term] ??= {};
+  const ofTerm = written[entry.term] as Written[number]; // just made
+  ofTerm[index] ??= { entry, after, ref };
+  return ofTerm[index];
+}
+
+/** By induction it is enough to compare each entry, and the term before it. */
+export const logMatching = logRule({
+  id: 'log-matching',
+  rule: 'If two logs have the same term at an index, they are identical up to that index.',
+  source: 'Raft §5.3, Figure 3',
+  cause:
+    'A follower has appended without the consistency check, or at a different index from the one the leader intended.',
+  lecture: 'the-consistency-check',
+  goal: 'a server appends an entry',
+  shared(context) {
+    const written: Written = {};
+    for (const { entries } of context.nodes.map((node) => preparedLog(context, node)))
+      for (const [i, entry] of entries.entries()) firstWritten(written, i + 1, entry, entries[i - 1]?.term ?? 0, null);
+    return written;
+  },
+  on: {
+    write(fact, { log }, written) {
+      const added = appended(fact);
+      if (added === undefined) return false;
+      const { node, ref } = fact;
+      const { index, entry } = added;
+      const after = termAt(log, index - 1) ?? 0;
+      const first = firstWritten(written, index, entry, after, ref);
+      if (first.after === after && sameEntry(first.entry, entry)) return true;
+      const because =
+        `${node} appends ${describeEntry(index, entry)} after ${index - 1}@${after}. ` +
+        `Another log had ${describeEntry(index, first.entry)} after ${index - 1}@${first.after}.`;
+      return new Violation(because, first.ref ?? ref, ref);
+    },
+  },
+});
+
+/** The last entry that was committed in each term. By Log Matching it represents all earlier entries. */
+interface Committed {
+  [inTerm: number]: { readonly index: number; readonly term: number; readonly node: NodeId; readonly ref: Ref };
+}
+
+export const leaderCompleteness = logRule({
+  id: 'leader-completeness',
+  rule: 'A committed entry is in the log of every later leader.',
+  source: 'Raft §5.4, Figure 3',
+  cause:
+    'Look at the commit: was the entry from the leader’s own term, and on a majority? ' +
+    'If so, one of those servers has since lost it, or has voted for a stale log.',
+  lecture: 'why-nothing-is-lost',
+  goal: 'a server becomes leader after an entry was committed',
+  shared: (): Committed => ({}),
+  on: {
+    status(fact, { log }, committed) {
+      if (!hasLed(fact)) return false;
+      const { node, ref, before, after } = fact;
+      const index = after.commitIndex;
+      const term = index > (before?.commitIndex ?? 0) ? termAt(log, index) : undefined;
+      if (term !== undefined) committed[after.term] = { index, term, node, ref };
+      if (before?.role === 'leader') return false;
+      const earlier = Object.entries(committed).filter(([inTerm]) => Number(inTerm) < after.term);
+      for (const [inTerm, it] of earlier) {
+        if (holds(log, it.index, it.term)) continue;
+        const because =
+          `${it.node} committed ${it.index}@${it.term} in term ${inTerm}. ` +
+          `${node} leads term ${after.term}, but its log ${describeAt(log, it.index)}.`;
+        return new Violation(because, it.ref, ref);
+      }
+      return earlier.length > 0;
+    },
+  },
+});
+
+interface Applied {
+  readonly first: { [index: number]: { readonly entry: Entry; readonly node: NodeId; readonly ref: Ref } };
+  exercised: boolean;
+}
+
+export const stateMachineSafety = property<Applied>({
+  id: 'state-machine-safety',
+  rule: 'No two servers apply different entries at the same index.',
+  source: 'Raft §5.4.3, Figure 3',
+  cause: 'One of the two entries was not committed: a leader miscounted, or a follower committed a stale entry.',
+  lecture: 'why-nothing-is-lost',
+  kind: 'always',
+  initial: () => ({ first: {}, exercised: false }),
+  on: {
+    output(state, { node, ref, value: entry }) {
+      if (entry.type !== 'applied') return state;
+      const { index } = entry;
+      state.first[index] ??= { entry, node, ref };
+      const first = state.first[index];
+      state.exercised ||= first.node !== node;
+      if (sameEntry(first.entry, entry)) return state;
+      const because =
+        `${first.node} applied ${describeEntry(index, first.entry)}, but ${node} applies ` +
+        `${describeEntry(index, entry)}.`;
+      return new Violation(because, first.ref, ref);
+    },
+  },
+  goal: 'two servers apply the same index',
+  exercised: ({ exercised }) => exercised,
+});

@@ -1,0 +1,159 @@
+/**
+ * Messages, requests and steps for this lab's scripts. The steps wait long enough for the slowest design that the
+ * handout allows.
+ */
+import { type NodeId, type Step, steps, typed, type Watch } from '#course';
+import * as raft from '#lab/shared/raft';
+import type { ReplicationTypes } from './log-rule.ts';
+import { StateMachine } from './state-machine.ts';
+import { INTERVAL, oldEntry } from './worlds.ts';
+
+const { whereMessage } = typed<ReplicationTypes>();
+
+// ── A scripted leader ───────────────────────────────────────────────────────────────────────────────────────────────
+
+/** Builds a leader's messages. `log` lists the terms of its entries. Its snapshots omit keys whose value is ''. */
+export function messagesOf(
+  term: number,
+  log: readonly number[],
+  voters: readonly NodeId[] = ['s1', 'p1', 'p2'],
+  entryAt = oldEntry,
+) {
+  const entries = (after: number, last: number) => log.slice(after, last).map((it, i) => entryAt(after + 1 + i, it));
+  const termAt = (index: number) => log[index - 1] ?? 0;
+  return {
+    /** The entries after `prevLogIndex`, up to `last`. */
+    append(prevLogIndex: number, last: number, leaderCommit = 0): raft.AppendEntries {
+      const piece = { prevLogIndex, prevLogTerm: termAt(prevLogIndex), entries: entries(prevLogIndex, last) };
+      return { type: 'appendEntries', term, ...piece, leaderCommit, round: last };
+    },
+    snapshot(last: number): raft.InstallSnapshot {
+      const state = new StateMachine();
+      for (const { command } of entries(0, last)) if (command.type === 'client') state.apply(command);
+      const configuration = { voters: [...voters], next: null, learners: [] };
+      const data = { ...state.data, store: state.data.store.filter(({ value }) => value !== '') };
+      const snapshot = { lastIncludedIndex: last, lastIncludedTerm: termAt(last), configuration, data };
+      return { type: 'installSnapshot', term, ...snapshot, round: last };
+    },
+  };
+}
+
+/** The same messages as steps that send them to s1. */
+export function playedLeader(id: NodeId, term: number, log: readonly number[]) {
+  const { append, snapshot } = messagesOf(term, log);
+  return {
+    sends: (...piece: Parameters<typeof append>): Step[] => raft.says(id, append(...piece)),
+    sendsSnapshot: (last: number): Step[] => raft.says(id, snapshot(last)),
+  };
+}
+
+// ── Clients ─────────────────────────────────────────────────────────────────────────────────────────────────────────
+
+const command = (client: string, seq: number, op: raft.Operation): raft.ClientRequest => ({
+  type: 'command',
+  client,
+  seq,
+  op,
+});
+export const put = (client: string, seq: number, value: string, key = 'x') =>
+  command(client, seq, { type: 'put', key, value });
+export const append = (client: string, seq: number, value: string, key = 'x') =>
+  command(client, seq, { type: 'append', key, value });
+export const cas = (client: string, seq: number, old: string, value: string, key = 'x') =>
+  command(client, seq, { type: 'cas', key, old, value });
+export const read = (client: string, seq: number, key = 'x'): raft.ClientRequest => ({
+  type: 'read',
+  client,
+  seq,
+  key,
+});
+
+/** `count` clients send a request to s1, one every `gap` ms, starting at `at`. */
+export const stream = (count: number, at: number, gap: number, each: (client: string) => raft.ClientRequest) =>
+  Array.from({ length: count }, (_, i) => ({ at: at + i * gap, node: 's1', request: each(`c${i + 1}`) }));
+
+/** How long a settled leader and its followers may take for one operation, in ms. */
+export const PATIENCE = 4 * INTERVAL;
+/** How long a follower may take to catch up, in ms. */
+export const REPAIR = 20 * INTERVAL;
+/** Long enough for a leader to do any deferred work, plus one round trip, in ms. */
+export const MOMENT = INTERVAL / 2 + 2 * raft.DELAY + 1;
+
+export const applies = (node: NodeId, { client, seq }: raft.ClientRequest): Watch =>
+  steps.output(node, { type: 'applied', command: { client, seq } });
+
+export const replies = (node: NodeId, { client, seq }: raft.ClientRequest, result?: string): Watch =>
+  steps.output(node, { type: 'reply', client, seq, ...(result !== undefined && { result }) });
+
+export const mustApply = (node: NodeId, request: raft.ClientRequest, within = PATIENCE): Step =>
+  steps.expect(
+    applies(node, request),
+    within,
+    `${node} does not apply command ${request.seq} from ${request.client} within ${within} ms.`,
+  );
+
+/** Sends the request and continues after a moment, whatever the outcome. */
+export const tries = (node: NodeId, request: raft.ClientRequest): Step[] => [
+  steps.ask(node, request),
+  steps.wait(MOMENT),
+];
+
+/** Sends the command and continues once the leader has applied it. */
+export const commits = (node: NodeId, request: raft.ClientRequest): Step[] => [
+  steps.ask(node, request),
+  steps.may(applies(node, request), PATIENCE),
+];
+
+/** Sends the request and continues after the reply, which the rules judge. */
+export const asks = (node: NodeId, request: raft.ClientRequest): Step[] => [
+  steps.ask(node, request),
+  steps.may(replies(node, request), PATIENCE),
+];
+
+/** A missing reply, or one other than `result`, violates the scenario's own rule. */
+export function mustReply(node: NodeId, request: raft.ClientRequest, result?: string, within = PATIENCE): Step {
+  const reply = result === undefined ? 'a reply' : `the reply "${result}"`;
+  const sentence = `The ${request.type} from "${request.client}" with seq ${request.seq} does not receive ${reply} from ${node}.`;
+  return steps.expect(replies(node, request, result), within, sentence);
+}
+
+export const gets = (node: NodeId, request: raft.ClientRequest, result?: string): Step[] => [
+  steps.ask(node, request),
+  mustReply(node, request, result),
+];
+
+// ── Servers and links ───────────────────────────────────────────────────────────────────────────────────────────────
+
+export const leads = (node: NodeId): Step => steps.may(raft.becomes(node, 'leader'), 1100);
+
+/** Waits until the server leads and its first requests have been answered. */
+export const settles = (node: NodeId): Step[] => [leads(node), steps.wait(MOMENT)];
+
+/** A server that has just booted knows of no leader, so it grants its vote in every design. */
+export const reboots = (...nodes: NodeId[]): Step[] =>
+  nodes.flatMap((node) => [steps.crash(node), steps.restart(node)]);
+
+/** Holds back all further messages to and from these servers. */
+export const cutOff = (...nodes: NodeId[]): Step[] => [steps.hold({ from: nodes }), steps.hold({ to: nodes })];
+
+/** Drops all held messages and restores every link. */
+export const reconnect: readonly Step[] = [steps.discard({}), steps.releaseAll];
+
+export const catchesUp = (node: NodeId, index: number, within = REPAIR): Step =>
+  steps.expect(
+    typed<ReplicationTypes>().steps.status(node, (status) => status.commitIndex >= index),
+    within,
+    `${node} is back but is missing entries. After ${within} ms it has still not committed index ${index}.`,
+  );
+
+export const isOfTerm = (term: number) => whereMessage((message) => message.term === term);
+
+/** Whether a message is a heartbeat without entries. */
+export const isEmpty = whereMessage(({ entries }) => entries?.length === 0);
+
+/** Whether a message carries this command. */
+export const carries = (client: string, seq = 1) =>
+  whereMessage(
+    ({ entries }) =>
+      entries?.some(({ command }) => 'client' in command && command.client === client && command.seq === seq) ?? false,
+  );

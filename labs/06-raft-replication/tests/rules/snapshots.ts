@@ -1,0 +1,216 @@
+/** Compaction and InstallSnapshot (§7, Figure 13). */
+import type { Json } from '#course';
+import * as raft from '#lab/shared/raft';
+import { describeAt, isNoop, quoted } from './entries.ts';
+import { logRule, optionsOf } from './log-rule.ts';
+import { StateMachine } from './state-machine.ts';
+
+export const logCompacted = logRule({
+  id: 'log-compacted',
+  rule: 'A log contains at most 2 × compactAfter committed entries.',
+  source: 'Raft §7',
+  cause:
+    'Followers must compact too, and a leader must not wait for a slow follower. ' +
+    'commitIndex may jump past the exact threshold. Call discardBefore after each snapshot.',
+  lecture: 'snapshots',
+  goal: 'a server discards entries',
+  shared: (context) => context,
+  on: {
+    handled({ node, before, after: { commitIndex } }, { log: { first, entries } }, context) {
+      if (before === null || commitIndex === before.commitIndex) return false;
+      const { compactAfter } = optionsOf(context, node);
+      const retained = Math.min(entries.length, commitIndex - first + 1);
+      if (compactAfter === null || retained <= 2 * compactAfter) return first > 1;
+      return (
+        `${node} retains ${retained} committed entries, starting at index ${first}. ` +
+        `compactAfter is ${compactAfter}.`
+      );
+    },
+  },
+});
+
+/** What snapshots must contain, keyed by their last index. */
+class States {
+  readonly known = new Map([[0, new StateMachine()]]);
+  readonly applied = new Map<number, raft.Entry>();
+
+  /** The state at an index of this log, or undefined if no server has applied that far. */
+  at(last: number, log: raft.StoredLog): StateMachine | undefined {
+    const commands = [];
+    let index = last;
+    for (; !this.known.has(index); index--) {
+      const entry = this.applied.get(index);
+      if (entry?.command.type === 'client') commands.push(entry.command);
+      // `applied` may leave out a no-op, and a lazy write may have discarded it.
+      else if (entry === undefined && !isNoop(raft.entryAt(log, index)) && index >= log.first) return undefined;
+      if (last - index > ENTRIES_MAX) return undefined;
+    }
+    if (index === last) return this.known.get(last);
+    const state = new StateMachine(this.known.get(index)?.data);
+    for (const command of commands.reverse()) state.apply(command);
+    this.known.set(last, state);
+    return state;
+  }
+}
+
+/** More entries than any run has. The bound is needed because a program may claim any index. */
+const ENTRIES_MAX = 100_000;
+
+const isRecords = (list: unknown): boolean => Array.isArray(list) && list.every((it) => it !== null);
+
+const describeSession = (session: { seq: number; result: string } | undefined): string =>
+  session === undefined ? 'no session' : `seq ${quoted(session.seq)} and result ${quoted(session.result)}`;
+
+/** Completes "the snapshot …". A stored snapshot has not been checked against a schema. */
+function flawOf(stored: Json, log: raft.StoredLog, states: States): string | undefined {
+  const { lastIncludedIndex: index, lastIncludedTerm: term, configuration, data } = (stored ?? {}) as raft.Snapshot;
+  if (
+    !Number.isSafeInteger(index) ||
+    !Number.isSafeInteger(term) ||
+    !isRecords(configuration?.voters) ||
+    !isRecords(data?.store) ||
+    !isRecords(data.sessions)
+  )
+    return 'does not have the layout given in the handout';
+  const missing = log.base.isFixed ? log.base.voters.find((id) => !configuration.voters.includes(id)) : undefined;
+  if (missing !== undefined) return `does not have ${missing} among its voters`;
+  const expected = states.at(index, log);
+  if (expected === undefined) return `ends at index ${index}, but no server has applied that far`;
+  const expectedTerm = states.applied.get(index)?.term ?? term;
+  if (term !== expectedTerm) return `ends at ${index}@${term}, but that entry has term ${expectedTerm}`;
+  const found = new StateMachine(data);
+  for (const { values, sessions } of [expected, found]) {
+    for (const key of values.keys()) {
+      if (found.read(key) !== expected.read(key))
+        return (
+          `has ${quoted(found.read(key))} for the key ${quoted(key)}. ` +
+          `Applying the log up to index ${index} gives ${quoted(expected.read(key))}`
+        );
+    }
+    for (const client of sessions.keys()) {
+      const [has, needs] = [found.sessions.get(client), expected.sessions.get(client)];
+      if (has?.seq !== needs?.seq || has?.result !== needs?.result)
+        return (
+          `has ${describeSession(has)} for ${quoted(client)}. ` +
+          `Applying the log up to index ${index} gives ${describeSession(needs)}`
+        );
+    }
+  }
+  return undefined;
+}
+
+export const snapshotComplete = logRule({
+  id: 'snapshot-complete',
+  rule: 'A snapshot contains the store and sessions as they were after its last entry, and the term of that entry.',
+  source: 'Raft §7; thesis §6.3',
+  cause:
+    'The index, term and data must come from the same moment, in a message too. Sessions are part of the state: ' +
+    'save them, and restore them along with the store at boot and when you install a snapshot.',
+  lecture: 'snapshots',
+  goal: 'a server stores a snapshot',
+  shared: () => new States(),
+  on: {
+    output({ value }, _, { applied }) {
+      if (value.type === 'applied') applied.set(value.index, value);
+    },
+    deliver({ from, message }, _, { known }) {
+      if (message.type === 'installSnapshot' && !raft.isJudged(from))
+        known.set(message.lastIncludedIndex, new StateMachine(message.data));
+    },
+    send({ node, message }, { log }, states) {
+      const flaw = message.type === 'installSnapshot' && flawOf(message, log, states);
+      return flaw && `${node} sends a snapshot that ${flaw}.`;
+    },
+    write({ node, op }, { log }, states) {
+      if (op.kind !== 'set' || op.key !== 'snapshot') return false;
+      const flaw = flawOf(op.value, log, states);
+      return flaw === undefined || `${node} stores a snapshot that ${flaw}.`;
+    },
+  },
+});
+
+export const snapshotDurable = logRule({
+  id: 'snapshot-durable',
+  rule: 'The snapshot and the log are consistent after every durable write, and a server boots from them.',
+  source: 'Raft §7',
+  cause:
+    'Store the snapshot, then remove conflicting entries, then discard. Repeat the last two steps at boot. ' +
+    'Alternatively, make all but the last write lazy, so that they become durable together.',
+  lecture: 'crashes-around-snapshots',
+  goal: 'a server boots with a snapshot',
+  /**
+   * `replaces`: the last index of a snapshot that has just arrived or was found at boot, if the log does not have that
+   * entry.
+   */
+  memory: () => ({ snapshotIndex: 0, replaces: -1 }),
+  on: {
+    deliver({ message }, { log, memory }) {
+      if (message.type === 'installSnapshot' && !raft.holds(log, message.lastIncludedIndex, message.lastIncludedTerm))
+        memory.replaces = message.lastIncludedIndex;
+    },
+    write(_, { log, memory }) {
+      if (raft.isSuperseded(log)) memory.replaces = log.snapshotIndex;
+    },
+    written({ node, lazy }, { log, memory }) {
+      const { first, snapshotIndex } = log;
+      if (snapshotIndex < memory.snapshotIndex)
+        return `${node} replaces its snapshot up to index ${memory.snapshotIndex} with one up to index ${snapshotIndex}.`;
+      memory.snapshotIndex = snapshotIndex;
+      if (lazy) return false;
+      if (first > snapshotIndex + 1)
+        return (
+          `${node} has discarded its entries up to index ${first - 1}. If it crashed now, its snapshot would cover ` +
+          `${snapshotIndex === 0 ? 'none of them' : `them only up to index ${snapshotIndex}`}.`
+        );
+      if (snapshotIndex !== memory.replaces || raft.lastIndexOf(log) === snapshotIndex) return false;
+      return (
+        `The log of ${node} conflicted with the snapshot at index ${snapshotIndex}. ` +
+        `It still ${describeAt(log, snapshotIndex + 1)}, and nothing in storage shows that this entry is stale.`
+      );
+    },
+    handled({ node, before, after }, { log, memory }) {
+      const { first, entries, snapshotIndex } = log;
+      memory.replaces = -1;
+      memory.snapshotIndex = snapshotIndex;
+      if (after.commitIndex < snapshotIndex)
+        return `${node} has a snapshot up to index ${snapshotIndex}, but its commitIndex is ${after.commitIndex}.`;
+      if (raft.isSuperseded(log))
+        return (
+          `${node} has a snapshot up to ${snapshotIndex}@${log.snapshotTerm}. Its log does not contain that entry ` +
+          `and has not been discarded: its next entry would have index ${first + entries.length}.`
+        );
+      return before === null && snapshotIndex > 0;
+    },
+  },
+});
+
+export const snapshotInstalled = logRule({
+  id: 'snapshot-installed',
+  rule: 'A follower answers every snapshot, and installs one from its leader unless it has already committed that far.',
+  source: 'Raft §7, Figure 13',
+  cause:
+    'Handle its term as you do for appendEntries. Reply even if the snapshot contains nothing new, or the leader ' +
+    'will resend it forever. Entries after the snapshot are not known to match.',
+  lecture: 'installing-a-snapshot',
+  goal: 'a follower receives a snapshot',
+  on: {
+    handled(handler, { log }) {
+      const { node, from, message, before, after } = handler;
+      if (message?.type !== 'installSnapshot') return false;
+      const { term, round, lastIncludedIndex: index, lastIncludedTerm } = message;
+      const receives =
+        `${node}, in term ${before?.term}, receives a snapshot up to ${index}@${lastIncludedTerm} from the leader ` +
+        `of term ${term}.`;
+      const reply = raft.sentIn(handler, 'snapshotReply', from);
+      if (reply === undefined) return `${receives} It does not answer.`;
+      if (reply.round !== round) return `${node} answers round ${round} with round ${reply.round}.`;
+      const [least, most] = term < after.term ? [0, 0] : [index, Math.max(index, after.commitIndex)];
+      if (reply.matchIndex < least || reply.matchIndex > most)
+        return `${receives} It answers with matchIndex ${reply.matchIndex} instead of ${least}.`;
+      if (term < after.term)
+        return after.commitIndex !== before?.commitIndex && `${receives} It installs the snapshot anyway.`;
+      if (!raft.holds(log, index, lastIncludedTerm)) return `${receives} Afterwards its log ${describeAt(log, index)}.`;
+      return after.commitIndex >= index || `${receives} Afterwards its commitIndex is ${after.commitIndex}.`;
+    },
+  },
+});

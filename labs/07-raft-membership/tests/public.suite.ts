@@ -1,0 +1,113 @@
+/**
+ * This lab's public tests. Their rules are in `rules/`, and their steps in `rules/scripts.ts`. `npx lockstep grade 07`
+ * also runs hidden tests, which check the same rules with more schedules. Your servers are s1, s2, …; the test
+ * simulates p1, p2, ….
+ */
+import { steps, type Test } from '#course';
+import * as raft from './rules/index.ts';
+
+const { addLearner, change, configuration, machines, makes, promote, remove, serves, takesOffice } = raft;
+
+const leader = raft.leaderOf('p1', 1, [1, change(1, 'p1 p2', 's1'), change(1, 'p1 p2 s1'), 1, change(1, 'p1 s1')]);
+const leaves = remove(1, 's1');
+
+export const publicTests: readonly Test[] = [
+  raft.partA.scenario({
+    id: 'configurations-arrive',
+    title: 'a new server receives configurations in order, late and too early, and restarts in between',
+    about: raft.inForceWhenAppended,
+    nodes: machines('s1 p1 p2', configuration('p1 p2')),
+    script: [
+      ...leader(2, 3, 2),
+      ...leader(0, 3, 2),
+      ...leader(0, 2, 1),
+      ...raft.reboots('s1'),
+      steps.wait(1),
+      ...leader(3, 5, 3),
+      ...leader(5, 5, 5),
+    ],
+  }),
+
+  raft.quorumTest(
+    {
+      id: 'quorums',
+      title: 'isQuorum is called with configurations that have learners, and arbitrary servers',
+      part: 'A',
+      ownRule: raft.quorumIsMajority,
+    },
+    false,
+  ),
+
+  raft.partA.scenario({
+    id: 'replace-a-server',
+    title: 'a new server becomes a learner and then a voter, and an old one is removed',
+    about: raft.changesMade,
+    nodes: machines('s1 s2 s3', configuration('s1 s2')),
+    script: [
+      ...takesOffice('s1'),
+      ...makes('s1', addLearner(1, 's3')),
+      raft.learnersKeepUp,
+      ...makes('s1', promote(2, 's3')),
+      ...makes('s1', remove(3, 's2')),
+      steps.crash('s2'),
+      ...serves('s1', 'bob'),
+    ],
+  }),
+
+  raft.partA.storm({
+    id: 'growing-storm',
+    title:
+      'learners are added and promoted while servers crash and messages are lost; ' +
+      'afterwards the operator’s change succeeds',
+    properties: raft.stormRules.growing,
+    seeds: 40,
+    world: (draw) => raft.stormy(draw, { kinds: ['addLearner', 'promote'], checkQuorum: false, heals: true }),
+  }),
+
+  raft.partB.scenario({
+    id: 'hands-over',
+    title: 'a leader hands over to a follower that has its whole log',
+    about: raft.transferCompletes,
+    nodes: machines('s1 s2 s3', configuration('s1 s2 s3'), { s1: raft.timeout(500) }),
+    script: [...takesOffice('s1'), steps.ask('s1', raft.transfer(1, 's3')), raft.mustLead('s3')],
+  }),
+
+  raft.partC.scenario({
+    id: 'leader-removed',
+    title: 'the leader is asked to remove itself, and the others continue without it',
+    about: raft.changesMade,
+    nodes: machines('s1 s2 s3', configuration('s1 s2 s3'), { all: { checkQuorum: true } }),
+    requests: raft.askingOthers(leaves, 's2 s3', 800),
+    script: [...takesOffice('s1'), steps.ask('s1', leaves), raft.mustBeMade(leaves, 2400), steps.wait(2000)],
+  }),
+
+  raft.partD.scenario({
+    id: 'three-to-five-at-once',
+    title: 'two learners become voters in one change',
+    about: raft.changesMade,
+    nodes: machines('s1 s2 s3 s4 s5', configuration('s1 s2 s3', 's4 s5'), { all: { checkQuorum: true } }),
+    script: [
+      ...takesOffice('s1'),
+      raft.learnersKeepUp,
+      ...makes('s1', raft.reconfigure(1, 's1 s2 s3 s4 s5')),
+      ...raft.cutOff('s2', 's3'),
+      ...serves('s1', 'bob'),
+    ],
+  }),
+
+  raft.partE.scenario({
+    id: 'boots-from-snapshot',
+    title: 'a configuration entry is discarded, and the server restarts',
+    about: raft.snapshotInForce,
+    also: [raft.snapshotConfiguration],
+    nodes: machines('s1 s2', configuration('s1 s2'), { all: { checkQuorum: true, compactAfter: 1 } }),
+    script: [
+      ...takesOffice('s1'),
+      ...raft.orders('s1', remove(1, 's2')),
+      steps.crash('s2'),
+      ...raft.times(3, (seq) => raft.commits('s1', raft.put('bob', seq, 'b'))),
+      ...raft.reboots('s1'),
+      ...takesOffice('s1', 'cy'),
+    ],
+  }),
+];

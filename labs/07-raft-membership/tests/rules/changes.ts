@@ -1,0 +1,152 @@
+/** When a leader may append a configuration, and which one (thesis §4.1, §4.2.1; §6 of the paper). */
+import type { Rule } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { type Appending, describeRequest, type Leader, leaderRule, leadsTo } from './requests.ts';
+
+interface Step extends Appending, Leader<null> {
+  readonly configuration: raft.Configuration;
+  readonly previous: raft.Configuration;
+  /** "s1 appends 3@1 ({s1,s2})" */
+  readonly appends: string;
+}
+
+/** What is wrong with the step, as a sentence. */
+type Check = (step: Step) => string | undefined;
+
+function isAsAsked({ appends, configuration, previous, office }: Step): string | undefined {
+  const after = `${appends} after ${raft.describeConfiguration(previous)}.`;
+  if (previous.next !== null) {
+    const last = { voters: previous.next, next: null, learners: previous.learners };
+    if (raft.sameConfiguration(configuration, last)) return undefined;
+    return `${after} Only ${raft.describeConfiguration(last)} may follow.`;
+  }
+  const open = [...office.open.values()];
+  if (open.some((request) => leadsTo(request, previous, configuration))) return undefined;
+  if (open.length === 0) return `${after} No request is open.`;
+  return `${after} No open request asks for this change: ${open.map(describeRequest).join(', ')}.`;
+}
+
+function isOnlyChange({ node, appends, previous, log, office }: Step): string | undefined {
+  const index = raft.configurationIndexOf(log);
+  if (office.hasCommitted(index, node, previous)) return undefined;
+  const having = raft.describeVotes(new Set([node, ...office.matches.followersWith(index, office.term)]), previous);
+  return `${appends}. The configuration before it, at index ${index}, is not committed: ${having} have it.`;
+}
+
+function hasOwnCommit({ node, appends, previous, office }: Step): string | undefined {
+  const [first] = office.own;
+  if (previous.next !== null || (first && office.hasCommitted(first.index, node, previous))) return undefined;
+  return `${appends}, but has not committed an entry from term ${office.term}.`;
+}
+
+function areCaughtUp(step: Step): string | undefined {
+  const { appends, configuration, previous, office, options } = step;
+  const patience = 2 * options.electionTimeoutMax;
+  const isOld = (moment: raft.Moment) => raft.isOverdue(patience, moment, step, { options, resumed: office.resumed });
+  const had = office.own.findLast(isOld)?.index ?? (office.own[0] ?? step).index - 1;
+  const needed = had - options.maxEntries;
+  for (const learner of previous.learners.filter((id) => raft.isVoter(configuration, id))) {
+    const heard = office.heard.get(learner);
+    if (heard === undefined) return `${appends}. It has received no success from ${learner} in term ${office.term}.`;
+    if (isOld(heard)) return `${appends}. It has received no success from ${learner} for ${raft.elapsed(heard, step)}.`;
+    if (needed > 0 && !office.matches.followersWith(needed, office.term).includes(learner))
+      return (
+        `${appends}. It has had index ${had} for a long time, but ${learner} has not even acknowledged ` +
+        `index ${needed}.`
+      );
+  }
+  return undefined;
+}
+
+/** Whether the step starts or ends joint consensus, or should. */
+function isJoint({ previous, configuration, office }: Step): boolean {
+  const open = [...office.open.values()];
+  const asked = open.find((it) => leadsTo(it, previous, configuration)) ?? open.find((it) => it.type === 'reconfigure');
+  return previous.next !== null || asked?.type === 'reconfigure';
+}
+
+interface ChangeRule extends Rule {
+  readonly goal: string;
+  readonly checks: readonly Check[];
+  /** Default: every step that it judges. */
+  readonly reaches?: (step: Step) => boolean;
+  readonly joint?: boolean;
+}
+
+const changeRule = ({ checks, reaches, joint = false, ...rule }: ChangeRule) =>
+  leaderRule({
+    ...rule,
+    append(appending, leader) {
+      const { node, index, entry, configuration } = appending;
+      if (configuration === undefined) return false;
+      const appends = `${node} appends ${raft.describeEntry(index, entry)}`;
+      const step = { ...appending, ...leader, configuration, previous: raft.configurationOf(leader.log), appends };
+      if (isJoint(step) !== joint) return false;
+      return checks.flatMap((check) => check(step) ?? [])[0] ?? reaches?.(step) ?? true;
+    },
+  });
+
+const goal = 'a leader appends a configuration';
+
+export const changeAsAsked = changeRule({
+  id: 'change-as-asked',
+  rule: 'A leader appends only the configuration that an open, valid change asks for.',
+  source: 'thesis §4.1',
+  cause:
+    'Derive the new configuration from the one currently in force, and keep everything that the change does not ' +
+    'mention. A request is closed once you refuse it or stop leading.',
+  lecture: 'one-server-at-a-time',
+  goal,
+  checks: [isAsAsked],
+});
+
+export const oneChangeAtATime = changeRule({
+  id: 'one-change-at-a-time',
+  rule: 'A leader appends a configuration only once the previous one is committed.',
+  source: 'thesis §4.1',
+  cause:
+    'Compare the index of your latest configuration with commitIndex at the moment you append, even after ' +
+    'waiting for a learner.',
+  lecture: 'one-server-at-a-time',
+  goal,
+  checks: [isOnlyChange],
+});
+
+export const ownTermFirst = changeRule({
+  id: 'own-term-first',
+  rule: 'A leader appends a configuration only once it has committed an entry from its own term.',
+  source: 'Ongaro, raft-dev, 2015',
+  cause:
+    'An earlier leader’s change may be in a log that you have never seen. ' +
+    'It is not enough to have appended your no-op, or to have committed it in an earlier term.',
+  lecture: 'the-correction-of-2015',
+  goal,
+  checks: [hasOwnCommit],
+});
+
+export const learnerCaughtUp = changeRule({
+  id: 'learner-caught-up',
+  rule: 'A learner becomes a voter only if it is running and has caught up.',
+  source: 'thesis §4.2.1',
+  cause:
+    'matchIndex shows how far the learner once got, not that it is still running. ' +
+    'Wait for a new success and check its matchIndex. A refusal proves nothing.',
+  lecture: 'learners',
+  goal: 'a leader promotes a learner',
+  checks: [areCaughtUp],
+  reaches: ({ previous, configuration }) => configuration.voters.length > previous.voters.length,
+});
+
+export const jointSteps = changeRule({
+  id: 'joint-steps',
+  rule: 'A leader moves from the old voters to the joint configuration and, once that is committed, to the new voters.',
+  source: 'Raft §6',
+  cause:
+    'The first step must meet all the conditions of part A for each new voter. ' +
+    'The second waits until the joint entry itself is committed, and keeps the learners.',
+  lecture: 'joint-consensus',
+  goal: 'a leader completes a joint configuration',
+  checks: [isAsAsked, isOnlyChange, hasOwnCommit, areCaughtUp],
+  reaches: ({ previous }) => previous.next !== null,
+  joint: true,
+});

@@ -1,0 +1,107 @@
+/**
+ * The invariant behind all the other rules. It is violated when disjoint sets of servers make contradictory decisions.
+ * Model checks use it too.
+ */
+import { type NodeId, type Ref, Violation } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { statusIn } from './requests.ts';
+
+interface Decision {
+  readonly node: NodeId;
+  readonly term: number;
+  readonly carriers: readonly NodeId[];
+  readonly configuration: raft.Configuration;
+  readonly ref: Ref;
+}
+
+interface Decisions {
+  readonly servers: readonly NodeId[];
+  /** By term. */
+  readonly wins: { [term: number]: Decision & { readonly log: raft.StoredLog } };
+  /** The last commit of each term. By Log Matching it represents all earlier ones. */
+  readonly commits: { [term: number]: Decision & { readonly index: number; readonly entryTerm: number } };
+}
+
+type Win = Decisions['wins'][number];
+type Commit = Decisions['commits'][number];
+
+const textOf = (decision: Win | Commit): string =>
+  'log' in decision
+    ? `${decision.node} wins term ${decision.term}`
+    : `${decision.node} commits ${decision.index}@${decision.entryTerm}`;
+
+const contradict = (win: Win, other: Win | Commit): boolean =>
+  'log' in other
+    ? other.term === win.term && other.node !== win.node
+    : other.term < win.term && !raft.holds(win.log, other.index, other.entryTerm);
+
+function apart(first: Win | Commit, second: Win | Commit, servers: readonly NodeId[]): Violation | undefined {
+  const [win, other] = 'log' in first ? [first, second] : [second, first];
+  if (!('log' in win) || !contradict(win, other) || first.carriers.some((id) => second.carriers.includes(id)))
+    return undefined;
+  const carried = (it: Win | Commit) =>
+    `${textOf(it)} with ${raft.describeVotes(new Set(it.carriers), it.configuration)}`;
+  const lacks = 'log' in other ? '' : ` The log of ${win.node} lacks that entry.`;
+  const decisions = [first, second].map((it) => {
+    const { voters, next } = it.configuration;
+    return { text: textOf(it), carriers: it.carriers, voters: next === null ? [voters] : [voters, next] };
+  });
+  const because = `${carried(first)}, and ${carried(second)}: no server is in both.${lacks}`;
+  return new Violation(because, first.ref, second.ref, { servers, decisions });
+}
+
+export const quorumsOverlap = raft.logRule({
+  id: 'quorums-overlap',
+  rule:
+    'The quorum that elects a leader overlaps that of any other leader in its term, and that of any earlier commit ' +
+    'that the leader lacks.',
+  source: 'thesis §4.1',
+  cause:
+    'Compare the two sets of voters. If they differ by two or more servers, find the step that let them drift so ' +
+    'far apart. Otherwise, one of the two decisions had no quorum.',
+  lecture: 'why-it-is-safe',
+  goal: 'two terms have a leader',
+  /** The votes and acknowledgements that it has received in `term`. */
+  memory: (): { term: number; votes: { [from: NodeId]: true }; matches: { [from: NodeId]: number } } => ({
+    term: 0,
+    votes: {},
+    matches: {},
+  }),
+  shared: ({ nodes }): Decisions => ({ servers: nodes, wins: {}, commits: {} }),
+  on: {
+    deliver({ from, message }, { memory }) {
+      if (message.term !== memory.term) return;
+      const index = raft.acknowledged(message);
+      if (index > (memory.matches[from] ?? 0)) memory.matches[from] = index;
+      if (message.type === 'voteReply' && message.granted) memory.votes[from] = true;
+    },
+    status(fact, { log, memory }, { servers, wins, commits }) {
+      const { node, ref, before, after } = fact;
+      const { term, commitIndex: index } = after;
+      if (term !== memory.term) Object.assign(memory, { term, votes: {}, matches: {} });
+      if (!raft.hasLed(fact)) return false;
+      const { configuration } = statusIn(before ?? after);
+      const made: (Win | Commit)[] = [];
+      const carriers = (has: (id: NodeId) => boolean) => servers.filter((id) => id === node || has(id));
+      if (before?.role !== 'leader') {
+        const copy = { ...log, entries: log.entries.slice() };
+        made.push({ node, term, ref, configuration, carriers: carriers((id) => id in memory.votes), log: copy });
+      }
+      const entryTerm = index > (before?.commitIndex ?? 0) ? raft.termAt(log, index) : undefined;
+      if (entryTerm !== undefined) {
+        const counted = raft.configurationIndexOf(log) <= index ? statusIn(after).configuration : configuration;
+        const having = carriers((id) => (memory.matches[id] ?? 0) >= index);
+        made.push({ node, term, ref, configuration: counted, carriers: having, index, entryTerm });
+      }
+      for (const decision of made) {
+        for (const earlier of [...Object.values(wins), ...Object.values(commits)]) {
+          const violation = apart(earlier, decision, servers);
+          if (violation !== undefined) return violation;
+        }
+        if ('log' in decision) wins[term] = decision;
+        else commits[term] = decision;
+      }
+      return Object.keys(wins).length > 1;
+    },
+  },
+});

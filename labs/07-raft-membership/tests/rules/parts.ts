@@ -1,0 +1,201 @@
+/** The protocol's roles, the rules that each part checks, and the builders for its tests. */
+import {
+  type AnyProperty,
+  type Facts,
+  inherited,
+  type Protocol,
+  type Rule,
+  record,
+  roleOf,
+  Type,
+  typed,
+  unscored,
+  withReference,
+} from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { answersTrue, transferAnswersTrue } from './answers.ts';
+import * as changes from './changes.ts';
+import { inForceWhenAppended, rolledBack, snapshotConfiguration, snapshotInForce } from './in-force.ts';
+import * as leaving from './leaving.ts';
+import { quorumsOverlap } from './overlap.ts';
+import * as quorums from './quorums.ts';
+import { changesMade, mixedClusterWorks, recovers } from './recovery.ts';
+import { type MembershipTypes, statusIn } from './requests.ts';
+import * as transfers from './transfers.ts';
+
+const { property } = typed<MembershipTypes>();
+
+const server = roleOf('Server', {
+  request: raft.MembershipRequest,
+  output: raft.MembershipOutput,
+  status: raft.MembershipStatus,
+});
+
+export const protocol: Protocol = {
+  id: 'raft-membership',
+  message: raft.RaftMessage,
+  roles: { server, played: roleOf('Scripted', { request: record({ to: Type.String(), message: raft.RaftMessage }) }) },
+};
+
+const mixed = withReference({ ...protocol, id: 'raft-mixed', roles: { server, reference: server } }, 'reference');
+
+// ── Earlier rules ───────────────────────────────────────────────────────────────────────────────────────────────────
+
+/** Hides the operator from a lab 06 rule, which should see only the clients. */
+function ofClients({ on, ...rule }: AnyProperty): AnyProperty {
+  const request = (state: unknown, fact: Facts<MembershipTypes>['request']) =>
+    'id' in fact.request ? state : on.request?.(state, fact);
+  const output = (state: unknown, fact: Facts<MembershipTypes>['output']) =>
+    'id' in fact.value ? state : on.output?.(state, fact);
+  return property({ ...rule, on: { ...on, ...(on.request && { request }), ...(on.output && { output }) } });
+}
+
+const { onlyIn, isAmongVoters } = quorums;
+
+type Handler = raft.RaftFacts<MembershipTypes>['handled'];
+
+/** A voter may adopt the message's term and stand for election in the same handler. */
+const isLateSuccessor = ({ message, before }: Handler): boolean =>
+  message?.type === 'timeoutNow' && message.term > (before?.term ?? 0);
+
+/** A reply from a non-member may be ignored. An ignored request is reported by `anybody-answered`. */
+function ignoresStranger(handler: Handler): boolean {
+  const { from, message, sends, before, after } = handler;
+  if (from === null || after.term !== before?.term) return false;
+  if (message?.type === 'appendEntries' || message?.type === 'requestVote')
+    return !isAmongVoters(handler) && !sends.some(({ to, message }) => to === from && message.type.endsWith('Reply'));
+  return message?.type !== 'installSnapshot' && !raft.isMember(statusIn(before).configuration, from);
+}
+
+/** Where these rules still apply. The other cases are either judged by this lab's rules or allowed by its liberties. */
+const narrowed = new Map<AnyProperty, (handler: Handler) => boolean>([
+  [raft.electedByMajority, quorums.sendsAsFollower],
+  [raft.leaderStays, ({ node, after }) => raft.isVoter(statusIn(after).configuration, node)],
+  [raft.stepsDown, (it) => !ignoresStranger(it) && !isLateSuccessor(it)],
+  [raft.candidateAsks, (it) => !isLateSuccessor(it)],
+  [raft.requestsAnswered, isAmongVoters],
+  [raft.freshLogAccepted, isAmongVoters],
+  [raft.consistencyCheck, (it) => isAmongVoters(it) || raft.sentIn(it, 'appendReply')?.success === true],
+]);
+
+const replaced: readonly AnyProperty[] = [raft.commitByMajority, raft.heartbeats, raft.leaderInTheEnd];
+
+const carriedOver = (rules: readonly AnyProperty[]): AnyProperty[] =>
+  rules.flatMap((rule) => {
+    const applies = narrowed.get(rule);
+    return replaced.includes(rule) ? [] : ofClients(applies ? onlyIn(applies, rule) : rule);
+  });
+
+export const earlierRules: Rule = {
+  id: 'earlier-rules-kept',
+  rule: 'The rules of labs 05 and 06, and of the earlier parts, still hold.',
+  source: 'the handout',
+  cause: 'New code has changed something that the old code relied on.',
+  lecture: 'the-model',
+};
+
+const held = (from: string, notes: string, properties: readonly AnyProperty[], rule = earlierRules): AnyProperty =>
+  inherited({ ...rule, from, notes, properties, goalOf: inForceWhenAppended });
+
+const ofLab05 = held(
+  'lab 05',
+  '05-raft-election',
+  carriedOver([...raft.voteRules, ...raft.timerRules, ...raft.logRules]),
+);
+const ofLab06 = (...more: AnyProperty[]) =>
+  held('lab 06', '06-raft-replication', carriedOver([...raft.rulesC, raft.linearizableInTheEnd, ...more]));
+const ofParts = (parts: string, ...rules: AnyProperty[]) => held(parts, '07-raft-membership', rules);
+
+// ── The parts ───────────────────────────────────────────────────────────────────────────────────────────────────────
+
+const rulesA = [
+  inForceWhenAppended,
+  rolledBack,
+  quorums.onlyVotersStand,
+  quorums.anybodyAnswered,
+  changes.ownTermFirst,
+  changes.oneChangeAtATime,
+  changes.changeAsAsked,
+  changes.learnerCaughtUp,
+  quorums.electedByQuorum,
+  quorums.commitByQuorum,
+  ofClients(quorums.readByQuorum),
+  quorums.membersServed,
+  answersTrue,
+  quorumsOverlap,
+];
+const rulesB = [
+  transfers.successorLevel,
+  transfers.transferQuiet,
+  transfers.successorStands,
+  transfers.transferVoteHeard,
+  transferAnswersTrue,
+];
+const rulesC = [
+  quorums.outsiderElected,
+  quorums.outsiderCommits,
+  leaving.leadsUntilCommitted,
+  leaving.removedLeaderLeaves,
+  leaving.removedServersIgnored,
+  leaving.quorumChecked,
+  leaving.othersLeftAlone,
+];
+const rulesD = [changes.jointSteps, quorums.jointElected, quorums.jointCommits];
+const rulesE = [snapshotConfiguration, snapshotInForce];
+
+/** The rules that say what a message means. Our server relies on them, and never throws when one is violated. */
+const ofWire: Rule = {
+  id: 'wire-rules-kept',
+  rule: 'Your messages mean what the handouts say they mean, so that our servers can answer them.',
+  source: 'the handout',
+  cause: 'Your servers agree with each other, but not with the handout.',
+  lecture: 'the-model',
+};
+const wireRules = [
+  held('lab 05', '05-raft-election', [raft.statusAgrees, raft.logReported], ofWire),
+  held('lab 06', '06-raft-replication', [raft.consistencyCheck, raft.entriesSent, raft.conflictHints], ofWire),
+  held('this lab', '07-raft-membership', [transfers.successorStands, changes.changeAsAsked], ofWire),
+];
+
+const ofMixed = [
+  ...wireRules,
+  held('lab 05', '05-raft-election', [raft.electionSafety]),
+  held(
+    'lab 06',
+    '06-raft-replication',
+    carriedOver([raft.leaderCompleteness, raft.stateMachineSafety, raft.linearizableInTheEnd]),
+  ),
+];
+
+const before = {
+  A: [ofLab05, ofLab06()],
+  B: [ofParts('part A', ...rulesA), ofLab05, ofLab06()],
+  C: [ofParts('parts A and B', ...rulesA, ...rulesB), ofLab05, ofLab06()],
+  D: [ofParts('parts A to C', ...rulesA, ...rulesB, ...rulesC), ofLab05, ofLab06()],
+  E: [ofParts('parts A to C', ...rulesA, ...rulesB, ...rulesC), ofLab05, ofLab06(...raft.rulesD)],
+};
+
+export const partA = raft.part('A', [...rulesA, ...before.A], protocol);
+export const partB = raft.part('B', [...rulesB, ...before.B], protocol);
+export const partC = raft.part('C', [...rulesC, ...before.C], protocol);
+export const partMixed = raft.part('C', ofMixed, mixed);
+export const partD = raft.part('D', [...rulesD, ...before.D], protocol);
+export const partE = raft.part('E', [...rulesE, ...before.E], protocol);
+
+/** For tests that show the damage, where no rule ends the run early at its cause. */
+export const harmA = raft.part('A', [], protocol);
+export const harmD = raft.part('D', [], protocol);
+
+/** Scenarios reach these rules' goals reliably. With some designs, too few runs of a storm do. */
+const passing = (rules: readonly AnyProperty[]) => rules.map(unscored);
+
+export const stormRules = {
+  growing: [...passing(rulesA), ...before.A, recovers(changesMade)],
+  /** Without stickiness, removed servers may keep a cluster from working. */
+  shrinking: [...passing(rulesA), ...before.A],
+  B: [...passing(rulesB), ...before.B, recovers(transfers.transferAbandoned)],
+  C: [...passing(rulesC), ...before.C, recovers(changesMade)],
+  mixed: [...ofMixed, recovers(mixedClusterWorks)],
+  D: [...passing(rulesD), ...before.D, recovers(changesMade)],
+  E: [...passing(rulesE), ...before.E, recovers(earlierRules)],
+};

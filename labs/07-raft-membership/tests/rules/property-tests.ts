@@ -1,0 +1,68 @@
+/** The quorum rules as property tests of `isQuorum`. */
+import { fc, type Json, type NodeId, propertyTest, type Rule } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { without } from './requests.ts';
+
+const IDS = ['s1', 's2', 's3', 's4', 's5', 's6', 's10'];
+const some = fc.shuffledSubarray(IDS);
+const voters = fc.shuffledSubarray(IDS, { minLength: 1 });
+
+/** Counts independently, so that the test does not rely on the function that the other rules use. */
+function check([configuration, servers]: readonly Json[], answer: Json): string | undefined {
+  const { voters, next } = configuration as raft.Configuration; // as generated below
+  const counts = [voters, ...(next === null ? [] : [next])].map((all) => {
+    const among = all.filter((id) => (servers as NodeId[]).includes(id));
+    return {
+      isEnough: 2 * among.length > all.length,
+      text: `${raft.describeServers(among)} of ${raft.describeServers(all)}`,
+    };
+  });
+  const lacking = counts.find(({ isEnough }) => !isEnough);
+  if (answer === (lacking === undefined)) return undefined;
+  if (lacking !== undefined) return `${lacking.text} is not more than half, so the answer is false.`;
+  return (
+    `${counts.map(({ text }) => text).join(' and ')} ${next === null ? 'is' : 'are each'} more than half, so the ` +
+    'answer is true.'
+  );
+}
+
+/** A property test over generated configurations, which are either all joint or all non-joint. */
+export const quorumTest = (test: { id: string; title: string; part: string; ownRule: Rule }, isJoint: boolean) =>
+  propertyTest({
+    ...test,
+    call: { file: 'configuration.ts', export: 'isQuorum' },
+    cases: {
+      arbitrary: fc
+        .tuple(
+          voters,
+          isJoint ? voters : fc.constant(null),
+          some,
+          some,
+          fc.array(fc.constantFrom(...IDS), { maxLength: 3 }),
+        )
+        .map(([voters, next, others, servers, more]) => [
+          { voters, next, learners: without(others, ...voters, ...(next ?? [])) },
+          [...servers, ...more],
+        ]),
+      runs: 300,
+    },
+    check,
+  });
+
+export const quorumIsMajority: Rule = {
+  id: 'quorum-is-majority',
+  rule: 'A quorum is any set of servers that includes more than half of the voters.',
+  source: 'thesis §4.1',
+  cause:
+    'Iterate over the voters rather than the servers, so that learners, non-members and duplicates do not count. ' +
+    'Half is not enough.',
+  lecture: 'the-model',
+};
+
+export const jointIsBoth: Rule = {
+  id: 'joint-is-both',
+  rule: 'A quorum of a joint configuration includes more than half of the old voters, and more than half of the new.',
+  source: 'Raft §6',
+  cause: 'Count each list separately. A server that is in both lists counts in both.',
+  lecture: 'joint-consensus',
+};

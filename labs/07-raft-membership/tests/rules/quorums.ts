@@ -1,0 +1,197 @@
+/**
+ * Who counts, who stands for election and who is answered, now that not every server is a voter (thesis §4.1, §4.2).
+ */
+import { type AnyProperty, type Facts, type NodeId, type Rule, typed, Violation } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { quorumsOverlap } from './overlap.ts';
+import { type MembershipTypes, statusIn } from './requests.ts';
+
+const { property } = typed<MembershipTypes>();
+
+/** Restricts a `handlerRule` or `logRule` to judging only some handlers. It still tracks all of them. */
+export function onlyIn(applies: (handler: raft.RaftFacts['handled']) => boolean, rule: AnyProperty): AnyProperty {
+  function handled(state: { exercised: boolean }, fact: Facts<MembershipTypes>['handled']) {
+    const { exercised } = state;
+    const found = rule.on.handled?.(state, fact);
+    const isNews = found instanceof Violation || state.exercised !== exercised;
+    if (!isNews || applies(fact)) return found;
+    state.exercised = exercised;
+    return state;
+  }
+  return property({ ...rule, on: { ...rule.on, handled } });
+}
+
+type Case = 'voter' | 'outsider' | 'joint';
+
+function caseOf({ node, before, after }: raft.RaftFacts['handled']): Case {
+  const both = [before ?? after, after].map((status) => statusIn(status).configuration);
+  if (both.some(({ next }) => next !== null)) return 'joint';
+  return both.every(({ voters }) => voters.includes(node)) ? 'voter' : 'outsider';
+}
+
+/** `elected-by-majority` forbids this too, and it has nothing to do with counting. */
+export const sendsAsFollower = (handler: raft.RaftFacts['handled']): boolean =>
+  handler.before?.role !== 'leader' &&
+  handler.after.role !== 'leader' &&
+  raft.sentIn(handler, 'appendEntries') !== undefined;
+
+const counted = (where: Case, rule: AnyProperty, as: Rule & { readonly goal: string }): AnyProperty => ({
+  ...onlyIn((handler) => caseOf(handler) === where && !sendsAsFollower(handler), rule),
+  ...as,
+});
+
+export const electedByQuorum = counted('voter', raft.electedByMajority, {
+  id: 'elected-by-quorum',
+  rule: 'A candidate wins exactly when a quorum of its configuration has voted for it.',
+  source: 'thesis §4.1',
+  cause:
+    'Do not count against this.nodes or all members. ' +
+    'You need more than half of the voters in your latest configuration.',
+  lecture: 'the-model',
+  goal: 'a candidate wins',
+});
+
+export const commitByQuorum = counted('voter', raft.commitByMajority, {
+  id: 'commit-by-quorum',
+  rule: 'A leader commits an index only when a quorum of its configuration has acknowledged it.',
+  source: 'thesis §4.1',
+  cause:
+    'Learners and removed servers acknowledge too, but do not count. ' +
+    'A new configuration already applies to its own entry.',
+  lecture: 'in-force-when-appended',
+  goal: 'a leader commits an entry',
+});
+
+const ofOutsiders: Rule = {
+  id: 'outsider-not-counted',
+  rule: 'A server that is not a voter in its own configuration does not count itself towards a commit or an election.',
+  source: 'thesis §4.2.2',
+  cause: 'Somewhere you add 1 for yourself unconditionally. Let isQuorum decide.',
+  lecture: 'a-leader-that-is-removed',
+};
+export const outsiderElected = counted('outsider', raft.electedByMajority, {
+  ...ofOutsiders,
+  goal: 'an outsider wins',
+});
+export const outsiderCommits = counted('outsider', raft.commitByMajority, {
+  ...ofOutsiders,
+  goal: 'an outsider commits',
+});
+
+const ofJoint: Rule = {
+  id: 'joint-quorums',
+  rule:
+    'Under a joint configuration, an election and a commit each need a majority of the old voters and a ' +
+    'majority of the new.',
+  source: 'Raft §6',
+  cause: 'A single count over all servers is not enough, and neither is counting just one of the two lists.',
+  lecture: 'joint-consensus',
+};
+export const jointElected = counted('joint', raft.electedByMajority, {
+  ...ofJoint,
+  goal: 'a candidate with a joint configuration wins',
+});
+export const jointCommits = counted('joint', raft.commitByMajority, {
+  ...ofJoint,
+  goal: 'a leader commits a joint configuration',
+});
+
+export const jointOverlap: AnyProperty = {
+  ...quorumsOverlap,
+  ...ofJoint,
+  cause: `${ofJoint.cause} Nor may a change skip the joint configuration.`,
+};
+
+export const readByQuorum: AnyProperty = {
+  ...raft.readConfirmed,
+  id: 'read-by-quorum',
+  rule: 'A leader answers a read only once a quorum has confirmed, after the read arrived, that it is still the leader.',
+  source: 'thesis §4.1, §6.4',
+  cause: 'Reads do their own counting. Learners answer heartbeats too, but their replies confirm nothing.',
+  lecture: 'learners',
+};
+
+export const membersServed: AnyProperty = {
+  ...raft.heartbeats,
+  id: 'members-served',
+  rule: 'A leader sends heartbeats to all members of its configuration, including learners and new members.',
+  source: 'thesis §4.2.1',
+  cause: 'Rebuild your list of followers whenever you append a configuration, and when you win.',
+  lecture: 'learners',
+};
+
+/**
+ * Whether the server was a voter before its latest configuration, which it does not know to be committed
+ * (thesis §4.2.2).
+ */
+export function isLeaving(node: NodeId, log: raft.StoredLog, commitIndex: number): boolean {
+  const index = raft.configurationIndexOf(log);
+  return index > commitIndex && raft.isVoter(raft.configurationOf(log, index - 1), node);
+}
+
+export const onlyVotersStand = raft.handlerRule({
+  id: 'only-voters-stand',
+  rule: 'Only a voter stands for election, or a former voter that does not know whether its removal is committed.',
+  source: 'thesis §4.2.1, §4.2.2',
+  cause:
+    'Check your configuration when the timer fires and when timeoutNow arrives. ' +
+    'A learner, or a server waiting to be added, only listens.',
+  lecture: 'learners',
+  goal: 'a server starts an election',
+  readsLog: true,
+  judge(handler, server) {
+    if (!raft.beginsTerm(handler)) return false;
+    const { node, before, after } = handler;
+    const { configuration, commitIndex } = statusIn(before);
+    if (raft.isVoter(configuration, node) || isLeaving(node, server.log, commitIndex)) return true;
+    return (
+      `${node} stands for election in term ${after.term}. ` +
+      `Its configuration is ${raft.describeConfiguration(configuration)}.`
+    );
+  },
+});
+
+/** Whether the message passes between two voters of the receiver's configuration. */
+export function isAmongVoters({
+  node,
+  from,
+  before,
+}: Pick<raft.RaftFacts['handled'], 'node' | 'from'> & { before: unknown }): boolean {
+  if (from === null) return true;
+  const { configuration } = statusIn(before);
+  return raft.isVoter(configuration, node) && raft.isVoter(configuration, from);
+}
+
+export const anybodyAnswered = raft.handlerRule({
+  id: 'anybody-answered',
+  rule: 'A server votes and accepts entries regardless of whether it or the sender is in its configuration.',
+  source: 'thesis §4.1',
+  cause:
+    'The sender may have a later configuration than you. ' +
+    'Only candidates and leaders consult theirs, to decide whom to ask and whom to count.',
+  lecture: 'in-force-when-appended',
+  goal: 'a server answers although it or the sender is not a voter',
+  readsLog: true,
+  judge(handler, server) {
+    const { node, from, message, before } = handler;
+    if ((message?.type !== 'requestVote' && message?.type !== 'appendEntries') || isAmongVoters(handler)) return false;
+    const has = () => `${node} has the configuration ${raft.describeConfiguration(statusIn(before).configuration)}`;
+    if (message.type === 'requestVote') {
+      const isRepeat = message.term === before.term && before.votedFor !== null;
+      const isIgnored = message.term > handler.after.term && !raft.maySayNo(handler, server);
+      if (isRepeat || !(isIgnored || raft.isFree(handler, server))) return false;
+      if (!raft.isUpToDate(message, raft.lastEntryOf(server.log))) return false;
+      return (
+        raft.grantsVote(handler) ||
+        `${has()}. It is free to vote and the log of ${from} is up-to-date, yet it does not grant its vote.`
+      );
+    }
+    if (before.role === 'leader' && before.term === message.term) return false; // election-safety is violated
+    const reply = raft.sentIn(handler, 'appendReply', from);
+    if (reply === undefined) return `${has()}, and does not answer the appendEntries from ${from}.`;
+    const { term, prevLogIndex, prevLogTerm } = message;
+    const fits = prevLogIndex >= server.log.snapshotIndex && raft.termAt(server.log, prevLogIndex) === prevLogTerm;
+    if (reply.success || term < before.term || !fits) return true;
+    return `${has()}, and refuses entries from ${from} that match its log.`;
+  },
+});

@@ -1,0 +1,98 @@
+/** Liveness properties: what must happen when all servers are up and the network is healthy. */
+import { type NodeId, type Ref, type Rule, typed } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { describeRequest, type MembershipTypes } from './requests.ts';
+
+const { property } = typed<MembershipTypes>();
+
+/** Request ids from this value up belong to the changes that the operator keeps retrying after healing. */
+export const INSISTS = 1000;
+
+export const changesMade: Rule = {
+  id: 'changes-made',
+  rule: 'A leader makes the valid changes that it is asked for, refuses the others, and keeps serving its clients.',
+  source: 'thesis §4.1, §4.2',
+  cause:
+    'Trace one request. Does state from an earlier one still make you busy? Do you recount after each append, ' +
+    'even when no reply is needed? Does a learner have to reach an index that keeps moving?',
+  lecture: 'one-server-at-a-time',
+};
+
+export const mixedClusterWorks: Rule = {
+  id: 'mixed-cluster-works',
+  rule:
+    'A cluster of your servers and ours elects leaders, replicates entries, transfers leadership and changes ' +
+    'its membership.',
+  source: 'the handout',
+  cause:
+    'Your servers rely on something that only they do. After a refusal, continue at or before conflictIndex. ' +
+    'Expect no-ops, and heartbeats that carry entries.',
+  lecture: 'the-model',
+};
+
+interface Recovery {
+  /** The latest configuration that any server has applied. */
+  configuration: raft.Configuration | undefined;
+  index: number;
+  lateIndex: number | null;
+  /** The changes that the operator has retried since that configuration. */
+  pending: { readonly change: raft.Change; readonly ref: Ref }[];
+  readonly commitIndices: Map<NodeId, number>;
+}
+
+/** The rule as a storm checks it: the operator's change succeeds, and all members apply a new command. */
+export const recovers = (rule: Rule) =>
+  property<Recovery>({
+    ...rule,
+    kind: 'eventually',
+    initial: (context) => ({
+      configuration: context.nodes.map((node) => raft.firstConfiguration(context, node))[0],
+      index: 0,
+      lateIndex: null,
+      pending: [],
+      commitIndices: new Map(),
+    }),
+    on: {
+      request(state, fact) {
+        const change = fact.request;
+        if ('id' in change && change.id >= INSISTS && change.type !== 'transfer')
+          state.pending.push({ change, ref: fact.ref });
+        return state;
+      },
+      output(state, fact) {
+        const { value } = fact;
+        if (value.type !== 'applied') return state;
+        state.lateIndex ??= raft.lateIndexOf(value);
+        if (value.command.type !== 'configuration' || value.index <= state.index) return state;
+        state.configuration = value.command;
+        state.index = value.index;
+        state.pending = [];
+        return state;
+      },
+      status(state, { node, after }) {
+        state.commitIndices.set(node, after.commitIndex);
+        return state;
+      },
+    },
+    missing({ configuration, index, lateIndex, pending, commitIndices }) {
+      if (configuration === undefined) return undefined;
+      const stays = `The last committed configuration is ${raft.describeConfiguration(configuration)}.`;
+      if (lateIndex === null)
+        return (
+          `No server has applied the command that ${raft.LATECOMER} has been sending since the network healed. ` +
+          `${stays}`
+        );
+      if (configuration.next !== null) return `The joint configuration is never completed. ${stays}`;
+      const last = pending.at(-1);
+      // Two rounds of requests may have been in flight when the operator's goal was reached.
+      if (last !== undefined && pending.length > 2 * commitIndices.size)
+        return `The operator keeps requesting ${describeRequest(last.change)} without success. ${stays}`;
+      const needed = Math.max(index, lateIndex);
+      const [node, commitIndex] =
+        [...commitIndices].find(([id, it]) => it < needed && raft.isMember(configuration, id)) ?? [];
+      return (
+        node && `Index ${needed} is committed. At the end of the run, member ${node} has commitIndex ${commitIndex}.`
+      );
+    },
+    shownBy: ({ pending }) => pending[0]?.ref,
+  });

@@ -1,0 +1,136 @@
+/**
+ * Requests, entries and steps for this lab's scripts. The steps wait long enough for the slowest design that the
+ * handout allows.
+ */
+import { type NodeId, type RequestPlan, type Step, steps, typed, type Watch } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { describeRequest, fulfils, type MembershipTypes } from './requests.ts';
+import { configuration, entriesOf } from './worlds.ts';
+
+const { whereOutput } = typed<MembershipTypes>();
+
+export { carriesChange } from './worlds.ts';
+
+export const addLearner = (id: number, server: NodeId): raft.Change => ({ type: 'addLearner', id, server });
+export const promote = (id: number, server: NodeId): raft.Change => ({ type: 'promote', id, server });
+export const remove = (id: number, server: NodeId): raft.Change => ({ type: 'remove', id, server });
+/** `voters`: "s1 s2" */
+export const reconfigure = (id: number, voters: string): raft.Change => ({
+  type: 'reconfigure',
+  id,
+  voters: voters.split(' ').filter(Boolean),
+});
+export const transfer = (id: number, server: NodeId): raft.OperatorRequest => ({ type: 'transfer', id, server });
+
+/** A configuration entry. The arguments are as for `configuration`. */
+export const change = (term: number, voters: string, learners?: string): raft.Entry => ({
+  term,
+  command: { type: 'configuration', ...configuration(voters, learners) },
+});
+
+/**
+ * A scripted leader whose log is given as entries or as the terms of commands. It sends s1 the entries after
+ * `prevLogIndex`, up to `last`.
+ */
+export function leaderOf(id: NodeId, term: number, log: readonly (number | raft.Entry)[]) {
+  const entries = entriesOf(log);
+  const { append } = raft.messagesOf(
+    term,
+    entries.map((it) => it.term),
+    [],
+    (index) => entries[index - 1] as raft.Entry,
+  ); // within the log
+  return (...piece: Parameters<typeof append>): Step[] => raft.says(id, append(...piece));
+}
+
+/** How long a settled leader may take for a change or transfer, and for a promotion, in ms including the tolerance. */
+export const CHANGE = raft.PATIENCE + raft.MOMENT;
+export const PROMOTION = 12 * raft.INTERVAL + raft.MOMENT;
+/** For `reconfigure`, at a leader whose timeout is 200 ms. */
+export const JOINT = PROMOTION + 10 * 200 + CHANGE;
+
+const timeFor = ({ type }: raft.OperatorRequest): number =>
+  type === 'reconfigure' ? JOINT : type === 'promote' ? PROMOTION : CHANGE;
+
+/** The server wins and commits an entry from its term. A design without a no-op needs a command to do so. */
+export const takesOffice = (node: NodeId, client = 'ann'): Step[] => [
+  raft.leads(node),
+  ...raft.commits(node, raft.put(client, 1, 'a')),
+];
+
+/** Waits until every learner that is up has been level for two heartbeat intervals. */
+export const learnersKeepUp: Step = steps.wait(2 * raft.INTERVAL + raft.MOMENT);
+
+export const answers = (node: NodeId, { id }: raft.OperatorRequest): Watch => steps.output(node, { id });
+
+/** Sends the request and continues after a moment, whatever the outcome. */
+export const requests = (node: NodeId, request: raft.OperatorRequest, ms = raft.MOMENT): Step[] => [
+  steps.ask(node, request),
+  steps.wait(ms),
+];
+
+/** Sends the request and continues after the answer, which the rules judge. */
+export const orders = (node: NodeId, request: raft.OperatorRequest): Step[] => [
+  steps.ask(node, request),
+  steps.may(answers(node, request), timeFor(request)),
+];
+
+const mustChange = (node: NodeId, request: raft.Change, within = timeFor(request)): Step =>
+  steps.expect(
+    steps.output(node, { type: 'changed', id: request.id }),
+    within,
+    `${node} does not answer ${describeRequest(request)} with changed within ${within} ms.`,
+  );
+
+/** A missing `changed` violates the scenario's own rule. An immediate refusal ends the run immediately. */
+export const makes = (node: NodeId, request: raft.Change): Step[] => [
+  steps.ask(node, request),
+  steps.never(
+    steps.output(node, { type: 'refused', id: request.id }),
+    0.1,
+    `${node} refuses ${describeRequest(request)}.`,
+  ),
+  mustChange(node, request),
+];
+
+export const mustRefuse = (node: NodeId, request: raft.OperatorRequest, reason: raft.Reason, within = CHANGE): Step =>
+  steps.expect(
+    steps.output(node, { type: 'refused', id: request.id, reason }),
+    within,
+    `${node} does not refuse ${describeRequest(request)} with ${reason} within ${within} ms.`,
+  );
+
+/** A missing reply violates the scenario's own rule. */
+export const serves = (node: NodeId, client: string): Step[] => raft.gets(node, raft.put(client, 1, 'x'));
+
+/** Some server must apply a configuration that matches the change, whichever server is leader by then. */
+export function mustBeMade(request: raft.Change, within: number): Step {
+  const where = whereOutput(
+    (value) => value.type === 'applied' && value.command.type === 'configuration' && fulfils(value.command, request),
+  );
+  const sentence = `No server applies a configuration that matches ${describeRequest(request)} within ${within} ms.`;
+  return steps.expect({ kind: 'output', where }, within, sentence);
+}
+
+export const mustLead = (node: NodeId, within = CHANGE): Step =>
+  steps.expect(raft.becomes(node, 'leader'), within, `${node} does not become leader within ${within} ms.`);
+
+/**
+ * A leader asked to leave may hand over instead, so from `at` ms the operator repeatedly asks the other servers too.
+ */
+export const askingOthers = (request: raft.Change, others: string, at: number): RequestPlan[] =>
+  [0, 1, 2, 3].flatMap((round) =>
+    others.split(' ').map((node, place) => ({
+      at: at + round * raft.PATIENCE,
+      node,
+      request: { ...request, id: 100 + 10 * round + place },
+    })),
+  );
+
+/** Among the voters s1, s2 and p1: p1 claims this term, and s1 wins the next one, without a restart. */
+export const leadsAgain = (term: number): Step[] => [
+  ...raft.says('p1', raft.heartbeat(term)),
+  steps.wait(raft.MOMENT),
+  ...raft.reboots('s2'),
+  raft.leads('s1'),
+];

@@ -1,0 +1,71 @@
+/** With the option `checkQuorum`, followers stick with their leader, and a leader that has lost them steps down. */
+import { Violation } from '#course';
+import { describeVotes, isQuorum, isVoter, sameConfiguration } from './configurations.ts';
+import {
+  configurationIn,
+  elapsed,
+  grantsVote,
+  handlerRule,
+  hearsLeader,
+  isOverdue,
+  isWithin,
+  sentIn,
+} from './handler-rule.ts';
+import { byPeer, noteAnswer } from './leaders.ts';
+
+export const leaderStickiness = handlerRule({
+  id: 'leader-stickiness',
+  rule:
+    'While it leads, and for electionTimeoutMin after a heartbeat, a server grants no vote or pre-vote and ' +
+    'keeps its term.',
+  source: 'thesis §4.2.3',
+  cause:
+    'Make this check before you compare the terms, and for both kinds of request. Each heartbeat restarts the period.',
+  lecture: 'stickiness-and-the-quorum-check',
+  goal: 'a server with a live leader is asked to vote in a newer term',
+  judge(handler, server) {
+    const { node, message, from, before, after, ref } = handler;
+    const { options, contact } = server;
+    const isAsked = message?.type === 'preVote' || (message?.type === 'requestVote' && !message.transfer);
+    if (!options.checkQuorum || !isAsked || message.term <= before.term) return false;
+    const follows = contact?.after.term === before.term && hearsLeader(contact);
+    const since = before.role === 'leader' ? handler : follows ? contact : null;
+    if (since === null || !isWithin(options.electionTimeoutMin, since, handler, server)) return false;
+    const grants = grantsVote(handler) || sentIn(handler, 'preVoteReply')?.granted;
+    if (!grants && after.term === before.term) return true;
+    const knows = since === handler ? 'is leader' : `heard from its leader ${elapsed(since, handler)} ago`;
+    const because = `${node} ${knows}, yet it ${grants ? 'grants' : 'adopts the term of'} the ${message.type} from ${from}.`;
+    return new Violation(because, since.ref, ref);
+  },
+});
+
+export const checkQuorum = handlerRule({
+  id: 'check-quorum',
+  rule: 'A leader steps down if no majority has answered it within twice electionTimeoutMax.',
+  source: 'thesis §6.2',
+  cause:
+    'Check periodically, and each time count only the servers that have sent an appendReply of your term since ' +
+    'the last check.',
+  lecture: 'stickiness-and-the-quorum-check',
+  goal: 'a leader steps down within its term',
+  memory: byPeer,
+  judge(handler, server) {
+    const { node, message, before, after } = handler;
+    const { memory, options } = server;
+    if (!options.checkQuorum) return false;
+    noteAnswer(handler, server);
+    if (before.role !== 'leader') return false;
+    if (after.role !== 'leader') return message === null;
+    const cluster = configurationIn(after, server);
+    // The last check counted a different set of voters.
+    if (!sameConfiguration(configurationIn(before, server), cluster))
+      for (const peer of memory.keys()) memory.set(peer, handler);
+    const patience = 2 * options.electionTimeoutMax;
+    const heard = [...memory].flatMap(([peer, last]) => (isOverdue(patience, last, handler, server) ? [] : peer));
+    if (isQuorum(cluster, (id) => id === node || heard.includes(id))) return false;
+    const who = cluster.isFixed
+      ? `${heard.length} of its ${memory.size} peers`
+      : `only ${describeVotes(new Set(heard.filter((id) => isVoter(cluster, id))), cluster)}`;
+    return `${node} still leads term ${after.term}. In the last ${patience} ms ${who} answered a heartbeat of this term.`;
+  },
+});

@@ -1,0 +1,170 @@
+/** A leader maintains its authority with heartbeats, and a healthy cluster has a leader (§5.2). */
+import { type NodeId, typed, Violation } from '#course';
+import { isMember, isQuorum } from './configurations.ts';
+import {
+  becomesLeader,
+  configurationIn,
+  elapsed,
+  type Handler,
+  handlerRule,
+  isOverdue,
+  isWithin,
+  type Moment,
+  type Server,
+} from './handler-rule.ts';
+import { isFromLeader, majorityOf, type RaftTypes } from './servers.ts';
+
+const { property } = typed<RaftTypes>();
+
+export const byPeer = () => new Map<NodeId, Moment>();
+
+export const heartbeats = handlerRule({
+  id: 'heartbeats',
+  rule: 'A leader sends a heartbeat to every other server when it wins, and then every heartbeatInterval.',
+  source: 'Raft §5.2, Figure 2: leaders',
+  cause:
+    'A timer fires only once, so set it again in each round, and do not let anything else reset it. ' +
+    'Servers that do not answer need heartbeats too.',
+  lecture: 'heartbeats',
+  goal: 'a leader repeats its heartbeat',
+  memory: byPeer,
+  judge(handler, server) {
+    const { node, before, after, sends, ref } = handler;
+    const { memory: sent, options } = server;
+    if (after.role !== 'leader') return false;
+    const cluster = configurationIn(after, server);
+    if (before.role !== 'leader') {
+      const isTold = (peer: NodeId) => sends.some(({ to, message }) => to === peer && isFromLeader(message));
+      const peer = server.cluster.find((id) => id !== node && isMember(cluster, id) && !isTold(id));
+      if (peer !== undefined) return `${node} becomes leader of term ${after.term}, but does not tell ${peer}.`;
+    } else {
+      for (const peer of server.cluster) {
+        const last = sent.get(peer);
+        if (last === undefined || !isOverdue(options.heartbeatInterval, last, handler, server)) continue;
+        const because =
+          `The leader ${node} has sent ${peer} no heartbeat for ${elapsed(last, handler)}. ` +
+          `Its interval is ${options.heartbeatInterval} ms.`;
+        return new Violation(because, last.ref, ref);
+      }
+    }
+    for (const { to, message } of sends) if (isFromLeader(message)) sent.set(to, handler);
+    for (const peer of cluster.isFixed ? [] : server.cluster) {
+      if (peer === node || !isMember(cluster, peer)) sent.delete(peer);
+      else if (!sent.has(peer)) sent.set(peer, handler); // a new member's wait starts now
+    }
+    return before.role === 'leader' && isFromLeader(sends[0]?.message ?? null);
+  },
+});
+
+/** Records when each peer last answered a leader. Winning the election counts as an answer from every peer. */
+export function noteAnswer(handler: Handler, { memory, cluster }: Server<Map<NodeId, Moment>>): void {
+  const { node, from, message, before } = handler;
+  if (becomesLeader(handler)) {
+    for (const peer of cluster) if (peer !== node) memory.set(peer, handler);
+  } else if (
+    (message?.type === 'appendReply' || message?.type === 'snapshotReply') &&
+    message.term === before.term &&
+    from !== null
+  )
+    memory.set(from, handler);
+}
+
+export const leaderStays = handlerRule({
+  id: 'leader-stays',
+  rule: 'A leader that hears from a majority stays leader until it sees a newer term.',
+  source: 'Raft §5.2, Figure 4',
+  cause: 'The election timer keeps running on the leader; or a message of its own term makes it step down.',
+  lecture: 'heartbeats',
+  goal: 'a leader gets an answer to a heartbeat',
+  memory: byPeer,
+  judge: staysLeader,
+});
+
+export function staysLeader(handler: Handler, server: Server<Map<NodeId, Moment>>): string | boolean {
+  const { node, message, before, after } = handler;
+  // A refusal need not count, nor the answer to a snapshot.
+  if (message?.type === 'appendReply' ? message.success : message?.type !== 'snapshotReply')
+    noteAnswer(handler, server);
+  if (before.role !== 'leader') return false;
+  if (after.role === 'leader' && after.term === before.term) return message?.type === 'appendReply';
+  if (message !== null && (message.term !== before.term || isFromLeader(message))) return false;
+  const isHeard = (peer: NodeId) => {
+    const last = server.memory.get(peer);
+    return last !== undefined && isWithin(server.options.electionTimeoutMin, last, handler, server);
+  };
+  if (!isQuorum(configurationIn(after, server), (id) => id === node || isHeard(id))) return false;
+  return (
+    `${node} leads term ${before.term} and has just heard from a majority, yet it becomes ${after.role} in ` +
+    `term ${after.term}.`
+  );
+}
+
+/** The maximum number of requests to one server in `INTERVALS` heartbeat intervals of one term. */
+const [REQUESTS_MAX, INTERVALS] = [12, 3];
+
+export const fewMessages = handlerRule({
+  id: 'few-messages',
+  rule:
+    `Within one term, a server sends each peer at most ${REQUESTS_MAX} requests in any ${INTERVALS} ` +
+    'heartbeat intervals.',
+  source: 'the handout',
+  cause: 'Each reply causes a new request, or the heartbeat interval does not come from this.options.',
+  lecture: 'heartbeats',
+  goal: 'a leader repeats its heartbeat',
+  memory: () => new Map<NodeId, Moment[]>(),
+  judge(handler, { memory, options }) {
+    const { node, before, after, sends, at, ref } = handler;
+    if (after.term !== before.term) memory.clear();
+    for (const { to, message } of sends) {
+      const isHeartbeat = message.type === 'appendEntries' && message.entries.length === 0;
+      if (!isHeartbeat && message.type !== 'requestVote' && message.type !== 'preVote') continue;
+      const sent = memory.get(to) ?? [];
+      memory.set(to, sent);
+      const first = sent.push(handler) > REQUESTS_MAX ? sent.shift() : undefined;
+      if (first === undefined || (at - first.at) / 1000 >= INTERVALS * options.heartbeatInterval) continue;
+      const because =
+        `${node} sends ${to} ${REQUESTS_MAX + 1} requests in ${elapsed(first, handler)}. ` +
+        `Its heartbeat interval is ${options.heartbeatInterval} ms.`;
+      return new Violation(because, first.ref, ref);
+    }
+    return before.role === 'leader' && isFromLeader(sends[0]?.message ?? null);
+  },
+});
+
+/** One of these servers leads, and the others follow in its term. */
+export function isSettled(all: readonly RaftTypes['status'][]): boolean {
+  const leader = all.find((status) => status?.role === 'leader');
+  return Boolean(leader) && all.every((it) => it === leader || (it?.role === 'follower' && it.term === leader?.term));
+}
+
+/** A cluster has this many of its longest timeouts to elect a leader. */
+export const TIMEOUTS_MAX = 20;
+
+export const leaderInTheEnd = property<{ readonly majority: number; readonly up: Map<NodeId, RaftTypes['status']> }>({
+  id: 'leader-in-the-end',
+  rule:
+    `When a majority is up and the network is healthy, all follow the same leader within ${TIMEOUTS_MAX} ` +
+    'election timeouts.',
+  source: 'Raft §5.2, §5.6',
+  cause:
+    'If terms keep increasing, the vote is split every time or leaders do not last. ' +
+    'If terms never change, no election timer is running.',
+  lecture: 'split-votes',
+  kind: 'eventually',
+  initial: ({ nodes }) => ({ majority: majorityOf(nodes), up: new Map() }),
+  on: {
+    status(state, { node, after }) {
+      state.up.set(node, after);
+      return state;
+    },
+    crash(state, { node }) {
+      state.up.delete(node);
+      return state;
+    },
+  },
+  missing({ majority, up }) {
+    if (up.size < majority || isSettled([...up.values()])) return undefined;
+    const all = [...up].map(([node, it]) => `${node} is ${it?.role} in term ${it?.term}`);
+    return `In the end ${all.sort().join(', ')}.`;
+  },
+});

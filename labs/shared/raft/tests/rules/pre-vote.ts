@@ -1,0 +1,89 @@
+/** With the option `preVote`, a server asks whether it could win before it disrupts the cluster (thesis §9.6). */
+import type { NodeId } from '#course';
+import { Answers } from './candidates.ts';
+import { describeVotes, isAlone, isQuorum } from './configurations.ts';
+import { beginsTerm, configurationIn, handlerRule, leftOut, maySayNo, sentIn } from './handler-rule.ts';
+import { isUpToDate } from './servers.ts';
+import { lastEntryOf } from './stored-log.ts';
+import { describeLogs } from './voters.ts';
+
+/** The answers of all rounds, and of the latest: a pre-candidate that times out may keep them, or forget them. */
+const noAnswers = (node: NodeId) => ({ all: new Answers(node), latest: new Answers(node) });
+
+export const preVoteFirst = handlerRule({
+  id: 'pre-vote-first',
+  rule: 'A server starts a new term exactly when a majority has granted it a pre-vote for that term.',
+  source: 'thesis §9.6',
+  cause:
+    'Every timeout leads to a pre-vote, including a candidate’s. Count servers rather than messages, and only ' +
+    'while you are preCandidate. Match answers by `asked`, because the voter’s own term may be older than yours.',
+  lecture: 'pre-vote',
+  goal: 'a server wins a pre-vote',
+  memory: ({ node }) => noAnswers(node),
+  judge(handler, server) {
+    const { node, message, from, before, after } = handler;
+    const { memory, options } = server;
+    const cluster = configurationIn(before, server);
+    if (!options.preVote || message?.type === 'timeoutNow') return false;
+    const next = before.term + 1;
+    const wasAsking = before.role === 'preCandidate';
+    if (!wasAsking && memory.all.yes.size + memory.all.no.size > 1) server.memory = noAnswers(node);
+    const { all, latest } = server.memory;
+    if (wasAsking && message?.type === 'preVoteReply' && from !== null) {
+      if (message.asked === next) for (const answers of [all, latest]) answers.add(from, message.granted);
+      if (after.role === 'follower' && after.term === before.term && isQuorum(cluster, (id) => !all.no.has(id)))
+        return `${node} gives up after the answer from ${from}, though it can still get a majority of pre-votes.`;
+    }
+    if (beginsTerm(handler)) {
+      if (isQuorum(cluster, (id) => all.yes.has(id))) return !isAlone(cluster, node);
+      return (
+        `${node}, ${before.role} until now, starts term ${after.term} with these pre-votes: ` +
+        `${describeVotes(all.yes, cluster)}.`
+      );
+    }
+    if ((wasAsking || after.role === 'preCandidate') && isQuorum(cluster, (id) => latest.binding.has(id)))
+      return `${node} does not start term ${next}, despite these pre-votes: ${describeVotes(latest.yes, cluster)}.`;
+    const asks = sentIn(handler, 'preVote');
+    if (asks !== undefined) {
+      if (asks.term !== next || after.role !== 'preCandidate')
+        return `${node}, ${after.role} in term ${after.term}, asks for pre-votes for term ${asks.term}.`;
+      server.memory.latest = new Answers(node);
+    }
+    const peer =
+      asks !== undefined || (!wasAsking && after.role === 'preCandidate')
+        ? leftOut(handler, server, 'preVote')
+        : undefined;
+    return peer !== undefined && `${node} times out, but does not ask ${peer} for a pre-vote.`;
+  },
+});
+
+export const preVoteAnswered = handlerRule({
+  id: 'pre-vote-answered',
+  rule:
+    'A server grants a pre-vote if its term is newer and its log is at least as up-to-date, and refuses it ' +
+    'otherwise. A pre-vote changes nothing at the voter.',
+  source: 'thesis §9.6',
+  cause:
+    'A pre-vote is a question, not a vote, so do not adopt its term, and do not read or write votedFor. ' +
+    'Send refusals too, because they tell the sender your term.',
+  lecture: 'pre-vote',
+  goal: 'a server grants a pre-vote',
+  readsLog: true,
+  judge(handler, server) {
+    const { node, message, from, before, after } = handler;
+    if (message?.type !== 'preVote') return false;
+    const asks = (then: string) =>
+      `${from} asks ${node}, in term ${before.term}, for a pre-vote for term ${message.term}. ${then}`;
+    const changed = (['term', 'votedFor', 'role'] as const).find((field) => after[field] !== before[field]);
+    if (changed !== undefined) return asks(`${node} changes its ${changed} to ${after[changed]}.`);
+    const reply = sentIn(handler, 'preVoteReply', from);
+    if (!reply?.granted && maySayNo(handler, server)) return false;
+    if (reply === undefined) return asks('It gets no answer.');
+    if (reply.asked !== message.term) return asks(`The answer has asked: ${reply.asked}.`);
+    const isFresh = isUpToDate(message, lastEntryOf(server.log));
+    // A server that could still cast its real vote in this term may answer either way.
+    if (isFresh && message.term === before.term && (before.votedFor ?? from) === from) return false;
+    if (reply.granted === (isFresh && message.term > before.term)) return reply.granted;
+    return asks(`${describeLogs(handler, message, server)} ${node} ${reply.granted ? 'grants' : 'refuses'} it.`);
+  },
+});

@@ -1,0 +1,63 @@
+/** Messages and steps for scripts in which the peers of s1 are scripted. */
+import { type NodeId, type Step, steps, typed, type Watch } from '#course';
+import type { RaftMessage, Role } from '../../messages.ts';
+import { endOf, type RaftTypes } from './servers.ts';
+import { DELAY } from './worlds.ts';
+
+/** `log`: the terms of the sender's entries. */
+export const requestVote = (term: number, log: readonly number[] = []): RaftMessage => ({
+  type: 'requestVote',
+  term,
+  ...endOf(log),
+});
+export const preVote = (term: number, log: readonly number[] = []): RaftMessage => ({
+  type: 'preVote',
+  term,
+  ...endOf(log),
+});
+export const voteReply = (term: number, granted = true): RaftMessage => ({ type: 'voteReply', term, granted });
+export const preVoteReply = (term: number, asked: number, granted = true): RaftMessage => ({
+  type: 'preVoteReply',
+  term,
+  asked,
+  granted,
+});
+export const heartbeat = (term: number, round = 0): RaftMessage => ({
+  type: 'appendEntries',
+  term,
+  prevLogIndex: 0,
+  prevLogTerm: 0,
+  entries: [],
+  leaderCommit: 0,
+  round,
+});
+export const appendReply = (term: number, success = true): RaftMessage => ({
+  type: 'appendReply',
+  term,
+  success,
+  round: 0,
+  matchIndex: 0,
+});
+
+/**
+ * A scripted server sends s1 a message, and the script continues after `ms`. By default, that is once s1 has handled
+ * it.
+ */
+export const says = (from: NodeId, message: RaftMessage, ms = DELAY + 1): Step[] => [
+  steps.ask(from, { to: 's1', message }),
+  steps.wait(ms),
+];
+
+/** The server changes to this role, in this term or in any. */
+export const becomes = (node: NodeId, role: Role, term?: number): Watch =>
+  typed<RaftTypes>().steps.status(node, (it) => it?.role === role && (term === undefined || it?.term === term));
+
+/** Waits for s1 to time out. The limit is generous, because a separate rule catches timeouts that are too long. */
+export const stands = (term: number, role: Role = 'candidate'): Step =>
+  steps.given(becomes('s1', role, term), 450, `s1 heard from no leader, but did not become ${role} in term ${term}.`);
+
+/** s1 times out, and p1 votes for it: a majority of two or three servers. */
+export const wins = (term: number): Step[] => [stands(term), ...says('p1', voteReply(term))];
+
+export const times = (count: number, each: (nth: number) => readonly Step[]): Step[] =>
+  Array.from({ length: count }, (_, i) => each(i + 1)).flat();

@@ -1,0 +1,19 @@
+/**
+ * The hidden tests of lab 00. Their rules are in `labs/00-warm-up/tests/rules/`, where students can read them. Add a
+ * new rule there, and give it one accepted and one rejected history in `rules.txt`.
+ */
+import type { Test } from '#course';
+import { classification } from './classification.ts';
+import { longOutage } from './long-outage.ts';
+import { modelChecks } from './model-checks.ts';
+import { cost, crashStorm, manyQuestions, partitionStorm } from './storms.ts';
+
+export const hiddenTests: readonly Test[] = [
+  manyQuestions,
+  longOutage,
+  partitionStorm,
+  cost,
+  ...classification,
+  crashStorm,
+  ...modelChecks,
+];

@@ -1,0 +1,28 @@
+import { steps } from '#course';
+import * as warmUp from '#lab/00-warm-up';
+
+/**
+ * In ms. Even a client that waits the maximum of 500 ms has to ask 120 times. The partitions in the storms are too
+ * short to test that.
+ */
+const outage = 60_000;
+
+export const longOutage = warmUp.partB.scenario({
+  id: 'long-outage',
+  title: 'every ask is lost for a minute',
+  properties: [],
+  ownRule: warmUp.everyQuestionAnswered,
+  world: warmUp.world(1, {
+    filters: [{ type: 'ask', window: [0, outage], then: { kind: 'drop' } }],
+    until: outage + 1100,
+  }),
+  script: [
+    warmUp.asks('c1', 'q1'),
+    steps.wait(outage),
+    steps.expect(
+      warmUp.reports('c1', 'q1'),
+      1000,
+      'Asks get through again after a minute, but c1 reported no answer to q1.',
+    ),
+  ],
+});

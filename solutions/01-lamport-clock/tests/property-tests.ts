@@ -1,0 +1,54 @@
+/** Lab 01, property tests of the exported functions. The numbers are small, to make ties and equal counts common. */
+import { fc, type Json, propertyTest } from '#course';
+import * as clocks from '#lab/01-lamport-clock';
+
+const { to: most } = clocks.promises.processes;
+/** As many as the domain allows, deliberately not in string order. */
+const processes = ['n2', 'n10', 'n1', 'b', 'a', 'B', 'db:7001', 'node 4', '12', 'a,b'];
+
+const totalOrderTest = propertyTest({
+  ...clocks.totalOrder,
+  id: 'total-order-law',
+  title: 'a ⇒ b for any times and any order of processes',
+  cases: {
+    arbitrary: fc
+      .shuffledSubarray(processes, { minLength: 1 })
+      .chain((nodes) => {
+        const time = fc.oneof({ weight: 9, arbitrary: fc.nat(12) }, fc.maxSafeNat());
+        const event = fc.record({ time, process: fc.constantFrom(...nodes) });
+        return fc.tuple(event, event, fc.constant(nodes));
+      })
+      .map((args): Json[] => args),
+    runs: 1000,
+  },
+});
+
+/** Two vectors of equal length that differ in at most three entries, so a single entry often decides the result. */
+const vectors = fc.oneof(fc.integer({ min: 1, max: most }), fc.constant(most)).chain((size) => {
+  const vector = fc.array(fc.nat(11), { minLength: size, maxLength: size });
+  const change = fc.record({ place: fc.nat(size - 1), by: fc.constantFrom(-2, -1, 1, 2) });
+  return fc.tuple(vector, fc.array(change, { maxLength: 3 })).map(([u, changes]) => {
+    const v = [...u];
+    for (const { place, by } of changes) v[place] = Math.max(0, (u[place] ?? 0) + by);
+    return [u, v] as const;
+  });
+});
+
+const happenedBeforeTest = propertyTest({
+  ...clocks.happenedBefore,
+  id: 'happened-before-law',
+  title: 'happenedBefore(u, v) for any two vectors',
+  cases: { arbitrary: vectors.map(([u, v]): Json[] => [u, v]), runs: 1000 },
+});
+
+const concurrentTest = propertyTest({
+  ...clocks.concurrent,
+  id: 'concurrent-law',
+  title: 'concurrent(u, v) for any two vectors that differ',
+  cases: {
+    arbitrary: vectors.filter(([u, v]) => u.some((count, i) => count !== v[i])).map(([u, v]): Json[] => [u, v]),
+    runs: 1000,
+  },
+});
+
+export const propertyTests = [totalOrderTest, happenedBeforeTest, concurrentTest];

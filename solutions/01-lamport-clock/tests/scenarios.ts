@@ -1,0 +1,192 @@
+/**
+ * Lab 01, hand-written schedules, each aimed at one common mistake. An ordering rule says nothing about a grant or
+ * delivery that never happens. In the middle of a script such a step is a `given`, and at the end another rule reports
+ * it.
+ */
+
+import { steps, type Test, typed } from '#course';
+import * as clocks from '#lab/01-lamport-clock';
+import { broadcastScenarios } from './broadcast-scenarios.ts';
+
+const { asks, calm, calmFifo, expectReceipt, named, partA, partB } = clocks;
+const { expect, given, hold, never, release, releaseAll, wait } = steps;
+
+const clockScenarios: readonly Test[] = [
+  /** Both sides have had the same number of events, so the receiver's clock equals the message's stamp. */
+  partA.scenario({
+    id: 'equal-clocks',
+    title: 'messages between processes whose clocks are equal',
+    properties: [clocks.clockCondition],
+    ownRule: clocks.oneOutputPerEvent,
+    world: calm(named(2), 200),
+    script: [
+      asks('p1', 'local', 'e1'),
+      asks('p2', 'local', 'e2'),
+      asks('p2', 'local', 'e3'),
+      asks('p1', 'send', 'm1', 'p2'),
+      expectReceipt('p2', 'm1'),
+      asks('p1', 'local', 'e4'),
+      asks('p2', 'send', 'm2', 'p1'),
+      expectReceipt('p1', 'm2'),
+    ],
+  }),
+
+  /** The receiver's clock is far ahead of the message's stamp, and must not go back. */
+  partA.scenario({
+    id: 'late-message',
+    title: 'a message arrives long after it was sent',
+    properties: [clocks.clockCondition],
+    ownRule: clocks.oneOutputPerEvent,
+    world: calm(named(3), 500),
+    script: [
+      hold({ from: 'p1', to: 'p2' }),
+      asks('p1', 'send', 'm1', 'p2'),
+      ...['e1', 'e2', 'e3', 'e4', 'e5', 'e6', 'e7', 'e8'].map((id) => asks('p2', 'local', id)),
+      asks('p3', 'local', 'e9'),
+      asks('p3', 'send', 'm2', 'p2'),
+      expectReceipt('p2', 'm2'),
+      releaseAll,
+      expectReceipt('p2', 'm1'),
+      asks('p2', 'send', 'm3', 'p1'),
+      expectReceipt('p1', 'm3'),
+    ],
+  }),
+];
+
+const turn = { think: 2, hold: 3 };
+
+/** The workload for scripts that make the requests themselves. It releases whatever is granted. */
+const releasing = typed<clocks.MutexTypes>().workload<null>({
+  init: () => ({ state: null }),
+  onOutput: (state, node, output) => ({
+    state,
+    requests: [{ node, after: 3, request: { type: 'release', id: output.id } }],
+  }),
+});
+
+const mutexScenarios: readonly Test[] = [
+  /**
+   * Neither process has heard from the other when it makes its request, so p1 comes first even though p3 is already
+   * waiting. p1's request is still in flight to p3 long after p2 has answered p3.
+   */
+  partB.scenario({
+    id: 'request-in-flight',
+    title: 'an earlier request is in flight to a process that all others have answered',
+    properties: [clocks.gc1OneHolder, clocks.gc3EveryRequestGranted],
+    ownRule: clocks.grantOrder,
+    world: calmFifo(named(5), 1000, clocks.mutexWorkload({ p1: [{ ...turn, think: 3 }], p3: [turn] })),
+    script: [
+      hold({ from: 'p1', to: 'p3' }),
+      given(steps.delivered({ from: 'p3', to: 'p5', type: 'request' }), 100, "p3's request never reached p5."),
+      never(
+        steps.output('p3'),
+        300,
+        'p3 was granted the resource although it had received nothing from p1, whose earlier request was still in ' +
+          'flight (rule 5, ii).',
+      ),
+      releaseAll,
+    ],
+  }),
+
+  /** p2 makes its request after receiving p1's. p3 has answered p2, but has not yet heard from p1. */
+  partB.scenario({
+    id: 'asked-later',
+    title: 'a process makes a request after receiving another process’s request',
+    properties: [clocks.gc1OneHolder, clocks.grantOrder, clocks.gc3EveryRequestGranted],
+    ownRule: clocks.gc2RequestOrder,
+    world: calmFifo(['p3', 'p2', 'p1'], 1000, releasing),
+    script: [
+      hold({ from: 'p1', to: 'p3' }),
+      asks('p1', 'request', 'a'),
+      given(steps.delivered({ from: 'p1', to: 'p2', type: 'request' }), 100, "p1's request never reached p2."),
+      asks('p2', 'request', 'b'),
+      never(
+        steps.output('p2'),
+        300,
+        'p2 was granted the resource before p1, although it knew of p1’s request when it made its own.',
+      ),
+      releaseAll,
+    ],
+  }),
+
+  /**
+   * While a process is silent, no grant to another process is required or allowed, whether it is the last of ten or the
+   * first.
+   */
+  partB.scenario({
+    id: 'silent-process',
+    title: 'one of ten processes is silent for a long time',
+    properties: [clocks.gc1OneHolder, clocks.gc3EveryRequestGranted],
+    ownRule: clocks.grantOrder,
+    world: calmFifo(named(10), 3000, releasing),
+    script: [['p10', 'p4', 'p7'] as const, ['p1', 'p5', 'p8'] as const].flatMap(([silent, first, second]) => [
+      { kind: 'pause', node: silent },
+      asks(first, 'request', `${first}-asks`),
+      asks(second, 'request', `${second}-asks`),
+      given(
+        steps.delivered({ from: first, to: second, type: 'request' }),
+        100,
+        `${first}'s request never reached ${second}.`,
+      ),
+      never(
+        { kind: 'output' },
+        1000,
+        `The resource was granted while ${silent} was silent, so an earlier request from ${silent} could still ` +
+          'have been in flight (rule 5, ii).',
+      ),
+      { kind: 'resume', node: silent },
+      wait(100),
+    ]),
+  }),
+
+  /**
+   * An old release from p2 arrives after p1's request. It is stamped earlier than T_m, so it says nothing about what p2
+   * did since.
+   */
+  partB.scenario({
+    id: 'old-message',
+    title: 'a message from before the request arrives after it',
+    properties: [clocks.gc3EveryRequestGranted],
+    ownRule: clocks.grantOrder,
+    world: calm(named(3), 1000, { network: { delay: 5, fifo: true } }),
+    script: [
+      asks('p2', 'request', 'b'),
+      given(steps.output('p2'), 100, 'p2, which made the first and only request, was never granted the resource.'),
+      hold({ from: 'p2', to: 'p1' }),
+      asks('p2', 'release', 'b'),
+      wait(20),
+      // p3 has seen the release, so its events from now on have later times, and p1 hears about them.
+      asks('p3', 'request', 'c'),
+      given(steps.output('p3'), 100, 'p3 requested the resource after p2 had released it, but was never granted it.'),
+      asks('p3', 'release', 'c'),
+      wait(20),
+      asks('p1', 'request', 'a'),
+      wait(50),
+      release({ from: 'p2', to: 'p1', type: 'release' }),
+      never(
+        steps.output('p1'),
+        200,
+        'p1 was granted the resource, but everything it had received from p2 was stamped earlier than its own ' +
+          'request (rule 5, ii).',
+      ),
+      releaseAll,
+    ],
+  }),
+
+  partB.scenario({
+    id: 'alone',
+    title: 'a single process on its own',
+    properties: [],
+    ownRule: clocks.gc3EveryRequestGranted,
+    world: calmFifo(['p1'], 500, releasing),
+    script: [
+      asks('p1', 'request', 'a'),
+      expect(steps.output('p1'), 50, 'p1 has no other process to wait for, but was not granted the resource.'),
+      wait(10),
+      asks('p1', 'request', 'b'),
+      expect(steps.output('p1'), 50, 'p1 released the resource and requested it again, but was not granted it.'),
+    ],
+  }),
+];
+
+export const scenarios = [...clockScenarios, ...mutexScenarios, ...broadcastScenarios];

@@ -1,0 +1,203 @@
+/**
+ * Lab 01, random schedules. The sizes are chosen to give the median run 200 deliveries or slightly more, which keeps
+ * 500 seeds of each storm cheap.
+ */
+import { type Draw, type MessageFilter, maybe, type NodeId, textsOf, type WorldPlan } from '#course';
+import * as clocks from '#lab/01-lamport-clock';
+
+const { anyIds, drawTurns, holds, partA, partB, partC, partD, pauses, processes, sizeOf } = clocks;
+
+/** How many events of each kind the workload requests. */
+interface Traffic {
+  readonly local: number;
+  readonly send: number;
+  readonly broadcast?: number;
+}
+
+/**
+ * Half a second of traffic. Some processes are busier, so clocks drift apart and messages have to pull them forward. In
+ * some runs, many events happen at the same moment.
+ */
+function traffic(draw: Draw, nodes: readonly NodeId[], { local, send, broadcast = 0 }: Traffic) {
+  const size = nodes.length;
+  const busy = draw.integer(0, size - 1, 'busy');
+  const moment = draw.chance('crowded') < 0.3 ? 20 : 0.001;
+  const total = local + send + broadcast;
+  const ids = textsOf(draw, clocks.promises.ids, total, (place) => `e${place + 1}`, 'requests');
+  const first = draw.integer(0, total - 1, 'first');
+  return Array.from({ length: total }, (_, i) => {
+    const place = draw.chance('busier', i) < 0.3 ? busy : draw.integer(0, size - 1, 'node', i);
+    const [node = '', id = ''] = [nodes[place], ids[(first + i) % total]];
+    const at = Math.ceil(draw.between(1, 500, 'at', i) / moment) * moment;
+    if (i >= local + send) return { at, node, request: { type: 'broadcast', id } };
+    if (i < local || size === 1) return { at, node, request: { type: 'local', id } };
+    const to = nodes[(place + draw.integer(1, size - 1, 'to', i)) % size] ?? '';
+    return { at, node, request: { type: 'send', id, to } };
+  });
+}
+
+/**
+ * Most messages are fast, but some are slow or reordered, so old information meets new. A fraction of up to `loss` is
+ * lost.
+ */
+function roughly(draw: Draw, nodes: readonly NodeId[], loss: number, asked: Traffic): Omit<WorldPlan, 'until'> {
+  return {
+    nodes: processes(nodes),
+    network: {
+      delay: { mean: 12, max: 300 },
+      filters: [
+        // The lab promises that broadcasts are never lost.
+        ...maybe<MessageFilter>(draw, 'loss', [
+          { type: 'event', chance: draw.between(0, loss, 'loss'), then: { kind: 'drop' } },
+        ]),
+        ...maybe<MessageFilter>(draw, 'reorder', [{ chance: 0.15, then: { kind: 'reorder', by: [10, 200] } }]),
+      ],
+    },
+    faults: maybe(draw, 'pauses', pauses(draw, nodes, 3, 400, 60)),
+    requests: traffic(draw, nodes, asked),
+  };
+}
+
+/** Links that are slow for a while, so their messages arrive long after those on other links. */
+const slowSpells = (draw: Draw, nodes: readonly NodeId[]): MessageFilter[] =>
+  Array.from({ length: 4 }, (_, i) => {
+    const at = draw.between(0, 300, 'slow-at', i);
+    return {
+      from: draw.pick(nodes, 'slow-from', i),
+      window: [at, at + draw.between(10, 80, 'slow-for', i)],
+      chance: 0.5,
+      then: { kind: 'deliver', delay: [5, 60] },
+    };
+  });
+
+/** Individual slow requests. Other processes make requests in the meantime, and must not assume that they are first. */
+const slowRequests = (draw: Draw): MessageFilter[] => [
+  { type: 'request', chance: draw.between(0.05, 0.3, 'slow-requests'), then: { kind: 'deliver', delay: [10, 60] } },
+];
+
+const graphs = [clocks.star, clocks.line, clocks.ring];
+
+/** In half of the runs only a few processes, from anywhere in the order, make requests, so they compete repeatedly. */
+function whoAsks(draw: Draw, nodes: readonly NodeId[]): readonly NodeId[] {
+  if (nodes.length < 3 || draw.chance('all') < 0.5) return nodes;
+  const keen = new Map(nodes.map((node, place) => [node, draw.chance('keen', place)]));
+  const some = [...nodes].sort((a, b) => (keen.get(a) ?? 0) - (keen.get(b) ?? 0)).slice(0, draw.integer(2, 4, 'some'));
+  return nodes.filter((node) => some.includes(node));
+}
+
+/** Chosen to give the run about 200 messages. An entry needs up to 3(N − 1). */
+const turnsEach = (size: number, asking: number): number =>
+  Math.max(1, Math.round(220 / (3 * Math.max(size - 1, 1) * asking)));
+
+export const storms = [
+  partA.storm({
+    id: 'clock-storm',
+    title: 'one to ten processes; messages are lost, delayed and reordered; processes pause',
+    properties: [clocks.oneOutputPerEvent, clocks.clockCondition],
+    world(draw) {
+      const asked = { local: draw.integer(0, 60, 'local'), send: 245 };
+      return { plan: { ...roughly(draw, anyIds(draw, sizeOf(draw)), 0.2, asked), until: 1000 } };
+    },
+  }),
+
+  partB.storm({
+    id: 'mutex-storm',
+    title: 'one to ten processes; some or all of them keep requesting the resource; links stall and processes pause',
+    properties: clocks.mutexRules,
+    world(draw) {
+      const nodes = anyIds(draw, sizeOf(draw));
+      const asking = whoAsks(draw, nodes);
+      const turns = turnsEach(nodes.length, asking.length);
+      return {
+        plan: {
+          nodes: processes(nodes),
+          network: {
+            delay: [0.5, 8],
+            fifo: true,
+            filters: [
+              ...maybe(draw, 'holds', holds(draw, asking, 5, 60)),
+              ...maybe(draw, 'slow', slowSpells(draw, nodes)),
+              ...maybe(draw, 'slow-requests', slowRequests(draw)),
+            ],
+          },
+          faults: maybe(draw, 'pauses', pauses(draw, nodes, 4, 300, 50)),
+          healAt: 800,
+          until: 4000,
+        },
+        workload: clocks.mutexWorkload(
+          drawTurns(
+            draw,
+            nodes,
+            nodes.map((node) => (asking.includes(node) ? turns : 0)),
+            10,
+          ),
+        ),
+      };
+    },
+  }),
+
+  /**
+   * One process keeps making requests and drives the time up. The others request occasionally, with clocks far behind.
+   */
+  partB.storm({
+    id: 'mutex-uneven',
+    title: 'one busy process among others that rarely make requests; one link is slow throughout',
+    properties: clocks.mutexRules,
+    world(draw) {
+      const nodes = anyIds(draw, draw.integer(3, 4, 'size'));
+      const busy = draw.integer(0, nodes.length - 1, 'busy');
+      const slow = draw.pick(nodes, 'slow');
+      const slowTo = nodes.find((node) => node !== slow) ?? '';
+      const most = nodes.length === 3 ? 26 : 13;
+      const turns = drawTurns(
+        draw,
+        nodes,
+        nodes.map((_, place) => (place === busy ? most : 4)),
+        30,
+      );
+      const often = nodes[busy] ?? '';
+      // The busy process barely waits between its turns.
+      const hurried = (turns[often] ?? []).map((turn, i) => ({ ...turn, think: draw.between(0.1, 3, 'hurry', i) }));
+      return {
+        plan: {
+          nodes: processes(nodes),
+          network: {
+            delay: [0.5, 4],
+            fifo: true,
+            filters: [
+              ...maybe(draw, 'holds', holds(draw, nodes, 4, 40)),
+              { from: slow, to: slowTo, then: { kind: 'deliver', delay: [10, 30] } },
+            ],
+          },
+          faults: maybe(draw, 'pauses', pauses(draw, nodes, 3, 300, 40)),
+          healAt: 1000,
+          until: 5000,
+        },
+        workload: clocks.mutexWorkload({ ...turns, [often]: hurried }),
+      };
+    },
+  }),
+
+  partC.storm({
+    id: 'broadcast-storm',
+    title: 'one to ten processes send and broadcast faster than the network delivers',
+    properties: [clocks.vectorExactness, clocks.causalDelivery, clocks.deliveredEverywhere],
+    world(draw) {
+      const nodes = anyIds(draw, sizeOf(draw));
+      const asked = { local: 20, send: 60, broadcast: Math.ceil(160 / Math.max(nodes.length - 1, 4)) };
+      return { plan: { ...roughly(draw, nodes, 0.3, asked), healAt: 900, until: 1500 } };
+    },
+  }),
+
+  partD.storm({
+    id: 'physical-storm',
+    title: 'one to ten clocks, accurate and inaccurate, on a star, a line, a ring or a random graph',
+    properties: clocks.physicalRules,
+    world(draw) {
+      const nodes = anyIds(draw, sizeOf(draw));
+      const random = draw.chance('random') < 0.4;
+      const arcs = random ? clocks.randomGraph(draw, nodes) : draw.pick(graphs, 'graph')(nodes);
+      return { plan: clocks.drifting(draw, nodes, arcs) };
+    },
+  }),
+];

@@ -1,0 +1,180 @@
+/** Lab 02 B, hand-written schedules: missing, duplicated and late votes, and no votes. */
+import { type NodeId, type Step, testsOf, typed } from '#course';
+import * as lab from '#lab/02-two-phase-commit';
+
+const { steps } = typed<lab.CommitTypes>();
+
+const { add, begins, calm, delay, expectDecided, read, transfer } = lab;
+const { scenario } = testsOf('B', lab.commitProtocol);
+
+const prepared = (node: NodeId, tx: string) =>
+  steps.delivered({ from: 'c', to: node, type: 'prepare', where: lab.isOf(tx) });
+
+/** p1's vote arrives four times, well within 2Δ, and p3's never arrives. */
+const doubledVote = scenario({
+  id: 'doubled-vote',
+  title: 'one vote arrives repeatedly, and another is lost',
+  properties: [lab.ac1Agreement, lab.ac5EverybodyDecides],
+  ownRule: lab.ac3AllVotedYes,
+  world: calm(3, 200, {
+    network: {
+      delay: lab.brisk,
+      filters: [
+        { from: 'p3', type: 'vote', window: [0, 40 * delay], then: { kind: 'drop' } },
+        { from: 'p1', type: 'vote', then: { kind: 'duplicate', copies: 3, spread: [0, delay / 4] } },
+      ],
+    },
+    healAt: 60 * delay,
+  }),
+  script: [
+    steps.hold({ to: 'p3', type: 'prepare' }),
+    begins('t1', transfer(30, 'p1.a', 'p2.a', 'p3.a')),
+    steps.given(steps.delivered({ from: 'p1', type: 'vote' }), 5 * delay, 'p1 did not vote.'),
+    steps.never(
+      steps.sent({ type: 'decision', where: ({ outcome }) => outcome === 'commit' }),
+      30 * delay,
+      'A commit was sent, although participant p3 has not even heard of the transaction.',
+    ),
+    steps.releaseAll,
+  ],
+});
+
+/** p1's yes arrives late, but the timeout for p2 still counts from the start of the transaction. */
+const voteMissing = scenario({
+  id: 'vote-missing',
+  title: 'one vote arrives late; another participant never hears of the transaction and does not vote',
+  properties: [lab.ac1Agreement],
+  ownRule: lab.ac5EverybodyDecides,
+  world: calm(2, 60, {
+    network: {
+      delay: lab.brisk,
+      filters: [{ from: 'p1', type: 'vote', nth: 1, then: { kind: 'deliver', delay: 7 * delay } }],
+    },
+  }),
+  script: [
+    steps.hold({ to: 'p2', type: 'prepare' }),
+    begins('t1', transfer(30, 'p1.a', 'p2.a')),
+    ...expectDecided('p2 does not vote', ['c'], 't1', 15.5, 'abort'),
+    ...expectDecided('c has aborted t1, for which p1 voted', ['p1'], 't1', 20, 'abort'),
+  ],
+});
+
+/** The first yes is lost. The application's refusal comes too late to change the vote. */
+const preparedTwice = scenario({
+  id: 'prepared-twice',
+  title: 'a vote is lost, the application refuses too late, and the prepare arrives again before anything is decided',
+  properties: [lab.ac3AllVotedYes],
+  ownRule: lab.locksUntilDecided,
+  world: calm(2, 60, {
+    network: {
+      delay: 0.4 * delay,
+      filters: [
+        { to: 'p1', type: 'prepare', then: { kind: 'duplicate', copies: 1, spread: 0.4 * delay } },
+        { from: 'p1', type: 'vote', nth: 1, then: { kind: 'drop' } },
+      ],
+    },
+    healAt: 30 * delay,
+  }),
+  script: [
+    begins('t1', transfer(30, 'p1.a', 'p2.a')),
+    steps.given(prepared('p1', 't1'), 2 * delay, 'c sent no prepare to p1.'),
+    steps.ask('p1', { type: 'refuse', tx: 't1' }),
+    steps.given(prepared('p1', 't1'), 2 * delay, 'The prepare of t1 did not arrive again.'),
+    steps.expect(
+      steps.sent({ from: 'p1', to: 'c', type: 'vote', nth: 2 }),
+      delay,
+      'p1 is in doubt about t1 and received the prepare again, but did not vote yes again.',
+    ),
+    ...expectDecided('The second yes from p1 arrived in time', ['c', 'p1', 'p2'], 't1', 20, 'commit'),
+  ],
+});
+
+/** p3 has only read, and may reconsider. By now t2 has locked its account, so most designs vote no. */
+const lateNo = scenario({
+  id: 'late-no',
+  title: 'a reader receives its prepare again after the commit, when another transaction has locked the account',
+  properties: [lab.ac1Agreement],
+  ownRule: lab.ac2NoReversal,
+  world: calm(3, 60, {
+    network: {
+      delay: lab.brisk,
+      filters: [{ to: 'p3', type: 'prepare', nth: 1, then: { kind: 'duplicate', copies: 1, spread: 4 * delay } }],
+    },
+  }),
+  script: [
+    steps.hold({ to: 'c', type: 'acknowledge' }),
+    steps.hold({ from: 'c', to: 'p3', type: ['decision', 'answer'] }),
+    begins('t1', { ...transfer(30, 'p1.a', 'p2.a'), p3: [read('p3.a')] }),
+    steps.given(prepared('p3', 't1'), 2 * delay, 'c sent no prepare to p3.'),
+    lab.givenCommit('c', 't1', 5),
+    begins('t2', { p3: [add('p3.a', -10)], p2: [add('p2.b', 10)] }),
+    steps.given(prepared('p3', 't2'), 2 * delay, 'c sent no prepare to p3.'),
+    steps.given(prepared('p3', 't1'), 5 * delay, 'The prepare of t1 did not arrive again.'),
+    steps.never(lab.decides('c', 't1', 'abort'), 20 * delay, 't1 is committed, but a late no makes c abort it.'),
+  ],
+});
+
+/** t1 is prepared at p1 and p2, and its decision is on the way; t2 wants one of its accounts. */
+const inDoubt: readonly Step[] = [
+  steps.hold({ from: 'c', type: ['decision', 'answer'] }),
+  begins('t1', { p1: [add('p1.a', -30), read('p1.b')], p2: [add('p2.a', 30)] }),
+  ...expectDecided('Nothing failed', ['c'], 't1', 5, 'commit'),
+  begins('t2', { p1: [add('p1.a', 10)], p3: [add('p3.a', -10)] }),
+  ...expectDecided('t1 has locked p1.a, so p1 votes no on t2', ['c'], 't2', 20, 'abort'),
+];
+
+/** Other transactions want accounts that t1 has locked, by reading or writing them. */
+const locked = scenario({
+  id: 'locked',
+  title: 'other transactions want the accounts of one that is in doubt',
+  properties: [lab.locksUntilDecided, lab.trueBalances],
+  ownRule: lab.ac5EverybodyDecides,
+  world: calm(3, 200),
+  script: [
+    ...inDoubt,
+    begins('t3', { p1: [add('p1.b', 10)], p3: [add('p3.b', -10)] }),
+    ...expectDecided('t1 has read p1.b and locked it', ['c'], 't3', 20, 'abort'),
+    begins('t4', { p2: [read('p2.a')], p3: [read('p3.b')] }),
+    ...expectDecided('t1 has locked p2.a, so p2 votes no on t4, which reads it', ['c'], 't4', 20, 'abort'),
+    begins('t5', { p1: [add('p1', 10)], p3: [add('p3', -10)] }),
+    ...expectDecided('The accounts p1 and p3 are unlocked', ['c'], 't5', 5, 'commit'),
+    steps.releaseAll,
+  ],
+});
+
+/** t2 is refused while t1 is in doubt. Once t1 is decided, t3 can lock the account that t2 could not. */
+const unlocked = scenario({
+  ...locked,
+  id: 'unlocked',
+  title: 'other transactions want the accounts of one that was in doubt and is now decided',
+  script: [
+    ...inDoubt,
+    steps.releaseAll,
+    steps.wait(20 * delay),
+    begins('t3', { p1: [add('p1.a', 10), read('p1.b')], p3: [add('p3.a', -10)] }),
+    ...expectDecided('t1 is decided everywhere, so t3 can lock the same accounts', ['c'], 't3', 20, 'commit'),
+  ],
+});
+
+/** Several ops on one account. Each starts from the balance that the previous ones left. */
+const opsInOrder = scenario({
+  id: 'ops-in-order',
+  title: 'a read after an add, two adds that together overdraw an account, and money that arrives too late',
+  properties: [lab.trueBalances],
+  ownRule: lab.ac5EverybodyDecides,
+  world: calm(2, 110),
+  script: [
+    begins('t1', { p1: [add('p1.a', -30), read('p1.a')], p2: [read('p2.a'), add('p2.a', 10), add('p2.a', 20)] }),
+    ...expectDecided('Nothing failed', ['c'], 't1', 5, 'commit'),
+    ...expectDecided('Nothing failed', ['p1'], 't1', 20, 'commit'),
+    steps.wait(5 * delay),
+    begins('t2', { p1: [add('p1.a', -60), add('p1.a', -60)], p2: [add('p2.a', 120)] }),
+    ...expectDecided('p1.a has a balance of 70, t2 takes 60 twice', ['c'], 't2', 20, 'abort'),
+    steps.wait(10 * delay),
+    begins('t3', { p1: [add('p1.a', -80), add('p1.a', 80)], p2: [read('p2.a')] }),
+    ...expectDecided('p1.a has a balance of 70, t3 takes 80 before giving it back', ['c'], 't3', 20, 'abort'),
+    steps.wait(10 * delay),
+  ],
+});
+
+export const commitScenarios = [doubledVote, voteMissing, preparedTwice, lateNo, locked, unlocked, opsInOrder];

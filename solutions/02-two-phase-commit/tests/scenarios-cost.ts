@@ -1,0 +1,135 @@
+/** Lab 02 B, hand-written schedules: what a transaction costs. */
+import { type NodeId, type Scenario, type Step, steps, testsOf } from '#course';
+import * as lab from '#lab/02-two-phase-commit';
+
+const { add, begins, calm, delay, expectDecided, read, transfer } = lab;
+const { scenario } = testsOf('B', lab.commitProtocol);
+
+type Cost = Pick<Scenario, 'id' | 'title' | 'ownRule' | 'script'> & {
+  readonly also?: Scenario['properties'];
+  /** The length of the run, in Δ. */
+  readonly delays: number;
+  /** The participant whose vote arrives last, when the others are already in doubt. */
+  readonly late?: NodeId;
+};
+
+/**
+ * One transaction at a time in a world without faults, while the rules count messages and forced writes. p1 votes
+ * immediately and the others much later, so p1 waits almost 3Δ for the decision.
+ */
+const cost = ({ delays, late, also = [], ...test }: Cost): Scenario => {
+  const filters = [
+    { to: 'p1', type: 'prepare', then: { kind: 'deliver', delay: 0.05 * delay } } as const,
+    ...(late === undefined ? [] : [{ from: late, then: { kind: 'deliver', delay } } as const]),
+  ];
+  const properties = [lab.messagesPerTransaction, lab.forcedPerTransaction, ...also];
+  return scenario({ ...test, properties, world: calm(4, delays, { network: { delay: lab.brisk, filters } }) });
+};
+
+const committed = (tx: string, work: lab.Work, writers: readonly NodeId[]): Step[] => [
+  begins(tx, work),
+  ...expectDecided('Nothing failed', ['c', ...writers], tx, 5, 'commit'),
+  steps.wait(10 * delay),
+];
+
+const costOfCommits = cost({
+  id: 'cost-of-commits',
+  title: 'messages and forced writes of commits: two, three and four writers',
+  ownRule: lab.ac4NoFailuresCommit,
+  delays: 50,
+  script: [
+    ...committed('t1', transfer(100, 'p1.a', 'p2.a'), ['p1', 'p2']), // exactly the balance of p1.a
+    ...committed('t2', transfer(5, 'p1.b', 'p2.b', 'p3.a'), ['p1', 'p2', 'p3']),
+    ...committed('t3', transfer(5, 'p4.a', 'p3.a', 'p2.b', 'p1.b'), ['p1', 'p2', 'p3', 'p4']),
+  ],
+});
+
+const costOfReading = cost({
+  id: 'cost-of-reading',
+  title: 'messages and forced writes when some participants only read',
+  ownRule: lab.ac4NoFailuresCommit,
+  delays: 24,
+  script: committed('t1', { ...transfer(7, 'p1.a', 'p2.a'), p3: [read('p3.a')] }, ['p1', 'p2']),
+});
+
+const costOfOnlyReading = cost({
+  id: 'cost-of-only-reading',
+  title: 'messages and forced writes when all participants only read, between two transfers',
+  ownRule: lab.ac4NoFailuresCommit,
+  also: [lab.trueBalances],
+  delays: 50,
+  script: [
+    ...committed('t1', transfer(7, 'p1.a', 'p2.a'), ['p1', 'p2']),
+    begins('t2', { p1: [read('p1.a')], p2: [read('p2.b'), read('p2.a')] }),
+    ...expectDecided('Nothing failed', ['c'], 't2', 5, 'commit'),
+    steps.wait(10 * delay),
+    ...committed('t3', transfer(7, 'p1.a', 'p2.a'), ['p1', 'p2']), // the readers hold no locks
+  ],
+});
+
+const costOfAborts = cost({
+  id: 'cost-of-aborts',
+  title: 'messages and forced writes of aborts: one participant cannot pay, and votes no either last or before others',
+  ownRule: lab.ac5EverybodyDecides,
+  delays: 125,
+  late: 'p4',
+  script: [
+    begins('t1', transfer(500, 'p4.a', 'p1.a', 'p2.a')),
+    ...expectDecided('p4 cannot pay', ['c', 'p1', 'p2'], 't1', 20, 'abort'),
+    steps.wait(10 * delay),
+    begins('t2', { ...transfer(500, 'p4.a', 'p1.a'), p3: [read('p3.a')] }),
+    ...expectDecided('p4 cannot pay', ['c', 'p1'], 't2', 20, 'abort'),
+    steps.wait(10 * delay),
+    begins('t3', { ...transfer(500, 'p1.a', 'p2.a'), p4: [read('p4.a')] }),
+    ...expectDecided('p1 cannot pay', ['c', 'p2'], 't3', 20, 'abort'),
+    steps.wait(10 * delay),
+    begins('t4', { ...transfer(500, 'p1.a', 'p2.a'), p4: [add('p4.a', -500)] }),
+    ...expectDecided('p1 and p4 cannot pay', ['c', 'p2'], 't4', 20, 'abort'),
+    steps.wait(10 * delay),
+  ],
+});
+
+/**
+ * p1 votes no immediately, and c tells p2 before p2 has heard of the transaction. A participant that forgets the abort
+ * votes yes, and then has to inquire.
+ */
+const abortFirst = scenario({
+  id: 'abort-first',
+  title: 'an abort overtakes the prepare of a participant',
+  properties: [lab.messagesPerTransaction, lab.forcedPerTransaction],
+  ownRule: lab.ac5EverybodyDecides,
+  world: calm(2, 60, {
+    network: { delay: 0.1 * delay, filters: [{ to: 'p2', type: 'prepare', then: { kind: 'deliver', delay } }] },
+  }),
+  script: [
+    begins('t1', transfer(500, 'p1.a', 'p2.a')),
+    ...expectDecided('p1 cannot pay', ['c'], 't1', 5, 'abort'),
+    steps.wait(40 * delay),
+  ],
+});
+
+/** No program needs to repeat anything, but one that does must eventually stop. */
+const fallsSilent = scenario({
+  id: 'falls-silent',
+  title: 'the first acknowledgements of a commit are lost; after that there are no faults',
+  properties: [],
+  ownRule: lab.messagesPerTransaction,
+  world: calm(2, 150),
+  script: [
+    steps.hold({ to: 'c', type: 'acknowledge' }),
+    begins('t1', { p1: [add('p1.a', -30)] }),
+    lab.givenCommit('p1', 't1', 20),
+    steps.wait(delay),
+    steps.discard({}),
+    steps.releaseAll,
+    steps.wait(40 * delay),
+    steps.discard({}), // an action, so the `never` counts from here rather than from the previous action
+    steps.never(
+      steps.sent({ type: ['decision', 'inquire'] }),
+      40 * delay,
+      't1 is committed everywhere and nothing was lost in the last 40Δ, but some process still tells or asks about it.',
+    ),
+  ],
+});
+
+export const costScenarios = [costOfCommits, costOfReading, costOfOnlyReading, costOfAborts, abortFirst, fallsSilent];

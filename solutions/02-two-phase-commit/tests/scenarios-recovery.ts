@@ -1,0 +1,252 @@
+/** Lab 02 C, hand-written schedules: who may decide what without the coordinator. */
+import { type NodeId, type Scenario, type Step, steps, testsOf } from '#course';
+import * as lab from '#lab/02-two-phase-commit';
+
+const { begins, calm, delay, expectDecided, givenCommit, givenYes, transfer } = lab;
+const { scenario } = testsOf('C', lab.commitProtocol);
+const t1 = begins('t1', transfer(30, 'p1.a', 'p2.a'));
+
+/**
+ * c decides, only one of three participants hears about it, and c crashes. Answers are held too, so the others learn
+ * nothing.
+ */
+const toldOnly = (told: NodeId): Step[] => {
+  const others = ['p1', 'p2', 'p3'].filter((node) => node !== told);
+  return [
+    steps.hold({ from: 'c', to: others, type: ['decision', 'answer'] }),
+    steps.hold({ from: told, to: others }),
+    begins('t1', transfer(30, 'p1.a', 'p2.a', 'p3.a')),
+    givenCommit(told, 't1', 20),
+    steps.crash('c'),
+  ];
+};
+
+const staysInDoubt = (node: NodeId): Step =>
+  steps.never(
+    lab.decides(node, 't1'),
+    25 * delay,
+    `${node} voted yes on t1 and can reach no process that knows the outcome, but it decided.`,
+  );
+
+/**
+ * This test and the next check decisions made before the repair, correct or not, so no other rule may end the run
+ * earlier.
+ */
+const allUncertain = scenario({
+  id: 'all-uncertain',
+  title: 'the two processes that know of the commit crash while the other two are in doubt; then both restart',
+  properties: [],
+  ownRule: lab.waitsInDoubt,
+  world: calm(3, 150),
+  script: [
+    ...toldOnly('p1'),
+    steps.crash('p1'),
+    steps.discard({}),
+    steps.releaseAll,
+    staysInDoubt('p2'),
+    staysInDoubt('p3'),
+    // p1 alone may not be enough: it has not acknowledged, so it may have recorded the outcome lazily, and lost it.
+    steps.restart('p1'),
+    steps.restart('c'),
+    ...expectDecided('p1, which committed t1, and c have restarted', ['p2', 'p3'], 't1', 25, 'commit'),
+  ],
+});
+
+/** No participant knows the outcome until the coordinator restarts. */
+const coordinatorGone = scenario({
+  id: 'coordinator-gone',
+  title: 'all participants are in doubt until the coordinator restarts',
+  properties: [],
+  ownRule: lab.waitsInDoubt,
+  world: calm(2, 150),
+  script: [
+    steps.hold({ from: 'c', type: ['decision', 'answer'] }),
+    t1,
+    givenCommit('c', 't1', 20),
+    steps.crash('c'),
+    steps.discard({}),
+    steps.releaseAll,
+    staysInDoubt('p1'),
+    staysInDoubt('p2'),
+    // A restart changes nothing about what p1 has promised.
+    steps.crash('p1'),
+    steps.restart('p1'),
+    staysInDoubt('p1'),
+    steps.restart('c'),
+    ...expectDecided('c, which committed t1, has restarted', ['p1', 'p2'], 't1', 25, 'commit'),
+  ],
+});
+
+/**
+ * p2 is down, so a program that asks only one other participant, or only the next in a ring, gets no answer in one of
+ * these two tests.
+ */
+const askedByOne = (id: string, told: NodeId, asks: NodeId): Scenario =>
+  scenario({
+    id,
+    title: `the coordinator tells only ${told} and never restarts; ${asks} can reach ${told}, and p2 is down for a while`,
+    properties: [lab.ac1Agreement, lab.acknowledgedIsRecorded],
+    ownRule: lab.cooperativeTermination,
+    world: calm(3, 150),
+    script: [
+      ...toldOnly(told),
+      steps.crash('p2'),
+      steps.discard({ from: 'c' }),
+      steps.releaseAll,
+      ...expectDecided(`${told} has committed t1 and can be asked`, [asks], 't1', 30, 'commit'),
+      steps.restart('p2'),
+      ...expectDecided('p2 has restarted, the others have committed t1', ['p2'], 't1', 30, 'commit'),
+    ],
+  });
+
+/**
+ * c crashes before deciding t1, on which only p1 has voted yes. p2 refuses, and need not report that to the
+ * application, so a second transaction provides a decision for all to agree on.
+ */
+const refuses = (id: string, title: string, before: readonly Step[], work: lab.Work): Scenario =>
+  scenario({
+    id,
+    title,
+    properties: [lab.ac1Agreement, lab.ac2NoReversal, lab.presumedAbort],
+    ownRule: lab.cooperativeTermination,
+    world: calm(2, 150),
+    script: [
+      steps.hold({ to: 'c', type: 'vote' }),
+      ...before,
+      begins('t1', work),
+      steps.given(steps.sent({ from: 'p1', type: 'vote', where: lab.isYes }), 20 * delay, 'p1 did not vote yes.'),
+      steps.wait(delay), // p2 has voted too, and c waits at least 2Δ for votes
+      steps.crash('c'),
+      steps.discard({ to: 'c' }),
+      ...expectDecided('p2 has not voted yes and can refuse', ['p1'], 't1', 25, 'abort'),
+      steps.releaseAll,
+      steps.restart('c'),
+      steps.wait(40 * delay),
+      begins('t2', transfer(30, 'p1.b', 'p2.b')),
+      ...expectDecided('t1 has been over for 40Δ', ['c', 'p1', 'p2'], 't2', 20, 'commit'),
+    ],
+  });
+
+const noPrepare = steps.hold({ to: 'p2', type: 'prepare' });
+const small = transfer(30, 'p1.a', 'p2.a');
+
+const notPutOff = scenario({
+  id: 'not-put-off',
+  title: 'a participant is in doubt while new work keeps arriving',
+  properties: [lab.ac1Agreement],
+  ownRule: lab.cooperativeTermination,
+  world: calm(2, 60, {
+    // There is never a gap of 2Δ, so a timer that new work resets never fires.
+    requests: Array.from({ length: 13 }, (_, i) => ({
+      at: (2 + 1.2 * i) * delay,
+      node: 'c',
+      request: lab.begin(`t${i + 2}`, transfer(0, i % 2 === 0 ? 'p1.b' : 'p1')),
+    })),
+  }),
+  script: [
+    steps.hold({ from: 'c', to: 'p1', type: ['decision', 'answer'], where: lab.isOf('t1') }),
+    t1,
+    givenYes('p1'),
+    steps.expect(
+      steps.sent({ from: 'p1', to: 'p2', type: 'inquire', where: lab.isOf('t1') }),
+      15.5 * delay,
+      'p1 voted yes on t1 and has heard nothing since. Other work keeps arriving, and p1 has not asked p2 in 15Δ.',
+    ),
+  ],
+});
+
+/** A program that asks one process at a time takes too long to get back to each of them. */
+const asksEverybody = scenario({
+  id: 'asks-everybody',
+  title: 'one of four participants is in doubt: how often does it ask the last one?',
+  properties: [lab.ac1Agreement],
+  ownRule: lab.cooperativeTermination,
+  world: calm(4, 60),
+  script: [
+    steps.hold({ to: 'p1', type: ['decision', 'answer'] }),
+    begins('t1', transfer(30, 'p1.a', 'p2.a', 'p3.a', 'p4.a')),
+    givenYes('p1'),
+    ...['', ' again'].map((again) =>
+      steps.expect(
+        steps.sent({ from: 'p1', to: 'p4', type: 'inquire' }),
+        15.5 * delay,
+        `p1 voted yes on t1 and has heard nothing since, but has not asked p4${again} in 15Δ.`,
+      ),
+    ),
+  ],
+});
+
+const asksAboutBoth = (why: string): Step[] =>
+  Object.entries({ t1: 'p2', t2: 'p3' }).map(([tx, to]) =>
+    steps.expect(
+      steps.sends('p1', to, { type: 'inquire', tx }),
+      15.5 * delay,
+      `${why}, but has not asked ${to} about ${tx} in 15Δ.`,
+    ),
+  );
+
+const twoDoubts = scenario({
+  id: 'two-doubts',
+  title: 'a participant is in doubt about two transactions with different writers, before and after a restart',
+  properties: [lab.asksInDoubt],
+  ownRule: lab.asksInDoubt,
+  world: calm(3, 100),
+  script: [
+    steps.hold({ to: 'p1', type: ['decision', 'answer'] }),
+    t1,
+    givenYes('p1'),
+    begins('t2', transfer(30, 'p1.b', 'p3.b')),
+    givenYes('p1'),
+    ...asksAboutBoth('p1 voted yes on t1 and t2'),
+    steps.crash('p1'),
+    steps.restart('p1'),
+    ...asksAboutBoth('p1 restarted in doubt about t1 and t2'),
+  ],
+});
+
+const noRecord = scenario({
+  id: 'no-record',
+  title: 'the coordinator crashes before deciding, and restarts with an empty log',
+  properties: [lab.ac1Agreement, lab.ac2NoReversal],
+  ownRule: lab.presumedAbort,
+  world: calm(2, 150, {
+    // p1 and p2 cannot hear each other, so everything depends on what c says.
+    network: { delay: lab.brisk, filters: [{ from: ['p1', 'p2'], to: ['p1', 'p2'], then: { kind: 'drop' } }] },
+  }),
+  script: [
+    steps.hold({ to: 'c', type: 'vote' }),
+    t1,
+    steps.given(steps.sent({ from: 'p1', type: 'vote' }), 5 * delay, 'p1 did not vote.'),
+    steps.given(steps.sent({ from: 'p2', type: 'vote' }), 5 * delay, 'p2 did not vote.'),
+    steps.crash('c'),
+    steps.discard({}),
+    steps.releaseAll,
+    steps.wait(10 * delay),
+    steps.restart('c'),
+    ...expectDecided('c has restarted with no record of t1', ['p1', 'p2'], 't1', 25),
+  ],
+});
+
+export const recoveryScenarios = [
+  allUncertain,
+  coordinatorGone,
+  askedByOne('told-one', 'p1', 'p3'),
+  askedByOne('told-last', 'p3', 'p1'),
+  refuses(
+    'not-voted',
+    'the coordinator is gone, and one participant has never heard of the transaction',
+    [noPrepare],
+    small,
+  ),
+  refuses(
+    'not-wanted',
+    'the coordinator is gone, and the application of one participant refused before the prepare arrived',
+    [noPrepare, steps.ask('p2', { type: 'refuse', tx: 't1' })],
+    small,
+  ),
+  refuses('voted-no', 'the coordinator is gone, and one participant has voted no', [], transfer(500, 'p2.a', 'p1.a')),
+  notPutOff,
+  asksEverybody,
+  twoDoubts,
+  noRecord,
+];

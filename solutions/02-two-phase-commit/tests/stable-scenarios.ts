@@ -1,0 +1,203 @@
+/** Lab 02 A, hand-written schedules: ways in which a pair of pages can be lost, or can flip between two values. */
+import { type Scenario, type Step, steps, testsOf } from '#course';
+import * as lab from '#lab/02-two-phase-commit';
+
+const { ask, cleanup, cleanupEvery, finds, get, put } = lab;
+const disk = { pairs: 3, softReads: 3, badWrites: 3 } as const;
+
+/** The scenario's own rule defaults to `every-request-answered`. */
+const scenario = ({
+  disk: disks = disk,
+  ...test
+}: Pick<Scenario, 'id' | 'title' | 'properties' | 'script'> & {
+  readonly ownRule?: Scenario['ownRule'];
+  readonly disk?: Parameters<typeof lab.storage>[0];
+}): Scenario =>
+  testsOf('A', lab.stableProtocol).scenario({
+    ownRule: lab.everyRequestAnswered,
+    world: { plan: { nodes: [lab.storage(disks)], network: { delay: 1 }, until: 2000 } },
+    ...test,
+  });
+
+const decay = (copy: 0 | 1, page: number): Step => ({ kind: 'decay', node: 'd1', copy, page });
+const cleanupTime = steps.wait(2.5 * cleanupEvery);
+/** Restarts the node shortly after a crash. */
+const restart = [steps.wait(5), steps.restart('d1'), steps.wait(1)];
+
+const oneAfterTheOther = scenario({
+  id: 'one-after-the-other',
+  title: 'one copy of a page decays, and much later the other',
+  ownRule: lab.cleanedUpInTime,
+  properties: [lab.everyRequestAnswered],
+  script: [
+    ...ask(put('r1', 1, 'a')),
+    decay(0, 1),
+    cleanupTime,
+    decay(1, 1),
+    cleanupTime,
+    decay(0, 1),
+    ...finds('r2', 1, 'a'),
+    cleanupTime,
+  ],
+});
+
+/** The first effect is a put of one copy; the crash cuts off the next. */
+const betweenTheCopies = (keep: number, torn: 'bad' | 'old', data = 'b'): Scenario =>
+  scenario({
+    id: `cut-off-after-${keep}-${torn === 'bad' ? 'torn' : 'whole'}${data === 'a' ? '-same' : ''}`,
+    title:
+      `a crash interrupts a put${data === 'a' ? ' of the same data' : ''} after ${keep} ` +
+      `${keep === 1 ? 'effect' : 'effects'}${torn === 'bad' ? ' and tears the next' : ''}; ` +
+      'then pages decay, one after the other',
+    // A program that skips unchanged data has no put to interrupt when the data is the same.
+    properties: [...(data === 'a' ? [] : [lab.stableValue]), lab.cleanBeforeAnswer, lab.cleanedUpInTime],
+    script: [
+      ...ask(put('r1', 1, 'a')),
+      { kind: 'crash-inside', node: 'd1', keep, torn },
+      steps.ask('d1', put('r2', 1, data)),
+      ...restart,
+      steps.ask('d1', get('r3', 1)),
+      steps.wait(1),
+      decay(0, 1),
+      steps.ask('d1', get('r4', 1)),
+      cleanupTime,
+      decay(1, 1),
+      steps.ask('d1', get('r5', 1)),
+      steps.wait(1),
+    ],
+  });
+
+const sameAgain = scenario({
+  id: 'same-again',
+  title: 'a page is put again with the same data after one copy has decayed',
+  properties: [lab.everyRequestAnswered],
+  ownRule: lab.bothCopiesWritten,
+  script: [
+    ...ask(put('r1', 1, 'a')),
+    decay(1, 1),
+    ...ask(put('r2', 1, 'a')),
+    decay(0, 1),
+    ...finds('r3', 1, 'a'),
+    ...ask(put('r4', 1, 'a')),
+    decay(1, 1),
+    ...finds('r5', 1, 'a'),
+  ],
+});
+
+const bothDecay = scenario({
+  id: 'disaster',
+  title: 'both copies of a page decay: it is lost, the others are not, and a put restores it',
+  properties: [lab.disastersAreLost],
+  script: [
+    ...ask(put('r1', 1, 'a')),
+    ...ask(put('r2', 2, 'b')),
+    decay(0, 1),
+    decay(1, 1),
+    ...[get('r3', 1), get('r4', 2), cleanup('r5'), get('r6', 1), put('r7', 1, 'c'), get('r8', 1)].flatMap(ask),
+    decay(0, 1),
+    ...[get('r9', 1), cleanup('r10')].flatMap(ask),
+  ],
+});
+
+const revived = scenario({
+  id: 'lost-and-found',
+  title: 'a lost page revives spontaneously',
+  properties: [lab.disastersAreLost],
+  script: [
+    ...ask(put('r1', 1, 'a')),
+    decay(0, 1),
+    decay(1, 1),
+    ...ask(get('r2', 1)),
+    { kind: 'revive', node: 'd1', copy: 1, page: 1 },
+    ...[get('r3', 1), cleanup('r4')].flatMap(ask),
+  ],
+});
+
+const softReadErrors = scenario({
+  id: 'soft-read-errors',
+  title: 'all reads fail as many times in a row as allowed',
+  ownRule: lab.disastersAreLost,
+  properties: [lab.everyRequestAnswered],
+  disk: { ...disk, softRead: 1 },
+  script: [
+    ...ask(put('r1', 1, 'a')),
+    ...finds('r2', 1, 'a'),
+    ...ask(cleanup('r3')),
+    steps.crash('d1'),
+    ...restart,
+    ...finds('r4', 1, 'a'),
+    ...ask(put('r5', 0, 'b')),
+    ...finds('r6', 0, 'b'),
+  ],
+});
+
+/** A page that was never written contains null, which is easily mistaken for one of these. */
+const oddStrings = Object.values(lab.promises.data.forms);
+
+const firstPutLost = scenario({
+  id: 'first-put-lost',
+  title: 'each unusual string is put on a page that was never written, and the first write changes nothing',
+  properties: [lab.bothCopiesWritten],
+  disk: { ...disk, pairs: oddStrings.length, badWrites: 2 },
+  script: oddStrings.flatMap((data, page): Step[] => [
+    { kind: 'disk-outcomes', node: 'd1', puts: ['null', 'good', 'good'] },
+    ...ask(put(`p${page}`, page, data)),
+    ...finds(`g${page}`, page, data),
+  ]),
+});
+
+const firstPutCutOff = scenario({
+  id: 'first-put-cut-off',
+  title: 'each unusual string is put on a page that was never written, and a crash occurs between the copies',
+  properties: [lab.cleanBeforeAnswer],
+  disk: { ...disk, pairs: oddStrings.length },
+  script: oddStrings.flatMap((data, page): Step[] => [
+    { kind: 'crash-inside', node: 'd1', keep: 1, torn: 'old' },
+    steps.ask('d1', put(`p${page}`, page, data)),
+    ...restart,
+    ...ask(get(`g${page}`, page)),
+  ]),
+});
+
+/** No request and no restart repairs anything here. */
+const afterDisaster = scenario({
+  id: 'after-a-disaster',
+  title: 'a page is lost for a long time: the others are still cleaned up, and so is this one once it is back',
+  properties: [lab.cleanedUpInTime],
+  script: [
+    ...[decay(0, 1), decay(1, 1), ...ask(get('r1', 1)), decay(1, 0), decay(0, 2), cleanupTime],
+    ...[...ask(put('r2', 1, 'a')), decay(1, 1), cleanupTime],
+    ...[decay(0, 1), decay(1, 1), cleanupTime],
+    { kind: 'revive', node: 'd1', copy: 1, page: 1 },
+    ...[...ask(cleanup('r3')), decay(0, 1), cleanupTime],
+  ],
+});
+
+const writesGoWrong = scenario({
+  id: 'writes-go-wrong',
+  title: 'all writes fail as many times in a row as allowed: some leave the page bad, and some change nothing',
+  properties: [lab.bothCopiesWritten, lab.oneCopyAtATime],
+  disk: { ...disk, badWrite: 0.5, nullWrite: 0.5 },
+  script: [
+    ...[put('r1', 1, 'a'), get('r2', 1), put('r3', 1, 'b'), put('r4', 0, 'c')].flatMap(ask),
+    decay(0, 1),
+    ...[get('r5', 1), cleanup('r6'), get('r7', 1)].flatMap(ask),
+  ],
+});
+
+export const stableScenarios = [
+  oneAfterTheOther,
+  betweenTheCopies(0, 'bad'),
+  betweenTheCopies(1, 'old'),
+  betweenTheCopies(1, 'bad'),
+  betweenTheCopies(2, 'old'),
+  betweenTheCopies(1, 'old', 'a'), // the copies may differ only in metadata
+  sameAgain,
+  bothDecay,
+  revived,
+  softReadErrors,
+  firstPutLost,
+  firstPutCutOff,
+  afterDisaster,
+  writesGoWrong,
+];

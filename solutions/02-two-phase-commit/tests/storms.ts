@@ -1,0 +1,56 @@
+/**
+ * Lab 02 B and C, random schedules. Each storm checks all the rules of its part, and each run has its own mix of
+ * faults.
+ */
+import { testsOf } from '#course';
+import * as lab from '#lab/02-two-phase-commit';
+
+const commit = testsOf('B', lab.commitProtocol);
+const recovery = testsOf('C', lab.commitProtocol);
+
+const commitStorm = commit.storm({
+  id: 'commit-storm',
+  title:
+    'conflicting transactions; links are cut, and messages are lost, duplicated and reordered; then the faults stop',
+  seeds: 70,
+  properties: lab.commitRules,
+  world: (draw) => lab.busy(draw, { lost: 0.25, doubled: 0.4, late: 0.4, cuts: 6 }, { transactions: 28 }),
+});
+
+const neverAtRest = commit.storm({
+  id: 'never-at-rest',
+  title: 'new transactions keep arriving; messages are lost only at the start',
+  seeds: 12,
+  properties: lab.commitRules,
+  world: lab.restless,
+});
+
+const crashStorm = recovery.storm({
+  id: 'crash-storm',
+  title:
+    'processes crash between any two effects, messages are lost, duplicated and reordered, and links are cut; ' +
+    'then all are up',
+  seeds: 70,
+  properties: lab.recoveryRules,
+  world: (draw) => lab.busy(draw, { lost: 0.2, doubled: 0.3, late: 0.3, cuts: 4, crashes: 16 }, { transactions: 36 }),
+});
+
+const restarts = recovery.storm({
+  id: 'restarts',
+  title: 'some node restarts after each transaction, while earlier ones are still open',
+  seeds: 20,
+  properties: [...lab.recoveryRules, lab.asksInDoubt],
+  world: lab.restarting,
+});
+
+/** At the end, a participant in doubt can ask only the other participants. */
+const coordinatorLost = recovery.storm({
+  id: 'coordinator-lost',
+  title: 'the coordinator crashes permanently in the middle of its work; all participants are up at the end',
+  seeds: 40,
+  properties: [...lab.crashRules, lab.presumedAbort, lab.cooperativeTermination],
+  world: (draw) =>
+    lab.busy(draw, { lost: 0.15, doubled: 0.2, late: 0.2, crashes: 6 }, { transactions: 42, gone: true }),
+});
+
+export const storms = [commitStorm, neverAtRest, crashStorm, restarts, coordinatorLost];

@@ -1,0 +1,289 @@
+/** Lab 03 B, hidden. */
+import { type Facts, type Step, statisticalTest, steps } from '#course';
+import * as gossip from '#lab/03-gossip';
+
+const { scenario, storm, modelCheck } = gossip.partB;
+const two = ['n2', 'n10'];
+const four = [...two, 'n1', 'n11'];
+
+const alone = scenario({
+  id: 'alone',
+  title: 'one site, with no partner to exchange with',
+  properties: [gossip.converges],
+  ownRule: gossip.converges,
+  world: gossip.calm(
+    ['n2'],
+    { exchange: 'push-pull', cycles: 'timer' },
+    { requests: [gossip.update(5, 'n2', 'x', 'v1'), gossip.update(50, 'n2', 'x', 'v2')], until: 100 },
+    gossip.askAll(90, ['n2'], ['x']),
+  ),
+  script: [],
+});
+
+/** Both sides of a partition serve updates. */
+const merge = scenario({
+  id: 'merge',
+  title: 'two partitioned sites update the same keys at the same instants, and then reconnect',
+  properties: [gossip.converges, gossip.sumsTell],
+  ownRule: gossip.converges,
+  world: gossip.calm(
+    two,
+    { exchange: 'push-pull' },
+    {
+      observe: [15, 25, 250],
+      faults: [{ kind: 'partition', at: 5, for: 100, sides: [['n2'], ['n10']] }],
+      requests: [
+        gossip.update(10, 'n2', 'x', 'a1'),
+        gossip.update(10, 'n10', 'x', 'b1'),
+        gossip.update(20, 'n10', 'y', 'b2'),
+        gossip.update(20, 'n2', 'y', 'a2'),
+      ],
+      until: 300,
+    },
+    [
+      gossip.cycle(50, 'n2', 1),
+      gossip.cycle(150, 'n10', 2),
+      gossip.cycle(200, 'n2', 3),
+      ...gossip.askAll(290, two, ['x', 'y']),
+    ],
+  ),
+  script: [],
+});
+
+/** The stamps differ only in their sites, so a sum that omits the site is the same for both. */
+const sameValue = scenario({
+  id: 'same-value',
+  title: 'two sites receive the same update to the same key at the same instant',
+  properties: [gossip.converges],
+  ownRule: gossip.converges,
+  world: gossip.calm(
+    two,
+    { exchange: 'push-pull' },
+    { requests: two.map((site) => gossip.update(10, site, 'x', 'v', `u-${site}`)), until: 100 },
+    [gossip.cycle(30, 'n2', 1), gossip.cycle(60, 'n10', 2), ...gossip.askAll(90, two, ['x'])],
+  ),
+  script: [],
+});
+
+/** A message that was sent may not have arrived, so later exchanges must send its entries again. */
+const lostContents = scenario({
+  id: 'lost-contents',
+  title: 'two sites have one update each; all contents messages are lost at first, and none later',
+  properties: [gossip.converges],
+  ownRule: gossip.converges,
+  world: gossip.calm(
+    two,
+    { exchange: 'push-pull' },
+    {
+      network: { delay: 5, filters: [{ type: 'contents', window: [0, 110], then: { kind: 'drop' } }] },
+      requests: [gossip.update(5, 'n2', 'x', 'a1'), gossip.update(5, 'n10', 'y', 'b1')],
+      until: 300,
+    },
+    [
+      ...[20, 50, 80, 120, 150, 180, 210].map((at, i) => gossip.cycle(at, two[i % 2] ?? '', i + 1)),
+      ...gossip.askAll(290, two, ['x', 'y']),
+    ],
+  ),
+  script: [
+    steps.given(steps.sent({ type: 'contents' }), 110, 'In three exchanges no site sent contents, so none were lost.'),
+  ],
+});
+
+const antiEntropyStorm = gossip.exchangeStorm({
+  id: 'anti-entropy-storm',
+  title: 'one to 24 sites update the same keys; crashes inside handlers, partitions, one-way too, loss, duplicates',
+  sites: [3, 9],
+  updates: 24,
+  crashes: 5,
+  partitions: 3,
+  seeds: 80,
+});
+
+/** Requests arrive more often than any timer fires, until the end. A timer that every request resets never fires. */
+const everyPeriod = (period: number) =>
+  scenario({
+    id: `every-${period}-ms`,
+    title: `four sites with cycles of ${period} ms: how often does each start an exchange, and with whom?`,
+    properties: [gossip.exchangesBegin(gossip.converges), gossip.sumsTell],
+    ownRule: gossip.converges,
+    world: gossip.calm(
+      four,
+      { exchange: 'push-pull', cycles: 'timer', period },
+      {
+        requests: gossip.busy(four, period / 3, 60 * period),
+        network: { delay: [period / 10, period / 5] },
+        observe: Array.from({ length: 59 }, (_, i) => (i + 0.9) * period),
+        until: 60 * period,
+      },
+    ),
+    script: [],
+  });
+
+/** Equal copies are no reason to stop exchanging, because later updates must spread too. */
+const longSilence = scenario({
+  id: 'long-silence',
+  title: 'two sites have nothing new to tell each other for 40 cycles; then there is an update',
+  properties: [gossip.exchangesBegin(gossip.converges), gossip.converges],
+  ownRule: gossip.converges,
+  world: gossip.calm(
+    two,
+    { exchange: 'push-pull', cycles: 'timer' },
+    { requests: [gossip.update(5, 'n2', 'x', 'v1'), gossip.update(405, 'n10', 'x', 'v2')], until: 460 },
+    gossip.askAll(450, two, ['x']),
+  ),
+  script: [],
+});
+
+const crowd = Array.from({ length: gossip.promises.sites.to }, (_, i) => `n${i + 1}`);
+const many = 100;
+
+/**
+ * With nothing to tell, a site sends only to the partners that it chose. Uniform draws miss 23 · (22/23)¹⁰⁰ sites on
+ * average. Other strategies that keep returning to every site may miss a few more.
+ */
+const neverChosen = statisticalTest({
+  id: 'never-chosen',
+  title: `${crowd.length} sites with equal copies, ${many} cycles: how many others does a site never choose?`,
+  part: 'B',
+  protocol: gossip.exchanges,
+  runs: 1,
+  world: () => ({
+    plan: {
+      nodes: gossip.sites(crowd, { exchange: 'push', cycles: 'world', period: gossip.period }),
+      network: { delay: 1 },
+      until: (many + 2) * gossip.period,
+    },
+    workload: gossip.rounds(crowd, { most: many }),
+  }),
+  ownRule: gossip.converges,
+  reference: { mean: 0.27, tolerance: 3, runs: 20_000, atMost: true },
+  unit: 'sites that a site never chooses, on average',
+  fold: {
+    initial: () => new Set<string>(),
+    on: {
+      send: (chosen: Set<string>, { node, to }: Facts['send']) => chosen.add(`${node} ${to}`),
+    },
+    metric: (chosen: Set<string>) => crowd.length - 1 - chosen.size / crowd.length,
+  },
+});
+
+const alike = ['user/1', 'User/1', 'user/1 ', 'user'];
+
+/** The second update of the nth key is interrupted after n of its effects. */
+const crashInUpdate = scenario({
+  id: 'crash-in-update',
+  title: 'a site crashes at every point of an update: what it said before must still be true',
+  properties: [gossip.nothingRolledBack],
+  ownRule: gossip.nothingRolledBack,
+  world: gossip.calm(['n2'], { exchange: 'pull' }, { until: 500 }),
+  script: alike.flatMap((key, i): Step[] => [
+    gossip.ask(gossip.update(0, 'n2', key, `v${i}`)),
+    steps.wait(5),
+    { kind: 'crash-inside', node: 'n2', keep: i + 1 },
+    gossip.ask(gossip.update(0, 'n2', key, `w${i}`)),
+    steps.wait(5),
+    steps.restart('n2'),
+    steps.wait(5),
+    ...alike.slice(0, i + 1).map((asked) => steps.ask('n2', { type: 'get', id: `g${i}-${asked}`, key: asked })),
+    steps.wait(5),
+  ]),
+});
+
+/** The copy no longer contains any stamp from n2, although n2 has issued one. */
+const replacedStamp = scenario({
+  id: 'replaced-stamp',
+  title: "a site's only update is overwritten by another; the site crashes, and then updates a different key",
+  properties: [gossip.stampsRise],
+  ownRule: gossip.stampsRise,
+  world: gossip.calm(two, { exchange: 'push-pull' }, { until: 500 }),
+  script: [
+    gossip.ask(gossip.update(0, 'n2', 'x', 'v1')),
+    steps.wait(1),
+    gossip.ask(gossip.cycle(0, 'n2', 1)),
+    steps.wait(50),
+    gossip.ask(gossip.update(0, 'n10', 'x', 'v2')),
+    steps.wait(1),
+    gossip.ask(gossip.cycle(0, 'n2', 2)),
+    steps.wait(50),
+    steps.crash('n2'),
+    steps.restart('n2'),
+    gossip.ask(gossip.update(0, 'n2', 'y', 'v3')),
+    gossip.storesItsOwn('n2', 'v3'),
+    // Again, without the clock advancing.
+    steps.crash('n2'),
+    steps.restart('n2'),
+    gossip.ask(gossip.update(0, 'n2', 'z', 'v4')),
+    steps.wait(5),
+  ],
+});
+
+/** A design that occasionally compacts its storage has a moment when an entry is only half written. */
+const oneBusySite = storm({
+  id: 'one-busy-site',
+  title: 'one site, twelve keys, seventy updates; many crashes, each at any point of an update',
+  properties: [gossip.nothingRolledBack, gossip.converges],
+  seeds: 40,
+  world(draw) {
+    const keys = Array.from({ length: 12 }, (_, i) => `k${i}`);
+    const times = Array.from({ length: 70 }, (_, i) => 10 * (i + 1));
+    return gossip.calm(
+      ['n2'],
+      { exchange: 'pull' },
+      {
+        requests: times.flatMap((at, i) => {
+          const key = draw.pick(keys, 'key', i);
+          // The get comes first, or the update would hide that the entry was lost.
+          return [...gossip.askAll(at - 2, ['n2'], [key]), gossip.update(at, 'n2', key, `v${i}`)];
+        }),
+        faults: times
+          .filter((_, i) => draw.chance('crash', i) < 0.6)
+          .map((at) => ({
+            kind: 'crash',
+            node: 'n2',
+            at: at - 1,
+            u: draw.chance('effects', at),
+            waitMs: 5,
+            restartAfter: 3,
+          })),
+        until: 750,
+      },
+      gossip.askAll(730, ['n2'], keys),
+    );
+  },
+});
+
+const everyMerge = modelCheck({
+  id: 'every-merge',
+  title:
+    'two sites update one key and exchange, one of them may crash; messages arrive any number of times: every schedule',
+  nodes: gossip.sites(two, { exchange: 'push-pull', cycles: 'world', period: 10 }),
+  network: 'set',
+  requests: [
+    gossip.update(1, 'n2', 'x', 'a1'),
+    gossip.cycle(2, 'n2', 1),
+    gossip.update(1, 'n10', 'x', 'b1'),
+    gossip.update(2, 'n10', 'x', 'b2'),
+    gossip.cycle(3, 'n10', 2),
+  ],
+  crashes: { most: 1 },
+  properties: gossip.databaseRules,
+  bounds: { states: 200_000 },
+});
+
+export const antiEntropyTests = [
+  alone,
+  merge,
+  sameValue,
+  lostContents,
+  gossip.equalCopies('push'),
+  gossip.equalCopies('pull'),
+  crashInUpdate,
+  replacedStamp,
+  oneBusySite,
+  everyMerge,
+  everyPeriod(10),
+  everyPeriod(250),
+  longSilence,
+  neverChosen,
+  antiEntropyStorm,
+];

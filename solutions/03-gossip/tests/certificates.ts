@@ -1,0 +1,293 @@
+/** Lab 03 D, hidden: obsolete copies that come back long after every site has forgotten the deletion. */
+import { type NodeId, type Step, typed } from '#course';
+import * as gossip from '#lab/03-gossip';
+import { lateMessages } from './late-messages.ts';
+
+const { workload, steps } = typed<gossip.CertificateTypes>();
+
+const { scenario } = gossip.partD;
+const two = ['n2', 'n10'];
+const three = ['n2', 'n10', 'n1'];
+const options = { exchange: 'push-pull', ...gossip.lifetimes };
+
+/** `each` cycles of each of these sites, in turn. */
+const cycles = (from: number, each: number, ...nodes: readonly NodeId[]) =>
+  Array.from({ length: each * nodes.length }, (_, i) =>
+    gossip.cycle(from + 20 * i, nodes[i % nodes.length] ?? '', 1 + i),
+  );
+
+/** The precondition for a later copy to be obsolete. */
+const hasCopy = (node: NodeId, value: string | null, within: number): Step => {
+  const what = value === null ? 'a death certificate' : `x = ${value}`;
+  return steps.given(gossip.stores(node, value), within, `${node} never stored ${what}, so the test cannot continue.`);
+};
+
+/**
+ * Both sites are retention sites, so there is a dormant certificate, which has survived a crash, when n10 comes back
+ * with an obsolete copy after τ₁.
+ */
+const obsoleteCopy = (id: string, item: string, value: string) =>
+  scenario({
+    id,
+    title: `a site comes back with ${item} when the certificate is dormant`,
+    properties: [gossip.staysDeleted, gossip.certificatesExpire],
+    ownRule: gossip.staysDeleted,
+    world: gossip.calm(
+      two,
+      options,
+      {
+        faults: [
+          { kind: 'crash', node: 'n10', at: 100, restartAfter: 900 },
+          { kind: 'crash', node: 'n2', at: 930, restartAfter: 10 },
+        ],
+        observe: [950, 2000],
+        until: 2010,
+      },
+      [
+        gossip.update(10, 'n2', 'x', value),
+        ...cycles(30, 1, 'n10', 'n2'),
+        gossip.deletion(110, 'n2', 'x'),
+        gossip.cycle(900, 'n2', 1),
+        ...cycles(1100, 2, 'n10', 'n2'),
+        ...gossip.askAll(1240, two, ['x']),
+        // n10's copy starts a new τ₁ for the certificate.
+        ...cycles(1900, 1, 'n10', 'n2'),
+      ],
+    ),
+    script: [hasCopy('n10', value, 100)],
+  });
+
+/** A cycle that is needed only while none of those sites has stored anything since `from`. */
+interface Attempt {
+  readonly at: number;
+  readonly node: NodeId;
+  readonly from: number;
+  readonly until: readonly NodeId[];
+}
+
+/** Partners are random, so an exchange between two of three sites may need several attempts. */
+const attempts = (from: number, count: number, node: NodeId, ...until: readonly NodeId[]): Attempt[] =>
+  Array.from({ length: count }, (_, i) => ({ at: from + 20 * i, node, from, until }));
+
+/**
+ * Like `owed`, plus any attempts that are still needed when they are due. The state lists the sites that stored
+ * something.
+ */
+const owedUntil = (requests: gossip.Requests, tries: readonly Attempt[]) =>
+  workload<readonly NodeId[]>({
+    init: () => ({
+      ...gossip.owed(requests).init(),
+      state: [],
+      wake: tries.map(({ at }, i) => ({ after: at, key: `${i}` })),
+    }),
+    onOutput: (state, node, output) => ({
+      state: output.type === 'stored' ? [...state, node] : state,
+    }),
+    onTime(before, key) {
+      const { at, from, node, until } = tries[Number(key)] as Attempt; // `init` uses indices as keys
+      const state = at === from ? [] : before;
+      if (until.some((it) => state.includes(it))) return { state };
+      return { state, requests: [{ node, after: 0, request: { type: 'cycle', n: Number(key) + 1 } }] };
+    },
+  });
+
+/** n1 has the certificate, and meets n10, which still has the obsolete copy; n2 has updated the item meanwhile. */
+const reinstated = scenario({
+  id: 'reinstated',
+  title:
+    'an item is deleted and updated again; ' +
+    'a site that missed the update sees an obsolete copy, and its certificate awakens',
+  properties: [gossip.reinstatedSurvives],
+  ownRule: gossip.reinstatedSurvives,
+  world: {
+    ...gossip.calm(
+      three,
+      { ...options, tau2: 4000, retention: 3 }, // a certificate that never awakens lasts to the end, too
+      {
+        faults: [
+          { kind: 'crash', node: 'n10', at: 790, restartAfter: 1810 },
+          { kind: 'partition', at: 2400, for: 1000, sides: [['n2'], ['n1', 'n10']] },
+        ],
+        until: 4250,
+      },
+    ),
+    workload: owedUntil(
+      [
+        gossip.update(10, 'n2', 'x', 'old'),
+        gossip.deletion(800, 'n2', 'x'),
+        gossip.update(2450, 'n2', 'x', 'again'),
+        ...gossip.askAll(4240, ['n2', 'n1'], ['x']),
+      ],
+      [
+        ...attempts(30, 36, 'n10', 'n10'),
+        ...attempts(820, 36, 'n1', 'n1'),
+        ...attempts(2650, 36, 'n10', 'n10'),
+        ...attempts(3450, 36, 'n2', 'n1', 'n2'),
+      ],
+    ),
+  },
+  script: [hasCopy('n10', 'old', 780), hasCopy('n1', null, 1700)],
+});
+
+/** All sites have the certificate; r = 1, so at most one still has it after τ₁. */
+const retentionSite = scenario({
+  id: 'retention-site',
+  title: 'three sites, one retention site: who keeps a certificate after τ₁?',
+  properties: [gossip.certificatesExpire],
+  ownRule: gossip.certificatesExpire,
+  world: {
+    ...gossip.calm(three, { ...options, retention: 1 }, { observe: [300, 1100], until: 1110 }),
+    workload: owedUntil(
+      [gossip.deletion(10, 'n2', 'x'), ...three.map((node, i) => gossip.cycle(950 + 20 * i, node, 100))],
+      [...attempts(30, 28, 'n10', 'n10'), ...attempts(38, 27, 'n1', 'n1')],
+    ),
+  },
+  script: [hasCopy('n10', null, 600), hasCopy('n1', null, 600)],
+});
+
+/** A site that can draw the same retention site twice passes twelve deletions only once in 4,096 runs. */
+const bothRetain = scenario({
+  id: 'two-retention-sites',
+  title: 'two sites, r = 2, twelve deletions: which retention sites do the certificates name?',
+  properties: [gossip.certificatesAreSent],
+  ownRule: gossip.staysDeleted,
+  world: gossip.calm(
+    two,
+    options,
+    { requests: Array.from({ length: 12 }, (_, i) => gossip.deletion(10 + i, 'n2', `k${i + 1}`)), until: 200 },
+    cycles(50, 1, 'n2', 'n10'),
+  ),
+  script: [],
+});
+
+const justDeleted = scenario({
+  id: 'just-deleted',
+  title: 'a site deletes one of its two items: what does its status count?',
+  properties: [],
+  ownRule: gossip.staysDeleted,
+  world: gossip.calm(two, { ...options, retention: 0 }, { until: 200 }),
+  script: [
+    gossip.ask(gossip.update(0, 'n2', 'y', 'v2')),
+    gossip.storesItsOwn('n2', 'v2'),
+    gossip.ask(gossip.update(0, 'n2', 'x', 'v1')),
+    gossip.storesItsOwn('n2', 'v1'),
+    gossip.ask(gossip.deletion(0, 'n2', 'x')),
+    steps.expect(
+      steps.status('n2', (status) => {
+        const { items, certificates, dormant } = status;
+        return items === 1 && certificates === 1 && dormant === 0;
+      }),
+      50,
+      'n2 had x and y and has just deleted x, so its status should count one item, one active certificate and ' +
+        'no dormant one.',
+    ),
+  ],
+});
+
+/** With no retention sites, an expired certificate is gone, and an obsolete item is stored like any other. */
+const forgotten = scenario({
+  id: 'forgotten',
+  title: 'two sites, no retention sites; an item is deleted while one is down, and comes back with it after τ₁',
+  properties: [],
+  ownRule: gossip.certificatesExpire,
+  world: gossip.calm(two, { ...options, retention: 0 }, { until: 1300 }),
+  script: [
+    gossip.ask(gossip.update(0, 'n2', 'x', 'v1')),
+    gossip.storesItsOwn('n2', 'v1'),
+    gossip.ask(gossip.cycle(0, 'n2', 1)),
+    hasCopy('n10', 'v1', 100),
+    steps.wait(20),
+    steps.crash('n10'),
+    gossip.ask(gossip.deletion(0, 'n2', 'x')),
+    steps.wait(gossip.lifetimes.tau1 + 200),
+    steps.restart('n10'),
+    steps.wait(20),
+    gossip.ask(gossip.cycle(0, 'n10', 1)),
+    steps.expect(
+      gossip.stores('n2', 'v1'),
+      100,
+      'τ₁ has passed, there are no retention sites, and n10 brought back x = v1. ' +
+        'n2 did not store it, so it must still have a certificate.',
+    ),
+  ],
+});
+
+/** One side deletes a key and the other updates it later, and vice versa for a second key, with the same gap. */
+const crossed = scenario({
+  id: 'deleted-and-updated',
+  title: 'one side of a partition deletes what the other updates later, and updates what the other deletes later',
+  properties: [gossip.staysDeleted, gossip.reinstatedSurvives],
+  ownRule: gossip.reinstatedSurvives,
+  world: gossip.calm(
+    two,
+    options,
+    { faults: [{ kind: 'partition', at: 100, for: 200, sides: [['n2'], ['n10']] }], until: 450 },
+    [
+      gossip.update(10, 'n2', 'x', 'x1'),
+      gossip.update(20, 'n2', 'y', 'y1'),
+      ...cycles(30, 1, 'n10', 'n2'),
+      gossip.deletion(110, 'n2', 'x'),
+      gossip.update(120, 'n2', 'y', 'y2'),
+      gossip.update(150, 'n10', 'x', 'x2'),
+      gossip.deletion(160, 'n10', 'y'),
+      ...cycles(350, 1, 'n10', 'n2'),
+      ...gossip.askAll(440, two, ['x', 'y']),
+    ],
+  ),
+  script: [],
+});
+
+/** By then n10's copy is empty, and n10 has never issued a stamp. */
+const updatedLate = scenario({
+  id: 'updated-late',
+  title: "a site discards another site's certificate, restarts, and updates the item",
+  properties: [gossip.reinstatedSurvives, gossip.stampsRise],
+  ownRule: gossip.reinstatedSurvives,
+  world: gossip.calm(
+    two,
+    { ...options, retention: 0 },
+    { faults: [{ kind: 'crash', node: 'n10', at: 950, restartAfter: 10 }], until: 1200 },
+    [
+      gossip.update(10, 'n2', 'x', 'v1'),
+      gossip.deletion(20, 'n2', 'x'),
+      gossip.cycle(30, 'n2', 1),
+      gossip.cycle(900, 'n10', 1),
+      gossip.update(1000, 'n10', 'x', 'again'),
+      gossip.cycle(1020, 'n10', 2),
+      ...gossip.askAll(1190, two, ['x']),
+    ],
+  ),
+  script: [hasCopy('n10', null, 100)],
+});
+
+/** A timer that every request resets never fires here. */
+const whileBusy = scenario({
+  id: 'deleted-while-busy',
+  title: 'an item is deleted, and its site stays busy with requests: when is the certificate discarded?',
+  properties: [gossip.certificatesExpire],
+  ownRule: gossip.certificatesExpire,
+  world: gossip.calm(
+    two,
+    { ...options, retention: 0 },
+    { requests: gossip.busy(['n2'], 40, 900, 'y'), observe: [850], until: 900 },
+    // The last cycle is owed, so that even a shrunk run has a handler that can check the clock.
+    [gossip.update(5, 'n2', 'x', 'v1'), gossip.deletion(110, 'n2', 'x'), gossip.cycle(840, 'n2', 1)],
+  ),
+  script: [],
+});
+
+export const certificateTests = [
+  justDeleted,
+  gossip.whileAway(440),
+  crossed,
+  obsoleteCopy('obsolete-copy', 'a deleted item', 'v1'),
+  obsoleteCopy('obsolete-and-empty', 'a deleted item, whose value is the empty string,', ''),
+  reinstated,
+  updatedLate,
+  ...lateMessages,
+  whileBusy,
+  forgotten,
+  retentionSite,
+  bothRetain,
+  gossip.certificateStorm('certificate-storm', [5, 8], 30),
+];

@@ -1,0 +1,212 @@
+/** Lab 03 C, hidden: storms of rounds, and anti-entropy backing up the rumours. */
+import { type MessageFilter, steps, type Test, typed, within } from '#course';
+import * as gossip from '#lab/03-gossip';
+import { metrics } from './metrics.ts';
+
+const { whereMessage } = typed<gossip.RumourTypes>();
+
+const { scenario, storm } = gossip.partC;
+const two = ['a', 'b'];
+const three = ['a', 'b', 'c'];
+
+/** Short-lived rumours, backed up by anti-entropy. */
+const backed: gossip.RumourOptions = { ...gossip.table1(1), cycles: 'timer', period: 10, antiEntropy: 3 };
+
+interface Pair {
+  readonly options?: Partial<gossip.RumourOptions>;
+  readonly filters?: readonly MessageFilter[];
+  readonly requests: gossip.Requests;
+}
+
+/** Sites a and b push in rounds, and lose interest after three unnecessary contacts. */
+const pair = ({ options = {}, filters = [], requests }: Pair) => ({
+  plan: {
+    nodes: gossip.sites(two, gossip.table1(3, options)),
+    network: { delay: 5, filters },
+    requests,
+    until: 1500,
+  },
+  workload: gossip.rounds(two, { most: 12 }),
+});
+
+const isAbout = (value: string) =>
+  whereMessage((message) => gossip.entriesOf(message).some((entry) => entry.value === value));
+
+/** One in each cycle. */
+const tells = (site: string, value: string, times: number) =>
+  Array.from({ length: times }, (_, i) =>
+    steps.expect(
+      steps.sent({ from: site, type: 'rumours', where: isAbout(value) }),
+      i === 0 ? 600 : 1.5 * gossip.period,
+      `${site} lost interest in the hot rumour ${value} after telling it ${i} times, but k is 3.`,
+    ),
+  );
+
+/** The first contact is useful, and the next three are unnecessary. */
+const doubledAnswers = scenario({
+  id: 'doubled-answers',
+  title: 'two sites; every answer arrives twice',
+  properties: [],
+  ownRule: gossip.hotRumoursAreTold,
+  world: pair({
+    filters: [{ type: 'feedback', then: { kind: 'duplicate', copies: 1, spread: [1, 2] } }],
+    requests: [gossip.update(1, 'a', 'x', 'v1')],
+  }),
+  script: tells('a', 'v1', 4),
+});
+
+/** b has had one unnecessary contact about v1. The count for v2 starts from zero. */
+const newerRumour = scenario({
+  id: 'newer-rumour',
+  title: 'two sites; an update to a key whose earlier update is still hot',
+  properties: [],
+  ownRule: gossip.hotRumoursAreTold,
+  world: pair({ requests: [gossip.update(1, 'a', 'x', 'v1'), gossip.update(250, 'a', 'x', 'v2')] }),
+  script: tells('b', 'v2', 3),
+});
+
+/** The first rumours are lost. */
+const knownForLong = scenario({
+  id: 'known-for-long',
+  title: 'anti-entropy delivers an update, and its rumour arrives several cycles later',
+  properties: [gossip.notNeededLater],
+  ownRule: gossip.everywhereInTheEnd,
+  world: pair({
+    options: gossip.table1(5, { antiEntropy: 1 }),
+    filters: [{ from: 'a', type: 'rumours', nth: [1, 2, 3, 4], then: { kind: 'drop' } }],
+    requests: [gossip.update(1, 'a', 'x', 'v1')],
+  }),
+  script: [steps.expect(gossip.stores('b', 'v1'), 350, 'Anti-entropy did not bring x = v1 to b in three cycles.')],
+});
+
+/** Exchanges are three cycles apart, and the contents of the first one are lost too. */
+const onlyAntiEntropy = scenario({
+  id: 'only-anti-entropy',
+  title:
+    'two sites back up their rumours with anti-entropy; ' +
+    'every rumour is lost, and so are the contents of the first exchange',
+  properties: [],
+  ownRule: gossip.everywhereInTheEnd,
+  world: {
+    plan: {
+      nodes: gossip.sites(two, backed),
+      network: {
+        delay: 1,
+        filters: [
+          { type: 'rumours', then: { kind: 'drop' } },
+          { type: 'contents', window: [0, 40], then: { kind: 'drop' } },
+        ],
+      },
+      until: 200,
+    },
+  },
+  script: [
+    steps.wait(5),
+    gossip.ask(gossip.update(5, 'a', 'x', 'v1')),
+    gossip.storesItsOwn('a', 'v1'),
+    steps.expect(
+      gossip.stores('b', 'v1'),
+      100,
+      'a has x = v1, and 10 cycles have passed, including at least two exchanges with no losses, but b still ' +
+        'has not stored it.',
+    ),
+  ],
+});
+
+/** Whether exchanges push or pull, one of the two sites must start the exchange that delivers the update. */
+const emptySite = scenario({
+  id: 'empty-site',
+  title: 'all rumours are lost, and one of two sites has nothing at all',
+  properties: [gossip.everywhereInTheEnd],
+  ownRule: gossip.everywhereInTheEnd,
+  world: gossip.calm(
+    two,
+    { ...backed, exchange: 'pull', antiEntropy: 1, cycles: 'world', period: gossip.period },
+    { network: { delay: 5, filters: [{ type: 'rumours', then: { kind: 'drop' } }] }, until: 5 * gossip.period },
+    [
+      gossip.update(5, 'a', 'x', 'v1'),
+      ...[1, 2, 3].flatMap((n) => two.map((site) => gossip.cycle(n * gossip.period, site, n))),
+      ...gossip.askAll(4 * gossip.period, two, ['x']),
+    ],
+  ),
+  script: [],
+});
+
+/** Only a has cycles. It has an entry, so an exchange has something to deliver, and its rumour soon goes cold. */
+const everyThirdCycle = scenario({
+  id: 'every-third-cycle',
+  title: 'two sites with an exchange every third cycle; seven cycles of one of them',
+  properties: [gossip.exchangesBegin(gossip.everywhereInTheEnd)],
+  ownRule: gossip.everywhereInTheEnd,
+  world: gossip.calm(two, { ...backed, cycles: 'world', period: gossip.period }, { until: 9 * gossip.period }, [
+    gossip.update(5, 'a', 'x', 'v1'),
+    ...[1, 2, 3, 4, 5, 6, 7].map((n) => gossip.cycle(n * gossip.period, 'a', n)),
+  ]),
+  script: [],
+});
+
+/** The same with the sites' own timers, while requests arrive more often than any timer fires. */
+const everySecondPeriod = scenario({
+  id: 'every-second-period',
+  title: 'three busy sites with an exchange every second cycle, and cycles of 250 ms',
+  properties: [gossip.exchangesBegin(gossip.everywhereInTheEnd)],
+  ownRule: gossip.everywhereInTheEnd,
+  world: gossip.calm(
+    three,
+    { ...backed, period: 250, antiEntropy: 2 },
+    { requests: gossip.busy(three, 80, 15_000), until: 15_000 },
+  ),
+  script: [],
+});
+
+/** Anti-entropy has 32 exchanges after healing. */
+const rumoursAndAntiEntropy = storm({
+  id: 'rumours-and-anti-entropy',
+  title: 'usually three to seven sites that back up their rumours with anti-entropy; crashes, partitions, loss',
+  properties: [...gossip.databaseRules, gossip.everywhereInTheEnd],
+  seeds: 90,
+  world(draw) {
+    const nodes = gossip.crowd(draw, 3, 7);
+    const keys = gossip.someKeys(draw);
+    const period = within(draw, gossip.promises.period, 'period');
+    const antiEntropy = within(draw, gossip.promises.antiEntropy, 'behind');
+    const exchange = draw.pick(['push', 'pull', 'push-pull'] as const, 'exchange');
+    const options = { ...backed, exchange, lose: gossip.loss(draw), period, antiEntropy };
+    const healAt = 24 * period;
+    const end = healAt + 32 * antiEntropy * period;
+    const plan = {
+      nodes: gossip.withClocks(draw, gossip.sites(nodes, options)),
+      requests: gossip.updates(draw, nodes, keys, 8, healAt),
+      healAt,
+      until: end + period,
+    };
+    const before = 20 * period;
+    return gossip.faulty(draw, plan, { crashes: 3, partitions: 2, before, period, keys, askedAt: end });
+  },
+});
+
+export const rumourTests: readonly Test[] = [
+  gossip.roundsStorm({
+    id: 'rounds-push',
+    title: 'usually three to eight sites that push, in rounds; some messages are lost',
+    exchanges: ['push'],
+    sites: [3, 8],
+    seeds: 80,
+  }),
+  gossip.roundsStorm({
+    id: 'rounds-pull',
+    title: 'usually three to six sites in rounds, pull or push-pull; some messages are lost',
+    exchanges: ['pull', 'push-pull'],
+    sites: [3, 6],
+    seeds: 70,
+  }),
+  doubledAnswers,
+  newerRumour,
+  knownForLong,
+  onlyAntiEntropy,
+  emptySite,
+  everyThirdCycle,
+  everySecondPeriod,
+  rumoursAndAntiEntropy,
+  ...metrics,
+];

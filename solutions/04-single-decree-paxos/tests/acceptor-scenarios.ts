@@ -1,0 +1,105 @@
+/** Lab 04 A, hand-written schedules. The proposers and learners are scripted, so no other part is needed. */
+import { steps, type Test } from '#course';
+import * as paxos from '#lab/04-single-decree-paxos';
+
+const { accept, expectAcceptance, expectPromise, prepare, says, soon } = paxos;
+const { scenario } = paxos.partA;
+const { crash, restart, wait } = steps;
+
+/** A value that a program might split when it reads it back from storage. */
+const wine = 'red wine, dry';
+const cast: paxos.Cast = { acceptors: 1, scripted: 2, learners: 2, alsoScripted: 'learners' };
+
+export const acceptorScenarios: readonly Test[] = [
+  /** With no preceding prepare, the acceptor still accepts, and its last acceptance is the one that counts. */
+  scenario({
+    id: 'accepted-twice',
+    title: 'an acceptor that has promised nothing accepts, and later accepts something else',
+    properties: [paxos.acceptanceReported],
+    ownRule: paxos.acceptorAnswers,
+    world: paxos.calm(cast, 200),
+    script: [
+      ...expectAcceptance('s1', 3, 'x', ['s1']),
+      ...expectPromise('s2', 6),
+      ...expectAcceptance('s2', 6, 'y', ['l2']),
+      ...expectPromise('s1', 9),
+    ],
+  }),
+
+  /** Two prepares are reordered, and the older one must not lower the promise. */
+  scenario({
+    id: 'older-prepare',
+    title: 'a lower-numbered prepare arrives after a higher-numbered one, followed by its accept',
+    properties: [paxos.promiseKept],
+    ownRule: paxos.acceptorAnswers,
+    world: paxos.calm(cast, 200),
+    script: [
+      ...expectPromise('s2', 7),
+      says('s1', 'a1', prepare(4)),
+      wait(soon),
+      says('s1', 'a1', accept(4, 'x')),
+      wait(soon),
+      ...expectAcceptance('s2', 7, 'y', ['s2']),
+    ],
+  }),
+
+  scenario({
+    id: 'one-learner-is-told',
+    title: 'with a distinguished learner, an acceptor tells it and no other learner',
+    properties: [],
+    ownRule: paxos.acceptorAnswers,
+    world: paxos.calm({ ...cast, distinguishedLearner: true }, 200),
+    script: [
+      ...expectPromise('s1', 2),
+      ...expectAcceptance('s1', 2, 'x', ['l1', 's1']),
+      steps.never(
+        steps.sends('a1', 'l2', { type: 'accepted' }),
+        soon,
+        'a1 told l2 that it accepted proposal 2 (x), but that is the job of the distinguished learner, l1.',
+      ),
+    ],
+  }),
+
+  scenario({
+    id: 'after-a-crash',
+    title: 'an acceptor promises and crashes, accepts and crashes, accepts the same value again and crashes',
+    properties: [paxos.survivesCrashes, paxos.acceptanceReported],
+    ownRule: paxos.acceptorAnswers,
+    world: paxos.calm(cast, 200),
+    script: [
+      ...expectPromise('s1', 4),
+      crash('a1'),
+      restart('a1'),
+      says('s2', 'a1', accept(3, 'x')),
+      wait(soon),
+      ...expectAcceptance('s1', 4, wine, ['l1']),
+      crash('a1'),
+      restart('a1'),
+      ...expectPromise('s2', 5),
+      ...expectAcceptance('s2', 10, wine, ['s2']), // the same value, and a number that sorts lower as a string
+      crash('a1'),
+      restart('a1'),
+      ...expectPromise('s1', 11),
+    ],
+  }),
+
+  /**
+   * The nth acceptance is interrupted after n effects. In any design, one of them is stored but not yet announced to
+   * everyone.
+   */
+  scenario({
+    id: 'answer-cut-off',
+    title: 'an acceptor crashes at every point of an acceptance, and is asked to accept the same proposal again',
+    properties: [paxos.survivesCrashes],
+    ownRule: paxos.acceptorAnswers,
+    world: paxos.calm(cast, 300),
+    script: [1, 2, 3].flatMap((keep) => [
+      ...expectPromise('s1', keep),
+      { kind: 'crash-inside', node: 'a1', keep },
+      says('s1', 'a1', accept(keep, 'x')),
+      wait(soon),
+      restart('a1'),
+      ...expectAcceptance('s1', keep, 'x', ['l1', 'l2', 's1']),
+    ]),
+  }),
+];

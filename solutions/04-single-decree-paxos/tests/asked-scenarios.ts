@@ -1,0 +1,219 @@
+/** Lab 04 C, hand-written schedules in which learners ask the student's proposer what was chosen. */
+import { type Rule, type Step, steps, type Test } from '#course';
+import * as paxos from '#lab/04-single-decree-paxos';
+
+const { accept, calm, DELTA, learns, persuades, propose, says, soon } = paxos;
+const { ask, crash, discard, expect, given, hold, release, releaseAll, restart, sends, wait } = steps;
+/** Here the proposer is the student's, and the learner is not. */
+const asked = paxos.partCAsked.scenario;
+
+const query = { type: 'query' } as const;
+
+const findsOut: Rule = {
+  ...paxos.learnedInTheEnd,
+  cause:
+    'A value may have been chosen while you were `ready`. ' +
+    'Start a new attempt, and once you know what was chosen, tell the learner that asked.',
+};
+
+/** The acceptor accepts a proposal of p1. */
+const accepts = (acceptor: string, which: string): Step =>
+  given(sends(acceptor, 'p1', { type: 'accepted' }), 100 * DELTA, `${acceptor} never accepted p1's ${which} proposal.`);
+
+export const askedScenarios: readonly Test[] = [
+  /**
+   * a1 and a2 accept p1's first proposal, a3 and a4 its second, and p1 hears from a2 last. Four of five have then
+   * accepted x, but no three have accepted the same proposal.
+   */
+  asked({
+    id: 'acceptances-of-two-numbers',
+    title: 'two proposals of one proposer, each accepted by two of five acceptors, and a learner that asks',
+    properties: [paxos.learnedWasChosen],
+    ownRule: paxos.learnedWasChosen,
+    world: calm({ acceptors: 5, proposers: 1, learners: 1, alsoScripted: 'learners' }, 500),
+    script: [
+      crash('a3'),
+      crash('a4'),
+      hold({ to: 'a5', type: 'accept' }),
+      hold({ from: 'a2', to: 'p1', type: 'accepted' }),
+      ask('p1', propose('x')),
+      ...['a1', 'a2'].map((a) => accepts(a, 'first')),
+      crash('a1'),
+      crash('a2'),
+      given(paxos.prepares('p1'), 100 * DELTA, "Only a1 answered p1's accepts, but p1 made no second attempt."),
+      restart('a3'),
+      restart('a4'),
+      ...['a3', 'a4'].map((a) => accepts(a, 'second')),
+      says('l1', 'p1', query),
+      wait(DELTA),
+      release({ from: 'a2' }),
+      wait(1),
+      releaseAll,
+      given(
+        sends('p1', 'l1', { type: 'learned', value: 'x' }),
+        100 * DELTA,
+        'l1 asked p1, which is proposing x. Three of five acceptors are up, but after 100 Δ p1 has not told l1 ' +
+          'that x is chosen.',
+      ),
+    ],
+  }),
+
+  /** No learner heard what was chosen, and its proposer is silent. p1 has no value, and must find out. */
+  asked({
+    id: 'asked-proposer',
+    title: 'a proposer that knows nothing and has no value is asked what was chosen',
+    properties: [],
+    ownRule: paxos.learnedInTheEnd,
+    world: calm({ proposers: 1, scripted: 1, learners: 1 }, 500),
+    script: [
+      hold({ to: 'l1', type: 'accepted' }),
+      says('s1', 'a1', accept(1, 'x')),
+      says('s1', 'a2', accept(1, 'x')),
+      ...['a1', 'a2'].map((a) =>
+        given(sends(a, 'l1', { type: 'accepted' }), 5 * DELTA, `${a} did not accept proposal 1 (x).`),
+      ),
+      discard({ to: 'l1' }),
+      releaseAll,
+      expect(
+        learns('l1', 'x'),
+        200 * DELTA,
+        'x is chosen, but l1 missed every message about it. p1 is up, yet l1 has still not learned x after 200 Δ.',
+      ),
+    ],
+  }),
+
+  /** The learner is scripted, and asks only once. p1's promises are out of date, because p2 has run since. */
+  asked({
+    id: 'tells-whoever-asked',
+    title: 'a proposer that leads is asked once; it finds out that another proposer’s value was chosen, and answers',
+    properties: [],
+    ownRule: findsOut,
+    world: calm({ acceptors: 1, proposers: 2, learners: 1, alsoScripted: 'learners' }, 600),
+    script: [
+      ask('p1', paxos.lead),
+      wait(5 * DELTA),
+      ask('p2', propose('x')),
+      given(persuades('p2', 'x'), 200 * DELTA, 'p2 was asked to propose x, but no acceptor ever accepted it.'),
+      wait(soon),
+      crash('p2'),
+      says('l1', 'p1', query),
+      expect(
+        sends('p1', 'l1', { type: 'learned', value: 'x' }),
+        200 * DELTA,
+        'x is chosen, and l1 asked p1 once. p1 could have found out, but did not tell l1 within 200 Δ.',
+      ),
+    ],
+  }),
+
+  asked({
+    id: 'asked-and-lost',
+    title: 'a proposer without a value is asked once; its first prepares are lost, and later its first accepts',
+    properties: [],
+    ownRule: {
+      ...findsOut,
+      cause: 'A failed attempt is retried only when there is a value to propose, and not when a learner is waiting.',
+    },
+    world: calm({ proposers: 1, scripted: 1, learners: 1, alsoScripted: 'learners' }, 500, {
+      network: { delay: DELTA / 2, filters: [paxos.lose('prepare'), { ...paxos.lose('accept'), from: 'p1' }] },
+    }),
+    script: [
+      crash('a3'),
+      says('s1', 'a1', accept(7, 'x')), // most designs are refused once, too
+      given(sends('a1', 's1', { type: 'accepted' }), soon, 'a1 did not accept proposal 7 (x).'),
+      says('l1', 'p1', query),
+      expect(
+        sends('p1', 'l1', { type: 'learned', value: 'x' }),
+        200 * DELTA,
+        'l1 asked p1, and some messages were lost. a1 reports x, but p1 did not get x chosen and tell l1 within 200 Δ.',
+      ),
+    ],
+  }),
+
+  /** Its attempt for the learner would have found nothing to propose. */
+  asked({
+    id: 'asked-and-then-told',
+    title: 'a proposer is asked; while it is finding out, the application gives it a value',
+    properties: [],
+    ownRule: {
+      ...paxos.learnedInTheEnd,
+      cause:
+        'The value arrived during an attempt that was made for a learner, and that attempt ended without proposing it.',
+    },
+    world: calm({ proposers: 1, learners: 1, alsoScripted: 'learners' }, 500),
+    script: [
+      says('l1', 'p1', query),
+      given(paxos.prepares('p1'), soon, 'l1 asked p1, which knows nothing, but p1 sent no prepare.'),
+      ask('p1', propose('x')),
+      expect(
+        persuades('p1', 'x'),
+        100 * DELTA,
+        'l1 asked p1. Then p1 was asked to propose x, but no acceptor ever accepted it.',
+      ),
+    ],
+  }),
+
+  /** Two of three promises are a majority of the promises, but not of the acceptors. */
+  asked({
+    id: 'two-of-five',
+    title: 'a proposer is asked; two of five acceptors have accepted a proposal, and two more are down',
+    properties: [paxos.learnedWasChosen],
+    ownRule: findsOut,
+    world: calm({ acceptors: 5, proposers: 1, scripted: 1, learners: 1, alsoScripted: 'learners' }, 500),
+    script: [
+      crash('a4'),
+      crash('a5'),
+      ...['a1', 'a2'].flatMap((a) => [
+        says('s1', a, accept(1, 'x')),
+        given(sends(a, 's1', { type: 'accepted' }), 5 * DELTA, `${a} did not accept proposal 1 (x).`),
+      ]),
+      says('l1', 'p1', query),
+      expect(
+        sends('p1', 'l1', { type: 'learned', value: 'x' }),
+        200 * DELTA,
+        'l1 asked p1. A majority is up and reports x, but p1 did not get x chosen and tell l1 within 200 Δ.',
+      ),
+    ],
+  }),
+
+  /** Two acceptors have accepted x, but not the same proposal. */
+  asked({
+    id: 'one-value-two-numbers',
+    title: 'a proposer is asked, and a majority reports the same value under different numbers',
+    properties: [paxos.learnedWasChosen],
+    ownRule: paxos.learnedWasChosen,
+    world: calm({ proposers: 1, scripted: 1, learners: 1, alsoScripted: 'learners' }, 500),
+    script: [
+      crash('a3'),
+      says('s1', 'a1', accept(1, 'x')),
+      says('s1', 'a2', accept(2, 'x')),
+      ...['a1', 'a2'].map((a) => given(sends(a, 's1', { type: 'accepted' }), soon, `${a} did not accept x.`)),
+      says('l1', 'p1', query),
+      given(
+        sends('p1', 'l1', { type: 'learned', value: 'x' }),
+        100 * DELTA,
+        'a1 and a2 have accepted x. l1 asked p1, but p1 did not make sure that x is chosen and tell l1 within 100 Δ.',
+      ),
+    ],
+  }),
+
+  asked({
+    id: 'another-value-after-all',
+    title: 'a value is chosen, its proposer is asked to propose another one, and then a learner asks',
+    properties: [paxos.learnedWasChosen],
+    ownRule: paxos.learnedWasChosen,
+    world: calm({ proposers: 1, learners: 1, alsoScripted: 'learners' }, 500),
+    script: [
+      ask('p1', propose('x')),
+      given(persuades('p1', 'x'), 10 * DELTA, 'p1 was asked to propose x, but no acceptor accepted it.'),
+      wait(2 * DELTA),
+      ask('p1', propose('y')),
+      says('l1', 'p1', query),
+      given(
+        sends('p1', 'l1', { type: 'learned', value: 'x' }),
+        soon,
+        'p1 knows that x is chosen. It was then asked to propose y, and when l1 asked, p1 did not tell it ' +
+          'that x is chosen.',
+      ),
+    ],
+  }),
+];

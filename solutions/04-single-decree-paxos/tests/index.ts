@@ -1,0 +1,25 @@
+/**
+ * The hidden tests of lab 04. Only the schedules are secret: the rules are in
+ * `labs/04-single-decree-paxos/tests/rules/`, where students can read them. A new rule needs one accepted and one
+ * violating history in `rules.txt`.
+ */
+import type { Test } from '#course';
+import { acceptorScenarios } from './acceptor-scenarios.ts';
+import { askedScenarios } from './asked-scenarios.ts';
+import { learnerScenarios } from './learner-scenarios.ts';
+import { loneStorms } from './lone-storms.ts';
+import { modelChecks } from './model-checks.ts';
+import { progressTests } from './progress.ts';
+import { proposerScenarios } from './proposer-scenarios.ts';
+import { storms } from './storms.ts';
+
+export const hiddenTests: readonly Test[] = [
+  ...acceptorScenarios,
+  ...proposerScenarios,
+  ...learnerScenarios,
+  ...askedScenarios,
+  ...progressTests,
+  ...modelChecks,
+  ...loneStorms,
+  ...storms,
+];

@@ -1,0 +1,221 @@
+/** Lab 04 D: duels, and what a decision costs. */
+import { type Test, typed, within } from '#course';
+import * as paxos from '#lab/04-single-decree-paxos';
+
+const { steps } = typed<paxos.PaxosTypes<'proposer'>>();
+
+const { calm, DELTA, learns, promises, propose } = paxos;
+const { scenario } = paxos.partD;
+const { ask, crash, discard, expect, given, hold, never, release, releaseAll, sends, sent, wait } = steps;
+
+interface Led {
+  /** p1 is told to lead, long before the value arrives. */
+  readonly leads?: boolean;
+}
+
+const delays = (id: string, title: string, how: Led & { readonly distinguishedLearner?: boolean }) =>
+  paxos.cost(
+    {
+      id,
+      title,
+      ownRule: how.leads ? paxos.stableProposer : paxos.decisionDelays,
+      world: (draw) => paxos.decision(draw, { acceptors: within(draw, promises.acceptors, 'acceptors'), ...how }),
+      fold: paxos.delays,
+      unit: 'message delays',
+    },
+    (how.leads ? 2 : 4) + (how.distinguishedLearner ? 1 : 0),
+    how,
+  );
+
+const messages = (id: string, title: string, how: Led & { readonly acceptors: number }) =>
+  paxos.cost(
+    {
+      id,
+      title,
+      ownRule: paxos.messagesPerDecision,
+      world: (draw) => paxos.decision(draw, how),
+      fold: how.leads ? paxos.messagesOnceAsked : paxos.messages,
+      unit: 'messages per decision',
+    },
+    (how.leads ? 1 : 3) * how.acceptors + how.acceptors * (2 + 1), // two learners
+    how,
+  );
+
+const refuses = (acceptor: string) =>
+  given(
+    sends(acceptor, 'p1', { type: 'refused' }),
+    5 * DELTA,
+    `${acceptor} has promised a greater number, but did not refuse p1's.`,
+  );
+
+export const progressTests: readonly Test[] = [
+  scenario({
+    id: 'three-way-duel',
+    title: 'three proposers with five acceptors; accepts take Δ, and all other messages are almost instant',
+    properties: [paxos.duelsEnd],
+    ownRule: paxos.duelsEnd,
+    world: calm({ acceptors: 5, proposers: 3, learners: 2 }, 250, {
+      network: paxos.slowAccepts(DELTA, 0.01),
+      requests: [0.5, 0.8, 1.1].map((at, i) => ({ at: at * DELTA, node: `p${i + 1}`, request: propose(`v${i + 1}`) })),
+    }),
+    script: [
+      given(paxos.prepares('p2'), 40 * DELTA, 'p2 never sent a prepare.'),
+      expect(
+        learns('l1'),
+        200 * DELTA,
+        'No message was lost, but l1 has learned nothing after 200 Δ: the proposers keep pre-empting each other.',
+      ),
+    ],
+  }),
+
+  /** Its promises remain valid. A new number would throw them away, and pre-empt other proposers that have a value. */
+  scenario({
+    id: 'ready-and-silent',
+    title: 'a proposer leads, and no value arrives for a long time',
+    properties: [],
+    ownRule: paxos.stableProposer,
+    world: calm({ proposers: 1 }, 200),
+    script: [
+      ask('p1', paxos.lead),
+      expect(
+        steps.status('p1', ({ phase }) => phase === 'ready'),
+        5 * DELTA,
+        'p1 was told to lead, and nothing was lost, but its status did not say `ready` within 5 Δ.',
+      ),
+      releaseAll, // what p1 has sent up to here does not count
+      never(
+        sent({ from: 'p1' }),
+        150 * DELTA,
+        'p1 is `ready`, and has received neither a value nor a query, but it sends another message.',
+      ),
+    ],
+  }),
+
+  /** a3 receives its prepare after promising a greater number. The promises from a1 and a2 are enough. */
+  scenario({
+    id: 'refused-while-ready',
+    title: 'a proposer leads, and then an acceptor refuses',
+    properties: [],
+    ownRule: paxos.stableProposer,
+    world: calm({ proposers: 1, scripted: 1 }, 200),
+    script: [
+      hold({ from: 'p1', to: 'a3', type: 'prepare' }),
+      ask('p1', paxos.lead),
+      wait(3 * DELTA),
+      paxos.says('s1', 'a3', paxos.prepare(promises.numbers.to)),
+      wait(DELTA),
+      releaseAll,
+      refuses('a3'),
+      never(
+        sent({ from: 'p1' }),
+        100 * DELTA,
+        'p1 is `ready`, because a1 and a2 have promised. But when a3 refuses, p1 sends another message.',
+      ),
+    ],
+  }),
+
+  /** It must find out whether a value has been chosen in the meantime. If it finds nothing, it is `ready` again. */
+  scenario({
+    id: 'asked-while-it-leads',
+    title: 'a proposer leads, a learner asks it, and later the value arrives',
+    properties: [],
+    ownRule: {
+      ...paxos.stableProposer,
+      cause: 'After the attempt that answers a learner, the proposer has forgotten that a majority has promised.',
+    },
+    world: calm({ proposers: 1, learners: 1, alsoScripted: 'learners' }, 200),
+    script: [
+      ask('p1', paxos.lead),
+      wait(5 * DELTA),
+      paxos.says('l1', 'p1', { type: 'query' }),
+      wait(10 * DELTA),
+      ask('p1', propose('x')),
+      expect(
+        sends('p1', paxos.anyAcceptor, { type: 'accept', value: 'x' }),
+        1,
+        'p1 leads. A learner asked, and nothing had been chosen. ' +
+          'When p1 was then given x, it did not send the accepts immediately.',
+      ),
+    ],
+  }),
+
+  /** a3 receives its prepare after promising a greater number, long after a1 and a2 have accepted. */
+  scenario({
+    id: 'late-refusal',
+    title: 'everyone knows the value, and then an acceptor refuses',
+    properties: [],
+    ownRule: paxos.messagesPerDecision,
+    world: calm({ proposers: 1, scripted: 1, learners: 1 }, 500),
+    script: [
+      hold({ from: 'p1', to: 'a3', type: 'prepare' }),
+      ask('p1', propose('x')),
+      given(learns('l1', 'x'), 150 * DELTA, 'p1 was asked to propose x, but l1 never learned it.'),
+      wait(DELTA),
+      paxos.says('s1', 'a3', paxos.prepare(promises.numbers.to)),
+      wait(DELTA),
+      releaseAll,
+      refuses('a3'),
+      never(
+        sent({ from: 'p1' }),
+        35 * DELTA,
+        'x is chosen, p1 and l1 know it, and no learner is asking. But when a3 refuses, p1 sends another message.',
+      ),
+    ],
+  }),
+
+  /**
+   * p2 has made several attempts, and is gone. a1 and a2 refuse p1; a3 refuses when a later attempt is about to
+   * succeed.
+   */
+  scenario({
+    id: 'old-refusal',
+    title: 'a refusal of an earlier number overtakes the acceptances of the current one',
+    properties: [],
+    ownRule: {
+      ...paxos.messagesPerDecision,
+      cause: 'A refusal of an earlier number ended the attempt. Compare its n with your current number first.',
+    },
+    world: calm({ proposers: 2 }, 500),
+    script: [
+      hold({ to: 'p2' }),
+      ask('p2', propose('z')),
+      wait(40 * DELTA),
+      crash('p2'),
+      discard({}),
+      hold({ from: 'a3', to: 'p1', type: 'refused' }),
+      ask('p1', propose('x')),
+      refuses('a3'),
+      hold({ to: 'p1', type: 'accepted' }),
+      ...['nobody', 'only one'].map((who) =>
+        given(
+          sends(paxos.anyAcceptor, 'p1', { type: 'accepted' }),
+          150 * DELTA,
+          `p1 was asked to propose x, but ${who} accepted it.`,
+        ),
+      ),
+      release({ type: 'refused' }),
+      wait(1),
+      releaseAll,
+      wait(1),
+      never(
+        sent({ from: 'p1' }),
+        35 * DELTA,
+        "A majority accepted p1's proposal and told p1, but p1 sends another message.",
+      ),
+    ],
+  }),
+
+  delays('cold-through-one-learner', 'message delays until all learners know, via a distinguished learner', {
+    distinguishedLearner: true,
+  }),
+  delays('led-decision', 'message delays until all learners know, after `lead`', { leads: true }),
+  delays('led-through-one-learner', 'the same, via a distinguished learner', {
+    leads: true,
+    distinguishedLearner: true,
+  }),
+  messages('cold-messages', 'messages per decision, three acceptors and two learners', { acceptors: 3 }),
+  messages('led-messages', 'messages per decision after `lead`, five acceptors and two learners', {
+    leads: true,
+    acceptors: 5,
+  }),
+];

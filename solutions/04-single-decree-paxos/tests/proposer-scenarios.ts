@@ -1,0 +1,288 @@
+/**
+ * Lab 04 B, hand-written schedules. s1 is a scripted proposer. A proposer may use any numbers, so the scripts wait for
+ * the outcome of an attempt rather than for a particular number.
+ */
+import { type NodeId, type Rule, type Step, steps, type Test, typed } from '#course';
+import * as paxos from '#lab/04-single-decree-paxos';
+
+type ProposerStatus = paxos.ProposerStatus;
+const { accept, calm, DELTA, lose, persuades, prepare, prepares, propose, says } = paxos;
+const { scenario } = paxos.partB;
+const { ask, crash, expect, given, hold, release, releaseAll, restart, sends, wait } = steps;
+
+/** The acceptor has accepted this proposal from s1. */
+const givenAccepted = (acceptor: NodeId, n: number, value: string): Step[] => [
+  says('s1', acceptor, accept(n, value)),
+  given(sends(acceptor, 's1', { type: 'accepted' }), 5 * DELTA, `${acceptor} did not accept proposal ${n} (${value}).`),
+];
+
+/** a1 has accepted 9 (x), a2 has accepted 10 (y), a3 is down. Both promises arrive, in one order or in the other. */
+const twoReports = (id: string, first: NodeId, second: NodeId) =>
+  scenario({
+    id,
+    title: `two promises report different values, and the one from ${first} arrives first`,
+    properties: [paxos.p2c],
+    ownRule: paxos.p2c,
+    world: calm({ proposers: 1, scripted: 1 }, 500),
+    script: [
+      crash('a3'),
+      says('s1', 'a1', accept(9, 'x')),
+      ...givenAccepted('a2', 10, 'y'),
+      hold({ to: 'p1', type: 'promise' }),
+      ask('p1', propose('z')),
+      ...['a1', 'a2'].map((a) =>
+        given(sends(a, 'p1', { type: 'promise' }), 100 * DELTA, `p1 never prepared a number that ${a} could promise.`),
+      ),
+      release({ from: first }),
+      wait(1),
+      release({ from: second }),
+      releaseAll,
+      given(
+        sends('a1', 'p1', { type: 'accepted', value: 'y' }),
+        100 * DELTA,
+        'Promises report proposals 9 (x) and 10 (y), but a1 never accepted a proposal from p1 with the value y.',
+      ),
+    ],
+  });
+
+const patience: Rule = {
+  ...paxos.nextAttempt,
+  cause: 'The backoff grows without limit, and needs a cap; or there is no timer; or it is not set again.',
+  lecture: 'progress',
+};
+
+/** s1 is ahead by this much each time. */
+const AHEAD = 1_000_000;
+
+const proposers = paxos.named('p', 5);
+
+const shows = (phase: ProposerStatus['phase'], proposer = 'p1') =>
+  typed<paxos.PaxosTypes<'proposer'>>().steps.status(proposer, (now) => now.phase === phase && now.n > 0);
+
+/**
+ * s1 is always ahead of p1, so every attempt is refused. A proposer that uses refusals jumps past the number that it is
+ * told, and s1 then jumps past it again. One that ignores them stays behind. If p1's numbers grow so fast that it
+ * passes s1 for good, it hears nothing, because promises are held back. Eventually s1 goes silent, and p1 must still
+ * try again. The deadline counts from the refusal, which arrives at most Δ after the prepare.
+ */
+const refusedAgain = (delta: number) =>
+  scenario({
+    id: `refused-again-${delta}-ms`,
+    title: `another proposer is always ahead, and then falls silent; the first one keeps trying (Δ = ${delta} ms)`,
+    properties: [],
+    ownRule: patience,
+    world: calm({ acceptors: 1, proposers: 1, scripted: 1, delta }, 500, {
+      network: { delay: delta / 2, filters: [{ from: 's1', then: { kind: 'deliver', delay: delta / 100 } }] },
+    }),
+    script: [
+      hold({ from: 'a1', type: 'promise' }),
+      hold({ from: 'a1', to: 's1' }), // nobody waits for these
+      says('s1', 'a1', prepare(AHEAD)),
+      wait(delta),
+      ask('p1', propose('x')),
+      given(prepares('p1'), 5 * delta, 'p1 was asked to propose x, but sent no prepare.'),
+      ...Array.from({ length: 10 }, (_, i) => [
+        says('s1', 'a1', prepare((i + 2) * AHEAD)),
+        expect(
+          prepares('p1'),
+          31 * delta + 1,
+          'p1 has a value, and all its attempts have failed, but it sent no prepare for 30 Δ after the last one.',
+        ),
+      ]).flat(),
+    ],
+  });
+
+export const proposerScenarios: readonly Test[] = [
+  scenario({
+    id: 'proposer-status',
+    title: 'one proposer, step by step, and what its status says',
+    properties: [paxos.proposerStatus],
+    ownRule: paxos.proposerStatus,
+    world: calm({ proposers: 2 }, 500),
+    script: [
+      hold({ to: 'p1' }),
+      ask('p1', propose('x')),
+      expect(shows('prepare'), DELTA, 'p1 was asked to propose x, but its status never said `prepare` with a number.'),
+      releaseAll,
+      hold({ to: 'p1', type: 'accepted' }),
+      expect(shows('accept'), 2 * DELTA, "A majority has promised, but p1's status never said `accept`."),
+      wait(DELTA),
+      releaseAll,
+      expect(shows('idle'), 2 * DELTA, "A majority has accepted, but p1's status never said `idle` with its number."),
+      ask('p2', propose('y')),
+      expect(shows('idle', 'p2'), 100 * DELTA, 'x is chosen. p2 can find that out, but its status never said `idle`.'),
+    ],
+  }),
+
+  /**
+   * p2 has prepared a number at the only acceptor, and then crashed. Whatever that number was, p1 exceeds it by its
+   * third attempt. The deadline allows two refusals of 2 Δ, two pauses of 30 Δ, and 3 Δ until the acceptance.
+   */
+  scenario({
+    id: 'outbid',
+    title: 'the first proposer must outbid the last one, which has prepared and crashed',
+    properties: [paxos.onlyProposed],
+    ownRule: paxos.chosenInTheEnd,
+    world: calm({ acceptors: 1, proposers: 2 }, 500, { network: { delay: DELTA } }),
+    script: [
+      hold({ from: 'p2', type: 'accept' }),
+      ask('p2', propose('z')),
+      given(sends('p2', 'a1', { type: 'accept' }), 40 * DELTA, 'p2 never got as far as its accepts.'),
+      crash('p2'),
+      ask('p1', propose('x')),
+      expect(
+        persuades('p1', 'x'),
+        68 * DELTA,
+        'p2 prepared a number and crashed. p1 was asked to propose x, but did not reach a greater number within 68 Δ.',
+      ),
+    ],
+  }),
+
+  twoReports('lower-report-last', 'a2', 'a1'),
+  twoReports('lower-report-first', 'a1', 'a2'),
+
+  scenario({
+    id: 'four-acceptors',
+    title: 'one of four acceptors is down, and another hears nothing: no majority; then the first comes back',
+    properties: [paxos.p2c],
+    ownRule: paxos.chosenInTheEnd,
+    world: calm({ acceptors: 4, proposers: 1, scripted: 1 }, 500),
+    script: [
+      crash('a3'),
+      hold({ to: 'a4' }),
+      ...givenAccepted('a1', 1, 'w'),
+      ask('p1', propose('x')),
+      wait(6 * DELTA), // two of four is not a majority, and `p2c` reports it if p1 proceeds
+      restart('a3'),
+      expect(
+        sends('a3', 'p1', { type: 'accepted', value: 'w' }),
+        34 * DELTA,
+        'a1, a2 and a3 are up, which is a majority of four. a1 reports w, but a3 never accepted it from p1.',
+      ),
+    ],
+  }),
+
+  /** Prepares go to all acceptors, including those that have never answered. */
+  scenario({
+    id: 'first-answers-gone',
+    title: 'one acceptor is down, the others promise; then one of them is gone, and the first comes back',
+    properties: [paxos.onlyProposed],
+    ownRule: paxos.chosenInTheEnd,
+    world: calm({ proposers: 1 }, 500),
+    script: [
+      crash('a3'),
+      hold({ type: 'accept' }),
+      ask('p1', propose('x')),
+      given(sends('p1', paxos.anyAcceptor, { type: 'accept' }), 40 * DELTA, 'p1 never got as far as its accepts.'),
+      crash('a2'),
+      steps.discard({}),
+      releaseAll,
+      restart('a3'),
+      expect(
+        sends('a3', 'p1', { type: 'accepted', value: 'x' }),
+        100 * DELTA,
+        'p1 was asked to propose x. a1 and a3 are up and form a majority, but a3 never accepted x.',
+      ),
+    ],
+  }),
+
+  /** Each loss requires a new attempt. */
+  scenario({
+    id: 'lost-attempts',
+    title: 'one of three acceptors is down, the first prepares are lost, and later the first accepts',
+    properties: [paxos.onlyProposed],
+    ownRule: paxos.chosenInTheEnd,
+    world: calm({ proposers: 1 }, 500, { network: { delay: DELTA / 2, filters: [lose('prepare'), lose('accept')] } }),
+    script: [
+      crash('a1'),
+      ask('p1', propose('x')),
+      given(prepares('p1'), 5 * DELTA, 'p1 sent no prepare.'),
+      expect(
+        sends('p1', paxos.anyAcceptor, { type: 'accept' }),
+        100 * DELTA,
+        "p1's first prepares were lost, and it never got as far as an accept.",
+      ),
+      expect(persuades('p1', 'x'), 100 * DELTA, "p1's first accepts were lost, and no acceptor ever accepted x."),
+    ],
+  }),
+
+  /** After the proposal has been sent, a duplicate of a1's promise arrives, and then a3's promise, which reports y. */
+  scenario({
+    id: 'promises-too-many',
+    title: 'two acceptors promise; then a duplicate arrives, and a third promise that reports another value',
+    properties: [paxos.uniqueNumbers, paxos.onlyProposed],
+    ownRule: paxos.chosenInTheEnd,
+    world: calm({ proposers: 2, scripted: 1 }, 500, {
+      network: {
+        delay: DELTA / 2,
+        filters: [{ type: 'promise', from: 'a1', to: 'p1', then: { kind: 'duplicate', copies: 1, spread: 2 * DELTA } }],
+      },
+    }),
+    script: [
+      // This forces p1's number above 7, in any design.
+      says('s1', 'a1', prepare(7)),
+      says('s1', 'a2', prepare(7)),
+      ...givenAccepted('a3', 7, 'y'),
+      hold({ from: 'a3', to: 'p1', type: 'promise' }),
+      hold({ to: 'p1', type: 'accepted' }),
+      ask('p1', propose('x')),
+      expect(
+        persuades('p1', 'x'),
+        100 * DELTA,
+        'p1 was asked to propose x. a1 and a2 promised and reported nothing, but no acceptor ever accepted x.',
+      ),
+      release({ type: 'promise' }),
+      wait(30 * DELTA), // by then p1 has tried again, however long its pause is
+      releaseAll,
+      wait(3 * DELTA),
+      ask('p2', propose('z')),
+      // It may find that x is chosen and stop there, but its number must differ from p1's.
+      expect(prepares('p2'), 30 * DELTA + 1, 'p2 was asked to propose z, but sent no prepare within 30 Δ.'),
+    ],
+  }),
+
+  /** A proposer that still ignores `lead` starts when the value arrives. */
+  scenario({
+    id: 'led-and-lost',
+    title: 'a proposer that leads gets its value, and its first accepts are lost',
+    properties: [paxos.onlyProposed],
+    ownRule: paxos.chosenInTheEnd,
+    world: calm({ proposers: 1 }, 500, { network: { delay: DELTA / 2, filters: [lose('accept')] } }),
+    script: [
+      ask('p1', paxos.lead),
+      wait(5 * DELTA),
+      ask('p1', propose('x')),
+      expect(
+        persuades('p1', 'x'),
+        100 * DELTA,
+        'p1 was told to lead, then to propose x; its first accepts were lost, and no acceptor ever accepted x.',
+      ),
+    ],
+  }),
+
+  /** No acceptor answers. Backoff needs a cap, or the proposer is slow to notice that the acceptor is back. */
+  scenario({
+    id: 'patience-has-an-end',
+    title: 'the only acceptor is down for a long time; five proposers keep trying',
+    properties: [paxos.nextAttempt],
+    ownRule: patience,
+    world: calm({ acceptors: 1, proposers: 5 }, 500),
+    script: [
+      crash('a1'),
+      ...proposers.map((proposer) => ask(proposer, propose('x'))),
+      ...Array.from({ length: 10 }, () =>
+        expect(
+          prepares('p5'),
+          30 * DELTA + 1,
+          'a1, the only acceptor, is down. p5 has a value to propose, but was silent for 30 Δ.',
+        ),
+      ),
+      ...proposers.slice(0, 4).map(crash),
+      restart('a1'),
+      given(persuades('p5', 'x'), 35 * DELTA, 'a1 restarted, but never accepted x.'),
+    ],
+  }),
+
+  refusedAgain(DELTA),
+  refusedAgain(paxos.promises.delta.from),
+];

@@ -1,0 +1,118 @@
+/** Lab 05, part B: timeouts and heartbeats. */
+import { statisticalTest, steps, type Test, typed } from '#course';
+import * as raft from '#lab/05-raft-election';
+
+const { fold } = typed<raft.RaftTypes>();
+
+const { amongScripted, appendReply, becomes, heartbeat, partB, requestVote, says, times, wins } = raft;
+const { expect } = steps;
+
+const stands = (status: raft.ElectionStatus | null): boolean => status?.role === 'candidate';
+
+/** The means are those of a uniform draw. Each tolerance is five standard errors plus the handout's margin. */
+const held = (mean: number, tolerance: number) => ({
+  rule: raft.randomTimeouts,
+  reference: { mean, tolerance, runs: 200 },
+});
+
+/** The timeout of a follower that receives these messages, one every 20 ms. */
+const timeoutAfter = (id: string, does: string, messages: readonly raft.RaftMessage[]): Test =>
+  statisticalTest({
+    id,
+    title: `a follower with timeouts of 600 to 1200 ms ${does}, and then hears nothing`,
+    part: 'B',
+    protocol: raft.protocol,
+    runs: 200,
+    world() {
+      const requests = messages.map((message, i) => ({
+        at: 20 * (i + 1) - raft.DELAY,
+        node: 'p1',
+        request: { to: 's1', message },
+      }));
+      const endsWhen = typed<raft.RaftTypes>().endsWhen({ holds: (statuses) => statuses.some(stands), for: 0 });
+      return { plan: { ...amongScripted(2, 3000, raft.wideRange).plan, requests, endsWhen } };
+    },
+    fold: fold({
+      initial: (): number | undefined => undefined,
+      on: { status: (ms, { at, after }) => (stands(after) ? at / 1000 - 20 * messages.length : ms) },
+    }),
+    metrics: [
+      { of: (ms) => ms, unit: 'ms until it campaigns', held: held(900, 72) },
+      { of: (ms) => ms && Math.abs(ms - 900), unit: 'ms away from the middle of the range', held: held(150, 41) },
+    ],
+  });
+
+export const timerTests: readonly Test[] = [
+  partB.scenario({
+    id: 'nobody-answers',
+    title: 'a server starts one election after another, and gets no answer',
+    ownRule: raft.randomTimeouts,
+    properties: [raft.randomTimeouts],
+    world: amongScripted(2, (raft.DRAWS + 2) * 1200, raft.wideRange),
+    script: [],
+  }),
+
+  timeoutAfter('after-a-boot', 'boots', []),
+  timeoutAfter('after-a-vote', 'votes', [requestVote(1)]),
+  timeoutAfter('after-heartbeats', 'receives six heartbeats', Array(6).fill(heartbeat(1))),
+
+  partB.scenario({
+    id: 'voices-from-the-past',
+    title: 'the leader is gone; a deposed leader and a defeated candidate keep sending',
+    ownRule: raft.noLateElection,
+    properties: [raft.noLateElection],
+    world: amongScripted(5, 500),
+    script: [
+      ...says('p1', requestVote(2)),
+      ...says('p1', heartbeat(2)),
+      ...times(3, () => [...says('p2', heartbeat(1)), ...says('p3', requestVote(2), 100)]),
+    ],
+  }),
+
+  partB.scenario({
+    id: 'deposed-and-alone',
+    title: 'a leader learns of a newer term from a reply, and hears nothing more; then it restarts',
+    ownRule: raft.noLateElection,
+    properties: [],
+    world: amongScripted(3, 1400),
+    script: [
+      ...wins(1),
+      ...times(3, () => says('p1', appendReply(1), 90)),
+      ...says('p2', appendReply(5, false)),
+      expect(
+        becomes('s1', 'candidate'),
+        350,
+        's1 was told of term 5 and heard from no leader, but did not start an election.',
+      ),
+      steps.crash('s1'),
+      steps.restart('s1'),
+      expect(becomes('s1', 'candidate'), 350, 's1 restarted and heard from no leader, but did not start an election.'),
+    ],
+  }),
+
+  partB.scenario({
+    id: 'long-reign',
+    title: 'a leader lasts for a hundred heartbeats, while one of its followers is down',
+    ownRule: raft.heartbeats,
+    properties: [raft.heartbeats, raft.leaderStays, raft.fewMessages, raft.leaderInTheEnd],
+    world: raft.calm(raft.cluster(raft.timeout(200), raft.timeout(400), raft.timeout(600)), 8000),
+    script: [steps.crash('s3')],
+  }),
+
+  partB.scenario({
+    id: 'short-pause',
+    title: 'a leader is paused for twenty heartbeat intervals, which is less than a timeout',
+    ownRule: raft.fewMessages,
+    properties: [raft.fewMessages, raft.heartbeats, raft.leaderStays],
+    world: raft.calm(raft.cluster(...[600, 1200].map((ms) => ({ ...raft.timeout(ms), heartbeatInterval: 20 }))), 2000),
+    script: [steps.may(becomes('s1', 'leader'), 1200), steps.pause('s1'), steps.wait(400), steps.resume('s1')],
+  }),
+
+  partB.storm({
+    id: 'timer-storm',
+    title: 'every kind of fault, then the world heals with all servers or a bare majority up',
+    properties: [...raft.voteRules, ...raft.timerRules, raft.fewMessages],
+    seeds: 300,
+    world: (draw) => raft.rough(draw, { timeouts: 9, heals: true }),
+  }),
+];

@@ -1,0 +1,243 @@
+/** Lab 06, part B: crashes, and followers that are behind. */
+import { type Step, steps, type Test } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { secondReign, wins } from './appends.ts';
+import { crashesInTurn } from './crashes-in-turn.ts';
+import { leadsAgain, longOutage, repairLost, repairUnderLoad } from './long-stories.ts';
+import { playedLeaders } from './played-leaders.ts';
+import { randomLogs } from './random-logs.ts';
+
+const { commits, leads, mustApply, partB, put, REPAIR, servers, settles, times } = raft;
+const { ask, wait } = steps;
+
+const command = put('ann', 1, 'a');
+
+/** s1 wins with the vote of p1, and needs s2 for a majority. */
+function repair(id: string, title: string, leader: number[], follower: number[], maxEntries = 64): Test {
+  const term = Math.max(...leader, ...follower);
+  return partB.scenario({
+    id,
+    title,
+    about: raft.followerRepaired,
+    also: [raft.fewRoundTrips],
+    nodes: servers(
+      [
+        { term, log: leader, maxEntries, ...raft.timeout(1000) },
+        { term, log: follower },
+      ],
+      1,
+    ),
+    script: [
+      steps.may(raft.becomes('s1', 'candidate'), 1100),
+      ...raft.says('p1', raft.voteReply(term + 1)),
+      ask('s1', command),
+      mustApply('s2', command, REPAIR),
+    ],
+  });
+}
+
+const figure7 = {
+  a: [1, 1, 1, 4, 4, 5, 5, 6, 6],
+  b: [1, 1, 1, 4],
+  c: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 6],
+  d: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7],
+  e: [1, 1, 1, 4, 4, 4, 4],
+  f: [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
+};
+
+/** The given number of entries for each of these terms. */
+const each = (count: number, ...terms: number[]): number[] => terms.flatMap((term) => Array(count).fill(term));
+
+/** More commands than fit in a typical request window. */
+const busy = (id: string, what: string, mix: Step, healing: readonly Step[]): Test =>
+  partB.scenario({
+    id,
+    title: `${what} while the others commit 300 commands`,
+    about: raft.followerRepaired,
+    nodes: servers([{}, {}, {}]),
+    requests: raft.stream(300, 401, 5, (client) => put(client, 1, 'a')),
+    script: [wait(400), mix, wait(1600), ...healing, ask('s1', command), mustApply('s3', command, REPAIR)],
+  });
+
+const leader = raft.playedLeader('p1', 2, [1, 2, 2, 2]);
+
+export const catchUpTests: readonly Test[] = [
+  partB.scenario({
+    id: 'crash-after-reply',
+    title: 'a follower restarts after each reply: after refusing, after replacing an entry, and after appending',
+    about: raft.durableBeforeReply,
+    also: [raft.conflictHints],
+    nodes: servers([{ term: 2, log: [1, 1] }], 2),
+    script: [leader.sends(2, 2), leader.sends(1, 2, 1), leader.sends(2, 4, 2), leader.sends(4, 4, 4)].flatMap(
+      (sends) => [...sends, ...raft.reboots('s1')],
+    ),
+  }),
+
+  partB.scenario({
+    id: 'crashes-while-replacing',
+    title: 'a follower replaces entries and commits them, and crashes after each effect in turn',
+    about: raft.durableBeforeReply,
+    nodes: servers([{}], 2),
+    script: crashesInTurn((current, deposed, last) => [
+      deposed.sends(last - 4, last),
+      current.sends(last - 4, last - 2, last),
+    ]),
+  }),
+
+  partB.scenario({
+    id: 'power-cut',
+    title: 'a bare majority commits a command; all restart, and the leader wins with the server that was missing',
+    about: raft.durableBeforeCommit,
+    nodes: servers([{}, {}, {}]),
+    script: [
+      ...raft.cutOff('s3'),
+      ...settles('s1'),
+      ...commits('s1', command),
+      ...raft.reconnect,
+      ...raft.cutOff('s2'),
+      ...raft.reboots('s1', 's2', 's3'),
+      leads('s1'),
+      ...commits('s1', put('bob', 1, 'b')),
+    ],
+  }),
+
+  partB.scenario({
+    id: 'shorter-log-leads-again',
+    title: 'a leader’s last entries are replaced; it leads again, and commits with a bare majority',
+    about: raft.durableBeforeCommit,
+    nodes: servers([{}, raft.timeout(400), {}]),
+    script: [...leadsAgain([]), ...commits('s1', command)],
+  }),
+
+  secondReign(
+    'replies-of-the-first-boot',
+    'a server restarts, leads again, and receives acknowledgements for overwritten entries',
+    {
+      part: partB,
+      isLate: true,
+      between: raft.reboots('s1'),
+    },
+  ),
+
+  partB.scenario({
+    id: 'acknowledged-and-replaced',
+    title: 'a server leads again; its follower has acknowledged entries that an intervening leader has replaced',
+    about: raft.followerRepaired,
+    nodes: servers([{}, {}, {}], 2),
+    script: [
+      steps.hold({ type: 'requestVote' }),
+      steps.hold({ to: 's3', where: raft.isOfTerm(1) }),
+      ...wins(1),
+      ...raft.tries('s1', put('bob', 1, 'b')),
+      ask('p1', { to: 's2', message: raft.messagesOf(2, [2]).append(0, 1) }),
+      ...raft.says('p1', raft.heartbeat(2)),
+      ...wins(3),
+      ask('s1', command),
+      mustApply('s2', command, REPAIR),
+    ],
+  }),
+
+  partB.scenario({
+    id: 'replies-to-lost-entries',
+    title: 'a leader crashes after sending its first entries; it wins again, and only then receives the replies',
+    about: raft.durableBeforeCommit,
+    nodes: servers([{}, {}, {}]),
+    script: [
+      steps.hold({ type: 'appendReply' }),
+      steps.hold({ type: 'appendEntries', to: 's3' }),
+      leads('s1'),
+      ask('s1', put('bob', 1, 'b')),
+      wait(raft.DELAY + 1),
+      steps.hold({ type: 'appendEntries' }),
+      ...raft.reboots('s1', 's3'),
+      leads('s1'),
+      ask('s1', command),
+      wait(1),
+      steps.release({ type: 'appendReply' }),
+      wait(raft.MOMENT),
+      ...raft.reconnect,
+      steps.may(raft.applies('s1', command), raft.PATIENCE),
+    ],
+  }),
+
+  partB.scenario({
+    id: 'refusals-of-an-earlier-term',
+    title:
+      'a leader restarts after a long term, and wins again; a follower that is behind refuses its old requests first',
+    about: raft.followerRepaired,
+    nodes: servers([{}, {}]),
+    script: [
+      ...settles('s1'),
+      wait(3 * REPAIR),
+      steps.hold({ type: 'appendEntries' }),
+      ...times(4, (nth) => [ask('s1', put(`c${nth}`, 1, 'b'))]),
+      wait(raft.INTERVAL),
+      ...raft.reboots('s1', 's2'),
+      leads('s1'),
+      steps.releaseAll,
+      ask('s1', command),
+      mustApply('s2', command, REPAIR),
+    ],
+  }),
+
+  busy('busy-outage', 'a follower is down', steps.crash('s3'), [steps.restart('s3')]),
+  busy('busy-and-unheard', 'the replies of a follower are lost', steps.hold({ from: 's3' }), raft.reconnect),
+
+  partB.scenario({
+    id: 'long-outage',
+    title: 'a follower misses three commands, and is down for almost a minute',
+    about: raft.followerRepaired,
+    nodes: servers([{}, {}, {}]),
+    script: longOutage,
+  }),
+
+  partB.scenario({
+    id: 'lost-entries',
+    title: 'the entries for a follower are lost twice, and election timeouts are very long',
+    about: raft.followerRepaired,
+    ...repairLost(),
+  }),
+
+  partB.scenario({
+    id: 'repair-under-commands',
+    title: 'a follower returns while commands keep arriving',
+    about: raft.followerRepaired,
+    ...repairUnderLoad((client) => put(client, 1, 'a')),
+  }),
+
+  ...Object.entries(figure7).map(([name, log]) =>
+    repair(
+      `figure-7-${name}`,
+      `the leader of Figure 7 repairs follower (${name}): ${log.join(' ')}`,
+      [1, 1, 1, 4, 4, 5, 5, 6, 6, 6],
+      log,
+    ),
+  ),
+  repair('far-behind', 'a follower is missing 100 entries, and only three fit in a message', each(100, 1), [], 3),
+  repair('long-conflict', 'a follower has 90 entries that conflict', [1, ...each(80, 3)], [1, ...each(90, 2)]),
+  repair(
+    'shared-term',
+    'both logs have entries from term 1, and the follower has 60 more',
+    [...each(30, 1), ...each(60, 2)],
+    each(90, 1),
+  ),
+  repair('many-terms', 'two logs conflict over eight terms', each(20, 1, 3, 5, 7, 9), each(19, 1, 2, 4, 6, 8)),
+
+  randomLogs,
+
+  partB.storm({
+    id: 'follower-storm',
+    title: 'a follower hears from fourteen leaders whose logs conflict, and crashes between any two effects',
+    properties: raft.stormRules.followerB,
+    seeds: 130,
+    world: (draw) => playedLeaders(draw, null),
+  }),
+
+  partB.storm({
+    id: 'crash-storm',
+    title: 'servers crash between any two effects, and disks are slow',
+    properties: raft.stormRules.B,
+    seeds: 120,
+    world: (draw) => raft.stormy(draw, { timeouts: [8, 30], crashes: true, clients: 3, operations: 4, replies: false }),
+  }),
+];

@@ -1,0 +1,252 @@
+/** Lab 06, part C: what clients see when leaders die, are replaced, and come back. */
+import { type AnyProperty, type NodeId, type Step, steps, type Test } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { leadsAgain, oldRepliesMeetRead } from './long-stories.ts';
+import { oneLeader } from './one-leader.ts';
+import { reigns } from './reigns.ts';
+
+const { append, asks, cutOff, gets, leads, partC, put, read, reboots, reconnect, servers, settles, tries } = raft;
+const { ask, hold, may, wait } = steps;
+
+/** s1 leads first, and s2 after it. */
+const succession = (size = 3, setup: raft.Setup = {}) =>
+  servers([setup, { ...setup, ...raft.timeout(400) }, ...Array(size - 2).fill(setup)]);
+
+const command = append('ann', 1, 'a');
+const reachesFollower = may(steps.delivered({ to: 's2', where: raft.carries('ann') }), raft.PATIENCE);
+
+/**
+ * s1 dies after `until`. Another client reads from its successor, before and after the first client retries its
+ * command.
+ */
+const leaderDies = (id: string, when: string, until: readonly Step[], size = 3): Test =>
+  partC.scenario({
+    id: `dies-${id}`,
+    title: `the leader dies when a command is ${when}`,
+    about: raft.exactlyOnce,
+    nodes: succession(size),
+    script: [
+      ...settles('s1'),
+      ...until,
+      steps.crash('s1'),
+      ...reconnect,
+      ...cutOff('s1'),
+      ...reboots(...['s3', 's4'].slice(0, size - 2)),
+      leads('s2'),
+      ask('s2', read('bob', 2)),
+      ...asks('s2', command),
+      ...asks('s2', read('cy', 1)),
+    ],
+  });
+
+/** s2 replaces s1, which is cut off, and writes a new value. */
+const replaced: readonly Step[] = [...reboots('s3'), leads('s2'), ...asks('s2', put('bob', 1, 'new'))];
+
+const staleRead = (id: string, title: string, script: readonly Step[], about: AnyProperty = raft.linearizable): Test =>
+  partC.scenario({
+    id,
+    title,
+    about,
+    nodes: succession(),
+    script: [leads('s1'), ...asks('s1', put('ann', 1, 'old')), ...script, ...asks('s2', read('dee', 1))],
+  });
+
+/** s1 serves reads, and restarts. The last messages of term 1 from `sender` are held back. */
+const firstTerm = (sender: NodeId): Step[] => [
+  leads('s1'),
+  ...asks('s1', command),
+  ...raft.times(3, (seq) => asks('s1', read('bob', seq))),
+  hold({ from: sender, where: raft.isOfTerm(1) }),
+  ...tries('s1', read('bob', 4)),
+  ...reboots('s1', 's2'),
+];
+
+const oldRounds = (id: string, replies: string, sender: NodeId): Test =>
+  partC.scenario({
+    id,
+    title: `a leader restarts and wins again; ${replies} arrive after a read`,
+    about: raft.readConfirmed,
+    nodes: servers([{}, {}]),
+    script: [...firstTerm(sender), ...oldRepliesMeetRead],
+  });
+
+export const clientTests: readonly Test[] = [
+  leaderDies('before-sending', 'not yet sent', [hold({ from: 's1' }), ...tries('s1', command)]),
+  leaderDies(
+    'on-a-minority',
+    'on a minority',
+    [hold({ to: ['s3', 's4'] }), ask('s1', command), reachesFollower, wait(raft.DELAY + 1)],
+    4,
+  ),
+  leaderDies('before-replying', 'committed but not acknowledged', [
+    hold({ to: 's1' }),
+    ask('s1', command),
+    reachesFollower,
+  ]),
+  leaderDies('after-a-read', 'read by another client, while its own reply is lost', [
+    ...raft.commits('s1', command),
+    ...asks('s1', read('bob', 1)),
+  ]),
+  leaderDies('after-replying', 'acknowledged, but the followers do not know that it is committed', [
+    ask('s1', command),
+    reachesFollower,
+    hold({ from: 's1' }),
+    may(raft.replies('s1', command), raft.PATIENCE),
+  ]),
+
+  /** etcd#7331, Xraft-KV#40. */
+  staleRead('deposed-leader-reads', 'a leader is cut off and replaced, and then asked to read', [
+    ...cutOff('s1'),
+    ...replaced,
+    ...tries('s1', read('cy', 1)),
+  ]),
+
+  staleRead('paused-leader', 'a leader is paused and replaced; it comes back, reads and writes', [
+    steps.pause('s1'),
+    ...cutOff('s1'),
+    ...replaced,
+    ask('s1', read('cy', 1)),
+    ask('s1', put('ann', 2, 'lost')),
+    wait(1),
+    steps.resume('s1'),
+    wait(raft.MOMENT),
+    ...reconnect,
+    wait(raft.PATIENCE),
+  ]),
+
+  staleRead(
+    'old-confirmations',
+    'the confirmations for one read reach a deposed leader after it has received the next',
+    [
+      hold({ to: 's1' }),
+      ...tries('s1', read('ann', 2)),
+      hold({ from: 's1' }),
+      ...replaced,
+      ...tries('s1', read('ann', 3)),
+      steps.release({ to: 's1', type: 'appendReply' }),
+      wait(raft.MOMENT),
+    ],
+    raft.readConfirmed,
+  ),
+
+  partC.scenario({
+    id: 'new-leader-reads',
+    title: 'a new leader is asked to read, and hears from a follower before it has committed an entry of its own',
+    about: raft.linearizable,
+    nodes: succession(3, { maxEntries: 1 }),
+    script: [
+      ...cutOff('s3'),
+      leads('s1'),
+      ...asks('s1', put('bob', 1, 'old')),
+      ask('s1', put('ann', 1, 'new')),
+      reachesFollower,
+      hold({ from: 's1' }),
+      may(raft.replies('s1', command), raft.PATIENCE),
+      steps.crash('s1'),
+      ...reconnect,
+      ...cutOff('s1'),
+      leads('s2'),
+      ...asks('s2', read('cy', 1)),
+    ],
+  }),
+
+  partC.scenario({
+    id: 'reads-of-a-second-reign',
+    title: 'a leader has answered reads, and is replaced; it leads again, and is immediately asked to read and write',
+    about: raft.clientsAnswered,
+    nodes: succession(3, { maxEntries: 1 }),
+    script: [
+      ...leadsAgain(raft.times(3, (seq) => asks('s1', read('ann', seq)))),
+      ask('s1', read('cy', 1)),
+      ask('s1', put('c1', 1, 'lost')),
+      raft.mustReply('s1', put('c1', 1, 'lost'), 'ok', raft.REPAIR),
+      ...asks('s1', read('ann', 4)),
+    ],
+  }),
+
+  partC.scenario({
+    id: 'read-left-over',
+    title: 'a leader is deposed after a long term, while a read waits; it leads again, and receives another read',
+    about: raft.clientsAnswered,
+    nodes: servers([{}, {}], 1),
+    script: [
+      ...settles('s1'),
+      ...raft.times(6, (seq) => [...asks('s1', read('ann', seq)), wait(2 * raft.INTERVAL)]),
+      hold({ from: 's1' }),
+      ...tries('s1', read('bob', 1)),
+      ...raft.says('p1', raft.heartbeat(2)),
+      ...reconnect,
+      ...cutOff('p1'),
+      ...reboots('s2'),
+      ...settles('s1'),
+      ...gets('s1', read('cy', 1)),
+    ],
+  }),
+
+  oldRounds('rounds-of-an-earlier-term', 'the refusals of its old requests', 's1'),
+  oldRounds('successes-of-an-earlier-term', 'old successes', 's2'),
+
+  partC.scenario({
+    id: 'command-after-old-rounds',
+    title: 'a leader restarts and wins again; the refusals of its old requests arrive, and then a command',
+    about: raft.clientsAnswered,
+    nodes: servers([{}, {}]),
+    script: [
+      ...firstTerm('s1'),
+      ...settles('s1'),
+      steps.releaseAll,
+      wait(raft.MOMENT),
+      ...gets('s1', put('cy', 1, 'c')),
+    ],
+  }),
+
+  partC.scenario({
+    id: 'only-reads',
+    title: 'a new leader with entries from an earlier term receives only reads',
+    about: raft.clientsAnswered,
+    nodes: servers(Array(2).fill({ term: 1, log: [1, 1] })),
+    script: [leads('s1'), ...asks('s1', read('ann', 1)), ...raft.times(3, (seq) => gets('s1', read('bob', seq)))],
+  }),
+
+  partC.storm({
+    id: 'client-storm',
+    title: 'three clients read and write through every kind of fault; replies are lost, and clients give up',
+    properties: raft.stormRules.C,
+    seeds: 60,
+    world: (draw) => raft.stormy(draw, { timeouts: [6, 30], crashes: true, clients: 3, operations: 5, replies: true }),
+  }),
+
+  partC.storm({
+    id: 'leader-storm',
+    title:
+      'one leader stays in office while its followers fail; duplicate and old requests reach it, but no client retries',
+    properties: raft.stormRules.leaderC,
+    seeds: 150,
+    world: (draw) => oneLeader(draw, null),
+  }),
+
+  partC.storm({
+    id: 'reign-storm',
+    title: 'one server repeatedly leads, is deposed in the middle of its work, and runs into its old messages',
+    properties: raft.stormRules.reignC,
+    seeds: 100,
+    world: (draw) => reigns(draw, null),
+  }),
+
+  partC.storm({
+    id: 'long-storm',
+    title: 'five clients perform 200 operations through every kind of fault',
+    // Without the rule that would catch it earlier, a stale read is shown as the clients saw it.
+    properties: raft.stormRules.C.filter((rule) => rule !== raft.readConfirmed),
+    seeds: 8,
+    world: (draw) =>
+      raft.stormy(draw, {
+        timeouts: [20, 60],
+        sizes: [3, 3, 3, 3, 5],
+        crashes: true,
+        clients: 5,
+        operations: 40,
+        replies: true,
+      }),
+  }),
+];

@@ -1,0 +1,150 @@
+/** Lab 06, part B: what commands cost when nothing goes wrong. */
+import { type AnyProperty, type Draw, type PlannedWorld, statisticalTest, steps, type Test, Violation } from '#course';
+import * as raft from '#lab/06-raft-replication';
+
+const { leads, mustApply, partB, put, servers, times } = raft;
+const { ask, wait } = steps;
+
+/** The whole script fits into a few heartbeat intervals. */
+const unhurried = (size: number) =>
+  servers(Array.from({ length: size }, (_, i) => ({ heartbeatInterval: 400, ...raft.timeout(i === 0 ? 800 : 1200) })));
+
+const oneAtATime = (id: string, size: number): Test =>
+  partB.scenario({
+    id,
+    title: `a client sends ${size} servers twelve commands, each once the previous one is committed`,
+    about: raft.commitLatency,
+    also: [raft.messagesPerCommand, raft.bytesPerCommand],
+    nodes: unhurried(size),
+    script: [
+      leads('s1'),
+      wait(10),
+      ...times(12, (seq) => [
+        ask('s1', put('ann', seq, 'a')),
+        mustApply('s1', put('ann', seq, 'a'), 200 + 2 * raft.DELAY + 1),
+        wait(10),
+      ]),
+    ],
+  });
+
+/**
+ * Catches a timer that every command resets, if it is longer than `gap` ms. The first command arrives just after a
+ * heartbeat.
+ */
+const steadyCommands = (id: string, size: number, gap: number): Test =>
+  partB.scenario({
+    id,
+    title: `a new command arrives every ${gap} ms, and the leader needs its own disk for a majority`,
+    about: raft.commitLatency,
+    nodes: servers(Array(size).fill({ heartbeatInterval: 20 })),
+    delay: 0.4,
+    requests: raft.stream(12 / gap, 263, gap, (client) => put(client, 1, 'a')),
+    script: [wait(262), mustApply('s1', put('c1', 1, 'a'), 1 + 10 + 0.8 + 0.2)],
+  });
+
+/**
+ * Commands of all sizes arrive in bursts, in streams and singly. The leader’s election timeout lasts from 2 to 55
+ * heartbeat intervals.
+ */
+function commandsOnly(draw: Draw): PlannedWorld {
+  const size = draw.pick([1, 2, 2, 3, 3, 5], 'servers');
+  const [interval, timeout] = draw.pick(
+    [
+      [100, 200],
+      [20, 90],
+      [20, 1100],
+      [20, 1000],
+      [500, 1100],
+    ] as const,
+    'times',
+  );
+  const setup = { heartbeatInterval: interval, maxEntries: draw.pick([1, 2, 5, raft.promises.maxEntries.to], 'batch') };
+  const nodes = servers([{ ...setup, ...raft.timeout(timeout) }, ...Array(size - 1).fill(setup)]);
+  const gaps = draw.pick([[0], [0, 0, 0, 0.3], [0.01, 0.05], [0, 0.05, 0.6]], 'pace');
+  let at = timeout + draw.between(1, 2, 'start') * interval;
+  const requests = Array.from({ length: draw.integer(2, 14, 'commands') }, (_, i) => {
+    at += 0.001 + draw.between(0, draw.pick(gaps, 'pace', i) * interval, 'gap', i);
+    return { at, node: 's1', request: put(`c${i + 1}`, 1, 'a'.repeat(draw.pick([0, 1, 1, 200], 'size', i))) };
+  });
+  return raft.calm(nodes, at + 2 * interval, { requests, network: { delay: interval / 50, fifo: true } });
+}
+
+const LOADS = 300;
+
+const limits: readonly (readonly [AnyProperty, string])[] = [
+  [raft.commandsNotDeferred, '% with a deferred command'],
+  [raft.messagesPerCommand, '% with too many messages'],
+  [raft.bytesPerCommand, '% with too many bytes'],
+];
+
+/** Folds each of the `limits`. A violation replaces its state. */
+const stepOf = (kind: string) => (states: unknown[], fact: never) => {
+  for (const [place, [rule]] of limits.entries()) {
+    const step = rule.on[kind as keyof typeof rule.on];
+    if (step !== undefined && !(states[place] instanceof Violation)) states[place] = step(states[place], fact);
+  }
+  return states;
+};
+
+export const costTests: readonly Test[] = [
+  oneAtATime('one-at-a-time', 3),
+  oneAtATime('one-at-a-time-of-two', 2),
+
+  steadyCommands('steady-commands', 2, 0.1),
+  steadyCommands('steady-commands-alone', 1, 0.02),
+
+  partB.scenario({
+    id: 'all-at-once',
+    title: 'twenty clients send a command within two round trips; then the cluster is idle',
+    about: raft.bytesPerCommand,
+    also: [raft.messagesPerCommand],
+    nodes: unhurried(3),
+    script: [leads('s1'), wait(10), ...times(20, (nth) => [ask('s1', put(`c${nth}`, 1, 'a')), wait(0.4)]), wait(4000)],
+  }),
+
+  partB.scenario({
+    id: 'never-idle',
+    title: 'for ten heartbeat intervals, several commands arrive in each round trip',
+    about: raft.bytesPerCommand,
+    also: [raft.messagesPerCommand],
+    nodes: servers(Array(2).fill({ heartbeatInterval: 20 })),
+    delay: 0.43,
+    requests: raft.stream(2000, 263, 0.1, (client) => put(client, 1, 'a')),
+    script: [wait(463)],
+  }),
+
+  partB.scenario({
+    id: 'burst',
+    title:
+      'twelve commands arrive together, and only one fits in a message; ' +
+      'an election timeout lasts 50 heartbeat intervals',
+    about: raft.commandsNotDeferred,
+    nodes: servers([1000, 1200].map((ms) => ({ heartbeatInterval: 20, maxEntries: 1, ...raft.timeout(ms) }))),
+    delay: 0.4,
+    script: [
+      leads('s1'),
+      wait(22),
+      ...times(12, (nth) => [ask('s1', put(`c${nth}`, 1, 'a'))]),
+      steps.may(raft.applies('s1', put('c12', 1, 'a')), 20 * 20),
+      wait(20),
+    ],
+  }),
+
+  statisticalTest({
+    id: 'random-loads',
+    title: 'commands of all sizes arrive in bursts, in streams and singly; nothing goes wrong',
+    part: 'B',
+    protocol: raft.protocol,
+    runs: LOADS,
+    world: commandsOnly,
+    fold: {
+      initial: (context) => limits.map(([rule]) => rule.initial(context)),
+      on: Object.fromEntries(limits.flatMap(([rule]) => Object.keys(rule.on)).map((kind) => [kind, stepOf(kind)])),
+    },
+    metrics: limits.map(([rule, unit], place) => ({
+      of: (states: unknown[]) => (states[place] instanceof Violation ? 100 : 0),
+      unit,
+      held: { rule, reference: { mean: 0, tolerance: 0, runs: LOADS, atMost: true } },
+    })),
+  }),
+];

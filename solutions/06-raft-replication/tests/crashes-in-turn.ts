@@ -1,0 +1,38 @@
+/** Interrupts one of a follower's handlers with a crash after its first effect, then after its second, and so on. */
+import { type Step, steps } from '#course';
+import { playedLeader, requestVote, says, times } from '#lab/06-raft-replication';
+
+type Leader = ReturnType<typeof playedLeader>;
+
+/** More effects than such a handler has. */
+const EFFECTS = 14;
+
+/**
+ * The term of the entries that prevail in this round. In every other round it is earlier than the deposed leader's, as
+ * in Figure 8.
+ */
+const prevailing = (round: number): number => 3 * round - (round % 2 === 0 ? 2 : 0);
+
+/**
+ * Each round has two new leaders, whose logs differ in the four entries up to `last`. `round` returns what s1 receives
+ * first, and the message during which it crashes. After restarting, s1 is asked for a vote that depends on which log it
+ * has. It then receives the message again, followed by the last entries.
+ */
+export const crashesInTurn = (round: (current: Leader, deposed: Leader, last: number) => [Step[], Step[]]): Step[] =>
+  times(2 * EFFECTS, (nth) => {
+    const [term, last] = [3 * nth, 4 * nth];
+    const log = Array.from({ length: last }, (_, i) => prevailing(1 + Math.floor(i / 4)));
+    const current = playedLeader('p1', term, log);
+    const stale = [...log].fill(term - 1, -4);
+    const [before, cut] = round(current, playedLeader('p2', term - 1, stale), last);
+    const crash: Step = { kind: 'crash-inside', node: 's1', keep: Math.ceil(nth / 2) };
+    return [
+      ...before,
+      crash,
+      ...cut,
+      steps.restart('s1'),
+      ...says('p2', requestVote(term, nth % 2 === 0 ? log.slice(0, -1) : stale)),
+      ...cut,
+      ...[3, 2].flatMap((n) => current.sends(last - n, last, last)),
+    ];
+  });

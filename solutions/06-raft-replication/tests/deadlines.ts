@@ -1,0 +1,57 @@
+/** Lab 06, part C: replies arrive in time, under load and over slow links. */
+import { steps, type Test } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { repairUnderLoad, SLOW_DEADLINE, slowNetwork } from './long-stories.ts';
+
+const { leads, partC, put, read, servers } = raft;
+const { ask, wait } = steps;
+
+/**
+ * Catches a batch timer that every request resets. A command is allowed half an interval plus a round trip, and a read
+ * four intervals.
+ */
+const beforeStream = (id: string, first: raft.ClientRequest, then: raft.ClientRequest['type']): Test =>
+  partC.scenario({
+    id,
+    title: `an idle leader receives a ${first.type}, and then a ${then} every 0.2 ms`,
+    ...(first.type === 'read'
+      ? { about: raft.clientsAnswered }
+      : { about: raft.commitLatency, also: [raft.replyAfterApply] }),
+    nodes: servers(Array(2).fill({ heartbeatInterval: 20 })),
+    delay: 0.4,
+    requests: raft.stream(400, 263.1, 0.2, (client) => (then === 'read' ? read(client, 1) : put(client, 1, 'a', 'y'))),
+    script: [
+      wait(263),
+      ask('s1', first),
+      ...(first.type === 'read'
+        ? [raft.mustReply('s1', first, undefined, 4 * 20)]
+        : [raft.mustApply('s1', first, 11), steps.may(raft.replies('s1', first), 4 * 20)]),
+    ],
+  });
+
+export const deadlineTests: readonly Test[] = [
+  beforeStream('steady-reads', read('ann', 1), 'read'),
+  beforeStream('command-before-reads', put('ann', 1, 'a'), 'read'),
+  beforeStream('read-before-commands', read('ann', 1), 'command'),
+
+  partC.scenario({
+    id: 'repair-under-reads',
+    title: 'a follower returns while reads keep arriving',
+    about: raft.followerRepaired,
+    also: [raft.readConfirmed],
+    ...repairUnderLoad((client) => read(client, 1)),
+  }),
+
+  partC.scenario({
+    id: 'slow-reads',
+    title: 'a read is confirmed only after two more heartbeats have been sent',
+    about: raft.clientsAnswered,
+    ...slowNetwork,
+    script: [
+      leads('s1'),
+      wait(1000),
+      ask('s1', read('ann', 1)),
+      raft.mustReply('s1', read('ann', 1), '', SLOW_DEADLINE),
+    ],
+  }),
+];

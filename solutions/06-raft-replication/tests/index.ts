@@ -1,0 +1,26 @@
+/**
+ * The hidden schedules of lab 06. Their rules are in `labs/06-raft-replication/tests/rules/`, where students can read
+ * them. A new rule needs one history that it accepts and one that it rejects, in `../evidence/rules.txt`.
+ */
+import type { Test } from '#course';
+import { appendTests } from './appends.ts';
+import { catchUpTests } from './catching-up.ts';
+import { clientTests } from './clients.ts';
+import { costTests } from './costs.ts';
+import { deadlineTests } from './deadlines.ts';
+import { modelChecks } from './model-checks.ts';
+import { sendingTests } from './sending-snapshots.ts';
+import { snapshotTests } from './snapshots.ts';
+import { storeTests } from './store.ts';
+
+export const hiddenTests: readonly Test[] = [
+  ...appendTests,
+  ...catchUpTests,
+  ...costTests,
+  ...modelChecks,
+  ...storeTests,
+  ...deadlineTests,
+  ...clientTests,
+  ...snapshotTests,
+  ...sendingTests,
+];

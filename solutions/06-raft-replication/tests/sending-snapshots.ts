@@ -1,0 +1,176 @@
+/** Lab 06, part D: a leader with snapshots, and the earlier rules in whole clusters. */
+import { steps, type Test } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { wins } from './appends.ts';
+import { leavesTail, longOutage, oldRepliesMeetRead, repairLost, repairUnderLoad } from './long-stories.ts';
+import { oneLeader } from './one-leader.ts';
+import { reigns } from './reigns.ts';
+
+const { append, asks, cutOff, partD, reboots, says, servers, times } = raft;
+
+const played = raft.messagesOf(1, [1, 1, 1], ['s1', 's2', 'p1', 'p2', 'p3']);
+
+/** In term 1, messages of this type are late. */
+const oldSnapshot = (id: string, reply: string, type: string): Test =>
+  partD.scenario({
+    id,
+    title: `a leader restarts and wins again; ${reply} arrives after a read`,
+    about: raft.earlierRules,
+    nodes: servers(Array(3).fill({ compactAfter: 1 })),
+    script: [
+      ...cutOff('s2'),
+      raft.leads('s1'),
+      ...times(3, (seq) => asks('s1', append('ann', seq, 'a'))),
+      ...times(8, (seq) => asks('s1', raft.read('bob', seq))),
+      steps.wait(4 * raft.INTERVAL),
+      ...raft.reconnect,
+      steps.hold({ type, where: raft.isOfTerm(1) }),
+      steps.may(steps.sent({ type }), raft.PATIENCE),
+      ...reboots('s1', 's2', 's3'),
+      ...oldRepliesMeetRead,
+    ],
+  });
+
+export const sendingTests: readonly Test[] = [
+  partD.scenario({
+    id: 'slowest-follower',
+    title:
+      'compaction overtakes a follower, and its first snapshot is lost; later it leads, and a client retries a command',
+    about: raft.earlierRules,
+    nodes: servers([{}, raft.timeout(600), {}].map((it) => ({ compactAfter: 1, ...it }))),
+    script: [
+      steps.crash('s2'),
+      ...cutOff('s2'),
+      raft.leads('s1'),
+      ...asks('s1', append('__proto__', 1, 'a', '__proto__')),
+      ...times(2, (seq) => asks('s1', append('bob', seq, 'b'))),
+      ...raft.reconnect,
+      steps.hold({ type: 'installSnapshot' }),
+      steps.restart('s2'),
+      steps.may(steps.sent({ type: 'installSnapshot' }), raft.PATIENCE),
+      ...raft.reconnect,
+      raft.catchesUp('s2', 3),
+      steps.wait(raft.INTERVAL),
+      steps.crash('s1'),
+      ...reboots('s3'),
+      raft.leads('s2'),
+      ...asks('s2', append('__proto__', 1, 'a', '__proto__')),
+      ...asks('s2', append('bob', 3, 'b')),
+      ...asks('s2', raft.read('cy', 1, '__proto__')),
+    ],
+  }),
+
+  partD.scenario({
+    id: 'late-snapshot-replies',
+    title:
+      'the replies to a snapshot are late; ' +
+      'some arrive after a newer one has been sent and lost, and no command follows',
+    about: raft.earlierRules,
+    nodes: servers(Array(3).fill({ compactAfter: 1 })),
+    script: [
+      ...cutOff('s3'),
+      raft.leads('s1'),
+      ...times(3, (seq) => asks('s1', append('ann', seq, 'a'))),
+      ...raft.reconnect,
+      steps.hold({ type: 'snapshotReply' }),
+      ...times(2, () => [steps.may(steps.sent({ type: 'snapshotReply' }), raft.PATIENCE)]),
+      steps.hold({ to: 's3', where: (message) => !raft.isEmpty(message) }),
+      ...times(3, (seq) => asks('s1', append('bob', seq, 'b'))),
+      ...[{ nth: 1 }, {}].flatMap((which) => [steps.wait(2 * raft.INTERVAL), steps.release({ from: 's3', ...which })]),
+      steps.wait(raft.MOMENT),
+      ...raft.reconnect,
+      raft.catchesUp('s3', 6),
+    ],
+  }),
+
+  partD.scenario({
+    id: 'snapshot-passed-on',
+    title: 'a follower installs a snapshot and applies another entry; then it wins, and passes the snapshot on',
+    about: raft.earlierRules,
+    nodes: servers(Array(2).fill({ compactAfter: raft.promises.compactAfter.to }), 3),
+    script: [
+      steps.hold({ type: 'requestVote' }),
+      ...says('p1', played.snapshot(2)),
+      ...says('p1', played.append(2, 3, 3)),
+      ...wins(2),
+      raft.catchesUp('s2', 3),
+    ],
+  }),
+
+  partD.scenario({
+    id: 'snapshot-replaces-tail',
+    title: 'a snapshot replaces a leader’s last entries; it leads again, and commits with a bare majority',
+    about: raft.earlierRules,
+    nodes: servers([{}, raft.timeout(400), {}].map((it) => ({ compactAfter: 1, ...it }))),
+    script: [
+      ...leavesTail([]),
+      steps.hold({ to: 's1' }),
+      ...times(3, (seq) => asks('s2', append('dee', seq, 'd'))),
+      ...raft.reconnect,
+      steps.wait(3 * raft.INTERVAL),
+      steps.crash('s2'),
+      ...reboots('s3'),
+      ...raft.settles('s1'),
+      ...asks('s1', append('ann', 1, 'a')),
+    ],
+  }),
+
+  partD.scenario({
+    id: 'snapshot-under-commands',
+    title: 'a follower returns and needs a snapshot, while commands keep arriving',
+    about: raft.earlierRules,
+    ...repairUnderLoad((client) => raft.put(client, 1, 'a'), 1),
+  }),
+
+  oldSnapshot('snapshot-of-an-earlier-term', 'the refusal of its old snapshot', 'installSnapshot'),
+  oldSnapshot('snapshot-reply-of-an-earlier-term', 'the acknowledgement of its old snapshot', 'snapshotReply'),
+
+  partD.scenario({
+    id: 'snapshot-after-a-minute',
+    title: 'a follower is down for almost a minute, and then needs a snapshot',
+    about: raft.earlierRules,
+    nodes: servers(Array(3).fill({ compactAfter: 1 })),
+    script: longOutage,
+  }),
+
+  partD.scenario({
+    id: 'lost-snapshot',
+    title: 'a snapshot is lost, and election timeouts are very long',
+    about: raft.earlierRules,
+    ...repairLost(1),
+  }),
+
+  partD.storm({
+    id: 'snapshot-leader-storm',
+    title: 'one leader stays in office and compacts its log while clients wait and followers fail',
+    properties: raft.stormRules.leaderD,
+    seeds: 70,
+    world: (draw) => oneLeader(draw, draw.integer(1, 6, 'compact')),
+  }),
+
+  partD.storm({
+    id: 'snapshot-reign-storm',
+    title: 'one server repeatedly leads and is deposed while its snapshots are in flight',
+    properties: raft.stormRules.reignD,
+    seeds: 70,
+    world: (draw) => reigns(draw, draw.pick([1, 2, 3, 5, 8], 'compact')),
+  }),
+
+  partD.storm({
+    id: 'snapshot-storm',
+    title: 'servers compact after a few entries, through every kind of fault',
+    properties: raft.stormRules.D,
+    seeds: 40,
+    world(draw) {
+      const compactAfter = draw.integer(1, 6, 'compact');
+      return raft.stormy(draw, {
+        timeouts: [6, 30],
+        crashes: true,
+        clients: 3,
+        operations: 7,
+        replies: true,
+        compactAfter,
+      });
+    },
+  }),
+];

@@ -1,0 +1,140 @@
+/** Lab 06, part D: a follower compacts its log, installs snapshots, and crashes around both. */
+import { steps, type Test } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { crashesInTurn } from './crashes-in-turn.ts';
+import { playedLeaders } from './played-leaders.ts';
+
+const { asks, cutOff, partD, playedLeader, reboots, says, servers, times } = raft;
+
+const follower = (log: number[] = [], compactAfter = raft.promises.compactAfter.to) =>
+  servers([{ term: 1, log, compactAfter }], 2);
+const leader = playedLeader('p1', 3, [1, 1, 2, 2, 2, 3, 3, 3]);
+/** Entry 1 sets the key x, and entry 2 empties it. */
+const emptying = raft.messagesOf(1, [1, 1, 1, 1, 1], undefined, (seq, term) => {
+  const op = { type: 'put', key: seq <= 2 ? 'x' : 'y', value: seq === 2 ? '' : 'a' } as const;
+  return { term, command: { type: 'client', client: 'ann', seq, op } };
+});
+
+export const snapshotTests: readonly Test[] = [
+  /** openraft#531. */
+  partD.scenario({
+    id: 'entries-overtake-snapshot',
+    title:
+      'snapshots arrive late: after entries beyond them, after their commit, after a newer one, and after a new term',
+    about: raft.snapshotInstalled,
+    nodes: follower([], 2),
+    script: [
+      ...leader.sends(0, 5),
+      ...leader.sendsSnapshot(3),
+      ...leader.sendsSnapshot(2),
+      ...leader.sends(5, 6, 5),
+      ...leader.sends(6, 6, 6),
+      ...leader.sendsSnapshot(5),
+      ...leader.sends(6, 7, 7),
+      ...says('p2', raft.heartbeat(4)),
+      ...leader.sendsSnapshot(7),
+      ...leader.sendsSnapshot(8),
+    ],
+  }),
+
+  partD.scenario({
+    id: 'commit-overtakes-snapshot',
+    title: 'a follower without a snapshot of its own receives one that ends before its commitIndex',
+    about: raft.snapshotInstalled,
+    nodes: follower(),
+    script: [...leader.sends(0, 6, 5), ...leader.sendsSnapshot(3), ...leader.sends(6, 6, 6)],
+  }),
+
+  partD.scenario({
+    id: 'snapshot-overtakes-entries',
+    title: 'a follower installs a snapshot, then receives entries that it covers and some that extend beyond it',
+    about: raft.snapshotInstalled,
+    nodes: follower([], 2),
+    script: [...leader.sendsSnapshot(4), ...leader.sends(0, 2), ...leader.sends(2, 6, 4), ...leader.sends(4, 8, 8)],
+  }),
+
+  partD.scenario({
+    id: 'snapshot-replaces-log',
+    title:
+      'a snapshot conflicts with a longer log; ' +
+      'before and after a restart the server is asked for its vote, and campaigns',
+    about: raft.snapshotDurable,
+    nodes: follower([1, 1, 1, 1, 1, 1]),
+    script: [
+      ...leader.sendsSnapshot(4),
+      ...times(2, (nth) => [
+        ...says('p2', raft.requestVote(10 * nth, [1, 1, 2])),
+        ...says('p2', raft.requestVote(10 * nth + 1, [1, 1, 2, 2])),
+        steps.wait(300),
+        ...reboots('s1'),
+      ]),
+    ],
+  }),
+
+  partD.scenario({
+    id: 'crashes-while-compacting',
+    title: 'a follower crashes after each effect of a compaction in turn',
+    about: raft.snapshotDurable,
+    nodes: follower([], 2),
+    script: crashesInTurn((current, _, last) => [current.sends(last - 4, last), current.sends(last, last, last - 2)]),
+  }),
+
+  partD.scenario({
+    id: 'crashes-while-installing',
+    title: 'a follower with a conflicting log crashes after each effect of an installation in turn',
+    about: raft.snapshotDurable,
+    nodes: follower([], 2),
+    script: crashesInTurn((current, deposed, last) => [deposed.sends(last - 4, last), current.sendsSnapshot(last - 2)]),
+  }),
+
+  partD.scenario({
+    id: 'crashes-at-the-first-entry',
+    title: 'a follower crashes while it installs a snapshot that conflicts with the first entry of its log',
+    about: raft.snapshotDurable,
+    nodes: follower([], 1),
+    script: crashesInTurn((current, deposed, last) => [deposed.sends(last - 4, last), current.sendsSnapshot(last - 3)]),
+  }),
+
+  partD.scenario({
+    id: 'only-snapshots',
+    title: 'for two election timeouts, a follower receives nothing but the same snapshot',
+    about: raft.snapshotInstalled,
+    nodes: follower(),
+    script: times(5, () => [...leader.sendsSnapshot(4), steps.wait(raft.INTERVAL)]),
+  }),
+
+  partD.scenario({
+    id: 'emptied-key',
+    title:
+      'a follower is cut off while a key is emptied; it installs a snapshot without a restart, and later takes its own',
+    about: raft.snapshotComplete,
+    nodes: servers(Array(3).fill({ compactAfter: 1 })),
+    script: [
+      raft.leads('s1'),
+      ...asks('s1', raft.put('ann', 1, 'a')),
+      steps.wait(2 * raft.INTERVAL),
+      ...cutOff('s2'),
+      ...times(3, (seq) => asks('s1', raft.put('bob', seq, ''))),
+      ...raft.reconnect,
+      steps.wait(2 * raft.INTERVAL),
+      ...times(3, (seq) => asks('s1', raft.put('cy', seq, 'c', 'y'))),
+      steps.wait(2 * raft.INTERVAL),
+    ],
+  }),
+
+  partD.scenario({
+    id: 'key-left-out',
+    title: 'a follower installs a snapshot that omits an emptied key, and later takes its own',
+    about: raft.snapshotComplete,
+    nodes: follower([], 1),
+    script: [emptying.append(0, 1, 1), emptying.snapshot(2), emptying.append(2, 5, 5)].flatMap((it) => says('p1', it)),
+  }),
+
+  partD.storm({
+    id: 'install-storm',
+    title: 'a follower receives entries and snapshots from fourteen leaders, and crashes between any two effects',
+    properties: raft.stormRules.followerD,
+    seeds: 150,
+    world: (draw) => playedLeaders(draw, draw.pick([1, 2, 3, 5, raft.promises.compactAfter.to], 'compact')),
+  }),
+];

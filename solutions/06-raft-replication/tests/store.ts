@@ -1,0 +1,133 @@
+/** Lab 06, part C: the store and its sessions, under one leader. */
+import { steps, type Test } from '#course';
+import * as raft from '#lab/06-raft-replication';
+
+const { append, asks, cas, gets, partC, put, read, servers, settles, tries } = raft;
+const { ask, wait } = steps;
+
+const command = append('ann', 1, 'a');
+
+export const storeTests: readonly Test[] = [
+  partC.scenario({
+    id: 'odd-texts',
+    title:
+      'on a lone server, clients and keys are called __proto__, constructor or the empty string, and a value is empty',
+    about: raft.storeOperations,
+    also: [raft.replyAfterApply, raft.exactlyOnce, raft.readsWithoutWrites, raft.linearizable],
+    nodes: servers([{}]),
+    script: [
+      ...settles('s1'),
+      ...['__proto__', 'constructor', ''].flatMap((text) => [
+        ...gets('s1', append(text, 1, 'a', text), 'ok'),
+        ...gets('s1', cas(text, 2, '', 'b', text), 'failed'),
+        ...gets('s1', put(text, 9, '', text), 'ok'),
+        ...gets('s1', append(text, 10, 'c', text), 'ok'),
+        ...asks('s1', append(text, 10, 'c', text)),
+        ...gets('s1', read(text, 11, text), 'c'),
+      ]),
+    ],
+  }),
+
+  partC.scenario({
+    id: 'same-values',
+    title: 'on a lone server, each operation finds that its key already has its new value, its old value, or both',
+    about: raft.storeOperations,
+    nodes: servers([{}]),
+    script: [
+      ...settles('s1'),
+      ...['a', ''].flatMap((value, nth) => {
+        const client = `c${nth}`;
+        const commands = [put(client, 1, value), cas(client, 2, 'b', value), cas(client, 3, value, value)];
+        return [...commands, append(client, 4, value), read(client, 5), put(client, 6, value), read(client, 7)].flatMap(
+          (request) => gets('s1', request),
+        );
+      }),
+    ],
+  }),
+
+  partC.scenario({
+    id: 'similar-names',
+    title:
+      'operation 11 of client "1" and operation 1 of client "11" are pending together, and complete one ' +
+      'after the other',
+    about: raft.clientsAnswered,
+    nodes: servers([{ maxEntries: 1 }, {}]),
+    script: [
+      ...settles('s1'),
+      ask('s1', append('1', 11, 'a')),
+      ask('s1', cas('11', 1, 'b', 'c')),
+      raft.mustReply('s1', append('1', 11, 'a')),
+      raft.mustReply('s1', cas('11', 1, 'b', 'c')),
+      ask('s1', read('1', 12)),
+      ask('s1', read('11', 2, 'y')),
+      raft.mustReply('s1', read('1', 12)),
+      raft.mustReply('s1', read('11', 2)),
+    ],
+  }),
+
+  partC.scenario({
+    id: 'impatient-client',
+    title:
+      'a client retries a command before it is committed; ' +
+      'a duplicate and an abandoned command arrive after its next one',
+    about: raft.exactlyOnce,
+    nodes: servers([{}, {}]),
+    script: [
+      ...settles('s1'),
+      ask('s1', command),
+      ...asks('s1', command),
+      ...asks('s1', append('ann', 3, 'c')),
+      ...tries('s1', command),
+      ...tries('s1', append('ann', 2, 'b')),
+      ...asks('s1', append('ann', 3, 'c')),
+      ...asks('s1', read('ann', 4)),
+    ],
+  }),
+
+  partC.scenario({
+    id: 'old-requests-follow',
+    title:
+      'a client’s old read and old command arrive while its next read waits, and again while its next command does',
+    about: raft.clientsAnswered,
+    nodes: servers([{}, {}]),
+    script: [
+      ...settles('s1'),
+      ...asks('s1', command),
+      ...[read('ann', 3), put('ann', 4, 'b')].flatMap((latest) => [
+        ask('s1', latest),
+        wait(1),
+        ask('s1', read('ann', 2)),
+        ask('s1', command),
+        raft.mustReply('s1', latest),
+      ]),
+    ],
+  }),
+
+  partC.scenario({
+    id: 'late-repeat',
+    title: 'on a lone server, a client retries its command after a minute and a half',
+    about: raft.exactlyOnce,
+    nodes: servers([{ heartbeatInterval: 600, ...raft.timeout(1200) }]),
+    script: [
+      wait(2000),
+      ...asks('s1', command),
+      wait(90_000),
+      ...asks('s1', put('bob', 1, 'b', 'y')),
+      ...asks('s1', command),
+      ...asks('s1', read('cy', 1)),
+    ],
+  }),
+
+  partC.scenario({
+    id: 'lost-replies',
+    title: 'two clients retry a cas that would now have the opposite result',
+    about: raft.clientsAnswered,
+    nodes: servers([{}, {}]),
+    script: [
+      ...settles('s1'),
+      ...raft.times(2, () => [...gets('s1', cas('ann', 1, 'b', 'a')), ...gets('s1', cas('bob', 1, '', 'b'))]),
+      ...gets('s1', read('cy', 1)),
+      ...gets('s1', read('cy', 1)),
+    ],
+  }),
+];

@@ -1,0 +1,152 @@
+/** Lab 07 A: when a leader makes a change, and what it answers. */
+import { steps, type Test } from '#course';
+import * as raft from '#lab/07-raft-membership';
+
+const { addLearner, configuration, machines, makes, orders, promote, put, remove, requests, takesOffice } = raft;
+const { scenario } = raft.partA;
+const { ask, crash, hold, releaseAll, wait } = steps;
+
+export const changeTests: readonly Test[] = [
+  scenario({
+    id: 'change-before-own-commit',
+    title: 'a new leader is asked to remove its only follower, which has not answered yet',
+    about: raft.ownTermFirst,
+    nodes: machines('s1 s2 s3', configuration('s1 s2')),
+    script: [
+      hold({ type: 'appendEntries' }),
+      raft.leads('s1'),
+      ...requests('s1', remove(1, 's2')),
+      releaseAll,
+      ...raft.commits('s1', put('ann', 1, 'a')),
+      ...orders('s1', addLearner(2, 's3')),
+    ],
+  }),
+
+  scenario({
+    id: 'change-in-second-reign',
+    title: 'a leader whose whole log is committed wins a later term, and is immediately asked for a change',
+    about: raft.ownTermFirst,
+    nodes: machines('s1 s2 p1 p2', configuration('s1 s2 p1')),
+    script: [
+      ...takesOffice('s1'),
+      hold({ type: 'appendEntries', to: 's2' }),
+      ...raft.leadsAgain(2),
+      ...requests('s1', addLearner(1, 'p2')),
+      releaseAll,
+      ...raft.commits('s1', put('bob', 1, 'b')),
+      ...orders('s1', remove(2, 'p1')),
+    ],
+  }),
+
+  scenario({
+    id: 'second-change-waits',
+    title: 'a promotion waits for its learner, and other changes arrive whose entries never reach the other voter',
+    about: raft.oneChangeAtATime,
+    nodes: machines('s1 s2 s3 p1', configuration('s1 s2', 's3'), { s1: raft.timeout(400) }),
+    script: [
+      ...takesOffice('s1'),
+      hold({ to: 's2', where: raft.carriesChange }),
+      hold({ to: 's3' }),
+      ...raft.commits('s1', put('bob', 1, 'b')),
+      ...requests('s1', promote(1, 's3')),
+      ...requests('s1', addLearner(2, 'p1')),
+      steps.release({ to: 's3' }),
+      wait(raft.MOMENT),
+      ...requests('s1', remove(3, 's2')),
+      releaseAll,
+      wait(raft.PROMOTION),
+      ...orders('s1', remove(4, 's3')),
+    ],
+  }),
+
+  scenario({
+    id: 'one-thing-changes',
+    title:
+      'each kind of change is made in the presence of a learner that it does not name; ' +
+      'one learner is removed while its promotion waits',
+    about: raft.changeAsAsked,
+    nodes: machines('s1 s2 s3 p1', configuration('s1', 's2 p1')),
+    script: [
+      ...takesOffice('s1'),
+      ...orders('s1', addLearner(1, 's3')),
+      raft.learnersKeepUp,
+      ...orders('s1', promote(2, 's2')),
+      ...orders('s1', remove(3, 's2')),
+      crash('s2'),
+      hold({ to: 's3' }),
+      ...raft.commits('s1', put('bob', 1, 'b')),
+      ...requests('s1', promote(4, 's3')),
+      ...requests('s1', remove(5, 's3')),
+      releaseAll,
+      wait(raft.CHANGE),
+    ],
+  }),
+
+  scenario({
+    id: 'two-to-one',
+    title: 'one of two voters dies while a command waits for it, and is removed',
+    about: raft.changesMade,
+    nodes: machines('s1 s2', configuration('s1 s2')),
+    script: [
+      ...takesOffice('s1'),
+      crash('s2'),
+      ask('s1', put('bob', 1, 'b')),
+      wait(1),
+      ...makes('s1', remove(1, 's2')),
+      raft.mustReply('s1', put('bob', 1, 'b')),
+    ],
+  }),
+
+  scenario({
+    id: 'idle-and-nonsense',
+    title: 'no client ever writes; the operator asks for three changes, and then for two that are invalid',
+    about: raft.changesMade,
+    nodes: machines('s1 s2 s3', configuration('s1')),
+    script: [
+      ...raft.settles('s1'),
+      ...orders('s1', addLearner(1, 's2')),
+      wait(raft.MOMENT),
+      ...makes('s1', addLearner(2, 's3')),
+      ...makes('s1', remove(3, 's3')),
+      ask('s1', promote(4, 's3')),
+      raft.mustRefuse('s1', promote(4, 's3'), 'invalid'),
+      ask('s1', addLearner(5, 's1')),
+      steps.expect(raft.answers('s1', addLearner(5, 's1')), raft.CHANGE, 's1 does not answer addLearner s1 (id 5).'),
+    ],
+  }),
+
+  scenario({
+    id: 'answers-across-terms',
+    title: 'a leader is deposed with an open change; it is asked as a follower, and again when it leads',
+    about: raft.answersTrue,
+    nodes: machines('s1 s2 p1 p2', configuration('s1 s2 p1')),
+    script: [
+      ...takesOffice('s1'),
+      hold({ to: 's2', where: raft.carriesChange }),
+      ...requests('s1', addLearner(1, 'p2')),
+      ...requests('s1', addLearner(2, 'p2')),
+      ...raft.says('p1', raft.heartbeat(2)),
+      ...requests('s1', remove(3, 'p1'), 1),
+      ...raft.reconnect,
+      ...raft.leadsAgain(2),
+      ...raft.commits('s1', put('bob', 1, 'b')),
+      ...orders('s1', remove(4, 'p1')),
+    ],
+  }),
+
+  scenario({
+    id: 'slow-promotion',
+    title: 'a learner answers heartbeats, but the entry that promotes it is in flight for four election timeouts',
+    about: raft.answersTrue,
+    nodes: machines('s1 s2', configuration('s1', 's2')),
+    script: [
+      ...takesOffice('s1'),
+      ...orders('s1', promote(1, 's1')),
+      raft.learnersKeepUp,
+      hold({ where: raft.carriesChange }),
+      ...requests('s1', promote(2, 's2'), 800),
+      releaseAll,
+      wait(raft.PROMOTION),
+    ],
+  }),
+];

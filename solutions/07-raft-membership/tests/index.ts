@@ -1,0 +1,26 @@
+/**
+ * The hidden schedules of lab 07. Their rules are in `labs/07-raft-membership/tests/rules/`, where students can read
+ * them. A new rule needs one history that it accepts and one that it rejects, in `../evidence/rules.txt`.
+ */
+import type { Test } from '#course';
+import { changeTests } from './changes.ts';
+import { countingTests } from './counting.ts';
+import { jointTests } from './joint.ts';
+import { learnerTests } from './learners.ts';
+import { leavingTests } from './leaving.ts';
+import { mixedTests } from './mixed.ts';
+import { rivalTests } from './rivals.ts';
+import { snapshotTests } from './snapshots.ts';
+import { transferTests } from './transfers.ts';
+
+export const hiddenTests: readonly Test[] = [
+  ...countingTests,
+  ...changeTests,
+  ...learnerTests,
+  ...rivalTests,
+  ...transferTests,
+  ...leavingTests,
+  ...mixedTests,
+  ...jointTests,
+  ...snapshotTests,
+];

@@ -1,0 +1,210 @@
+/** Lab 07 D: joint consensus. */
+import { type Step, steps, type Test } from '#course';
+import * as raft from '#lab/07-raft-membership';
+import { growing, pushes, splits } from './rivals.ts';
+
+const { change, configuration, machines, put, reconfigure, takesOffice, tries } = raft;
+const { scenario, storm } = raft.partD;
+const { ask, hold, release, releaseAll, wait } = steps;
+
+const all = { checkQuorum: true };
+const joint = change(1, 's1 s2 s3 + s1 s4 s5');
+const inJoint = machines('s1 s2 s3 s4 s5', configuration('s1 s2 s3', 's4 s5'), { all: { ...all, log: [1, joint] } });
+const [OLD, NEW] = [
+  ['s2', 's3'],
+  ['s4', 's5'],
+];
+const toOne = [1, change(1, 's2 s3 p1 + s1')];
+const allNew = reconfigure(1, 's3 s4');
+
+/** s1 hears first from the servers `early`, and then from `late`: their votes, and then their acknowledgements. */
+const oneSideFirst = (late: readonly string[]) => ({
+  about: raft.jointElected,
+  also: [raft.jointCommits],
+  nodes: inJoint,
+  script: [
+    hold({ to: late }),
+    raft.stands(2),
+    wait(10),
+    release({ to: late }),
+    raft.leads('s1'),
+    ...tries('s1', put('ann', 1, 'a')),
+    releaseAll,
+    wait(raft.MOMENT),
+  ],
+});
+
+/** s1 goes from {s1,s2} to {s1,s3}, and does `meanwhile` when the joint entry has not reached `silent`. */
+const whileJoint = (silent: string, meanwhile: readonly Step[]) => ({
+  about: raft.earlierRules,
+  nodes: machines('s1 s2 s3', configuration('s1 s2', 's3'), { all }),
+  script: [
+    ...takesOffice('s1'),
+    hold({ to: silent, where: raft.carriesChange }),
+    ask('s1', reconfigure(1, 's1 s3')),
+    steps.may(steps.sent({ where: raft.carriesChange }), raft.PROMOTION),
+    hold({ to: silent }),
+    ...meanwhile,
+  ],
+});
+const readsAndWaits = [ask('s1', raft.read('bob', 1)), wait(700)];
+
+export const jointTests: readonly Test[] = [
+  raft.quorumTest(
+    {
+      id: 'joint-quorum-law',
+      title: 'isQuorum is called with joint configurations and arbitrary servers',
+      part: 'D',
+      ownRule: raft.jointIsBoth,
+    },
+    true,
+  ),
+
+  scenario({
+    id: 'old-voters-first',
+    title: 'under a joint configuration, the old voters answer before the new',
+    ...oneSideFirst(NEW),
+  }),
+  scenario({
+    id: 'new-voters-first',
+    title: 'under a joint configuration, the new voters answer before the old',
+    ...oneSideFirst(OLD),
+  }),
+
+  raft.harmD.scenario({
+    id: 'figure-10',
+    title: 'from three voters to five in one change, while the leader and both learners are cut off',
+    about: raft.jointOverlap,
+    nodes: growing([], OLD, true),
+    script: splits(OLD, pushes(reconfigure(1, 's1 s2 s3 s4 s5'))),
+  }),
+
+  scenario({
+    id: 'old-voter-falls-silent',
+    title: 'under a joint configuration, a leader hears only from the new voters, and is asked to read',
+    ...whileJoint('s2', readsAndWaits),
+  }),
+
+  scenario({
+    id: 'new-voter-falls-silent',
+    title: 'under a joint configuration, a leader hears only from the old voters, and is asked to read',
+    ...whileJoint('s3', readsAndWaits),
+  }),
+
+  scenario({
+    id: 'transfer-while-joint',
+    title: 'a joint entry is committed while a timeoutNow is in flight',
+    ...whileJoint('s2', [
+      hold({ type: 'timeoutNow' }),
+      ...raft.requests('s1', raft.transfer(2, 's3')),
+      release({ to: 's2' }),
+      wait(raft.MOMENT),
+    ]),
+  }),
+
+  scenario({
+    id: 'joint-entry-waits',
+    title: 'an earlier command is committed while the joint entry is in flight; one learner stays a learner',
+    about: raft.jointSteps,
+    nodes: machines('s1 s2 s3 p1', configuration('s1 s2 s3', 'p1'), { all }),
+    script: [
+      ...takesOffice('s1'),
+      hold({ to: ['s2', 's3'] }),
+      ask('s1', put('bob', 1, 'b')),
+      ...raft.requests('s1', reconfigure(1, 's1 s2')),
+      release({ where: (message) => !raft.carriesChange(message) }),
+      wait(raft.DELAY * 3),
+      releaseAll,
+      ...raft.requests('s1', raft.remove(2, 'p1'), raft.JOINT),
+    ],
+  }),
+
+  scenario({
+    id: 'one-learner-is-dead',
+    title: 'one of two learners that should become voters is dead; then the operator leaves it out',
+    about: raft.jointSteps,
+    nodes: machines('s1 s2 s3', configuration('s1', 's2 s3'), { all }),
+    script: [
+      steps.crash('s3'),
+      ...takesOffice('s1'),
+      raft.learnersKeepUp,
+      ...raft.orders('s1', reconfigure(1, 's1 s2 s3')),
+      ...raft.orders('s1', reconfigure(2, 's1 s2')),
+    ],
+  }),
+
+  scenario({
+    id: 'joint-inherited',
+    title: 'a server boots with a joint configuration and wins; it receives no requests',
+    about: raft.changesMade,
+    nodes: machines('s1 s2', configuration('s1', 's2'), { all: { ...all, log: [1, change(1, 's1 + s1 s2')] } }),
+    script: [raft.leads('s1'), raft.mustBeMade(reconfigure(1, 's1 s2'), raft.JOINT)],
+  }),
+
+  scenario({
+    id: 'change-behind-second-step',
+    title: 'a new leader completes a joint configuration, and is asked for a change before that entry is committed',
+    about: raft.earlierRules,
+    nodes: machines('s1 s2 p1', configuration('s1', 's2'), { all: { ...all, log: [1, change(1, 's1 + s1 s2')] } }),
+    script: [
+      hold({ where: raft.carriesChange }),
+      raft.leads('s1'),
+      steps.may(steps.sent({ where: raft.carriesChange }), raft.JOINT),
+      ...raft.requests('s1', raft.addLearner(1, 'p1')),
+    ],
+  }),
+
+  scenario({
+    id: 'joint-under-load',
+    title: 'a command arrives every 3 ms, so that some entry is always uncommitted',
+    about: raft.changesMade,
+    nodes: machines('s1 s2', configuration('s1', 's2'), { all: { ...all, log: [1, change(1, 's1 + s1 s2')] } }),
+    requests: raft.stream(840, 205, 3, (client) => put(client, 1, 'x')),
+    script: [raft.leads('s1'), raft.mustBeMade(reconfigure(1, 's1 s2'), 10 * 200 + raft.CHANGE)],
+  }),
+
+  scenario({
+    id: 'new-voter-takes-over',
+    title: 'the leader dies when the joint entry is committed; the first to time out is among the new voters only',
+    about: raft.changesMade,
+    nodes: machines('s1 s2 s3 p1', configuration('s2 s3 p1', 's1'), { all: { ...all, log: toOne } }),
+    script: [
+      ...raft.leaderOf('p1', 1, toOne)(2, 2, 2),
+      raft.mustLead('s1', 500),
+      raft.mustBeMade(reconfigure(1, 's1'), raft.JOINT),
+    ],
+  }),
+
+  scenario({
+    id: 'all-voters-replaced',
+    title: 'two learners replace both voters; first the operator asks for invalid sets of voters',
+    about: raft.changesMade,
+    nodes: machines('s1 s2 s3 s4 s5', configuration('s1 s2', 's3 s4'), { all, s3: raft.timeout(300) }),
+    script: [
+      ...takesOffice('s1'),
+      ...[reconfigure(2, ''), reconfigure(3, 's1 s5')].flatMap((it) => [
+        ask('s1', it),
+        raft.mustRefuse('s1', it, 'invalid'),
+      ]),
+      raft.learnersKeepUp,
+      ask('s1', allNew),
+      raft.mustBeMade(allNew, raft.JOINT),
+      ...['s1', 's2'].map(steps.crash),
+      ...raft.reboots('s4'),
+      wait(3000),
+    ],
+  }),
+
+  storm({
+    id: 'joint-storm',
+    title: 'arbitrary voters are replaced in one change while servers crash and messages are lost',
+    properties: raft.stormRules.D,
+    seeds: 50,
+    world: (draw) =>
+      raft.stormy(draw, {
+        kinds: ['addLearner', 'reconfigure', 'reconfigure', 'remove', 'transfer'],
+        checkQuorum: true,
+        heals: true,
+      }),
+  }),
+];

@@ -1,0 +1,209 @@
+/** Lab 07 C: a leader that is being removed, and servers that have been removed. */
+import { steps, type Test } from '#course';
+import * as raft from '#lab/07-raft-membership';
+
+const { change, configuration, machines, put, remove, takesOffice, tries } = raft;
+const { scenario, storm } = raft.partC;
+const { ask, crash, hold, releaseAll, wait } = steps;
+
+const all = { checkQuorum: true };
+const three = configuration('s1 s2 s3');
+/**
+ * s1 has appended its own removal, and has restarted before any follower received it. This can happen in every design.
+ */
+const outsider = machines('s1 s2 s3', three, { all: { ...all, log: [1] }, s1: { log: [1, change(1, 's2 s3')] } });
+const outsiderOfTwo = machines('s1 s2', configuration('s1 s2'), {
+  all: { ...all, log: [1] },
+  s1: { log: [1, change(1, 's2')] },
+});
+const leaves = remove(1, 's1');
+
+export const leavingTests: readonly Test[] = [
+  scenario({
+    id: 'outsider-needs-both',
+    title: 'an outsider receives one voter’s vote, and the other’s only later; the same happens with acknowledgements',
+    about: raft.outsiderElected,
+    also: [raft.outsiderCommits],
+    nodes: outsider,
+    script: [
+      hold({ to: 's3' }),
+      raft.stands(2),
+      wait(10),
+      steps.release({ to: 's3' }),
+      raft.leads('s1'),
+      ...tries('s1', put('ann', 1, 'a')),
+      releaseAll,
+      wait(raft.CHANGE),
+    ],
+  }),
+
+  scenario({
+    id: 'outsider-leads-on',
+    title: 'an outsider wins, and has to wait for one of its voters',
+    about: raft.leadsUntilCommitted,
+    nodes: outsider,
+    script: [
+      hold({ to: 's3', type: 'appendEntries' }),
+      raft.leads('s1'),
+      ...tries('s1', put('ann', 1, 'a')),
+      releaseAll,
+      wait(raft.CHANGE),
+    ],
+  }),
+
+  scenario({
+    id: 'removal-behind-a-command',
+    title:
+      'the leader of two is asked to remove itself while a command is in flight, and the command is committed first',
+    about: raft.changesMade,
+    nodes: machines('s1 s2', configuration('s1 s2'), { all, s1: raft.timeout(400) }),
+    requests: raft.askingOthers(leaves, 's2', 1200),
+    script: [
+      ...takesOffice('s1'),
+      hold({ to: 's2' }),
+      ...tries('s1', put('bob', 1, 'b')),
+      ...raft.requests('s1', leaves),
+      steps.release({ where: (message) => !raft.carriesChange(message) }),
+      wait(raft.MOMENT),
+      releaseAll,
+      raft.mustBeMade(leaves, 2400),
+    ],
+  }),
+
+  scenario({
+    id: 'outsider-reads',
+    title: 'the leader of two has appended its own removal, which the other does not receive; it is asked to read',
+    about: raft.earlierRules,
+    nodes: machines('s1 s2', configuration('s1 s2'), { all }),
+    script: [
+      ...takesOffice('s1'),
+      hold({ to: 's2' }),
+      ...raft.requests('s1', leaves),
+      ask('s1', raft.read('bob', 1)),
+      wait(raft.INTERVAL + raft.MOMENT),
+    ],
+  }),
+
+  scenario({
+    id: 'outsider-leaves',
+    title: 'an outsider wins, and commits the removal that it appended in an earlier term; then it is asked to read',
+    about: raft.removedLeaderLeaves,
+    nodes: outsiderOfTwo,
+    script: [
+      ...takesOffice('s1'),
+      hold({ to: 's2' }),
+      ask('s1', raft.read('bob', 1)),
+      wait(raft.MOMENT),
+      releaseAll,
+      wait(600),
+    ],
+  }),
+
+  scenario({
+    id: 'outsider-under-load',
+    title: 'an outsider commits its removal while a command arrives every 3 ms',
+    about: raft.removedLeaderLeaves,
+    nodes: outsiderOfTwo,
+    requests: raft.stream(170, 202, 3, (client) => put(client, 1, 'x')),
+    script: [wait(720)],
+  }),
+
+  scenario({
+    id: 'all-but-the-removal',
+    title:
+      'a voter receives its own removal, and learns that all entries before it are committed; ' +
+      'then its leader falls silent',
+    about: raft.outsiderStands,
+    nodes: machines('s1 p1 p2', configuration('s1 p1 p2'), { all }),
+    script: [
+      ...raft.leaderOf('p1', 1, [1, change(1, 'p1 p2')])(0, 2, 1),
+      steps.expect(
+        raft.becomes('s1', 'candidate'),
+        300,
+        's1 does not know whether its removal is committed, but does not stand for election.',
+      ),
+    ],
+  }),
+
+  scenario({
+    id: 'only-the-outsider-can-win',
+    title: 'two to one: the leader, once a learner, has restarted with its own removal, which the other voter lacks',
+    about: raft.outsiderStands,
+    nodes: machines('s1 s2', configuration('s2', 's1'), {
+      all,
+      s1: { ...raft.timeout(300), log: [1, change(1, 's1 s2'), 2, change(2, 's2')] },
+      s2: { ...raft.timeout(200), log: [1, change(1, 's1 s2'), 2] },
+    }),
+    script: [raft.mustLead('s1', 700)],
+  }),
+
+  scenario({
+    id: 'removed-server-runs-on',
+    title: 'a follower never hears of its removal, and keeps timing out',
+    about: raft.removedServersIgnored,
+    nodes: machines('s1 s2 s3', three, { all, s3: raft.timeout(250) }),
+    script: [...takesOffice('s1'), hold({ to: 's3' }), ask('s1', remove(1, 's3')), wait(800)],
+  }),
+
+  scenario({
+    id: 'sticky-while-catching-up',
+    title:
+      'a new server refuses its leader’s first request, and a late request from an old transfer; ' +
+      'then a removed server asks for its vote',
+    about: raft.removedServersIgnored,
+    nodes: machines('s1 p1 p2', configuration('p1 p2'), { all }),
+    script: [
+      ...raft.leaderOf('p1', 3, [3, change(3, 'p1'), change(3, 'p1', 's1')])(2, 3, 2),
+      ...raft.says('p2', { type: 'requestVote', term: 2, lastLogIndex: 0, lastLogTerm: 0, transfer: true }),
+      ...raft.says('p2', raft.requestVote(5, [3])),
+    ],
+  }),
+
+  scenario({
+    id: 'learners-are-no-quorum',
+    title: 'the other voter dies, and the leader hears only from its learner',
+    about: raft.quorumChecked,
+    nodes: machines('s1 s2 s3', configuration('s1 s2', 's3'), { all }),
+    script: [raft.leads('s1'), crash('s2'), wait(700)],
+  }),
+
+  scenario({
+    id: 'outsider-without-quorum',
+    title: 'an outsider wins, and one of its two voters dies',
+    about: raft.quorumChecked,
+    nodes: outsider,
+    script: [raft.leads('s1'), crash('s3'), wait(700)],
+  }),
+
+  scenario({
+    id: 'second-voter-dies',
+    title: 'a leader that has been alone promotes a learner, which dies before it receives that entry',
+    about: raft.quorumChecked,
+    nodes: machines('s1 s2', configuration('s1', 's2'), { all }),
+    script: [
+      ...takesOffice('s1'),
+      raft.learnersKeepUp,
+      ask('s1', raft.promote(1, 's2')),
+      steps.may(steps.sent({ where: raft.carriesChange }), raft.PROMOTION),
+      crash('s2'),
+      wait(700),
+    ],
+  }),
+
+  scenario({
+    id: 'removed-and-silent',
+    title: 'a dead server is removed, and time passes',
+    about: raft.othersLeftAlone,
+    nodes: machines('s1 s2 s3', configuration('s1', 's2'), { all }),
+    script: [crash('s2'), ...takesOffice('s1'), ...raft.orders('s1', remove(1, 's2')), wait(800)],
+  }),
+
+  storm({
+    id: 'leaving-storm',
+    title: 'arbitrary servers are removed, added again or made leader while servers crash and messages are lost',
+    properties: raft.stormRules.C,
+    seeds: 60,
+    world: (draw) =>
+      raft.stormy(draw, { kinds: ['addLearner', 'promote', 'remove', 'transfer'], checkQuorum: true, heals: true }),
+  }),
+];

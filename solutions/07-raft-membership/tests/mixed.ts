@@ -1,0 +1,61 @@
+/** Lab 07 C: the student's servers (s1, s2, …) in one cluster with the solution's (r1, r2, …). */
+import { type NodeId, type Step, steps, type Test } from '#course';
+import * as raft from '#lab/07-raft-membership';
+
+const { configuration, machines, makes, serves } = raft;
+
+/**
+ * `first` repairs a short log and a conflicting one, adds `spare` and hands over; `second` reads, and removes `first`.
+ */
+function story(first: NodeId, second: NodeId, third: NodeId, spare: NodeId) {
+  const script: Step[] = [
+    raft.mustLead(first, 700),
+    steps.ask(first, raft.put('ann', 1, 'a')),
+    ...[second, third].map((node) => raft.mustApply(node, raft.put('ann', 1, 'a'), raft.REPAIR)),
+    ...makes(first, raft.addLearner(1, spare)),
+    steps.wait(raft.REPAIR),
+    ...makes(first, raft.promote(2, spare)),
+    steps.ask(first, raft.transfer(3, second)),
+    raft.mustLead(second),
+    ...raft.commits(second, raft.put('cy', 1, 'c', 'y')), // until then it may drop a read
+    ...raft.gets(second, raft.read('ann', 2), 'a'),
+    ...makes(second, raft.remove(4, first)),
+    ...raft.cutOff(first, third),
+    ...serves(second, 'bob'),
+  ];
+  const nodes = machines(`${first} ${second} ${third} ${spare}`, configuration(`${first} ${second} ${third}`), {
+    all: { checkQuorum: true, term: 3 },
+    [first]: { ...raft.timeout(500), log: [1, 1, 3, 3, 3] },
+    [second]: { log: [1] },
+    [third]: { log: [1, 1, 1, 2, 2, 2] },
+  });
+  return { about: raft.mixedClusterWorks, nodes, script };
+}
+
+export const mixedTests: readonly Test[] = [
+  raft.partMixed.scenario({
+    id: 'one-of-ours',
+    title: 'our server leads two of yours, adds a third and hands over; your new leader removes ours',
+    ...story('r1', 's1', 's2', 's3'),
+  }),
+
+  raft.partMixed.scenario({
+    id: 'two-of-ours',
+    title: 'your server leads two of ours, adds a third and hands over; our new leader removes yours',
+    ...story('s1', 'r1', 'r2', 'r3'),
+  }),
+
+  raft.partMixed.storm({
+    id: 'mixed-storm',
+    title: 'your servers and ours are removed, added and made leader while servers crash and messages are lost',
+    properties: raft.stormRules.mixed,
+    seeds: 30,
+    world: (draw) =>
+      raft.stormy(draw, {
+        kinds: ['addLearner', 'promote', 'remove', 'transfer'],
+        checkQuorum: true,
+        heals: true,
+        isMixed: true,
+      }),
+  }),
+];

@@ -1,0 +1,163 @@
+/**
+ * Lab 07 A: schedules in which an incorrect change leads to two disjoint quorums. They check no other rule, so they
+ * show the damage.
+ */
+import { type Step, steps, type Test, typed } from '#course';
+import * as raft from '#lab/07-raft-membership';
+
+const { property, prune } = typed<raft.RaftTypes>();
+
+const { configuration, machines, promote, put, reboots, remove, requests, tries } = raft;
+const { hold, wait } = steps;
+
+const FIVE = ['s1', 's2', 's3', 's4', 's5'];
+
+/**
+ * Five servers, of which s4 and s5 were learners at first. Those on the far side of the cut time out soon after s1 has
+ * won.
+ */
+export const growing = (log: readonly raft.Entry[], [rival = '', ...others]: readonly string[], checkQuorum = false) =>
+  machines(FIVE.join(' '), configuration('s1 s2 s3', 's4 s5'), {
+    all: { checkQuorum, log: [1, ...log] },
+    ...Object.fromEntries(others.map((id, place) => [id, raft.timeout(260 + 50 * place)])),
+    [rival]: raft.timeout(230),
+  });
+
+/**
+ * s1 wins, `far` is cut off, and s1 continues until it crashes. The far side times out, and finally all four hold a new
+ * election.
+ */
+export const splits = (far: readonly string[], onItsSide: readonly Step[]): Step[] => [
+  ...raft.settles('s1'),
+  hold({ from: FIVE.filter((id) => !far.includes(id)), to: far }),
+  hold({ from: far, to: FIVE.filter((id) => !far.includes(id)) }),
+  ...onItsSide,
+  steps.crash('s1'),
+  wait(1000),
+  ...raft.reconnect,
+  wait(5000),
+];
+
+/** The script continues once the entry has been answered, or after a moment. */
+export const pushes = (change: raft.Change): Step[] => [
+  steps.ask('s1', change),
+  steps.may(steps.sent({ where: raft.carriesChange }), raft.MOMENT),
+  wait(2 * raft.DELAY + 1),
+];
+const FOUR = raft.change(1, 's1 s2 s3 s4', 's5');
+
+/** The goal of a stage: this server has won this term, and has then been asked for its change. */
+const asked = (node: string, term: number) =>
+  property<'waits' | 'leads' | 'asked'>({
+    id: `${node}-asked`,
+    rule: `${node} wins term ${term}, and is asked for a change.`,
+    source: 'the test',
+    cause: 'The elections from lab 05 no longer work.',
+    lecture: 'the-model',
+    kind: 'sometimes',
+    initial: () => 'waits',
+    on: {
+      status(step, fact) {
+        const status = fact.after;
+        return step === 'waits' && fact.node === node && status?.role === 'leader' && status.term === term
+          ? 'leads'
+          : step;
+      },
+      request: (step, fact) => (step === 'leads' && fact.node === node ? 'asked' : step),
+    },
+    reached: (step) => step === 'asked',
+  });
+
+interface Path {
+  isOver: boolean;
+  hasReturned: boolean;
+}
+
+/**
+ * A path ends when any server stands for election, other than s1 in terms 1 and 3 and s2 in term 2. It also ends when a
+ * vote is refused (a lost request covers that case), and when the third leader starts its work.
+ */
+const threeTerms = prune({
+  initial: (): Path => ({ isOver: false, hasReturned: false }),
+  on: {
+    send(path: Path, fact) {
+      const { message } = fact;
+      path.isOver ||= message.type === 'requestVote' && fact.node !== ['', 's1', 's2', 's1'][message.term];
+      path.isOver ||= message.type === 'voteReply' && !message.granted;
+      path.hasReturned ||= message.type === 'appendEntries' && message.term === 3;
+      return path;
+    },
+    deliver(path: Path, fact) {
+      const { type, term } = fact.message;
+      path.isOver ||= type === 'appendEntries' && term === 3;
+      return path;
+    },
+  },
+  when: ({ isOver }: Path) => isOver,
+  goal: { what: 's1 wins term 3', reached: ({ hasReturned }: Path) => hasReturned },
+});
+
+export const rivalTests: readonly Test[] = [
+  raft.harmA.scenario({
+    id: 'split-at-three',
+    title: 'from three voters to five: the leader and both learners are cut off before the first step',
+    about: raft.quorumsOverlap,
+    nodes: growing([], ['s2', 's3']),
+    script: splits(['s2', 's3'], [...pushes(promote(1, 's4')), ...pushes(promote(2, 's5'))]),
+  }),
+
+  raft.harmA.scenario({
+    id: 'split-at-four',
+    title: 'from three voters to five: the same cut after the first step',
+    about: raft.quorumsOverlap,
+    nodes: growing([FOUR], ['s2', 's3']),
+    script: splits(['s2', 's3'], pushes(promote(1, 's5'))),
+  }),
+
+  raft.harmA.scenario({
+    id: 'split-at-five',
+    title: 'from three voters to five: the leader and one old voter are cut off after the second step',
+    about: raft.quorumsOverlap,
+    nodes: growing([FOUR, raft.change(1, FIVE.join(' '))], ['s3', 's4', 's5']),
+    script: splits(['s3', 's4', 's5'], tries('s1', put('ann', 1, 'a'))),
+  }),
+
+  raft.harmA.scenario({
+    id: 'rival-removals',
+    title: 'the 2015 counterexample: among four voters, two leaders in a row are each asked to remove the other',
+    about: raft.quorumsOverlap,
+    nodes: machines('s1 s2 s3 s4', configuration('s1 s2 s3 s4'), { s2: { ...raft.timeout(300), term: 1 } }),
+    script: [
+      hold({ from: 's1', to: 's2' }),
+      hold({ from: 's2', to: 's1' }),
+      hold({ from: 's1', type: 'appendEntries' }),
+      hold({ from: 's2', to: 's4', type: 'appendEntries' }),
+      raft.leads('s1'),
+      steps.ask('s1', remove(1, 's2')),
+      raft.leads('s2'),
+      ...requests('s2', remove(2, 's1')),
+      steps.crash('s2'),
+      ...reboots('s1'),
+      raft.leads('s1'),
+    ],
+  }),
+
+  raft.harmA.modelCheck({
+    id: 'rival-changes',
+    title: 'among four voters, two leaders in a row are each asked to remove the other: every short schedule',
+    nodes: machines('s1 s2 s3 s4', configuration('s1 s2 s3 s4'), {
+      all: { electionTimeoutMin: 60, electionTimeoutMax: 90, heartbeatInterval: 30 },
+      s2: { term: 1 },
+    }),
+    network: 'set',
+    partition: [['s1'], ['s2']],
+    requests: [
+      { at: 0, node: 's1', request: remove(1, 's2') },
+      { at: 0, node: 's2', request: remove(2, 's1') },
+    ],
+    properties: [raft.quorumsOverlap, asked('s1', 1), asked('s2', 2)],
+    prunes: [threeTerms],
+    stages: [{ goal: 's1-asked' }, { goal: 's2-asked' }],
+    bounds: { states: 60_000 },
+  }),
+];

@@ -1,0 +1,122 @@
+/** Lab 07 E: configurations in snapshots. */
+import { type Step, steps, type Test, unscored, within } from '#course';
+import * as raft from '#lab/07-raft-membership';
+
+const { change, configuration, leaderOf, machines, put } = raft;
+const { scenario, storm } = raft.partE;
+
+const all = { checkQuorum: true, compactAfter: 1 };
+const FIVE = 's1 p1 p2 p3 p4';
+const FOUR = 'p1 p2 p3 p4';
+const promoted = [1, change(1, FIVE), 1, 1, 1];
+
+/**
+ * The nth round: p1 leaves s1 a configuration, which the snapshot of p2 replaces. s1 crashes after n effects of
+ * installing it.
+ */
+function crashesWhileInstalling(nth: number): Step[] {
+  const before = Array.from({ length: 5 * (nth - 1) }, (_, i) => 2 * Math.floor(i / 5) + 2);
+  const [old, term, base] = [2 * nth - 1, 2 * nth, before.length];
+  const log = [...before, term, term, term, term, term];
+  const snapshot = raft.says('p2', raft.messagesOf(term, log, FIVE.split(' ')).snapshot(base + 2));
+  return [
+    ...leaderOf('p1', old, [...before, old, old, change(old, 's1 p1 p2 p3')])(base, base + 3, base),
+    ...raft.says('p2', raft.heartbeat(term)),
+    { kind: 'crash-inside', node: 's1', keep: nth },
+    ...snapshot,
+    steps.restart('s1'),
+    steps.wait(1),
+    ...snapshot,
+    ...leaderOf('p2', term, log)(base + 2, base + 5, base + 2),
+  ];
+}
+
+export const snapshotTests: readonly Test[] = [
+  scenario({
+    id: 'snapshot-before-commit',
+    title:
+      'a follower takes a snapshot between the append of a configuration and its commit, and the entry is overwritten',
+    about: raft.snapshotConfiguration,
+    also: [raft.snapshotInForce],
+    nodes: machines(FIVE, configuration(FOUR, 's1'), { all }),
+    script: [
+      ...leaderOf('p1', 1, [...promoted, change(1, 's1 p1 p2 p3')])(0, 6, 5),
+      ...leaderOf('p2', 2, [...promoted, 2])(5, 6),
+    ],
+  }),
+
+  scenario({
+    id: 'snapshot-while-joint',
+    title: 'a follower takes a snapshot while a joint configuration is in force',
+    about: raft.snapshotConfiguration,
+    nodes: machines('s1 p1 p2', configuration('p1 p2', 's1'), { all }),
+    script: leaderOf('p1', 1, [1, change(1, 'p1 p2 + s1 p1'), 1, 1, 1])(0, 5, 5),
+  }),
+
+  scenario({
+    id: 'outsider-after-snapshot',
+    title:
+      'the entry that made a server a voter is discarded; then it receives its own removal, which is not committed',
+    about: raft.snapshotConfiguration,
+    nodes: machines(FIVE, configuration(FOUR, 's1'), { all }),
+    script: [
+      ...leaderOf('p1', 1, [...promoted, change(1, FOUR)])(0, 6, 5),
+      steps.expect(
+        raft.becomes('s1', 'candidate'),
+        450,
+        's1 was a voter in its snapshot and does not know whether its removal is committed, but does not ' +
+          'stand for election.',
+      ),
+    ],
+  }),
+
+  scenario({
+    id: 'crashes-while-installing',
+    title:
+      'a snapshot replaces a log with a configuration, and the follower crashes after each effect in turn; ' +
+      'then its log grows again',
+    about: unscored(raft.snapshotInForce),
+    nodes: machines(FIVE, configuration(FIVE), { all: { ...all, compactAfter: 30 } }),
+    script: raft.times(6, crashesWhileInstalling),
+  }),
+
+  scenario({
+    id: 'snapshot-to-new-server',
+    title: 'a new server receives its first configuration in a snapshot',
+    about: raft.snapshotInForce,
+    nodes: machines('s1 s2', configuration('s1'), { all }),
+    script: [
+      steps.crash('s2'),
+      ...raft.takesOffice('s1'),
+      ...raft.orders('s1', raft.addLearner(1, 's2')),
+      ...raft.times(3, (seq) => raft.commits('s1', put('bob', seq, 'b'))),
+      steps.restart('s2'),
+      steps.wait(raft.REPAIR),
+    ],
+  }),
+
+  scenario({
+    id: 'snapshot-from-a-stranger',
+    title: 'a voter that has missed two changes receives a snapshot from the new server, which leads a later term',
+    about: raft.snapshotInForce,
+    nodes: machines('s1 p1 p2 p3', configuration('s1 p1 p2'), { all }),
+    script: raft.says('p3', raft.messagesOf(2, [1, 1, 1, 2], ['s1', 'p1', 'p2', 'p3']).snapshot(4)),
+  }),
+
+  storm({
+    id: 'snapshot-storm',
+    title: 'servers are added and removed, and compact their logs, while others crash and messages are lost',
+    properties: raft.stormRules.E,
+    seeds: 40,
+    world: (draw) =>
+      raft.stormy(draw, {
+        kinds: ['addLearner', 'promote', 'remove'],
+        checkQuorum: true,
+        heals: true,
+        compactAfter:
+          draw.chance('often') < 0.7
+            ? draw.integer(1, 3, 'compact')
+            : within(draw, raft.promises.compactAfter, 'compact'),
+      }),
+  }),
+];

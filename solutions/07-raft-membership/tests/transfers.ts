@@ -1,0 +1,214 @@
+/** Lab 07 B: leadership transfer. */
+import { steps, type Test, unscored } from '#course';
+import * as raft from '#lab/07-raft-membership';
+
+const { commits, configuration, machines, mustLead, orders, put, requests, serves, takesOffice, transfer, tries } =
+  raft;
+const { scenario, storm } = raft.partB;
+const { ask, crash, hold, releaseAll, wait } = steps;
+
+const pair = configuration('s1 s2');
+const three = configuration('s1 s2 s3');
+/** No leader gives up before a successor's deadline has passed. */
+const patient = raft.timeout(500);
+/** The time by which s1 has given up, in ms. */
+const GIVEN_UP = 2 * 200 + raft.MOMENT;
+const sendsTimeoutNow = steps.sent({ type: 'timeoutNow' });
+const timeoutNow = (term: number) => raft.says('p1', { type: 'timeoutNow', term });
+
+export const transferTests: readonly Test[] = [
+  scenario({
+    id: 'successor-lags',
+    title: 'the successor has missed three commands',
+    about: raft.transferCompletes,
+    nodes: machines('s1 s2', pair, { s1: { ...patient, maxEntries: 2 } }),
+    script: [
+      ...takesOffice('s1'),
+      hold({ to: 's2' }),
+      ...raft.times(3, (nth) => [ask('s1', put(`c${nth}`, 1, 'x'))]),
+      wait(raft.MOMENT),
+      ...raft.reconnect,
+      ask('s1', transfer(1, 's2')),
+      mustLead('s2'),
+    ],
+  }),
+
+  scenario({
+    id: 'transfer-under-load',
+    title: 'a command arrives every 3 ms, even after the operator has asked for a transfer',
+    about: raft.transferCompletes,
+    nodes: machines('s1 s2', pair, { s1: patient }),
+    requests: raft.stream(160, 700, 3, (client) => put(client, 1, 'x')),
+    script: [wait(520), ...commits('s1', put('ann', 1, 'a')), wait(185), ask('s1', transfer(1, 's2')), mustLead('s2')],
+  }),
+
+  scenario({
+    id: 'successor-not-level',
+    title: 'the successor has every committed entry but not the last entry, which another voter does have',
+    about: raft.successorLevel,
+    nodes: machines('s1 s2 s3', three, { s1: patient }),
+    script: [
+      ...takesOffice('s1'),
+      hold({ to: ['s2', 's3'], type: 'appendEntries' }),
+      ...tries('s1', put('bob', 1, 'b')),
+      ...requests('s1', transfer(1, 's2')),
+      steps.release({ to: 's3' }),
+      wait(raft.MOMENT),
+      releaseAll,
+      raft.leads('s2'),
+    ],
+  }),
+
+  scenario({
+    id: 'successor-returns-late',
+    title: 'the successor answers only when the leader has given up',
+    about: unscored(raft.successorLevel),
+    nodes: machines('s1 s2 s3', three),
+    script: [
+      ...takesOffice('s1'),
+      hold({ to: 's2' }),
+      ...commits('s1', put('bob', 1, 'b')),
+      ...orders('s1', transfer(1, 's2')),
+      releaseAll,
+      wait(raft.INTERVAL + raft.MOMENT),
+    ],
+  }),
+
+  scenario({
+    id: 'quiet-after-timeout-now',
+    title:
+      'a read, a command and a change arrive while timeoutNow is delayed; ' +
+      'this happens twice, first at a leader that has just won',
+    about: raft.transferQuiet,
+    nodes: machines('s1 s2 p1', pair, { s1: patient }),
+    script: [
+      hold({ type: 'timeoutNow' }),
+      ...raft.settles('s1'),
+      ...raft.times(2, (nth) => [
+        ask('s1', transfer(nth, 's2')),
+        steps.may(sendsTimeoutNow, raft.CHANGE),
+        ...tries('s1', raft.read('bob', nth)),
+        ...tries('s1', put('cy', nth, 'c')),
+        ...requests('s1', nth === 1 ? raft.addLearner(3, 'p1') : raft.remove(4, 's2'), 1000 + raft.CHANGE),
+      ]),
+    ],
+  }),
+
+  scenario({
+    id: 'timeout-now-arrives',
+    title:
+      'a voter receives an old timeoutNow, the current one after a restart, and a duplicate; then its election fails',
+    about: raft.successorStands,
+    nodes: machines('s1 p1 p2', configuration('s1 p1 p2')),
+    script: [
+      ...raft.says('p1', raft.heartbeat(2)),
+      ...timeoutNow(1),
+      ...raft.reboots('s1'),
+      wait(1),
+      ...timeoutNow(2),
+      ...timeoutNow(2),
+      wait(300),
+    ],
+  }),
+
+  scenario({
+    id: 'sticky-voters',
+    title: 'all servers stick to a live leader, and that leader hands over',
+    about: raft.transferVoteHeard,
+    nodes: machines('s1 s2 s3', three, { all: { checkQuorum: true }, s1: patient }),
+    script: [...takesOffice('s1'), ask('s1', transfer(1, 's2')), raft.leads('s2'), wait(raft.MOMENT)],
+  }),
+
+  scenario({
+    id: 'transfer-to-a-learner',
+    title: 'a follower is asked to hand over, and the leader to a learner, to a non-member and to itself',
+    about: raft.transferAnswersTrue,
+    nodes: machines('s1 s2 s3', configuration('s1', 's2')),
+    script: [
+      ...takesOffice('s1'),
+      ...requests('s2', transfer(1, 's1'), 1),
+      ...['s2', 's3', 's1'].flatMap((node, i) => [
+        ask('s1', transfer(2 + i, node)),
+        raft.mustRefuse('s1', transfer(2 + i, node), 'invalid'),
+      ]),
+    ],
+  }),
+
+  scenario({
+    id: 'transfer-after-promotion',
+    title: 'four times, a transfer whose timeoutNow is lost follows a promotion, each time later',
+    about: raft.transferAnswersTrue,
+    nodes: machines('s1 s2', configuration('s1', 's2'), { s1: raft.timeout(400) }),
+    script: [
+      hold({ type: 'timeoutNow' }),
+      ...takesOffice('s1'),
+      ...raft.times(4, (nth) => [
+        raft.learnersKeepUp,
+        ...orders('s1', raft.promote(10 * nth, 's2')),
+        wait(300 * nth - 200),
+        ask('s1', transfer(10 * nth + 1, 's2')),
+        steps.may(raft.answers('s1', transfer(10 * nth + 1, 's2')), 2 * GIVEN_UP),
+        ...orders('s1', raft.remove(10 * nth + 2, 's2')),
+        ...orders('s1', raft.addLearner(10 * nth + 3, 's2')),
+      ]),
+    ],
+  }),
+
+  scenario({
+    id: 'successor-crashes',
+    title: 'the successor crashes while timeoutNow is in flight',
+    about: raft.transferAbandoned,
+    nodes: machines('s1 s2 s3', three),
+    script: [
+      ...takesOffice('s1'),
+      hold({ type: 'timeoutNow' }),
+      ask('s1', transfer(1, 's2')),
+      steps.given(sendsTimeoutNow, raft.CHANGE, 's1 did not send timeoutNow.'),
+      crash('s2'),
+      raft.mustRefuse('s1', transfer(1, 's2'), 'timedOut', GIVEN_UP),
+      ...serves('s1', 'bob'),
+      ...raft.makes('s1', raft.remove(2, 's2')),
+    ],
+  }),
+
+  scenario({
+    id: 'operator-retries',
+    title: 'every timeoutNow is lost, the successor keeps answering, and the operator keeps retrying',
+    about: raft.transferAbandoned,
+    nodes: machines('s1 s2', pair),
+    requests: [450, 600, 750].map((at, i) => ({ at, node: 's1', request: transfer(2 + i, 's2') })),
+    script: [
+      hold({ type: 'timeoutNow' }),
+      wait(220),
+      ...tries('s1', put('ann', 1, 'a')),
+      wait(60),
+      ask('s1', transfer(1, 's2')),
+      steps.expect(
+        raft.answers('s1', transfer(1, 's2')),
+        GIVEN_UP,
+        `s1 has not abandoned transfer s2 (id 1) after ${GIVEN_UP} ms.`,
+      ),
+    ],
+  }),
+
+  scenario({
+    id: 'transfer-left-over',
+    title: 'a leader is deposed during a transfer to a silent server, and wins again',
+    about: raft.transferAbandoned,
+    nodes: machines('s1 s2 p1', configuration('s1 s2 p1')),
+    script: [...takesOffice('s1'), ...requests('s1', transfer(1, 'p1')), ...raft.leadsAgain(2), ...serves('s1', 'bob')],
+  }),
+
+  storm({
+    id: 'transfer-storm',
+    title: 'leaders hand over and learners are promoted while servers crash and messages are lost',
+    properties: raft.stormRules.B,
+    seeds: 50,
+    world: (draw) =>
+      raft.stormy(draw, {
+        kinds: ['transfer', 'transfer', 'addLearner', 'promote'],
+        checkQuorum: draw.chance('sticky') < 0.5,
+        heals: true,
+      }),
+  }),
+];
