@@ -105,7 +105,7 @@ export interface NodeMembers<Message, Request, Output, Options> {
   readonly options: Options;
   /**
    * Survives crashes. A handler's effects (writes, sends, outputs and so on) happen in program order, and each write
-   * becomes durable when its turn comes.
+   * becomes durable at its position in that order.
    */
   readonly storage: Storage;
   /** Also survives crashes, but can fail. Available only in labs whose handout says so. */
@@ -153,7 +153,7 @@ export type NodeConstructor = abstract new <Message, Request, Output, Options = 
 
 /**
  * Creates the base class of all nodes. `current` returns the port of the node being constructed, which each instance
- * stores out of the program's reach. The class is frozen so that boots can safely share it.
+ * stores where the program cannot reach it. The class is frozen so that boots can safely share it.
  */
 export function nodeClass(current: () => Port): NodeConstructor {
   abstract class Node {

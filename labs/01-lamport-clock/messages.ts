@@ -87,7 +87,7 @@ export const VectorRequest = Type.Union([
 export type VectorRequest = Static<typeof VectorRequest>;
 
 export const VectorOutput = Type.Union([
-  /** As in part A. A broadcast is one event of kind `send`, and each of its arrivals is one of kind `receive`. */
+  /** As in part A. A broadcast is one event of kind `send`, and each arrival of it is an event of kind `receive`. */
   tagged('event', { kind: EventKind, id: Id, stamp: Vector }),
   /**
    * Delivers a broadcast to the application. Deliver your own in the handler that sends it. A delivery is not an event.

@@ -33,7 +33,7 @@ export const StableOutput = Type.Union([
 ]);
 export type StableOutput = Static<typeof StableOutput>;
 
-/** `lost`: the pages reported as lost since the last start, and not put since. You may list a revived page or not. */
+/** `lost`: the pages reported as lost since the last start, and not put since. Listing a revived page is optional. */
 export const StableStatus = record({ lost: Type.Array(Page) });
 export type StableStatus = Static<typeof StableStatus>;
 
@@ -81,7 +81,7 @@ export type Balances = Static<typeof Balances>;
 
 export const CommitMessage = Type.Union([
   /**
-   * `work` is the receiver's. `writers`: the participants whose work includes an `add`. When in doubt, ask only them
+   * `work`: the receiver's work. `writers`: the participants whose work includes an `add`. When in doubt, ask only them
    * and the coordinator.
    */
   tagged('prepare', { tx: Tx, work: Type.Array(Op), writers: Type.Array(Node) }),

@@ -35,7 +35,7 @@ export class StableStorage extends Node<StableMessage, StableRequest, StableOutp
 
   /** Writes one copy despite null and bad writes. */
   protected carefulPut(_copy: 0 | 1, _page: number, _data: string | null): void {
-    todo('A1: careful put. How do you know that it has worked?');
+    todo('A1: careful put. How do you know that it worked?');
   }
 
   get status(): StableStatus {

@@ -33,7 +33,7 @@ export type Entry = Static<typeof Entry>;
 export const MailMessage = tagged('mail', { entry: Entry });
 export type MailMessage = Static<typeof MailMessage>;
 
-/** Starts an exchange or, with `reply`, answers that the sums differ. */
+/** Starts an exchange or, with `reply`, reports that the sums differ. */
 const Checksum = tagged('checksum', {
   sum: Type.String(),
   reply: Type.Boolean(),

@@ -2,7 +2,7 @@ import { type NodeId, todo } from '#contract';
 import type { RumourMessage, RumourOptions, RumourRequest, RumourStatus } from './messages.ts';
 import { Site } from './replica.ts';
 
-/** Part C. §1.4: a new update is a hot rumour, which a site tells to others until it loses interest. */
+/** Part C. §1.4: a new update is a hot rumour, which a site passes on to others until it loses interest. */
 export class RumourMongering extends Site<RumourMessage, RumourRequest, RumourOptions> {
   override onStart(): void {
     super.onStart();

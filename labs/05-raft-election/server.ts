@@ -20,7 +20,7 @@ export class Server extends Node<Message, Request, Output, Options> {
         // C2: whose log is good enough?
         return todo('A3: when do you grant your vote, and what must be stored before you reply?');
       case 'appendEntries':
-        return todo('A4: a message from a leader. When do you follow it, and what do you answer?');
+        return todo('A4: a message from a leader. When do you follow it, and how do you reply?');
       case 'voteReply':
         // B2: how does a new leader keep the others from starting elections?
         return todo('A6: which votes count, and how many make you leader?');
@@ -39,7 +39,7 @@ export class Server extends Node<Message, Request, Output, Options> {
     if (this.options.preVote) todo('D1: before you start a new term, ask whether you could win it.');
     if (this.options.checkQuorum)
       todo('D3: stick with a live leader. As leader, step down if you lose contact with a majority.');
-    // C1: how does your log end? Until part C it is empty: index 0, term 0.
+    // C1: what is your last log entry? Until part C it is empty: index 0, term 0.
     todo('A5: start an election, and reset the timer in case nobody wins.');
   }
 

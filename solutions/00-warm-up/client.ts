@@ -1,9 +1,9 @@
 import { Node, type NodeId } from '#contract';
 import type { Answered, ClientOptions, ClientStatus, Message, Request } from './messages.ts';
 
-/** Asks until an answer comes. An answer to a question that is no longer waiting is a duplicate. */
+/** Asks until an answer arrives. An answer to a question that is no longer waiting is a duplicate. */
 export class Client extends Node<Message, Request, Answered, ClientOptions> {
-  /** Ids of the questions that wait for an answer. Each has a timer of its own, named after it. */
+  /** Ids of the questions that are waiting for an answer. Each has its own timer, named after the id. */
   private readonly waiting = new Set<string>();
 
   override onRequest(request: Request): void {

@@ -2,14 +2,14 @@ import { Node, type NodeId } from '#contract';
 import { before } from './lamport-clock.ts';
 import type { MutexMessage, MutexOutput, MutexRequest, MutexStatus, Stamped } from './messages.ts';
 
-/** The five rules of the paper. No process is special, and each follows them on its own. */
+/** The paper's five rules. No process is special, and each follows them independently. */
 export class MutualExclusion extends Node<MutexMessage, MutexRequest, MutexOutput> {
   private time = 0;
-  /** The request queue, in the order ⇒; at most one request of each process. */
+  /** The request queue, in the order ⇒; at most one request per process. */
   private queue: Stamped[] = [];
-  /** The time of the last message from each other process: over a FIFO link, the latest. */
+  /** The time of the last message from each of the others. Links are FIFO, so it is also the highest. */
   private readonly heard: Record<NodeId, number> = {};
-  /** What the application calls its request, while there is one. */
+  /** The application's id for its current request, if any. */
   private id: string | null = null;
   private holding = false;
 
@@ -32,13 +32,13 @@ export class MutualExclusion extends Node<MutexMessage, MutexRequest, MutexOutpu
     this.id = id;
     this.enqueue({ time: this.time, process: this.self });
     this.broadcast({ type: 'request', time: this.time });
-    this.maybeGrant(); // a process alone in its world has nobody to wait for
+    this.maybeGrant(); // a lone process has nobody to wait for
   }
 
   /** Rule 2. */
   private handleRequest(from: NodeId, time: number): void {
     this.enqueue({ time, process: from });
-    this.time += 1; // sending the acknowledgement is an event of its own
+    this.time += 1; // sending the acknowledgement is a separate event
     this.send(from, { type: 'acknowledge', time: this.time });
   }
 
@@ -60,8 +60,8 @@ export class MutualExclusion extends Node<MutexMessage, MutexRequest, MutexOutpu
   private maybeGrant(): void {
     const first = this.queue[0];
     if (this.id === null || this.holding || first?.process !== this.self) return; // (i)
-    // (ii) A later stamp on a FIFO link: whatever that process requested before is already in our queue. Comparing by ⇒
-    // lets an equal stamp of a process behind us count as later (footnote 6).
+    // (ii) A later stamp on a FIFO link: any earlier request from that process is already in our queue. Comparing by ⇒
+    // lets an equal stamp from a process ordered after us count as later (footnote 6).
     if (!this.peers.every((peer) => before(first, { time: this.heard[peer] ?? 0, process: peer }, this.nodes))) return;
     this.holding = true;
     this.output({ type: 'granted', id: this.id });

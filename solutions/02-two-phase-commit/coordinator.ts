@@ -12,7 +12,7 @@ import type {
 } from './messages.ts';
 
 /**
- * Entries of log('tx'). A commit is decided when its record is there; an end says that all writers know. No abort is
+ * Entries of log('tx'). A commit is decided once its record is written; an end means all writers know. No abort is
  * recorded.
  */
 type Entry =
@@ -25,10 +25,10 @@ interface Collecting {
   read: Balances;
 }
 
-/** No id is in it from the beginning, not even `constructor`. */
+/** Starts with no keys at all, not even `constructor`. */
 const empty = <V>(): Record<string, V> => Object.create(null);
 
-/** Presumed abort (Mohan & Lindsay 1983, §3): what it has no record of is aborted. */
+/** Presumed abort (Mohan & Lindsay 1983, §3): a transaction with no record is treated as aborted. */
 export class Coordinator extends Node<CommitMessage, CoordinatorRequest, CoordinatorOutput, CommitOptions> {
   private readonly collecting = empty<Collecting>();
   /** Commits, each with the writers that have not acknowledged it. */
@@ -37,12 +37,12 @@ export class Coordinator extends Node<CommitMessage, CoordinatorRequest, Coordin
   override onStart(): void {
     const log = this.storage.log('tx');
     for (let i = log.first; i <= log.length; i++) {
-      const entry = log.read(i) as Entry; // written by ourselves
+      const entry = log.read(i) as Entry; // we wrote these ourselves
       if (entry.kind === 'commit') this.committed[entry.tx] = [...entry.writers];
       else delete this.committed[entry.tx];
     }
     for (const tx of Object.keys(this.committed)) {
-      this.output({ type: 'outcome', tx, outcome: 'commit' }); // the crash may have come before we said so
+      this.output({ type: 'outcome', tx, outcome: 'commit' }); // we may have crashed before reporting it
       this.tellCommit(tx);
     }
   }
@@ -73,7 +73,7 @@ export class Coordinator extends Node<CommitMessage, CoordinatorRequest, Coordin
     if (collecting !== undefined) this.abort(tx, collecting); // a vote is missing
   }
 
-  /** Keeps votes by participant, so that a vote that comes twice counts once. */
+  /** Keeps votes by participant, so a duplicate vote counts only once. */
   private handleVote(from: NodeId, tx: string, vote: Vote, read: Balances): void {
     const collecting = this.collecting[tx];
     if (collecting === undefined) return; // decided; a participant that does not know will ask
@@ -88,7 +88,7 @@ export class Coordinator extends Node<CommitMessage, CoordinatorRequest, Coordin
     this.forget(tx);
     const writers = Object.keys(work).filter((participant) => votes[participant] === 'yes');
     if (writers.length > 0) {
-      this.record({ kind: 'commit', tx, writers }); // the decision itself: no message may come before it
+      this.record({ kind: 'commit', tx, writers }); // the decision itself: nothing may be sent before it
       this.committed[tx] = writers;
       this.tellCommit(tx);
     }
@@ -110,7 +110,7 @@ export class Coordinator extends Node<CommitMessage, CoordinatorRequest, Coordin
     this.cancelTimer(`votes ${tx}`);
   }
 
-  /** Again and again, until all writers have acknowledged it. */
+  /** Resends the commit until all writers have acknowledged it. */
   private tellCommit(tx: string): void {
     for (const writer of this.committed[tx] ?? []) this.send(writer, { type: 'decision', tx, outcome: 'commit' });
     this.setTimer(`commit ${tx}`, 4 * this.options.delay);

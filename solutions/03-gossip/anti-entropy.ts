@@ -8,7 +8,7 @@ import type {
 } from './messages.ts';
 import { Site } from './replica.ts';
 
-/** §1.3: every site, again and again, compares its copy with that of another site chosen at random. */
+/** §1.3: every site periodically compares its copy with that of another site chosen at random. */
 export class AntiEntropy<
   Request extends { readonly type: string } = AntiEntropyRequest,
   Options extends AntiEntropyOptions = AntiEntropyOptions,
@@ -54,15 +54,15 @@ export class AntiEntropy<
   /** Checksums before contents: most sites agree most of the time. */
   private beginExchange(): void {
     const partner = this.peers[Math.floor(this.random() * this.peers.length)];
-    if (partner === undefined) return; // alone in the world
+    if (partner === undefined) return; // there is no other site
     this.send(partner, { type: 'checksum', sum: checksum(this.shared), reply: false });
   }
 
-  /** The sums differ. Push and pull differ in whose contents travel first. */
+  /** The sums differ. Push and pull differ in whose contents are sent first. */
   private handleDifference(from: NodeId, reply: boolean): void {
     const { exchange } = this.options;
     if (reply) {
-      this.sendContents(from, this.shared, false); // this site began, and pushes
+      this.sendContents(from, this.shared, false); // this site started the exchange, so it pushes
     } else if (exchange === 'push') {
       this.send(from, { type: 'checksum', sum: checksum(this.shared), reply: true });
     } else {
@@ -88,12 +88,12 @@ export class AntiEntropy<
   }
 }
 
-/** Equal for two entries only if they are the same. A death certificate that has been awakened is a different one. */
+/** Equal only for identical entries. An awakened death certificate counts as a different entry. */
 function identity({ key, value, stamp, activated }: Entry): string {
   return JSON.stringify([key, value, stamp.time, stamp.site, activated ?? null]);
 }
 
-/** The hashes of all entries, joined by XOR: the order in which entries came does not matter. */
+/** The hashes of all entries, XORed together, so arrival order does not matter. */
 export function checksum(entries: Iterable<Entry>): string {
   let [a, b] = [0, 0];
   for (const entry of entries) {
@@ -104,7 +104,7 @@ export function checksum(entries: Iterable<Entry>): string {
   return `${(a >>> 0).toString(16)}.${(b >>> 0).toString(16)}`;
 }
 
-/** 64 bits: FNV-1a with two different starting values, and one more mixing at the end. */
+/** 64 bits: FNV-1a with two different starting values, plus a final mixing step. */
 function hash(text: string): [number, number] {
   let [a, b] = [0x811c9dc5, 0x01234567];
   for (let i = 0; i < text.length; i++) {

@@ -1,7 +1,7 @@
 import { Node, type NodeId } from '#contract';
 import type { AcceptorStatus, Nothing, PaxosMessage, PaxosOptions, Proposal } from './messages.ts';
 
-/** The two fields are one record on disk, written before the answer leaves (§2.5). */
+/** The two fields are one record on disk, written before the reply is sent (§2.5). */
 export class Acceptor extends Node<PaxosMessage, Nothing, never, PaxosOptions> {
   private promised = 0;
   private accepted: Proposal | null = null;
@@ -18,16 +18,18 @@ export class Acceptor extends Node<PaxosMessage, Nothing, never, PaxosOptions> {
     if (message.type === 'accept') this.accept(from, { n: message.n, value: message.value });
   }
 
-  /** Phase 1(b): promises only a number greater than every number before. */
+  /** Phase 1(b): promises only a number greater than any it has seen. */
   private prepare(from: NodeId, n: number): void {
     if (n < this.promised) return this.refuse(from, n);
-    if (n === this.promised) return; // a copy, or the accept with this number came first
+    if (n === this.promised) return; // a duplicate, or the accept with this number arrived first
     this.promised = n;
     this.save();
     this.send(from, { type: 'promise', n, accepted: this.accepted });
   }
 
-  /** Phase 2(b): accepts unless it has promised a greater number. It answers copies too: an answer may be lost. */
+  /**
+   * Phase 2(b): accepts unless it has promised a greater number. It answers duplicates too, since a reply may be lost.
+   */
   private accept(from: NodeId, proposal: Proposal): void {
     const { n } = proposal;
     if (n < this.promised) return this.refuse(from, n);

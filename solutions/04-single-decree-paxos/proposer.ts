@@ -4,15 +4,15 @@ import type { PaxosMessage, PaxosOptions, Proposal, ProposerRequest, ProposerSta
 type Message<T extends PaxosMessage['type']> = Extract<PaxosMessage, { type: T }>;
 
 export class Proposer extends Node<PaxosMessage, ProposerRequest, never, PaxosOptions> {
-  /** Goes up with every attempt, over all boots: each number is used once. */
+  /** Increases with every attempt, even across restarts, so no number is reused. */
   private round = Number(this.storage.get('round') ?? 0);
-  /** The highest number promised to others, as far as refusals say. */
+  /** The highest number promised to others, according to the refusals. */
   private ahead = 0;
   private n = 0;
   private phase: ProposerStatus['phase'] = 'idle';
   /** The value that the application wants. */
   private wanted: string | null = null;
-  /** By acceptor that has promised n: the proposal that it reports. */
+  /** For each acceptor that has promised n, the proposal that it reported. */
   private promises = new Map<NodeId, Proposal | null>();
   /** The value sent out with n, and the acceptors that have accepted it. */
   private proposed = '';
@@ -20,7 +20,7 @@ export class Proposer extends Node<PaxosMessage, ProposerRequest, never, PaxosOp
   private chosen: string | null = null;
   /** Attempts that failed. */
   private failures = 0;
-  /** Learners that have asked and have no answer yet. */
+  /** Learners that have asked and are still waiting for an answer. */
   private asking = new Set<NodeId>();
 
   override onRequest(request: ProposerRequest): void {
@@ -48,7 +48,7 @@ export class Proposer extends Node<PaxosMessage, ProposerRequest, never, PaxosOp
     this.attempt();
   }
 
-  /** Phase 1(a). No other proposer uses this number: of P proposers, the ith has those with the remainder i (§2.5). */
+  /** Phase 1(a). No other proposer uses this number: of P proposers, the ith uses those equal to i mod P (§2.5). */
   private attempt(): void {
     const { proposers, acceptors, delay } = this.options;
     this.round = Math.max(this.round, Math.floor(this.ahead / proposers.length)) + 1;
@@ -57,7 +57,7 @@ export class Proposer extends Node<PaxosMessage, ProposerRequest, never, PaxosOp
     this.phase = 'prepare';
     this.promises.clear();
     for (const acceptor of acceptors) this.send(acceptor, { type: 'prepare', n: this.n });
-    this.tryAgainAfter(5 * delay); // a round trip takes 2 Δ at most
+    this.tryAgainAfter(5 * delay); // a round trip takes at most 2 Δ
   }
 
   /** After phase 1(b): a majority has promised. */
@@ -69,7 +69,7 @@ export class Proposer extends Node<PaxosMessage, ProposerRequest, never, PaxosOp
     this.propose();
   }
 
-  /** Phase 2(a), if there is a value. P2c leaves no choice if an acceptor of the majority reports one (§2.2). */
+  /** Phase 2(a), if there is a value. P2c leaves no choice if any acceptor in the majority reports one (§2.2). */
   private propose(): void {
     let highest: Proposal | null = null;
     for (const accepted of this.promises.values())
@@ -112,7 +112,7 @@ export class Proposer extends Node<PaxosMessage, ProposerRequest, never, PaxosOp
     if (this.phase === 'idle' || this.phase === 'ready') this.attempt();
   }
 
-  /** After `ms` and a random pause. Its range doubles up to 16 Δ, so that two proposers seldom meet again (§2.4). */
+  /** Waits `ms` plus a random backoff, whose range doubles up to 16 Δ so that proposers rarely collide again (§2.4). */
   private tryAgainAfter(ms: number): void {
     const range = this.options.delay * 2 ** Math.min(1 + this.failures, 4);
     this.setTimer('again', ms + Math.round(this.random() * range));

@@ -21,8 +21,8 @@ interface Waiting {
 }
 
 /**
- * Figure 2's "volatile state on leaders" and "rules for leaders". It lives for one term, so nothing is left from an
- * earlier one.
+ * Figure 2's "volatile state on leaders" and "rules for leaders". It lives for one term, so nothing carries over from
+ * an earlier one.
  */
 export class Leader {
   private readonly node: RaftNode;
@@ -42,20 +42,20 @@ export class Leader {
     this.term = term;
     this.termStart = this.log.lastIndex + 1;
     this.followers = node.peers.map((id) => ({ id, nextIndex: this.termStart, matchIndex: 0, batchEnd: 0, round: 0 }));
-    this.append({ type: 'noop' }); // §8: only an entry of my own can show me what is committed
+    this.append({ type: 'noop' }); // §8: only an entry from my own term can tell me what is committed
     this.advance();
   }
 
   // ── Replication (§5.3) ────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** A follower that is behind has a request under way, and gets the entry when it has answered. */
+  /** A follower that is behind has a request in flight, and gets the entry once it replies. */
   private append(command: Command): number {
     const index = this.log.append({ term: this.term, command });
     for (const follower of this.followers) if (follower.nextIndex === index) this.replicate(follower);
     return index;
   }
 
-  /** A heartbeat repeats what is not yet acknowledged, so lost messages need no timer of their own. */
+  /** A heartbeat resends anything unacknowledged, so lost messages need no separate timer. */
   heartbeat(): void {
     for (const follower of this.followers) this.replicate(follower);
   }
@@ -66,7 +66,7 @@ export class Leader {
     if (log.snapshot !== undefined && prevLogIndex < log.snapshotIndex)
       return node.send(follower.id, { type: 'installSnapshot', term, round, ...log.snapshot }); // §7
     const prevLogTerm = log.termAt(prevLogIndex);
-    // A repeat takes no newer entries along: both replies would be news, and each would begin an exchange of its own.
+    // A resend adds no newer entries. Otherwise both replies would be news, and each would start its own exchange.
     if (follower.batchEnd <= prevLogIndex) follower.batchEnd = log.lastIndex;
     const count = Math.min(node.options.maxEntries, follower.batchEnd - prevLogIndex);
     const entries = log.slice(follower.nextIndex, count);
@@ -75,14 +75,14 @@ export class Leader {
   }
 
   /**
-   * Only a reply that moves nextIndex causes a request. Otherwise each copy of a reply would begin an exchange of its
+   * Only a reply that moves nextIndex triggers a request. Otherwise each duplicate reply would start an exchange of its
    * own.
    */
   handleReply(from: NodeId, reply: AppendReply | SnapshotReply): void {
     const follower = this.followers[this.node.peers.indexOf(from)] as Follower;
     const before = follower.nextIndex;
     if (reply.type === 'appendReply' && !reply.success) this.backUp(follower, reply);
-    // A request of an earlier term is refused with 0, and its round means nothing in this one.
+    // A request from an earlier term is refused with 0, and its round means nothing in this one.
     if (reply.matchIndex > 0) {
       follower.round = Math.max(follower.round, reply.round);
       follower.matchIndex = Math.max(follower.matchIndex, reply.matchIndex);
@@ -92,7 +92,7 @@ export class Leader {
     if (follower.nextIndex !== before && follower.nextIndex <= this.log.lastIndex) this.replicate(follower);
   }
 
-  /** Goes back to where the follower's conflicting term begins, but not over entries of that term which I have too. */
+  /** Goes back to where the follower's conflicting term begins, but not past my own entries from that term. */
   private backUp(follower: Follower, { conflictIndex, conflictTerm }: AppendReply): void {
     let index = conflictIndex ?? follower.nextIndex - 1;
     while (this.log.termAt(index) === conflictTerm) index++;

@@ -17,12 +17,12 @@ export class Replica {
     this.commitIndex = this.log.snapshotIndex;
   }
 
-  /** Figure 2, AppendEntries RPC, for a request of the current term. */
+  /** Figure 2, AppendEntries RPC, for a request from the current term. */
   appendEntries({ term, round, prevLogIndex, prevLogTerm, entries, leaderCommit }: AppendEntries): AppendReply {
     if (!this.log.matches(prevLogIndex, prevLogTerm))
       return { type: 'appendReply', term, success: false, round, matchIndex: 0, ...this.conflictAt(prevLogIndex) };
     this.log.merge(prevLogIndex, entries);
-    const matchIndex = prevLogIndex + entries.length; // what I have after it may be another leader's
+    const matchIndex = prevLogIndex + entries.length; // my later entries may be from another leader
     this.commit(Math.min(leaderCommit, matchIndex));
     return { type: 'appendReply', term, success: true, round, matchIndex };
   }
@@ -38,7 +38,7 @@ export class Replica {
 
   /** Figure 13. */
   installSnapshot({ lastIncludedIndex, lastIncludedTerm, configuration, data }: Snapshot): void {
-    if (lastIncludedIndex <= this.commitIndex) return; // it was long on the way
+    if (lastIncludedIndex <= this.commitIndex) return; // it was delayed in transit
     this.log.saveSnapshot({ lastIncludedIndex, lastIncludedTerm, configuration, data });
     this.store = new Store(data);
     this.commitIndex = lastIncludedIndex;

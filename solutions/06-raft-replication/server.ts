@@ -19,7 +19,7 @@ import type {
 } from './messages.ts';
 import { Replica } from './replica.ts';
 
-/** A Raft server under the headings of Figure 2. A § is a section of the paper, "thesis" is Ongaro's (2014). */
+/** A Raft server, organised like Figure 2. § refers to a section of the paper, and "thesis" to Ongaro (2014). */
 export class Server extends Node<Message, Request, Output, Options> {
   // ── State ─────────────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -30,7 +30,7 @@ export class Server extends Node<Message, Request, Output, Options> {
   private role: Role = 'follower';
   private leader: NodeId | null = null;
   private leading: Leader | null = null;
-  /** The peers that back me in this role: by a pre-vote, by a vote, or by an answer since the last quorum check. */
+  /** The peers that back me in this role: with a pre-vote, a vote, or a reply since the last quorum check. */
   private readonly backers = new Set<NodeId>();
 
   override onStart(): void {
@@ -40,7 +40,7 @@ export class Server extends Node<Message, Request, Output, Options> {
     this.resetElectionTimer(); // §5.2: servers begin as followers
   }
 
-  /** Term and vote are on stable storage before any message shows them. */
+  /** Term and vote are on stable storage before any message reveals them. */
   private persist(currentTerm: number, votedFor: NodeId | null): void {
     this.currentTerm = currentTerm;
     this.votedFor = votedFor;
@@ -56,7 +56,7 @@ export class Server extends Node<Message, Request, Output, Options> {
 
   override onMessage(from: NodeId, message: Message): void {
     if (message.type === 'requestVote' && this.isSticky()) return;
-    // §5.1. Nobody has begun the term of a pre-vote yet.
+    // §5.1. The term in a pre-vote has not started yet.
     if (message.term > this.currentTerm && message.type !== 'preVote') {
       this.persist(message.term, null);
       this.becomeFollower(null);
@@ -113,7 +113,7 @@ export class Server extends Node<Message, Request, Output, Options> {
     const granted = isCurrent && isFree && this.isUpToDate(request);
     if (granted) {
       this.persist(this.currentTerm, candidate);
-      this.resetElectionTimer(); // §5.2: only a vote that is granted puts off my own election
+      this.resetElectionTimer(); // §5.2: only granting a vote postpones my own election
     }
     this.send(candidate, { type: 'voteReply', term: this.currentTerm, granted });
   }
@@ -159,7 +159,7 @@ export class Server extends Node<Message, Request, Output, Options> {
     if (this.role === 'leader') {
       this.cancelTimer('heartbeat');
       this.cancelTimer('quorum');
-      this.resetElectionTimer(); // a leader has none
+      this.resetElectionTimer(); // a leader has no election timer running
     }
     this.become('follower', leader);
   }
@@ -235,14 +235,14 @@ export class Server extends Node<Message, Request, Output, Options> {
 
   // ── Beyond Figure 2: stickiness (thesis §4.2.3) and the quorum check (thesis §6.2) ────────────────────────────────
 
-  /** The timer `contact` makes a follower forget a leader that has fallen silent. */
+  /** The `contact` timer makes a follower forget a leader that has fallen silent. */
   private isSticky(): boolean {
     return this.options.checkQuorum && this.leader !== null;
   }
 
   private checkQuorum(): void {
     if (!this.hasMajority()) return this.becomeFollower(null);
-    this.backers.clear(); // each check needs answers of its own
+    this.backers.clear(); // each check needs fresh replies
     this.setTimer('quorum', this.options.electionTimeoutMax);
   }
 }

@@ -21,7 +21,7 @@ export class RaftLog {
     this.node = node;
     this.entries = node.storage.log('log');
     this.snapshot = node.storage.get('snapshot') as Snapshot | undefined;
-    if (this.entries.first <= this.snapshotIndex) this.discardCovered(); // a crash has interrupted `saveSnapshot`
+    if (this.entries.first <= this.snapshotIndex) this.discardCovered(); // a crash interrupted `saveSnapshot`
     this.latest = this.configurationAt(this.lastIndex);
   }
 
@@ -57,7 +57,7 @@ export class RaftLog {
     return this.entries.read(index) as Entry;
   }
 
-  /** 0 where there is no entry. */
+  /** 0 if there is no such entry. */
   termAt(index: number): number {
     if (index === this.snapshot?.lastIncludedIndex) return this.snapshot.lastIncludedTerm;
     return this.storedTerm(index);
@@ -100,7 +100,7 @@ export class RaftLog {
     }
   }
 
-  /** The snapshot comes first: whatever a crash leaves, no entry is lost. */
+  /** Writes the snapshot first, so a crash at any point loses no entries. */
   saveSnapshot(snapshot: Snapshot): void {
     this.snapshot = snapshot;
     this.node.storage.set('snapshot', snapshot);
@@ -108,7 +108,7 @@ export class RaftLog {
     this.latest = this.configurationAt(this.lastIndex);
   }
 
-  /** Figure 13, steps 6 and 7. The entry that shows a conflict goes last, so that a boot can still see it. */
+  /** Figure 13, steps 6 and 7. The conflicting entry is removed last, so it is still visible after a restart. */
   private discardCovered(): void {
     const index = this.snapshotIndex;
     if (this.storedTerm(index) !== this.termAt(index)) this.entries.truncateFrom(index + 1);

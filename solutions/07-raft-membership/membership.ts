@@ -4,7 +4,7 @@ import type { RaftLog, RaftNode } from './log.ts';
 import type { Change, Command, Configuration, OperatorRequest, Reason } from './messages.ts';
 import type { Replica } from './replica.ts';
 
-/** What this file needs of `leader.ts`. */
+/** What this file needs from `leader.ts`. */
 interface Leader {
   readonly replica: Replica;
   readonly term: number;
@@ -16,12 +16,12 @@ interface Leader {
 }
 
 type Task =
-  /** One round of §4.2.1: each of these learners must still acknowledge `index`, before the timer `operator` fires. */
+  /** One round of §4.2.1: each of these learners must still acknowledge `index`, before the `operator` timer fires. */
   | { readonly step: 'catchUp'; readonly configuration: Configuration; readonly index: number; behind: NodeId[] }
   | { readonly step: 'commit' }
   | { readonly step: 'transfer'; readonly successor: NodeId };
 
-/** The request of the operator that a leader is working on. It lives for one term. A § is a section of the thesis. */
+/** The operator's request that a leader is working on. It lives for one term. § refers to the thesis. */
 export class Membership {
   private readonly node: RaftNode;
   private readonly leader: Leader;
@@ -34,7 +34,7 @@ export class Membership {
     this.log = leader.replica.log;
   }
 
-  /** §3.10: the log must stand still, or the successor may never be level. */
+  /** §3.10: the log must stop growing, or the successor may never catch up. */
   get isTransferring(): boolean {
     return this.open?.step === 'transfer';
   }
@@ -48,7 +48,7 @@ export class Membership {
   private isBusy(): boolean {
     if (this.open !== null) return true;
     if (!this.leader.replica.isConfigurationCommitted) return true; // §4.1: one change at a time
-    // The correction of 2015: until then, a change of an earlier leader may still win against mine.
+    // The 2015 fix: until I commit in my term, an earlier leader's change may still override mine.
     return !this.leader.hasCommittedInTerm;
   }
 
@@ -85,7 +85,7 @@ export class Membership {
     if (configuration === null) return this.refuse(change.id, 'invalid');
     const behind = without(votersOf(configuration), present.voters);
     if (behind.length === 0) return this.append(change.id, configuration);
-    // Even a learner that is level must answer once more: it may have died since.
+    // Even a learner that has caught up must reply once more, because it may have died since.
     this.begin(change.id, { step: 'catchUp', configuration, index: this.log.lastIndex, behind });
     for (const learner of behind) this.leader.replicateTo(learner);
   }
@@ -95,7 +95,7 @@ export class Membership {
     this.leader.append({ type: 'configuration', ...configuration });
   }
 
-  /** True if it has appended an entry. A joint configuration may be that of an earlier leader. */
+  /** True if it has appended an entry. A joint configuration may have come from an earlier leader. */
   handleCommit(): boolean {
     if (!this.leader.replica.isConfigurationCommitted) return false;
     const { next, learners } = this.log.configuration;
@@ -117,7 +117,7 @@ export class Membership {
     this.handOver(successor);
   }
 
-  /** Each reply of the successor repeats a timeoutNow that was lost. */
+  /** Resends timeoutNow on each reply from the successor, in case it was lost. */
   private handOver(successor: NodeId): void {
     if (this.leader.isLevel(successor)) this.node.send(successor, { type: 'timeoutNow', term: this.leader.term });
   }

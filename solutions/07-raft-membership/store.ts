@@ -26,7 +26,7 @@ export class Store {
     this.sessions.set(client, { seq, result: this.carryOut(op) });
   }
 
-  /** Undefined unless this is the client's last command: nobody waits for the result of an earlier one. */
+  /** Undefined unless this is the client's last command: nobody is waiting for the result of an earlier one. */
   resultOf(client: string, seq: number): string | undefined {
     const session = this.sessions.get(client);
     return session?.seq === seq ? session.result : undefined;

@@ -60,6 +60,6 @@ export function started(root: string, words: readonly string[], before: readonly
 /** Path → content, for a folder of results, without its cache. */
 export function contentsOf(folder: string): Record<string, string> {
   const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort();
-  const files = paths.filter((path) => !path.startsWith('.cache') && statSync(join(folder, path)).isFile());
+  const files = paths.filter((path) => !path.startsWith('.kept') && statSync(join(folder, path)).isFile());
   return Object.fromEntries(files.map((path) => [path, readFileSync(join(folder, path), 'latin1')]));
 }

@@ -1,4 +1,4 @@
-/** Adds to the list under a key. */
+/** Appends to the list stored under a key. */
 export function addTo<K, T>(groups: Map<K, T[]>, key: K, item: T): void {
   const group = groups.get(key);
   if (group === undefined) groups.set(key, [item]);

@@ -44,7 +44,7 @@ export class Heap<T extends HeapItem> {
     const place = item.place;
     if (place < 0) return;
     item.place = -1;
-    const last = this.items.pop() as T; // `item` is inside, so the array is not empty
+    const last = this.items.pop() as T; // `item` is in the heap, so the array is not empty
     if (last === item) return;
     if (place > 0 && before(last, this.items[(place - 1) >> 1] as T)) this.up(last, place);
     else this.down(last, place);

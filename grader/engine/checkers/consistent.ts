@@ -1,6 +1,6 @@
 /**
  * Properties of what clients saw: they fold the requests and outputs of a run into a history, and judge it. A system is
- * graded for what it promises: `linearizable`, `sequentiallyConsistent` or `sessionGuarantees`.
+ * graded on what it promises: `linearizable`, `sequentiallyConsistent` or `sessionGuarantees`.
  */
 import type { Json } from '#contract';
 import type { Ref } from '../trace/events.ts';
@@ -15,12 +15,12 @@ import { type Property, property, type RanOut, type Rule, Violation } from './pr
 /** How a suite reads operations out of a run, and when they are judged. */
 export interface Operations<S, I> extends Rule {
   readonly model: Model<S, I>;
-  /** The operation that a request starts; undefined: none. A second request with the same id is the same operation. */
+  /** The operation that a request starts, if any. A second request with the same id is the same operation. */
   readonly invoke: (
     fact: Facts['request'],
   ) => { readonly client: string; readonly id: string; readonly input: I } | undefined;
   /**
-   * The operation that an output answers; undefined: none. An operation without an answer may or may not have taken
+   * The operation that an output answers, if any. An operation without an answer may or may not have taken
    * effect, so a crash of the node that received it needs no special case.
    */
   readonly answer: (
@@ -120,7 +120,7 @@ function record<I>(
   const place = places[nameOf(answered)];
   const operation = place === undefined ? undefined : operations[place];
   if (place === undefined || operation === undefined)
-    return new Violation(`${client} received an answer to ${id}, which it never requested.`, ref, ref);
+    return new Violation(`${client} received an answer to ${id}, a request that it never made.`, ref, ref);
   const { answer } = operation;
   if (answer === undefined) operations[place] = { ...operation, answer: { at: refs.push(ref) - 1, output } };
   else if (JSON.stringify(answer.output) !== JSON.stringify(output))
@@ -135,7 +135,7 @@ function violationOf(
 ): Violation | RanOut | undefined {
   if (verdict.kind === 'ok') return undefined;
   if (verdict.kind === 'not-established') return { kind: 'ran-out', because: verdict.because };
-  // Moments of this history.
+  // Timestamps within this history.
   const [first, second] = refsOf(history, verdict).map((moment) => refs[moment] as Ref) as [Ref, Ref];
   if (first <= second) return new Violation(verdict.because, first, second, drawingOf(history, model, verdict));
   // Orders are drawn as "without the second". The operation they lack is now the first, so none are drawn.

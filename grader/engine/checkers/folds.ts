@@ -12,7 +12,7 @@ type Step = (state: any, fact: any) => any;
 /** What the end of a run shows. */
 export interface AtEnd {
   readonly violated: readonly Violated[];
-  /** The properties for which a bound ran out, and the sentence that says so. */
+  /** The properties that hit a bound, each with its explanation. */
   readonly ranOut: ReadonlyMap<AnyProperty, string>;
 }
 
@@ -86,7 +86,7 @@ export class Folds {
   }
 
   /**
-   * Whether this run reached what the property is about (`always`, `atMost`: its goal; `sometimes`: the thing itself).
+   * Whether this run exercised the property (`always`, `atMost`: its goal; `sometimes`: the thing itself).
    */
   reached(property: AnyProperty): boolean {
     const state = this.states[this.properties.indexOf(property)];
@@ -125,7 +125,7 @@ export class Folds {
   }
 }
 
-/** A record, so that a new kind of fact does not compile until it is here. */
+/** A record, so that a new kind of fact does not compile until it is listed here. */
 const kindsWatched: { readonly [K in FactKind]: true } = {
   request: true,
   send: true,

@@ -7,12 +7,12 @@ import { Folds, type Violated } from './folds.ts';
 import { type AnyProperty, type FactKind, type Facts, type Property, type Rule, Violation } from './property.ts';
 
 export interface Inheritance extends Rule {
-  /** Where the student met the rules: "lab 05". */
+  /** Where the rules were introduced: "lab 05". */
   readonly from: string;
   /** The folder in lectures/ that explains them. */
   readonly notes: string;
   readonly properties: readonly AnyProperty[];
-  /** A run must reach the goal of this property, which is about the new work: the old program alone earns nothing. */
+  /** A run must reach the goal of this property, which covers the new work: the old program alone earns nothing. */
   readonly goalOf: AnyProperty;
 }
 

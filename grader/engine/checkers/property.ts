@@ -12,7 +12,7 @@ import type { Quorums } from '../trace/quorums.ts';
 export type Drawing = ClientLines | Quorums;
 export type { FactKind, Facts } from '../trace/facts.ts';
 
-/** Two facts that contradict each other, and the sentence that says how. `second` is where the run ends. */
+/** Two facts that contradict each other, and a sentence explaining how. `second` is where the run ends. */
 export class Violation {
   readonly because: string;
   readonly first: Ref;
@@ -36,7 +36,7 @@ export interface EarlierRule {
   readonly notes: string;
 }
 
-/** A bound ran out before it was known whether there is a violation. */
+/** A bound was reached before the check could tell whether there is a violation. */
 export interface RanOut {
   readonly kind: 'ran-out';
   readonly because: string;
@@ -47,7 +47,7 @@ export interface PropertyContext<T extends ProtocolTypes = JsonTypes> {
   readonly nodes: readonly NodeId[];
   /** What each node is given as `this.options`: the constants of this world, such as Δ. */
   readonly options: { readonly [node: NodeId]: T['options'] };
-  /** What each node's storage contains before its first boot; undefined: nothing. */
+  /** What each node's storage contains before its first boot, or undefined if it is empty. */
   readonly storage: (node: NodeId) => StoreContent | undefined;
   /** ms, as is `until`. */
   readonly healAt: number | null;
@@ -108,7 +108,7 @@ export type Property<S, T extends ProtocolTypes = JsonTypes> = Rule &
         readonly kind: 'eventually';
         /** What is still missing, as a sentence; undefined when all is well. */
         readonly missing: (state: S) => string | undefined;
-        /** The event that shows what is missing; undefined: the report points at the last one. */
+        /** The event that shows what is missing. If undefined, the report points at the last one. */
         readonly shownBy?: (state: S) => Ref | undefined;
       }
     | {

@@ -38,7 +38,7 @@ export interface ModelCheck {
   readonly transitions: number;
   /** The largest distance, in steps, from the start of a stage to one of its states. */
   readonly depth: number;
-  /** States that no step but a crash can change. A `set` may still deliver messages that every node ignores. */
+  /** States that only a crash can change. A `set` may still deliver messages that every node ignores. */
   readonly resting: number;
   /**
    * Whether some fair schedule continues forever. Known only if there is an `eventually` property, and no state is at

@@ -20,9 +20,9 @@ export type Prune<S = any, T extends ProtocolTypes = JsonTypes> = Fold<S, T> & {
 };
 
 /**
- * A condition on a prune's state that some path must reach. If none does, the search has not tried what the model check
- * is about, and the rules that were not violated are not established. It is part of a prune because a separate fold
- * would add states.
+ * A condition on a prune's state that some path must reach. If none does, the search has not exercised what the model
+ * check is about, and the rules that were not violated are not established. It is part of a prune because a separate
+ * fold would add states.
  */
 export interface Goal {
   /** A sentence without its full stop: "p1 makes a second attempt". */
@@ -80,7 +80,7 @@ export interface WorldModel {
   readonly properties: readonly AnyProperty[];
   readonly prunes?: readonly Prune[];
   readonly bounds?: Bounds;
-  /** Searches before the last one. Default: none. */
+  /** The searches to run before the final one. Default: none. */
   readonly stages?: readonly Stage[];
   /**
    * What `random()` may return at these nodes (default: all nodes): every outcome of the first calls in a handler is
@@ -117,7 +117,7 @@ export function modelErrors(model: WorldModel): string[] {
     known('crashes.nodes', nodes ?? []);
     if (!isCount(most))
       errors.push(
-        `crashes.most must be a whole number ≥ 1, but it is ${most}. For no crashes, omit the field crashes.`,
+        `crashes.most must be a whole number ≥ 1, but it is ${most}. To disable crashes, omit the crashes field.`,
       );
     if (nodes?.length === 0) errors.push('crashes.nodes is empty, so crashes.most can never be reached.');
   }
@@ -125,7 +125,10 @@ export function modelErrors(model: WorldModel): string[] {
     const { outcomes, nodes } = model.randoms;
     known('randoms.nodes', nodes ?? []);
     if (outcomes.length === 0 || outcomes.some((outcome) => !(outcome >= 0 && outcome < 1)))
-      errors.push(`randoms.outcomes must be numbers from 0 to below 1, but they are [${outcomes.join(', ')}].`);
+      errors.push(
+        'randoms.outcomes must be numbers that are at least 0 and less than 1, but they are ' +
+          `[${outcomes.join(', ')}].`,
+      );
   }
   errors.push(...boundErrors('bounds', model.bounds));
   for (const [i, stage] of (model.stages ?? []).entries()) errors.push(...stageErrors(model, stage, `stages[${i}]`));
@@ -161,7 +164,7 @@ function stageErrors(
     errors.push(`${place}.goal is "${goal}", which is not a \`sometimes\` property: no state reaches it.`);
   if (keep !== undefined && !isCount(keep)) errors.push(`${place}.keep must be a whole number ≥ 1, but it is ${keep}.`);
   if (crashes !== undefined && crashes > 0 && !mayCrash)
-    errors.push(`${place}.crashes is ${crashes}, but the model check allows no crashes: set its field crashes too.`);
+    errors.push(`${place}.crashes is ${crashes}, but the model check allows no crashes: set its crashes field too.`);
   if (crashes !== undefined && crashes !== 0 && !isCount(crashes))
     errors.push(`${place}.crashes must be a whole number ≥ 0, but it is ${crashes}.`);
   return errors;

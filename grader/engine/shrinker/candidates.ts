@@ -70,7 +70,7 @@ const planned = ({ requests = [] }: WorldPlan, choices: Choices = new Map()): re
     return { identity, node, at: 1000 * (typeof moved === 'number' ? moved : at) };
   });
 
-/** Requests that came before the run ended, the last one first. */
+/** Requests that arrived before the run ended, latest first. */
 export function requests(plan: WorldPlan, { end, choicePoints }: Trial): readonly Choice[] {
   const asked = choicePoints.flatMap((item) => (item.kind === 'asked' ? [item] : []));
   return [...planned(plan), ...asked]
@@ -82,8 +82,8 @@ export function requests(plan: WorldPlan, { end, choicePoints }: Trial): readonl
 /**
  * A message's identity is its number on its link. Leaving out a chunk of requests gives later messages smaller numbers,
  * so the choices about them must move too. On links from a node that had such requests, they move by the number of
- * messages that it sent at them. On links to it, they move by one for each request if it was answered, and otherwise
- * not at all: both are tried.
+ * messages that it sent while handling them. On links to it, they move by one for each request if it was answered, and
+ * otherwise not at all: both are tried.
  */
 export function renumbered(
   plan: WorldPlan,
@@ -126,7 +126,7 @@ export const nodes = (plan: WorldPlan): readonly Choice[] => unnamed(plan.nodes)
 export const healing = ({ healAt = 0 }: WorldPlan): readonly (readonly Choice[])[] =>
   healAt > 0 ? [[{ identity: 'healing', deviation: healAt }]] : [];
 
-/** The last one first: a message that arrives near the end can most easily arrive after it. */
+/** Latest first: a message that arrives near the end is the easiest to delay past it. */
 const arrived = (trial: Trial): readonly MessageChoice[] =>
   messagesIn(trial)
     .filter(({ at }) => at <= trial.end)
@@ -148,13 +148,13 @@ export function kindsLate(trial: Trial): readonly Choice[] {
 
 export const messagesLate = (trial: Trial): readonly Choice[] => arrived(trial).map(({ identity }) => late(identity));
 
-/** How many earlier moments are tried for each moment with requests. */
+/** How many earlier times to try for each instant that has requests. */
 const PARTS = 8;
-/** How many times delays are drawn again. */
+/** How many times to redraw the delays. */
 const DRAWS = 20;
 
 /**
- * The same world with its delays drawn again, `DRAWS` times each: first with at most one workload request per node,
+ * The same world with its delays redrawn, `DRAWS` times each: first with at most one workload request per node,
  * then with two, then with all. Choices about single messages are dropped, except those about filters.
  */
 export function redrawn({ choicePoints }: Trial, choices: Choices): readonly Choices[] {
@@ -178,7 +178,7 @@ export function redrawn({ choicePoints }: Trial, choices: Choices): readonly Cho
 const isAboutFilter = (deviation: Json | undefined): boolean =>
   typeof deviation === 'object' && deviation !== null && Object.hasOwn(deviation, 'filter');
 
-/** For each moment with requests, the earliest first: all its requests come earlier, together. */
+/** For each instant that has requests, earliest first: moves all of them earlier together. */
 export function earlierRequests(
   plan: WorldPlan,
   choices: Choices,

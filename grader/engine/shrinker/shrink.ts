@@ -12,8 +12,8 @@ import * as simplify from './candidates.ts';
 import type { Choices, Trial } from './trial.ts';
 
 /**
- * Finds the first candidate that fails as named by `failure`, within `eventsMax` events; undefined when none does.
- * Later candidates need not run, and no run needs to continue beyond `eventsMax`.
+ * Finds the first candidate that fails in the way that `failure` names, within `eventsMax` events; undefined when none
+ * does. Later candidates need not run, and no run needs to continue beyond `eventsMax`.
  */
 export type Replay = (
   candidates: readonly (readonly Choice[])[],
@@ -22,7 +22,7 @@ export type Replay = (
 ) => { readonly place: number; readonly trial: Trial } | undefined;
 
 export interface Shrinkable {
-  /** As the seed drew it. */
+  /** The run as generated from the seed. */
   readonly plan: WorldPlan;
   readonly trial: Trial;
   /** The run has a script. A script names nodes and waits for specific times, so neither may change. */
@@ -118,7 +118,7 @@ class Shrinker {
     return progress;
   }
 
-  /** Takes the first of these ways that works. */
+  /** Uses the first of these candidates that works. */
   either(ways: readonly (readonly Choice[])[], fewer = false): boolean {
     if (!fewer && ways.some((way) => this.open(way).length === 0)) return false;
     const candidates = ways.map((way) => this.with(way));

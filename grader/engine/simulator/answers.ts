@@ -20,7 +20,7 @@ export class Recorder implements NodeBackend {
   private readonly writer: Writer;
   /** Called between handlers: a good moment to send what has been written so far. */
   private readonly pause: () => void;
-  private protocol!: ProtocolCodecs; // the world's, set by `begin`
+  private protocol!: ProtocolCodecs; // owned by the world; set by `begin`
 
   constructor(live: NodeBackend, writer: Writer, pause: () => void = () => {}) {
     this.live = live;

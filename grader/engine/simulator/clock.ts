@@ -14,7 +14,7 @@ export class Clock {
     this.rate = rate;
   }
 
-  /** Whole local microseconds at virtual time `at`: `now()` has no more digits than virtual time. */
+  /** Whole local microseconds at virtual time `at`: `now()` is no more precise than virtual time. */
   read(at: number): number {
     return Math.floor(this.local + (at - this.since) * this.rate);
   }

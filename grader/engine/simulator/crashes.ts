@@ -93,7 +93,7 @@ function crashDisk(
   pageChanged(world, node, copy, page, 'torn', data);
 }
 
-/** Records a change to a copy of a page that no program made. It counts as a fault. */
+/** Records a change, not made by any program, to a copy of a page. It counts as a fault. */
 export function pageChanged(
   world: WorldState,
   node: NodeState,

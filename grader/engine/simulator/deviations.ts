@@ -13,13 +13,13 @@
  *     disk d1                'good'     all its puts and gets succeed; `torn d1` 'old': no crash tears a put
  *     put d1 0/3 5           'good'     the 5th put of copy 0 of its page 3 succeeds; `get d1 0/3 5`: the 5th get
  *     draws                  whole n    the nth alternative set of draws for all messages; 0: the seed's
- *     messages               { … }      every message; `messages ask`, `messages c1>s ask`: the narrower wins
+ *     messages               { … }      every message; `messages ask`, `messages c1>s ask`: the most specific wins
  *     message c1/1>s ask 2   { … }      one message: sender/boot > receiver, type, nth of its type on that link
  *
  * A message's deviation has a `filter` (which probabilistic filter applies to it; 0: none) and a `delay` (ms, 'late',
- * or 'whole': as drawn, rounded). Without a choice the seed decides. A deviation that is unknown, or whose subject the
- * run does not have, is ignored. A delay stays within the plan's distribution. So every choice leads to a run that the
- * world's promises cover: FIFO links stay ordered and reliable, and healing still ends all faults.
+ * or 'whole': as drawn, rounded). If there is no choice, the seed decides. A deviation that is unknown, or whose target
+ * the run does not have, is ignored. A delay stays within the plan's distribution. So every choice leads to a run that
+ * the world's promises cover: FIFO links stay ordered and reliable, and healing still ends all faults.
  */
 import type { Json, NodeId } from '#contract';
 import type { Copy } from '../trace/events.ts';
@@ -30,7 +30,7 @@ import type { Sent } from './messages.ts';
 import type { AnyWorkload, Distribution, Fault, MessageFilter, NodePlan, WorldPlan } from './plan.ts';
 
 export interface MessageDeviation {
-  /** From 1; 0: none; undefined: as drawn. */
+  /** 1-based; 0 means none, and undefined means as drawn. */
   readonly filter: number | undefined;
   readonly delay: number | 'late' | 'whole' | undefined;
 }
@@ -125,7 +125,9 @@ export class Deviations {
     return { filter: typeof filter === 'number' ? filter : undefined, delay: known ? delay : undefined };
   }
 
-  /** The plan without what is left out. Filters keep their positions in the list, because draws depend on them. */
+  /**
+   * The plan with the omitted parts removed. Filters keep their positions in the list, because draws depend on them.
+   */
   applied(plan: WorldPlan, workload: AnyWorkload | undefined): WorldPlan {
     if (this.map.size === 0) return plan;
     const nodes = plan.nodes.filter((node) => !this.isAbsent(node.id));
@@ -185,7 +187,7 @@ const linkOf = ({ from, to }: Sent): string => `${from.id}>${to.id}`;
 export const messageIdentity = ({ from, to, type, nth }: Sent): string =>
   `message ${from.id}/${from.boot}>${to.id} ${type} ${nth}`;
 
-/** How much earlier the last of those `left` comes than the last of all. */
+/** How much earlier the last item in `left` is than the last item overall. */
 function earlier(all: readonly { readonly at: number }[], left: readonly { readonly at: number }[]): number {
   return left.length === 0 ? Number.POSITIVE_INFINITY : lastOf(all) - lastOf(left);
 }
@@ -193,7 +195,7 @@ function earlier(all: readonly { readonly at: number }[], left: readonly { reado
 const lastOf = (list: readonly { readonly at: number }[]): number =>
   list.reduce((latest, { at }) => Math.max(latest, at), 0);
 
-/** The wanted delay, within what the distribution `from` can draw. Microseconds. */
+/** The requested delay in microseconds, clamped to the range of the distribution `from`. */
 export function deviated(drawn: number, wanted: MessageDeviation['delay'], from: Distribution): number {
   if (wanted === undefined) return drawn;
   const [least, most] = [delayMin(from), delayMax(from)];
@@ -202,7 +204,7 @@ export function deviated(drawn: number, wanted: MessageDeviation['delay'], from:
   return Math.min(Math.max(micros, least), most);
 }
 
-/** Whether a filter may be left out. One that delivers may not: its delay may be what a link promises. */
+/** Whether a filter may be left out. A filter that delivers may not be: its delay may be what a link promises. */
 export const mayBeLeftOut = (filter: MessageFilter): boolean => filter.then.kind !== 'deliver';
 
 /** The nodes that may be left out: no other node's options name them. */

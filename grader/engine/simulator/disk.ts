@@ -42,7 +42,7 @@ export interface CutPut {
   readonly copy: Copy;
   readonly page: number;
   readonly data: Json;
-  /** What is left of it: a bad page, or the old one; undefined: as drawn. */
+  /** What it leaves behind: a bad page or the old one. If undefined, the seed decides. */
   readonly torn?: 'bad' | 'old' | undefined;
 }
 
@@ -205,7 +205,7 @@ export class Disk {
   }
 
   /**
-   * Faults harm one copy of a pair at a time: the other is spared until the program has had time to repair the first.
+   * Faults damage one copy of a pair at a time: the other is spared until the program has had time to repair the first.
    */
   private isSpared(copy: Copy, page: number, now: number): boolean {
     const { hurt, spared } = this.at(copy === 0 ? 1 : 0, page);
@@ -217,7 +217,7 @@ export class Disk {
   }
 }
 
-/** The page after that write; the caller sets its count of puts. */
+/** The page after that write; the caller sets its put count. */
 function written(before: Page, data: Json, fate: PutFate): Page {
   switch (fate) {
     case 'good':

@@ -29,7 +29,7 @@ export type Effect =
   | { readonly kind: 'output'; readonly value: Json }
   | { readonly kind: 'note'; readonly text: string; readonly data?: Json };
 
-/** Why a handler runs. Numbers, because they cross the wire and the hot path. */
+/** Why a handler runs. These are numbers because they cross the wire and are on the hot path. */
 export const START = 0;
 export const REQUEST = 1;
 export const MESSAGE = 2;

@@ -13,7 +13,7 @@ export function scheduleFaults(world: WorldState, plan: WorldPlan): void {
   for (const fault of plan.faults ?? []) {
     if (plan.healAt !== undefined && fault.at >= plan.healAt) {
       throw new Error(
-        `A ${fault.kind} at ${fault.at} ms comes after healing (${plan.healAt} ms): move it before, or heal later.`,
+        `A ${fault.kind} at ${fault.at} ms comes after healing (${plan.healAt} ms): move it earlier, or heal later.`,
       );
     }
     world.queue.push(controlEntry(toMicros(fault.at), () => strike(world, fault, plan)));
@@ -23,7 +23,7 @@ export function scheduleFaults(world: WorldState, plan: WorldPlan): void {
 
 const stateOf = (world: WorldState, id: NodeId): NodeState => {
   const node = world.states[world.placeOf.get(id) ?? -1];
-  if (node === undefined) throw new Error(`A fault names ${id}, which the world's plan does not have.`);
+  if (node === undefined) throw new Error(`A fault names ${id}, which is not in the world's plan.`);
   return node;
 };
 
@@ -85,7 +85,7 @@ function crash(world: WorldState, fault: Extract<Fault, { kind: 'crash' }>): voi
   world.queue.push(deadline);
 }
 
-/** A fault of a page, without its time. */
+/** A fault that affects a page, without its time. */
 type PageFault = Omit<Extract<Fault, { kind: 'decay' }>, 'at'> | Omit<Extract<Fault, { kind: 'revive' }>, 'at'>;
 
 export function changePage(world: WorldState, fault: PageFault): void {

@@ -16,7 +16,7 @@ const NOTE = 5;
 const NOTE_WITH_DATA = 6;
 const WRITE = 7;
 const LAZY_WRITE = 8;
-/** A timer of whole milliseconds, as most are. */
+/** A timer set for a whole number of milliseconds, as most are. */
 const SET_TIMER_WHOLE = 9;
 const PUT = 10;
 const GET = 11;

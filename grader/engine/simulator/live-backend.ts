@@ -40,7 +40,7 @@ export type StartBoot = (hooks: LoadHooks) => BootedProgram;
 
 export interface LiveProgram {
   readonly start: StartBoot;
-  /** Present where `start` gives all boots the same evaluation: evaluates the program again at every call. */
+  /** Re-evaluates the program on every call. Present only if `start` shares one evaluation among all boots. */
   readonly fresh?: StartBoot;
   readonly classes: { readonly [role: string]: { readonly file: string; readonly export: string } };
   readonly where: (position: number) => NodeError['at'];
@@ -73,12 +73,12 @@ export const handlerNames = {
 export class LiveBackend implements NodeBackend {
   private readonly program: LiveProgram;
   private world!: WorldView; // set by `begin`, before anything runs
-  private protocol!: ProtocolCodecs; // the world's, set with it
+  private protocol!: ProtocolCodecs; // owned by the world; set at the same time
   private readonly boots: (Boot | undefined)[] = [];
   private current: CallKind = START;
   /** The node whose handler runs, and what its program may do: `hooks` act on them. */
   private node!: NodeState; // set by `enter`, before the program runs
-  private actions!: NodeActions; // set with it
+  private actions!: NodeActions; // set at the same time
   private booted: BootedProgram | undefined;
   private hooks!: LoadHooks; // set by `begin`
   private steps!: StepBudget; // set by `begin`
@@ -151,7 +151,7 @@ export class LiveBackend implements NodeBackend {
       const raw = (boot.instance as Instance).status; // constructed at START
       const codec = node.codecs.status;
       if (node.status !== null && codec.same(raw, node.status)) return undefined;
-      const copy = codec.copy(raw ?? null); // where a lab asks for no status, it is null
+      const copy = codec.copy(raw ?? null); // null if the lab does not ask for a status
       if (copy === REFUSED) {
         const what =
           raw === undefined
@@ -175,8 +175,9 @@ export class LiveBackend implements NodeBackend {
   }
 
   /**
-   * Recreates a boot in mid-life, for a program that is evaluated once for all boots. Returns its instance, which has
-   * the class of `like` but no fields yet: only the constructor of `Node` runs, and none of the program's code.
+   * Recreates a boot that is already under way, for a program that is evaluated once for all boots. Returns its
+   * instance, which has the class of `like` but no fields yet: only the constructor of `Node` runs, and none of the
+   * program's code.
    */
   reopen(node: NodeState, like: object): object {
     const boot = this.newBoot(node);
@@ -240,7 +241,7 @@ export class LiveBackend implements NodeBackend {
       );
     }
     this.steps.give(program);
-    const instance = new (found as new () => Instance)(); // checked above; what it makes is checked call by call
+    const instance = new (found as new () => Instance)(); // checked above; what it returns is checked on each call
     this.steps.takeBack(program);
     for (const name of Object.values(handlerNames)) {
       if (typeof instance[name] !== 'function') {

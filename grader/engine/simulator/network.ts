@@ -34,7 +34,7 @@ export class Network {
   /** How many partitions cut each link. Allocated at the first partition, because it has n² entries. */
   private cuts: Uint8Array | undefined;
   private anyCut = 0;
-  /** Arrival times (µs) of the copies of the message routed last. */
+  /** Arrival times (µs) of the copies of the most recently routed message. */
   readonly arrivals: number[] = [];
   /** How many copies there are: `arrivals` may be longer. */
   copies = 0;
@@ -218,7 +218,7 @@ function assertReliable(plan: NetworkPlan): void {
   for (const filter of plan.filters ?? []) {
     if (filter.then.kind === 'drop' || filter.then.kind === 'duplicate' || filter.then.kind === 'reorder') {
       throw new Error(
-        `A FIFO network is reliable: a filter that ${filter.then.kind}s messages does not belong there. ` +
+        `A FIFO network is reliable: a filter that ${filter.then.kind}s messages cannot be used on it. ` +
           'Use hold or deliver.',
       );
     }

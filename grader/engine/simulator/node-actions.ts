@@ -115,7 +115,7 @@ export class NodeActions {
         `${this.handlerName()}: send() is addressed to ` +
           `${typeof to === 'string' ? `"${to.slice(0, 40)}"` : kindOf(to)}, which is not one of this.nodes ` +
           `(${this.world.nodes.slice(0, 5).join(', ')}${this.world.nodes.length > 5 ? ', …' : ''}).` +
-          `${to === undefined ? ' The usual cause is taking it from an empty array.' : ''}`,
+          `${to === undefined ? ' This usually means that the id was read from an empty array.' : ''}`,
       );
     }
     return place;
@@ -125,7 +125,7 @@ export class NodeActions {
     const codec = this.world.protocol.message;
     const copy = codec.copy(message);
     if (copy === REFUSED)
-      this.nodeError('refused', `${this.handlerName()} sends an invalid message: ${ended(codec.refusal(message))}`);
+      this.nodeError('refused', `${this.handlerName()} sent an invalid message: ${ended(codec.refusal(message))}`);
     return copy;
   }
 
@@ -133,7 +133,7 @@ export class NodeActions {
     const codec = this.node.codecs.output;
     const copy = codec.copy(value);
     if (copy === REFUSED)
-      this.nodeError('refused', `${this.handlerName()} outputs an invalid value: ${ended(codec.refusal(value))}`);
+      this.nodeError('refused', `${this.handlerName()} output an invalid value: ${ended(codec.refusal(value))}`);
     this.perform({ kind: 'output', value: copy });
   }
 

@@ -78,7 +78,7 @@ export class NodeState {
         readonly keep: (effects: number) => number;
         readonly restartAfter: number | undefined;
         readonly deadline: Entry | undefined;
-        /** What is left of a put that the crash cuts off: a bad page, or the old one; undefined: as drawn. */
+        /** What an interrupted put leaves behind: a bad page or the old one. If undefined, the seed decides. */
         readonly torn?: 'bad' | 'old' | undefined;
       }
     | undefined;
@@ -117,7 +117,7 @@ export class NodeState {
       peersOf.set(this.nodes, lists);
     }
     lists[this.index] ??= Object.freeze(this.nodes.filter((id) => id !== this.id));
-    return lists[this.index] as readonly NodeId[]; // just made
+    return lists[this.index] as readonly NodeId[]; // just created
   }
 
   /** Starts a boot with empty memory. */

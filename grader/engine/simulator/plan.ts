@@ -44,7 +44,7 @@ export interface DiskPlan {
   /** One copy of a page has fewer consecutive null and bad writes than this. Default 1: none. */
   readonly badWrites?: number;
   /**
-   * A program that is up cleans up all pages within this many ms. When one copy of a pair has decayed or was torn,
+   * A running program cleans up all pages within this many ms. When one copy of a pair has decayed or was torn,
    * faults spare the other for that time. Default: as long as the first is bad.
    */
   readonly cleanedWithin?: number;
@@ -114,7 +114,8 @@ export type Fault =
       readonly step?: number;
     }
   /**
-   * One copy of a page becomes bad, unless it is spared because the other is bad (`DiskPlan`); `disaster`: even then.
+   * One copy of a page becomes bad, unless it is spared because the other is bad (`DiskPlan`); `disaster` overrides
+   * that.
    */
   | {
       readonly kind: 'decay';
@@ -124,7 +125,7 @@ export type Fault =
       readonly page: number;
       readonly disaster?: boolean;
     }
-  /** A bad copy of a page is good again, and contains what was last written to it. */
+  /** A bad copy of a page becomes good again, and contains what was last written to it. */
   | { readonly kind: 'revive'; readonly node: NodeId; readonly at: number; readonly copy: 0 | 1; readonly page: number }
   /** Nothing passes between the two sides (one-way: from the first to the second); nodes on neither side see both. */
   | {

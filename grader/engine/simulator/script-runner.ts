@@ -161,7 +161,7 @@ export class ScriptRunner implements Director {
     const node =
       'node' in action ? (world.states[world.placeOf.get(action.node) ?? -1] as NodeState | undefined) : undefined;
     if ('node' in action && node === undefined)
-      throw new Error(`The script names ${action.node}, which its world does not have.`);
+      throw new Error(`The script names ${action.node}, which is not in its world.`);
     switch (action.kind) {
       case 'request':
         return request(world, action.node, world.now, action.request);

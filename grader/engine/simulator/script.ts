@@ -21,7 +21,7 @@ export type Action =
   /** One copy of a page becomes bad, even if the other is bad too, or good again. */
   | { readonly kind: 'decay' | 'revive'; readonly node: NodeId; readonly copy: 0 | 1; readonly page: number }
   /**
-   * The outcomes of the node's next puts and gets, as far as the bounds of its disks allow; those after them are drawn.
+   * The outcomes of the node's next puts and gets, within the bounds of its disks; later ones are drawn at random.
    */
   | {
       readonly kind: 'disk-outcomes';
@@ -48,5 +48,5 @@ export type Step =
   | { readonly kind: 'never'; readonly what: Watch; readonly within: number; readonly sentence: string }
   /** May happen within `within` ms: an alternative design may leave it out. */
   | { readonly kind: 'may'; readonly what: Watch; readonly within: number }
-  /** Without it the scenario is `not established`; `sentence` says what never happened. */
+  /** If it does not happen, the scenario is `not established`; `sentence` says what never happened. */
   | { readonly kind: 'given'; readonly what: Watch; readonly within: number; readonly sentence: string };

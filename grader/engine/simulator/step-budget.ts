@@ -58,7 +58,7 @@ export class StepBudget {
     if (given === stepsMax) return tooLong(handler, stepsMax);
     return (
       `${handler} took more than the ${given} steps that were left: ` +
-      `on average a call may take ${stepsMax * share}. Look for work that is repeated unnecessarily.`
+      `calls may average at most ${stepsMax * share} steps. Look for work that is repeated unnecessarily.`
     );
   }
 }

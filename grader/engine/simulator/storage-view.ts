@@ -73,7 +73,7 @@ function logFor(actions: NodeActions, store: Store, log: string): Log {
     append: (value: unknown, options?: WriteOptions) => {
       const at = store.length(log) + 1;
       if (!Number.isSafeInteger(at))
-        actions.nodeError('refused', `log("${log}") has no index left: was too much discarded?`);
+        actions.nodeError('refused', `log("${log}") has run out of indices: was too much discarded?`);
       actions.write({ kind: 'append', log, index: at, value: actions.json('log.append', value) }, isLazy(options));
       return at;
     },

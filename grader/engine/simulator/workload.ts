@@ -62,7 +62,7 @@ export function request(world: WorldState, node: NodeId, at: number, content: Js
 
 export function requestEntry(world: WorldState, id: NodeId, at: number, content: Json): Entry {
   const node = stateOf(world, id);
-  if (node === undefined) throw new Error(`A request goes to ${id}, which the world's plan does not have.`);
+  if (node === undefined) throw new Error(`A request is addressed to ${id}, which is not in the world's plan.`);
   const copy = node.codecs.request.copy(content);
   if (copy === REFUSED)
     throw new Error(

@@ -35,7 +35,7 @@ export interface WorldSetup {
 export type Outcome =
   /** `again`: this many steps at the end may repeat forever. */
   | { readonly kind: 'finished'; readonly again?: number }
-  /** The observer had seen enough. */
+  /** The observer ended the run. */
   | { readonly kind: 'stopped' }
   | { readonly kind: 'node-error'; readonly node: NodeId; readonly event: number; readonly nodeError: NodeError }
   /** An `expect` or `never` of the script did not hold. */
@@ -153,7 +153,7 @@ export abstract class WorldState implements WorldView {
       this.outcome = { kind: 'events-max', max: this.eventsMax };
   }
 
-  /** Shows the observer a fact; true when the run ends at it. */
+  /** Passes a fact to the observer; returns true if the run ends there. */
   emit<K extends FactKind>(kind: K, fact: Facts[K]): boolean {
     if (this.outcome !== undefined || !this.setup.observer.fact(kind, fact)) return false;
     this.outcome = { kind: 'stopped' };

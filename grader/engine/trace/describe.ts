@@ -174,7 +174,7 @@ const nodeErrorWords: { readonly [K in NodeError['kind']]: string } = {
   missing: 'is missing',
 };
 
-/** The status is the only thing shown of its node, so it may be wider. */
+/** The status is all that is shown for the node, so it may be wider. */
 const statusWidth = ({ value }: Limits): number => Math.max(100, value);
 
 /** Describes what the world does: every event except a handler. */

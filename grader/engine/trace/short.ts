@@ -1,5 +1,5 @@
 /**
- * Formats JSON data in a few columns: `request(time=3)`, `{leader:p1,log:[1,2,…]}`. A record with a `type` is always
+ * Formats JSON data compactly: `request(time=3)`, `{leader:p1,log:[1,2,…]}`. A record with a `type` is always
  * written like a message. Words are unquoted where that is unambiguous.
  */
 import type { Json } from '#contract';
@@ -32,7 +32,7 @@ const inRecord = { is: ':', comma: ',' };
 type Signs = typeof inMessage;
 type Field = readonly [string, Json];
 
-/** Returns undefined if the value does not fit, without reading all of an oversized one. */
+/** Returns undefined if the value does not fit, without reading an oversized value in full. */
 function whole(value: Json, max: number): string | undefined {
   if (max < 1) return undefined;
   if (typeof value !== 'object' || value === null) {

@@ -44,7 +44,7 @@ const zeroWidth: readonly Range[] = [
   [0xfe20, 0xfe2f],
 ];
 
-/** East Asian wide, and what is drawn as emoji by default. */
+/** East Asian wide, and characters drawn as emoji by default. */
 const doubleWidth: readonly Range[] = [
   [0x1100, 0x115f],
   [0x231a, 0x231b],

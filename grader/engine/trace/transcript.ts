@@ -110,8 +110,8 @@ function headerFields(header: TranscriptHeader): Json {
 const depthMax = 64;
 
 /**
- * The header as bytes: sorted keys, no spaces, only ASCII, so that equal transcripts are equal files. Throws when the
- * value nests deeper than `depthMax`.
+ * The header as bytes: sorted keys, no spaces, only ASCII, so that equal transcripts produce identical files. Throws
+ * when the value nests deeper than `depthMax`.
  */
 function canonicalJson(value: Json, depth = 0): string {
   if (depth > depthMax) throw new Error(`A transcript's header nests deeper than ${depthMax} levels.`);

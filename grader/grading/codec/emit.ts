@@ -77,7 +77,7 @@ export const text = (value: Scalar): string => JSON.stringify(value);
 export const isScalar = (shape: Shape): shape is EnumShape | NumberShape | StringShape | { readonly kind: 'boolean' } =>
   shape.kind === 'enum' || shape.kind === 'number' || shape.kind === 'string' || shape.kind === 'boolean';
 
-/** An expression: does `x`, which may be any value, fit this scalar shape? It never calls code of the value. */
+/** An expression: does `x`, which may be any value, fit this scalar shape? It never runs any of the value's code. */
 export function fits(module: Module, shape: Shape, x: string): string {
   switch (shape.kind) {
     case 'boolean':

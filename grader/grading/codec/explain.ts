@@ -177,7 +177,7 @@ function findObject(shape: ObjectShape, value: Plain, at: Place): string | undef
   const missing = shape.fields.find(({ name, optional }) => !optional && own(value, name) === undefined);
   if (extra !== undefined) {
     const hint = didYouMean(extra, names.filter((name) => own(value, name) === undefined)); // biome-ignore format: one call
-    return `${at.path}${field(extra)} is not a field here: ${at.path} has ${fieldsOf(shape)}${hint}`;
+    return `${at.path}${field(extra)} is not a known field: ${at.path} has ${fieldsOf(shape)}${hint}`;
   }
   if (missing !== undefined) return `${at.path}${field(missing.name)} is missing: it must be ${ruleOf(missing.shape)}`;
   return first(shape.fields, ({ name, shape: fieldShape }) => {
@@ -223,7 +223,7 @@ function fitsString(shape: StringShape, value: unknown): boolean {
   return shape.pattern === null || new RegExp(shape.pattern, 'u').test(value);
 }
 
-/** The value in words that do not depend on the version of Node. */
+/** Describes the value in words that do not depend on the version of Node. */
 function describe(value: unknown): string {
   if (value === null) return 'null';
   switch (typeof value) {

@@ -22,7 +22,7 @@ type Functions = Omit<Codec, 'refusal'>;
 export function compileCodec(schema: TSchema, name = 'value'): Codec {
   const shape = shapeOf(schema, name);
   const module = new Module();
-  // A getter of the value may itself call `copy`. That inner call must not reset the budget of the outer one.
+  // A getter on the value may itself call `copy`. That inner call must not reset the budget of the outer one.
   const nested = `const outer = budget.left; budget.left = ${SIZE_MAX};`;
   const reset = `budget.left = ${SIZE_MAX};`;
   const functions = module.link(`{

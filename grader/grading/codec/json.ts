@@ -160,7 +160,7 @@ export function sameAny(raw: unknown, last: Json): boolean {
   return n === keys(fields).length;
 }
 
-/** Writes any number. Whole ones are short; for others, `zigzag(0)` comes before the eight bytes of the number. */
+/** Writes any number. Integers are short; for others, `zigzag(0)` comes before the eight bytes of the number. */
 export function encodeNumber(writer: Writer, value: number): void {
   if (Number.isSafeInteger(value) && value < Number.MAX_SAFE_INTEGER) {
     writer.zigzag(value < 0 ? value : value + 1);

@@ -85,7 +85,7 @@ export type Shape =
   | RecordShape
   | UnionShape;
 
-/** How deep a value may be nested. Recursion must end, and deeper values are nearly always cycles. */
+/** How deeply a value may be nested. Recursion must end, and deeper values are nearly always cycles. */
 export const DEPTH_MAX = 64;
 
 /** How many items, fields and characters a value may contain in total, so that copying terminates. */
@@ -274,7 +274,9 @@ function unionOf(schemas: readonly Raw[], at: Place): Shape {
   return { kind: 'union', alternatives, tag: objects.length > 1 ? tagOf(objects, at) : null };
 }
 
-/** The values that the field `tag` may have in this object. Empty when the field cannot tell it from others. */
+/**
+ * The values that the field `tag` may have in this object. Empty when the field cannot distinguish it from the others.
+ */
 export function tagValues(object: ObjectShape, tag: string): readonly Scalar[] {
   const field = object.fields.find(({ name }) => name === tag);
   return field !== undefined && !field.optional && field.shape.kind === 'enum' ? field.shape.values : [];

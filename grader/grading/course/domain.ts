@@ -12,7 +12,7 @@ export interface FirstRequests<T extends ProtocolTypes = JsonTypes> {
 
 /** An inclusive range. If both ends are integers, it contains only integers. */
 export interface Range<T extends ProtocolTypes = JsonTypes> {
-  /** For the handout: "Δ, the longest time that a message takes". */
+  /** For the handout: "Δ, the longest time a message can take". */
   readonly what: string;
   readonly from: number;
   readonly to: number;
@@ -38,7 +38,7 @@ export interface Domain<T extends ProtocolTypes = JsonTypes> {
 /** An identity function that preserves the type of each entry. */
 export const domain = <D extends Domain>(entries: D): D => entries;
 
-/** A value of the range. Each end comes up one time in four, since wrong programs fail there first. */
+/** A value from the range. Each end comes up one time in four, since wrong programs fail there first. */
 export function within(draw: Draw, { from, to }: Pick<Range, 'from' | 'to'>, ...key: DrawKey[]): number {
   const place = draw.chance('end', ...key);
   if (place < 0.25) return from;
@@ -104,11 +104,11 @@ export interface Coverage {
   readonly name: string;
   /** "5 to 50 ms", "12 strings" */
   readonly seen: string;
-  /** The ends or forms that no world has. */
+  /** The endpoints or forms that occur in no world. */
   readonly missing: readonly string[];
 }
 
-/** By part and entry, for those entries that the part's worlds have at all. */
+/** Grouped by part and entry, for the entries that occur in the part's worlds. */
 export function coverageOf(
   entries: Domain,
   worlds: Iterable<{ readonly part: string; readonly world: PlannedWorld }>,

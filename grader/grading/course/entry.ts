@@ -3,14 +3,14 @@
  */
 import { put } from '../codec/json.ts';
 
-/** `entries[key]`; undefined for what an object only inherits. */
+/** `entries[key]`; undefined for inherited properties. */
 export const own = <V>(
   entries: { readonly [key: string | number]: V } | undefined,
   key: string | number,
 ): V | undefined => (entries !== undefined && Object.hasOwn(entries, key) ? entries[key] : undefined);
 
-/** The entry of this key. If there is none yet, `first` becomes the entry. For the states of properties. */
+/** The entry for this key. If there is none yet, `first` becomes the entry. For the states of properties. */
 export function entry<V>(entries: { [key: string | number]: V }, key: string | number, first: V): V {
   if (!Object.hasOwn(entries, key)) put(entries, `${key}`, first);
-  return entries[key] as V; // just seen or made
+  return entries[key] as V; // just found or created
 }

@@ -287,6 +287,6 @@ function validate(profile: FaultProfile, scope: FaultScope): void {
     if (fault === undefined) continue;
     checkFields(`${kind}.`, fault, kindChecks[kind]);
     if ('maxDelay' in fault && numbersOf(fault.maxDelay).some((it) => Number(it) < (fault.minDelay ?? 0)))
-      fail(`${kind}.maxDelay can be less than ${kind}.minDelay.`);
+      fail(`${kind}.maxDelay could end up less than ${kind}.minDelay.`);
   }
 }

@@ -1,5 +1,6 @@
 /**
- * Makes the world of a test and a seed. Guest, judge and replay all call this, so a seed means the same thing to each.
+ * Builds the world for a test and a seed. Guest, judge and replay all call this, so a seed means the same thing to
+ * each.
  */
 
 import type { Bounds, Choice, NodeBackend, Observer, Setting, WorldPlan } from '#engine';

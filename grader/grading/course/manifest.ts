@@ -39,7 +39,7 @@ export const Manifest = Type.Object(
     given: Type.Optional(Type.Array(Type.String({ pattern: '^[a-z0-9-]+\\.ts$' }), { minItems: 1, uniqueItems: true })),
     /**
      * Hand-in files whose solution is also part of every program, under another name (`withReference` in `suite.ts`),
-     * so that a mistake in one part loses no points in another.
+     * so that a mistake in one part costs no points in another.
      */
     reference: Type.Optional(
       Type.Array(Type.String({ pattern: '^[a-z0-9-]+\\.ts$' }), { minItems: 1, uniqueItems: true }),
@@ -61,7 +61,7 @@ export const Manifest = Type.Object(
     parts: Type.Array(Part, { minItems: 1 }),
     /**
      * Test id → its share in a quick run, overriding the default (`judge/kinds/quick.ts`): seeds of a storm, states of
-     * a model check, or runs of a statistical test between two checks of its metrics. 0: the test is only part of a
+     * a model check, or runs of a statistical test between checks of its metrics. 0: the test is only part of a
      * full run.
      */
     quick: Type.Optional(Type.Record(Kebab, Type.Integer({ minimum: 0 }), closed)),

@@ -29,7 +29,7 @@ export const establishes = (test: Test, ruleId: string): boolean =>
   rulesOf(test).some(({ id, isUnscored }) => id === ruleId && !isUnscored);
 
 /**
- * The part whose points a rule of a test decides: the test's own, or else the first part that has points for the rule.
+ * The part that a test's rule counts towards: the test's own, or else the first part that has points for the rule.
  * A test of the whole program therefore also checks the rules of earlier parts, but for those only a violation counts.
  */
 export function partOf(ruleId: string, test: Pick<Test, 'part'>, { parts }: Pick<Manifest, 'parts'>): string {

@@ -27,7 +27,7 @@ export const sent = (match: MessageMatch): Watch => ({ kind: 'sent', match });
 export const sends = (from: Ends, to: Ends, fields: Fields & { readonly type: string }): Watch =>
   sent({ from, to, type: fields.type, where: (message) => fits(fields, message) });
 export const delivered = (match: MessageMatch): Watch => ({ kind: 'delivered', match });
-/** An output that has these fields; without them, any output. */
+/** An output with these fields, or any output if none are given. */
 export const output = (node: NodeId, fields?: Fields): Watch => ({
   kind: 'output',
   node,

@@ -162,8 +162,8 @@ export interface Row {
 }
 
 /**
- * What a metric is compared with, and how far from it is still correct. The mean is a published one, or is taken over
- * at least 4,000 runs of the reference solution or of a simulation that agrees with it. With `atMost`, any smaller
+ * What a metric is compared with, and how far from it a correct value may be. The mean is a published one, or is taken
+ * over at least 4,000 runs of the reference solution or of a simulation that agrees with it. With `atMost`, any smaller
  * value is correct too.
  */
 export interface Reference {

@@ -87,7 +87,7 @@ export interface Progress {
   readonly tests: number;
   /** The test in progress. */
   readonly test: string;
-  /** The work done in it; absent when it has ended. */
+  /** The work done so far; absent once the test has ended. */
   readonly work?: { readonly done: number; readonly unit: 'run' | 'state' };
   /** Its verdict, when it has just ended. */
   readonly ended?: Pick<TestResult, 'verdict' | 'why'>;
@@ -97,7 +97,7 @@ export type GradeOutcome =
   | {
       readonly kind: 'graded';
       readonly report: GradeReport;
-      /** What Node itself said about an exception, by test id. For the terminal only: never part of a report. */
+      /** Node's own message for an exception, by test id. For the terminal only: never part of a report. */
       readonly engineNotes: readonly { readonly test: string; readonly text: string }[];
     }
   /** A bug in the course itself, such as a suite that throws or a manifest that does not match. */

@@ -101,7 +101,7 @@ export const PropertyResult = Type.Object(
     of: Type.Integer(),
     verdict: Verdict,
     why: Why,
-    /** Why there are no points, in one sentence. */
+    /** Why no points were awarded, in one sentence. */
     because: nullable(Type.String()),
     /** The tests that judge it. */
     tests: Type.Array(Type.String()),
@@ -125,7 +125,7 @@ export const PartResult = Type.Object(
 
 export type PartResult = Static<typeof PartResult>;
 
-/** Percentiles by nearest rank, the greatest value and the mean. */
+/** Percentiles by nearest rank, the maximum and the mean. */
 const Summary = Type.Object(
   {
     p5: Type.Number(),
@@ -138,7 +138,7 @@ const Summary = Type.Object(
   closed,
 );
 
-/** One metric: mean and standard deviation over the runs. Without a reference it is only shown. */
+/** One metric: mean and standard deviation over the runs. Without a reference it is shown but not checked. */
 export const MetricResult = Type.Object(
   {
     unit: Type.String(),
@@ -149,7 +149,7 @@ export const MetricResult = Type.Object(
     /** Whether any smaller value is also correct. */
     atMost: Type.Boolean(),
     published: nullable(Type.String()),
-    /** `Row` of `course/suite.ts`, with what was found. */
+    /** `Row` from `course/suite.ts`, plus the measured values. */
     row: Type.Optional(
       Type.Object(
         { table: Type.String(), name: Type.String(), found: Summary, published: Summary, cutOff: Type.Number() },
@@ -211,7 +211,7 @@ export const TestResult = Type.Object(
 );
 export type TestResult = Static<typeof TestResult>;
 
-/** `Problem` of `loader/program.ts`. */
+/** `Problem` from `loader/program.ts`. */
 const Problem = Type.Object(
   {
     file: Type.String(),

@@ -45,7 +45,7 @@ export type OpenReason = (typeof openReasons)[number];
 
 /** Why the grader stopped the program, each with its sentence. */
 const stopSentences = {
-  'senseless-answers': 'its answers made no sense',
+  'senseless-answers': 'it sent invalid responses',
   stalled: 'it stopped responding. Look for a regular expression or a built-in call that takes forever',
   'out-of-memory': 'it used too much memory. Look for data that grows without bound',
   'process-ended': 'its process ended',
@@ -85,7 +85,7 @@ export const notEstablished = (why: OpenReason, because: string): RuleVerdict =>
   because,
 });
 
-/** `detail`: what exactly made no sense. */
+/** `detail`: what exactly was invalid. */
 export const stopped = (why: StopReason, detail?: string): RuleVerdict => ({
   verdict: 'stopped',
   why,
@@ -158,7 +158,7 @@ export const notJudgedYet = (): RuleVerdict =>
 export const tooFewRuns = (tried: number, needed: number): RuleVerdict =>
   notEstablished(
     'cut-short',
-    `Only ${tried} of ${needed} runs ${tried === 1 ? 'was' : 'were'} made: too few to compare their mean.`,
+    `Only ${tried} of ${needed} runs ${tried === 1 ? 'was' : 'were'} performed: too few to compare their mean.`,
   );
 
 /** `among`: "5 runs", "300 states". */
@@ -193,7 +193,7 @@ export const tooFewEnded = (ended: number, tried: number): RuleVerdict =>
 export const tooManySpoilt = (spoilt: number, tried: number): RuleVerdict =>
   notEstablished(
     'other-rule-violated',
-    `In ${spoilt} of ${tried} ${tried === 1 ? 'run' : 'runs'} a rule of another part was violated, and the ` +
+    `In ${spoilt} of ${tried} ${tried === 1 ? 'run' : 'runs'} a rule from another part was violated, and the ` +
       'consequences do not count here.',
   );
 

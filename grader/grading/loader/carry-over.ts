@@ -18,7 +18,7 @@ export interface CarriedFile {
   readonly own: string;
   /** Undefined: the file has no new steps. */
   readonly steps?: {
-    /** The line at which they start, from 1. */
+    /** The line at which they start (1-based). */
     readonly line: number;
     /**
      * False: the end of the class was not found, or it has a member of the same name, so the steps were appended as a
@@ -45,7 +45,7 @@ export function carryOver(
     const present = readText(join(root, path));
     if (present.kind !== 'missing' && (present.kind !== 'text' || present.text !== skeleton))
       throw new UsageError(
-        `${path} is no longer the skeleton, so nothing was changed. To continue your work, run: ` +
+        `${path} no longer matches the skeleton, so nothing was changed. To continue your work, run: ` +
           `npx lockstep watch ${id.slice(0, 2)}. To start over, first run: npx lockstep reset ${id.slice(0, 2)}`,
       );
     const own = earlier.files.get(name);

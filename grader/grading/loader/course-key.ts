@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { UsageError } from '../course/errors.ts';
 import { describeFileError } from './save.ts';
 
-/** In the folder of the course. Git ignores it. */
+/** In the course's root folder. Git ignores it. */
 export const KEY_FILE = '.course-key';
 
 type Env = Readonly<Record<string, string | undefined>>;

@@ -28,7 +28,7 @@ export function suiteHash(lab: string, root: string = projectRoot): string {
   return readRecord(root)?.suites[hash] ?? hash;
 }
 
-/** Path → text, for these modules of a lab's tests and all of the course's own that they import. */
+/** Path → text, for these modules of a lab's tests and all the course modules that they import. */
 export function modulesOf(entries: readonly string[], lab: Pick<Manifest, 'id' | 'handIn'>, root: string) {
   const handIn = new Set(lab.handIn.map((name) => `labs/${lab.id}/${name}`));
   const files = new Map<string, string>();
@@ -44,7 +44,7 @@ export function modulesOf(entries: readonly string[], lab: Pick<Manifest, 'id' |
   return files;
 }
 
-/** The groups that take part in a verdict. */
+/** The groups that can affect a verdict. */
 const judging = ['contract', 'engine', 'grading'];
 
 /**
@@ -69,7 +69,7 @@ export function graderHash(root: string = projectRoot): string {
 const importsOf = (text: string): string[] =>
   [...text.matchAll(/\b(?:from|import)\s*\(?\s*(['"])(\.[^'"\n]+|#lab\/[^'"\n]+)\1/g)].map((match) => match[2] ?? '');
 
-/** The file behind an import. `#lab/NN-name` is defined in package.json. */
+/** The file that an import resolves to. `#lab/NN-name` is defined in package.json. */
 export const pathOf = (imported: string, from: string): string =>
   imported.startsWith('#lab/')
     ? `labs/${imported.slice('#lab/'.length)}/tests/rules/index.ts`

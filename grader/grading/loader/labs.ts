@@ -9,7 +9,7 @@ import { projectRoot } from './root.ts';
 
 export const LAB_FOLDER = /^\d\d-[a-z0-9-]+$/;
 
-/** The folder names of all labs, in their order. */
+/** The folder names of all labs, in order. */
 export function labFolders(root: string = projectRoot): string[] {
   const labs = join(root, 'labs');
   if (!existsSync(labs)) {
@@ -33,7 +33,7 @@ const nameOf = (folder: string): string => folder.slice(3);
  */
 export function resolveLab(typed: string, root: string = projectRoot): string {
   const folders = labFolders(root);
-  // The shell completes to a path.
+  // Tab completion in the shell produces a path.
   const word = typed.trim().toLowerCase().replaceAll('\\', '/').replace(/\/+$/, '').replace(/^.*\//, '');
   const exact = folders.find((folder) => folder === word || nameOf(folder) === word);
   if (exact !== undefined) return exact;

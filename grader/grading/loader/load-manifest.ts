@@ -10,7 +10,7 @@ import { readText, reasonOf } from './read-text.ts';
 import { projectRoot } from './root.ts';
 
 let validate: ReturnType<typeof compile> | undefined;
-// A test checks the schema against the meta-schema. Doing that here would add a fifth to a short command.
+// A test checks the schema against the meta-schema. Doing that here would make a short command take a fifth longer.
 const compile = () => new Ajv({ allErrors: true, verbose: true, validateSchema: false }).compile<Manifest>(Manifest);
 
 /** `lab`: the name of a folder in labs/. Throws a CourseError. */
@@ -125,7 +125,6 @@ function crossFieldProblems(manifest: Manifest, lab: string): string[] {
     if (!manifest.handIn.includes(name)) problems.push(`continues.files names ${name}, which is not in handIn.`);
   const counted = manifest.parts.filter((part) => part.bonus !== true);
   const sum = counted.reduce((total, part) => total + Object.values(part.points).reduce((a, b) => a + b, 0), 0);
-  if (sum !== 100)
-    problems.push(`the points of all parts without the bonus must add up to 100, but they add up to ${sum}.`);
+  if (sum !== 100) problems.push(`the points for all non-bonus parts must add up to 100, but they add up to ${sum}.`);
   return problems;
 }

@@ -50,7 +50,7 @@ export function loadVariants(lab: string, root: string = projectRoot): Variants 
 /** Explanations of mutants that no test kills. Only `lockstep strength` can say whether each is still needed. */
 export const loadEquivalents = (lab: string, root: string = projectRoot): readonly Equivalent[] =>
   load(lab, root, 'equivalents', /^(\S+)$/, ([id = ''], { description: why, edits: [edit, ...others] }, problem) => {
-    if (!/\S.*\.$/.test(why)) problem('does not say why, in a sentence that ends in a full stop.');
+    if (!/\S.*\.$/.test(why)) problem('must give a reason, as a sentence that ends in a full stop.');
     if (others.length > 0) problem('must change the solution in exactly one place.');
     return { id, why, edit };
   });

@@ -5,7 +5,7 @@
  */
 export const logbookPath = 'labs/logbook.txt';
 
-/** The text of the file; '' while there is none. */
+/** The text of the file; '' if it does not exist yet. */
 export type Logbook = string;
 
 export type LogbookEntry =

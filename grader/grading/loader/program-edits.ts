@@ -56,8 +56,8 @@ function editOf(hunk: string, owner: string): Edit {
 }
 
 /**
- * Finds all places in the unchanged solution, so that no edit matches what another one put there. `owner`: its name in
- * errors, such as `variant "x"`.
+ * Locates every edit in the unchanged solution, so that no edit matches what another one put there. `owner`: its name
+ * in errors, such as `variant "x"`.
  */
 export function applyEdits(owner: string, edits: readonly Edit[], file: string, text: string, shown: string): string {
   const places = edits

@@ -4,7 +4,7 @@
  */
 export interface Problem {
   readonly file: string;
-  /** From 1; 0 means the whole file. */
+  /** 1-based; 0 means the whole file. */
   readonly line: number;
   readonly column: number;
   /** What is wrong, one sentence. */
@@ -26,7 +26,7 @@ export const wholeFile = (file: string, text: string, fix: string): Problem => (
 
 export const missingFile = (
   file: string,
-  fix = `The lab came with a skeleton of this file: put \`${file}\` back, under the name in the lab's \`lab.json\`.`,
+  fix = `The lab came with a skeleton of this file: put \`${file}\` back, using the name listed in the lab's \`lab.json\`.`,
 ): Problem => wholeFile(file, `the file \`${file}\` is missing`, fix);
 
 /** A program to grade: its files, and where they came from. The grader reads no other file of a submission. */
@@ -37,10 +37,10 @@ export interface Program {
   readonly label: string;
   /** Hand-in file name → text. A file that is missing or cannot be read is absent … */
   readonly files: ReadonlyMap<string, string>;
-  /** … and has its problem here. */
+  /** … and its problem is listed here. */
   readonly problems?: readonly Problem[];
   /** The names of the files that the lab itself provides. */
   readonly given?: readonly string[];
-  /** The URL of their folder, for a debugger. Absent when the program is in no folder. Never part of a report. */
+  /** The URL of their folder, for a debugger. Absent when the program is not in a folder. Never part of a report. */
   readonly folder?: string;
 }

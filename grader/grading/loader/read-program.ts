@@ -26,7 +26,7 @@ export type ProgramSource =
   /** A folder, as the user typed it. */
   | { readonly kind: 'folder'; readonly path: string };
 
-/** Reads the files as they are now. `cwd`: the folder from which a relative path starts. */
+/** Reads the files as they are now. `cwd`: the folder that relative paths are resolved against. */
 export function readProgram(
   lab: string,
   source: ProgramSource,

@@ -6,7 +6,7 @@ export type TextFile = { readonly kind: 'text'; readonly text: string } | { read
 
 export interface Unusable {
   readonly kind: 'unusable';
-  /** From 1; 0 means the whole file. */
+  /** 1-based; 0 means the whole file. */
   readonly line: number;
   /** Continues a sentence that starts with the name of the file. */
   readonly why: string;
@@ -18,7 +18,7 @@ export interface Unusable {
 export const reasonOf = ({ line, why, fix }: Unusable): string =>
   `${why}${line === 0 ? '' : ` (see line ${line})`}. ${fix}`;
 
-/** The largest file that is read, in bytes: far more than any hand-in file has, but not enough to slow down a build. */
+/** The largest file that is read, in bytes: far larger than any hand-in file, but not enough to slow down a build. */
 export const SIZE_MAX = 1_000_000;
 
 const unusable = (why: string, fix: string, line = 0): Unusable => ({ kind: 'unusable', line, why, fix });
@@ -96,7 +96,7 @@ function decode(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** The first line that is not valid UTF-8. The bytes of one character are never on two lines. */
+/** The first line that is not valid UTF-8. A character's bytes never span two lines. */
 function lineOfBadByte(bytes: Uint8Array): number {
   let line = 1;
   let start = 0;

@@ -43,8 +43,8 @@ export function save(path: string, data: string | Uint8Array, options: { readonl
 }
 
 /**
- * The file that a new one may replace. Undefined for anything but a file, and for a link to a file that does not exist
- * yet.
+ * The file that a new one may replace. Undefined for anything other than a file, and for a link to a file that does not
+ * exist yet.
  */
 function replaceable(path: string): string | undefined {
   if (lstatSync(path, { throwIfNoEntry: false }) === undefined) return path;
@@ -77,7 +77,7 @@ const exists = 'another process is writing it';
 
 /** Describes a file system error in words that are the same on every version of Node. */
 export function describeFileError(error: unknown): string {
-  const code = (error as { readonly code?: unknown } | null)?.code; // any thrown value may have a field `code`
+  const code = (error as { readonly code?: unknown } | null)?.code; // any thrown value may have a `code` field
   switch (code) {
     case 'EACCES':
     case 'EPERM':

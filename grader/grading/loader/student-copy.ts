@@ -10,7 +10,7 @@ export interface Selection {
   /** The ids of the labs, and of those among them whose solution is handed out too. */
   readonly labs: readonly string[];
   readonly solutions: readonly string[];
-  /** Whether it has the built form of the files that a manifest names under `reference`. */
+  /** Whether it includes the built form of the files that a manifest names under `reference`. */
   readonly reference: boolean;
 }
 

@@ -10,7 +10,7 @@ export interface Variant {
   readonly id: string;
   /** What is wrong with it, one line. */
   readonly title: string;
-  /** Where the bug was seen: a paper's section, an issue of a public project, "students". */
+  /** Where the bug was seen: a paper's section, an issue in a public project, "students". */
   readonly source: string;
   /** The test that must catch it … */
   readonly caughtBy: string;
@@ -28,7 +28,7 @@ export interface Alternative {
   /** Kebab-case, unique in the lab. */
   readonly id: string;
   readonly title: string;
-  /** The part it is about: "A". */
+  /** The part it applies to: "A". */
   readonly part: string;
   /** The program of another lab that `files` start from. Without `id`, it is that lab's solution. */
   readonly base?: { readonly lab: string; readonly id: string | undefined } | undefined;

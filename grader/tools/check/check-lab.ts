@@ -41,7 +41,7 @@ export interface CheckOptions {
   readonly quickOnly?: boolean;
   /** The alternatives that get a quick run. Default: all. */
   readonly sample?: (all: readonly Alternative[]) => readonly Alternative[];
-  /** Whether to shrink the runs of the variants that this test is to catch. Default: all. */
+  /** Whether to shrink the runs of the variants that this test should catch. Default: all. */
   readonly tries?: (test: Test) => boolean;
   readonly onLine: (line: CheckLine) => void;
   readonly signal?: AbortSignal;
@@ -98,7 +98,8 @@ export async function checkLab(judge: Pick<Judge, 'grade'>, lab: string, options
   const [suite, promises] = [await loadSuite(lab), await loadDomain(lab)];
   const coverage = coverageOf(promises ?? {}, worldsOf(suite));
   for (const name of Object.keys(promises ?? {}))
-    if (!coverage.some((it) => it.name === name)) say(false, `${name}: the handout promises it, but no world has it`);
+    if (!coverage.some((it) => it.name === name))
+      say(false, `${name}: the handout promises it, but it occurs in no world`);
   for (const { part, name, seen, missing } of coverage)
     say(
       missing.length === 0,

@@ -33,7 +33,7 @@ export interface Similarity {
   readonly more: number;
   /** Over all pairs: what is normal in this class. */
   readonly median: number;
-  /** A student, and a file of the solution. */
+  /** A student and one of the solution's files. */
   readonly solution: readonly Likeness[];
 }
 
@@ -147,7 +147,7 @@ export function similarityText({ pairs, more, median, solution }: Similarity): s
     ...hang(
       '',
       'These are leads to review, not verdicts. Correct programs for a short protocol are naturally similar, and ' +
-        'rewritten code escapes this comparison. Names, types, comments, layout and the skeleton are ignored.',
+        'this comparison does not detect rewritten code. Names, types, comments, layout and the skeleton are ignored.',
       80,
     ),
     ...section(

@@ -22,7 +22,7 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .action(async (folder: string, flags: Omit<HandoutArguments, 'folder'>) =>
       end(await (await import('./commands/handout.ts')).handout({ ...flags, folder }, context)),
     );
-  add('class', 'grade the submissions of a class, and write grades and feedback')
+  add('class', 'grade the submissions from a class, and write grades and feedback')
     .showHelpAfterError('For example: npx lockstep class 01 ../submissions.zip')
     .argument('<lab>', aLab)
     .argument(

@@ -6,7 +6,7 @@ import { shown } from '#views';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';
 
-/** `isTeacher`: the command is one for teachers. */
+/** `isTeacher`: the command is meant for teachers. */
 export function explain(error: unknown, { terminal, env, signal }: Context, isTeacher = false): ExitCode {
   terminal.status(null);
   if (error instanceof CommanderError) return explainCommandLine(error, (text) => terminal.err(text));

@@ -45,7 +45,7 @@ export function lectureCommands({ add, context, end }: Commands): void {
     .action(async (chapter: string | undefined) => end(await (await commands()).checkLectures(chapter, context)));
   lectures
     .command('run')
-    .description('list the events of a figure, as the text that its marks match')
+    .description('list the events in a figure, showing the text that its marks are matched against')
     .argument('<chapter>', 'a number such as 05, or part of a name')
     .argument('<figure>', "its export in the chapter's figures.ts")
     .action(async (chapter: string, name: string) => end(await (await commands()).listRun(chapter, name, context)));

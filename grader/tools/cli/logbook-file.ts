@@ -1,5 +1,6 @@
 /**
- * Reads and writes the logbook (`grading/loader/logbook.ts`), and finds the default lab for commands that name none.
+ * Reads and writes the logbook (`grading/loader/logbook.ts`), and finds the default lab for commands that do not
+ * specify one.
  */
 import { join } from 'node:path';
 import type { Manifest } from '#grading';
@@ -29,7 +30,8 @@ export function log(root: string, entries: readonly LogbookEntry[]): string | un
   if (entries.length === 0) return undefined;
   const path = join(root, logbookPath);
   const file = readText(path);
-  if (file.kind === 'unusable') return `${logbookPath} ${reasonOf(file)}. Until then, your progress is not recorded.`;
+  if (file.kind === 'unusable')
+    return `${logbookPath} ${reasonOf(file)}. Until this is fixed, your progress will not be recorded.`;
   const before = file.kind === 'text' ? file.text : '';
   const after = withEntries(before, entries);
   const saved = after === before ? undefined : save(path, after);

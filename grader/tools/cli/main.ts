@@ -138,7 +138,10 @@ class CommandLine {
         `${currentLab}, or "all" for one line per lab`,
       ),
     )
-      .option('--full', 'run all seeds and schedules, as used for your points (implied by --path and --official)')
+      .option(
+        '--full',
+        'run all seeds and schedules, as when your points are calculated (implied by --path and --official)',
+      )
       .option('--part <letter>', 'only this part', partLetter)
       .option('--test <id>', 'only this test')
       .option('--seed <n>', 'only this seed, in every storm and statistical test', seedNumber)
@@ -219,7 +222,7 @@ class CommandLine {
   }
 
   private etcd() {
-    this.command('etcd', 'run your lab 06 server alongside etcd (needs Go)')
+    this.command('etcd', 'run your Raft server alongside etcd (needs Go)')
       .addOption(
         new Option('--plays <servers>', 'which servers etcd replaces').choices(['one', 'others', 'all']).default('one'),
       )
@@ -243,7 +246,7 @@ class CommandLine {
   }
 
   private strength() {
-    this.command('strength', 'measure how many known-wrong programs the tests of a lab catch')
+    this.command('strength', 'measure how many known-wrong programs the tests for a lab catch')
       .argument('<lab>', 'a number such as 01, or part of a name')
       .option('--seeds <n>', 'seeds per storm for the programs that must pass', positive, 1000)
       .option('--jobs <n>', 'how many programs to grade in parallel (default: one per core)', positive)

@@ -9,7 +9,7 @@ import { main } from './main.ts';
 import { terminalOf } from './terminal.ts';
 
 /**
- * One worker for each core, but at most 4: few tests of a lab take long, and each worker needs memory for model
+ * One worker for each core, but at most 4: only a few tests in a lab are slow, and each worker needs memory for model
  * checking.
  */
 const workers = Math.min(availableParallelism(), 4);

@@ -150,7 +150,7 @@ function screenOf(stdin: Streams['stdin'], stdout: Streams['stdout'], whole: boo
       try {
         await to();
       } finally {
-        take(undo.length > 0); // unless it was closed meanwhile
+        take(undo.length > 0); // unless it was closed in the meantime
       }
     },
     close() {

@@ -8,7 +8,7 @@ import { didYouMean } from '#engine';
 import { UsageError } from '#grading';
 import type { Figure } from './figure.ts';
 
-/** The kind of each field. A new field does not compile until it is here. */
+/** The kind of each field. A new field does not compile until it is listed here. */
 const kinds: { readonly [Field in keyof Figure]-?: 'string' | 'number' | 'boolean' | 'object' | 'array' | 'function' } =
   {
     lab: 'string',

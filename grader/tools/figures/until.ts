@@ -23,9 +23,9 @@ const SEEDS_MAX = 50;
 const VALUES_MAX = 6;
 
 /**
- * `until`: the id of a rule (the run reaches what the rule is about), or a state such as `role=leader,term=2` or
- * `s2:role=leader` (one status or output has these fields). `only`: the id of the test whose world is searched;
- * default: all of them. Throws a `UsageError` if there is no such rule or test, or no such run.
+ * `until`: the id of a rule (the run reaches the situation that the rule covers), or a state such as
+ * `role=leader,term=2` or `s2:role=leader` (one status or output has these fields). `only`: the id of the test whose
+ * world is searched; default: all of them. Throws a `UsageError` if there is no such rule or test, or no such run.
  */
 export async function runUntil(lab: string, until: string, only?: string): Promise<Found> {
   const program = await labProgram(lab);

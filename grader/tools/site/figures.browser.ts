@@ -1,4 +1,4 @@
-/** Makes figures interactive, on pages and on slides. Without scripts they stay pictures. */
+/** Makes figures interactive, on pages and on slides. Without JavaScript they remain static images. */
 import type { SpaceTime } from '#views';
 import { stepThrough } from '#views/browser';
 

@@ -16,7 +16,7 @@ export interface DrawnFigure extends SimulatedFigure {
 }
 
 export interface Figures {
-  /** By the name of its export: the run, or the sentence that says why there is none. */
+  /** Keyed by export name: the run, or a message explaining why there is none. */
   readonly simulated: ReadonlyMap<string, DrawnFigure | string>;
   /** Why the file cannot be loaded. */
   readonly problem?: Problem;

@@ -8,7 +8,7 @@ const parts = ['#text', '.columns > aside'];
 /** Each block as it came from the server, before the reader opened anything in it. */
 const served = new WeakMap<Element, string>();
 
-/** Only what has changed is replaced: that is quicker, and a figure stays at its step. */
+/** Only what has changed is replaced: that is quicker, and a figure stays on its current step. */
 function patch(old: Element, fresh: Element): void {
   const [before, after] = [[...old.children], [...fresh.children]];
   for (const block of after) served.set(block, block.outerHTML);
@@ -31,7 +31,7 @@ async function update({ data }: MessageEvent<string>): Promise<void> {
     if (document.querySelector('#text') === null) return location.reload(); // slides keep their position in the URL
     const page = new DOMParser().parseFromString(await (await fetch(location.href)).text(), 'text/html');
     if (version !== shown) return;
-    // The first formula brings one.
+    // Adding the first formula adds a style sheet.
     const sheetsOf = (it: Document) => it.querySelectorAll('link[rel=stylesheet]').length;
     if (page.querySelector('#text') === null || sheetsOf(page) !== sheetsOf(document)) return location.reload();
     const top = scrollY;

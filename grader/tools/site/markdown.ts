@@ -104,14 +104,14 @@ function extensionsOf(it: Rendering): MarkedExtension[] {
         html: (token) =>
           /<(a\b[^>]*href|img\b)/i.test(token.raw) && !token.raw.startsWith('<!--')
             ? it.refuse(token, 'Write links and images in Markdown, [text](url), so that they are checked.')
-            : token.raw.replace(/<!--[\s\S]*?-->/g, ''), // an author's remarks are not for the readers
+            : token.raw.replace(/<!--[\s\S]*?-->/g, ''), // an author's comments are not meant for readers
       },
     } satisfies MarkedExtension,
   ];
   if (it.number === undefined) return common;
   const own: MarkedExtension = {
     extensions: [
-      // Marked sorts tokens by their type.
+      // Marked distinguishes tokens by their type.
       { ...directiveSyntax, renderer: (token) => directive(token as Directive, it) },
       { ...mentionSyntax, renderer: (token) => mention(token as Mention, it) },
     ],

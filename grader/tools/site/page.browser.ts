@@ -1,4 +1,4 @@
-/** The script of every page but the slides: figures, search and the theme. The text needs none of it. */
+/** The script for every page except the slides: figures, search and the theme. The text needs none of it. */
 import { offerSteps } from './figures.browser.ts';
 import { offerSearch } from './search.browser.ts';
 
@@ -19,6 +19,6 @@ theme.addEventListener('click', () => {
   try {
     localStorage.theme = dataset.theme;
   } catch {
-    // a browser that stores nothing: the choice lasts for this page
+    // storage is unavailable, so the choice applies only to this page
   }
 });

@@ -189,7 +189,7 @@ export function homePage(site: Site): string {
   return frame(site, home, home.title, `${bodyOf(home).join('\n')}<ol class="chapters">${chapters.join('\n')}</ol>`);
 }
 
-/** The glossary is made of the chapters' definitions, so it cannot disagree with them. */
+/** The glossary is built from the chapters' definitions, so it cannot disagree with them. */
 export function glossaryPage(site: Site): string {
   const released = site.notes.filter(({ isReleased }) => isReleased);
   const lists = [...new Set(released.map(({ language }) => language))].map((language) => {

@@ -229,7 +229,7 @@ function brokenAnchors({ file: from, links }: pages.Page, whole: ReadonlyMap<str
   });
 }
 
-/** A translation that is up to date has the figures of its original. */
+/** An up-to-date translation has the same figures as its original. */
 function otherFigures(note: pages.Page<Note>, { notes }: pages.Site): Problem[] {
   const original = notes.find(({ chapter }) => chapter === note.chapter) ?? note;
   if (note.lagsBehind !== undefined || String(original.figures) === String(note.figures)) return [];
@@ -238,7 +238,7 @@ function otherFigures(note: pages.Page<Note>, { notes }: pages.Site): Problem[] 
 
 function lagOf({ file, lagsBehind }: Note): Problem[] {
   const text =
-    `The original has changed, and the page says so. When the translation is up to date, write "original: ` +
+    `The original has changed, and the page now shows a notice. When the translation is up to date, write "original: ` +
     `${lagsBehind}".`;
   return lagsBehind === undefined ? [] : [{ file, line: 1, text }];
 }

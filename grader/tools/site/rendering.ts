@@ -29,12 +29,12 @@ export interface Heading {
 
 /** A block at the top level of the file. */
 export interface Block {
-  /** The directive's name, or marked's type of token. */
+  /** The directive's name, or marked's token type. */
   readonly kind: string;
   readonly html: string;
 }
 
-/** Besides HTML, a file yields these. What an edition withholds yields only problems and links. */
+/** What a file produces besides HTML. Withheld content produces only problems and links. */
 export interface Yield {
   readonly problems: Problem[];
   /** Checked once all pages have been rendered. */

@@ -1,4 +1,4 @@
-/** The script of the slides. */
+/** The script for the slides. */
 import Reveal, { type RevealPlugin } from 'reveal.js';
 import { load, offerSteps } from './figures.browser.ts';
 
@@ -29,7 +29,7 @@ function fit(): void {
   }
 }
 
-/** The speaker's view is large, and only the speaker needs it. */
+/** The speaker view is large, and only the speaker needs it. */
 let speaker: Promise<{ open(): void }> | undefined;
 async function loadSpeakerView() {
   const plugin = (await load<() => RevealPlugin & { open(): void }>(speakerView))();

@@ -1,4 +1,4 @@
-/** Reads what the site is made of: chapters with their front matter, and the list of references. */
+/** Reads the site's sources: chapters with their front matter, and the list of references. */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -37,7 +37,7 @@ export interface Source {
 export interface Note extends Source {
   /** The chapter's folder: "05-raft-election". */
   readonly chapter: string;
-  /** A translation has the dates of its original. */
+  /** A translation uses the same dates as its original. */
   readonly front: Partial<FrontMatter>;
   /** Set only if this translates an older original: the hash of the current original. */
   readonly lagsBehind?: string;

@@ -9,7 +9,7 @@ export interface Directive {
   readonly raw: string;
   readonly name: string;
   readonly argument: string;
-  /** Undefined for a directive of one line. */
+  /** Undefined for a one-line directive. */
   readonly body: string | undefined;
   readonly isClosed: boolean;
   readonly tokens: Token[];
@@ -41,7 +41,7 @@ export const directiveSyntax: TokenizerExtension = {
   },
 };
 
-/** Directives nest like brackets, whatever their number of colons. Lines of fenced code do not count. */
+/** Directives nest like brackets, however many colons they use. Lines of fenced code do not count. */
 function endOf(text: string, from: number): { body: number; whole: number } | undefined {
   const signs = /^(```+|~~~+)[\s\S]*?^\1|^:::+ ?([\w-]*).*\n?/gm;
   signs.lastIndex = from;
@@ -70,7 +70,7 @@ function childrenOf(token: Token): Token[] {
   return [...(tokens ?? []), ...(items ?? []), ...(content ?? []), ...cells.flatMap(childrenOf)];
 }
 
-/** The token and all within it. */
+/** The token and everything nested in it. */
 export const tokensIn = (token: Token): Token[] => [token, ...childrenOf(token).flatMap(tokensIn)];
 
 /**

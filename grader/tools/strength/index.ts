@@ -1,5 +1,5 @@
 /**
- * Strength: how many known-wrong programs a lab's tests catch, how reliably, and how many points a mistake loses in
+ * Strength: how many known-wrong programs a lab's tests catch, how reliably, and how many points a mistake costs on
  * unrelated rules. Variants, ported variants and mutants must fail; the solution and the alternatives must pass. This
  * module never prints and writes only temporary files: the CLI passes in cached results and saves each new one. Its
  * main type is `Statistics`. To add a metric, compute it in `statistics.ts` and show it in `page.ts`.

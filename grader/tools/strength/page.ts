@@ -156,7 +156,7 @@ const marks: Record<Verdict, string> = {
   'not-established': '?',
 };
 
-const LEGEND = `■ caught by the test that must catch it; × a rule is violated; ! an exception, or stopped;
+const LEGEND = `■ caught by its designated test; × a rule is violated; ! an exception, or stopped;
 ? not established; · passed; blank: not run, because the test uses no changed file.`;
 
 function matrix({ tests, variants }: Statistics): string {
@@ -185,7 +185,7 @@ function alarms({ passing }: Statistics): string {
   return `## False alarms\n\n${table(['program', 'runs', 'failed runs'], rows)}`;
 }
 
-/** The label of a test's column: a … z, A … Z, 0 … 9, and a dot from the 63rd test on. */
+/** The label of a test's column: a … z, A … Z, 0 … 9, and a dot from the 63rd test onwards. */
 const letter = (i: number): string => 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789'[i] ?? '.';
 
 /** Code as one cell of a table, truncated to 80 characters. */

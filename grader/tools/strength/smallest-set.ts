@@ -5,7 +5,7 @@
  */
 
 export interface TestSet {
-  /** In the order of the suite. */
+  /** In suite order. */
   readonly tests: readonly string[];
   /** False if the search ran out of steps and the set was chosen greedily. */
   readonly smallest: boolean;
@@ -19,7 +19,7 @@ const STEPS_MAX = 50_000;
 
 /**
  * `tests`: the suite, in its order; `catchers`: the tests that catch each program. A program that no test catches does
- * not count. Of several smallest sets, the result is the one whose tests come first in the suite.
+ * not count. If there are several smallest sets, the result is the one whose tests come first in the suite.
  */
 export function smallestSet(tests: readonly string[], catchers: readonly Catchers[], stepsMax = STEPS_MAX): TestSet {
   const programs = hardest(catchers.filter(({ length }) => length > 0));

@@ -83,7 +83,7 @@ export function statisticsOf(programs: Programs, results: Results, seedsAsked: n
   const explained = [...portedVariants.explained, ...mutants.explained.map(({ explanation }) => explanation)];
   const stale = programs.equivalents
     .filter((equivalent) => !explained.includes(equivalent))
-    .map(({ id }) => `The explanation "${id}" is stale: the program that it explains does not survive.`);
+    .map(({ id }) => `The explanation "${id}" is stale: the program it refers to does not survive.`);
   return {
     lab: programs.lab,
     suiteHash: programs.suiteHash,

@@ -1,11 +1,11 @@
-/** How reliably each known-wrong program is caught, and how many points it loses in rules that it obeys. */
+/** How reliably each known-wrong program is caught, and how many points it loses on rules that it obeys. */
 import type { Test, Variant } from '#grading';
 import { median, runsOf } from '#grading';
 import { type Judged, killersOf } from './results.ts';
 
 /** If seven failing runs are expected, there is a one in a thousand chance (e⁻⁷) that a full run sees none. */
 const failingMin = 7;
-/** Points that a variant may lose in other rules without a written reason. */
+/** Points that a variant may lose on other rules without a written reason. */
 const collateralMax = 15;
 /** The same limit for the median of a lab's variants. No written reason can lift it. */
 const medianMax = 5;
@@ -14,7 +14,7 @@ export interface JudgedVariant extends Judged {
   readonly variant: Variant;
   /** The expected number of failing runs in the storm that catches it best. Null if some test always catches it. */
   readonly failing: number | null;
-  /** Points lost in rules that it does not violate. */
+  /** Points lost on rules that it does not violate. */
   readonly collateral: number;
 }
 
@@ -48,7 +48,7 @@ export function judgedVariant(known: Known, tests: readonly Test[]): JudgedVaria
   };
 }
 
-/** A sentence if the program is caught by luck. */
+/** Returns a message if the program is caught only by luck. */
 export function luckProblems(label: string, failing: number | null): string[] {
   const lucky =
     `The ${label} is caught by luck: ${failing} failing runs are expected when it is graded, but ` +
@@ -56,10 +56,10 @@ export function luckProblems(label: string, failing: number | null): string[] {
   return failing !== null && failing < failingMin ? [lucky] : [];
 }
 
-/** Sentences about a variant that is caught. */
+/** Returns messages about a variant that is caught. */
 export function surenessProblems({ label, variant, failing, collateral }: JudgedVariant): string[] {
   const costly =
-    `The ${label} loses ${collateral} points in rules other than ${variant.breaks}, and solutions/ gives no reason ` +
+    `The ${label} loses ${collateral} points on rules other than ${variant.breaks}, and solutions/ gives no reason ` +
     `("Also costs other points: …").`;
   return [
     ...luckProblems(label, failing),
@@ -67,11 +67,11 @@ export function surenessProblems({ label, variant, failing, collateral }: Judged
   ];
 }
 
-/** A sentence if a typical mistake in this lab loses too many points in other rules. */
+/** Returns a message if a typical mistake in this lab loses too many points on other rules. */
 export function collateralProblems(variants: readonly Pick<JudgedVariant, 'collateral'>[]): string[] {
   const points = median(variants.map(({ collateral }) => collateral));
   const costly =
-    `The median variant loses ${points} points in rules other than its own, but the limit is ${medianMax}. ` +
+    `The median variant loses ${points} points on rules other than its own, but the limit is ${medianMax}. ` +
     'Do two rules check the same thing, or does a test of one rule depend on another rule?';
   return points > medianMax ? [costly] : [];
 }

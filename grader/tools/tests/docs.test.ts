@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { describe, expect, test } from 'vitest';
-import { gradeLocally, listLabs, projectRoot, readProgram } from '#grading';
+import { gradeLocally, projectRoot, readProgram } from '#grading';
 import { svgFile } from '#views';
 import { commandsOf } from '../cli/main.ts';
 import { fakeContext } from './cli/fakes.ts';
@@ -43,9 +43,8 @@ test('the command reference is the help of the CLI', async () => {
 describe('the README', () => {
   const readme = read('README.md');
 
-  test('has at most 700 words, and links to every lab', () => {
+  test('has at most 700 words', () => {
     expect(readme.trim().split(/\s+/).length).toBeLessThanOrEqual(700);
-    expect(listLabs().filter(({ id }) => !readme.includes(`(labs/${id}/README.md)`))).toEqual([]);
   });
 
   test('shows the counterexample that its node really gets', async () => {

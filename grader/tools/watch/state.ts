@@ -35,7 +35,7 @@ export interface WatchState {
   readonly milestone: Milestone | undefined;
   /** Cleared by the next key press and, unless it `lasts`, by the next save. */
   readonly notice: { readonly text: string; readonly lasts?: boolean } | undefined;
-  /** A list that covers the report, and the entry under the cursor. */
+  /** A list shown on top of the report, and the entry under the cursor. */
   readonly menu: { readonly kind: 'labs' | 'reset'; readonly cursor: number } | undefined;
   /** How many lines the report is scrolled down. */
   readonly offset: number;

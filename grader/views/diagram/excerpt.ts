@@ -142,7 +142,7 @@ function pushIdleAway(events: readonly TraceEvent[], distance: Map<number, numbe
   }
 }
 
-/** A lost message, or a handler that left its node as it was; it may have sent messages and set timers. */
+/** A lost message, or a handler that left its node unchanged; it may have sent messages and set timers. */
 const isIdle = (event: TraceEvent): boolean =>
   event.kind === 'lost' || (event.kind === 'handler' && event.cause.kind !== 'start' && !changesNode(event));
 

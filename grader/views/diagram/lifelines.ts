@@ -44,7 +44,7 @@ export function layoutOf(
   const timeWidth = Math.max(millisOf(last).length, 2);
   const free = width - markWidth - numberWidth - timeWidth - 5;
   const textMin = Math.max(12, Math.floor(width * 0.43));
-  // A few lifelines with legible names are better than many without.
+  // A few lifelines with legible names are better than many with illegible ones.
   const nameGap = Math.max(gapMin, ...nodes.map((node) => Math.min(widthOf(name(node)), 8) + 1));
   const columnsMax = Math.max(2, Math.floor((free - 1 - textMin) / nameGap) + 1);
   const columns = choose(shown, nodes, facts, columnsMax);

@@ -236,7 +236,7 @@ export function runWords(test: FailedTest): string {
   return `${seed}${events}; ${among}`;
 }
 
-/** Whether shrinking removed events. Rounder times alone are not worth mentioning. */
+/** Whether shrinking removed events. Merely rounding the times is not worth mentioning. */
 const isShrunk = ({ shrunk, events }: Counterexample): boolean => shrunk !== null && shrunk.fromEvents > events.length;
 
 function eventWords(counterexample: Counterexample): string {

@@ -80,7 +80,7 @@ export async function renderHtml(given: GradeReport, folder: string, lead = '') 
   for (const test of report.parts.flatMap((part) => failuresOf(report, part)).filter(hasRun))
     runs.set(`${folder}/${test.id}.html`, await renderRunPage(report, test));
   const title = `Lab ${shortLab(report.lab.id)} · ${report.lab.title} · ${report.program}`;
-  const decides = report.asked.test === null ? '' : ` for the test ${report.asked.test}`;
+  const decides = report.asked.test === null ? '' : ` for test ${report.asked.test}`;
   const quick = report.seeds.kind === 'quick' ? ' This is a quick run. Your points come from a full run (--full).' : '';
   const problems =
     report.problems.length === 0 ? '' : renderProblems(report.problems, sourceFolder(report.lab.id, report.program));

@@ -25,7 +25,7 @@ export interface Row {
   readonly arrow?: { readonly lane: number; readonly row: number; readonly label: string };
   /** Messages that leave here and do not arrive: the network drops them, or the run ends first. */
   readonly stubs: readonly { readonly lane: number; readonly isDropped: boolean }[];
-  /** The rows that directly happened before this one (Lamport's →), including through events that are not shown. */
+  /** The rows that are direct predecessors of this one (Lamport's →), including through events that are not shown. */
   readonly after: readonly number[];
   /** The event in full: its cause, then each effect. */
   readonly lines: readonly string[];

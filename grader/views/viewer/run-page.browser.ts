@@ -1,4 +1,4 @@
-/** The script of a counterexample's page (`pages.ts`). */
+/** The script for a counterexample's page (`pages.ts`). */
 import type { SpaceTime } from './rows.ts';
 import { stepThrough } from './stepper.browser.ts';
 

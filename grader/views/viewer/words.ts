@@ -151,7 +151,7 @@ function zhEffect(effect: TraceEffect): string[] {
     case 'output':
       return [`输出 ${short(effect.value)}`];
     case 'note':
-      return []; // a program's remarks are English
+      return []; // a program's remarks are in English
     default:
       return effect satisfies never;
   }

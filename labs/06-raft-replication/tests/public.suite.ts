@@ -8,7 +8,7 @@ import * as raft from './rules/index.ts';
 
 const { append, cas, commits, gets, mustApply, put, read, servers, settles } = raft;
 
-const leader = raft.playedLeader('p1', 2, [1, 2, 2]);
+const leader = raft.scriptedLeader('p1', 2, [1, 2, 2]);
 const command = put('ann', 1, 'a');
 
 export const publicTests: readonly Test[] = [

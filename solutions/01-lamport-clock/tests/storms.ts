@@ -85,7 +85,7 @@ function whoAsks(draw: Draw, nodes: readonly NodeId[]): readonly NodeId[] {
   return nodes.filter((node) => some.includes(node));
 }
 
-/** Chosen to give the run about 200 messages. An entry needs up to 3(N − 1). */
+/** Chosen to give the run about 200 messages. Each grant needs up to 3(N − 1). */
 const turnsEach = (size: number, asking: number): number =>
   Math.max(1, Math.round(220 / (3 * Math.max(size - 1, 1) * asking)));
 

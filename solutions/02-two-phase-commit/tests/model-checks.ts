@@ -78,7 +78,7 @@ const [t1, t2] = [
 
 const twoConflict = testsOf('B', lab.commitProtocol).modelCheck({
   id: 'two-conflict',
-  title: 'two transactions that want the same account: every schedule',
+  title: 'two transactions that contend for the same account: every schedule',
   nodes: lab.bank(2),
   network: 'set',
   requests: [t1, t2],

@@ -1,4 +1,4 @@
-/** Lab 02 B, hand-written schedules: missing, duplicated and late votes, and no votes. */
+/** Lab 02 B, hand-written schedules: missing, duplicated and late votes, and "no" votes. */
 import { type NodeId, type Step, testsOf, typed } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 

@@ -127,7 +127,8 @@ const fallsSilent = scenario({
     steps.never(
       steps.sent({ type: ['decision', 'inquire'] }),
       40 * delay,
-      't1 is committed everywhere and nothing was lost in the last 40Δ, but some process still tells or asks about it.',
+      't1 is committed everywhere and nothing was lost in the last 40Δ, but some process still sends ' +
+        'messages about it.',
     ),
   ],
 });

@@ -23,7 +23,7 @@ test('newer: equal times by the order of nodes', () => {
   const args = [{ time: 3, site: 'n10' }, { time: 3, site: 'n2' }, ['n2', 'n10']];
   expect(gossip.checkNewer(args, true)).toBeUndefined();
   expect(gossip.checkNewer(args, false)).toBe(
-    'the times are equal, so the order of nodes decides, in which n10 comes last: true.',
+    'the times are equal, so the order of nodes breaks the tie, and n10 comes last: true.',
   );
 });
 

@@ -10,7 +10,7 @@ const two = ['n2', 'n10'];
 const three = ['n2', 'n10', 'n1'];
 const options = { exchange: 'push-pull', ...gossip.lifetimes };
 
-/** `each` cycles of each of these sites, in turn. */
+/** Runs `each` cycles at each of these sites in turn. */
 const cycles = (from: number, each: number, ...nodes: readonly NodeId[]) =>
   Array.from({ length: each * nodes.length }, (_, i) =>
     gossip.cycle(from + 20 * i, nodes[i % nodes.length] ?? '', 1 + i),
@@ -187,7 +187,7 @@ const justDeleted = scenario({
 /** With no retention sites, an expired certificate is gone, and an obsolete item is stored like any other. */
 const forgotten = scenario({
   id: 'forgotten',
-  title: 'two sites, no retention sites; an item is deleted while one is down, and comes back with it after τ₁',
+  title: 'two sites, no retention sites; an item is deleted while one is down, which brings it back after τ₁',
   properties: [],
   ownRule: gossip.certificatesExpire,
   world: gossip.calm(two, { ...options, retention: 0 }, { until: 1300 }),

@@ -38,7 +38,7 @@ const tells = (site: string, value: string, times: number) =>
     steps.expect(
       steps.sent({ from: site, type: 'rumours', where: isAbout(value) }),
       i === 0 ? 600 : 1.5 * gossip.period,
-      `${site} lost interest in the hot rumour ${value} after telling it ${i} times, but k is 3.`,
+      `${site} lost interest in the hot rumour ${value} after sending it ${i} times, but k is 3.`,
     ),
   );
 
@@ -135,7 +135,7 @@ const emptySite = scenario({
 /** Only a has cycles. It has an entry, so an exchange has something to deliver, and its rumour soon goes cold. */
 const everyThirdCycle = scenario({
   id: 'every-third-cycle',
-  title: 'two sites with an exchange every third cycle; seven cycles of one of them',
+  title: 'two sites with an exchange every third cycle; one of them runs seven cycles',
   properties: [gossip.exchangesBegin(gossip.everywhereInTheEnd)],
   ownRule: gossip.everywhereInTheEnd,
   world: gossip.calm(two, { ...backed, cycles: 'world', period: gossip.period }, { until: 9 * gossip.period }, [

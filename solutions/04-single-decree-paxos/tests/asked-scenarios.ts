@@ -16,7 +16,7 @@ const findsOut: Rule = {
     'Start a new attempt, and once you know what was chosen, tell the learner that asked.',
 };
 
-/** The acceptor accepts a proposal of p1. */
+/** The acceptor accepts a proposal from p1. */
 const accepts = (acceptor: string, which: string): Step =>
   given(sends(acceptor, 'p1', { type: 'accepted' }), 100 * DELTA, `${acceptor} never accepted p1's ${which} proposal.`);
 
@@ -27,7 +27,7 @@ export const askedScenarios: readonly Test[] = [
    */
   asked({
     id: 'acceptances-of-two-numbers',
-    title: 'two proposals of one proposer, each accepted by two of five acceptors, and a learner that asks',
+    title: 'two proposals from one proposer, each accepted by two of five acceptors, and a learner that asks',
     properties: [paxos.learnedWasChosen],
     ownRule: paxos.learnedWasChosen,
     world: calm({ acceptors: 5, proposers: 1, learners: 1, alsoScripted: 'learners' }, 500),

@@ -16,7 +16,7 @@ const givenAccepted = (acceptor: NodeId, n: number, value: string): Step[] => [
   given(sends(acceptor, 's1', { type: 'accepted' }), 5 * DELTA, `${acceptor} did not accept proposal ${n} (${value}).`),
 ];
 
-/** a1 has accepted 9 (x), a2 has accepted 10 (y), a3 is down. Both promises arrive, in one order or in the other. */
+/** a1 has accepted 9 (x), a2 has accepted 10 (y), a3 is down. Both promises arrive, in either order. */
 const twoReports = (id: string, first: NodeId, second: NodeId) =>
   scenario({
     id,

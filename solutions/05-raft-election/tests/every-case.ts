@@ -39,7 +39,7 @@ function messages(
   { role, term: own }: Situation,
   { preVote: asksFirst, log }: raft.Setup,
 ): [NodeId, raft.RaftMessage][] {
-  const old = own - 5; // s1 has not led in it
+  const old = own - 5; // s1 was not leader in that term
   const fromP2 = [own, own + 1, old].flatMap((term) => [
     ...(log === undefined ? [[]] : [log, []]).flatMap((theirs) => [
       requestVote(term, theirs),

@@ -37,7 +37,7 @@ export const logTests: readonly Test[] = [
 
   partC.scenario({
     id: 'longest-log',
-    title: 'a server with twelve entries of term 9 is asked by candidates with one of term 10, and with two of term 9',
+    title: 'a server with twelve entries from term 9 is asked by candidates with one from term 10, and two from term 9',
     ownRule: raft.freshLogAccepted,
     properties: [raft.freshLogAccepted, raft.staleLogRefused],
     world: raft.amongScripted(3, 50, { term: 10, log: Array(raft.promises.entries.to).fill(9) }),

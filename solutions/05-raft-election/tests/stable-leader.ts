@@ -5,8 +5,8 @@ import * as raft from '#lab/05-raft-election';
 const { amongScripted, appendReply, heartbeat, partD, preVote, preVoteReply, requestVote, says, stands, times } = raft;
 
 /**
- * s1 of three servers is elected after 200 ms. From 260 ms on, nothing goes from the first side to the second for a
- * while.
+ * s1, one of three servers, is elected after 200 ms. From 260 ms on, nothing goes from the first side to the second for
+ * a while.
  */
 function cut(from: NodeId[], to: NodeId[], oneWay: boolean): PlannedWorld {
   const options = { preVote: true, checkQuorum: true, heartbeatInterval: 100 };
@@ -34,7 +34,7 @@ export const stableLeaderTests: readonly Test[] = [
   partD.scenario({
     id: 'pre-votes-of-all-ages',
     title:
-      'a pre-candidate among five receives a duplicate, a no, an answer to an old request, and a yes ' +
+      'a pre-candidate in a cluster of five receives a duplicate, a no, an answer to an old request, and a yes ' +
       'from an older term',
     ownRule: raft.preVoteFirst,
     properties: [raft.preVoteFirst, raft.earlierParts],
@@ -114,7 +114,7 @@ export const stableLeaderTests: readonly Test[] = [
   partD.scenario({
     id: 'majority-fades',
     title:
-      'a leader among four is answered by two followers, then by one; ' +
+      'a leader in a cluster of four hears from two followers, then by one; ' +
       'the other sends only stale replies and duplicates of its vote',
     ownRule: raft.checkQuorum,
     properties: [raft.checkQuorum],

@@ -77,7 +77,7 @@ export const voteScenarios: readonly Test[] = [
 
   partA.scenario({
     id: 'doubled-votes',
-    title: 'a candidate among five gets one yes and one no three times each, and meets a rival',
+    title: 'a candidate in a cluster of five gets one yes and one no three times each, and meets a rival',
     ...about(raft.electedByMajority),
     world: amongScripted(5, 500),
     script: [
@@ -110,7 +110,7 @@ export const voteScenarios: readonly Test[] = [
 
   partA.scenario({
     id: 'overtaken',
-    title: 'a candidate meets the leader of its term; later it leads, and a reply shows a newer term',
+    title: 'a candidate hears from the leader of its term; later it leads, and a reply shows a newer term',
     ...about(raft.stepsDown, raft.staleTermRefused),
     world: amongScripted(3, 1000),
     script: [

@@ -5,10 +5,11 @@ import { SLOW_DEADLINE, slowNetwork } from './long-stories.ts';
 
 const { whereMessage } = typed<raft.RaftTypes>();
 
-const { commits, cutOff, leads, mustApply, partA, playedLeader, put, reconnect, says, servers, settles, tries } = raft;
+const { commits, cutOff, leads, mustApply, partA, scriptedLeader, put, reconnect, says, servers, settles, tries } =
+  raft;
 const { ask, hold, may, wait } = steps;
 
-const [first, second] = [playedLeader('p1', 1, [1, 1, 1, 1]), playedLeader('p2', 2, [1, 1, 2])];
+const [first, second] = [scriptedLeader('p1', 1, [1, 1, 1, 1]), scriptedLeader('p2', 2, [1, 1, 2])];
 const command = put('ann', 1, 'a');
 
 /**
@@ -77,7 +78,7 @@ export function secondReign(
       ...(isLate ? [hold({ from: 's2' })] : []),
       ...tries('s1', put('cy', 1, 'c')),
       hold({ to: 's2' }),
-      ...playedLeader('p1', 2, [2]).sends(0, 1),
+      ...scriptedLeader('p1', 2, [2]).sends(0, 1),
       ...between,
       ...wins(3),
       steps.release({ from: 's2' }),
@@ -240,7 +241,7 @@ export const appendTests: readonly Test[] = [
       ...reconnect,
       hold({ from: 's1', where: whereMessage(({ entries }) => entries?.some(({ term }) => term > 3) ?? false) }),
       wait(600),
-      ...playedLeader('p1', 20, [1, 3, 20]).sends(1, 3, 1),
+      ...scriptedLeader('p1', 20, [1, 3, 20]).sends(1, 3, 1),
     ],
   }),
 

@@ -4,8 +4,8 @@ import * as raft from '#lab/06-raft-replication';
 import { secondReign, wins } from './appends.ts';
 import { crashesInTurn } from './crashes-in-turn.ts';
 import { leadsAgain, longOutage, repairLost, repairUnderLoad } from './long-stories.ts';
-import { playedLeaders } from './played-leaders.ts';
 import { randomLogs } from './random-logs.ts';
+import { scriptedLeaders } from './scripted-leaders.ts';
 
 const { commits, leads, mustApply, partB, put, REPAIR, servers, settles, times } = raft;
 const { ask, wait } = steps;
@@ -59,7 +59,7 @@ const busy = (id: string, what: string, mix: Step, healing: readonly Step[]): Te
     script: [wait(400), mix, wait(1600), ...healing, ask('s1', command), mustApply('s3', command, REPAIR)],
   });
 
-const leader = raft.playedLeader('p1', 2, [1, 2, 2, 2]);
+const leader = raft.scriptedLeader('p1', 2, [1, 2, 2, 2]);
 
 export const catchUpTests: readonly Test[] = [
   partB.scenario({
@@ -230,7 +230,7 @@ export const catchUpTests: readonly Test[] = [
     title: 'a follower hears from fourteen leaders whose logs conflict, and crashes between any two effects',
     properties: raft.stormRules.followerB,
     seeds: 130,
-    world: (draw) => playedLeaders(draw, null),
+    world: (draw) => scriptedLeaders(draw, null),
   }),
 
   partB.storm({

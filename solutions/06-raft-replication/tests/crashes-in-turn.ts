@@ -1,8 +1,8 @@
 /** Interrupts one of a follower's handlers with a crash after its first effect, then after its second, and so on. */
 import { type Step, steps } from '#course';
-import { playedLeader, requestVote, says, times } from '#lab/06-raft-replication';
+import { requestVote, says, scriptedLeader, times } from '#lab/06-raft-replication';
 
-type Leader = ReturnType<typeof playedLeader>;
+type Leader = ReturnType<typeof scriptedLeader>;
 
 /** More effects than such a handler has. */
 const EFFECTS = 14;
@@ -22,9 +22,9 @@ export const crashesInTurn = (round: (current: Leader, deposed: Leader, last: nu
   times(2 * EFFECTS, (nth) => {
     const [term, last] = [3 * nth, 4 * nth];
     const log = Array.from({ length: last }, (_, i) => prevailing(1 + Math.floor(i / 4)));
-    const current = playedLeader('p1', term, log);
+    const current = scriptedLeader('p1', term, log);
     const stale = [...log].fill(term - 1, -4);
-    const [before, cut] = round(current, playedLeader('p2', term - 1, stale), last);
+    const [before, cut] = round(current, scriptedLeader('p2', term - 1, stale), last);
     const crash: Step = { kind: 'crash-inside', node: 's1', keep: Math.ceil(nth / 2) };
     return [
       ...before,

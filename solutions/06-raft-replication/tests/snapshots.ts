@@ -2,13 +2,13 @@
 import { steps, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { crashesInTurn } from './crashes-in-turn.ts';
-import { playedLeaders } from './played-leaders.ts';
+import { scriptedLeaders } from './scripted-leaders.ts';
 
-const { asks, cutOff, partD, playedLeader, reboots, says, servers, times } = raft;
+const { asks, cutOff, partD, scriptedLeader, reboots, says, servers, times } = raft;
 
 const follower = (log: number[] = [], compactAfter = raft.promises.compactAfter.to) =>
   servers([{ term: 1, log, compactAfter }], 2);
-const leader = playedLeader('p1', 3, [1, 1, 2, 2, 2, 3, 3, 3]);
+const leader = scriptedLeader('p1', 3, [1, 1, 2, 2, 2, 3, 3, 3]);
 /** Entry 1 sets the key x, and entry 2 empties it. */
 const emptying = raft.messagesOf(1, [1, 1, 1, 1, 1], undefined, (seq, term) => {
   const op = { type: 'put', key: seq <= 2 ? 'x' : 'y', value: seq === 2 ? '' : 'a' } as const;
@@ -135,6 +135,6 @@ export const snapshotTests: readonly Test[] = [
     title: 'a follower receives entries and snapshots from fourteen leaders, and crashes between any two effects',
     properties: raft.stormRules.followerD,
     seeds: 150,
-    world: (draw) => playedLeaders(draw, draw.pick([1, 2, 3, 5, raft.promises.compactAfter.to], 'compact')),
+    world: (draw) => scriptedLeaders(draw, draw.pick([1, 2, 3, 5, raft.promises.compactAfter.to], 'compact')),
   }),
 ];

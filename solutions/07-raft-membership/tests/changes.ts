@@ -62,7 +62,7 @@ export const changeTests: readonly Test[] = [
   scenario({
     id: 'one-thing-changes',
     title:
-      'each kind of change is made in the presence of a learner that it does not name; ' +
+      'each kind of change is made while there is a learner that it does not name; ' +
       'one learner is removed while its promotion waits',
     about: raft.changeAsAsked,
     nodes: machines('s1 s2 s3 p1', configuration('s1', 's2 p1')),

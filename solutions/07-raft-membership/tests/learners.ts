@@ -20,7 +20,7 @@ const upTo = (last: number) => (message: Json) =>
 export const learnerTests: readonly Test[] = [
   scenario({
     id: 'learner-dies',
-    title: 'a learner that is level dies in an idle cluster; much later the operator asks to promote it',
+    title: 'a learner that has caught up dies in an idle cluster; much later the operator asks to promote it',
     about: raft.learnerCaughtUp,
     nodes: machines('s1 s2', configuration('s1', 's2')),
     script: [
@@ -118,7 +118,7 @@ export const learnerTests: readonly Test[] = [
 
   scenario({
     id: 'promotion-under-load',
-    title: 'a command arrives every 3 ms, so that the learner is never level',
+    title: 'a command arrives every 3 ms, so that the learner never catches up',
     about: raft.changesMade,
     nodes: machines('s1 s2', configuration('s1', 's2')),
     requests: raft.stream(450, 500, 3, (client) => put(client, 1, 'x')),

@@ -54,7 +54,8 @@ export const leavingTests: readonly Test[] = [
   scenario({
     id: 'removal-behind-a-command',
     title:
-      'the leader of two is asked to remove itself while a command is in flight, and the command is committed first',
+      'the leader of two servers is asked to remove itself while a command is in flight, and the command is ' +
+      'committed first',
     about: raft.changesMade,
     nodes: machines('s1 s2', configuration('s1 s2'), { all, s1: raft.timeout(400) }),
     requests: raft.askingOthers(leaves, 's2', 1200),
@@ -72,7 +73,9 @@ export const leavingTests: readonly Test[] = [
 
   scenario({
     id: 'outsider-reads',
-    title: 'the leader of two has appended its own removal, which the other does not receive; it is asked to read',
+    title:
+      'the leader of two servers has appended its own removal, which the other does not receive; ' +
+      'it is asked to read',
     about: raft.earlierRules,
     nodes: machines('s1 s2', configuration('s1 s2'), { all }),
     script: [

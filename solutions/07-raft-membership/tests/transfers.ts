@@ -121,7 +121,7 @@ export const transferTests: readonly Test[] = [
 
   scenario({
     id: 'transfer-to-a-learner',
-    title: 'a follower is asked to hand over, and the leader to a learner, to a non-member and to itself',
+    title: 'a follower is asked to hand over, and the leader to hand over to a learner, a non-member and itself',
     about: raft.transferAnswersTrue,
     nodes: machines('s1 s2 s3', configuration('s1', 's2')),
     script: [

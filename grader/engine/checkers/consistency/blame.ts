@@ -5,10 +5,10 @@
  * shortest illegal prefix (prefixes of linearizable histories are linearizable). In program order, where later
  * operations can explain earlier ones: an operation at which the longest legal orders end.
  *
- * The first is an operation without which the second would fit: for a stale read the write in between; for two reads
- * that go back in time the earlier read; for two successful cas of one value the other cas. If there are several, it is
- * the latest. If no single operation is to blame, it is the last change that completed before the second started, or
- * else the last change. If there is no change at all, it is the second itself.
+ * The first is an operation without which the second would fit: for a stale read, the intervening write; for two reads
+ * that go back in time, the earlier read; for two successful cas operations on one value, the other cas. If there are
+ * several, it is the latest. If no single operation is to blame, it is the last change that completed before the second
+ * started, or else the last change. If there is no change at all, it is the second itself.
  */
 import type { DeadEnd } from './dead-ends.ts';
 import { answeredAt, type CheckResult, type History, type LegalOrder, type Operation } from './history.ts';
@@ -50,7 +50,7 @@ export function blameInTime(
   };
   const thorough = (length: number) => judge(length, { ...keeping, thorough: true }, { left: thoroughMax });
   const lengthTo = (place: number) => answered.indexOf(place) + 1;
-  // The shortest illegal prefix has from `low` to `high` answers, most often `low`, or else about as many as `guess`
+  // The shortest illegal prefix has between `low` and `high` answers: usually `low`, otherwise about as many as `guess`
   // says.
   let [low, high, guess] = [lengthTo(found.until), answered.length, lengthTo(found.guess)];
   let ends = thorough(low);
@@ -92,7 +92,7 @@ export function blameOrder(
   return blame(history, history, model, keeping, deadEnds, deadEnds[0]?.blocked ?? []);
 }
 
-/** The history as it was when the first `length` of the `answered` operations had their answers. */
+/** The history as it was when the first `length` of the `answered` operations had been answered. */
 function cutAfter(
   history: History<unknown>,
   places: readonly number[],
@@ -138,7 +138,7 @@ function blame(
     first === undefined
       ? `No request explains ${wrong}.`
       : `No order explains ${wrong}: ${named(history, model, first)} ` +
-        `${over === undefined ? 'is the last that could' : 'completed before it started'}.`;
+        `${over === undefined ? 'is the last operation that could explain it' : 'completed before it started'}.`;
   return { kind: 'illegal', because, first: first ?? earliest, second: earliest, prefixes };
 }
 

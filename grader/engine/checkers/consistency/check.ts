@@ -35,7 +35,7 @@ export function checkSequential<S, I>(history: History<I>, model: Model<S, I>, l
     const found = search(history, places, model, keeping, budget);
     if (found.kind === 'illegal')
       return { until: found.until, explain: () => blameOrder(history, model, keeping, found.deadEnds) };
-    // The model's own.
+    // The model's own state.
     return found.kind === 'ok' ? { order: found.order, state: model.describeState(found.state as S) } : undefined;
   });
 }

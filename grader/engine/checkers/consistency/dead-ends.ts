@@ -1,4 +1,4 @@
-/** The dead ends of a search, for showing in a report. */
+/** The dead ends of a search, to be shown in a report. */
 
 export interface DeadEnd {
   readonly order: readonly number[];
@@ -9,7 +9,7 @@ export interface DeadEnd {
 
 const deadEndsMax = 3;
 
-/** Keeps the dead ends that left the fewest answers unplaced: for each state the one that was found first. */
+/** Keeps the dead ends that left the fewest answers unplaced: for each state, the first one found. */
 export class Furthest {
   deadEnds: DeadEnd[] = [];
   private left = Number.POSITIVE_INFINITY;

@@ -1,5 +1,5 @@
 /**
- * What the unplaced answers demand of the states to come. A read that returned v needs the state v: an order that
+ * What the unplaced answers require of future states. A read that returned v needs the state v: an order that
  * leaves v while nothing can bring it back has failed, though the search would only notice much later. And a write that
  * no answer needs can be placed immediately, without trying every position. Only for models that say what an answer
  * `sees` and what an input `brings` and `adds`. If all written values differ, the search has nothing left to guess
@@ -29,14 +29,14 @@ export class Demand {
   /** Sorted by key, so that keys with the same prefix are neighbours. */
   private readonly seers: readonly Seer[];
   private readonly isSeer = new Set<number>();
-  /** For each operation the seers that need it. */
+  /** For each operation, the seers that need it. */
   private readonly neededBy = new Map<number, Seer[]>();
-  /** Some answer says only what the state is not: then nothing may be placed early. */
+  /** Set if some answer only rules a state out, in which case nothing may be placed early. */
   private readonly negative: boolean;
   /** The provenance of every seer's state is known. */
   private readonly clear: boolean;
   /**
-   * An answer that needs a state that nothing produced in time, which makes a search unnecessary. The earliest, if
+   * An answer whose required state was not produced in time, which makes searching unnecessary. The earliest, if
    * there are several.
    */
   readonly unexplained: number | undefined;
@@ -78,7 +78,8 @@ export class Demand {
   /** An answer that becomes impossible when `move` is placed, which changes the state `from` into `to`. */
   loses(move: number, from: string, to: string): number | undefined {
     for (const seer of this.neededBy.get(move) ?? []) if (this.isLost(seer, move, to)) return seer.operation;
-    // The seers that the state was growing towards until now: their keys start with `from`, but not with `to`.
+    // The seers that could still have been satisfied by appending to the state: their keys start with `from`, but not
+    // with `to`.
     const grows = to.startsWith(from);
     for (let i = this.firstOf(from); i < this.seers.length; i++) {
       const seer = this.seers[i] as Seer; // an index into the list
@@ -100,7 +101,7 @@ export class Demand {
   }
 
   /**
-   * Whether `move` can be placed now without loss: no unplaced answer needs the state `from`, and all answers that need
+   * Whether `move` can safely be placed now: no unplaced answer needs the state `from`, and all answers that need
    * what `move` makes are available. The reason: take an order in which `move` comes later, and put `move` first. The
    * operation that was first overwrites the state (or is overwritten unseen), and still does so after `move`. Where
    * `move` used to be, the operation after it now overwrites the state that `move` would have overwritten.
@@ -112,7 +113,7 @@ export class Demand {
     return !this.unplaced(key, (seer) => seer.key !== key || !seer.reads || !answered.includes(seer.operation));
   }
 
-  /** Whether a state that was left can be made again from its beginning, by operations that are all unplaced. */
+  /** Whether an earlier state can be rebuilt from scratch using only unplaced operations. */
   private canBeMade({ key, from }: Seer, move: number): boolean {
     if (from === 'impossible') return false;
     if (from !== undefined) return !from.initial && this.free(from.makers, move) === from.makers.length;

@@ -3,9 +3,9 @@ import type { ClientLines } from '../../trace/client-lines.ts';
 import type { CheckResult, History, Operation } from './history.ts';
 import type { AnyModel } from './model.ts';
 
-/** How many operations of the longest legal order are drawn at most, besides the two that contradict each other. */
+/** The maximum number of operations drawn from the longest legal order, besides the two that contradict each other. */
 const drawnMax = 14;
-/** How many operations are listed at most for each order below the drawing (the last ones). */
+/** The maximum number of operations listed for each order below the drawing (the last ones). */
 const namedMax = 4;
 
 export function drawingOf(

@@ -21,10 +21,10 @@ export class Frontier {
   private readonly previous: Int32Array;
   private readonly heads: readonly number[];
   private readonly placed: Uint8Array;
-  /** The rank of each answer among all answers; -1: there is none. */
+  /** The rank of each answer among all answers, or -1 if there is none. */
   private readonly ranks: Int32Array;
   private readonly bits: Int32Array;
-  /** For an operation without an answer: the latest one before it with the same input; -1: there is none. */
+  /** For an operation without an answer: the latest one before it with the same input, or -1 if there is none. */
   private readonly twins: Int32Array;
 
   constructor(operations: readonly Operation<unknown>[], groupOf: (operation: Operation<unknown>) => string) {
@@ -117,7 +117,7 @@ export class Frontier {
     }
   }
 
-  /** Only the operation that was placed last can be taken back. */
+  /** Only the most recently placed operation can be undone. */
   takeBack(i: number): void {
     this.placed[i] = 0;
     if (this.ranks[i] === -1) this.flip(i);

@@ -7,7 +7,10 @@ export interface Operation<I = Json> {
   readonly input: I;
   /** On any clock that the whole history shares, such as a `Ref` or a column of a drawing. */
   readonly asked: number;
-  /** Absent: unknown. The operation may have taken effect at any time after `asked`, or may do so later, or never. */
+  /**
+   * Absent if the answer is unknown. The operation may have taken effect at any time after `asked`, or may do so later,
+   * or never.
+   */
   readonly answer?: { readonly at: number; readonly output: Json };
 }
 

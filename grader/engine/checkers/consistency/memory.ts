@@ -23,7 +23,7 @@ export class Memory {
   private readonly entries: number[] = [];
 
   /**
-   * Whether the search was here before, perhaps with fewer of the unanswered operations placed: then it could do
+   * Whether the search has been here before, perhaps with fewer unanswered operations placed. If so, it could do
    * whatever it can do now.
    */
   has(state: number, answered: readonly number[], openPlaced: Int32Array, budget: Budget): boolean {

@@ -27,11 +27,11 @@ export interface Model<S, I> {
   readonly adds?: (input: I) => string | undefined;
   /** Whether the three above are valid for this history. Default: always. */
   readonly sound?: (history: History<I>) => boolean;
-  /** Where one state is many independent objects: the object that an input touches. */
+  /** If the state consists of many independent objects: the object that an input touches. */
   readonly partition?: (input: I) => string;
   /** The model of one of those objects. Default: this model. */
   readonly alone?: AnyModel;
-  /** An operation in a few columns: "w x=1". `output` is undefined when there was no answer. */
+  /** A compact description of an operation: "w x=1". `output` is undefined when there was no answer. */
   readonly describe: (input: I, output: Json | undefined) => string;
   readonly describeState: (state: S) => string;
   /** For session guarantees: what a simple read returned or a simple write wrote; undefined when it is neither. */

@@ -17,7 +17,7 @@ export type RegisterInput = Named &
     | { readonly kind: 'cas'; readonly from: Json; readonly to: Json }
   );
 
-/** A cell that is read, written, compared and swapped, appended to. */
+/** A cell that supports read, write, compare-and-swap and append. */
 export const register = (initial: Json = null): Model<Json, RegisterInput> => ({
   init: initial,
   step: (state, input, output) => {

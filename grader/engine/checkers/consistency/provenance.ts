@@ -1,9 +1,9 @@
-/** Where the key of a state comes from: one operation brings it whole, others add to its end. */
+/** Where the key of a state comes from: one operation sets the whole key, and others append to it. */
 import { addTo } from '../../base/groups.ts';
 import type { Operation } from './history.ts';
 import { type AnyModel, keyOf } from './model.ts';
 
-/** The only operations that can make a key, in their order. `initial`: they add to the initial state. */
+/** The only operations that can produce a key, in order. `initial`: they add to the initial state. */
 export interface Provenance {
   readonly initial: boolean;
   readonly makers: readonly number[];
@@ -22,7 +22,7 @@ export class Makers {
     const brought: [string, number][] = [];
     const added: [string, number][] = [];
     for (const [i, { input, answer }] of operations.entries()) {
-      // With this answer it changed nothing, like a cas that failed.
+      // Given this answer, the operation changed nothing (a failed cas, for example).
       if (answer !== undefined && model.reads?.(input, answer.output)) continue;
       const brings = model.brings?.(input);
       const adds = model.adds?.(input);
@@ -58,7 +58,7 @@ export class Makers {
     return ways[key.length] === 1 ? this.traced(key, last) : undefined;
   }
 
-  /** Whether a state can be made of operations that are `early`, as far as its provenance shows. */
+  /** Whether a state can be built from operations that are `early`, as far as its provenance shows. */
   inTime(
     { key, from }: { readonly key: string; readonly from: Provenance | 'impossible' | undefined },
     early: (operation: number) => boolean,

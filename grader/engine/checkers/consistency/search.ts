@@ -22,9 +22,9 @@ export type Found =
        * gets further.
        */
       readonly deadEnds: readonly DeadEnd[];
-      /** Some order explains all answers before that of this operation. */
+      /** Some order explains every answer before this operation's answer. */
       readonly until: number;
-      /** Probably no order explains the answers up to that of this operation. */
+      /** There is probably no order that explains the answers up to this operation's answer. */
       readonly guess: number;
     }
   | { readonly kind: 'ran-out' };
@@ -45,7 +45,7 @@ export interface Keeping {
   readonly groupOf: (operation: Operation<unknown>) => string;
   /** Take no shortcuts, so that no order gets further than the dead ends. */
   readonly thorough?: boolean;
-  /** The easy search has failed before. */
+  /** The easy search has already failed. */
   readonly hard?: boolean;
 }
 
@@ -59,13 +59,13 @@ export function search(
 ): Found {
   const operations = places.map((place) => history[place] as Operation<unknown>); // indices into this history
   const found = searched(operations, model, keeping, budget);
-  const back = (ids: readonly number[]) => ids.map((id) => places[id] as number); // ids are of `operations`
+  const back = (ids: readonly number[]) => ids.map((id) => places[id] as number); // ids index into `operations`
   switch (found.kind) {
     case 'ok':
       return { ...found, order: back(found.order) };
     case 'illegal': {
       const deadEnds = found.deadEnds.map((it) => ({ ...it, order: back(it.order), blocked: back(it.blocked) }));
-      const [until, guess] = back([found.until, found.guess]) as [number, number]; // as many
+      const [until, guess] = back([found.until, found.guess]) as [number, number]; // same length
       return { kind: 'illegal', deadEnds, until, guess };
     }
     case 'ran-out':
@@ -93,8 +93,8 @@ function searched(operations: readonly Operation<unknown>[], model: AnyModel, ke
 }
 
 /**
- * The operation without which some order explains all others; if there are several, the one answered last. `pinned` is
- * not left out. When an order explains all of them, or leaving out one does not help, there is none.
+ * The operation whose removal lets some order explain all the others; if there are several, the one answered last.
+ * `pinned` is not left out. When an order explains all of them, or leaving out one does not help, there is none.
  */
 export function culprit(
   history: History<unknown>,
@@ -116,7 +116,7 @@ class Search {
   culprit = -1;
   /** The latest answer that an order has reached. */
   until = -1;
-  /** The latest answer that made the search turn back. */
+  /** The latest answer that made the search backtrack. */
   private guess = -1;
   private readonly operations: readonly Operation<unknown>[];
   private readonly model: AnyModel;
@@ -156,11 +156,11 @@ class Search {
     for (;;) {
       let moves: readonly Move[] = [];
       if (without !== -1 && frontier.rank(without) <= frontier.rank(this.culprit)) {
-        // A later one is known.
+        // A later culprit is already known.
       } else if (frontier.left === 0) {
         if (without === -1) return { kind: 'ok', order, state: states.at(state) };
         this.culprit = without;
-        // Another may lead to the same order: forget that it was tried.
+        // Another culprit may lead to the same order, so forget that it was tried.
         this.seenWithout = new Memory();
       } else {
         answered.length = 0;
@@ -203,14 +203,14 @@ class Search {
   private isNew(state: number, without: boolean, budget: Budget): boolean {
     const { answered, seen, seenWithout } = this;
     const { openPlaced } = this.frontier;
-    // What led nowhere with all operations leads nowhere after one was left out.
+    // A dead end with all operations is still a dead end once one has been left out.
     if (seen.has(state, answered, openPlaced, budget)) return false;
     if (without && seenWithout.has(state, answered, openPlaced, budget)) return false;
     (without ? seenWithout : seen).add(state, answered, openPlaced);
     return true;
   }
 
-  /** After all other moves: what they led to is known by then. */
+  /** Try this after all other moves, so that their outcomes are already known. */
   private leftOut(state: number): readonly Move[] {
     return this.answered.filter((it) => it !== this.pinned).map((operation) => ({ operation, state, out: true }));
   }
@@ -232,7 +232,7 @@ class Search {
     }
     for (const i of open) {
       const state = states.after(from, (operations[i] as Operation<unknown>).input, undefined); // as above
-      // Without an effect it can wait.
+      // An operation that has no effect can be placed later.
       if (state !== -1 && state !== from) moves.push({ operation: i, state });
     }
     return this.promisingFirst(this.hopeful(moves, from), answered[0]);

@@ -7,7 +7,7 @@
  * - monotonic reads: no read returns a write older than what an earlier read of its session returned;
  * - monotonic writes: the writes of a session keep their order;
  * - writes follow reads: a write comes after what its session had read before it?
- * Each guarantee alone promises little: if nothing orders two writes, either may be the older. So a system that
+ * Each guarantee alone promises little: if nothing orders two writes, either could be the older one. So a system that
  * promises several guarantees is judged for all of them together.
  *
  * A read must show which write it returned: the values written to a key differ from each other and from the initial
@@ -118,7 +118,7 @@ function judgeKey(
     if (ordered([...writers.keys()], constraints.slice(0, middle)) === undefined) high = middle;
     else low = middle + 1;
   }
-  const { guarantee, first, second } = constraints[high - 1] as Constraint; // without any there is no cycle
+  const { guarantee, first, second } = constraints[high - 1] as Constraint; // with no constraints there is no cycle
   const { input, answer } = history[first] as Operation<unknown>; // an index into it
   const because =
     `${textOf(history, model, second)} is ordered before its earlier "${model.describe(input, answer?.output)}" ` +
@@ -131,7 +131,7 @@ function textOf(history: History<unknown>, model: AnyModel, place: number): stri
   return `${client}'s "${model.describe(input, answer?.output)}"`;
 }
 
-/** Which kinds of operations each guarantee binds: `first` comes before `second` in a session. */
+/** Which kinds of operations each guarantee constrains: `first` comes before `second` in a session. */
 const bindings: { readonly [G in Guarantee]: readonly [first: Access['kind'], second: Access['kind']] } = {
   'read-your-writes': ['write', 'read'],
   'monotonic-reads': ['read', 'read'],

@@ -21,7 +21,7 @@ const EACH_LEFT = 1;
 export function writeAnswer(writer: Writer, protocol: ProtocolCodecs, role: RoleCodecs, answer: Answer): void {
   const { effects, nodeError, left } = answer;
   writeHandler(writer, protocol, role, { effects, nodeError });
-  const last = left[left.length - 1] as number; // there is one more than effects
+  const last = left[left.length - 1] as number; // one more entry than there are effects
   if (left[0] === last && left.every((each) => each === last)) {
     writer.u8(ONE_LEFT);
     writer.varint(last);

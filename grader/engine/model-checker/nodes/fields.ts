@@ -13,7 +13,7 @@ export interface Written {
   readonly text: string;
   /** Like `text`, but it does not distinguish one shared object from two equal ones. */
   readonly value: string;
-  /** Some object is reached by two paths. */
+  /** Whether any object is reachable by two paths. */
   readonly shared: boolean;
   /**
    * Objects with unusual properties, which `restore` copies by descriptor. Undefined if there are none, as is usual.
@@ -44,7 +44,7 @@ const PARTS_MAX = 200_000;
 /** These built-ins are captured when this file loads, so that no program can replace them. */
 export const mapEach = Map.prototype.forEach;
 export const setEach = Set.prototype.forEach;
-// The language has both.
+// Both exist in the course's language.
 const getterOf = (key: string) => Object.getOwnPropertyDescriptor(RegExp.prototype, key)?.get as () => string;
 export const [sourceOf, flagsOf] = [getterOf('source'), getterOf('flags')];
 const { apply, ownKeys, getOwnPropertyDescriptor } = Reflect;
@@ -60,7 +60,7 @@ export class FieldWriter {
   private shared = false;
   private odd: Set<object> | undefined;
   /**
-   * Write a shared object in full each time, not as a reference. `open` then has the objects in progress, with their
+   * Write a shared object in full each time, not as a reference. `open` then holds the objects in progress, with their
    * depths.
    */
   private repeating = false;

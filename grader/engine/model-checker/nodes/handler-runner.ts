@@ -10,7 +10,7 @@ import type { NodeError, StoreContent } from '../../trace/events.ts';
 import type { FixedName } from './fields.ts';
 import type { Question } from './node-runner.ts';
 
-/** The nodes whose local states are asked for. */
+/** The nodes whose local states are queried. */
 export interface Setting {
   /** In the order of the model's `nodes`. Clocks show their offset; their rates are ignored. */
   readonly nodes: readonly NodePlan[];
@@ -62,7 +62,7 @@ export class HandlerRunner {
     return this.backend.boot(this.node(place)).instance;
   }
 
-  /** A new instance of the class of `instance`, without fields, in a boot of its own. */
+  /** A new instance of the class of `instance`, without fields, in a separate boot. */
   reopen(place: number, instance: object): object {
     return this.backend.reopen(this.node(place), instance);
   }

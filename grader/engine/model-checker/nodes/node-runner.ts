@@ -3,9 +3,9 @@
  * state? The student's program answers in a guest process, a model in this process. The search asks each question once
  * and caches the answer.
  *
- * A local state is all that a program can see: its node's fields and storage. The node runner numbers the local states,
- * and also the storage contents that crashes leave, from 0 in the order in which they first appear. The search itself
- * keeps track of timers, messages in flight and the workload.
+ * A local state is everything a program can see: its node's fields and storage. The node runner numbers the local
+ * states, and also the storage contents that crashes leave, from 0 in the order in which they first appear. The search
+ * itself keeps track of timers, messages in flight and the workload.
  */
 import type { Json } from '#contract';
 import type { CallKind, Effect } from '../../simulator/effects.ts';
@@ -23,7 +23,7 @@ export interface Question {
   readonly from: number;
   /** How far the node's own clock has moved since it booted, in microseconds. Default 0. */
   readonly clock?: number;
-  /** What `random()` returns in the handler, call by call. Undefined: numbers that depend on the question alone. */
+  /** What `random()` returns in the handler, call by call. If undefined, the numbers depend only on the question. */
   readonly outcomes?: readonly number[] | undefined;
 }
 
@@ -44,7 +44,7 @@ export interface Answer {
    * node, handler and field. The protocol may still be correct, so the model check is then not established.
    */
   readonly unreadable: string | undefined;
-  /** The handler, or the status after it, read the clock: then clocks are part of the state. */
+  /** The handler, or the status after it, read the clock, so clocks are part of the state. */
   readonly readsClock: boolean;
   /** The handler called `random()` more often than the question has outcomes, so it did not run to its end. */
   readonly lacksOutcome: boolean;
@@ -60,7 +60,7 @@ export interface LocalHistory {
   readonly node: number;
   /** The number of its storage's content when it booted. */
   readonly left: number;
-  /** As in the question of START. */
+  /** Same as in the START question. */
   readonly outcomes?: readonly number[] | undefined;
   /** The events after START, and the local states that resulted: after START, then after each event. */
   readonly events: readonly Pick<Question, 'kind' | 'subject' | 'from' | 'clock' | 'outcomes'>[];

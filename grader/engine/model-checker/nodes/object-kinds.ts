@@ -50,7 +50,7 @@ const unreadable = new Map<object, string>([
 
 const lists: Kind = { tag: letters.array, base: 'array', prototype: Array.prototype };
 
-/** The classes of one evaluation of a program. Another evaluation makes other classes. */
+/** The classes of one evaluation of a program. Each evaluation creates its own classes. */
 export class Kinds {
   private readonly known = new Map<object, Kind>();
   private readonly nodes = new Map<object, Kind>();
@@ -122,8 +122,8 @@ export class Kinds {
   }
 
   /**
-   * Gives a name to one owner only. A function that makes a class makes a new one at every call, with its own
-   * variables.
+   * Ensures that each name has only one owner. A function that makes a class makes a new one at every call, with its
+   * own variables.
    */
   private claim(name: string, value: unknown, what: string): void {
     const owner = this.named.get(name);

@@ -45,7 +45,7 @@ export class StoreContents {
     return number;
   }
 
-  /** Forgets the numbers from `count` on. */
+  /** Discards the numbers from `count` onwards. */
   forget(count: number): void {
     for (const [text, number] of this.numbers) if (number >= count) this.numbers.delete(text);
     this.all.length = count;

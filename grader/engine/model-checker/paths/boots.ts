@@ -43,7 +43,7 @@ type Booted = { readonly violated: readonly ViolatedAtBoot[] } & (
 function bootedBy(machine: Machine, before: ReachedState, node: number, row: number): Booted {
   const { data } = machine.transitions.rows;
   const state = before.state.slice();
-  const event = data[row + EVENT] as number; // inside the row, here and below
+  const event = data[row + EVENT] as number; // in bounds, here and below
   const { outcomes } = machine.events.at(event);
   const id = machine.transitions.ids[node] as NodeId; // an index of `nodes`
   const steps: readonly PathStep[] =

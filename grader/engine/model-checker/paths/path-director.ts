@@ -17,7 +17,7 @@ import type { ExploredNetwork } from '../model.ts';
 import { canonical } from '../nodes/canonical.ts';
 import type { PathStep } from './path.ts';
 
-/** Virtual time for a path: one millisecond for each step, and one more. */
+/** Virtual time for a path: one millisecond per step, plus one. */
 export const durationOf = (steps: readonly PathStep[]): number => steps.length + 1;
 
 interface InFlight extends HeldMessage {
@@ -38,7 +38,7 @@ export class PathDirector implements Director {
   private followed = 0;
   /** How many steps may repeat forever after the path. */
   private again: number | undefined;
-  /** By index of the node: its timers that have fired since something else last happened to it. */
+  /** For each node, by index: the timers that have fired since its last non-timer event. */
   private readonly fired: Set<string>[] = [];
 
   constructor(network: ExploredNetwork, steps: readonly PathStep[]) {

@@ -19,7 +19,7 @@ type Handled = {
 export type PathStep =
   | ({ readonly kind: 'deliver'; readonly from: NodeId; readonly to: NodeId; readonly message: Json } & Handled)
   | ({ readonly kind: 'timer'; readonly node: NodeId; readonly name: string } & Handled)
-  /** The first request that waits for the node. */
+  /** The first request waiting for the node. */
   | ({ readonly kind: 'request'; readonly node: NodeId } & Handled)
   | ({ readonly kind: 'restart'; readonly node: NodeId } & Handled)
   /** Not an action. It records what `random()` returned in the node's first boot, which came before all steps. */
@@ -120,7 +120,7 @@ export function idleAt(machine: Machine, { state, steps }: ReachedState): readon
 
 function stepOf(machine: Machine, event: number, keep: number): PathStep {
   const { kind, node, subject, from, outcomes } = machine.events.at(event);
-  const id = (place: number): NodeId => machine.transitions.ids[place] as NodeId; // places in nodes
+  const id = (place: number): NodeId => machine.transitions.ids[place] as NodeId; // indices into `nodes`
   const cut = { ...(keep >= 0 && { keep }), ...(outcomes.length > 0 && { outcomes }) };
   switch (kind) {
     case MESSAGE:

@@ -22,7 +22,7 @@ export class Unreadable extends Error {}
 /** A node's clock, in microseconds since its boot. */
 interface Clock {
   shows: number;
-  /** By timer: when it is due. */
+  /** When each timer is due. */
   readonly due: Map<string, number>;
 }
 
@@ -59,7 +59,7 @@ export class StateBackend implements NodeBackend {
     }
   }
 
-  /** The node's clock in the handler that now begins. */
+  /** The node's clock in the handler that is about to start. */
   private clock(node: NodeState, kind: CallKind, subject: Json): Clock {
     const known = this.clocks[node.index];
     const clock = known === undefined || kind === START ? { shows: 0, due: new Map<string, number>() } : known;
@@ -100,6 +100,6 @@ export class StateBackend implements NodeBackend {
       if (effect.kind !== 'note') counted++;
       if (effect.kind === 'write') writes--;
     }
-    return left[counted] as number; // one for each counted effect, and one before
+    return left[counted] as number; // one for each counted effect, plus one before the first
   }
 }

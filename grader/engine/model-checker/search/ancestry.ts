@@ -14,7 +14,7 @@ export class Ancestry {
   private readonly steps = new Chunks((size) => new Uint16Array(size));
   private roots = 0;
 
-  /** Roots come before all others. */
+  /** Roots come before all other states. */
   addRoot(): void {
     this.roots++;
     this.add(0, 0);

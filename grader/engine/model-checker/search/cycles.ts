@@ -11,13 +11,13 @@ import { IntList } from '../states/tables.ts';
 
 /**
  * Numbers for each step: the state it leads to (−1: one that is not explored), its event, its index in `Machine.fill`.
- * Outcomes of one event follow each other.
+ * Outcomes of the same event are consecutive.
  */
 const STEP = 3;
 
-/** The steps without a crash between the states of a search. */
+/** The crash-free steps between the states of a search. */
 export class StepGraph {
-  /** By state: the observers. */
+  /** The observers for each state. */
   readonly observers = new IntList();
   private readonly from = new IntList();
   private readonly to = new IntList();
@@ -89,7 +89,7 @@ export class StepGraph {
     });
   }
 
-  /** A fair cycle through the first of these states, as indexes of steps. They are a result of `fair`. */
+  /** A fair cycle through the first of these states, as indexes of steps. The states come from `fair`. */
   cycle(states: readonly number[]): readonly number[] {
     const inside = new Set(states);
     const start = least(states);
@@ -165,10 +165,10 @@ class Components {
   private readonly from: Int32Array;
   private readonly to: Int32Array;
   private readonly steps: Int32Array;
-  /** By state: its number in the order of the visits; 0: not visited yet; `DONE`; `OUTSIDE`. */
+  /** For each state: its visit number, 0 if not visited yet, `DONE` or `OUTSIDE`. */
   private readonly order: Int32Array;
   private readonly low: Int32Array;
-  /** By state: the next step to follow. */
+  /** The next step to follow from each state. */
   private readonly next: Int32Array;
 
   constructor(from: Int32Array, to: Int32Array, steps: Int32Array, size: number) {

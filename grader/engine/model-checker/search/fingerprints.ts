@@ -30,8 +30,8 @@ export class Visited {
   last = 0;
 
   /**
-   * `statesMax`: the number of states that a search may see; few more are added. `numbered`: also store the number of
-   * each state.
+   * `statesMax`: the number of states that a search may see; only a few more are ever added. `numbered`: also store the
+   * number of each state.
    */
   constructor(statesMax: number, numbered = false) {
     this.stride = LANES + (numbered ? 1 : 0);
@@ -51,7 +51,7 @@ export class Visited {
 
   private put(a: number, b: number, c: number, number: number): boolean {
     const { data, stride, capacity } = this;
-    // All zero marks an empty slot.
+    // All zeros marks an empty slot.
     const first = a === 0 ? 1 : a;
     let at = Math.floor((first >>> 0) * (capacity / 0x1_0000_0000));
     for (;;) {

@@ -71,13 +71,13 @@ export class Waiting {
     this.later = new Frontier(stride);
   }
 
-  /** Where a new state waits. */
+  /** The queue that a new state goes into. */
   for(isAfterViolation: boolean): Frontier {
     return isAfterViolation && !this.isLate ? this.later : this.usual;
   }
 
   /**
-   * Where the next state comes from. Late ones are taken in the order of their depths (at `offset`), so that paths stay
+   * Where the next state comes from. Late ones are taken in order of depth (at `offset`), so that paths stay
    * shortest.
    */
   next(offset: number): Frontier {

@@ -10,7 +10,7 @@ export interface SearchOptions {
   readonly crashesMax: number;
   /** Bit of the `sometimes` property that ends the search; 0 for none. */
   readonly goal: number;
-  /** How many states that reach the goal the search looks for. */
+  /** The number of goal states to look for. */
   readonly keep: number;
   /** Bits of the properties that earlier stages have decided. */
   readonly decided: number;
@@ -22,7 +22,7 @@ export interface SearchOptions {
   readonly onProgress: ((states: number) => void) | undefined;
 }
 
-/** The search cannot say that it has seen everything. */
+/** The search cannot claim to be exhaustive. */
 export interface Unfinished {
   readonly kind: 'not-established';
   /**

@@ -1,9 +1,10 @@
 /**
- * One search: takes every step from every state it finds, until no state is new, a bound is reached, the goal is found,
- * or every property is decided.
+ * One search: takes every step from every state it finds, until there are no new states, a bound is reached, the goal
+ * is found, or every property is decided.
  *
  * Schedules that violate a property wait until all others have been explored. They then continue, to check the other
- * properties, for as many states again (at least `LATE_MIN`). An exception after a violation only ends its path.
+ * properties, for up to the same number of states (at least `LATE_MIN`). An exception after a violation only ends its
+ * path.
  */
 import { isStackOverflow } from '../../simulator/describe-thrown.ts';
 import { LANES } from '../states/hashes.ts';
@@ -27,7 +28,7 @@ export class Search {
   depth = 0;
   /** The largest number of crashes on the path to any state. */
   crashes = 0;
-  /** States that only a crash can change. Receiving an old message again without effect is no change. */
+  /** States that only a crash can change. Receiving an old message again without effect does not count as a change. */
   resting = 0;
   /** Bits of the properties that were exercised or reached. */
   reached = 0;
@@ -41,7 +42,7 @@ export class Search {
   /** States that were not expanded, because they are too deep. */
   private shallow = 0;
   private readonly ancestry = new Ancestry();
-  /** Only where cycles are judged. */
+  /** Used only when cycles are judged. */
   private readonly graph: StepGraph | undefined;
   /** Some step leads to a state that was found before. Without such a step there is no cycle. */
   private leadsBack = false;
@@ -181,7 +182,7 @@ export class Search {
           next = after;
         }
         observerHashes = observers.hashes.lanes.data;
-        // A pruned state is not stored: where prunes bound a world with many timers, storing them was most of the work.
+        // A pruned state is not stored: when prunes bound a world with many timers, storing them was most of the work.
         if (options.goal === 0 && (rows[row + NEXT] as number) >= 0 && observers.isPruned(next)) {
           if (steps[at + CRASHES] === 0) {
             this.moved = true;

@@ -87,7 +87,7 @@ export class Violations {
       const states = graph.fair((state) => missingIn(state) !== undefined);
       if (states === undefined) continue;
       const first = least(states);
-      this.add(place, missingIn(first) as string, first, [], graph.cycle(states)); // it is missing in all of them
+      this.add(place, missingIn(first) as string, first, [], graph.cycle(states)); // the goal is unmet in all of them
     }
   }
 

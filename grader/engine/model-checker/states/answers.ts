@@ -30,7 +30,7 @@ export class Answers {
   private readonly wantedKeys = new Interner();
   /** The latest status of each local state, by `moment`. */
   private readonly statuses: Answer['status'][] = [];
-  /** By node: what `random()` may return; undefined: what the node runner draws. */
+  /** What `random()` may return at each node. If undefined, the node runner draws the value. */
   private readonly randoms: readonly (readonly number[] | undefined)[];
   private readonly clocked: boolean;
   /** Numbers for pairs of a local state and a clock. */
@@ -71,7 +71,10 @@ export class Answers {
     return this.statuses[this.moment(state, clock)] ?? null;
   }
 
-  /** The events with their answers, an event for each outcome of `random()`. Undefined: some have to be asked first. */
+  /**
+   * The events with their answers, an event for each outcome of `random()`. Undefined if some questions must be asked
+   * first.
+   */
   to(before: Local, events: readonly number[]): readonly Answered[] | undefined {
     const all: Answered[] = [];
     let isWaiting = false;

@@ -3,7 +3,7 @@ import type { Json } from '#contract';
 import { type CallKind, MESSAGE, REQUEST, START, TIMER } from '../../simulator/effects.ts';
 import { Interner, IntList } from './tables.ts';
 
-/** An event besides the four kinds that run a handler. */
+/** An event other than the four kinds that run a handler. */
 export const CRASH = 4;
 /** Wakes the workload; no node takes part. */
 export const WAKE = 5;
@@ -13,7 +13,10 @@ export interface ExploredEvent {
   readonly kind: EventKind;
   /** Index of the node; −1 for WAKE. */
   readonly node: number;
-  /** START: the number of what the storage holds. REQUEST, MESSAGE: JSON data. TIMER, WAKE: a name. CRASH: null. */
+  /**
+   * START: the number that identifies the storage contents. REQUEST, MESSAGE: JSON data. TIMER, WAKE: a name. CRASH:
+   * null.
+   */
   readonly subject: Json;
   /** Index of the sender, for MESSAGE; otherwise −1. */
   readonly from: number;
@@ -24,7 +27,7 @@ export interface ExploredEvent {
 export class Events {
   private readonly numbers = new Interner();
   private readonly all: ExploredEvent[] = [];
-  /** By number: the same event without outcomes. */
+  /** Maps an event's number to the same event without outcomes. */
   readonly bare = new IntList();
 
   at(event: number): ExploredEvent {

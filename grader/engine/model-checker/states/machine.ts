@@ -8,12 +8,12 @@ import { Observers } from './observers.ts';
 import { EVENT, LIST_HEAD, NEXT, POSTING, ROW, WAITING } from './rows.ts';
 import { Transitions } from './transitions.ts';
 
-/** Numbers that make up one step in `Machine.steps`. The constants below are offsets in it. */
+/** The number of values per step in `Machine.steps`. The constants below are offsets into a step. */
 export const STEP = 4;
 /** Index of the node that acts; −1 when only the workload does. */
 export const NODE = 0;
 export const STEP_ROW = 1;
-/** Index of the node whose message is used up; −1 for none. */
+/** Index of the node whose message is consumed; −1 for none. */
 export const SENDER = 2;
 /** 1 when the step contains a crash, otherwise 0. */
 export const CRASHES = 3;
@@ -30,7 +30,7 @@ export class Machine {
   readonly vector: number;
   /** Index of the observers in a state. The number of crashes comes next. */
   readonly seen: number;
-  /** Whether a delivery uses up its message, so that each message has its own steps. */
+  /** Whether a delivery consumes its message, so that each message has its own steps. */
   private readonly perEvent: boolean;
   /** The steps out of the state that `fill` was last called with. */
   steps = new Int32Array(STEP * 1024);
@@ -60,7 +60,7 @@ export class Machine {
     return state;
   }
 
-  /** Asks the questions that `fill` waits for. */
+  /** Asks the questions that `fill` is waiting on. */
   ask(): void {
     this.transitions.answers.ask(this.nodeRunner);
   }
@@ -101,7 +101,7 @@ export class Machine {
     return this.ready ? this.count : -1;
   }
 
-  /** A node's message to itself has no sender here: the handler's own posting uses it up. */
+  /** A node's message to itself has no sender here: the handler's own posting consumes it. */
   private deliveries(outbox: number, local: number, node: number, sender: number, crashes: boolean): void {
     const { transitions } = this;
     for (const event of transitions.outboxes.deliverable(outbox, node))

@@ -13,20 +13,20 @@ export interface ArmedTimer {
   /** Only with `ordered` timers: its duration, and which handler set it, counted as `recounted` does. Otherwise 0. */
   readonly ms: number;
   readonly set: number;
-  /** Only where a program reads clocks: when it is due, in microseconds of the node's clock. Otherwise 0. */
+  /** Only if a program reads clocks: when it is due, in microseconds of the node's clock. Otherwise 0. */
   readonly due: number;
 }
 
 export interface Local {
   readonly node: number;
-  /** The node runner's number of the local state; −1: the node is down. */
+  /** The node runner's number for the local state, or −1 if the node is down. */
   readonly state: number;
   /** The number of the storage content that would survive a crash. */
   readonly left: number;
-  /** Only where an observer watches boots: how many there were. Otherwise 0. */
+  /** Only if an observer watches boots: the boot count. Otherwise 0. */
   readonly boot: number;
   /**
-   * Only where a program reads clocks: how far the node's clock has moved since it booted, in microseconds.
+   * Only if a program reads clocks: how far the node's clock has moved since it booted, in microseconds.
    * Otherwise 0.
    */
   readonly clock: number;
@@ -54,7 +54,7 @@ export class Locals {
 
 /**
  * The timers after a handler. `fired`: the name of the timer that started it, or null. `clock`: what the node's clock
- * shows; undefined where no program reads clocks.
+ * shows; undefined if no program reads clocks.
  */
 export function timersAfter(
   armed: readonly ArmedTimer[],
@@ -79,7 +79,9 @@ export function timersAfter(
   return recounted(timers);
 }
 
-/** Renumbers the handlers whose timers are still armed from 0, so that states do not differ by their history alone. */
+/**
+ * Renumbers, from 0, the handlers whose timers are still armed, so that states do not differ by their history alone.
+ */
 function recounted(timers: readonly ArmedTimer[]): readonly ArmedTimer[] {
   const handlers = [...new Set(timers.map((timer) => timer.set))].sort((a, b) => a - b);
   return timers

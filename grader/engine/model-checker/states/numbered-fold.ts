@@ -1,4 +1,4 @@
-/** A fold whose states have numbers. Each step from a state by a list of facts is computed once. */
+/** A fold with numbered states. Each transition (a state plus a list of facts) is computed once. */
 import { type AnyProperty, type Fold, Violation } from '../../checkers/property.ts';
 import { canonical, NotJson, valueIn } from '../nodes/canonical.ts';
 import type { Observation } from './observations.ts';
@@ -14,12 +14,12 @@ export interface FoldViolation {
 
 export class NumberedFold {
   readonly texts: string[] = [];
-  /** By number: what `flagsOf` says of the state. */
+  /** The result of `flagsOf` for each state, indexed by state number. */
   readonly flags: number[] = [];
   readonly property: AnyProperty | undefined;
   private readonly numbers = new Interner();
   private readonly memo = new PairMap();
-  /** By the number of a list of facts: the number of what this fold sees of it. */
+  /** Maps the number of a fact list to the number of the part that this fold sees. */
   private readonly views: number[] = [];
   private readonly viewNumbers = new Interner();
   // biome-ignore lint/suspicious/noExplicitAny: a fold takes the fact of its own kind and its own state
@@ -64,7 +64,8 @@ export class NumberedFold {
   }
 
   /**
-   * Lists that differ only in facts of other kinds get one number. The index of a fact matters, for `FoldViolation.at`.
+   * Lists that differ only in facts of other kinds get the same number. The index of a fact matters, for
+   * `FoldViolation.at`.
    */
   private viewOf(facts: number, observations: readonly Observation[]): number {
     const seen = observations.flatMap((it, at) => ('fact' in it && this.on[it.kind] !== undefined ? [at, it] : []));
@@ -93,7 +94,7 @@ export class NumberedFold {
   }
 }
 
-/** Runs code of the suite. If it throws, the error says which part of the suite is wrong. */
+/** Runs the suite's code. If it throws, the error says which part of the suite is wrong. */
 export function guarded<T>(name: string, where: string, run: () => T): T {
   try {
     return run();

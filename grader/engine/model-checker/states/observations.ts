@@ -12,11 +12,11 @@ import type { Local } from './node-states.ts';
  */
 export type Observation =
   | { readonly [K in FactKind]: { readonly kind: K; readonly fact: Facts[K] } }[FactKind]
-  /** This node takes the first request that waits for it. */
+  /** This node takes the first request waiting for it. */
   | { readonly kind: 'take'; readonly node: number }
   | { readonly kind: 'wake'; readonly key: string };
 
-/** Makes the observations that some observer wants. */
+/** Creates only the observations that an observer needs. */
 export class Observations {
   private readonly ids: readonly NodeId[];
   private readonly wants: ReadonlySet<FactKind>;

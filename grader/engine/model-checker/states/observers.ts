@@ -1,6 +1,6 @@
 /**
  * The observers of the nodes: the workload, and the folds of properties and prunes. Their combined state has a number,
- * and each step from a state by a list of observations is computed once.
+ * and each transition (a state plus a list of observations) is computed once.
  */
 import type { Json } from '#contract';
 import { type AnyProperty, contextOf, type RanOut, Violation } from '../../checkers/property.ts';
@@ -15,12 +15,12 @@ import type { Observation } from './observations.ts';
 import { ABSENT, Interner, IntList, PairMap, TupleInterner } from './tables.ts';
 import { type WorkloadState, WorkloadStates } from './workload.ts';
 
-/** In place of a fold's state: the property was violated earlier on the path. */
+/** Replaces a fold's state when the property was violated earlier on the path. */
 const VIOLATED = -1;
 
 /**
- * Flags above those of the 30 properties and prunes. `PRUNED`: the path ends, by a prune or because no property is
- * left.
+ * Flags above those of the 30 properties and prunes. `PRUNED`: the path ends, because of a prune or because no property
+ * is left.
  */
 const AFTER_VIOLATION = 1 << 30;
 const PRUNED = 1 << 31;
@@ -49,7 +49,7 @@ export class Observers {
   private readonly factNumbers = new Interner();
   private readonly factLists: (readonly Observation[])[] = [[]];
   /**
-   * By number: bit p is set when property p has been exercised or reached. Above those are the goals of prunes,
+   * For each state: bit p is set when property p has been exercised or reached. Above those are the goals of prunes,
    * `AFTER_VIOLATION`, `PRUNED`.
    */
   private readonly flags = new IntList();
@@ -104,12 +104,12 @@ export class Observers {
     return this.violating[-2 - result] as ViolatingStep; // a result of `step`
   }
 
-  /** The first request that waits for the node, as an event; −1 for none. */
+  /** The first request waiting for the node, as an event; −1 for none. */
   pending(observers: number, node: number): number {
     return this.workloadAt(observers).pending[node]?.[0] ?? -1;
   }
 
-  /** Whether a request or a wake-up waits. In most states none does, so the search can skip both. */
+  /** Whether a request or a wake-up is pending. In most states neither is, so the search can skip both. */
   isWaiting(observers: number): boolean {
     return this.workloadAt(observers).isWaiting;
   }

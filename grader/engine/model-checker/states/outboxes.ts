@@ -15,13 +15,13 @@ type Lists = readonly (readonly number[])[];
 
 export class Outboxes {
   readonly hashes = new Hashes(4);
-  /** By number: bit r is set when a message to node r is in flight. */
+  /** For each outbox: bit r is set when a message to node r is in flight. */
   readonly receivers = new IntList();
   private readonly network: ExploredNetwork;
   private readonly numbers = new Interner();
   private readonly nodes: number[] = [];
   private readonly lists: Lists[] = [];
-  /** By number: the messages that can arrive next. */
+  /** For each outbox: the messages that can arrive next. */
   private readonly firsts: Lists[] = [];
   private readonly postingNumbers = new Interner();
   private readonly postings: Posting[] = [];
@@ -65,7 +65,7 @@ export class Outboxes {
     return next;
   }
 
-  /** The outbox without the first such message. On a `set` it stays. */
+  /** The outbox with the first such message removed. On a `set`, the message stays. */
   without(outbox: number, to: number, event: number): number {
     if (this.network === 'set') return outbox;
     const known = this.taken.get(outbox, event);

@@ -2,7 +2,7 @@
  * Rows and lists of rows, as numbers in flat arrays. A row says what one event does to one node.
  */
 
-/** Numbers that make up a row. The constants below are offsets in it. */
+/** The number of values per row. The constants below are offsets into a row. */
 export const ROW = 9;
 /** The node's local number afterwards; −1: the program could not continue. */
 export const NEXT = 0;
@@ -20,5 +20,5 @@ export const POSTING = 8;
 
 /** A list begins with two counts: its rows without a crash, and those with one. The rows follow in that order. */
 export const LIST_HEAD = 2;
-/** In place of a list: its questions have not been answered yet. */
+/** Stands in for a list whose questions have not been answered yet. */
 export const WAITING = -1;

@@ -50,7 +50,7 @@ export class IntList {
 export class TupleInterner {
   private readonly length: number;
   private readonly items = new IntList();
-  /** By hash, and by place among the lists that have this hash. */
+  /** Indexed by hash, then by position among the lists with that hash. */
   private readonly numbers = new PairMap();
 
   constructor(length: number) {

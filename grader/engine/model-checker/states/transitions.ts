@@ -81,7 +81,7 @@ export class Transitions {
     return list;
   }
 
-  /** Steps of the node at one event, a request or a message. */
+  /** The node's steps for one event: a request or a message. */
   eventList(local: number, event: number): number {
     const known = this.single.get(local, event);
     if (known !== ABSENT) return known;
@@ -90,7 +90,7 @@ export class Transitions {
     return list;
   }
 
-  /** Steps of the node at any message in this outbox. For a `set`, where most messages change nothing any more. */
+  /** The node's steps for any message in this outbox. For a `set`, where most messages change nothing any more. */
   outboxList(outbox: number, local: number): number {
     const known = this.between.get(outbox, local);
     if (known !== ABSENT) return known;
@@ -170,7 +170,7 @@ export class Transitions {
     return at;
   }
 
-  /** The row in which the handler runs to its end; undefined when it changes nothing. */
+  /** The row in which the handler runs to completion; undefined when it changes nothing. */
   private whole(local: number, before: Local, event: number, answer: Answer | null): number | undefined {
     const what = this.events.at(event);
     const cause = this.observations.cause(before, what);

@@ -116,7 +116,7 @@ export class WorkloadStates {
   private asking(before: WorkloadState, id: NodeId, request: Json): WorkloadState {
     const node = this.ids.indexOf(id);
     const plan = this.model.nodes[node];
-    if (plan === undefined) throw new Error(`A request goes to ${id}, which is not a node of the model check.`);
+    if (plan === undefined) throw new Error(`A request is addressed to ${id}, which is not a node of the model check.`);
     const codec = this.protocol.roles[plan.role]?.request;
     const copy = codec?.copy(request);
     if (copy === undefined || copy === REFUSED)

@@ -81,11 +81,14 @@ describe('the error names what is wrong in', () => {
     [{ requests: [{ at: 0, node: 'x', request: null }] }, 'requests names x, which is not among the nodes.'],
     [
       { crashes: { most: 0 } },
-      'crashes.most must be a whole number ≥ 1, but it is 0. For no crashes, omit the field crashes.',
+      'crashes.most must be a whole number ≥ 1, but it is 0. To disable crashes, omit the crashes field.',
     ],
     [{ crashes: { most: 1, nodes: [] } }, 'crashes.nodes is empty, so crashes.most can never be reached.'],
     [{ crashes: { most: 1, nodes: ['x'] } }, 'crashes.nodes names x, which is not among the nodes.'],
-    [{ randoms: { outcomes: [0, 1] } }, 'randoms.outcomes must be numbers from 0 to below 1, but they are [0, 1].'],
+    [
+      { randoms: { outcomes: [0, 1] } },
+      'randoms.outcomes must be numbers that are at least 0 and less than 1, but they are [0, 1].',
+    ],
     [{ bounds: { states: 0 } }, 'bounds.states must be a whole number from 1 to 1,999,999,999, but it is 0.'],
     [{ bounds: { depth: 1.5 } }, 'bounds.depth must be a whole number from 1 to 1,999,999,999, but it is 1.5.'],
     [{ stages: [{ goal: 'x' }] }, 'stages[0].goal is "x", which is not among the properties.'],

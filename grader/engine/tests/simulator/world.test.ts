@@ -423,8 +423,8 @@ describe('a world', () => {
       #0 0.000 ms p2 starts; status heard=0, kept=0
       #1 0.000 ms p1 starts; status heard=0, kept=0
       #2 0.000 ms p3 starts; status heard=0, kept=0
-      #3 1.000 ms p1 is asked word(text="wrong p2"); fails validation: onRequest of p1 sends an invalid message: message.text is missing: it must be a string.
-      => {"kind":"node-error","node":"p1","event":3,"nodeError":{"kind":"refused","text":"onRequest of p1 sends an invalid message: message.text is missing: it must be a string."}}
+      #3 1.000 ms p1 is asked word(text="wrong p2"); fails validation: onRequest of p1 sent an invalid message: message.text is missing: it must be a string.
+      => {"kind":"node-error","node":"p1","event":3,"nodeError":{"kind":"refused","text":"onRequest of p1 sent an invalid message: message.text is missing: it must be a string."}}
       "
     `);
     expect(traceOf({ plan: {}, say: [[1, 'p1', 'throw ouch']] })).toContain('threw \\"ouch\\"');

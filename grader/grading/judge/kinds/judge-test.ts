@@ -133,7 +133,7 @@ function judgeWorldTest(job: TestJob, test: WorldTest, runner: Runner): JudgedTe
   for (const [id, ruleVerdict] of measured?.ruleVerdicts ?? []) ruleVerdicts.set(id, ruleVerdict);
   // An informational statistical test has no rule, but its runs can fail.
   const ruleVerdict = ruleVerdicts.size === 0 ? tally.onOwnRule() : verdictOf(job, ruleVerdicts);
-  // After an endless run there is no guest to answer shorter ones.
+  // After an endless run there is no guest left to simulate shorter ones.
   const shown = endless === undefined || job.verdictsOnly ? shownOf(job, test, tally, runner) : tally.failing[0];
   const counterexample =
     shown !== undefined

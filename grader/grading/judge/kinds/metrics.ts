@@ -37,7 +37,7 @@ export class Metrics {
 
   /**
    * Whether some metric is wrong and every mean is judged with as much confidence as after all runs. A test that may
-   * still pass always completes its runs, because a mistake may show in only a few of them. If a wrong program has a
+   * still pass always completes its runs, because a mistake may show up in only a few of them. If a wrong program has a
    * second mistake of that kind, it may go unnoticed.
    */
   areFinal(tried: number): boolean {
@@ -90,7 +90,7 @@ const QUICK: Thresholds = { correct: 4.61, wrong: 13.82 };
 const FULL: Thresholds = { correct: 17.8, wrong: 17.8 };
 /**
  * Even a correct program has rare outliers, such as an epidemic that dies out immediately. With several runs, an
- * outlier shows in the spread.
+ * outlier shows up in the spread.
  */
 const RUNS_MIN = 4;
 
@@ -98,8 +98,8 @@ const RUNS_MIN = 4;
 type Decision = 'correct' | 'wrong' | undefined;
 
 /**
- * The sequential probability ratio test (Wald 1945) for a normal mean: the reference's, against one that is off by
- * twice the tolerance. A few runs say little about their own spread, so it is never assumed to be less than the
+ * The sequential probability ratio test (Wald 1945) for a normal mean: it tests the reference mean against one that is
+ * off by twice the tolerance. A few runs say little about their own spread, so it is never assumed to be less than the
  * tolerance allows.
  */
 function decisionOn(metric: Metric, values: readonly number[], runs: number, thresholds: Thresholds): Decision {

@@ -3,7 +3,7 @@ import type { TestJob } from '../kinds/judge-test.ts';
 import { tooFewRuns } from '../verdict.ts';
 import type { JudgedTest } from './score.ts';
 
-/** The tolerance applies to the mean of all runs, so the mean of a chosen few proves nothing either way. */
+/** The tolerance applies to the mean of all runs, so the mean of a few selected runs proves nothing either way. */
 export function onAllRuns({ test, seeds }: TestJob, judged: JudgedTest): JudgedTest {
   const { ruleVerdicts, result } = judged;
   const { tried, failed } = result.runs;

@@ -46,7 +46,7 @@ export type TestProgress = Omit<Progress, 'testsDone'> & {
 /** Thrown to abort a cancelled job. */
 export class Cancelled extends Error {}
 
-/** Judges tests until none is left. */
+/** Judges tests until none are left. */
 export function judgeTests(job: LabJob, suite: Suite, session: GradingSession): JudgedTest[] {
   const wanted = wantedTests(job, suite);
   const judged: JudgedTest[] = [];
@@ -134,7 +134,7 @@ function stoppedBy(error: unknown): RuleVerdict | undefined {
   return stopped(error.kind === 'stalled' || error.kind === 'out-of-memory' ? error.kind : 'process-ended');
 }
 
-/** In the order in which a single worker runs them: `first` come first. The report keeps the suite's order. */
+/** In the order a single worker runs them, starting with those in `first`. The report keeps the suite's order. */
 export function wantedTests({ part, test, tests, first = [] }: LabJob, suite: Suite): readonly Test[] {
   const wanted = allTests(suite).filter(
     (it) =>

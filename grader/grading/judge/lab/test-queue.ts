@@ -37,7 +37,7 @@ export class TestQueue {
   /** Indexes into `tests`, in the order in which this worker tries to take them. */
   private readonly places: readonly number[];
 
-  /** `first`: ids that every worker takes before all others. Without `sharing`, the tests are taken in their order. */
+  /** `first`: ids that every worker takes before all others. Without `sharing`, the tests are taken in order. */
   constructor(tests: readonly Pick<Test, 'id' | 'kind'>[], first: readonly string[] = [], sharing?: Sharing) {
     this.states = sharing?.states ?? new Uint8Array(tests.length);
     const ranked = tests.map(({ id, kind }, place) => {
@@ -60,8 +60,8 @@ export class TestQueue {
   }
 
   /**
-   * A stop counts only against the tests after it, even if it came earlier in time: a single worker would run all
-   * before it.
+   * A stop counts only against the tests after it, even if it came earlier in time: a single worker would run every
+   * test before it.
    */
   private end(): number {
     let place = 0;

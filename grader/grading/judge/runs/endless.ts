@@ -104,7 +104,7 @@ class Counts {
     return this;
   }
 
-  /** The most frequent one among those wanted. */
+  /** The most frequent of the matching items. */
   most(wanted: (what: string) => boolean = () => true): string | undefined {
     let most: string | undefined;
     for (const [what, count] of this.counts)

@@ -55,8 +55,8 @@ export const propertiesOf = (test: WorldTest): readonly AnyProperty[] =>
   test.kind === 'statistical-test' ? [] : test.properties;
 
 /**
- * By default the run stops at its first violation, which suits showing and shrinking it. With `toTheEnd`, it continues
- * so that all rules are judged. `record` receives the run's events or its choice points.
+ * By default the run stops at its first violation, which is best for displaying and shrinking it. With `toTheEnd`, it
+ * continues so that all rules are judged. `record` receives the run's events or its choice points.
  */
 export function judgeRun(
   test: WorldTest,

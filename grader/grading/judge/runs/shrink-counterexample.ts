@@ -20,7 +20,7 @@ export const REPLAYS_MAX = 400;
 export const EVENTS_AIM = 40;
 
 /**
- * The run to show: the first one, shrunk, or a later one when the first stays long. `alive` is called before each
+ * The run to show: the first one, shrunk, or a later one if the first is still long. `alive` is called before each
  * replay and may throw.
  */
 export function shortest(
@@ -133,7 +133,7 @@ function tried(test: WorldTest, run: Run, backend: NodeBackend, bounds: Bounds):
 const isFailing = (ending: Ending): ending is FailingRun['ending'] =>
   ending.kind === 'violated' || ending.kind === 'node-error';
 
-/** Equal failures have equal names: the rule, or the kind of node error and its place in the source. */
+/** Identical failures get the same name: the rule, or the kind of node error and its place in the source. */
 function nameOf(ending: Ending): string | undefined {
   switch (ending.kind) {
     case 'violated':

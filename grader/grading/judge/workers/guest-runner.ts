@@ -30,7 +30,7 @@ export interface Runner {
   explore(test: ModelCheck): NodeRunner;
   /** Ends the guest: after an error or an endless run it cannot be used again. */
   discard(): void;
-  /** What the JavaScript engine said about exceptions since the last call. */
+  /** The JavaScript engine's exception messages since the last call. */
   engineNotes(): string[];
 }
 
@@ -65,7 +65,7 @@ export class GuestRunner implements Runner {
     this.load(program, bounds);
   }
 
-  /** The guest answers for this program from now on. */
+  /** From now on, the guest runs this program. */
   load(program: BuiltProgram, bounds: Bounds): void {
     this.bounds = bounds;
     this.noted = 0;
@@ -176,7 +176,7 @@ export class GuestRunner implements Runner {
   }
 }
 
-/** Accepts what a guest says about a call only in one of these two forms. */
+/** Accepts a guest's reply to a call only if it has one of these two forms. */
 function checkedAnswer(said: Json): CallAnswer {
   const { kind, value, nodeError } = (said ?? {}) as { kind?: Json; value?: Json; nodeError?: Json };
   if (kind === 'answered' && value !== undefined) return { kind, value };
@@ -194,7 +194,7 @@ function concat(chunks: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
   return whole;
 }
 
-/** Runs the program in this process, without isolation: only for programs of the course itself. */
+/** Runs the program in this process, without isolation: only for the course's own programs. */
 export class LocalRunner implements Runner {
   private readonly program: BuiltProgram;
   private readonly start: StartBoot;

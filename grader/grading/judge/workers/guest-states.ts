@@ -83,9 +83,9 @@ export class GuestStates implements NodeRunner {
     let last = kind === START ? state : this.known[state]?.left;
     let place = 0;
     const check = (durable: boolean): void => {
-      const each = left[place++] as number; // one more than effects, as it was read
+      const each = left[place++] as number; // it was read with one more entry than there are effects
       if (each > this.lefts || (each !== last && !durable))
-        throw new ReplayMismatch('a storage state that no writes lead to');
+        throw new ReplayMismatch('a storage state that no writes could produce');
       if (each === this.lefts) this.lefts++;
       last = each;
     };

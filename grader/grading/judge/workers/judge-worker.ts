@@ -28,7 +28,7 @@ export type Ended = { readonly kind: 'ended'; readonly error: Error | undefined 
 export interface JudgeWorker {
   readonly entries: readonly Entry[];
   readonly tests: readonly TestFiles[];
-  /** Whether the guest that answered last is still there. */
+  /** Whether the guest that answered last is still running. */
   hasGuest(): boolean;
   ask(message: ToWorker, options: GuestStart, hear: Hear): Promise<Answer | Ended>;
   /** Starts the next guest before it is needed. */

@@ -143,7 +143,7 @@ async function judgeTogether(
             progress(worker, aside.progress);
           },
         );
-        if (answer.kind !== 'judged') cancel(); // the answers of the others are not needed any more
+        if (answer.kind !== 'judged') cancel(); // the other workers' answers are no longer needed
         return answer;
       }),
     );

@@ -21,14 +21,14 @@ export interface WorkerData {
 export type ToWorker =
   /** `guests` delivers a `GuestDelivery` for each `need-guest`. */
   | { readonly kind: 'begin'; readonly guests: MessagePort }
-  /** Take and judge tests until none is left. `number`: counts this pool's jobs. */
+  /** Take and judge tests until none are left. `number`: counts this pool's jobs. */
   | {
       readonly kind: 'grade';
       readonly number: number;
       readonly job: LabJob;
       readonly program: BuiltProgram;
       readonly sharing: Sharing | undefined;
-      /** The previous job's guest is still running, and may answer for this program too. */
+      /** The previous job's guest is still running, and may be reused for this program. */
       readonly hasGuest: boolean;
     }
   /** All tests have been judged; build the report. */

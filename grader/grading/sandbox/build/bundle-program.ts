@@ -35,7 +35,7 @@ export async function bundleProgram(
       outdir: '/',
       charset: 'utf8',
       legalComments: 'none',
-      // also drops esbuild's comments, which name paths of this machine
+      // also drops esbuild's comments, which contain paths on this machine
       minifyWhitespace: !sourceMaps,
       logLevel: 'silent',
       sourcemap: sourceMaps ? 'external' : false,

@@ -44,7 +44,8 @@ export const languageGlobals = [
 ] as const;
 
 /**
- * Members of `Math`: exact by IEEE 754, or computed by the course's own code, so that every Node agrees on every bit.
+ * Members of `Math`: exact by IEEE 754, or computed by the course's own code, so that results are bit-identical on
+ * every version of Node.
  */
 export const mathExact = [
   'abs',
@@ -177,7 +178,7 @@ const adviceByName = new Map(
 );
 const allowedGlobals: ReadonlySet<string> = new Set(languageGlobals);
 
-/** Why a free name cannot be used; `undefined` for a name of the language. */
+/** Why a free name cannot be used; `undefined` if the name is part of the language. */
 export function adviceForGlobal(name: string): Advice | undefined {
   if (allowedGlobals.has(name)) return undefined;
   return (

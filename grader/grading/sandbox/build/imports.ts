@@ -8,7 +8,8 @@ import { problemAt, type SourceFile } from './source-file.ts';
 const contractValues: readonly string[] = ['Node', 'todo'];
 
 /**
- * The hand-in file that a relative specifier means, in any spelling that TypeScript accepts: `./x.ts`, `./x.js`, `./x`.
+ * The hand-in file that a relative specifier refers to, in any spelling that TypeScript accepts: `./x.ts`, `./x.js`,
+ * `./x`.
  */
 export function resolveFile(specifier: string, files: ReadonlySet<string>): string | undefined {
   if (!specifier.startsWith('./')) return undefined;
@@ -19,7 +20,7 @@ export function resolveFile(specifier: string, files: ReadonlySet<string>): stri
 interface Import {
   readonly at: AnyNode;
   readonly specifier: string;
-  /** Imported names, each with its place; none for `export *` and `import * as`. */
+  /** Imported names, each with its position; none for `export *` and `import * as`. */
   readonly names: readonly { readonly name: string; readonly at: AnyNode }[];
   readonly star: boolean;
 }
@@ -47,7 +48,7 @@ function importsOf(source: SourceFile): Import[] {
 export const importedFiles = (source: SourceFile, files: ReadonlySet<string>): readonly string[] =>
   importsOf(source).flatMap(({ specifier }) => resolveFile(specifier, files) ?? []);
 
-/** Names that a file exports, those of `export *` included. `above` guards against circular `export *`. */
+/** Names that a file exports, including those from `export *`. `above` guards against circular `export *`. */
 export function exportsOf(
   name: string,
   sources: ReadonlyMap<string, SourceFile>,
@@ -101,7 +102,7 @@ export function checkImports(
       .map(({ name, at: place }) =>
         problemAt(source, place, {
           text: `\`${specifier}\` has no value named \`${name}\``,
-          fix: `It has: ${[...offered].join(', ') || 'nothing'}. Types are imported with \`import type\`.`,
+          fix: `Available: ${[...offered].join(', ') || 'nothing'}. Types are imported with \`import type\`.`,
         }),
       );
   });

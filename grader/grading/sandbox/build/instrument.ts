@@ -2,8 +2,9 @@
  * Adds counters to the program itself, so that a limit means the same on every machine:
  *
  *   $lockstep_s  steps left: each call and each loop iteration takes one, built-ins more (`native-work.ts`)
- *   $lockstep_d  depth of calls; a function keeps its own in `$lockstep_l`
- *   $lockstep_p  where the program is: an index into `positions`; a function keeps its caller's in `$lockstep_q`
+ *   $lockstep_d  depth of calls; a function saves its own depth in `$lockstep_l`
+ *   $lockstep_p  where the program is: an index into `positions`; a function saves its caller's position in
+ *   `$lockstep_q`
  *
  * A function restores depth and position where it returns, not in a `finally`: after an exception both still show where
  * it was thrown, and the function that catches it restores its own depth. (Measured: cheaper than try/finally in each
@@ -30,7 +31,7 @@ const over = '$lockstep_over';
 const leave = `${depth}=${ownDepth}-1;${position}=${callerPosition};`;
 const leaveUnmoved = `${depth}=${ownDepth}-1;`;
 
-/** Numbers the places of a program: one for each line of the student's source that can be reported. */
+/** Numbers the positions in a program: one for each line of the student's source that can be reported. */
 export interface Positions {
   numberOf(line: number): number;
 }
@@ -220,7 +221,7 @@ class Instrumenter {
     const place = mayThrow(argument) ? `${position}=${this.at(node)};` : '';
     this.text.update(node.start, argument.start, `{${place}const ${result}=(`);
     this.text.prependLeft(argument.end, `);${leaving(fn)}return ${result};}`);
-    // Its semicolon would be a statement of its own, and an `else` may follow. `remove` would take the text of outer
+    // Its semicolon would be a statement of its own, and an `else` may follow. `remove` would delete the text of outer
     // nodes, too.
     if (argument.end < node.end) this.text.update(argument.end, node.end, ' ');
     this.visit(argument, fn);
@@ -253,7 +254,7 @@ class Instrumenter {
     this.statements(body.body, fn);
   }
 
-  /** An exception may be passing through: after the block, the place where it was thrown must still be known. */
+  /** An exception may be propagating: after the block, the place where it was thrown must still be known. */
   private finalizer(block: BlockStatement, restoreDepth: string, fn: FunctionNode | undefined): void {
     this.text.appendLeft(block.start + 1, `const $lockstep_a=${depth},$lockstep_b=${position};${restoreDepth}`);
     this.statements(block.body, fn);

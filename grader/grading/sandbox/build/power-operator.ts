@@ -1,4 +1,4 @@
-/** `**` and `**=`: engines round differently, so both become a call of the course's own `pow`. */
+/** `**` and `**=`: engines round differently, so both become a call to the course's own `pow`. */
 import type { AnyNode } from 'acorn';
 import type MagicString from 'magic-string';
 
@@ -15,7 +15,7 @@ export function rewritePow(node: AnyNode, text: MagicString): void {
     text.update(left.end, right.start, ` = $lockstep_pow(${target}, `);
     text.prependLeft(node.end, ')');
   } else if (left.type === 'MemberExpression') {
-    // an object or key that is computed must be computed only once
+    // a computed object or key must be evaluated only once
     text.appendRight(left.start, '$lockstep_raise(');
     if (left.computed) {
       text.update(left.object.end, left.property.start, ', (');

@@ -115,7 +115,7 @@ export function throwsFirst(node: AnyNode): boolean {
   }
 }
 
-/** Whether the instrumented `body` sets the position anywhere. Its function must then restore the caller's. */
+/** Whether the instrumented `body` sets the position anywhere. Its function must then restore the caller's position. */
 export function movesPosition(body: AnyNode): boolean {
   if (isFunction(body)) return false;
   switch (body.type) {

@@ -32,7 +32,7 @@ function checkDeclaration({ kind, id, scope }: Declaration, { source, report }: 
     });
   report(id, {
     text:
-      `\`${kind} ${id.name}\` outside the class is state that no node owns, so the grader cannot ` +
+      `\`${kind} ${id.name}\` outside the class is state that belongs to no node, so the grader cannot ` +
       'inspect or replay it',
     fix: `Make it a field of the node (\`private ${id.name} = …\`), or \`const\` if it never changes.`,
   });

@@ -14,13 +14,13 @@ export function isStateless(program: Program): boolean {
   return !reassigns(program, fixed, methods);
 }
 
-/** Methods of the base class. An instance may assign over them, which a frozen prototype would forbid. */
+/** Methods of the base class. An instance may overwrite them, which a frozen prototype would forbid. */
 const nodeHandlers = ['onStart', 'onRequest', 'onMessage', 'onTimer'];
 
 function isDeclaration(node: AnyNode): boolean {
   switch (node.type) {
     case 'ImportDeclaration':
-      // esbuild makes the object behind `* as`, and does not freeze it.
+      // esbuild creates the object behind `* as`, and does not freeze it.
       return node.specifiers.every(({ type }) => type !== 'ImportNamespaceSpecifier');
     case 'FunctionDeclaration':
       return !node.generator; // generators have prototypes of their own
@@ -128,7 +128,7 @@ function methodNames(node: AnyNode): string[] {
   return [...own, ...childrenOf(node).flatMap(methodNames)];
 }
 
-/** Whether the program assigns to a function or class, or over a method of an instance. Ignores scopes. */
+/** Whether the program assigns to a function or class, or overwrites a method on an instance. Ignores scopes. */
 function reassigns(node: AnyNode, fixed: ReadonlySet<string>, methods: ReadonlySet<string>): boolean {
   if (node.type === 'AssignmentExpression' && isReassigned(node.left, fixed, methods)) return true;
   if (node.type === 'UpdateExpression' && isReassigned(node.argument, fixed, methods)) return true;

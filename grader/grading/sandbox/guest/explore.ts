@@ -30,7 +30,7 @@ export class Explore {
     writer.reset();
     writer.forget();
     for (const question of questions) {
-      const role = this.roles[question.node] as RoleCodecs; // the judge asks only about nodes of the setting
+      const role = this.roles[question.node] as RoleCodecs; // the judge asks only about nodes in the setting
       writeAnswer(writer, this.setting.protocol, role, this.states.answerOne(question));
       const due = this.handlers - this.flushed >= FLUSH_EVERY; // slow handlers must not look like silence
       if (!due && writer.length < frameBytes) continue;

@@ -4,7 +4,7 @@ import type { Language } from './load-language.ts';
 export interface Harden {
   /** Freezes its arguments and returns the first. */
   readonly harden: (...values: readonly unknown[]) => unknown;
-  /** Resets what a frozen value can still change: the `lastIndex` of a regular expression. */
+  /** Resets what can still change in a frozen value: the `lastIndex` of a regular expression. */
   readonly onReset: () => void;
   /** Names a frozen value by its place in the source: the same name in every evaluation. Undefined for other values. */
   readonly constantName: (value: object) => string | undefined;

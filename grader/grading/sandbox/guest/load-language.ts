@@ -149,7 +149,7 @@ export function pruneRealm(scope: object): void {
   const hidden: Readonly<Record<string, object>> = anonymous();
   for (const [path, allowed] of Object.entries(members)) {
     const target = hidden[path] ?? path.split('.').reduce<unknown>((at, key) => (at as Thing)[key], scope);
-    prune(target as object, allowed); // a listed path leads to an intrinsic, or this fails at start
+    prune(target as object, allowed); // a listed path leads to an intrinsic, or this fails at startup
   }
 }
 
@@ -163,7 +163,8 @@ export function pruneTamed(): RegExpLike {
     `${func} for keyFor asyncIterator hasInstance isConcatSpreadable iterator match matchAll replace search ` +
       'species split toPrimitive toStringTag unscopables',
   );
-  const regExp = courseRegExp(RegExp.prototype.constructor as RegExpLike); // SES's own, a constructor too
+  // SES's own version, which is also a constructor.
+  const regExp = courseRegExp(RegExp.prototype.constructor as RegExpLike);
   Object.defineProperty(RegExp.prototype, 'constructor', { value: regExp });
   return regExp;
 }

@@ -77,5 +77,6 @@ export function courseMath(): Readonly<Record<string, unknown>> {
   members[Symbol.toStringTag] = 'Math';
   for (const value of Object.values(members))
     if (typeof value === 'function' && !Object.values(Math).includes(value)) Object.freeze(value);
-  return Object.freeze({ ...members }); // V8 has made a hash table of `members`, and would inline no call through it
+  // V8 has turned `members` into a hash table, and would not inline calls through it.
+  return Object.freeze({ ...members });
 }

@@ -1,5 +1,5 @@
 /**
- * Loads a program without the seal and without SES: for benchmarks, and for the test that both ways give the same
+ * Loads a program without the seal and without SES: for benchmarks, and for the test that both loaders produce the same
  * bytes.
  */
 import { runInThisContext } from 'node:vm';

@@ -3,8 +3,8 @@
  *
  * SES is the first barrier: the student's code has no `require`, `process` or `import` to reach the machine with. The
  * flags are the second, in case the first one leaks. They are chosen by feature detection and not by version, because
- * the names changed in minor releases (22.13, 23.5), and a guest does not start with a flag that its Node does not
- * know.
+ * the names changed in minor releases (22.13, 23.5), and a guest does not start with a flag that its Node version does
+ * not know.
  *
  *   what is denied                       Node 20   22 – 24   25 and later
  *   files except the bundle, child          yes       yes       yes
@@ -16,10 +16,13 @@
  *   signals to processes of this user      no        no        no
  */
 
-/** The guest gets the first one that this Node knows. */
+/** The guest gets the first one that this version of Node supports. */
 const permissionFlags = ['--permission', '--experimental-permission'];
 
-/** Each is left out if this Node does not know it. `--permission` denies most things already, so the list is short. */
+/**
+ * Each is left out if this version of Node does not support it. `--permission` denies most things already, so the list
+ * is short.
+ */
 const hardeningFlags = ['--no-addons', '--no-experimental-sqlite', '--no-experimental-ffi'];
 
 interface GuestFlags {

@@ -35,7 +35,8 @@ export function watchSilence(pid: number, status: GuestStatus, secondsMax: numbe
 }
 
 /**
- * Memory outside V8's heap can only be measured from outside the process. Except on Linux, only the heap has a limit.
+ * Memory outside V8's heap can only be measured from outside the process. On platforms other than Linux, only the heap
+ * is limited.
  */
 export function watchMemory(pid: number, megabytesMax: number, onExcess: () => void): Watch {
   return every(memoryCheckMs, () => {

@@ -33,7 +33,7 @@ export function openMainChannel(
   status: GuestStatus,
   wanted: 'socket' | 'ring' | undefined,
 ): MainChannel {
-  socket.on('error', () => {}); // EPIPE, ECONNRESET: the exit status says more
+  socket.on('error', () => {}); // EPIPE, ECONNRESET: the exit status is more informative
   const closed = new Promise<void>((resolve) => void socket.once('close', resolve));
   const fd = wanted === 'ring' ? undefined : blockingFd(socket);
   return fd === undefined ? ringChannel(socket, status, closed) : socketChannel(socket, fd, status, closed);

@@ -33,7 +33,7 @@ export function startWorker<In, Out>(options: WorkerOptions<Out>): WorkerHandle<
   const ended = new Promise<WorkerEnd>((resolve) => {
     worker.once('error', (error) => resolve({ kind: 'threw', error: asError(error) }));
     worker.once('messageerror', (error) => resolve({ kind: 'threw', error }));
-    worker.once('exit', () => resolve({ kind: 'ended' })); // after 'error', when there was one
+    worker.once('exit', () => resolve({ kind: 'ended' })); // after 'error', if there was one
   });
   return {
     post: (message, transfer) => worker.postMessage(message, [...(transfer ?? [])]),

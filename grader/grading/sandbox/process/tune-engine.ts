@@ -11,7 +11,7 @@ const flags = [
   '--no-allocation-site-pretenuring', // what a run allocates dies with the run
 ];
 
-/** Set at run time, since a Node that lacks a flag would not start with it. */
+/** Set at run time, since Node refuses to start if given a flag it does not support. */
 export function tuneEngine(): void {
   for (const flag of flags) setFlagsFromString(flag);
 }

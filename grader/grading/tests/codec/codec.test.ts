@@ -28,7 +28,7 @@ describe('a refusal names the place, the rule and the value', () => {
     ['message.time must be an integer ≥ 0, but it is NaN', message, { type: 'request', time: Number.NaN }],
     ['message.time must be an integer ≥ 0, but it is 9007199254740992', message, { type: 'request', time: 2 ** 53 }],
     ['message.time is missing: it must be an integer ≥ 0', message, { type: 'request' }],
-    ['message.tiem is not a field here: message has the fields type, time; did you mean "time"?', message, { type: 'request', tiem: 3 }],
+    ['message.tiem is not a known field: message has the fields type, time; did you mean "time"?', message, { type: 'request', tiem: 3 }],
     ['message.type must be one of "request", "acknowledge", "release", but it is "relase"; did you mean "release"?', message, { type: 'relase', time: 3 }],
     ['message.type must be one of "request", "acknowledge", "release", but it is undefined', message, { time: 3 }],
     ['message must be an object whose type is one of "request", "acknowledge", "release", but it is undefined', message, undefined],

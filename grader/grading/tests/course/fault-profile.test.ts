@@ -180,7 +180,10 @@ describe('an invalid profile is rejected', () => {
     [{ loss: { probability: { oneOf: [0.1, 2] } } }, 'loss.probability is {"oneOf":[0.1,2]}'],
     [{ loss: { probability: 0.1, shareOfRuns: 70 } }, 'loss.shareOfRuns is 70'],
     [{ duplication: { probability: 0.1, maxDelay: 1, copies: 0 } }, 'duplication.copies is 0'],
-    [{ reordering: { probability: 0.1, minDelay: 2, maxDelay: [1, 3] } }, 'can be less than reordering.minDelay.'],
+    [
+      { reordering: { probability: 0.1, minDelay: 2, maxDelay: [1, 3] } },
+      'could end up less than reordering.minDelay.',
+    ],
     [{ pauses: {} }, 'pauses.duration is missing'],
     [{ pauses: { duration: -1 } }, 'pauses.duration is -1'],
     [{ pauses: { duration: Number.POSITIVE_INFINITY } }, 'pauses.duration is Infinity'],

@@ -126,7 +126,7 @@ describe('lab.json', () => {
     [
       '99 points',
       JSON.stringify({ ...manifest, parts: [{ ...a, points: { safe: 59 } }, b] }),
-      ['the points of all parts without the bonus must add up to 100, but they add up to 99.'],
+      ['the points for all non-bonus parts must add up to 100, but they add up to 99.'],
     ],
     ['an array', '[]', ['the whole file must be an object, but it is [].']],
   ])('%s', async (_, text, problems) => {
@@ -249,7 +249,7 @@ describe('programs', () => {
     [
       'mine',
       'two.ts:0 the file `two.ts` is missing. The lab came with a skeleton of this file: ' +
-        "put `two.ts` back, under the name in the lab's `lab.json`.",
+        "put `two.ts` back, using the name listed in the lab's `lab.json`.",
     ],
     [
       'labs/03-tiny/one.ts',

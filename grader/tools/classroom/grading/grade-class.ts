@@ -88,7 +88,7 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
   const lane = async () => {
     for (const { task, owners } of next) {
       if (signal.aborted) return;
-      const before = readCache<Cached>(out, nameOf(owners[0] as Submission))?.results ?? []; // a task has an owner
+      const before = readCache<Cached>(out, nameOf(owners[0] as Submission))?.results ?? []; // every task has an owner
       const outcome = await graders.grade({ ...task, testHashes, results: before }, signal);
       if (outcome.kind === 'interrupted') return;
       for (const owner of owners) {

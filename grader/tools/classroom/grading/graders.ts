@@ -31,7 +31,7 @@ export type Outcome =
 export interface Graders {
   /** How many tasks may be in progress at once. */
   readonly capacity: number;
-  /** Rejects with a UsageError if no further task can be graded either. */
+  /** Rejects with a UsageError if later tasks could not be graded either. */
   grade(task: Task, signal: AbortSignal): Promise<Outcome>;
   close(): Promise<void>;
 }

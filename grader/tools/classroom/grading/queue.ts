@@ -63,7 +63,8 @@ export async function queueGraders(url: string, onWaiting: OnWaiting): Promise<G
     onWaiting(
       (await queue.getWorkersCount()) > 0
         ? undefined
-        : `No worker is on the queue ${queue.name}. Start one in a copy of exactly this version of the course: ` +
+        : `No worker is listening on the queue ${queue.name}. ` +
+            'Start one from a copy of this exact version of the course: ' +
             'npx lockstep worker --queue URL',
     );
   const looking = setInterval(() => redis.status === 'ready' && lookForWorkers().catch(() => {}), 4 * POLL_MS);

@@ -1,5 +1,5 @@
 /**
- * The cache that lets grading resume where it stopped: one file per student in the results' .cache/, written
+ * The cache that lets grading resume where it stopped: one file per student in the results' .kept/, written
  * atomically.
  */
 import { readFileSync } from 'node:fs';
@@ -7,9 +7,10 @@ import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { writeFile } from '../files.ts';
 
-export const CACHE = '.cache';
+/** More than a cache: it also has the history for `--diff`, and records which results the teacher has edited. */
+export const STATE = '.kept';
 
-const fileOf = (results: string, name: string): string => join(results, CACHE, `${name}.json.gz`);
+const fileOf = (results: string, name: string): string => join(results, STATE, `${name}.json.gz`);
 
 /** Undefined if it is missing or damaged: gzip has a checksum. */
 export function readCache<T>(results: string, name: string): T | undefined {

@@ -34,7 +34,7 @@ export async function feedbackOf(lab: Manifest, result: Result, report: GradeRep
     paragraphs.map((it) => `${hang('', it, plainPage.width).join('\n')}\n\n`).join('');
   const htmlOf = (paragraphs: readonly string[]) => paragraphs.map((it) => `<p>${escaped(it)}</p>`).join('');
   if (report === undefined) {
-    const words = ['Your upload has no grade yet. Please talk to your teacher.', ...remarks];
+    const words = ['Your upload has not received a grade yet. Please talk to your teacher.', ...remarks];
     return new Map([
       ['feedback.txt', textOf([title, ...words])],
       ['feedback.html', await pageOf(title, `<main><h1>${escaped(title)}</h1>${htmlOf(words)}</main>`)],
@@ -51,7 +51,7 @@ export async function feedbackOf(lab: Manifest, result: Result, report: GradeRep
     RUNS,
     htmlOf([
       `${title}.` +
-        `${transcripts.length === 0 ? '' : ' feedback.txt says how to replay the counterexamples with your own program.'}`,
+        `${transcripts.length === 0 ? '' : ' feedback.txt explains how to replay the counterexamples with your own program.'}`,
       ...result.concerns.filter(({ kind }) => kind === 'choice').map(({ text }) => text),
     ]),
   );

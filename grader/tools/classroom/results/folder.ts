@@ -9,7 +9,7 @@ import type { Manifest } from '#grading';
 import { KEY_FILE, UsageError } from '#grading';
 import { plainPage, renderJunit, styleOf } from '#views';
 import { writeZip } from '../files.ts';
-import { CACHE, readCache, writeCache } from '../grading/store.ts';
+import { readCache, STATE, writeCache } from '../grading/store.ts';
 import { hashOf } from '../grading/version.ts';
 import type { Platform } from '../submissions/layouts.ts';
 import { FEEDBACK, uploadEntries } from './feedback.ts';
@@ -44,7 +44,7 @@ export function claimFolder(
 ): string {
   const history = historyOf(out);
   const isEmpty = () => statSync(out).isDirectory() && readdirSync(out).every((it) => it.startsWith('.'));
-  if ((existsSync(out) && !existsSync(join(out, CACHE)) && !isEmpty()) || (history?.lab ?? lab) !== lab)
+  if ((existsSync(out) && !existsSync(join(out, STATE)) && !isEmpty()) || (history?.lab ?? lab) !== lab)
     throw new UsageError(
       `${shown} contains ${history ? `the results of lab ${history.lab}` : 'other files'}. ` +
         'Choose a new or empty folder with --out.',

@@ -11,7 +11,10 @@ import { hashOf } from '../grading/version.ts';
 
 export const EDITED = 'edited';
 
-/** Path → the hashes that a file may have if it is as Lockstep wrote it. There are two while it is being replaced. */
+/**
+ * Path → the hashes that a file may have if it is unchanged since Lockstep wrote it. There are two while it is being
+ * replaced.
+ */
 type Written = Record<string, readonly (string | undefined)[]>;
 
 /**

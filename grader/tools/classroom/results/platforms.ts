@@ -91,7 +91,7 @@ export const prairieLearnResults = (report: Remarked) =>
 
 /**
  * Classroom 50's result.json, version 1. `env` has the variables that its runner passes to an autograder. Scores are
- * whole numbers that add up and never exceed their maximum, so bonus rules count 0 of 0.
+ * whole numbers that add up and never exceed their maximum, so bonus rules score 0 out of 0.
  */
 export const classroom50Result = (report: GradeReport, env: Readonly<Record<string, string | undefined>>) => ({
   schema: 'classroom50/result/v1',

@@ -81,7 +81,7 @@ export const pointsOf = (results: readonly Result[]): Points =>
     return { name, id, rules: rules === undefined ? null : Object.fromEntries(rules) };
   });
 
-/** Who gains and who loses points, including the bonus. The greatest loss comes first. */
+/** Who gains and who loses points, including the bonus. The biggest loss comes first. */
 export function diffLines(before: Points, now: Points, style: Style): string[] {
   const everybody = [...now, ...before.filter(({ id }) => !now.some((it) => it.id === id))];
   const nameOf = namesOf(everybody);

@@ -112,15 +112,18 @@ async function minified(source: Buffer): Promise<string> {
 }
 
 /** One file, which imports the rules and the grader as its sources do. */
-async function builtSuite(lab: string, root: string): Promise<string> {
+export async function builtSuite(lab: string, root: string): Promise<string> {
   const entry = hiddenEntry(lab, root);
   if (entry === undefined) return 'export const hiddenTests=[];\n';
   const folder = join(root, builtTests(lab), '..');
   const slashed = (path: string) => path.replaceAll('\\', '/');
   const resolve = ({ path, resolveDir, kind }: { path: string; resolveDir: string; kind: string }) => {
     const target = slashed(join(resolveDir, path));
-    if (kind === 'entry-point' || (path.startsWith('.') && target.startsWith(slashed(join(root, 'solutions/')))))
-      return undefined;
+    const inCourse = path.startsWith('.') ? posix.relative(slashed(root), target) : '';
+    if (kind === 'entry-point' || /^solutions\/[^/]+\/tests\//.test(inCourse)) return undefined;
+    // Bundling it would hand it out, and the leak scan does not recognise minified code.
+    if (inCourse.startsWith('solutions/'))
+      return { errors: [{ text: `${inCourse} is secret. To run its nodes in a test, use \`withReference\`.` }] };
     return { external: true, path: path.startsWith('.') ? `./${posix.relative(slashed(folder), target)}` : path };
   };
   const { outputFiles } = await build({

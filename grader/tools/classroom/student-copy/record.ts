@@ -71,7 +71,7 @@ export async function readCopy(path: string, shown: string): Promise<Copy | unde
   const record = recordIn(String(all.get(top + recordPath)));
   if (record === undefined) throw new UsageError(`${recordPath} in ${shown} is damaged.`);
   const files = [...Object.keys(record.files), recordPath].flatMap((name) => {
-    const bytes = all.get(top + name); // a path that leaves the folder never has bytes
+    const bytes = all.get(top + name); // a path outside the folder never has any content
     return bytes === undefined ? [] : [[name, bytes] as const];
   });
   return { record, files: new Map(files) };

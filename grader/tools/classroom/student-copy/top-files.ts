@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Manifest } from '#grading';
+import { builtTests } from '#grading';
 import { shortLab } from '#views';
 import type { Files } from '../files.ts';
 
@@ -15,6 +16,7 @@ export function topFiles(labs: readonly Manifest[], root: string): Files {
     changed('tsconfig.json', (it) => ({
       compilerOptions: { ...it.compilerOptions, rootDirs: ['labs', 'solutions'] },
       include: ['labs', 'solutions'],
+      exclude: [builtTests('*')],
     })),
     [
       'vitest.config.ts',

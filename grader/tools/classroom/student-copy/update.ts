@@ -14,7 +14,7 @@ export interface Change {
   readonly path: string;
   /**
    * `taken`: the student had not changed it. `merged`: both changes are in it. `replaced`: the student had changed a
-   * file of the grader. `conflict`: both changed the same lines, so the other version is written next to the student's.
+   * grader file. `conflict`: both changed the same lines, so the other version is written next to the student's.
    */
   readonly kind: 'taken' | 'merged' | 'replaced' | 'conflict';
   /** Undefined means that the file is deleted. */

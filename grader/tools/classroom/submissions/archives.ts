@@ -77,7 +77,8 @@ async function* inZip(archive: Buffer | string, needs: Needs): AsyncGenerator<Me
       if (kind !== 'file' || !needs(member)) yield member;
       else if (entry.isEncrypted()) yield { ...member, content: 'is encrypted' };
       else {
-        const reading = zip.openReadStreamPromise(entry).then(buffer); // fails at more bytes than the entry claims
+        // Fails if there are more bytes than the entry claims.
+        const reading = zip.openReadStreamPromise(entry).then(buffer);
         yield { ...member, content: await reading.catch(() => 'is damaged, or packed in an unusual way') };
       }
     }

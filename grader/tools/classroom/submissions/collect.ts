@@ -125,7 +125,7 @@ function unwrapped(entries: readonly Entry[]): readonly Entry[] {
 
 function submissionOf(given: readonly Part[], { lab }: CollectOptions) {
   const parts = given.toSorted((a, b) => a.upload.number - b.upload.number);
-  const { upload: last, top } = parts.at(-1) as Part; // a student has a part
+  const { upload: last, top } = parts.at(-1) as Part; // every student has at least one part
   const counted = parts.filter(({ upload }) => upload.file !== undefined || upload.number === last.number);
   const entries = counted.flatMap(({ top, upload, entries }) => {
     // Platforms put the student's name into the upload's name, and feedback for a group must not show it.

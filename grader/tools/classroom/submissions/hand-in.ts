@@ -67,7 +67,9 @@ export function findHandIn(entries: readonly Entry[], lab: Manifest): Found {
     chosen.has(name) && String(entry.bytes) !== String(chosen.get(name)?.bytes);
   const other = candidates.find(differs);
   const taken = other && shown(chosen.get(other.name)?.path ?? []);
-  const choices = other ? [`${taken} was graded, not ${shown(other.entry.path)}, which differs.`] : [];
+  const choices = other
+    ? [`${taken} was graded instead of ${shown(other.entry.path)}, which has different contents.`]
+    : [];
   return { kind: 'found', handIn: { files: [...texts], problems }, choices };
 }
 

@@ -22,7 +22,7 @@ export interface Upload {
   readonly students: readonly Student[];
   /** The name that the student gave it, if it is one file of several. Undefined if it is a whole attempt. */
   readonly file?: string | undefined;
-  /** Orders one student's uploads: a later one has a greater number. */
+  /** Orders one student's uploads: later ones have higher numbers. */
   readonly number: number;
   readonly isLate: boolean;
   /** The name that the platform expects for a feedback file. For Moodle, the prefix of that name. */
@@ -53,7 +53,7 @@ export function layoutOf(entries: readonly Entry[], due: number | undefined): La
 }
 
 /**
- * "Ada Lovelace_123_assignsubmission_file", with "_" at its end before Moodle 4.1, or with "_server.ts" without
+ * "Ada Lovelace_123_assignsubmission_file", with a trailing "_" before Moodle 4.1, or with "_server.ts" without
  * folders.
  */
 const moodle: Layout = {
@@ -110,7 +110,7 @@ function metadataIn(text: string): Record<string, unknown> {
   }
 }
 
-/** Folders "submission_1001", and one file that says whose they are. */
+/** Folders "submission_1001", and one file that maps them to students. */
 function gradescope(metadata: string, due: number | undefined): Layout {
   const known = metadataIn(metadata);
   return {

@@ -74,7 +74,7 @@ const needing =
     return kind === 'folder' || (ARCHIVE.test(name) ? size <= limits.packed : wants(parts.at(-1) ?? '', size));
   };
 
-/** What an archive has used of the limits. */
+/** How much of each limit an archive has used. */
 type Used = Record<'unpacked' | 'retained' | 'files', number>;
 
 class Bomb extends Error {}
@@ -100,7 +100,7 @@ async function entriesOf(
       if (++used.files > limits.files || used.retained > limits.retained) throw new Bomb('contains far too many files');
     }
     const refuse = (why: string) => entries.push({ path, size, problem: why });
-    if (/^([/\\]|[a-z]:[/\\])/i.test(name) || parts.includes('..')) refuse('has a path that leaves its folder');
+    if (/^([/\\]|[a-z]:[/\\])/i.test(name) || parts.includes('..')) refuse('has a path that points outside its folder');
     else if (parts.length === 0 || parts.some(isClutter)) continue;
     else if (path.length >= limits.parts) refuse('is nested in too many folders');
     else if (kind === 'special') refuse('is a link or a special file');

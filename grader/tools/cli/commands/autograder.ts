@@ -36,7 +36,7 @@ const steps: Record<Platform, { readonly mark?: string; readonly words: string }
       'Copy its files into CLASSROOM/autograders/ASSIGNMENT/ in your classroom50 repository, and give the ' +
       'assignment the runtime {"node": "22"}. ' +
       "Those files are public, so it grades with the seeds that students have, and without the solution's " +
-      'nodes. For official grades, run `npx lockstep class` on what `gh teacher download` fetches.',
+      'nodes. For official grades, run `npx lockstep class` on the files that `gh teacher download` fetches.',
   },
 };
 

@@ -38,7 +38,7 @@ export async function etcd({ plays, solution, part, seeds }: EtcdArguments, cont
     const { id, verdict, because } = result;
     results.push(result);
     say(`  ${style.mark(verdict)} `, `${result.part} ${id}${because === null ? '' : `: ${because}`}`);
-    if (verdict === 'todo' || verdict === 'rejected') break; // the others would say the same
+    if (verdict === 'todo' || verdict === 'rejected') break; // the others would give the same result
   }
   const failed = results.filter(({ verdict }) => verdict !== 'passed');
   const first = failed.find(({ counterexample, verdict }) => counterexample !== null && verdict !== 'todo');

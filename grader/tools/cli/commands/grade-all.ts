@@ -17,7 +17,8 @@ function checkArguments(args: GradeArguments): void {
   const flag = source ?? (args.format === 'text' ? forOneLab.find((name) => args[name] !== undefined) : 'format');
   if (flag !== undefined)
     throw new UsageError(
-      `--${flag} needs one lab: npx lockstep grade 01 --${flag} …. "grade all" accepts only --solution and --full.`,
+      `--${flag} requires a single lab: npx lockstep grade 01 --${flag} …. ` +
+        `"grade all" accepts only --solution and --full.`,
     );
 }
 

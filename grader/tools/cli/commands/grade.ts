@@ -28,7 +28,7 @@ export interface GradeArguments
 
 export async function grade(args: GradeArguments, context: Context): Promise<ExitCode> {
   if (args.lab === undefined && isForPoints(args))
-    throw new UsageError('With --path or --official, name the lab: npx lockstep grade 01 …');
+    throw new UsageError('With --path or --official, specify the lab: npx lockstep grade 01 …');
   if (args.format === 'html' && !/\.html?$/i.test(args.out ?? '.html'))
     throw new UsageError(
       'With --format html, --out must be an HTML file, such as report.html. ' +
@@ -60,13 +60,13 @@ export async function grade(args: GradeArguments, context: Context): Promise<Exi
 const isForPoints = ({ official, source }: GradeArguments): boolean =>
   official !== undefined || source.kind === 'folder';
 
-/** Machine-readable formats, with which nothing else may be printed. */
+/** Machine-readable formats, which must not be mixed with other output. */
 const isData = ({ format }: GradeArguments): boolean => format === 'json' || format === 'junit';
 
 /** The student's own program, which is the one that the logbook tracks. */
 const isOwn = (args: GradeArguments): boolean => args.source.kind === 'handed-in' && !isForPoints(args);
 
-/** Checks the names of part and test before anything runs, so that a typo does not waste a minute. */
+/** Checks the part and test names before anything runs, so that a typo does not waste a minute. */
 async function checkNames(args: GradeArguments, lab: Manifest, judge: Judge): Promise<void> {
   if (args.part !== undefined) partOf(lab, args.part);
   if (args.test === undefined) return;
@@ -144,7 +144,7 @@ async function showReport(
     : args.format === 'json'
       ? renderJson(report)
       : renderJunit(report.lab.id, [{ name: report.lab.id, parts: report.parts }]);
-  // With --out the file has the format of --format, and the terminal still shows the text.
+  // With --out the file uses the --format format, and the terminal still shows the text.
   const result =
     args.format === 'html'
       ? await deliverPages(text, report, code, graded, context)

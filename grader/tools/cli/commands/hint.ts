@@ -55,7 +55,7 @@ export async function hint(args: HintArguments, { terminal, course }: Context): 
 function contents(lab: Manifest, args: HintArguments, logbook: Logbook, style: Style): string[] {
   if (args.level !== undefined || args.all)
     throw new UsageError(
-      `Name the part that you want hints for: npx lockstep hint ${shortLab(lab.id)} ${lab.parts[0]?.id ?? 'A'}`,
+      `Specify which part you want hints for: npx lockstep hint ${shortLab(lab.id)} ${lab.parts[0]?.id ?? 'A'}`,
     );
   const lines = lab.parts.map(({ id, title, hints }) => {
     const used = hintsUsed(logbook, lab.id, id);

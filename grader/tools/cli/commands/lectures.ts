@@ -12,7 +12,7 @@ import { assertSiteFolder, writeSite } from '../site-folder.ts';
 
 export interface EditionFlags {
   readonly edition: Edition['readers'];
-  /** Default: today, on this machine's calendar. */
+  /** Default: today, in this machine's time zone. */
   readonly date?: string | undefined;
   readonly labs?: Edition['labs'];
 }
@@ -92,7 +92,8 @@ export async function buildLectures(
   if (context.signal.aborted) return exit.interrupted;
   writeSite(folder, out, built.files);
   const { all, released, answered } = built.chapters;
-  const whose = edition.readers === 'students' ? `The students' edition of ${edition.day}` : "The instructors' edition";
+  const whose =
+    edition.readers === 'students' ? `The students' edition as of ${edition.day}` : "The instructors' edition";
   terminal.out(
     `${whose} has ${released} of ${plural(all, 'chapter')}, ${answered} with answers.\n` +
       `Open ${quoted(join(out, 'index.html'))}` +

@@ -40,7 +40,7 @@ export async function replay(args: ReplayArguments, context: Context): Promise<E
   const lab = labs.find((lab) => lab.id === transcript.lab);
   if (lab === undefined)
     throw new UsageError(
-      `${args.file} is a run of lab ${transcript.lab}, which this course does not have. Available labs: ` +
+      `${args.file} is a run from lab ${transcript.lab}, which is not in this course. Available labs: ` +
         `${labs.map((lab) => lab.id).join(', ')}.`,
     );
   return args.live ? replayLive(args, transcript, lab, context) : replayRecorded(args, transcript, labs, context);
@@ -251,7 +251,7 @@ function showLive(
   const sentence = {
     'still-breaks': rule === null ? 'Still throws.' : `Still violates ${rule}.`,
     'no-longer-breaks': `No longer ${failure} on this schedule.`,
-    'breaks-otherwise': `No longer ${failure}, but now fails in another way.`,
+    'breaks-otherwise': `No longer ${failure}, but now fails in a different way.`,
   }[kind];
   terminal.out(
     `${heading(transcript, style)}\n${style.paint(kind === 'no-longer-breaks' ? 'passed' : 'violated', sentence)}\n`,

@@ -17,7 +17,7 @@ export interface ResetArguments {
 export async function reset(args: ResetArguments, { terminal, course }: Context): Promise<ExitCode> {
   const known = await course();
   const lab = await labOf(known, args.lab);
-  const file = args.file?.replace(/^.*[\\/]/, ''); // the shell completes to a path
+  const file = args.file?.replace(/^.*[\\/]/, ''); // tab completion produces a path
   if (file !== undefined && !lab.handIn.includes(file))
     throw new UsageError(`Lab ${shortLab(lab.id)} has no hand-in file ${file}. It has: ${lab.handIn.join(', ')}.`);
   const files = changedOf(known.root, lab, file === undefined ? lab.handIn : [file]);
@@ -25,7 +25,7 @@ export async function reset(args: ResetArguments, { terminal, course }: Context)
   if (files.length > 0 && !args.yes) {
     const what = `This replaces ${files.join(', ')} in labs/${lab.id}/ with the skeleton. A backup will be saved.`;
     if (!terminal.interactive)
-      throw new UsageError(`${what}\nThere is no terminal to ask for confirmation. Add --yes to proceed.`);
+      throw new UsageError(`${what}\nCannot ask for confirmation without a terminal. Add --yes to proceed.`);
     say(what);
     if (!['y', 'yes'].includes(await terminal.ask('Reset? (y/N) '))) {
       say('Nothing was changed.');
@@ -49,12 +49,12 @@ const changedOf = (root: string, { id }: Manifest, files: readonly string[]): re
   });
 
 /**
- * Returns a description of what happened. No file is replaced before all copies are made. Throws a UsageError if one
- * cannot be written.
+ * Returns a description of what happened. No file is replaced until all copies have been made. Throws a UsageError if
+ * one cannot be written.
  */
 export function resetFiles(root: string, lab: Manifest, wanted: readonly string[]): string {
   const files = changedOf(root, lab, wanted);
-  if (files.length === 0) return 'There is nothing to reset: nothing differs from the skeleton.';
+  if (files.length === 0) return 'Nothing to reset: there are no changes from the skeleton.';
   const write = (path: string, data: string | Uint8Array) => {
     const saved = save(join(root, path), data, { makeFolder: true });
     if (saved.kind === 'refused')

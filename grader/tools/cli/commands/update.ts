@@ -17,7 +17,7 @@ export interface UpdateArguments {
 export async function update({ source, undo }: UpdateArguments, context: Context): Promise<ExitCode> {
   const say = (text: string, lead = '') => context.terminal.out(paragraph(context.terminal, text, lead));
   if ((source === undefined) !== Boolean(undo))
-    throw new UsageError('Name the zip archive or the folder from your teacher, or use --undo.');
+    throw new UsageError('Specify the zip archive or folder from your teacher, or use --undo.');
   const [course, classroom] = [await context.course(), await context.classroom()];
   const before = await course.labs();
   const changes =

@@ -70,7 +70,7 @@ export async function watchLab(args: WatchArguments, context: Context): Promise<
     window?.close();
     await close();
   }
-  // The screen has disappeared with its report: print the result.
+  // The report vanished when the screen closed, so print the result.
   const report = reportOf(last);
   if (isWhole && report !== undefined)
     terminal.out(`${scoreWords(report)}. For the full report: npx lockstep grade ${shortLab(last.lab.id)}\n`);

@@ -27,7 +27,7 @@ test('a promise that no world keeps, and a shrunk run that accuses a correct des
     limits: { states: 100, runs: 1 },
     onLine: ({ ok, text }) => void (ok || problems.push(text)),
   });
-  expect(problems).toContain('moons: the handout promises it, but no world has it');
+  expect(problems).toContain('moons: the handout promises it, but it occurs in no world');
   expect(problems).toContainEqual(
     expect.stringContaining('its shrunk counterexample from lossy-storm also accuses the correct'),
   );

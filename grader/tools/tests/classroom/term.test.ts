@@ -88,7 +88,7 @@ describe('a class', () => {
     expect(seedsIn(await run('grade 08 --path bob --official --student 2 --format json'))).toEqual(
       seedsIn(read(out, 'feedback/Bob-Wrong-2/report.json')),
     );
-    const cached = () => (existsSync(at('pieces/.cache')) ? readdirSync(at('pieces/.cache')).length : 0);
+    const cached = () => (existsSync(at('pieces/.kept')) ? readdirSync(at('pieces/.kept')).length : 0);
     for (const signal of ['SIGINT', 'SIGKILL', 'SIGKILL'] as const) {
       const [one, before] = [start('class 08 class.zip --out pieces --jobs 1'), Math.max(1, cached())];
       await until(() => cached() > before);
@@ -103,7 +103,7 @@ describe('a class', () => {
     let redis = await startRedis();
     try {
       const teacher = start(`class 08 class.zip --out queued --queue ${redis.url}`);
-      await until(() => teacher.printed().includes('No worker is on the queue'));
+      await until(() => teacher.printed().includes('No worker is listening on the queue'));
       const graded = (worker: Running) => worker.printed().match(/^Lab 08, /gm)?.length ?? 0;
       const first = start(`worker --queue ${redis.url} --jobs 1`);
       await until(() => graded(first) >= 1);

@@ -83,11 +83,11 @@ test.each([
   ['Still violates one-holder.', 1, halfWay],
   ['No longer violates one-holder on this schedule.', 0, {}],
   [
-    'No longer violates one-holder, but now fails in another way.',
+    'No longer violates one-holder, but now fails in a different way.',
     1,
     { 'grants-storm': { verdict: 'threw', counterexample: { because: 'p1 threw.' } } },
   ],
-  ['No longer violates one-holder, but now fails in another way.', 1, nodeErrors],
+  ['No longer violates one-holder, but now fails in a different way.', 1, nodeErrors],
 ] satisfies [string, number, Readonly<Record<string, Ending>>][])('live: %s', async (sentence, code, endings) => {
   const judge = fakeJudge(() => only(endings));
   const context = fakeContext({ cwd, judge });

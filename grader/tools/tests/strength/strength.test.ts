@@ -112,7 +112,7 @@ test('a variant is caught reliably or by luck, and points lost in other rules ne
     'The variant x is caught by luck: 6 failing runs are expected when it is graded, but 7 are needed.',
   ]);
   expect(surenessProblems(judged(7, 500))).toEqual([
-    'The variant x loses 16 points in rules other than safe, and solutions/ gives no reason ("Also costs ' +
+    'The variant x loses 16 points on rules other than safe, and solutions/ gives no reason ("Also costs ' +
       'other points: …").',
   ]);
 });
@@ -249,7 +249,7 @@ test('an explanation that matches no mutant, gives no reason, or matches no sour
   );
   await expect(load(entry('x', '< 9', '< 9'))).rejects.toThrow(
     'solutions/03-tiny/evidence/equivalents.diff:\n  "x" has an edit that changes nothing in one.ts.\n' +
-      '  "x" does not say why',
+      '  "x" must give a reason',
   );
   await expect(load('=== x\nSo.\n@@ one.ts\n-8\n')).rejects.toThrow('does not occur in solutions/03-tiny/one.ts.');
 });

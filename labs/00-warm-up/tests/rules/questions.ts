@@ -119,7 +119,7 @@ export const everyQuestionAnswered = property<{ readonly server: NodeId; readonl
   },
 });
 
-/** Marks a question, and forgets it once its answer has both arrived and been reported. */
+/** Updates a question, and forgets it once its answer has both arrived and been reported. */
 function without<S extends { readonly open: ByQuestion<Waiting> }>(state: S, id = '', mark: 'arrived' | 'told'): S {
   const question = own(state.open, id);
   if (question === undefined) return state;

@@ -56,7 +56,7 @@ export const executedAtMostOnce = property<Tickets>({
       if (before === undefined && ticket > Object.keys(state.reached).length) {
         const asks = Object.values(state.reached);
         const questions = asks.length === 1 ? 'one question has' : `${asks.length} questions have`;
-        const because = `${node} is at ticket ${ticket}, but only ${questions} reached it: one was executed twice.`;
+        const because = `${node} has reached ticket ${ticket}, but received only ${questions}: one was executed twice.`;
         return new Violation(because, Math.max(...asks), ref);
       }
       const given = entry(state.given, id, { ticket, ref, crashes: state.crashes });

@@ -21,7 +21,7 @@ interface CausalOrder {
   readonly nodes: readonly NodeId[];
   /** By origin, in order. */
   readonly made: Broadcast[][];
-  /** By process: how many broadcasts of each origin it has delivered. */
+  /** By process: how many broadcasts from each origin it has delivered. */
   readonly delivered: number[][];
   waited: boolean;
 }

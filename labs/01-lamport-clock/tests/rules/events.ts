@@ -12,7 +12,7 @@ interface Context {
 
 /** The happened-before relation (→, Lamport 1978): the order within each process, and from each send to its receive. */
 export interface Causality extends Context {
-  /** By process: how many events of each process have happened before its next one. */
+  /** By process: how many events at each process happened before its next one. */
   readonly past: { [node: NodeId]: number[] };
   /** By send event: the same counts, including the event itself. */
   readonly sendings: { [event: number]: readonly number[] };

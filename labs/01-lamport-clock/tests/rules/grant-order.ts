@@ -1,4 +1,4 @@
-/** Part B: the order ⇒ of the requests, and the cost of an entry. */
+/** Part B: the order ⇒ of the requests, and the cost of acquiring the resource. */
 import { type NodeId, type Ref, typed, Violation } from '#course';
 import type { Stamped } from '../../messages.ts';
 import { before } from './lamport-clock.ts';

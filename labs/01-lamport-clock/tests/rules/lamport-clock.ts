@@ -103,10 +103,11 @@ export const totalOrder: PropertyTestOf = {
     const [a, b, nodes] = args as unknown as [Stamped, Stamped, NodeId[]]; // the shape of the test's cases
     const expected = before(a, b, nodes);
     if (answer === expected) return undefined;
-    if (a.time !== b.time) return `the times ${a.time} and ${b.time} differ, so they decide: ${expected}.`;
+    if (a.time !== b.time)
+      return `the times ${a.time} and ${b.time} differ, so they determine the result: ${expected}.`;
     if (a.process === b.process) return 'no event comes before itself: false.';
     return (
-      `the times are equal, so the order of nodes decides, in which ${expected ? a.process : b.process} comes ` +
+      `the times are equal, so the order of nodes breaks the tie, and ${expected ? a.process : b.process} comes ` +
       `first: ${expected}.`
     );
   },

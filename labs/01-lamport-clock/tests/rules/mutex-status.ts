@@ -14,7 +14,7 @@ interface Known {
   /** The T_m of its own request, once a message has shown it. */
   requested: number | null;
   holding: boolean;
-  /** By other process: the time of its request, until its release arrives. */
+  /** For each other process: the time of its request, until its release arrives. */
   readonly queue: { [node: NodeId]: number };
   /** The latest time in a message that it received … */
   heard: number;
@@ -55,7 +55,7 @@ export const clockAndStatus = property<Accounts>({
     'Or the clock does not advance before a message is sent.',
   lecture: 'mutual-exclusion',
   kind: 'always',
-  goal: 'a process knows of its own request and of another one',
+  goal: 'a process knows about its own request and one other',
   exercised: ({ compared }) => compared,
   initial: ({ nodes }) => ({
     nodes,

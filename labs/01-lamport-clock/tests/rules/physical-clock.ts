@@ -18,7 +18,7 @@ export interface Network {
   readonly tau: number;
   /** The largest μ of any arc. No message on an arc takes less than its μ … */
   readonly mu: number;
-  /** ξ: … and none takes as much as μ + ξ. */
+  /** ξ: … and none takes as long as μ + ξ. */
   readonly xi: number;
 }
 
@@ -214,7 +214,7 @@ export const neverSetBack = property<Shown>({
   cause: 'The clock is set to T_m + μ even when it is already ahead of that. A message may only set it forward.',
   lecture: 'physical-clocks',
   kind: 'always',
-  goal: 'a process shows its clock at two moments',
+  goal: 'a process reports its clock at two different times',
   exercised: ({ compared }) => compared,
   initial: () => ({ last: {}, compared: false }),
   on: {
@@ -240,7 +240,7 @@ export const clockRate = property<Running>({
   cause: 'The clock stands still between messages, counts events, or adds the same correction repeatedly.',
   lecture: 'physical-clocks',
   kind: 'always',
-  goal: 'a process shows its clock twice without receiving a message in between',
+  goal: 'a process reports its clock twice without receiving a message in between',
   exercised: ({ compared }) => compared,
   initial: ({ options }) => ({ options, last: {}, set: {}, status: {}, compared: false }),
   on: {

@@ -95,7 +95,7 @@ function exact(state: Exactness, event: StampedEvent): Violation | undefined {
   if ((event.stamp[place] ?? 0) > (last?.stamp[place] ?? 0)) return undefined;
   const because =
     `${events.describe(event)} is stamped ${events.show(event.stamp)}; ` +
-    `${event.node} is number ${place + 1} of \`nodes\`, but that count has not increased.`;
+    `${event.node} is at position ${place + 1} in \`nodes\`, but that count has not increased.`;
   return new Violation(because, last?.ref ?? event.ref, event.ref);
 }
 

@@ -8,7 +8,7 @@ const { property } = typed<StableTypes>();
 
 interface Disasters {
   readonly pages: Pages;
-  /** Page → when it was lost; until it is put. */
+  /** Page → when it was lost. Cleared by the next put. */
   readonly lost: { [page: number]: Ref };
   /** Page → when the node reported it as lost, since its last start; until it is put or revives. */
   reported: { [page: number]: Ref };
@@ -20,7 +20,7 @@ interface Disasters {
 
 export const disastersAreLost = property<Disasters>({
   id: 'disasters-are-lost',
-  rule: 'A page whose two copies are bad is reported as lost, and no other is.',
+  rule: 'A page is reported as lost if and only if both of its copies are bad.',
   source: 'Lampson & Sturgis 1979, §5.1',
   cause:
     'A page that cannot be read is answered with null or with its old data; ' +
@@ -79,7 +79,7 @@ function wrongStatus({ listed, lost, reported }: Disasters, node: string, ref: R
 }
 
 interface Answers {
-  /** Id → the request, while it has no answer. */
+  /** Id → the request, until it is answered. */
   open: { [id: string]: { readonly request: StableRequest; readonly ref: Ref } };
   /** Describes the first answer that matches no request. */
   odd?: string;
@@ -107,7 +107,7 @@ export const everyRequestAnswered = property<Answers>({
       if (asked === undefined || !fits(asked.request, output))
         state.odd ??= `${node} outputs ${output.type} with id ${output.id}, which answers no open request.`;
       else if (eventOf(asked.ref) !== eventOf(ref))
-        state.odd ??= `${node} answers ${output.id} after the handler of the request has returned.`;
+        state.odd ??= `${node} answers ${output.id} after the request’s handler has returned.`;
       return state;
     },
   },

@@ -16,7 +16,7 @@ interface Question {
   readonly node: NodeId;
   readonly tx: Tx;
   readonly to: NodeId;
-  /** When the last inquiry was sent, or else when the doubt started or the node booted, in µs. */
+  /** When the last inquiry was sent, or else when the node became in doubt or booted, in µs. */
   at: number;
   ref: Ref;
 }

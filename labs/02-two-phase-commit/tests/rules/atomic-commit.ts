@@ -65,14 +65,14 @@ export const ac2NoReversal = property<Reversal>({
       for (const decision of Object.values(state.decided[node] ?? {})) decision.sure = false;
       return state;
     },
-    /** A reader votes as often as it is asked. */
+    /** A reader votes every time it is asked. */
     send(state, fact) {
       const { message } = fact;
       if (message.type !== 'vote' || message.vote === 'read-only') return state;
       const { tx, vote } = message;
       const before = own(state.decided[fact.node], tx);
       if (!before?.sure || (vote === 'no' && before.word === 'aborted')) return state;
-      const because = `${fact.node} votes ${vote} on ${tx}, after it had said that it is ${before.word}.`;
+      const because = `${fact.node} votes ${vote} on ${tx}, after reporting it as ${before.word}.`;
       return new Violation(because, before.ref, fact.ref);
     },
     output(state, fact) {
@@ -94,8 +94,8 @@ function reported(state: Reversal, node: NodeId, tx: Tx, word: string, ref: Ref)
   const before = own(state.decided[node], tx);
   const decides = word === 'committed' || word === 'aborted';
   if (before !== undefined && before.word !== word && (decides || before.sure)) {
-    const because = `${node} says that ${tx} is ${word}, after it had said that it is ${before.word}`;
-    const excuse = decides ? '' : '; no crash can have made it forget that';
+    const because = `${node} says that ${tx} is ${word}, after reporting it as ${before.word}`;
+    const excuse = decides ? '' : '; no crash could have made it forget that';
     return new Violation(`${because}${excuse}.`, before.ref, ref);
   }
   if (!decides) return state;

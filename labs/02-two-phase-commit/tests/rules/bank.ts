@@ -48,7 +48,7 @@ export const trueBalances = property<Ledger>({
     'or the participant does not check before each add that there is enough money.',
   lecture: 'intentions-and-locks',
   kind: 'always',
-  goal: 'a participant that has committed something shows its accounts',
+  goal: 'a participant that has committed something reports its balances',
   exercised: ({ exercised }) => exercised,
   initial: (context) => ({
     work: {},
@@ -85,14 +85,14 @@ export const trueBalances = property<Ledger>({
       for (const [account, found] of Object.entries(reads)) {
         if (!own(own(state.voted, tx), account)?.includes(found))
           return new Violation(
-            `${node} reports that ${tx} read ${found} in ${account}, but no vote said so.`,
+            `${node} reports that ${tx} read ${found} in ${account}, but no vote reported that.`,
             ref,
             ref,
           );
       }
       const begun = own(state.remembered, tx);
       if (outcome === 'abort') return state;
-      delete state.remembered[tx]; // it may report it again without them
+      delete state.remembered[tx]; // it may report the commit again without the reads
       // After a crash it may leave them out; `{}` would say that nothing was read.
       if (begun === undefined && read === undefined) return state;
       const left = Object.keys(own(state.voted, tx) ?? {}).find((account) => own(reads, account) === undefined);

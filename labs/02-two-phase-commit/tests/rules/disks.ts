@@ -37,13 +37,13 @@ export const put = (id: string, page: number, data: string): StableRequest => ({
 export const get = (id: string, page: number): StableRequest => ({ type: 'get', id, page });
 export const cleanup = (id: string): StableRequest => ({ type: 'cleanup', id });
 
-/** A request, and its answer. */
+/** Sends a request and waits for its answer. */
 export const ask = (request: StableRequest): Step[] => [
   steps.ask('d1', request),
   steps.expect(steps.output('d1', { id: request.id }), 10, `The request ${request.id} was never answered.`),
 ];
 
-/** A get, and the only correct answer. */
+/** Sends a get and expects the only correct answer. */
 export const finds = (id: string, page: number, data: string): Step[] => [
   steps.ask('d1', get(id, page)),
   steps.expect(

@@ -9,9 +9,9 @@ const { property } = typed<CommitTypes>();
 const book = 'Bernstein, Hadzilacos & Goodman 1987';
 
 interface NoFailures {
-  /** Transactions that begin long after the last fault, on accounts that no other transaction has wanted recently. */
+  /** Transactions that begin long after the last fault, on accounts that no other transaction has touched recently. */
   readonly late: ByTx<{ readonly work: Work; readonly at: number }>;
-  /** Account → when a transaction last wanted it, µs. */
+  /** Account → when a transaction last touched it, µs. */
   readonly wanted: { [account: string]: number };
   /** When each node first committed it, µs. */
   readonly committed: ByTx<{ [node: NodeId]: number }>;
@@ -77,7 +77,7 @@ export const ac4NoFailuresCommit = property<NoFailures>({
       );
       if (missing.length > 0)
         return (
-          `${tx} began long after the last fault, on accounts that no other transaction wants, but ` +
+          `${tx} began long after the last fault, on accounts that no other transaction needs, but ` +
           `${missing.join(', ')} did not commit it within 5Δ.`
         );
     }
@@ -167,7 +167,7 @@ export const ac5EverybodyDecides = property<Doubts>({
   id: 'ac5-everybody-decides',
   rule:
     'Long enough after the repair, every participant that voted yes has decided, and so has the coordinator if it ' +
-    'has not crashed since the transaction began. The coordinator reports a commit in any case.',
+    'has not crashed since the transaction began. The coordinator reports a commit regardless.',
   source: `${book}, §7.3, AC5`,
   cause:
     'A message was lost, and no process resends it or inquires; ' +
@@ -217,7 +217,7 @@ export const cooperativeTermination = property<Doubts>({
     'Only the coordinator is asked, or only one process at a time, or new work keeps postponing the inquiry; ' +
     'or the others say nothing, or "uncertain", although they know the outcome or have not voted (in which case ' +
     'they may record a refusal); or the outcome in the log is not output again after a restart; ' +
-    'or a prepare omits a writer (an add of 0 also makes a writer).',
+    'or a prepare omits a writer (even an add of 0 counts as a write).',
   lecture: 'in-doubt',
   kind: 'eventually',
   ...doubts,

@@ -41,7 +41,7 @@ export const stableValue = property<Values>({
   cause:
     'A put is answered although a null write swallowed it; ' +
     'or both copies are written together, and a crash damages both; or the copies differ after a crash, and gets ' +
-    'read sometimes one and sometimes the other. Cleanup must make them equal first.',
+    'sometimes read one and sometimes the other. Cleanup must make them equal first.',
   lecture,
   kind: 'always',
   goal: 'a crash interrupts a put, and the page is read afterwards',
@@ -119,7 +119,7 @@ export const bothCopiesWritten = property<Written>({
       if (value.type !== 'put' || asked?.type !== 'put') return state;
       if (!isClean(pages, asked.page))
         return new Violation(
-          `${node} says that page ${asked.page} is put, but ${holding(pages, asked.page)}.`,
+          `${node} says that page ${asked.page} is stored, but ${holding(pages, asked.page)}.`,
           since,
           ref,
         );
@@ -157,7 +157,7 @@ export const oneCopyAtATime = property<Unsure>({
       const { pages, wrong } = onPut(state, fact);
       const [own, other] = [`${copy}/${page}`, `${1 - copy}/${page}`];
       if (wrong[other] !== undefined) {
-        const because = `${node} puts copy ${copy} of page ${page} although its put of copy ${1 - copy} has not worked.`;
+        const because = `${node} puts copy ${copy} of page ${page} although its put of copy ${1 - copy} did not succeed.`;
         return new Violation(because, wrong[other], ref);
       }
       // A null write of unchanged data reads back correctly. It cannot be detected, and does not need to be.
@@ -231,7 +231,7 @@ export const cleanBeforeAnswer = property<Boot>({
 
 interface Cleaning {
   readonly pages: Pages;
-  /** Page → since when it has needed cleanup while the node is up, because its copies differ or one is bad. */
+  /** Page → when it started to need cleanup while the node is up, because its copies differ or one is bad. */
   since: { [page: number]: { readonly at: number; readonly ref: Ref; readonly hurt: boolean } };
   /** µs */
   readonly every: number;
@@ -267,7 +267,7 @@ export const cleanedUpInTime = property<Cleaning>({
     'crash. Or every request resets the timer, so it never fires while the node is busy.',
   lecture,
   kind: 'always',
-  goal: 'a page decays and is good again',
+  goal: 'a page decays and then becomes good again',
   exercised: ({ exercised }) => exercised,
   initial: ({ options, until }) => {
     const [first] = Object.values(options);

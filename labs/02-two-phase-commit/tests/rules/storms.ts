@@ -22,7 +22,7 @@ interface FaultMix {
   readonly late: number;
   readonly cuts?: number;
   readonly pauses?: number;
-  /** Of any node, mostly inside a handler. */
+  /** Crashes of any node, mostly inside a handler. */
   readonly crashes?: number;
 }
 

@@ -138,7 +138,7 @@ export const certificatesExpire = property<Lives>({
           `${node} still has ${dormant} dormant death certificates, although τ₁ + τ₂ (${tau1 + tau2} ms) has ` +
             'passed for all of them.',
         state.dormant > retention * state.deletions &&
-          `${state.deletions} deletions have at most ${retention} retention sites each, but the sites together ` +
+          `${state.deletions} deletions have at most ${retention} retention sites each, but between them the sites ` +
             `keep ${state.dormant} dormant certificates.`,
       ].filter((it) => it !== false);
       return because === undefined ? state : new Violation(because, state.ref, ref);

@@ -116,7 +116,7 @@ function wasAsked({ deletions }: Ending, { key, value, stamp }: Told): boolean {
   return stamps.includes(show(stamp));
 }
 
-/** The keys that a rule is about, by their latest entry. */
+/** Selects the keys that a rule covers, based on their latest entry. */
 type Scope = 'all' | 'deleted' | 'updated';
 
 /** The first site that does not have the latest entry for a key. `ref`: the answer that shows it. */
@@ -142,7 +142,7 @@ function behind({ nodes, latest, answers, cutOff }: Ending, scope: Scope): { bec
       if (isLast || (told === null && nodes.length === 1 && cutOff[`${key} ${node}`])) continue;
       const has = told === null ? `no ${key}` : `${named(told)} with stamp ${show(told.stamp)}`;
       const was = isDeleted ? `${key} was deleted` : `the latest is ${named(last)}`;
-      return { because: `${node} has ${has} in the end; ${was} with stamp ${show(last.stamp)}.`, ref };
+      return { because: `${node} ends up with ${has}; ${was} with stamp ${show(last.stamp)}.`, ref };
     }
   }
   return undefined;
@@ -155,7 +155,7 @@ function miscounted({ nodes, answers, status }: Ending): string | undefined {
     const had = given.filter((answer) => answer?.told).length;
     const { items = had } = status[node] ?? {};
     if (given.length > 0 && items !== had)
-      return `${node}'s status says items: ${items}, but in the end it answered with a value for ${had} of the keys.`;
+      return `${node}'s status says items: ${items}, but at the end it answered with a value for ${had} of the keys.`;
   }
   return undefined;
 }
@@ -199,7 +199,7 @@ export const mailArrives = ending('all', {
     'and counts its items correctly.',
   source: 'Demers et al. 1987, §1.2: on receiving (v, t), a site replaces its own pair if that has a smaller timestamp',
   cause:
-    'An older mail that arrives late overwrites a newer one; ' +
+    'An older message that arrives late overwrites a newer one; ' +
     'or equal times are decided by the order of arrival, or by comparing ids as strings.',
   lecture: 'direct-mail',
 });
@@ -233,7 +233,7 @@ export const staysDeleted = ending('deleted', {
   id: 'stays-deleted',
   rule:
     'An item that was deleted and has not been updated since is eventually absent from every site. ' +
-    'Obsolete copies that come back within τ₁ do not stay, nor do those within τ₁ + τ₂ if a retention site is up. ' +
+    'Obsolete copies do not survive if they return within τ₁, or within τ₁ + τ₂ if a retention site is up. ' +
     'To achieve this, a certificate has r distinct retention sites, and a site keeps each certificate, with its ' +
     'latest activation, for its full lifetime. A site outputs `updated` from the handler of a deletion. ' +
     'Certificates are not items, and sites with equal items and no active certificate have equal sums.',

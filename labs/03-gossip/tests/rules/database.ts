@@ -164,7 +164,7 @@ export const stampsRise = property<Stamps>({
           return violation(`${node} gives its update ${id} the stamp ${show(stamp)}, which names another site.`);
         const other = state.given[show(stamp)];
         if (other !== undefined)
-          return violation(`The stamp ${show(stamp)} is given twice: to the updates ${other.id} and ${id}.`, other.ref);
+          return violation(`The stamp ${show(stamp)} is assigned twice: to updates ${other.id} and ${id}.`, other.ref);
         state.given[show(stamp)] = { id, ref };
         return notLater(state, { key: change.key, value: change.value, stamp }, fact) ?? state;
       }
@@ -186,7 +186,7 @@ export const stampsRise = property<Stamps>({
 /** Checked in every storm of parts A to C. */
 export const databaseRules = [nothingInvented, nothingRolledBack, stampsRise];
 
-/** An update whose stamp comes before that of the entry which it replaces. */
+/** An update whose stamp comes before that of the entry it replaces. */
 function notLater(
   { held, nodes }: Stamps,
   told: Told,
@@ -210,6 +210,6 @@ function usedTwice(
   used[show(stamp)] ??= { key, value, stamp, ref };
   const before = used[show(stamp)] as Held; // created above if it was missing
   if (before.key === key && before.value === value) return undefined;
-  const because = `The stamp ${show(stamp)} is given twice: to ${named(before)} and to ${named({ key, value })}.`;
+  const because = `The stamp ${show(stamp)} is assigned twice: to ${named(before)} and to ${named({ key, value })}.`;
   return new Violation(because, before.ref, ref);
 }

@@ -35,10 +35,10 @@ export function checkNewer(args: readonly Json[], answer: Json): string | undefi
   const [a, b, nodes] = args as unknown as [Stamp, Stamp, NodeId[]];
   const expected = compare(a, b, nodes) > 0;
   if (answer === expected) return undefined;
-  if (a.time !== b.time) return `the times differ, so they decide: ${expected}.`;
+  if (a.time !== b.time) return `the times differ, so they determine the result: ${expected}.`;
   if (a.site === b.site) return `${show(a)} is not newer than itself: false.`;
   return (
-    `the times are equal, so the order of nodes decides, in which ${expected ? a.site : b.site} comes last: ` +
+    `the times are equal, so the order of nodes breaks the tie, and ${expected ? a.site : b.site} comes last: ` +
     `${expected}.`
   );
 }

@@ -52,7 +52,7 @@ export const mailToAll = typed<MailTypes>().property<Mailings>({
       const violation = (because: string) =>
         new Violation(`${node} mails ${named(entry)} to ${to}${because}.`, mailing?.ref ?? ref, ref);
       if (mailing === undefined || entry.key !== mailing.key || entry.value !== mailing.value)
-        return violation(', but was not asked for that update');
+        return violation(', but was not asked to make that update');
       if (place < 0) return violation(' again, or to itself');
       mailing.left.splice(place, 1);
       state.complete ||= mailing.left.length === 0;
@@ -148,7 +148,7 @@ interface Beginning {
   readonly partners: { [site: NodeId]: true };
 }
 
-/** After this many exchanges, a site that chooses at random has met each of three others. */
+/** After this many exchanges, a site that chooses at random has contacted each of three others. */
 const many = 50;
 
 /** How many cycles have elapsed. */

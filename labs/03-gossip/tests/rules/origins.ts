@@ -28,7 +28,7 @@ export const nothingInvented = property<Origins>({
   rule:
     'A site stores, sends and returns only updates that the application requested, each with its key, value, site ' +
     'and a single stamp.',
-  source: 'Demers et al. 1987, §1.1: only the site of an update changes the database of its own accord',
+  source: 'Demers et al. 1987, §1.1: only the site where an update is made initiates a change to the database',
   cause:
     'The receiving site gives an entry a new stamp; or the keys, values and stamps of different entries are ' +
     'mixed up, or altered in transit or in storage; or an empty copy answers with a value.',

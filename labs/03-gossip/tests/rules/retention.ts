@@ -18,7 +18,7 @@ interface Slot {
   /** An upper bound on its activation timestamp. */
   latest: number;
   /**
-   * The site certainly has the certificate for that stamp, with this activation or a later one. `since` and `ref`
+   * The site is known to have the certificate for that stamp, with this activation or a later one. `since` and `ref`
    * identify the evidence.
    */
   sure: {

@@ -23,14 +23,14 @@ export const traffic: Rule = {
   cause:
     'Interest is lost too early or too late (in pull, all the contacts of one cycle count as one, which is ' +
     'useful if any of them was); or rumours are not sent exactly once per cycle; ' +
-    'or a rumour is told in the cycle in which it arrived. See also `residue`.',
+    'or a rumour is spread in the cycle in which it arrived. See also `residue`.',
 };
 
 export const lastCycle: Rule = {
   ...tables,
   id: 'last-cycle',
   rule: 'The delay t_last, the number of cycles until a rumour reaches its last site, matches that of the algorithm.',
-  cause: 'An infected site tells the rumour in the cycle in which it arrived, or waits a cycle too long.',
+  cause: 'An infected site spreads the rumour in the cycle in which it arrived, or waits a cycle too long.',
 };
 
 interface Epidemic {

@@ -42,7 +42,7 @@ export const neededBeforeTheCycle = property<Rounds>({
         const mine = known[nameOf(entry)];
         const isNews = mine === undefined || mine.cycle === cycle;
         // The handout allows either answer for an entry that anti-entropy has just delivered. A site's own update comes
-        // back within the same cycle only if another site told it too early.
+        // back within the same cycle only if another site spread it too early.
         const isOpen = mine?.cycle === cycle && (site.exchanged === cycle || entry.stamp.site === fact.node);
         const needed = isOpen ? null : isNews;
         state.wasKnown ||= !isNews;
@@ -62,7 +62,7 @@ export const neededBeforeTheCycle = property<Rounds>({
         return new Violation(`${node} sends ${to} a feedback message with no entries.`, ref, ref);
       for (const answer of message.entries) {
         const rumour = siteOf(state, fact).arrived[`${to} ${nameOf(answer)}`];
-        const said = `${node} answers ${to} that ${answer.key} was ${answer.needed ? 'needed' : 'not needed'}`;
+        const said = `${node} tells ${to} that ${answer.key} was ${answer.needed ? 'needed' : 'not needed'}`;
         if (rumour === undefined || rumour.given === rumour.times)
           return new Violation(`${said}, but it had no such rumour from ${to} to answer.`, ref, ref);
         const had = rumour.needed ? 'did not have it' : 'had it';
@@ -95,7 +95,7 @@ export const notNeededLater = property<Rounds>({
   exercised: ({ wasKnown }) => wasKnown,
 });
 
-/** For push, at the end of a cycle: checks what the site told, and its status. */
+/** For push, at the end of a cycle: checks what the site sent, and its status. */
 function pushed(node: NodeId, known: Known, { hot }: SiteState, options: RumourOptions) {
   const { key, unnecessary, told } = known;
   const [may, must] = limits(options);
@@ -103,17 +103,17 @@ function pushed(node: NodeId, known: Known, { hot }: SiteState, options: RumourO
   if (known.owed && told === null) {
     const contacts = options.lose.feedback ? 'unnecessary contacts in a row' : 'contacts';
     return (
-      `${node} did not tell ${key} in the last cycle, though it was hot; ${contacts}: ` +
+      `${node} did not spread ${key} in the last cycle, though it was hot; ${contacts}: ` +
       `${unnecessary}, and interest is lost after ${may}.`
     );
   }
   if (hot?.includes(key) === false && told !== null && unnecessary < may)
     return (
-      `${node} told ${key} in the last cycle and has not lost interest in it, but its status does not ` +
+      `${node} spread ${key} in the last cycle and has not lost interest in it, but its status does not ` +
       'list it as hot.'
     );
   if (hot?.includes(key) === true && told === null && unnecessary >= must)
-    return `${node} has lost interest in ${key} and did not tell it in the last cycle, but its status lists it as hot.`;
+    return `${node} has lost interest in ${key} and did not spread it in the last cycle, but its status lists it as hot.`;
   return undefined;
 }
 
@@ -147,20 +147,20 @@ function pulled(node: NodeId, known: Known, { cycle, hot }: SiteState, options: 
   );
 }
 
-/** What a site must tell in each cycle (push), and what it must not tell yet. */
+/** What a site must spread in each cycle (push), and what it must not spread yet. */
 export const hotRumoursAreTold = property<Rounds>({
   ...rounds,
   id: 'hot-rumours-are-told',
   rule:
-    'In push, a site tells each of its hot rumours once per cycle, all to the same partner. ' +
-    'In every form, a site tells a rumour no earlier than the cycle after it arrived, and sends `rumours` with no ' +
+    'In push, a site sends each of its hot rumours once per cycle, all to the same partner. ' +
+    'In every form, a site sends a rumour no earlier than the cycle after it arrived, and sends `rumours` with no ' +
     'entries only to ask. Its status lists what is hot, in pull too. In the blind forms, no site sends `feedback`.',
   source: `${rounds.source}: an infected site chooses another at random, and sends it the update`,
   cause:
     'Interest is lost too early (in pull, the answers in one cycle count as one contact); ' +
-    'or a cold rumour becomes hot again when other sites tell it; or a new rumour is not made hot, or is passed ' +
+    'or a cold rumour becomes hot again when other sites send it; or a new rumour is not made hot, or is passed ' +
     'on immediately; or a site has more than one partner, or can choose itself.',
-  goal: 'a site tells two hot rumours in one cycle',
+  goal: 'a site spreads two hot rumours in one cycle',
   on: {
     output: stored,
     deliver: answered,
@@ -188,13 +188,13 @@ export const hotRumoursAreTold = property<Rounds>({
         if (known === undefined) continue;
         const { key, told } = known;
         const violation = (because: string) => new Violation(because, known.ref, ref);
-        // The site that made an update may tell it to a site that pulls in the same cycle.
+        // The site that made an update may send it to a site that pulls in the same cycle.
         if (known.cycle === site.cycle && (push || entry.stamp.site !== node))
-          return violation(`${node} tells ${key} in the cycle in which it arrived.`);
+          return violation(`${node} spreads ${key} in the cycle in which it arrived.`);
         if (push && told !== null)
-          return violation(`${node} tells ${key} to ${to}, but has already told it to ${told} in the same cycle.`);
+          return violation(`${node} sends ${key} to ${to}, but has already sent it to ${told} in the same cycle.`);
         if (push && site.partner !== null && site.partner !== to)
-          return violation(`${node} tells rumours to ${site.partner} and to ${to} in one cycle.`);
+          return violation(`${node} sends rumours to ${site.partner} and to ${to} in one cycle.`);
         if (!lose.feedback) known.unnecessary++;
         known.told = to;
         site.partner = to;
@@ -226,12 +226,12 @@ export const interestIsLost = property<Rounds>({
   ...rounds,
   id: 'interest-is-lost',
   rule:
-    'With a counter, a site stops telling a rumour after k unnecessary contacts in a row or, if blind, ' +
+    'With a counter, a site stops spreading a rumour after k unnecessary contacts in a row or, if blind, ' +
     'after k contacts.',
   source: `${rounds.source}: counter`,
   cause:
     'Answers are not counted, or are counted for all rumours together; ' +
-    'or a rumour becomes hot again when other sites tell it; or it is removed one contact too late.',
+    'or a rumour becomes hot again when other sites send it; or it is removed one contact too late.',
   goal: 'a site has k unnecessary contacts in a row or, if blind, k contacts',
   on: {
     output: stored,
@@ -252,7 +252,7 @@ export const interestIsLost = property<Rounds>({
         const were = lose.feedback ? 'were unnecessary' : 'used up its limit';
         if (known.unnecessary >= must) {
           const because =
-            `${fact.node} tells ${entry.key} again; ` +
+            `${fact.node} spreads ${entry.key} again; ` +
             `its last ${known.unnecessary} contacts ${were}, and k is ${must}.`;
           return new Violation(because, known.ref, fact.ref);
         }

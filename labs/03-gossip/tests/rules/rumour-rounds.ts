@@ -5,14 +5,14 @@ import type { RumourTypes } from './protocols.ts';
 
 export interface Known {
   readonly key: string;
-  /** The cycle of this site in which it was stored. */
+  /** The cycle in which this site stored it. */
   readonly cycle: number;
   readonly ref: Ref;
   /** Unnecessary contacts in a row, in the order in which answers arrived. In the blind forms, all contacts. */
   unnecessary: number;
   /** It was hot when the current cycle started. */
   owed: boolean;
-  /** The site to which it was told in this cycle. */
+  /** The site that it was sent to in this cycle. */
   told: NodeId | null;
   /** The last answer or, until there is one, the event that stored it. */
   heard: Ref;
@@ -30,7 +30,7 @@ export interface SiteState {
   cycle: number;
   /** The last cycle in which anti-entropy brought entries. */
   exchanged?: number;
-  /** The partner of this cycle. */
+  /** This cycle's partner. */
   partner: NodeId | null;
   /** The keys that its status lists as hot, or null before its first status. */
   hot: readonly string[] | null;

@@ -149,7 +149,7 @@ export function whileAway(away: number): Scenario {
   });
 }
 
-/** The same keys are updated, deleted and updated again. All copies meet within τ₁. */
+/** The same keys are updated, deleted and updated again. All copies are reconciled within τ₁. */
 export function certificateStorm(id: string, [from, to]: readonly [number, number], seeds: number): Storm {
   return partD.storm({
     id,
@@ -164,7 +164,7 @@ export function certificateStorm(id: string, [from, to]: readonly [number, numbe
       const keys = worlds.someKeys(draw);
       const period = within(draw, promises.period, 'period');
       const healAt = 16 * period;
-      // Deletions start after 5 cycles, and all copies have met 30 cycles after healing.
+      // Deletions start after 5 cycles, and all copies are reconciled 30 cycles after healing.
       const tau1 = draw.pick([50, 60], 'tau1') * period;
       const tau2 = draw.pick([10, 60], 'tau2') * period;
       const options = {

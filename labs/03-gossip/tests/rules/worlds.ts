@@ -151,7 +151,7 @@ interface FaultMix {
   readonly partitions: number;
   /** Faults start before this time, in ms. */
   readonly before: number;
-  /** What every site is asked for in the end, and when. */
+  /** What every site is asked for at the end, and when. */
   readonly keys: readonly string[];
   readonly askedAt: number;
 }

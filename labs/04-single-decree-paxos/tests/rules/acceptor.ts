@@ -8,7 +8,7 @@ import { isAcceptor, type PaxosTypes } from './protocol.ts';
 
 const { property } = typed<PaxosTypes<'acceptor' | 'scripted'>>();
 
-/** What an acceptor has said, and must know from then on. */
+/** What an acceptor has said, and must remember from then on. */
 interface Word {
   promised: { n: number; ref: Ref };
   /** By number. */

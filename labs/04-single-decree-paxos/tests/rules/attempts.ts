@@ -4,7 +4,7 @@ import { deltaOf, isProposer, majorityOf, type PaxosTypes, valueIn } from './pro
 
 const { property } = typed<PaxosTypes>();
 
-/** The longest silence of a proposer that has a value, in Δ. */
+/** The longest that a proposer with a value may stay silent, in Δ. */
 const SILENCE_MAX = 30;
 
 /** One proposer. Only what it has received survives a crash, because it may have stored that. */

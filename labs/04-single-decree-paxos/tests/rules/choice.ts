@@ -12,8 +12,8 @@ export interface Choice {
   /** The first proposal that was chosen. */
   chosen: { readonly n: number; readonly value: string; readonly ref: Ref } | null;
   /**
-   * All values that were chosen. If there are two, `one-value-chosen` reports it, and a learner of either one is not to
-   * blame.
+   * All values that were chosen. If there are two, `one-value-chosen` reports it, and a learner that learns either is
+   * not to blame.
    */
   readonly values: { [value: string]: true };
 }
@@ -104,7 +104,7 @@ function unchosen(state: Choice, value: string, ref: Ref, says: string): Violati
     return proposal === `${n} ${value}` ? [`with number ${n} by ${Object.keys(acceptors).sort().join(', ')}`] : [];
   });
   const how = accepted.length === 0 ? 'by nobody' : accepted.join('; ');
-  const because = `${says}, but it was accepted ${how}; being chosen takes ${majority} acceptors with the same number.`;
+  const because = `${says}, but it was accepted ${how}; to be chosen, it needs ${majority} acceptors with the same number.`;
   return new Violation(because, ref, ref);
 }
 
@@ -121,7 +121,7 @@ export const learnedOnce = property<Told>({
   cause: 'More `accepted` and `learned` messages arrive after the value is known, and must not be reported again.',
   lecture: 'learners',
   kind: 'always',
-  goal: 'a learner that has learned hears of the value again',
+  goal: 'a learner that already knows the value hears it again',
   exercised: ({ exercised }) => exercised,
   initial: () => ({ told: {}, exercised: false }),
   on: {

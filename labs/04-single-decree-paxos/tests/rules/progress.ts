@@ -6,7 +6,7 @@ import { isLearner, isProposer, type PaxosTypes, valueIn } from './protocol.ts';
 const { property } = typed<PaxosTypes>();
 
 interface Progress extends Choice {
-  /** By proposer: the value that the application gave it in this boot. */
+  /** By proposer: the value that the application gave it since it booted. */
   readonly wanted: { [proposer: NodeId]: string };
   /** Learners that are up and have not learned in this boot. */
   readonly waiting: { [learner: NodeId]: true };

@@ -10,7 +10,7 @@ const { property } = typed<PaxosTypes<'proposer'>>();
 const [ASKS_FROM, ASKS_TO] = [10, 20];
 
 interface Asking {
-  /** By learner that has not learned in this boot: when it last asked, or else when it booted. */
+  /** For each learner that has not learned since it booted: when it last asked, or else when it booted. */
   readonly since: { [learner: NodeId]: { readonly at: number; readonly ref: Ref; readonly did: 'booted' | 'asked' } };
   readonly delta: number;
   readonly end: number;
@@ -65,7 +65,7 @@ export const learnerAsks = property<Asking>({
       state.since[node] = { at, ref, did: 'asked' };
       if (eventOf(last.ref) === eventOf(ref) || at >= last.at + ASKS_FROM * state.delta - 1000) return state;
       const wait = Math.floor((10 * (at - last.at)) / state.delta) / 10;
-      return new Violation(`${node} ${last.did}, and asks only ${wait} Δ later.`, last.ref, ref);
+      return new Violation(`${node} ${last.did}, and asks just ${wait} Δ later.`, last.ref, ref);
     },
   },
   atEnd: (state) => overdue(state, state.end),

@@ -72,7 +72,7 @@ export const slowAccepts = (delta: number, ...share: [number] | [number, number]
   filters: [{ type: 'accept', then: { kind: 'deliver', delay: delta } }],
 });
 
-/** This many agents, and in half of the worlds half of them have unusual ids. */
+/** Names this many agents. In half of the worlds, half of them have unusual ids. */
 export const idsOf = (draw: Draw, letter: string, count: number): NodeId[] =>
   draw.chance('odd ids') < 0.5
     ? named(letter, count)

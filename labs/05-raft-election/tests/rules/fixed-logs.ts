@@ -16,7 +16,7 @@ export const leaderUpToDate = property<{ readonly logs: readonly (readonly [Node
   id: 'leader-up-to-date',
   rule: 'A leader’s log is at least as up-to-date as the logs of a majority.',
   source: 'Raft §5.4.1',
-  cause: 'A voter compared the logs wrongly, or the candidate reported a better log than it has.',
+  cause: 'A voter compared the logs incorrectly, or the candidate reported a better log than it has.',
   lecture: 'the-up-to-date-rule',
   kind: 'always',
   initial: (context) => ({

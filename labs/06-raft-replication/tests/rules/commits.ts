@@ -102,7 +102,7 @@ export const ownTermCommit = logRule({
     'A server whose last entry has a later term can still win and overwrite the old entry on every disk. ' +
     'Commit index N only if the entry at N has your current term.',
   lecture: 'figure-8',
-  goal: 'a leader whose log starts in an earlier term receives an acknowledgement',
+  goal: 'a leader whose log begins with entries from an earlier term receives an acknowledgement',
   ...counting,
   on: {
     deliver,
@@ -189,7 +189,7 @@ export const followerCommit = logRule({
     'commitIndex never decreases.',
   source: 'Raft, Figure 2: AppendEntries, step 5',
   cause:
-    'After a success, and only then: commitIndex = max(commitIndex, min(leaderCommit, prevLogIndex + ' +
+    'Only after a successful append: commitIndex = max(commitIndex, min(leaderCommit, prevLogIndex + ' +
     'entries.length)). The length of your log proves nothing, even at boot.',
   lecture: 'commitment',
   goal: 'a follower commits an entry',
@@ -199,7 +199,7 @@ export const followerCommit = logRule({
    */
   memory: () => ({ term: 0, agreed: 0, told: 0 }),
   /**
-   * `known`: the highest index that each server can ever have known to be committed. `last`: the last entries that it
+   * `known`: the highest index that each server could ever have known to be committed. `last`: the last entries that it
    * received.
    */
   shared: () => ({ known: new Map<NodeId, number>(), last: new Map<NodeId, AppendEntries>() }),
@@ -246,7 +246,7 @@ export const followerCommit = logRule({
       if (message?.type === 'appendEntries' && sentIn(handler, 'appendReply', from)?.success) {
         const { prevLogIndex, entries, leaderCommit } = message;
         const end = prevLogIndex + entries.length;
-        learn(memory, end, 0); // a wrong success violates consistency-check
+        learn(memory, end, 0); // an incorrect success reply violates consistency-check
         if (prevLogIndex >= before.commitIndex && commitIndex < Math.min(leaderCommit, end))
           return (
             `${node} accepts a request up to index ${end} with leaderCommit ${leaderCommit}, but its commitIndex ` +

@@ -103,7 +103,7 @@ function conflictWith(message: RaftMessage | null, log: StoredLog): number {
 
 export const matchingEntriesKept = logRule({
   id: 'matching-entries-kept',
-  rule: 'A follower deletes entries only from a conflict with its leader onwards.',
+  rule: 'A follower deletes entries only from the point where its log conflicts with its leader’s.',
   source: 'Raft §5.3',
   cause:
     'A message may be delayed or duplicated, and the leader may already have counted what you acknowledged ' +

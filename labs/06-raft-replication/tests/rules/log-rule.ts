@@ -67,7 +67,7 @@ export function logRule<M = null, S = null, T extends Extended = ReplicationType
   on,
   ...rule
 }: LogRule<M, S, T>) {
-  const forgotten = () => (memory?.() ?? null) as M; // null for a rule without one, as is `shared`
+  const forgotten = () => (memory?.() ?? null) as M; // null if the rule has none; likewise `shared`
   const step =
     <F extends OfNode>(judge: (fact: F, server: Replica<M>, shared: S) => Finding) =>
     (state: State<M, S>, fact: F) => {

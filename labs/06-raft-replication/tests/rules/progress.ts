@@ -90,7 +90,7 @@ const answered = (isOnce: boolean) =>
     cause:
       'A retry needs a reply too, and an old request must not displace the client’s latest. A read in an idle ' +
       'cluster needs an entry from the leader’s term and a round of heartbeats. ' +
-      'A lone leader receives no replies.',
+      'A lone leader has no followers to reply.',
     lecture: 'clients',
     kind: 'eventually',
     initial: (context) => ({ latest: new Map(), ...clusterOf(context) }),

@@ -193,7 +193,8 @@ export const readConfirmed = logRule({
     'still the leader.',
   source: 'Raft §8; thesis §6.4',
   cause:
-    'Start a new round for the read, and wait for successes from different servers in that round or a later one. ' +
+    'Start a new round for the read, and wait for success replies from distinct servers in that round ' +
+    'or a later one. ' +
     'A reply that arrives after the read may have been sent long before it.',
   lecture: 'reads',
   goal: 'a read is answered',

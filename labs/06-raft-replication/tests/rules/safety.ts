@@ -13,7 +13,7 @@ interface Written {
 
 function firstWritten(written: Written, index: number, entry: Entry, after: number, ref: Ref | null) {
   written[entry.term] ??= {};
-  const ofTerm = written[entry.term] as Written[number]; // just made
+  const ofTerm = written[entry.term] as Written[number]; // created just above
   ofTerm[index] ??= { entry, after, ref };
   return ofTerm[index];
 }
@@ -61,7 +61,7 @@ export const leaderCompleteness = logRule({
   source: 'Raft §5.4, Figure 3',
   cause:
     'Look at the commit: was the entry from the leader’s own term, and on a majority? ' +
-    'If so, one of those servers has since lost it, or has voted for a stale log.',
+    'If so, one of those servers has since lost it, or has voted for a candidate with a stale log.',
   lecture: 'why-nothing-is-lost',
   goal: 'a server becomes leader after an entry was committed',
   shared: (): Committed => ({}),

@@ -39,7 +39,7 @@ export function messagesOf(
 }
 
 /** The same messages as steps that send them to s1. */
-export function playedLeader(id: NodeId, term: number, log: readonly number[]) {
+export function scriptedLeader(id: NodeId, term: number, log: readonly number[]) {
   const { append, snapshot } = messagesOf(term, log);
   return {
     sends: (...piece: Parameters<typeof append>): Step[] => raft.says(id, append(...piece)),

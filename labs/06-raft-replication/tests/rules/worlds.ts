@@ -75,7 +75,7 @@ export function stormy(
 ): PlannedWorld {
   const { plan } = raft.rough(draw, { timeouts: mix, logs: draw.chance('logs') < 0.4, heals: true, sizes, ours });
   const { electionTimeoutMin: min, electionTimeoutMax: max } = (plan.nodes[0] as NodePlan)
-    .options as raft.ElectionOptions; // the same for all
+    .options as raft.ElectionOptions; // the same for all servers
   const ids = plan.nodes.map(({ id }) => id);
   const healAt = mix * max;
   const options = {

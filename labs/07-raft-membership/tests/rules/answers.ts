@@ -159,7 +159,7 @@ const answerRule = (rule: Rule & { readonly goal: string }, judges: (request: ra
 export const answersTrue = answerRule(
   {
     id: 'answers-true',
-    rule: 'A change is answered at most once, and the answer is true.',
+    rule: 'A change is answered at most once, and the answer is accurate.',
     source: 'the handout',
     cause:
       'Answer changed only once the entry is committed, and only if it is still your entry. After appending it, ' +
@@ -174,7 +174,7 @@ export const transferAnswersTrue = answerRule(
   {
     id: 'transfer-answers-true',
     rule:
-      'A transfer is answered at most once, and the answer is true. ' +
+      'A transfer is answered at most once, and the answer is accurate. ' +
       'A leader keeps trying for at least electionTimeoutMin.',
     source: 'thesis §3.10',
     cause: 'The timer for an earlier request is still running, or some state from an earlier term is still recorded.',

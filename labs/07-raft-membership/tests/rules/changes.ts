@@ -47,8 +47,10 @@ function areCaughtUp(step: Step): string | undefined {
   const needed = had - options.maxEntries;
   for (const learner of previous.learners.filter((id) => raft.isVoter(configuration, id))) {
     const heard = office.heard.get(learner);
-    if (heard === undefined) return `${appends}. It has received no success from ${learner} in term ${office.term}.`;
-    if (isOld(heard)) return `${appends}. It has received no success from ${learner} for ${raft.elapsed(heard, step)}.`;
+    if (heard === undefined)
+      return `${appends}. It has received no success reply from ${learner} in term ${office.term}.`;
+    if (isOld(heard))
+      return `${appends}. It has received no success reply from ${learner} for ${raft.elapsed(heard, step)}.`;
     if (needed > 0 && !office.matches.followersWith(needed, office.term).includes(learner))
       return (
         `${appends}. It has had index ${had} for a long time, but ${learner} has not even acknowledged ` +
@@ -130,7 +132,7 @@ export const learnerCaughtUp = changeRule({
   source: 'thesis §4.2.1',
   cause:
     'matchIndex shows how far the learner once got, not that it is still running. ' +
-    'Wait for a new success and check its matchIndex. A refusal proves nothing.',
+    'Wait for a new success reply and check its matchIndex. A refusal proves nothing.',
   lecture: 'learners',
   goal: 'a leader promotes a learner',
   checks: [areCaughtUp],

@@ -58,7 +58,7 @@ export const removedLeaderLeaves = raft.handlerRule({
 
 export const outsiderStands: Rule = {
   id: 'outsider-stands',
-  rule: 'A voter whose removal is in its log but not known to be committed, stands for election.',
+  rule: 'A voter whose removal is in its log but not known to be committed stands for election.',
   source: 'thesis §4.2.2',
   cause:
     'The others may need your vote, and you refuse it because your log is longer. ' +

@@ -67,7 +67,7 @@ function ignoresStranger(handler: Handler): boolean {
   return message?.type !== 'installSnapshot' && !raft.isMember(statusIn(before).configuration, from);
 }
 
-/** Where these rules still apply. The other cases are either judged by this lab's rules or allowed by its liberties. */
+/** Where these rules still apply. The other cases are either judged by this lab's rules or explicitly permitted. */
 const narrowed = new Map<AnyProperty, (handler: Handler) => boolean>([
   [raft.electedByMajority, quorums.sendsAsFollower],
   [raft.leaderStays, ({ node, after }) => raft.isVoter(statusIn(after).configuration, node)],
@@ -182,7 +182,7 @@ export const partMixed = raft.part('C', ofMixed, mixed);
 export const partD = raft.part('D', [...rulesD, ...before.D], protocol);
 export const partE = raft.part('E', [...rulesE, ...before.E], protocol);
 
-/** For tests that show the damage, where no rule ends the run early at its cause. */
+/** For tests that show the damage, where no rule stops the run early, at the root cause. */
 export const harmA = raft.part('A', [], protocol);
 export const harmD = raft.part('D', [], protocol);
 

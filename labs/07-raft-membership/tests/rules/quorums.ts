@@ -45,7 +45,7 @@ export const electedByQuorum = counted('voter', raft.electedByMajority, {
   rule: 'A candidate wins exactly when a quorum of its configuration has voted for it.',
   source: 'thesis §4.1',
   cause:
-    'Do not count against this.nodes or all members. ' +
+    'Do not base the majority on this.nodes or on all members. ' +
     'You need more than half of the voters in your latest configuration.',
   lecture: 'the-model',
   goal: 'a candidate wins',
@@ -107,7 +107,7 @@ export const readByQuorum: AnyProperty = {
   id: 'read-by-quorum',
   rule: 'A leader answers a read only once a quorum has confirmed, after the read arrived, that it is still the leader.',
   source: 'thesis §4.1, §6.4',
-  cause: 'Reads do their own counting. Learners answer heartbeats too, but their replies confirm nothing.',
+  cause: 'Reads have their own quorum count. Learners answer heartbeats too, but their replies confirm nothing.',
   lecture: 'learners',
 };
 
@@ -131,7 +131,7 @@ export function isLeaving(node: NodeId, log: raft.StoredLog, commitIndex: number
 
 export const onlyVotersStand = raft.handlerRule({
   id: 'only-voters-stand',
-  rule: 'Only a voter stands for election, or a former voter that does not know whether its removal is committed.',
+  rule: 'Only a voter, or a former voter that does not know whether its removal is committed, stands for election.',
   source: 'thesis §4.2.1, §4.2.2',
   cause:
     'Check your configuration when the timer fires and when timeoutNow arrives. ' +

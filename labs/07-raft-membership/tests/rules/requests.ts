@@ -76,7 +76,7 @@ export class Office {
   /** By id. */
   readonly open = new Map<number, raft.OperatorRequest>();
   readonly matches = new raft.Matches();
-  /** When each follower last sent a success. */
+  /** When each follower last sent a success reply. */
   readonly heard = new Map<NodeId, raft.Moment>();
   /** The entries that it has appended as leader. */
   own: (raft.Moment & { readonly index: number })[] = [];
@@ -105,7 +105,7 @@ export class Office {
   }
 }
 
-/** A leader appends an entry. Its log and its office have not been updated yet. */
+/** A leader appends an entry. Its log and its `office` have not been updated yet. */
 export interface Appending extends raft.OfNode, raft.Moment {
   readonly index: number;
   readonly entry: raft.Entry;
@@ -132,7 +132,7 @@ interface LeaderRule<M> extends Rule {
   readonly handled?: Judge<raft.RaftFacts['handled'], M>;
 }
 
-/** Each function sees the office as it was before its fact. */
+/** Each function sees `office` as it was before its fact. */
 export function leaderRule<M = null>({ memory, request, append, send, output, handled, ...rule }: LeaderRule<M>) {
   type Server = raft.Replica<{ readonly office: Office; readonly own: M }>;
   const judge = <F extends raft.OfNode>(step: Judge<F, M> | undefined, fact: F, server: Server, options: Options) => {

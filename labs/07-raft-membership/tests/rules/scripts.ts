@@ -58,7 +58,7 @@ export const takesOffice = (node: NodeId, client = 'ann'): Step[] => [
   ...raft.commits(node, raft.put(client, 1, 'a')),
 ];
 
-/** Waits until every learner that is up has been level for two heartbeat intervals. */
+/** Waits until every learner that is up has been caught up for two heartbeat intervals. */
 export const learnersKeepUp: Step = steps.wait(2 * raft.INTERVAL + raft.MOMENT);
 
 export const answers = (node: NodeId, { id }: raft.OperatorRequest): Watch => steps.output(node, { id });
@@ -82,7 +82,7 @@ const mustChange = (node: NodeId, request: raft.Change, within = timeFor(request
     `${node} does not answer ${describeRequest(request)} with changed within ${within} ms.`,
   );
 
-/** A missing `changed` violates the scenario's own rule. An immediate refusal ends the run immediately. */
+/** A missing `changed` violates the scenario's own rule. An immediate refusal ends the run at once. */
 export const makes = (node: NodeId, request: raft.Change): Step[] => [
   steps.ask(node, request),
   steps.never(

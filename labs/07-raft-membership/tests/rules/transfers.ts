@@ -129,8 +129,8 @@ export const transferCompletes: Rule = {
   rule: 'A successor that is up becomes leader within 4 heartbeat intervals.',
   source: 'thesis §3.10',
   cause:
-    'A successor that is already level sends no further reply unprompted, and one that is behind only becomes ' +
-    'level with a later reply. Stop appending as soon as the transfer starts.',
+    'A successor that has already caught up sends no further reply unprompted, and one that is behind only catches ' +
+    'up with a later reply. Stop appending as soon as the transfer starts.',
   lecture: 'leadership-transfer',
 };
 

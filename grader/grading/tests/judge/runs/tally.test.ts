@@ -53,6 +53,6 @@ test('too few runs without such a violation establish nothing', () => {
   expect(tallied([other, own], [other], []).property(own)).toEqual({
     verdict: 'not-established',
     why: 'other-rule-violated',
-    because: 'In 2 of 3 runs a rule of another part was violated, and the consequences do not count here.',
+    because: 'In 2 of 3 runs a rule from another part was violated, and the consequences do not count here.',
   });
 });

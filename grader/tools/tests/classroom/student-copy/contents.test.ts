@@ -2,11 +2,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { started } from '#dev/commands';
+import { courseOf, tiny } from '#dev/tiny-course';
 import type { GradeReport, Selection } from '#grading';
 import { labFolders, makeTempFolder, projectRoot, readProgram } from '#grading';
 import { type Files, writeFiles } from '../../../classroom/files.ts';
 import { scan } from '../../../classroom/student-copy/canaries.ts';
-import { courseFiles, leftOut } from '../../../classroom/student-copy/contents.ts';
+import { builtSuite, courseFiles, leftOut } from '../../../classroom/student-copy/contents.ts';
 import { withRecord } from '../../../classroom/student-copy/record.ts';
 import { linkPackages, tryCopy } from '../../../classroom/student-copy/trial.ts';
 
@@ -29,6 +30,21 @@ test('only the chosen labs and solutions are in it', async () => {
   const paths = [...(await copyOf(only('02-two-phase-commit', { solutions: ['02-two-phase-commit'] }))).keys()];
   expect(paths.filter((path) => /\/\d\d-/.test(path) && !path.includes('/02-'))).toEqual([]);
   expect(paths.filter((path) => path.startsWith('solutions')).length).toBe(3);
+});
+
+test('hidden tests may import each other, but never a solution', async () => {
+  const built = (path: string) =>
+    builtSuite(
+      '03-tiny',
+      courseOf(
+        tiny({
+          'solutions/03-tiny/tests/index.ts': `export * from '${path}';`,
+          'solutions/03-tiny/tests/more.ts': 'export const more = 4321;',
+        }),
+      ),
+    );
+  expect(await built('./more.ts')).toContain('4321');
+  await expect(built('../one.ts')).rejects.toThrow('solutions/03-tiny/one.ts is secret');
 });
 
 const proposer = source('solutions/04-single-decree-paxos/proposer.ts');

@@ -21,7 +21,7 @@ export const candidateAsks = handlerRule({
     }
     const begins = `${node} goes from term ${before.term} to term ${after.term}`;
     if (after.term !== before.term + 1) return `${begins}.`;
-    if (after.role !== 'candidate' && after.role !== 'leader') return `${begins}, but is ${after.role} in it.`;
+    if (after.role !== 'candidate' && after.role !== 'leader') return `${begins}, but is a ${after.role} in that term.`;
     if (after.votedFor !== node) return `${begins}, but does not vote for itself.`;
     const peer = leftOut(handler, server, 'requestVote');
     return peer === undefined || `${begins}, but does not ask ${peer} for its vote.`;
@@ -70,11 +70,11 @@ export const electedByMajority = handlerRule({
       if (isQuorum(cluster, (id) => yes.has(id)) && (stands || isAlone(cluster, node))) return true;
       const votes = `with these votes: ${describeVotes(yes, cluster)}`;
       const how =
-        before.role === 'candidate' || beginsTerm(handler) ? votes : `though it was ${before.role}, not candidate`;
+        before.role === 'candidate' || beginsTerm(handler) ? votes : `though it was a ${before.role}, not a candidate`;
       return `${node} becomes leader of term ${after.term}, ${how}.`;
     }
     if (after.role === 'candidate' && isQuorum(cluster, (id) => binding.has(id)))
-      return `${node} stays candidate in term ${after.term}, with these votes: ${describeVotes(yes, cluster)}.`;
+      return `${node} remains a candidate in term ${after.term}, with these votes: ${describeVotes(yes, cluster)}.`;
     const givesUp = stands && after.role === 'follower' && !isFromLeader(message);
     if (!givesUp || !isQuorum(cluster, (id) => !no.has(id))) return false;
     return `${node} gives up after ${message.type} from ${from}, though it can still win term ${after.term}.`;

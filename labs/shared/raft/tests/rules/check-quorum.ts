@@ -20,7 +20,7 @@ export const leaderStickiness = handlerRule({
     'keeps its term.',
   source: 'thesis §4.2.3',
   cause:
-    'Make this check before you compare the terms, and for both kinds of request. Each heartbeat restarts the period.',
+    'Do this check before you compare the terms, and for both kinds of request. Each heartbeat restarts the period.',
   lecture: 'stickiness-and-the-quorum-check',
   goal: 'a server with a live leader is asked to vote in a newer term',
   judge(handler, server) {
@@ -44,7 +44,7 @@ export const checkQuorum = handlerRule({
   rule: 'A leader steps down if no majority has answered it within twice electionTimeoutMax.',
   source: 'thesis §6.2',
   cause:
-    'Check periodically, and each time count only the servers that have sent an appendReply of your term since ' +
+    'Check periodically, and each time count only the servers that have sent an appendReply in your term since ' +
     'the last check.',
   lecture: 'stickiness-and-the-quorum-check',
   goal: 'a leader steps down within its term',
@@ -66,6 +66,9 @@ export const checkQuorum = handlerRule({
     const who = cluster.isFixed
       ? `${heard.length} of its ${memory.size} peers`
       : `only ${describeVotes(new Set(heard.filter((id) => isVoter(cluster, id))), cluster)}`;
-    return `${node} still leads term ${after.term}. In the last ${patience} ms ${who} answered a heartbeat of this term.`;
+    return (
+      `${node} still leads term ${after.term}. ` +
+      `In the last ${patience} ms ${who} answered a heartbeat from this term.`
+    );
   },
 });

@@ -174,7 +174,7 @@ export const beginsTerm = ({ before, after, message }: Handler): boolean =>
 
 // ── Time ────────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** The most by which a clock runs fast or slow. */
+/** The maximum clock drift, fast or slow. */
 export const DRIFT = 0.01;
 
 type Timed = Pick<Server, 'options' | 'resumed'>;

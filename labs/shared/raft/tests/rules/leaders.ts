@@ -73,7 +73,7 @@ export const leaderStays = handlerRule({
   id: 'leader-stays',
   rule: 'A leader that hears from a majority stays leader until it sees a newer term.',
   source: 'Raft §5.2, Figure 4',
-  cause: 'The election timer keeps running on the leader; or a message of its own term makes it step down.',
+  cause: 'The election timer keeps running on the leader; or a message from its own term makes it step down.',
   lecture: 'heartbeats',
   goal: 'a leader gets an answer to a heartbeat',
   memory: byPeer,
@@ -82,7 +82,7 @@ export const leaderStays = handlerRule({
 
 export function staysLeader(handler: Handler, server: Server<Map<NodeId, Moment>>): string | boolean {
   const { node, message, before, after } = handler;
-  // A refusal need not count, nor the answer to a snapshot.
+  // Neither a refusal nor a snapshot reply has to count.
   if (message?.type === 'appendReply' ? message.success : message?.type !== 'snapshotReply')
     noteAnswer(handler, server);
   if (before.role !== 'leader') return false;
@@ -137,13 +137,13 @@ export function isSettled(all: readonly RaftTypes['status'][]): boolean {
   return Boolean(leader) && all.every((it) => it === leader || (it?.role === 'follower' && it.term === leader?.term));
 }
 
-/** A cluster has this many of its longest timeouts to elect a leader. */
+/** The time allowed to elect a leader, in multiples of the longest timeout. */
 export const TIMEOUTS_MAX = 20;
 
 export const leaderInTheEnd = property<{ readonly majority: number; readonly up: Map<NodeId, RaftTypes['status']> }>({
   id: 'leader-in-the-end',
   rule:
-    `When a majority is up and the network is healthy, all follow the same leader within ${TIMEOUTS_MAX} ` +
+    `When a majority is up and the network is healthy, all servers follow one leader within ${TIMEOUTS_MAX} ` +
     'election timeouts.',
   source: 'Raft §5.2, §5.6',
   cause:
@@ -165,6 +165,6 @@ export const leaderInTheEnd = property<{ readonly majority: number; readonly up:
   missing({ majority, up }) {
     if (up.size < majority || isSettled([...up.values()])) return undefined;
     const all = [...up].map(([node, it]) => `${node} is ${it?.role} in term ${it?.term}`);
-    return `In the end ${all.sort().join(', ')}.`;
+    return `At the end, ${all.sort().join(', ')}.`;
   },
 });

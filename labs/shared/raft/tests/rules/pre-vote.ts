@@ -7,7 +7,7 @@ import { isUpToDate } from './servers.ts';
 import { lastEntryOf } from './stored-log.ts';
 import { describeLogs } from './voters.ts';
 
-/** The answers of all rounds, and of the latest: a pre-candidate that times out may keep them, or forget them. */
+/** The answers from all rounds, and from the latest: a pre-candidate that times out may keep them, or forget them. */
 const noAnswers = (node: NodeId) => ({ all: new Answers(node), latest: new Answers(node) });
 
 export const preVoteFirst = handlerRule({
@@ -61,7 +61,7 @@ export const preVoteAnswered = handlerRule({
   id: 'pre-vote-answered',
   rule:
     'A server grants a pre-vote if its term is newer and its log is at least as up-to-date, and refuses it ' +
-    'otherwise. A pre-vote changes nothing at the voter.',
+    'otherwise. A pre-vote does not change the voter’s state.',
   source: 'thesis §9.6',
   cause:
     'A pre-vote is a question, not a vote, so do not adopt its term, and do not read or write votedFor. ' +
@@ -79,7 +79,7 @@ export const preVoteAnswered = handlerRule({
     const reply = sentIn(handler, 'preVoteReply', from);
     if (!reply?.granted && maySayNo(handler, server)) return false;
     if (reply === undefined) return asks('It gets no answer.');
-    if (reply.asked !== message.term) return asks(`The answer has asked: ${reply.asked}.`);
+    if (reply.asked !== message.term) return asks(`The reply contains asked: ${reply.asked}.`);
     const isFresh = isUpToDate(message, lastEntryOf(server.log));
     // A server that could still cast its real vote in this term may answer either way.
     if (isFresh && message.term === before.term && (before.votedFor ?? from) === from) return false;

@@ -40,14 +40,14 @@ export const electionSafety = property<Leaders>({
   exercised: (leaders) => Object.keys(leaders).length > 0,
 });
 
-/** The candidate for whom this message shows the sender to have voted. A candidate has voted for itself. */
+/** The candidate that the sender voted for, according to this message. A candidate has voted for itself. */
 function voteIn(fact: Facts<RaftTypes>['send']): NodeId | undefined {
   const { message } = fact;
   if (message.type === 'requestVote') return fact.node;
   return message.type === 'voteReply' && message.granted ? fact.to : undefined;
 }
 
-/** Undefined for a write of something else. */
+/** Undefined for any other write. */
 function written({ op }: Facts['write']): HardState | undefined {
   if (!('key' in op) || op.key !== 'hardState') return undefined;
   return hardStateOf(op.kind === 'set' ? op.value : undefined);
@@ -96,7 +96,7 @@ export const oneVotePerTerm = property<Votes>({
       return (stored && changedVote(votes, fact, stored)) ?? votes;
     },
   },
-  goal: 'a server votes for another one',
+  goal: 'a server votes for another server',
   exercised: ({ exercised }) => exercised,
 });
 

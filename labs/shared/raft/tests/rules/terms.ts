@@ -2,7 +2,7 @@
 import { grantsVote, type Handler, handlerRule, hearsLeader, maySayNo, sentIn } from './handler-rule.ts';
 
 const gets = ({ node, before, message, from }: Handler): string =>
-  `${node}, ${before.role} in term ${before.term}, receives ${message?.type} of term ${message?.term} from ${from}.`;
+  `${node}, ${before.role} in term ${before.term}, receives ${message?.type} for term ${message?.term} from ${from}.`;
 
 export const stepsDown = handlerRule({
   id: 'steps-down',
@@ -57,7 +57,7 @@ export const statusAgrees = handlerRule({
     'it shows their term, the vote that it cast, and no leader other than that of its term.',
   source: 'the handout',
   cause:
-    'A reply carries your own term, not that of the request. Set `leader` when you win or accept a heartbeat. ' +
+    'A reply carries your own term, not the request’s. Set `leader` when you win or accept a heartbeat. ' +
     'Clear it in a new term, when you step down, and when you time out.',
   lecture: 'terms',
   goal: 'a status names a leader',
@@ -65,7 +65,7 @@ export const statusAgrees = handlerRule({
     const { node, from, sends, before, after } = handler;
     for (const { to, message } of sends) {
       if (message.type !== 'preVote' && message.term !== after.term)
-        return `${node} is in term ${after.term}, but sends ${message.type} of term ${message.term}.`;
+        return `${node} is in term ${after.term}, but sends ${message.type} for term ${message.term}.`;
       if (message.type === 'voteReply' && message.granted && after.votedFor !== to)
         return `${node} votes for ${to}, but its status has votedFor: ${after.votedFor}.`;
     }

@@ -37,10 +37,11 @@ export const requestsAnswered = handlerRule({
     if ('commitIndex' in before) return false; // from lab 06 on, consistency-check judges these answers
     if (before.role === 'leader' && before.term === message.term) return false; // election-safety is violated
     const reply = sentIn(handler, 'appendReply', from);
-    if (reply === undefined) return `${node} does not answer the heartbeat of term ${message.term} from ${from}.`;
+    if (reply === undefined) return `${node} does not answer the heartbeat for term ${message.term} from ${from}.`;
     if (reply.round !== message.round) return `${node} answers round ${message.round} with round ${reply.round}.`;
     if (message.term < before.term || message.prevLogIndex > 0) return false;
-    if (!reply.success) return `${node} refuses a heartbeat of term ${message.term}, though it knows of no newer term.`;
+    if (!reply.success)
+      return `${node} refuses a heartbeat for term ${message.term}, though it knows of no newer term.`;
     return reply.matchIndex > 0 && `${node} answers a heartbeat for index 0 with matchIndex ${reply.matchIndex}.`;
   },
 });
@@ -49,14 +50,14 @@ export const staleLogRefused = handlerRule({
   id: 'stale-log-refused',
   rule: 'A server does not vote for a candidate whose log is less up-to-date than its own.',
   source: 'Raft §5.4.1',
-  cause: 'Compare the terms of the last entries first. The length decides only if they are equal.',
+  cause: 'Compare the terms of the last entries first. Length matters only if they are equal.',
   lecture: 'the-up-to-date-rule',
   goal: 'a candidate with a stale log asks a server that is free to vote for it',
   readsLog: true,
   judge(handler, server) {
     const { node, message, from, before, after } = handler;
     if (message?.type !== 'requestVote' || isUpToDate(message, lastEntryOf(server.log))) return false;
-    // A vote may be repeated, though the log has grown since, as in hashicorp/raft.
+    // A vote may be repeated, even if the log has since grown, as in hashicorp/raft.
     if (message.term === before.term && before.votedFor === from) return false;
     const spends = after.votedFor === from && before.votedFor !== from;
     if (!spends && !grantsVote(handler)) return isFree(handler, server);

@@ -1,8 +1,12 @@
 /** The rules and tests of this lab. */
-import { type Draw, drawFaults, roleOf, Type, type TypesOf, testsOf, typed, Violation } from '#course';
+import { type Draw, drawFaults, type Protocol, roleOf, Type, type TypesOf, testsOf, typed, Violation } from '#course';
 import { Message, type Options } from '../messages.ts';
 
-const protocol = { id: 'ring', message: Message, roles: { election: roleOf('Election', { output: Type.Integer() }) } };
+const protocol = {
+  id: 'ring',
+  message: Message,
+  roles: { election: roleOf('Election', { output: Type.Integer() }) },
+} satisfies Protocol;
 const { property } = typed<TypesOf<typeof protocol, Options>>();
 
 const greatestWins = property<{ greatest: number; told: string[] }>({

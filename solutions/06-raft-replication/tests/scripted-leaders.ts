@@ -49,7 +49,7 @@ function entryAt(draw: Draw, index: number, term: number): raft.Entry {
 }
 
 /** With `compactAfter`, the leaders send snapshots too. */
-export function playedLeaders(draw: Draw, compactAfter: number | null): PlannedWorld {
+export function scriptedLeaders(draw: Draw, compactAfter: number | null): PlannedWorld {
   const nodes = raft.servers([{ compactAfter, heartbeatInterval: 20, ...raft.timeout(TIMEOUT) }], 4);
   const voters = nodes.map(({ id }) => id);
   const [requests, faults]: [RequestPlan[], Fault[]] = [[], []];
@@ -62,7 +62,7 @@ export function playedLeaders(draw: Draw, compactAfter: number | null): PlannedW
   let held: readonly number[] = [];
   for (const { id, term, entries, committed } of succession(draw)) {
     const log = entries.map((entry) => entry.term);
-    // One of its log.
+    // An index within its log.
     const { append, snapshot } = raft.messagesOf(term, log, voters, (index) => entries[index - 1] as raft.Entry);
     say(id, raft.requestVote(term, log.slice(0, log.indexOf(term))));
     let isCutShort = false;
