@@ -62,7 +62,12 @@ const at = (time: number, process: string) => ({ time, process });
 test.each<[clocks.PropertyTestOf, args: Json[], correct: boolean, why: string]>([
   [clocks.totalOrder, [at(1, 'n10'), at(2, 'n2')], true, 'true.'],
   [clocks.totalOrder, [at(2, 'n2'), at(1, 'n10')], false, 'false.'],
-  [clocks.totalOrder, [at(1, 'n2'), at(1, 'n10')], true, 'the order of nodes decides, in which n2 comes first: true.'],
+  [
+    clocks.totalOrder,
+    [at(1, 'n2'), at(1, 'n10')],
+    true,
+    'the order of nodes breaks the tie, and n2 comes first: true.',
+  ],
   [clocks.totalOrder, [at(1, 'n2'), at(1, 'n2')], false, 'false.'],
   [clocks.happenedBefore, [[1, 0], [1, 1]], true, 'true.'], // biome-ignore format: a row of the table
   [clocks.happenedBefore, [[1, 1], [1, 0]], false, 'false.'], // biome-ignore format: as above

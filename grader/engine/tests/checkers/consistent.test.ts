@@ -142,7 +142,7 @@ test.each([
   [
     'an answer without a request',
     [output({ id: 'constructor', output: 0 }, 3)],
-    'A received an answer to constructor, which it never requested.',
+    'A received an answer to constructor, a request that it never made.',
   ],
 ])('%s', (_, facts, because) => {
   expect(run(linearizable(operations), facts).violated[0]?.violation.because).toBe(because);

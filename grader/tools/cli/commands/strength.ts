@@ -89,7 +89,7 @@ function summary(
     `${plural(variants.length, 'known-wrong variant')}, caught: ${tool.surenessText(variants)}`,
     `points lost on rules that they do not violate: ${tool.collateralText(variants)}`,
     `${plural(mutants.made, 'mutant')}: ${mutants.killed} killed, ${mutants.survivors.length} survive, ` +
-      `${mutants.explained.length} explained, ${mutants.refused} do not compile, ${mutants.ignored} in note() calls`,
+      `${mutants.explained.length} explained, ${mutants.refused} do not compile, ${mutants.ignored} in note()`,
     `mutation score ${mutants.score} %`,
   ];
   const left = mutants.survivors.map(

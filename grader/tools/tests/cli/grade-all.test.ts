@@ -43,7 +43,11 @@ test('keeps the lines so far when it is interrupted', async () => {
   expect([code, printed]).toEqual([130, expect.stringMatching(/01 .*\n! Interrupted/)]);
 });
 
-test.each(['--part A', '--path here', '--format json', '--out a.txt'])('%s needs one lab', async (flag) => {
+test.each(['--part A', '--path here', '--format json', '--out a.txt'])('%s requires a single lab', async (flag) => {
   const { code, printed, asked } = await run(`grade all ${flag}`);
-  expect([code, asked, printed]).toEqual([2, [], expect.stringContaining(`${flag.split(' ')[0]} needs one lab`)]);
+  expect([code, asked, printed]).toEqual([
+    2,
+    [],
+    expect.stringContaining(`${flag.split(' ')[0]} requires a single lab`),
+  ]);
 });

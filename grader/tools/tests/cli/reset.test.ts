@@ -27,7 +27,7 @@ test('asks, backs up the work byte for byte, and never overwrites an earlier cop
   const { root, reset, read } = course();
   expect(await reset([], 'y')).toContain('Reset one.ts, two.ts. Your work is in .lockstep/before-reset/03-1/.');
   expect([read(ONE), read(TWO), read('labs/logbook.txt')]).toEqual(['todo 1\n', 'todo 2\n', `hints ${LAB} A 1\n`]);
-  expect(await reset([])).toContain('0 There is nothing to reset');
+  expect(await reset([])).toContain('0 Nothing to reset');
   writeFileSync(join(root, ONE), 'again');
   await reset(['--yes']);
   expect(['03-1', '03-2'].map((copy) => read(`.lockstep/before-reset/${copy}/one.ts`))).toEqual([

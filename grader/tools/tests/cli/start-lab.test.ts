@@ -91,7 +91,9 @@ test('never overwrites work, and begins again when the work is moved away', asyn
   const { root, start, read } = course(head + begin + end);
   await start('06');
   const work = read(NEXT);
-  expect(await start('06', '--from', 'reference')).toMatch(/^2 .*no longer the skeleton, so nothing was changed/);
+  expect(await start('06', '--from', 'reference')).toMatch(
+    /^2 .*no longer matches the skeleton, so nothing was changed/,
+  );
   expect(read(NEXT)).toBe(work);
   rmSync(join(root, NEXT));
   expect(await start('06', '--from', 'reference')).toContain('0 Copied solutions/');

@@ -32,7 +32,7 @@ test('a sound lab: the page, the line in the README, exit 0; the second run prin
   2 correct programs (the solution, the alternatives) on 1,000 seeds per storm
   2 known-wrong variants, caught: 2 always
   points lost on rules that they do not violate: median 5, maximum 5
-  11 mutants: 9 killed, 0 survive, 1 explained, 1 do not compile, 0 in note() calls
+  11 mutants: 9 killed, 0 survive, 1 explained, 1 do not compile, 0 in note()
   mutation score 100 %
 
   The smallest set of tests that catches all of them: 2 of 3 (safe-law,

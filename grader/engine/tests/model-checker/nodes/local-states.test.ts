@@ -154,7 +154,7 @@ describe('there is no state after a node error', () => {
     {
       what: 'a message of another form',
       kind: 'refused',
-      text: /onRequest of p1 sends/,
+      text: /onRequest of p1 sent/,
       make: (Node) =>
         class T extends base(Node) {
           override onRequest() {

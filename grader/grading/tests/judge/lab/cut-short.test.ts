@@ -27,7 +27,7 @@ test.each<[string, ProgramSource]>([
   expect(some).toMatchObject({
     verdict: 'not-established',
     why: 'cut-short',
-    because: 'Only 3 of 100 runs were made: too few to compare their mean.',
+    because: 'Only 3 of 100 runs were performed: too few to compare their mean.',
     runs: { tried: 3, failed: 0 },
     measured: null,
   });

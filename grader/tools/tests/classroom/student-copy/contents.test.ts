@@ -127,6 +127,6 @@ test('the trial refuses a copy whose skeleton is a solution', async () => {
   const lab = '00-warm-up';
   const copy = new Map(await copyOf(only(lab))).set(`labs/${lab}/client.ts`, source(`solutions/${lab}/client.ts`));
   await expect(tryCopy(copy, [lab], { signal: new AbortController().signal, onStep() {} })).rejects.toThrow(
-    /lab 00: the skeleton gets no points\.\nIt gets \d+ of 100 points/,
+    /lab 00: the skeleton gets no points\.\nIt scores \d+ of 100 points/,
   );
 });

@@ -105,8 +105,8 @@ describe('folders and archives', () => {
     ).toEqual([
       'ada: 10 10 | ada (10).zip is the latest attempt and was used instead of ada.zip, ada (9).zip.',
       'bob late: l l | bob_late is the latest attempt and was used instead of bob-try2.',
-      'cy: 10 10 | v10/one.ts was graded, not v9/one.ts, which differs.',
-      'di: new new | one.ts was graded, not backup/one.ts, which differs.',
+      'cy: 10 10 | v10/one.ts was graded instead of v9/one.ts, which has different contents.',
+      'di: new new | one.ts was graded instead of backup/one.ts, which has different contents.',
       'ed late: 2 2 | ed_late (2) is the latest attempt and was used instead of ed(1).',
       'student-1: 1 1',
       'student-2: 2 2',
@@ -254,7 +254,7 @@ describe('exports', () => {
       'canvas',
       'anon [aB3xZ]: n n',
       'hoppergrace [9]: The upload has none of the files for lab 03 (one.ts, two.ts), only text.html.',
-      'lovelaceada [7] late: a a | one-1.ts was graded, not one.ts, which differs.',
+      'lovelaceada [7] late: a a | one-1.ts was graded instead of one.ts, which has different contents.',
       'ивановиван [8]: i i',
     ]);
   });
