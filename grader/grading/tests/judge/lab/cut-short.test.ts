@@ -31,7 +31,7 @@ test.each<[string, ProgramSource]>([
     runs: { tried: 3, failed: 0 },
     measured: null,
   });
-  const because = 'Only 1 of 100 runs was made: too few to compare their mean.';
+  const because = 'Only 1 of 100 runs was performed: too few to compare their mean.';
   expect(await cost(source, { seed: 17 })).toMatchObject({ verdict: 'not-established', why: 'cut-short', because });
 });
 
