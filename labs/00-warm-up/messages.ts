@@ -2,7 +2,7 @@
  * The messages between clients, servers and the application. Each one is both a type for you to program with and a
  * schema that is checked at run time.
  */
-import { record, type Static, Type, tagged } from '#course';
+import { record, type Static, Type, tagged } from '#schemas';
 
 const Id = Type.String({ minLength: 1 });
 

@@ -2,7 +2,7 @@
  * The messages, requests, outputs and statuses of lab 02. Each schema is both a type and a run-time check. Every object
  * is closed: an extra field is rejected, just like a missing one.
  */
-import { record, type Static, Type, tagged } from '#course';
+import { record, type Static, Type, tagged } from '#schemas';
 
 const Name = Type.String({ minLength: 1 });
 

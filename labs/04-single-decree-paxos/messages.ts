@@ -2,7 +2,7 @@
  * The messages, requests, outputs and statuses of lab 04. Each schema is both a type and a run-time check. Every object
  * is closed: an extra field is rejected, just like a missing one.
  */
-import { record, type Static, Type, tagged } from '#course';
+import { record, type Static, Type, tagged } from '#schemas';
 
 const Agent = Type.String({ minLength: 1 });
 const ProposalNumber = Type.Integer({ minimum: 1 });

@@ -7,6 +7,7 @@ export const groups = ['contract', 'engine', 'grading', 'views', 'tools', 'dev']
 export const outside: readonly (readonly [files: RegExp, mayImport: readonly string[]])[] = [
   [/^labs\/[^/]+\/tests\/etcd\//, ['#contract', '#engine', '#grading', 'labs']],
   [/^labs\/[^/]+\/tests\/lab\.test\.ts$/, ['#editor']],
+  [/^labs\/.*\/messages\.ts$/, ['#contract', '#schemas', 'labs']],
   [/^labs\//, ['#contract', '#course', 'labs']],
   [/^solutions\/[^/]+\/tests\//, ['#contract', '#course', 'labs', 'solutions']],
   [/^solutions\/.*\.test\.ts$/, [...groups.map((it) => `#${it}`), '#course', 'labs', 'solutions']],

@@ -1,5 +1,12 @@
-/** Short forms for schemas of messages, requests, outputs and status. They are closed: an extra field is refused. */
+/**
+ * Short forms for the schemas of messages, requests, outputs and statuses. They are closed: extra fields are rejected.
+ *
+ * A lab's `messages.ts` imports this file as `#schemas`. Students' files import that one, so with `#course` every type
+ * check of their code would also load the whole engine.
+ */
 import { type TSchema, Type } from '@sinclair/typebox';
+
+export { type Static, Type } from '@sinclair/typebox';
 
 interface Fields {
   [name: string]: TSchema;

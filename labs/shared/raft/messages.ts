@@ -3,7 +3,7 @@
  * each lab's `messages.ts` exports the ones that it uses. § refers to a section of the paper (Ongaro & Ousterhout,
  * 2014).
  */
-import { record, type Static, Type, tagged } from '#course';
+import { record, type Static, Type, tagged } from '#schemas';
 
 const ServerId = Type.String({ minLength: 1 });
 const ServerOrNull = Type.Union([ServerId, Type.Null()]);

@@ -1,4 +1,4 @@
-import { type Static, Type, tagged } from '#course';
+import { type Static, Type, tagged } from '#schemas';
 
 const number = Type.Integer();
 export const Message = Type.Union([tagged('candidate', { number }), tagged('elected', { number })]);
