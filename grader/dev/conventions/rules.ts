@@ -82,4 +82,4 @@ export const columnsMax = 120;
 /**
  * How many lines of code may be wider, such as long regular expressions and rows of test data. Only ever lower this.
  */
-export const wideLinesMax = 149;
+export const wideLinesMax = 129;

@@ -5,7 +5,8 @@
  * The long form gives every alternative a quick run. In addition, the solution gets every point with 50 seeds and with
  * complete model checks and statistical tests, and the alternatives violate nothing with the same seeds and at the
  * start of each model check and statistical test. Each variant is caught by the test that it names: here if that is a
- * property test or a statistical test, otherwise in `shrink-failure.test.ts`. The exhaustive form leaves nothing out.
+ * property test or a statistical test, otherwise in `shrink-counterexample.test.ts`. The exhaustive form leaves nothing
+ * out.
  */
 import { afterAll, expect, test } from 'vitest';
 import { isExhaustive, isLong, sampled } from '#dev/form';
