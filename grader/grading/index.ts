@@ -10,6 +10,7 @@ export { anyJson, compileCodec } from './codec/index.ts';
 export { compileProtocol } from './course/compile-protocol.ts';
 export { coverageOf, domainTable } from './course/domain.ts';
 export { CourseError, UsageError } from './course/errors.ts';
+export { featureProblems } from './course/features.ts';
 export {
   backendOf,
   boundsOf,
@@ -22,7 +23,7 @@ export {
   worldSeed,
 } from './course/make-world.ts';
 export { givenPath, Manifest } from './course/manifest.ts';
-export { rulesOf } from './course/rules-of.ts';
+export { basesOf, isRemark, rulesOf, withoutRemarks } from './course/rules-of.ts';
 export { record } from './course/schemas.ts';
 export * as steps from './course/steps.ts';
 export {
@@ -30,6 +31,7 @@ export {
   type ModelCheck,
   type PlannedWorld,
   type Protocol,
+  type Rule,
   type Scenario,
   type StatisticalTest,
   type Storm,

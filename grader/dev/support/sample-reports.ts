@@ -1,5 +1,5 @@
 /** Hand-written reports, for the tests of everything that shows reports. */
-import type { Counterexample, GradeReport, PartResult, TestResult, Verdict } from '#grading';
+import type { Counterexample, GradeReport, PartResult, PropertyResult, TestResult, Verdict } from '#grading';
 
 const partA = { id: 'A', title: 'Logical clock', bonus: false } as const;
 const partB = { id: 'B', title: 'Mutual exclusion', bonus: false } as const;
@@ -131,7 +131,12 @@ const noFailure: Counterexample = {
 
 const worst: readonly Verdict[] = ['rejected', 'threw', 'stopped', 'violated', 'todo', 'not-established', 'passed'];
 
-function propertyOf(id: string, tests: readonly TestResult[]): PartResult['properties'][number] {
+const classes: Readonly<Record<string, PropertyResult['class']>> = {
+  'every-request-granted': 'liveness',
+  'message-cost': 'cost',
+};
+
+function propertyOf(id: string, tests: readonly TestResult[]): PropertyResult {
   const [rule, source, of, ids] = rules[id]!; // as above
   const judged = tests.filter((test) => ids.includes(test.id));
   const blamed = judged.filter(
@@ -144,6 +149,7 @@ function propertyOf(id: string, tests: readonly TestResult[]): PartResult['prope
     id,
     rule,
     source,
+    class: classes[id] ?? 'safety',
     points: verdict === 'passed' ? of : 0,
     of,
     verdict,
@@ -162,7 +168,7 @@ export function sampleReport(
   const partOf = (part: typeof partA | typeof partB | typeof partD, ids: readonly string[]): PartResult => {
     const properties = ids.map((id) => propertyOf(id, tests));
     const sum = (field: 'points' | 'of') => properties.reduce((total, it) => total + it[field], 0);
-    return { ...part, points: sum('points'), of: sum('of'), properties };
+    return { ...part, buildsOn: [], points: sum('points'), of: sum('of'), properties, charges: [], cap: null };
   };
   const parts = [
     partOf(partA, ['clock-condition', 'total-order']),
@@ -172,7 +178,7 @@ export function sampleReport(
   const total = (bonus: boolean, field: 'points' | 'of') =>
     parts.filter((part) => part.bonus === bonus).reduce((sum, part) => sum + part[field], 0);
   return {
-    format: 4,
+    format: 5,
     lab: { id: '01-lamport-clock', title: 'Lamport clock' },
     program: 'handed in',
     sourceHash: '5f3c'.padEnd(64, '0'),

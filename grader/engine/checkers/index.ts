@@ -13,7 +13,7 @@ export { keyValue, type RegisterInput, register } from './consistency/models.ts'
 export { checkSessions, type Guarantee, guarantees } from './consistency/sessions.ts';
 export { linearizable, sequentiallyConsistent, sessionGuarantees } from './consistent.ts';
 export { Folds, type Violated } from './folds.ts';
-export { inherited } from './inherited.ts';
+export { inherited, type KeptRules, keptRules } from './inherited.ts';
 export {
   type AnyProperty,
   contextOf,
@@ -24,6 +24,8 @@ export {
   type PropertyContext,
   property,
   type Rule,
+  type RuleClass,
+  ruleClasses,
   unscored,
   Violation,
 } from './property.ts';

@@ -1,12 +1,31 @@
 /**
- * A program that is extended must still obey its earlier rules. Together they count as one rule, and the report names
- * the one that was violated.
+ * A program that is extended must still obey its earlier rules. Those of one class count as one rule, and the report
+ * names the one that was violated.
  */
 import type { Ref } from '../trace/events.ts';
 import { Folds, type Violated } from './folds.ts';
 import { type AnyProperty, type FactKind, type Facts, type Property, type Rule, Violation } from './property.ts';
 
-export interface Inheritance extends Rule {
+/** One rule for the earlier safety rules, one for the liveness rules, and one for all the others. */
+export type KeptRules = { readonly [group in 'safety' | 'liveness' | 'conventions']: Rule };
+
+/** `keptRules('election', 'lab 05', …)` makes `election-safety-kept`, `election-liveness-kept` and so on. */
+export function keptRules(prefix: string, from: string, about: Pick<Rule, 'source' | 'cause' | 'lecture'>): KeptRules {
+  const kept = (group: keyof KeptRules, what: string) => ({
+    ...about,
+    id: `${prefix}-${group}-kept`,
+    rule: `The ${what} of ${from} still hold.`,
+  });
+  return {
+    // The lab that introduced each step has shown which guarantee it protects.
+    safety: { ...kept('safety', 'safety rules'), class: 'safety', isGuarantee: true },
+    liveness: { ...kept('liveness', 'liveness rules'), class: 'liveness' },
+    conventions: { ...kept('conventions', 'conventions'), class: 'convention' },
+  };
+}
+
+export interface Inheritance {
+  readonly kept: KeptRules;
   /** Where the rules were introduced: "lab 05". */
   readonly from: string;
   /** The folder in lectures/ that explains them. */
@@ -16,6 +35,19 @@ export interface Inheritance extends Rule {
   readonly goalOf: AnyProperty;
 }
 
+const groupOf = (rule: Rule): keyof KeptRules =>
+  rule.class === 'safety' || rule.class === 'liveness' ? rule.class : 'conventions';
+
+/**
+ * Up to three properties, so that a harmless violation neither hides a serious one nor counts as one. For storms and
+ * scenarios: a model check cannot serialise their state.
+ */
+export const inherited = (inheritance: Inheritance): AnyProperty[] =>
+  Object.entries(inheritance.kept).flatMap(([group, own]) => {
+    const properties = inheritance.properties.filter((it) => groupOf(it) === group);
+    return properties.length === 0 ? [] : [combined(own, { ...inheritance, properties })];
+  });
+
 interface State {
   readonly earlier: Folds;
   /** Null once the goal is reached. */
@@ -23,8 +55,7 @@ interface State {
   last: Ref;
 }
 
-/** For storms and scenarios: a model check cannot serialise its state. */
-export function inherited({ from, notes, properties, goalOf, ...own }: Inheritance): Property<State> {
+function combined(own: Rule, { from, notes, properties, goalOf }: Inheritance): Property<State> {
   const named = ({ property: rule, violation: { because, first, second, drawing } }: Violated) =>
     new Violation(`${because} This is ${rule.id} from ${from}.`, first, second, drawing, { rule, notes });
   const step = (kind: FactKind) => (state: State, fact: Facts[FactKind]) => {

@@ -72,12 +72,29 @@ export interface Fold<S, T extends ProtocolTypes = JsonTypes> {
 }
 
 /**
+ * How serious it is to violate a rule, most serious first.
+ *
+ * - `safety`: a guarantee, or a step whose violation can break one. A violation caps the points of whole parts.
+ * - `liveness`: without it, something that must happen may never happen.
+ * - `result`: the statistic or the answer that its part is about, such as a table from a paper.
+ * - `cost`, `convention`: everything else. A program that violates only these is still safe and live.
+ */
+export const ruleClasses = ['safety', 'liveness', 'result', 'cost', 'convention'] as const;
+export type RuleClass = (typeof ruleClasses)[number];
+
+/**
  * A sentence of the handout that earns points. A property includes its rule; scenarios, property tests and statistical
  * tests add their own.
  */
 export interface Rule {
   /** Kebab-case; unique in its lab. */
   readonly id: string;
+  readonly class?: RuleClass;
+  /**
+   * For a safety rule: it states what the protocol guarantees to its users. Any other safety rule is a step, and needs
+   * a variant that shows how violating it breaks a guarantee.
+   */
+  readonly isGuarantee?: boolean;
   /** The sentence itself. */
   readonly rule: string;
   /** Its source: "Lamport 1978, rule 5". */
@@ -94,7 +111,7 @@ export type Property<S, T extends ProtocolTypes = JsonTypes> = Rule &
   Fold<S, T> &
   (
     | {
-        /** `always`: a safety property, which must never be violated. `atMost`: the same, for a bound on a cost. */
+        /** `always`: an invariant, which must never be violated. `atMost`: the same, for a bound on a cost. */
         readonly kind: 'always' | 'atMost';
         /** What a run of the student's nodes must reach, since a run that does nothing violates nothing: in words … */
         readonly goal: string;

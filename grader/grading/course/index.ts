@@ -4,7 +4,7 @@
  * disk.
  *
  * `typed.ts` gives rules and tests the types of a lab's protocol, `domain.ts` describes what a lab promises about its
- * worlds, and `fault-profile.ts` describes the faults of a storm. To add a kind of test, start in `suite.ts`. To add a
+ * worlds, and `fault-profile.ts` and `features.ts` describe what a storm mixes. To add a kind of test, start in `suite.ts`. To add a
  * field to `lab.json`, start in `manifest.ts`.
  */
 export { type Static, type TSchema, Type } from '@sinclair/typebox';
@@ -38,6 +38,8 @@ export {
   type Guarantee,
   guarantees,
   inherited,
+  type KeptRules,
+  keptRules,
   keyValue,
   linearizable,
   type Model,
@@ -56,6 +58,7 @@ export {
 export { domain, type FirstRequests, maybe, sharesOf, textsOf, within } from './domain.ts';
 export { entry, own } from './entry.ts';
 export { type Amount, drawFaults, type FaultProfile, type FaultScope } from './fault-profile.ts';
+export type { Features, Mixture } from './features.ts';
 export { record, tagged } from './schemas.ts';
 export * as steps from './steps.ts';
 export * from './suite.ts';

@@ -22,6 +22,7 @@ import {
   World,
 } from '#engine';
 import { compileProtocol } from './compile-protocol.ts';
+import { mixtureOf } from './features.ts';
 import type { Manifest } from './manifest.ts';
 import type { ModelCheck, PlannedWorld, Scenario, StatisticalTest, Storm } from './suite.ts';
 
@@ -53,8 +54,11 @@ export const boundsOf = (manifest: Pick<Manifest, 'bounds'>): Bounds => ({
 export const worldSeed = (test: WorldTest, seed: number): number => finish(mixText(mix(0, seed), test.id));
 
 /** The world that a seed draws, before any choices. */
-export const worldOf = (test: Exclude<WorldTest, ModelCheck>, seed: number): PlannedWorld =>
-  test.kind === 'scenario' ? test.world : test.world(drawFrom(worldSeed(test, seed)));
+export function worldOf(test: Exclude<WorldTest, ModelCheck>, seed: number): PlannedWorld {
+  if (test.kind === 'scenario') return test.world;
+  const draw = drawFrom(worldSeed(test, seed));
+  return test.kind === 'storm' ? test.world(draw, mixtureOf(draw, test.features)) : test.world(draw);
+}
 
 export function makeWorld(
   test: WorldTest,

@@ -6,15 +6,21 @@ import { type Static, Type } from '@sinclair/typebox';
 
 const closed = { additionalProperties: false };
 const Kebab = Type.String({ pattern: '^[a-z0-9]+(-[a-z0-9]+)*$' });
+const PartId = Type.String({ pattern: '^[A-Z]$' });
 
 export const Part = Type.Object(
   {
-    id: Type.String({ pattern: '^[A-Z]$' }),
+    id: PartId,
     title: Type.String({ minLength: 1 }),
     /** Bonus parts (★) do not count towards the 100 points. */
     bonus: Type.Optional(Type.Boolean()),
-    /** Property or rule id → points. */
-    points: Type.Record(Kebab, Type.Integer({ minimum: 1 }), closed),
+    /**
+     * The earlier parts whose code this part needs. A safety violation in one of them caps this part too. Default: all
+     * earlier parts that are not bonus parts.
+     */
+    buildsOn: Type.Optional(Type.Array(PartId, { uniqueItems: true })),
+    /** Rule id → points. A rule with 0 points in every part is a remark: a violation is reported, but costs nothing. */
+    points: Type.Record(Kebab, Type.Integer({ minimum: 0 }), closed),
     /** Hints in the form of questions, from the gentlest to the most explicit. */
     hints: Type.Array(Type.String({ minLength: 1 }), { minItems: 1 }),
     /** What the student's program can do once the part has all its points: one sentence. */
@@ -59,6 +65,11 @@ export const Manifest = Type.Object(
      */
     lecture: Type.Optional(Type.String({ pattern: '^[0-9]{2}-[a-z0-9-]+$' })),
     parts: Type.Array(Part, { minItems: 1 }),
+    /**
+     * The percentage of its points that a part can earn despite a safety violation or an exception, rounded up to whole
+     * points. Default 50. 100 turns the cap off.
+     */
+    safetyCap: Type.Optional(Type.Integer({ minimum: 0, maximum: 100 })),
     /**
      * Test id → its share in a quick run, overriding the default (`judge/kinds/quick.ts`): seeds of a storm, states of
      * a model check, or runs of a statistical test between checks of its metrics. 0: the test is only part of a

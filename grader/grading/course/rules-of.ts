@@ -29,10 +29,31 @@ export const establishes = (test: Test, ruleId: string): boolean =>
   rulesOf(test).some(({ id, isUnscored }) => id === ruleId && !isUnscored);
 
 /**
- * The part that a test's rule counts towards: the test's own, or else the first part that has points for the rule.
+ * The part that a test's rule counts towards: the test's own, or else the first part that lists the rule.
  * A test of the whole program therefore also checks the rules of earlier parts, but for those only a violation counts.
  */
 export function partOf(ruleId: string, test: Pick<Test, 'part'>, { parts }: Pick<Manifest, 'parts'>): string {
   const having = parts.filter(({ points }) => points[ruleId] !== undefined).map(({ id }) => id);
   return having.includes(test.part) ? test.part : (having[0] ?? test.part);
+}
+
+/** Whether the rule has 0 points in every part that lists it. Violating it is reported, but fails no test. */
+export function isRemark(ruleId: string, { parts }: Pick<Manifest, 'parts'>): boolean {
+  const listed = parts.flatMap(({ points }) => points[ruleId] ?? []);
+  return listed.length > 0 && listed.every((points) => points === 0);
+}
+
+/** The test without the properties that are remarks, so that a run ends only at a violation that counts. */
+export function withoutRemarks<T extends Test>(test: T, manifest: Pick<Manifest, 'parts'>): T {
+  if (!('properties' in test) || !test.properties.some(({ id }) => isRemark(id, manifest))) return test;
+  return { ...test, properties: test.properties.filter(({ id }) => !isRemark(id, manifest)) };
+}
+
+/** The ids of the parts that this part builds on, directly or indirectly, in the order of the manifest. */
+export function basesOf(partId: string, { parts }: Pick<Manifest, 'parts'>): string[] {
+  const place = parts.findIndex(({ id }) => id === partId);
+  const earlier = parts.slice(0, place);
+  const direct = parts[place]?.buildsOn ?? earlier.flatMap(({ id, bonus }) => (bonus ? [] : [id]));
+  const all = new Set(direct.flatMap((id) => [id, ...basesOf(id, { parts })]));
+  return earlier.map(({ id }) => id).filter((id) => all.has(id));
 }

@@ -17,9 +17,10 @@ import type {
   WorldModel,
   WorldPlan,
 } from '#engine';
+import type { Mixture } from './features.ts';
 import { referenceName } from './manifest.ts';
 
-export type { Rule } from '#engine';
+export type { Rule, RuleClass } from '#engine';
 
 /** One class of a protocol: its file, and the schemas of what it exchanges with the application. */
 export interface Role<Request = TSchema, Output = TSchema, Status = TSchema> {
@@ -88,7 +89,10 @@ export interface Storm extends TestBase {
   readonly properties: readonly AnyProperty[];
   /** Default 500. */
   readonly seeds?: number;
-  readonly world: (draw: Draw) => PlannedWorld;
+  /** The names of the lab's features (`features.ts`) that its worlds may have. Default: none. */
+  readonly features?: readonly string[];
+  /** `has` says which of `features` are in this run's mixture. A storm may ignore it for a feature that it is about. */
+  readonly world: (draw: Draw, has: Mixture) => PlannedWorld;
 }
 
 /** A hand-written schedule. */

@@ -29,6 +29,7 @@ export { affectedParts, affectedTests } from './lab/affected.ts';
 export { runsOf } from './lab/judge-tests.ts';
 export { entriesIn } from './lab/lab-files.ts';
 export { type OfficialKey, officialKeyOf } from './lab/official.ts';
+export { pointsOf } from './lab/score.ts';
 export {
   Counterexample,
   GradeReport,

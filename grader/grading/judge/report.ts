@@ -4,7 +4,7 @@
  * renders it.
  */
 import { type Static, Type } from '@sinclair/typebox';
-import type { ClientLines, Quorums, TraceEvent } from '#engine';
+import { type ClientLines, type Quorums, ruleClasses, type TraceEvent } from '#engine';
 import { reasons, verdicts } from './verdict.ts';
 
 const closed = { additionalProperties: false };
@@ -97,6 +97,8 @@ export const PropertyResult = Type.Object(
     id: Type.String(),
     rule: Type.String(),
     source: Type.String(),
+    class: oneOf(...ruleClasses),
+    /** Before its part's `charges` and `cap`. */
     points: Type.Integer(),
     of: Type.Integer(),
     verdict: Verdict,
@@ -111,14 +113,34 @@ export const PropertyResult = Type.Object(
 
 export type PropertyResult = Static<typeof PropertyResult>;
 
+/** The limit on a part's points after a safety violation, an exception, or a run that did not end. */
+const Cap = Type.Object(
+  {
+    points: Type.Integer(),
+    /** `safetyCap` in lab.json. */
+    percent: Type.Integer(),
+    cause: oneOf('safety', 'exception', 'endless'),
+    /** The part whose tests found the cause, and the safety rule if that is the cause. */
+    part: Type.String(),
+    rule: nullable(Type.String()),
+  },
+  closed,
+);
+
 export const PartResult = Type.Object(
   {
     id: Type.String(),
     title: Type.String(),
     bonus: Type.Boolean(),
+    /** The parts that it builds on, directly or indirectly. */
+    buildsOn: Ids,
+    /** The points of its `properties`, less its `charges`, and at most its `cap`. */
     points: Type.Integer(),
     of: Type.Integer(),
     properties: Type.Array(PropertyResult),
+    /** Rules of earlier parts that only this part's tests found violated. Their points come off this part. */
+    charges: Type.Array(PropertyResult),
+    cap: nullable(Cap),
   },
   closed,
 );
@@ -226,7 +248,7 @@ const Problem = Type.Object(
 
 export const GradeReport = Type.Object(
   {
-    format: Type.Literal(4),
+    format: Type.Literal(5),
     lab: Type.Object({ id: Type.String(), title: Type.String() }, closed),
     /** "handed in", "solution", "variant ID", "alternative ID", or the folder given. */
     program: Type.String(),
@@ -258,6 +280,6 @@ export const GradeReport = Type.Object(
     parts: Type.Array(PartResult),
     tests: Type.Array(TestResult),
   },
-  { ...closed, $id: 'grade-report-4', title: 'Lockstep grade report, format 4' },
+  { ...closed, $id: 'grade-report-5', title: 'Lockstep grade report, format 5' },
 );
 export type GradeReport = Static<typeof GradeReport>;

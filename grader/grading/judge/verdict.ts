@@ -8,9 +8,18 @@ import type { Problem } from '../loader/program.ts';
 
 /**
  * Worst first: a rule gets the worst verdict of its tests. `rejected`: a file that the test needs cannot run. `stopped`
- * is the one verdict that depends on the machine.
+ * is the one verdict that depends on the machine. `remark`: a rule without points is violated.
  */
-export const verdicts = ['rejected', 'stopped', 'threw', 'todo', 'violated', 'not-established', 'passed'] as const;
+export const verdicts = [
+  'rejected',
+  'stopped',
+  'threw',
+  'todo',
+  'violated',
+  'not-established',
+  'remark',
+  'passed',
+] as const;
 export type Verdict = (typeof verdicts)[number];
 
 /** Why a rule is not established: no violation was seen, but nothing shows that the program obeys it. */
@@ -57,7 +66,11 @@ export type Reason = OpenReason | StopReason;
 
 export type RuleVerdict =
   | { readonly verdict: 'passed'; readonly why: null; readonly because: null }
-  | { readonly verdict: 'rejected' | 'violated' | 'threw' | 'todo'; readonly why: null; readonly because: string }
+  | {
+      readonly verdict: 'rejected' | 'violated' | 'threw' | 'todo' | 'remark';
+      readonly why: null;
+      readonly because: string;
+    }
   | { readonly verdict: 'not-established'; readonly why: OpenReason; readonly because: string }
   /** `not-run`: the program had already been stopped too many times. */
   | { readonly verdict: 'stopped'; readonly why: StopReason | 'not-run'; readonly because: string };
@@ -65,6 +78,8 @@ export type RuleVerdict =
 export const passed: RuleVerdict = { verdict: 'passed', why: null, because: null };
 
 export const violated = (because: string): RuleVerdict => ({ verdict: 'violated', why: null, because });
+
+export const remark = (because: string): RuleVerdict => ({ verdict: 'remark', why: null, because });
 
 export const rejected = ({ file, line, text }: Problem): RuleVerdict => ({
   verdict: 'rejected',
@@ -94,7 +109,7 @@ export const stopped = (why: StopReason, detail?: string): RuleVerdict => ({
 
 /** What the runs of a test, or the states of a model check, show about one rule. */
 export interface Evidence {
-  /** The program could not continue: nothing can be said about any rule. */
+  /** The program could not continue in some run. The other runs still count, unless it stopped at a Todo. */
   readonly nodeError: Pick<NodeError, 'kind' | 'text'> | undefined;
   /** How the rule was violated, as a sentence. */
   readonly violation: string | undefined;
@@ -111,10 +126,10 @@ export interface Evidence {
 
 /** Decides between passed, violated, exception, to do and not established. */
 export function judgeRule({ nodeError, violation, open, tested, untested }: Evidence): RuleVerdict {
-  if (nodeError !== undefined) return withError(nodeError);
+  if (nodeError?.kind === 'todo') return withError(nodeError);
   if (violation !== undefined) return violated(violation);
-  if (open !== undefined) return open;
-  return tested ? passed : untested();
+  if (tested && open === undefined) return passed;
+  return nodeError === undefined ? (open ?? untested()) : withError(nodeError);
 }
 
 /** The worst verdict. Ties go to the first. */
@@ -184,17 +199,10 @@ export const neverAtRest = (states: number): RuleVerdict =>
 export const otherRuleViolated = (): RuleVerdict =>
   notEstablished('other-rule-violated', 'The run stopped early: another rule was violated.');
 
-export const tooFewEnded = (ended: number, tried: number): RuleVerdict =>
+export const onlyAsConsequence = (): RuleVerdict =>
   notEstablished(
     'other-rule-violated',
-    `Only ${ended} of ${tried} ${tried === 1 ? 'run' : 'runs'} finished: the others stopped at a violation.`,
-  );
-
-export const tooManySpoilt = (spoilt: number, tried: number): RuleVerdict =>
-  notEstablished(
-    'other-rule-violated',
-    `In ${spoilt} of ${tried} ${tried === 1 ? 'run' : 'runs'} a rule from another part was violated, and the ` +
-      'consequences do not count here.',
+    'It was violated only after a rule from another part was, and the consequences do not count here.',
   );
 
 export const noMetric = (missing: number, tried: number, unit: string): RuleVerdict =>

@@ -98,11 +98,13 @@ function problemOf({ keyword, instancePath, params, parentSchema, data, message 
       return `${at} must match ${params.pattern}, ${but}.`;
     case 'minimum':
       return `${at} must be at least ${params.limit}, ${but}.`;
+    case 'maximum':
+      return `${at} must be at most ${params.limit}, ${but}.`;
     case 'minItems':
     case 'minLength':
       return `${at} must not be empty.`;
     case 'uniqueItems':
-      return `${at} names a file twice, at [${Math.min(params.i, params.j)}] and [${Math.max(params.i, params.j)}].`;
+      return `${at} names the same thing twice, at [${Math.min(params.i, params.j)}] and [${Math.max(params.i, params.j)}].`;
     default:
       return `${at} ${message ?? `violates the constraint ${keyword}`}, ${but}.`;
   }
@@ -118,6 +120,9 @@ function crossFieldProblems(manifest: Manifest, lab: string): string[] {
   }
   manifest.parts.forEach((part, i) => {
     if (Object.keys(part.points).length === 0) problems.push(`parts[${i}].points is empty.`);
+    for (const id of part.buildsOn ?? [])
+      if (!ids.slice(0, i).includes(id))
+        problems.push(`parts[${i}].buildsOn names ${id}, which is not an earlier part.`);
   });
   for (const name of manifest.reference ?? [])
     if (!manifest.handIn.includes(name)) problems.push(`reference names ${name}, which is not in handIn.`);
@@ -125,6 +130,10 @@ function crossFieldProblems(manifest: Manifest, lab: string): string[] {
     if (!manifest.handIn.includes(name)) problems.push(`continues.files names ${name}, which is not in handIn.`);
   const counted = manifest.parts.filter((part) => part.bonus !== true);
   const sum = counted.reduce((total, part) => total + Object.values(part.points).reduce((a, b) => a + b, 0), 0);
-  if (sum !== 100) problems.push(`the points for all non-bonus parts must add up to 100, but they add up to ${sum}.`);
+  if (sum !== 100)
+    problems.push(
+      `the points for all non-bonus parts must add up to 100, but they add up to ${sum}. ` +
+        'When you take points from one rule, give them to another.',
+    );
   return problems;
 }

@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { nearest } from '#engine';
 import type { Domain } from '../course/domain.ts';
 import { CourseError } from '../course/errors.ts';
+import type { Features } from '../course/features.ts';
 import { givenFiles, type Manifest } from '../course/manifest.ts';
 import { establishes, rulesOf } from '../course/rules-of.ts';
 import { allTests, filesOf, type Rule, type Suite, type Test } from '../course/suite.ts';
@@ -41,13 +42,18 @@ export async function loadSuite(lab: string, root: string = projectRoot): Promis
 }
 
 /** What the lab promises about its worlds; undefined when it has no such file. */
-export async function loadDomain(lab: string, root: string = projectRoot): Promise<Domain | undefined> {
+export async function loadDomain(
+  lab: string,
+  root: string = projectRoot,
+): Promise<{ readonly promises: Domain; readonly features: Features } | undefined> {
   const shown = `labs/${lab}/tests/rules/domain.ts`;
   const file = join(root, shown);
   if (!existsSync(file)) return undefined;
-  const module: { readonly promises?: Domain } = await import(/* @vite-ignore */ pathToFileURL(file).href);
-  if (module.promises === undefined) throw new CourseError(`${shown} must export \`promises\`.`);
-  return module.promises;
+  const { promises, features = {} }: { readonly promises?: Domain; readonly features?: Features } = await import(
+    /* @vite-ignore */ pathToFileURL(file).href
+  );
+  if (promises === undefined) throw new CourseError(`${shown} must export \`promises\`.`);
+  return { promises, features };
 }
 
 /** A `sometimes` property only checks that a test reached its goal, so it may have no points. */
@@ -58,7 +64,7 @@ const KINDS = ['storm', 'scenario', 'model-check', 'property-test', 'statistical
 function suiteProblems(suite: Suite, manifest: Manifest): string[] {
   const tests = allTests(suite);
   const problems: string[] = [];
-  const rules = new Map<string, { readonly rule: string; readonly test: string }>();
+  const rules = new Map<string, Rule & { readonly test: string }>();
   const ids = new Set<string>();
   for (const test of tests) {
     if (!KINDS.includes(test.kind)) {
@@ -68,12 +74,13 @@ function suiteProblems(suite: Suite, manifest: Manifest): string[] {
     if (ids.has(test.id)) problems.push(`two tests are called "${test.id}".`);
     ids.add(test.id);
     problems.push(...testProblems(test, manifest));
-    for (const { id, rule } of rulesOf(test)) {
-      const other = rules.get(id);
-      rules.set(id, other ?? { rule, test: test.id });
-      if (other !== undefined && other.rule !== rule) {
-        problems.push(`"${id}" says one thing in test "${other.test}" and another in test "${test.id}".`);
-      }
+    for (const rule of rulesOf(test)) {
+      const other = rules.get(rule.id) ?? { ...rule, test: test.id };
+      rules.set(rule.id, other);
+      if (other.rule !== rule.rule)
+        problems.push(`"${rule.id}" says one thing in test "${other.test}" and another in test "${test.id}".`);
+      if (other.class !== rule.class)
+        problems.push(`"${rule.id}" has one class in test "${other.test}" and another in test "${test.id}".`);
     }
   }
   for (const id of Object.keys(manifest.quick ?? {})) {
@@ -99,7 +106,7 @@ function testProblems(test: Test, manifest: Manifest): string[] {
     if (!needsPoints(rule) || manifest.parts.some(({ points }) => points[rule.id] !== undefined)) continue;
     const near = nearest(rule.id, Object.keys(part.points));
     const hint = near === undefined ? '' : ` Did you mean "${near}"?`;
-    problems.push(`test "${test.id}" judges "${rule.id}", for which no part has points.${hint}`);
+    problems.push(`test "${test.id}" judges "${rule.id}", which no part lists under "points".${hint}`);
   }
   for (const file of new Set(filesOf(test))) {
     if (!manifest.handIn.includes(file) && !givenFiles(manifest).includes(file))

@@ -21,9 +21,11 @@ export function loadVariants(lab: string, root: string = projectRoot): Variants 
   return {
     variants: load(lab, root, 'variants', variantHead, (words, { description, edits }, problem) => {
       const [id = '', of, breaks = '', caughtBy = '', source = ''] = words;
-      const [title = '', alsoCosts] = description.split(/ ?Also costs other points: /);
+      const notes = notesOf(description);
+      if (/Leads to:|Scores:/.test(`${notes.title} ${notes.alsoCosts}`))
+        problem('must use the forms "Leads to: RULE in TEST, seed N." and "Scores: at least N." or "at most N."');
       if (edits.length === 0) problem('changes nothing: it is the solution.');
-      return { id, title, source, caughtBy, breaks, alsoCosts, of, edits };
+      return { id, source, caughtBy, breaks, of, edits, ...notes };
     }),
     alternatives: load(
       lab,
@@ -44,6 +46,27 @@ export function loadVariants(lab: string, root: string = projectRoot): Variants 
         return { id, title, part, base, files, edits };
       },
     ),
+  };
+}
+
+/** Splits a variant's description into its title and the sentences with a fixed form. */
+function notesOf(description: string): Pick<Variant, 'title' | 'alsoCosts' | 'leadsTo' | 'scores' | 'hasEscaped'> {
+  let rest = description;
+  const take = (form: RegExp) => {
+    const found = form.exec(rest);
+    rest = rest.replace(form, '');
+    return found?.slice(1);
+  };
+  const [rule, test = '', seed] = take(/ ?Leads to: ([a-z0-9-]+) in ([a-z0-9-]+)(?:, seed (\d+))?\./) ?? [];
+  const [bound, points] = take(/ ?Scores: at (least|most) (\d+)\./) ?? [];
+  const hasEscaped = take(/ ?Escaped a trial\./) !== undefined;
+  const [title = '', alsoCosts] = rest.split(/ ?Also costs other points: /);
+  return {
+    title,
+    alsoCosts,
+    leadsTo: rule === undefined ? undefined : { rule, test, seed: seed === undefined ? undefined : Number(seed) },
+    scores: bound === 'least' || bound === 'most' ? { bound, points: Number(points) } : undefined,
+    hasEscaped,
   };
 }
 

@@ -18,6 +18,15 @@ export interface Variant {
   readonly breaks: string;
   /** Why it also loses many points for other rules; undefined if no reason is given. */
   readonly alsoCosts?: string | undefined;
+  /**
+   * "Leads to: GUARANTEE in TEST, seed N.": the run that shows how violating a step breaks a guarantee. Without a seed,
+   * the test runs as usual.
+   */
+  readonly leadsTo?: { readonly rule: string; readonly test: string; readonly seed: number | undefined } | undefined;
+  /** "Scores: at least N." or "Scores: at most N.": a bound on its points, beyond those that all variants obey. */
+  readonly scores?: { readonly bound: 'least' | 'most'; readonly points: number } | undefined;
+  /** "Escaped a trial.": it once got full points in a blind trial, or was caught only by luck. */
+  readonly hasEscaped?: boolean;
   /** The alternative that the edits change (`=== ID of ALTERNATIVE breaks …`); undefined: the solution. */
   readonly of?: string | undefined;
   readonly edits: readonly Edit[];

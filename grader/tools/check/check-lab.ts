@@ -1,29 +1,29 @@
 /**
- * Checks a lab: the skeleton fails as it should, the solution passes, and each variant is caught by the test it names.
+ * Checks a lab: the skeleton fails as it should, the solution passes, each variant is caught by the test it names, and
+ * its score reflects how serious its mistake is.
  */
 
 import { decodeTranscript, fromBase64 } from '#engine';
-import type { Alternative, GradeReport, GradeRequest, Judge, Limits, TestResult } from '#grading';
+import type { Asked, GradeReport, Judge, Limits, TestResult, Variant } from '#grading';
 import {
   accused,
   affectedParts,
   allTests,
   type CorrectPrograms,
   correctPrograms,
-  coverageOf,
-  loadDomain,
+  loadManifest,
   loadSuite,
   loadVariants,
   type ProgramSource,
   type Run,
   readProgram,
-  runsOf,
   type Suite,
   type Test,
   type WorldTest,
-  worldOf,
 } from '#grading';
+import { checkPoints } from './check-points.ts';
 import { blames, quickProblems } from './check-quick.ts';
+import { checkEscapes, checkWorlds } from './check-reach.ts';
 import { lintLab } from './lint-lab.ts';
 
 export interface CheckLine {
@@ -39,8 +39,8 @@ export interface CheckOptions {
   readonly limits?: Limits;
   /** Only quick runs: of the skeleton, the solution, the alternatives and the variants. */
   readonly quickOnly?: boolean;
-  /** The alternatives that get a quick run. Default: all. */
-  readonly sample?: (all: readonly Alternative[]) => readonly Alternative[];
+  /** Which of the alternatives, and of the safe and live variants, get a quick run of all tests. Default: all. */
+  readonly sample?: <T>(all: readonly T[]) => readonly T[];
   /** Whether to shrink the runs of the variants that this test should catch. Default: all. */
   readonly tries?: (test: Test) => boolean;
   readonly onLine: (line: CheckLine) => void;
@@ -52,7 +52,7 @@ const intensityMin = { deliveries: 200, faults: 2 } as const;
 
 /** Whether the report blames the program for this rule, in this test. */
 export const catches = (report: GradeReport, test: string, breaks: string): boolean =>
-  report.tests.some((it) => it.id === test && it.verdict !== 'passed') && blames(report, breaks);
+  report.tests.some((it) => it.id === test) && blames(report, breaks);
 
 /**
  * How many states of a variant to explore first. Most variants violate their rule within these, which saves exploring
@@ -72,7 +72,7 @@ export async function checkLab(judge: Pick<Judge, 'grade'>, lab: string, options
   const grade = async (
     source: ProgramSource,
     seeds: number | undefined,
-    more: Pick<GradeRequest, 'test' | 'part' | 'states' | 'runs' | 'verdictsOnly' | 'quick'> = {},
+    more: Asked = {},
   ): Promise<GradeReport | string> => {
     const outcome = await judge.grade({
       lab,
@@ -95,16 +95,9 @@ export async function checkLab(judge: Pick<Judge, 'grade'>, lab: string, options
     }
   };
 
-  const [suite, promises] = [await loadSuite(lab), await loadDomain(lab)];
-  const coverage = coverageOf(promises ?? {}, worldsOf(suite));
-  for (const name of Object.keys(promises ?? {}))
-    if (!coverage.some((it) => it.name === name))
-      say(false, `${name}: the handout promises it, but it occurs in no world`);
-  for (const { part, name, seen, missing } of coverage)
-    say(
-      missing.length === 0,
-      `part ${part}, ${name}: ${seen}${missing.length === 0 ? '' : `; never seen: ${missing.join('; ')}`}`,
-    );
+  const suite = await loadSuite(lab);
+  const tests = allTests(suite);
+  await checkWorlds(lab, tests, say);
 
   const skeleton = await grade({ kind: 'handed-in' }, options.quickOnly ? undefined : few, {
     quick: options.quickOnly,
@@ -117,7 +110,11 @@ export async function checkLab(judge: Pick<Judge, 'grade'>, lab: string, options
   const quick = await quickProblems(judge, lab, options);
   for (const problem of quick.problems) say(false, problem);
   if (quick.problems.length === 0) say(true, quick.summary);
-  if (options.quickOnly) return good;
+  const gradeVariant = ({ id }: Variant, asked: Asked) => grade({ kind: 'variant', id }, undefined, asked);
+  const { sample = (all) => all, quickOnly: isQuick = false } = options;
+  const manifest = loadManifest(lab);
+  await checkPoints({ manifest, tests, caught: quick.caught, grade: gradeVariant, sample, isQuick, say });
+  if (isQuick) return good;
 
   const solution = await grade({ kind: 'solution' }, options.seeds);
   if (typeof solution === 'string') say(false, `solution: ${solution}`);
@@ -129,7 +126,8 @@ export async function checkLab(judge: Pick<Judge, 'grade'>, lab: string, options
     }
   }
   const { variants, alternatives } = loadVariants(lab);
-  const triedBy = new Set(allTests(suite).flatMap((test) => (options.tries?.(test) === false ? [] : [test.id])));
+  if (options.seeds === undefined) await checkEscapes(variants, { tests, grade: gradeVariant, say });
+  const triedBy = new Set(tests.flatMap((test) => (options.tries?.(test) === false ? [] : [test.id])));
   for (const alternative of alternatives) {
     const { limits } = options;
     const source = { kind: 'alternative', id: alternative.id } as const;
@@ -176,14 +174,6 @@ function shrunkRunOf({ tests: [result] }: GradeReport, suite: Suite): { test: Wo
   return decoded.kind === 'transcript' ? { test, run: decoded.transcript } : undefined;
 }
 
-/** Every world that is simulated when a student's program is graded. */
-function* worldsOf(suite: Suite) {
-  for (const test of allTests(suite)) {
-    if (test.kind === 'property-test' || test.kind === 'model-check') continue;
-    for (let seed = 1; seed <= runsOf(test); seed++) yield { part: test.part, world: worldOf(test, seed) };
-  }
-}
-
 const pointsOf = (report: GradeReport) =>
   `${report.points} of ${report.of} ` +
   `points${report.bonusOf > 0 ? `, ${report.bonus} of ${report.bonusOf} bonus` : ''}` +
@@ -217,7 +207,9 @@ const intensityText = ({ id, intensity, runs }: TestResult): string =>
   `${intensityMin.deliveries}), ${intensity.faults} disruptive faults (needs ${intensityMin.faults})`;
 
 const verdictsOf = (report: GradeReport): string => {
-  const missed = report.parts.flatMap((part) => part.properties).filter((property) => property.verdict !== 'passed');
+  const missed = report.parts
+    .flatMap((part) => [...part.properties, ...part.charges])
+    .filter((it) => it.points < it.of);
   return missed
     .map(
       (property) => `; ${property.id} ${property.verdict}${property.because === null ? '' : ` (${property.because})`}`,

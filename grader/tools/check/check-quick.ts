@@ -13,13 +13,24 @@ import {
   type ProgramSource,
   readProgram,
 } from '#grading';
-import { gradeCommand } from '#views';
+import { capSentences, gradeCommand } from '#views';
 
-const rulesIn = ({ parts }: GradeReport) => parts.flatMap(({ properties }) => properties);
+const rulesIn = ({ parts }: GradeReport) => parts.flatMap(({ properties, charges }) => [...properties, ...charges]);
 
-/** Whether the report blames the program for this rule. */
+/** Whether the report blames the program for this rule, or for an exception in a test that judges it. */
 export const blames = (report: GradeReport, rule: string): boolean =>
-  rulesIn(report).some(({ id, verdict }) => id === rule && verdict !== 'passed' && verdict !== 'not-established');
+  rulesIn(report).some(
+    ({ id, verdict, tests }) =>
+      id === rule &&
+      ((verdict !== 'passed' && verdict !== 'not-established') ||
+        report.tests.some((test) => test.verdict === 'threw' && tests.includes(test.id))),
+  );
+
+/** A variant, and a report in which it is caught. The report need not cover every test. */
+export interface Caught {
+  readonly variant: Variant;
+  readonly report: GradeReport;
+}
 
 /**
  * The variant's test may stop at an earlier violation of another rule, which leaves the variant's own rule not judged
@@ -41,13 +52,15 @@ export async function quickProblems(
   judge: Pick<Judge, 'grade'>,
   lab: string,
   { signal, sample = (all) => all }: QuickOptions = {},
-): Promise<{ readonly problems: readonly string[]; readonly summary: string }> {
+): Promise<{ readonly problems: readonly string[]; readonly summary: string; readonly caught: readonly Caught[] }> {
   const { variants, alternatives } = loadVariants(lab);
   const all = allTests(await loadSuite(lab));
   const problems: string[] = [];
+  const caught: Caught[] = [];
   const graded = { solution: 0, alternative: 0, variant: 0 };
   const result = () => ({
     problems,
+    caught,
     summary:
       `quick run: the solution and ${graded.alternative} of ${alternatives.length} alternatives pass, ` +
       `${graded.variant} of ${variants.length} variants are caught` +
@@ -85,8 +98,9 @@ export async function quickProblems(
     graded[source.kind]++;
     if (report.tests.length === 0) problems.push(`${report.program}: no test uses the files that it changes`);
     const denied = rulesIn(report).filter(
-      ({ points, why }) => points === 0 && (why !== 'not-run' || source.kind === 'solution'),
+      ({ points, of, why }) => points < of && (why !== 'not-run' || source.kind === 'solution'),
     );
+    for (const sentence of capSentences(report.parts)) problems.push(`${report.program}: ${sentence}`);
     problems.push(
       ...denied.map(
         ({ id, because }) =>
@@ -101,7 +115,8 @@ export async function quickProblems(
     if (report !== undefined && !isCaught(variant, report)) report = await grade({ kind: 'variant', id }, changed);
     if (report === undefined) return result();
     graded.variant++;
-    if (!isCaught(variant, report))
+    if (isCaught(variant, report)) caught.push({ variant, report });
+    else
       problems.push(
         `variant ${id}: NOT caught by a quick run (${breaks}). ` +
           `If ${caughtBy} catches it in a full run, give that test a larger share under "quick" in lab.json`,

@@ -17,6 +17,7 @@ import {
   suiteEntries,
   variantProblems,
 } from '#grading';
+import { weightProblems } from './check-points.ts';
 
 export async function lintLab(lab: string): Promise<string[]> {
   const problems: string[] = [];
@@ -58,6 +59,7 @@ export async function lintLab(lab: string): Promise<string[]> {
   }
   const { variants } = loadVariants(lab);
   problems.push(...variantProblems(variants, await loadSuite(lab)));
+  problems.push(...weightProblems(manifest, allTests(await loadSuite(lab)), variants));
   // Hand-written histories also show that a rule can fail.
   const hasHistories = existsSync(join(projectRoot, 'solutions', lab, 'evidence/rules.txt'));
   for (const rule of hasHistories ? [] : manifest.parts.flatMap(({ points }) => Object.keys(points)))

@@ -147,6 +147,7 @@ function mutants({ portedVariants, mutants: { explained, survivors } }: Statisti
 }
 
 const marks: Record<Verdict, string> = {
+  remark: ' ',
   passed: '·',
   rejected: '!',
   violated: '×',

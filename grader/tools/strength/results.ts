@@ -79,16 +79,20 @@ export function resultOf(outcome: Exclude<GradeOutcome, { kind: 'interrupted' }>
         ({ kind, why }) =>
           why !== 'not-run' && why !== 'cut-short' && !(fewSeeds && kind === 'storm' && why === 'never-happened'),
       );
-      const rules = outcome.report.parts.flatMap(({ properties }) => properties);
+      const rules = outcome.report.parts.flatMap(({ properties, charges }) => [...properties, ...charges]);
       const failed = rules.filter(
-        ({ verdict, why }) =>
-          verdict !== 'passed' && why !== 'not-run' && why !== 'cut-short' && !(fewSeeds && why === 'never-happened'),
+        ({ points, of, why }) =>
+          points < of && why !== 'not-run' && why !== 'cut-short' && !(fewSeeds && why === 'never-happened'),
+      );
+      // A cap is no rule's loss, but a program that throws must count as caught.
+      const errors = outcome.report.parts.flatMap(({ cap }) =>
+        cap === null || cap.cause === 'safety' ? [] : [[cap.cause, 0]],
       );
       return {
         kind: 'graded',
         verdicts: Object.fromEntries(run.map(({ id, verdict }) => [id, verdict])),
         runs: Object.fromEntries(run.map(({ id, runs }) => [id, runs])),
-        lost: Object.fromEntries(failed.map(({ id, of }) => [id, of])),
+        lost: Object.fromEntries([...failed.map(({ id, of }) => [id, of]), ...errors]),
       };
     }
     default:

@@ -42,7 +42,10 @@ export function achievementsOf(
   const parts = (isWhole ? report.parts : []).flatMap(({ id, points, of, properties }) => {
     const isDone = points === of;
     // A file that briefly fails to compile does not undo a finished part.
-    const isKnown = isDone || properties.some(({ verdict }) => !['passed', 'rejected', 'stopped'].includes(verdict));
+    const isKnown =
+      isDone ||
+      !properties.some(({ verdict }) => verdict === 'rejected' || verdict === 'stopped') ||
+      properties.some(({ verdict }) => !['passed', 'remark', 'rejected', 'stopped'].includes(verdict));
     return isKnown && isDone !== before.includes(id) ? [{ kind: 'done', lab: lab.id, part: id, isDone } as const] : [];
   });
   const fixed = failedBefore(logbook, lab.id)

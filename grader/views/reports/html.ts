@@ -2,10 +2,11 @@
  * Self-contained HTML pages: one for each counterexample, with all of its events (a terminal shows only an excerpt),
  * and a report that links to them.
  */
-import type { Counterexample, GradeReport, PartResult, Verdict } from '#grading';
+import type { Counterexample, GradeReport, PartResult, PropertyResult, Verdict } from '#grading';
 import { escaped, pageOf, runPage } from '../viewer/index.ts';
 import { shortLab, sourceFolder } from './commands.ts';
 import { drawingLines, type FailedTest, labelOf, rerunCommand, ruleWords, runWords } from './counterexample.ts';
+import { cappedPoints, capWords, chargeSentence, isListed, scoreSentences } from './deductions.ts';
 import { renderProblems } from './problems.ts';
 import { plainPage, plural, shown, standingOf, styleOf, verdictWords } from './style.ts';
 import { failuresOf, scoreWords, verdictOf } from './text.ts';
@@ -85,28 +86,40 @@ export async function renderHtml(given: GradeReport, folder: string, lead = '') 
   const problems =
     report.problems.length === 0 ? '' : renderProblems(report.problems, sourceFolder(report.lab.id, report.program));
   const parts = report.parts.map((part) => partOf(report, part, encodeURIComponent(folder)));
+  const explanation = scoreSentences(report)
+    .map((sentence) => ` ${escaped(sentence)}`)
+    .join('');
   const body =
-    `<h1>${escaped(title)}</h1>${lead}<p><b>${scoreWords(report)}${decides}.</b>${quick}</p>${preOf(problems)}` +
-    `${parts.join('')}`;
+    `<h1>${escaped(title)}</h1>${lead}<p><b>${scoreWords(report)}${decides}.</b>${explanation}${quick}</p>` +
+    `${preOf(problems)}${parts.join('')}`;
   return { page: await pageOf(title, `<main>${body}</main>`), runs };
 }
 
+function ruleRow(it: PropertyResult, points: string, more = ''): string {
+  const because = it.because === null ? '' : `<br><span class="missing">${escaped(it.because + more)}</span>`;
+  return (
+    `<tr><th scope="row">${it.id}</th><td>${it.class}</td><td>${escaped(it.rule)}${because}</td><td` +
+    `${it.points === it.of ? '' : ' class="missing"'}>${verdictWords[standingOf(it)]}</td><td>${points}</td></tr>\n`
+  );
+}
+
 function partOf(report: GradeReport, part: PartResult, folder: string): string {
-  const rules = part.properties.map((it) => {
-    const because = it.because === null ? '' : `<br><span class="missing">${escaped(it.because)}</span>`;
-    return (
-      `<tr><th scope="row">${it.id}</th><td>${escaped(it.rule)}${because}</td><td` +
-      `${it.verdict === 'passed' ? '' : ' class="missing"'}>${verdictWords[standingOf(it)]}</td><td>${it.points}` +
-      `&nbsp;of&nbsp;${it.of}</td></tr>\n`
+  const rules = [
+    ...part.properties.filter(isListed).map((it) => ruleRow(it, `${it.points}&nbsp;of&nbsp;${it.of}`)),
+    ...part.charges.map((it) => ruleRow(it, `−${it.of}`, ` ${chargeSentence(it, part)}`)),
+  ];
+  if (part.cap !== null && cappedPoints(part) > 0)
+    rules.push(
+      `<tr><th scope="row">the whole part</th><td></td><td>${capWords(part.cap)}</td>` +
+        `<td class="missing">capped</td><td>−${cappedPoints(part)}</td></tr>\n`,
     );
-  });
   const failures = failuresOf(report, part).map((test) => {
     const run =
       `<a href="${folder}/${test.id}.html">${test.id}: ` +
       `step through ${plural(test.counterexample.events.length, 'event')}</a>`;
     return `<li>${hasRun(test) ? run : `<b>${test.id}</b>`}<br>${escaped(test.counterexample.because)}</li>\n`;
   });
-  const heads = ['rule', 'what it says', 'verdict', 'points'].map((head) => `<th scope="col">${head}</th>`);
+  const heads = ['rule', 'class', 'what it says', 'verdict', 'points'].map((head) => `<th scope="col">${head}</th>`);
   return `<h2>Part ${part.id}${part.bonus ? ' ★' : ''} · ${escaped(part.title)} · ${part.points} of ${part.of}</h2>
 <table><tr>${heads.join('')}</tr>${rules.join('')}</table>${failures.length === 0 ? '' : `<ul>${failures.join('')}</ul>`}`;
 }

@@ -9,7 +9,8 @@ const severity: Record<Verdict, number> = {
   violated: 3,
   'not-established': 4,
   todo: 5,
-  passed: 6,
+  remark: 6,
+  passed: 7,
 };
 
 /**

@@ -24,6 +24,7 @@
  */
 export { gradeCommand, handoutPath, quoted, shortLab, sourceFolder, transcriptPath } from './commands.ts';
 export { drawingLines, type FailedTest, isFailed, isSaved } from './counterexample.ts';
+export { capSentences, chargeSentence, isListed, scoreSentences } from './deductions.ts';
 export { distributions } from './distributions.ts';
 export { renderCounterexamplePage, renderHtml, renderRunPage } from './html.ts';
 export { renderJson } from './json.ts';

@@ -2,8 +2,9 @@
  * Formats reports as JUnit XML, which Jenkins, GitLab and most other CI servers can display: one suite per program, one
  * case per rule.
  */
-import type { GradeReport, Verdict } from '#grading';
+import type { GradeReport, PartResult, Verdict } from '#grading';
 import { escaped } from '../viewer/index.ts';
+import { capSentences } from './deductions.ts';
 import { shown, verdictWords } from './style.ts';
 
 export interface JunitSuite {
@@ -15,6 +16,7 @@ export interface JunitSuite {
 /** A rule that is not established counts as skipped: it has not failed, but must not pass unnoticed. */
 const elements: Record<Verdict, 'failure' | 'error' | 'skipped' | undefined> = {
   passed: undefined,
+  remark: undefined,
   violated: 'failure',
   todo: 'failure',
   threw: 'error',
@@ -26,11 +28,19 @@ const elements: Record<Verdict, 'failure' | 'error' | 'skipped' | undefined> = {
 /** XML cannot represent control characters, U+FFFE or U+FFFF. */
 const xml = (text: string): string => escaped(shown(text, true)).replace(/[\ufffe\uffff]/g, '?');
 
+/** A cap gets a case of its own, because every rule may have passed despite an exception. */
+const casesOf = (part: PartResult) => [
+  ...[...part.properties, ...part.charges].map((it) => ({ ...it, name: `${part.id} ${it.id}` })),
+  ...(part.cap === null || part.cap.cause === 'safety'
+    ? []
+    : [{ name: `${part.id} runs to the end`, verdict: 'threw' as const, because: capSentences([part]).join(' ') }]),
+];
+
 function suiteOf({ name, parts }: JunitSuite): string {
   const cases =
     typeof parts === 'string'
       ? [{ name: 'submission', verdict: 'rejected' as const, because: parts }]
-      : parts.flatMap((part) => part.properties.map((it) => ({ ...it, name: `${part.id} ${it.id}` })));
+      : parts.flatMap(casesOf);
   const lines = cases.map(({ name: rule, verdict, because }) => {
     const element = elements[verdict];
     const head = `    <testcase classname="${xml(name)}" name="${xml(rule)}"`;

@@ -47,6 +47,7 @@ export function styleOf(options: TextOptions): Style {
     stopped: ink.red,
     todo: ink.cyan,
     'not-established': ink.yellow,
+    remark: ink.cyan,
     'not-yet': ink.dim,
   };
   const [passed, failed, todo, notYet] = unicode ? (['✔', '✘', '○', '·'] as const) : (['+', 'x', 'o', '.'] as const);
@@ -58,6 +59,7 @@ export function styleOf(options: TextOptions): Style {
     stopped: failed,
     todo,
     'not-established': '?',
+    remark: 'i',
     'not-yet': notYet,
   };
   return {
@@ -84,6 +86,7 @@ export const verdictWords: Record<Standing, string> = {
   'not-established': 'not established',
   'not-yet': 'not judged yet',
   stopped: 'stopped',
+  remark: 'remark',
 };
 
 export const plural = (n: number, one: string, many = `${one}s`): string => `${count(n)} ${n === 1 ? one : many}`;

@@ -3,6 +3,7 @@
 import { widthOf } from '#engine';
 import type { GradeReport, PartResult, PropertyResult, TestResult, Verdict } from '#grading';
 import { gradeCommand, handoutPath, sourceFolder } from './commands.ts';
+import { cappedPoints, capWords, chargeSentence, isListed } from './deductions.ts';
 import { distributions } from './distributions.ts';
 import { clip, ends, hang, padEnd, padStart } from './layout.ts';
 import { metricWords } from './metrics.ts';
@@ -14,6 +15,8 @@ interface Columns {
   readonly verdict: number;
   readonly points: number;
   readonly name: number;
+  /** The rule's class. */
+  readonly kind: number;
 }
 
 export function summary(report: GradeReport, style: Style): string[] {
@@ -67,13 +70,14 @@ function askedWords(report: GradeReport): string | undefined {
 }
 
 function columnsOf(report: GradeReport): Columns {
-  const properties = report.parts.flatMap((part) => part.properties);
+  const properties = report.parts.flatMap((part) => [...part.properties, ...part.charges]).filter(isListed);
   const verdicts = [...properties, ...report.tests].map((it) => verdictWords[standingOf(it)].length);
   const names = [...properties, ...report.tests].map((it) => widthOf(it.id));
   return {
     verdict: Math.max(6, ...verdicts),
     points: Math.max(3, ...properties.map((it) => `${it.points}/${it.of}`.length)),
     name: Math.min(28, Math.max(8, ...names)),
+    kind: Math.max(0, ...properties.map((it) => it.class.length)),
   };
 }
 
@@ -91,7 +95,17 @@ function partBlock(
   if (isUnstarted(report, part)) return [...lines, ...todoLines(report, part, tests, style)];
   if (tests.length > 0 && tests.every((test) => test.verdict === 'rejected'))
     return [...lines, ...rejectedLines(tests, style)];
-  for (const property of part.properties) lines.push(...propertyLines(property, tests, columns, style));
+  for (const rule of part.properties.filter(isListed))
+    lines.push(...propertyLines(rule, rule.of === 0 ? '' : `${rule.points}/${rule.of}`, tests, columns, style));
+  for (const rule of part.charges) {
+    lines.push(...propertyLines(rule, `-${rule.of}`, tests, columns, style));
+    lines.push(...hang('      ', chargeSentence(rule, part), style.width).map(ink.dim));
+  }
+  if (part.cap !== null && cappedPoints(part) > 0) {
+    const lead = `  ${style.mark('violated')} ${padEnd('capped', columns.verdict)}`;
+    const points = padStart(`-${cappedPoints(part)}`, columns.points);
+    lines.push(...paintLead(hang(`${lead}  ${points}  `, capWords(part.cap), style.width), lead, 'violated', style));
+  }
   if (tests.length > 0) lines.push(`  ${ink.dim('Tests')}`);
   tests.forEach((test, i) => {
     const isRepeat = tests
@@ -132,14 +146,16 @@ const needsAttention = (it: Pick<TestResult, 'verdict' | 'why'>): boolean =>
 
 function propertyLines(
   property: PropertyResult,
+  pointWords: string,
   tests: readonly TestResult[],
   columns: Columns,
   style: Style,
 ): string[] {
   const { ink } = style;
-  const points = padStart(`${property.points}/${property.of}`, columns.points);
-  const lead = `  ${verdictColumn(standingOf(property), columns, style)}  ${points}  ${padEnd(property.id, columns.name)}`;
-  const leadWidth = 2 + 2 + columns.verdict + 2 + columns.points + 2 + Math.max(columns.name, widthOf(property.id));
+  const rest = `${padStart(pointWords, columns.points)}  ${padEnd(property.id, columns.name)}  `;
+  const kind = padEnd(property.class, columns.kind);
+  const lead = `  ${verdictColumn(standingOf(property), columns, style)}  ${rest}${ink.dim(kind)}`;
+  const leadWidth = 2 + 2 + columns.verdict + 2 + widthOf(rest) + columns.kind;
   const room = style.width - leadWidth - 2;
   const below = needsAttention(property) && widthOf(property.rule) > room;
   const rule = below || room < 16 ? '' : `  ${ink.dim(clip(property.rule, room, style.ellipsis))}`;

@@ -1,6 +1,13 @@
 /** Formats a report for the terminal: the score, then the failures worth reading now, then what to do next. */
 
-import type { Counterexample, GradeReport, PartResult, Verdict } from '#grading';
+import {
+  type Counterexample,
+  type GradeReport,
+  type PartResult,
+  pointsOf,
+  type TestResult,
+  type Verdict,
+} from '#grading';
 import { gradeCommand, handoutPath, hintCommand, sourceFolder } from './commands.ts';
 import {
   asShown,
@@ -13,6 +20,7 @@ import {
   nodeErrorOf,
   type ReportContext,
 } from './counterexample.ts';
+import { scoreSentences } from './deductions.ts';
 import { firstSteps } from './first-steps.ts';
 import { byImportance } from './importance.ts';
 import { hang } from './layout.ts';
@@ -126,15 +134,22 @@ function closing(report: GradeReport, style: Style): string[] {
     ...hang('', 'Your points come from a full run, which uses all the seeds and may find more.', style.width),
     `${'Before you hand in'.padEnd(22)} ${ink.cyan(full)}`,
   ];
-  if (report.points === report.of && report.bonus === report.bonusOf) {
+  const explanation = scoreSentences(report).flatMap((sentence) => hang('', sentence, style.width));
+  if (report.points === report.of && report.bonus === report.bonusOf && !report.tests.some(showsMistake)) {
     const runs = report.tests.reduce((sum, test) => sum + test.runs.tried, 0);
     const tests = report.tests.filter((test) => test.runs.tried > 0).length;
-    const done = `${score} ${plural(tests, 'test')}, ${plural(runs, 'run')}, and no rule was violated.`;
-    return [...hang('', done, style.width).map(ink.green), ...(isQuick ? beforeHandingIn : [])];
+    const remarks = report.parts.flatMap(({ properties }) => properties).filter((it) => it.verdict === 'remark').length;
+    const found =
+      remarks === 0
+        ? 'no rule was violated'
+        : `${plural(remarks, 'remark')}, which cost${remarks === 1 ? 's' : ''} nothing`;
+    const done = `${score} ${plural(tests, 'test')}, ${plural(runs, 'run')}, and ${found}.`;
+    return [...hang('', done, style.width).map(ink.green), ...explanation, ...(isQuick ? beforeHandingIn : [])];
   }
   const waiting = pointsNotJudged(report);
   const notJudged = waiting === 0 ? '' : ` Not judged yet: ${plural(waiting, 'point')}.`;
   const lines = hang('', score + notJudged, style.width).map((line) => ink.bold(line));
+  lines.push(...explanation);
   if (isQuick && waiting > 0) lines.push(`${'Judge them all'.padEnd(22)} ${ink.cyan(full)}`);
   else if (isQuick && report.of > 0 && report.points === report.of) lines.push(...beforeHandingIn);
   const part =
@@ -144,10 +159,10 @@ function closing(report: GradeReport, style: Style): string[] {
   return lines;
 }
 
+const showsMistake = ({ verdict }: TestResult): boolean => verdict === 'violated' || verdict === 'threw';
+
 export const pointsNotJudged = ({ parts }: GradeReport): number =>
-  parts
-    .flatMap(({ properties }) => properties)
-    .reduce((sum, it) => sum + (standingOf(it) === 'not-yet' ? it.of : 0), 0);
+  parts.reduce((sum, part) => sum + pointsOf(part, (rule) => standingOf(rule) === 'not-yet') - part.points, 0);
 
 /** Omits "0 of 0 points" when only a bonus part was requested. */
 export function scoreWords({

@@ -71,7 +71,9 @@ function topicsOfPart(report: GradeReport, part: PartResult): Topic[] {
       failures: failed.length,
       where: todo[0]?.counterexample.where,
     });
-  const isOpen = topics.length === 0 && part.points < part.of && !tests.some((test) => test.verdict === 'rejected');
+  // A cap that comes from another part is that part's topic.
+  const isShort = part.properties.some((rule) => rule.points < rule.of) || part.cap?.part === part.id;
+  const isOpen = topics.length === 0 && isShort && !tests.some((test) => test.verdict === 'rejected');
   return isOpen ? [{ kind: 'open', id: part.id, part }] : topics;
 }
 

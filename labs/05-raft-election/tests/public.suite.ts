@@ -99,7 +99,7 @@ export const publicTests: readonly Test[] = [
     id: 'first-pre-vote',
     title: 'one of three servers times out, wins a pre-vote, and then the election',
     ownRule: raft.preVoteFirst,
-    properties: [raft.preVoteFirst, raft.preVoteAnswered, raft.earlierParts],
+    properties: [raft.preVoteFirst, raft.preVoteAnswered, ...raft.earlierParts],
     world: raft.calm(raft.cluster(...[200, 600, 900].map((ms) => ({ ...raft.timeout(ms), preVote: true }))), 400),
     script: [],
   }),

@@ -1,6 +1,7 @@
 /** Checks what the handout promises about the worlds, on many seeds of each storm. */
 import { expect, test } from 'vitest';
 import { drawFrom, type Json } from '#course';
+import { worldOf } from '#grading';
 import * as clocks from '#lab/01-lamport-clock';
 import { publicTests } from '../../../labs/01-lamport-clock/tests/public.suite.ts';
 import { hiddenTests } from '../tests/index.ts';
@@ -11,7 +12,7 @@ const seeds = Array.from({ length: 50 }, (_, i) => i + 1);
 const plans = (...parts: readonly string[]) =>
   [...publicTests, ...hiddenTests]
     .filter((it) => it.kind === 'storm' && parts.includes(it.part))
-    .flatMap((it) => (it.kind === 'storm' ? seeds.map((seed) => it.world(drawFrom(seed)).plan) : []));
+    .flatMap((it) => (it.kind === 'storm' ? seeds.map((seed) => worldOf(it, seed).plan) : []));
 
 test('A to C: nodes pause and never crash, and no message is duplicated', () => {
   for (const { network, faults = [] } of plans('A', 'B', 'C')) {

@@ -49,8 +49,8 @@ test('a later lab names the violated rule of lab 05, and its notes', async () =>
   const later = raft.partA.scenario({
     id: 'later',
     title: '',
-    ownRule: kept,
-    properties: [kept],
+    ownRule: kept[0]!,
+    properties: kept,
     world: raft.amongScripted(3, 50),
     script: ['p1', 'p2'].flatMap((candidate) => raft.says(candidate, raft.requestVote(1))),
   });
@@ -60,7 +60,7 @@ test('a later lab names the violated rule of lab 05, and its notes', async () =>
   const live = { start: loadUnsandboxed(built.program.code), classes: raft.protocol.roles, where: () => undefined };
   const judged = judgeRun(later, { seed: 1, choices: [] }, backendOf(later, live, boundsOf({})), boundsOf({}));
   expect(counterexampleOf(later, 1, { judged, events: [] }, '06-next')).toMatchObject({
-    property: 'election-rules-kept',
+    property: 'election-safety-kept',
     rule: raft.oneVotePerTerm.rule,
     because: 's1 voted for p1 in term 1. In the same term it votes for p2. This is one-vote-per-term from lab 05.',
     lecture: '05-raft-election/notes.md#votes',

@@ -82,7 +82,7 @@ function allCases(setup: raft.Setup) {
 
 const title = 'a server in each role receives each message, with an older, equal and newer term';
 const withLog = { preVote: true, term: 2, log: [1, 2] };
-const preVoteRules = [raft.preVoteAnswered, raft.preVoteFirst, raft.earlierParts];
+const preVoteRules = [raft.preVoteAnswered, raft.preVoteFirst, ...raft.earlierParts];
 
 export const everyCase: readonly Test[] = [
   raft.partB.scenario({
@@ -102,14 +102,14 @@ export const everyCase: readonly Test[] = [
   raft.partD.scenario({
     id: 'every-case-pre-vote',
     title: `with preVote: ${title}`,
-    ownRule: raft.earlierParts,
+    ownRule: raft.electionKept('parts A to C').liveness,
     properties: preVoteRules,
     ...allCases(withLog),
   }),
   raft.partD.scenario({
     id: 'every-case-quorum',
     title: `with both options: ${title}`,
-    ownRule: raft.earlierParts,
+    ownRule: raft.electionKept('parts A to C').liveness,
     properties: [raft.leaderStickiness, ...preVoteRules],
     ...allCases({ ...withLog, checkQuorum: true }),
   }),

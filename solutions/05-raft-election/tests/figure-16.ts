@@ -9,6 +9,7 @@ const { fold } = typed<raft.RaftTypes>();
 
 const electionTime: Rule = {
   id: 'election-time',
+  class: 'result',
   rule: 'After the leader crashes, the others elect a new one about as fast as in the paper.',
   source: 'Raft §9.3, Figure 16',
   cause:

@@ -37,7 +37,7 @@ export const stableLeaderTests: readonly Test[] = [
       'a pre-candidate in a cluster of five receives a duplicate, a no, an answer to an old request, and a yes ' +
       'from an older term',
     ownRule: raft.preVoteFirst,
-    properties: [raft.preVoteFirst, raft.earlierParts],
+    properties: [raft.preVoteFirst, ...raft.earlierParts],
     world: amongScripted(5, 1500, { preVote: true, term: 5 }),
     script: [
       stands(5, 'preCandidate'),
@@ -65,7 +65,7 @@ export const stableLeaderTests: readonly Test[] = [
       'a server says no while it believes that its leader is alive, and yes later: ' +
       'in the next round, and in the same one',
     ownRule: raft.preVoteFirst,
-    properties: [raft.preVoteFirst, raft.earlierParts],
+    properties: [raft.preVoteFirst, ...raft.earlierParts],
     world: amongScripted(3, 1500, { preVote: true, term: 5 }),
     script: [
       stands(5, 'preCandidate'),
@@ -83,7 +83,7 @@ export const stableLeaderTests: readonly Test[] = [
     id: 'long-isolation',
     title: 'a server keeps timing out, and gets no answer for a long time',
     ownRule: raft.preVoteFirst,
-    properties: [raft.preVoteFirst, raft.earlierPartsAnd(raft.randomTimeouts)],
+    properties: [raft.preVoteFirst, ...raft.earlierPartsAnd(raft.randomTimeouts)],
     world: amongScripted(2, (raft.DRAWS + 2) * 1200, { ...raft.wideRange, preVote: true }),
     script: [steps.wait((raft.DRAWS + 1) * 1200), ...says('p1', preVoteReply(0, 1))],
   }),
@@ -135,7 +135,7 @@ export const stableLeaderTests: readonly Test[] = [
     id: 'deaf-follower',
     title: 'a follower can send but not receive',
     ownRule: raft.leaderStickiness,
-    properties: [raft.leaderStickiness, raft.preVoteFirst, raft.earlierParts],
+    properties: [raft.leaderStickiness, raft.preVoteFirst, ...raft.earlierParts],
     world: cut(['s1', 's2'], ['s3'], true),
     script: [],
   }),
@@ -144,7 +144,7 @@ export const stableLeaderTests: readonly Test[] = [
     id: 'deaf-leader',
     title: 'the leader can send but not receive',
     ownRule: raft.checkQuorum,
-    properties: [raft.checkQuorum, raft.preVoteFirst, raft.earlierParts],
+    properties: [raft.checkQuorum, raft.preVoteFirst, ...raft.earlierParts],
     world: cut(['s2', 's3'], ['s1'], true),
     script: [],
   }),
@@ -153,7 +153,7 @@ export const stableLeaderTests: readonly Test[] = [
     id: 'mute-leader',
     title: 'the leader can receive but not send',
     ownRule: raft.preVoteFirst,
-    properties: [raft.preVoteFirst, raft.leaderStickiness, raft.earlierParts],
+    properties: [raft.preVoteFirst, raft.leaderStickiness, ...raft.earlierParts],
     world: cut(['s1'], ['s2', 's3'], true),
     script: [],
   }),
@@ -162,7 +162,7 @@ export const stableLeaderTests: readonly Test[] = [
     id: 'partial-partition',
     title: 'the leader s1 and s3 are cut off from each other, and both reach s2',
     ownRule: raft.leaderStickiness,
-    properties: [raft.leaderStickiness, raft.preVoteFirst, raft.earlierParts],
+    properties: [raft.leaderStickiness, raft.preVoteFirst, ...raft.earlierParts],
     world: cut(['s1'], ['s3'], false),
     script: [],
   }),
@@ -170,7 +170,13 @@ export const stableLeaderTests: readonly Test[] = [
   partD.storm({
     id: 'stable-storm',
     title: 'every kind of fault, then the world heals; with preVote, checkQuorum or both',
-    properties: [raft.preVoteAnswered, raft.preVoteFirst, raft.leaderStickiness, raft.checkQuorum, raft.earlierParts],
+    properties: [
+      raft.preVoteAnswered,
+      raft.preVoteFirst,
+      raft.leaderStickiness,
+      raft.checkQuorum,
+      ...raft.earlierParts,
+    ],
     seeds: 300,
     world(draw) {
       const options = draw.pick(

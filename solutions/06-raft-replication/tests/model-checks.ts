@@ -10,6 +10,7 @@ const { property, prune } = typed<raft.RaftTypes>();
 
 const firstLeader = property<boolean>({
   id: 'first-leader',
+  class: 'liveness',
   rule: 's1 becomes leader.',
   source: 'the test',
   cause: 'The elections from lab 05 no longer work.',

@@ -15,7 +15,7 @@ const oldSnapshot = (id: string, reply: string, type: string): Test =>
   partD.scenario({
     id,
     title: `a leader restarts and wins again; ${reply} arrives after a read`,
-    about: raft.earlierRules,
+    about: raft.earlierRules.liveness,
     nodes: servers(Array(3).fill({ compactAfter: 1 })),
     script: [
       ...cutOff('s2'),
@@ -36,7 +36,7 @@ export const sendingTests: readonly Test[] = [
     id: 'slowest-follower',
     title:
       'compaction overtakes a follower, and its first snapshot is lost; later it leads, and a client retries a command',
-    about: raft.earlierRules,
+    about: raft.earlierRules.liveness,
     nodes: servers([{}, raft.timeout(600), {}].map((it) => ({ compactAfter: 1, ...it }))),
     script: [
       steps.crash('s2'),
@@ -65,7 +65,7 @@ export const sendingTests: readonly Test[] = [
     title:
       'the replies to a snapshot are late; ' +
       'some arrive after a newer one has been sent and lost, and no command follows',
-    about: raft.earlierRules,
+    about: raft.earlierRules.liveness,
     nodes: servers(Array(3).fill({ compactAfter: 1 })),
     script: [
       ...cutOff('s3'),
@@ -86,7 +86,7 @@ export const sendingTests: readonly Test[] = [
   partD.scenario({
     id: 'snapshot-passed-on',
     title: 'a follower installs a snapshot and applies another entry; then it wins, and passes the snapshot on',
-    about: raft.earlierRules,
+    about: raft.earlierRules.liveness,
     nodes: servers(Array(2).fill({ compactAfter: raft.promises.compactAfter.to }), 3),
     script: [
       steps.hold({ type: 'requestVote' }),
@@ -100,7 +100,7 @@ export const sendingTests: readonly Test[] = [
   partD.scenario({
     id: 'snapshot-replaces-tail',
     title: 'a snapshot replaces a leader’s last entries; it leads again, and commits with a bare majority',
-    about: raft.earlierRules,
+    about: raft.earlierRules.liveness,
     nodes: servers([{}, raft.timeout(400), {}].map((it) => ({ compactAfter: 1, ...it }))),
     script: [
       ...leavesTail([]),
@@ -118,7 +118,7 @@ export const sendingTests: readonly Test[] = [
   partD.scenario({
     id: 'snapshot-under-commands',
     title: 'a follower returns and needs a snapshot, while commands keep arriving',
-    about: raft.earlierRules,
+    about: raft.earlierRules.liveness,
     ...repairUnderLoad((client) => raft.put(client, 1, 'a'), 1),
   }),
 
@@ -128,7 +128,7 @@ export const sendingTests: readonly Test[] = [
   partD.scenario({
     id: 'snapshot-after-a-minute',
     title: 'a follower is down for almost a minute, and then needs a snapshot',
-    about: raft.earlierRules,
+    about: raft.earlierRules.liveness,
     nodes: servers(Array(3).fill({ compactAfter: 1 })),
     script: longOutage,
   }),
@@ -136,7 +136,7 @@ export const sendingTests: readonly Test[] = [
   partD.scenario({
     id: 'lost-snapshot',
     title: 'a snapshot is lost, and election timeouts are very long',
-    about: raft.earlierRules,
+    about: raft.earlierRules.liveness,
     ...repairLost(1),
   }),
 

@@ -130,7 +130,7 @@ test('our server never throws on a message, since a student would be shown its e
     const scenario = raft.harmA.scenario({
       id: 'any',
       title: '',
-      about: raft.earlierRules,
+      about: raft.earlierRules.liveness,
       nodes,
       script: [...(leads ? raft.wins(1) : []), ...script.flat()],
     });

@@ -36,7 +36,7 @@ const oneSideFirst = (late: readonly string[]) => ({
 
 /** s1 goes from {s1,s2} to {s1,s3}, and does `meanwhile` when the joint entry has not reached `silent`. */
 const whileJoint = (silent: string, meanwhile: readonly Step[]) => ({
-  about: raft.earlierRules,
+  about: raft.earlierRules.liveness,
   nodes: machines('s1 s2 s3', configuration('s1 s2', 's3'), { all }),
   script: [
     ...takesOffice('s1'),
@@ -144,7 +144,7 @@ export const jointTests: readonly Test[] = [
   scenario({
     id: 'change-behind-second-step',
     title: 'a new leader completes a joint configuration, and is asked for a change before that entry is committed',
-    about: raft.earlierRules,
+    about: raft.earlierRules.liveness,
     nodes: machines('s1 s2 p1', configuration('s1', 's2'), { all: { ...all, log: [1, change(1, 's1 + s1 s2')] } }),
     script: [
       hold({ where: raft.carriesChange }),

@@ -76,7 +76,7 @@ export const leavingTests: readonly Test[] = [
     title:
       'the leader of two servers has appended its own removal, which the other does not receive; ' +
       'it is asked to read',
-    about: raft.earlierRules,
+    about: raft.earlierRules.liveness,
     nodes: machines('s1 s2', configuration('s1 s2'), { all }),
     script: [
       ...takesOffice('s1'),

@@ -21,9 +21,8 @@ import {
   type ProgramSource,
   readProgram,
   type Storm,
-  worldSeed,
+  worldOf,
 } from '#grading';
-import { drawFrom } from '../../base/draw.ts';
 import { LocalStates } from '../../model-checker/nodes/local-states.ts';
 import type { LocalHistory, Question } from '../../model-checker/nodes/node-runner.ts';
 import { StateBackend } from '../../model-checker/paths/state-backend.ts';
@@ -136,9 +135,7 @@ describe.each(listLabs().map((lab) => lab.id))('%s', async (lab) => {
     new Set(Object.values(roles).map((it) => it.export)).size <
     new Set(Object.values(roles).map((it) => `${it.file} ${it.export}`)).size;
   const storms = allTests(suite).flatMap((it) =>
-    it.kind === 'storm' && !isMixed(it) && !it.world(drawFrom(worldSeed(it, SEED))).plan.nodes.some(({ disk }) => disk)
-      ? [it]
-      : [],
+    it.kind === 'storm' && !isMixed(it) && !worldOf(it, SEED).plan.nodes.some(({ disk }) => disk) ? [it] : [],
   );
   const sources: ProgramSource[] = [
     { kind: 'solution' },
@@ -168,7 +165,7 @@ describe.each(listLabs().map((lab) => lab.id))('%s', async (lab) => {
           classes: storm.protocol.roles,
           where: () => undefined,
         };
-        const { plan } = storm.world(drawFrom(worldSeed(storm, SEED)));
+        const { plan } = worldOf(storm, SEED);
         const states = new LocalStates(
           { nodes: plan.nodes, protocol: compileProtocol(storm.protocol), bounds, tellsApart: true },
           program,

@@ -81,7 +81,8 @@ function verdictOn(
       end.kind === 'not-established' && !(property.kind === 'sometimes' && reached.has(property))
         ? notEstablished(end.statesMax === statesMax ? 'cut-short' : end.why, end.because)
         : goal && neverReached(states, goal.what),
-    tested: lasting ? resting > 0 || lasts : reached.has(property),
+    // An exception ends the search, so what it has seen so far establishes nothing.
+    tested: end.kind !== 'threw' && (lasting ? resting > 0 || lasts : reached.has(property)),
     untested: () => (lasting ? neverAtRest(states) : neverHappened(`${states} states`, property)),
   });
 }

@@ -3,7 +3,7 @@
 import type { Bounds, Choice } from '#engine';
 import type { Run, WorldTest } from '../../course/make-world.ts';
 import type { Manifest } from '../../course/manifest.ts';
-import { partOf, rulesOf } from '../../course/rules-of.ts';
+import { isRemark, partOf, rulesOf, withoutRemarks } from '../../course/rules-of.ts';
 import type { ModelCheck, Rule, Test, Visibility } from '../../course/suite.ts';
 import type { JudgedTest } from '../lab/score.ts';
 import type { Counterexample, TestResult } from '../report.ts';
@@ -12,7 +12,17 @@ import { describeEndless } from '../runs/endless.ts';
 import { judgeRun } from '../runs/judge-run.ts';
 import { shortest } from '../runs/shrink-counterexample.ts';
 import { type FailingRun, median, Tally } from '../runs/tally.ts';
-import { byRule, notEstablished, notJudgedYet, onlyBegun, type Reason, type RuleVerdict, worstOf } from '../verdict.ts';
+import {
+  byRule,
+  notEstablished,
+  notJudgedYet,
+  onlyBegun,
+  type Reason,
+  type RuleVerdict,
+  remark,
+  withError,
+  worstOf,
+} from '../verdict.ts';
 import type { Runner } from '../workers/guest-runner.ts';
 import { judgeModelCheck } from './judge-model-check.ts';
 import { judgePropertyTest, withoutRun } from './judge-property-test.ts';
@@ -48,14 +58,20 @@ const FAILURES_MAX = 25;
 
 export function judgeTest(job: TestJob, runner: Runner): JudgedTest {
   const { ruleVerdicts, result } = judgeKind(job, runner);
-  return { ruleVerdicts, result: job.verdictsOnly ? { ...result, counterexample: null } : result };
+  const counted = (id: string, found: RuleVerdict) =>
+    found.verdict === 'violated' && isRemark(id, job.manifest) ? remark(found.because) : found;
+  return {
+    ruleVerdicts: new Map([...ruleVerdicts].map(([id, found]) => [id, counted(id, found)])),
+    result: job.verdictsOnly || result.verdict === 'passed' ? { ...result, counterexample: null } : result,
+  };
 }
 
 function judgeKind(job: TestJob, runner: Runner): JudgedTest {
   const { test } = job;
   if (test.kind === 'property-test') return propertyTestResult(job, test, runner);
   // With choices, one path of a model check is replayed.
-  if (test.kind === 'model-check' && job.choices.length === 0) return modelCheckResult(job, test, runner);
+  if (test.kind === 'model-check' && job.choices.length === 0)
+    return modelCheckResult(job, withoutRemarks(test, job.manifest), runner);
   return judgeWorldTest(job, test, runner);
 }
 
@@ -81,13 +97,23 @@ const deferred = (found: ReadonlyMap<string, RuleVerdict>, reasons: readonly (Re
 /** Rules of other parts are judged too, but this test does not have to exercise them. */
 const isOwn = ({ test, manifest }: TestJob, ruleId: string): boolean => partOf(ruleId, test, manifest) === test.part;
 
-const verdictOf = (job: TestJob, ruleVerdicts: ReadonlyMap<string, RuleVerdict>): RuleVerdict =>
-  worstOf([...ruleVerdicts].flatMap(([id, found]) => (found.verdict === 'violated' || isOwn(job, id) ? [found] : [])));
+/** The verdict of the test as a whole. A remark never fails a test, but an exception in its test does. */
+function verdictOf(job: TestJob, ruleVerdicts: ReadonlyMap<string, RuleVerdict>): RuleVerdict {
+  const counts = (id: string, { verdict }: RuleVerdict) =>
+    verdict === 'threw' ||
+    verdict === 'todo' ||
+    (!isRemark(id, job.manifest) && (verdict === 'violated' || isOwn(job, id)));
+  return worstOf([...ruleVerdicts].flatMap(([id, found]) => (counts(id, found) ? [found] : [])));
+}
 
 /** Simulates runs until more would not change any verdict, or until a quick run's share is done. */
 function simulateRuns(job: TestJob, test: WorldTest, runner: Runner) {
   const seeds = test.kind === 'scenario' || test.kind === 'model-check' ? job.seeds.slice(0, 1) : job.seeds;
-  const tally = new Tally(test, ({ id }) => !isOwn(job, id));
+  const scoring = {
+    isOfOtherPart: (id: string) => !isOwn(job, id),
+    isRemark: (id: string) => isRemark(id, job.manifest),
+  };
+  const tally = new Tally(test, scoring);
   const metrics = test.kind === 'statistical-test' ? new Metrics(test) : undefined;
   const isDecided = () =>
     tally.decided
@@ -97,7 +123,9 @@ function simulateRuns(job: TestJob, test: WorldTest, runner: Runner) {
     tally.failed > 0 ||
     (test.kind === 'statistical-test'
       ? metrics?.areClear(tally.tried)
-      : test.properties.every((it) => !isOwn(job, it.id) || tally.property(it).verdict === 'passed'));
+      : test.properties.every(
+          (it) => !isOwn(job, it.id) || scoring.isRemark(it.id) || tally.property(it).verdict === 'passed',
+        ));
   let endless: Counterexample | undefined;
   const size = job.share?.size ?? seeds.length;
   do {
@@ -110,7 +138,7 @@ function simulateRuns(job: TestJob, test: WorldTest, runner: Runner) {
       job.onRun(tally.tried);
       if (judged.world.outcome?.kind === 'events-max') {
         endless = describeEndless(test, run, runner.answers().slice(), job.bounds);
-        tally.open = notEstablished('endless', endless.because);
+        tally.endless = notEstablished('endless', endless.because);
       }
       if (isDecided() || endless !== undefined) break;
     }
@@ -131,13 +159,17 @@ function judgeWorldTest(job: TestJob, test: WorldTest, runner: Runner): JudgedTe
     ruleVerdicts.set(test.ownRule.id, shared === undefined ? tally.onOwnRule() : worstOf([shared, tally.onOwnRule()]));
   }
   for (const [id, ruleVerdict] of measured?.ruleVerdicts ?? []) ruleVerdicts.set(id, ruleVerdict);
-  // An informational statistical test has no rule, but its runs can fail.
-  const ruleVerdict = ruleVerdicts.size === 0 ? tally.onOwnRule() : verdictOf(job, ruleVerdicts);
+  const ruleVerdict = worstOf([
+    ...(tally.nodeError === undefined ? [] : [withError(tally.nodeError)]),
+    ...(tally.endless === undefined ? [] : [tally.endless]),
+    verdictOf(job, ruleVerdicts),
+  ]);
+  const counted = withoutRemarks(test, job.manifest);
   // After an endless run there is no guest left to simulate shorter ones.
-  const shown = endless === undefined || job.verdictsOnly ? shownOf(job, test, tally, runner) : tally.failing[0];
+  const shown = endless === undefined || job.verdictsOnly ? shownOf(job, counted, tally, runner) : tally.failing[0];
   const counterexample =
     shown !== undefined
-      ? describeCounterexample(test, shown, job.bounds, job.origin)
+      ? describeCounterexample(counted, shown, job.bounds, job.origin)
       : measured?.wrong !== undefined
         ? { ...ruleOf(job, measured.wrong, ruleVerdict), ...withoutRun, because: ruleVerdict.because ?? '' }
         : (endless ?? null);
@@ -160,11 +192,12 @@ function propertyTestResult(job: TestJob, test: Extract<Test, { kind: 'property-
   const { ruleVerdict, tried, counterexample } = judgePropertyTest(test, job.seeds[0] ?? 1, runner);
   job.onRun(tried);
   const { ownRule } = test;
-  const result = resultOf(job, ruleVerdict, {
+  const ruleVerdicts = new Map([[ownRule.id, ruleVerdict]]);
+  const result = resultOf(job, verdictOf(job, ruleVerdicts), {
     runs: { tried, failed: counterexample === null ? 0 : 1 },
     counterexample: counterexample === null ? null : { ...ruleOf(job, ownRule, ruleVerdict), ...counterexample },
   });
-  return { ruleVerdicts: new Map([[ownRule.id, ruleVerdict]]), result };
+  return { ruleVerdicts, result };
 }
 
 /** The rule that a counterexample without a run violates. An exception has none. */

@@ -5,6 +5,7 @@
  */
 import { createHash } from 'node:crypto';
 import { decodeTranscript, encodeTranscript, fromBase64, toBase64 } from '#engine';
+import { isRemark } from '../../course/rules-of.ts';
 import type { Test } from '../../course/suite.ts';
 import type { Program } from '../../loader/program.ts';
 import type { BuiltProgram } from '../../sandbox/build/program.ts';
@@ -33,8 +34,11 @@ export function keysOf(
   codeOf: (test: string) => string,
 ): ReadonlyMap<string, string> {
   const { manifest, seed, choices, seeds, firstSeed, states, runs, verdictsOnly } = job;
-  // The number of points that a rule is worth affects no verdict, but the part that it belongs to does.
-  const parts = manifest.parts.map(({ id, points }) => [id, Object.keys(points)]);
+  // The number of points that a rule is worth affects no verdict, but its part does, and whether it is a remark.
+  const parts = manifest.parts.map(({ id, points }) => [
+    id,
+    Object.keys(points).map((it) => [it, isRemark(it, manifest)]),
+  ]);
   const lab = [manifest.id, manifest.lecture, manifest.bounds, isQuick(job) && (manifest.quick ?? {}), parts];
   const common = hashOf([lab, built.stateless, seed, choices, seeds, firstSeed, states, runs]);
   const texts = new Map([...program.files].map(([name, text]) => [name, hashOf(text)]));

@@ -1,6 +1,4 @@
 /** Builds the report of a lab from the results of its tests. */
-import type { Manifest } from '../../course/manifest.ts';
-import { establishes, partOf, rulesOf } from '../../course/rules-of.ts';
 import { allTests, type Suite, type Test } from '../../course/suite.ts';
 import { unjudged } from '../kinds/judge-test.ts';
 import type { GradeReport } from '../report.ts';
@@ -16,10 +14,11 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   const all = allTests(suite);
   const wanted = wantedTests(job, suite);
   const counted = untilStopped(wanted, suite, judged);
-  const asked = job.test === undefined ? all : wanted;
-  const parts = scoreParts(onlyAsked(manifest, asked, counted), asked, counted, job.part);
+  // With --test, only the points that depend on that test count.
+  const scored = scoreParts(manifest, job.test === undefined ? all : wanted, counted);
+  const parts = scored.filter(({ id }) => job.part === undefined || id === job.part);
   return {
-    format: 4,
+    format: 5,
     lab: { id: manifest.id, title: manifest.title },
     program: job.program,
     sourceHash: job.sourceHash,
@@ -53,20 +52,4 @@ function untilStopped(wanted: readonly Test[], suite: Suite, judged: readonly Ju
     if (found.result.verdict === 'stopped') stops++;
     return found;
   });
-}
-
-/**
- * With --test, keeps only the points that depend on that test. An unscored rule, or a rule of another part, is included
- * only if the test found a violation of it.
- */
-function onlyAsked(manifest: Manifest, tests: readonly Test[], judged: readonly JudgedTest[]): Manifest {
-  const isViolated = (id: string) => judged.some(({ ruleVerdicts }) => ruleVerdicts.get(id)?.verdict === 'violated');
-  const parts = manifest.parts.flatMap((part) => {
-    const counts = (test: Test, id: string) =>
-      (test.part === part.id && establishes(test, id)) || (isViolated(id) && partOf(id, test, manifest) === part.id);
-    const ids = new Set(tests.flatMap((test) => rulesOf(test).flatMap(({ id }) => (counts(test, id) ? [id] : []))));
-    const points = Object.fromEntries(Object.entries(part.points).filter(([id]) => ids.has(id)));
-    return Object.keys(points).length === 0 ? [] : [{ ...part, points }];
-  });
-  return { ...manifest, parts };
 }

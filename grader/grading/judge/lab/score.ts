@@ -1,11 +1,16 @@
 /**
- * Turns verdicts into points. A rule earns all of its points or none. Every test of its part that can judge it must say
- * "passed", and no other test may find a violation of it.
+ * Turns verdicts into points.
+ *
+ * 1. A rule earns all of its points or none. Some test of its part must establish it, and none may find a violation.
+ * 2. A part's points never depend on the tests of a later part, so attempting one cannot lower a score. If only a later
+ *    part's tests find a violation, the rule's points are charged to that part instead.
+ * 3. A safety violation caps its part, and every part that builds on it. An exception or a run that does not end caps
+ *    only its own part.
  */
 import type { Manifest } from '../../course/manifest.ts';
-import { establishes, partOf, rulesOf } from '../../course/rules-of.ts';
+import { basesOf, establishes, partOf, rulesOf } from '../../course/rules-of.ts';
 import type { Rule, Test } from '../../course/suite.ts';
-import type { GradeReport, TestResult } from '../report.ts';
+import type { GradeReport, PartResult, PropertyResult, TestResult } from '../report.ts';
 import { notRun, type RuleVerdict, worstOf } from '../verdict.ts';
 
 /**
@@ -17,89 +22,166 @@ export interface JudgedTest {
   readonly ruleVerdicts: ReadonlyMap<string, RuleVerdict>;
 }
 
-export type Parts = GradeReport['parts'];
+/** The default for `safetyCap`, in percent. */
+const SAFETY_CAP = 50;
 
-export function scoreParts(
-  manifest: Manifest,
-  all: readonly Test[],
-  judged: readonly JudgedTest[],
-  part: string | undefined,
-): Parts {
-  return manifest.parts
-    .filter(({ id }) => part === undefined || id === part)
-    .map(({ id: partId, title, bonus = false, points }) => {
-      const properties = Object.entries(points).map(([id, of]) => {
-        const own = all.filter((test) => test.part === partId && establishes(test, id));
-        const elsewhere = judged.filter(
-          ({ result, ruleVerdicts }) =>
-            ruleVerdicts.get(id)?.verdict === 'violated' &&
-            !own.some((test) => test.id === result.id) &&
-            partOf(id, result, manifest) === partId,
-        );
-        const rule = [...own, ...all].flatMap((test) => rulesOf(test)).find((it) => it.id === id);
-        if (rule === undefined || own.length + elsewhere.length === 0)
-          throw new Error(`No test of its part judges "${id}".`);
-        return scoreProperty(rule, of, own, elsewhere, judged);
-      });
-      return {
-        id: partId,
-        title,
-        bonus,
-        points: properties.reduce((sum, property) => sum + property.points, 0),
-        of: properties.reduce((sum, property) => sum + property.of, 0),
-        properties,
-      };
-    });
+interface Grading {
+  readonly manifest: Manifest;
+  readonly tests: readonly Test[];
+  readonly judged: readonly JudgedTest[];
 }
 
-/** `own`: the tests of the rule's part that judge it. `elsewhere`: other tests in which it was violated. */
-function scoreProperty(
-  rule: Rule,
-  of: number,
-  own: readonly Test[],
-  elsewhere: readonly JudgedTest[],
-  judged: readonly JudgedTest[],
-): Parts[number]['properties'][number] {
-  const { id } = rule;
-  const verdictOn = (test: string): RuleVerdict =>
-    judged.find(({ result }) => result.id === test)?.ruleVerdicts.get(id) ?? notRun(test);
-  const violatedIn = elsewhere.map(({ result }) => result.id);
-  const judges = own.filter((test) => !leavesToOthers(test, id, verdictOn(test.id))).map((test) => test.id);
+type Part = Manifest['parts'][number];
+
+/** Scores the parts and rules that `tests` can decide. A test that is missing from `judged` counts as not run. */
+export function scoreParts(manifest: Manifest, tests: readonly Test[], judged: readonly JudgedTest[]): PartResult[] {
+  const grading = { manifest, tests, judged };
+  const parts: PartResult[] = [];
+  for (const part of manifest.parts) {
+    const { id, title, bonus = false } = part;
+    const buildsOn = basesOf(id, manifest);
+    const properties = Object.entries(part.points).flatMap(([rule, of]) => scoreRule(grading, part, rule, of) ?? []);
+    const of = sumOf(properties, 'of');
+    const violations = earlierViolations(grading, part);
+    // Each rule is paid for once.
+    const paid = parts.flatMap((it) => [...it.properties.filter(isViolated), ...it.charges]);
+    const charges = violations.filter((rule) => !paid.some((it) => it.id === rule.id));
+    const percent = manifest.safetyCap ?? SAFETY_CAP;
+    const bases = parts.filter((it) => buildsOn.includes(it.id));
+    const cause = percent === 100 ? undefined : causeOfCap(grading, id, [...properties, ...violations], bases);
+    const cap = cause === undefined ? null : { ...cause, percent, points: Math.ceil((of * percent) / 100) };
+    const points = pointsOf({ properties, charges, cap });
+    if (properties.length + charges.length > 0)
+      parts.push({ id, title, bonus, buildsOn, points, of, properties, charges, cap });
+  }
+  return parts;
+}
+
+const isViolated = ({ verdict, of }: PropertyResult): boolean => verdict === 'violated' && of > 0;
+
+const sumOf = <K extends string>(list: readonly { readonly [key in K]: number }[], key: K): number =>
+  list.reduce((sum, it) => sum + it[key], 0);
+
+/** `assumed`: rules that count as passed. Default: none. */
+export function pointsOf(
+  { properties, charges, cap }: Pick<PartResult, 'properties' | 'charges' | 'cap'>,
+  assumed: (rule: PropertyResult) => boolean = () => false,
+): number {
+  const earned = properties.reduce((sum, rule) => sum + (assumed(rule) ? rule.of : rule.points), 0);
+  return Math.max(0, Math.min(earned - sumOf(charges, 'of'), cap?.points ?? earned));
+}
+
+/** A safety violation comes first, because it also caps other parts. Of these, a guarantee explains it best. */
+function causeOfCap(
+  grading: Grading,
+  part: string,
+  rules: readonly PropertyResult[],
+  bases: readonly PartResult[],
+): Pick<NonNullable<PartResult['cap']>, 'cause' | 'part' | 'rule'> | undefined {
+  const inherited = bases.find(({ cap }) => cap?.cause === 'safety')?.cap;
+  if (inherited) return inherited;
+  const unsafe = rules.filter((rule) => rule.class === 'safety' && isViolated(rule));
+  const rule = unsafe.find(({ id }) => ruleOf(grading, id).isGuarantee) ?? unsafe[0];
+  if (rule !== undefined) return { cause: 'safety', part, rule: rule.id };
+  const results = grading.judged.flatMap(({ result }) => (result.part === part ? [result] : []));
+  if (results.some(({ verdict }) => verdict === 'threw')) return { cause: 'exception', part, rule: null };
+  return results.some(didNotEnd) ? { cause: 'endless', part, rule: null } : undefined;
+}
+
+const didNotEnd = ({ verdict, why }: Pick<TestResult, 'verdict' | 'why'>): boolean =>
+  verdict === 'stopped' || why === 'endless';
+
+function ruleOf({ tests }: Grading, id: string): Rule {
+  const rule = tests.flatMap((test) => rulesOf(test)).find((it) => it.id === id);
+  if (rule === undefined) throw new Error(`No test judges "${id}".`);
+  return rule;
+}
+
+const placeOf = ({ parts }: Manifest, part: string): number => parts.findIndex(({ id }) => id === part);
+
+/** The tests that count a violation of the rule against this part's rule, whichever part they belong to. */
+const witnessesOf = ({ manifest, judged }: Grading, part: string, rule: string): JudgedTest[] =>
+  judged.filter(({ result, ruleVerdicts }) => {
+    const verdict = ruleVerdicts.get(rule)?.verdict;
+    return (verdict === 'violated' || verdict === 'remark') && partOf(rule, result, manifest) === part;
+  });
+
+/** The rules of earlier parts that this part's tests find violated. */
+function earlierViolations(grading: Grading, part: Part): PropertyResult[] {
+  const { manifest } = grading;
+  return manifest.parts.slice(0, placeOf(manifest, part.id)).flatMap((earlier) =>
+    Object.entries(earlier.points).flatMap(([id, of]) => {
+      const here = witnessesOf(grading, earlier.id, id).filter(({ result }) => result.part === part.id);
+      const tests = here.map(({ result }) => result.id);
+      return of === 0 || here.length === 0 ? [] : [resultOf(grading, id, of, tests, tests)];
+    }),
+  );
+}
+
+/** Undefined if none of the tests can decide the rule. */
+function scoreRule(grading: Grading, part: Part, id: string, of: number): PropertyResult | undefined {
+  const { manifest, tests, judged } = grading;
+  const own = tests.filter((test) => test.part === part.id && establishes(test, id));
   const all = own.map((test) => test.id);
+  const witnesses = witnessesOf(grading, part.id, id)
+    // A rule without points lowers no score, so any test may report it.
+    .filter(({ result }) => of === 0 || placeOf(manifest, result.part) <= placeOf(manifest, part.id))
+    .flatMap(({ result }) => (all.includes(result.id) ? [] : [result.id]));
+  if (all.length + witnesses.length === 0) return undefined;
+  const hasFailure = judged.some(({ result }) => result.part === part.id && isFailure(result));
+  const judges = own.flatMap((test) =>
+    leavesToOthers(test, id, verdictIn(grading, test.id, id), hasFailure) ? [] : [test.id],
+  );
+  return resultOf(grading, id, of, [...(judges.length === 0 ? all : judges), ...witnesses], [...all, ...witnesses]);
+}
+
+const isFailure = (result: TestResult): boolean =>
+  result.verdict === 'violated' || result.verdict === 'threw' || didNotEnd(result);
+
+const verdictIn = ({ judged }: Grading, test: string, rule: string): RuleVerdict =>
+  judged.find(({ result }) => result.id === test)?.ruleVerdicts.get(rule) ?? notRun(test);
+
+/** `judges`: the tests that decide. `tests`: those that the report lists. */
+function resultOf(grading: Grading, id: string, of: number, judges: string[], tests: string[]): PropertyResult {
+  const { rule, source, class: kind = 'convention' } = ruleOf(grading, id);
   // Ties go to the first, and what a test observed is more informative than another test not having run.
-  const found = [...(judges.length === 0 ? all : judges), ...violatedIn]
-    .map(verdictOn)
+  const found = judges
+    .map((test) => verdictIn(grading, test, id))
     .sort((a, b) => Number(a.why === 'not-run') - Number(b.why === 'not-run'));
-  const worst = worstOf(found);
-  return {
-    id,
-    rule: rule.rule,
-    source: rule.source,
-    points: worst.verdict === 'passed' ? of : 0,
-    of,
-    ...worst,
-    tests: [...all, ...violatedIn],
-  };
+  // A Todo or an unusable file in one test must not hide a violation in another, or it would lift the cap.
+  const worst = found.find(({ verdict }) => verdict === 'violated' || verdict === 'remark') ?? worstOf(found);
+  return { id, rule, source, class: kind, points: worst.verdict === 'passed' ? of : 0, of, ...worst, tests };
 }
 
 /**
- * Whether the test could not tell if the program obeys the rule, for a reason that does not count against the program.
+ * Whether the test could not tell if the program obeys the rule, for a reason that does not count against the rule.
+ * `hasFailure`: the part has a violation, an exception or an endless run, which is already paid for and may well be why
+ * a situation never arose.
  */
-function leavesToOthers(test: Test, rule: string, { why }: RuleVerdict): boolean {
-  switch (why) {
+function leavesToOthers(test: Test, rule: string, found: RuleVerdict, hasFailure: boolean): boolean {
+  if (found.verdict === 'threw' || didNotEnd(found)) return true;
+  switch (found.why) {
     case 'other-rule-violated':
     case 'quick':
     case 'bound': // having more states than a model check can visit is not a mistake
       return true;
     case 'script-unfinished': // a scenario exists to test its own rule
-      return test.kind !== 'scenario' || test.ownRule.id !== rule;
+      return hasFailure || test.kind !== 'scenario' || test.ownRule.id !== rule;
+    case 'never-happened':
+    case 'no-metric':
+    case 'undecided':
+      return hasFailure;
     default:
       return false;
   }
 }
 
-export function totals(parts: Parts): Pick<GradeReport, 'points' | 'of' | 'bonus' | 'bonusOf'> {
-  const sum = (bonus: boolean, key: 'points' | 'of') =>
-    parts.filter((part) => part.bonus === bonus).reduce((total, part) => total + part[key], 0);
-  return { points: sum(false, 'points'), of: sum(false, 'of'), bonus: sum(true, 'points'), bonusOf: sum(true, 'of') };
+export function totals(parts: readonly PartResult[]): Pick<GradeReport, 'points' | 'of' | 'bonus' | 'bonusOf'> {
+  const [regular, bonus] = [parts.filter((part) => !part.bonus), parts.filter((part) => part.bonus)];
+  return {
+    points: sumOf(regular, 'points'),
+    of: sumOf(regular, 'of'),
+    bonus: sumOf(bonus, 'points'),
+    bonusOf: sumOf(bonus, 'of'),
+  };
 }

@@ -1,6 +1,7 @@
 /** The correct programs of a lab, each built once. None of them may fail in a run that is shown to a student. */
 
 import { backendOf, boundsOf, type Run, type WorldTest } from '../../course/make-world.ts';
+import { withoutRemarks } from '../../course/rules-of.ts';
 import { loadManifest, loadSuite, loadVariants, type ProgramSource, readProgram } from '../../loader/index.ts';
 import { loadUnsandboxed } from '../../sandbox/guest/load.ts';
 import { whereIn } from '../../sandbox/guest/where.ts';
@@ -23,7 +24,8 @@ export const accused = (programs: CorrectPrograms, test: WorldTest, run: Run): r
   });
 
 export async function correctPrograms(lab: string): Promise<CorrectPrograms> {
-  const bounds = boundsOf(loadManifest(lab));
+  const manifest = loadManifest(lab);
+  const bounds = boundsOf(manifest);
   const entries = entriesIn(await loadSuite(lab));
   const cache = new Map();
   const load = async (source: ProgramSource, changed: readonly string[]) => {
@@ -33,13 +35,14 @@ export async function correctPrograms(lab: string): Promise<CorrectPrograms> {
     const start = loadUnsandboxed(built.program.code, built.program.stateless);
     return [{ label, files, changed, start, where: whereIn(built.program) }];
   };
-  const solution = await load({ kind: 'solution' }, loadManifest(lab).handIn);
+  const solution = await load({ kind: 'solution' }, manifest.handIn);
   const others = loadVariants(lab).alternatives.map(({ id, files }) => load({ kind: 'alternative', id }, files));
   const programs = [solution, ...(await Promise.all(others))].flat();
   return (test) =>
     programs.flatMap(({ label, files, changed, start, where }) => {
       if (affectedTests([test], files, changed).length === 0) return []; // in this test it is the same as the solution
       const live = { start, where, classes: test.protocol.roles };
-      return [{ label, simulate: (run) => judgeRun(test, run, backendOf(test, live, bounds), bounds) }];
+      const counted = withoutRemarks(test, manifest);
+      return [{ label, simulate: (run) => judgeRun(counted, run, backendOf(test, live, bounds), bounds) }];
     });
 }

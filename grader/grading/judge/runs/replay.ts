@@ -5,6 +5,7 @@
 
 import type { Transcript } from '#engine';
 import { boundsOf } from '../../course/make-world.ts';
+import { withoutRemarks } from '../../course/rules-of.ts';
 import { allTests } from '../../course/suite.ts';
 import { loadManifest, loadSuite, suiteHash } from '../../loader/index.ts';
 import type { Counterexample } from '../report.ts';
@@ -21,9 +22,10 @@ export type ReplayOutcome =
 export async function replayTranscript(transcript: Transcript, labs: readonly string[]): Promise<ReplayOutcome> {
   const { lab } = transcript;
   if (!labs.includes(lab)) return { kind: 'unknown-lab' };
-  const test = allTests(await loadSuite(lab)).find((it) => it.id === transcript.test);
-  if (test === undefined || test.kind === 'property-test') return { kind: 'unknown-test' };
+  const named = allTests(await loadSuite(lab)).find((it) => it.id === transcript.test);
+  if (named === undefined || named.kind === 'property-test') return { kind: 'unknown-test' };
   const manifest = loadManifest(lab);
+  const test = withoutRemarks(named, manifest);
   const stale = suiteHash(lab) !== transcript.suiteHash;
   try {
     const replayed = replayRecorded(test, transcript, transcript.answers, {

@@ -1,17 +1,17 @@
 /** Adds up the runs of one test, in the order of their seeds: nothing here depends on how fast they arrived. */
 import type { AnyProperty } from '#engine';
-import { eventOf, type NodeError } from '#engine';
+import { eventOf, type NodeError, ruleClasses } from '#engine';
 import type { Run, WorldTest } from '../../course/make-world.ts';
+import type { Rule } from '../../course/suite.ts';
 import {
   judgeRule,
   neverHappened,
   notEstablished,
+  onlyAsConsequence,
   otherRuleViolated,
   type RuleVerdict,
-  tooFewEnded,
-  tooManySpoilt,
 } from '../verdict.ts';
-import type { Ending, Judged } from './judge-run.ts';
+import type { Ending, Judged, RuleViolation } from './judge-run.ts';
 
 /** A failing run that may be shown. */
 export interface FailingRun {
@@ -25,6 +25,12 @@ export interface FailingRun {
 /** How many failing runs to keep. The second and third are shrunk only if the first is still long after shrinking. */
 const WORST_MAX = 3;
 
+/** What the lab's manifest says about the rules of a test, by their ids. */
+export interface Scoring {
+  readonly isOfOtherPart: (rule: string) => boolean;
+  readonly isRemark: (rule: string) => boolean;
+}
+
 export class Tally {
   tried = 0;
   failed = 0;
@@ -36,43 +42,40 @@ export class Tally {
   readonly deliveries: number[] = [];
   readonly faults: number[] = [];
   nodeError: NodeError | undefined;
-  /** Set by a run that leaves every rule unestablished. */
-  open: RuleVerdict | undefined;
+  /** Set by a run that never ends. Like a run with an exception, it establishes nothing, but the others still count. */
+  endless: RuleVerdict | undefined;
+  /** Set by a script that did not finish, which leaves every rule unestablished. */
+  private open: RuleVerdict | undefined;
   private readonly test: WorldTest;
+  private readonly scoring: Scoring;
+  /** In all of these, null stands for the test's own rule. */
   private readonly violations = new Map<AnyProperty | null, string>();
+  /** Violated after a rule of another part that is at least as serious, so perhaps only because of that. */
+  private readonly consequences = new Set<AnyProperty | null>();
   private readonly undecided = new Map<AnyProperty, string>();
-  private readonly reached = new Set<AnyProperty>();
-  /** Runs that violated a rule of another part. The consequences say nothing about this part's rules. */
-  private spoilt = 0;
-  private readonly isOfOtherPart: (property: AnyProperty) => boolean;
+  /** Some run put them to the test, and they held. */
+  private readonly held = new Set<AnyProperty>();
 
-  constructor(test: WorldTest, isOfOtherPart: Tally['isOfOtherPart'] = () => false) {
+  constructor(test: WorldTest, scoring: Scoring = { isOfOtherPart: () => false, isRemark: () => false }) {
     this.test = test;
-    this.isOfOtherPart = isOfOtherPart;
+    this.scoring = scoring;
   }
 
   add(run: Run, judged: Judged, answers: () => Uint8Array): void {
-    const { ending, world, folds } = judged;
+    const { world } = judged;
     this.tried++;
     this.events.push(judged.events);
     this.deliveries.push(world.deliveries);
     this.faults.push(world.faults);
-    if (this.test.kind !== 'statistical-test') {
-      for (const property of this.test.properties) if (folds.reached(property)) this.reached.add(property);
-    }
-    let isSpoilt = false;
-    for (const { property, because } of judged.violations) {
-      const isOther = property !== null && this.isOfOtherPart(property);
-      if (!this.violations.has(property) && (isOther || !isSpoilt)) this.violations.set(property, because);
-      isSpoilt ||= isOther;
-    }
-    if (isSpoilt) this.spoilt++;
+    this.noteHeld(judged);
+    this.noteViolations(judged.violations);
     for (const [property, because] of judged.undecided)
       if (!this.undecided.has(property)) this.undecided.set(property, because);
     if (world.outcome?.kind === 'finished') this.ended++;
     if (world.outcome?.kind === 'not-given') this.open ??= notEstablished('script-unfinished', world.outcome.because);
+    const ending = this.failureOf(judged);
+    if (ending === undefined) return;
     if (ending.kind === 'node-error') this.nodeError ??= ending.nodeError;
-    if (ending.kind !== 'violated' && ending.kind !== 'node-error') return;
     this.failed++;
     const length = ending.kind === 'violated' ? eventOf(ending.violation.found) + 1 : judged.events;
     const place = this.failing.findIndex((than) => better(ending, length, than));
@@ -82,12 +85,46 @@ export class Tally {
     this.failing.splice(WORST_MAX);
   }
 
-  /** Whether all verdicts are final, as they are after an exception or once every rule is violated. */
+  private noteHeld({ world: { outcome }, folds, violations }: Judged): void {
+    if (this.test.kind === 'statistical-test' || outcome?.kind === 'node-error' || outcome?.kind === 'events-max')
+      return;
+    for (const property of this.test.properties) {
+      if (this.held.has(property) || violations.some((it) => it.property === property)) continue;
+      if (property.kind === 'eventually' ? outcome?.kind === 'finished' : folds.reached(property))
+        this.held.add(property);
+    }
+  }
+
+  private noteViolations(violations: readonly RuleViolation[]): void {
+    /** The most serious class among the violated rules of other parts, as an index into `ruleClasses`. */
+    let cause = Number.POSITIVE_INFINITY;
+    for (const violation of violations) {
+      const { property, because } = violation;
+      const rule = this.ruleOf(violation);
+      const rank = ruleClasses.indexOf(rule?.class ?? 'convention');
+      const isOther = rule !== undefined && this.scoring.isOfOtherPart(rule.id);
+      if (!isOther && cause <= rank) this.consequences.add(property);
+      else if (!this.violations.has(property)) this.violations.set(property, because);
+      if (isOther && !this.scoring.isRemark(rule.id)) cause = Math.min(cause, rank);
+    }
+  }
+
+  private ruleOf({ property }: RuleViolation): Rule | undefined {
+    return property ?? (this.test.kind === 'scenario' ? this.test.ownRule : undefined);
+  }
+
+  /** How the run fails, if it does. Remarks do not count. */
+  private failureOf({ ending, violations }: Judged): FailingRun['ending'] | undefined {
+    if (ending.kind === 'node-error') return ending;
+    const violation = violations.find((it) => !this.scoring.isRemark(this.ruleOf(it)?.id ?? ''));
+    return violation && { kind: 'violated', violation };
+  }
+
+  /** Whether more runs would tell the student little: after an exception, or once every rule is violated. */
   get decided(): boolean {
     if (this.nodeError !== undefined) return true;
-    return (
-      this.test.kind !== 'statistical-test' && this.test.properties.every((property) => this.violations.has(property))
-    );
+    const isSettled = (it: AnyProperty) => this.violations.has(it) || this.scoring.isRemark(it.id);
+    return this.test.kind !== 'statistical-test' && this.test.properties.every(isSettled);
   }
 
   /** The verdict on the scenario's or statistical test's own rule. */
@@ -97,23 +134,24 @@ export class Tally {
 
   property(property: AnyProperty): RuleVerdict {
     const { ended, tried } = this;
-    if (property.kind === 'eventually')
-      return this.judge(property, ended * 2 >= tried, () => tooFewEnded(ended, tried));
     const early = ended === 0 ? 'which ended early' : `of which ${tried - ended} ended early`;
     const among = `${tried === 1 ? 'the only run' : `${tried} runs`}${ended < tried ? `, ${early},` : ''}`;
-    return this.judge(property, this.reached.has(property), () =>
-      this.violations.has(null) ? otherRuleViolated() : neverHappened(among, property),
+    return this.judge(property, this.held.has(property), () =>
+      property.kind === 'eventually' || this.violations.has(null) || this.consequences.has(null)
+        ? otherRuleViolated()
+        : neverHappened(among, property),
     );
   }
 
   private judge(rule: AnyProperty | null, tested: boolean, untested: () => RuleVerdict): RuleVerdict {
     const undecided = rule === null ? undefined : this.undecided.get(rule);
-    const open = this.open ?? (undecided === undefined ? undefined : notEstablished('undecided', undecided));
-    const { nodeError, spoilt, tried } = this;
-    const evidence = { nodeError, violation: this.violations.get(rule), open };
-    if (spoilt * 2 > tried && (rule === null || !this.isOfOtherPart(rule)))
-      return judgeRule({ ...evidence, tested: false, untested: () => tooManySpoilt(spoilt, tried) });
-    return judgeRule({ ...evidence, tested, untested });
+    return judgeRule({
+      nodeError: this.nodeError,
+      violation: this.violations.get(rule),
+      open: this.open ?? (undecided === undefined ? undefined : notEstablished('undecided', undecided)),
+      tested,
+      untested: () => this.endless ?? (this.consequences.has(rule) ? onlyAsConsequence() : untested()),
+    });
   }
 }
 

@@ -2,7 +2,18 @@
  * A report in the formats of autograding platforms. Each of their "tests" is one rule, in the order of the manifest.
  */
 import type { GradeReport, PartResult, PropertyResult } from '#grading';
-import { isFailed, renderCounterexample, renderProblems, scoreWords, shown, verdictWords } from '#views';
+import {
+  capSentences,
+  chargeSentence,
+  isFailed,
+  isListed,
+  renderCounterexample,
+  renderProblems,
+  scoreSentences,
+  scoreWords,
+  shown,
+  verdictWords,
+} from '#views';
 import { isOpen, openPoints } from './result.ts';
 
 /** In bytes, for the outputs of all rules: JSON at most doubles them, and PrairieLearn accepts no more than 1 MiB. */
@@ -17,13 +28,27 @@ function clipped(text: string, bytesMax: number): string {
   return bytes.length <= bytesMax ? text : `${bytes.toString('utf8', 0, bytesMax - 6).replace(/\ufffd+$/, '')}…`;
 }
 
+/**
+ * The part's rules, with its charges and its cap taken off the last ones. The platforms have no negative scores, and
+ * some require that the rules add up to the total.
+ */
+function withDeductions(part: PartResult) {
+  const reasons = [...part.charges.map((it) => chargeSentence(it, part)), ...capSentences([part])].join(' ');
+  let left = part.points;
+  return [...part.properties.filter(isListed), ...part.charges.map((it) => ({ ...it, of: 0 }))].map((rule) => {
+    const points = Math.min(rule.points, left);
+    left -= points;
+    return { part, rule: { ...rule, points, because: points < rule.points ? reasons : rule.because } };
+  });
+}
+
 function rulesOf(report: GradeReport) {
-  const all = report.parts.flatMap((part) => part.properties.map((rule) => ({ part, rule })));
+  const all = report.parts.flatMap(withDeductions);
   return all.map(({ part, rule }) => ({
     ...rule,
-    name: `Part ${part.id}${part.bonus ? ' (bonus)' : ''}: ${rule.id}`,
+    name: `Part ${part.id}${part.bonus ? ' (bonus)' : ''}: ${rule.id} (${rule.class})`,
     isBonus: part.bonus,
-    isPassed: rule.verdict === 'passed',
+    isPassed: rule.verdict === 'passed' || rule.verdict === 'remark',
     message: clipped(shown([verdictWords[rule.verdict], rule.because ?? []].flat().join(': '), true), SENTENCE_MAX),
     run: clipped(runOf(report, part, rule), Math.floor(OUTPUTS_MAX / all.length)),
   }));
@@ -45,11 +70,11 @@ function summaryOf(report: Remarked): string {
     `\nNot established: ${open} of the missing points. No test saw a violation of these rules. ` +
     'If you think that your program obeys them, ask your teacher to review it.';
   const problems = report.problems.length === 0 ? '' : `\n\n${renderProblems(report.problems)}`;
-  return clipped(
-    `${[`${scoreWords(report)}.`, ...shown(report.choices ?? [], true)].join('\n')}${open === 0 ? '' : unsure}` +
-      `${problems}`,
-    50_000,
-  );
+  // Every rule may have passed despite an exception, and then no rule shows it.
+  const thrown = report.tests.filter(isFailed).find(({ verdict }) => verdict === 'threw');
+  const exception = thrown === undefined ? '' : `\n\n${renderCounterexample(thrown.counterexample)}`;
+  const lines = [`${scoreWords(report)}.`, ...scoreSentences(report), ...shown(report.choices ?? [], true)];
+  return clipped(`${lines.join('\n')}${open === 0 ? '' : unsure}${problems}${exception}`, 50_000);
 }
 
 /** Gradescope's results.json. Bonus rules are extra credit: they have a score, and a maximum of 0. */
@@ -64,7 +89,7 @@ export const gradescopeResults = (report: Remarked) => ({
     score: it.points,
     max_score: it.isBonus ? 0 : it.of,
     status: it.isPassed ? 'passed' : 'failed',
-    output: [it.rule, it.isPassed ? '' : it.message, it.run].filter((text) => text !== '').join('\n\n'),
+    output: [it.rule, it.because === null ? '' : it.message, it.run].filter((text) => text !== '').join('\n\n'),
   })),
 });
 

@@ -2,7 +2,7 @@
 
 import { harmless } from '#engine';
 import type { GradeReport, PartResult, PropertyResult } from '#grading';
-import { GAVE_UP } from '#grading';
+import { GAVE_UP, pointsOf } from '#grading';
 import { verdictWords } from '#views';
 import type { Submission } from '../submissions/collect.ts';
 
@@ -65,13 +65,14 @@ export function resultOf({ found: upload, ...student }: Submission, found: Grade
 }
 
 /** No violation of the rule was seen, but it still earns no points. */
-export const isOpen = ({ verdict }: PropertyResult): boolean => verdict === 'not-established' || verdict === 'stopped';
+export const isOpen = ({ verdict, of }: PropertyResult): boolean =>
+  of > 0 && (verdict === 'not-established' || verdict === 'stopped');
 
 export const openPoints = ({ parts }: Score): number =>
-  parts.flatMap(({ properties }) => properties.filter(isOpen)).reduce((sum, { of }) => sum + of, 0);
+  parts.reduce((sum, part) => sum + pointsOf(part, isOpen) - part.points, 0);
 
-function concernsOf({ id, properties }: PartResult): Concern[] {
-  const hasMistake = properties.some((it) => it.verdict !== 'passed' && !isOpen(it));
+function concernsOf({ id, properties, cap }: PartResult): Concern[] {
+  const hasMistake = cap?.cause === 'exception' || properties.some((it) => it.points < it.of && !isOpen(it));
   return properties.filter(isOpen).map((it) => ({
     kind: it.verdict === 'stopped' ? 'stopped' : hasMistake ? 'hidden' : 'open',
     text: `part ${id}, ${it.id}, ${it.of} ${it.of === 1 ? 'point' : 'points'}: ${it.because}`,

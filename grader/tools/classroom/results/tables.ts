@@ -46,7 +46,7 @@ export function overviewLines(results: readonly Result[], style: Style): string[
   const whole = scores.filter((it) => it.points === it.of).length;
   const violated = new Map<string, number>();
   for (const part of scores.flatMap(({ parts }) => parts.filter(({ bonus }) => !bonus)))
-    for (const { id, verdict } of part.properties)
+    for (const { id, verdict } of [...part.properties, ...part.charges])
       if (verdict === 'violated') violated.set(`${part.id} ${id}`, (violated.get(`${part.id} ${id}`) ?? 0) + 1);
   const most = [...violated].sort((a, b) => b[1] - a[1]).slice(0, 4);
   const sentences = [
@@ -77,7 +77,10 @@ export type Points = readonly (Pick<Result, 'name' | 'id'> & { readonly rules: R
 
 export const pointsOf = (results: readonly Result[]): Points =>
   results.map(({ name, id, score }) => {
-    const rules = score?.parts.flatMap((part) => part.properties.map((it) => [`${part.id} ${it.id}`, it.points]));
+    const rules = score?.parts.flatMap((part) => [
+      ...part.properties.map((it) => [`${part.id} ${it.id}`, it.points]),
+      [`${part.id} deductions`, part.properties.reduce((left, it) => left - it.points, part.points)],
+    ]);
     return { name, id, rules: rules === undefined ? null : Object.fromEntries(rules) };
   });
 

@@ -1,22 +1,24 @@
 /**
- * The handout of every lab shows its domain: `npx vitest run grader/tools/tests/check/domains.test.ts -u` writes the
- * table.
+ * The handout of every lab shows its domain and its points: `npx vitest run domains.test -u` writes both tables.
  */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { domainTable, labFolders, loadDomain } from '#grading';
+import { allTests, domainTable, labFolders, loadDomain, loadManifest, loadSuite } from '#grading';
+import { pointsTable } from '../../check/points-table.ts';
 
-const BEGIN = '<!-- domain: labs/…/tests/rules/domain.ts -->\n';
-const END = '<!-- end of domain -->';
-
-test.for(labFolders())('%s', async (lab, { skip }) => {
-  const promises = await loadDomain(lab);
-  if (promises === undefined) return skip('the lab declares no domain');
-  const file = new URL(`../../../../labs/${lab}/README.md`, import.meta.url);
-  const [before = '', rest = ''] = readFileSync(file, 'utf8').split(BEGIN);
-  const after = rest.slice(rest.indexOf(END));
-  expect(after.startsWith(END), `labs/${lab}/README.md has no place for the table: ${BEGIN}${END}`).toBe(true);
-  await expect(`${before}${BEGIN}${domainTable(promises)}\n${after}`).toMatchFileSnapshot(
-    `../../../../labs/${lab}/README.md`,
-  );
+test.for(labFolders())('%s', async (lab) => {
+  const promises = (await loadDomain(lab))?.promises;
+  const tables = [
+    ['points', 'labs/…/lab.json', pointsTable(loadManifest(lab), allTests(await loadSuite(lab)))],
+    ...(promises === undefined ? [] : [['domain', 'labs/…/tests/rules/domain.ts', domainTable(promises)]]),
+  ];
+  const path = `../../../../labs/${lab}/README.md`;
+  let handout = readFileSync(new URL(path, import.meta.url), 'utf8');
+  for (const [name, source, table] of tables) {
+    const [begin, end] = [`<!-- ${name}: ${source} -->\n`, `<!-- end of ${name} -->`];
+    const [before = '', rest = ''] = handout.split(begin);
+    expect(rest.includes(end), `labs/${lab}/README.md has no place for the table: ${begin}${end}`).toBe(true);
+    handout = `${before}${begin}${table}\n${rest.slice(rest.indexOf(end))}`;
+  }
+  await expect(handout).toMatchFileSnapshot(path);
 });

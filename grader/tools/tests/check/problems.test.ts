@@ -11,7 +11,7 @@ vi.mock('../../../grading/loader/index.ts', async (original) => {
   const { variants } = real.loadVariants('00-warm-up');
   const wrong = variants.find(({ caughtBy }) => caughtBy === 'lossy-storm')!;
   const changed: Partial<typeof catalogue> = {
-    loadDomain: async () => ({ moons: { what: 'moons', from: 1, to: 2, seen: () => [] } }),
+    loadDomain: async () => ({ promises: { moons: { what: 'moons', from: 1, to: 2, seen: () => [] } }, features: {} }),
     // The variant is also listed as a correct design, so its own run accuses it.
     loadVariants: () => ({ variants: [wrong], alternatives: [{ ...wrong, part: 'B', files: ['client.ts'] }] }),
     readProgram: (lab, source) =>

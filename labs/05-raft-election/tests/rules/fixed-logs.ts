@@ -14,6 +14,8 @@ const { property } = typed<RaftTypes>();
 
 export const leaderUpToDate = property<{ readonly logs: readonly (readonly [NodeId, LogEnd])[]; exercised: boolean }>({
   id: 'leader-up-to-date',
+  class: 'safety',
+  isGuarantee: true,
   rule: 'A leader’s log is at least as up-to-date as the logs of a majority.',
   source: 'Raft §5.4.1',
   cause: 'A voter compared the logs incorrectly, or the candidate reported a better log than it has.',

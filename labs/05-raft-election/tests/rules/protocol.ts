@@ -18,5 +18,5 @@ export const partD = testsOf('D', protocol);
 
 /** A violation that occurs only with the bonus part's options costs only bonus points. */
 export const earlierPartsAnd = (...more: AnyProperty[]) =>
-  electionRulesKept(preVoteFirst, 'parts A to C', fewMessages, ...more);
+  electionRulesKept(preVoteFirst, { from: 'parts A to C', more: [fewMessages, ...more] });
 export const earlierParts = earlierPartsAnd();

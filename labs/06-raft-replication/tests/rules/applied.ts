@@ -13,6 +13,7 @@ function skipped(log: StoredLog, applied: number, last: number): string | undefi
 
 export const appliedInOrder = logRule({
   id: 'applied-in-order',
+  class: 'safety',
   rule: 'A server applies committed entries immediately, in order, and once per boot.',
   source: 'Raft §5.3',
   cause:

@@ -66,6 +66,7 @@ const leaderCommits = (handler: RaftFacts['handled']): boolean =>
 
 export const commitByMajority = logRule({
   id: 'commit-by-majority',
+  class: 'safety',
   rule: 'A leader commits an index only when a majority has acknowledged it in this term.',
   source: 'Raft §5.3',
   cause:
@@ -96,6 +97,7 @@ export const commitByMajority = logRule({
 
 export const ownTermCommit = logRule({
   id: 'own-term-commit',
+  class: 'safety',
   rule: 'A leader commits an entry by counting replicas only if it is from its own term.',
   source: 'Raft §5.4.2, Figure 8',
   cause:
@@ -137,6 +139,7 @@ function countsLazyCopy(node: NodeId, index: number, { log, durable, memory }: R
 
 export const durableBeforeCommit = logRule({
   id: 'durable-before-commit',
+  class: 'safety',
   rule: 'A leader counts itself only for entries that are durable.',
   source: 'thesis §10.2.1',
   cause: 'A leader that appends lazily needs a matchIndex of its own, which advances after each durable write.',
@@ -163,6 +166,7 @@ export const durableBeforeCommit = logRule({
 
 export const durableBeforeReply = logRule({
   id: 'durable-before-reply',
+  class: 'safety',
   rule: 'A follower’s entries are durable before it acknowledges them.',
   source: 'Raft, Figure 2: persistent state',
   cause: 'Write first, and then send. If you append lazily, the last write before the reply must be a durable one.',
@@ -184,6 +188,7 @@ export const durableBeforeReply = logRule({
 
 export const followerCommit = logRule({
   id: 'follower-commit',
+  class: 'safety',
   rule:
     'A follower commits as far as its leader has committed and their logs are known to agree. ' +
     'commitIndex never decreases.',

@@ -23,6 +23,7 @@ export function conflictingTerms(context: PropertyContext<ReplicationTypes>, lea
 
 export const fewRoundTrips = logRule({
   id: 'few-round-trips',
+  class: 'cost',
   rule:
     `A leader finds where a follower’s log agrees with its own in at most k + ${DOUBLINGS} attempts, for k ` +
     'conflicting terms.',
@@ -60,6 +61,7 @@ const [PER_COMMAND, PER_INTERVAL] = [2, 4];
 
 export const messagesPerCommand = logRule({
   id: 'messages-per-command',
+  class: 'cost',
   rule: `A follower receives at most ${PER_COMMAND} requests per command, plus ${PER_INTERVAL} per heartbeat interval.`,
   source: 'the handout',
   cause:
@@ -96,6 +98,7 @@ const bytesOf = (op: Operation): number => JSON.stringify(op).length;
 
 export const bytesPerCommand = logRule({
   id: 'bytes-per-command',
+  class: 'cost',
   rule: `A follower receives at most ${COPIES_MAX} times as many bytes as the commands contain.`,
   source: 'the handout',
   cause:

@@ -18,6 +18,7 @@ const receives = ({ node }: RaftFacts['handled'], { entries: { length }, prevLog
 
 export const consistencyCheck = logRule({
   id: 'consistency-check',
+  class: 'safety',
   rule:
     'A follower accepts entries exactly when its log contains the preceding entry, and reports how far ' +
     'the logs agree.',
@@ -57,6 +58,7 @@ export const consistencyCheck = logRule({
 
 export const entriesStored = logRule({
   id: 'entries-stored',
+  class: 'safety',
   rule: 'A follower stores the entries that it accepts, each at its index, and no others.',
   source: 'Raft §5.3',
   cause:
@@ -103,6 +105,7 @@ function conflictWith(message: RaftMessage | null, log: StoredLog): number {
 
 export const matchingEntriesKept = logRule({
   id: 'matching-entries-kept',
+  class: 'safety',
   rule: 'A follower deletes entries only from the point where its log conflicts with its leader’s.',
   source: 'Raft §5.3',
   cause:
@@ -140,6 +143,7 @@ export const matchingEntriesKept = logRule({
 
 export const conflictHints = logRule({
   id: 'conflict-hints',
+  class: 'convention',
   rule: 'The hint in a refusal is accurate and points backwards.',
   source: 'Raft §5.3',
   cause:

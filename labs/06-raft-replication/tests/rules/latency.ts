@@ -10,6 +10,7 @@ import { logRule, optionsOf, type RaftFacts, type ReplicationTypes } from './log
 
 export const commitLatency: Rule = {
   id: 'commit-latency',
+  class: 'cost',
   rule:
     'A leader whose followers have caught up defers a command by less than half a heartbeat interval, however many ' +
     'requests follow.',

@@ -5,6 +5,7 @@ import { appended, logRule, optionsOf, truncated } from './log-rule.ts';
 
 export const leaderAppendOnly = logRule({
   id: 'leader-append-only',
+  class: 'safety',
   rule:
     'A leader only appends to its log, using its own term, and appends only no-ops and the commands ' +
     'that it was given.',
@@ -53,6 +54,7 @@ export const leaderAppendOnly = logRule({
 
 export const entriesSent = logRule({
   id: 'entries-sent',
+  class: 'liveness',
   rule:
     'A leader sends an exact slice of its log, with at most maxEntries entries, and claims no more than ' +
     'it has committed.',
@@ -92,6 +94,7 @@ export const entriesSent = logRule({
 
 export const clientsRedirected = logRule({
   id: 'clients-redirected',
+  class: 'convention',
   rule: 'A server that is not the leader answers a request with notLeader, naming the leader in its status.',
   source: 'Raft §8',
   cause: 'Output notLeader in onRequest, with the request’s client and seq and the leader from your status.',

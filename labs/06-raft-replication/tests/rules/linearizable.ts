@@ -20,6 +20,8 @@ function inputOf(request: ClientRequest) {
 export function linearizableStore(judged: 'end' | 'answers' | 'doubling'): AnyProperty {
   const definition = {
     id: 'linearizable',
+    class: 'safety' as const,
+    isGuarantee: true,
     rule: 'Each operation appears to take effect at a single instant between its request and its reply.',
     source: 'Raft §8; Herlihy & Wing 1990',
     cause:

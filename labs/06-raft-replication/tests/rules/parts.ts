@@ -2,6 +2,7 @@
 import {
   type AnyProperty,
   inherited,
+  keptRules,
   type NodePlan,
   type Protocol,
   type RequestPlan,
@@ -72,24 +73,22 @@ export const rulesD = [
 const electionRules = raft.electionRulesKept(followers.entriesStored);
 
 /** A violation that occurs only with snapshots costs only bonus points. */
-export const earlierRules: Rule = {
-  id: 'earlier-rules-kept',
-  rule: 'All earlier rules still hold with snapshots.',
+export const earlierRules = keptRules('earlier', 'lab 05 and parts A to C', {
   source: 'Raft §7',
   cause: 'Some code still reads a discarded entry, or a follower that needs one is never sent a snapshot.',
   lecture: 'earlier-rules',
-};
+});
 
 const withSnapshots = (...more: AnyProperty[]): AnyProperty[] => [
   ...rulesD,
-  inherited({
-    ...earlierRules,
+  ...inherited({
+    kept: earlierRules,
     from: 'parts A to C',
     notes: '06-raft-replication',
     properties: [...rulesC, ...more],
     goalOf: snapshots.logCompacted,
   }),
-  { ...electionRules, ...earlierRules },
+  ...raft.electionRulesKept(followers.entriesStored, { kept: earlierRules }),
 ];
 
 interface Script {
@@ -150,9 +149,9 @@ export function part(id: string, rules: readonly AnyProperty[], roles = protocol
 export const linearizable = linearizableStore('answers');
 export const linearizableInTheEnd = linearizableStore('end');
 
-export const partA = part('A', [electionRules, ...rulesA]);
-export const partB = part('B', [electionRules, ...rulesB]);
-export const partC = part('C', [electionRules, ...rulesC, linearizableInTheEnd, replies.readConfirmed]);
+export const partA = part('A', [...electionRules, ...rulesA]);
+export const partB = part('B', [...electionRules, ...rulesB]);
+export const partC = part('C', [...electionRules, ...rulesC, linearizableInTheEnd, replies.readConfirmed]);
 export const partD = part('D', withSnapshots(linearizableInTheEnd, replies.readConfirmed));
 
 const ofClients = [linearizableStore('doubling'), replies.readConfirmed, appliedInTheEnd, clientsAnswered];
@@ -160,20 +159,20 @@ const ofOneLeader = [linearizableInTheEnd, replies.readConfirmed, eachRequestAns
 const latency = unscored(commandsNotDeferred);
 
 export const stormRules = {
-  A: [electionRules, ...rulesA, appliedInTheEnd],
-  B: [electionRules, ...rulesB, appliedInTheEnd],
-  C: [electionRules, ...rulesC, ...ofClients],
+  A: [...electionRules, ...rulesA, appliedInTheEnd],
+  B: [...electionRules, ...rulesB, appliedInTheEnd],
+  C: [...electionRules, ...rulesC, ...ofClients],
   D: withSnapshots(...ofClients),
   /** For storms in which no judged server ever leads. */
-  followerB: [electionRules, ...rulesB.filter((rule) => rule !== commits.durableBeforeCommit)],
+  followerB: [...electionRules, ...rulesB.filter((rule) => rule !== commits.durableBeforeCommit)],
   followerD: withSnapshots(),
   /** For storms in which one stable leader receives all requests. */
-  leaderC: [electionRules, ...rulesC, ...ofOneLeader, latency],
+  leaderC: [...electionRules, ...rulesC, ...ofOneLeader, latency],
   // Few of these runs restart a server that has a snapshot.
   leaderD: withSnapshots(...ofOneLeader, latency).map((rule) =>
     rule === snapshots.snapshotDurable ? unscored(rule) : rule,
   ),
   /** For storms with fast disks. */
-  reignC: [electionRules, ...rulesC, ...ofClients, latency],
+  reignC: [...electionRules, ...rulesC, ...ofClients, latency],
   reignD: withSnapshots(...ofClients, latency),
 };

@@ -48,6 +48,7 @@ function behindOf(up: Cluster['up'], index: number): string | undefined {
 
 export const appliedInTheEnd = property<Cluster & { index: number | null }>({
   id: 'applied-in-the-end',
+  class: 'liveness',
   rule: 'When a majority is up and the network is healthy, every server that is up applies a new command.',
   source: 'Raft §5.3',
   cause:
@@ -85,6 +86,7 @@ interface Asked {
 const answered = (isOnce: boolean) =>
   property<Cluster & { readonly latest: Map<string, Asked> }>({
     id: 'clients-answered',
+    class: 'liveness',
     rule: 'When a majority is up and the network is healthy, clients receive their replies.',
     source: 'Raft §8',
     cause:
@@ -129,6 +131,7 @@ const unanswered = (latest: ReadonlyMap<string, Asked>) => [...latest.values()].
 
 export const followerRepaired = property<Cluster>({
   id: 'follower-repaired',
+  class: 'liveness',
   rule: 'A follower that is behind, has a conflicting log or has restarted catches up, without further commands.',
   source: 'Raft §5.3, §5.5',
   cause:

@@ -91,6 +91,7 @@ const replyRule = ({ judge, ...rule }: ReplyRule) =>
 
 export const replyAfterApply = replyRule({
   id: 'reply-after-apply',
+  class: 'safety',
   rule: 'A server replies to a command only once the command has been applied.',
   source: 'Raft §5.3',
   cause:
@@ -120,6 +121,8 @@ function wrongResult({ node, client, seq, result }: Reply & OfNode, request: Cli
 
 export const exactlyOnce = replyRule({
   id: 'exactly-once',
+  class: 'safety',
+  isGuarantee: true,
   rule: 'A command takes effect once, however many times it is in the log, and each retry receives the original result.',
   source: 'Raft §8; thesis §6.3',
   cause:
@@ -145,6 +148,7 @@ export const exactlyOnce = replyRule({
 
 export const storeOperations = replyRule({
   id: 'store-operations',
+  class: 'safety',
   rule: 'put, append, cas and read behave as the handout describes.',
   source: 'the handout',
   cause:
@@ -160,6 +164,7 @@ export const storeOperations = replyRule({
 
 export const readsWithoutWrites = logRule({
   id: 'reads-without-writes',
+  class: 'cost',
   rule: 'A read adds nothing to the log: a leader appends at most one no-op in its term.',
   source: 'Raft §8',
   cause:
@@ -188,6 +193,7 @@ export const readsWithoutWrites = logRule({
 /** The judge does not need rounds, because it can see whether a follower replied after the read started. */
 export const readConfirmed = logRule({
   id: 'read-confirmed',
+  class: 'safety',
   rule:
     'A server answers a read only once a majority has confirmed, after the read arrived, that it is ' +
     'still the leader.',

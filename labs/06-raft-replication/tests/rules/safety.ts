@@ -21,6 +21,8 @@ function firstWritten(written: Written, index: number, entry: Entry, after: numb
 /** By induction it is enough to compare each entry, and the term before it. */
 export const logMatching = logRule({
   id: 'log-matching',
+  class: 'safety',
+  isGuarantee: true,
   rule: 'If two logs have the same term at an index, they are identical up to that index.',
   source: 'Raft §5.3, Figure 3',
   cause:
@@ -57,6 +59,8 @@ interface Committed {
 
 export const leaderCompleteness = logRule({
   id: 'leader-completeness',
+  class: 'safety',
+  isGuarantee: true,
   rule: 'A committed entry is in the log of every later leader.',
   source: 'Raft §5.4, Figure 3',
   cause:
@@ -93,6 +97,8 @@ interface Applied {
 
 export const stateMachineSafety = property<Applied>({
   id: 'state-machine-safety',
+  class: 'safety',
+  isGuarantee: true,
   rule: 'No two servers apply different entries at the same index.',
   source: 'Raft §5.4.3, Figure 3',
   cause: 'One of the two entries was not committed: a leader miscounted, or a follower committed a stale entry.',

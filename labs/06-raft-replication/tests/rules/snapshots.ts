@@ -7,6 +7,7 @@ import { StateMachine } from './state-machine.ts';
 
 export const logCompacted = logRule({
   id: 'log-compacted',
+  class: 'liveness',
   rule: 'A log contains at most 2 × compactAfter committed entries.',
   source: 'Raft §7',
   cause:
@@ -101,6 +102,7 @@ function flawOf(stored: Json, log: raft.StoredLog, states: States): string | und
 
 export const snapshotComplete = logRule({
   id: 'snapshot-complete',
+  class: 'safety',
   rule: 'A snapshot contains the store and sessions as they were after its last entry, and the term of that entry.',
   source: 'Raft §7; thesis §6.3',
   cause:
@@ -131,6 +133,7 @@ export const snapshotComplete = logRule({
 
 export const snapshotDurable = logRule({
   id: 'snapshot-durable',
+  class: 'safety',
   rule: 'The snapshot and the log are consistent after every durable write, and a server boots from them.',
   source: 'Raft §7',
   cause:
@@ -186,6 +189,7 @@ export const snapshotDurable = logRule({
 
 export const snapshotInstalled = logRule({
   id: 'snapshot-installed',
+  class: 'safety',
   rule: 'A follower answers every snapshot, and installs one from its leader unless it has already committed that far.',
   source: 'Raft §7, Figure 13',
   cause:

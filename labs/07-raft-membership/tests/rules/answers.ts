@@ -159,6 +159,7 @@ const answerRule = (rule: Rule & { readonly goal: string }, judges: (request: ra
 export const answersTrue = answerRule(
   {
     id: 'answers-true',
+    class: 'safety',
     rule: 'A change is answered at most once, and the answer is accurate.',
     source: 'the handout',
     cause:
@@ -173,6 +174,7 @@ export const answersTrue = answerRule(
 export const transferAnswersTrue = answerRule(
   {
     id: 'transfer-answers-true',
+    class: 'liveness',
     rule:
       'A transfer is answered at most once, and the answer is accurate. ' +
       'A leader keeps trying for at least electionTimeoutMin.',

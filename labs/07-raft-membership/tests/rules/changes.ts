@@ -92,6 +92,7 @@ const goal = 'a leader appends a configuration';
 
 export const changeAsAsked = changeRule({
   id: 'change-as-asked',
+  class: 'safety',
   rule: 'A leader appends only the configuration that an open, valid change asks for.',
   source: 'thesis §4.1',
   cause:
@@ -104,6 +105,7 @@ export const changeAsAsked = changeRule({
 
 export const oneChangeAtATime = changeRule({
   id: 'one-change-at-a-time',
+  class: 'safety',
   rule: 'A leader appends a configuration only once the previous one is committed.',
   source: 'thesis §4.1',
   cause:
@@ -116,6 +118,7 @@ export const oneChangeAtATime = changeRule({
 
 export const ownTermFirst = changeRule({
   id: 'own-term-first',
+  class: 'safety',
   rule: 'A leader appends a configuration only once it has committed an entry from its own term.',
   source: 'Ongaro, raft-dev, 2015',
   cause:
@@ -128,6 +131,7 @@ export const ownTermFirst = changeRule({
 
 export const learnerCaughtUp = changeRule({
   id: 'learner-caught-up',
+  class: 'liveness',
   rule: 'A learner becomes a voter only if it is running and has caught up.',
   source: 'thesis §4.2.1',
   cause:
@@ -141,6 +145,7 @@ export const learnerCaughtUp = changeRule({
 
 export const jointSteps = changeRule({
   id: 'joint-steps',
+  class: 'safety',
   rule: 'A leader moves from the old voters to the joint configuration and, once that is committed, to the new voters.',
   source: 'Raft §6',
   cause:

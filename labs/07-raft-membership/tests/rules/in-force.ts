@@ -48,6 +48,7 @@ const inForce = (judged: Cause, rule: Rule & { readonly goal: string }) =>
 
 export const inForceWhenAppended = inForce('append', {
   id: 'in-force-when-appended',
+  class: 'safety',
   rule: 'A server’s configuration is the latest one in its log, committed or not.',
   source: 'thesis §4.1',
   cause:
@@ -59,6 +60,7 @@ export const inForceWhenAppended = inForce('append', {
 
 export const rolledBack = inForce('truncation', {
   id: 'rolled-back',
+  class: 'safety',
   rule: 'When its configuration entry is deleted, a server falls back to the latest remaining configuration.',
   source: 'thesis §4.1',
   cause:
@@ -70,6 +72,7 @@ export const rolledBack = inForce('truncation', {
 
 const ofSnapshots: Rule = {
   id: 'snapshot-configuration',
+  class: 'safety',
   rule: 'A snapshot contains the configuration at its last entry, which is in force unless the log has a later one.',
   source: 'thesis §5.1',
   cause:

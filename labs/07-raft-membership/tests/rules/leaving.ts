@@ -11,6 +11,7 @@ const isCommitted = ({ after }: raft.Handler, { log }: raft.Server): boolean =>
 
 export const leadsUntilCommitted = raft.handlerRule({
   id: 'leads-until-committed',
+  class: 'liveness',
   rule: 'A leader that has removed itself continues to lead until that configuration is committed.',
   source: 'thesis §4.2.2',
   cause:
@@ -34,6 +35,7 @@ export const leadsUntilCommitted = raft.handlerRule({
 
 export const removedLeaderLeaves = raft.handlerRule({
   id: 'removed-leader-leaves',
+  class: 'liveness',
   rule: 'A leader whose removal is committed becomes a follower within electionTimeoutMax.',
   source: 'thesis §4.2.2',
   cause: 'Check your configuration after every commit. The entry may be from an earlier term, with no request open.',
@@ -58,6 +60,7 @@ export const removedLeaderLeaves = raft.handlerRule({
 
 export const outsiderStands: Rule = {
   id: 'outsider-stands',
+  class: 'liveness',
   rule: 'A voter whose removal is in its log but not known to be committed stands for election.',
   source: 'thesis §4.2.2',
   cause:
@@ -68,6 +71,7 @@ export const outsiderStands: Rule = {
 
 export const othersLeftAlone = leaderRule({
   id: 'others-left-alone',
+  class: 'convention',
   rule: 'A leader whose configuration has been committed for 2 × electionTimeoutMax sends requests only to members.',
   source: 'thesis §4.1',
   cause:

@@ -52,6 +52,8 @@ function apart(first: Win | Commit, second: Win | Commit, servers: readonly Node
 
 export const quorumsOverlap = raft.logRule({
   id: 'quorums-overlap',
+  class: 'safety',
+  isGuarantee: true,
   rule:
     'The quorum that elects a leader overlaps that of any other leader in its term, and that of any earlier commit ' +
     'that the leader lacks.',

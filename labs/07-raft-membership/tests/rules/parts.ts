@@ -3,8 +3,8 @@ import {
   type AnyProperty,
   type Facts,
   inherited,
+  keptRules,
   type Protocol,
-  type Rule,
   record,
   roleOf,
   Type,
@@ -86,16 +86,14 @@ const carriedOver = (rules: readonly AnyProperty[]): AnyProperty[] =>
     return replaced.includes(rule) ? [] : ofClients(applies ? onlyIn(applies, rule) : rule);
   });
 
-export const earlierRules: Rule = {
-  id: 'earlier-rules-kept',
-  rule: 'The rules of labs 05 and 06, and of the earlier parts, still hold.',
+export const earlierRules = keptRules('earlier', 'labs 05 and 06, and of the earlier parts,', {
   source: 'the handout',
   cause: 'New code has changed something that the old code relied on.',
   lecture: 'the-model',
-};
+});
 
-const held = (from: string, notes: string, properties: readonly AnyProperty[], rule = earlierRules): AnyProperty =>
-  inherited({ ...rule, from, notes, properties, goalOf: inForceWhenAppended });
+const held = (from: string, notes: string, properties: readonly AnyProperty[], kept = earlierRules): AnyProperty[] =>
+  inherited({ kept, from, notes, properties, goalOf: inForceWhenAppended });
 
 const ofLab05 = held(
   'lab 05',
@@ -144,23 +142,21 @@ const rulesD = [changes.jointSteps, quorums.jointElected, quorums.jointCommits];
 const rulesE = [snapshotConfiguration, snapshotInForce];
 
 /** The rules that say what a message means. Our server relies on them, and never throws when one is violated. */
-const ofWire: Rule = {
-  id: 'wire-rules-kept',
-  rule: 'Your messages mean what the handouts say they mean, so that our servers can answer them.',
+const ofWire = keptRules('wire', 'the message formats', {
   source: 'the handout',
   cause: 'Your servers agree with each other, but not with the handout.',
   lecture: 'the-model',
-};
+});
 const wireRules = [
-  held('lab 05', '05-raft-election', [raft.statusAgrees, raft.logReported], ofWire),
-  held('lab 06', '06-raft-replication', [raft.consistencyCheck, raft.entriesSent, raft.conflictHints], ofWire),
-  held('this lab', '07-raft-membership', [transfers.successorStands, changes.changeAsAsked], ofWire),
+  ...held('lab 05', '05-raft-election', [raft.statusAgrees, raft.logReported], ofWire),
+  ...held('lab 06', '06-raft-replication', [raft.consistencyCheck, raft.entriesSent, raft.conflictHints], ofWire),
+  ...held('this lab', '07-raft-membership', [transfers.successorStands, changes.changeAsAsked], ofWire),
 ];
 
 const ofMixed = [
   ...wireRules,
-  held('lab 05', '05-raft-election', [raft.electionSafety]),
-  held(
+  ...held('lab 05', '05-raft-election', [raft.electionSafety]),
+  ...held(
     'lab 06',
     '06-raft-replication',
     carriedOver([raft.leaderCompleteness, raft.stateMachineSafety, raft.linearizableInTheEnd]),
@@ -168,11 +164,11 @@ const ofMixed = [
 ];
 
 const before = {
-  A: [ofLab05, ofLab06()],
-  B: [ofParts('part A', ...rulesA), ofLab05, ofLab06()],
-  C: [ofParts('parts A and B', ...rulesA, ...rulesB), ofLab05, ofLab06()],
-  D: [ofParts('parts A to C', ...rulesA, ...rulesB, ...rulesC), ofLab05, ofLab06()],
-  E: [ofParts('parts A to C', ...rulesA, ...rulesB, ...rulesC), ofLab05, ofLab06(...raft.rulesD)],
+  A: [...ofLab05, ...ofLab06()],
+  B: [...ofParts('part A', ...rulesA), ...ofLab05, ...ofLab06()],
+  C: [...ofParts('parts A and B', ...rulesA, ...rulesB), ...ofLab05, ...ofLab06()],
+  D: [...ofParts('parts A to C', ...rulesA, ...rulesB, ...rulesC), ...ofLab05, ...ofLab06()],
+  E: [...ofParts('parts A to C', ...rulesA, ...rulesB, ...rulesC), ...ofLab05, ...ofLab06(...raft.rulesD)],
 };
 
 export const partA = raft.part('A', [...rulesA, ...before.A], protocol);
@@ -197,5 +193,5 @@ export const stormRules = {
   C: [...passing(rulesC), ...before.C, recovers(changesMade)],
   mixed: [...ofMixed, recovers(mixedClusterWorks)],
   D: [...passing(rulesD), ...before.D, recovers(changesMade)],
-  E: [...passing(rulesE), ...before.E, recovers(earlierRules)],
+  E: [...passing(rulesE), ...before.E, recovers(earlierRules.liveness)],
 };

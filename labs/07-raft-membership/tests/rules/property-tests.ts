@@ -51,6 +51,7 @@ export const quorumTest = (test: { id: string; title: string; part: string; ownR
 
 export const quorumIsMajority: Rule = {
   id: 'quorum-is-majority',
+  class: 'safety',
   rule: 'A quorum is any set of servers that includes more than half of the voters.',
   source: 'thesis §4.1',
   cause:
@@ -61,6 +62,7 @@ export const quorumIsMajority: Rule = {
 
 export const jointIsBoth: Rule = {
   id: 'joint-is-both',
+  class: 'safety',
   rule: 'A quorum of a joint configuration includes more than half of the old voters, and more than half of the new.',
   source: 'Raft §6',
   cause: 'Count each list separately. A server that is in both lists counts in both.',

@@ -42,6 +42,7 @@ const counted = (where: Case, rule: AnyProperty, as: Rule & { readonly goal: str
 
 export const electedByQuorum = counted('voter', raft.electedByMajority, {
   id: 'elected-by-quorum',
+  class: 'safety',
   rule: 'A candidate wins exactly when a quorum of its configuration has voted for it.',
   source: 'thesis §4.1',
   cause:
@@ -53,6 +54,7 @@ export const electedByQuorum = counted('voter', raft.electedByMajority, {
 
 export const commitByQuorum = counted('voter', raft.commitByMajority, {
   id: 'commit-by-quorum',
+  class: 'safety',
   rule: 'A leader commits an index only when a quorum of its configuration has acknowledged it.',
   source: 'thesis §4.1',
   cause:
@@ -64,6 +66,7 @@ export const commitByQuorum = counted('voter', raft.commitByMajority, {
 
 const ofOutsiders: Rule = {
   id: 'outsider-not-counted',
+  class: 'safety',
   rule: 'A server that is not a voter in its own configuration does not count itself towards a commit or an election.',
   source: 'thesis §4.2.2',
   cause: 'Somewhere you add 1 for yourself unconditionally. Let isQuorum decide.',
@@ -80,6 +83,7 @@ export const outsiderCommits = counted('outsider', raft.commitByMajority, {
 
 const ofJoint: Rule = {
   id: 'joint-quorums',
+  class: 'safety',
   rule:
     'Under a joint configuration, an election and a commit each need a majority of the old voters and a ' +
     'majority of the new.',
@@ -105,6 +109,7 @@ export const jointOverlap: AnyProperty = {
 export const readByQuorum: AnyProperty = {
   ...raft.readConfirmed,
   id: 'read-by-quorum',
+  class: 'safety',
   rule: 'A leader answers a read only once a quorum has confirmed, after the read arrived, that it is still the leader.',
   source: 'thesis §4.1, §6.4',
   cause: 'Reads have their own quorum count. Learners answer heartbeats too, but their replies confirm nothing.',
@@ -114,6 +119,7 @@ export const readByQuorum: AnyProperty = {
 export const membersServed: AnyProperty = {
   ...raft.heartbeats,
   id: 'members-served',
+  class: 'liveness',
   rule: 'A leader sends heartbeats to all members of its configuration, including learners and new members.',
   source: 'thesis §4.2.1',
   cause: 'Rebuild your list of followers whenever you append a configuration, and when you win.',
@@ -131,6 +137,7 @@ export function isLeaving(node: NodeId, log: raft.StoredLog, commitIndex: number
 
 export const onlyVotersStand = raft.handlerRule({
   id: 'only-voters-stand',
+  class: 'liveness',
   rule: 'Only a voter, or a former voter that does not know whether its removal is committed, stands for election.',
   source: 'thesis §4.2.1, §4.2.2',
   cause:
@@ -164,6 +171,7 @@ export function isAmongVoters({
 
 export const anybodyAnswered = raft.handlerRule({
   id: 'anybody-answered',
+  class: 'liveness',
   rule: 'A server votes and accepts entries regardless of whether it or the sender is in its configuration.',
   source: 'thesis §4.1',
   cause:

@@ -10,6 +10,7 @@ export const INSISTS = 1000;
 
 export const changesMade: Rule = {
   id: 'changes-made',
+  class: 'liveness',
   rule: 'A leader makes the valid changes that it is asked for, refuses the others, and keeps serving its clients.',
   source: 'thesis §4.1, §4.2',
   cause:
@@ -20,6 +21,7 @@ export const changesMade: Rule = {
 
 export const mixedClusterWorks: Rule = {
   id: 'mixed-cluster-works',
+  class: 'liveness',
   rule:
     'A cluster of your servers and ours elects leaders, replicates entries, transfers leadership and changes ' +
     'its membership.',

@@ -17,6 +17,7 @@ function saysGoodbye(node: NodeId, log: raft.StoredLog, office: Office): boolean
 
 export const successorLevel = leaderRule({
   id: 'successor-level',
+  class: 'liveness',
   rule:
     'A leader sends timeoutNow only to the voter that an open transfer names, and only once that voter ' +
     'has its whole log.',
@@ -42,6 +43,7 @@ export const successorLevel = leaderRule({
 
 export const transferQuiet = leaderRule({
   id: 'transfer-quiet',
+  class: 'liveness',
   rule: 'After timeoutNow, a leader appends nothing until it abandons the transfer.',
   source: 'thesis §3.10',
   cause:
@@ -70,6 +72,7 @@ export const transferQuiet = leaderRule({
 
 export const successorStands = raft.handlerRule({
   id: 'successor-stands',
+  class: 'liveness',
   rule:
     'A voter starts an election immediately on a timeoutNow for its current term, and only that election’s ' +
     'requests carry transfer: true.',
@@ -104,6 +107,7 @@ export const successorStands = raft.handlerRule({
 
 export const transferVoteHeard = raft.handlerRule({
   id: 'transfer-vote-heard',
+  class: 'liveness',
   rule: 'A server handles a requestVote with transfer: true even if it is the leader or has just heard from its leader.',
   source: 'thesis §4.2.3',
   cause: 'Where you ignore candidates because your leader is alive, let this one through.',
@@ -126,6 +130,7 @@ export const transferVoteHeard = raft.handlerRule({
 
 export const transferCompletes: Rule = {
   id: 'transfer-completes',
+  class: 'liveness',
   rule: 'A successor that is up becomes leader within 4 heartbeat intervals.',
   source: 'thesis §3.10',
   cause:
@@ -136,6 +141,7 @@ export const transferCompletes: Rule = {
 
 export const transferAbandoned: Rule = {
   id: 'transfer-abandoned',
+  class: 'liveness',
   rule:
     'A leader abandons a transfer within 2 × electionTimeoutMax, or when it stops leading, and then accepts ' +
     'commands again.',

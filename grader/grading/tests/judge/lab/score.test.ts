@@ -23,7 +23,6 @@ const pointsWith = (promise: RuleVerdict) =>
     manifest,
     [alone, whole],
     [judged(alone, { promise: passed }), judged(whole, { progress: passed, promise })],
-    undefined,
   ).map(({ points, properties }) => [points, properties[0]?.tests]);
 
 test('a rule violated in a test of a later part loses its points in its own part', () => {
@@ -43,12 +42,8 @@ test('a test of a later part need not exercise it', () => {
 test('a test in which a rule is unscored can lose its points, but cannot earn them', () => {
   const other = { ...testOf('other', 'A'), properties: [{ id: 'promise', isUnscored: true }] } as unknown as Test;
   const pointsFor = (own: RuleVerdict, unscored: RuleVerdict) =>
-    scoreParts(
-      manifest,
-      [alone, other],
-      [judged(alone, { promise: own }), judged(other, { promise: unscored })],
-      'A',
-    )[0]?.points;
+    scoreParts(manifest, [alone, other], [judged(alone, { promise: own }), judged(other, { promise: unscored })])[0]
+      ?.points;
   expect(pointsFor(passed, passed)).toBe(5);
   expect(pointsFor(passed, violated(''))).toBe(0);
   expect(pointsFor(notEstablished('other-rule-violated', ''), passed)).toBe(0);
@@ -73,8 +68,7 @@ describe('a test that could not see everything leaves the verdict to the others'
   ] as const)('%s, in a scenario for the rule "%s"', (why, ownRule, points) => {
     const one = scenario(ownRule);
     const pointsFor = (inOne: RuleVerdict, inTwo: RuleVerdict) =>
-      scoreParts(manifest, [one, two], [judged(one, { promise: inOne }), judged(two, { promise: inTwo })], 'A')[0]
-        ?.points;
+      scoreParts(manifest, [one, two], [judged(one, { promise: inOne }), judged(two, { promise: inTwo })])[0]?.points;
     const unseen = notEstablished(why, '');
     expect([pointsFor(unseen, passed), pointsFor(unseen, violated('')), pointsFor(unseen, unseen)]).toEqual([
       points,

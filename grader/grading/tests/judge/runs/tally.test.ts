@@ -22,7 +22,10 @@ const [own, other] = [rule('own'), rule('other')];
 
 /** Runs in which these rules were violated, in this order. */
 function tallied(...runs: readonly (readonly AnyProperty[])[]): Tally {
-  const tally = new Tally({ kind: 'storm', properties: [own, other] } as unknown as Storm, (it) => it === other);
+  const tally = new Tally({ kind: 'storm', properties: [own, other] } as unknown as Storm, {
+    isOfOtherPart: (id) => id === 'other',
+    isRemark: () => false,
+  });
   for (const [seed, violatedRules] of runs.entries()) {
     const violations = violatedRules.map((it, i) => ({ property: it, because: it.id, first: i, second: i, found: i }));
     const [violation] = violations;

@@ -1,5 +1,5 @@
 /** The election rules that hold in any cluster, grouped by the part of lab 05 that introduces them. */
-import { type AnyProperty, inherited } from '#course';
+import { type AnyProperty, inherited, type KeptRules, keptRules } from '#course';
 import { candidateAsks, electedByMajority, logReported } from './candidates.ts';
 import { heartbeats, leaderInTheEnd, leaderStays } from './leaders.ts';
 import { electionSafety, oneVotePerTerm, survivesCrashes } from './safety.ts';
@@ -29,20 +29,33 @@ export const timerRules: readonly AnyProperty[] = [
 
 export const logRules: readonly AnyProperty[] = [logReported, staleLogRefused, freshLogAccepted];
 
-/**
- * All of them combined into one rule, for the later labs. A violation ends with "This is one-vote-per-term from lab
- * 05." `goalOf` is a rule about the new work, whose goal a run must reach. `more` adds rules that hold only in some
- * worlds, such as those without replication. The lab's notes need a heading "Earlier rules".
- */
-export const electionRulesKept = (goalOf: AnyProperty, from = 'lab 05', ...more: AnyProperty[]): AnyProperty =>
-  inherited({
-    id: 'election-rules-kept',
-    rule: `The rules of ${from} still hold.`,
+/** `from`: where the rules were introduced. The lab's notes need a heading "Earlier rules". */
+export const electionKept = (from = 'lab 05'): KeptRules =>
+  keptRules('election', from, {
     source: 'Raft §5.1, §5.2, §5.4.1',
     cause: 'New code has changed something that the old code relied on.',
     lecture: 'earlier-rules',
+  });
+
+/**
+ * All of them combined into one rule per class, for the later labs. A violation ends with "This is one-vote-per-term
+ * from lab 05." `goalOf` is a rule about the new work, whose goal a run must reach. `more` adds rules that hold only in
+ * some worlds, such as those without replication.
+ */
+export const electionRulesKept = (
+  goalOf: AnyProperty,
+  { from = 'lab 05', kept = electionKept(from), more = [] }: Partial<Kept> = {},
+): AnyProperty[] =>
+  inherited({
+    kept,
     from,
     notes: '05-raft-election',
     properties: [...voteRules, ...timerRules, ...logRules, ...more],
     goalOf,
   });
+
+interface Kept {
+  readonly from: string;
+  readonly kept: KeptRules;
+  readonly more: readonly AnyProperty[];
+}

@@ -7,6 +7,7 @@ import { lastEntryOf } from './stored-log.ts';
 
 export const candidateAsks = handlerRule({
   id: 'candidate-asks',
+  class: 'liveness',
   rule: 'To start an election, a server increases its term by 1, votes for itself, and requests votes from all peers.',
   source: 'Raft §5.2',
   cause: 'Every election needs all three steps, including one after a split vote.',
@@ -47,6 +48,7 @@ export class Answers {
 
 export const electedByMajority = handlerRule({
   id: 'elected-by-majority',
+  class: 'safety',
   rule:
     'A candidate becomes leader exactly when a majority has voted for it in its current term. ' +
     'Only a leader sends heartbeats.',
@@ -83,6 +85,7 @@ export const electedByMajority = handlerRule({
 
 export const logReported = handlerRule({
   id: 'log-reported',
+  class: 'safety',
   rule: 'A candidate reports the index and the term of its last entry.',
   source: 'Raft §5.4.1',
   cause: 'Indices start at 1, so the last entry is log.read(log.length). Its term is not currentTerm.',

@@ -15,6 +15,7 @@ import { byPeer, noteAnswer } from './leaders.ts';
 
 export const leaderStickiness = handlerRule({
   id: 'leader-stickiness',
+  class: 'liveness',
   rule:
     'While it leads, and for electionTimeoutMin after a heartbeat, a server grants no vote or pre-vote and ' +
     'keeps its term.',
@@ -41,6 +42,7 @@ export const leaderStickiness = handlerRule({
 
 export const checkQuorum = handlerRule({
   id: 'check-quorum',
+  class: 'liveness',
   rule: 'A leader steps down if no majority has answered it within twice electionTimeoutMax.',
   source: 'thesis §6.2',
   cause:

@@ -20,6 +20,7 @@ export const byPeer = () => new Map<NodeId, Moment>();
 
 export const heartbeats = handlerRule({
   id: 'heartbeats',
+  class: 'liveness',
   rule: 'A leader sends a heartbeat to every other server when it wins, and then every heartbeatInterval.',
   source: 'Raft §5.2, Figure 2: leaders',
   cause:
@@ -71,6 +72,7 @@ export function noteAnswer(handler: Handler, { memory, cluster }: Server<Map<Nod
 
 export const leaderStays = handlerRule({
   id: 'leader-stays',
+  class: 'liveness',
   rule: 'A leader that hears from a majority stays leader until it sees a newer term.',
   source: 'Raft §5.2, Figure 4',
   cause: 'The election timer keeps running on the leader; or a message from its own term makes it step down.',
@@ -104,6 +106,7 @@ const [REQUESTS_MAX, INTERVALS] = [12, 3];
 
 export const fewMessages = handlerRule({
   id: 'few-messages',
+  class: 'cost',
   rule:
     `Within one term, a server sends each peer at most ${REQUESTS_MAX} requests in any ${INTERVALS} ` +
     'heartbeat intervals.',
@@ -142,6 +145,7 @@ export const TIMEOUTS_MAX = 20;
 
 export const leaderInTheEnd = property<{ readonly majority: number; readonly up: Map<NodeId, RaftTypes['status']> }>({
   id: 'leader-in-the-end',
+  class: 'liveness',
   rule:
     `When a majority is up and the network is healthy, all servers follow one leader within ${TIMEOUTS_MAX} ` +
     'election timeouts.',

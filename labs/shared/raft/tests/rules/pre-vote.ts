@@ -12,6 +12,7 @@ const noAnswers = (node: NodeId) => ({ all: new Answers(node), latest: new Answe
 
 export const preVoteFirst = handlerRule({
   id: 'pre-vote-first',
+  class: 'liveness',
   rule: 'A server starts a new term exactly when a majority has granted it a pre-vote for that term.',
   source: 'thesis §9.6',
   cause:
@@ -59,6 +60,7 @@ export const preVoteFirst = handlerRule({
 
 export const preVoteAnswered = handlerRule({
   id: 'pre-vote-answered',
+  class: 'liveness',
   rule:
     'A server grants a pre-vote if its term is newer and its log is at least as up-to-date, and refuses it ' +
     'otherwise. A pre-vote does not change the voter’s state.',

@@ -18,6 +18,8 @@ function leads(leaders: Leaders, { node, ref }: Facts['crash'], term: number): L
 
 export const electionSafety = property<Leaders>({
   id: 'election-safety',
+  class: 'safety',
+  isGuarantee: true,
   rule: 'At most one leader is elected per term.',
   source: 'Raft §5.2, Figure 3',
   cause:
@@ -72,6 +74,7 @@ function changedVote({ latest, leaders }: Votes, { node, ref }: Facts['crash'], 
 
 export const oneVotePerTerm = property<Votes>({
   id: 'one-vote-per-term',
+  class: 'safety',
   rule: 'A server votes for at most one candidate per term, including itself, and never withdraws that vote.',
   source: 'Raft §5.2',
   cause:
@@ -108,6 +111,7 @@ interface Disks {
 
 export const survivesCrashes = property<Disks>({
   id: 'survives-crashes',
+  class: 'safety',
   rule: 'A server’s term and vote are in stable storage before any message reveals them, and it restores both at boot.',
   source: 'Raft, Figure 2: persistent state',
   cause:

@@ -6,6 +6,7 @@ const gets = ({ node, before, message, from }: Handler): string =>
 
 export const stepsDown = handlerRule({
   id: 'steps-down',
+  class: 'safety',
   rule: 'A server that sees a newer term, or hears from the leader of its own term, becomes a follower in that term.',
   source: 'Raft §5.1, §5.2',
   cause:
@@ -30,6 +31,7 @@ export const stepsDown = handlerRule({
 
 export const staleTermRefused = handlerRule({
   id: 'stale-term-refused',
+  class: 'safety',
   rule:
     'A server’s term never decreases. A message from an older term is never answered with a yes, and ' +
     'changes nothing.',
@@ -52,6 +54,7 @@ export const staleTermRefused = handlerRule({
 
 export const statusAgrees = handlerRule({
   id: 'status-agrees',
+  class: 'convention',
   rule:
     'A server’s status agrees with its messages: ' +
     'it shows their term, the vote that it cast, and no leader other than that of its term.',

@@ -31,6 +31,7 @@ const timesOut = (handler: Handler): boolean =>
 
 export const noEarlyElection = handlerRule({
   id: 'no-early-election',
+  class: 'convention',
   rule:
     'After it boots, accepts a heartbeat, grants a vote or starts an election, a server waits at least ' +
     'electionTimeoutMin.',
@@ -66,6 +67,7 @@ function excuseToReset(handler: Handler): string | undefined {
 
 export const noLateElection = handlerRule({
   id: 'no-late-election',
+  class: 'convention',
   rule:
     'A server that is not the leader, hears from no leader and grants no vote starts an election within ' +
     'electionTimeoutMax.',
@@ -98,6 +100,7 @@ export const DRAWS = 32;
 
 export const randomTimeouts = handlerRule({
   id: 'random-timeouts',
+  class: 'liveness',
   rule: 'Each election has a new random timeout, drawn from the whole range.',
   source: 'Raft §5.2',
   cause: 'Draw again for every election: min + this.random() · (max − min).',

@@ -16,6 +16,7 @@ export const describeLogs = ({ node, from }: Handler, theirs: LogEnd, { log }: S
 
 export const requestsAnswered = handlerRule({
   id: 'requests-answered',
+  class: 'liveness',
   rule:
     'A server answers every heartbeat. It grants its vote if it has not cast it yet, or has already cast it for ' +
     'that candidate.',
@@ -48,6 +49,7 @@ export const requestsAnswered = handlerRule({
 
 export const staleLogRefused = handlerRule({
   id: 'stale-log-refused',
+  class: 'safety',
   rule: 'A server does not vote for a candidate whose log is less up-to-date than its own.',
   source: 'Raft §5.4.1',
   cause: 'Compare the terms of the last entries first. Length matters only if they are equal.',
@@ -68,6 +70,7 @@ export const staleLogRefused = handlerRule({
 
 export const freshLogAccepted = handlerRule({
   id: 'fresh-log-accepted',
+  class: 'liveness',
   rule:
     'A server that has not cast its vote yet grants it to a candidate whose log is at least as ' +
     'up-to-date as its own.',

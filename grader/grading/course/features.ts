@@ -1,0 +1,80 @@
+/**
+ * The features of a lab: what its worlds can switch on, such as snapshots or membership changes. Bugs hide where two
+ * features meet, so each run of a storm draws its own mixture (swarm testing, Groce et al. 2012), and `check` fails if
+ * two features never meet, or if one never meets a restart.
+ */
+import type { Draw, JsonTypes, ProtocolTypes, WorldPlan } from '#engine';
+import type { FirstRequests } from './domain.ts';
+import type { PlannedWorld, Storm } from './suite.ts';
+
+export interface Feature<T extends ProtocolTypes = JsonTypes> {
+  /** Whether this world has the feature. `check` trusts this, and not what a storm declares. */
+  readonly seen: (plan: WorldPlan<T>, world: FirstRequests<T>) => boolean;
+  /** The features that no world can combine with this one, such as the other values of one option. */
+  readonly excludes?: readonly string[];
+}
+
+/** A lab exports these from `tests/rules/domain.ts`, as `features`. */
+export interface Features<T extends ProtocolTypes = JsonTypes> {
+  readonly [name: string]: Feature<T>;
+}
+
+/** Whether a run has a feature. */
+export type Mixture = (feature: string) => boolean;
+
+/** Each allowed feature is in 70 % of the runs, like each kind of fault. */
+export const mixtureOf =
+  (draw: Draw, allowed: readonly string[] = []): Mixture =>
+  (feature) =>
+    allowed.includes(feature) && draw.chance('feature', feature) < 0.7;
+
+/** With seven runs expected, one student in a thousand gets none (e⁻⁷). */
+const RUNS_MIN = 7;
+const RESTART = 'a restart';
+
+const restarts = ({ faults = [], healAt, up = 'all' }: WorldPlan): boolean =>
+  faults.some(
+    (it) =>
+      it.kind === 'crash' &&
+      (it.restartAfter !== undefined || (healAt !== undefined && (up === 'all' || up.includes(it.node)))),
+  );
+
+/**
+ * Returns a sentence for each pair that meets too rarely, and for each storm whose worlds differ from what it declares.
+ * Only features of the same program can meet: those that occur in storms of one protocol.
+ */
+export function featureProblems(
+  features: Features,
+  storms: readonly { readonly storm: Storm; readonly worlds: readonly PlannedWorld[] }[],
+): string[] {
+  const problems: string[] = [];
+  const byProtocol = new Map<string, string[][]>();
+  for (const { storm, worlds } of storms) {
+    const runs = worlds.map((world) => [
+      ...Object.entries(features).flatMap(([name, { seen }]) => (seen(world.plan, world) ? [name] : [])),
+      ...(restarts(world.plan) ? [RESTART] : []),
+    ]);
+    const [seen, declared] = [new Set(runs.flat()), storm.features ?? []];
+    for (const name of seen)
+      if (name !== RESTART && !declared.includes(name))
+        problems.push(`storm ${storm.id}: its worlds have ${name}, but its \`features\` do not list that`);
+    for (const name of declared)
+      if (!seen.has(name)) problems.push(`storm ${storm.id}: it lists the feature ${name}, but no world has it`);
+    byProtocol.set(storm.protocol.id, [...(byProtocol.get(storm.protocol.id) ?? []), ...runs]);
+  }
+  const excludes = (one: string, other: string) => features[one]?.excludes?.includes(other) === true;
+  const occursIn = (runs: readonly string[][], name: string) => runs.some((run) => run.includes(name));
+  for (const name of Object.keys(features))
+    if (!occursIn([...byProtocol.values()].flat(), name)) problems.push(`no storm has the feature ${name}`);
+  for (const runs of byProtocol.values()) {
+    const names = [...Object.keys(features), RESTART].filter((name) => occursIn(runs, name));
+    for (const [place, one] of names.entries()) {
+      for (const other of names.slice(place + 1).filter((it) => !excludes(one, it) && !excludes(it, one))) {
+        const both = runs.filter((run) => run.includes(one) && run.includes(other)).length;
+        if (both < RUNS_MIN)
+          problems.push(`${one} and ${other} meet in ${both} runs of the storms, but ${RUNS_MIN} are needed`);
+      }
+    }
+  }
+  return problems;
+}

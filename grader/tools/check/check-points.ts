@@ -1,0 +1,140 @@
+/**
+ * Checks that a lab's points say how serious a mistake is: unsafe programs score low, and programs that are safe and
+ * live score high.
+ */
+import type { Asked, GradeReport, Manifest, PropertyResult, Rule, Test, Variant } from '#grading';
+import { isRemark, median, pointsOf, rulesOf } from '#grading';
+import type { Caught } from './check-quick.ts';
+
+/** All in points. The bounds on scores leave out the bonus. */
+const limits = { unsafe: 85, unsafeMedian: 65, safeAndLive: 90, costsAndConventions: 10 } as const;
+
+export const isCostOrConvention = (rule: Pick<Rule, 'class'> | undefined): boolean =>
+  rule?.class === 'cost' || rule?.class === 'convention';
+
+export const rulesById = (tests: readonly Test[]): ReadonlyMap<string, Rule> =>
+  new Map(tests.flatMap((test) => rulesOf(test)).map((rule) => [rule.id, rule]));
+
+/** The problems that are visible without running a program. */
+export function weightProblems(manifest: Manifest, tests: readonly Test[], variants: readonly Variant[]): string[] {
+  const rules = rulesById(tests);
+  const paid = manifest.parts.flatMap(({ points }) => Object.entries(points).filter(([, of]) => of > 0));
+  const minor = paid.filter(([id]) => isCostOrConvention(rules.get(id)));
+  const sum = minor.reduce((total, [, of]) => total + of, 0);
+  const problems: string[] = [];
+  if (sum > limits.costsAndConventions)
+    problems.push(`Costs and conventions are worth ${sum} points, but the limit is ${limits.costsAndConventions}.`);
+  for (const [id] of minor.filter(([id], place) => minor.findIndex(([other]) => other === id) < place))
+    problems.push(`"${id}" is a cost or convention, so only one part may have points for it.`);
+  for (const [id] of paid) {
+    const rule = rules.get(id);
+    if (rule?.class === undefined) problems.push(`"${id}" has no class.`);
+    if (rule?.class !== 'safety' || rule.isGuarantee) continue;
+    if (!variants.some(({ breaks, leadsTo }) => breaks === id && leadsTo !== undefined))
+      problems.push(
+        `"${id}" is a safety rule, but no variant shows that violating it can break a guarantee ("Leads to: …").`,
+      );
+  }
+  for (const { id, leadsTo } of variants)
+    if (leadsTo !== undefined && !rules.get(leadsTo.rule)?.isGuarantee)
+      problems.push(`Variant "${id}" leads to "${leadsTo.rule}", which is not a guarantee.`);
+  return problems;
+}
+
+export interface PointsCheck {
+  readonly manifest: Manifest;
+  readonly tests: readonly Test[];
+  readonly caught: readonly Caught[];
+  /** Returns a sentence if the variant could not be graded. */
+  readonly grade: (variant: Variant, asked: Asked) => Promise<GradeReport | string>;
+  /** Which of the safe and live variants to grade with all tests. */
+  readonly sample: <T>(all: readonly T[]) => readonly T[];
+  /** Whether a quick run is enough for a variant that states its score. */
+  readonly isQuick: boolean;
+  readonly say: (ok: boolean, text: string) => void;
+}
+
+const isUnjudged = ({ why }: PropertyResult): boolean => why === 'not-run' || why === 'quick' || why === 'cut-short';
+
+/** The most that a full run of all tests could give. `assumed`: more rules that count as passed. */
+const bestCase = ({ parts }: GradeReport, assumed: (rule: PropertyResult) => boolean = () => false): number =>
+  parts.reduce((sum, part) => sum + (part.bonus ? 0 : pointsOf(part, (it) => isUnjudged(it) || assumed(it))), 0);
+
+const violatedIn = ({ parts }: GradeReport): PropertyResult[] =>
+  parts.flatMap(({ properties, charges }) => [...properties, ...charges]).filter((it) => it.verdict === 'violated');
+
+export async function checkPoints(check: PointsCheck): Promise<void> {
+  await checkUnsafe(check);
+  await checkSafeAndLive(check);
+  await checkClaims(check);
+}
+
+/** Grades with more tests only where the test that catches a variant does not settle the question. */
+async function checkUnsafe({ caught, grade, say }: PointsCheck): Promise<void> {
+  const unsafe = caught
+    .filter(({ report }) => report.parts.some(({ bonus, cap }) => !bonus && cap?.cause === 'safety'))
+    .map(({ variant, report }) => ({ variant, points: bestCase(report) }));
+  if (unsafe.length === 0) return;
+  const middle = () => median(unsafe.map(({ points }) => points));
+  for (const one of [...unsafe].sort((a, b) => a.points - b.points)) {
+    if (one.points <= (middle() > limits.unsafeMedian ? limits.unsafeMedian : limits.unsafe)) continue;
+    const report = await grade(one.variant, { quick: true });
+    if (typeof report !== 'string') one.points = bestCase(report);
+    if (one.points > limits.unsafe)
+      say(false, `variant ${one.variant.id}: it is unsafe, but scores ${one.points} (the limit is ${limits.unsafe})`);
+  }
+  say(
+    middle() <= limits.unsafeMedian,
+    `points: ${unsafe.length} unsafe variants score at most ${Math.max(...unsafe.map(({ points }) => points))}, ` +
+      `and their median is at most ${middle()} (the limit is ${limits.unsafeMedian})`,
+  );
+}
+
+/** A variant claims to be safe and live by naming a cost or a convention as the rule that it violates. */
+async function checkSafeAndLive({ manifest, tests, caught, grade, sample, say }: PointsCheck): Promise<void> {
+  const rules = rulesById(tests);
+  const all = caught.filter(
+    ({ variant: { breaks }, report }) =>
+      isCostOrConvention(rules.get(breaks)) && (isRemark(breaks, manifest) || violatedIn(report).length > 0),
+  );
+  const scores: number[] = [];
+  for (const { variant } of sample(all)) {
+    const report = await grade(variant, { quick: true });
+    const fail = (text: string) => say(false, `variant ${variant.id}: ${text}`);
+    if (typeof report === 'string') {
+      fail(report);
+      continue;
+    }
+    const violated = violatedIn(report);
+    const names = (list: readonly PropertyResult[]) => [...new Set(list.map(({ id }) => id))].join(', ');
+    const serious = violated.filter((it) => it.class === 'safety' || it.class === 'liveness');
+    const charged = violated.filter((it) => it.of > 0 && isCostOrConvention(it));
+    const points = bestCase(report, (it) => it.class === 'result');
+    scores.push(points);
+    if (serious.length > 0) fail(`it should be safe and live, but it violates ${names(serious)}`);
+    else if (points < limits.safeAndLive)
+      fail(`it is safe and live, but scores ${points} (it needs ${limits.safeAndLive})`);
+    if (charged.length > 1) fail(`one habit is charged more than once: ${names(charged)}`);
+  }
+  if (scores.length > 0)
+    say(true, `points: ${scores.length} of ${all.length} safe and live variants score at least ${Math.min(...scores)}`);
+}
+
+/** Checks the sentences "Leads to: …" and "Scores: …" of each variant. */
+async function checkClaims({ caught, grade, isQuick, say }: PointsCheck): Promise<void> {
+  for (const { variant } of caught) {
+    const { id, breaks, leadsTo, scores } = variant;
+    if (leadsTo !== undefined) {
+      const { rule, test, seed } = leadsTo;
+      const report = await grade(variant, { test, seed, quick: true });
+      const isShown = typeof report !== 'string' && violatedIn(report).some((it) => it.id === rule);
+      say(isShown, `variant ${id}: violating ${breaks} ${isShown ? 'breaks' : 'does NOT break'} ${rule} in ${test}`);
+    }
+    if (scores !== undefined) {
+      const report = await grade(variant, { quick: isQuick });
+      const points = typeof report === 'string' ? Number.NaN : bestCase(report);
+      const isWithin = scores.bound === 'least' ? points >= scores.points : points <= scores.points;
+      say(isWithin, `variant ${id}: scores ${points} (it should score at ${scores.bound} ${scores.points})`);
+    }
+  }
+}

@@ -1,0 +1,22 @@
+/** The table in a handout that gives each rule's class and points. */
+import { basesOf, type Manifest, type Rule, type Test } from '#grading';
+import { isCostOrConvention, rulesById } from './check-points.ts';
+
+const columns: readonly (readonly [head: string, has: (rule: Rule) => boolean])[] = [
+  ['safety', (rule) => rule.class === 'safety'],
+  ['liveness', (rule) => rule.class === 'liveness'],
+  ['result', (rule) => rule.class === 'result'],
+  ['cost or convention', isCostOrConvention],
+];
+
+export function pointsTable(manifest: Manifest, tests: readonly Test[]): string {
+  const rules = rulesById(tests);
+  const used = columns.filter(([, has]) => [...rules.values()].some(has));
+  const rows = manifest.parts.map(({ id, bonus, points }) => {
+    const listed = Object.keys(points).flatMap((rule) => rules.get(rule) ?? []);
+    const cells = used.map(([, has]) => listed.filter(has).map((rule) => `\`${rule.id}\` ${points[rule.id]}`));
+    return [`${id}${bonus ? ' ★' : ''}`, ...[basesOf(id, manifest), ...cells].map((cell) => cell.join(', '))];
+  });
+  const heads = ['part', 'builds on', ...used.map(([head]) => head)];
+  return [heads, heads.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+}

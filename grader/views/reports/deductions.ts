@@ -1,0 +1,57 @@
+/** Explains why a part has fewer points than its rules add up to (`grading/judge/lab/score.ts`). */
+import type { GradeReport, PartResult, PropertyResult } from '#grading';
+import { pointsOf } from '#grading';
+import { plural } from './style.ts';
+
+type Cap = NonNullable<PartResult['cap']>;
+
+/** A rule without points is worth a line only if there is something to remark on. */
+export const isListed = ({ of, verdict }: PropertyResult): boolean =>
+  of > 0 || verdict === 'remark' || verdict === 'violated';
+
+/** The points that the cap takes from the part. */
+export const cappedPoints = (part: PartResult): number => pointsOf({ ...part, cap: null }) - part.points;
+
+/** "part A", "parts A, B and C" */
+const partWords = (ids: readonly string[]): string =>
+  ids.length === 1 ? `part ${ids[0]}` : `parts ${ids.slice(0, -1).join(', ')} and ${ids.at(-1)}`;
+
+const shareWords = ({ percent }: Cap): string => (percent === 50 ? 'half' : `${percent} %`);
+
+const causeWords = ({ cause, part, rule }: Cap): string =>
+  ({
+    safety: `The safety violation in part ${part} (${rule})`,
+    exception: 'An exception',
+    endless: 'A run that does not end',
+  })[cause];
+
+/** For the line in a part's list of rules. */
+export const capWords = (cap: Cap): string =>
+  `at most ${shareWords(cap)}, after ` +
+  { safety: `a safety violation in part ${cap.part}`, exception: 'an exception', endless: 'an endless run' }[cap.cause];
+
+/** One sentence for each cause, naming all the parts that it caps. */
+export function capSentences(parts: readonly PartResult[]): string[] {
+  const byCause = new Map<string, { readonly cap: Cap; readonly ids: readonly string[] }>();
+  for (const { id, cap } of parts)
+    if (cap !== null) byCause.set(causeWords(cap), { cap, ids: [...(byCause.get(causeWords(cap))?.ids ?? []), id] });
+  return [...byCause].map(
+    ([cause, { cap, ids }]) =>
+      `${cause} caps ${partWords(ids)} at ${shareWords(cap)} of ${ids.length === 1 ? 'its' : 'their'} points.`,
+  );
+}
+
+export const chargeSentence = ({ id, of }: PropertyResult, part: PartResult): string =>
+  `${id} is a rule of an earlier part, but the tests of part ${part.id} found the violation, so part ${part.id} ` +
+  `loses up to ${plural(of, 'point')} for it.`;
+
+/** The sentences that go with the score. A cap on a part without points goes unmentioned. */
+export function scoreSentences({ parts, asked }: Pick<GradeReport, 'parts' | 'asked'>): string[] {
+  if (asked.test !== null) return [];
+  const [only] = asked.part === null ? [] : parts;
+  const isOpen = only !== undefined && only.cap === null && only.buildsOn.length > 0 && only.points > 0;
+  return [
+    ...capSentences(parts.filter((part) => pointsOf({ ...part, cap: null }) > 0)),
+    ...(isOpen ? [`This assumes that there is no safety violation in ${partWords(only.buildsOn)}.`] : []),
+  ];
+}
