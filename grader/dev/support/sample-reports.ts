@@ -1,5 +1,6 @@
 /** Hand-written reports, for the tests of everything that shows reports. */
 import type { Counterexample, GradeReport, PartResult, PropertyResult, TestResult, Verdict } from '#grading';
+import { pointsOf } from '#grading';
 
 const partA = { id: 'A', title: 'Logical clock', bonus: false } as const;
 const partB = { id: 'B', title: 'Mutual exclusion', bonus: false } as const;
@@ -194,4 +195,30 @@ export function sampleReport(
     tests,
     ...changes,
   };
+}
+
+/**
+ * The report with one of each deduction: part B violates a rule of part A and is capped, which also caps part D, and
+ * part A has a remark.
+ */
+export function withDeductions(report: GradeReport): GradeReport {
+  const [a, b, d] = report.parts as [PartResult, PartResult, PartResult]; // as in `sampleReport`
+  const [first, second] = a.properties as [PropertyResult, PropertyResult];
+  const because = 'p1 skips the timestamps 2 to 9.';
+  const remark = { ...first, id: 'small-steps', rule: 'A clock ticks by 1.', class: 'convention', because } as const;
+  const charge = {
+    ...second,
+    points: 0,
+    verdict: 'violated',
+    because: 'p1 and p2 are each before the other.',
+  } as const;
+  const capOf = ({ of }: PartResult) =>
+    ({ cause: 'safety', part: 'B', rule: charge.id, percent: 50, points: Math.ceil(of / 2) }) as const;
+  const parts = [
+    { ...a, properties: [...a.properties, { ...remark, points: 0, of: 0, verdict: 'remark' as const }] },
+    { ...b, buildsOn: ['A'], charges: [charge], cap: capOf(b) },
+    { ...d, buildsOn: ['A', 'B'], cap: capOf(d) },
+  ].map((part) => ({ ...part, points: pointsOf(part) }));
+  const total = (bonus: boolean) => parts.reduce((sum, part) => sum + (part.bonus === bonus ? part.points : 0), 0);
+  return { ...report, parts, points: total(false), bonus: total(true) };
 }

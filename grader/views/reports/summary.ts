@@ -152,15 +152,16 @@ function propertyLines(
   style: Style,
 ): string[] {
   const { ink } = style;
-  const rest = `${padStart(pointWords, columns.points)}  ${padEnd(property.id, columns.name)}  `;
-  const kind = padEnd(property.class, columns.kind);
-  const lead = `  ${verdictColumn(standingOf(property), columns, style)}  ${rest}${ink.dim(kind)}`;
-  const leadWidth = 2 + 2 + columns.verdict + 2 + widthOf(rest) + columns.kind;
-  const room = style.width - leadWidth - 2;
-  const below = needsAttention(property) && widthOf(property.rule) > room;
-  const rule = below || room < 16 ? '' : `  ${ink.dim(clip(property.rule, room, style.ellipsis))}`;
-  const lines = [(lead + rule).trimEnd()];
-  if (below) lines.push(...hang('      ', property.rule, style.width).map(ink.dim));
+  const name = `${padStart(pointWords, columns.points)}  ${padEnd(property.id, columns.name)}`;
+  const room = style.width - (2 + 2 + columns.verdict + 2 + widthOf(name) + 2);
+  const whole = `${padEnd(property.class, columns.kind)}  ${property.rule}`;
+  const below = needsAttention(property) && widthOf(whole) > room;
+  const short = below || room < columns.kind + 16 ? property.class : clip(whole, room, style.ellipsis);
+  const hasRoom = widthOf(short) <= room;
+  const lead = `  ${verdictColumn(standingOf(property), columns, style)}  ${name}`;
+  const lines = [hasRoom ? `${lead}  ${ink.dim(short)}` : lead.trimEnd()];
+  const rule = hasRoom ? property.rule : `${property.class}: ${property.rule}`;
+  if (below) lines.push(...hang('      ', rule, style.width).map(ink.dim));
   if (property.because !== null && needsAttention(property) && !isGivenBelow(property, tests)) {
     lines.push(...hang('      ', property.because, style.width).map((line) => style.paint(property.verdict, line)));
   }

@@ -46,7 +46,8 @@ function rulesOf(report: GradeReport) {
   const all = report.parts.flatMap(withDeductions);
   return all.map(({ part, rule }) => ({
     ...rule,
-    name: `Part ${part.id}${part.bonus ? ' (bonus)' : ''}: ${rule.id} (${rule.class})`,
+    name: `Part ${part.id}${part.bonus ? ' (bonus)' : ''}: ${rule.id}`,
+    rule: `${rule.rule} (${rule.class})`,
     isBonus: part.bonus,
     isPassed: rule.verdict === 'passed' || rule.verdict === 'remark',
     message: clipped(shown([verdictWords[rule.verdict], rule.because ?? []].flat().join(': '), true), SENTENCE_MAX),

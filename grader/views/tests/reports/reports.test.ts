@@ -10,7 +10,7 @@ import {
   skeleton,
   unusable,
 } from '#dev/sample-endings';
-import { type Ending, sampleReport } from '#dev/sample-reports';
+import { type Ending, sampleReport, withDeductions } from '#dev/sample-reports';
 import { widthOf } from '#engine';
 import { GradeReport } from '#grading';
 import { type ReportTextOptions, renderJson, renderProblems, renderText, topicsOf } from '../../reports/index.ts';
@@ -43,6 +43,7 @@ const samples: readonly Sample[] = [
   { file: 'clients', endings: clients },
   { file: 'cannot-run', endings: cannotRun, changes: { problems: [unusable.clock, unusable.physical] } },
   { file: 'no-bonus', endings: noBonus, changes: { problems: [unusable.physical], program: 'submissions/ada' } },
+  { file: 'capped', endings: {}, changes: withDeductions(sampleReport({})) },
   { file: 'all-passed', endings: {}, changes: { program: 'solution' } },
   {
     file: 'one-test',
@@ -80,6 +81,13 @@ describe('as terminal text', () => {
         .filter((line) => columnsOf(line) > width && !/npx lockstep|labs\/|lectures\//.test(line));
       expect(wide).toEqual([]);
     }
+  });
+
+  test('a report on one part says which parts could still cap it', () => {
+    const whole = sampleReport({});
+    const parts = whole.parts.slice(2).map((part) => ({ ...part, buildsOn: ['A', 'B'] }));
+    const text = renderText({ ...whole, parts, asked: { part: 'D', test: null } }, plainTerminal);
+    expect(text).toContain('This assumes that there is no safety violation in parts A and B.');
   });
 
   test('colours change nothing but colours', () => {

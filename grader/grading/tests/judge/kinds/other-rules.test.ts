@@ -1,4 +1,4 @@
-/** One mistake costs one rule: a run continues after a violation, and the other rules are judged to its end. */
+/** A run continues after a violation, and the other rules are judged to its end. */
 import { expect, test } from 'vitest';
 import { gradeLocally } from '../../../judge/workers/grade-locally.ts';
 import { readProgram } from '../../../loader/index.ts';

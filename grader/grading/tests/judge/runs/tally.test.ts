@@ -1,61 +1,78 @@
-/** What runs say about a rule when they violate another part's rule. */
+/** What runs say about a rule when something else goes wrong in them. */
 import { expect, test } from 'vitest';
-import { type AnyProperty, property } from '#engine';
+import { type AnyProperty, property, type RuleClass } from '#engine';
 import type { Storm } from '../../../course/suite.ts';
 import type { Judged } from '../../../judge/runs/judge-run.ts';
 import { Tally } from '../../../judge/runs/tally.ts';
 
-const rule = (id: string): AnyProperty =>
+const rule = (id: string, kind: RuleClass): AnyProperty =>
   property({
     id,
+    class: kind,
     rule: id,
     source: '',
     cause: '',
-    lecture: '',
     kind: 'always',
     goal: id,
     initial: () => 0,
     on: {},
     exercised: () => true,
   });
-const [own, other] = [rule('own'), rule('other')];
+const [own, other] = [rule('own', 'safety'), rule('other', 'safety')];
+const [otherConvention, remark] = [rule('other convention', 'convention'), rule('other remark', 'safety')];
+const THROWS = 'throws';
 
-/** Runs in which these rules were violated, in this order. */
-function tallied(...runs: readonly (readonly AnyProperty[])[]): Tally {
-  const tally = new Tally({ kind: 'storm', properties: [own, other] } as unknown as Storm, {
-    isOfOtherPart: (id) => id === 'other',
-    isRemark: () => false,
-  });
-  for (const [seed, violatedRules] of runs.entries()) {
-    const violations = violatedRules.map((it, i) => ({ property: it, because: it.id, first: i, second: i, found: i }));
+/** Runs in which these rules were violated, in this order, and which then finish or throw. */
+function tallied(...runs: readonly (readonly (AnyProperty | typeof THROWS)[])[]): Tally {
+  const storm = { kind: 'storm', properties: [own, other, otherConvention, remark] } as unknown as Storm;
+  const tally = new Tally(storm, { isOfOtherPart: (id) => id !== own.id, isRemark: (id) => id === remark.id });
+  for (const [seed, happenings] of runs.entries()) {
+    const violations = happenings.flatMap((it, i) =>
+      it === THROWS ? [] : { property: it, because: it.id, first: i, second: i, found: i },
+    );
     const [violation] = violations;
+    const thrown = happenings.includes(THROWS) && { kind: 'node-error', nodeError: { kind: 'threw', text: 'Oops.' } };
     const judged = {
-      ending: violation === undefined ? { kind: 'held' } : { kind: 'violated', violation },
+      ending: thrown || (violation === undefined ? { kind: 'held' } : { kind: 'violated', violation }),
       violations,
       undecided: new Map(),
-      world: { outcome: { kind: 'finished' } },
+      world: { outcome: thrown || { kind: 'finished' } },
       folds: { reached: () => true },
     };
     tally.add({ seed, choices: [] }, judged as unknown as Judged, () => new Uint8Array());
   }
   return tally;
 }
+const verdictAfter = (...runs: Parameters<typeof tallied>) => tallied(...runs).property(own).verdict;
 
 test("the consequences of violating another part's rule do not count", () => {
-  const tally = tallied([other, own], [], []);
+  const tally = tallied([other, own], [other, own], [other]);
   expect(tally.property(own).verdict).toBe('passed');
   expect(tally.property(other)).toMatchObject({ verdict: 'violated', because: 'other' });
 });
 
 test('earlier violations count, and so do those in other runs', () => {
-  expect(tallied([own, other], [], []).property(own).verdict).toBe('violated');
-  expect(tallied([other, own], [own], []).property(own).verdict).toBe('violated');
+  expect(verdictAfter([own, other], [], [])).toBe('violated');
+  expect(verdictAfter([other, own], [own], [])).toBe('violated');
 });
 
-test('too few runs without such a violation establish nothing', () => {
-  expect(tallied([other, own], [other], []).property(own)).toEqual({
-    verdict: 'not-established',
-    why: 'other-rule-violated',
-    because: 'In 2 of 3 runs a rule from another part was violated, and the consequences do not count here.',
-  });
+test('a small mistake does not excuse a large one, and a remark excuses nothing', () => {
+  expect(verdictAfter([otherConvention, own], [])).toBe('violated');
+  expect(verdictAfter([remark, own], [])).toBe('violated');
+});
+
+test('a rule that holds in no run is not established', () => {
+  expect(tallied([other, own], [other, own]).property(own)).toMatchObject({ why: 'other-rule-violated' });
+});
+
+test('a remark fails no run, and the failing run ends at the violation that counts', () => {
+  const tally = tallied([remark], [remark, own]);
+  expect(tally.failed).toBe(1);
+  expect(tally.failing).toMatchObject([{ run: { seed: 1 }, ending: { violation: { property: own } } }]);
+});
+
+test('after an exception, the runs that ended decide', () => {
+  expect(verdictAfter([THROWS], [])).toBe('passed');
+  expect(verdictAfter([THROWS], [THROWS])).toBe('threw');
+  expect(verdictAfter([own, THROWS], [])).toBe('violated');
 });

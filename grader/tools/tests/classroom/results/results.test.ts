@@ -1,7 +1,7 @@
 import { parse } from 'csv-parse/sync';
 import { describe, expect, test } from 'vitest';
 import { cannotRun, halfWay, nodeErrors, unusable } from '#dev/sample-endings';
-import { sampleReport } from '#dev/sample-reports';
+import { sampleReport, withDeductions } from '#dev/sample-reports';
 import type { GradeReport, Manifest } from '#grading';
 import { plainPage, renderJunit, styleOf } from '#views';
 import { feedbackOf } from '../../../classroom/results/feedback.ts';
@@ -12,7 +12,7 @@ import {
   gradescopeResults,
   prairieLearnResults,
 } from '../../../classroom/results/platforms.ts';
-import { type NoGrade, resultOf } from '../../../classroom/results/result.ts';
+import { type NoGrade, type Result, resultOf } from '../../../classroom/results/result.ts';
 import { diffLines, overviewLines, pointsOf, reviewLines, tableLines } from '../../../classroom/results/tables.ts';
 
 const [perfect, half] = [sampleReport({}), sampleReport(halfWay)];
@@ -121,6 +121,25 @@ describe('platforms', () => {
     expect(gradescopeResults(open).output).toMatch(/Not established: \d+ of the missing points/);
   });
 
+  test('a cap is taken off the last rules of its part, which say why', () => {
+    const { score, tests, output } = gradescopeResults(withDeductions(perfect));
+    const sentence = 'The safety violation in part B (total-order) caps part';
+    expect([score, sum(tests.map((it) => it.score))]).toEqual([51, 51]);
+    expect(output).toContain(`${sentence}s B and D at half of their points.`);
+    expect(tests.find(({ name }) => name.endsWith('message-cost'))).toMatchObject({
+      score: 0,
+      output: expect.stringContaining(`${sentence} B`),
+    });
+    expect(tests.find(({ name }) => name.endsWith('small-steps'))).toMatchObject({ status: 'passed', max_score: 0 });
+  });
+
+  test('a new cap is a change of grade, even if every rule keeps its points', () => {
+    const [before, now] = [perfect, withDeductions(perfect)].map((report) =>
+      pointsOf([{ name: 'Ada', id: 'ada', score: report } as unknown as Result]),
+    );
+    expect(diffLines(before!, now!, styleOf(plainPage)).join('\n')).toMatch(/-29.*B deductions/s);
+  });
+
   test('PrairieLearn: a fraction of the points without the bonus; no attempt is used up if nothing can run', () => {
     expect([perfect, half].map((it) => prairieLearnResults(it).score)).toEqual([1, 25 / 65]);
     const nothing = { ...perfect, tests: perfect.tests.map((it) => ({ ...it, verdict: 'rejected' as const })) };
@@ -128,7 +147,7 @@ describe('platforms', () => {
   });
 
   test('Classroom 50: whole numbers that add up and stay within their maximum', () => {
-    for (const report of [perfect, half]) {
+    for (const report of [perfect, half, withDeductions(perfect)]) {
       const { tests, ...head } = classroom50Result(report, env);
       expect([head.score, head['max-score']]).toEqual([
         sum(tests.map((it) => it.score)),
