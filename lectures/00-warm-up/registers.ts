@@ -76,6 +76,7 @@ export class LocalReplica extends Copy {
 
 // The nodes above receive only `Request`s and output only `Done`s, so the casts are safe.
 const history = {
+  class: 'safety' as const,
   source: '',
   cause: '',
   lecture: 'consistency-models',

@@ -6,6 +6,7 @@ const kept = (id: string, rule: string, promisedBy: (reply: Reply) => string[]) 
   property<{ key: string; ref: Ref }[]>({
     id,
     rule,
+    class: 'safety',
     source: 'Raft keeps it, Redis does not promise it',
     cause: 'The promoted replica had not received the write.',
     lecture: 'which-writes-are-lost',
@@ -40,6 +41,7 @@ export const confirmedKept = kept('confirmed-kept', 'No write that WAIT has foun
 export const oneMasterPerEpoch = property<{ [configEpoch: number]: { master: NodeId; ref: Ref } }>({
   id: 'one-master-per-epoch',
   rule: 'Two configurations with the same epoch name the same master.',
+  class: 'safety',
   source: 'Redis Sentinel, "Configuration epochs"',
   cause: 'A sentinel acted without the votes of a majority.',
   lecture: 'epochs',

@@ -30,6 +30,7 @@ export class Client extends Node<Request | Reply, Request, Reply, { copies: Node
 export const isLinearizable = linearizable({
   id: 'linearizable',
   rule: 'Each operation appears to take effect at a single instant between its request and its reply.',
+  class: 'safety',
   source: 'Herlihy & Wing 1990',
   cause: 'A reader trusts one copy.',
   lecture: 'checking-linearizability',

@@ -17,6 +17,7 @@ const REFERENCE_STATES = 20_000;
 const oneValue = property({
   id: 'one-value',
   rule: 'No two proposers learn different values.',
+  class: 'safety',
   source: 'Lamport 2001',
   cause: '',
   lecture: '',

@@ -32,7 +32,8 @@ export const manifest = {
   ],
 };
 
-const rule = (id: string) => `{ id: '${id}', rule: 'it is ${id}', source: '', cause: '', lecture: '' }`;
+const rule = (id: string) =>
+  `{ id: '${id}', class: 'liveness', rule: 'it is ${id}', source: '', cause: '', lecture: '' }`;
 
 /** The source text of a property test. */
 export const propertyTest = (id: string, part: string, judges: string, file = 'one.ts'): string =>

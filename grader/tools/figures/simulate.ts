@@ -129,7 +129,7 @@ async function simulateLab(figure: Figure, lab: string): Promise<Simulated> {
 function scenarioOf(figure: Figure, protocol: Protocol, rules: Scenario['properties']): Scenario {
   const { world, script = [], properties = rules } = figure;
   if (world === undefined) throw new UsageError('It has no `world`.');
-  const ownRule = { id: '', rule: '', source: '', cause: '', lecture: '' };
+  const ownRule = { id: '', class: 'safety' as const, rule: '', source: '', cause: '', lecture: '' };
   const planned = 'plan' in world ? world : { plan: world };
   assertWorld(planned.plan, Object.keys(protocol.roles));
   return { kind: 'scenario', id: 'figure', title: '', part: '', protocol, properties, ownRule, world: planned, script };

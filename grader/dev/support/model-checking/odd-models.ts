@@ -5,7 +5,7 @@ import { property, Violation } from '#engine';
 
 type Word = { readonly type: string; readonly n?: number };
 
-const about = (id: string) => ({ id, rule: `Rule ${id}.`, source: 'here', cause: 'a bug', lecture: id });
+import { about } from './parts.ts';
 
 /** Sends itself a note about each request, and passes the notes on to its peer one by one. */
 export function clerk(Node: NodeConstructor) {

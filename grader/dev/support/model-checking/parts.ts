@@ -6,7 +6,14 @@ import type { Json, NodeConstructor } from '#contract';
 import { type AnyProperty, property, Violation } from '#engine';
 import type { SmallProgram } from './small-worlds.ts';
 
-export const about = (id: string) => ({ id, rule: `Rule ${id}.`, source: 'here', cause: 'a bug', lecture: id });
+export const about = (id: string) => ({
+  id,
+  rule: `Rule ${id}.`,
+  class: 'safety' as const,
+  source: 'here',
+  cause: 'a bug',
+  lecture: id,
+});
 
 /** `second` is never output before `first`. */
 export const before = (first: string, second: string): AnyProperty =>

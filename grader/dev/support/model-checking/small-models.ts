@@ -5,7 +5,8 @@ import { property, Violation } from '#engine';
 
 type Word = { readonly type: string; readonly n?: number };
 
-const about = (id: string) => ({ id, rule: `Rule ${id}.`, source: 'here', cause: 'a bug', lecture: id });
+import { about } from './parts.ts';
+
 const violation = (because: string) => new Violation(because, 0, 0);
 
 /** Asks until it has an answer or has tried `tries` times. Reports the answer once; `wrong` reports each. */

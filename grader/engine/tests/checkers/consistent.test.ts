@@ -27,6 +27,7 @@ function factsOf(drawing: string): Fact[] {
 const operations = {
   id: 'one-copy',
   rule: 'It is as if there were one copy.',
+  class: 'safety' as const,
   source: 'Herlihy and Wing 1990',
   cause: 'A replica answered alone.',
   lecture: 'linearizability',

@@ -101,6 +101,7 @@ const measured = (test: StatisticalTest): AnyProperty => ({
   on: test.fold.on,
   id: test.id,
   rule: test.title,
+  class: 'result',
   source: '',
   cause: '',
   lecture: '',

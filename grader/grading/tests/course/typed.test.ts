@@ -22,7 +22,7 @@ const protocol = {
 } satisfies Protocol;
 
 type Types = TypesOf<typeof protocol, { readonly delay: number }>;
-const rule = { id: 'rounds', rule: 'A round starts.', source: 'the test', cause: 'None.' };
+const rule = { id: 'rounds', rule: 'A round starts.', class: 'safety' as const, source: 'the test', cause: 'None.' };
 
 // Checked by `tsc`: a rule sees the types of its protocol, and a misspelt field does not compile.
 typed<Types>().property<number>({

@@ -4,7 +4,14 @@ import { Metrics } from '../../../judge/kinds/metrics.ts';
 import type { Tally } from '../../../judge/runs/tally.ts';
 import { passed, withError } from '../../../judge/verdict.ts';
 
-const rule = (id: string): Rule => ({ id, rule: `${id} is right`, source: '', cause: '', lecture: '' });
+const rule = (id: string): Rule => ({
+  id,
+  rule: `${id} is right`,
+  class: 'result',
+  source: '',
+  cause: '',
+  lecture: '',
+});
 const held = (id: string, mean: number, tolerance: number, atMost = false): Pick<Metric, 'held'> => ({
   held: { rule: rule(id), reference: { mean, tolerance, runs: 4000, atMost } },
 });

@@ -39,6 +39,7 @@ const replica = (Node: NodeConstructor) =>
 const oneCopy = linearizable({
   id: 'one-copy',
   rule: 'The store behaves as if there were one copy of it.',
+  class: 'safety',
   source: 'Herlihy and Wing 1990',
   cause: 'A replica answered a read without asking the others.',
   lecture: 'linearizability',

@@ -23,7 +23,7 @@ const [otherConvention, remark] = [rule('other convention', 'convention'), rule(
 const THROWS = 'throws';
 
 /** Runs in which these rules were violated, in this order, and which then finish or throw. */
-function tallied(...runs: readonly (readonly (AnyProperty | typeof THROWS)[])[]): Tally {
+function tallied(...runs: (readonly (AnyProperty | typeof THROWS)[])[]): Tally {
   const storm = { kind: 'storm', properties: [own, other, otherConvention, remark] } as unknown as Storm;
   const tally = new Tally(storm, { isOfOtherPart: (id) => id !== own.id, isRemark: (id) => id === remark.id });
   for (const [seed, happenings] of runs.entries()) {
