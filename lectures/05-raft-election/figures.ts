@@ -87,7 +87,7 @@ export const forgottenVote = figure({
 export const starvedCandidate = figure({
   ...lab05,
   variant: 'newer-term-resets',
-  properties: [raft.noLateElection],
+  properties: [raft.refusalKeepsTimer],
   world: calm(
     cluster(
       { ...timeout(150), term: 1, log: [1] },
@@ -101,7 +101,7 @@ export const starvedCandidate = figure({
   state: withLog,
   label: withLastEntry,
   hide: ['… is lost'],
-  breaks: 'no-late-election',
+  breaks: 'refusal-keeps-timer',
   marks: [
     's2 receives requestVote … term=2 … granted=false',
     's2 receives requestVote … term=3 … granted=false',

@@ -102,14 +102,14 @@ export const everyCase: readonly Test[] = [
   raft.partD.scenario({
     id: 'every-case-pre-vote',
     title: `with preVote: ${title}`,
-    ownRule: raft.electionKept('parts A to C').liveness,
+    ownRule: raft.preVoteAnswered,
     properties: preVoteRules,
     ...allCases(withLog),
   }),
   raft.partD.scenario({
     id: 'every-case-quorum',
     title: `with both options: ${title}`,
-    ownRule: raft.electionKept('parts A to C').liveness,
+    ownRule: raft.leaderStickiness,
     properties: [raft.leaderStickiness, ...preVoteRules],
     ...allCases({ ...withLog, checkQuorum: true }),
   }),

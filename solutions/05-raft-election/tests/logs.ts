@@ -30,7 +30,7 @@ export const logTests: readonly Test[] = [
     id: 'stale-candidate-insists',
     title: 'a candidate that lacks one entry keeps asking in new terms',
     ownRule: raft.staleLogRefused,
-    properties: [raft.staleLogRefused, raft.stepsDown, raft.noLateElection],
+    properties: [raft.staleLogRefused, raft.stepsDown, raft.noLateElection, raft.refusalKeepsTimer],
     world: raft.amongScripted(3, 600, { term: 2, log: [1, 2, 2] }),
     script: raft.times(5, (nth) => says('p1', requestVote(2 + nth, [1, 2]), 90)),
   }),

@@ -83,7 +83,7 @@ export const stableLeaderTests: readonly Test[] = [
     id: 'long-isolation',
     title: 'a server keeps timing out, and gets no answer for a long time',
     ownRule: raft.preVoteFirst,
-    properties: [raft.preVoteFirst, ...raft.earlierPartsAnd(raft.randomTimeouts)],
+    properties: [raft.preVoteFirst, raft.randomTimeouts, raft.wholeRange, ...raft.earlierParts],
     world: amongScripted(2, (raft.DRAWS + 2) * 1200, { ...raft.wideRange, preVote: true }),
     script: [steps.wait((raft.DRAWS + 1) * 1200), ...says('p1', preVoteReply(0, 1))],
   }),

@@ -11,7 +11,7 @@ const stands = (status: raft.ElectionStatus | null): boolean => status?.role ===
 
 /** The means are those of a uniform draw. Each tolerance is five standard errors plus the handout's margin. */
 const held = (mean: number, tolerance: number) => ({
-  rule: raft.randomTimeouts,
+  rule: raft.electionTimer,
   reference: { mean, tolerance, runs: 200 },
 });
 
@@ -47,7 +47,7 @@ export const timerTests: readonly Test[] = [
     id: 'nobody-answers',
     title: 'a server starts one election after another, and gets no answer',
     ownRule: raft.randomTimeouts,
-    properties: [raft.randomTimeouts],
+    properties: [raft.randomTimeouts, raft.wholeRange],
     world: amongScripted(2, (raft.DRAWS + 2) * 1200, raft.wideRange),
     script: [],
   }),

@@ -1,6 +1,6 @@
 /** The roles, and the test constructors for each part. */
-import { type AnyProperty, type Protocol, record, roleOf, Type, testsOf } from '#course';
-import { ElectionMessage, ElectionStatus, electionRulesKept, fewMessages, preVoteFirst } from '#lab/shared/raft';
+import { type Protocol, record, roleOf, Type, testsOf } from '#course';
+import { ElectionMessage, ElectionStatus, fewMessages, logRules, timerRules, voteRules } from '#lab/shared/raft';
 
 export const protocol: Protocol = {
   id: 'raft-election',
@@ -16,7 +16,5 @@ export const partB = testsOf('B', protocol);
 export const partC = testsOf('C', protocol);
 export const partD = testsOf('D', protocol);
 
-/** A violation that occurs only with the bonus part's options costs only bonus points. */
-export const earlierPartsAnd = (...more: AnyProperty[]) =>
-  electionRulesKept(preVoteFirst, { from: 'parts A to C', more: [fewMessages, ...more] });
-export const earlierParts = earlierPartsAnd();
+/** The rules of parts A to C that hold in any cluster. */
+export const earlierParts = [...voteRules, ...timerRules, ...logRules, fewMessages];

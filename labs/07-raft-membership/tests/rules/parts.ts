@@ -73,6 +73,7 @@ const narrowed = new Map<AnyProperty, (handler: Handler) => boolean>([
   [raft.leaderStays, ({ node, after }) => raft.isVoter(statusIn(after).configuration, node)],
   [raft.stepsDown, (it) => !ignoresStranger(it) && !isLateSuccessor(it)],
   [raft.candidateAsks, (it) => !isLateSuccessor(it)],
+  [raft.followsFigure2, (it) => isAmongVoters(it) && !isLateSuccessor(it)],
   [raft.requestsAnswered, isAmongVoters],
   [raft.freshLogAccepted, isAmongVoters],
   [raft.consistencyCheck, (it) => isAmongVoters(it) || raft.sentIn(it, 'appendReply')?.success === true],

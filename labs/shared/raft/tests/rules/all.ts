@@ -1,10 +1,11 @@
 /** The election rules that hold in any cluster, grouped by the part of lab 05 that introduces them. */
 import { type AnyProperty, inherited, type KeptRules, keptRules } from '#course';
-import { candidateAsks, electedByMajority, logReported } from './candidates.ts';
-import { heartbeats, leaderInTheEnd, leaderStays } from './leaders.ts';
-import { electionSafety, oneVotePerTerm, survivesCrashes } from './safety.ts';
+import { candidateAsks, electedByMajority, logReported, majorityWins } from './candidates.ts';
+import { followsFigure2 } from './figure-2.ts';
+import { heartbeats, heartbeatsOnTime, leaderInTheEnd, leaderStays } from './leaders.ts';
+import { electionSafety, oneVotePerTerm, survivesCrashes, termStoredFirst } from './safety.ts';
 import { staleTermRefused, statusAgrees, stepsDown } from './terms.ts';
-import { noEarlyElection, noLateElection } from './timeouts.ts';
+import { electionStarts, noEarlyElection, noLateElection } from './timeouts.ts';
 import { freshLogAccepted, requestsAnswered, staleLogRefused } from './voters.ts';
 
 export const voteRules: readonly AnyProperty[] = [
@@ -12,19 +13,24 @@ export const voteRules: readonly AnyProperty[] = [
   staleTermRefused,
   candidateAsks,
   electedByMajority,
+  majorityWins,
   requestsAnswered,
-  statusAgrees,
   oneVotePerTerm,
   survivesCrashes,
   electionSafety,
+  statusAgrees,
+  followsFigure2,
+  termStoredFirst,
 ];
 
 export const timerRules: readonly AnyProperty[] = [
   leaderStays,
   heartbeats,
+  electionStarts,
+  leaderInTheEnd,
   noEarlyElection,
   noLateElection,
-  leaderInTheEnd,
+  heartbeatsOnTime,
 ];
 
 export const logRules: readonly AnyProperty[] = [logReported, staleLogRefused, freshLogAccepted];

@@ -1,16 +1,25 @@
 /** How an election starts, and when it is won (§5.2). */
 import type { NodeId } from '#course';
-import { describeVotes, isAlone, isQuorum } from './configurations.ts';
-import { becomesLeader, beginsTerm, configurationIn, handlerRule, leftOut, sentIn } from './handler-rule.ts';
-import { describeEnd, isFromLeader } from './servers.ts';
+import { describeVotes, isQuorum } from './configurations.ts';
+import {
+  becomesLeader,
+  beginsTerm,
+  configurationIn,
+  type Handler,
+  handlerRule,
+  leftOut,
+  type Server,
+  sentIn,
+} from './handler-rule.ts';
+import { describeEnd, isFromLeader, isUpToDate, type LogEnd } from './servers.ts';
 import { lastEntryOf } from './stored-log.ts';
 
 export const candidateAsks = handlerRule({
   id: 'candidate-asks',
   class: 'liveness',
-  rule: 'To start an election, a server increases its term by 1, votes for itself, and requests votes from all peers.',
+  rule: 'To start an election, a server moves to a new term and requests votes from all peers.',
   source: 'Raft §5.2',
-  cause: 'Every election needs all three steps, including one after a split vote.',
+  cause: 'Every election needs both steps, including one after a split vote.',
   lecture: 'elections',
   goal: 'a server starts an election',
   judge(handler, server) {
@@ -20,12 +29,12 @@ export const candidateAsks = handlerRule({
       if (!stands || before.role === 'candidate') return false;
       return `${node}, ${before.role} in term ${before.term}, campaigns without starting a new term.`;
     }
-    const begins = `${node} goes from term ${before.term} to term ${after.term}`;
-    if (after.term !== before.term + 1) return `${begins}.`;
-    if (after.role !== 'candidate' && after.role !== 'leader') return `${begins}, but is a ${after.role} in that term.`;
-    if (after.votedFor !== node) return `${begins}, but does not vote for itself.`;
     const peer = leftOut(handler, server, 'requestVote');
-    return peer === undefined || `${begins}, but does not ask ${peer} for its vote.`;
+    if (peer === undefined) return true;
+    return {
+      because: `${node} goes from term ${before.term} to term ${after.term}, but does not ask ${peer} for its vote.`,
+      isDone: (later) => sentIn(later, 'requestVote', peer) !== undefined,
+    };
   },
 });
 
@@ -46,62 +55,80 @@ export class Answers {
   }
 }
 
+export const noVotes = ({ node }: Handler): Answers => new Answers(node);
+
+/** The votes that have reached the server in its current term, including this handler's. */
+export function countVotes(handler: Handler, server: Server<Answers>): Answers {
+  const { message, from, before, after } = handler;
+  if (after.term !== before.term) server.memory = noVotes(handler);
+  else if (message?.type === 'voteReply' && message.term === after.term && from !== null)
+    server.memory.add(from, message.granted);
+  return server.memory;
+}
+
 export const electedByMajority = handlerRule({
   id: 'elected-by-majority',
   class: 'safety',
-  rule:
-    'A candidate becomes leader exactly when a majority has voted for it in its current term. ' +
-    'Only a leader sends heartbeats.',
+  rule: 'A server becomes leader, or sends heartbeats, only in a term in which a majority has voted for it.',
   source: 'Raft §5.2',
   cause:
-    'Count servers, not messages: yourself, plus those that granted their vote in this term while you are still ' +
-    'a candidate. A majority is more than half of all servers. A leader that steps down must stop its heartbeats.',
+    'Count servers, not messages: yourself, plus those that granted their vote in this term. ' +
+    'A majority is more than half of all servers. A leader that steps down must stop its heartbeats.',
   lecture: 'elections',
   goal: 'a candidate wins',
-  memory: ({ node }) => new Answers(node),
+  memory: noVotes,
   judge(handler, server) {
-    const { node, message, from, before, after } = handler;
+    const { node, sends, before, after } = handler;
+    const { yes } = countVotes(handler, server);
+    const wins = becomesLeader(handler);
+    if (!wins && after.role === 'leader') return false;
+    if (!wins && !sends.some(({ message }) => isFromLeader(message) && message.term >= after.term)) return false;
+    if (before.role === 'leader' && before.term === after.term) return false;
     const cluster = configurationIn(before, server);
-    if (after.role !== 'leader' && before.role !== 'leader' && sentIn(handler, 'appendEntries'))
-      return `${node} is ${after.role} in term ${after.term}, but sends appendEntries.`;
-    if (after.term !== before.term) server.memory = new Answers(node);
-    const stands = before.role === 'candidate' && message?.term === before.term;
-    if (stands && message.type === 'voteReply' && from !== null) server.memory.add(from, message.granted);
-    const { yes, no, binding } = server.memory;
-    if (becomesLeader(handler)) {
-      if (isQuorum(cluster, (id) => yes.has(id)) && (stands || isAlone(cluster, node))) return true;
-      const votes = `with these votes: ${describeVotes(yes, cluster)}`;
-      const how =
-        before.role === 'candidate' || beginsTerm(handler) ? votes : `though it was a ${before.role}, not a candidate`;
-      return `${node} becomes leader of term ${after.term}, ${how}.`;
-    }
-    if (after.role === 'candidate' && isQuorum(cluster, (id) => binding.has(id)))
-      return `${node} remains a candidate in term ${after.term}, with these votes: ${describeVotes(yes, cluster)}.`;
-    const givesUp = stands && after.role === 'follower' && !isFromLeader(message);
-    if (!givesUp || !isQuorum(cluster, (id) => !no.has(id))) return false;
-    return `${node} gives up after ${message.type} from ${from}, though it can still win term ${after.term}.`;
+    if (isQuorum(cluster, (id) => yes.has(id))) return wins;
+    if (!wins) return `${node} is ${after.role} in term ${after.term}, which it has not won, but sends heartbeats.`;
+    return `${node} becomes leader of term ${after.term}, with these votes: ${describeVotes(yes, cluster)}.`;
   },
 });
 
+export const majorityWins = handlerRule({
+  id: 'majority-wins',
+  class: 'liveness',
+  rule: 'A candidate for which a majority has voted becomes leader.',
+  source: 'Raft §5.2',
+  cause: 'Your own vote counts too, and in a cluster of one no other vote will ever arrive.',
+  lecture: 'elections',
+  goal: 'a candidate wins',
+  memory: noVotes,
+  judge(handler, server) {
+    const { node, before, after } = handler;
+    const { yes, binding } = countVotes(handler, server);
+    if (after.role !== 'candidate') return becomesLeader(handler);
+    const cluster = configurationIn(before, server);
+    if (!isQuorum(cluster, (id) => binding.has(id))) return false;
+    return `${node} remains a candidate in term ${after.term}, with these votes: ${describeVotes(yes, cluster)}.`;
+  },
+});
+
+export const describeReport = ({ node }: Handler, end: LogEnd, sent: LogEnd & { readonly type: string }): string =>
+  `${node}'s log ${describeEnd(end)}, but its ${sent.type} says that it ${describeEnd(sent)}.`;
+
+/** A candidate that reports less than it has only loses votes: see `freshLogAccepted`. */
 export const logReported = handlerRule({
   id: 'log-reported',
   class: 'safety',
-  rule: 'A candidate reports the index and the term of its last entry.',
+  rule: 'A candidate never reports a log that is more up-to-date than the one it has.',
   source: 'Raft §5.4.1',
   cause: 'Indices start at 1, so the last entry is log.read(log.length). Its term is not currentTerm.',
   lecture: 'the-up-to-date-rule',
   goal: 'a server with entries in its log asks for votes',
   readsLog: true,
-  judge({ node, sends, after }, { log }) {
-    if (after.role === 'leader') return false; // it needed no vote, and may have appended since asking
-    let reports = false;
-    for (const { message } of sends) {
-      if (message.type !== 'requestVote' && message.type !== 'preVote') continue;
-      const end = lastEntryOf(log);
-      if (message.lastLogIndex !== end.lastLogIndex || message.lastLogTerm !== end.lastLogTerm)
-        return `${node}'s log ${describeEnd(end)}, but its ${message.type} says that it ${describeEnd(message)}.`;
-      reports = end.lastLogIndex > 0;
-    }
-    return reports;
+  judge(handler, { log }) {
+    const { after } = handler;
+    const sent = sentIn(handler, 'requestVote');
+    // A leader needed no vote, and may have appended since asking.
+    if (sent?.term !== after.term || after.role === 'leader') return false;
+    const end = lastEntryOf(log);
+    return isUpToDate(end, sent) ? end.lastLogIndex > 0 : describeReport(handler, end, sent);
   },
 });

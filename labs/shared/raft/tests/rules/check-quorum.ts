@@ -35,8 +35,8 @@ export const leaderStickiness = handlerRule({
     const grants = grantsVote(handler) || sentIn(handler, 'preVoteReply')?.granted;
     if (!grants && after.term === before.term) return true;
     const knows = since === handler ? 'is leader' : `heard from its leader ${elapsed(since, handler)} ago`;
-    const because = `${node} ${knows}, yet it ${grants ? 'grants' : 'adopts the term of'} the ${message.type} from ${from}.`;
-    return new Violation(because, since.ref, ref);
+    const does = grants ? 'grants' : 'adopts the term of';
+    return new Violation(`${node} ${knows}, yet it ${does} the ${message.type} from ${from}.`, since.ref, ref);
   },
 });
 

@@ -46,17 +46,30 @@ export interface Server<M = unknown> extends Stored {
   resumed: number;
   /** The last handler before this one, since its boot, in which it led or heard from the leader of its term. */
   contact: Handler | null;
+  /** The steps that it has put off. */
+  owed: (Owed & { readonly since: Handler })[];
   /** The rule's own state. */
   memory: M;
 }
+
+/**
+ * A step that a handler should have taken. If it sent nothing, the step may follow within a heartbeat interval, because
+ * a server may queue its messages until its next tick, as etcd does. A crash or a newer term cancels it.
+ */
+export interface Owed {
+  readonly because: string;
+  readonly isDone: (later: Handler) => boolean;
+}
+
+/** A sentence or a violation if the handler violates the rule, and otherwise whether it reaches the goal. */
+export type HandlerFinding = string | Violation | Owed | boolean;
 
 interface HandlerRule<M> extends Rule {
   readonly goal: string;
   readonly readsLog?: boolean;
   /** What the rule remembers about a server. It is reset at each boot. */
   readonly memory?: (boot: Handler) => M;
-  /** Returns a sentence or a violation if the handler violates the rule, and otherwise whether it reaches the goal. */
-  readonly judge: (handler: Handler, server: Server<M>) => string | Violation | boolean;
+  readonly judge: (handler: Handler, server: Server<M>) => HandlerFinding;
 }
 
 interface State<M> {
@@ -74,6 +87,7 @@ export function handlerRule<M = undefined>({ memory, judge, readsLog = false, ..
     durable: null,
     resumed: 0,
     contact: null,
+    owed: [],
     memory: undefined as M, // created at boot, before `judge` sees it
   });
   return property<State<M>>({
@@ -99,18 +113,31 @@ export function handlerRule<M = undefined>({ memory, judge, readsLog = false, ..
         if (fact.before === null) {
           handler = booted(handler);
           server.contact = null;
+          server.owed = [];
           server.memory = memory?.(handler) as M; // undefined for a rule without one
         }
         if (fact.at > fact.began) server.resumed = fact.at;
-        const found = judge(handler, server);
-        if (typeof found === 'string') return new Violation(found, fact.ref, fact.ref);
-        if (typeof found !== 'boolean') return found;
-        state.exercised ||= found;
+        const late = server.owed.length > 0 ? settle(state, handler, server) : undefined;
+        const found = late ?? judge(handler, server);
+        if (typeof found === 'boolean') state.exercised ||= found;
+        else if (typeof found === 'string') return new Violation(found, fact.ref, fact.ref);
+        else if (found instanceof Violation) return found;
+        else if (handler.sends.length > 0) return new Violation(found.because, fact.ref, fact.ref);
+        else server.owed.push({ ...found, since: handler });
         if (handler.before.role === 'leader' || hearsLeader(handler)) server.contact = handler;
         return state;
       },
     },
   });
+}
+
+/** Removes the steps that this handler takes or cancels. Returns a violation if one is overdue. */
+function settle<M>(state: State<M>, handler: Handler, server: Server<M>): Violation | undefined {
+  const late = server.owed.find(({ since }) => isOverdue(server.options.heartbeatInterval, since, handler, server));
+  const open = late ? [] : server.owed.filter(({ isDone }) => !isDone(handler));
+  state.exercised ||= open.length < server.owed.length;
+  server.owed = open.filter(({ since }) => since.after.term === handler.after.term);
+  return late && new Violation(late.because, late.since.ref, late.since.ref);
 }
 
 const serverOf = <M>({ cluster, servers }: State<M>, node: NodeId) => servers[cluster.indexOf(node)];
@@ -163,7 +190,13 @@ export function leftOut(handler: Handler, server: Server, type: Type): NodeId | 
 export const hearsLeader = ({ message, before }: Handler): boolean =>
   message !== null && isFromLeader(message) && message.term >= before.term;
 
-export const grantsVote = (handler: Handler): boolean => sentIn(handler, 'voteReply')?.granted === true;
+/** `candidate`: by default the sender of the message, or any server if there is no message. */
+export const grantsVote = ({ sends, from }: Handler, candidate = from): boolean =>
+  sends.some(({ to, message }) => message.type === 'voteReply' && message.granted && to === (candidate ?? to));
+
+/** Starts a sentence about a message that should have had another effect. */
+export const describeReceipt = ({ node, before, message, from }: Handler): string =>
+  `${node}, ${before.role} in term ${before.term}, receives ${message?.type} for term ${message?.term} from ${from}.`;
 
 export const becomesLeader = ({ before, after }: Handler): boolean =>
   after.role === 'leader' && (before.role !== 'leader' || before.term !== after.term);

@@ -9,6 +9,7 @@ export * from './candidates.ts';
 export * from './check-quorum.ts';
 export * from './configurations.ts';
 export * from './domain.ts';
+export * from './figure-2.ts';
 export * from './handler-rule.ts';
 export * from './leaders.ts';
 export * from './pre-vote.ts';

@@ -18,10 +18,34 @@ const { property } = typed<RaftTypes>();
 
 export const byPeer = () => new Map<NodeId, Moment>();
 
+/** Judges the gaps between a leader's heartbeats. The first may wait for the next tick, so winning starts a gap. */
+const gapsUpTo =
+  (limit: 'heartbeatInterval' | 'electionTimeoutMin') =>
+  (handler: Handler, server: Server<Map<NodeId, Moment>>): Violation | boolean => {
+    const { node, before, after, sends, ref } = handler;
+    const { memory: sent, options } = server;
+    if (after.role !== 'leader') return false;
+    const cluster = configurationIn(after, server);
+    if (before.role !== 'leader') sent.clear();
+    for (const [peer, last] of sent) {
+      if (!isOverdue(options[limit], last, handler, server)) continue;
+      const because =
+        `The leader ${node} has sent ${peer} no heartbeat for ${elapsed(last, handler)}. ` +
+        `Its ${limit} is ${options[limit]} ms.`;
+      return new Violation(because, last.ref, ref);
+    }
+    for (const { to, message } of sends) if (isFromLeader(message)) sent.set(to, handler);
+    for (const peer of cluster.isFixed && before.role === 'leader' ? [] : server.cluster) {
+      if (peer === node || !isMember(cluster, peer)) sent.delete(peer);
+      else if (!sent.has(peer)) sent.set(peer, handler); // a new member's wait starts now
+    }
+    return before.role === 'leader' && isFromLeader(sends[0]?.message ?? null);
+  };
+
 export const heartbeats = handlerRule({
   id: 'heartbeats',
   class: 'liveness',
-  rule: 'A leader sends a heartbeat to every other server when it wins, and then every heartbeatInterval.',
+  rule: 'A leader sends every other server heartbeats, never more than electionTimeoutMin apart.',
   source: 'Raft §5.2, Figure 2: leaders',
   cause:
     'A timer fires only once, so set it again in each round, and do not let anything else reset it. ' +
@@ -29,32 +53,7 @@ export const heartbeats = handlerRule({
   lecture: 'heartbeats',
   goal: 'a leader repeats its heartbeat',
   memory: byPeer,
-  judge(handler, server) {
-    const { node, before, after, sends, ref } = handler;
-    const { memory: sent, options } = server;
-    if (after.role !== 'leader') return false;
-    const cluster = configurationIn(after, server);
-    if (before.role !== 'leader') {
-      const isTold = (peer: NodeId) => sends.some(({ to, message }) => to === peer && isFromLeader(message));
-      const peer = server.cluster.find((id) => id !== node && isMember(cluster, id) && !isTold(id));
-      if (peer !== undefined) return `${node} becomes leader of term ${after.term}, but does not tell ${peer}.`;
-    } else {
-      for (const peer of server.cluster) {
-        const last = sent.get(peer);
-        if (last === undefined || !isOverdue(options.heartbeatInterval, last, handler, server)) continue;
-        const because =
-          `The leader ${node} has sent ${peer} no heartbeat for ${elapsed(last, handler)}. ` +
-          `Its interval is ${options.heartbeatInterval} ms.`;
-        return new Violation(because, last.ref, ref);
-      }
-    }
-    for (const { to, message } of sends) if (isFromLeader(message)) sent.set(to, handler);
-    for (const peer of cluster.isFixed ? [] : server.cluster) {
-      if (peer === node || !isMember(cluster, peer)) sent.delete(peer);
-      else if (!sent.has(peer)) sent.set(peer, handler); // a new member's wait starts now
-    }
-    return before.role === 'leader' && isFromLeader(sends[0]?.message ?? null);
-  },
+  judge: gapsUpTo('electionTimeoutMin'),
 });
 
 /** Records when each peer last answered a leader. Winning the election counts as an answer from every peer. */
@@ -92,7 +91,8 @@ export function staysLeader(handler: Handler, server: Server<Map<NodeId, Moment>
   if (message !== null && (message.term !== before.term || isFromLeader(message))) return false;
   const isHeard = (peer: NodeId) => {
     const last = server.memory.get(peer);
-    return last !== undefined && isWithin(server.options.electionTimeoutMin, last, handler, server);
+    // By default, hashicorp/raft gives up after half an election timeout.
+    return last !== undefined && isWithin(server.options.electionTimeoutMin / 2, last, handler, server);
   };
   if (!isQuorum(configurationIn(after, server), (id) => id === node || isHeard(id))) return false;
   return (
@@ -104,16 +104,28 @@ export function staysLeader(handler: Handler, server: Server<Map<NodeId, Moment>
 /** The maximum number of requests to one server in `INTERVALS` heartbeat intervals of one term. */
 const [REQUESTS_MAX, INTERVALS] = [12, 3];
 
-export const fewMessages = handlerRule({
-  id: 'few-messages',
+/** One rule, because an interval that ignores the options is too long in some worlds and too short in others. */
+const messageRate = {
+  id: 'message-rate',
   class: 'cost',
   rule:
-    `Within one term, a server sends each peer at most ${REQUESTS_MAX} requests in any ${INTERVALS} ` +
-    'heartbeat intervals.',
+    'A leader sends a heartbeat every heartbeatInterval. Within one term, a server sends each peer at most ' +
+    `${REQUESTS_MAX} requests in any ${INTERVALS} intervals.`,
   source: 'the handout',
-  cause: 'Each reply causes a new request, or the heartbeat interval does not come from this.options.',
   lecture: 'heartbeats',
   goal: 'a leader repeats its heartbeat',
+} as const;
+
+export const heartbeatsOnTime = handlerRule({
+  ...messageRate,
+  cause: 'Something else resets the heartbeat timer, or the interval does not come from this.options.',
+  memory: byPeer,
+  judge: gapsUpTo('heartbeatInterval'),
+});
+
+export const fewMessages = handlerRule({
+  ...messageRate,
+  cause: 'Each reply causes a new request, or the heartbeat interval does not come from this.options.',
   memory: () => new Map<NodeId, Moment[]>(),
   judge(handler, { memory, options }) {
     const { node, before, after, sends, at, ref } = handler;

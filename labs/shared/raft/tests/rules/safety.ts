@@ -1,7 +1,8 @@
 /** Safety properties that span servers and crashes. They look at single effects, so model checks can use them too. */
-import { type Facts, type NodeId, type Ref, typed, Violation } from '#course';
+import { type Facts, type NodeId, type PropertyContext, type Ref, typed, Violation } from '#course';
 import type { HardState } from '../../messages.ts';
-import { describeState, hardStateOf, isFromLeader, isJudged, preparedState, type RaftTypes } from './servers.ts';
+import { figure2 } from './figure-2.ts';
+import { describeState, hardStateOf, isFromLeader, isJudged, isYes, preparedState, type RaftTypes } from './servers.ts';
 
 const { property } = typed<RaftTypes>();
 
@@ -42,11 +43,13 @@ export const electionSafety = property<Leaders>({
   exercised: (leaders) => Object.keys(leaders).length > 0,
 });
 
-/** The candidate that the sender voted for, according to this message. A candidate has voted for itself. */
-function voteIn(fact: Facts<RaftTypes>['send']): NodeId | undefined {
-  const { message } = fact;
-  if (message.type === 'requestVote') return fact.node;
-  return message.type === 'voteReply' && message.granted ? fact.to : undefined;
+/**
+ * The candidate that the sender voted for, according to this message. Only the candidate itself counts its own vote,
+ * so that vote binds it only once it leads.
+ */
+function voteIn({ node, to, message }: Facts<RaftTypes>['send']): NodeId | undefined {
+  if (isFromLeader(message)) return node;
+  return message.type === 'voteReply' && message.granted ? to : undefined;
 }
 
 /** Undefined for any other write. */
@@ -62,20 +65,30 @@ interface Votes {
   exercised: boolean;
 }
 
-/** A vote may move to the leader of its term: that election is over. */
+/** Once a term has a leader, only the votes for that leader keep another server from winning it. */
 function changedVote({ latest, leaders }: Votes, { node, ref }: Facts['crash'], now: HardState): Violation | undefined {
   const [vote, { currentTerm, votedFor }] = [latest[node], now];
-  if (vote?.currentTerm !== currentTerm || vote.votedFor === votedFor || leaders[currentTerm] === votedFor)
-    return undefined;
-  const then = votedFor === null ? 'erases this vote' : `votes for ${votedFor}`;
+  if (vote?.currentTerm !== currentTerm || vote.votedFor === votedFor) return undefined;
+  if ((leaders[currentTerm] ?? vote.votedFor) !== vote.votedFor) return undefined;
+  const then = votedFor === null ? 'erases this vote' : votedFor === node ? 'leads' : `votes for ${votedFor}`;
   const because = `${node} voted for ${vote.votedFor} in term ${currentTerm}. In the same term it ${then}.`;
   return new Violation(because, vote.ref, ref);
+}
+
+function casts(votes: Votes, fact: Facts['crash'], currentTerm: number, votedFor: NodeId): Votes | Violation {
+  const { node, ref } = fact;
+  const changed = changedVote(votes, fact, { currentTerm, votedFor });
+  if (votedFor === node) votes.leaders[currentTerm] ??= node;
+  if (!isJudged(node)) return votes;
+  votes.exercised ||= votedFor !== node;
+  if (currentTerm > (votes.latest[node]?.currentTerm ?? -1)) votes.latest[node] = { currentTerm, votedFor, ref };
+  return changed ?? votes;
 }
 
 export const oneVotePerTerm = property<Votes>({
   id: 'one-vote-per-term',
   class: 'safety',
-  rule: 'A server votes for at most one candidate per term, including itself, and never withdraws that vote.',
+  rule: 'A server’s vote counts for at most one candidate per term, including itself, and is never erased while it counts.',
   source: 'Raft §5.2',
   cause:
     'votedFor is not set, not checked, or cleared too often. Clear it only when the term increases: ' +
@@ -85,15 +98,10 @@ export const oneVotePerTerm = property<Votes>({
   initial: () => ({ latest: {}, leaders: {}, exercised: false }),
   on: {
     send(votes, fact) {
-      const { node, ref, message } = fact;
-      if (isFromLeader(message)) votes.leaders[message.term] ??= node;
       const votedFor = voteIn(fact);
-      if (votedFor === undefined || !isJudged(node)) return votes;
-      votes.exercised ||= votedFor !== node;
-      const vote = { currentTerm: message.term, votedFor, ref };
-      if (message.term > (votes.latest[node]?.currentTerm ?? -1)) votes.latest[node] = vote;
-      return changedVote(votes, fact, vote) ?? votes;
+      return votedFor === undefined ? votes : casts(votes, fact, fact.message.term, votedFor);
     },
+    status: (votes, fact) => (fact.after?.role === 'leader' ? casts(votes, fact, fact.after.term, fact.node) : votes),
     write(votes, fact) {
       const stored = written(fact);
       return (stored && changedVote(votes, fact, stored)) ?? votes;
@@ -109,58 +117,95 @@ interface Disks {
   exercised: boolean;
 }
 
+function preparedDisks(context: PropertyContext<RaftTypes>): Disks {
+  const disk = (stored: HardState) => ({ durable: stored, latest: stored });
+  const disks = context.nodes.filter(isJudged).map((node) => [node, disk(preparedState(context, node))]);
+  return { disks: Object.fromEntries(disks), exercised: false };
+}
+
+function write(state: Disks, fact: Facts['write']): Disks {
+  const disk = state.disks[fact.node];
+  if (disk === undefined) return state;
+  disk.latest = written(fact) ?? disk.latest;
+  if (!fact.lazy) disk.durable = disk.latest;
+  return state;
+}
+
+function crash(state: Disks, { node }: Facts['crash']): Disks {
+  const disk = state.disks[node];
+  if (disk !== undefined) disk.latest = disk.durable;
+  return state;
+}
+
+/** A violation unless the term, and the vote if there is one, would survive a crash. `does`: what relies on them. */
+function relies(state: Disks, { node, ref }: Facts['crash'], does: string, term: number, vote?: NodeId) {
+  const durable = state.disks[node]?.durable;
+  if (durable === undefined || term < durable.currentTerm) return state;
+  if (term === durable.currentTerm && (vote === undefined || vote === durable.votedFor)) return state;
+  const after = `If it crashed now, its hardState would contain ${describeState(durable)}.`;
+  return new Violation(`${node} ${does} in term ${term}. ${after}`, ref, ref);
+}
+
 export const survivesCrashes = property<Disks>({
   id: 'survives-crashes',
   class: 'safety',
-  rule: 'A server’s term and vote are in stable storage before any message reveals them, and it restores both at boot.',
+  rule: 'A server’s term and vote are in stable storage before it says yes or leads, and it restores both at boot.',
   source: 'Raft, Figure 2: persistent state',
   cause:
     "Call storage.set('hardState', { currentTerm, votedFor }) after every change to either, before you send, and " +
     'not lazily. Read both in onStart.',
   lecture: 'stable-storage',
   kind: 'always',
-  initial(context) {
-    const disk = (stored: HardState) => ({ durable: stored, latest: stored });
-    const disks = context.nodes.filter(isJudged).map((node) => [node, disk(preparedState(context, node))]);
-    return { disks: Object.fromEntries(disks), exercised: false };
-  },
+  initial: preparedDisks,
   on: {
     write(state, fact) {
-      const { node, ref, lazy } = fact;
-      const disk = state.disks[node];
-      if (disk === undefined) return state;
-      const { currentTerm } = disk.durable;
-      disk.latest = written(fact) ?? disk.latest;
-      if (!lazy) disk.durable = disk.latest;
-      if (disk.durable.currentTerm >= currentTerm) return state;
-      const because = `${node} had stored term ${currentTerm}, but replaces it with ${describeState(disk.durable)}.`;
-      return new Violation(because, ref, ref);
-    },
-    crash(state, { node }) {
-      const disk = state.disks[node];
-      if (disk !== undefined) disk.latest = disk.durable;
-      return state;
-    },
-    send(state, fact) {
       const { node, ref } = fact;
-      const { type, term } = fact.message;
-      const durable = state.disks[node]?.durable;
-      if (durable === undefined || type === 'preVote' || term < durable.currentTerm) return state;
-      const vote = voteIn(fact);
-      if (term === durable.currentTerm && (vote === undefined || vote === durable.votedFor)) return state;
-      const does = vote === undefined ? `sends ${type}` : vote === node ? 'asks for votes' : `votes for ${vote}`;
-      const because = `${node} ${does} in term ${term}. If it crashed now, its hardState would contain ${describeState(durable)}.`;
+      const before = state.disks[node]?.durable.currentTerm ?? 0;
+      const durable = write(state, fact).disks[node]?.durable;
+      if (durable === undefined || durable.currentTerm >= before) return state;
+      const because = `${node} had stored term ${before}, but replaces it with ${describeState(durable)}.`;
       return new Violation(because, ref, ref);
     },
-    status(state, { node, ref, before, after }) {
-      const [status, stored] = [after, state.disks[node]?.latest];
+    crash,
+    send(state, fact) {
+      const { node, to, message } = fact;
+      if (isFromLeader(message)) return relies(state, fact, 'leads', message.term, node);
+      if (!isYes(message)) return state;
+      if (message.type === 'voteReply') return relies(state, fact, `votes for ${to}`, message.term, to);
+      return relies(state, fact, 'acknowledges its leader', message.term);
+    },
+    status(state, fact) {
+      const { node, ref, before, after: status } = fact;
+      if (status?.role === 'leader') return relies(state, fact, 'leads', status.term, node);
+      const stored = state.disks[node]?.latest;
       if (before !== null || status === null || stored === undefined) return state;
       state.exercised ||= stored.votedFor !== null;
-      if (status.term === stored.currentTerm && status.votedFor === stored.votedFor) return state;
+      if (status.term > stored.currentTerm) return state;
+      if (status.term === stored.currentTerm && status.votedFor === (stored.votedFor ?? status.votedFor)) return state;
       const has = describeState({ currentTerm: status.term, votedFor: status.votedFor });
       return new Violation(`${node} boots with ${has}, but its hardState contains ${describeState(stored)}.`, ref, ref);
     },
   },
   goal: 'a server boots with a vote in its storage',
+  exercised: ({ exercised }) => exercised,
+});
+
+/** A request or a refusal promises nothing, so it does no harm if a crash erases the term that it has revealed. */
+export const termStoredFirst = property<Disks>({
+  ...figure2,
+  lecture: 'stable-storage',
+  kind: 'always',
+  initial: preparedDisks,
+  on: {
+    write,
+    crash,
+    send(state, fact) {
+      const { message } = fact;
+      if (message.type === 'preVote' || isFromLeader(message) || isYes(message)) return state;
+      state.exercised = true;
+      return relies(state, fact, `sends ${message.type}`, message.term);
+    },
+  },
+  goal: 'a server sends a request or a refusal',
   exercised: ({ exercised }) => exercised,
 });

@@ -22,6 +22,14 @@ export interface RaftTypes {
 export const isFromLeader = (message: RaftMessage | null): boolean =>
   message?.type === 'appendEntries' || message?.type === 'installSnapshot';
 
+/** Whether the message grants a vote, or acknowledges what a leader has sent. */
+export const isYes = (message: RaftMessage): boolean =>
+  message.type === 'voteReply'
+    ? message.granted
+    : message.type === 'appendReply'
+      ? message.success
+      : message.type === 'snapshotReply';
+
 /** Storage has no schema. A field of something that is not an object reads as undefined. */
 export const fieldsOf = (stored: Json | undefined) => (stored ?? {}) as { readonly [field: string]: Json };
 

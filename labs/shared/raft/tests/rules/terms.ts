@@ -1,54 +1,59 @@
 /** What the term of a message means for its receiver, and what a server reports about itself (§5.1). */
-import { grantsVote, type Handler, handlerRule, hearsLeader, maySayNo, sentIn } from './handler-rule.ts';
+import { describeReceipt, handlerRule, hearsLeader, maySayNo } from './handler-rule.ts';
+import { isFromLeader, isYes } from './servers.ts';
 
-const gets = ({ node, before, message, from }: Handler): string =>
-  `${node}, ${before.role} in term ${before.term}, receives ${message?.type} for term ${message?.term} from ${from}.`;
-
+/** Not a safety rule: to ignore a message is to lose it. Other rules catch a server that acts in the wrong term. */
 export const stepsDown = handlerRule({
   id: 'steps-down',
-  class: 'safety',
-  rule: 'A server that sees a newer term, or hears from the leader of its own term, becomes a follower in that term.',
+  class: 'liveness',
+  rule:
+    'A server that sees a newer term in a request or in a reply that it awaits, or hears from the leader of its own ' +
+    'term, becomes a follower in that term.',
   source: 'Raft §5.1, §5.2',
   cause:
     'Compare the terms in one place, before you look at anything else, and do so for replies too. ' +
     'A newer term changes three things: your term, vote and role.',
   lecture: 'terms',
   goal: 'a candidate or a leader steps down',
+  /** The rounds of its requests as leader. A reply with any other round answers a request from an earlier term. */
+  memory: () => new Set<number>(),
   judge(handler, server) {
-    const { message, from, before, after } = handler;
+    const { message, sends, before, after } = handler;
+    const rounds = server.memory;
+    if (before.role !== 'leader' && rounds.size > 0) rounds.clear();
+    for (const { message: sent } of after.role === 'leader' ? sends : [])
+      if (sent.type === 'appendEntries' || sent.type === 'installSnapshot') rounds.add(sent.round);
     if (message === null || message.type === 'preVote') return false;
-    const isNewer = message.term > before.term;
-    if (!isNewer && (before.role === 'leader' || !hearsLeader(handler))) return false;
-    if (message.type === 'requestVote' && after.term === before.term && maySayNo(handler, server)) return false;
-    if (after.term !== message.term || after.role !== 'follower')
-      return `${gets(handler)} Afterwards it is ${after.role} in term ${after.term}.`;
-    const mayHaveVoted = after.votedFor === from && (message.type === 'requestVote' || hearsLeader(handler));
-    if (isNewer && after.votedFor !== null && !mayHaveVoted)
-      return `${gets(handler)} It enters the new term with a vote for ${after.votedFor}.`;
-    return before.role !== 'follower';
+    if (message.term <= before.term && (before.role === 'leader' || !hearsLeader(handler))) return false;
+    if (after.term === message.term && after.role === 'follower') return before.role !== 'follower';
+    if (after.term === before.term) {
+      const { type } = message;
+      if (type === 'voteReply' || (type === 'requestVote' && maySayNo(handler, server))) return false;
+      if ((type === 'appendReply' || type === 'snapshotReply') && !rounds.has(message.round)) return false;
+      if (type === 'preVoteReply' && (before.role !== 'preCandidate' || message.asked <= before.term)) return false;
+    }
+    return `${describeReceipt(handler)} Afterwards it is ${after.role} in term ${after.term}.`;
   },
 });
 
 export const staleTermRefused = handlerRule({
   id: 'stale-term-refused',
   class: 'safety',
-  rule:
-    'A server’s term never decreases. A message from an older term is never answered with a yes, and ' +
-    'changes nothing.',
+  rule: 'A server’s term never decreases, and it never says yes in a term that it has left.',
   source: 'Raft §5.1',
   cause: 'The sender is out of date, or its message was delayed. Check its term before you act on it.',
   lecture: 'terms',
   goal: 'a message from an older term arrives',
   judge(handler) {
-    const { node, message, from, before, after } = handler;
+    const { node, message, from, sends, before, after } = handler;
     if (after.term < before.term) return `${node} goes back from term ${before.term} to term ${after.term}.`;
     if (message === null || message.term >= before.term || message.type === 'preVoteReply') return false;
-    if (grantsVote(handler) || (after.term === before.term && after.votedFor !== before.votedFor))
-      return `${gets(handler)} It votes for ${after.votedFor ?? from}.`;
-    if (sentIn(handler, 'appendReply')?.success) return `${gets(handler)} It answers with success: true.`;
-    if (after.role === 'follower' && before.role !== 'follower') return `${gets(handler)} It steps down.`;
-    if (after.leader === from && before.leader !== from) return `${gets(handler)} It accepts ${from} as its leader.`;
-    return true;
+    // A yes that carries the newer term deposes the sender. It can do harm only if it acknowledges entries.
+    const yes = sends.find(({ to, message: reply }) => {
+      if (to !== from || !isYes(reply)) return false;
+      return reply.term < before.term || (reply.type === 'appendReply' && reply.matchIndex > 0);
+    });
+    return yes === undefined || `${describeReceipt(handler)} It says yes, with term ${yes.message.term}.`;
   },
 });
 
@@ -56,8 +61,8 @@ export const statusAgrees = handlerRule({
   id: 'status-agrees',
   class: 'convention',
   rule:
-    'A server’s status agrees with its messages: ' +
-    'it shows their term, the vote that it cast, and no leader other than that of its term.',
+    'A server’s status agrees with its messages: it shows their term, the role that sends them, the vote that it ' +
+    'cast, and no leader other than that of its term.',
   source: 'the handout',
   cause:
     'A reply carries your own term, not the request’s. Set `leader` when you win or accept a heartbeat. ' +
@@ -67,6 +72,9 @@ export const statusAgrees = handlerRule({
   judge(handler) {
     const { node, from, sends, before, after } = handler;
     for (const { to, message } of sends) {
+      if (message.term < after.term && handler.message === null) continue; // it was queued before the term changed
+      if (isFromLeader(message) && before.role !== 'leader' && after.role !== 'leader')
+        return `${node} is ${after.role} in term ${after.term}, but sends ${message.type}.`;
       if (message.type !== 'preVote' && message.term !== after.term)
         return `${node} is in term ${after.term}, but sends ${message.type} for term ${message.term}.`;
       if (message.type === 'voteReply' && message.granted && after.votedFor !== to)
@@ -80,6 +88,7 @@ export const statusAgrees = handlerRule({
     if (stays && after.leader === before.leader) return false;
     // Following a stale leader violates another rule.
     if (isFollower && handler.message?.type === 'appendEntries' && after.leader === from) return false;
-    return `${node} is ${after.role} in term ${after.term}. Its status has leader: ${after.leader} instead of ${leader}.`;
+    const is = `${node} is ${after.role} in term ${after.term}`;
+    return `${is}. Its status has leader: ${after.leader} instead of ${leader}.`;
   },
 });

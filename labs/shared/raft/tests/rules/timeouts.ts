@@ -1,5 +1,5 @@
 /** The election timer: what must reset it, what must not, and how long it runs (§5.2). */
-import { Violation } from '#course';
+import { type Rule, Violation } from '#course';
 import { isAlone, isVoter } from './configurations.ts';
 import {
   beginsTerm,
@@ -11,6 +11,7 @@ import {
   hearsLeader,
   isOverdue,
   isWithin,
+  type Server,
   sentIn,
 } from './handler-rule.ts';
 
@@ -29,15 +30,21 @@ function reasonToReset(handler: Handler): string | undefined {
 const timesOut = (handler: Handler): boolean =>
   beginsTerm(handler) ? handler.before.role !== 'preCandidate' : sentIn(handler, 'preVote') !== undefined;
 
-export const noEarlyElection = handlerRule({
-  id: 'no-early-election',
+/** One rule, because timeouts that ignore the options are too long in some worlds and too short in others. */
+export const electionTimer: Rule = {
+  id: 'election-timer',
   class: 'convention',
   rule:
-    'After it boots, accepts a heartbeat, grants a vote or starts an election, a server waits at least ' +
-    'electionTimeoutMin.',
+    'After it boots, accepts a heartbeat, grants a vote or starts an election, a server waits for a time drawn ' +
+    'uniformly between electionTimeoutMin and electionTimeoutMax.',
   source: 'Raft §5.2, Figure 2: followers',
-  cause: 'One of these four events does not reset the election timer, or the timeout does not come from this.options.',
+  cause: 'Draw every timeout from the whole range: min + this.random() · (max − min).',
   lecture: 'timeouts',
+};
+
+export const noEarlyElection = handlerRule({
+  ...electionTimer,
+  cause: 'One of these four events does not reset the election timer, or the timeout does not come from this.options.',
   goal: 'a server times out after it has heard from a leader',
   memory: (boot) => reset(boot, 'booted'),
   judge(handler, server) {
@@ -62,63 +69,116 @@ function excuseToReset(handler: Handler): string | undefined {
   const { before, after, message } = handler;
   if (before.role === 'leader') return 'was leader';
   if (before.role !== after.role && message !== null) return `became ${after.role}`;
-  return after.term > before.term && message?.type !== 'requestVote' ? 'saw a newer term' : undefined;
+  return after.term > before.term ? 'saw a newer term' : undefined;
+}
+
+type Reset = ReturnType<typeof reset>;
+
+/** A violation if the server should have timed out by now. `timeouts`: how many of its longest ones it may take. */
+function lateSince({ handler: since, did }: Reset, handler: Handler, server: Server, timeouts = 1) {
+  const { node, before, ref } = handler;
+  const { electionTimeoutMax } = server.options;
+  if (before.role === 'leader' || !isOverdue(timeouts * electionTimeoutMax, since, handler, server)) return undefined;
+  if (!isVoter(configurationIn(before, server), node)) return undefined;
+  const because =
+    `${node} ${did}, and then did not start an election for ${elapsed(since, handler)}. ` +
+    `Its longest timeout is ${electionTimeoutMax} ms.`;
+  return new Violation(because, since.ref, ref);
 }
 
 export const noLateElection = handlerRule({
-  id: 'no-late-election',
-  class: 'convention',
-  rule:
-    'A server that is not the leader, hears from no leader and grants no vote starts an election within ' +
-    'electionTimeoutMax.',
+  ...electionTimer,
+  cause: 'A refused request or a stale message resets the timer, or the timeout does not come from this.options.',
+  goal: 'a server times out after it has heard from a leader',
+  memory: (boot) => reset(boot, 'booted'),
+  judge(handler, server) {
+    const late = lateSince(server.memory, handler, server);
+    const reason = reasonToReset(handler) ?? excuseToReset(handler);
+    if (reason !== undefined) server.memory = reset(handler, reason);
+    return late ?? (timesOut(handler) && server.contact !== null);
+  },
+});
+
+/** etcd does restart its timer here. That only slows elections down, which Figure 16 measures. */
+export const refusalKeepsTimer = handlerRule({
+  id: 'refusal-keeps-timer',
+  class: 'cost',
+  rule: 'A follower that refuses a vote keeps its election timer running, even in a newer term.',
+  source: 'Raft, Figure 2: followers',
+  cause: 'Your handling of newer terms resets the timer, so a candidate that cannot win holds back those that can.',
+  lecture: 'timeouts',
+  goal: 'a follower refuses a candidate with a newer term, and then times out',
+  memory: (boot) => ({ ...reset(boot, 'booted'), hasRefused: false }),
+  judge(handler, server) {
+    const { message, before, after } = handler;
+    const { memory } = server;
+    const late = memory.hasRefused ? lateSince(memory, handler, server) : undefined;
+    const refuses = message?.type === 'requestVote' && before.role === 'follower' && after.term > before.term;
+    const reason = reasonToReset(handler) ?? (refuses ? undefined : excuseToReset(handler));
+    if (reason !== undefined) server.memory = { ...reset(handler, reason), hasRefused: false };
+    else memory.hasRefused ||= refuses;
+    return late ?? (memory.hasRefused && timesOut(handler));
+  },
+});
+
+/** After this many of its longest timeouts, a server is taken to have no timer at all. */
+export const SILENCE = 10;
+
+export const electionStarts = handlerRule({
+  id: 'election-starts',
+  class: 'liveness',
+  rule: `A server that is not the leader and hears nothing starts an election within ${SILENCE} × electionTimeoutMax.`,
   source: 'Raft §5.2, Figure 2: followers',
-  cause:
-    'A refused request or a stale message resets the election timer; ' +
-    'or no timer is running after a boot, after a split vote, or after a leader steps down.',
+  cause: 'No timer is running after a boot, after a split vote, or after a leader steps down.',
   lecture: 'timeouts',
   goal: 'a server times out after it has heard from a leader',
   memory: (boot) => reset(boot, 'booted'),
   judge(handler, server) {
-    const { node, before, ref } = handler;
-    const { handler: since, did } = server.memory;
-    const { electionTimeoutMax } = server.options;
-    const isLate = before.role !== 'leader' && isOverdue(electionTimeoutMax, since, handler, server);
-    if (isLate && isVoter(configurationIn(before, server), node)) {
-      const because =
-        `${node} ${did}, and then did not start an election for ${elapsed(since, handler)}. ` +
-        `Its longest timeout is ${electionTimeoutMax} ms.`;
-      return new Violation(because, since.ref, ref);
-    }
-    const reason = reasonToReset(handler) ?? excuseToReset(handler);
-    if (reason !== undefined) server.memory = reset(handler, reason);
-    return timesOut(handler) && server.contact !== null;
+    const late = lateSince(server.memory, handler, server, SILENCE);
+    if (handler.message !== null) server.memory = reset(handler, 'received its last message');
+    else if (handler.before.role === 'leader') server.memory = reset(handler, 'was leader');
+    else if (timesOut(handler)) server.memory = reset(handler, 'timed out');
+    return late ?? (timesOut(handler) && server.contact !== null);
   },
 });
 
 /** The probability that this many uniform draws all miss a given third of their range is 1 in 400,000. */
 export const DRAWS = 32;
 
-export const randomTimeouts = handlerRule({
-  id: 'random-timeouts',
-  class: 'liveness',
-  rule: 'Each election has a new random timeout, drawn from the whole range.',
-  source: 'Raft §5.2',
-  cause: 'Draw again for every election: min + this.random() · (max − min).',
-  lecture: 'split-votes',
-  goal: `a server starts ${DRAWS} elections in a row`,
-  memory: (): { last: Handler | null; timeouts: number[] } => ({ last: null, timeouts: [] }),
-  judge(handler, { memory, options }) {
-    if (!timesOut(handler)) return false;
-    const { timeouts } = memory;
-    if (memory.last !== null) timeouts.push(Math.round((handler.at - memory.last.at) / 1000));
-    memory.last = handler;
-    if (timeouts.length !== DRAWS) return false;
-    const { electionTimeoutMin: min, electionTimeoutMax: max } = options;
-    const [least, most, third] = [Math.min(...timeouts), Math.max(...timeouts), (max - min) / 3];
-    if (least <= min + third && most >= max - third) return true;
-    return (
-      `${DRAWS} timeouts of ${handler.node} all lie between ${least} and ${most} ms. ` +
-      `Its range is ${min} to ${max} ms.`
-    );
+/** Judges the shortest and the longest of a server's first `DRAWS` timeouts, which nothing may interrupt. */
+const spread = (rule: Rule, isEnough: (least: number, most: number, options: Server['options']) => boolean) =>
+  handlerRule({
+    ...rule,
+    goal: `a server starts ${DRAWS} elections in a row`,
+    memory: (): { last: Handler | null; timeouts: number[] } => ({ last: null, timeouts: [] }),
+    judge(handler, { memory, options }) {
+      if (!timesOut(handler)) return false;
+      const { timeouts } = memory;
+      if (memory.last !== null) timeouts.push(Math.round((handler.at - memory.last.at) / 1000));
+      memory.last = handler;
+      if (timeouts.length !== DRAWS) return false;
+      const [least, most] = [Math.min(...timeouts), Math.max(...timeouts)];
+      return (
+        isEnough(least, most, options) ||
+        `${DRAWS} timeouts of ${handler.node} all lie between ${least} and ${most} ms. ` +
+          `Its range is ${options.electionTimeoutMin} to ${options.electionTimeoutMax} ms.`
+      );
+    },
+  });
+
+export const randomTimeouts = spread(
+  {
+    id: 'random-timeouts',
+    class: 'liveness',
+    rule: 'Each election has a new random timeout, and the timeouts differ by more than the delay of a message.',
+    source: 'Raft §5.2',
+    cause: 'Draw again for every election: min + this.random() · (max − min).',
+    lecture: 'split-votes',
   },
+  (least, most, { electionTimeoutMin }) => most - least > electionTimeoutMin / 20,
+);
+
+export const wholeRange = spread(electionTimer, (least, most, { electionTimeoutMin: min, electionTimeoutMax: max }) => {
+  const third = (max - min) / 3;
+  return least <= min + third && most >= max - third;
 });

@@ -1,5 +1,14 @@
 /** How a server answers: which votes it must grant, and which it must not (§5.2, §5.4.1). */
-import { grantsVote, type Handler, handlerRule, maySayNo, type Server, sentIn } from './handler-rule.ts';
+import { describeReport } from './candidates.ts';
+import {
+  grantsVote,
+  type Handler,
+  type HandlerFinding,
+  handlerRule,
+  maySayNo,
+  type Server,
+  sentIn,
+} from './handler-rule.ts';
 import { describeEnd, isUpToDate, type LogEnd } from './servers.ts';
 import { lastEntryOf, lastIndexOf } from './stored-log.ts';
 
@@ -14,36 +23,50 @@ export function isFree(handler: Handler, server: Server): boolean {
 export const describeLogs = ({ node, from }: Handler, theirs: LogEnd, { log }: Server): string =>
   `${from}'s log ${describeEnd(theirs)}, and ${node}'s ${describeEnd(lastEntryOf(log))}.`;
 
+/** For a request that the server should grant. A vote that it has cast may wait in a queue, like any message. */
+export function voteOwed(handler: Handler, because: () => string): HandlerFinding {
+  const { from, after } = handler;
+  if (grantsVote(handler)) return true;
+  return after.votedFor === from ? { because: because(), isDone: (later) => grantsVote(later, from) } : because();
+}
+
+export const isAskedAgain = ({ message, before }: Handler): boolean =>
+  message?.term === before.term && before.votedFor !== null;
+
+/** Judges the answer to a heartbeat. From lab 06 on, consistency-check does that instead. */
+export function answerOwed(handler: Handler): HandlerFinding {
+  const { node, message, from, before } = handler;
+  if (message?.type !== 'appendEntries' || message.entries.length > 0 || 'commitIndex' in before) return false;
+  if (before.role === 'leader' && before.term === message.term) return false; // election-safety is violated
+  const reply = sentIn(handler, 'appendReply', from);
+  if (reply === undefined)
+    return {
+      because: `${node} does not answer the heartbeat for term ${message.term} from ${from}.`,
+      isDone: (later) => sentIn(later, 'appendReply', from) !== undefined,
+    };
+  if (reply.success || message.term < before.term || message.prevLogIndex > 0) return false;
+  return `${node} refuses a heartbeat for term ${message.term}, though it knows of no newer term.`;
+}
+
 export const requestsAnswered = handlerRule({
   id: 'requests-answered',
   class: 'liveness',
-  rule:
-    'A server answers every heartbeat. It grants its vote if it has not cast it yet, or has already cast it for ' +
-    'that candidate.',
+  rule: 'A server grants its vote if it has not cast it yet. With preVote or checkQuorum, it answers every heartbeat.',
   source: 'Raft, Figure 2: both RPCs',
   cause:
-    'Answer in the same handler, even if you have just stepped down. A deposed leader needs the answer to learn ' +
-    'the new term, and a candidate may ask again because your first answer was lost.',
+    'Answer even if you have just stepped down. ' +
+    'A leader that ignores candidates learns of a newer term only from the answers to its heartbeats.',
   lecture: 'votes',
   goal: 'a server grants a vote',
   readsLog: true,
   judge(handler, server) {
-    const { node, message, from, before } = handler;
-    if (message?.type === 'requestVote') {
-      if (message.lastLogIndex + lastIndexOf(server.log) > 0 || !isFree(handler, server)) return false; // logs: part C
-      const because = `${from} asks for a vote in term ${message.term}, in which ${node} has not voted for anyone else.`;
-      return grantsVote(handler) || `${because} It does not get the vote.`;
-    }
-    if (message?.type !== 'appendEntries' || message.entries.length > 0) return false;
-    if ('commitIndex' in before) return false; // from lab 06 on, consistency-check judges these answers
-    if (before.role === 'leader' && before.term === message.term) return false; // election-safety is violated
-    const reply = sentIn(handler, 'appendReply', from);
-    if (reply === undefined) return `${node} does not answer the heartbeat for term ${message.term} from ${from}.`;
-    if (reply.round !== message.round) return `${node} answers round ${message.round} with round ${reply.round}.`;
-    if (message.term < before.term || message.prevLogIndex > 0) return false;
-    if (!reply.success)
-      return `${node} refuses a heartbeat for term ${message.term}, though it knows of no newer term.`;
-    return reply.matchIndex > 0 && `${node} answers a heartbeat for index 0 with matchIndex ${reply.matchIndex}.`;
+    const { node, message, from } = handler;
+    const { options, log } = server;
+    if (message?.type !== 'requestVote') return (options.preVote || options.checkQuorum) && answerOwed(handler);
+    if (message.lastLogIndex + lastIndexOf(log) > 0) return false; // logs: part C
+    if (isAskedAgain(handler) || !isFree(handler, server)) return false;
+    const asks = `${from} asks for a vote in term ${message.term}, in which ${node} has not voted for anyone else.`;
+    return voteOwed(handler, () => `${asks} It does not get the vote.`);
   },
 });
 
@@ -56,15 +79,16 @@ export const staleLogRefused = handlerRule({
   lecture: 'the-up-to-date-rule',
   goal: 'a candidate with a stale log asks a server that is free to vote for it',
   readsLog: true,
+  /** The last term in which it recorded a vote while it refused the request. */
+  memory: () => 0,
   judge(handler, server) {
     const { node, message, from, before, after } = handler;
     if (message?.type !== 'requestVote' || isUpToDate(message, lastEntryOf(server.log))) return false;
     // A vote may be repeated, even if the log has since grown, as in hashicorp/raft.
-    if (message.term === before.term && before.votedFor === from) return false;
-    const spends = after.votedFor === from && before.votedFor !== from;
-    if (!spends && !grantsVote(handler)) return isFree(handler, server);
-    const does = grantsVote(handler) ? 'votes for' : 'sets votedFor to';
-    return `${describeLogs(handler, message, server)} Yet ${node} ${does} ${from}.`;
+    if (message.term === before.term && before.votedFor === from && server.memory !== message.term) return false;
+    if (grantsVote(handler)) return `${describeLogs(handler, message, server)} Yet ${node} votes for ${from}.`;
+    if (after.votedFor === from && message.term === after.term) server.memory = after.term;
+    return isFree(handler, server);
   },
 });
 
@@ -72,8 +96,8 @@ export const freshLogAccepted = handlerRule({
   id: 'fresh-log-accepted',
   class: 'liveness',
   rule:
-    'A server that has not cast its vote yet grants it to a candidate whose log is at least as ' +
-    'up-to-date as its own.',
+    'A candidate reports its whole log, and gets the vote of each server that has not cast it yet and whose log is ' +
+    'not more up-to-date.',
   source: 'Raft §5.4.1',
   cause:
     'A later last term wins even with a shorter log, and an equal log is good enough. ' +
@@ -82,14 +106,21 @@ export const freshLogAccepted = handlerRule({
   goal: 'a candidate with entries in its log gets a vote',
   readsLog: true,
   judge(handler, server) {
-    const { node, message, before } = handler;
-    if (message?.type !== 'requestVote' || message.lastLogIndex === 0) return false;
-    if (message.term === before.term && before.votedFor !== null) return false; // asked again: part A
+    const { node, message, after } = handler;
+    const sent = after.role === 'leader' ? undefined : (sentIn(handler, 'requestVote') ?? sentIn(handler, 'preVote'));
+    if (sent !== undefined && sent.term >= after.term) {
+      const end = lastEntryOf(server.log);
+      const isExact = sent.lastLogIndex === end.lastLogIndex && sent.lastLogTerm === end.lastLogTerm;
+      const isUnsafe = sent.type === 'requestVote' && !isUpToDate(end, sent); // log-reported says so
+      if (!isExact && !isUnsafe) return describeReport(handler, end, sent);
+    }
+    if (message?.type !== 'requestVote' || message.lastLogIndex === 0 || isAskedAgain(handler)) return false;
     if (!isFree(handler, server) || !isUpToDate(message, lastEntryOf(server.log))) return false;
-    if (grantsVote(handler)) return true;
-    return (
-      `${describeLogs(handler, message, server)} ${node} has not voted for anyone else in term ${message.term}, ` +
-      'but does not grant its vote.'
+    return voteOwed(
+      handler,
+      () =>
+        `${describeLogs(handler, message, server)} ${node} has not voted for anyone else in term ${message.term}, ` +
+        'but does not grant its vote.',
     );
   },
 });
