@@ -27,7 +27,7 @@ test('part A earns its points without durable entries, hints, replies and reads'
       'leader.ts': [['this.answerClients();', '']],
     },
   );
-  expect(await reportOf({ program, part: 'A', seeds: 60 })).toMatchObject({ points: 35 });
+  expect(await reportOf({ program, part: 'A', seeds: 60 })).toMatchObject({ points: 30 });
 });
 
 test('a boot may discard lazily before it truncates entries that conflict with its snapshot', async () => {

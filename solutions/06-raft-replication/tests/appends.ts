@@ -151,6 +151,16 @@ export const appendTests: readonly Test[] = [
     ],
   }),
 
+  partA.scenario({
+    id: 'only-refusals',
+    title: 'for two election timeouts a follower must refuse every request, and for two more each carries an entry',
+    about: raft.leaderAnswered,
+    nodes: servers([{}], 2),
+    script: raft.keepsFollower(
+      [5, 5, 5, 5, 0, 1, 2, 3].map((prev) => raft.messagesOf(1, Array(5).fill(1)).append(prev, Math.min(5, prev + 1))),
+    ),
+  }),
+
   /** PySyncObj#166. */
   partA.scenario({
     id: 'leader-knows-less',

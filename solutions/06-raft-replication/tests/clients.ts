@@ -67,7 +67,7 @@ const oldRounds = (id: string, replies: string, sender: NodeId): Test =>
     title: `a leader restarts and wins again; ${replies} arrive after a read`,
     about: raft.readConfirmed,
     nodes: servers([{}, {}]),
-    script: [...firstTerm(sender), ...oldRepliesMeetRead],
+    script: [...firstTerm(sender), ...oldRepliesMeetRead()],
   });
 
 export const clientTests: readonly Test[] = [

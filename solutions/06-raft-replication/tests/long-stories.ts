@@ -47,16 +47,18 @@ export const leadsAgain = (first: readonly Step[]): Step[] => [
 
 /**
  * s1 wins term 2. Then it hears nothing but the replies to messages held back from term 1, which arrive after a read.
+ * `meanwhile` happens before the read.
  */
-export const oldRepliesMeetRead: readonly Step[] = [
+export const oldRepliesMeetRead = (meanwhile: readonly Step[] = []): Step[] => [
   leads('s1'),
   ...raft.asks('s1', put('dee', 1, 'b')),
   hold({ to: 's1' }),
   steps.release({ from: 's1' }),
   wait(raft.DELAY + 1),
   hold({ from: 's1' }),
+  ...meanwhile,
   ...raft.tries('s1', raft.read('cy', 1)),
-  steps.release({ to: 's1' }),
+  steps.release({ from: 's2', to: 's1' }),
   wait(raft.MOMENT),
 ];
 

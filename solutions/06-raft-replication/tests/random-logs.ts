@@ -66,9 +66,9 @@ export const randomLogs: Test = statisticalTest({
     }),
     on: {
       handled(tries, handler) {
-        if (handler.message?.type !== 'appendEntries') return tries;
-        if (raft.sentIn(handler, 'appendReply')?.success) tries.hasMatched = true;
-        else tries.refused.add(handler.message.prevLogIndex);
+        const reply = raft.sentIn(handler, 'appendReply');
+        if (reply?.success) tries.hasMatched = true;
+        else if (reply && handler.message?.type === 'appendEntries') tries.refused.add(handler.message.prevLogIndex);
         return tries;
       },
     },

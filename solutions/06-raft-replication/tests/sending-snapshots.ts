@@ -14,9 +14,9 @@ const played = raft.messagesOf(1, [1, 1, 1], ['s1', 's2', 'p1', 'p2', 'p3']);
 const oldSnapshot = (id: string, reply: string, type: string): Test =>
   partD.scenario({
     id,
-    title: `a leader restarts and wins again; ${reply} arrives after a read`,
-    about: raft.earlierRules.liveness,
-    nodes: servers(Array(3).fill({ compactAfter: 1 })),
+    title: `a leader restarts and wins again; ${reply} arrives after it is replaced and asked to read`,
+    about: raft.earlierRules.safety,
+    nodes: servers([{}, {}, raft.timeout(400)].map((it) => ({ compactAfter: 1, ...it }))),
     script: [
       ...cutOff('s2'),
       raft.leads('s1'),
@@ -27,7 +27,7 @@ const oldSnapshot = (id: string, reply: string, type: string): Test =>
       steps.hold({ type, where: raft.isOfTerm(1) }),
       steps.may(steps.sent({ type }), raft.PATIENCE),
       ...reboots('s1', 's2', 's3'),
-      ...oldRepliesMeetRead,
+      ...oldRepliesMeetRead([raft.leads('s3'), ...asks('s3', raft.put('eve', 1, 'new'))]),
     ],
   });
 
@@ -100,7 +100,7 @@ export const sendingTests: readonly Test[] = [
   partD.scenario({
     id: 'snapshot-replaces-tail',
     title: 'a snapshot replaces a leader’s last entries; it leads again, and commits with a bare majority',
-    about: raft.earlierRules.liveness,
+    about: raft.earlierRules.safety,
     nodes: servers([{}, raft.timeout(400), {}].map((it) => ({ compactAfter: 1, ...it }))),
     script: [
       ...leavesTail([]),

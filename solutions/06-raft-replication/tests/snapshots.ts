@@ -98,9 +98,10 @@ export const snapshotTests: readonly Test[] = [
   partD.scenario({
     id: 'only-snapshots',
     title: 'for two election timeouts, a follower receives nothing but the same snapshot',
-    about: raft.snapshotInstalled,
+    about: raft.earlierRules.liveness,
+    also: [raft.snapshotInstalled],
     nodes: follower(),
-    script: times(5, () => [...leader.sendsSnapshot(4), steps.wait(raft.INTERVAL)]),
+    script: raft.keepsFollower(Array(5).fill(emptying.snapshot(4))),
   }),
 
   partD.scenario({

@@ -12,18 +12,18 @@ export const storeTests: readonly Test[] = [
     id: 'odd-texts',
     title:
       'on a lone server, clients and keys are called __proto__, constructor or the empty string, and a value is empty',
-    about: raft.storeOperations,
-    also: [raft.replyAfterApply, raft.exactlyOnce, raft.readsWithoutWrites, raft.linearizable],
+    about: raft.clientsAnswered,
+    also: [raft.storeOperations, raft.replyAfterApply, raft.exactlyOnce, raft.readsWithoutWrites, raft.linearizable],
     nodes: servers([{}]),
     script: [
       ...settles('s1'),
       ...['__proto__', 'constructor', ''].flatMap((text) => [
-        ...gets('s1', append(text, 1, 'a', text), 'ok'),
-        ...gets('s1', cas(text, 2, '', 'b', text), 'failed'),
-        ...gets('s1', put(text, 9, '', text), 'ok'),
-        ...gets('s1', append(text, 10, 'c', text), 'ok'),
+        ...gets('s1', append(text, 1, 'a', text)),
+        ...gets('s1', cas(text, 2, '', 'b', text)),
+        ...gets('s1', put(text, 9, '', text)),
+        ...gets('s1', append(text, 10, 'c', text)),
         ...asks('s1', append(text, 10, 'c', text)),
-        ...gets('s1', read(text, 11, text), 'c'),
+        ...gets('s1', read(text, 11, text)),
       ]),
     ],
   }),
@@ -31,7 +31,8 @@ export const storeTests: readonly Test[] = [
   partC.scenario({
     id: 'same-values',
     title: 'on a lone server, each operation finds that its key already has its new value, its old value, or both',
-    about: raft.storeOperations,
+    about: raft.clientsAnswered,
+    also: [raft.storeOperations],
     nodes: servers([{}]),
     script: [
       ...settles('s1'),

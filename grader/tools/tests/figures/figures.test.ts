@@ -83,7 +83,7 @@ describe('the claims of a figure', () => {
   });
 
   test('a rule may be violated in the second of its properties', async () => {
-    const figure = { lab: '06', variant: 'snapshot-reply-keeps-leader', breaks: 'earlier-rules-kept', marks: [] };
+    const figure = { lab: '06', variant: 'snapshot-reply-keeps-leader', breaks: 'earlier-liveness-kept', marks: [] };
     expect((await simulate(figure)).problems).toEqual([]);
   });
 

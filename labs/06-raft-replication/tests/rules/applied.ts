@@ -1,6 +1,8 @@
-import { entryAt, type StoredLog } from '#lab/shared/raft';
+import { Violation } from '#course';
+import { elapsed, entryAt, isOverdue, type Moment, type StoredLog } from '#lab/shared/raft';
 import { describeAt, describeEntry, isNoop, sameEntry } from './entries.ts';
-import { logRule } from './log-rule.ts';
+import { logRule, optionsOf } from './log-rule.ts';
+import { ofApplying } from './progress.ts';
 
 /** The first command after `applied`, up to `last`, that its snapshot does not cover. */
 function skipped(log: StoredLog, applied: number, last: number): string | undefined {
@@ -14,14 +16,16 @@ function skipped(log: StoredLog, applied: number, last: number): string | undefi
 export const appliedInOrder = logRule({
   id: 'applied-in-order',
   class: 'safety',
-  rule: 'A server applies committed entries immediately, in order, and once per boot.',
+  isGuarantee: true,
+  rule: 'A server applies only committed entries, in order, and once per boot.',
   source: 'Raft §5.3',
   cause:
     'commitIndex may rise by more than 1: loop from lastApplied + 1 up to it, both as leader and as follower. ' +
     'Do not persist lastApplied, because the store is not persistent.',
   lecture: 'applying',
   goal: 'a server applies a second entry',
-  memory: () => ({ applied: 0 }),
+  /** `committed`: its highest commitIndex since it booted. */
+  memory: () => ({ applied: 0, committed: 0 }),
   on: {
     output({ node, value }, { log, memory }) {
       if (value.type !== 'applied') return false;
@@ -36,11 +40,44 @@ export const appliedInOrder = logRule({
         ? applied > 0
         : `${node} applies index ${index}, but has not applied ${gap} since it booted.`;
     },
-    handled({ node, after: { commitIndex } }, { log, memory: { applied } }) {
-      if (applied === commitIndex) return false;
-      if (applied > commitIndex) return `${node} has applied index ${applied}, but its commitIndex is ${commitIndex}.`;
-      const gap = skipped(log, applied, commitIndex);
-      return gap !== undefined && `${node} has commitIndex ${commitIndex}, but has not applied ${gap} since it booted.`;
+    handled({ node, after: { commitIndex } }, { memory }) {
+      const { applied } = memory;
+      memory.committed = Math.max(memory.committed, commitIndex);
+      return (
+        applied > memory.committed && `${node} has applied index ${applied}, but its commitIndex is ${commitIndex}.`
+      );
+    },
+  },
+});
+
+/** A server may apply entries in a later handler, but must not leave them for good. */
+export const committedApplied = logRule({
+  ...ofApplying,
+  goal: 'a server applies an entry',
+  /** `since`: when it fell behind, or last applied an entry while it was behind. */
+  memory: (): { applied: number; since: Moment | null; resumed: number } => ({ applied: 0, since: null, resumed: 0 }),
+  shared: (context) => context,
+  on: {
+    output({ value }, { memory }) {
+      if (value.type !== 'applied') return false;
+      memory.applied = value.index;
+      memory.since = null;
+      return true;
+    },
+    resume({ at }, { memory }) {
+      memory.resumed = at;
+    },
+    handled(handler, { log, memory }, context) {
+      const { node, at, began, ref, after } = handler;
+      if (at > began) memory.resumed = at;
+      const gap = skipped(log, memory.applied, after.commitIndex);
+      memory.since = gap === undefined ? null : (memory.since ?? handler);
+      const { since, resumed } = memory;
+      if (since === null) return false;
+      const options = optionsOf(context, node);
+      if (!isOverdue(options.heartbeatInterval / 2, since, handler, { options, resumed })) return false;
+      const because = `${node} has committed ${gap}. After ${elapsed(since, handler)} it has still not applied it.`;
+      return new Violation(because, since.ref, ref);
     },
   },
 });

@@ -8,13 +8,13 @@ import {
   entryAt,
   holds,
   isAlone,
-  isFromLeader,
   isQuorum,
   lastIndexOf,
   type StoredLog,
   sentIn,
   termAt,
 } from '#lab/shared/raft';
+import { Agreement } from './agreement.ts';
 import { describeAt } from './entries.ts';
 import { acknowledged, hasLed, logRule, type RaftFacts, type Replica } from './log-rule.ts';
 
@@ -189,20 +189,15 @@ export const durableBeforeReply = logRule({
 export const followerCommit = logRule({
   id: 'follower-commit',
   class: 'safety',
-  rule:
-    'A follower commits as far as its leader has committed and their logs are known to agree. ' +
-    'commitIndex never decreases.',
+  rule: 'A follower commits only as far as its leader has committed and their logs are known to agree.',
   source: 'Raft, Figure 2: AppendEntries, step 5',
   cause:
     'Only after a successful append: commitIndex = max(commitIndex, min(leaderCommit, prevLogIndex + ' +
     'entries.length)). The length of your log proves nothing, even at boot.',
   lecture: 'commitment',
   goal: 'a follower commits an entry',
-  /**
-   * `agreed`: how far its log is known to match that of the leader of `term`. `told`: how far that leader has
-   * committed.
-   */
-  memory: () => ({ term: 0, agreed: 0, told: 0 }),
+  /** `highest`: its highest commitIndex since it booted. */
+  memory: () => ({ leader: new Agreement(), highest: 0 }),
   /**
    * `known`: the highest index that each server could ever have known to be committed. `last`: the last entries that it
    * received.
@@ -214,23 +209,15 @@ export const followerCommit = logRule({
     },
     deliver({ node, message }, { log, memory }, { known, last }) {
       if (message.type === 'appendEntries' && message.entries.length > 0) last.set(node, message);
-      if (message.term > memory.term && isFromLeader(message))
-        Object.assign(memory, { term: message.term, agreed: 0, told: 0 });
-      if (message.term === memory.term) {
-        if (message.type === 'installSnapshot') learn(memory, message.lastIncludedIndex, message.lastIncludedIndex);
-        if (message.type === 'appendEntries') {
-          const { prevLogIndex, prevLogTerm, entries, leaderCommit } = message;
-          learn(memory, holds(log, prevLogIndex, prevLogTerm) ? prevLogIndex + entries.length : 0, leaderCommit);
-        }
-        // An entry from the leader's own term came from that leader, and so did all earlier entries.
-        if (termAt(log, lastIndexOf(log)) === memory.term) learn(memory, lastIndexOf(log), 0);
-      }
-      const index = acknowledged(message) || Math.min(memory.agreed, memory.told);
+      memory.leader.receive(message, log);
+      const index = acknowledged(message) || Math.min(memory.leader.agreed, memory.leader.told);
       if (index > (known.get(node) ?? 0)) known.set(node, index);
     },
     handled(handler, { log, memory }, { known, last }) {
       const { node, from, message, before, after } = handler;
       const { commitIndex } = after;
+      const { leader, highest } = memory;
+      memory.highest = Math.max(highest, commitIndex);
       if (before === null) {
         const { entries = [], prevLogIndex = 0, leaderCommit = 0 } = last.get(node) ?? {};
         const entry = commitIndex <= leaderCommit ? entries[commitIndex - prevLogIndex - 1] : undefined;
@@ -245,21 +232,11 @@ export const followerCommit = logRule({
           'It never learned that its entry at this index is committed.'
         );
       }
-      if (commitIndex < before.commitIndex)
-        return `The commitIndex of ${node} drops from ${before.commitIndex} to ${commitIndex}.`;
-      if (hasLed(handler)) return false;
-      if (message?.type === 'appendEntries' && sentIn(handler, 'appendReply', from)?.success) {
-        const { prevLogIndex, entries, leaderCommit } = message;
-        const end = prevLogIndex + entries.length;
-        learn(memory, end, 0); // an incorrect success reply violates consistency-check
-        if (prevLogIndex >= before.commitIndex && commitIndex < Math.min(leaderCommit, end))
-          return (
-            `${node} accepts a request up to index ${end} with leaderCommit ${leaderCommit}, but its commitIndex ` +
-            `is then ${commitIndex}.`
-          );
-      }
-      if (commitIndex === before.commitIndex) return false;
-      const { agreed, told } = memory;
+      // An incorrect success violates consistency-check.
+      if (message?.type === 'appendEntries' && sentIn(handler, 'appendReply', from)?.success)
+        leader.learn(message.prevLogIndex + message.entries.length);
+      if (commitIndex <= highest || hasLed(handler)) return false;
+      const { agreed, told } = leader;
       if (commitIndex > told)
         return `${node} commits index ${commitIndex}. Its leader has committed only up to ${told}.`;
       if (commitIndex <= agreed) return true;
@@ -270,8 +247,3 @@ export const followerCommit = logRule({
     },
   },
 });
-
-function learn(memory: { agreed: number; told: number }, agreed: number, told: number): void {
-  memory.agreed = Math.max(memory.agreed, agreed);
-  memory.told = Math.max(memory.told, told);
-}

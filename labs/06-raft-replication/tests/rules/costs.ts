@@ -32,14 +32,15 @@ export const fewRoundTrips = logRule({
     'nextIndex goes back by one entry at a time. ' +
     'Have the refusal say where the log ends, or where the conflicting term starts.',
   lecture: 'backing-up',
-  goal: 'a follower accepts entries',
+  goal: 'a follower’s log matches its leader’s',
   memory: () => new Set<number>(),
   shared: (context) => context,
   on: {
     handled(handler, { memory: refused }, context) {
       const { node, from, message } = handler;
-      if (message?.type !== 'appendEntries' || from === null) return false;
-      if (sentIn(handler, 'appendReply')?.success) return message.entries.length > 0;
+      const reply = sentIn(handler, 'appendReply');
+      if (reply?.success) return reply.matchIndex > 0;
+      if (reply === undefined || message?.type !== 'appendEntries' || from === null) return false;
       const k = conflictingTerms(context, from, node);
       if (refused.add(message.prevLogIndex).size <= k + DOUBLINGS) return false;
       return (

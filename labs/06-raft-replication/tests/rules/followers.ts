@@ -1,8 +1,10 @@
 /** The receiver's side of AppendEntries (§5.3, Figure 2). */
+import { type NodeId, Violation } from '#course';
 import {
   type AppendEntries,
   entryAt,
   holds,
+  type InstallSnapshot,
   isSuperseded,
   lastIndexOf,
   type RaftMessage,
@@ -10,48 +12,56 @@ import {
   sentIn,
   termAt,
 } from '#lab/shared/raft';
+import { Agreement } from './agreement.ts';
 import { describeAt, describeEntry, sameEntry } from './entries.ts';
-import { appended, logRule, type RaftFacts, truncated } from './log-rule.ts';
+import { acknowledged, appended, logRule, type RaftFacts, truncated } from './log-rule.ts';
 
-const receives = ({ node }: RaftFacts['handled'], { entries: { length }, prevLogIndex, prevLogTerm }: AppendEntries) =>
-  `${node} receives ${length === 1 ? '1 entry' : `${length} entries`} after ${prevLogIndex}@${prevLogTerm}`;
+export const receives = (node: NodeId, request: AppendEntries | InstallSnapshot): string => {
+  if (request.type === 'installSnapshot')
+    return `${node} receives a snapshot up to ${request.lastIncludedIndex}@${request.lastIncludedTerm}`;
+  const { entries, prevLogIndex, prevLogTerm } = request;
+  const count = entries.length === 1 ? '1 entry' : `${entries.length} entries`;
+  return `${node} receives ${count} after ${prevLogIndex}@${prevLogTerm}`;
+};
+
+/** The highest `matchIndex` among this handler's successes. They may answer earlier requests. */
+function acceptedIn({ sends, after }: RaftFacts['handled']): number {
+  let index = 0;
+  for (const { message } of sends)
+    if (message.type === 'appendReply' && message.term === after.term) index = Math.max(index, acknowledged(message));
+  return index;
+}
 
 export const consistencyCheck = logRule({
   id: 'consistency-check',
   class: 'safety',
-  rule:
-    'A follower accepts entries exactly when its log contains the preceding entry, and reports how far ' +
-    'the logs agree.',
+  rule: 'A follower reports a success only up to an index at which its log is known to match the leader’s.',
   source: 'Raft §5.3',
   cause:
     'Check prevLogIndex and prevLogTerm in every request, including heartbeats. ' +
     'matchIndex is prevLogIndex + entries.length, because your later entries may differ from the leader’s.',
   lecture: 'the-consistency-check',
   goal: 'a follower refuses entries that do not match its log',
-  memory: (): { mismatch: string | null; isCompacted: boolean } => ({ mismatch: null, isCompacted: false }),
+  memory: (): { known: Agreement; mismatch: string | null } => ({ known: new Agreement(), mismatch: null }),
   on: {
     deliver({ message }, { log, memory }) {
+      memory.known.receive(message, log);
       if (message.type !== 'appendEntries') return;
       const { prevLogIndex, prevLogTerm } = message;
       memory.mismatch = holds(log, prevLogIndex, prevLogTerm) ? null : describeAt(log, prevLogIndex);
-      memory.isCompacted = prevLogIndex < log.snapshotIndex;
     },
-    handled(handler, { memory: { mismatch, isCompacted } }) {
-      const { node, from, message, before, after } = handler;
-      if (message?.type !== 'appendEntries') return false;
-      if (before?.role === 'leader' && before.term === message.term) return false; // election-safety is violated
-      const reply = sentIn(handler, 'appendReply', from);
-      if (reply === undefined) return `${receives(handler, message)} from ${from}, but does not answer.`;
-      const { success, round, matchIndex } = reply;
-      if (round !== message.round) return `${node} answers round ${message.round} with round ${round}.`;
-      if (!success && matchIndex > 0) return `${node} refuses with matchIndex ${matchIndex} instead of 0.`;
-      if (message.term < after.term) return false;
-      if (mismatch !== null) return !success || `${receives(handler, message)}. Its log ${mismatch}, yet it accepts.`;
-      if (!success) return !isCompacted && `${receives(handler, message)}. Its log matches there, yet it refuses.`;
-      const end = message.prevLogIndex + message.entries.length;
-      const isCommitted = message.prevLogIndex < matchIndex && matchIndex <= (before?.commitIndex ?? 0);
-      if (matchIndex === end || isCommitted) return false;
-      return `${receives(handler, message)}. It answers with matchIndex ${matchIndex} instead of ${end}.`;
+    handled(handler, { log, memory: { known, mismatch } }) {
+      const { node, message, before, after } = handler;
+      const request = message?.type === 'appendEntries' ? message : undefined;
+      if (request !== undefined && request.term < after.term) return false; // stale-term-refused judges the reply
+      const index = acceptedIn(handler);
+      const sure = Math.max(known.term === after.term ? known.agreed : 0, before?.commitIndex ?? 0, log.snapshotIndex);
+      if (index <= sure) return mismatch !== null && sentIn(handler, 'appendReply')?.success === false;
+      if (request === undefined)
+        return `${node} acknowledges index ${index}, but its log is known to match only up to index ${sure}.`;
+      if (mismatch !== null) return `${receives(node, request)}. Its log ${mismatch}, yet it accepts.`;
+      const end = request.prevLogIndex + request.entries.length;
+      return `${receives(node, request)}. It answers with matchIndex ${index} instead of ${end}.`;
     },
   },
 });
@@ -66,28 +76,41 @@ export const entriesStored = logRule({
     'skip it if the terms are equal, and otherwise truncate your log there before you append.',
   lecture: 'conflicts',
   goal: 'a follower stores an entry',
-  memory: () => ({ last: 0 }),
+  /** `open`: the requests since its last reply. `last`: the last index that this handler has appended. */
+  memory: (): { known: Agreement; open: AppendEntries[]; last: number } => ({
+    known: new Agreement(),
+    open: [],
+    last: 0,
+  }),
   on: {
+    deliver({ message }, { log, memory }) {
+      memory.known.receive(message, log);
+      if (message.type === 'appendEntries' && message.entries.length > 0) memory.open.push(message);
+    },
     write(fact, { memory }) {
       memory.last = appended(fact)?.index ?? memory.last;
     },
     handled(handler, { log, memory }) {
-      const { node, from, message, before, after } = handler;
-      const { last } = memory;
+      const { node, before, after } = handler;
+      const { known, open, last } = memory;
       memory.last = 0;
+      if (open.length > 0 && sentIn(handler, 'appendReply')) memory.open = [];
       if (after.role === 'leader') return false;
-      let accepted = 0;
-      const reply = sentIn(handler, 'appendReply', from);
-      if (message?.type === 'appendEntries' && reply?.success) {
-        accepted = message.prevLogIndex;
-        for (const entry of message.entries) {
-          const isOwed = ++accepted > log.snapshotIndex && accepted <= reply.matchIndex;
-          if (isOwed && !sameEntry(entryAt(log, accepted), entry))
-            return `${node} accepts ${describeEntry(accepted, entry)}. Afterwards its log ${describeAt(log, accepted)}.`;
+      const accepted = acceptedIn(handler);
+      for (const { term, prevLogIndex, entries } of accepted > 0 ? open : []) {
+        if (term !== after.term) continue;
+        let index = prevLogIndex;
+        for (const entry of entries) {
+          if (++index > log.snapshotIndex && index <= accepted && !sameEntry(entryAt(log, index), entry))
+            return `${node} accepts ${describeEntry(index, entry)}. Afterwards its log ${describeAt(log, index)}.`;
         }
+        known.learn(Math.min(index, accepted)); // an incorrect success violates consistency-check
       }
-      if (last <= accepted || before?.role === 'leader') return last > 0;
-      return `${node} is a ${after.role} and appends at index ${last}, but has not accepted an entry for that index.`;
+      if (before?.role === 'leader' || (known.term === after.term && last <= known.agreed)) return last > 0;
+      return (
+        last > 0 &&
+        `${node} is a ${after.role} and appends at index ${last}, but has not accepted an entry for that index.`
+      );
     },
   },
 });
@@ -103,6 +126,15 @@ function conflictWith(message: RaftMessage | null, log: StoredLog): number {
   return Infinity;
 }
 
+interface Removed {
+  readonly index: number;
+  readonly term: number;
+  readonly violation: Violation;
+}
+
+const unlessRestored = (removed: Removed | null, log: StoredLog) =>
+  removed !== null && !holds(log, removed.index, removed.term) && removed.violation;
+
 export const matchingEntriesKept = logRule({
   id: 'matching-entries-kept',
   class: 'safety',
@@ -113,7 +145,8 @@ export const matchingEntriesKept = logRule({
     'since. Truncate only at an index where the message has a different term.',
   lecture: 'conflicts',
   goal: 'a follower deletes a conflicting entry',
-  memory: () => ({ term: 0, leads: false, conflict: Infinity, isReplaced: false }),
+  /** `removed`: the last matching entry that a lazy truncation has deleted. No crash can tell if it is back in time. */
+  memory: () => ({ term: 0, leads: false, conflict: Infinity, isReplaced: false, removed: null as Removed | null }),
   on: {
     deliver({ message }, { log, memory }) {
       if (message.term > memory.term) memory.leads = false;
@@ -127,46 +160,24 @@ export const matchingEntriesKept = logRule({
       // A lazy truncation may become durable together with the snapshot that replaces the log.
       if (index === undefined || memory.leads || (memory.isReplaced && fact.lazy)) return false;
       if (index >= memory.conflict) return true;
-      return (
+      const because =
         `${fact.node} truncates its log where it ${describeAt(log, index)}. ` +
-        'No current leader has shown it a conflict there.'
-      );
+        'No current leader has shown it a conflict there.';
+      if (!fact.lazy) return because;
+      const last = Math.min(lastIndexOf(log), memory.conflict - 1);
+      const violation = new Violation(because, fact.ref, fact.ref);
+      memory.removed ??= { index: last, term: termAt(log, last) ?? 0, violation };
+      return memory.conflict <= lastIndexOf(log);
     },
-    handled({ after }, { memory }) {
+    written: ({ lazy }, { log, memory }) => !lazy && unlessRestored(memory.removed, log),
+    handled({ after }, { log, memory }) {
+      const found = unlessRestored(memory.removed, log);
       memory.term = after.term;
       memory.leads = after.role === 'leader';
       memory.conflict = Infinity;
       memory.isReplaced = false;
-    },
-  },
-});
-
-export const conflictHints = logRule({
-  id: 'conflict-hints',
-  class: 'convention',
-  rule: 'The hint in a refusal is accurate and points backwards.',
-  source: 'Raft §5.3',
-  cause:
-    'conflictTerm is the term of your own entry at prevLogIndex. ' +
-    'If conflictIndex is greater than prevLogIndex, the leader just repeats its request.',
-  lecture: 'backing-up',
-  goal: 'a follower refuses entries that do not match its log',
-  memory: (): { term: number | undefined } => ({ term: undefined }),
-  on: {
-    deliver({ message }, { log, memory }) {
-      if (message.type === 'appendEntries') memory.term = termAt(log, message.prevLogIndex);
-    },
-    handled(handler, { log, memory }) {
-      const { from, message, after } = handler;
-      if (message?.type !== 'appendEntries' || message.term < after.term) return false;
-      const reply = sentIn(handler, 'appendReply', from);
-      if (reply === undefined || reply.success || message.prevLogIndex < log.snapshotIndex) return false;
-      const { conflictIndex = 0, conflictTerm } = reply;
-      if (conflictIndex > message.prevLogIndex)
-        return `${receives(handler, message)}, and refuses with conflictIndex ${conflictIndex}.`;
-      if (!conflictTerm || conflictTerm === memory.term) return true;
-      const has = memory.term === undefined ? `ends at index ${lastIndexOf(log)}` : `has term ${memory.term} there`;
-      return `${receives(handler, message)}. Its log ${has}, but it refuses with conflictTerm ${conflictTerm}.`;
+      memory.removed = null;
+      return found;
     },
   },
 });

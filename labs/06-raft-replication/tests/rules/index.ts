@@ -3,6 +3,7 @@
  * `log-rule.ts`.
  */
 export * from '#lab/shared/raft';
+export * from './answering.ts';
 export * from './applied.ts';
 export type { Clients } from './clients.ts';
 export * from './commits.ts';

@@ -1,7 +1,7 @@
 /** What a leader writes to its log and sends from it, and what other servers tell a client (§5.3, §8). */
-import { type ClientRequest, type Entry, entryAt, holds, type Operation } from '#lab/shared/raft';
+import { type ClientRequest, type Entry, entryAt, holds, lastIndexOf, type Operation } from '#lab/shared/raft';
 import { describeAt, describeEntry, isNoop, nameOf, sameEntry, sameOperation } from './entries.ts';
-import { appended, logRule, optionsOf, truncated } from './log-rule.ts';
+import { appended, logRule, truncated } from './log-rule.ts';
 
 export const leaderAppendOnly = logRule({
   id: 'leader-append-only',
@@ -54,35 +54,31 @@ export const leaderAppendOnly = logRule({
 
 export const entriesSent = logRule({
   id: 'entries-sent',
-  class: 'liveness',
-  rule:
-    'A leader sends an exact slice of its log, with at most maxEntries entries, and claims no more than ' +
-    'it has committed.',
+  class: 'safety',
+  rule: 'A leader sends an exact slice of its log, and claims no more than it has committed.',
   source: 'Raft §5.3',
   cause: 'prevLogIndex is nextIndex − 1, prevLogTerm is the term of that entry, and the entries keep their own terms.',
   lecture: 'the-leader',
   goal: 'a leader sends an entry',
-  shared: (context) => context,
   on: {
-    handled({ node, sends, after }, { log }, context) {
+    handled({ node, sends, after }, { log }) {
       if (after.role !== 'leader') return false;
+      // It may send a new entry before it writes it (thesis §10.2.1).
+      const isNew = (index: number, term: number) => term === after.term && index > lastIndexOf(log);
       let hasSent = false;
       for (const { to, message } of sends) {
         if (message.type !== 'appendEntries') continue;
         const { entries, prevLogTerm, leaderCommit } = message;
-        const { maxEntries } = optionsOf(context, node);
-        if (entries.length > maxEntries)
-          return `${node} sends ${to} ${entries.length} entries in one message, but maxEntries is ${maxEntries}.`;
         if (leaderCommit > after.commitIndex)
           return `${node} sends leaderCommit ${leaderCommit}, but its commitIndex is ${after.commitIndex}.`;
         let index = message.prevLogIndex;
-        if (!holds(log, index, prevLogTerm))
+        if (!holds(log, index, prevLogTerm) && !isNew(index, prevLogTerm))
           return (
             `${node} tells ${to} that ${index}@${prevLogTerm} comes before the entries. ` +
             `Its log ${describeAt(log, index)}.`
           );
         for (const entry of entries) {
-          if (++index > log.snapshotIndex && !sameEntry(entryAt(log, index), entry))
+          if (++index > log.snapshotIndex && !sameEntry(entryAt(log, index), entry) && !isNew(index, entry.term))
             return `${node} sends ${to} ${describeEntry(index, entry)}. Its log ${describeAt(log, index)}.`;
           hasSent = true;
         }

@@ -16,7 +16,8 @@ import {
   unscored,
 } from '#course';
 import * as raft from '#lab/shared/raft';
-import { appliedInOrder } from './applied.ts';
+import * as answering from './answering.ts';
+import { appliedInOrder, committedApplied } from './applied.ts';
 import * as commits from './commits.ts';
 import * as followers from './followers.ts';
 import { commandsNotDeferred } from './latency.ts';
@@ -54,8 +55,11 @@ const rulesA = [
   safety.logMatching,
   safety.leaderCompleteness,
   safety.stateMachineSafety,
+  answering.leaderAnswered,
+  answering.interfaceFollowed,
+  committedApplied,
 ];
-const rulesB = [...rulesA, commits.durableBeforeReply, commits.durableBeforeCommit, followers.conflictHints];
+const rulesB = [...rulesA, commits.durableBeforeReply, commits.durableBeforeCommit, answering.conflictHints];
 export const rulesC = [
   ...rulesB,
   replies.replyAfterApply,
@@ -68,28 +72,37 @@ export const rulesD = [
   snapshots.snapshotDurable,
   snapshots.snapshotComplete,
   snapshots.logCompacted,
+  snapshots.snapshotLayout,
 ];
 
 const electionRules = raft.electionRulesKept(followers.entriesStored);
 
-/** A violation that occurs only with snapshots costs only bonus points. */
+/** The safety and liveness rules that part D checks again, now with snapshots. */
 export const earlierRules = keptRules('earlier', 'lab 05 and parts A to C', {
   source: 'Raft §7',
   cause: 'Some code still reads a discarded entry, or a follower that needs one is never sent a snapshot.',
   lecture: 'earlier-rules',
 });
 
-const withSnapshots = (...more: AnyProperty[]): AnyProperty[] => [
-  ...rulesD,
-  ...inherited({
-    kept: earlierRules,
-    from: 'parts A to C',
-    notes: '06-raft-replication',
-    properties: [...rulesC, ...more],
-    goalOf: snapshots.logCompacted,
-  }),
-  ...raft.electionRulesKept(followers.entriesStored, { kept: earlierRules }),
-];
+/** Guarantees keep their own ids so that no step hides them, and conventions so that each is charged only once. */
+const keepsId = (rule: Rule): boolean => rule.isGuarantee || rule.class === 'cost' || rule.class === 'convention';
+
+function withSnapshots(...more: AnyProperty[]): AnyProperty[] {
+  const earlier = [...rulesC, ...more];
+  const kept = { ...earlierRules, conventions: raft.electionKept().conventions };
+  return [
+    ...rulesD,
+    ...inherited({
+      kept,
+      from: 'parts A to C',
+      notes: '06-raft-replication',
+      properties: earlier.filter((rule) => !keepsId(rule)),
+      goalOf: snapshots.logCompacted,
+    }),
+    ...raft.electionRulesKept(followers.entriesStored, { kept }),
+    ...earlier.filter(keepsId),
+  ];
+}
 
 interface Script {
   readonly id: string;
@@ -159,7 +172,7 @@ const ofOneLeader = [linearizableInTheEnd, replies.readConfirmed, eachRequestAns
 const latency = unscored(commandsNotDeferred);
 
 export const stormRules = {
-  A: [...electionRules, ...rulesA, appliedInTheEnd],
+  A: [...electionRules, appliedInTheEnd, ...rulesA],
   B: [...electionRules, ...rulesB, appliedInTheEnd],
   C: [...electionRules, ...rulesC, ...ofClients],
   D: withSnapshots(...ofClients),

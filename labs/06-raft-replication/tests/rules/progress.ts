@@ -1,5 +1,5 @@
 /** Liveness properties: what must happen when a majority is up and the network is healthy. */
-import { type Facts, type NodeId, type PropertyContext, type Ref, typed } from '#course';
+import { type Facts, type NodeId, type PropertyContext, type Ref, type Rule, typed } from '#course';
 import { type ClientRequest, majorityOf, type ReplicationOutput, type ReplicationStatus } from '#lab/shared/raft';
 import { nameOf } from './entries.ts';
 import type { ReplicationTypes } from './log-rule.ts';
@@ -46,15 +46,19 @@ function behindOf(up: Cluster['up'], index: number): string | undefined {
   return status && `At the end of the run, ${node} has commitIndex ${status.commitIndex}.`;
 }
 
-export const appliedInTheEnd = property<Cluster & { index: number | null }>({
+export const ofApplying: Rule = {
   id: 'applied-in-the-end',
   class: 'liveness',
   rule: 'When a majority is up and the network is healthy, every server that is up applies a new command.',
   source: 'Raft §5.3',
   cause:
     'Trace one entry. Is it resent if it is lost? Does nextIndex go back after a refusal? ' +
-    'Does the leader count itself, and look past entries from earlier terms?',
+    'Does the leader count itself, and look past entries from earlier terms? Does a heartbeat raise commitIndex?',
   lecture: 'the-leader',
+};
+
+export const appliedInTheEnd = property<Cluster & { index: number | null }>({
+  ...ofApplying,
   kind: 'eventually',
   initial: (context) => ({ index: null, ...clusterOf(context) }),
   on: {

@@ -7,6 +7,7 @@ import {
   describeVotes,
   isQuorum,
   type ReplicationOutput,
+  type StoredLog,
 } from '#lab/shared/raft';
 import { isNoop, nameOf, quoted } from './entries.ts';
 import { appended, appendedConfiguration, logRule, type OfNode, type RaftFacts } from './log-rule.ts';
@@ -59,8 +60,19 @@ class Truth {
 
 interface ReplyRule extends Rule {
   readonly goal: string;
-  readonly judge: (reply: Reply & OfNode, request: ClientRequest, truth: Truth) => Violation | boolean;
+  readonly judge: (
+    reply: Reply & OfNode,
+    request: ClientRequest,
+    truth: Truth,
+    isCommitted: () => boolean,
+  ) => Violation | boolean;
 }
+
+const hasCommand = ({ first, entries }: StoredLog, last: number, { client, seq }: Reply): boolean =>
+  entries.some(
+    ({ command }, i) =>
+      first + i <= last && command?.type === 'client' && command.client === client && command.seq === seq,
+  );
 
 /** Judges replies when their handler ends: within it, `reply` may come before `applied`. */
 const replyRule = ({ judge, ...rule }: ReplyRule) =>
@@ -74,13 +86,14 @@ const replyRule = ({ judge, ...rule }: ReplyRule) =>
         if (fact.value.type === 'applied') truth.apply(fact.value);
         else if (fact.value.type === 'reply') memory.push(fact);
       },
-      handled(_, { memory }, truth) {
+      handled({ after }, { log, memory }, truth) {
         let isReached = false;
         for (let fact = memory.shift(); fact !== undefined; fact = memory.shift()) {
           const { node, ref, value } = fact;
           const asked = truth.operations.answeredBy(value);
-          // As collected above.
-          const found = asked !== undefined && judge({ node, ref, ...(value as Reply) }, asked.request, truth);
+          const reply = { node, ref, ...(value as Reply) }; // as collected above
+          const isCommitted = () => hasCommand(log, after.commitIndex, reply);
+          const found = asked !== undefined && judge(reply, asked.request, truth, isCommitted);
           if (found instanceof Violation) return found;
           isReached ||= found;
         }
@@ -92,17 +105,17 @@ const replyRule = ({ judge, ...rule }: ReplyRule) =>
 export const replyAfterApply = replyRule({
   id: 'reply-after-apply',
   class: 'safety',
-  rule: 'A server replies to a command only once the command has been applied.',
+  rule: 'A server replies to a command only once the command is committed.',
   source: 'Raft §5.3',
   cause:
     'An entry that is only in the log may still be replaced. ' +
     'If clients are waiting on an index, check whose command is applied there.',
   lecture: 'clients',
   goal: 'a command is answered',
-  judge({ node, ref, client, seq }, request, { store }) {
+  judge({ node, ref, client, seq }, request, { store }, isCommitted) {
     if (request.type === 'read') return false;
     const because = `${node} replies to command ${seq} from ${nameOf(client)}, which no server has applied.`;
-    return store.sessions.get(client)?.seq === seq || new Violation(because, ref, ref);
+    return store.sessions.get(client)?.seq === seq || isCommitted() || new Violation(because, ref, ref);
   },
 });
 
@@ -149,6 +162,7 @@ export const exactlyOnce = replyRule({
 export const storeOperations = replyRule({
   id: 'store-operations',
   class: 'safety',
+  isGuarantee: true,
   rule: 'put, append, cas and read behave as the handout describes.',
   source: 'the handout',
   cause:

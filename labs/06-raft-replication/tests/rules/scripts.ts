@@ -47,6 +47,17 @@ export function scriptedLeader(id: NodeId, term: number, log: readonly number[])
   };
 }
 
+/** p1 sends one of these per heartbeat interval. If s1 times out, it violates the scenario's own rule. */
+export const keepsFollower = (messages: readonly raft.RaftMessage[]): Step[] =>
+  messages.flatMap((message) => [
+    steps.ask('p1', { to: 's1', message }),
+    steps.never(
+      raft.becomes('s1', 'candidate'),
+      INTERVAL,
+      `s1 times out although its leader sends it ${message.type}.`,
+    ),
+  ]);
+
 // ── Clients ─────────────────────────────────────────────────────────────────────────────────────────────────────────
 
 const command = (client: string, seq: number, op: raft.Operation): raft.ClientRequest => ({

@@ -1,30 +1,38 @@
 /** Compaction and InstallSnapshot (§7, Figure 13). */
 import type { Json } from '#course';
 import * as raft from '#lab/shared/raft';
+import { Agreement } from './agreement.ts';
+import { ofInterface } from './answering.ts';
 import { describeAt, isNoop, quoted } from './entries.ts';
 import { logRule, optionsOf } from './log-rule.ts';
 import { StateMachine } from './state-machine.ts';
 
 export const logCompacted = logRule({
   id: 'log-compacted',
-  class: 'liveness',
-  rule: 'A log contains at most 2 × compactAfter committed entries.',
+  class: 'cost',
+  rule: 'A log contains at most 2 × compactAfter applied entries.',
   source: 'Raft §7',
   cause:
     'Followers must compact too, and a leader must not wait for a slow follower. ' +
     'commitIndex may jump past the exact threshold. Call discardBefore after each snapshot.',
   lecture: 'snapshots',
   goal: 'a server discards entries',
+  /** The last index that this handler has applied. */
+  memory: () => ({ applied: 0 }),
   shared: (context) => context,
   on: {
-    handled({ node, before, after: { commitIndex } }, { log: { first, entries } }, context) {
-      if (before === null || commitIndex === before.commitIndex) return false;
+    output({ value }, { memory }) {
+      if (value.type === 'applied') memory.applied = value.index;
+    },
+    handled({ node, before }, { log: { first, entries }, memory }, context) {
+      const { applied } = memory;
+      memory.applied = 0;
+      if (before === null || applied === 0) return false;
       const { compactAfter } = optionsOf(context, node);
-      const retained = Math.min(entries.length, commitIndex - first + 1);
+      const retained = Math.min(entries.length, applied - first + 1);
       if (compactAfter === null || retained <= 2 * compactAfter) return first > 1;
       return (
-        `${node} retains ${retained} committed entries, starting at index ${first}. ` +
-        `compactAfter is ${compactAfter}.`
+        `${node} retains ${retained} applied entries, starting at index ${first}. ` + `compactAfter is ${compactAfter}.`
       );
     },
   },
@@ -62,19 +70,32 @@ const isRecords = (list: unknown): boolean => Array.isArray(list) && list.every(
 const describeSession = (session: { seq: number; result: string } | undefined): string =>
   session === undefined ? 'no session' : `seq ${quoted(session.seq)} and result ${quoted(session.result)}`;
 
-/** Completes "the snapshot …". A stored snapshot has not been checked against a schema. */
-function flawOf(stored: Json, log: raft.StoredLog, states: States): string | undefined {
-  const { lastIncludedIndex: index, lastIncludedTerm: term, configuration, data } = (stored ?? {}) as raft.Snapshot;
-  if (
-    !Number.isSafeInteger(index) ||
-    !Number.isSafeInteger(term) ||
-    !isRecords(configuration?.voters) ||
-    !isRecords(data?.store) ||
-    !isRecords(data.sessions)
-  )
-    return 'does not have the layout given in the handout';
-  const missing = log.base.isFixed ? log.base.voters.find((id) => !configuration.voters.includes(id)) : undefined;
-  if (missing !== undefined) return `does not have ${missing} among its voters`;
+/** A stored snapshot has not been checked against a schema. */
+function isReadable(stored: Json): stored is raft.Snapshot {
+  const { lastIncludedIndex: index, lastIncludedTerm: term, data } = (stored ?? {}) as raft.Snapshot;
+  return (
+    Number.isSafeInteger(index) && Number.isSafeInteger(term) && isRecords(data?.store) && isRecords(data.sessions)
+  );
+}
+
+export const snapshotLayout = logRule({
+  ...ofInterface,
+  goal: 'a server stores a snapshot',
+  on: {
+    write({ node, op }, { log: { base } }) {
+      if (op.kind !== 'set' || op.key !== 'snapshot') return false;
+      const snapshot = op.value;
+      if (!isReadable(snapshot) || !isRecords(snapshot.configuration?.voters))
+        return `${node} stores a snapshot that does not have the layout given in the handout.`;
+      const missing = base.isFixed ? base.voters.find((id) => !snapshot.configuration.voters.includes(id)) : undefined;
+      return missing === undefined || `${node} stores a snapshot that does not have ${missing} among its voters.`;
+    },
+  },
+});
+
+/** Completes "the snapshot …". */
+function flawOf(snapshot: raft.Snapshot, log: raft.StoredLog, states: States): string | undefined {
+  const { lastIncludedIndex: index, lastIncludedTerm: term, data } = snapshot;
   const expected = states.at(index, log);
   if (expected === undefined) return `ends at index ${index}, but no server has applied that far`;
   const expectedTerm = states.applied.get(index)?.term ?? term;
@@ -124,7 +145,7 @@ export const snapshotComplete = logRule({
       return flaw && `${node} sends a snapshot that ${flaw}.`;
     },
     write({ node, op }, { log }, states) {
-      if (op.kind !== 'set' || op.key !== 'snapshot') return false;
+      if (op.kind !== 'set' || op.key !== 'snapshot' || !isReadable(op.value)) return false;
       const flaw = flawOf(op.value, log, states);
       return flaw === undefined || `${node} stores a snapshot that ${flaw}.`;
     },
@@ -171,17 +192,9 @@ export const snapshotDurable = logRule({
         `It still ${describeAt(log, snapshotIndex + 1)}, and nothing in storage shows that this entry is stale.`
       );
     },
-    handled({ node, before, after }, { log, memory }) {
-      const { first, entries, snapshotIndex } = log;
+    handled({ before }, { log: { snapshotIndex }, memory }) {
       memory.replaces = -1;
       memory.snapshotIndex = snapshotIndex;
-      if (after.commitIndex < snapshotIndex)
-        return `${node} has a snapshot up to index ${snapshotIndex}, but its commitIndex is ${after.commitIndex}.`;
-      if (raft.isSuperseded(log))
-        return (
-          `${node} has a snapshot up to ${snapshotIndex}@${log.snapshotTerm}. Its log does not contain that entry ` +
-          `and has not been discarded: its next entry would have index ${first + entries.length}.`
-        );
       return before === null && snapshotIndex > 0;
     },
   },
@@ -190,31 +203,33 @@ export const snapshotDurable = logRule({
 export const snapshotInstalled = logRule({
   id: 'snapshot-installed',
   class: 'safety',
-  rule: 'A follower answers every snapshot, and installs one from its leader unless it has already committed that far.',
+  rule: 'A follower acknowledges a snapshot only in its leader’s term, and only as far as it now has that leader’s log.',
   source: 'Raft §7, Figure 13',
   cause:
-    'Handle its term as you do for appendEntries. Reply even if the snapshot contains nothing new, or the leader ' +
-    'will resend it forever. Entries after the snapshot are not known to match.',
+    'Handle its term as you do for appendEntries, and install it before you reply. ' +
+    'Entries after the snapshot are not known to match.',
   lecture: 'installing-a-snapshot',
-  goal: 'a follower receives a snapshot',
+  goal: 'a follower acknowledges a snapshot',
+  memory: () => new Agreement(),
   on: {
-    handled(handler, { log }) {
-      const { node, from, message, before, after } = handler;
-      if (message?.type !== 'installSnapshot') return false;
-      const { term, round, lastIncludedIndex: index, lastIncludedTerm } = message;
+    deliver: ({ message }, { log, memory }) => memory.receive(message, log),
+    handled(handler, { log, memory }) {
+      const { node, message, before, after } = handler;
+      const matchIndex = raft.sentIn(handler, 'snapshotReply')?.matchIndex ?? 0;
+      if (matchIndex === 0) return false;
+      const sure = Math.max(memory.term === after.term ? memory.agreed : 0, after.commitIndex);
+      if (message?.type !== 'installSnapshot')
+        return (
+          matchIndex <= sure || `${node} acknowledges a snapshot up to index ${matchIndex}, which it was not sent.`
+        );
+      const { term, lastIncludedIndex: index, lastIncludedTerm } = message;
       const receives =
         `${node}, in term ${before?.term}, receives a snapshot up to ${index}@${lastIncludedTerm} from the leader ` +
         `of term ${term}.`;
-      const reply = raft.sentIn(handler, 'snapshotReply', from);
-      if (reply === undefined) return `${receives} It does not answer.`;
-      if (reply.round !== round) return `${node} answers round ${round} with round ${reply.round}.`;
-      const [least, most] = term < after.term ? [0, 0] : [index, Math.max(index, after.commitIndex)];
-      if (reply.matchIndex < least || reply.matchIndex > most)
-        return `${receives} It answers with matchIndex ${reply.matchIndex} instead of ${least}.`;
-      if (term < after.term)
-        return after.commitIndex !== before?.commitIndex && `${receives} It installs the snapshot anyway.`;
-      if (!raft.holds(log, index, lastIncludedTerm)) return `${receives} Afterwards its log ${describeAt(log, index)}.`;
-      return after.commitIndex >= index || `${receives} Afterwards its commitIndex is ${after.commitIndex}.`;
+      if (term < after.term || matchIndex > sure)
+        return `${receives} It answers with matchIndex ${matchIndex} instead of ${term < after.term ? 0 : index}.`;
+      if (matchIndex < index || raft.holds(log, index, lastIncludedTerm)) return true;
+      return `${receives} It acknowledges it, but afterwards its log ${describeAt(log, index)}.`;
     },
   },
 });

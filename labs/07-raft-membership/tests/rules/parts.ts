@@ -76,7 +76,6 @@ const narrowed = new Map<AnyProperty, (handler: Handler) => boolean>([
   [raft.followsFigure2, (it) => isAmongVoters(it) && !isLateSuccessor(it)],
   [raft.requestsAnswered, isAmongVoters],
   [raft.freshLogAccepted, isAmongVoters],
-  [raft.consistencyCheck, (it) => isAmongVoters(it) || raft.sentIn(it, 'appendReply')?.success === true],
 ]);
 
 const replaced: readonly AnyProperty[] = [raft.commitByMajority, raft.heartbeats, raft.leaderInTheEnd];
