@@ -9,6 +9,12 @@ const Process = Type.String({ minLength: 1 });
 /** A reading of a logical clock. */
 const Time = Type.Integer({ minimum: 0 });
 
+/** Only for the processes in `tests/played.ts`: where their clocks start, and how far each event advances them. */
+export interface PlayedOptions {
+  readonly start: number;
+  readonly step: number;
+}
+
 // ── A. Logical clock ────────────────────────────────────────────────────────────────────────────────────────────────
 
 /** Sent on a `send` request. `stamp` is T_m: the time of the event that sent it. */
@@ -56,7 +62,7 @@ export const MutexStatus = record({
   /** The T_m of this process's request while it is waiting or granted, otherwise null. */
   requested: Type.Union([Time, Type.Null()]),
   holding: Type.Boolean(),
-  /** The requests that this process knows of and has not seen released, including its own, in any order. */
+  /** The requests that this process has queued and has not seen released, in any order. */
   queue: Type.Array(record({ process: Process, time: Time })),
 });
 export type MutexStatus = Static<typeof MutexStatus>;
@@ -89,9 +95,7 @@ export type VectorRequest = Static<typeof VectorRequest>;
 export const VectorOutput = Type.Union([
   /** As in part A. A broadcast is one event of kind `send`, and each arrival of it is an event of kind `receive`. */
   tagged('event', { kind: EventKind, id: Id, stamp: Vector }),
-  /**
-   * Delivers a broadcast to the application. Deliver your own in the handler that sends it. A delivery is not an event.
-   */
+  /** Delivers a broadcast to the application. Deliver your own too. A delivery is not an event. */
   tagged('deliver', { id: Id, origin: Process }),
 ]);
 export type VectorOutput = Static<typeof VectorOutput>;

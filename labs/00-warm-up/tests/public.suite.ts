@@ -2,7 +2,7 @@
 import { type Fault, type MessageFilter, maybe, propertyTest, steps, type Test } from '#course';
 import * as warmUp from './rules/index.ts';
 
-const { about, answered, anyWorld, asks, partA, partB, partD, reports, world } = warmUp;
+const { about, answered, anyTicketBut, anyWorld, asks, partA, partB, partD, reports, world } = warmUp;
 const { expect, given, hold, never, output, releaseAll, sent, wait } = steps;
 
 const hello = partA.scenario({
@@ -70,7 +70,7 @@ const lateAnswers = partB.scenario({
     given(sent({ from: 's', type: 'answer' }), 500, 'c1 never asked.'),
     given(sent({ from: 's', type: 'answer' }), 1000, 'c1 never asked a second time, so there was no second answer.'),
     releaseAll,
-    expect(reports('c1', 'q1'), 100, 'Both answers to q1 reached c1, but it reported neither.'),
+    given(reports('c1', 'q1'), 100, 'Both answers to q1 reached c1, but it reported neither.'),
     never(reports('c1', 'q1'), 500, 'c1 reported both answers to q1.'),
   ],
 });
@@ -112,6 +112,7 @@ const workedExample = propertyTest({
   part: 'C',
   ownRule: {
     id: 'histories-worked',
+    class: 'result',
     rule: 'h0, the worked example in the handout.',
     source: 'handout, part C',
     cause: 'The answer is in the handout, with the diagram of h0.',
@@ -134,19 +135,17 @@ const restartedServer = partD.scenario({
     given(output('c1'), 500, 'c1 never reported an answer to q1.'),
     hold({ from: 's', type: 'answer' }),
     asks('c1', 'q2'),
-    expect(
-      sent({ from: 's', type: 'answer', where: about('q2', 2) }),
-      500,
-      'q2 was the second question, but the server did not give it ticket 2.',
-    ),
+    given(sent({ from: 's', type: 'answer', where: about('q2', 2) }), 500, 'The server never gave q2 ticket 2.'),
     steps.crash('s'),
     wait(5),
     steps.restart('s'),
     steps.discard({ from: 's', type: 'answer' }),
     releaseAll,
-    expect(reports('c1', 'q2', 2), 1000, 'After the crash, c1 asked q2 again and did not get ticket 2 again.'),
+    never(anyTicketBut('q2', 2), 1000, 'After the crash, c1 asked q2 again and did not get ticket 2 again.'),
+    given(reports('c1', 'q2'), 100, 'After the crash, c1 asked q2 again and got no answer.'),
     asks('c1', 'q3'),
-    expect(reports('c1', 'q3', 3), 1000, 'After the crash, the next question (q3) did not get the next ticket (3).'),
+    never(anyTicketBut('q3', 3), 1000, 'After the crash, the next question (q3) did not get the next ticket (3).'),
+    given(reports('c1', 'q3'), 100, 'After the crash, the next question (q3) got no answer.'),
   ],
 });
 

@@ -14,7 +14,7 @@ const relay = partA.scenario({
   id: 'relay',
   title: 'what p1 did reaches p3 via p2',
   properties: [clocks.clockCondition],
-  ownRule: clocks.oneOutputPerEvent,
+  ownRule: clocks.everyEventStamped,
   world: calm(named(3), 100, {
     requests: [
       ...[1, 2, 3, 4, 5, 6].map((at) => ({ at, node: 'p1', request: { type: 'local', id: `e${at}` } })),
@@ -34,12 +34,22 @@ const beforeTable = propertyTest({
     table: [
       [{ time: 1, process: 'p1' }, { time: 2, process: 'p1' }, ['p1', 'p2']],
       [{ time: 2, process: 'p1' }, { time: 1, process: 'p2' }, ['p1', 'p2']],
+      [{ time: 3, process: 'p1' }, { time: 3, process: 'p1' }, ['p1', 'p2']], // no event comes before itself
+      [{ time: 9, process: 'p1' }, { time: 10, process: 'p1' }, ['p1']], // as strings, 10 < 9
+    ],
+  },
+});
+
+const tiesTable = propertyTest({
+  ...clocks.tiesByNodes,
+  id: 'ties-table',
+  title: 'a ⇒ b for equal times, case by case',
+  cases: {
+    table: [
       [{ time: 3, process: 'p1' }, { time: 3, process: 'p2' }, ['p1', 'p2']],
       [{ time: 3, process: 'p2' }, { time: 3, process: 'p1' }, ['p1', 'p2']],
-      [{ time: 3, process: 'p1' }, { time: 3, process: 'p1' }, ['p1', 'p2']], // no event comes before itself
       [{ time: 3, process: 'n2' }, { time: 3, process: 'n10' }, ['n2', 'n10']], // as strings, n10 < n2
       [{ time: 3, process: 'a' }, { time: 3, process: 'z' }, ['z', 'a']],
-      [{ time: 9, process: 'p1' }, { time: 10, process: 'p1' }, ['p1']], // as strings, 10 < 9
     ],
   },
 });
@@ -62,6 +72,7 @@ const equalTimes = partB.scenario({
 const gentleMutex = partB.storm({
   id: 'gentle-mutex',
   title: 'three processes take turns; links stall and processes pause briefly',
+  seeds: 200,
   properties: clocks.mutexRules,
   world: (draw) => ({
     plan: {
@@ -135,6 +146,7 @@ const concurrentTable = propertyTest({
 const gentlePhysical = partD.storm({
   id: 'gentle-physical',
   title: 'four clocks in a line, or in a one-way ring',
+  seeds: 100,
   properties: clocks.physicalRules,
   world: (draw) => ({
     plan: clocks.drifting(draw, named(4), draw.pick([clocks.line, clocks.ring], 'graph')(named(4))),
@@ -145,6 +157,7 @@ const gentlePhysical = partD.storm({
 export const publicTests: readonly Test[] = [
   relay,
   beforeTable,
+  tiesTable,
   equalTimes,
   gentleMutex,
   overtaken,

@@ -28,6 +28,7 @@ const histories = (nth: number, title: string, ids: readonly string[]) =>
     part: 'C',
     ownRule: {
       id: `histories-${nth}`,
+      class: 'result',
       rule: `The strongest model that each of ${ids.join(', ')} satisfies.`,
       source: 'handout, part C',
       cause:

@@ -3,6 +3,7 @@
  * new rule there, and give it one accepted and one rejected history in `rules.txt`.
  */
 import type { Test } from '#course';
+import { burstStorm, crashesInBursts } from './bursts.ts';
 import { classification } from './classification.ts';
 import { longOutage } from './long-outage.ts';
 import { modelChecks } from './model-checks.ts';
@@ -12,8 +13,10 @@ export const hiddenTests: readonly Test[] = [
   manyQuestions,
   longOutage,
   partitionStorm,
+  burstStorm,
   cost,
   ...classification,
   crashStorm,
+  crashesInBursts,
   ...modelChecks,
 ];

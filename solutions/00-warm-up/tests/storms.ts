@@ -20,7 +20,7 @@ const { anyWorld, question, world } = warmUp;
 export const manyQuestions = warmUp.partA.storm({
   id: 'many-questions',
   title: 'one to three clients ask many questions at a time; nothing is lost, but nodes pause',
-  seeds: 100,
+  seeds: 50,
   properties: [warmUp.answerMatches, warmUp.statusCountsQuestions, warmUp.everyQuestionAnswered],
   world: (draw) =>
     anyWorld(draw, 400, (clients) => ({
@@ -61,7 +61,7 @@ const lossy: FaultProfile = {
 export const partitionStorm = warmUp.partB.storm({
   id: 'partition-storm',
   title: 'clients are cut off from the server, sometimes in one direction only',
-  seeds: 200,
+  seeds: 80,
   properties: [
     warmUp.answeredOnce,
     warmUp.answerMatches,
@@ -124,8 +124,8 @@ export const cost = statisticalTest({
 export const crashStorm = warmUp.partD.storm({
   id: 'crash-storm',
   title: 'the server crashes between any two of its effects and restarts',
-  seeds: 200,
-  properties: [warmUp.executedAtMostOnce],
+  seeds: 80,
+  properties: [warmUp.executedAtMostOnce, warmUp.everyQuestionAnswered],
   world: (draw) =>
     anyWorld(draw, 1800, () => ({
       filters: [

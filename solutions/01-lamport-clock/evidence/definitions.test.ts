@@ -63,7 +63,7 @@ test.each<[clocks.PropertyTestOf, args: Json[], correct: boolean, why: string]>(
   [clocks.totalOrder, [at(1, 'n10'), at(2, 'n2')], true, 'true.'],
   [clocks.totalOrder, [at(2, 'n2'), at(1, 'n10')], false, 'false.'],
   [
-    clocks.totalOrder,
+    clocks.tiesByNodes,
     [at(1, 'n2'), at(1, 'n10')],
     true,
     'the order of nodes breaks the tie, and n2 comes first: true.',
@@ -76,7 +76,7 @@ test.each<[clocks.PropertyTestOf, args: Json[], correct: boolean, why: string]>(
   [clocks.concurrent, [[1, 0], [0, 1]], true, 'true.'], // biome-ignore format: as above
   [clocks.concurrent, [[1, 0], [1, 1]], false, 'false.'], // biome-ignore format: as above
 ])('what a property test says about correct and wrong answers (%#)', (propertyTest, args, correct, why) => {
-  const all = propertyTest === clocks.totalOrder ? [...args, ['n2', 'n10']] : args;
+  const all = propertyTest.part === 'A' ? [...args, ['n2', 'n10']] : args;
   expect(propertyTest.check(all, correct)).toBeUndefined();
   expect(propertyTest.check(all, !correct)).toMatch(new RegExp(`${why.replace('.', '\\.')}$`));
 });

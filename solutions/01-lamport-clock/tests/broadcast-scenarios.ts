@@ -48,7 +48,7 @@ export const broadcastScenarios: readonly Test[] = [
       ...['n1', '1n', 'n1', '1n'].flatMap((node, i) => [
         asks(node, 'broadcast', `c${i + 1}`),
         ...['n', node === 'n1' ? '1n' : 'n1'].map((other) => {
-          const sentence = `${other} did not deliver c${i + 1} from ${node}, although everything before it had been delivered.`;
+          const sentence = `${other} did not deliver c${i + 1} from ${node}, although nothing before it was missing.`;
           return expect(steps.output(other, { type: 'deliver', id: `c${i + 1}` }), 50, sentence);
         }),
       ]),

@@ -3,9 +3,10 @@
  * where students can read them. Add a new rule there, and give it one accepted and one rejected history in `rules.txt`.
  */
 import type { Test } from '#course';
+import { burstStorms } from './burst-storms.ts';
 import { modelChecks } from './model-checks.ts';
 import { propertyTests } from './property-tests.ts';
 import { scenarios } from './scenarios.ts';
 import { storms } from './storms.ts';
 
-export const hiddenTests: readonly Test[] = [...propertyTests, ...scenarios, ...modelChecks, ...storms];
+export const hiddenTests: readonly Test[] = [...propertyTests, ...scenarios, ...modelChecks, ...storms, ...burstStorms];

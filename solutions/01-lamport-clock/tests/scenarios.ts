@@ -17,7 +17,7 @@ const clockScenarios: readonly Test[] = [
     id: 'equal-clocks',
     title: 'messages between processes whose clocks are equal',
     properties: [clocks.clockCondition],
-    ownRule: clocks.oneOutputPerEvent,
+    ownRule: clocks.everyEventStamped,
     world: calm(named(2), 200),
     script: [
       asks('p1', 'local', 'e1'),
@@ -36,7 +36,7 @@ const clockScenarios: readonly Test[] = [
     id: 'late-message',
     title: 'a message arrives long after it was sent',
     properties: [clocks.clockCondition],
-    ownRule: clocks.oneOutputPerEvent,
+    ownRule: clocks.everyEventStamped,
     world: calm(named(3), 500),
     script: [
       hold({ from: 'p1', to: 'p2' }),
@@ -92,7 +92,7 @@ const mutexScenarios: readonly Test[] = [
   partB.scenario({
     id: 'asked-later',
     title: 'a process makes a request after receiving another process’s request',
-    properties: [clocks.gc1OneHolder, clocks.grantOrder, clocks.gc3EveryRequestGranted],
+    properties: [clocks.gc1OneHolder, clocks.gc2RequestOrder, clocks.grantOrder, clocks.gc3EveryRequestGranted],
     ownRule: clocks.gc2RequestOrder,
     world: calmFifo(['p3', 'p2', 'p1'], 1000, releasing),
     script: [
@@ -100,11 +100,25 @@ const mutexScenarios: readonly Test[] = [
       asks('p1', 'request', 'a'),
       given(steps.delivered({ from: 'p1', to: 'p2', type: 'request' }), 100, "p1's request never reached p2."),
       asks('p2', 'request', 'b'),
-      never(
-        steps.output('p2'),
-        300,
-        'p2 was granted the resource before p1, although it knew of p1’s request when it made its own.',
-      ),
+      wait(300),
+      releaseAll,
+    ],
+  }),
+
+  /** Only p2's acknowledgement tells p3 that p1 has made a request, so it must advance p3's clock. */
+  partB.scenario({
+    id: 'heard-through-another',
+    title: 'a process makes a request after an acknowledgement from one that knows of an earlier request',
+    properties: [clocks.gc1OneHolder, clocks.gc2RequestOrder, clocks.gc3EveryRequestGranted],
+    ownRule: clocks.gc2RequestOrder,
+    world: calmFifo(['p3', 'p2', 'p1'], 1000, clocks.mutexWorkload({ p3: [turn, turn], p1: [{ ...turn, think: 50 }] })),
+    script: [
+      hold({ from: 'p3', to: 'p2' }),
+      wait(40),
+      hold({ from: 'p1', to: 'p3' }),
+      given(steps.delivered({ from: 'p1', to: 'p2', type: 'request' }), 150, "p1's request never reached p2."),
+      release({ from: 'p3', to: 'p2' }),
+      wait(100),
       releaseAll,
     ],
   }),

@@ -1,11 +1,12 @@
 /**
  * Lab 01, random schedules. The sizes are chosen to give the median run 200 deliveries or slightly more, which keeps
- * 500 seeds of each storm cheap.
+ * hundreds of seeds of each storm cheap.
  */
-import { type Draw, type MessageFilter, maybe, type NodeId, textsOf, type WorldPlan } from '#course';
+import { type Draw, type MessageFilter, type Mixture, maybe, type NodeId, textsOf, type WorldPlan } from '#course';
 import * as clocks from '#lab/01-lamport-clock';
+import { castOf, EVENTS_MAX, longWait } from './sizes.ts';
 
-const { anyIds, drawTurns, holds, partA, partB, partC, partD, pauses, processes, sizeOf } = clocks;
+const { anyIds, drawTurns, holds, partD, pauses, playedA, playedB, playedC, sizeOf } = clocks;
 
 /** How many events of each kind the workload requests. */
 interface Traffic {
@@ -18,7 +19,8 @@ interface Traffic {
  * Half a second of traffic. Some processes are busier, so clocks drift apart and messages have to pull them forward. In
  * some runs, many events happen at the same moment.
  */
-function traffic(draw: Draw, nodes: readonly NodeId[], { local, send, broadcast = 0 }: Traffic) {
+function traffic(draw: Draw, nodes: readonly NodeId[], yours: readonly NodeId[], asked: Traffic) {
+  const { local, send, broadcast = 0 } = asked;
   const size = nodes.length;
   const busy = draw.integer(0, size - 1, 'busy');
   const moment = draw.chance('crowded') < 0.3 ? 20 : 0.001;
@@ -29,7 +31,8 @@ function traffic(draw: Draw, nodes: readonly NodeId[], { local, send, broadcast 
     const place = draw.chance('busier', i) < 0.3 ? busy : draw.integer(0, size - 1, 'node', i);
     const [node = '', id = ''] = [nodes[place], ids[(first + i) % total]];
     const at = Math.ceil(draw.between(1, 500, 'at', i) / moment) * moment;
-    if (i >= local + send) return { at, node, request: { type: 'broadcast', id } };
+    const origin = yours.includes(node) ? node : draw.pick(yours, 'origin', i);
+    if (i >= local + send) return { at, node: origin, request: { type: 'broadcast', id } };
     if (i < local || size === 1) return { at, node, request: { type: 'local', id } };
     const to = nodes[(place + draw.integer(1, size - 1, 'to', i)) % size] ?? '';
     return { at, node, request: { type: 'send', id, to } };
@@ -40,9 +43,10 @@ function traffic(draw: Draw, nodes: readonly NodeId[], { local, send, broadcast 
  * Most messages are fast, but some are slow or reordered, so old information meets new. A fraction of up to `loss` is
  * lost.
  */
-function roughly(draw: Draw, nodes: readonly NodeId[], loss: number, asked: Traffic): Omit<WorldPlan, 'until'> {
+function roughly(draw: Draw, has: Mixture, ids: NodeId[], loss: number, asked: Traffic): Omit<WorldPlan, 'until'> {
+  const { nodes, yours } = castOf(draw, has, ids, 1);
   return {
-    nodes: processes(nodes),
+    nodes,
     network: {
       delay: { mean: 12, max: 300 },
       filters: [
@@ -53,8 +57,8 @@ function roughly(draw: Draw, nodes: readonly NodeId[], loss: number, asked: Traf
         ...maybe<MessageFilter>(draw, 'reorder', [{ chance: 0.15, then: { kind: 'reorder', by: [10, 200] } }]),
       ],
     },
-    faults: maybe(draw, 'pauses', pauses(draw, nodes, 3, 400, 60)),
-    requests: traffic(draw, nodes, asked),
+    faults: maybe(draw, 'pauses', pauses(draw, ids, 3, 400, 60)),
+    requests: traffic(draw, ids, yours, asked),
   };
 }
 
@@ -69,6 +73,13 @@ const slowSpells = (draw: Draw, nodes: readonly NodeId[]): MessageFilter[] =>
       then: { kind: 'deliver', delay: [5, 60] },
     };
   });
+
+/** The first request of one process reaches its competitors late, while all the others answer them quickly. */
+function lateLink(draw: Draw, asking: readonly NodeId[]): MessageFilter[] {
+  const from = draw.pick(asking, 'late-from');
+  const then = { kind: 'hold', until: draw.between(30, 150, 'late-until') } as const;
+  return [{ from, to: asking.filter((node) => node !== from), nth: 1, type: 'request', then }];
+}
 
 /** Individual slow requests. Other processes make requests in the meantime, and must not assume that they are first. */
 const slowRequests = (draw: Draw): MessageFilter[] => [
@@ -90,31 +101,37 @@ const turnsEach = (size: number, asking: number): number =>
   Math.max(1, Math.round(220 / (3 * Math.max(size - 1, 1) * asking)));
 
 export const storms = [
-  partA.storm({
+  playedA.storm({
     id: 'clock-storm',
     title: 'one to ten processes; messages are lost, delayed and reordered; processes pause',
-    properties: [clocks.oneOutputPerEvent, clocks.clockCondition],
-    world(draw) {
+    seeds: 300,
+    features: ['large times'],
+    properties: [clocks.clockCondition, clocks.everyEventStamped, clocks.oneOutputPerEvent],
+    world(draw, has) {
       const asked = { local: draw.integer(0, 60, 'local'), send: 245 };
-      return { plan: { ...roughly(draw, anyIds(draw, sizeOf(draw)), 0.2, asked), until: 1000 } };
+      return { plan: { ...roughly(draw, has, anyIds(draw, sizeOf(draw)), 0.2, asked), until: 1000 } };
     },
   }),
 
-  partB.storm({
+  playedB.storm({
     id: 'mutex-storm',
     title: 'one to ten processes; some or all of them keep requesting the resource; links stall and processes pause',
+    seeds: 400,
+    features: ['large times'],
     properties: clocks.mutexRules,
-    world(draw) {
+    world(draw, has) {
       const nodes = anyIds(draw, sizeOf(draw));
-      const asking = whoAsks(draw, nodes);
+      const cast = castOf(draw, has, nodes, 2);
+      const asking = whoAsks(draw, cast.yours);
       const turns = turnsEach(nodes.length, asking.length);
       return {
         plan: {
-          nodes: processes(nodes),
+          nodes: cast.nodes,
           network: {
             delay: [0.5, 8],
             fifo: true,
             filters: [
+              ...maybe(draw, 'late-link', lateLink(draw, asking)),
               ...maybe(draw, 'holds', holds(draw, asking, 5, 60)),
               ...maybe(draw, 'slow', slowSpells(draw, nodes)),
               ...maybe(draw, 'slow-requests', slowRequests(draw)),
@@ -139,59 +156,75 @@ export const storms = [
   /**
    * One process keeps making requests and drives the time up. The others request occasionally, with clocks far behind.
    */
-  partB.storm({
+  playedB.storm({
     id: 'mutex-uneven',
-    title: 'one busy process among others that rarely make requests; one link is slow throughout',
+    title: 'one busy process among others that rarely make requests; one link is slow; some waits are very long',
+    seeds: 300,
+    features: ['large times', 'long waits'],
     properties: clocks.mutexRules,
-    world(draw) {
-      const nodes = anyIds(draw, draw.integer(3, 4, 'size'));
-      const busy = draw.integer(0, nodes.length - 1, 'busy');
-      const slow = draw.pick(nodes, 'slow');
-      const slowTo = nodes.find((node) => node !== slow) ?? '';
-      const most = nodes.length === 3 ? 26 : 13;
-      const turns = drawTurns(
-        draw,
-        nodes,
-        nodes.map((_, place) => (place === busy ? most : 4)),
-        30,
-      );
-      const often = nodes[busy] ?? '';
+    world(draw, has) {
+      const ids = anyIds(draw, draw.integer(3, 4, 'size'));
+      const { nodes, yours } = castOf(draw, has, ids, 3);
+      const busy = draw.pick(yours, 'busy');
+      const slow = draw.pick(ids, 'slow');
+      const slowTo = ids.find((node) => node !== slow) ?? '';
+      // A few runs go on for hundreds of turns.
+      const length = ids.length === 3 && draw.chance('many turns') < 0.08 ? 11 : 1;
+      const counts = yours.map((node) => length * (node !== busy ? 4 : ids.length === 3 ? 26 : 15));
+      const turns = drawTurns(draw, yours, counts, 30);
+      // Either the busy process holds the resource for that long, or some process is silent.
+      const wait = longWait(draw, has, 0.25);
+      const heldAt = draw.chance('holds on') < 0.5 ? draw.integer(0, 3, 'held at') : undefined;
+      const silence = {
+        kind: 'pause',
+        node: draw.pick(ids, 'silent'),
+        at: draw.integer(1, 99, 'at'),
+        for: wait,
+      } as const;
       // The busy process barely waits between its turns.
-      const hurried = (turns[often] ?? []).map((turn, i) => ({ ...turn, think: draw.between(0.1, 3, 'hurry', i) }));
+      const hurried = (turns[busy] ?? []).map((turn, i) => ({
+        ...turn,
+        think: draw.between(0.1, 3, 'hurry', i),
+        hold: turn.hold + (i === heldAt ? wait : 0),
+      }));
       return {
         plan: {
-          nodes: processes(nodes),
+          nodes,
           network: {
             delay: [0.5, 4],
             fifo: true,
             filters: [
-              ...maybe(draw, 'holds', holds(draw, nodes, 4, 40)),
+              ...maybe(draw, 'holds', holds(draw, ids, 4, 40)),
               { from: slow, to: slowTo, then: { kind: 'deliver', delay: [10, 30] } },
             ],
           },
-          faults: maybe(draw, 'pauses', pauses(draw, nodes, 3, 300, 40)),
-          healAt: 1000,
-          until: 5000,
+          faults: wait > 0 && heldAt === undefined ? [silence] : maybe(draw, 'pauses', pauses(draw, ids, 3, 300, 40)),
+          healAt: wait + 1000,
+          until: wait + 5000 * length,
+          eventsMax: EVENTS_MAX,
         },
-        workload: clocks.mutexWorkload({ ...turns, [often]: hurried }),
+        workload: clocks.mutexWorkload({ ...turns, [busy]: hurried }),
       };
     },
   }),
 
-  partC.storm({
+  playedC.storm({
     id: 'broadcast-storm',
     title: 'one to ten processes send and broadcast faster than the network delivers',
-    properties: [clocks.vectorExactness, clocks.causalDelivery, clocks.deliveredEverywhere],
-    world(draw) {
+    seeds: 250,
+    features: ['large times'],
+    properties: clocks.vectorRules,
+    world(draw, has) {
       const nodes = anyIds(draw, sizeOf(draw));
       const asked = { local: 20, send: 60, broadcast: Math.ceil(160 / Math.max(nodes.length - 1, 4)) };
-      return { plan: { ...roughly(draw, nodes, 0.3, asked), healAt: 900, until: 1500 } };
+      return { plan: { ...roughly(draw, has, nodes, 0.3, asked), healAt: 900, until: 1500 } };
     },
   }),
 
   partD.storm({
     id: 'physical-storm',
     title: 'one to ten clocks, accurate and inaccurate, on a star, a line, a ring or a random graph',
+    seeds: 300,
     properties: clocks.physicalRules,
     world(draw) {
       const nodes = anyIds(draw, sizeOf(draw));

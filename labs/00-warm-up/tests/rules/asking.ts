@@ -27,6 +27,7 @@ interface Asking {
 export const lostAskIsSentAgain = property<Asking>({
   kind: 'always',
   id: 'lost-ask-is-sent-again',
+  class: 'liveness',
   rule: `A client repeats an unanswered question at most ${waitMax} ms after the previous ask.`,
   source: 'handout, rule 3',
   cause:
@@ -57,7 +58,8 @@ export const lostAskIsSentAgain = property<Asking>({
   atEnd({ questions, until }) {
     for (const [id, { node, at, ref, answered }] of Object.entries(questions)) {
       if (answered || until - at <= 1000 * waitMax) continue;
-      const because = `${node} has no answer to ${id}, but does not ask again in the last ${ms(until - at)} ms of the run.`;
+      const because =
+        `${node} has no answer to ${id}, but does not ask again ` + `in the last ${ms(until - at)} ms of the run.`;
       return new Violation(because, ref, ref);
     }
     return undefined;
@@ -77,6 +79,7 @@ interface Patience {
 export const messagesPerAnswer = property<Patience>({
   kind: 'atMost',
   id: 'messages-per-answer',
+  class: 'cost',
   rule:
     'A client sends one ask at a time, the next only after resendMs without an answer, and none once the ' +
     'answer has arrived.',

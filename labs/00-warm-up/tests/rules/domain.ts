@@ -1,11 +1,16 @@
 /** The domain: what this lab promises about its worlds. Storms draw from it, and the handout shows it as a table. */
-import { typed, type WorldPlan } from '#course';
+import { type Features, typed, type WorldPlan } from '#course';
 import type { WarmUpTypes } from './protocols.ts';
 
 const { domain } = typed<WarmUpTypes>();
 
 const clientsIn = ({ nodes }: WorldPlan<WarmUpTypes>) =>
   nodes.flatMap(({ role, options }) => (role === 'client' ? [options] : []));
+
+const BACKLOG_MIN = 110;
+const backlogIn = ({ requests = [] }: WorldPlan<WarmUpTypes>) =>
+  requests.length >= BACKLOG_MIN ? [requests.length] : [];
+const issuedIn = ({ nodes }: WorldPlan<WarmUpTypes>) => nodes.flatMap(({ options }) => options?.issued ?? []);
 
 export const promises = domain({
   clients: { what: 'clients', from: 1, to: 3, seen: (plan) => [clientsIn(plan).length] },
@@ -16,6 +21,8 @@ export const promises = domain({
     unit: 'ms',
     seen: (plan) => clientsIn(plan).flatMap((options) => options?.resendMs ?? []),
   },
+  backlog: { what: 'B, D: questions in a burst', from: BACKLOG_MIN, to: 1100, seen: backlogIn },
+  issued: { what: 'B: tickets that our server has already issued', from: 0, to: 10 ** 12, seen: issuedIn },
   ids: {
     what: 'question ids',
     forms: {
@@ -31,3 +38,8 @@ export const promises = domain({
     seen: ({ requests = [] }) => requests.map(({ request }) => request.id),
   },
 });
+
+export const features: Features<WarmUpTypes> = {
+  bursts: { seen: (plan) => backlogIn(plan).length > 0 },
+  'large tickets': { seen: (plan) => issuedIn(plan).some((issued) => issued > 0) },
+};

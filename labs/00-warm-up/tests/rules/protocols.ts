@@ -31,13 +31,13 @@ export const partA = testsOf('A', clientProtocol);
 export const partB = testsOf('B', clientProtocol);
 export const partD = testsOf('D', serverProtocol);
 
-/** Written out because `Nothing` has no values, which its inferred type does not show. The server has no options. */
+/** Written out because `Nothing` has no values, which its inferred type does not show. Only our server has `issued`. */
 export interface WarmUpTypes {
   readonly message: Message;
   readonly request: Request;
   readonly output: Answered;
   readonly status: Loose<ClientStatus | ServerStatus>;
-  readonly options: Partial<ClientOptions>;
+  readonly options: Partial<ClientOptions & { readonly issued: number }>;
 }
 
 /** A value per question, keyed by id. */

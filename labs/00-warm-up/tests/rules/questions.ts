@@ -7,6 +7,8 @@ const { property } = typed<WarmUpTypes>();
 export const answeredOnce = property<{ readonly server: NodeId; readonly told: ByQuestion<Ref>; again: boolean }>({
   kind: 'always',
   id: 'answered-once',
+  class: 'safety',
+  isGuarantee: true,
   rule: 'A client reports the answer to a question at most once.',
   source: 'handout, rule 2',
   cause:
@@ -44,6 +46,8 @@ interface Open {
 export const answerMatches = property<{ readonly server: NodeId; readonly open: ByQuestion<Open>; told: boolean }>({
   kind: 'always',
   id: 'answer-matches',
+  class: 'safety',
+  isGuarantee: true,
   rule:
     'A client reports a ticket for a question only after it has received the server’s answer to that question, ' +
     'with that ticket.',
@@ -95,6 +99,7 @@ interface Waiting {
 export const everyQuestionAnswered = property<{ readonly server: NodeId; readonly open: ByQuestion<Waiting> }>({
   kind: 'eventually',
   id: 'every-question-answered',
+  class: 'liveness',
   rule: 'Once the network has healed, every question is eventually answered.',
   source: 'handout, rule 3',
   cause:
@@ -150,6 +155,7 @@ function checkStatus(state: Counts, node: NodeId, ref: Ref): Counts | Violation 
 export const statusCountsQuestions = property<Counts>({
   kind: 'always',
   id: 'status-counts-questions',
+  class: 'convention',
   rule: 'A client’s status shows the number of its questions for which it has not yet reported an answer.',
   source: 'handout, the interface',
   cause: 'A question counts as waiting from its request until its answer is output, not until the next question.',
@@ -186,6 +192,7 @@ export const statusCountsQuestions = property<Counts>({
 /** The remaining rules are checked by scenario scripts. */
 export const answerIsTold: Rule = {
   id: 'answer-is-told',
+  class: 'liveness',
   rule: 'When an answer arrives, the client tells the application.',
   source: 'handout, part A',
   cause: 'onMessage received the answer but did not call this.output(…).',
@@ -194,6 +201,8 @@ export const answerIsTold: Rule = {
 
 export const lateAnswersAreToldOnce: Rule = {
   id: 'late-answers-are-told-once',
+  class: 'safety',
+  isGuarantee: true,
   rule: 'However many late answers to a question arrive, the client reports only one.',
   source: 'handout, rule 2',
   cause:

@@ -11,6 +11,8 @@ interface Tickets {
   readonly given: ByQuestion<{ readonly ticket: number; readonly ref: Ref; readonly crashes: number }>;
   /** By ticket: the question that it was issued for. */
   readonly owners: { [ticket: number]: string };
+  /** The size of `reached`. */
+  questions: number;
   crashes: number;
   remembered: boolean;
 }
@@ -18,6 +20,8 @@ interface Tickets {
 export const executedAtMostOnce = property<Tickets>({
   kind: 'always',
   id: 'executed-at-most-once',
+  class: 'safety',
+  isGuarantee: true,
   rule:
     'Each question has one ticket, each ticket belongs to one question, and no ticket is wasted, no matter ' +
     'when crashes occur.',
@@ -26,7 +30,7 @@ export const executedAtMostOnce = property<Tickets>({
     'Only storage survives a crash, and a crash may occur between any two effects. ' +
     'The execution and its answer must become durable in a single write, before the answer is sent.',
   lecture: 'executing-once',
-  initial: () => ({ reached: {}, given: {}, owners: {}, crashes: 0, remembered: false }),
+  initial: () => ({ reached: {}, given: {}, owners: {}, questions: 0, crashes: 0, remembered: false }),
   on: {
     crash: (state) => {
       state.crashes += 1;
@@ -34,7 +38,9 @@ export const executedAtMostOnce = property<Tickets>({
     },
     deliver: (state, { ref, message }) => {
       const { type, id } = message;
-      if (type === 'ask') entry(state.reached, id, ref);
+      if (type !== 'ask' || own(state.reached, id) !== undefined) return state;
+      entry(state.reached, id, ref);
+      state.questions += 1;
       return state;
     },
     send: (state, { ref, node, message }) => {
@@ -53,9 +59,9 @@ export const executedAtMostOnce = property<Tickets>({
         const because = `${node} gave ticket ${ticket} to ${owner} and again to ${id}.`;
         return new Violation(because, own(state.given, owner)?.ref ?? ref, ref);
       }
-      if (before === undefined && ticket > Object.keys(state.reached).length) {
+      if (before === undefined && ticket > state.questions) {
         const asks = Object.values(state.reached);
-        const questions = asks.length === 1 ? 'one question has' : `${asks.length} questions have`;
+        const questions = asks.length === 1 ? 'one question' : `${asks.length} questions`;
         const because = `${node} has reached ticket ${ticket}, but received only ${questions}: one was executed twice.`;
         return new Violation(because, Math.max(...asks), ref);
       }
@@ -70,6 +76,8 @@ export const executedAtMostOnce = property<Tickets>({
 
 export const sameTicketAfterCrash: Rule = {
   id: 'same-ticket-after-a-crash',
+  class: 'safety',
+  isGuarantee: true,
   rule: 'After a crash, the server remembers which ticket it gave to which question, and continues counting from there.',
   source: 'handout, rule 6',
   cause: 'The fields of the class are lost in a crash. Only this.storage is left when onStart runs again.',

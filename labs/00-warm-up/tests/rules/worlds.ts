@@ -31,19 +31,20 @@ export const world = (clients: number, { filters = [], ...plan }: Plan, resendMs
 
 export const anyPatience = (draw: Draw): number => within(draw, promises.resendMs, 'resendMs');
 
-/** A random world from the lab's domain, with 104 questions at random times before `askedUntil`. */
+/** A random world from the lab's domain, with questions at random times before `askedUntil`. */
 export function anyWorld(
   draw: Draw,
   askedUntil: number,
   plan: (clients: readonly NodeId[]) => Omit<Plan, 'requests'>,
+  { questions = 104, askers = within(draw, promises.clients, 'clients'), resendMs = anyPatience(draw) } = {},
 ): PlannedWorld {
-  const clients = named(within(draw, promises.clients, 'clients'));
-  const requests = textsOf(draw, promises.ids, 104, (place) => `q${place + 1}`, 'questions').map((id, i) => ({
+  const clients = named(askers);
+  const requests = textsOf(draw, promises.ids, questions, (place) => `q${place + 1}`, 'questions').map((id, i) => ({
     at: draw.between(0, askedUntil, 'question', i),
     node: clients[i % clients.length] ?? '',
     request: question(id),
   }));
-  return world(clients.length, { ...plan(clients), requests }, anyPatience(draw));
+  return world(clients.length, { ...plan(clients), requests }, resendMs);
 }
 
 export const question = (id: string) => ({ type: 'ask', id });
@@ -59,6 +60,9 @@ export const about = (id: string, ticket?: number) =>
 export const answered = (client: NodeId, id: string) =>
   steps.delivered({ from: 's', to: client, type: 'answer', where: about(id) });
 
+/** The server answers the question with a different ticket. */
+export const anyTicketBut = (id: string, ticket: number) =>
+  steps.sent({ from: 's', type: 'answer', where: whereMessage((it) => it.id === id && it.ticket !== ticket) });
+
 /** A client reports the answer to the given question. */
-export const reports = (node: string, id: string, ticket?: number) =>
-  steps.output(node, { id, ...(ticket !== undefined && { ticket }) });
+export const reports = (node: string, id: string) => steps.output(node, { id });

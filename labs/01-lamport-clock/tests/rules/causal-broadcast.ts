@@ -3,13 +3,16 @@
  * *delivered*, not on what it had merely received. It may therefore overtake a broadcast that its sender was still
  * holding back.
  */
-import { eventOf, type NodeId, type Ref, typed, Violation } from '#course';
-import type { VectorTypes } from './protocols.ts';
+import { entry, type Facts, type NodeId, own, type PropertyContext, type Ref, typed, Violation } from '#course';
+import { everyEventStamped, oneOutputPerEvent } from './event-outputs.ts';
+import { isPlayed, type VectorTypes } from './protocols.ts';
+import { vectorExactness } from './vector-clock.ts';
 
 const { property } = typed<VectorTypes>();
 
 interface Broadcast {
   readonly id: string;
+  readonly origin: NodeId;
   /** By process: how many of its broadcasts must be delivered before this one. */
   readonly after: readonly number[];
   /** The processes where it arrived before one it depends on. */
@@ -17,137 +20,176 @@ interface Broadcast {
   readonly ref: Ref;
 }
 
-interface CausalOrder {
+interface Dependencies {
   readonly nodes: readonly NodeId[];
-  /** By origin, in order. */
+  /** By origin, in order … */
   readonly made: Broadcast[][];
+  /** … and by id. */
+  readonly named: { [id: string]: Broadcast };
   /** By process: how many broadcasts from each origin it has delivered. */
   readonly delivered: number[][];
-  waited: boolean;
+  exercised: boolean;
 }
 
-export const causalDelivery = property<CausalOrder>({
+const dependencies = ({ nodes }: Pick<PropertyContext, 'nodes'>): Dependencies => ({
+  nodes,
+  made: nodes.map(() => []),
+  named: {},
+  delivered: nodes.map(() => nodes.map(() => 0)),
+  exercised: false,
+});
+
+const deliveredAt = ({ nodes, delivered }: Dependencies, node: NodeId) => delivered[nodes.indexOf(node)] ?? [];
+
+function noteBroadcast(state: Dependencies, { node, request, ref }: Facts<VectorTypes>['request']): Dependencies {
+  const { type, id } = request;
+  if (type !== 'broadcast') return state;
+  const place = state.nodes.indexOf(node);
+  const made = state.made[place] ?? [];
+  const after = deliveredAt(state, node).with(place, made.length); // what it has sent comes before what it sends next
+  made.push(entry(state.named, id, { id, origin: node, after, early: [], ref }));
+  return state;
+}
+
+export const causalDelivery = property<Dependencies>({
   id: 'causal-delivery',
+  class: 'safety',
+  isGuarantee: true,
   rule:
     'If a process delivered or sent m before it broadcast m′, no process delivers m′ before m. ' +
-    '`after` counts exactly these broadcasts m. Nothing is delivered twice.',
+    'Nothing is delivered twice.',
   source: 'Birman, Schiper & Stephenson 1991; Schwarz & Mattern 1994',
   cause:
     'A broadcast is delivered on arrival, or waits only for its sender’s own broadcasts. ' +
-    'It must also wait for the other broadcasts that the sender had delivered. ' +
-    'Or `after` counts broadcasts that have arrived but are still held back.',
+    'It must also wait for the other broadcasts that the sender had delivered.',
   lecture: 'causal-delivery',
   kind: 'always',
   goal: 'a broadcast arrives before one it depends on, and is delivered after it',
-  exercised: ({ waited }) => waited,
-  initial: ({ nodes }) => ({
-    nodes,
-    made: nodes.map(() => []),
-    delivered: nodes.map(() => nodes.map(() => 0)),
-    waited: false,
-  }),
+  exercised: ({ exercised }) => exercised,
+  initial: dependencies,
   on: {
-    request(state, { node, request, ref }) {
-      const { type, id } = request;
-      if (type !== 'broadcast') return state;
-      const place = state.nodes.indexOf(node);
-      const made = state.made[place] ?? [];
-      const after = [...(state.delivered[place] ?? [])];
-      after[place] = made.length; // what a process has sent comes before what it sends next
-      made.push({ id, after, early: [], ref });
-      return state;
-    },
-    send(state, { node, message: it, ref }) {
-      const place = state.nodes.indexOf(node);
-      const broadcast = it.type === 'broadcast' ? state.made[place]?.find((made) => made.id === it.id) : undefined;
-      if (it.type !== 'broadcast' || broadcast === undefined) return state;
-      for (const [i, origin] of state.nodes.entries()) {
-        const [says, before] = [it.after[i] ?? 0, broadcast.after[i] ?? 0];
-        if (says === before) continue;
-        const because =
-          `${node}'s ${it.id} says that ${says} of ${origin}'s broadcasts come before it (\`after\`), but it ` +
-          `should be ${before}.`;
-        return new Violation(because, broadcast.ref, ref);
-      }
-      return state;
-    },
-    deliver(state, { node, from, message }) {
-      const { type, id } = message;
-      if (type !== 'broadcast') return state;
-      const broadcast = state.made[state.nodes.indexOf(from)]?.find((made) => made.id === id);
-      const here = state.delivered[state.nodes.indexOf(node)] ?? [];
+    request: noteBroadcast,
+    deliver(state, { node, message }) {
+      const broadcast = own(state.named, message.id);
+      const here = deliveredAt(state, node);
       if (broadcast?.after.some((count, i) => (here[i] ?? 0) < count)) broadcast.early.push(node);
       return state;
     },
-    output(state, { node, value: output, ref }) {
-      if (output.type !== 'deliver') return state;
-      const { id, origin } = output;
-      const own = state.nodes.indexOf(origin);
-      const place = state.made[own]?.findIndex((broadcast) => broadcast.id === id) ?? -1;
-      const broadcast = state.made[own]?.[place];
-      const delivers = `${node} delivers ${id} from ${origin}`;
-      if (broadcast === undefined) return new Violation(`${delivers}, which ${origin} never broadcast.`, ref, ref);
-      const here = state.delivered[state.nodes.indexOf(node)] ?? [];
-      if ((here[own] ?? 0) > place) return new Violation(`${delivers} a second time.`, broadcast.ref, ref);
+    output(state, { node, value, ref }) {
+      if (value.type !== 'deliver') return state;
+      const { id, origin } = value;
+      const broadcast = own(state.named, id);
+      const wrong = (how: string, first: Ref) =>
+        new Violation(`${node} delivers ${id} from ${origin}${how}.`, first, ref);
+      if (broadcast?.origin !== origin) return wrong(`, which ${origin} never broadcast`, ref);
+      const place = state.nodes.indexOf(origin);
+      const here = deliveredAt(state, node);
+      const earlier = broadcast.after[place] ?? 0;
+      if ((here[place] ?? 0) > earlier) return wrong(' a second time', broadcast.ref);
       for (const [i, other] of state.nodes.entries()) {
         const count = here[i] ?? 0;
         const missing = count < (broadcast.after[i] ?? 0) ? state.made[i]?.[count] : undefined;
         if (missing === undefined) continue;
-        const why = `which ${origin} had ${i === own ? 'sent' : 'delivered'} before it broadcast ${id}`;
-        return new Violation(`${delivers} before ${missing.id} from ${other}, ${why}.`, missing.ref, ref);
+        const why = `which ${origin} had ${i === place ? 'sent' : 'delivered'} before it broadcast ${id}`;
+        return wrong(` before ${missing.id} from ${other}, ${why}`, missing.ref);
       }
-      here[own] = place + 1;
-      if (broadcast.early.includes(node)) state.waited = true;
+      here[place] = earlier + 1;
+      if (broadcast.early.includes(node)) state.exercised = true;
       return state;
     },
   },
 });
 
+/** Counting too many is safe. Counting too few is not, which `causal-delivery` shows. */
+export const noNeedlessWait = property<Dependencies>({
+  id: 'no-needless-wait',
+  class: 'cost',
+  rule: '`after` counts no broadcasts from other processes that the sender had not delivered.',
+  source: 'Birman, Schiper & Stephenson 1991',
+  cause: '`after` counts broadcasts that have arrived but are still held back, so the others must wait for them too.',
+  lecture: 'causal-delivery',
+  kind: 'atMost',
+  goal: 'a process broadcasts after delivering another’s broadcast',
+  exercised: ({ exercised }) => exercised,
+  initial: dependencies,
+  on: {
+    request: noteBroadcast,
+    send(state, { node, message, ref }) {
+      const broadcast = own(state.named, message.id);
+      if (message.type !== 'broadcast' || broadcast?.origin !== node) return state;
+      for (const [i, origin] of state.nodes.entries()) {
+        const [says, delivered] = [message.after[i] ?? 0, broadcast.after[i] ?? 0];
+        if (origin === node) continue;
+        if (delivered > 0) state.exercised = true;
+        if (says <= delivered) continue;
+        const because =
+          `${node}'s ${message.id} says that ${says} of ${origin}'s broadcasts come before it (\`after\`), but ` +
+          `${node} had delivered ${delivered}.`;
+        return new Violation(because, broadcast.ref, ref);
+      }
+      return state;
+    },
+    output(state, { node, value }) {
+      if (value.type !== 'deliver') return state;
+      const [here, place] = [deliveredAt(state, node), state.nodes.indexOf(value.origin)];
+      if (place >= 0) here[place] = (here[place] ?? 0) + 1;
+      return state;
+    },
+  },
+});
+
+/** In ms. A broadcast this close to the end of a run need not be delivered: 20 ms to arrive, and 40 ms for you. */
+const LAST_MOMENTS = 60;
+
 interface Owed {
-  readonly nodes: readonly NodeId[];
-  /** Each broadcast, with the processes that have not delivered it. */
-  readonly broadcasts: { readonly id: string; readonly owed: NodeId[] }[];
-  /** The broadcast in progress, which its sender must deliver immediately. */
-  atOnce: { readonly node: NodeId; readonly id: string; readonly ref: Ref } | null;
+  readonly receivers: readonly NodeId[];
+  /** In µs. */
+  readonly dueUntil: number;
+  /** By broadcast: the processes that have not delivered it. */
+  readonly owed: { [id: string]: { readonly nodes: NodeId[]; readonly ref: Ref } };
 }
 
 export const deliveredEverywhere = property<Owed>({
   id: 'delivered-everywhere',
-  rule: 'Every broadcast is delivered at every process, and its sender delivers it in the handler that broadcasts it.',
+  class: 'liveness',
+  rule: 'Every broadcast is delivered at every process, including its sender, even while other messages keep arriving.',
   source: 'Birman, Schiper & Stephenson 1991',
   cause:
     'A broadcast waits for something that never arrives, because local events or receive events are counted as ' +
     'deliveries. Or the waiting broadcasts are not rechecked after a delivery.',
   lecture: 'causal-delivery',
   kind: 'eventually',
-  initial: ({ nodes }) => ({ nodes, broadcasts: [], atOnce: null }),
+  initial: ({ nodes, options, until }) => ({
+    receivers: nodes.filter((node) => !isPlayed(options[node])),
+    dueUntil: 1000 * (until - LAST_MOMENTS),
+    owed: {},
+  }),
   on: {
-    request(state, { node, request, ref }) {
-      const { type, id } = request;
-      const late = ownMissed(state, ref);
-      if (late !== undefined || type !== 'broadcast') return late ?? state;
-      state.broadcasts.push({ id, owed: [...state.nodes] });
-      state.atOnce = { node, id, ref };
+    request(state, { request: { type, id }, at, ref }) {
+      if (type === 'broadcast' && at <= state.dueUntil) entry(state.owed, id, { nodes: [...state.receivers], ref });
       return state;
     },
-    deliver: (state, { ref }) => ownMissed(state, ref) ?? state,
-    output(state, { node, value, ref }) {
-      const { type, id } = value;
-      if (type !== 'deliver') return state;
-      if (state.atOnce?.id === id && eventOf(state.atOnce.ref) === eventOf(ref)) state.atOnce = null;
-      const owed = state.broadcasts.find((broadcast) => broadcast.id === id)?.owed ?? [];
-      if (owed.includes(node)) owed.splice(owed.indexOf(node), 1);
+    output(state, { node, value }) {
+      const nodes = (value.type === 'deliver' && own(state.owed, value.id)?.nodes) || [];
+      if (nodes.includes(node)) nodes.splice(nodes.indexOf(node), 1);
       return state;
     },
   },
-  missing({ broadcasts }) {
-    const late = broadcasts.find(({ owed }) => owed.length > 0);
-    return late && `All messages have arrived, but ${late.id} has still not been delivered at ${late.owed.join(', ')}.`;
+  missing({ owed }) {
+    const [late] = Object.entries(owed)
+      .filter(([, { nodes }]) => nodes.length > 0)
+      .sort(([, a], [, b]) => a.ref - b.ref);
+    return (
+      late && `${late[0]} has had time to arrive, but has still not been delivered at ${late[1].nodes.join(', ')}.`
+    );
   },
 });
 
-function ownMissed({ atOnce }: Owed, ref: Ref): Violation | undefined {
-  if (atOnce === null) return undefined;
-  const because = `${atOnce.node} did not deliver its own broadcast ${atOnce.id} in the handler that sent it.`;
-  return new Violation(because, atOnce.ref, ref);
-}
+export const vectorRules = [
+  vectorExactness,
+  causalDelivery,
+  deliveredEverywhere,
+  everyEventStamped,
+  noNeedlessWait,
+  oneOutputPerEvent,
+];

@@ -1,5 +1,5 @@
 /** The domain: what this lab promises about its worlds. Storms draw from it, and the handout shows it as a table. */
-import { typed, type WorldPlan } from '#course';
+import { type Features, typed, type WorldPlan } from '#course';
 import type { PhysicalOptions } from '../../messages.ts';
 import { diameterOf } from './graphs.ts';
 import type { AnyPartTypes } from './protocols.ts';
@@ -8,7 +8,22 @@ const { domain } = typed<AnyPartTypes>();
 
 /** Empty in parts A to C. */
 const optionsIn = ({ nodes }: WorldPlan<AnyPartTypes>): PhysicalOptions[] =>
-  nodes.flatMap(({ options }) => (options === undefined ? [] : [options]));
+  nodes.flatMap(({ options }) => (options?.tau === undefined ? [] : [options]));
+
+const startsIn = ({ nodes }: WorldPlan<AnyPartTypes>): number[] => nodes.flatMap(({ options }) => options?.start ?? []);
+
+/** Empty in parts A and D, where no process waits for another. */
+function longestWait({ faults = [], network, healAt }: WorldPlan<AnyPartTypes>): number[] {
+  const paused = faults.map((fault) => (fault.kind === 'pause' ? fault.for : 0));
+  const held = (network.filters ?? []).map(({ then }) => (then.kind === 'hold' ? then.until : 0));
+  return healAt === undefined ? [] : [Math.max(0, ...paused, ...held)];
+}
+
+const BACKLOG_MIN = 100;
+function broadcastsIn({ requests = [] }: WorldPlan<AnyPartTypes>): number[] {
+  const { length } = requests.filter(({ request }) => request.type === 'broadcast');
+  return length < BACKLOG_MIN ? [] : [length];
+}
 
 const idOf = ({ request }: { readonly request: AnyPartTypes['request'] }): string => request.id;
 
@@ -41,6 +56,14 @@ export const promises = domain({
     },
     seen: ({ requests = [] }, { workload }) => [...requests, ...(workload?.init().requests ?? [])].map(idOf),
   },
+  playedStart: { what: 'A to C: the initial time of a played process', from: 0, to: 10 ** 12, seen: startsIn },
+  wait: { what: 'B, C: how long a process or a link is silent', from: 0, to: 120_000, unit: 'ms', seen: longestWait },
+  backlog: {
+    what: 'C: broadcasts in a burst, which may all have to wait',
+    from: BACKLOG_MIN,
+    to: 1100,
+    seen: broadcastsIn,
+  },
   tau: { what: 'D: τ', from: 20, to: 1000, unit: 'ms', seen: (plan) => optionsIn(plan).map(({ tau }) => tau) },
   kappa: { what: 'D: κ', from: 0.0001, to: 0.05, seen: (plan) => optionsIn(plan).map(({ kappa }) => kappa) },
   mu: {
@@ -56,15 +79,27 @@ export const promises = domain({
     from: 0,
     to: 9,
     seen: ({ nodes }) =>
-      nodes[0]?.options === undefined
+      nodes[0]?.options?.tau === undefined
         ? []
-        : [diameterOf(Object.fromEntries(nodes.flatMap(({ id, options }) => (options ? [[id, options]] : []))))],
+        : [
+            diameterOf(
+              Object.fromEntries(
+                nodes.flatMap(({ id, options }) => (options?.tau === undefined ? [] : [[id, options]])),
+              ),
+            ),
+          ],
   },
   start: {
     what: 'D: the initial value of `now()`',
     from: 0,
-    to: 1_000_000_000,
+    to: 5_000_000_000,
     unit: 'ms',
     seen: ({ nodes }) => nodes.flatMap(({ clock }) => clock?.offset ?? []),
   },
 });
+
+export const features: Features<AnyPartTypes> = {
+  'large times': { seen: (plan) => startsIn(plan).length > 0 },
+  'long waits': { seen: (plan) => longestWait(plan).some((wait) => wait >= 2000) },
+  bursts: { seen: (plan) => broadcastsIn(plan).length > 0 },
+};

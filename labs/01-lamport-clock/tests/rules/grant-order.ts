@@ -1,7 +1,6 @@
-/** Part B: the order ⇒ of the requests, and the cost of acquiring the resource. */
+/** Part B: the order of the requests, and the cost of acquiring the resource. */
 import { type NodeId, type Ref, typed, Violation } from '#course';
 import type { Stamped } from '../../messages.ts';
-import { before } from './lamport-clock.ts';
 import type { MutexTypes } from './protocols.ts';
 
 const { property } = typed<MutexTypes>();
@@ -23,16 +22,15 @@ interface GrantOrder {
   contested: boolean;
 }
 
+/** Any way of breaking ties is safe if all processes agree on it, which `gc1-one-holder` checks. */
 export const grantOrder = property<GrantOrder>({
   id: 'grant-order',
-  rule:
-    'Requests are granted in the ⇒ order of their request messages: ' +
-    'by T_m, with ties broken by the order of `nodes`. Each request has a single T_m.',
+  class: 'safety',
+  rule: 'Requests are granted in the order of the T_m in their request messages. Each request has a single T_m.',
   source: 'Lamport 1978, rules 1 and 5',
   cause:
     'A process enters before every other process has sent it a message stamped later than its request (rule 5, ' +
-    'ii); its queue is in arrival order; ties are not broken by the order of `nodes`; ' +
-    'or a request gets a new stamp for each receiver.',
+    'ii); its queue is in arrival order; or a request gets a new stamp for each receiver.',
   lecture: 'mutual-exclusion',
   kind: 'always',
   goal: 'a request is granted while another one, already sent to all processes, is waiting',
@@ -41,24 +39,14 @@ export const grantOrder = property<GrantOrder>({
   on: {
     request(state, { node, request, ref }) {
       const { type, id } = request;
-      const last = state.outstanding[node];
       if (type === 'request') state.outstanding[node] = { id, time: null, ref, granted: false };
       else delete state.outstanding[node];
-      if (last === undefined || last.time !== null || state.nodes.length === 1) return state;
-      return new Violation(
-        `${node} was granted ${last.id} without having sent a request to any process (rule 1).`,
-        last.ref,
-        ref,
-      );
+      return state;
     },
     send(state, { node, to, message, ref }) {
       const { type, time } = message;
-      if (type !== 'request' || to === node) return state;
       const own = state.outstanding[node];
-      if (own === undefined) {
-        const because = `${node} sends a request, but its application has not asked for the resource.`;
-        return new Violation(because, ref, ref);
-      }
+      if (type !== 'request' || to === node || own === undefined) return state;
       if (own.time === null) {
         Object.assign(own, { time, ref });
         return (own.granted ? inOrder(state, { process: node, time, ref }) : undefined) ?? state;
@@ -72,8 +60,7 @@ export const grantOrder = property<GrantOrder>({
     output(state, { node, value, ref }) {
       const { id } = value;
       const own = state.outstanding[node];
-      if (own?.id !== id || own.granted)
-        return new Violation(`${node} is granted ${id}, which it is not waiting for.`, own?.ref ?? ref, ref);
+      if (own?.id !== id || own.granted) return state; // `gc1-one-holder` reports this
       own.granted = true;
       if (own.time === null) return state; // its messages may be sent later in the same handler
       return inOrder(state, { process: node, time: own.time, ref }) ?? state;
@@ -89,12 +76,12 @@ function inOrder(state: GrantOrder, mine: Stamped & { readonly ref: Ref }): Viol
     const theirs = state.outstanding[process];
     if (theirs === undefined || theirs.granted || theirs.time === null) continue;
     state.contested = true;
-    if (!before({ process, time: theirs.time }, mine, nodes)) continue;
+    if (theirs.time >= mine.time) continue;
     const because = `${granted} before ${process} (T_m = ${theirs.time}), whose request comes first.`;
     return new Violation(because, theirs.ref, mine.ref);
   }
   state.last = mine;
-  if (last === null || !before(mine, last, nodes)) return undefined;
+  if (last === null || mine.time >= last.time) return undefined;
   const because = `${granted} after ${last.process} (T_m = ${last.time}), although its request comes first.`;
   return new Violation(because, last.ref, mine.ref);
 }
@@ -110,6 +97,7 @@ interface Cost {
 /** Counted over the whole run, so it does not matter which message belongs to which request. */
 export const messagesPerEntry = property<Cost>({
   id: 'messages-per-entry',
+  class: 'cost',
   rule: 'At most 3(N − 1) messages are sent per request: N − 1 requests, N − 1 acknowledgements and N − 1 releases.',
   source: 'Lamport 1978, the five rules and footnote 5',
   cause:

@@ -4,7 +4,9 @@
  */
 export * from '../../messages.ts';
 export * from './causal-broadcast.ts';
+export * from './clock-values.ts';
 export * from './domain.ts';
+export * from './event-outputs.ts';
 export * from './events.ts';
 export * from './grant-order.ts';
 export * from './graphs.ts';

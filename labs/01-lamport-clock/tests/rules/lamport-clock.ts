@@ -1,26 +1,10 @@
 /** Part A: the rules for the outputs and messages of logical clocks. */
-import { type NodeId, type PropertyTest, typed, Violation } from '#course';
+import { type NodeId, type PropertyTest, type Rule, typed, Violation } from '#course';
 import type { Stamped } from '../../messages.ts';
-import { type Accounts, accounts, describe, type NamedEvent } from './events.ts';
+import { describe, type NamedEvent } from './events.ts';
 import type { ClockTypes } from './protocols.ts';
 
 const { property } = typed<ClockTypes>();
-
-export const oneOutputPerEvent = property<Accounts>({
-  id: 'one-output-per-event',
-  rule:
-    'Every local, send and receive event is output once, in the handler where it happens, and a message carries ' +
-    'the stamp of the event that sent it. The status shows the clock.',
-  source: 'Lamport 1978, the partial ordering; IR2(a)',
-  cause:
-    'Receiving a message is an event too. Does onMessage count it and output it? ' +
-    'Is the message stamped after the clock has advanced, with the same value that is output?',
-  lecture: 'happened-before',
-  kind: 'always',
-  goal: 'local, send and receive events all occur',
-  exercised: ({ closed }) => closed.local > 0 && closed.send > 0 && closed.receive > 0,
-  ...accounts,
-});
 
 interface Latest extends NamedEvent {
   readonly time: number;
@@ -38,6 +22,8 @@ interface ClockState {
 /** It is enough to compare each stamp with the largest one among the events that happened before. */
 export const clockCondition = property<ClockState>({
   id: 'clock-condition',
+  class: 'safety',
+  isGuarantee: true,
   rule: 'If a happened before b, then C(a) < C(b).',
   source: 'Lamport 1978, Clock Condition: C1 and C2 by IR1 and IR2',
   cause:
@@ -64,8 +50,8 @@ export const clockCondition = property<ClockState>({
       const before = state.past[node];
       const event = { time: stamp, node, kind, id, ref };
       if (before !== undefined && stamp <= before.time) {
-        const because = `${describe(before)}, stamped ${before.time}, happened before ${describe(event)}, stamped ${stamp}.`;
-        return new Violation(because, before.ref, ref);
+        const earlier = `${describe(before)}, stamped ${before.time}`;
+        return new Violation(`${earlier}, happened before ${describe(event)}, stamped ${stamp}.`, before.ref, ref);
       }
       if (before !== undefined && before.node !== node) state.pulled = true;
       state.past[node] = event;
@@ -79,36 +65,55 @@ export const clockCondition = property<ClockState>({
 /** The message and the output both carry the id of the request. */
 const sendingOf = (node: NodeId, { id }: { readonly id: string }): string => `${node} ${id}`;
 
-/** a ⇒ b */
-export const before = (a: Stamped, b: Stamped, nodes: readonly NodeId[]): boolean =>
-  a.time !== b.time ? a.time < b.time : nodes.indexOf(a.process) < nodes.indexOf(b.process);
-
 /** A property test without its id, title and cases. */
 export type PropertyTestOf = Pick<PropertyTest, 'part' | 'ownRule' | 'call' | 'check'>;
 
-/** before(a, b, nodes) */
-export const totalOrder: PropertyTestOf = {
+/** Tests before(a, b, nodes). `expected` gives the correct answer and the reason for it. */
+const beforeTest = (
+  ownRule: Rule,
+  expected: (a: Stamped, b: Stamped, nodes: readonly NodeId[]) => readonly [answer: boolean, why: string],
+): PropertyTestOf => ({
   part: 'A',
-  ownRule: {
+  ownRule,
+  call: { file: 'lamport-clock.ts', export: 'before' },
+  check(args, answer) {
+    const [correct, why] = expected(...(args as unknown as [Stamped, Stamped, NodeId[]])); // the test's cases
+    return answer === correct ? undefined : `${why}: ${correct}.`;
+  },
+});
+
+/** For any two events except a tie: equal times at different processes. */
+export const totalOrder = beforeTest(
+  {
     id: 'total-order',
-    rule: 'a ⇒ b is a total order: by time, with ties broken by the order of the processes in `nodes`.',
+    class: 'safety',
+    isGuarantee: true,
+    rule: 'a ⇒ b orders events by their times, and no event comes before itself.',
     source: 'Lamport 1978, the total ordering ⇒',
+    cause: 'The processes matter only if the times are equal. Compare times as numbers: as strings, "10" < "9".',
+    lecture: 'total-order',
+  },
+  (a, b) =>
+    a.time === b.time
+      ? [false, 'no event comes before itself']
+      : [a.time < b.time, `the times ${a.time} and ${b.time} differ, so they determine the result`],
+);
+
+/** For ties. Any order that all processes share would be safe, and part B shows whether they share one. */
+export const tiesByNodes = beforeTest(
+  {
+    id: 'ties-by-nodes',
+    class: 'convention',
+    rule: 'If two events have equal times, a ⇒ b follows the order of their processes in `nodes`.',
+    source: 'Lamport 1978, the total ordering ⇒; handout, the model',
     cause:
-      'Every process must break ties in the same way, and no event comes before itself. ' +
+      'Every process must break ties in the same way. ' +
       'Order processes by their position in `nodes`, because as strings "n10" < "n2".',
     lecture: 'total-order',
   },
-  call: { file: 'lamport-clock.ts', export: 'before' },
-  check(args, answer) {
-    const [a, b, nodes] = args as unknown as [Stamped, Stamped, NodeId[]]; // the shape of the test's cases
-    const expected = before(a, b, nodes);
-    if (answer === expected) return undefined;
-    if (a.time !== b.time)
-      return `the times ${a.time} and ${b.time} differ, so they determine the result: ${expected}.`;
-    if (a.process === b.process) return 'no event comes before itself: false.';
-    return (
-      `the times are equal, so the order of nodes breaks the tie, and ${expected ? a.process : b.process} comes ` +
-      `first: ${expected}.`
-    );
+  (a, b, nodes) => {
+    const isFirst = nodes.indexOf(a.process) < nodes.indexOf(b.process);
+    const first = isFirst ? a.process : b.process;
+    return [isFirst, `the times are equal, so the order of nodes breaks the tie, and ${first} comes first`];
   },
-};
+);

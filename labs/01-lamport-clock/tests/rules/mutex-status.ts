@@ -45,13 +45,15 @@ const nothingYet = (): Known => ({
 
 export const clockAndStatus = property<Accounts>({
   id: 'clock-and-status',
+  class: 'convention',
   rule:
-    'A message has a later time than every message that its sender had already received. The status shows the ' +
-    'clock, the process’s own request, whether it is granted, and every known request that has not been released.',
+    'A request has a later time than every message that its sender had received, and no message has an earlier ' +
+    'one. The status shows the clock, the process’s own request and whether it is granted; its queue has only ' +
+    'requests that have not been released.',
   source: 'Lamport 1978, IR1 and IR2; handout, part B',
   cause:
     '`holding` starts with `granted` and ends with the `release` request; `requested` is the T_m that was sent; ' +
-    'a request stays in the queue from its arrival until its release arrives. ' +
+    'a request leaves the queue when its release arrives. ' +
     'Or the clock does not advance before a message is sent.',
   lecture: 'mutual-exclusion',
   kind: 'always',
@@ -84,12 +86,13 @@ export const clockAndStatus = property<Accounts>({
       const known = state.known[node];
       if (known === undefined || to === node) return state;
       const { type, time } = message;
-      const latest = Math.max(known.heard + 1, known.said);
+      const isFirstRequest = type === 'request' && known.requested === null;
+      const latest = Math.max(known.heard + (isFirstRequest ? 1 : 0), known.said);
       known.said = time;
-      if (type === 'request') known.requested ??= time;
+      if (isFirstRequest) known.requested = time;
       if (time >= latest) return state;
-      const because = `${node} sends a message with time ${time}, although its clock must show ${latest} or more by now.`;
-      return new Violation(because, known.ref, ref);
+      const least = `its clock must show ${latest} or more by now`;
+      return new Violation(`${node} sends a message with time ${time}, although ${least}.`, known.ref, ref);
     },
     output(state, { node }) {
       Object.assign(state.known[node] ?? {}, { holding: true });
@@ -123,16 +126,11 @@ function wrongStatus(state: Accounts, node: NodeId, ref: Ref): Violation | undef
       `requested: ${requested}`,
       known.requested === null ? 'it has no request' : `its request was sent with T_m = ${known.requested}`,
     );
-  if (requested !== null && !queue.some((entry) => entry.process === node && entry.time === requested))
-    return wrong('a queue without its own request', `that request has T_m = ${requested} and has not been released`);
-  const others = queue.filter(({ process }) => process !== node);
-  const count = Object.keys(known.queue).length;
-  if (others.length !== count || others.some((entry) => own(known.queue, entry.process) !== entry.time)) {
-    const shown = others.map((entry) => `${entry.process} (${entry.time})`).join(', ') || 'no other process';
-    const expected = Object.entries(known.queue).map(([process, at]) => `${process} (${at})`);
-    return wrong(`requests from ${shown}`, `it should show requests from ${expected.join(', ') || 'no other process'}`);
-  }
-  if (requested !== null && count > 0) state.compared = true;
+  // The queue may omit requests: Ricart and Agrawala's algorithm remembers only those that it has not answered.
+  const stale = queue.find((it) => it.time !== (it.process === node ? requested : own(known.queue, it.process)));
+  if (stale !== undefined)
+    return wrong(`a request from ${stale.process} (${stale.time})`, 'there is no such request, or it was released');
+  if (requested !== null && !state.compared) state.compared = Object.keys(known.queue).length > 0;
   return undefined;
 }
 

@@ -7,13 +7,18 @@ const { property } = typed<MutexTypes>();
 
 interface OneHolder {
   holder: { readonly node: NodeId; readonly id: string; readonly ref: Ref } | null;
-  readonly waiting: { [node: NodeId]: true };
+  /** By process: the id of its waiting request. */
+  readonly waiting: { [node: NodeId]: string };
   contested: boolean;
 }
 
 export const gc1OneHolder = property<OneHolder>({
   id: 'gc1-one-holder',
-  rule: 'A process that has been granted the resource must release it before it can be granted to another.',
+  class: 'safety',
+  isGuarantee: true,
+  rule:
+    'A process that has been granted the resource must release it before it can be granted to another. ' +
+    'Only a waiting request is granted.',
   source: 'Lamport 1978, condition I (GC1)',
   cause:
     'A process enters before every other process has sent it a message stamped later than its own request, or ' +
@@ -25,7 +30,7 @@ export const gc1OneHolder = property<OneHolder>({
   initial: () => ({ holder: null, waiting: {}, contested: false }),
   on: {
     request(state, { node, request }) {
-      if (request.type === 'request') state.waiting[node] = true;
+      if (request.type === 'request') state.waiting[node] = request.id;
       else if (state.holder?.node === node) state.holder = null;
       return state;
     },
@@ -34,9 +39,11 @@ export const gc1OneHolder = property<OneHolder>({
       const { holder } = state;
       if (holder !== null) {
         const second = holder.node === node ? 'again' : `to ${node} (${id})`;
-        const because = `The resource is granted ${second}, but ${holder.node} (${holder.id}) holds it and has not released it.`;
-        return new Violation(because, holder.ref, ref);
+        const first = `${holder.node} (${holder.id}) holds it and has not released it`;
+        return new Violation(`The resource is granted ${second}, but ${first}.`, holder.ref, ref);
       }
+      if (state.waiting[node] !== id)
+        return new Violation(`${node} is granted ${id}, which it is not waiting for.`, ref, ref);
       state.holder = { node, id, ref };
       delete state.waiting[node];
       for (const _ in state.waiting) state.contested = true;
@@ -63,11 +70,13 @@ interface RequestOrder extends Causality {
 /** Ignores concurrent requests, whose order is checked by `grant-order`. */
 export const gc2RequestOrder = property<RequestOrder>({
   id: 'gc2-request-order',
+  class: 'safety',
+  isGuarantee: true,
   rule: 'A request that happened before another is granted first.',
   source: 'Lamport 1978, condition II (GC2)',
   cause:
-    'A request is stamped with an old time, or requests are granted in arrival order. ' +
-    'A process that has seen your request must not enter before you.',
+    'A request is stamped with an old time, because some message did not advance the clock; or requests are ' +
+    'granted in arrival order. A process that has seen your request must not enter before you.',
   lecture: 'mutual-exclusion',
   kind: 'always',
   goal: 'a process that knows of another’s waiting request makes its own, and is granted the resource',
@@ -114,7 +123,8 @@ const earlier = ({ nodes, asked }: RequestOrder, node: NodeId, past: readonly nu
 
 export const gc3EveryRequestGranted = property<{ readonly waiting: { [node: NodeId]: string } }>({
   id: 'gc3-every-request-granted',
-  rule: 'If every process that is granted the resource releases it, every request is granted exactly once.',
+  class: 'liveness',
+  rule: 'If every process that is granted the resource releases it, every request is eventually granted.',
   source: 'Lamport 1978, condition III (GC3)',
   cause:
     'A process did not receive the release, or ignored it; an acknowledgement is missing, or is not later than ' +
@@ -129,11 +139,8 @@ export const gc3EveryRequestGranted = property<{ readonly waiting: { [node: Node
       if (type === 'request') state.waiting[node] = id;
       return state;
     },
-    output(state, { node, value, ref }) {
-      const { id } = value;
-      if (state.waiting[node] !== id)
-        return new Violation(`${node} is granted ${id}, which it is not waiting for.`, ref, ref);
-      delete state.waiting[node];
+    output(state, { node, value }) {
+      if (state.waiting[node] === value.id) delete state.waiting[node];
       return state;
     },
   },

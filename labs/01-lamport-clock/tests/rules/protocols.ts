@@ -1,5 +1,5 @@
 /** What is graded: one class per part. `partA.scenario(…)` and similar calls define a test for that part. */
-import { roleOf, type TSchema, type TypesOf, testsOf } from '#course';
+import { type Loose, type Protocol, type Role, roleOf, type TSchema, type TypesOf, testsOf } from '#course';
 import * as messages from '../../messages.ts';
 
 const protocol = <Message extends TSchema, Request extends TSchema, Output extends TSchema, Status extends TSchema>(
@@ -42,13 +42,26 @@ export type VectorTypes = TypesOf<typeof vectorProtocol>;
 /** For the rules that parts A and C share. */
 export type LogicalTypes = TypesOf<typeof clockProtocol | typeof vectorProtocol>;
 export type PhysicalTypes = TypesOf<typeof physicalProtocol, messages.PhysicalOptions>;
-/** Only the nodes of part D have options. */
+/** Only played processes and the nodes of part D have options. */
 export type AnyPartTypes = TypesOf<
   typeof clockProtocol | typeof mutexProtocol | typeof vectorProtocol | typeof physicalProtocol,
-  messages.PhysicalOptions
+  Loose<messages.PhysicalOptions | messages.PlayedOptions>
 >;
 
 export const partA = testsOf('A', clockProtocol);
 export const partB = testsOf('B', mutexProtocol);
 export const partC = testsOf('C', vectorProtocol);
 export const partD = testsOf('D', physicalProtocol);
+
+/** Adds the role `played`, filled by this class of `../played.ts`. */
+const withPlayed = ({ id, message, roles }: Protocol & { roles: { process: Role } }, name: string): Protocol => ({
+  id,
+  message,
+  roles: { ...roles, played: { ...roles.process, file: 'played.ts', export: name } },
+});
+
+export const playedA = testsOf('A', withPlayed(clockProtocol, 'PlayedClock'));
+export const playedB = testsOf('B', withPlayed(mutexProtocol, 'PlayedMutex'));
+export const playedC = testsOf('C', withPlayed(vectorProtocol, 'PlayedVector'));
+
+export const isPlayed = (options: unknown): boolean => Object.hasOwn(options ?? {}, 'step');

@@ -11,9 +11,11 @@ interface StampedEvent extends events.NamedEvent {
   readonly stamp: Vector;
 }
 
-interface Exactness extends events.Accounts, events.Causality {
-  /** By process: its events, in order. */
+interface Exactness extends events.Causality {
+  /** By process: its events, in order. One that was not output leaves a gap. */
   readonly events: { [node: NodeId]: StampedEvent[] };
+  /** The latest event, until it is output. */
+  open: events.NamedEvent | null;
   ordered: boolean;
   unordered: boolean;
 }
@@ -25,9 +27,9 @@ interface Exactness extends events.Accounts, events.Causality {
  */
 export const vectorExactness = property<Exactness>({
   id: 'vector-exactness',
-  rule:
-    'Every event is output once, and stamp(a) < stamp(b) exactly when a happened before b; ' +
-    'counts are in the order of `nodes`. The status shows the clock.',
+  class: 'safety',
+  isGuarantee: true,
+  rule: 'stamp(a) < stamp(b) exactly when a happened before b. The counts are in the order of `nodes`.',
   source: 'Fidge 1988; Mattern 1989; → as in Lamport 1978',
   cause:
     'A receive event must take the larger count for each process, and must also count itself. ' +
@@ -37,32 +39,33 @@ export const vectorExactness = property<Exactness>({
   goal: 'two events in different processes are ordered by happened-before, and two others are concurrent',
   exercised: ({ ordered, unordered }) => ordered && unordered,
   initial: (context) => ({
-    ...events.accounts.initial(context),
     ...events.causality(context),
     events: Object.fromEntries(context.nodes.map((node) => [node, []])),
+    open: null,
     ordered: false,
     unordered: false,
   }),
   on: {
     request(state, fact) {
       events.happens(state, fact);
-      return events.accounts.on.request(state, fact);
+      state.open = events.requested(fact);
+      return state;
     },
     deliver(state, fact) {
       events.arrives(state, fact);
-      return events.accounts.on.deliver(state, fact);
+      state.open = events.received(fact);
+      return state;
     },
     send(state, fact) {
       events.leaves(state, fact);
-      return events.accounts.on.send(state, fact);
+      return state;
     },
-    status: events.accounts.on.status,
-    output(state, fact) {
-      const output = fact.value;
-      const result = events.accounts.on.output(state, fact);
-      if (output.type !== 'event' || result instanceof Violation) return result;
-      const { kind, id, stamp } = output;
-      return exact(state, { node: fact.node, kind, id, stamp, ref: fact.ref }) ?? state;
+    output(state, { node, value, ref }) {
+      const { open } = state;
+      if (value.type !== 'event' || open?.node !== node || open.kind !== value.kind || open.id !== value.id)
+        return state; // `one-output-per-event` reports outputs for other events
+      state.open = null;
+      return exact(state, { node, kind: open.kind, id: open.id, stamp: value.stamp, ref }) ?? state;
     },
   },
 });
@@ -90,8 +93,9 @@ function exact(state: Exactness, event: StampedEvent): Violation | undefined {
     state.unordered = true;
   }
   const place = nodes.indexOf(event.node);
-  const last = state.events[event.node]?.at(-1);
-  state.events[event.node]?.push(event);
+  const own = state.events[event.node] ?? [];
+  const last = own.at(-1);
+  own[(state.past[event.node]?.[place] ?? 1) - 1] = event;
   if ((event.stamp[place] ?? 0) > (last?.stamp[place] ?? 0)) return undefined;
   const because =
     `${events.describe(event)} is stamped ${events.show(event.stamp)}; ` +
@@ -135,6 +139,8 @@ export const happenedBefore = propertyTestOf(
   'happenedBefore',
   {
     id: 'happened-before',
+    class: 'safety',
+    isGuarantee: true,
     rule: 'happenedBefore(u, v): no count is larger in u than in v, and at least one is smaller.',
     source: 'Fidge 1988; Mattern 1989',
     cause:
@@ -151,6 +157,8 @@ export const concurrent = propertyTestOf(
   'concurrent',
   {
     id: 'concurrent',
+    class: 'safety',
+    isGuarantee: true,
     rule: 'concurrent(u, v): neither of two events happened before the other.',
     source: 'Lamport 1978: a and b are concurrent if a ↛ b and b ↛ a',
     cause: 'Check both directions: if u is not before v, v may still be before u.',

@@ -144,8 +144,9 @@ export function drifting(draw: Draw, nodes: readonly NodeId[], arcs: readonly Ar
     kappa,
   });
   const settled = settledAt(networkOf(Object.fromEntries(nodes.map((node) => [node, { ...options(node) }]))));
-  /** Long enough for 200 messages, and for the bound to hold for a while. */
-  const until = Math.ceil(Math.max(settled + 4 * tau, (210 / Math.max(arcs.length, 1)) * tau));
+  /** Enough for 200 messages. Only small graphs can afford many rounds. */
+  const rounds = nodes.length <= 2 && draw.chance('long') < 0.15 ? 300 : 210 / Math.max(arcs.length, 1);
+  const until = Math.ceil(Math.max(settled + 4 * tau, rounds * tau));
   const rate = (...key: (string | number)[]): number => {
     const u = draw.chance('rate', ...key);
     const deviation = u < 0.25 ? -1 : u < 0.5 ? 1 : 4 * u - 3;
@@ -155,9 +156,11 @@ export function drifting(draw: Draw, nodes: readonly NodeId[], arcs: readonly Ar
     draw.chance('together', place) < 0.5
       ? draw.between(0, 20 * tau, 'offset', place)
       : within(draw, promises.start, 'start', place);
-  const reads = Array.from({ length: 8 }, (_, i) => draw.between(i < 4 ? 1 : settled, until - tau, 'read', i))
-    .flatMap((at) => [at, at + tau / 20])
-    .flatMap((at) => nodes.map((node) => ({ at, node })));
+  const moments = Array.from({ length: 6 }, (_, i) => draw.between(i < 3 ? 1 : settled, until - tau, 'read', i));
+  // The start shows the clocks before any message, and the bound is hardest to meet when it first applies.
+  const reads = [0, Math.ceil(settled), ...moments.flatMap((at) => [at, at + tau / 20])].flatMap((at) =>
+    nodes.map((node) => ({ at, node })),
+  );
   // One process is read until the very end, so often that a timer that every request resets never fires.
   const asked = draw.pick(nodes, 'restless');
   for (let at = until - 4 * tau; at < until; at += tau / 3) reads.push({ at, node: asked });

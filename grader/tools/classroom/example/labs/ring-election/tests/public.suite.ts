@@ -11,6 +11,8 @@ const { property } = typed<TypesOf<typeof protocol, Options>>();
 
 const greatestWins = property<{ greatest: number; told: string[] }>({
   id: 'greatest-wins',
+  class: 'safety',
+  isGuarantee: true,
   rule: 'A node outputs only the greatest number, and at most once.',
   source: 'Chang and Roberts 1979',
   cause: 'A number won before it had gone all the way round, or the announcement goes round twice.',
@@ -33,6 +35,7 @@ const greatestWins = property<{ greatest: number; told: string[] }>({
 
 const everybodyLearns = property({
   id: 'everybody-learns',
+  class: 'liveness',
   rule: 'Every node eventually outputs the winner.',
   source: 'Chang and Roberts 1979',
   cause: 'Only the winner knows that it has won: it must tell the others.',

@@ -1,0 +1,160 @@
+/** Parts A and C: how a process reports its events. */
+import { eventOf, type Facts, type NodeId, type Ref, typed, Violation } from '#course';
+import type { Vector } from '../../messages.ts';
+import { describe, type NamedEvent, received, requested, type Stamp, show } from './events.ts';
+import type { LogicalTypes } from './protocols.ts';
+
+const { property } = typed<LogicalTypes>();
+
+function receiversOf(nodes: readonly NodeId[], { node, request }: Facts<LogicalTypes>['request']): NodeId[] {
+  if (request.type === 'broadcast') return nodes.filter((other) => other !== node);
+  return request.type === 'send' ? [request.to] : [];
+}
+
+/** An output that the event still lacks or, with `to`, a message. */
+interface Due extends NamedEvent {
+  readonly to?: NodeId;
+}
+
+/** Searches from the end, because nearly everything is settled in the handler in which it became due. */
+function settle<S extends { readonly due: Due[] }>(state: S, { node, kind, id, to }: Omit<Due, 'ref'>): S {
+  const place = state.due.findLastIndex((it) => it.id === id && it.node === node && it.kind === kind && it.to === to);
+  if (place >= 0) state.due.splice(place, 1);
+  return state;
+}
+
+export const everyEventStamped = property<{ readonly nodes: readonly NodeId[]; readonly due: Due[] }>({
+  id: 'every-event-stamped',
+  class: 'liveness',
+  rule: 'Every local, send and receive event is output with its stamp, and every send event sends its message.',
+  source: 'Lamport 1978, the partial ordering',
+  cause: 'Receiving a message is an event too. Does onMessage count it and output it?',
+  lecture: 'happened-before',
+  kind: 'eventually',
+  initial: ({ nodes }) => ({ nodes, due: [] }),
+  on: {
+    request(state, fact) {
+      const event = requested(fact);
+      state.due.push(event, ...receiversOf(state.nodes, fact).map((to) => ({ ...event, to })));
+      return state;
+    },
+    deliver(state, fact) {
+      if (fact.from !== fact.node) state.due.push(received(fact));
+      return state;
+    },
+    send: (state, { node, to, message }) => settle(state, { node, kind: 'send', id: message.id, to }),
+    output: (state, { node, value }) =>
+      value.type === 'event' ? settle(state, { node, kind: value.kind, id: value.id }) : state,
+  },
+  missing: ({ due: [first] }) =>
+    first && `${describe(first)} ${first.to === undefined ? 'was never output' : `sent nothing to ${first.to}`}.`,
+  shownBy: ({ due: [first] }) => first?.ref,
+});
+
+interface Stamped {
+  readonly stamp: Stamp;
+  readonly ref: Ref;
+}
+
+interface OpenEvent extends NamedEvent {
+  /** The processes that the event has yet to send a message to. */
+  readonly owed: NodeId[];
+  /** Its stamp, and the message or output that showed it first. */
+  stamped: Stamped | null;
+  output: boolean;
+}
+
+interface Accounts {
+  readonly nodes: readonly NodeId[];
+  /** The current event. */
+  open: OpenEvent | null;
+  /** How many events of each kind have finished. */
+  readonly closed: { local: number; send: number; receive: number };
+  /** By process: the stamp of its latest event … */
+  readonly latest: { [node: NodeId]: Stamped };
+  /** … and the clock in its latest status, saved here because an unchanged status produces no new fact. */
+  readonly clock: { [node: NodeId]: Stamp };
+}
+
+export const oneOutputPerEvent = property<Accounts>({
+  id: 'one-output-per-event',
+  class: 'convention',
+  rule:
+    'An event is output only once, in the handler where it happens, and a message carries the stamp of the event ' +
+    'that sent it. The status shows the clock.',
+  source: 'Lamport 1978, IR2(a); handout, the interface',
+  cause: 'Is the message stamped after the clock has advanced, with the same value that is output?',
+  lecture: 'happened-before',
+  kind: 'always',
+  goal: 'local, send and receive events all occur',
+  exercised: ({ closed }) => closed.local > 0 && closed.send > 0 && closed.receive > 0,
+  initial: ({ nodes }) => ({ nodes, open: null, closed: { local: 0, send: 0, receive: 0 }, latest: {}, clock: {} }),
+  on: {
+    request: (state, fact) => begin(state, requested(fact), receiversOf(state.nodes, fact)),
+    deliver: (state, fact) => begin(state, received(fact), []),
+    send(state, { node, to, message, ref }) {
+      const { id, stamp } = message;
+      const event = during(state, ref);
+      const place = event?.id === id ? event.owed.indexOf(to) : -1;
+      if (event === undefined || place < 0) {
+        const because = `${node} sends ${id} to ${to} without being asked to: every send is a separate event.`;
+        return new Violation(because, event?.ref ?? ref, ref);
+      }
+      event.owed.splice(place, 1);
+      return stamped(state, event, stamp, ref);
+    },
+    output(state, { node, value: output, ref }) {
+      if (output.type !== 'event') return state;
+      const event = during(state, ref);
+      if (event?.output === false && event.kind === output.kind && event.id === output.id) {
+        event.output = true;
+        return clockBetween(state, event, { stamp: output.stamp, ref }) ?? stamped(state, event, output.stamp, ref);
+      }
+      const said = `The output reports ${describe({ ...output, node })}`;
+      if (event === undefined) return new Violation(`${said}, but no such event happened in this handler.`, ref, ref);
+      const because = event.output
+        ? `${describe(event)} is a single event, but it is output a second time.`
+        : `${said}, but what happened in this handler was ${describe(event)}.`;
+      return new Violation(because, event.ref, ref);
+    },
+    status(state, { node, after }) {
+      state.clock[node] = after.time;
+      return state;
+    },
+  },
+});
+
+const countsOf = (stamp: Stamp): Vector => (typeof stamp === 'number' ? [stamp] : stamp);
+const notAfter = (a: Stamp, b: Stamp): boolean => countsOf(a).every((count, i) => count <= (countsOf(b)[i] ?? 0));
+
+/** Between two events, a process's clock shows the stamp of the first, or has advanced towards that of the second. */
+function clockBetween(state: Accounts, event: NamedEvent, next: Stamped): Violation | undefined {
+  const [last, clock] = [state.latest[event.node], state.clock[event.node]];
+  state.latest[event.node] = next;
+  if (last === undefined || clock === undefined) return undefined;
+  if (notAfter(last.stamp, clock) && notAfter(clock, next.stamp)) return undefined;
+  const because =
+    `The status of ${event.node} shows ${show(clock)} between two events stamped ${show(last.stamp)} and ` +
+    `${show(next.stamp)}.`;
+  return new Violation(because, last.ref, next.ref);
+}
+
+/** The event whose handler the fact belongs to. */
+const during = ({ open }: Accounts, ref: Ref): OpenEvent | undefined =>
+  open !== null && eventOf(open.ref) === eventOf(ref) ? open : undefined;
+
+function begin(state: Accounts, event: NamedEvent, owed: NodeId[]): Accounts {
+  if (state.open?.output) state.closed[state.open.kind]++;
+  const { node, kind, id, ref } = event;
+  state.open = { node, kind, id, ref, owed, stamped: null, output: false };
+  return state;
+}
+
+/** One event has one stamp, on the output and on every message. */
+function stamped(state: Accounts, event: OpenEvent, stamp: Stamp, ref: Ref): Accounts | Violation {
+  event.stamped ??= { stamp, ref };
+  const first = event.stamped;
+  if (String(first.stamp) === String(stamp)) return state;
+  const because = `${describe(event)} is one event with two stamps: ${show(first.stamp)} and ${show(stamp)}.`;
+  return new Violation(because, first.ref, ref);
+}
