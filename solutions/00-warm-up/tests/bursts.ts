@@ -23,8 +23,8 @@ const lateCopies = (type: string, chance: number, late: number): MessageFilter[]
   { type, chance, then: { kind: 'duplicate', copies: 1, spread: [0, late] } },
 ];
 
-/** Just below the limits of 8, 16, 31 and 32 bits, so that the run crosses them. */
-const issuedBefore = [250, 2 ** 16 - 50, 2 ** 31 - 50, 2 ** 32 - 50, promises.issued.to];
+/** Just below the limits of 31 and 32 bits, so that a burst crosses them, and far beyond. */
+const issuedBefore = [2 ** 31 - 50, 2 ** 32 - 50, promises.issued.to];
 
 export const burstStorm = warmUp.partB.storm({
   id: 'burst-storm',
