@@ -22,6 +22,7 @@ export type {
   Step,
   Watch,
   Workload,
+  WorkloadRequest,
   WorkloadStep,
   WorldPlan,
 } from '#engine';

@@ -5,7 +5,6 @@ import { secondReign, wins } from './appends.ts';
 import { crashesInTurn } from './crashes-in-turn.ts';
 import { leadsAgain, longOutage, repairLost, repairUnderLoad } from './long-stories.ts';
 import { randomLogs } from './random-logs.ts';
-import { scriptedLeaders } from './scripted-leaders.ts';
 
 const { commits, leads, mustApply, partB, put, REPAIR, servers, settles, times } = raft;
 const { ask, wait } = steps;
@@ -226,18 +225,11 @@ export const catchUpTests: readonly Test[] = [
   randomLogs,
 
   partB.storm({
-    id: 'follower-storm',
-    title: 'a follower hears from fourteen leaders whose logs conflict, and crashes between any two effects',
-    properties: raft.stormRules.followerB,
-    seeds: 130,
-    world: (draw) => scriptedLeaders(draw, null),
-  }),
-
-  partB.storm({
     id: 'crash-storm',
     title: 'servers crash between any two effects, and disks are slow',
     properties: raft.stormRules.B,
     seeds: 120,
+    features: ['small batches', 'stored logs'],
     world: (draw) => raft.stormy(draw, { timeouts: [8, 30], crashes: true, clients: 3, operations: 4, replies: false }),
   }),
 ];

@@ -213,6 +213,7 @@ export const clientTests: readonly Test[] = [
     title: 'three clients read and write through every kind of fault; replies are lost, and clients give up',
     properties: raft.stormRules.C,
     seeds: 60,
+    features: ['small batches', 'stored logs'],
     world: (draw) => raft.stormy(draw, { timeouts: [6, 30], crashes: true, clients: 3, operations: 5, replies: true }),
   }),
 
@@ -222,6 +223,7 @@ export const clientTests: readonly Test[] = [
       'one leader stays in office while its followers fail; duplicate and old requests reach it, but no client retries',
     properties: raft.stormRules.leaderC,
     seeds: 150,
+    features: ['small batches', 'stored logs'],
     world: (draw) => oneLeader(draw, null),
   }),
 
@@ -230,6 +232,7 @@ export const clientTests: readonly Test[] = [
     title: 'one server repeatedly leads, is deposed in the middle of its work, and runs into its old messages',
     properties: raft.stormRules.reignC,
     seeds: 100,
+    features: ['small batches'],
     world: (draw) => reigns(draw, null),
   }),
 
@@ -239,6 +242,7 @@ export const clientTests: readonly Test[] = [
     // Without the rule that would catch it earlier, a stale read is shown as the clients saw it.
     properties: raft.stormRules.C.filter((rule) => rule !== raft.readConfirmed),
     seeds: 8,
+    features: ['small batches', 'stored logs'],
     world: (draw) =>
       raft.stormy(draw, {
         timeouts: [20, 60],

@@ -9,9 +9,11 @@ import { clientTests } from './clients.ts';
 import { costTests } from './costs.ts';
 import { deadlineTests } from './deadlines.ts';
 import { modelChecks } from './model-checks.ts';
+import { playedTests } from './played.ts';
 import { sendingTests } from './sending-snapshots.ts';
 import { snapshotTests } from './snapshots.ts';
 import { storeTests } from './store.ts';
+import { loadTests } from './under-load.ts';
 
 export const hiddenTests: readonly Test[] = [
   ...appendTests,
@@ -23,4 +25,6 @@ export const hiddenTests: readonly Test[] = [
   ...clientTests,
   ...snapshotTests,
   ...sendingTests,
+  ...playedTests,
+  ...loadTests,
 ];

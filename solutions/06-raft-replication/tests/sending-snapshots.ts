@@ -145,6 +145,7 @@ export const sendingTests: readonly Test[] = [
     title: 'one leader stays in office and compacts its log while clients wait and followers fail',
     properties: raft.stormRules.leaderD,
     seeds: 70,
+    features: ['small batches', 'stored logs', 'snapshots'],
     world: (draw) => oneLeader(draw, draw.integer(1, 6, 'compact')),
   }),
 
@@ -153,6 +154,7 @@ export const sendingTests: readonly Test[] = [
     title: 'one server repeatedly leads and is deposed while its snapshots are in flight',
     properties: raft.stormRules.reignD,
     seeds: 70,
+    features: ['small batches', 'snapshots'],
     world: (draw) => reigns(draw, draw.pick([1, 2, 3, 5, 8], 'compact')),
   }),
 
@@ -161,6 +163,7 @@ export const sendingTests: readonly Test[] = [
     title: 'servers compact after a few entries, through every kind of fault',
     properties: raft.stormRules.D,
     seeds: 40,
+    features: ['small batches', 'stored logs', 'snapshots'],
     world(draw) {
       const compactAfter = draw.integer(1, 6, 'compact');
       return raft.stormy(draw, {

@@ -2,7 +2,6 @@
 import { steps, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { crashesInTurn } from './crashes-in-turn.ts';
-import { scriptedLeaders } from './scripted-leaders.ts';
 
 const { asks, cutOff, partD, scriptedLeader, reboots, says, servers, times } = raft;
 
@@ -129,13 +128,5 @@ export const snapshotTests: readonly Test[] = [
     about: raft.snapshotComplete,
     nodes: follower([], 1),
     script: [emptying.append(0, 1, 1), emptying.snapshot(2), emptying.append(2, 5, 5)].flatMap((it) => says('p1', it)),
-  }),
-
-  partD.storm({
-    id: 'install-storm',
-    title: 'a follower receives entries and snapshots from fourteen leaders, and crashes between any two effects',
-    properties: raft.stormRules.followerD,
-    seeds: 150,
-    world: (draw) => scriptedLeaders(draw, draw.pick([1, 2, 3, 5, raft.promises.compactAfter.to], 'compact')),
   }),
 ];

@@ -105,6 +105,10 @@ export function logRule<M = null, S = null, T extends Extended = ReplicationType
   });
 }
 
+/** The rule of which this property is one form. */
+export const ruleOf = ({ id, class: ruleClass, rule, source, cause, lecture }: Rule) =>
+  ({ id, class: ruleClass, rule, source, cause, lecture }) as Rule; // the fields come from a rule
+
 export const optionsOf = (context: PropertyContext<ReplicationTypes>, node: NodeId) => optionsAt(context, node);
 
 /** The entry that this write appends to the log, if it does. */

@@ -19,11 +19,12 @@ import * as raft from '#lab/shared/raft';
 import * as answering from './answering.ts';
 import { appliedInOrder, committedApplied } from './applied.ts';
 import * as commits from './commits.ts';
+import { answeredInTime, appliedInTime, repairedInTime } from './deadlines.ts';
 import * as followers from './followers.ts';
 import { commandsNotDeferred } from './latency.ts';
 import * as leaders from './leaders.ts';
 import { linearizableStore } from './linearizable.ts';
-import { appliedInTheEnd, clientsAnswered, eachRequestAnswered, followerRepaired } from './progress.ts';
+import { appliedInTheEnd, clientsAnswered, eachRequestAnswered, followerRepaired, peersRepaired } from './progress.ts';
 import * as replies from './replies.ts';
 import * as safety from './safety.ts';
 import * as snapshots from './snapshots.ts';
@@ -37,7 +38,10 @@ export const protocol: Protocol = {
       output: raft.ReplicationOutput,
       status: raft.ReplicationStatus,
     }),
-    played: roleOf('Scripted', { request: record({ to: Type.String(), message: raft.ReplicationMessage }) }),
+    played: roleOf('Scripted', {
+      request: record({ to: Type.String(), message: raft.ReplicationMessage }),
+      output: raft.ReplicationMessage,
+    }),
   },
 };
 
@@ -170,21 +174,32 @@ export const partD = part('D', withSnapshots(linearizableInTheEnd, replies.readC
 const ofClients = [linearizableStore('doubling'), replies.readConfirmed, appliedInTheEnd, clientsAnswered];
 const ofOneLeader = [linearizableInTheEnd, replies.readConfirmed, eachRequestAnswered, followerRepaired];
 const latency = unscored(commandsNotDeferred);
+// Played leaders and stored logs have commands that no client in the run asked for, so there is no complete history.
+const ofPeers = [replies.readConfirmed, appliedInTheEnd, clientsAnswered, peersRepaired];
+const deadlines = [repairedInTime, answeredInTime, appliedInTime].map(unscored);
+const ofLoad = [replies.readConfirmed, eachRequestAnswered, followerRepaired, latency, ...deadlines];
+
+/** For a storm in which not every design reaches the goals of these rules. */
+const except = (rules: readonly AnyProperty[], ...unreached: AnyProperty[]): AnyProperty[] =>
+  rules.map((rule) => (unreached.includes(rule) ? unscored(rule) : rule));
 
 export const stormRules = {
   A: [...electionRules, appliedInTheEnd, ...rulesA],
   B: [...electionRules, ...rulesB, appliedInTheEnd],
   C: [...electionRules, ...rulesC, ...ofClients],
   D: withSnapshots(...ofClients),
-  /** For storms in which no judged server ever leads. */
-  followerB: [...electionRules, ...rulesB.filter((rule) => rule !== commits.durableBeforeCommit)],
-  followerD: withSnapshots(),
+  /** For storms in which s1 is the only judged server. */
+  peersA: except([...electionRules, ...rulesA, appliedInTheEnd], safety.stateMachineSafety),
+  peersB: [...electionRules, ...rulesB, appliedInTheEnd, peersRepaired],
+  peersC: [...electionRules, ...rulesC, ...ofPeers],
+  peersD: withSnapshots(...ofPeers),
+  /** For storms with one stable leader, short round trips and a load that never rests. */
+  loadC: [...electionRules, ...rulesC, ...ofLoad],
+  loadD: withSnapshots(...ofLoad),
   /** For storms in which one stable leader receives all requests. */
   leaderC: [...electionRules, ...rulesC, ...ofOneLeader, latency],
   // Few of these runs restart a server that has a snapshot.
-  leaderD: withSnapshots(...ofOneLeader, latency).map((rule) =>
-    rule === snapshots.snapshotDurable ? unscored(rule) : rule,
-  ),
+  leaderD: except(withSnapshots(...ofOneLeader, latency), snapshots.snapshotDurable),
   /** For storms with fast disks. */
   reignC: [...electionRules, ...rulesC, ...ofClients, latency],
   reignD: withSnapshots(...ofClients, latency),

@@ -1,8 +1,14 @@
 /** Liveness properties: what must happen when a majority is up and the network is healthy. */
 import { type Facts, type NodeId, type PropertyContext, type Ref, type Rule, typed } from '#course';
-import { type ClientRequest, majorityOf, type ReplicationOutput, type ReplicationStatus } from '#lab/shared/raft';
+import {
+  type ClientRequest,
+  isJudged,
+  majorityOf,
+  type ReplicationOutput,
+  type ReplicationStatus,
+} from '#lab/shared/raft';
 import { nameOf } from './entries.ts';
-import type { ReplicationTypes } from './log-rule.ts';
+import { acknowledged, type ReplicationTypes, ruleOf } from './log-rule.ts';
 
 const { property } = typed<ReplicationTypes>();
 
@@ -16,6 +22,7 @@ export const lateIndexOf = (output: ReplicationOutput): number | null =>
     : null;
 
 interface Cluster {
+  /** How many judged servers a majority needs. A test that plays servers keeps enough of them up. */
   readonly majority: number;
   /** The status of each server that is up. */
   readonly up: Map<NodeId, ReplicationStatus>;
@@ -24,7 +31,7 @@ interface Cluster {
 }
 
 const clusterOf = ({ nodes }: Pick<PropertyContext, 'nodes'>): Cluster => ({
-  majority: majorityOf(nodes),
+  majority: Math.max(1, majorityOf(nodes) - nodes.filter((id) => !isJudged(id)).length),
   up: new Map(),
   hasChanged: false,
 });
@@ -149,5 +156,42 @@ export const followerRepaired = property<Cluster>({
     const index = [...up.values()].find(({ role }) => role === 'leader')?.commitIndex ?? 0;
     const behind = up.size < majority ? undefined : behindOf(up, index);
     return behind && `The leader has committed index ${index}. ${behind}`;
+  },
+});
+
+interface Peers {
+  status: ReplicationStatus | null;
+  /** The played servers that are up, each with its best acknowledgement. */
+  readonly up: Map<NodeId, { readonly term: number; readonly index: number }>;
+}
+
+/** The same rule for played followers, which have no status. */
+export const peersRepaired = property<Peers>({
+  ...ruleOf(followerRepaired),
+  kind: 'eventually',
+  initial: ({ nodes }) => ({
+    status: null,
+    up: new Map(nodes.flatMap((id) => (isJudged(id) ? [] : [[id, { term: 0, index: 0 }]]))),
+  }),
+  on: {
+    status(state, { after }) {
+      state.status = after;
+      return state;
+    },
+    crash(state, { node }) {
+      state.up.delete(node);
+      return state;
+    },
+    send(state, { node, message }) {
+      const [best, term, index] = [state.up.get(node), message.term, acknowledged(message)];
+      if (best !== undefined && (term - best.term || index - best.index) > 0) state.up.set(node, { term, index });
+      return state;
+    },
+  },
+  missing({ status, up }) {
+    if (status?.role !== 'leader') return undefined;
+    const { term, commitIndex } = status;
+    const [behind] = [...up].find(([, best]) => (best.term === term ? best.index : 0) < commitIndex) ?? [];
+    return behind && `The leader has committed index ${commitIndex}. At the end of the run, ${behind} still lacks it.`;
   },
 });

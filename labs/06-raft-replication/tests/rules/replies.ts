@@ -5,8 +5,10 @@ import {
   type Cluster,
   configurationOf,
   describeVotes,
+  isJudged,
   isQuorum,
   type ReplicationOutput,
+  type Snapshot,
   type StoredLog,
 } from '#lab/shared/raft';
 import { isNoop, nameOf, quoted } from './entries.ts';
@@ -37,7 +39,7 @@ export class Operations {
 /** The state of the store after every entry that any server has applied. */
 class Truth {
   readonly operations = new Operations();
-  readonly store = new StateMachine();
+  store = new StateMachine();
   /** By key: every value that it has had. */
   readonly values = new Map<string, string[]>();
   /** By key: the last request that retried a command on it, or arrived after its client had moved on. */
@@ -52,7 +54,18 @@ class Truth {
     if (index <= this.applied || command.type !== 'client') return;
     this.applied = index;
     this.store.apply(command);
-    const { key } = command.op;
+    this.noteValue(command.op.key);
+  }
+
+  /** The snapshot of a played leader may cover entries that no judged server has applied. */
+  install({ lastIncludedIndex, data }: Snapshot): void {
+    if (lastIncludedIndex <= this.applied) return;
+    this.applied = lastIncludedIndex;
+    this.store = new StateMachine(data);
+    for (const { key } of data.store) this.noteValue(key);
+  }
+
+  private noteValue(key: string): void {
     if (!this.values.has(key)) this.values.set(key, []);
     this.values.get(key)?.push(this.store.read(key));
   }
@@ -82,6 +95,9 @@ const replyRule = ({ judge, ...rule }: ReplyRule) =>
     shared: () => new Truth(),
     on: {
       request: (fact, _, truth) => truth.ask(fact),
+      deliver({ from, message }, _, truth) {
+        if (message.type === 'installSnapshot' && !isJudged(from)) truth.install(message);
+      },
       output(fact, { memory }, truth) {
         if (fact.value.type === 'applied') truth.apply(fact.value);
         else if (fact.value.type === 'reply') memory.push(fact);

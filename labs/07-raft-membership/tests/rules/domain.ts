@@ -1,6 +1,6 @@
 /** What the handout promises about the worlds of this lab. Storms draw from it. */
 import { typed, type WorldPlan } from '#course';
-import { promises as ofReplication } from '#lab/06-raft-replication';
+import { ranges as ofReplication } from '#lab/06-raft-replication';
 import type { MembershipTypes } from './requests.ts';
 
 const { domain } = typed<MembershipTypes>();

@@ -1,0 +1,97 @@
+/** Sizes, counters and client requests for storms. */
+import type { Draw } from '#course';
+import type { ClientRequest, Command } from '#lab/shared/raft';
+import { LARGE } from './domain.ts';
+import { append, cas, put, read } from './scripts.ts';
+import { StateMachine } from './state-machine.ts';
+
+/** From 1 to `most`. One draw in seven is `most`; of the others, most are small, because large worlds are slow. */
+export function sizeUpTo(draw: Draw, most: number, key: string): number {
+  if (draw.chance('largest', key) < 1 / 7) return most;
+  return Math.ceil((most * draw.between(0.5, 1, 'size', key)) / (1 << draw.integer(1, 8, 'halved', key)));
+}
+
+const BOUNDARIES = [10, 100, 256, 1000, 65_536, 0x8000_0000, LARGE.counter, 256 * LARGE.counter];
+
+/** Where a counter starts: at 0, or just before it needs another digit or a wider type. */
+export const counterStart = (draw: Draw, key: string): number =>
+  draw.chance('from zero', key) < 0.35 ? 0 : draw.pick(BOUNDARIES, 'boundary', key) - draw.integer(1, 9, 'below', key);
+
+/** Names that collide with each other when they are joined to a seq, or with the keys of an ordinary object. */
+const NAMES = [['ann'], ['ann', 'bob', 'cy'], ['1', '11', ''], ['__proto__', 'constructor'], ['a', 'a:1', 'a 1', 'A']];
+const KEYS = [['x'], ['x', ''], ['__proto__', 'toString'], ['x', 'X', '0', '00']];
+
+export const commandOf = ({ client, seq, op }: Extract<ClientRequest, { type: 'command' }>): Command => ({
+  type: 'client',
+  client,
+  seq,
+  op,
+});
+
+/**
+ * Clients that do not wait for replies. A few regular ones collide on a few keys, and any number of others come once or
+ * twice, each with a key of its own. Some requests are retries, and some arrive after their client has moved on.
+ */
+export class Crowd {
+  private readonly draw: Draw;
+  private readonly name: string;
+  private readonly regulars: readonly string[];
+  private readonly keys: readonly string[];
+  private readonly firstSeq: number;
+  private readonly asked: ClientRequest[] = [];
+  /** Each client's last operation. */
+  readonly latest = new Map<string, ClientRequest>();
+  /** The store if every command takes effect in order, so that some cas operations succeed. */
+  readonly expected = new StateMachine();
+
+  /** Two crowds have no client in common if their names differ and at most one has unusual names. */
+  constructor(draw: Draw, name: string, hasUnusualNames = true) {
+    this.draw = draw;
+    this.name = name;
+    this.regulars = hasUnusualNames ? draw.pick(NAMES, 'regulars') : [`${name}a`, `${name}b`];
+    this.keys = draw.pick(KEYS, 'keys');
+    this.firstSeq = counterStart(draw, `seq of ${name}`);
+  }
+
+  /** The first command of a new client, on a new key. */
+  newcomer(): Extract<ClientRequest, { type: 'command' }> {
+    const nth = this.asked.length;
+    const op = { type: 'append', key: `k${nth}`, value: `${nth}` } as const;
+    return this.noted({ type: 'command', client: `${this.name}${nth}`, seq: this.firstSeq + 1, op });
+  }
+
+  /** Whether the client has not moved on from this request. */
+  isLatest({ client, seq }: ClientRequest): boolean {
+    return seq >= (this.latest.get(client)?.seq ?? 0);
+  }
+
+  /** The arguments are probabilities. With `reads` 1, there are no retries of commands either. */
+  next(reads: number, newcomers = 0.1, retries = 0.2): ClientRequest {
+    const { draw, name, asked } = this;
+    const nth = asked.length;
+    const happens = (chance: number, key: string) => draw.chance(key, name, nth) < chance;
+    const pick = <T>(list: readonly T[], key: string) => draw.pick(list, key, name, nth);
+    // A cache forgets the oldest requests, and a bounded copy leaves out the newest.
+    const earlier = nth === 0 ? undefined : pick(pick([asked.slice(-3), asked.slice(0, 3), asked], 'age'), 'earlier');
+    if (earlier !== undefined && reads < 1 && happens(retries, 'again')) return this.noted(earlier);
+    const [isRead, isNew] = [happens(reads, 'read'), happens(newcomers, 'new')];
+    if (isNew && !isRead) return this.newcomer();
+    const client = isNew ? `${name}${nth}` : pick(this.regulars, 'client');
+    const seq = (this.latest.get(client)?.seq ?? this.firstSeq) + pick([1, 1, 1, 1, 2, 9], 'seq');
+    const earlierKey = earlier?.type === 'command' ? earlier.op.key : earlier?.key;
+    const key = earlierKey !== undefined && happens(0.5, 'same key') ? earlierKey : pick(this.keys, 'key');
+    if (isRead) return this.noted(read(client, seq, key));
+    const value = happens(0.02, 'long') ? `${nth}`.padStart(LARGE.value, 'v') : pick(['', 'a', 'b', `${nth}`], 'value');
+    const old = happens(0.6, 'succeeds') ? this.expected.read(key) : pick(['', 'a'], 'old');
+    const commands = [put(client, seq, value, key), append(client, seq, value, key), cas(client, seq, old, value, key)];
+    return this.noted(pick(commands, 'op'));
+  }
+
+  private noted<R extends ClientRequest>(request: R): R {
+    const { client, seq } = request;
+    this.asked.push(request);
+    if (seq > (this.latest.get(client)?.seq ?? 0)) this.latest.set(client, request);
+    if (request.type === 'command') this.expected.apply({ ...request, type: 'client' });
+    return request;
+  }
+}

@@ -1,0 +1,103 @@
+/**
+ * The handout's deadlines in heartbeat intervals, for storms with one leader, short round trips and fast disks. Unlike a
+ * rule that is judged at the end, they also hold under a load that never rests.
+ */
+import { type NodeId, type PropertyContext, type Ref, type Rule, Violation } from '#course';
+import { lastIndexOf, type ReplicationStatus } from '#lab/shared/raft';
+import { Matches } from './commits.ts';
+import { commitLatency } from './latency.ts';
+import { logRule, optionsOf, type RaftFacts, type ReplicationTypes, ruleOf } from './log-rule.ts';
+import { clientsAnswered, followerRepaired, LATECOMER } from './progress.ts';
+
+interface Deadline {
+  readonly context: PropertyContext<ReplicationTypes>;
+  /** The status of each server that is up. */
+  readonly up: Map<NodeId, ReplicationStatus>;
+  /** `by` is in µs. Undefined until the clock starts, and null once nothing is owed. */
+  owed?: { readonly index: number; readonly ms: number; readonly by: number; readonly ref: Ref } | null;
+}
+
+const shared = (context: PropertyContext<ReplicationTypes>): Deadline => ({ context, up: new Map() });
+
+/** Nothing is owed once the leader steps down, which it may do when it does not hear from a majority. */
+const followServers = {
+  crash({ node }: RaftFacts['crash'], _: unknown, { up }: Deadline): void {
+    up.delete(node);
+  },
+  status({ node, before, after }: RaftFacts['status'], _: unknown, deadline: Deadline): void {
+    deadline.up.set(node, after);
+    if (before?.role === 'leader' && after.role !== 'leader') deadline.owed = null;
+  },
+};
+
+/** A follower has this many heartbeat intervals to catch up on this many entries. */
+const [INTERVALS, ENTRIES] = [20, 400];
+
+export const repairedInTime = logRule({
+  ...ruleOf(followerRepaired),
+  goal: 'all followers catch up after the network heals',
+  shared,
+  on: {
+    ...followServers,
+    handled({ node, at, ref, after }, { log }, deadline) {
+      const { context, up, owed } = deadline;
+      if (owed === null || at <= 1000 * (context.healAt ?? 0)) return false;
+      if (owed === undefined) {
+        if (after.role !== 'leader') return false;
+        const ms = optionsOf(context, node).heartbeatInterval * INTERVALS * Math.max(1, lastIndexOf(log) / ENTRIES);
+        deadline.owed = { index: after.commitIndex, ms, by: at + 1000 * ms, ref };
+        return false;
+      }
+      const [behind, status] = [...up].find(([, { commitIndex }]) => commitIndex < owed.index) ?? [];
+      if (status === undefined) deadline.owed = null;
+      if (status === undefined || at <= owed.by) return status === undefined;
+      const because =
+        `When the network healed, the leader had committed index ${owed.index}. ` +
+        `${Math.round(owed.ms)} ms later, ${behind} has commitIndex ${status.commitIndex}.`;
+      return new Violation(because, owed.ref, ref);
+    },
+  },
+});
+
+/**
+ * Times the latecomer's request if it finds the leader idle. `intervals` gives the deadline for a request, if this rule
+ * has one.
+ */
+const inTime = (rule: Rule, output: 'applied' | 'reply', intervals: { command: number; read?: number }) =>
+  logRule({
+    ...rule,
+    goal: 'an idle leader serves a request while others follow',
+    memory: () => new Matches(),
+    shared,
+    on: {
+      ...followServers,
+      deliver: (fact, { memory }) => memory.add(fact),
+      request({ node, at, ref, request }, { log, memory }, deadline) {
+        const { context, up } = deadline;
+        const [status, index, allowed] = [up.get(node), lastIndexOf(log), intervals[request.type]];
+        if (request.client !== LATECOMER || deadline.owed !== undefined || allowed === undefined) return;
+        if (status?.role !== 'leader' || status.commitIndex < index) return;
+        if (memory.followersWith(index, status.term).length + 1 < up.size) return;
+        const ms = allowed * optionsOf(context, node).heartbeatInterval;
+        deadline.owed = { index, ms, by: at + 1000 * ms, ref };
+      },
+      output({ value }, _, deadline) {
+        const about = value.type === 'applied' ? value.command : value;
+        if (value.type !== output || !('client' in about) || about.client !== LATECOMER) return false;
+        deadline.owed = null;
+        return true;
+      },
+      handled({ at, ref }, _, { owed }) {
+        if (!owed || at <= owed.by) return false;
+        const because =
+          `The leader was idle when the request from ${LATECOMER} arrived. ` +
+          `${Math.round(owed.ms)} ms later it has still not ${output === 'reply' ? 'replied' : 'applied the command'}.`;
+        return new Violation(because, owed.ref, ref);
+      },
+    },
+  });
+
+export const answeredInTime = inTime(ruleOf(clientsAnswered), 'reply', { command: 4, read: 4 });
+
+/** Half an interval, a round trip, and a little for rounding. */
+export const appliedInTime = inTime(commitLatency, 'applied', { command: 1 / 2 + 1 / 25 + 1 / 100 });

@@ -1,0 +1,215 @@
+/**
+ * A world for storms in which s1 leads throughout, starts with a long log, and is never left in peace. A backlog builds
+ * up while followers are away, and requests keep arriving until they have caught up. No client retries for lack of a
+ * reply.
+ */
+import {
+  type Draw,
+  type Fault,
+  type Mixture,
+  type NodePlan,
+  type PlannedWorld,
+  type Test,
+  typed,
+  type Workload,
+  type WorkloadRequest,
+} from '#course';
+import * as raft from '#lab/06-raft-replication';
+
+const { endsWhen, workload } = typed<raft.ReplicationTypes>();
+
+/** How long the handout lets a server be down, and the election timeout of the followers, in ms. */
+const [OUTAGE, PATIENT] = [60_000, 1200];
+/** A stream gives up after this many requests, which is later than the deadline that it tests. */
+const STREAM_MAX = 900;
+
+interface Load {
+  /** The requests that arrive before the network heals. */
+  readonly backlog: readonly WorkloadRequest[];
+  readonly crowd: raft.Crowd;
+  readonly reads: number;
+  readonly interval: number;
+  readonly healAt: number;
+  readonly followers: readonly string[];
+  /** How long the cluster is idle before the latecomer's request, in ms. */
+  readonly rest: number;
+}
+
+interface Clients {
+  /** The first stream lasts until the followers have caught up, and the second until the latecomer has its reply. */
+  phase: 'faults' | 'repair' | 'drain' | 'rest' | 'latecomer' | 'done';
+  streamed: number;
+  /** The last index that s1 has applied, until the network heals. */
+  owed: number;
+  readonly behind: Set<string>;
+  /** By client: the seq of the operation in a stream for which it is waiting. */
+  readonly open: Map<string, number>;
+}
+
+function clientsOf(draw: Draw, load: Load): Workload<Clients> {
+  const { backlog, crowd, reads, interval, healAt, followers, rest } = load;
+  const gaps = {
+    repair: draw.pick([1 / 40, 1 / 40, 1 / 5], 'repair'),
+    latecomer: 1 / draw.pick([20, 100, 700], 'late'),
+  };
+  const late = reads > 0 && draw.chance('late read') < 0.4 ? raft.read : raft.put;
+  /** A stream always has a few commands, because only `applied` shows that a follower has caught up. */
+  const streamed = (nth: number) => (nth % 32 === 1 ? crowd.newcomer() : crowd.next(reads));
+
+  function ask(state: Clients, request: raft.ClientRequest, gap: number) {
+    if (crowd.isLatest(request)) state.open.set(request.client, request.seq);
+    const optional = request.client !== raft.LATECOMER;
+    const wake = [{ after: gap * interval, key: 'stream' }];
+    return { state, requests: [{ node: 's1', after: 0, request, optional }], wake };
+  }
+
+  function settle(state: Clients) {
+    if (state.phase !== 'drain' || state.open.size > 0) return { state };
+    state.phase = 'rest';
+    return { state, wake: [{ after: rest, key: 'latecomer' }] };
+  }
+
+  return workload<Clients>({
+    init: () => ({
+      state: { phase: 'faults', streamed: 0, owed: 0, behind: new Set(followers), open: new Map() },
+      requests: backlog,
+      wake: [{ after: healAt, key: 'repair' }],
+    }),
+    onTime(state, key) {
+      if (key === 'repair' || key === 'latecomer') state.phase = key;
+      if (key === 'latecomer') {
+        state.streamed = STREAM_MAX;
+        return ask(state, late(raft.LATECOMER, 1, 'x'), gaps.latecomer);
+      }
+      const isRepair = state.phase === 'repair';
+      const goesOn = isRepair ? state.behind.size > 0 : state.open.has(raft.LATECOMER);
+      if (goesOn && ++state.streamed % STREAM_MAX > 0)
+        return ask(state, streamed(state.streamed), isRepair ? gaps.repair : gaps.latecomer);
+      state.phase = isRepair ? 'drain' : 'done';
+      if (isRepair) return settle(state);
+      // Whatever the store and the sessions have lost by now shows in the results of these requests.
+      const requests = Array.from({ length: 12 }, () => crowd.next(reads / 2, 0, 0.5));
+      for (const it of requests) if (crowd.isLatest(it)) state.open.set(it.client, it.seq);
+      return {
+        state,
+        requests: requests.map((request, i) => ({ node: 's1', after: i / 100, request, optional: true })),
+      };
+    },
+    onOutput(state, node, output) {
+      if (output.type === 'applied' && state.phase === 'faults' && node === 's1') state.owed = output.index;
+      if (output.type === 'applied' && state.phase === 'repair' && output.index > state.owed) state.behind.delete(node);
+      if (output.type !== 'applied' && state.open.get(output.client) === output.seq) state.open.delete(output.client);
+      return settle(state);
+    },
+    /** A shrunk run must not wait for its reply. */
+    onLeftOut(state, { request }) {
+      state.open.delete(request.client);
+      return { state };
+    },
+  });
+}
+
+/** s1 has a command from each of many clients, in few or many terms. Another server has a prefix, and perhaps a tail. */
+function withLogs(draw: Draw, nodes: readonly NodePlan[], crowd: raft.Crowd, length: number): NodePlan[] {
+  const perTerm = draw.pick([2, 7, 40, 300], 'per term');
+  const termAt = (index: number) => Math.ceil(index / perTerm);
+  const log = Array.from({ length }, (_, i) => ({ term: termAt(i + 1), command: raft.commandOf(crowd.newcomer()) }));
+  const keys = [['hardState', { currentTerm: termAt(length), votedFor: null }]] as const;
+  return nodes.map((node, place) => {
+    const lacks = place === 0 ? 0 : draw.pick([0, 0, 3, draw.integer(0, length, 'lacks', place), length], 'has', place);
+    const entries: raft.Entry[] = log.slice(0, Math.max(0, length - lacks));
+    // The leader of the last term in its prefix may have gone on, without reaching anybody else.
+    const { term = 0 } = entries.at(-1) ?? {};
+    if (term > 0 && term < termAt(length) && draw.chance('tail', place) < 0.6) {
+      entries.push(...log.slice(entries.length, term * perTerm));
+      const end = draw.integer(entries.length, length, 'tail ends', place);
+      while (entries.length < end) entries.push(raft.oldEntry(entries.length + 1, term));
+    }
+    return { ...node, storage: { keys, logs: entries.length === 0 ? [] : [['log', 1, entries]] } };
+  });
+}
+
+/** Each run is large in one way at most, since the costs would multiply. */
+function underLoad(draw: Draw, has: Mixture, hasSnapshots: boolean): PlannedWorld {
+  const large = has('stored logs') ? draw.pick(['log', 'log', 'backlog', 'outage'], 'large') : 'backlog';
+  const size = draw.pick(large === 'outage' ? [2, 2, 3] : [1, 2, 2, 2, 3, 3, 3, 3, 4], 'servers');
+  const interval = large === 'outage' ? draw.pick([20, 70, 300], 'slow') : draw.pick([20, 20, 45, 100], 'fast');
+  const timeout = Math.min(PATIENT - 2 * interval, Math.max(90, interval * draw.pick([2, 5, 55], 'timeout')));
+  const length = raft.sizeUpTo(draw, large === 'log' ? raft.LARGE.entries : 12, 'log');
+  const backlog =
+    large === 'backlog' ? raft.sizeUpTo(draw, raft.LARGE.backlog, 'backlog') : draw.integer(10, 40, 'few');
+  const isSmall = has('small batches') && length < 200;
+  const compactAfter = Math.min(30, Math.max(draw.integer(1, 12, 'compact'), Math.ceil((length + backlog) / 12)));
+  const setup = {
+    heartbeatInterval: interval,
+    maxEntries: isSmall ? draw.pick([1, 2, 5, 17], 'batch') : raft.promises.maxEntries.to,
+    compactAfter: hasSnapshots ? compactAfter : null,
+  };
+  const crowd = new raft.Crowd(draw, 'c');
+  const plain = raft.servers([{ ...setup, ...raft.timeout(timeout) }, ...Array(size - 1).fill(setup)]);
+  const nodes = has('stored logs') ? withLogs(draw, plain, crowd, length) : plain;
+  const followers = nodes.slice(1).map(({ id }) => id);
+
+  // A leader may drop reads until it has committed an entry, and the handout gives it this long for a first command.
+  const first = { after: timeout + interval, node: 's1', request: crowd.newcomer() };
+  const start = first.after + interval * (4 + length / 20);
+  const reads = has('reads') ? draw.pick([0.3, 0.7, 1], 'reads') : 0;
+  const newcomers = draw.pick([0.1, 0.9], 'newcomers');
+  // Followers that are cut off must not time out.
+  const gap = Math.min(interval / draw.pick([3, 20, 100, 1000], 'gap'), Math.max(1, 900 - 2 * interval) / backlog);
+  const requests = Array.from({ length: backlog - 1 }, (_, i) => ({
+    after: start + (i + 1) * gap,
+    optional: true,
+    node: 's1',
+    request: crowd.next(reads, newcomers),
+  }));
+  const idle =
+    large === 'outage' ? Math.min(OUTAGE - 1000, interval * draw.integer(1, interval === 300 ? 9 : 900, 'idle')) : 0;
+  const healAt = start + backlog * gap + idle + interval * draw.between(0, 0.2, 'heals');
+  const faults = followers.flatMap((node, place): Fault[] => {
+    const at = start + gap * backlog * draw.pick([0, 0, 0, 0.5], 'leaves', place);
+    const lasts = { kind: 'partition', at, for: healAt - at, oneWay: true } as const;
+    const crash = { kind: 'crash', node, at, u: draw.chance('u', place), waitMs: gap / 2 } as const;
+    const unheard = { ...lasts, sides: [[node], ['s1']] } as const;
+    const away = [crash, unheard, idle > 0 ? crash : ({ ...lasts, sides: [['s1'], [node]] } as const)];
+    return place === 0 || draw.chance('fails', place) < 0.3 ? [draw.pick<Fault>(away, 'fault', place)] : [];
+  });
+  // At least as long as a read may take. With slow heartbeats, more than a minute, which sessions must outlast.
+  const rest = interval * (interval === 300 ? draw.integer(205, 260, 'rest') : draw.between(4, 5, 'rest'));
+  const isOver = (statuses: readonly (raft.ReplicationStatus | null)[], { phase, open }: Clients) =>
+    phase === 'done' && open.size === 0 && new Set(statuses.map((it) => it?.commitIndex)).size === 1;
+  return {
+    plan: {
+      nodes,
+      faults,
+      network: { delay: [interval / 60, interval / 50] },
+      healAt,
+      // Long enough to send every entry in a round trip of its own.
+      until: healAt + rest + 400 * interval,
+      endsWhen: endsWhen({ holds: isOver, for: 0 }),
+    },
+    workload: clientsOf(draw, { backlog: [first, ...requests], crowd, reads, interval, healAt, followers, rest }),
+  };
+}
+
+const features = ['small batches', 'stored logs', 'reads', 'large counters'];
+
+export const loadTests: readonly Test[] = [
+  raft.partC.storm({
+    id: 'load-storm',
+    title: 'a leader with a long log builds up a backlog while followers are away, and requests never stop arriving',
+    properties: raft.stormRules.loadC,
+    seeds: 100,
+    features,
+    world: (draw, has) => underLoad(draw, has, false),
+  }),
+
+  raft.partD.storm({
+    id: 'snapshot-load-storm',
+    title: 'a leader compacts a long log while followers are away, and requests never stop arriving',
+    properties: raft.stormRules.loadD,
+    seeds: 40,
+    features: [...features, 'snapshots'],
+    world: (draw, has) => underLoad(draw, has, true),
+  }),
+];
