@@ -26,10 +26,10 @@ const withoutSnapshots: [string, string][] = [['compactAfter !== null', 'false']
 const withoutNext: [string, string][] = [[' && (next === null || hasMajorityOf(next))', '']];
 
 test.each([
-  ['A', 45, `${JOINT} || ${LEAVES} || request.type === 'transfer'`, withoutC, withoutSnapshots],
-  ['B', 25, `${JOINT} || ${LEAVES}`, withoutC, withoutSnapshots],
+  ['A', 46, `${JOINT} || ${LEAVES} || request.type === 'transfer'`, withoutC, withoutSnapshots],
+  ['B', 24, `${JOINT} || ${LEAVES}`, withoutC, withoutSnapshots],
   ['C', 30, JOINT, [], withoutSnapshots],
-  ['E', 5, JOINT, [], []],
+  ['E', 6, JOINT, [], []],
 ])('part %s earns its %i points without the later parts', async (part, points, later, server, replica) => {
   const edits = {
     'membership.ts': lacking(later),
@@ -84,7 +84,7 @@ test('a message that our server cannot use is reported as the rule that it viola
   const program = programOf({ kind: 'solution' }, { 'leader.ts': [beyond] });
   const [result] = (await reportOf({ program, test: 'two-of-ours' })).tests;
   expect(result?.counterexample).toMatchObject({
-    property: 'wire-rules-kept',
+    property: 'earlier-safety-kept',
     because: expect.stringContaining('This is entries-sent from lab 06.'),
   });
 });
@@ -127,7 +127,7 @@ test('our server never throws on a message, since a student would be shown its e
   const programs = await correctPrograms(lab);
   const survives = fc.property(fc.boolean(), fc.array(step, { maxLength: 20, size: 'max' }), (leads, script) => {
     const nodes = raft.machines('s1 p1 p2', raft.configuration('s1 p1', 'p2'));
-    const scenario = raft.harmA.scenario({
+    const scenario = raft.harmIn('A').scenario({
       id: 'any',
       title: '',
       about: raft.earlierRules.liveness,

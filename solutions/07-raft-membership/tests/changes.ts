@@ -19,6 +19,7 @@ export const changeTests: readonly Test[] = [
       releaseAll,
       ...raft.commits('s1', put('ann', 1, 'a')),
       ...orders('s1', addLearner(2, 's3')),
+      ...orders('s1', remove(3, 's2')),
     ],
   }),
 
@@ -31,7 +32,8 @@ export const changeTests: readonly Test[] = [
       ...takesOffice('s1'),
       hold({ type: 'appendEntries', to: 's2' }),
       ...raft.leadsAgain(2),
-      ...requests('s1', addLearner(1, 'p2')),
+      ...requests('s1', remove(1, 'p1')),
+      ...requests('s1', addLearner(3, 'p2')),
       releaseAll,
       ...raft.commits('s1', put('bob', 1, 'b')),
       ...orders('s1', remove(2, 'p1')),
@@ -65,6 +67,7 @@ export const changeTests: readonly Test[] = [
       'each kind of change is made while there is a learner that it does not name; ' +
       'one learner is removed while its promotion waits',
     about: raft.changeAsAsked,
+    also: [raft.learnersAsAsked, raft.everyChangeWaits],
     nodes: machines('s1 s2 s3 p1', configuration('s1', 's2 p1')),
     script: [
       ...takesOffice('s1'),
@@ -119,6 +122,7 @@ export const changeTests: readonly Test[] = [
     id: 'answers-across-terms',
     title: 'a leader is deposed with an open change; it is asked as a follower, and again when it leads',
     about: raft.answersTrue,
+    also: [raft.reasonsAccurate],
     nodes: machines('s1 s2 p1 p2', configuration('s1 s2 p1')),
     script: [
       ...takesOffice('s1'),

@@ -2,20 +2,8 @@
 import { steps, type Test } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
-const {
-  change,
-  commits,
-  configuration,
-  cutOff,
-  leaderOf,
-  machines,
-  orders,
-  put,
-  reboots,
-  reconnect,
-  takesOffice,
-  tries,
-} = raft;
+const { change, commits, configuration, cutOff, leaderOf, machines, put, reboots, reconnect, takesOffice, tries } =
+  raft;
 const { scenario, storm } = raft.partA;
 const { hold, wait } = steps;
 
@@ -26,6 +14,11 @@ const second = leaderOf('p2', 2, [1, withLearner, 2, change(2, 's1 p2 p3 p4', 'p
 const third = leaderOf('p3', 3, [1, withLearner, 2, 3]);
 
 export const countingTests: readonly Test[] = [
+  raft.quorumTest(
+    { id: 'quorums-suffice', title: 'isQuorum must recognise a bare majority', part: 'A', ownRule: raft.ofSufficing },
+    false,
+  ),
+
   scenario({
     id: 'rolled-back-twice',
     title: 'two leaders in a row overwrite a follower’s configuration; it has restarted before the first',
@@ -54,6 +47,7 @@ export const countingTests: readonly Test[] = [
     id: 'four-voters-elect',
     title: 'a candidate whose log has grown the cluster from three voters to four receives its votes one at a time',
     about: raft.electedByQuorum,
+    also: [raft.quorumSuffices],
     nodes: machines('s1 p1 p2 p3 p4 p5 p6', configuration('s1 p1 p2', 'p3 p4 p5'), {
       s1: { log: [1, change(1, 's1 p1 p2 p3', 'p4 p5')] },
     }),
@@ -84,43 +78,40 @@ export const countingTests: readonly Test[] = [
 
   scenario({
     id: 'new-quorum-at-once',
-    title:
-      'the entry that adds a second voter does not reach that voter; ' +
-      'later only a server that is being removed acknowledges a command',
+    title: 'a new leader has inherited the entry that adds a second voter, which answers only later',
     about: raft.commitByQuorum,
-    nodes: machines('s1 s2 s3', configuration('s1', 's2 s3')),
+    nodes: machines('s1 s2', configuration('s1', 's2'), { s1: { log: [1, change(1, 's1 s2')] } }),
     script: [
-      ...takesOffice('s1'),
-      raft.learnersKeepUp,
-      hold({ to: 's2', where: raft.carriesChange }),
-      steps.ask('s1', raft.promote(1, 's2')),
-      steps.may(steps.sent({ where: raft.carriesChange }), raft.PROMOTION),
-      wait(raft.MOMENT),
+      hold({ type: 'appendEntries' }),
+      raft.leads('s1'),
+      ...tries('s1', put('ann', 1, 'a')),
       steps.releaseAll,
-      steps.may(raft.answers('s1', raft.promote(1, 's2')), raft.PROMOTION),
-      ...orders('s1', raft.promote(2, 's3')),
-      hold({ to: 's2' }),
-      hold({ from: 's3' }),
-      ...tries('s1', put('bob', 1, 'b')),
-      ...raft.requests('s1', raft.remove(3, 's3')),
-      steps.release({ from: 's3' }),
-      wait(raft.MOMENT),
+      wait(raft.PATIENCE),
     ],
   }),
 
   scenario({
+    id: 'old-entry-on-all-voters',
+    title: 'an entry from an earlier term reaches every voter before the leader’s own does, and there is a learner',
+    about: raft.earlierRules.safety,
+    nodes: machines('s1 s2 s3', configuration('s1 s2', 's3'), { s1: { log: [1], maxEntries: 1 } }),
+    script: [hold({ to: 's3' }), ...takesOffice('s1')],
+  }),
+
+  scenario({
     id: 'learners-confirm-nothing',
-    title: 'a leader that reaches only its learners is asked to read',
+    title: 'a leader that reaches only its learner is replaced, and then asked to read',
     about: raft.readByQuorum,
-    nodes: machines('s1 s2 s3 s4', configuration('s1 s2', 's3 s4'), { s1: raft.timeout(400) }),
+    nodes: machines('s1 s2 s3 s4', configuration('s1 s2 s3', 's4'), { s2: raft.timeout(400) }),
     script: [
       ...takesOffice('s1'),
-      hold({ to: 's2' }),
-      steps.ask('s1', raft.read('bob', 1)),
-      wait(raft.INTERVAL + raft.MOMENT),
-      steps.releaseAll,
-      wait(raft.MOMENT),
-      ...raft.asks('s1', raft.read('bob', 2)),
+      hold({ from: ['s1', 's4'], to: ['s2', 's3'] }),
+      hold({ from: ['s2', 's3'], to: ['s1', 's4'] }),
+      ...reboots('s3'),
+      raft.leads('s2'),
+      ...raft.asks('s2', put('bob', 1, 'b')),
+      ...raft.asks('s1', raft.read('cy', 1)),
+      ...raft.asks('s2', raft.read('dee', 1)),
     ],
   }),
 
@@ -164,10 +155,12 @@ export const countingTests: readonly Test[] = [
     id: 'stranger-leads',
     title: 'a voter that has missed two changes is asked for its vote by the new server, and then receives its entries',
     about: raft.anybodyAnswered,
+    also: [raft.anyLeaderAnswered],
     nodes: machines('s1 p1 p2 p3', configuration('s1 p1 p2')),
     script: [
       ...raft.says('p3', raft.requestVote(2, [1, 1, 1])),
       ...leaderOf('p3', 2, [1, change(1, 's1 p1 p2', 'p3'), change(1, 's1 p1 p2 p3')])(0, 3),
+      wait(250),
     ],
   }),
 

@@ -36,7 +36,7 @@ const oneSideFirst = (late: readonly string[]) => ({
 
 /** s1 goes from {s1,s2} to {s1,s3}, and does `meanwhile` when the joint entry has not reached `silent`. */
 const whileJoint = (silent: string, meanwhile: readonly Step[]) => ({
-  about: raft.earlierRules.liveness,
+  about: raft.earlierRules.safety,
   nodes: machines('s1 s2 s3', configuration('s1 s2', 's3'), { all }),
   script: [
     ...takesOffice('s1'),
@@ -59,6 +59,15 @@ export const jointTests: readonly Test[] = [
     },
     true,
   ),
+  raft.quorumTest(
+    {
+      id: 'joint-quorums-suffice',
+      title: 'isQuorum must recognise a majority of both lists',
+      part: 'D',
+      ownRule: raft.ofSufficing,
+    },
+    true,
+  ),
 
   scenario({
     id: 'old-voters-first',
@@ -71,12 +80,20 @@ export const jointTests: readonly Test[] = [
     ...oneSideFirst(OLD),
   }),
 
-  raft.harmD.scenario({
+  raft.harmIn('D').scenario({
     id: 'figure-10',
     title: 'from three voters to five in one change, while the leader and both learners are cut off',
-    about: raft.jointOverlap,
-    nodes: growing([], OLD, true),
+    about: raft.quorumsOverlap,
+    nodes: growing([], OLD, all),
     script: splits(OLD, pushes(reconfigure(1, 's1 s2 s3 s4 s5'))),
+  }),
+
+  raft.harmIn('D').scenario({
+    id: 'old-voters-left-behind',
+    title: 'the two old voters that are leaving have only the joint configuration, and are cut off',
+    about: raft.quorumsOverlap,
+    nodes: growing([joint], OLD, all),
+    script: splits(OLD, tries('s1', put('ann', 1, 'a'))),
   }),
 
   scenario({
@@ -144,13 +161,13 @@ export const jointTests: readonly Test[] = [
   scenario({
     id: 'change-behind-second-step',
     title: 'a new leader completes a joint configuration, and is asked for a change before that entry is committed',
-    about: raft.earlierRules.liveness,
+    about: raft.earlierRules.safety,
     nodes: machines('s1 s2 p1', configuration('s1', 's2'), { all: { ...all, log: [1, change(1, 's1 + s1 s2')] } }),
     script: [
       hold({ where: raft.carriesChange }),
       raft.leads('s1'),
       steps.may(steps.sent({ where: raft.carriesChange }), raft.JOINT),
-      ...raft.requests('s1', raft.addLearner(1, 'p1')),
+      ...raft.requests('s1', raft.remove(1, 's2')),
     ],
   }),
 

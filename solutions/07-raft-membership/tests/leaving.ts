@@ -37,6 +37,23 @@ export const leavingTests: readonly Test[] = [
     ],
   }),
 
+  raft.harmIn('C').scenario({
+    id: 'outsider-and-one-voter',
+    title: 'an outsider’s entries reach one of its three voters, and the other two hold an election',
+    about: raft.quorumsOverlap,
+    nodes: machines('s1 s2 s3 s4', configuration('s1 s2 s3 s4'), {
+      all: { ...all, log: [1, change(1, 's2 s3 s4')] },
+      s3: raft.timeout(400),
+    }),
+    script: [
+      hold({ from: 's1', to: ['s3', 's4'], type: 'appendEntries' }),
+      raft.leads('s1'),
+      ...tries('s1', put('ann', 1, 'a')),
+      crash('s1'),
+      raft.leads('s3'),
+    ],
+  }),
+
   scenario({
     id: 'outsider-leads-on',
     title: 'an outsider wins, and has to wait for one of its voters',
@@ -76,7 +93,7 @@ export const leavingTests: readonly Test[] = [
     title:
       'the leader of two servers has appended its own removal, which the other does not receive; ' +
       'it is asked to read',
-    about: raft.earlierRules.liveness,
+    about: raft.earlierRules.safety,
     nodes: machines('s1 s2', configuration('s1 s2'), { all }),
     script: [
       ...takesOffice('s1'),

@@ -16,9 +16,9 @@ const FIVE = ['s1', 's2', 's3', 's4', 's5'];
  * Five servers, of which s4 and s5 were learners at first. Those on the far side of the cut time out soon after s1 has
  * won.
  */
-export const growing = (log: readonly raft.Entry[], [rival = '', ...others]: readonly string[], checkQuorum = false) =>
+export const growing = (log: readonly raft.Entry[], [rival = '', ...others]: readonly string[], all = {}) =>
   machines(FIVE.join(' '), configuration('s1 s2 s3', 's4 s5'), {
-    all: { checkQuorum, log: [1, ...log] },
+    all: { ...all, log: [1, ...log] },
     ...Object.fromEntries(others.map((id, place) => [id, raft.timeout(260 + 50 * place)])),
     [rival]: raft.timeout(230),
   });
@@ -44,6 +44,23 @@ export const pushes = (change: raft.Change): Step[] => [
   steps.may(steps.sent({ where: raft.carriesChange }), raft.MOMENT),
   wait(2 * raft.DELAY + 1),
 ];
+/** s1 promotes both learners. Then s2 and s3, which have these options, are cut off and restart. */
+export const grownAndSplit = (ofFarSide: { checkQuorum?: boolean; compactAfter?: number }) => ({
+  about: raft.quorumsOverlap,
+  nodes: machines(FIVE.join(' '), configuration('s1 s2 s3', 's4 s5'), {
+    all: { ...ofFarSide, ...(ofFarSide.compactAfter && { compactAfter: raft.promises.compactAfter.to }) },
+    s2: { ...ofFarSide, ...raft.timeout(230) },
+    s3: { ...ofFarSide, ...raft.timeout(260) },
+  }),
+  script: [
+    ...raft.takesOffice('s1'),
+    raft.learnersKeepUp,
+    ...raft.orders('s1', promote(1, 's4')),
+    ...raft.orders('s1', promote(2, 's5')),
+    ...splits(['s2', 's3'], [...reboots('s2', 's3'), ...tries('s1', put('bob', 1, 'b'))]),
+  ],
+});
+
 const FOUR = raft.change(1, 's1 s2 s3 s4', 's5');
 
 /** The goal of a stage: this server has won this term, and has then been asked for its change. */
@@ -98,7 +115,7 @@ const threeTerms = prune({
 });
 
 export const rivalTests: readonly Test[] = [
-  raft.harmA.scenario({
+  raft.harmIn('A').scenario({
     id: 'split-at-three',
     title: 'from three voters to five: the leader and both learners are cut off before the first step',
     about: raft.quorumsOverlap,
@@ -106,7 +123,7 @@ export const rivalTests: readonly Test[] = [
     script: splits(['s2', 's3'], [...pushes(promote(1, 's4')), ...pushes(promote(2, 's5'))]),
   }),
 
-  raft.harmA.scenario({
+  raft.harmIn('A').scenario({
     id: 'split-at-four',
     title: 'from three voters to five: the same cut after the first step',
     about: raft.quorumsOverlap,
@@ -114,7 +131,7 @@ export const rivalTests: readonly Test[] = [
     script: splits(['s2', 's3'], pushes(promote(1, 's5'))),
   }),
 
-  raft.harmA.scenario({
+  raft.harmIn('A').scenario({
     id: 'split-at-five',
     title: 'from three voters to five: the leader and one old voter are cut off after the second step',
     about: raft.quorumsOverlap,
@@ -122,7 +139,7 @@ export const rivalTests: readonly Test[] = [
     script: splits(['s3', 's4', 's5'], tries('s1', put('ann', 1, 'a'))),
   }),
 
-  raft.harmA.scenario({
+  raft.harmIn('A').scenario({
     id: 'rival-removals',
     title: 'the 2015 counterexample: among four voters, two leaders in a row are each asked to remove the other',
     about: raft.quorumsOverlap,
@@ -142,7 +159,34 @@ export const rivalTests: readonly Test[] = [
     ],
   }),
 
-  raft.harmA.modelCheck({
+  raft.harmIn('A').scenario({
+    id: 'split-after-restarts',
+    title: 'three voters have become five; then two of the first three are cut off, and restart',
+    ...grownAndSplit({}),
+  }),
+
+  raft.harmIn('A').scenario({
+    id: 'removal-overwritten',
+    title: 'among four voters, one removal is overwritten; then the cluster splits in half and makes another',
+    about: raft.quorumsOverlap,
+    nodes: machines('s2 s1 s3 s4', configuration('s1 s2 s3 s4'), {
+      all: { log: [1] },
+      s1: { ...raft.timeout(400), log: [1, raft.change(1, 's1 s3 s4')] },
+    }),
+    script: [
+      ...raft.takesOffice('s2'),
+      wait(raft.INTERVAL),
+      hold({ from: ['s2', 's3'], to: ['s1', 's4'] }),
+      hold({ from: ['s1', 's4'], to: ['s2', 's3'] }),
+      ...raft.orders('s2', remove(1, 's1')),
+      wait(500),
+      ...['s1', 's2'].map(steps.crash),
+      ...raft.reconnect,
+      wait(10_000),
+    ],
+  }),
+
+  raft.harmIn('A').modelCheck({
     id: 'rival-changes',
     title: 'among four voters, two leaders in a row are each asked to remove the other: every short schedule',
     nodes: machines('s1 s2 s3 s4', configuration('s1 s2 s3 s4'), {

@@ -1,6 +1,7 @@
 /** Lab 07 E: configurations in snapshots. */
 import { type Step, steps, type Test, unscored, within } from '#course';
 import * as raft from '#lab/07-raft-membership';
+import { grownAndSplit } from './rivals.ts';
 
 const { change, configuration, leaderOf, machines, put } = raft;
 const { scenario, storm } = raft.partE;
@@ -57,7 +58,8 @@ export const snapshotTests: readonly Test[] = [
     id: 'outsider-after-snapshot',
     title:
       'the entry that made a server a voter is discarded; then it receives its own removal, which is not committed',
-    about: raft.snapshotConfiguration,
+    about: raft.earlierRules.liveness,
+    also: [raft.snapshotConfiguration],
     nodes: machines(FIVE, configuration(FOUR, 's1'), { all }),
     script: [
       ...leaderOf('p1', 1, [...promoted, change(1, FOUR)])(0, 6, 5),
@@ -101,6 +103,12 @@ export const snapshotTests: readonly Test[] = [
     about: raft.snapshotInForce,
     nodes: machines('s1 p1 p2 p3', configuration('s1 p1 p2'), { all }),
     script: raft.says('p3', raft.messagesOf(2, [1, 1, 1, 2], ['s1', 'p1', 'p2', 'p3']).snapshot(4)),
+  }),
+
+  raft.harmIn('E').scenario({
+    id: 'split-after-snapshots',
+    title: 'three voters have become five, and those entries are discarded; then two of the first three are cut off',
+    ...grownAndSplit(all),
   }),
 
   storm({

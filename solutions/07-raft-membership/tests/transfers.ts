@@ -122,7 +122,7 @@ export const transferTests: readonly Test[] = [
   scenario({
     id: 'transfer-to-a-learner',
     title: 'a follower is asked to hand over, and the leader to hand over to a learner, a non-member and itself',
-    about: raft.transferAnswersTrue,
+    about: raft.reasonsAccurate,
     nodes: machines('s1 s2 s3', configuration('s1', 's2')),
     script: [
       ...takesOffice('s1'),
@@ -137,7 +137,7 @@ export const transferTests: readonly Test[] = [
   scenario({
     id: 'transfer-after-promotion',
     title: 'four times, a transfer whose timeoutNow is lost follows a promotion, each time later',
-    about: raft.transferAnswersTrue,
+    about: raft.reasonsAccurate,
     nodes: machines('s1 s2', configuration('s1', 's2'), { s1: raft.timeout(400) }),
     script: [
       hold({ type: 'timeoutNow' }),

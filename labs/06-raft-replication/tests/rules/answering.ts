@@ -59,9 +59,10 @@ export const answering = (rule: Rule & { readonly goal: string }, judges: (handl
       const { node, from, before, after, ref } = handler;
       const { log, memory, options } = server;
       const [request, reply] = [requestIn(handler), directReply(handler, memory)];
-      if (after.term !== before.term) memory.oldest = null;
+      const isLate = ({ since }: Unanswered) => raft.isOverdue(options.heartbeatInterval / 2, since, handler, server);
+      if (after.term !== before.term && memory.oldest !== null && !isLate(memory.oldest)) memory.oldest = null;
       // Where candidates are ignored, only a reply can tell a deposed leader about the new term.
-      const isCurrent = request?.term === after.term;
+      const isCurrent = request !== undefined && request.term >= after.term;
       const isOwed = isCurrent ? after.role !== 'leader' : options.checkQuorum;
       const isJudged = request !== undefined && from !== null && isOwed && judges(handler);
       if (isJudged) {
@@ -76,7 +77,7 @@ export const answering = (rule: Rule & { readonly goal: string }, judges: (handl
         memory.oldest = null;
         return true;
       }
-      if (!raft.isOverdue(options.heartbeatInterval / 2, oldest.since, handler, server)) return false;
+      if (!isLate(oldest)) return false;
       const lacks = oldest.needed === 0 ? 'answered' : `acknowledged index ${oldest.needed}`;
       const because =
         `${receives(node, oldest.request)} from ${oldest.from}. ` +

@@ -16,7 +16,16 @@ import {
 } from '#lab/shared/raft';
 import { Agreement } from './agreement.ts';
 import { describeAt } from './entries.ts';
-import { acknowledged, hasLed, logRule, type RaftFacts, type Replica } from './log-rule.ts';
+import {
+  acknowledged,
+  hasLed,
+  logRule,
+  type RaftFacts,
+  type Replaced,
+  type Replica,
+  replacedBy,
+  stillCounts,
+} from './log-rule.ts';
 
 /** What a server's followers have acknowledged to it in the latest term that it has heard of. */
 export class Matches {
@@ -45,13 +54,20 @@ export class Matches {
 class Count extends Matches {
   /** The last index of its log when this handler started. */
   began = 0;
+  /** The configurations before its own changes that were uncommitted when this handler started. */
+  replaced: Replaced[] = [];
+
+  ended({ after }: RaftFacts['handled'], log: StoredLog): void {
+    this.began = lastIndexOf(log);
+    if (this.replaced.length > 0) this.replaced = this.replaced.filter((old) => stillCounts(old, after));
+  }
 
   /**
    * The configurations under which this handler may have committed the index. It may have appended one before or after
    * committing.
    */
   clustersFor(index: number, log: StoredLog): Cluster[] {
-    const clusters = [configurationOf(log)];
+    const clusters = [configurationOf(log), ...this.replaced.map(({ cluster }) => cluster)];
     for (let at = lastIndexOf(log); at > Math.max(index, this.began, log.first - 1, log.snapshotIndex); at--)
       if (entryAt(log, at)?.command?.type === 'configuration') clusters.push(configurationOf(log, at - 1));
     return clusters;
@@ -60,6 +76,11 @@ class Count extends Matches {
 
 const counting = { memory: () => new Count(), shared: ({ nodes }: Pick<PropertyContext, 'nodes'>) => nodes };
 const deliver = (fact: RaftFacts['deliver'], { memory }: Replica<Count>) => memory.add(fact);
+
+function write(fact: RaftFacts['write'], { log, memory }: Replica<Count>): void {
+  const old = replacedBy(fact, log);
+  if (old !== undefined) memory.replaced.push(old);
+}
 
 const leaderCommits = (handler: RaftFacts['handled']): boolean =>
   handler.after.commitIndex > (handler.before?.commitIndex ?? 0) && hasLed(handler);
@@ -77,11 +98,12 @@ export const commitByMajority = logRule({
   ...counting,
   on: {
     deliver,
+    write,
     handled(handler, { log, memory }) {
       const { node, after } = handler;
       const { commitIndex, term } = after;
       const clusters = leaderCommits(handler) && memory.clustersFor(commitIndex, log);
-      memory.began = lastIndexOf(log);
+      memory.ended(handler, log);
       if (!clusters) return false;
       if (commitIndex > lastIndexOf(log))
         return `${node} commits index ${commitIndex}, but its log ${describeAt(log, commitIndex)}.`;
@@ -148,6 +170,7 @@ export const durableBeforeCommit = logRule({
   ...counting,
   on: {
     deliver,
+    write,
     // A lone server applies entries in the handler in which it wins.
     output: ({ node, value }, server) =>
       value.type === 'applied' &&
@@ -158,7 +181,7 @@ export const durableBeforeCommit = logRule({
       const { node, after } = handler;
       const found = leaderCommits(handler) && (countsLazyCopy(node, after.commitIndex, server) || true);
       server.memory.leads = after.role === 'leader' ? after.term : null;
-      server.memory.began = lastIndexOf(server.log);
+      server.memory.ended(handler, server.log);
       return found;
     },
   },

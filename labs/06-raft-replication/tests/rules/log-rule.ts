@@ -132,6 +132,27 @@ export const acknowledged = (message: raft.RaftMessage | null): number =>
 export const hasLed = ({ before, after }: Pick<RaftFacts['status'], 'before' | 'after'>): boolean =>
   after.role === 'leader' || (before?.role === 'leader' && before.term === after.term);
 
+/** A configuration, and the index and term of the entry that has replaced it. */
+export interface Replaced {
+  readonly cluster: raft.Cluster;
+  readonly index: number;
+  readonly term: number;
+}
+
+/** The configuration that this write replaces, if it does. `log` is as it was before. */
+export function replacedBy(fact: Facts['write'], log: raft.StoredLog): Replaced | undefined {
+  const added = appended(fact);
+  if (added?.entry.command?.type !== 'configuration') return undefined;
+  return { cluster: raft.configurationOf(log), index: added.index, term: added.entry.term };
+}
+
+/**
+ * Until a leader has committed its own change, a quorum of the old configuration is safe too, and etcd counts that way.
+ * This does not hold for an inherited change, which may be committed and already have a successor.
+ */
+export const stillCounts = (old: Replaced, { term, commitIndex }: Pick<Status, 'term' | 'commitIndex'>): boolean =>
+  old.term === term && old.index > commitIndex;
+
 /** The configuration that this write appends to the log, if it does. */
 export function appendedConfiguration(fact: Facts['write']): raft.Configuration | undefined {
   const command = appended(fact)?.entry.command;

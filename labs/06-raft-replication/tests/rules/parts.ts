@@ -89,7 +89,8 @@ export const earlierRules = keptRules('earlier', 'lab 05 and parts A to C', {
 });
 
 /** Guarantees keep their own ids so that no step hides them, and conventions so that each is charged only once. */
-const keepsId = (rule: Rule): boolean => rule.isGuarantee || rule.class === 'cost' || rule.class === 'convention';
+export const keepsId = (rule: Rule): boolean =>
+  rule.isGuarantee || rule.class === 'cost' || rule.class === 'convention';
 
 function withSnapshots(...more: AnyProperty[]): AnyProperty[] {
   const earlier = [...rulesC, ...more];

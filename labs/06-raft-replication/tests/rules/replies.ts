@@ -12,7 +12,7 @@ import {
   type StoredLog,
 } from '#lab/shared/raft';
 import { isNoop, nameOf, quoted } from './entries.ts';
-import { appended, appendedConfiguration, logRule, type OfNode, type RaftFacts } from './log-rule.ts';
+import { appended, logRule, type OfNode, type RaftFacts, type Replaced, replacedBy, stillCounts } from './log-rule.ts';
 import { StateMachine } from './state-machine.ts';
 
 export type Reply = Extract<ReplicationOutput, { type: 'reply' }>;
@@ -234,8 +234,8 @@ export const readConfirmed = logRule({
     'A reply that arrives after the read may have been sent long before it.',
   lecture: 'reads',
   goal: 'a read is answered',
-  /** `earlier`: its previous configurations, and when each was replaced. */
-  memory: (): { term: number; answered: Map<NodeId, Ref>; earlier: { cluster: Cluster; until: Ref }[] } => ({
+  /** `earlier`: its previous configurations, and when each ceased to count. */
+  memory: (): { term: number; answered: Map<NodeId, Ref>; earlier: (Replaced & { until: Ref })[] } => ({
     term: 0,
     answered: new Map(),
     earlier: [],
@@ -243,11 +243,13 @@ export const readConfirmed = logRule({
   shared: ({ nodes }) => ({ nodes, operations: new Operations() }),
   on: {
     request: (fact, _, { operations }) => void operations.add(fact),
-    status({ after }, { memory }) {
+    status({ after, ref }, { memory }) {
+      for (const old of memory.earlier) if (old.until > ref && !stillCounts(old, after)) old.until = ref;
       if (after.role === 'leader') memory.term = after.term;
     },
     write(fact, { log, memory }) {
-      if (appendedConfiguration(fact)) memory.earlier.push({ cluster: configurationOf(log), until: fact.ref });
+      const old = replacedBy(fact, log);
+      if (old !== undefined) memory.earlier.push({ ...old, until: Infinity });
     },
     deliver({ from, message, sent }, { memory: { term, answered } }) {
       if (message.term === term && sent > (answered.get(from) ?? 0)) answered.set(from, sent);

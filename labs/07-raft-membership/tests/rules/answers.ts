@@ -59,32 +59,42 @@ const untrue: { readonly [R in raft.Reason]: string } = {
   timedOut: 'The request does not involve a transfer.',
 };
 
-/** Follows "s1 answers … with …." */
-function flawOf(answer: Answer, asked: Asked, handler: raft.RaftFacts['handled'], leader: Leader<Memory>) {
-  const { log, office, options } = leader;
+/** What is wrong with an answer. It follows "s1 answers … with …." */
+type Flaw = (
+  answer: Answer,
+  asked: Asked,
+  handler: raft.RaftFacts['handled'],
+  leader: Leader<Memory>,
+) => string | false;
+
+/** The operator may switch off a machine because of what it is told. */
+const misleads: Flaw = (answer, asked, { after: { commitIndex } }, { log }) => {
+  if (asked.request.type === 'transfer') return false;
+  if (answer.type === 'refused')
+    return (
+      answer.reason !== 'notLeader' &&
+      asked.index !== undefined &&
+      `It has appended that change at index ${asked.index}.`
+    );
+  const committed = raft.configurationOf(log, commitIndex);
+  noteCommitted(asked, commitIndex, committed);
+  if (asked.isFulfilled) return false;
+  return commitIndex < asked.since
+    ? `It has not committed its configuration at index ${asked.since}.`
+    : `Its committed configuration is ${raft.describeConfiguration(committed)}.`;
+};
+
+const isInaccurate: Flaw = (answer, asked, handler, { office: { resumed }, options }) => {
   if (asked.isAnswered) return 'It has already answered that request.';
-  if (answer.type === 'changed') {
-    if (asked.request.type === 'transfer') return 'A successful transfer is not answered.';
-    const { commitIndex } = handler.after;
-    const committed = raft.configurationOf(log, commitIndex);
-    noteCommitted(asked, commitIndex, committed);
-    if (!asked.isFulfilled && commitIndex < asked.since)
-      return `It has not committed its configuration at index ${asked.since}.`;
-    return !asked.isFulfilled && `Its committed configuration is ${raft.describeConfiguration(committed)}.`;
-  }
+  if (answer.type === 'changed') return asked.request.type === 'transfer' && 'A successful transfer is not answered.';
   const { reason } = answer;
-  if (reason !== 'notLeader' && asked.index !== undefined)
-    return `It has appended that change at index ${asked.index}.`;
   if (reason !== 'timedOut' || !mayTransferFor(asked.request, handler.node))
     return !asked.reasons.has(reason) && untrue[reason];
-  const isEarly = raft.isWithin(options.electionTimeoutMin, asked.moment, handler, {
-    options,
-    resumed: office.resumed,
-  });
+  const isEarly = raft.isWithin(options.electionTimeoutMin, asked.moment, handler, { options, resumed });
   return isEarly && `Only ${raft.elapsed(asked.moment, handler)} have passed since the request.`;
-}
+};
 
-const answerRule = (rule: Rule & { readonly goal: string }, judges: (request: raft.OperatorRequest) => boolean) =>
+const answerRule = (rule: Rule & { readonly goal: string }, flawOf: Flaw) =>
   leaderRule<Memory>({
     ...rule,
     memory: () => ({ asked: new Map(), answers: [], arrived: undefined }),
@@ -129,7 +139,8 @@ const answerRule = (rule: Rule & { readonly goal: string }, judges: (request: ra
       if (after.role !== 'leader' && (arrived !== undefined || before?.role === 'leader'))
         for (const id of office.open.keys()) memory.asked.get(id)?.reasons.add('notLeader');
       const answers = memory.answers.splice(0);
-      if (arrived !== undefined && before?.role !== 'leader' && after.role !== 'leader' && judges(arrived.request)) {
+      const isStrict = flawOf === isInaccurate;
+      if (arrived !== undefined && before?.role !== 'leader' && after.role !== 'leader' && isStrict) {
         const answer = answers.find((it) => it.answer.id === arrived.request.id)?.answer;
         if (answer?.type !== 'refused' || answer.reason !== 'notLeader')
           return `${node} is a ${after.role}, but does not refuse ${describeRequest(arrived.request)} with notLeader.`;
@@ -138,9 +149,9 @@ const answerRule = (rule: Rule & { readonly goal: string }, judges: (request: ra
       for (const { answer, ref } of answers) {
         const asked = memory.asked.get(answer.id);
         const word = answer.type === 'changed' ? answer.type : answer.reason;
+        if (asked === undefined && !isStrict) continue;
         if (asked === undefined)
           return `${node} answers id ${answer.id} with ${word}, but has received no such request since it booted.`;
-        if (!judges(asked.request)) continue;
         if (after.role !== 'leader') asked.reasons.add('notLeader');
         const flaw = flawOf(answer, asked, handler, leader);
         if (flaw)
@@ -160,28 +171,29 @@ export const answersTrue = answerRule(
   {
     id: 'answers-true',
     class: 'safety',
-    rule: 'A change is answered at most once, and the answer is accurate.',
+    isGuarantee: true,
+    rule: 'A change that is answered with changed is committed. One that a leader refuses is not in its log.',
     source: 'the handout',
     cause:
-      'Answer changed only once the entry is committed, and only if it is still your entry. After appending it, ' +
-      'you can no longer refuse. Forget the request when you answer it and when you stop leading.',
+      'Answer changed only once the entry is committed, and only if it is still your entry. ' +
+      'After appending it, you can no longer refuse.',
     lecture: 'what-it-does-not-give',
     goal: 'a leader answers a change',
   },
-  ({ type }) => type !== 'transfer',
+  misleads,
 );
 
-export const transferAnswersTrue = answerRule(
+export const reasonsAccurate = answerRule(
   {
-    id: 'transfer-answers-true',
-    class: 'liveness',
+    id: 'reasons-accurate',
+    class: 'convention',
     rule:
-      'A transfer is answered at most once, and the answer is accurate. ' +
-      'A leader keeps trying for at least electionTimeoutMin.',
-    source: 'thesis §3.10',
+      'A request is answered at most once, and the reason for a refusal is accurate. ' +
+      'A leader keeps trying a transfer for at least electionTimeoutMin.',
+    source: 'the handout',
     cause: 'The timer for an earlier request is still running, or some state from an earlier term is still recorded.',
-    lecture: 'leadership-transfer',
-    goal: 'a leader refuses a transfer',
+    lecture: 'what-it-does-not-give',
+    goal: 'a leader answers a request',
   },
-  ({ type }) => type === 'transfer',
+  isInaccurate,
 );

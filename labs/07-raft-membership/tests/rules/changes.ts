@@ -1,7 +1,7 @@
 /** When a leader may append a configuration, and which one (thesis §4.1, §4.2.1; §6 of the paper). */
 import type { Rule } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { type Appending, describeRequest, type Leader, leaderRule, leadsTo } from './requests.ts';
+import { type Appending, describeRequest, type Leader, leaderRule, leadsTo, resultOf } from './requests.ts';
 
 interface Step extends Appending, Leader<null> {
   readonly configuration: raft.Configuration;
@@ -13,31 +13,47 @@ interface Step extends Appending, Leader<null> {
 /** What is wrong with the step, as a sentence. */
 type Check = (step: Step) => string | undefined;
 
-function isAsAsked({ appends, configuration, previous, office }: Step): string | undefined {
-  const after = `${appends} after ${raft.describeConfiguration(previous)}.`;
-  if (previous.next !== null) {
-    const last = { voters: previous.next, next: null, learners: previous.learners };
-    if (raft.sameConfiguration(configuration, last)) return undefined;
-    return `${after} Only ${raft.describeConfiguration(last)} may follow.`;
-  }
-  const open = [...office.open.values()];
-  if (open.some((request) => leadsTo(request, previous, configuration))) return undefined;
-  if (open.length === 0) return `${after} No request is open.`;
-  return `${after} No open request asks for this change: ${open.map(describeRequest).join(', ')}.`;
-}
+const sameVoters = (one: raft.Configuration, other: raft.Configuration): boolean =>
+  raft.sameConfiguration({ ...one, learners: [] }, { ...other, learners: [] });
 
-function isOnlyChange({ node, appends, previous, log, office }: Step): string | undefined {
-  const index = raft.configurationIndexOf(log);
-  if (office.hasCommitted(index, node, previous)) return undefined;
-  const having = raft.describeVotes(new Set([node, ...office.matches.followersWith(index, office.term)]), previous);
-  return `${appends}. The configuration before it, at index ${index}, is not committed: ${having} have it.`;
-}
+/** An entry that changes nothing is as good as a no-op. */
+const isAsAsked =
+  (isSame: typeof sameVoters): Check =>
+  ({ appends, configuration, previous, office }) => {
+    if (isSame(configuration, previous)) return undefined;
+    const after = `${appends} after ${raft.describeConfiguration(previous)}.`;
+    if (previous.next !== null) {
+      const last = { voters: previous.next, next: null, learners: previous.learners };
+      return isSame(configuration, last) ? undefined : `${after} Only ${raft.describeConfiguration(last)} may follow.`;
+    }
+    const open = [...office.open.values()];
+    const results = open.flatMap((it) => (it.type === 'transfer' ? [] : (resultOf(it, previous) ?? [])));
+    if (results.some((result) => isSame(result, configuration))) return undefined;
+    if (open.length === 0) return `${after} No request is open.`;
+    return `${after} No open request asks for this change: ${open.map(describeRequest).join(', ')}.`;
+  };
 
-function hasOwnCommit({ node, appends, previous, office }: Step): string | undefined {
-  const [first] = office.own;
-  if (previous.next !== null || (first && office.hasCommitted(first.index, node, previous))) return undefined;
-  return `${appends}, but has not committed an entry from term ${office.term}.`;
-}
+/** `isSame`: which configurations count as one. */
+const isOnlyChange =
+  (isSame: typeof sameVoters): Check =>
+  ({ node, appends, configuration, previous, log, office }) => {
+    if (isSame(configuration, previous)) return undefined;
+    let index = raft.configurationIndexOf(log);
+    while (index > log.snapshotIndex && isSame(raft.configurationOf(log, index - 1), previous))
+      index = raft.configurationIndexOf(log, index - 1);
+    if (index <= log.snapshotIndex || office.hasCommitted(index, node, previous)) return undefined;
+    const having = raft.describeVotes(new Set([node, ...office.matches.followersWith(index, office.term)]), previous);
+    return `${appends}. The configuration before it, at index ${index}, is not committed: ${having} have it.`;
+  };
+
+const hasOwnCommit =
+  (isSame: typeof sameVoters): Check =>
+  ({ node, appends, configuration, previous, office }) => {
+    const [first] = office.own;
+    if (isSame(configuration, previous) || previous.next !== null) return undefined;
+    if (first && office.hasCommitted(first.index, node, previous)) return undefined;
+    return `${appends}, but has not committed an entry from term ${office.term}.`;
+  };
 
 function areCaughtUp(step: Step): string | undefined {
   const { appends, configuration, previous, office, options } = step;
@@ -72,10 +88,11 @@ interface ChangeRule extends Rule {
   readonly checks: readonly Check[];
   /** Default: every step that it judges. */
   readonly reaches?: (step: Step) => boolean;
+  /** Whether it judges only joint steps, or only the others. Default: all. */
   readonly joint?: boolean;
 }
 
-const changeRule = ({ checks, reaches, joint = false, ...rule }: ChangeRule) =>
+const changeRule = ({ checks, reaches, joint, ...rule }: ChangeRule) =>
   leaderRule({
     ...rule,
     append(appending, leader) {
@@ -83,7 +100,7 @@ const changeRule = ({ checks, reaches, joint = false, ...rule }: ChangeRule) =>
       if (configuration === undefined) return false;
       const appends = `${node} appends ${raft.describeEntry(index, entry)}`;
       const step = { ...appending, ...leader, configuration, previous: raft.configurationOf(leader.log), appends };
-      if (isJoint(step) !== joint) return false;
+      if (joint !== undefined && isJoint(step) !== joint) return false;
       return checks.flatMap((check) => check(step) ?? [])[0] ?? reaches?.(step) ?? true;
     },
   });
@@ -93,40 +110,71 @@ const goal = 'a leader appends a configuration';
 export const changeAsAsked = changeRule({
   id: 'change-as-asked',
   class: 'safety',
-  rule: 'A leader appends only the configuration that an open, valid change asks for.',
+  isGuarantee: true,
+  rule: 'A leader changes the voters only as an open, valid change asks.',
   source: 'thesis §4.1',
   cause:
     'Derive the new configuration from the one currently in force, and keep everything that the change does not ' +
     'mention. A request is closed once you refuse it or stop leading.',
   lecture: 'one-server-at-a-time',
   goal,
-  checks: [isAsAsked],
+  checks: [isAsAsked(sameVoters)],
+  joint: false,
+});
+
+const changesVoters = ({ previous, configuration }: Step): boolean => !sameVoters(previous, configuration);
+
+export const learnersAsAsked = changeRule({
+  id: 'learners-as-asked',
+  class: 'liveness',
+  rule: 'A leader adds and removes learners only as an open, valid change asks.',
+  source: 'thesis §4.2.1',
+  cause: 'Copy the learners that the change does not mention. A learner that becomes a voter is no longer a learner.',
+  lecture: 'learners',
+  goal,
+  // Wrong voters violate another rule.
+  checks: [(step) => (isAsAsked(sameVoters)(step) ? undefined : isAsAsked(raft.sameConfiguration)(step))],
 });
 
 export const oneChangeAtATime = changeRule({
   id: 'one-change-at-a-time',
   class: 'safety',
-  rule: 'A leader appends a configuration only once the previous one is committed.',
+  rule: 'A leader changes the voters only once their previous change is committed.',
   source: 'thesis §4.1',
   cause:
     'Compare the index of your latest configuration with commitIndex at the moment you append, even after ' +
     'waiting for a learner.',
   lecture: 'one-server-at-a-time',
-  goal,
-  checks: [isOnlyChange],
+  goal: 'a leader changes the voters',
+  checks: [isOnlyChange(sameVoters)],
+  reaches: changesVoters,
+  joint: false,
 });
 
 export const ownTermFirst = changeRule({
   id: 'own-term-first',
   class: 'safety',
-  rule: 'A leader appends a configuration only once it has committed an entry from its own term.',
+  rule: 'A leader adds or removes a voter only once it has committed an entry from its own term.',
   source: 'Ongaro, raft-dev, 2015',
   cause:
     'An earlier leader’s change may be in a log that you have never seen. ' +
     'It is not enough to have appended your no-op, or to have committed it in an earlier term.',
   lecture: 'the-correction-of-2015',
+  goal: 'a leader changes the voters',
+  checks: [hasOwnCommit(sameVoters)],
+  reaches: changesVoters,
+  joint: false,
+});
+
+export const everyChangeWaits = changeRule({
+  id: 'every-change-waits',
+  class: 'convention',
+  rule: 'Every change waits for the previous one and for an entry from the leader’s term, even where that is not needed.',
+  source: 'the handout',
+  cause: 'Check whether you are busy in one place, before you look at the kind of change.',
+  lecture: 'one-server-at-a-time',
   goal,
-  checks: [hasOwnCommit],
+  checks: [isOnlyChange(raft.sameConfiguration), hasOwnCommit(raft.sameConfiguration)],
 });
 
 export const learnerCaughtUp = changeRule({
@@ -148,12 +196,10 @@ export const jointSteps = changeRule({
   class: 'safety',
   rule: 'A leader moves from the old voters to the joint configuration and, once that is committed, to the new voters.',
   source: 'Raft §6',
-  cause:
-    'The first step must meet all the conditions of part A for each new voter. ' +
-    'The second waits until the joint entry itself is committed, and keeps the learners.',
+  cause: 'The first step waits until the previous change is committed, and the second until the joint entry itself is.',
   lecture: 'joint-consensus',
   goal: 'a leader completes a joint configuration',
-  checks: [isAsAsked, isOnlyChange, hasOwnCommit, areCaughtUp],
+  checks: [isAsAsked(sameVoters), isOnlyChange(sameVoters)],
   reaches: ({ previous }) => previous.next !== null,
   joint: true,
 });

@@ -12,8 +12,7 @@ export * from './leaving.ts';
 export * from './overlap.ts';
 export {
   earlierRules,
-  harmA,
-  harmD,
+  harmIn,
   partA,
   partB,
   partC,

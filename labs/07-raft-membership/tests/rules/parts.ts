@@ -5,6 +5,7 @@ import {
   inherited,
   keptRules,
   type Protocol,
+  type Rule,
   record,
   roleOf,
   Type,
@@ -13,7 +14,7 @@ import {
   withReference,
 } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { answersTrue, transferAnswersTrue } from './answers.ts';
+import { answersTrue, reasonsAccurate } from './answers.ts';
 import * as changes from './changes.ts';
 import { inForceWhenAppended, rolledBack, snapshotConfiguration, snapshotInForce } from './in-force.ts';
 import * as leaving from './leaving.ts';
@@ -78,19 +79,31 @@ const narrowed = new Map<AnyProperty, (handler: Handler) => boolean>([
   [raft.freshLogAccepted, isAmongVoters],
 ]);
 
-const replaced: readonly AnyProperty[] = [raft.commitByMajority, raft.heartbeats, raft.leaderInTheEnd];
+const replaced: readonly AnyProperty[] = [
+  raft.commitByMajority,
+  raft.majorityWins,
+  raft.heartbeats,
+  raft.leaderInTheEnd,
+];
 
 const carriedOver = (rules: readonly AnyProperty[]): AnyProperty[] =>
   rules.flatMap((rule) => {
+    if (rule === raft.leaderAnswered) return raft.answering(raft.answeredRule, isAmongVoters);
     const applies = narrowed.get(rule);
     return replaced.includes(rule) ? [] : ofClients(applies ? onlyIn(applies, rule) : rule);
   });
 
-export const earlierRules = keptRules('earlier', 'labs 05 and 06, and of the earlier parts,', {
+const about = {
   source: 'the handout',
   cause: 'New code has changed something that the old code relied on.',
   lecture: 'the-model',
-});
+};
+
+/** The conventions of earlier parts keep their own ids. */
+export const earlierRules = {
+  ...keptRules('earlier', 'labs 05 and 06, and of the earlier parts,', about),
+  conventions: keptRules('earlier', 'labs 05 and 06', about).conventions,
+};
 
 const held = (from: string, notes: string, properties: readonly AnyProperty[], kept = earlierRules): AnyProperty[] =>
   inherited({ kept, from, notes, properties, goalOf: inForceWhenAppended });
@@ -102,7 +115,14 @@ const ofLab05 = held(
 );
 const ofLab06 = (...more: AnyProperty[]) =>
   held('lab 06', '06-raft-replication', carriedOver([...raft.rulesC, raft.linearizableInTheEnd, ...more]));
-const ofParts = (parts: string, ...rules: AnyProperty[]) => held(parts, '07-raft-membership', rules);
+const ofParts = (parts: string, ...rules: AnyProperty[]) => [
+  ...held(
+    parts,
+    '07-raft-membership',
+    rules.filter((rule) => !raft.keepsId(rule)),
+  ),
+  ...rules.filter(raft.keepsId),
+];
 
 // ── The parts ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -111,6 +131,7 @@ const rulesA = [
   rolledBack,
   quorums.onlyVotersStand,
   quorums.anybodyAnswered,
+  quorums.anyLeaderAnswered,
   changes.ownTermFirst,
   changes.oneChangeAtATime,
   changes.changeAsAsked,
@@ -121,13 +142,16 @@ const rulesA = [
   quorums.membersServed,
   answersTrue,
   quorumsOverlap,
+  quorums.quorumSuffices,
+  changes.learnersAsAsked,
+  changes.everyChangeWaits,
+  reasonsAccurate,
 ];
 const rulesB = [
   transfers.successorLevel,
   transfers.transferQuiet,
   transfers.successorStands,
   transfers.transferVoteHeard,
-  transferAnswersTrue,
 ];
 const rulesC = [
   quorums.outsiderElected,
@@ -141,26 +165,34 @@ const rulesC = [
 const rulesD = [changes.jointSteps, quorums.jointElected, quorums.jointCommits];
 const rulesE = [snapshotConfiguration, snapshotInForce];
 
-/** The rules that say what a message means. Our server relies on them, and never throws when one is violated. */
-const ofWire = keptRules('wire', 'the message formats', {
+/** Among your own servers these conventions are only remarks, but here another program relies on them. */
+const wireFormat: Rule = {
+  id: 'wire-format',
+  class: 'convention',
+  rule: 'In a mixed cluster, hints, rounds and batches are as lab 06 describes.',
   source: 'the handout',
   cause: 'Your servers agree with each other, but not with the handout.',
   lecture: 'the-model',
-});
-const wireRules = [
-  ...held('lab 05', '05-raft-election', [raft.statusAgrees, raft.logReported], ofWire),
-  ...held('lab 06', '06-raft-replication', [raft.consistencyCheck, raft.entriesSent, raft.conflictHints], ofWire),
-  ...held('this lab', '07-raft-membership', [transfers.successorStands, changes.changeAsAsked], ofWire),
-];
+};
 
+/** The guarantees, and the rules that say what a message means. Our server never throws when one is violated. */
 const ofMixed = [
-  ...wireRules,
-  ...held('lab 05', '05-raft-election', [raft.electionSafety]),
+  ...held('lab 05', '05-raft-election', [raft.logReported, raft.electionSafety]),
   ...held(
     'lab 06',
     '06-raft-replication',
-    carriedOver([raft.leaderCompleteness, raft.stateMachineSafety, raft.linearizableInTheEnd]),
+    carriedOver([
+      raft.consistencyCheck,
+      raft.entriesSent,
+      raft.leaderCompleteness,
+      raft.stateMachineSafety,
+      raft.linearizableInTheEnd,
+      raft.interfaceFollowed,
+      raft.conflictHints,
+    ]),
+    { ...earlierRules, conventions: wireFormat },
   ),
+  ...ofParts('parts A and B', transfers.successorStands, changes.changeAsAsked),
 ];
 
 const before = {
@@ -179,8 +211,7 @@ export const partD = raft.part('D', [...rulesD, ...before.D], protocol);
 export const partE = raft.part('E', [...rulesE, ...before.E], protocol);
 
 /** For tests that show the damage, where no rule stops the run early, at the root cause. */
-export const harmA = raft.part('A', [], protocol);
-export const harmD = raft.part('D', [], protocol);
+export const harmIn = (part: string) => raft.part(part, [], protocol);
 
 /** Scenarios reach these rules' goals reliably. With some designs, too few runs of a storm do. */
 const passing = (rules: readonly AnyProperty[]) => rules.map(unscored);

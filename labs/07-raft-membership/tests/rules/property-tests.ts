@@ -8,7 +8,7 @@ const some = fc.shuffledSubarray(IDS);
 const voters = fc.shuffledSubarray(IDS, { minLength: 1 });
 
 /** Counts independently, so that the test does not rely on the function that the other rules use. */
-function check([configuration, servers]: readonly Json[], answer: Json): string | undefined {
+function check([configuration, servers]: readonly Json[], answer: Json, isSafety: boolean): string | undefined {
   const { voters, next } = configuration as raft.Configuration; // as generated below
   const counts = [voters, ...(next === null ? [] : [next])].map((all) => {
     const among = all.filter((id) => (servers as NodeId[]).includes(id));
@@ -18,7 +18,7 @@ function check([configuration, servers]: readonly Json[], answer: Json): string 
     };
   });
   const lacking = counts.find(({ isEnough }) => !isEnough);
-  if (answer === (lacking === undefined)) return undefined;
+  if (isSafety ? lacking === undefined || !answer : lacking !== undefined || answer === true) return undefined;
   if (lacking !== undefined) return `${lacking.text} is not more than half, so the answer is false.`;
   return (
     `${counts.map(({ text }) => text).join(' and ')} ${next === null ? 'is' : 'are each'} more than half, so the ` +
@@ -26,36 +26,33 @@ function check([configuration, servers]: readonly Json[], answer: Json): string 
   );
 }
 
-/** A property test over generated configurations, which are either all joint or all non-joint. */
+/**
+ * A property test over generated configurations, which are either all joint or all non-joint. A safety rule is violated
+ * only by a wrong yes, and any other rule only by a wrong no.
+ */
 export const quorumTest = (test: { id: string; title: string; part: string; ownRule: Rule }, isJoint: boolean) =>
   propertyTest({
     ...test,
     call: { file: 'configuration.ts', export: 'isQuorum' },
     cases: {
       arbitrary: fc
-        .tuple(
-          voters,
-          isJoint ? voters : fc.constant(null),
-          some,
-          some,
-          fc.array(fc.constantFrom(...IDS), { maxLength: 3 }),
-        )
-        .map(([voters, next, others, servers, more]) => [
+        .tuple(voters, isJoint ? voters : fc.constant(null), some, some)
+        .map(([voters, next, others, servers]) => [
           { voters, next, learners: without(others, ...voters, ...(next ?? [])) },
-          [...servers, ...more],
+          servers,
         ]),
       runs: 300,
     },
-    check,
+    check: (args, answer) => check(args, answer, test.ownRule.class === 'safety'),
   });
 
 export const quorumIsMajority: Rule = {
   id: 'quorum-is-majority',
   class: 'safety',
-  rule: 'A quorum is any set of servers that includes more than half of the voters.',
+  rule: 'A quorum includes more than half of the voters.',
   source: 'thesis §4.1',
   cause:
-    'Iterate over the voters rather than the servers, so that learners, non-members and duplicates do not count. ' +
+    'Iterate over the voters rather than the servers, so that learners and non-members do not count. ' +
     'Half is not enough.',
   lecture: 'the-model',
 };

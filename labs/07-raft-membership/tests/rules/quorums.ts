@@ -3,7 +3,6 @@
  */
 import { type AnyProperty, type Facts, type NodeId, type Rule, typed, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { quorumsOverlap } from './overlap.ts';
 import { type MembershipTypes, statusIn } from './requests.ts';
 
 const { property } = typed<MembershipTypes>();
@@ -43,14 +42,25 @@ const counted = (where: Case, rule: AnyProperty, as: Rule & { readonly goal: str
 export const electedByQuorum = counted('voter', raft.electedByMajority, {
   id: 'elected-by-quorum',
   class: 'safety',
-  rule: 'A candidate wins exactly when a quorum of its configuration has voted for it.',
+  rule: 'A candidate wins only when a quorum of its configuration has voted for it.',
   source: 'thesis §4.1',
   cause:
-    'Do not base the majority on this.nodes or on all members. ' +
+    'Learners and removed servers may vote too, but do not count. ' +
     'You need more than half of the voters in your latest configuration.',
   lecture: 'the-model',
   goal: 'a candidate wins',
 });
+
+export const ofSufficing: Rule = {
+  id: 'quorum-suffices',
+  class: 'liveness',
+  rule: 'A majority of the voters is a quorum, and a candidate for which a quorum has voted becomes leader.',
+  source: 'thesis §4.1',
+  cause: 'Do not base the majority on this.nodes or on all members.',
+  lecture: 'the-model',
+};
+
+export const quorumSuffices: AnyProperty = { ...raft.majorityWins, ...ofSufficing };
 
 export const commitByQuorum = counted('voter', raft.commitByMajority, {
   id: 'commit-by-quorum',
@@ -59,7 +69,7 @@ export const commitByQuorum = counted('voter', raft.commitByMajority, {
   source: 'thesis §4.1',
   cause:
     'Learners and removed servers acknowledge too, but do not count. ' +
-    'A new configuration already applies to its own entry.',
+    'A configuration that you have inherited applies at once, committed or not.',
   lecture: 'in-force-when-appended',
   goal: 'a leader commits an entry',
 });
@@ -99,12 +109,6 @@ export const jointCommits = counted('joint', raft.commitByMajority, {
   ...ofJoint,
   goal: 'a leader commits a joint configuration',
 });
-
-export const jointOverlap: AnyProperty = {
-  ...quorumsOverlap,
-  ...ofJoint,
-  cause: `${ofJoint.cause} Nor may a change skip the joint configuration.`,
-};
 
 export const readByQuorum: AnyProperty = {
   ...raft.readConfirmed,
@@ -169,7 +173,7 @@ export function isAmongVoters({
   return raft.isVoter(configuration, node) && raft.isVoter(configuration, from);
 }
 
-export const anybodyAnswered = raft.handlerRule({
+const ofAnybody = {
   id: 'anybody-answered',
   class: 'liveness',
   rule: 'A server votes and accepts entries regardless of whether it or the sender is in its configuration.',
@@ -178,28 +182,29 @@ export const anybodyAnswered = raft.handlerRule({
     'The sender may have a later configuration than you. ' +
     'Only candidates and leaders consult theirs, to decide whom to ask and whom to count.',
   lecture: 'in-force-when-appended',
-  goal: 'a server answers although it or the sender is not a voter',
+} as const;
+
+export const anyLeaderAnswered = raft.answering(
+  { ...ofAnybody, goal: 'a server answers a leader although one of the two is not a voter' },
+  (handler) => !isAmongVoters(handler),
+);
+
+export const anybodyAnswered = raft.handlerRule({
+  ...ofAnybody,
+  goal: 'a server votes although it or the candidate is not a voter',
   readsLog: true,
   judge(handler, server) {
-    const { node, from, message, before } = handler;
-    if ((message?.type !== 'requestVote' && message?.type !== 'appendEntries') || isAmongVoters(handler)) return false;
-    const has = () => `${node} has the configuration ${raft.describeConfiguration(statusIn(before).configuration)}`;
-    if (message.type === 'requestVote') {
-      const isRepeat = message.term === before.term && before.votedFor !== null;
-      const isIgnored = message.term > handler.after.term && !raft.maySayNo(handler, server);
-      if (isRepeat || !(isIgnored || raft.isFree(handler, server))) return false;
-      if (!raft.isUpToDate(message, raft.lastEntryOf(server.log))) return false;
-      return (
-        raft.grantsVote(handler) ||
-        `${has()}. It is free to vote and the log of ${from} is up-to-date, yet it does not grant its vote.`
-      );
-    }
-    if (before.role === 'leader' && before.term === message.term) return false; // election-safety is violated
-    const reply = raft.sentIn(handler, 'appendReply', from);
-    if (reply === undefined) return `${has()}, and does not answer the appendEntries from ${from}.`;
-    const { term, prevLogIndex, prevLogTerm } = message;
-    const fits = prevLogIndex >= server.log.snapshotIndex && raft.termAt(server.log, prevLogIndex) === prevLogTerm;
-    if (reply.success || term < before.term || !fits) return true;
-    return `${has()}, and refuses entries from ${from} that match its log.`;
+    const { node, from, message, before, after } = handler;
+    if (message?.type !== 'requestVote' || isAmongVoters(handler) || raft.isAskedAgain(handler)) return false;
+    if (raft.grantsVote(handler)) return true;
+    const isIgnored = message.term > after.term && !raft.maySayNo(handler, server);
+    if (!(isIgnored || raft.isFree(handler, server))) return false;
+    if (!raft.isUpToDate(message, raft.lastEntryOf(server.log))) return false;
+    return raft.voteOwed(
+      handler,
+      () =>
+        `${node} has the configuration ${raft.describeConfiguration(statusIn(before).configuration)}. ` +
+        `It is free to vote and the log of ${from} is up-to-date, yet it does not grant its vote.`,
+    );
   },
 });

@@ -87,6 +87,8 @@ export class Office {
   resumed = 0;
   /** The term of the leader whose message it is handling. */
   follows = 0;
+  /** The configuration before its latest change. */
+  replaced: raft.Replaced | undefined;
 
   enter(term: number): void {
     if (term <= this.term) return;
@@ -101,7 +103,8 @@ export class Office {
     const [first] = this.own;
     if (first === undefined) return false;
     const having = [node, ...this.matches.followersWith(Math.max(index, first.index), this.term)];
-    return raft.isQuorum(cluster, (id) => having.includes(id));
+    const old = this.replaced && raft.stillCounts(this.replaced, this) ? [this.replaced.cluster] : [];
+    return [cluster, ...old].some((it) => raft.isQuorum(it, (id) => having.includes(id)));
   }
 }
 
@@ -169,6 +172,7 @@ export function leaderRule<M = null>({ memory, request, append, send, output, ha
         const appending = { node: fact.node, ...momentOf(fact), ...added };
         const found = judge(append, { ...appending, configuration: raft.appendedConfiguration(fact) }, server, options);
         office.own.push(appending);
+        office.replaced = raft.replacedBy(fact, server.log) ?? office.replaced;
         return found;
       },
       ...(send && { send: (fact, server, options) => judge(send, fact, server, options) }),

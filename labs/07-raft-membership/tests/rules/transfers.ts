@@ -122,9 +122,8 @@ export const transferVoteHeard = raft.handlerRule({
       `transfer: true from ${from}`;
     if (after.term < message.term) return `${receives}, but stays in term ${after.term}.`;
     if (!raft.isUpToDate(message, raft.lastEntryOf(server.log))) return false;
-    return raft.grantsVote(handler)
-      ? server.contact !== null
-      : `${receives}, whose log is up-to-date. It does not grant its vote.`;
+    const found = raft.voteOwed(handler, () => `${receives}, whose log is up-to-date. It does not grant its vote.`);
+    return found === true ? server.contact !== null : found;
   },
 });
 
