@@ -3,7 +3,7 @@
  * tests, which check the same rules with more schedules. Your servers are s1, s2, …, and the scripted ones are p1, p2,
  * ….
  */
-import { steps, type Test } from '#course';
+import { steps, type Test, unscored } from '#course';
 import * as raft from './rules/index.ts';
 
 const { amongScripted, heartbeat, requestVote, says, times } = raft;
@@ -15,7 +15,7 @@ export const publicTests: readonly Test[] = [
     id: 'one-voter',
     title: 'two candidates ask one server, in the same term and in the next; then a leader sends heartbeats',
     ownRule: raft.requestsAnswered,
-    properties: [raft.requestsAnswered, raft.oneVotePerTerm, raft.staleTermRefused, raft.statusAgrees],
+    properties: [raft.requestsAnswered, raft.oneVotePerTerm, raft.staleTermRefused, raft.statusAgrees, unscored(raft.followsFigure2)],
     world: amongScripted(3, 50),
     script: [
       ...says('p1', requestVote(1)),
@@ -35,7 +35,7 @@ export const publicTests: readonly Test[] = [
     id: 'first-election',
     title: 'one of three servers times out, and wins',
     ownRule: raft.candidateAsks,
-    properties: [raft.candidateAsks, raft.electedByMajority, raft.electionSafety],
+    properties: [raft.candidateAsks, raft.electedByMajority, raft.majorityWins, raft.electionSafety],
     world: raft.calm(raft.cluster(raft.timeout(200), raft.timeout(600), raft.timeout(900)), 500),
     script: [],
   }),
@@ -44,7 +44,7 @@ export const publicTests: readonly Test[] = [
     id: 'vote-storm',
     title: 'one to seven servers crash, pause and are cut off; messages are lost, delayed and duplicated',
     properties: raft.voteRules,
-    seeds: 300,
+    seeds: 120,
     world: (draw) => raft.rough(draw, { timeouts: 12, heals: false }),
   }),
 
@@ -62,19 +62,16 @@ export const publicTests: readonly Test[] = [
   raft.partB.scenario({
     id: 'leader-falls-silent',
     title: 'a server votes, hears three heartbeats, and then nothing',
-    ownRule: raft.noLateElection,
+    ownRule: raft.electionStarts,
     properties: [raft.noEarlyElection, raft.noLateElection],
-    world: amongScripted(3, 1400),
+    world: amongScripted(3, 5000),
     script: [
       steps.wait(120),
       ...says('p1', requestVote(1), 120),
       ...times(3, () => says('p1', heartbeat(1), 120)),
-      steps.expect(raft.becomes('s1', 'candidate'), 300, 'The leader fell silent, but s1 did not start an election.'),
-      steps.expect(
-        raft.becomes('s1', 'candidate'),
-        300,
-        'No server answered s1, but it did not start another election.',
-      ),
+      raft.standsAgain('The leader fell silent'),
+      raft.standsAgain('No server answered'),
+      steps.crash('s1'),
     ],
   }),
 

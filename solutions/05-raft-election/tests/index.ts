@@ -7,6 +7,7 @@ import { everyCase } from './every-case.ts';
 import { figure16 } from './figure-16.ts';
 import { logTests } from './logs.ts';
 import { modelChecks } from './model-checks.ts';
+import { playedStorms } from './played-storms.ts';
 import { stableLeaderTests } from './stable-leader.ts';
 import { timerTests } from './timers.ts';
 import { voteScenarios } from './votes.ts';
@@ -18,5 +19,6 @@ export const hiddenTests: readonly Test[] = [
   ...logTests,
   ...stableLeaderTests,
   ...everyCase,
+  ...playedStorms,
   ...figure16,
 ];

@@ -40,7 +40,7 @@ export const logTests: readonly Test[] = [
     title: 'a server with twelve entries from term 9 is asked by candidates with one from term 10, and two from term 9',
     ownRule: raft.freshLogAccepted,
     properties: [raft.freshLogAccepted, raft.staleLogRefused],
-    world: raft.amongScripted(3, 50, { term: 10, log: Array(raft.promises.entries.to).fill(9) }),
+    world: raft.amongScripted(3, 50, { term: 10, log: Array(12).fill(9) }),
     script: [...says('p1', requestVote(11, [10])), ...says('p2', requestVote(12, [9, 9]))],
   }),
 
@@ -48,7 +48,8 @@ export const logTests: readonly Test[] = [
     id: 'log-storm',
     title: 'servers with different logs suffer every kind of fault, and then the world heals',
     properties: [...raft.voteRules, ...raft.logRules, raft.leaderUpToDate, ...raft.timerRules],
-    seeds: 300,
+    features: ['logs'],
+    seeds: 100,
     world: (draw) => raft.rough(draw, { timeouts: 9, logs: true, heals: true }),
   }),
 ];

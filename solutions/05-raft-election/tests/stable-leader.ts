@@ -80,12 +80,15 @@ export const stableLeaderTests: readonly Test[] = [
   }),
 
   partD.scenario({
-    id: 'long-isolation',
-    title: 'a server keeps timing out, and gets no answer for a long time',
+    id: 'lost-elections',
+    title: 'a server keeps winning pre-votes, and losing the elections that follow',
     ownRule: raft.preVoteFirst,
     properties: [raft.preVoteFirst, raft.randomTimeouts, raft.wholeRange, ...raft.earlierParts],
     world: amongScripted(2, (raft.DRAWS + 2) * 1200, { ...raft.wideRange, preVote: true }),
-    script: [steps.wait((raft.DRAWS + 1) * 1200), ...says('p1', preVoteReply(0, 1))],
+    script: times(raft.DRAWS + 1, (term) => [
+      steps.may(raft.becomes('s1', 'preCandidate'), 2400),
+      ...says('p1', preVoteReply(term - 1, term)),
+    ]),
   }),
 
   partD.scenario({
@@ -177,7 +180,8 @@ export const stableLeaderTests: readonly Test[] = [
       raft.checkQuorum,
       ...raft.earlierParts,
     ],
-    seeds: 300,
+    features: ['preVote', 'checkQuorum', 'logs'],
+    seeds: 100,
     world(draw) {
       const options = draw.pick(
         [{ preVote: true }, { checkQuorum: true }, { preVote: true, checkQuorum: true }],

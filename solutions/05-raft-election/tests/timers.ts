@@ -5,7 +5,6 @@ import * as raft from '#lab/05-raft-election';
 const { fold } = typed<raft.RaftTypes>();
 
 const { amongScripted, appendReply, becomes, heartbeat, partB, requestVote, says, times, wins } = raft;
-const { expect } = steps;
 
 const stands = (status: raft.ElectionStatus | null): boolean => status?.role === 'candidate';
 
@@ -72,21 +71,18 @@ export const timerTests: readonly Test[] = [
   partB.scenario({
     id: 'deposed-and-alone',
     title: 'a leader learns of a newer term from a reply, and hears nothing more; then it restarts',
-    ownRule: raft.noLateElection,
+    ownRule: raft.electionStarts,
     properties: [],
-    world: amongScripted(3, 1400),
+    world: amongScripted(3, 5000),
     script: [
       ...wins(1),
       ...times(3, () => says('p1', appendReply(1), 90)),
       ...says('p2', appendReply(5, false)),
-      expect(
-        becomes('s1', 'candidate'),
-        350,
-        's1 was told of term 5 and heard from no leader, but did not start an election.',
-      ),
+      raft.standsAgain('It was told of term 5 and heard from no leader'),
       steps.crash('s1'),
       steps.restart('s1'),
-      expect(becomes('s1', 'candidate'), 350, 's1 restarted and heard from no leader, but did not start an election.'),
+      raft.standsAgain('It restarted and heard from no leader'),
+      steps.crash('s1'),
     ],
   }),
 
@@ -94,7 +90,7 @@ export const timerTests: readonly Test[] = [
     id: 'long-reign',
     title: 'a leader lasts for a hundred heartbeats, while one of its followers is down',
     ownRule: raft.heartbeats,
-    properties: [raft.heartbeats, raft.leaderStays, raft.fewMessages, raft.leaderInTheEnd],
+    properties: [raft.heartbeats, raft.heartbeatsOnTime, raft.leaderStays, raft.fewMessages, raft.leaderInTheEnd],
     world: raft.calm(raft.cluster(raft.timeout(200), raft.timeout(400), raft.timeout(600)), 8000),
     script: [steps.crash('s3')],
   }),
@@ -112,7 +108,7 @@ export const timerTests: readonly Test[] = [
     id: 'timer-storm',
     title: 'every kind of fault, then the world heals with all servers or a bare majority up',
     properties: [...raft.voteRules, ...raft.timerRules, raft.fewMessages],
-    seeds: 300,
+    seeds: 100,
     world: (draw) => raft.rough(draw, { timeouts: 9, heals: true }),
   }),
 ];

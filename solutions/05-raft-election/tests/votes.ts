@@ -11,7 +11,7 @@ const clusterOf = (size: number, name: string): Test =>
   partA.scenario({
     id: `cluster-of-${name}`,
     title: size === 1 ? 'a server is alone' : `a candidate among ${name} servers gets their votes one by one`,
-    ...about(raft.electedByMajority),
+    ...about(raft.electedByMajority, raft.majorityWins),
     world: amongScripted(size, 500),
     script: size === 1 ? [] : [stands(1), ...times(size - 1, (nth) => says(`p${nth}`, voteReply(1)))],
   });
@@ -22,7 +22,7 @@ export const voteScenarios: readonly Test[] = [
   partA.scenario({
     id: 'odd-voters',
     title: 'two of the voters are called constructor and __proto__',
-    ...about(raft.electedByMajority),
+    ...about(raft.majorityWins),
     world: raft.calm(
       ['s1', 'constructor', '__proto__', 'p3'].map((id) => raft.server(id, raft.timeout(200))),
       500,
@@ -58,7 +58,7 @@ export const voteScenarios: readonly Test[] = [
   partA.scenario({
     id: 'late-votes',
     title: 'votes arrive after their election is over: during the next one, and after a restart',
-    ...about(raft.electedByMajority),
+    ...about(raft.electedByMajority, raft.followsFigure2),
     world: amongScripted(5, 1100),
     script: [
       stands(1),
@@ -111,7 +111,7 @@ export const voteScenarios: readonly Test[] = [
   partA.scenario({
     id: 'overtaken',
     title: 'a candidate hears from the leader of its term; later it leads, and a reply shows a newer term',
-    ...about(raft.stepsDown, raft.staleTermRefused),
+    ...about(raft.stepsDown, raft.staleTermRefused, raft.followsFigure2),
     world: amongScripted(3, 1000),
     script: [
       stands(1),

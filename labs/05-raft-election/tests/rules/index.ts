@@ -3,5 +3,6 @@
  * `labs/shared/raft/tests/rules/`.
  */
 export * from '#lab/shared/raft';
+export { promises } from './domain.ts';
 export * from './fixed-logs.ts';
 export * from './protocol.ts';

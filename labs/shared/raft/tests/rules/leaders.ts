@@ -24,9 +24,11 @@ const gapsUpTo =
   (handler: Handler, server: Server<Map<NodeId, Moment>>): Violation | boolean => {
     const { node, before, after, sends, ref } = handler;
     const { memory: sent, options } = server;
-    if (after.role !== 'leader') return false;
+    if (before.role !== 'leader') {
+      if (after.role !== 'leader') return false;
+      sent.clear();
+    }
     const cluster = configurationIn(after, server);
-    if (before.role !== 'leader') sent.clear();
     for (const [peer, last] of sent) {
       if (!isOverdue(options[limit], last, handler, server)) continue;
       const because =

@@ -44,6 +44,8 @@ export const preVoteFirst = handlerRule({
     }
     if ((wasAsking || after.role === 'preCandidate') && isQuorum(cluster, (id) => latest.binding.has(id)))
       return `${node} does not start term ${next}, despite these pre-votes: ${describeVotes(latest.yes, cluster)}.`;
+    // A request may have waited in a queue while its sender changed its role.
+    if (message === null && !wasAsking && after.role === before.role) return false;
     const asks = sentIn(handler, 'preVote');
     if (asks !== undefined) {
       if (asks.term !== next || after.role !== 'preCandidate')
@@ -54,7 +56,11 @@ export const preVoteFirst = handlerRule({
       asks !== undefined || (!wasAsking && after.role === 'preCandidate')
         ? leftOut(handler, server, 'preVote')
         : undefined;
-    return peer !== undefined && `${node} times out, but does not ask ${peer} for a pre-vote.`;
+    if (peer === undefined) return false;
+    return {
+      because: `${node} times out, but does not ask ${peer} for a pre-vote.`,
+      isDone: (later) => sentIn(later, 'preVote', peer) !== undefined,
+    };
   },
 });
 
@@ -80,7 +86,8 @@ export const preVoteAnswered = handlerRule({
     if (changed !== undefined) return asks(`${node} changes its ${changed} to ${after[changed]}.`);
     const reply = sentIn(handler, 'preVoteReply', from);
     if (!reply?.granted && maySayNo(handler, server)) return false;
-    if (reply === undefined) return asks('It gets no answer.');
+    if (reply === undefined)
+      return { because: asks('It gets no answer.'), isDone: (later) => sentIn(later, 'preVoteReply', from) !== undefined };
     if (reply.asked !== message.term) return asks(`The reply contains asked: ${reply.asked}.`);
     const isFresh = isUpToDate(message, lastEntryOf(server.log));
     // A server that could still cast its real vote in this term may answer either way.

@@ -2,6 +2,7 @@
 import { type NodeId, type Step, steps, typed, type Watch } from '#course';
 import type { RaftMessage, Role } from '../../messages.ts';
 import { endOf, type RaftTypes } from './servers.ts';
+import { SILENCE } from './timeouts.ts';
 import { DELAY } from './worlds.ts';
 
 /** `log`: the terms of the sender's entries. */
@@ -55,6 +56,10 @@ export const becomes = (node: NodeId, role: Role, term?: number): Watch =>
 /** Waits for s1 to time out. The limit is generous, because a separate rule catches timeouts that are too long. */
 export const stands = (term: number, role: Role = 'candidate'): Step =>
   steps.given(becomes('s1', role, term), 450, `s1 heard from no leader, but did not become ${role} in term ${term}.`);
+
+/** s1, whose timeout is 200 ms, must start an election. `why` starts the sentence that says it did not. */
+export const standsAgain = (why: string): Step =>
+  steps.expect(becomes('s1', 'candidate'), SILENCE * 200, `${why}, but s1 did not start an election.`);
 
 /** s1 times out, and p1 votes for it: a majority of two or three servers. */
 export const wins = (term: number): Step[] => [stands(term), ...says('p1', voteReply(term))];

@@ -44,6 +44,7 @@ export function answerOwed(handler: Handler): HandlerFinding {
       because: `${node} does not answer the heartbeat for term ${message.term} from ${from}.`,
       isDone: (later) => sentIn(later, 'appendReply', from) !== undefined,
     };
+  if (reply.term < before.term) return `${node} does not tell ${from} of its newer term ${before.term}.`;
   if (reply.success || message.term < before.term || message.prevLogIndex > 0) return false;
   return `${node} refuses a heartbeat for term ${message.term}, though it knows of no newer term.`;
 }

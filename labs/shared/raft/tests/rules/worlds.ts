@@ -82,6 +82,13 @@ interface Rough extends Partial<Pick<ElectionOptions, 'preVote' | 'checkQuorum'>
   readonly ours?: readonly number[] | undefined;
 }
 
+/** The times of one run of a storm. */
+export function timesOf(draw: Draw) {
+  const min = 60 * within(draw, { from: 1, to: promises.timeoutMin.to / 60 }, 'timeout');
+  const heartbeatInterval = Math.max(promises.heartbeat.from, min / draw.pick([2, 2, 3, 3, 5], 'heartbeats'));
+  return { electionTimeoutMin: min, electionTimeoutMax: min * draw.pick([1.5, 2], 'range'), heartbeatInterval };
+}
+
 /** A world for storms: each run has its own cluster, times, and mixture of faults. */
 export function rough(draw: Draw, { timeouts, logs = false, heals, sizes, ours, ...switches }: Rough): PlannedWorld {
   const size = draw.pick(sizes ?? [1, 2, 3, 3, 3, 4, 4, 4, 5, 5, 5, 6, 7], 'servers');
@@ -91,10 +98,8 @@ export function rough(draw: Draw, { timeouts, logs = false, heals, sizes, ours, 
     { length: size },
     (_, place) => `${ours?.includes(place) ? 'r' : 's'}${names?.[place] ?? numbered(place)}`,
   );
-  const min = 60 * within(draw, { from: 1, to: promises.timeoutMin.to / 60 }, 'timeout');
-  const max = min * draw.pick([1.5, 2], 'range');
-  const heartbeatInterval = Math.max(promises.heartbeat.from, min / draw.pick([2, 2, 3, 3, 5], 'heartbeats'));
-  const options = { electionTimeoutMin: min, electionTimeoutMax: max, heartbeatInterval, ...switches };
+  const options = { ...timesOf(draw), ...switches };
+  const { electionTimeoutMin: min, electionTimeoutMax: max, heartbeatInterval } = options;
   const stored = storedBy(draw, size, logs);
   const nodes = ids.map((id, place) => ({
     ...server(id, { ...options, ...stored[place] }),
