@@ -15,7 +15,13 @@ export const publicTests: readonly Test[] = [
     id: 'one-voter',
     title: 'two candidates ask one server, in the same term and in the next; then a leader sends heartbeats',
     ownRule: raft.requestsAnswered,
-    properties: [raft.requestsAnswered, raft.oneVotePerTerm, raft.staleTermRefused, raft.statusAgrees, unscored(raft.followsFigure2)],
+    properties: [
+      raft.requestsAnswered,
+      raft.oneVotePerTerm,
+      raft.staleTermRefused,
+      raft.statusAgrees,
+      unscored(raft.followsFigure2),
+    ],
     world: amongScripted(3, 50),
     script: [
       ...says('p1', requestVote(1)),

@@ -41,7 +41,7 @@ test('part A earns its points before there are heartbeats or random timeouts', a
     .replaceAll('this.sendHeartbeats();', ';')
     .replace('this.random()', '0');
   const program = { ...solution, files: new Map(solution.files).set('server.ts', text) };
-  expect(await gradeLocally({ lab, program, part: 'A', seeds: 30 })).toMatchObject({ report: { points: 35 } });
+  expect(await gradeLocally({ lab, program, part: 'A', seeds: 30 })).toMatchObject({ report: { points: 36 } });
 });
 
 test('a later lab names the violated rule of lab 05, and its notes', async () => {

@@ -66,14 +66,14 @@ function allCases(setup: raft.Setup) {
     const situation = situations(term, setup)[s]!; // both lists have the same length in every term
     const [from, message] = messages(situation, setup)[m]!;
     return [
-      ...says('p1', voteReply(term, false)),
+      ...says('p1', heartbeat(term)), // the only message whose term every design adopts
+      steps.crash('s1'),
+      steps.restart('s1'),
       ...situation.steps,
       steps.wait(100),
       ...says(from, message),
       ...says('p2', requestVote(1), 260), // its answer shows what is stored
       ...says('p2', voteReply(1, false)), // a server without timers has no other handler to judge
-      steps.crash('s1'),
-      steps.restart('s1'),
     ];
   });
   const world = raft.amongScripted(3, 700 * cases.length, { heartbeatInterval: 50, ...setup });

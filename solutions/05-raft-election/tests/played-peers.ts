@@ -3,7 +3,7 @@
  * has a fixed log and one vote per term, a played leader has a majority, and a reply answers a request that s1 has
  * really sent. Any message may be lost or arrive again at any later time, so dropping some leaves the rest legal.
  */
-import type { Draw, NodeId, Workload, WorkloadRequest, WorkloadStep } from '#course';
+import type { Draw, NodeId, Workload, WorkloadStep } from '#course';
 import * as raft from '#lab/05-raft-election';
 
 export interface Peer {
@@ -75,7 +75,7 @@ const SHARES = [
 const OFFSETS = [-300, -2, -1, -1, 0, 0, 0, 0, 0, 1, 1, 1, 1, 2, 3];
 const JUMPS = [10, 256, 5000, 2 ** 32];
 
-export function playedPeers(draw: Draw, cast: Cast): Workload<Play, raft.RaftTypes> {
+export function playedPeers(draw: Draw, cast: Cast): Workload<Play> {
   const { peers, options } = cast;
   const { electionTimeoutMin: min, electionTimeoutMax: max } = options;
   const { places, endAt, voteOf, requestsIn } = electionsOf(draw, cast);
@@ -124,14 +124,15 @@ export function playedPeers(draw: Draw, cast: Cast): Workload<Play, raft.RaftTyp
   /** A new request, an old message again, or a new answer to an old request of s1. */
   function move(play: Play): Sent | undefined {
     const { count } = play;
-    if (draw.chance('new', count) < ambition) return request(play, draw.chance('jumps', count) < 0.04 ? JUMPS : OFFSETS);
+    if (draw.chance('new', count) < ambition)
+      return request(play, draw.chance('jumps', count) < 0.04 ? JUMPS : OFFSETS);
     const recent = -draw.pick([peers.length, 4 * peers.length, count + 1], 'age', count);
     if (draw.chance('copy', count) < 0.6) return anyOf(play.sent.slice(recent), count);
     const asked = anyOf(play.asked.slice(recent), count);
     return asked && answer(play, asked);
   }
 
-  function send(play: Play, sent: Sent, after: number): WorkloadRequest {
+  function send(play: Play, sent: Sent, after: number) {
     const { place, message } = sent;
     play.count++;
     play.sent.push(sent);
@@ -159,8 +160,7 @@ export function playedPeers(draw: Draw, cast: Cast): Workload<Play, raft.RaftTyp
   }
 
   return {
-    init: () =>
-      next({ count: 0, term: cast.term, terms: peers.map(() => cast.term), votes: {}, asked: [], sent: [] }),
+    init: () => next({ count: 0, term: cast.term, terms: peers.map(() => cast.term), votes: {}, asked: [], sent: [] }),
     onTime(play, key) {
       if (key === 'move') return next(play);
       const sent = draw.chance('rival', ++play.count) < 0.5 ? request(play, [0]) : move(play);

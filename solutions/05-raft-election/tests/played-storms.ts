@@ -1,5 +1,14 @@
 /** Storms with one server among played peers, so that any legal message can reach it in any state. */
-import { type Draw, drawFaults, type FaultProfile, type Mixture, type PlannedWorld, type Test, unscored, within } from '#course';
+import {
+  type Draw,
+  drawFaults,
+  type FaultProfile,
+  type Mixture,
+  type PlannedWorld,
+  type Test,
+  unscored,
+  within,
+} from '#course';
 import * as raft from '#lab/05-raft-election';
 import { type Play, playedPeers } from './played-peers.ts';
 
@@ -13,7 +22,13 @@ const ODD_IDS = ['constructor', '__proto__', '0', 'null', 'p', 'P6'];
 /** The log of s1, whose last entries are from a later term than the others. */
 function logOf(draw: Draw, term: number): number[] {
   const length = draw.pick(LENGTHS, 'length');
-  const last = Math.max(1, draw.pick([term, term, term - 1, 9, 10].filter((it) => it <= term), 'last term'));
+  const last = Math.max(
+    1,
+    draw.pick(
+      [term, term, term - 1, 9, 10].filter((it) => it <= term),
+      'last term',
+    ),
+  );
   const earlier = within(draw, { from: 0, to: length - 1 }, 'earlier');
   return Array.from({ length }, (_, place) => (place < earlier ? Math.ceil(last / 2) : last));
 }
@@ -37,10 +52,13 @@ const faultProfile = (timeout: number, timeouts: number): FaultProfile => ({
 
 function amongPlayed(draw: Draw, has: Mixture, hasOptions = false): PlannedWorld {
   const isLarge = draw.chance('large') < 0.2;
-  const size = isLarge ? within(draw, { from: 8, to: promises.servers.to }, 'size') : draw.pick([2, 3, 3, 3, 4, 5, 5, 6, 7], 'size');
+  const size = isLarge
+    ? within(draw, { from: 8, to: promises.servers.to }, 'size')
+    : draw.pick([2, 3, 3, 3, 4, 5, 5, 6, 7], 'size');
   const times = raft.timesOf(draw);
   // A random timeout hides a wrong reset of the timer.
-  const fixed = draw.chance('fixed') < 0.6 && raft.timeout(Math.max(times.electionTimeoutMin, promises.timeoutMax.from));
+  const fixed =
+    draw.chance('fixed') < 0.6 && raft.timeout(Math.max(times.electionTimeoutMin, promises.timeoutMax.from));
   const checkQuorum = has('checkQuorum');
   const options = { ...times, ...fixed, checkQuorum, preVote: has('preVote') || (hasOptions && !checkQuorum) };
   const { electionTimeoutMin: min, electionTimeoutMax: max } = options;

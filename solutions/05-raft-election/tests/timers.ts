@@ -1,5 +1,5 @@
 /** Lab 05, part B: timeouts and heartbeats. */
-import { statisticalTest, steps, type Test, typed } from '#course';
+import { statisticalTest, steps, type Test, typed, unscored } from '#course';
 import * as raft from '#lab/05-raft-election';
 
 const { fold } = typed<raft.RaftTypes>();
@@ -72,13 +72,13 @@ export const timerTests: readonly Test[] = [
     id: 'deposed-and-alone',
     title: 'a leader learns of a newer term from a reply, and hears nothing more; then it restarts',
     ownRule: raft.electionStarts,
-    properties: [],
+    properties: [unscored(raft.electionStarts)],
     world: amongScripted(3, 5000),
     script: [
       ...wins(1),
       ...times(3, () => says('p1', appendReply(1), 90)),
-      ...says('p2', appendReply(5, false)),
-      raft.standsAgain('It was told of term 5 and heard from no leader'),
+      ...says('p2', appendReply(5, false), (raft.SILENCE + 1) * 200),
+      ...says('p1', appendReply(1)), // a server without timers has no other handler to judge
       steps.crash('s1'),
       steps.restart('s1'),
       raft.standsAgain('It restarted and heard from no leader'),

@@ -7,7 +7,10 @@ export const protocol: Protocol = {
   message: ElectionMessage,
   roles: {
     server: roleOf('Server', { status: ElectionStatus }),
-    played: roleOf('Scripted', { request: record({ to: Type.String(), message: ElectionMessage }), output: ElectionMessage }),
+    played: roleOf('Scripted', {
+      request: record({ to: Type.String(), message: ElectionMessage }),
+      output: ElectionMessage,
+    }),
   },
 };
 

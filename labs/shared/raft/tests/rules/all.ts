@@ -35,9 +35,9 @@ export const timerRules: readonly AnyProperty[] = [
 
 export const logRules: readonly AnyProperty[] = [logReported, staleLogRefused, freshLogAccepted];
 
-/** `from`: where the rules were introduced. The lab's notes need a heading "Earlier rules". */
-export const electionKept = (from = 'lab 05'): KeptRules =>
-  keptRules('election', from, {
+/** The lab's notes need a heading "Earlier rules". */
+export const electionKept = (): KeptRules =>
+  keptRules('election', 'lab 05', {
     source: 'Raft §5.1, §5.2, §5.4.1',
     cause: 'New code has changed something that the old code relied on.',
     lecture: 'earlier-rules',
@@ -45,23 +45,13 @@ export const electionKept = (from = 'lab 05'): KeptRules =>
 
 /**
  * All of them combined into one rule per class, for the later labs. A violation ends with "This is one-vote-per-term
- * from lab 05." `goalOf` is a rule about the new work, whose goal a run must reach. `more` adds rules that hold only in
- * some worlds, such as those without replication.
+ * from lab 05." `goalOf` is a rule about the new work, whose goal a run must reach.
  */
-export const electionRulesKept = (
-  goalOf: AnyProperty,
-  { from = 'lab 05', kept = electionKept(from), more = [] }: Partial<Kept> = {},
-): AnyProperty[] =>
+export const electionRulesKept = (goalOf: AnyProperty, { kept = electionKept() } = {}): AnyProperty[] =>
   inherited({
     kept,
-    from,
+    from: 'lab 05',
     notes: '05-raft-election',
-    properties: [...voteRules, ...timerRules, ...logRules, ...more],
+    properties: [...voteRules, ...timerRules, ...logRules],
     goalOf,
   });
-
-interface Kept {
-  readonly from: string;
-  readonly kept: KeptRules;
-  readonly more: readonly AnyProperty[];
-}

@@ -87,7 +87,10 @@ export const preVoteAnswered = handlerRule({
     const reply = sentIn(handler, 'preVoteReply', from);
     if (!reply?.granted && maySayNo(handler, server)) return false;
     if (reply === undefined)
-      return { because: asks('It gets no answer.'), isDone: (later) => sentIn(later, 'preVoteReply', from) !== undefined };
+      return {
+        because: asks('It gets no answer.'),
+        isDone: (later) => sentIn(later, 'preVoteReply', from) !== undefined,
+      };
     if (reply.asked !== message.term) return asks(`The reply contains asked: ${reply.asked}.`);
     const isFresh = isUpToDate(message, lastEntryOf(server.log));
     // A server that could still cast its real vote in this term may answer either way.
