@@ -132,7 +132,7 @@ export const ParticipantStatus = record({
   tx: Type.Record(Tx, Type.Union([Type.Literal('prepared'), Type.Literal('committed'), Type.Literal('aborted')])),
   /** For every account: its initial balance plus the work of every transaction committed here. */
   balances: Balances,
-  /** Account → the prepared transaction that touches it. */
+  /** Account → a prepared transaction that touches it. */
   locks: Type.Record(Account, Tx),
 });
 export type ParticipantStatus = Static<typeof ParticipantStatus>;
@@ -148,3 +148,15 @@ export const CommitOptions = record({
   delay: Type.Number({ exclusiveMinimum: 0 }),
 });
 export type CommitOptions = Static<typeof CommitOptions>;
+
+/** Not for your nodes: what else the peers that the tests play are told about their world. */
+export const PlayedOptions = record({
+  ...CommitOptions.properties,
+  /** In ms: how long the coordinator waits for votes, or a participant between two inquiries. */
+  timeout: Type.Number({ exclusiveMinimum: 0 }),
+  /** Whether a participant in doubt asks the other writers too. */
+  asksWriters: Type.Boolean(),
+  /** Transaction → which copy of its prepare, from 1, finds an account locked at this participant. */
+  lockedAt: Type.Record(Tx, Type.Integer({ minimum: 1 })),
+});
+export type PlayedOptions = Static<typeof PlayedOptions>;

@@ -25,7 +25,8 @@ const badLuck = storage.scenario({
     { kind: 'disk-outcomes', node: 'd1', puts: ['bad', 'null', 'good', 'good'] },
     ...lab.ask(lab.put('r2', 1, 'b')),
     { kind: 'disk-outcomes', node: 'd1', softGets: [true] },
-    ...lab.finds('r3', 1, 'b'),
+    steps.ask('d1', lab.get('r3', 1)),
+    steps.expect(steps.output('d1', { data: 'b' }), 10, 'Both copies of page 1 are good, but r3 does not return "b".'),
   ],
 });
 
@@ -34,8 +35,8 @@ const gentleDisks = storage.storm({
   title: 'a few writes and reads fail, pages decay, and the node occasionally crashes; some runs have no faults',
   seeds: 50,
   properties: lab.stableRules.filter((rule) => rule !== lab.disastersAreLost),
-  world: (draw) =>
-    lab.served(draw, { softRead: 0.2, nullWrite: 0.1, badWrite: 0.1, torn: 0.5, crashes: 12, decays: 12 }),
+  world: (draw, has) =>
+    lab.served(draw, has, { softRead: 0.2, nullWrite: 0.1, badWrite: 0.1, torn: 0.5, crashes: 12, decays: 12 }),
 });
 
 // ── B. Commit ───────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -51,7 +52,7 @@ const firstTransfer = commit.scenario({
   world: lab.calm(2, 30),
   script: [
     lab.begins('t1', lab.transfer(30, 'p1.a', 'p2.a')),
-    ...lab.expectDecided('Nothing failed and p1 can pay', ['c', 'p1', 'p2'], 't1', 5, 'commit'),
+    ...lab.expectDecided('Nothing failed and p1 can pay', ['c', 'p1', 'p2'], 't1', lab.patience, 'commit'),
   ],
 });
 
@@ -59,7 +60,8 @@ const gentleCommit = commit.storm({
   id: 'gentle-commit',
   title:
     'conflicting transfers; messages are lost, duplicated and reordered, and nodes pause; some runs have no faults',
-  seeds: 30,
+  seeds: 20,
+  features: ['readers', 'refusals'],
   properties: lab.commitRules,
   world: (draw) => lab.busy(draw, { lost: 0.1, doubled: 0.3, late: 0.3, pauses: 6 }, { transactions: 27 }),
 });
@@ -84,14 +86,15 @@ const coordinatorReturns = recovery.scenario({
     steps.wait(5 * delay),
     steps.releaseAll,
     steps.restart('c'),
-    ...lab.expectDecided('c has restarted, its log says that t1 is committed', ['c', 'p1', 'p2'], 't1', 25, 'commit'),
+    ...lab.expectDecided('c has restarted, its log says that t1 is committed', ['c', 'p1', 'p2'], 't1', 60, 'commit'),
   ],
 });
 
 const gentleCrashes = recovery.storm({
   id: 'gentle-crashes',
   title: 'nodes occasionally crash inside a handler and restart; some runs have no faults',
-  seeds: 30,
+  seeds: 20,
+  features: ['readers', 'refusals'],
   properties: lab.recoveryRules,
   world: (draw) => lab.busy(draw, { lost: 0.05, doubled: 0.1, late: 0.1, crashes: 10 }, { transactions: 32 }),
 });

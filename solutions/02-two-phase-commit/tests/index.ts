@@ -3,6 +3,7 @@
  * where students can read them. Add a new rule there, and give it one accepted and one rejected history in `rules.txt`.
  */
 import type { Test } from '#course';
+import { largeScenarios } from './large.ts';
 import { modelChecks } from './model-checks.ts';
 import { commitScenarios } from './scenarios-commit.ts';
 import { costScenarios } from './scenarios-cost.ts';
@@ -19,6 +20,7 @@ export const hiddenTests: readonly Test[] = [
   ...commitScenarios,
   ...recordScenarios,
   ...recoveryScenarios,
+  ...largeScenarios,
   ...modelChecks,
   ...storms,
 ];

@@ -82,7 +82,7 @@ const twoConflict = testsOf('B', lab.commitProtocol).modelCheck({
   nodes: lab.bank(2),
   network: 'set',
   requests: [t1, t2],
-  properties: [lab.ac1Agreement, lab.ac2NoReversal, lab.ac3AllVotedYes, lab.locksUntilDecided, lab.trueBalances],
+  properties: lab.guarantees,
   prunes: [asking(), noRepeats],
   bounds: { states: 1_000_000 },
 });
@@ -101,8 +101,7 @@ const everyCrash = testsOf('C', lab.commitProtocol).modelCheck({
     lab.yesIsRecorded,
     lab.commitIsRecorded,
     lab.acknowledgedIsRecorded,
-    lab.presumedAbort,
-    lab.locksUntilDecided,
+    lab.refusalIsRecorded,
     lab.trueBalances,
   ],
   prunes: [asking('p1'), noRepeats, onceEach],

@@ -44,7 +44,7 @@ const voteMissing = scenario({
   id: 'vote-missing',
   title: 'one vote arrives late; another participant never hears of the transaction and does not vote',
   properties: [lab.ac1Agreement],
-  ownRule: lab.ac5EverybodyDecides,
+  ownRule: lab.noLongWaits,
   world: calm(2, 60, {
     network: {
       delay: lab.brisk,
@@ -63,8 +63,8 @@ const voteMissing = scenario({
 const preparedTwice = scenario({
   id: 'prepared-twice',
   title: 'a vote is lost, the application refuses too late, and the prepare arrives again before anything is decided',
-  properties: [lab.ac3AllVotedYes],
-  ownRule: lab.locksUntilDecided,
+  properties: [lab.ac3AllVotedYes, lab.sameVoteAgain],
+  ownRule: lab.sameVoteAgain,
   world: calm(2, 60, {
     network: {
       delay: 0.4 * delay,
@@ -114,30 +114,33 @@ const lateNo = scenario({
   ],
 });
 
+/** The rule on locks judges the votes, so either outcome will do here. */
+const decided = (tx: string): Step => steps.given(lab.decides('c', tx), 20 * delay, `c did not decide ${tx}.`);
+
 /** t1 is prepared at p1 and p2, and its decision is on the way; t2 wants one of its accounts. */
 const inDoubt: readonly Step[] = [
   steps.hold({ from: 'c', type: ['decision', 'answer'] }),
   begins('t1', { p1: [add('p1.a', -30), read('p1.b')], p2: [add('p2.a', 30)] }),
-  ...expectDecided('Nothing failed', ['c'], 't1', 5, 'commit'),
+  ...expectDecided('Nothing failed', ['c'], 't1', 20, 'commit'),
   begins('t2', { p1: [add('p1.a', 10)], p3: [add('p3.a', -10)] }),
-  ...expectDecided('t1 has locked p1.a, so p1 votes no on t2', ['c'], 't2', 20, 'abort'),
+  decided('t2'),
 ];
 
 /** Other transactions want accounts that t1 has locked, by reading or writing them. */
 const locked = scenario({
   id: 'locked',
   title: 'other transactions want the accounts of one that is in doubt',
-  properties: [lab.locksUntilDecided, lab.trueBalances],
-  ownRule: lab.ac5EverybodyDecides,
+  properties: [lab.locksUntilDecided, lab.trueBalances, lab.trueStatus],
+  ownRule: lab.ac4NoFailuresCommit,
   world: calm(3, 200),
   script: [
     ...inDoubt,
     begins('t3', { p1: [add('p1.b', 10)], p3: [add('p3.b', -10)] }),
-    ...expectDecided('t1 has read p1.b and locked it', ['c'], 't3', 20, 'abort'),
+    decided('t3'),
     begins('t4', { p2: [read('p2.a')], p3: [read('p3.b')] }),
-    ...expectDecided('t1 has locked p2.a, so p2 votes no on t4, which reads it', ['c'], 't4', 20, 'abort'),
+    decided('t4'),
     begins('t5', { p1: [add('p1', 10)], p3: [add('p3', -10)] }),
-    ...expectDecided('The accounts p1 and p3 are unlocked', ['c'], 't5', 5, 'commit'),
+    ...expectDecided('The accounts p1 and p3 are unlocked', ['c'], 't5', 20, 'commit'),
     steps.releaseAll,
   ],
 });
@@ -160,19 +163,19 @@ const unlocked = scenario({
 const opsInOrder = scenario({
   id: 'ops-in-order',
   title: 'a read after an add, two adds that together overdraw an account, and money that arrives too late',
-  properties: [lab.trueBalances],
+  properties: [lab.trueBalances, lab.readsAreReported],
   ownRule: lab.ac5EverybodyDecides,
   world: calm(2, 110),
   script: [
     begins('t1', { p1: [add('p1.a', -30), read('p1.a')], p2: [read('p2.a'), add('p2.a', 10), add('p2.a', 20)] }),
-    ...expectDecided('Nothing failed', ['c'], 't1', 5, 'commit'),
+    ...expectDecided('Nothing failed', ['c'], 't1', 20, 'commit'),
     ...expectDecided('Nothing failed', ['p1'], 't1', 20, 'commit'),
     steps.wait(5 * delay),
     begins('t2', { p1: [add('p1.a', -60), add('p1.a', -60)], p2: [add('p2.a', 120)] }),
-    ...expectDecided('p1.a has a balance of 70, t2 takes 60 twice', ['c'], 't2', 20, 'abort'),
+    ...expectDecided('p1.a has a balance of 70, t2 takes 60 twice', ['c'], 't2', 20),
     steps.wait(10 * delay),
     begins('t3', { p1: [add('p1.a', -80), add('p1.a', 80)], p2: [read('p2.a')] }),
-    ...expectDecided('p1.a has a balance of 70, t3 takes 80 before giving it back', ['c'], 't3', 20, 'abort'),
+    ...expectDecided('p1.a has a balance of 70, t3 takes 80 before giving it back', ['c'], 't3', 20),
     steps.wait(10 * delay),
   ],
 });

@@ -28,7 +28,7 @@ const cost = ({ delays, late, also = [], ...test }: Cost): Scenario => {
 
 const committed = (tx: string, work: lab.Work, writers: readonly NodeId[]): Step[] => [
   begins(tx, work),
-  ...expectDecided('Nothing failed', ['c', ...writers], tx, 5, 'commit'),
+  ...expectDecided('Nothing failed', ['c', ...writers], tx, lab.patience, 'commit'),
   steps.wait(10 * delay),
 ];
 
@@ -61,7 +61,7 @@ const costOfOnlyReading = cost({
   script: [
     ...committed('t1', transfer(7, 'p1.a', 'p2.a'), ['p1', 'p2']),
     begins('t2', { p1: [read('p1.a')], p2: [read('p2.b'), read('p2.a')] }),
-    ...expectDecided('Nothing failed', ['c'], 't2', 5, 'commit'),
+    ...expectDecided('Nothing failed', ['c'], 't2', lab.patience, 'commit'),
     steps.wait(10 * delay),
     ...committed('t3', transfer(7, 'p1.a', 'p2.a'), ['p1', 'p2']), // the readers hold no locks
   ],
@@ -103,7 +103,7 @@ const abortFirst = scenario({
   }),
   script: [
     begins('t1', transfer(500, 'p1.a', 'p2.a')),
-    ...expectDecided('p1 cannot pay', ['c'], 't1', 5, 'abort'),
+    ...expectDecided('p1 cannot pay', ['c'], 't1', lab.patience, 'abort'),
     steps.wait(40 * delay),
   ],
 });

@@ -69,7 +69,7 @@ const leftBehind = scenario({
     steps.discard({}),
     steps.releaseAll,
     steps.restart('p2'),
-    ...expectDecided('p2 has restarted and can hear from every process', ['p2'], 't1', 30, 'commit'),
+    ...expectDecided('p2 has restarted and can hear from every process', ['p2'], 't1', lab.settle, 'commit'),
   ],
 });
 
@@ -89,13 +89,17 @@ const lateCopy = scenario({
   }),
   script: [
     t1,
-    ...expectDecided('Nothing failed', ['c', 'p1', 'p2'], 't1', 20, 'commit'),
+    givenCommit('p1', 't1', 20),
     steps.wait(10 * delay),
     begins('t2', transfer(1, 'p1.b', 'p2.b')),
     givenYes('p1'),
     steps.crash('p1'),
     steps.restart('p1'),
-    steps.wait(70 * delay),
+    steps.never(
+      lab.decides('p1', 't1', 'abort'),
+      70 * delay,
+      'p1 has committed t1, but a late prepare makes it abort t1.',
+    ),
   ],
 });
 

@@ -2,7 +2,7 @@
 import { type NodeId, type Scenario, type Step, steps, testsOf } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
-const { begins, calm, delay, expectDecided, givenCommit, givenYes, transfer } = lab;
+const { begins, calm, delay, expectDecided, givenCommit, givenYes, settle, transfer } = lab;
 const { scenario } = testsOf('C', lab.commitProtocol);
 const t1 = begins('t1', transfer(30, 'p1.a', 'p2.a'));
 
@@ -28,14 +28,11 @@ const staysInDoubt = (node: NodeId): Step =>
     `${node} voted yes on t1 and can reach no process that knows the outcome, but it decided.`,
   );
 
-/**
- * This test and the next check decisions made before the repair, correct or not, so no other rule may end the run
- * earlier.
- */
+/** In this test and the next, any decision before the repair is wrong, even if it happens to be the right one. */
 const allUncertain = scenario({
   id: 'all-uncertain',
   title: 'the two processes that know of the commit crash while the other two are in doubt; then both restart',
-  properties: [],
+  properties: [lab.ac5EverybodyDecides],
   ownRule: lab.waitsInDoubt,
   world: calm(3, 150),
   script: [
@@ -48,7 +45,6 @@ const allUncertain = scenario({
     // p1 alone may not be enough: it has not acknowledged, so it may have recorded the outcome lazily, and lost it.
     steps.restart('p1'),
     steps.restart('c'),
-    ...expectDecided('p1, which committed t1, and c have restarted', ['p2', 'p3'], 't1', 25, 'commit'),
   ],
 });
 
@@ -56,7 +52,7 @@ const allUncertain = scenario({
 const coordinatorGone = scenario({
   id: 'coordinator-gone',
   title: 'all participants are in doubt until the coordinator restarts',
-  properties: [],
+  properties: [lab.ac5EverybodyDecides],
   ownRule: lab.waitsInDoubt,
   world: calm(2, 150),
   script: [
@@ -73,7 +69,6 @@ const coordinatorGone = scenario({
     steps.restart('p1'),
     staysInDoubt('p1'),
     steps.restart('c'),
-    ...expectDecided('c, which committed t1, has restarted', ['p1', 'p2'], 't1', 25, 'commit'),
   ],
 });
 
@@ -84,8 +79,8 @@ const coordinatorGone = scenario({
 const askedByOne = (id: string, told: NodeId, asks: NodeId): Scenario =>
   scenario({
     id,
-    title: `the coordinator tells only ${told} and never restarts; ${asks} can reach ${told}, and p2 is down for a while`,
-    properties: [lab.ac1Agreement, lab.acknowledgedIsRecorded],
+    title: `the coordinator tells only ${told} and never restarts; ${asks} can reach ${told}, and p2 is down at first`,
+    properties: [lab.ac1Agreement, lab.acknowledgedIsRecorded, lab.acknowledgesToCoordinator],
     ownRule: lab.cooperativeTermination,
     world: calm(3, 150),
     script: [
@@ -93,9 +88,9 @@ const askedByOne = (id: string, told: NodeId, asks: NodeId): Scenario =>
       steps.crash('p2'),
       steps.discard({ from: 'c' }),
       steps.releaseAll,
-      ...expectDecided(`${told} has committed t1 and can be asked`, [asks], 't1', 30, 'commit'),
+      ...expectDecided(`${told} has committed t1 and can be asked`, [asks], 't1', settle, 'commit'),
       steps.restart('p2'),
-      ...expectDecided('p2 has restarted, the others have committed t1', ['p2'], 't1', 30, 'commit'),
+      ...expectDecided('p2 has restarted, the others have committed t1', ['p2'], 't1', settle, 'commit'),
     ],
   });
 
@@ -107,7 +102,7 @@ const refuses = (id: string, title: string, before: readonly Step[], work: lab.W
   scenario({
     id,
     title,
-    properties: [lab.ac1Agreement, lab.ac2NoReversal, lab.presumedAbort],
+    properties: [lab.ac1Agreement, lab.ac2NoReversal, lab.refusalIsRecorded],
     ownRule: lab.cooperativeTermination,
     world: calm(2, 150),
     script: [
@@ -118,7 +113,7 @@ const refuses = (id: string, title: string, before: readonly Step[], work: lab.W
       steps.wait(delay), // p2 has voted too, and c waits at least 2Δ for votes
       steps.crash('c'),
       steps.discard({ to: 'c' }),
-      ...expectDecided('p2 has not voted yes and can refuse', ['p1'], 't1', 25, 'abort'),
+      ...expectDecided('p2 has not voted yes and can refuse', ['p1'], 't1', settle, 'abort'),
       steps.releaseAll,
       steps.restart('c'),
       steps.wait(40 * delay),
@@ -135,9 +130,9 @@ const notPutOff = scenario({
   title: 'a participant is in doubt while new work keeps arriving',
   properties: [lab.ac1Agreement],
   ownRule: lab.cooperativeTermination,
-  world: calm(2, 60, {
+  world: calm(2, 70, {
     // There is never a gap of 2Δ, so a timer that new work resets never fires.
-    requests: Array.from({ length: 13 }, (_, i) => ({
+    requests: Array.from({ length: 50 }, (_, i) => ({
       at: (2 + 1.2 * i) * delay,
       node: 'c',
       request: lab.begin(`t${i + 2}`, transfer(0, i % 2 === 0 ? 'p1.b' : 'p1')),
@@ -149,29 +144,8 @@ const notPutOff = scenario({
     givenYes('p1'),
     steps.expect(
       steps.sent({ from: 'p1', to: 'p2', type: 'inquire', where: lab.isOf('t1') }),
-      15.5 * delay,
-      'p1 voted yes on t1 and has heard nothing since. Other work keeps arriving, and p1 has not asked p2 in 15Δ.',
-    ),
-  ],
-});
-
-/** A program that asks one process at a time takes too long to get back to each of them. */
-const asksEverybody = scenario({
-  id: 'asks-everybody',
-  title: 'one of four participants is in doubt: how often does it ask the last one?',
-  properties: [lab.ac1Agreement],
-  ownRule: lab.cooperativeTermination,
-  world: calm(4, 60),
-  script: [
-    steps.hold({ to: 'p1', type: ['decision', 'answer'] }),
-    begins('t1', transfer(30, 'p1.a', 'p2.a', 'p3.a', 'p4.a')),
-    givenYes('p1'),
-    ...['', ' again'].map((again) =>
-      steps.expect(
-        steps.sent({ from: 'p1', to: 'p4', type: 'inquire' }),
-        15.5 * delay,
-        `p1 voted yes on t1 and has heard nothing since, but has not asked p4${again} in 15Δ.`,
-      ),
+      settle * delay,
+      'p1 voted yes on t1 and has heard nothing since. Other work keeps arriving, and p1 has not asked p2.',
     ),
   ],
 });
@@ -180,16 +154,16 @@ const asksAboutBoth = (why: string): Step[] =>
   Object.entries({ t1: 'p2', t2: 'p3' }).map(([tx, to]) =>
     steps.expect(
       steps.sends('p1', to, { type: 'inquire', tx }),
-      15.5 * delay,
-      `${why}, but has not asked ${to} about ${tx} in 15Δ.`,
+      settle * delay,
+      `${why}, but has not asked ${to} about ${tx}.`,
     ),
   );
 
 const twoDoubts = scenario({
   id: 'two-doubts',
   title: 'a participant is in doubt about two transactions with different writers, before and after a restart',
-  properties: [lab.asksInDoubt],
-  ownRule: lab.asksInDoubt,
+  properties: [lab.asksWriters],
+  ownRule: lab.cooperativeTermination,
   world: calm(3, 100),
   script: [
     steps.hold({ to: 'p1', type: ['decision', 'answer'] }),
@@ -223,7 +197,7 @@ const noRecord = scenario({
     steps.releaseAll,
     steps.wait(10 * delay),
     steps.restart('c'),
-    ...expectDecided('c has restarted with no record of t1', ['p1', 'p2'], 't1', 25),
+    ...expectDecided('c has restarted with no record of t1', ['p1', 'p2'], 't1', settle),
   ],
 });
 
@@ -246,7 +220,6 @@ export const recoveryScenarios = [
   ),
   refuses('voted-no', 'the coordinator is gone, and one participant has voted no', [], transfer(500, 'p2.a', 'p1.a')),
   notPutOff,
-  asksEverybody,
   twoDoubts,
   noRecord,
 ];

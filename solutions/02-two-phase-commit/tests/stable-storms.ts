@@ -6,9 +6,10 @@ const diskStorm = testsOf('A', lab.stableProtocol).storm({
   id: 'disk-storm',
   title: 'crashes inside puts and cleanups, torn, null and bad writes, soft read errors, decay and disasters',
   seeds: 120,
+  features: ['many pages'],
   properties: lab.stableRules,
-  world: (draw) =>
-    lab.served(draw, {
+  world: (draw, has) =>
+    lab.served(draw, has, {
       softRead: 0.5,
       nullWrite: 0.25,
       badWrite: 0.25,

@@ -12,7 +12,8 @@ const commitStorm = commit.storm({
   id: 'commit-storm',
   title:
     'conflicting transactions; links are cut, and messages are lost, duplicated and reordered; then the faults stop',
-  seeds: 70,
+  seeds: 30,
+  features: ['readers', 'refusals'],
   properties: lab.commitRules,
   world: (draw) => lab.busy(draw, { lost: 0.25, doubled: 0.4, late: 0.4, cuts: 6 }, { transactions: 28 }),
 });
@@ -20,7 +21,7 @@ const commitStorm = commit.storm({
 const neverAtRest = commit.storm({
   id: 'never-at-rest',
   title: 'new transactions keep arriving; messages are lost only at the start',
-  seeds: 12,
+  seeds: 6,
   properties: lab.commitRules,
   world: lab.restless,
 });
@@ -30,7 +31,8 @@ const crashStorm = recovery.storm({
   title:
     'processes crash between any two effects, messages are lost, duplicated and reordered, and links are cut; ' +
     'then all are up',
-  seeds: 70,
+  seeds: 30,
+  features: ['readers', 'refusals'],
   properties: lab.recoveryRules,
   world: (draw) => lab.busy(draw, { lost: 0.2, doubled: 0.3, late: 0.3, cuts: 4, crashes: 16 }, { transactions: 36 }),
 });
@@ -38,8 +40,9 @@ const crashStorm = recovery.storm({
 const restarts = recovery.storm({
   id: 'restarts',
   title: 'some node restarts after each transaction, while earlier ones are still open',
-  seeds: 20,
-  properties: [...lab.recoveryRules, lab.asksInDoubt],
+  seeds: 14,
+  features: ['readers'],
+  properties: [...lab.recoveryRules, lab.asksWriters],
   world: lab.restarting,
 });
 
@@ -47,10 +50,40 @@ const restarts = recovery.storm({
 const coordinatorLost = recovery.storm({
   id: 'coordinator-lost',
   title: 'the coordinator crashes permanently in the middle of its work; all participants are up at the end',
-  seeds: 40,
-  properties: [...lab.crashRules, lab.presumedAbort, lab.cooperativeTermination],
+  seeds: 20,
+  features: ['readers', 'refusals'],
+  properties: [...lab.crashRules, lab.refusalIsRecorded, lab.cooperativeTermination],
   world: (draw) =>
     lab.busy(draw, { lost: 0.15, doubled: 0.2, late: 0.2, crashes: 6 }, { transactions: 42, gone: true }),
 });
 
-export const storms = [commitStorm, neverAtRest, crashStorm, restarts, coordinatorLost];
+const features = ['readers', 'refusals', 'large amounts', 'many participants'];
+
+const playedPeers = testsOf('B', lab.playedProtocol).storm({
+  id: 'played-peers',
+  title: 'your coordinator or your participant, among played peers whose messages arrive in any state',
+  seeds: 80,
+  features,
+  properties: [...lab.commitRules, lab.decidesInTime, lab.asksCoordinator],
+  world: (draw, has) => lab.amongPlayed(draw, has, 'B'),
+});
+
+const playedCrashes = testsOf('C', lab.playedProtocol).storm({
+  id: 'played-crashes',
+  title: 'your coordinator or your participant crashes repeatedly, among played peers that also inquire',
+  seeds: 100,
+  features,
+  properties: [
+    ...lab.crashRules,
+    lab.refusalIsRecorded,
+    lab.ac4NoFailuresCommit,
+    lab.ac5EverybodyDecides,
+    lab.cooperativeTermination,
+    lab.decidesInTime,
+    lab.asksWriters,
+    lab.acknowledgesToCoordinator,
+  ],
+  world: (draw, has) => lab.amongPlayed(draw, has, 'C'),
+});
+
+export const storms = [commitStorm, neverAtRest, playedPeers, crashStorm, restarts, coordinatorLost, playedCrashes];

@@ -1,5 +1,5 @@
 /** Part A: each request is answered, and lost pages are reported. */
-import { eventOf, own, type Ref, typed, Violation } from '#course';
+import { eventOf, type Fold, own, type Ref, typed, Violation } from '#course';
 import type { StableOutput, StableRequest } from '../../messages.ts';
 import { holding, isLost, onDisk, onPut, type Pages, pagesOf } from './pages.ts';
 import type { StableTypes } from './protocols.ts';
@@ -12,7 +12,8 @@ interface Disasters {
   readonly lost: { [page: number]: Ref };
   /** Page → when the node reported it as lost, since its last start; until it is put or revives. */
   reported: { [page: number]: Ref };
-  asked: StableRequest | null;
+  /** Id → the page of that put. */
+  readonly puts: { [id: string]: number };
   /** The pages that the status lists. */
   listed: readonly number[];
   exercised: boolean;
@@ -20,20 +21,26 @@ interface Disasters {
 
 export const disastersAreLost = property<Disasters>({
   id: 'disasters-are-lost',
-  rule: 'A page is reported as lost if and only if both of its copies are bad.',
+  class: 'convention',
+  rule: 'A page is reported as lost for as long as both of its copies are bad. The status lists what was reported.',
   source: 'Lampson & Sturgis 1979, §5.1',
   cause:
-    'A page that cannot be read is answered with null or with its old data; ' +
-    'or a few soft read errors, or one bad copy, are mistaken for a disaster; ' +
+    'A page that cannot be read is answered from memory; ' +
     'or a get reports a page as lost but the status does not; or a cleanup still reports a page that has revived.',
   lecture: 'stable-storage',
   kind: 'always',
   goal: 'a page is lost and then requested',
   exercised: ({ exercised }) => exercised,
-  initial: () => ({ pages: {}, lost: {}, reported: {}, asked: null, listed: [], exercised: false }),
+  initial: () => ({ pages: {}, lost: {}, reported: {}, puts: {}, listed: [], exercised: false }),
   on: {
-    request: (state, { request, ref, node }) =>
-      wrongStatus(Object.assign(state, { asked: request }), node, ref) ?? state,
+    request(state, { request, ref, node }) {
+      const violation = wrongStatus(state, node, ref);
+      if (request.type === 'put') {
+        state.puts[request.id] = request.page;
+        delete state.reported[request.page];
+      }
+      return violation ?? state;
+    },
     boot: (state) => Object.assign(state, { listed: [], reported: {} }),
     put: onPut,
     disk(state, fact) {
@@ -42,13 +49,13 @@ export const disastersAreLost = property<Disasters>({
       return state;
     },
     output(state, { value, ref, node }) {
-      const { pages, lost, reported, asked } = state;
+      const { pages, lost, reported, puts } = state;
       const output = value;
-      if (output.type === 'put' && asked?.type === 'put') {
-        delete lost[asked.page];
-        delete reported[asked.page];
+      if (output.type === 'put') {
+        const page = own(puts, output.id);
+        if (page !== undefined && !isLost(pages, page)) delete lost[page];
+        return state;
       }
-      if (output.type === 'put') return state;
       if (output.type === 'lost') state.exercised = true;
       const about = output.type === 'clean' ? pagesOf(pages) : [output.page];
       const says = output.type === 'clean' ? output.lost : output.type === 'lost' ? [output.page] : [];
@@ -81,19 +88,11 @@ function wrongStatus({ listed, lost, reported }: Disasters, node: string, ref: R
 interface Answers {
   /** Id → the request, until it is answered. */
   open: { [id: string]: { readonly request: StableRequest; readonly ref: Ref } };
-  /** Describes the first answer that matches no request. */
+  /** Describes the first answer that is late or matches no request. */
   odd?: string;
 }
 
-export const everyRequestAnswered = property<Answers>({
-  id: 'every-request-answered',
-  rule:
-    'Every request is answered once, in the handler that receives it and with an answer of the matching type, ' +
-    'unless a crash interrupts it.',
-  source: 'the handout',
-  cause: 'No answer is output when a page is lost, or when it had to be repaired first; or the answer is output twice.',
-  lecture: 'stable-storage',
-  kind: 'eventually',
+const answers: Fold<Answers, StableTypes> = {
   initial: () => ({ open: {} }),
   on: {
     request(state, { request, ref }) {
@@ -103,18 +102,43 @@ export const everyRequestAnswered = property<Answers>({
     crash: (state) => Object.assign(state, { open: {} }),
     output(state, { value: output, node, ref }) {
       const asked = own(state.open, output.id);
-      delete state.open[output.id];
-      if (asked === undefined || !fits(asked.request, output))
+      if (asked === undefined || !fits(asked.request, output)) {
         state.odd ??= `${node} outputs ${output.type} with id ${output.id}, which answers no open request.`;
-      else if (eventOf(asked.ref) !== eventOf(ref))
+        return state;
+      }
+      delete state.open[output.id];
+      if (eventOf(asked.ref) !== eventOf(ref))
         state.odd ??= `${node} answers ${output.id} after the request’s handler has returned.`;
       return state;
     },
   },
-  missing({ open, odd }) {
+};
+
+export const everyRequestAnswered = property<Answers>({
+  id: 'every-request-answered',
+  class: 'liveness',
+  rule: 'Every request receives an answer of the matching type, unless a crash interrupts it.',
+  source: 'the handout',
+  cause: 'No answer is output when a page is lost, or when it had to be repaired first.',
+  lecture: 'stable-storage',
+  kind: 'eventually',
+  ...answers,
+  missing({ open }) {
     const [left] = Object.values(open);
-    return odd ?? (left && `The request ${left.request.id} (${left.request.type}) was never answered.`);
+    return left && `The request ${left.request.id} (${left.request.type}) was never answered.`;
   },
+});
+
+export const answeredAtOnce = property<Answers>({
+  id: 'answered-at-once',
+  class: 'convention',
+  rule: 'A request is answered only once, and in the handler that receives it.',
+  source: 'the handout',
+  cause: 'The answer is output twice, or from a timer.',
+  lecture: 'stable-storage',
+  kind: 'eventually',
+  ...answers,
+  missing: ({ odd }) => odd,
 });
 
 function fits(request: StableRequest, output: StableOutput): boolean {

@@ -17,6 +17,8 @@ interface Agreement {
 /** Decisions of crashed processes count too, because what they told the application cannot be taken back. */
 export const ac1Agreement = property<Agreement>({
   id: 'ac1-agreement',
+  class: 'safety',
+  isGuarantee: true,
   rule: 'All processes that reach a decision reach the same one.',
   source: `${book}, AC1`,
   cause:
@@ -42,19 +44,24 @@ export const ac1Agreement = property<Agreement>({
 });
 
 interface Reversal {
-  /** The decision that each node has reported. `sure`: it has done so since its last crash, and cannot have lost it. */
+  /** The decision that each node has reported. `sure`: it is a commit, reported since the node's last crash. */
   readonly decided: ByNode<{ readonly word: string; readonly ref: Ref; sure: boolean }>;
   exercised: boolean;
 }
 
-/** Forgetting is not a reversal: a node that lost a lazy record in a crash may ask again. */
+/**
+ * Forgetting is not a reversal: a node that lost a lazy record in a crash may ask again, and one that prepares an
+ * aborted transaction again will abort it again.
+ */
 export const ac2NoReversal = property<Reversal>({
   id: 'ac2-no-reversal',
-  rule: 'A process never reverses its decision, whether in its outputs, in its status or in its votes.',
+  class: 'safety',
+  isGuarantee: true,
+  rule: 'A process never reverses its decision, whether in its outputs or in its status.',
   source: `${book}, AC2`,
   cause:
     'A late message or a timer decides a transaction again; or a restart forgets the decision and presumes a ' +
-    'different one; or a prepare that arrives after the commit is still answered with a vote.',
+    'different one; or a prepare that arrives after the commit is taken for a new transaction.',
   lecture: 'atomic-commitment',
   kind: 'always',
   goal: 'a process decides a transaction',
@@ -64,16 +71,6 @@ export const ac2NoReversal = property<Reversal>({
     crash(state, { node }) {
       for (const decision of Object.values(state.decided[node] ?? {})) decision.sure = false;
       return state;
-    },
-    /** A reader votes every time it is asked. */
-    send(state, fact) {
-      const { message } = fact;
-      if (message.type !== 'vote' || message.vote === 'read-only') return state;
-      const { tx, vote } = message;
-      const before = own(state.decided[fact.node], tx);
-      if (!before?.sure || (vote === 'no' && before.word === 'aborted')) return state;
-      const because = `${fact.node} votes ${vote} on ${tx}, after reporting it as ${before.word}.`;
-      return new Violation(because, before.ref, fact.ref);
     },
     output(state, fact) {
       const { tx, outcome } = fact.value;
@@ -100,7 +97,7 @@ function reported(state: Reversal, node: NodeId, tx: Tx, word: string, ref: Ref)
   }
   if (!decides) return state;
   state.exercised = true;
-  entry(entry(state.decided, node, {}), tx, { word, ref, sure: true }).sure = true;
+  entry(entry(state.decided, node, {}), tx, { word, ref, sure: false }).sure = word === 'committed';
   return state;
 }
 
@@ -115,6 +112,8 @@ interface AllYes {
 
 export const ac3AllVotedYes = property<AllYes>({
   id: 'ac3-all-voted-yes',
+  class: 'safety',
+  isGuarantee: true,
   rule:
     'A transaction is committed only if all its participants voted yes or read-only. ' +
     'A participant that is told to refuse before it has voted votes no.',

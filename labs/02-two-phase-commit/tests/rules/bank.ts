@@ -8,6 +8,7 @@ import {
   type ByNode,
   type ByTx,
   coordinatorIn,
+  isPlayed,
   learnWork,
   newsIn,
   openingIn,
@@ -21,14 +22,12 @@ const { property } = typed<CommitTypes>();
 
 interface Ledger {
   readonly work: ByTx<Work>;
-  /** Transactions whose reads the coordinator must report, because it has not crashed since they began. */
-  remembered: ByTx<Ref>;
   /** By participant: the transactions that it reports as committed. */
   readonly committed: ByNode<Ref>;
   readonly opening: { readonly [node: NodeId]: Balances };
   /** The opening balances plus the work of `committed`. */
   readonly due: { readonly [node: NodeId]: Balances };
-  /** The balances in the latest status. */
+  /** The correct balances at the time of the latest status. */
   readonly balances: { [node: NodeId]: Balances };
   /** Every value that a vote has reported. A second vote may repeat the first one's values, or read again. */
   readonly voted: ByTx<{ [account: string]: number[] }>;
@@ -38,9 +37,11 @@ interface Ledger {
 
 export const trueBalances = property<Ledger>({
   id: 'true-balances',
+  class: 'safety',
+  isGuarantee: true,
   rule:
     'An account’s balance, and the result of a read, is the initial balance plus the work of every transaction ' +
-    'committed there, and is never below 0. The coordinator reports the results of the reads.',
+    'committed there, and is never below 0.',
   source: 'Lampson & Sturgis 1979, §7: intentions are carried out when the transaction is committed, all of them, once',
   cause:
     'The work is applied at the vote rather than at the commit, or twice (after a duplicate decision or a ' +
@@ -52,7 +53,6 @@ export const trueBalances = property<Ledger>({
   exercised: ({ exercised }) => exercised,
   initial: (context) => ({
     work: {},
-    remembered: {},
     committed: {},
     opening: openingIn(context),
     due: openingIn(context),
@@ -62,15 +62,7 @@ export const trueBalances = property<Ledger>({
     exercised: false,
   }),
   on: {
-    request(state, fact) {
-      const { request } = fact;
-      if (request.type === 'begin') entry(state.remembered, request.tx, fact.ref);
-      return learnWork(state, fact);
-    },
-    crash(state, { node }) {
-      if (node === state.coordinator) state.remembered = {};
-      return state;
-    },
+    request: learnWork,
     send(state, fact) {
       const { message } = fact;
       return message.type === 'vote' ? voted(state, fact.node, message, fact.ref) : state;
@@ -90,15 +82,7 @@ export const trueBalances = property<Ledger>({
             ref,
           );
       }
-      const begun = own(state.remembered, tx);
-      if (outcome === 'abort') return state;
-      delete state.remembered[tx]; // it may report the commit again without the reads
-      // After a crash it may leave them out; `{}` would say that nothing was read.
-      if (begun === undefined && read === undefined) return state;
-      const left = Object.keys(own(state.voted, tx) ?? {}).find((account) => own(reads, account) === undefined);
-      if (left === undefined) return state;
-      const because = `${node} reports the commit of ${tx}, but not the result of its read of ${left}.`;
-      return new Violation(because, begun ?? ref, ref);
+      return state;
     },
     status: shown,
   },
@@ -128,11 +112,9 @@ function shown(state: Ledger, fact: Facts<CommitTypes>['status']): Ledger | Viol
   const here = () => Object.keys(committed).filter((id) => own(tx, id) !== 'prepared');
   state.exercised ||= here().length > 0;
   const opening = state.opening[node] ?? {};
-  for (const [account, sum] of Object.entries(expected)) {
-    const balance = own(balances, account);
-    if (balance === undefined)
-      return new Violation(`The status of ${node} does not show the balance of ${account}.`, ref, ref);
-    if (balance === sum) continue;
+  for (const account in expected) {
+    const [balance, sum] = [own(balances, account), expected[account]];
+    if (balance === undefined || balance === sum) continue;
     const added = here().flatMap((id) =>
       opsOf(state.work, id, node).flatMap((op) =>
         op.type === 'add' && op.account === account && op.amount !== 0 ? [{ id, amount: op.amount }] : [],
@@ -140,40 +122,32 @@ function shown(state: Ledger, fact: Facts<CommitTypes>['status']): Ledger | Viol
     );
     const parts = added.map(({ id, amount }) => `${amount} by ${id}`).join(', ');
     const work = parts === '' ? 'nothing has been committed here since' : `the work committed here is ${parts}`;
-    const because = `The balance of ${account} is ${balance}, not ${sum}: it started at ${own(opening, account)}, and ${work}.`;
+    const because =
+      `The balance of ${account} is ${balance}, not ${sum}: ` + `it started at ${own(opening, account)}, and ${work}.`;
     return new Violation(because, own(committed, added.at(-1)?.id ?? '') ?? ref, ref);
   }
-  const foreign = Object.keys(balances).find((account) => own(state.opening[node], account) === undefined);
-  if (foreign !== undefined)
-    return new Violation(`The status of ${node} lists ${foreign}, which is not one of its accounts.`, ref, ref);
-  state.balances[node] = balances;
+  state.balances[node] = expected;
   return state;
 }
 
 type VoteMessage = Extract<CommitMessage, { type: 'vote' }>;
 
 function voted(state: Ledger, node: NodeId, { tx, vote, read }: VoteMessage, ref: Ref): Ledger | Violation {
-  const balances = { ...state.balances[node] };
+  const balances: Balances = {}; // of the accounts that the transaction has added to so far
   const now = new Map<string, number>(); // what each read returns now, after the transaction's earlier ops
   for (const op of opsOf(state.work, tx, node)) {
-    const balance = own(balances, op.account) ?? 0;
+    const balance = own(balances, op.account) ?? own(state.balances[node], op.account) ?? 0;
     if (op.type === 'read') now.set(op.account, balance);
     else balances[op.account] = balance + op.amount;
     if (vote === 'no' || op.type === 'read' || balance + op.amount >= 0) continue;
-    const because = `${node} votes ${vote} on ${tx}, which adds ${op.amount} to ${op.account} when its balance is ${balance}.`;
+    const because =
+      `${node} votes ${vote} on ${tx}, which adds ${op.amount} to ${op.account} ` + `when its balance is ${balance}.`;
     return new Violation(because, ref, ref);
   }
-  const left = [...now.keys()].find((account) => own(read, account) === undefined);
-  if (vote !== 'no' && left !== undefined)
-    return new Violation(
-      `${node} votes ${vote} on ${tx}, but does not report the result of its read of ${left}.`,
-      ref,
-      ref,
-    );
   for (const [account, value] of Object.entries(read)) {
     const values = entry(entry(state.voted, tx, {}), account, []);
     if (values.includes(value)) continue;
-    if (value !== now.get(account)) {
+    if (value !== now.get(account) && !isPlayed(node)) {
       const because =
         `${node} votes on ${tx} and reports ${value} for ${account}, but the committed work and the earlier ops of ` +
         `${tx} give ${now.get(account) ?? 'no read of that account'}.`;
@@ -187,6 +161,8 @@ function voted(state: Ledger, node: NodeId, { tx, vote, read }: VoteMessage, ref
 interface Money {
   readonly opening: { readonly [node: NodeId]: Balances };
   readonly balances: { [node: NodeId]: Balances };
+  /** While a participant is in doubt, a transfer may be half done. */
+  readonly isInDoubt: { [node: NodeId]: boolean };
 }
 
 const sumOf = (all: { readonly [node: NodeId]: Balances }): number =>
@@ -197,20 +173,24 @@ const sumOf = (all: { readonly [node: NodeId]: Balances }): number =>
 /** In these worlds the work of each transaction sums to 0, so money moves but is never created or destroyed. */
 export const moneyConserved = property<Money>({
   id: 'money-conserved',
+  class: 'safety',
+  isGuarantee: true,
   rule: 'Once everything is decided, the total amount of money is the same as at the start.',
   source: 'Lampson & Sturgis 1979, §1: all of a transaction’s updates are made, or none',
   cause: 'One participant did its part of a transfer and another did not, or did it twice.',
   lecture: 'intentions-and-locks',
   kind: 'eventually',
-  initial: (context) => ({ opening: openingIn(context), balances: openingIn(context) }),
+  initial: (context) => ({ opening: openingIn(context), balances: openingIn(context), isInDoubt: {} }),
   on: {
-    status(state, { node, after }) {
-      const { balances } = after;
-      if (balances !== undefined) state.balances[node] = balances;
+    status(state, fact) {
+      const { node, after } = fact;
+      Object.assign(state.balances[node] ?? {}, after.balances);
+      state.isInDoubt[node] = newsIn(fact).some(([, word]) => word === 'prepared');
       return state;
     },
   },
-  missing({ opening, balances }) {
+  missing({ opening, balances, isInDoubt }) {
+    if (Object.values(isInDoubt).includes(true)) return undefined;
     const [now, then] = [sumOf(balances), sumOf(opening)];
     return now === then ? undefined : `The bank now has ${now} in total, but it started with ${then}.`;
   },

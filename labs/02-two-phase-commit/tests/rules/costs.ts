@@ -4,7 +4,7 @@
  */
 import { entry, type NodeId, own, type Property, type Ref, typed, Violation } from '#course';
 import type { Vote } from '../../messages.ts';
-import { type ByTx, type Tx, type Work, writersOf } from './ledger.ts';
+import { type ByTx, coordinatorIn, type Tx, type Work, writersOf } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
 import { recordOf } from './records.ts';
 
@@ -19,6 +19,8 @@ interface Cost {
    */
   readonly excused: NodeId[];
   isAborted: boolean;
+  /** Each may force a refusal. It is an extra message, and is not charged a second time. */
+  inquiries: number;
   readonly messages: Ref[];
   readonly 'forced writes': Ref[];
 }
@@ -42,6 +44,7 @@ const atMost = (
 ) =>
   property<Costs>({
     ...about,
+    class: 'cost',
     source: 'Mohan & Lindsay 1983, tables of messages and forced writes for presumed abort',
     lecture: 'what-it-costs',
     kind: 'atMost',
@@ -58,6 +61,7 @@ const atMost = (
           votes: {},
           excused: [],
           isAborted: false,
+          inquiries: 0,
           messages: [],
           'forced writes': [],
         });
@@ -69,6 +73,7 @@ const atMost = (
         const cost = own(state.of, message.tx);
         if (message.type === 'vote' && cost !== undefined) cost.votes[fact.node] ??= message.vote;
         if (message.type === 'decision' && message.outcome === 'abort' && cost !== undefined) cost.isAborted = true;
+        if (message.type === 'inquire' && cost !== undefined) cost.inquiries += 1;
         if (fact.to !== fact.node) cost?.messages.push(fact.ref);
         return state;
       },
@@ -115,7 +120,7 @@ export const messagesPerTransaction = atMost(
     rule:
       'In the absence of faults, a commit takes 4 messages per writer. ' +
       'A participant that only reads, or that votes no, takes 2. An abort takes 1 more for each of the others. ' +
-      'After the repair, once everything is decided, all notifications and inquiries stop.',
+      'Acknowledgements go only to the coordinator. Once everything is decided, notifications and inquiries stop.',
     cause:
       'The decision is sent to readers, or to participants that voted no; an abort is acknowledged; ' +
       'or a timer is too short and resends a message that was not lost. ' +
@@ -129,7 +134,7 @@ export const messagesPerTransaction = atMost(
  */
 export const forcedPerTransaction = atMost(
   'forced writes',
-  (cost) => votesOf(cost, 'yes') * (isCommit(cost) ? 2 : 1) + (isCommit(cost) ? 1 : 0),
+  (cost) => votesOf(cost, 'yes') * (isCommit(cost) ? 2 : 1) + (isCommit(cost) ? 1 : 0) + cost.inquiries,
   {
     id: 'forced-writes-per-transaction',
     rule:
@@ -140,3 +145,23 @@ export const forcedPerTransaction = atMost(
       'They can be lazy, because whatever a crash loses can be recomputed or requested again.',
   },
 );
+
+const { id, rule, source, lecture } = messagesPerTransaction;
+
+/** Holds in any world, with or without faults. */
+export const acknowledgesToCoordinator = property<{ readonly coordinator: NodeId; exercised: boolean }>({
+  ...{ id, rule, source, lecture },
+  class: 'cost',
+  cause: 'The acknowledgement is sent to whichever process reported the commit.',
+  kind: 'always',
+  goal: 'a participant acknowledges a commit',
+  exercised: ({ exercised }) => exercised,
+  initial: (context) => ({ coordinator: coordinatorIn(context), exercised: false }),
+  on: {
+    send(state, { node, to, message, ref }) {
+      if (message.type !== 'acknowledge') return state;
+      if (to === state.coordinator) return Object.assign(state, { exercised: true });
+      return new Violation(`${node} acknowledges ${message.tx} to ${to}, which is not the coordinator.`, ref, ref);
+    },
+  },
+});

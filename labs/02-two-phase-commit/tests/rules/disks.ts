@@ -5,6 +5,7 @@
 import {
   type Draw,
   type Fault,
+  type Mixture,
   type NodePlan,
   type PlannedWorld,
   type Step,
@@ -14,7 +15,7 @@ import {
   within,
 } from '#course';
 import type { StableOptions, StableRequest } from '../../messages.ts';
-import { promises } from './domain.ts';
+import { promises, usual } from './domain.ts';
 
 type Disks = NonNullable<NodePlan['disk']>;
 
@@ -43,17 +44,6 @@ export const ask = (request: StableRequest): Step[] => [
   steps.expect(steps.output('d1', { id: request.id }), 10, `The request ${request.id} was never answered.`),
 ];
 
-/** Sends a get and expects the only correct answer. */
-export const finds = (id: string, page: number, data: string): Step[] => [
-  steps.ask('d1', get(id, page)),
-  steps.expect(
-    steps.output('d1', { data }),
-    10,
-    `Page ${page} was put, and at least one copy has always been good, but ${id} does not return ` +
-      `${JSON.stringify(data)}.`,
-  ),
-];
-
 /** The maximum for each kind of fault. An omitted kind never occurs. Counts are for the whole run. */
 interface DiskFaults {
   readonly softRead: number;
@@ -65,13 +55,35 @@ interface DiskFaults {
   readonly disasters?: number;
 }
 
+/** Where there are many pages, the first put of each writes a string that is easily mistaken for null. */
+function drawRequests(draw: Draw, pairs: number, span: number) {
+  const texts = textsOf(draw, promises.data, 10, (i) => `v${i}`, 'data');
+  const requests = Array.from({ length: 200 }, (_, i) => {
+    const [id, page] = [`r${i + 1}`, draw.integer(0, pairs - 1, 'page', i)];
+    const kind = draw.chance('kind', i);
+    const data = draw.chance('plain', i) < 0.5 ? `v${i + 1}` : draw.pick(texts, 'data', i);
+    const request = kind < 0.45 ? put(id, page, data) : kind < 0.97 ? get(id, page) : cleanup(id);
+    return { at: draw.between(1, span, 'request at', i), node: 'd1', request };
+  });
+  if (pairs <= usual.pairs.to) return { requests, firstPuts: [] };
+  const likeNull = [promises.data.forms.empty, promises.data.forms['"null"'], draw.pick(texts, 'first data')];
+  const firstPutAt = new Map<number, number>();
+  for (const { at, request } of [...requests].sort((a, b) => a.at - b.at)) {
+    if (request.type !== 'put' || firstPutAt.has(request.page)) continue;
+    firstPutAt.set(request.page, at);
+    request.data = draw.pick(likeNull, 'first data', request.page);
+  }
+  return { requests, firstPuts: [...firstPutAt.values()] };
+}
+
 /**
- * 200 requests in 30 T_D. Some runs have every kind of fault, and some have one or none. After that the faults stop,
- * but gets continue to the end, because cleanup must not wait for the node to be idle.
+ * Requests and faults for 30 T_D. Some runs have every kind of fault, and some have one or none. After that the faults
+ * stop, but gets continue to the end, because cleanup must not wait for the node to be idle.
  */
-export function served(draw: Draw, most: DiskFaults): PlannedWorld {
+export function served(draw: Draw, has: Mixture, most: DiskFaults): PlannedWorld {
   const share = sharesOf<keyof DiskFaults>(draw, most, 0.3);
-  const pairs = within(draw, promises.pairs, 'pairs');
+  const isLarge = has('many pages') && draw.chance('large') < 0.6;
+  const pairs = within(draw, isLarge ? { from: usual.pairs.to + 1, to: 40 } : usual.pairs, 'pairs');
   const every = within(draw, promises.cleanupEvery, 'T_D');
   const span = 30 * every;
   const disk = {
@@ -83,38 +95,35 @@ export function served(draw: Draw, most: DiskFaults): PlannedWorld {
     softReads: within(draw, promises.softReads, 'soft in a row'),
     badWrites: within(draw, promises.badWrites, 'bad in a row'),
   };
-  const texts = textsOf(draw, promises.data, 10, (i) => `v${i}`, 'data');
-  const requests = Array.from({ length: 200 }, (_, i) => {
-    const [id, page] = [`r${i + 1}`, draw.integer(0, pairs - 1, 'page', i)];
-    const kind = draw.chance('kind', i);
-    const data = draw.chance('plain', i) < 0.5 ? `v${i + 1}` : draw.pick(texts, 'data', i);
-    const request = kind < 0.45 ? put(id, page, data) : kind < 0.97 ? get(id, page) : cleanup(id);
-    return { at: draw.between(1, span, 'request at', i), node: 'd1', request };
-  });
+  const { requests, firstPuts } = drawRequests(draw, pairs, span);
   const until = span + 2 * every;
   for (let at = span; at < until; at += every / 4) requests.push({ at, node: 'd1', request: get(`late ${at}`, 0) });
-  // Disasters strike only the last page, which never revives. Otherwise either of two old values could be correct.
-  const disasters = pairs === 1 ? 0 : Math.round(share('disasters'));
+  const struck = Array.from({ length: Math.round(share('disasters')) }, (_, i) => ({
+    page: draw.integer(0, pairs - 1, 'disaster page', i),
+    at: draw.between(1, span, 'disaster at', i),
+  }));
+  // A page that a disaster strikes never revives. Otherwise either of two old values could be correct.
+  const isAllowed = (fault: Fault) => fault.kind !== 'revive' || struck.every(({ page }) => page !== fault.page);
   const faults = [
-    ...crashes(draw, Math.round(share('crashes')), span, every),
-    ...decays(draw, disasters > 0 ? pairs - 1 : pairs, Math.round(share('decays')), span, every),
-    ...Array.from({ length: disasters }, (_, i) => disaster(pairs, draw.between(1, span, 'disaster at', i))).flat(),
+    ...crashes(draw, isLarge ? most.crashes : Math.round(share('crashes')), firstPuts, span, every),
+    ...decays(draw, pairs, Math.round(share('decays')), span, every).filter(isAllowed),
+    ...struck.flatMap(({ page, at }) => disaster(draw, page, at, span)),
   ];
   const healAt = span + every / 2;
   return { plan: { nodes: [storage(disk, every)], network: { delay: 1 }, faults, requests, healAt, until } };
 }
 
-/** Crashes inside handlers. */
-const crashes = (draw: Draw, count: number, span: number, every: number): Fault[] =>
+/** Crashes inside handlers. Two in three interrupt a request that arrives at one of the times in `targets`, if any. */
+const crashes = (draw: Draw, count: number, targets: readonly number[], span: number, every: number): Fault[] =>
   Array.from({ length: count }, (_, i) => ({
     kind: 'crash',
     node: 'd1',
-    at: draw.between(1, span, 'crash at', i),
+    at: targets.length > 0 && i % 3 > 0 ? draw.pick(targets, 'target', i) - 0.01 : draw.between(1, span, 'crash at', i),
     u: draw.chance('crash u', i),
     restartAfter: draw.between(0.01, 0.4, 'down for', i) * every,
   }));
 
-/** Individual copies of the first `pages` pages decay, and some revive. */
+/** Individual copies of pages decay, and some revive. */
 const decays = (draw: Draw, pages: number, count: number, span: number, every: number): Fault[] =>
   Array.from({ length: count }, (_, i): Fault[] => {
     const copy = draw.pick([0, 1] as const, 'decay copy', i);
@@ -126,6 +135,12 @@ const decays = (draw: Draw, pages: number, count: number, span: number, every: n
     return [{ kind: 'decay', at, ...place }, ...revival];
   }).flat();
 
-/** Both copies of the last page decay at the same moment. */
-const disaster = (pairs: number, at: number): Fault[] =>
-  ([0, 1] as const).map((copy) => ({ kind: 'decay', node: 'd1', at, copy, page: pairs - 1, disaster: true }));
+/** Both copies of the page decay at the same moment. Later, when it may have been put again, single copies decay. */
+const disaster = (draw: Draw, page: number, at: number, span: number): Fault[] =>
+  ([0, 1] as const).flatMap((copy): Fault[] => [
+    { kind: 'decay', node: 'd1', at, copy, page, disaster: true },
+    ...[1, 2, 3].map((nth) => {
+      const later = draw.between(at, span, 'decay again', page, copy, nth);
+      return { kind: 'decay', node: 'd1', at: later, copy, page } as const;
+    }),
+  ]);

@@ -4,7 +4,6 @@
  */
 export * from '../../messages.ts';
 export * from './answers.ts';
-export * from './asking.ts';
 export * from './atomic-commit.ts';
 export * from './bank.ts';
 export * from './costs.ts';
@@ -13,9 +12,14 @@ export * from './domain.ts';
 export * from './every-rule.ts';
 export * from './ledger.ts';
 export * from './locks.ts';
+export * from './no-failures.ts';
+export * from './played.ts';
 export * from './progress.ts';
 export * from './protocols.ts';
 export * from './records.ts';
+export * from './reports.ts';
 export * from './stable-storage.ts';
+export * from './stable-value.ts';
 export * from './storms.ts';
+export * from './waits.ts';
 export * from './worlds.ts';

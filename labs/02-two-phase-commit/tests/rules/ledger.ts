@@ -1,5 +1,5 @@
 /** Helpers shared by rules and worlds, for reading the nodes' options, messages and statuses. */
-import { entry, type Facts, type NodeId, optionsAt, own, type PropertyContext } from '#course';
+import { entry, type Facts, type NodeId, optionsAt, own, type PropertyContext, type Ref } from '#course';
 import type { Balances, CommitMessage, CommitOptions, CoordinatorRequest, Op, Outcome } from '../../messages.ts';
 import type { CommitTypes } from './protocols.ts';
 
@@ -12,6 +12,11 @@ export type ByNode<V> = { [node: NodeId]: ByTx<V> };
 
 /** After this many Δ without a fault, everything that was in progress must have finished. */
 export const settle = 60;
+/** The longest that a process may wait for a vote, or between two inquiries, in Δ. */
+export const patience = 15;
+
+/** The participants s1, s2, … are played by the test. They have no accounts and no log for a rule to judge. */
+export const isPlayed = (node: NodeId): boolean => node.startsWith('s');
 
 const optionsOf = (context: PropertyContext<CommitTypes>): CommitOptions[] =>
   context.nodes.map((node) => optionsAt(context, node));
@@ -65,3 +70,26 @@ export function newsIn(fact: Facts<CommitTypes>['status']): News {
 }
 
 export const done = (outcome: Outcome): string => (outcome === 'commit' ? 'committed' : 'aborted');
+
+export interface YesVotes {
+  /** Transactions that the participant has voted yes on and has not decided. */
+  readonly open: ByNode<Ref>;
+}
+
+/** The steps of a fold that keep `open` up to date. */
+export const yesVotes = {
+  send<S extends YesVotes>(state: S, { node, message, ref }: Facts<CommitTypes>['send']): S {
+    const isYes = message.type === 'vote' && message.vote === 'yes';
+    if (isYes && !isPlayed(node)) entry(entry(state.open, node, {}), message.tx, ref);
+    return state;
+  },
+  output<S extends YesVotes>(state: S, { node, value }: Facts<CommitTypes>['output']): S {
+    delete state.open[node]?.[value.tx];
+    return state;
+  },
+  status<S extends YesVotes>(state: S, { node, after }: Facts<CommitTypes>['status']): S {
+    const open = state.open[node] ?? {};
+    for (const tx in open) if ((own(after.tx, tx) ?? 'prepared') !== 'prepared') delete open[tx];
+    return state;
+  },
+};

@@ -1,5 +1,6 @@
 /** The actual contents of the disks in part A, derived from the puts and from the faults of individual pages. */
-import type { Facts, Json } from '#course';
+import { type Facts, type Json, type PropertyContext, sharedOptions } from '#course';
+import type { StableTypes } from './protocols.ts';
 
 interface Copy {
   data: Json;
@@ -51,3 +52,7 @@ export const holding = (pages: Pages, page: number): string =>
   copiesOf(pages, page)
     .map(({ data, bad }, copy) => `copy ${copy} ${bad ? 'is bad' : `holds ${JSON.stringify(data)}`}`)
     .join(', ');
+
+/** T_D in µs. The extra millisecond allows for programs that divide T_D and round. */
+export const repairTimeIn = (context: PropertyContext<StableTypes>): number =>
+  1000 * (sharedOptions(context).cleanupEvery + 1);

@@ -1,4 +1,4 @@
-/** AC4 and AC5, and what participants may and may not do while the coordinator is down. */
+/** AC5, and what participants may and may not do while the coordinator is down. */
 import { entry, type Facts, type NodeId, own, type PropertyContext, type Rule, typed, Violation } from '#course';
 import type { Outcome } from '../../messages.ts';
 import { type ByTx, coordinatorIn, delayIn, done, newsIn, settle, type Work, writersOf } from './ledger.ts';
@@ -7,83 +7,6 @@ import type { CommitTypes } from './protocols.ts';
 const { property } = typed<CommitTypes>();
 
 const book = 'Bernstein, Hadzilacos & Goodman 1987';
-
-interface NoFailures {
-  /** Transactions that begin long after the last fault, on accounts that no other transaction has touched recently. */
-  readonly late: ByTx<{ readonly work: Work; readonly at: number }>;
-  /** Account → when a transaction last touched it, µs. */
-  readonly wanted: { [account: string]: number };
-  /** When each node first committed it, µs. */
-  readonly committed: ByTx<{ [node: NodeId]: number }>;
-  readonly coordinator: NodeId;
-  /** Δ, µs */
-  readonly delay: number;
-  /** µs */
-  readonly lateFrom: number;
-  /** µs */
-  readonly until: number;
-}
-
-export const ac4NoFailuresCommit = property<NoFailures>({
-  id: 'ac4-no-failures-commit',
-  rule: 'If there are no faults and no participant has a reason to vote no, the transaction is committed within 5Δ.',
-  source: `${book}, §7.3, AC4`,
-  cause:
-    'A lock is never released, so a participant votes no; the coordinator does not wait for a round trip (2Δ); ' +
-    'or a process waits for a timer although the message it needs has arrived.',
-  lecture: 'atomic-commitment',
-  kind: 'eventually',
-  initial(context) {
-    const delay = delayIn(context);
-    return {
-      late: {},
-      wanted: {},
-      committed: {},
-      coordinator: coordinatorIn(context),
-      delay,
-      lateFrom: (context.healAt ?? 0) * 1000 + settle * delay,
-      until: context.until * 1000,
-    };
-  },
-  on: {
-    request(state, fact) {
-      const { late, wanted, delay, lateFrom, until } = state;
-      const { request } = fact;
-      if (request.type !== 'begin') return state;
-      const { tx, work } = request;
-      const accounts = new Set(
-        Object.values(work)
-          .flat()
-          .map(({ account }) => account),
-      );
-      const free = [...accounts].every((account) => fact.at >= (own(wanted, account) ?? -Infinity) + 9 * delay);
-      for (const account of accounts) {
-        entry(wanted, account, fact.at);
-        wanted[account] = fact.at;
-      }
-      if (free && fact.at >= lateFrom && fact.at + 5 * delay < until) entry(late, tx, { work, at: fact.at });
-      return state;
-    },
-    output(state, fact) {
-      const { tx, outcome } = fact.value;
-      if (outcome === 'commit') entry(entry(state.committed, tx, {}), fact.node, fact.at);
-      return state;
-    },
-  },
-  missing({ late, committed, coordinator, delay }) {
-    for (const [tx, { work, at }] of Object.entries(late)) {
-      const missing = [coordinator, ...writersOf(work)].filter(
-        (node) => (own(committed, tx)?.[node] ?? Infinity) > at + 5 * delay,
-      );
-      if (missing.length > 0)
-        return (
-          `${tx} began long after the last fault, on accounts that no other transaction needs, but ` +
-          `${missing.join(', ')} did not commit it within 5Δ.`
-        );
-    }
-    return undefined;
-  },
-});
 
 /** What is known about each transaction that a participant may be in doubt about. */
 interface Doubts {
@@ -98,6 +21,7 @@ interface Doubts {
   /** Begun, and the coordinator has not crashed since. */
   begun: ByTx<true>;
   readonly coordinator: NodeId;
+  isCoordinatorUp: boolean;
   /** In µs. A transaction that begins later may not finish before the end of the run. */
   readonly lastBegin: number;
 }
@@ -111,6 +35,7 @@ const doubts = {
     lost: {},
     begun: {},
     coordinator: coordinatorIn(context),
+    isCoordinatorUp: true,
     lastBegin: context.until * 1000 - settle * delayIn(context),
   }),
   on: {
@@ -122,8 +47,10 @@ const doubts = {
       return state;
     },
     crash(state: Doubts, { node }: Facts['crash']) {
-      if (node === state.coordinator) state.begun = {};
-      return state;
+      return node === state.coordinator ? Object.assign(state, { begun: {}, isCoordinatorUp: false }) : state;
+    },
+    boot(state: Doubts, { node }: Facts['boot']) {
+      return node === state.coordinator ? Object.assign(state, { isCoordinatorUp: true }) : state;
     },
     send(state: Doubts, fact: Facts<CommitTypes>['send']) {
       const { message } = fact;
@@ -165,6 +92,7 @@ const inDoubt = ({ work, voted, decided, lost }: Doubts) =>
 /** The coordinator need not report a transaction if it crashed before anything was recorded. */
 export const ac5EverybodyDecides = property<Doubts>({
   id: 'ac5-everybody-decides',
+  class: 'liveness',
   rule:
     'Long enough after the repair, every participant that voted yes has decided, and so has the coordinator if it ' +
     'has not crashed since the transaction began. The coordinator reports a commit regardless.',
@@ -178,6 +106,7 @@ export const ac5EverybodyDecides = property<Doubts>({
   ...doubts,
   missing(state) {
     const { work, begun, decided, coordinator } = state;
+    if (!state.isCoordinatorUp) return undefined; // `cooperative-termination` applies instead
     const [first] = inDoubt(state);
     if (first !== undefined) return `${first.because}, although all faults have been repaired.`;
     for (const tx of Object.keys(begun))
@@ -205,16 +134,16 @@ function unnamedWriter({ work }: Doubts, fact: Facts<CommitTypes>['send']): Viol
   return new Violation(because, ref, ref);
 }
 
-/** For worlds in which the coordinator never restarts, and all participants are up at the end. */
+/** For worlds in which all participants are up at the end, and the coordinator may never restart. */
 export const cooperativeTermination = property<Doubts>({
   id: 'cooperative-termination',
+  class: 'liveness',
   rule:
     'A participant in doubt decides without the coordinator if it can reach a writer that has decided or has not ' +
-    'voted yes. A prepare therefore lists all writers, and a participant in doubt asks each of them at least ' +
-    'once every 15Δ.',
+    'voted yes. A prepare therefore lists all writers, and a participant in doubt keeps asking each of them.',
   source: `${book}, §7.4, cooperative termination protocol`,
   cause:
-    'Only the coordinator is asked, or only one process at a time, or new work keeps postponing the inquiry; ' +
+    'Only the coordinator is asked, or only some of the writers, or new work keeps postponing the inquiry; ' +
     'or the others say nothing, or "uncertain", although they know the outcome or have not voted (in which case ' +
     'they may record a refusal); or the outcome in the log is not output again after a restart; ' +
     'or a prepare omits a writer (even an add of 0 counts as a write).',
@@ -239,13 +168,21 @@ export const cooperativeTermination = property<Doubts>({
 /** Checked by scenario scripts. */
 export const waitsInDoubt: Rule = {
   id: 'waits-in-doubt',
-  rule:
-    'A participant in doubt does not decide while every process it can reach is also in doubt. ' +
-    'After the repair, it reaches the correct decision.',
+  class: 'safety',
+  rule: 'A participant in doubt does not decide while every process it can reach is also in doubt.',
   source: `${book}, §7.4: two-phase commit is blocking`,
   cause:
     'A timeout is treated as an abort, but a participant that voted yes no longer has a choice, and an ' +
-    'unreachable process may have committed. ' +
-    'Or a participant that restarts in doubt sets no timer, and never inquires.',
+    'unreachable process may have committed.',
   lecture: 'in-doubt',
+};
+
+/** Checked by a scenario script. */
+export const presumedAbort: Rule = {
+  id: 'presumed-abort',
+  class: 'liveness',
+  rule: 'The coordinator answers "abort" for a transaction that it has no record of and is not collecting votes for.',
+  source: 'Mohan & Lindsay 1983, §3: presumed abort',
+  cause: 'The coordinator does not answer inquiries about unknown transactions, or answers "uncertain".',
+  lecture: 'presumed-abort',
 };

@@ -34,3 +34,20 @@ export const commitProtocol = {
   },
 } satisfies Protocol;
 export type CommitTypes = TypesOf<typeof commitProtocol, messages.CommitOptions>;
+
+/** The same, with peers that the tests play. They list nothing in their status. */
+export const playedProtocol = {
+  ...commitProtocol,
+  roles: {
+    ...commitProtocol.roles,
+    playedCoordinator: roleOf('PlayedCoordinator', {
+      request: messages.CoordinatorRequest,
+      output: messages.CoordinatorOutput,
+      status: messages.CoordinatorStatus,
+    }),
+    playedParticipant: roleOf('PlayedParticipant', {
+      output: messages.ParticipantOutput,
+      status: messages.CoordinatorStatus,
+    }),
+  },
+} satisfies Protocol;

@@ -2,9 +2,9 @@
  * Which records must be on disk before a message is sent, since a crash may occur between the two. A lazy write becomes
  * durable with the same node's next forced write. Records are the entries of log('tx'): objects with a field `tx`.
  */
-import { entry, type Facts, type NodeId, own, type Property, type Ref, typed, Violation } from '#course';
+import { entry, type Facts, type Json, type NodeId, own, type Property, type Ref, typed, Violation } from '#course';
 import type { CommitMessage } from '../../messages.ts';
-import { type ByTx, commitIn, coordinatorIn, type Tx, writersOf } from './ledger.ts';
+import { type ByTx, commitIn, coordinatorIn, isPlayed, type Tx, writersOf } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
 
 const { property } = typed<CommitTypes>();
@@ -14,18 +14,21 @@ type WriteOp = Facts['write']['op'];
 interface Records {
   /** By node and log index: the transaction that each durable entry is about. */
   readonly durable: { [node: NodeId]: { [index: number]: Tx } };
+  /** By node and key: what is durable outside log('tx'). */
+  readonly elsewhere: { [node: NodeId]: { [key: string]: Json } };
   /** By node: what a crash would undo. */
   readonly lazy: { [node: NodeId]: Change[] };
-  /** What the coordinator has announced for each transaction. */
+  /** The first outcome that was announced for each transaction. */
   readonly told: ByTx<'commit' | 'abort'>;
-  /** Transactions in which all participants only read: their commit needs no record. */
-  readonly reading: ByTx<true>;
+  /** The writers that have not acknowledged. A commit needs a record only while there are some. */
+  readonly waiting: ByTx<NodeId[]>;
   readonly coordinator: NodeId;
   exercised: boolean;
 }
 
 /** A new log entry, or the removal of entries: those from `from` onwards, or those before `before`. */
-type Change = { readonly index: number; readonly tx: Tx } | { readonly from: number } | { readonly before: number };
+type LogChange = { readonly index: number; readonly tx: Tx } | { readonly from: number } | { readonly before: number };
+type Change = LogChange | { readonly key: string; readonly value: Json };
 
 /** The transaction that this write is a record of, if any. */
 export function recordOf(op: WriteOp): Tx | undefined {
@@ -36,16 +39,27 @@ export function recordOf(op: WriteOp): Tx | undefined {
 
 function changeOf(op: WriteOp): Change | undefined {
   const tx = recordOf(op);
+  if (op.kind === 'set') return { key: op.key, value: op.value };
+  if (op.kind === 'append' && op.log !== 'tx') return { key: `${op.log} ${op.index}`, value: op.value };
   if (op.kind === 'append') return tx === undefined ? undefined : { index: op.index, tx };
   if (op.kind === 'truncate' && op.log === 'tx') return { from: op.from };
   return op.kind === 'discard' && op.log === 'tx' ? { before: op.before } : undefined;
 }
 
-function change(entries: { [index: number]: Tx }, it: Change): void {
+function change(entries: { [index: number]: Tx }, it: LogChange): void {
   if ('tx' in it) entries[it.index] = it.tx;
   else
     for (const index of Object.keys(entries).map(Number))
       if ('from' in it ? index >= it.from : index < it.before) delete entries[index];
+}
+
+/**
+ * The judge cannot interpret what a node stores outside log('tx'), so anything there that mentions the transaction
+ * counts. If it is not enough, a crash will show that.
+ */
+function hasRecords({ durable, elsewhere }: Records, node: NodeId, tx: Tx, count: number): boolean {
+  const records = Object.values(durable[node] ?? {}).filter((it) => it === tx);
+  return records.length >= count || JSON.stringify(elsewhere[node] ?? {}).includes(tx);
 }
 
 /** A node's message or output, and the transaction whose commit it announces. */
@@ -73,13 +87,13 @@ const recordFirst = (
   const judge = (said: Said, ref: Ref): Records | Violation => {
     const { state, node } = said;
     const tx = recorded(said);
-    if (tx === undefined) return state;
-    const records = Object.values(state.durable[node] ?? {}).filter((it) => it === tx);
-    if (records.length < count) return new Violation(because(node, tx), ref, ref);
+    if (tx === undefined || isPlayed(node)) return state;
+    if (!hasRecords(state, node, tx, count)) return new Violation(because(node, tx), ref, ref);
     state.exercised = true;
     return state;
   };
   return property<Records>({
+    class: 'safety',
     source: 'Mohan & Lindsay 1983, §2.1: a record is forced before the message that announces it',
     lecture: 'records-before-words',
     ...about,
@@ -87,25 +101,29 @@ const recordFirst = (
     exercised: ({ exercised }) => exercised,
     initial: (context) => ({
       durable: {},
+      elsewhere: {},
       lazy: {},
       told: {},
-      reading: {},
+      waiting: {},
       coordinator: coordinatorIn(context),
       exercised: false,
     }),
     on: {
       request(state, fact) {
         const { request } = fact;
-        if (request.type === 'begin' && writersOf(request.work).length === 0) entry(state.reading, request.tx, true);
+        if (request.type === 'begin') entry(state.waiting, request.tx, writersOf(request.work));
         return state;
       },
       write(state, { node, op, lazy }) {
-        const waiting = entry(state.lazy, node, []);
+        const pending = entry(state.lazy, node, []);
         const next = changeOf(op);
         // A participant may replace two records with one, so the records that it discards still count.
-        if (next !== undefined && (node === state.coordinator || !('before' in next))) waiting.push(next);
+        if (next !== undefined && (node === state.coordinator || !('before' in next))) pending.push(next);
         if (lazy) return state;
-        for (const it of waiting) change(entry(state.durable, node, {}), it);
+        for (const it of pending) {
+          if ('key' in it) entry(state.elsewhere, node, {})[it.key] = it.value;
+          else change(entry(state.durable, node, {}), it);
+        }
         state.lazy[node] = [];
         return state;
       },
@@ -114,11 +132,13 @@ const recordFirst = (
         return state;
       },
       send(state, fact) {
-        const { message } = fact;
-        const commit = commitIn(message);
-        if (commit !== undefined) entry(state.told, commit, 'commit');
-        if (message.type === 'decision') entry(state.told, message.tx, message.outcome);
-        return judge({ state, node: fact.node, message, commit }, fact.ref);
+        const { node, message } = fact;
+        const { tx } = message;
+        const judged = judge({ state, node, message, commit: commitIn(message) }, fact.ref);
+        if ('outcome' in message && message.outcome !== 'uncertain') entry(state.told, tx, message.outcome);
+        const writers = own(state.waiting, tx);
+        if (message.type === 'acknowledge' && writers) state.waiting[tx] = writers.filter((it) => it !== node);
+        return judged;
       },
       output(state, fact) {
         const { tx, outcome } = fact.value;
@@ -145,12 +165,13 @@ export const yesIsRecorded = recordFirst(
     'if it crashed now, it would know nothing about it.',
 );
 
-const acknowledged = recordFirst(
+/** Applies only to commits: an abort may be acknowledged without a record. */
+export const acknowledgedIsRecorded = recordFirst(
   {
     id: 'acknowledged-is-recorded',
     rule:
       'Before a participant acknowledges a commit, a second record of the transaction, its outcome, is durable in ' +
-      'its log. Acknowledgements go to the coordinator.',
+      'its log.',
     cause:
       'The acknowledgement is sent before the outcome is forced. The coordinator may then forget the ' +
       'transaction. If the participant crashes and inquires, "no record" means abort.',
@@ -164,26 +185,12 @@ const acknowledged = recordFirst(
     'if it crashed now, it would have to ask, and the others may have forgotten.',
 );
 
-/** Applies only to commits: an abort may be acknowledged without a record. */
-export const acknowledgedIsRecorded = property<Records>({
-  ...acknowledged,
-  on: {
-    ...acknowledged.on,
-    send(state, fact) {
-      const { type, tx } = fact.message;
-      if (type !== 'acknowledge' || fact.to === state.coordinator) return acknowledged.on.send?.(state, fact) ?? state;
-      const because = `${fact.node} acknowledges ${tx} to ${fact.to}, but acknowledgements go only to ${state.coordinator}.`;
-      return new Violation(because, fact.ref, fact.ref);
-    },
-  },
-});
-
 export const commitIsRecorded = recordFirst(
   {
     id: 'commit-is-recorded',
     rule:
       'Whenever the coordinator announces a commit, its record is durable in the log, unless all ' +
-      'participants only read.',
+      'participants only read or have acknowledged it.',
     cause:
       'The decision is sent or output before its record is forced, or after the record was discarded. ' +
       'After a crash the coordinator has no record, which means abort, although a participant may have committed.',
@@ -191,26 +198,19 @@ export const commitIsRecorded = recordFirst(
   },
   1,
   ({ state, node, commit }) =>
-    commit !== undefined && node === state.coordinator && !own(state.reading, commit) ? commit : undefined,
+    commit !== undefined && node === state.coordinator && own(state.waiting, commit)?.length !== 0 ? commit : undefined,
   (node, tx) =>
     `${node} announces the commit of ${tx}, but its log has no durable record of ${tx}: ` +
     'if it crashed now, it would not know about the commit.',
 );
 
-/**
- * Scenario scripts check the first half of this rule. Once the coordinator has said "abort", others may repeat it
- * without a record.
- */
-export const presumedAbort = recordFirst(
+/** Once some process has said "abort", others may repeat it without a record. */
+export const refusalIsRecorded = recordFirst(
   {
-    id: 'presumed-abort',
-    rule:
-      'The coordinator answers "abort" for a transaction that it has no record of. ' +
-      'A participant answers from its records, and records a refusal before announcing it.',
+    id: 'refusal-is-recorded',
+    rule: 'Before a participant is the first to answer "abort", a record of its refusal is durable in its log.',
     source: 'Mohan & Lindsay 1983, §3: presumed abort',
-    cause:
-      'The coordinator does not answer inquiries about unknown transactions; ' +
-      'or a participant treats a missing or lazy record as an abort, which only the coordinator may do.',
+    cause: 'A participant treats a missing or lazy record as an abort, which only the coordinator may do.',
     lecture: 'presumed-abort',
     goal: 'a participant answers "abort" to another participant',
   },

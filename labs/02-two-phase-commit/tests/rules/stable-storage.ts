@@ -1,90 +1,24 @@
-/**
- * Part A: what stable storage promises, and how it keeps that promise. There is one node, and it answers one request at
- * a time.
- */
-import { type Json, type Ref, typed, Violation } from '#course';
+/** Part A: the steps by which stable storage keeps its promise. */
+import { eventOf, type Ref, typed, Violation } from '#course';
 import type { StableRequest } from '../../messages.ts';
-import { dirtyPage, holding, holds, isClean, isLost, onDisk, onPut, type Pages, pagesOf } from './pages.ts';
+import {
+  dirtyPage,
+  holding,
+  holds,
+  isClean,
+  isLost,
+  onDisk,
+  onPut,
+  type Pages,
+  pagesOf,
+  repairTimeIn,
+} from './pages.ts';
 import type { StableTypes } from './protocols.ts';
 
 const { property } = typed<StableTypes>();
 
 const source = 'Lampson & Sturgis 1979, §5.1';
 const lecture = 'stable-storage';
-
-interface Values {
-  readonly pages: Pages;
-  /** Pages that a disaster has struck, until they are put. */
-  readonly struck: { [page: number]: true };
-  /** Page → what a get may return: one value or, after a crash during a put, the old value and the new one. */
-  readonly values: { [page: number]: readonly Json[] };
-  /** The request in progress. */
-  asked: StableRequest | null;
-  readonly since: { [page: number]: Ref };
-  exercised: boolean;
-}
-
-/** A put that was interrupted, or never answered, may or may not have taken effect. */
-function leaveOpen(state: Values): Values {
-  const { asked, values } = state;
-  state.asked = null;
-  if (asked?.type === 'put') values[asked.page] = [...(values[asked.page] ?? [null]), asked.data];
-  return state;
-}
-
-export const stableValue = property<Values>({
-  id: 'stable-value',
-  rule:
-    'A get returns what the last put wrote. After a crash during a put, it returns either the old value or the new ' +
-    'one, and keeps returning that same value. Only a disaster causes a page to be lost.',
-  source,
-  cause:
-    'A put is answered although a null write swallowed it; ' +
-    'or both copies are written together, and a crash damages both; or the copies differ after a crash, and gets ' +
-    'sometimes read one and sometimes the other. Cleanup must make them equal first.',
-  lecture,
-  kind: 'always',
-  goal: 'a crash interrupts a put, and the page is read afterwards',
-  exercised: ({ exercised }) => exercised,
-  initial: () => ({ pages: {}, struck: {}, values: {}, asked: null, since: {}, exercised: false }),
-  on: {
-    request: (state, { request }) => Object.assign(leaveOpen(state), { asked: request }),
-    crash: leaveOpen,
-    put: onPut,
-    disk(state, fact) {
-      if (fact.change === 'decays' && isLost(onDisk(state, fact).pages, fact.page)) state.struck[fact.page] = true;
-      return onDisk(state, fact);
-    },
-    output(state, { value, ref, node }) {
-      const output = value;
-      const { asked, values, since, pages, struck } = state;
-      if (output.type === 'lost' && isLost(pages, output.page) && !struck[output.page]) {
-        const because = `${node} has lost page ${output.page}: both copies are bad, although there was no disaster.`;
-        return new Violation(because, since[output.page] ?? ref, ref);
-      }
-      if (output.type === 'put' && asked?.type === 'put') {
-        delete struck[asked.page];
-        values[asked.page] = [asked.data];
-        since[asked.page] = ref;
-      }
-      if (output.type === 'put' || output.type === 'clean') state.asked = null;
-      if (output.type !== 'value') return state;
-      const { page, data } = output;
-      const allowed = values[page] ?? [null];
-      if (!allowed.includes(data)) {
-        const words = allowed.map((it) => JSON.stringify(it)).join(' or ');
-        const because = `${node} returns ${JSON.stringify(data)} for page ${page}, which holds ${words}.`;
-        return new Violation(because, since[page] ?? ref, ref);
-      }
-      if (allowed.length > 1) {
-        state.exercised = true;
-        values[page] = [data];
-        since[page] = ref;
-      }
-      return state;
-    },
-  },
-});
 
 interface Written {
   readonly pages: Pages;
@@ -97,6 +31,7 @@ interface Written {
 
 export const bothCopiesWritten = property<Written>({
   id: 'both-copies-written',
+  class: 'safety',
   rule: 'When a put is answered, both copies of the page are good and have the same contents.',
   source,
   cause:
@@ -117,6 +52,7 @@ export const bothCopiesWritten = property<Written>({
     output(state, { value, ref, node }) {
       const { asked, pages, since } = state;
       if (value.type !== 'put' || asked?.type !== 'put') return state;
+      if (eventOf(since) !== eventOf(ref)) return state; // a copy may have decayed since the put
       if (!isClean(pages, asked.page))
         return new Violation(
           `${node} says that page ${asked.page} is stored, but ${holding(pages, asked.page)}.`,
@@ -138,6 +74,7 @@ interface Unsure {
 
 export const oneCopyAtATime = property<Unsure>({
   id: 'one-copy-at-a-time',
+  class: 'safety',
   rule:
     'One copy of a page is written only once the last put of the other has been read back and found good, with the ' +
     'data that was written.',
@@ -187,6 +124,7 @@ interface Boot {
 
 export const cleanBeforeAnswer = property<Boot>({
   id: 'clean-before-answer',
+  class: 'safety',
   rule:
     'After a restart, the two copies of a page are good and equal (or both bad) before the first answer about it. ' +
     'After a cleanup, this holds for all pages.',
@@ -239,9 +177,9 @@ interface Cleaning {
   exercised: boolean;
 }
 
-/** `at` and `ref` are the current moment. The extra millisecond allows for programs that divide T_D and round. */
+/** `at` and `ref` are the current moment. */
 function overdue({ pages, since, every }: Cleaning, at: number, ref: Ref): Violation | undefined {
-  const late = Object.entries(since).find(([, it]) => at > it.at + every + 1000);
+  const late = Object.entries(since).find(([, it]) => at > it.at + every);
   if (late === undefined) return undefined;
   const [page, from] = late;
   const because = `Page ${page} has not been cleaned up for more than T_D: ${holding(pages, Number(page))}.`;
@@ -260,6 +198,7 @@ function look(state: Cleaning, page: number, { at, ref }: { readonly at: number;
 
 export const cleanedUpInTime = property<Cleaning>({
   id: 'cleaned-up-in-time',
+  class: 'safety',
   rule: 'While the node is up, a copy that decays is good again within T_D, however many requests arrive.',
   source,
   cause:
@@ -269,10 +208,13 @@ export const cleanedUpInTime = property<Cleaning>({
   kind: 'always',
   goal: 'a page decays and then becomes good again',
   exercised: ({ exercised }) => exercised,
-  initial: ({ options, until }) => {
-    const [first] = Object.values(options);
-    return { pages: {}, since: {}, every: 1000 * (first?.cleanupEvery ?? 0), until: 1000 * until, exercised: false };
-  },
+  initial: (context) => ({
+    pages: {},
+    since: {},
+    every: repairTimeIn(context),
+    until: 1000 * context.until,
+    exercised: false,
+  }),
   on: {
     request: (state, { at, ref }) => overdue(state, at, ref) ?? state,
     put: (state, fact) => look(onPut(state, fact), fact.page, fact, false),

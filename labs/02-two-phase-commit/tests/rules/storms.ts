@@ -10,7 +10,7 @@ import {
   within,
 } from '#course';
 import type { Balances, CoordinatorRequest, Op, ParticipantRequest } from '../../messages.ts';
-import { promises } from './domain.ts';
+import { promises, usual } from './domain.ts';
 import { settle, type Work } from './ledger.ts';
 import { add, bankOf, begin, isOf, read } from './worlds.ts';
 
@@ -42,11 +42,11 @@ interface Accounts {
   readonly balances: readonly Balances[];
 }
 
-function drawAccounts(draw: Draw, each: number, size = within(draw, promises.participants, 'participants')): Accounts {
+function drawAccounts(draw: Draw, each: number, size = within(draw, usual.participants, 'participants')): Accounts {
   const texts = textsOf(draw, promises.accounts, size * each, (i) => `account ${i + 1}`, 'accounts');
   const names = Array.from({ length: size }, (_, i) => texts.slice(i * each, (i + 1) * each));
   const balances = names.map((mine) =>
-    Object.fromEntries(mine.map((account) => [account, within(draw, promises.opening, 'opening', account)])),
+    Object.fromEntries(mine.map((account) => [account, within(draw, usual.opening, 'opening', account)])),
   );
   return { names, balances };
 }
@@ -66,7 +66,7 @@ function drawWork(draw: Draw, { names }: Accounts, i: number): Work {
     const accounts = (names[place] ?? []).slice(1);
     const onlyReads = reading || draw.chance('reads', i, k) < 0.2;
     const ops: Op[] = [];
-    for (let n = within(draw, promises.ops, 'ops', i, k); n > 0; n--) {
+    for (let n = within(draw, usual.ops, 'ops', i, k); n > 0; n--) {
       const account = draw.pick(accounts, 'account', i, k, n);
       const seen = ops.some((op) => op.type === 'read' && op.account === account);
       if (onlyReads && seen) continue;
@@ -190,7 +190,7 @@ export function restarting(draw: Draw): PlannedWorld {
     ...accounts,
     names: accounts.names.map((mine) => mine.slice(2 * (i % 3)).slice(0, 3)),
   });
-  const rich = accounts.names.map((mine) => Object.fromEntries(mine.map((name) => [name, promises.opening.to])));
+  const rich = accounts.names.map((mine) => Object.fromEntries(mine.map((name) => [name, usual.opening.to])));
   const nodes = bankOf(rich, delay);
   const everybody = nodes.map(({ id }) => id);
   // The ids are in neither string order nor numeric order.
@@ -221,16 +221,16 @@ export function restarting(draw: Draw): PlannedWorld {
 }
 
 /** Less than Δ, so a reply arrives before a timer of 2Δ fires rather than at the same moment. */
-const delays = (delay: number) => [0.1 * delay, 0.95 * delay] as const;
+export const delays = (delay: number) => [0.1 * delay, 0.95 * delay] as const;
 
-const rough = (share: (kind: keyof FaultMix) => number, delay: number): MessageFilter[] => [
+export const rough = (share: (kind: 'lost' | 'doubled' | 'late') => number, delay: number): MessageFilter[] => [
   { chance: share('lost'), then: { kind: 'drop' } },
   { chance: share('doubled'), then: { kind: 'duplicate', copies: 1, spread: [0, 20 * delay] } },
   { chance: share('late'), then: { kind: 'reorder', by: [delay, 15 * delay] } },
 ];
 
 /** `at` is in Δ. The crash occurs inside the next handler, if one runs soon. */
-const crash = (draw: Draw, node: NodeId, at: number, delay: number, key: number | string) =>
+export const crash = (draw: Draw, node: NodeId, at: number, delay: number, key: number | string) =>
   ({ kind: 'crash', node, at: at * delay, u: draw.chance('crash u', key), waitMs: 3 * delay }) as const;
 
 const crashes = (draw: Draw, nodes: readonly NodeId[], count: number, delay: number): Fault[] =>

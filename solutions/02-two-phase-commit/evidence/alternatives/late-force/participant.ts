@@ -57,8 +57,8 @@ export class Participant extends Node<CommitMessage, ParticipantRequest, Partici
       if (message.outcome === 'uncertain' || known === undefined) return;
       if (known.outcome === undefined) this.carryOut(known, message.outcome);
       if (this.known.get(tx)?.outcome !== 'commit' || message.type === 'answer') return;
+      if (this.owed.size === 0) this.setTimer('acknowledge', this.options.delay);
       this.owed.add(tx);
-      this.setTimer('acknowledge', this.options.delay);
     }
   }
 

@@ -48,7 +48,7 @@ export class Coordinator extends Node<CommitMessage, CoordinatorRequest, Coordin
     this.rows[tx] = it;
     if (writersOf(work).length > 0) this.storage.log('tx').append({ tx, what: 'begin', work }, { lazy: true });
     this.prepare(tx, it);
-    this.setTimer('tick', this.options.delay);
+    if (Object.keys(this.rows).length === 1) this.setTimer('tick', this.options.delay);
   }
 
   override onMessage(from: NodeId, message: CommitMessage): void {

@@ -1,0 +1,98 @@
+/** AC4: in the absence of faults, a transaction is committed. */
+import { entry, type Fold, type NodeId, own, typed } from '#course';
+import { type ByTx, coordinatorIn, delayIn, patience, settle, type Work, writersOf } from './ledger.ts';
+import type { CommitTypes } from './protocols.ts';
+import { noLongWaits } from './waits.ts';
+
+const { property } = typed<CommitTypes>();
+
+interface NoFailures {
+  /** Transactions that begin long after the last fault, on accounts that no other transaction has touched recently. */
+  readonly late: ByTx<{ readonly work: Work; readonly at: number }>;
+  /** Account → when a transaction last touched it, µs. */
+  readonly wanted: { [account: string]: number };
+  /** When each node first committed it, µs. */
+  readonly committed: ByTx<{ [node: NodeId]: number }>;
+  readonly coordinator: NodeId;
+  /** Δ, µs */
+  readonly delay: number;
+  /** µs */
+  readonly lateFrom: number;
+  /** µs */
+  readonly until: number;
+}
+
+const noFailures: Fold<NoFailures, CommitTypes> = {
+  initial(context) {
+    const delay = delayIn(context);
+    return {
+      late: {},
+      wanted: {},
+      committed: {},
+      coordinator: coordinatorIn(context),
+      delay,
+      lateFrom: (context.healAt ?? 0) * 1000 + settle * delay,
+      until: context.until * 1000,
+    };
+  },
+  on: {
+    request(state, fact) {
+      const { late, wanted, delay, lateFrom, until } = state;
+      const { request } = fact;
+      if (request.type !== 'begin') return state;
+      const { tx, work } = request;
+      const accounts = new Set(
+        Object.values(work)
+          .flat()
+          .map(({ account }) => account),
+      );
+      const free = [...accounts].every((account) => fact.at >= (own(wanted, account) ?? -Infinity) + 9 * delay);
+      for (const account of accounts) {
+        entry(wanted, account, fact.at);
+        wanted[account] = fact.at;
+      }
+      if (free && fact.at >= lateFrom && fact.at + patience * delay < until) entry(late, tx, { work, at: fact.at });
+      return state;
+    },
+    output(state, fact) {
+      const { tx, outcome } = fact.value;
+      if (outcome === 'commit') entry(entry(state.committed, tx, {}), fact.node, fact.at);
+      return state;
+    },
+  },
+};
+
+/** Describes the first of the late transactions at which some node's time to commit, in Δ, is too long. */
+function tooSlow(state: NoFailures, isTooLong: (time: number) => boolean, words: string): string | undefined {
+  const { late, committed, coordinator, delay } = state;
+  for (const [tx, { work, at }] of Object.entries(late)) {
+    const timeAt = (node: NodeId) => ((own(committed, tx)?.[node] ?? Infinity) - at) / delay;
+    const slow = [coordinator, ...writersOf(work)].filter((node) => isTooLong(timeAt(node)));
+    if (slow.length > 0)
+      return (
+        `${tx} began long after the last fault, on accounts that no other transaction needs, but ` +
+        `${slow.join(', ')} ${words}.`
+      );
+  }
+  return undefined;
+}
+
+export const ac4NoFailuresCommit = property<NoFailures>({
+  id: 'ac4-no-failures-commit',
+  class: 'liveness',
+  rule: 'If there are no faults and no participant has a reason to vote no, the transaction is committed.',
+  source: 'Bernstein, Hadzilacos & Goodman 1987, §7.3, AC4',
+  cause: 'A lock is never released, so a participant votes no; or the coordinator does not wait for a round trip (2Δ).',
+  lecture: 'atomic-commitment',
+  kind: 'eventually',
+  ...noFailures,
+  missing: (state) => tooSlow(state, (time) => time === Infinity, 'did not commit it'),
+});
+
+export const commitsInTime = property<NoFailures>({
+  ...noLongWaits,
+  cause: 'A process waits for a timer although the message it needs has arrived.',
+  kind: 'eventually',
+  ...noFailures,
+  missing: (state) => tooSlow(state, (time) => time > 5 && time < Infinity, 'took more than 5Δ to commit it'),
+});

@@ -1,0 +1,106 @@
+/** Part A: what stable storage promises. */
+import { type Facts, type Json, own, type Ref, typed, Violation } from '#course';
+import { holding, isLost, onDisk, onPut, type Pages, repairTimeIn } from './pages.ts';
+import type { StableTypes } from './protocols.ts';
+
+const { property } = typed<StableTypes>();
+
+interface Values {
+  readonly pages: Pages;
+  /** Pages that a disaster has struck, until they are put. */
+  readonly struck: { [page: number]: true };
+  /** Page → what a get may return: one value or, after a crash during a put, the old value and the new one. */
+  readonly values: { [page: number]: readonly Json[] };
+  /** By id: the puts that have not been answered. Each may or may not have taken effect. */
+  open: { [id: string]: { readonly page: number; readonly data: string } };
+  readonly since: { [page: number]: Ref };
+  /** Page → when a fault last changed it, in µs. */
+  readonly harmed: { [page: number]: number };
+  /** In µs. Null while the node is down. */
+  upSince: number | null;
+  readonly repairTime: number;
+  exercised: boolean;
+}
+
+/** Losing the second copy is a disaster only if the node has not had time to repair the first. */
+function onFault(state: Values, fact: Facts['disk']): Values {
+  const { pages, harmed, upSince, repairTime } = onDisk(state, fact);
+  const { page, at, change } = fact;
+  const hadTime = upSince !== null && at > Math.max(upSince, harmed[page] ?? at) + repairTime;
+  if (change === 'decays' && isLost(pages, page) && !hadTime) state.struck[page] = true;
+  harmed[page] = at;
+  return state;
+}
+
+function onValue(state: Values, page: number, data: Json, { node, ref }: Facts['output']): Values | Violation {
+  const { values, open, since } = state;
+  const pending = Object.values(open).flatMap((put) => (put.page === page ? [put.data] : []));
+  const allowed = [...(values[page] ?? [null]), ...pending];
+  if (!allowed.includes(data)) {
+    const words = allowed.map((it) => JSON.stringify(it)).join(' or ');
+    const because = `${node} returns ${JSON.stringify(data)} for page ${page}, which holds ${words}.`;
+    return new Violation(because, since[page] ?? ref, ref);
+  }
+  if (allowed.length > 1) {
+    state.exercised = true;
+    values[page] = [data];
+    since[page] = ref;
+  }
+  return state;
+}
+
+export const stableValue = property<Values>({
+  id: 'stable-value',
+  class: 'safety',
+  isGuarantee: true,
+  rule:
+    'A get returns what the last put wrote. After a crash during a put, it returns either the old value or the new ' +
+    'one, and keeps returning that same value. Only a disaster causes a page to be lost.',
+  source: 'Lampson & Sturgis 1979, §5.1',
+  cause:
+    'A put is answered although a null write swallowed it; or both copies are written together, and a crash damages ' +
+    'both; or the copies differ after a crash, and gets sometimes read one and sometimes the other; ' +
+    'or a few soft read errors, or one bad copy, are mistaken for a disaster.',
+  lecture: 'stable-storage',
+  kind: 'always',
+  goal: 'a crash interrupts a put, and the page is read afterwards',
+  exercised: ({ exercised }) => exercised,
+  initial: (context) => ({
+    ...{ pages: {}, struck: {}, values: {}, open: {}, since: {}, harmed: {} },
+    upSince: 0,
+    repairTime: repairTimeIn(context),
+    exercised: false,
+  }),
+  on: {
+    request(state, { request }) {
+      if (request.type === 'put') state.open[request.id] = request;
+      return state;
+    },
+    crash(state) {
+      const { values, open } = state;
+      for (const { page, data } of Object.values(open)) values[page] = [...(values[page] ?? [null]), data];
+      return Object.assign(state, { open: {}, upSince: null });
+    },
+    boot: (state, { at }) => Object.assign(state, { upSince: at }),
+    put: onPut,
+    disk: onFault,
+    output(state, fact) {
+      const { value: output, ref, node } = fact;
+      const { open, values, since, pages, struck } = state;
+      if (output.type === 'value') return onValue(state, output.page, output.data, fact);
+      if (output.type !== 'put') {
+        const page = (output.type === 'lost' ? [output.page] : output.lost).find((it) => !struck[it]);
+        if (page === undefined) return state;
+        const because = `${node} says that page ${page} is lost, but there was no disaster: ${holding(pages, page)}.`;
+        return new Violation(because, since[page] ?? ref, ref);
+      }
+      const put = own(open, output.id);
+      if (put === undefined) return state;
+      delete open[output.id];
+      if (!isLost(pages, put.page)) delete struck[put.page];
+      values[put.page] = [put.data];
+      since[put.page] = ref;
+      return state;
+    },
+  },
+});

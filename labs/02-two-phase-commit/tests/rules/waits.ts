@@ -1,0 +1,132 @@
+/** How long a process may wait before it acts. Only for worlds in which no node pauses. */
+import { entry, type NodeId, type Ref, type Rule, typed, Violation } from '#course';
+import {
+  type ByTx,
+  coordinatorIn,
+  delayIn,
+  learnWork,
+  newsIn,
+  patience,
+  type Tx,
+  type Work,
+  writersOf,
+} from './ledger.ts';
+import type { CommitTypes } from './protocols.ts';
+
+const { property } = typed<CommitTypes>();
+
+/** A cost, because accounts stay locked in the meantime. */
+export const noLongWaits: Rule = {
+  id: 'no-long-waits',
+  class: 'cost',
+  rule:
+    'In the absence of faults, a commit takes at most 5Δ. The coordinator waits at most 15Δ for the votes. ' +
+    'A participant in doubt asks every process that may know at least once every 15Δ.',
+  source: 'the handout',
+  cause: 'The timeout for the votes is too long, or is reset by each vote or by each new transaction.',
+  lecture: 'in-doubt',
+};
+
+interface Collecting {
+  /** The transactions that the coordinator has begun since its last crash and has not decided. `at` is in µs. */
+  open: ByTx<{ readonly at: number; readonly ref: Ref }>;
+  readonly coordinator: NodeId;
+  /** Δ, µs */
+  readonly delay: number;
+  exercised: boolean;
+}
+
+/** A transaction that is never decided violates AC5 instead. */
+export const decidesInTime = property<Collecting>({
+  ...noLongWaits,
+  kind: 'always',
+  goal: 'the coordinator decides a transaction',
+  exercised: ({ exercised }) => exercised,
+  initial: (context) => ({ open: {}, coordinator: coordinatorIn(context), delay: delayIn(context), exercised: false }),
+  on: {
+    request(state, { request, at, ref }) {
+      if (request.type === 'begin') entry(state.open, request.tx, { at, ref });
+      return state;
+    },
+    crash: (state, { node }) => (node === state.coordinator ? Object.assign(state, { open: {} }) : state),
+    output(state, { node, value: { tx }, at, ref }) {
+      const begun = state.open[tx];
+      if (node !== state.coordinator || begun === undefined) return state;
+      delete state.open[tx];
+      state.exercised = true;
+      if (at <= begun.at + (patience + 0.5) * state.delay) return state;
+      return new Violation(`${node} takes more than ${patience}Δ to decide ${tx}.`, begun.ref, ref);
+    },
+  },
+});
+
+interface Question {
+  readonly to: NodeId;
+  /** When the last inquiry was sent, or else when the node became in doubt or booted, in µs. */
+  at: number;
+  ref: Ref;
+}
+
+interface Asking {
+  readonly work: ByTx<Work>;
+  readonly coordinator: NodeId;
+  /** Δ, µs */
+  readonly delay: number;
+  /** By participant and transaction. */
+  readonly owed: { [node: NodeId]: ByTx<Question[]> };
+  exercised: boolean;
+}
+
+/** `fellowsOf`: the participants that must be asked, besides the coordinator. */
+const asks = (fellowsOf: (work: Work) => NodeId[]) =>
+  property<Asking>({
+    ...noLongWaits,
+    cause:
+      'Only one process is asked at a time, or the pauses between inquiries keep growing; ' +
+      'or several transactions in doubt share one timer or one list of writers; or no timer is set after a restart.',
+    kind: 'always',
+    goal: 'a participant in doubt inquires',
+    exercised: ({ exercised }) => exercised,
+    initial: (context) => ({
+      work: {},
+      coordinator: coordinatorIn(context),
+      delay: delayIn(context),
+      owed: {},
+      exercised: false,
+    }),
+    on: {
+      request: learnWork,
+      status(state, fact) {
+        const { node, at, ref } = fact;
+        const before = state.owed[node] ?? {};
+        const now: ByTx<Question[]> = {};
+        const whom = (tx: Tx) => [state.coordinator, ...fellowsOf(state.work[tx] ?? {})].filter((to) => to !== node);
+        for (const [tx, word] of newsIn(fact))
+          if (word === 'prepared') now[tx] = before[tx] ?? whom(tx).map((to) => ({ to, at, ref }));
+        state.owed[node] = now;
+        return state;
+      },
+      crash(state, { node }) {
+        delete state.owed[node];
+        return state;
+      },
+      send(state, { node, to, at, ref, message: { type, tx } }) {
+        const questions = state.owed[node]?.[tx] ?? [];
+        const late = questions.find((it) => at > it.at + (patience + 0.5) * state.delay);
+        if (late !== undefined) {
+          const because = `${node} is in doubt about ${tx}, but has not asked ${late.to} for ${patience}Δ.`;
+          return new Violation(because, late.ref, ref);
+        }
+        const asked = questions.find((it) => it.to === to);
+        if (type !== 'inquire' || asked === undefined) return state;
+        Object.assign(asked, { at, ref });
+        state.exercised = true;
+        return state;
+      },
+    },
+  });
+
+/** Part B. */
+export const asksCoordinator = asks(() => []);
+/** Part C. */
+export const asksWriters = asks(writersOf);

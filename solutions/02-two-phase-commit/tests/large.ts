@@ -1,0 +1,183 @@
+/**
+ * Lab 02 at the upper ends of its domain. Each program has its own format on disk, so a test cannot start from a large
+ * state and has to build one. That takes too long to repeat with many seeds.
+ */
+import {
+  type Fault,
+  type MessageFilter,
+  type NodeId,
+  type PlannedWorld,
+  type Scenario,
+  steps,
+  testsOf,
+  unscored,
+} from '#course';
+import * as lab from '#lab/02-two-phase-commit';
+
+const { add, delay, promises, read } = lab;
+
+const times = <T>(count: number, make: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => make(i));
+
+/** Some pages are put. Copy 0 of each decays, and later copy 1, just before a crash. Finally half of them are lost. */
+function largeDisk(): PlannedWorld {
+  const [pairs, every] = [promises.pairs.to, lab.cleanupEvery];
+  const pages = [...times(40, (i) => i), ...times(21, (i) => pairs - 1 - 51 * i)];
+  const at = (period: number) => period * every;
+  const ask = (period: number, all: readonly lab.StableRequest[]) =>
+    all.map((request, i) => ({ at: at(period) + i / 100, node: 'd1', request }));
+  const decay = (period: number, copy: 0 | 1, page: number) =>
+    ({ kind: 'decay', node: 'd1', at: at(period), copy, page, disaster: true }) as const;
+  const long = (end: string) => end.padStart(promises.length.to, '.');
+  const requests = [
+    ...ask(0.1, [...times(300, (i) => lab.put(`again ${i}`, 0, `v${i}`)), lab.put('long', 1, long('old'))]),
+    ...ask(
+      0.3,
+      pages.map((page) => lab.put(`put ${page}`, page, page === 1 ? long('new') : `data ${page}`)),
+    ),
+    ...[1, 3.5, 5.5].flatMap((period) =>
+      ask(
+        period,
+        pages.map((page) => lab.get(`get ${page} at ${period}`, page)),
+      ),
+    ),
+    ...ask(5.7, [lab.cleanup('cleanup')]),
+  ];
+  const faults: Fault[] = [
+    ...pages.flatMap((page) => [decay(0.9, 0, page), decay(2.2, 1, page)]),
+    { kind: 'crash', node: 'd1', at: at(2.3), restartAfter: 1 },
+    ...pages.flatMap((page) => (page % 2 === 0 ? [] : [decay(5, 0, page), decay(5, 1, page)])),
+  ];
+  return { plan: { nodes: [lab.storage({ pairs })], network: { delay: 1 }, faults, requests, until: at(6) } };
+}
+
+const largeDiskScenario = testsOf('A', lab.stableProtocol).scenario({
+  id: 'large-disk',
+  title:
+    'a thousand pages, long data, hundreds of puts to one page, and dozens of pages that decay or are lost at once',
+  properties: lab.stableRules.map(unscored),
+  ownRule: lab.everyRequestAnswered,
+  world: largeDisk(),
+  script: [
+    steps.expect(steps.output('d1', { id: 'cleanup' }), 6 * lab.cleanupEvery, 'The cleanup was never answered.'),
+  ],
+});
+
+/** Times are in Δ. */
+interface Size {
+  readonly participants: number;
+  readonly accounts: number;
+  /** How many transactions follow the oldest ones, and the time between two of them. */
+  readonly load: number;
+  readonly gap: number;
+  /** When both of your nodes crash. */
+  readonly crashes: readonly number[];
+  readonly repairAt: number;
+}
+
+const loadAt = 10;
+const news = ['decision', 'answer'];
+
+const drop = (match: Omit<MessageFilter, 'then'>, until: number, from = 0): MessageFilter => ({
+  ...match,
+  window: [from * delay, until * delay],
+  then: { kind: 'drop' },
+});
+
+/** These transactions begin first, each on an account of its own, and matter again only after all the others. */
+function oldest(played: readonly NodeId[], repairAt: number) {
+  const among = (i: number, nodes: readonly NodeId[]): lab.Work =>
+    Object.fromEntries([['p1', [add(`a${i}`, 200)]], ...nodes.map((node) => [node, [add(node, 0)]])]);
+  const last = played.at(-1) ?? '';
+  const spread = (repairAt - 20) * delay;
+  const work = {
+    repeated: among(0, ['s1']),
+    'in doubt': among(1, played.slice(0, 5)),
+    'one vote missing': among(2, played),
+    'one in doubt': among(3, played),
+  };
+  const filters: MessageFilter[] = [
+    { to: ['c', 'p1'], where: lab.isOf('repeated'), then: { kind: 'duplicate', copies: 1, spread } },
+    drop({ to: 'p1', type: news, where: lab.isOf('in doubt') }, repairAt),
+    drop({ from: 'p1', type: 'inquire', where: lab.isOf('in doubt') }, repairAt),
+    drop({ to: last, where: lab.isOf('one vote missing') }, repairAt),
+    drop({ from: 'c', to: last, type: news }, repairAt),
+    drop({ from: last, type: 'inquire' }, repairAt - 16),
+  ];
+  return { work, filters };
+}
+
+/** The first decisions of the load are lost, so transactions that begin together are in doubt together. */
+function largeBank({ participants, accounts, load, gap, crashes, repairAt }: Size): PlannedWorld {
+  const played = lab.playedIds(participants - 1);
+  const names = times(accounts, (i) => `a${i}`);
+  const { work, filters } = oldest(played, repairAt);
+  const [spare = '', ...shared] = names.slice(Object.keys(work).length);
+  const begins = (at: number, tx: string, of: lab.Work) => ({ at: at * delay, node: 'c', request: lab.begin(tx, of) });
+  const over = repairAt + lab.settle;
+  const requests = [
+    ...times(shared.length, (i) => ({ at: 1, node: 'p1', request: { type: 'refuse', tx: `refused ${i}` } })),
+    ...Object.entries(work).map(([tx, of]) => begins(1, tx, of)),
+    ...times(load, (i) => begins(loadAt + i * gap, `t${i}`, { p1: [add(shared[i % shared.length] ?? '', i + 1)] })),
+    begins(repairAt - 10, 'refused 0', { p1: [add(spare, 1)] }),
+    begins(over, 'last', { p1: names.slice(-promises.ops.to).map((it, i) => (i % 2 ? read(it) : add(it, 1))) }),
+  ];
+  const crash = (node: NodeId, at: number): Fault => ({ kind: 'crash', node, at: at * delay, restartAfter: delay / 4 });
+  const opening = Object.fromEntries(names.map((it) => [it, 2 ** 31 - 100]));
+  const manner = { timeout: lab.patience * delay, asksWriters: crashes.length > 0, lockedAt: {} };
+  return {
+    plan: {
+      nodes: lab.castOf(['p1', ...played], opening, delay, (node) => (lab.isPlayed(node) ? manner : undefined)),
+      network: { delay: lab.brisk, filters: [...filters, drop({ to: 'p1', type: news }, loadAt + 3, loadAt)] },
+      faults: crashes.flatMap((at) => [crash('p1', at), crash('c', at)]),
+      requests,
+      healAt: repairAt * delay,
+      until: (over + lab.patience + 1) * delay,
+    },
+  };
+}
+
+const rulesOf = {
+  B: [...lab.commitRules, lab.decidesInTime, lab.asksCoordinator],
+  C: [...lab.crashRules, lab.ac4NoFailuresCommit, lab.ac5EverybodyDecides, lab.asksWriters],
+};
+
+function large(part: 'B' | 'C', id: string, title: string, size: Size): Scenario {
+  const world = largeBank(size);
+  return testsOf(part, lab.playedProtocol).scenario({
+    id,
+    title,
+    properties: rulesOf[part].map(unscored),
+    ownRule: lab.ac5EverybodyDecides,
+    world,
+    script: [
+      steps.expect(lab.decides('c', 'last'), world.plan.until - delay, 'c did not decide the last transaction.'),
+    ],
+  });
+}
+
+const backlog: Size = {
+  participants: promises.participants.to,
+  accounts: promises.held.to,
+  load: promises.held.to - 5,
+  gap: 0,
+  crashes: [],
+  repairAt: 50,
+};
+
+export const largeScenarios = [
+  largeDiskScenario,
+  large('B', 'backlog', 'forty participants, and more than a hundred transactions in doubt at once', backlog),
+  large('C', 'backlog-restarts', 'both of your nodes restart with more than a hundred transactions in doubt', {
+    ...backlog,
+    crashes: [loadAt + 2.5],
+  }),
+  // Many accounts as well would make it too slow to replay the log in a straightforward way.
+  large('C', 'long-logs', 'a few doubts and messages outlast hundreds of transactions, several restarts and 1000Δ', {
+    participants: 3,
+    accounts: 12,
+    load: promises.history.to - 6,
+    gap: 0.5,
+    crashes: [80.2, 450, 460],
+    repairAt: 1050,
+  }),
+];
