@@ -113,8 +113,8 @@ export const CoordinatorStatus = record({
 export type CoordinatorStatus = Static<typeof CoordinatorStatus>;
 
 /**
- * The local application does not want this transaction. Vote no from now on, unless you have already voted yes or
- * `read-only`.
+ * The local application does not want this transaction. Vote no from now on, unless you are already prepared or have
+ * voted `read-only`.
  */
 export const ParticipantRequest = tagged('refuse', { tx: Tx });
 export type ParticipantRequest = Static<typeof ParticipantRequest>;

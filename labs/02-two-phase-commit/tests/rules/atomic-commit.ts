@@ -105,6 +105,8 @@ interface AllYes {
   readonly begun: ByTx<{ readonly work: Work; readonly ref: Ref }>;
   /** Participants that have voted yes or read-only. */
   readonly voted: ByTx<{ [node: NodeId]: true }>;
+  /** A participant that is prepared can no longer refuse, even if a crash has cut off its vote. */
+  readonly prepared: ByNode<true>;
   /** By participant: transactions it was told to refuse, since its last crash, before it voted yes. */
   readonly refused: ByNode<Ref>;
   exercised: boolean;
@@ -125,12 +127,17 @@ export const ac3AllVotedYes = property<AllYes>({
   kind: 'always',
   goal: 'a transaction with two or more participants is committed',
   exercised: ({ exercised }) => exercised,
-  initial: () => ({ begun: {}, voted: {}, refused: {}, exercised: false }),
+  initial: () => ({ begun: {}, voted: {}, prepared: {}, refused: {}, exercised: false }),
   on: {
     request(state, fact) {
       const { node, ref, request } = fact;
       if (request.type === 'begin') entry(state.begun, request.tx, { work: request.work, ref });
-      else if (!own(state.voted, request.tx)?.[node]) entry(entry(state.refused, node, {}), request.tx, ref);
+      else if (!own(state.prepared[node], request.tx)) entry(entry(state.refused, node, {}), request.tx, ref);
+      return state;
+    },
+    status(state, fact) {
+      for (const [tx, word] of newsIn(fact))
+        if (word === 'prepared') entry(entry(state.prepared, fact.node, {}), tx, true);
       return state;
     },
     crash(state, fact) {
