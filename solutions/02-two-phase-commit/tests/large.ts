@@ -18,7 +18,7 @@ const { add, delay, promises, read } = lab;
 
 const times = <T>(count: number, make: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => make(i));
 
-/** Some pages are put. Copy 0 of each decays, and later copy 1, just before a crash. Finally half of them are lost. */
+/** Some pages are put. Copy 0 of each decays, and later copy 1, just before a crash. Finally most of them are lost. */
 function largeDisk(): PlannedWorld {
   const [pairs, every] = [promises.pairs.to, lab.cleanupEvery];
   const pages = [...times(40, (i) => i), ...times(21, (i) => pairs - 1 - 51 * i)];
@@ -45,7 +45,7 @@ function largeDisk(): PlannedWorld {
   const faults: Fault[] = [
     ...pages.flatMap((page) => [decay(0.9, 0, page), decay(2.2, 1, page)]),
     { kind: 'crash', node: 'd1', at: at(2.3), restartAfter: 1 },
-    ...pages.flatMap((page) => (page % 2 === 0 ? [] : [decay(5, 0, page), decay(5, 1, page)])),
+    ...pages.flatMap((page) => (page % 3 === 0 ? [] : [decay(5, 0, page), decay(5, 1, page)])),
   ];
   return { plan: { nodes: [lab.storage({ pairs })], network: { delay: 1 }, faults, requests, until: at(6) } };
 }
@@ -97,8 +97,11 @@ function oldest(played: readonly NodeId[], repairAt: number) {
   };
   const filters: MessageFilter[] = [
     { to: ['c', 'p1'], where: lab.isOf('repeated'), then: { kind: 'duplicate', copies: 1, spread } },
-    drop({ to: 'p1', type: news, where: lab.isOf('in doubt') }, repairAt),
-    drop({ from: 'p1', type: 'inquire', where: lab.isOf('in doubt') }, repairAt),
+    // p1 misses a commit, which the coordinator may repeat, and an abort, which it has to ask for.
+    ...['in doubt', 'one vote missing'].flatMap((tx) => [
+      drop({ to: 'p1', type: news, where: lab.isOf(tx) }, repairAt),
+      drop({ from: 'p1', type: 'inquire', where: lab.isOf(tx) }, repairAt),
+    ]),
     drop({ to: last, where: lab.isOf('one vote missing') }, repairAt),
     drop({ from: 'c', to: last, type: news }, repairAt),
     drop({ from: last, type: 'inquire' }, repairAt - 16),
@@ -138,7 +141,7 @@ function largeBank({ participants, accounts, load, gap, crashes, repairAt }: Siz
 
 const rulesOf = {
   B: [...lab.commitRules, lab.decidesInTime, lab.asksCoordinator],
-  C: [...lab.crashRules, lab.ac4NoFailuresCommit, lab.ac5EverybodyDecides, lab.asksWriters],
+  C: [...lab.crashRules, lab.ac5EverybodyDecides, lab.ac4NoFailuresCommit, lab.asksWriters],
 };
 
 function large(part: 'B' | 'C', id: string, title: string, size: Size): Scenario {

@@ -76,9 +76,9 @@ const playedCrashes = testsOf('C', lab.playedProtocol).storm({
   properties: [
     ...lab.crashRules,
     lab.refusalIsRecorded,
-    lab.ac4NoFailuresCommit,
     lab.ac5EverybodyDecides,
     lab.cooperativeTermination,
+    lab.ac4NoFailuresCommit,
     lab.decidesInTime,
     lab.asksWriters,
     lab.acknowledgesToCoordinator,
