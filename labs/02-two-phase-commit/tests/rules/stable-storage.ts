@@ -94,7 +94,7 @@ export const oneCopyAtATime = property<Unsure>({
       const { pages, wrong } = onPut(state, fact);
       const [own, other] = [`${copy}/${page}`, `${1 - copy}/${page}`];
       if (wrong[other] !== undefined) {
-        const because = `${node} puts copy ${copy} of page ${page} although its put of copy ${1 - copy} did not succeed.`;
+        const because = `${node} puts copy ${copy} of page ${page} but its put of copy ${1 - copy} did not succeed.`;
         return new Violation(because, wrong[other], ref);
       }
       // A null write of unchanged data reads back correctly. It cannot be detected, and does not need to be.
@@ -150,7 +150,8 @@ export const cleanBeforeAnswer = property<Boot>({
       if (output.type === 'clean') {
         const dirty = dirtyPage(pages);
         if (dirty === undefined) return state;
-        const because = `${node} says that it has cleaned up, but page ${dirty} is not clean: ${holding(pages, dirty)}.`;
+        const because =
+          `${node} says that it has cleaned up, but page ${dirty} is not clean: ` + `${holding(pages, dirty)}.`;
         return new Violation(because, since, ref);
       }
       if (output.type === 'put' || answered[output.page] || harmed[output.page]) return state;
