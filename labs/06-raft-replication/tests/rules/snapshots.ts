@@ -203,7 +203,7 @@ export const snapshotDurable = logRule({
 export const snapshotInstalled = logRule({
   id: 'snapshot-installed',
   class: 'safety',
-  rule: 'A follower acknowledges a snapshot only in its leader’s term, and only as far as it now has that leader’s log.',
+  rule: 'A follower acknowledges a snapshot only in its leader’s term, and only as far as it has that leader’s log.',
   source: 'Raft §7, Figure 13',
   cause:
     'Handle its term as you do for appendEntries, and install it before you reply. ' +

@@ -169,7 +169,7 @@ export const ownTermFirst = changeRule({
 export const everyChangeWaits = changeRule({
   id: 'every-change-waits',
   class: 'convention',
-  rule: 'Every change waits for the previous one and for an entry from the leader’s term, even where that is not needed.',
+  rule: 'Every change waits for the previous one and for an entry from the leader’s term, even if it need not.',
   source: 'the handout',
   cause: 'Check whether you are busy in one place, before you look at the kind of change.',
   lecture: 'one-server-at-a-time',
