@@ -87,3 +87,7 @@ export type LearnerStatus = Static<typeof LearnerStatus>;
 /** A test's request to one of its scripted agents (`tests/scripted.ts`). */
 export const ScriptedRequest = tagged('send', { to: Agent, message: PaxosMessage });
 export type ScriptedRequest = Static<typeof ScriptedRequest>;
+
+/** A scripted agent tells the test what it has received. */
+export const Received = tagged('received', { from: Agent, message: PaxosMessage });
+export type Received = Static<typeof Received>;

@@ -5,7 +5,7 @@
 import { steps, type Test } from '#course';
 import * as paxos from './rules/index.ts';
 
-const { accepted, DELTA, learns, persuades, says } = paxos;
+const { accepted, DELTA, eventually, learns, persuades, says } = paxos;
 const { ask, expect, given, never } = steps;
 
 export const publicTests: readonly Test[] = [
@@ -33,10 +33,10 @@ export const publicTests: readonly Test[] = [
     title: 'one proposer, and then another one, on a network that loses nothing',
     properties: [paxos.onlyProposed, paxos.uniqueNumbers],
     ownRule: paxos.chosenInTheEnd,
-    world: paxos.calm({ proposers: 2 }, 150),
+    world: paxos.calm({ proposers: 2 }, 500),
     script: [
       ask('p1', paxos.propose('x')),
-      expect(persuades('p1', 'x'), 40 * DELTA, 'p1 was asked to propose x, but no acceptor ever accepted it.'),
+      expect(persuades('p1', 'x'), eventually, 'p1 was asked to propose x, but no acceptor ever accepted it.'),
       ask('p2', paxos.propose('y')),
       given(
         steps.sends('p2', 'a1', { type: 'prepare' }),
@@ -63,6 +63,7 @@ export const publicTests: readonly Test[] = [
       paxos.chosenInTheEnd,
     ],
     seeds: 40,
+    features: ['lead'],
     world(draw) {
       const who = { ...paxos.company(draw), learners: [] };
       const { acceptors, proposers } = who;
@@ -71,7 +72,7 @@ export const publicTests: readonly Test[] = [
         requests: 200,
         span: 160,
         up: [...acceptors, draw.pick(proposers, 'survivor')],
-        calmFor: 200,
+        calmFor: 1200,
       });
     },
   }),
@@ -98,7 +99,7 @@ export const publicTests: readonly Test[] = [
       says('a3', 'l1', accepted(7, 'x')),
       expect(
         learns('l1', 'x'),
-        2 * DELTA,
+        paxos.reaction,
         'a2 and a3 have accepted proposal 7 (x) and told l1, but it did not learn x.',
       ),
     ],
@@ -113,9 +114,9 @@ export const publicTests: readonly Test[] = [
   paxos.partD.scenario({
     id: 'duel',
     title: 'two proposers; accepts take Δ, and all other messages are almost instant',
-    properties: [paxos.duelsEnd],
+    properties: [paxos.duelsEnd, paxos.duelsAreShort],
     ownRule: paxos.duelsEnd,
-    world: paxos.calm({ proposers: 2, learners: 1 }, 200, {
+    world: paxos.calm({ proposers: 2, learners: 1 }, 450, {
       network: paxos.slowAccepts(DELTA, 0.02),
       requests: [
         { at: DELTA / 2, node: 'p1', request: paxos.propose('x') },
@@ -126,8 +127,8 @@ export const publicTests: readonly Test[] = [
       given(paxos.prepares('p1'), 20 * DELTA, 'p1 never sent a prepare.'),
       expect(
         learns('l1'),
-        150 * DELTA,
-        'No message was lost, but l1 has learned nothing after 150 Δ: p1 and p2 keep pre-empting each other.',
+        eventually,
+        'No message was lost, but l1 has learned nothing after 400 Δ: p1 and p2 keep pre-empting each other.',
       ),
     ],
   }),

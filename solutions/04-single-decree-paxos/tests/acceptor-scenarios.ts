@@ -11,14 +11,15 @@ const wine = 'red wine, dry';
 const cast: paxos.Cast = { acceptors: 1, scripted: 2, learners: 2, alsoScripted: 'learners' };
 
 export const acceptorScenarios: readonly Test[] = [
-  /** With no preceding prepare, the acceptor still accepts, and its last acceptance is the one that counts. */
+  /** Its last acceptance is the one that counts. */
   scenario({
     id: 'accepted-twice',
-    title: 'an acceptor that has promised nothing accepts, and later accepts something else',
-    properties: [paxos.acceptanceReported],
+    title: 'an acceptor accepts, and later accepts something else',
+    properties: [paxos.acceptanceReported, paxos.acceptorStatus],
     ownRule: paxos.acceptorAnswers,
     world: paxos.calm(cast, 200),
     script: [
+      ...expectPromise('s1', 3),
       ...expectAcceptance('s1', 3, 'x', ['s1']),
       ...expectPromise('s2', 6),
       ...expectAcceptance('s2', 6, 'y', ['l2']),
@@ -47,7 +48,7 @@ export const acceptorScenarios: readonly Test[] = [
     id: 'one-learner-is-told',
     title: 'with a distinguished learner, an acceptor tells it and no other learner',
     properties: [],
-    ownRule: paxos.acceptorAnswers,
+    ownRule: paxos.acceptorConventions,
     world: paxos.calm({ ...cast, distinguishedLearner: true }, 200),
     script: [
       ...expectPromise('s1', 2),
@@ -75,7 +76,7 @@ export const acceptorScenarios: readonly Test[] = [
       ...expectAcceptance('s1', 4, wine, ['l1']),
       crash('a1'),
       restart('a1'),
-      ...expectPromise('s2', 5),
+      ...expectPromise('s2', 10),
       ...expectAcceptance('s2', 10, wine, ['s2']), // the same value, and a number that sorts lower as a string
       crash('a1'),
       restart('a1'),
@@ -91,7 +92,7 @@ export const acceptorScenarios: readonly Test[] = [
     id: 'answer-cut-off',
     title: 'an acceptor crashes at every point of an acceptance, and is asked to accept the same proposal again',
     properties: [paxos.survivesCrashes],
-    ownRule: paxos.acceptorAnswers,
+    ownRule: paxos.acceptorConventions,
     world: paxos.calm(cast, 300),
     script: [1, 2, 3].flatMap((keep) => [
       ...expectPromise('s1', keep),

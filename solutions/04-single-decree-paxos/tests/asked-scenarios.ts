@@ -2,7 +2,7 @@
 import { type Rule, type Step, steps, type Test } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
-const { accept, calm, DELTA, learns, persuades, propose, says, soon } = paxos;
+const { accept, calm, DELTA, eventually, learns, persuades, propose, says, soon } = paxos;
 const { ask, crash, discard, expect, given, hold, release, releaseAll, restart, sends, wait } = steps;
 /** Here the proposer is the student's, and the learner is not. */
 const asked = paxos.partCAsked.scenario;
@@ -10,7 +10,7 @@ const asked = paxos.partCAsked.scenario;
 const query = { type: 'query' } as const;
 
 const findsOut: Rule = {
-  ...paxos.learnedInTheEnd,
+  ...paxos.whoKnowsTells,
   cause:
     'A value may have been chosen while you were `ready`. ' +
     'Start a new attempt, and once you know what was chosen, tell the learner that asked.',
@@ -76,8 +76,8 @@ export const askedScenarios: readonly Test[] = [
       releaseAll,
       expect(
         learns('l1', 'x'),
-        200 * DELTA,
-        'x is chosen, but l1 missed every message about it. p1 is up, yet l1 has still not learned x after 200 Δ.',
+        eventually,
+        'x is chosen, but l1 missed every message about it. p1 is up, yet l1 has still not learned x after 400 Δ.',
       ),
     ],
   }),
@@ -110,7 +110,7 @@ export const askedScenarios: readonly Test[] = [
     title: 'a proposer without a value is asked once; its first prepares are lost, and later its first accepts',
     properties: [],
     ownRule: {
-      ...findsOut,
+      ...paxos.nextAttempt,
       cause: 'A failed attempt is retried only when there is a value to propose, and not when a learner is waiting.',
     },
     world: calm({ proposers: 1, scripted: 1, learners: 1, alsoScripted: 'learners' }, 500, {
@@ -122,9 +122,9 @@ export const askedScenarios: readonly Test[] = [
       given(sends('a1', 's1', { type: 'accepted' }), soon, 'a1 did not accept proposal 7 (x).'),
       says('l1', 'p1', query),
       expect(
-        sends('p1', 'l1', { type: 'learned', value: 'x' }),
-        200 * DELTA,
-        'l1 asked p1, and some messages were lost. a1 reports x, but p1 did not get x chosen and tell l1 within 200 Δ.',
+        sends('a2', 'p1', { type: 'accepted', value: 'x' }),
+        eventually,
+        'l1 asked p1, and some messages were lost. a1 reports x, but p1 did not get x chosen within 400 Δ.',
       ),
     ],
   }),
@@ -146,7 +146,7 @@ export const askedScenarios: readonly Test[] = [
       ask('p1', propose('x')),
       expect(
         persuades('p1', 'x'),
-        100 * DELTA,
+        eventually,
         'l1 asked p1. Then p1 was asked to propose x, but no acceptor ever accepted it.',
       ),
     ],

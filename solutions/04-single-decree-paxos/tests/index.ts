@@ -7,7 +7,9 @@ import type { Test } from '#course';
 import { acceptorScenarios } from './acceptor-scenarios.ts';
 import { askedScenarios } from './asked-scenarios.ts';
 import { learnerScenarios } from './learner-scenarios.ts';
-import { loneStorms } from './lone-storms.ts';
+import { loneAcceptor } from './lone-acceptor.ts';
+import { loneLearner } from './lone-learner.ts';
+import { loneProposer } from './lone-proposer.ts';
 import { modelChecks } from './model-checks.ts';
 import { progressTests } from './progress.ts';
 import { proposerScenarios } from './proposer-scenarios.ts';
@@ -20,6 +22,8 @@ export const hiddenTests: readonly Test[] = [
   ...askedScenarios,
   ...progressTests,
   ...modelChecks,
-  ...loneStorms,
+  loneAcceptor,
+  ...loneProposer,
+  loneLearner,
   ...storms,
 ];

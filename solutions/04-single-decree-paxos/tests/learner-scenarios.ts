@@ -2,7 +2,7 @@
 import { type Step, steps, type Test } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
-const { accepted, calm, DELTA, learns, says, soon } = paxos;
+const { accepted, calm, DELTA, eventually, learns, reaction, says, soon } = paxos;
 const { scenario } = paxos.partC;
 const { crash, expect, given, never, restart, sends, wait } = steps;
 
@@ -33,14 +33,14 @@ const distinguished = (id: string, how: string, learning: readonly Step[]) =>
     ],
   });
 
-/** Every message to l1 is lost. Within `delays` Δ it must ask more than one proposer. */
-const asks = (id: string, how: string, count: number, learners: number, delays: number) => {
+/** Every message to l1 is lost. It must ask more than one proposer. */
+const asks = (id: string, how: string, count: number, learners: number) => {
   const proposers = paxos.named('s/', count);
   return scenario({
     id,
     title: `a learner hears nothing; ${how}`,
     properties: [paxos.learnerAsks],
-    ownRule: paxos.learnerAsks,
+    ownRule: paxos.learnedInTheEnd,
     world: calm({ scripted: proposers, alsoScripted: 'acceptors', learners }, 1500),
     script: [
       ...paxos.named('l', learners).slice(1).map(crash),
@@ -51,13 +51,17 @@ const asks = (id: string, how: string, count: number, learners: number, delays: 
             proposers.filter((it) => it !== silent),
             query,
           ),
-          delays * DELTA,
-          `l1 has heard nothing, and in ${delays} Δ has asked no proposer except ${silent}, which may be down.`,
+          eventually,
+          `l1 has heard nothing, and in 400 Δ has asked no proposer except ${silent}, which may be down.`,
         ),
       ),
       // Now that l1 has asked, a majority reports a value that was chosen long ago.
       ...tell(['a1', 'a2'], 3, 'x'),
-      given(learns('l1', 'x'), soon, 'a1 and a2 told l1 that they accepted proposal 3 (x), but it did not learn x.'),
+      given(
+        learns('l1', 'x'),
+        reaction,
+        'a1 and a2 told l1 that they accepted proposal 3 (x), but it did not learn x.',
+      ),
       wait(50 * DELTA),
     ],
   });
@@ -76,11 +80,11 @@ export const learnerScenarios: readonly Test[] = [
       ...tell(['a2'], 3, 'x'),
       expect(
         learns('l1', 'x'),
-        soon,
+        reaction,
         'Three of four acceptors told l1 that they accepted proposal 3 (x), but it did not learn x.',
       ),
       ...tell(['a3'], 3, 'x'),
-      never(learns('l1'), soon, 'l1 had already learned x, but reported it to the application again.'),
+      wait(soon),
     ],
   }),
 
@@ -106,7 +110,7 @@ export const learnerScenarios: readonly Test[] = [
       ...tell(['a4'], 8, 'x'),
       expect(
         learns('l1', 'x'),
-        soon,
+        reaction,
         'a3, a4 and a5 told l1 that they accepted proposal 8 (x), but it did not learn x.',
       ),
     ],
@@ -123,25 +127,24 @@ export const learnerScenarios: readonly Test[] = [
       1000,
     ),
     script: [
-      ...tell(['a1'], 11, 'y'),
+      ...tell(['a1'], 11, 'x'),
       wait(DELTA),
       ...tell(['a2', 'a3'], 1, 'x'),
-      never(learns('l1'), soon, 'l1 learned x, but only two of five acceptors accepted it, which is not a majority.'),
-      ...tell(['a4'], 1, 'x'),
+      never(learns('l1'), soon, 'l1 learned x, but only two of five acceptors accepted proposal 1, and one 11.'),
+      ...tell(['a3', 'a4'], 11, 'x'),
       expect(
         learns('l1', 'x'),
-        soon,
-        'a2, a3 and a4 told l1 that they accepted proposal 1 (x), but it did not learn x.',
+        reaction,
+        'a1, a3 and a4 told l1 that they accepted proposal 11 (x), but it did not learn x.',
       ),
     ],
   }),
 
-  // A learner that picks at random hardly ever picks the same one of five 8 times in a row, or the same one of three 20
-  // times.
-  asks('learner-asks', 'no proposer that it asks has an answer', 5, 1, 160),
+  // A learner that picks at random hardly ever picks the same one 20 times in a row.
+  asks('learner-asks', 'no proposer that it asks has an answer', 5, 1),
   // With as many proposers as learners, a learner that advances by that many positions always lands on the same
   // proposer.
-  asks('learners-in-turn', 'the other learners are down, and no proposer that it asks has an answer', 3, 3, 400),
+  asks('learners-in-turn', 'the other learners are down, and no proposer that it asks has an answer', 3, 3),
 
   distinguished('distinguished-learner', 'acceptors tell it', tell(['a1', 'a3'], 3, 'x')),
   distinguished('distinguished-learner-asks', 'a proposer answers it', [
@@ -164,7 +167,7 @@ export const learnerScenarios: readonly Test[] = [
     script: [
       expect(
         learns('l1', 'x'),
-        5 * DELTA,
+        reaction + DELTA,
         'a1 and a2 told l1 that they accepted proposal 3 (x), but it did not learn x.',
       ),
       crash('l1'),

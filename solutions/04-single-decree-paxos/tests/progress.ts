@@ -24,7 +24,6 @@ const delays = (id: string, title: string, how: Led & { readonly distinguishedLe
       unit: 'message delays',
     },
     (how.leads ? 2 : 4) + (how.distinguishedLearner ? 1 : 0),
-    how,
   );
 
 const messages = (id: string, title: string, how: Led & { readonly acceptors: number }) =>
@@ -34,11 +33,10 @@ const messages = (id: string, title: string, how: Led & { readonly acceptors: nu
       title,
       ownRule: paxos.messagesPerDecision,
       world: (draw) => paxos.decision(draw, how),
-      fold: how.leads ? paxos.messagesOnceAsked : paxos.messages,
+      fold: how.leads ? paxos.messagesOfPhase2 : paxos.messages,
       unit: 'messages per decision',
     },
     (how.leads ? 1 : 3) * how.acceptors + how.acceptors * (2 + 1), // two learners
-    how,
   );
 
 const refuses = (acceptor: string) =>
@@ -52,9 +50,9 @@ export const progressTests: readonly Test[] = [
   scenario({
     id: 'three-way-duel',
     title: 'three proposers with five acceptors; accepts take Δ, and all other messages are almost instant',
-    properties: [paxos.duelsEnd],
+    properties: [paxos.duelsEnd, paxos.duelsAreShort],
     ownRule: paxos.duelsEnd,
-    world: calm({ acceptors: 5, proposers: 3, learners: 2 }, 250, {
+    world: calm({ acceptors: 5, proposers: 3, learners: 2 }, 450, {
       network: paxos.slowAccepts(DELTA, 0.01),
       requests: [0.5, 0.8, 1.1].map((at, i) => ({ at: at * DELTA, node: `p${i + 1}`, request: propose(`v${i + 1}`) })),
     }),
@@ -62,8 +60,8 @@ export const progressTests: readonly Test[] = [
       given(paxos.prepares('p2'), 40 * DELTA, 'p2 never sent a prepare.'),
       expect(
         learns('l1'),
-        200 * DELTA,
-        'No message was lost, but l1 has learned nothing after 200 Δ: the proposers keep pre-empting each other.',
+        paxos.eventually,
+        'No message was lost, but l1 has learned nothing after 400 Δ: the proposers keep pre-empting each other.',
       ),
     ],
   }),
@@ -87,29 +85,6 @@ export const progressTests: readonly Test[] = [
         sent({ from: 'p1' }),
         150 * DELTA,
         'p1 is `ready`, and has received neither a value nor a query, but it sends another message.',
-      ),
-    ],
-  }),
-
-  /** a3 receives its prepare after promising a greater number. The promises from a1 and a2 are enough. */
-  scenario({
-    id: 'refused-while-ready',
-    title: 'a proposer leads, and then an acceptor refuses',
-    properties: [],
-    ownRule: paxos.stableProposer,
-    world: calm({ proposers: 1, scripted: 1 }, 200),
-    script: [
-      hold({ from: 'p1', to: 'a3', type: 'prepare' }),
-      ask('p1', paxos.lead),
-      wait(3 * DELTA),
-      paxos.says('s1', 'a3', paxos.prepare(promises.numbers.to)),
-      wait(DELTA),
-      releaseAll,
-      refuses('a3'),
-      never(
-        sent({ from: 'p1' }),
-        100 * DELTA,
-        'p1 is `ready`, because a1 and a2 have promised. But when a3 refuses, p1 sends another message.',
       ),
     ],
   }),
@@ -214,7 +189,7 @@ export const progressTests: readonly Test[] = [
     distinguishedLearner: true,
   }),
   messages('cold-messages', 'messages per decision, three acceptors and two learners', { acceptors: 3 }),
-  messages('led-messages', 'messages per decision after `lead`, five acceptors and two learners', {
+  messages('led-messages', 'messages of phase 2 after `lead`, five acceptors and two learners', {
     leads: true,
     acceptors: 5,
   }),

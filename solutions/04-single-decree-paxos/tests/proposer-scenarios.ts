@@ -6,7 +6,7 @@ import { type NodeId, type Rule, type Step, steps, type Test, typed } from '#cou
 import * as paxos from '#lab/04-single-decree-paxos';
 
 type ProposerStatus = paxos.ProposerStatus;
-const { accept, calm, DELTA, lose, persuades, prepare, prepares, propose, says } = paxos;
+const { accept, calm, DELTA, eventually, lose, persuades, prepare, prepares, propose, says } = paxos;
 const { scenario } = paxos.partB;
 const { ask, crash, expect, given, hold, release, releaseAll, restart, sends, wait } = steps;
 
@@ -39,7 +39,7 @@ const twoReports = (id: string, first: NodeId, second: NodeId) =>
       releaseAll,
       given(
         sends('a1', 'p1', { type: 'accepted', value: 'y' }),
-        100 * DELTA,
+        eventually,
         'Promises report proposals 9 (x) and 10 (y), but a1 never accepted a proposal from p1 with the value y.',
       ),
     ],
@@ -114,10 +114,7 @@ export const proposerScenarios: readonly Test[] = [
     ],
   }),
 
-  /**
-   * p2 has prepared a number at the only acceptor, and then crashed. Whatever that number was, p1 exceeds it by its
-   * third attempt. The deadline allows two refusals of 2 Δ, two pauses of 30 Δ, and 3 Δ until the acceptance.
-   */
+  /** p2 has prepared a number at the only acceptor, and then crashed. Whatever that number was, p1 must exceed it. */
   scenario({
     id: 'outbid',
     title: 'the first proposer must outbid the last one, which has prepared and crashed',
@@ -132,8 +129,8 @@ export const proposerScenarios: readonly Test[] = [
       ask('p1', propose('x')),
       expect(
         persuades('p1', 'x'),
-        68 * DELTA,
-        'p2 prepared a number and crashed. p1 was asked to propose x, but did not reach a greater number within 68 Δ.',
+        eventually,
+        'p2 prepared a number and crashed. p1 was asked to propose x, but did not reach a greater number within 400 Δ.',
       ),
     ],
   }),
@@ -156,7 +153,7 @@ export const proposerScenarios: readonly Test[] = [
       restart('a3'),
       expect(
         sends('a3', 'p1', { type: 'accepted', value: 'w' }),
-        34 * DELTA,
+        eventually,
         'a1, a2 and a3 are up, which is a majority of four. a1 reports w, but a3 never accepted it from p1.',
       ),
     ],
@@ -180,7 +177,7 @@ export const proposerScenarios: readonly Test[] = [
       restart('a3'),
       expect(
         sends('a3', 'p1', { type: 'accepted', value: 'x' }),
-        100 * DELTA,
+        eventually,
         'p1 was asked to propose x. a1 and a3 are up and form a majority, but a3 never accepted x.',
       ),
     ],
@@ -199,10 +196,10 @@ export const proposerScenarios: readonly Test[] = [
       given(prepares('p1'), 5 * DELTA, 'p1 sent no prepare.'),
       expect(
         sends('p1', paxos.anyAcceptor, { type: 'accept' }),
-        100 * DELTA,
+        eventually,
         "p1's first prepares were lost, and it never got as far as an accept.",
       ),
-      expect(persuades('p1', 'x'), 100 * DELTA, "p1's first accepts were lost, and no acceptor ever accepted x."),
+      expect(persuades('p1', 'x'), eventually, "p1's first accepts were lost, and no acceptor ever accepted x."),
     ],
   }),
 
@@ -228,7 +225,7 @@ export const proposerScenarios: readonly Test[] = [
       ask('p1', propose('x')),
       expect(
         persuades('p1', 'x'),
-        100 * DELTA,
+        eventually,
         'p1 was asked to propose x. a1 and a2 promised and reported nothing, but no acceptor ever accepted x.',
       ),
       release({ type: 'promise' }),
@@ -237,7 +234,7 @@ export const proposerScenarios: readonly Test[] = [
       wait(3 * DELTA),
       ask('p2', propose('z')),
       // It may find that x is chosen and stop there, but its number must differ from p1's.
-      expect(prepares('p2'), 30 * DELTA + 1, 'p2 was asked to propose z, but sent no prepare within 30 Δ.'),
+      expect(prepares('p2'), eventually, 'p2 was asked to propose z, but sent no prepare.'),
     ],
   }),
 
@@ -254,7 +251,7 @@ export const proposerScenarios: readonly Test[] = [
       ask('p1', propose('x')),
       expect(
         persuades('p1', 'x'),
-        100 * DELTA,
+        eventually,
         'p1 was told to lead, then to propose x; its first accepts were lost, and no acceptor ever accepted x.',
       ),
     ],

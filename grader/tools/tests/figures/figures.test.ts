@@ -138,7 +138,7 @@ describe('the shortest run until', () => {
   });
 
   test('a liveness property is not reached before the first request', async () => {
-    expect((await steps('04-single-decree-paxos', 'learned-in-the-end')).at(-1)).toContain('outputs');
+    expect((await steps('04-single-decree-paxos', 'duels-end', 'duel')).at(-1)).toContain('outputs');
   });
 
   test('a rule that no model check covers comes from a shrunk run', async () => {

@@ -1,20 +1,23 @@
-/** Part A: an acceptor answers, and its refusals are truthful. */
-import { type Facts, type NodeId, type Ref, typed, Violation } from '#course';
+/** Part A: which messages an acceptor must answer, how soon, and to whom. */
+import { type Facts, type NodeId, type Ref, type Rule, typed, Violation } from '#course';
 import type { PaxosMessage } from '../../messages.ts';
-import { deltaOf, isAcceptor, isLearner, optionsOf, type PaxosTypes } from './protocol.ts';
+import { deltaOf, isAcceptor, isLearner, optionsOf, type PaxosTypes, REACTION_MAX, show } from './protocol.ts';
 
 const { property } = typed<PaxosTypes>();
+
+/**
+ * Why an answer is due. `needed`: no attempt can succeed without it. `repeated`: the accept is a duplicate, but a crash
+ * cut off the first answer. `unprepared`: the acceptor has not promised the accept's number.
+ */
+type Reason = 'needed' | 'repeated' | 'unprepared';
 
 interface Duty {
   /** µs. */
   readonly until: number;
   readonly ref: Ref;
-  /** "a1 was asked to promise 5" */
-  readonly asked: string;
-  /** "promise 5 to p1" */
-  answers: readonly string[];
-  /** The number, if it was asked to accept. */
-  readonly accept?: number;
+  readonly asked: Extract<PaxosMessage, { type: 'prepare' | 'accept' }>;
+  /** The agents that it has yet to answer. */
+  waiting: readonly NodeId[];
 }
 
 /** What an acceptor has been asked, and what it owes. */
@@ -22,128 +25,171 @@ interface Desk {
   /** Numbers that others have sent it, and the highest of them. */
   readonly heard: { [n: number]: true };
   highest: number;
-  /** Numbers that it was asked to accept. It need not answer a duplicate, unless it crashed before answering. */
-  readonly accepts: { [n: number]: true };
-  /** The highest number promised since its last crash. */
+  /** The last accept that it had to answer, and whether it crashed before it had done so. */
+  accept: { readonly n: number; readonly isCutOff: boolean };
+  /** The highest number that it has promised. */
   promised: number;
   duties: Duty[];
 }
 
 interface Answers {
   readonly of: { readonly [acceptor: NodeId]: Desk };
-  /** Δ and the end of the run, µs. */
-  readonly delta: number;
+  /** The time for an answer, and the end of the run, µs. */
+  readonly patience: number;
   readonly end: number;
   /** The learners that acceptors notify, besides the proposer. */
   readonly audience: readonly NodeId[];
   answered: boolean;
 }
 
-const answer = (message: PaxosMessage, to: NodeId): string =>
-  message.type === 'accepted'
-    ? `accepted ${message.n} (${message.value}) to ${to}`
-    : `${message.type} ${'n' in message ? message.n : ''} to ${to}`;
+function reasonFor({ highest, accept, promised }: Desk, { type, n }: Duty['asked']): Reason | undefined {
+  if (type === 'prepare') return n > highest ? 'needed' : undefined;
+  if (n < highest || (n === accept.n && !accept.isCutOff)) return undefined;
+  if (n !== promised) return 'unprepared';
+  return n === accept.n ? 'repeated' : 'needed';
+}
 
-function asked(state: Answers, desk: Desk, fact: Facts<PaxosTypes>['deliver']): Answers {
-  const { node, from, at, ref, message } = fact;
+function asked(state: Answers, desk: Desk, fact: Facts<PaxosTypes>['deliver'], reasons: readonly Reason[]): Answers {
+  const { from, at, ref, message } = fact;
   if (message.type !== 'prepare' && message.type !== 'accept') return state;
   const { type, n } = message;
-  const owe = (what: string, answers: readonly string[]) =>
-    desk.duties.push({
-      until: at + state.delta,
-      ref,
-      asked: `${node} was asked to ${what}`,
-      answers,
-      ...(type === 'accept' && { accept: n }),
-    });
-  if (type === 'prepare' && n > desk.highest)
-    owe(`promise ${n}, the highest number it had seen`, [answer({ type: 'promise', n, accepted: null }, from)]);
-  if (type === 'accept' && n >= desk.highest && !desk.accepts[n]) {
-    const accepted = { ...message, type: 'accepted' } as const;
-    const told = [...new Set([...state.audience, from])];
-    owe(
-      `accept proposal ${n} (${message.value}), and had seen no higher number`,
-      told.map((to) => answer(accepted, to)),
-    );
+  const reason = reasonFor(desk, message);
+  // An acceptor that handles messages in batches need only answer the highest number.
+  if (n > desk.highest) desk.duties = [];
+  if (reason !== undefined && reasons.includes(reason)) {
+    const waiting = type === 'prepare' ? [from] : [...state.audience, from];
+    desk.duties.push({ until: at + state.patience, ref, asked: message, waiting });
   }
-  if (type === 'accept') desk.accepts[n] = true;
+  if (reason !== undefined && type === 'accept') desk.accept = { n, isCutOff: false };
   desk.heard[n] = true;
   desk.highest = Math.max(desk.highest, n);
   return state;
 }
 
-function answered(state: Answers, desk: Desk, fact: Facts<PaxosTypes>['send']): Answers | Violation {
-  const { node, to, ref, message } = fact;
-  const said = answer(message, to);
-  for (const duty of desk.duties) duty.answers = duty.answers.filter((it) => it !== said);
-  desk.duties = desk.duties.filter(({ answers }) => answers.length > 0);
+const answers = (message: PaxosMessage, { asked }: Duty): boolean =>
+  asked.type === 'prepare'
+    ? message.type === 'promise' && message.n === asked.n
+    : message.type === 'accepted' && message.n === asked.n && message.value === asked.value;
+
+function answered(state: Answers, desk: Desk, { to, message }: Facts<PaxosTypes>['send']): Answers {
+  for (const duty of desk.duties) if (answers(message, duty)) duty.waiting = duty.waiting.filter((it) => it !== to);
+  desk.duties = desk.duties.filter(({ waiting }) => waiting.length > 0);
   state.answered = true;
   if (message.type === 'promise') desk.promised = Math.max(desk.promised, message.n);
-  if (message.type === 'accepted' && isLearner(to) && !state.audience.includes(to))
+  return state;
+}
+
+/** Checks whom an `accepted` goes to, and that a refusal is truthful. */
+function improper({ audience }: Answers, desk: Desk, fact: Facts<PaxosTypes>['send']): Violation | undefined {
+  const { node, to, ref, message } = fact;
+  if (message.type === 'accepted' && isLearner(to) && !audience.includes(to))
     return new Violation(`${node} tells ${to} what it accepts, but there is a distinguished learner.`, ref, ref);
-  if (message.type !== 'refused') return state;
+  if (message.type !== 'refused') return undefined;
   const { n, promised } = message;
-  if (promised >= Math.max(n, desk.promised) && desk.heard[promised]) return state;
+  if (promised >= desk.promised && desk.heard[promised]) return undefined;
   const because =
     `${node} refuses ${n} because it has promised ${promised}, but it has actually promised ` +
     `${desk.promised || 'nothing'}.`;
   return new Violation(because, ref, ref);
 }
 
-function overdue({ of }: Answers, at: number): Violation | undefined {
-  for (const { duties } of Object.values(of)) {
-    const duty = duties.find(({ until }) => until < at);
-    if (duty === undefined) continue;
-    const because = `${duty.asked}. Within Δ it did not send: ${duty.answers.join(', ')}.`;
-    return new Violation(because, duty.ref, duty.ref);
-  }
-  return undefined;
-}
+/** An acceptor must answer for these reasons within `delays` Δ. `check` judges each message that it sends. */
+const answering = (about: Rule, reasons: readonly Reason[], delays: number, check?: typeof improper) => {
+  const overdue = (node: NodeId, { duties: [duty] }: Desk, at: number): Violation | undefined => {
+    if (duty === undefined || duty.until >= at) return undefined;
+    const { asked, waiting, ref } = duty;
+    const [what, answer] =
+      asked.type === 'prepare' ? [`promise ${asked.n}`, 'its promise'] : [`accept ${show(asked)}`, '`accepted`'];
+    const because =
+      `${node} was asked to ${what}, and had seen no higher number. ` +
+      `Within ${delays} Δ it did not send ${answer} to ${waiting.join(', ')}.`;
+    return new Violation(because, ref, ref);
+  };
+  const nothing = (): Desk => ({ heard: {}, highest: 0, accept: { n: 0, isCutOff: false }, promised: 0, duties: [] });
+  return property<Answers>({
+    ...about,
+    kind: 'always',
+    goal: 'an acceptor answers',
+    exercised: ({ answered }) => answered,
+    initial: (context) => {
+      const { learners, distinguishedLearner } = optionsOf(context);
+      return {
+        of: Object.fromEntries(context.nodes.filter(isAcceptor).map((id) => [id, nothing()])),
+        patience: delays * deltaOf(context),
+        end: 1000 * context.until,
+        audience: distinguishedLearner === undefined ? learners : [distinguishedLearner],
+        answered: false,
+      };
+    },
+    on: {
+      deliver(state, fact) {
+        const desk = state.of[fact.node];
+        return desk === undefined ? state : (overdue(fact.node, desk, fact.at) ?? asked(state, desk, fact, reasons));
+      },
+      send(state, fact) {
+        const desk = state.of[fact.node];
+        if (desk === undefined) return state;
+        return overdue(fact.node, desk, fact.at) ?? check?.(state, desk, fact) ?? answered(state, desk, fact);
+      },
+      crash(state, { node, at }) {
+        const desk = state.of[node];
+        if (desk === undefined) return state;
+        const late = overdue(node, desk, at);
+        if (desk.duties.some(({ asked }) => asked.type === 'accept')) desk.accept = { ...desk.accept, isCutOff: true };
+        desk.duties = [];
+        return late ?? state;
+      },
+    },
+    atEnd: ({ of, end }) =>
+      Object.entries(of)
+        .map(([node, desk]) => overdue(node, desk, end))
+        .find((found) => found !== undefined),
+  });
+};
 
 /** Used in storms. Scenarios check the same rule with their own messages. */
-export const acceptorAnswers = property<Answers>({
-  id: 'acceptor-answers',
+export const acceptorAnswers = answering(
+  {
+    id: 'acceptor-answers',
+    class: 'liveness',
+    rule:
+      'An acceptor promises any number greater than all those that it has seen. It accepts the proposal with that ' +
+      'number unless it has seen a greater one since, and notifies the learners and the proposer.',
+    source: 'Lamport 2001, §2.2, phases 1(b) and 2(b); §2.3',
+    cause:
+      'An accept with exactly the promised number is the normal case, so compare with <, not with ≤. ' +
+      'Send `accepted` to every learner (or to the distinguished one alone), and to the proposer that asked.',
+    lecture: 'acceptors',
+  },
+  ['needed'],
+  REACTION_MAX,
+);
+
+/** `acceptorStatus` checks the status, and `answersProperly` the rest. */
+export const acceptorConventions: Rule = {
+  id: 'acceptor-conventions',
+  class: 'convention',
   rule:
-    'An acceptor promises any number greater than all those that it has seen. ' +
-    'It accepts a proposal unless it has promised a greater number, and notifies the learners and the proposer.',
-  source: 'Lamport 2001, §2.2, phases 1(b) and 2(b); §2.3',
+    'An acceptor answers within Δ, and answers a duplicate if a crash cut off its first answer. Its refusals and ' +
+    'its status show what it has promised and accepted. If there is a distinguished learner, it notifies no other.',
+  source: 'handout, part A',
   cause:
-    'An accept with exactly the promised number is the normal case, so compare with <, not with ≤. ' +
-    'Send `accepted` to every learner (or to the distinguished one alone), and to the proposer that asked.',
+    'An accept that is already stored is ignored; or a refusal names the accepted number instead of the promised ' +
+    'one; or the status or `distinguishedLearner` is neglected.',
   lecture: 'acceptors',
-  kind: 'always',
-  goal: 'an acceptor answers',
-  exercised: ({ answered }) => answered,
-  initial: (context) => {
-    const { learners, distinguishedLearner } = optionsOf(context);
-    return {
-      of: Object.fromEntries(
-        context.nodes
-          .filter(isAcceptor)
-          .map((id) => [id, { heard: {}, highest: 0, accepts: {}, promised: 0, duties: [] }]),
-      ),
-      delta: deltaOf(context),
-      end: 1000 * context.until,
-      audience: distinguishedLearner === undefined ? learners : [distinguishedLearner],
-      answered: false,
-    };
+};
+
+export const answersProperly = answering(acceptorConventions, ['needed', 'repeated'], 1, improper);
+
+export const acceptsUnprepared = answering(
+  {
+    id: 'accepts-unprepared',
+    class: 'cost',
+    rule: 'An acceptor also accepts a proposal whose number is greater than the one that it has promised.',
+    source: 'Lamport 2001, §2.2, phase 2(b)',
+    cause: 'Only the promised number itself is accepted. That is safe, but a lost prepare can then cost an attempt.',
+    lecture: 'acceptors',
   },
-  on: {
-    deliver(state, fact) {
-      const desk = state.of[fact.node];
-      return overdue(state, fact.at) ?? (desk === undefined ? state : asked(state, desk, fact));
-    },
-    send(state, fact) {
-      const desk = state.of[fact.node];
-      return overdue(state, fact.at) ?? (desk === undefined ? state : answered(state, desk, fact));
-    },
-    crash(state, { node }) {
-      const desk = state.of[node];
-      if (desk === undefined) return state;
-      for (const { accept } of desk.duties) if (accept !== undefined) delete desk.accepts[accept];
-      Object.assign(desk, { duties: [], promised: 0 });
-      return state;
-    },
-  },
-  atEnd: (state) => overdue(state, state.end),
-});
+  ['unprepared'],
+  REACTION_MAX,
+);

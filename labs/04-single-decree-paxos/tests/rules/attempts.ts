@@ -1,20 +1,22 @@
-/** Part B: a proposer that has a value keeps trying, without waiting too long. */
+/** Part B: a proposer that has a value, or a learner to answer, keeps trying, without waiting too long. */
 import { entry, type NodeId, type Ref, typed, Violation } from '#course';
-import { deltaOf, isProposer, majorityOf, type PaxosTypes, valueIn } from './protocol.ts';
+import { acceptedIn, deltaOf, isProposer, majorityOf, optionsOf, type PaxosTypes, valueIn } from './protocol.ts';
 
 const { property } = typed<PaxosTypes>();
 
-/** The longest that a proposer with a value may stay silent, in Δ. */
+/** The longest that a proposer with work to do may stay silent, in Δ, for every five proposers. */
 const SILENCE_MAX = 30;
 
 /** One proposer. Only what it has received survives a crash, because it may have stored that. */
 interface Attempts {
   /** The application has given it a value in this boot. */
   wants: boolean;
+  /** A learner has asked, and the proposer has neither answered nor found that there is nothing to propose. */
+  isAsked: boolean;
   /** The latest number that it has prepared. */
   n: number;
-  /** By number: acceptors that have told it that they accepted, in an `accepted` or in a promise. */
-  readonly votes: { [n: number]: { [acceptor: NodeId]: true } };
+  /** The acceptors that have reported a proposal, by its number; or that have reported nothing, by their promise. */
+  readonly votes: { [said: string]: { [acceptor: NodeId]: true } };
   /** A majority has reported accepting the same proposal. */
   done: boolean;
   /** Its last send, or the last refusal of n. The time is in µs. */
@@ -24,6 +26,8 @@ interface Attempts {
 interface Patience {
   readonly of: { [proposer: NodeId]: Attempts };
   readonly majority: number;
+  /** In Δ. */
+  readonly silence: number;
   /** Δ and the end of the run, µs. */
   readonly delta: number;
   readonly end: number;
@@ -32,12 +36,13 @@ interface Patience {
 
 const moment = ({ at, ref }: { readonly at: number; readonly ref: Ref }) => ({ at, ref });
 
-function silent({ of, delta }: Patience, at: number): Violation | undefined {
+function silent({ of, delta, silence }: Patience, at: number): Violation | undefined {
   for (const node in of) {
-    const { wants, done, n, since } = of[node] as Attempts; // a key of the record
-    if (!wants || done || at <= since.at + SILENCE_MAX * delta + 1000) continue;
+    const { wants, isAsked, done, n, since } = of[node] as Attempts; // a key of the record
+    if (!(wants || isAsked) || done || at <= since.at + silence * delta + 1000) continue;
+    const task = wants ? 'a value to propose' : 'a learner to answer';
     const tried = n === 0 ? 'It has made no attempt' : `Its attempt with number ${n} has failed`;
-    const because = `${node} has a value to propose. ${tried}, and it has sent nothing for ${SILENCE_MAX} Δ.`;
+    const because = `${node} has ${task}. ${tried}, and it has sent nothing for ${silence} Δ.`;
     return new Violation(because, since.ref, since.ref);
   }
   return undefined;
@@ -45,7 +50,8 @@ function silent({ of, delta }: Patience, at: number): Violation | undefined {
 
 export const nextAttempt = property<Patience>({
   id: 'next-attempt',
-  rule: `A proposer that has a value starts its next attempt within ${SILENCE_MAX} Δ.`,
+  class: 'convention',
+  rule: `A proposer that has a value, or a learner to answer, starts its next attempt within ${SILENCE_MAX} Δ.`,
   source: 'handout, part B',
   cause: 'There is no timer; or something cancels it; or every message resets it; or the backoff grows without limit.',
   lecture: 'progress',
@@ -55,6 +61,7 @@ export const nextAttempt = property<Patience>({
   initial: (context) => ({
     of: {},
     majority: majorityOf(context.nodes),
+    silence: SILENCE_MAX * Math.ceil(optionsOf(context).proposers.length / 5),
     delta: deltaOf(context),
     end: 1000 * context.until,
     again: false,
@@ -63,12 +70,12 @@ export const nextAttempt = property<Patience>({
     boot(state, { node, at, ref }) {
       if (!isProposer(node)) return state;
       const { votes = {}, done = false } = state.of[node] ?? {};
-      state.of[node] = { wants: false, n: 0, votes, done, since: { at, ref } };
+      state.of[node] = { wants: false, isAsked: false, n: 0, votes, done, since: { at, ref } };
       return state;
     },
     crash(state, { node }) {
       const its = state.of[node];
-      if (its !== undefined) its.wants = false;
+      if (its !== undefined) Object.assign(its, { wants: false, isAsked: false });
       return state;
     },
     request(state, fact) {
@@ -82,6 +89,7 @@ export const nextAttempt = property<Patience>({
       if (found !== undefined) return found;
       const its = state.of[fact.node];
       const { message } = fact;
+      if (its !== undefined && message.type === 'learned') its.isAsked = false;
       if (its === undefined || (message.type !== 'prepare' && message.type !== 'accept')) return state;
       its.since = moment(fact);
       if (message.type !== 'prepare' || message.n === its.n) return state;
@@ -96,11 +104,15 @@ export const nextAttempt = property<Patience>({
       const { message } = fact;
       if (its === undefined) return state;
       if (message.type === 'refused' && message.n === its.n) its.since = moment(fact);
-      const accepted = message.type === 'promise' ? message.accepted : message.type === 'accepted' ? message : null;
-      if (accepted === null) return state;
-      const votes = entry(its.votes, accepted.n, {});
+      if (message.type === 'query' && !its.isAsked && !its.wants)
+        Object.assign(its, { isAsked: true, since: moment(fact) });
+      if (message.type !== 'promise' && message.type !== 'accepted') return state;
+      const accepted = acceptedIn(message);
+      const votes = entry(its.votes, accepted === null ? `promise ${message.n}` : `proposal ${accepted.n}`, {});
       votes[fact.from] = true;
-      its.done ||= Object.keys(votes).length >= state.majority;
+      if (Object.keys(votes).length < state.majority) return state;
+      if (accepted === null) its.isAsked = false;
+      else its.done = true;
       return state;
     },
   },

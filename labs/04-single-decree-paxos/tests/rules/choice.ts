@@ -1,9 +1,18 @@
 /** Parts B and C: the safety properties about which value is chosen. */
 import { entry, type Facts, type NodeId, own, type Ref, typed, Violation } from '#course';
-import { isAcceptor, isLearner, isProposer, majorityOf, type PaxosTypes } from './protocol.ts';
+import {
+  acceptedIn,
+  brief,
+  isAcceptor,
+  isLearner,
+  isProposer,
+  isScriptedProposer,
+  learnedIn,
+  majorityOf,
+  type PaxosTypes,
+} from './protocol.ts';
 
-/** Only learners have outputs. The status of a scripted learner is null. */
-const { property } = typed<Omit<PaxosTypes, 'output'> & Pick<PaxosTypes<'learner'>, 'output'>>();
+const { property } = typed<PaxosTypes>();
 
 export interface Choice {
   readonly majority: number;
@@ -25,11 +34,15 @@ export const noChoice = (nodes: readonly NodeId[]): Choice => ({
   values: {},
 });
 
-/** Counts an `accepted`. Returns the proposal if this one made it chosen. */
+/**
+ * Counts an acceptance, and returns the proposal if this one made it chosen. A report in a promise counts too, since a
+ * crash may have cut off the `accepted`.
+ */
 export function count(state: Choice, fact: Facts<PaxosTypes>['send']): Choice['chosen'] {
   const { node, ref, message } = fact;
-  if (message.type !== 'accepted' || !isAcceptor(node)) return null;
-  const { n, value } = message;
+  const accepted = acceptedIn(message);
+  if (accepted === null || !isAcceptor(node)) return null;
+  const { n, value } = accepted;
   const votes = entry(state.votes, `${n} ${value}`, {});
   if (votes[node]) return null;
   votes[node] = true;
@@ -42,6 +55,8 @@ export function count(state: Choice, fact: Facts<PaxosTypes>['send']): Choice['c
 
 export const oneValueChosen = property<Choice>({
   id: 'one-value-chosen',
+  class: 'safety',
+  isGuarantee: true,
   rule: 'Only a single value is ever chosen, meaning accepted by a majority of acceptors with the same number.',
   source: 'Lamport 2001, §2.1',
   cause:
@@ -57,7 +72,9 @@ export const oneValueChosen = property<Choice>({
       const found = count(state, fact);
       const first = state.chosen;
       if (found === null || first === null || found.value === first.value) return state;
-      const because = `${first.value} was chosen with number ${first.n}, and now ${found.value} is chosen with number ${found.n}.`;
+      const because =
+        `${brief(first.value)} was chosen with number ${first.n}, ` +
+        `and now ${brief(found.value)} is chosen with number ${found.n}.`;
       return new Violation(because, first.ref, found.ref);
     },
   },
@@ -65,6 +82,8 @@ export const oneValueChosen = property<Choice>({
 
 export const learnedWasChosen = property<Choice & { exercised: boolean }>({
   id: 'learned-was-chosen',
+  class: 'safety',
+  isGuarantee: true,
   rule:
     'A learner reports a value to the application only if it has been chosen, and no agent sends `learned` with ' +
     'any other value.',
@@ -82,14 +101,19 @@ export const learnedWasChosen = property<Choice & { exercised: boolean }>({
     send(state, fact) {
       count(state, fact);
       const { node, to, ref, message } = fact;
-      if (message.type !== 'learned' || !(isLearner(node) || isProposer(node))) return state;
+      if (message.type !== 'learned') return state;
+      // The test knows what was chosen, even if a shrunk run leaves out the acceptances.
+      if (isScriptedProposer(node)) entry(state.values, message.value, true);
+      if (!isLearner(node) && !isProposer(node)) return state;
       state.exercised = true;
-      return unchosen(state, message.value, ref, `${node} tells ${to} that ${message.value} was chosen`) ?? state;
+      const says = `${node} tells ${to} that ${brief(message.value)} was chosen`;
+      return unchosen(state, message.value, ref, says) ?? state;
     },
-    output(state, { node, ref, value }) {
-      const learned = value.value;
+    output(state, fact) {
+      const learned = learnedIn(fact);
+      if (learned === undefined) return state;
       state.exercised = true;
-      return unchosen(state, learned, ref, `${node} learns ${learned}`) ?? state;
+      return unchosen(state, learned, fact.ref, `${fact.node} learns ${brief(learned)}`) ?? state;
     },
   },
 });
@@ -98,58 +122,12 @@ function unchosen(state: Choice, value: string, ref: Ref, says: string): Violati
   const { chosen, votes, majority, values } = state;
   if (own(values, value)) return undefined;
   if (chosen !== null)
-    return new Violation(`${says}, but ${chosen.value} was chosen with number ${chosen.n}.`, chosen.ref, ref);
+    return new Violation(`${says}, but ${brief(chosen.value)} was chosen with number ${chosen.n}.`, chosen.ref, ref);
   const accepted = Object.entries(votes).flatMap(([proposal, acceptors]) => {
     const [n] = proposal.split(' ', 1);
     return proposal === `${n} ${value}` ? [`with number ${n} by ${Object.keys(acceptors).sort().join(', ')}`] : [];
   });
   const how = accepted.length === 0 ? 'by nobody' : accepted.join('; ');
-  const because = `${says}, but it was accepted ${how}; to be chosen, it needs ${majority} acceptors with the same number.`;
-  return new Violation(because, ref, ref);
+  const needs = `to be chosen, it needs ${majority} acceptors with the same number`;
+  return new Violation(`${says}, but it was accepted ${how}; ${needs}.`, ref, ref);
 }
-
-interface Told {
-  /** By learner: what it has told the application in this boot. */
-  readonly told: { [learner: NodeId]: { readonly value: string; readonly ref: Ref } };
-  exercised: boolean;
-}
-
-export const learnedOnce = property<Told>({
-  id: 'learned-once',
-  rule: 'A learner reports the value to the application once per boot, and its status agrees.',
-  source: 'handout, part C',
-  cause: 'More `accepted` and `learned` messages arrive after the value is known, and must not be reported again.',
-  lecture: 'learners',
-  kind: 'always',
-  goal: 'a learner that already knows the value hears it again',
-  exercised: ({ exercised }) => exercised,
-  initial: () => ({ told: {}, exercised: false }),
-  on: {
-    crash(state, { node }) {
-      delete state.told[node];
-      return state;
-    },
-    output(state, { node, ref, value: output }) {
-      const { value } = output;
-      const before = state.told[node];
-      state.told[node] = { value, ref };
-      if (before === undefined) return state;
-      return new Violation(`${node} reports for a second time that it has learned ${value}.`, before.ref, ref);
-    },
-    deliver(state, fact) {
-      const { type } = fact.message;
-      state.exercised ||= fact.node in state.told && (type === 'accepted' || type === 'learned');
-      return state;
-    },
-    status(state, { node, ref, after }) {
-      if (!isLearner(node) || after === null) return state; // null: a scripted learner
-      const { learned } = after;
-      const told = state.told[node];
-      if (learned === (told?.value ?? null)) return state;
-      const because =
-        `${node}'s status says that it has learned ${learned ?? 'nothing'}, but it told the application ` +
-        `${told?.value ?? 'nothing'}.`;
-      return new Violation(because, told?.ref ?? ref, ref);
-    },
-  },
-});

@@ -10,7 +10,7 @@ import {
   within,
 } from '#course';
 import { promises } from './domain.ts';
-import { deltaOf, isLearner, ofPartD, type PaxosTypes, protocol, valueIn } from './protocol.ts';
+import { deltaOf, isLearner, learnedIn, ofPartD, type PaxosTypes, protocol, valueIn } from './protocol.ts';
 import { lead, propose } from './scripts.ts';
 import { agents, type Cast } from './worlds.ts';
 
@@ -18,16 +18,20 @@ const { fold } = typed<PaxosTypes>();
 
 export const decisionDelays: Rule = {
   id: 'decision-delays',
-  rule: 'A lone proposer’s value is learned four message delays after the request, or five via a distinguished learner.',
+  class: 'cost',
+  rule:
+    'A lone proposer’s value is learned four message delays after the request, or five via a distinguished ' +
+    'learner. In a duel, fewer than twenty proposals in a row are pre-empted.',
   source: 'Lamport 2001, §2.2 and §2.3',
   cause:
     'Something waits unnecessarily. Send the prepares as soon as the request arrives, and the accepts as soon as ' +
-    'a promise completes the majority. A learner learns as soon as an `accepted` completes the majority.',
+    'a promise completes the majority.',
   lecture: 'what-a-decision-costs',
 };
 
 export const stableProposer: Rule = {
   id: 'stable-proposer',
+  class: 'cost',
   rule:
     'If a proposer was told to lead, its value is learned two message delays after the request, or three via a ' +
     'distinguished learner.',
@@ -41,9 +45,10 @@ export const stableProposer: Rule = {
 
 export const messagesPerDecision: Rule = {
   id: 'messages-per-decision',
+  class: 'cost',
   rule:
-    'With A acceptors and L learners, a decision takes at most 3A + A(L + 1) messages, or A + A(L + 1) after ' +
-    '`lead`. Nothing more is sent once everyone knows the value.',
+    'With A acceptors and L learners, a decision takes at most 3A + A(L + 1) messages, of which phase 2 takes ' +
+    'A + A(L + 1). Nothing more is sent once everyone knows the value.',
   source: 'Lamport 2001, §2.2 and §2.3',
   cause:
     'A message is sent twice, or to agents that do not need it. Or an attempt starts after the value is known, ' +
@@ -53,8 +58,8 @@ export const messagesPerDecision: Rule = {
 
 /**
  * One proposer is given a value and runs uncontested, since the other receives no requests. If it leads, the value
- * arrives after phase 1 and before learners ask. Long after the decision it is asked to propose another value and to
- * lead, and must do nothing.
+ * arrives after phase 1. Long after the decision it is asked to propose another value and to lead, and must do
+ * nothing. Queries are lost and not counted, since `learner-asks` judges them.
  */
 export function decision(draw: Draw, { leads = false, ...cast }: Cast & { readonly leads?: boolean }): PlannedWorld {
   const delta = within(draw, promises.delta, 'delta');
@@ -66,7 +71,8 @@ export function decision(draw: Draw, { leads = false, ...cast }: Cast & { readon
     { at: 95 * delta, node, request: lead },
   ];
   const nodes = agents({ proposers: 2, learners: 2, delta, ...cast });
-  return { plan: { nodes, network: { delay: delta }, requests, until: 120 * delta } };
+  const network = { delay: delta, filters: [{ type: 'query', then: { kind: 'drop' } }] } as const;
+  return { plan: { nodes, network, requests, until: 120 * delta } };
 }
 
 interface Decision {
@@ -78,7 +84,7 @@ interface Decision {
   learned: number;
   /** When the last learner learned. */
   last: number;
-  /** Messages before and after the value arrived. */
+  /** Messages before the first accept, and from then on. */
   before: number;
   since: number;
 }
@@ -100,9 +106,10 @@ const metric = (of: (state: Decision) => number): SingleMetricTest['fold'] =>
         if (valueIn(fact) !== undefined) state.asked ||= fact.at;
         return state;
       },
-      output: (state: Decision, { at }) => ({ ...state, learned: state.learned + 1, last: at }),
-      send(state: Decision, { node, to }) {
-        if (node !== to) state[state.asked === 0 ? 'before' : 'since'] += 1;
+      output: (state: Decision, fact) =>
+        learnedIn(fact) === undefined ? state : { ...state, learned: state.learned + 1, last: fact.at },
+      send(state: Decision, { node, to, message: { type } }) {
+        if (node !== to && type !== 'query') state[state.since > 0 || type === 'accept' ? 'since' : 'before'] += 1;
         return state;
       },
     },
@@ -111,16 +118,19 @@ const metric = (of: (state: Decision) => number): SingleMetricTest['fold'] =>
 
 export const delays = metric(({ asked, last, delta }) => (last - asked) / delta);
 export const messages = metric(({ before, since }) => before + since);
-export const messagesOnceAsked = metric(({ since }) => since);
+export const messagesOfPhase2 = metric(({ since }) => since);
 
 type Cost = Pick<SingleMetricTest, 'id' | 'title' | 'ownRule' | 'world' | 'fold' | 'unit'>;
 
-/** A statistical test whose mean must not exceed `most`. Without `lead`, all the agents are the student's. */
-export const cost = (test: Cost, most: number, how: { readonly leads?: boolean } = {}): StatisticalTest =>
+/**
+ * A statistical test whose mean must not exceed `most`. Messages are counted with all of the student's agents, and
+ * delays with the proposer alone, because parts A and C already charge for a slow acceptor or learner.
+ */
+export const cost = (test: Cost, most: number): StatisticalTest =>
   statisticalTest({
     ...test,
     part: 'D',
-    protocol: how.leads ? ofPartD : protocol,
+    protocol: test.fold === delays ? ofPartD : protocol,
     runs: 5,
     reference: { mean: most, tolerance: 0.01, runs: 4000, atMost: true },
     published: { value: `${most}`, source: test.ownRule.source },

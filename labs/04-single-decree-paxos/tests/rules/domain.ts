@@ -2,7 +2,7 @@
  * What the handout promises about this lab's worlds. Its table is generated from this, and storms and statistical tests
  * draw from it.
  */
-import { typed, type WorldPlan } from '#course';
+import { type Features, typed, type WorldPlan } from '#course';
 import type { PaxosMessage, PaxosOptions } from '../../messages.ts';
 import type { PaxosTypes } from './protocol.ts';
 
@@ -11,11 +11,12 @@ const { domain } = typed<PaxosTypes>();
 /** All agents of a world have the same options. */
 const optionsOf = ({ nodes }: WorldPlan<PaxosTypes>) => nodes[0]?.options as PaxosOptions; // no world is empty
 
-/** The accepts that scripted proposers send. */
-const scriptedAccepts = ({ requests = [] }: WorldPlan<PaxosTypes>): Extract<PaxosMessage, { type: 'accept' }>[] =>
-  requests.flatMap(({ request }) =>
-    request.type === 'send' && request.message.type === 'accept' ? [request.message] : [],
-  );
+/** The messages that scripted agents are told to send. */
+const scriptedMessages = ({ requests = [] }: WorldPlan<PaxosTypes>): PaxosMessage[] =>
+  requests.flatMap(({ request }) => (request.type === 'send' ? [request.message] : []));
+
+/** The most agents of each kind in a world that is not a large one. */
+export const usualMax = { acceptors: 5, proposers: 5, learners: 3 } as const;
 
 export const promises = domain({
   delta: {
@@ -25,19 +26,19 @@ export const promises = domain({
     unit: 'ms',
     seen: (plan) => [optionsOf(plan).delay],
   },
-  acceptors: { what: 'acceptors', from: 1, to: 5, seen: (plan) => [optionsOf(plan).acceptors.length] },
-  proposers: { what: 'proposers', from: 1, to: 5, seen: (plan) => [optionsOf(plan).proposers.length] },
+  acceptors: { what: 'acceptors', from: 1, to: 35, seen: (plan) => [optionsOf(plan).acceptors.length] },
+  proposers: { what: 'proposers', from: 1, to: 12, seen: (plan) => [optionsOf(plan).proposers.length] },
   learners: {
     what: 'learners, if there are any',
     from: 1,
-    to: 3,
+    to: 12,
     seen: (plan) => [optionsOf(plan).learners.length].filter((count) => count > 0),
   },
   numbers: {
     what: 'proposal numbers used by other proposers',
     from: 1,
-    to: 1_000_000_000,
-    seen: (plan) => scriptedAccepts(plan).map(({ n }) => n),
+    to: 1_000_000_000_000,
+    seen: (plan) => scriptedMessages(plan).flatMap((message) => ('n' in message ? [message.n] : [])),
   },
   /** The rules recognise an agent's role by the first letter of its id. */
   ids: {
@@ -49,20 +50,29 @@ export const promises = domain({
     what: 'values',
     forms: {
       'a number': '10',
-      'with a space': 'red wine',
-      'with a comma': 'a,b',
+      'with a leading zero': '010',
+      'with spaces': ' red  wine ',
+      'with punctuation': 'a,b:c|d;"e"\\/f-g',
+      'not ASCII': 'Zürich',
       '`null`': 'null',
       '`constructor`': 'constructor',
       '`__proto__`': '__proto__',
       'one letter': 'v',
-      'a hundred letters': 'long'.repeat(25),
+      '2,000 letters': 'long'.repeat(500),
     },
     seen: (plan) => [
-      ...scriptedAccepts(plan).map(({ value }) => value),
-      ...(plan.requests ?? []).flatMap(({ request }) => {
-        const asked = request;
-        return asked.type === 'propose' ? [asked.value] : [];
-      }),
+      ...scriptedMessages(plan).flatMap((message) => ('value' in message ? [message.value] : [])),
+      ...(plan.requests ?? []).flatMap(({ request }) => (request.type === 'propose' ? [request.value] : [])),
     ],
   },
 });
+
+export const features: Features<PaxosTypes> = {
+  lead: { seen: ({ requests = [] }) => requests.some(({ request }) => request.type === 'lead') },
+  learners: { seen: (plan) => optionsOf(plan).learners.length > 0 },
+  'distinguished learner': { seen: (plan) => optionsOf(plan).distinguishedLearner !== undefined },
+  'many agents': {
+    seen: (plan) =>
+      (['acceptors', 'proposers', 'learners'] as const).some((kind) => optionsOf(plan)[kind].length > usualMax[kind]),
+  },
+};

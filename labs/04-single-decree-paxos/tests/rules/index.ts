@@ -9,6 +9,8 @@ export * from './attempts.ts';
 export * from './choice.ts';
 export * from './costs.ts';
 export * from './domain.ts';
+export * from './leading.ts';
+export * from './learner.ts';
 export * from './progress.ts';
 export * from './proposer.ts';
 export * from './protocol.ts';

@@ -1,7 +1,8 @@
 /** Liveness properties: what must eventually happen once the network is healthy (parts B, C and D). */
 import { type Fold, type NodeId, type Ref, typed, Violation } from '#course';
 import { type Choice, count, noChoice } from './choice.ts';
-import { isLearner, isProposer, type PaxosTypes, valueIn } from './protocol.ts';
+import { decisionDelays } from './costs.ts';
+import { brief, isLearner, isProposer, type PaxosTypes, valueIn } from './protocol.ts';
 
 const { property } = typed<PaxosTypes>();
 
@@ -10,6 +11,8 @@ interface Progress extends Choice {
   readonly wanted: { [proposer: NodeId]: string };
   /** Learners that are up and have not learned in this boot. */
   readonly waiting: { [learner: NodeId]: true };
+  /** The agents that are not scripted. */
+  readonly hasStatus: { [agent: NodeId]: true };
   /** Numbers prepared since the network healed, or since the start if it does not heal. */
   attempts: { [n: number]: true };
   readonly heals: boolean;
@@ -24,6 +27,7 @@ const progress = {
     ...noChoice(nodes),
     wanted: {},
     waiting: {},
+    hasStatus: {},
     attempts: {},
     heals: healAt !== null,
     out: null,
@@ -32,6 +36,10 @@ const progress = {
   on: {
     boot(state, { node }) {
       if (isLearner(node)) state.waiting[node] = true;
+      return state;
+    },
+    status(state, { node }) {
+      state.hasStatus[node] = true;
       return state;
     },
     crash(state, { node }) {
@@ -65,20 +73,24 @@ function nothingChosen({ chosen, wanted, attempts }: Progress): string | undefin
   const tried = Object.keys(attempts).length;
   const numbers = tried === 0 ? 'no number was' : tried === 1 ? 'one number was' : `${tried} numbers were`;
   return (
-    `${node} was asked to propose ${value}, but nothing was ever chosen; ` +
+    `${node} was asked to propose ${brief(value)}, but nothing was ever chosen; ` +
     `after the network healed, ${numbers} prepared.`
   );
 }
 
 function nothingLearned(state: Progress): string | undefined {
-  const { chosen, waiting } = state;
-  const learners = Object.keys(waiting).sort().join(', ');
+  const { chosen, waiting, hasStatus } = state;
+  const learners = Object.keys(waiting)
+    .filter((it) => hasStatus[it])
+    .sort()
+    .join(', ');
   if (chosen === null || learners === '') return nothingChosen(state);
-  return `${chosen.value} was chosen, but ${learners} never learned it.`;
+  return `${brief(chosen.value)} was chosen, but ${learners} never learned it.`;
 }
 
 export const chosenInTheEnd = property<Progress>({
   id: 'chosen-in-the-end',
+  class: 'liveness',
   rule:
     'If a proposer has a value, a majority of acceptors is up and the network is healthy, some value is ' +
     'eventually chosen.',
@@ -94,6 +106,7 @@ export const chosenInTheEnd = property<Progress>({
 
 export const learnedInTheEnd = property<Progress>({
   id: 'learned-in-the-end',
+  class: 'liveness',
   rule: 'Every learner that is up eventually learns the chosen value, even if it missed every message about it.',
   source: 'Lamport 2001, §2.3',
   cause:
@@ -105,21 +118,8 @@ export const learnedInTheEnd = property<Progress>({
   missing: nothingLearned,
 });
 
-/** With proper backoff, this many proposals in a row are hardly ever pre-empted. */
-const OVERTAKEN_MAX = 20;
-
-export const duelsEnd = property<Progress>({
-  id: 'duels-end',
-  rule:
-    'Proposers do not keep pre-empting each other: ' +
-    'once the network is healthy, a value is eventually chosen and learned.',
-  source: 'Lamport 2001, §2.4',
-  cause:
-    'Each refusal is answered immediately with a higher number, which pre-empts the other proposer. ' +
-    'Wait before the next attempt, either for a random time from a growing range, or for a time that always lets ' +
-    'one proposer go first.',
-  lecture: 'progress',
-  kind: 'eventually',
+/** A violation once this many proposals in a row have been pre-empted. */
+const duelling = (limit: number): Fold<Progress, PaxosTypes> => ({
   ...progress,
   on: {
     ...progress.on,
@@ -133,12 +133,39 @@ export const duelsEnd = property<Progress>({
       if (message.type !== 'prepare' || out === null || node === out.node || message.n < out.n) return state;
       state.out = null;
       state.overtaken += 1;
-      if (state.overtaken < OVERTAKEN_MAX) return state;
+      if (state.overtaken < limit) return state;
       const because =
         `${out.node} sends proposal ${out.n}, and ${node} prepares ${message.n} before it is chosen. ` +
-        `${OVERTAKEN_MAX} proposals in a row were pre-empted like this.`;
+        `${limit} proposals in a row were pre-empted like this.`;
       return new Violation(because, out.ref, ref);
     },
   },
+});
+
+export const duelsEnd = property<Progress>({
+  id: 'duels-end',
+  class: 'liveness',
+  rule:
+    'Proposers do not keep pre-empting each other: ' +
+    'once the network is healthy, a value is eventually chosen and learned.',
+  source: 'Lamport 2001, §2.4',
+  cause:
+    'Each refusal is answered immediately with a higher number, which pre-empts the other proposer. ' +
+    'Wait before the next attempt, either for a random time from a growing range, or for a time that always lets ' +
+    'one proposer go first.',
+  lecture: 'progress',
+  kind: 'eventually',
+  ...duelling(100),
   missing: nothingLearned,
+});
+
+/** With proper backoff, twenty proposals in a row are hardly ever pre-empted. */
+export const duelsAreShort = property<Progress>({
+  ...decisionDelays,
+  cause: 'The backoff starts too small, or grows too slowly. Compare it with the 4 Δ that an attempt may take.',
+  lecture: 'progress',
+  kind: 'always',
+  goal: 'a proposal is sent',
+  exercised: ({ votes }) => Object.keys(votes).length > 0,
+  ...duelling(20),
 });

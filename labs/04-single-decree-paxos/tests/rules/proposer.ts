@@ -3,8 +3,7 @@
  */
 import { entry, type NodeId, own, type Ref, typed, Violation } from '#course';
 import type { PaxosMessage, Proposal } from '../../messages.ts';
-import { show } from './acceptor.ts';
-import { isAcceptor, isProposer, majorityOf, type PaxosTypes, valueIn } from './protocol.ts';
+import { brief, isAcceptor, isProposer, majorityOf, type PaxosTypes, show, valueIn } from './protocol.ts';
 
 const { property } = typed<PaxosTypes>();
 
@@ -13,13 +12,20 @@ interface Numbers {
   readonly owner: { [n: number]: { readonly node: NodeId; readonly ref: Ref } };
   /** By number: the value it was sent with, and whether its proposer has crashed since. */
   readonly out: { [n: number]: { readonly value: string; readonly ref: Ref; over: boolean } };
+  /** By proposer: what it has written to its storage, as JSON. */
+  readonly written: { [proposer: NodeId]: { [json: string]: true } };
 }
+
+/** A proposer that has stored the value may take up its proposal again after a crash. */
+const hasStored = ({ written }: Numbers, node: NodeId, value: string): boolean =>
+  Object.keys(written[node] ?? {}).some((json) => json.includes(JSON.stringify(value).slice(1, -1)));
 
 export const uniqueNumbers = property<Numbers>({
   id: 'unique-numbers',
+  class: 'safety',
   rule:
-    'No two proposers ever use the same number, and no number is sent with two different values. ' +
-    'After a crash, a proposer therefore never prepares the number of a proposal that it has already sent.',
+    'No two proposers ever use the same number, and no number is sent with two different values. After a crash, a ' +
+    'proposer therefore never prepares the number of a proposal that it has sent, unless it has stored its value.',
   source: 'Lamport 2001, §2.5 and §2.2 ("different proposals have different numbers")',
   cause:
     'The handler that sends the prepares must also write their number to stable storage (simplest: ' +
@@ -29,8 +35,14 @@ export const uniqueNumbers = property<Numbers>({
   kind: 'always',
   goal: 'two different numbers are used',
   exercised: ({ owner }) => Object.keys(owner).length > 1,
-  initial: () => ({ owner: {}, out: {} }),
+  initial: () => ({ owner: {}, out: {}, written: {} }),
   on: {
+    write(state, { node, op }) {
+      // Most proposers store only a number.
+      if (isProposer(node) && 'value' in op && typeof op.value !== 'number')
+        entry(entry(state.written, node, {}), JSON.stringify(op.value), true);
+      return state;
+    },
     crash(state, { node }) {
       for (const [n, sent] of Object.entries(state.out)) if (state.owner[Number(n)]?.node === node) sent.over = true;
       return state;
@@ -44,13 +56,13 @@ export const uniqueNumbers = property<Numbers>({
         return new Violation(`${owner.node} and ${node} both use the number ${n}.`, owner.ref, ref);
       if (message.type === 'prepare') {
         const before = state.out[n];
-        if (!before?.over) return state;
-        const because = `${node} sent proposal ${n} (${before.value}) and crashed. Now it prepares ${n} again.`;
+        if (!before?.over || hasStored(state, node, before.value)) return state;
+        const because = `${node} sent ${show({ n, value: before.value })} and crashed. Now it prepares ${n} again.`;
         return new Violation(because, before.ref, ref);
       }
       const first = entry(state.out, n, { value: message.value, ref, over: false });
       if (first.value === message.value) return state;
-      const because = `${node} sends number ${n} with two values: ${first.value}, then ${message.value}.`;
+      const because = `${node} sends number ${n} with two values: ${brief(first.value)}, then ${brief(message.value)}.`;
       return new Violation(because, first.ref, ref);
     },
   },
@@ -78,6 +90,7 @@ interface Promises {
 
 export const p2c = property<Promises>({
   id: 'p2c',
+  class: 'safety',
   rule:
     'Proposal n is sent only after a majority has promised n. Its value is that of the highest-numbered proposal ' +
     'reported in promises, and may be freely chosen only if the promises for n report none.',
@@ -100,9 +113,9 @@ export const p2c = property<Promises>({
       const { n, value } = message;
       const reports = state.reports[n] ?? {};
       const known = own(state.known[node], value) ?? 0;
-      const because = wrongValue(n, known, reports, state.majority);
-      if (because !== undefined)
-        return new Violation(`${node} sends proposal ${n} (${value}), but ${because}.`, ref, ref);
+      // No proposal can precede number 1, so its phase 1 has nothing to find.
+      const because = n === 1 ? undefined : wrongValue(n, known, reports, state.majority);
+      if (because !== undefined) return new Violation(`${node} sends ${show(message)}, but ${because}.`, ref, ref);
       state.done[n] = true;
       state.adopted ||= known > 0;
       delete state.reports[n];
@@ -148,8 +161,6 @@ function wrongValue(n: number, known: number, reports: Reports, majority: number
 interface Wanted {
   /** By proposer: the values that it may propose. */
   readonly may: { [proposer: NodeId]: { [value: string]: true } };
-  /** Proposers that the application has given a value in this boot. */
-  readonly given: { [proposer: NodeId]: true };
   sent: boolean;
 }
 
@@ -159,28 +170,22 @@ const allow = ({ may }: Wanted, node: NodeId, value: string): void => {
 
 export const onlyProposed = property<Wanted>({
   id: 'only-proposed',
-  rule:
-    'A proposer proposes only the first value that the application gave it in a boot, or a value reported to ' +
-    'it in a promise.',
-  source: 'Lamport 2001, §2.1; handout, part B',
+  class: 'safety',
+  isGuarantee: true,
+  rule: 'A proposer proposes only a value that the application gave it, or a value reported to it in a promise.',
+  source: 'Lamport 2001, §2.1',
   cause:
     'A proposer with no value of its own (because a learner asked it, or it was told to lead) invented one; ' +
-    'or a later request replaced the first value.',
+    'or a value was altered on its way through a string or a number.',
   lecture: 'proposers',
   kind: 'always',
   goal: 'a proposal is sent',
   exercised: ({ sent }) => sent,
-  initial: () => ({ may: {}, given: {}, sent: false }),
+  initial: () => ({ may: {}, sent: false }),
   on: {
     request(state, fact) {
       const value = valueIn(fact);
-      if (value === undefined || state.given[fact.node]) return state;
-      state.given[fact.node] = true;
-      allow(state, fact.node, value);
-      return state;
-    },
-    crash(state, { node }) {
-      delete state.given[node];
+      if (value !== undefined) allow(state, fact.node, value);
       return state;
     },
     send(state, fact) {
@@ -190,8 +195,8 @@ export const onlyProposed = property<Wanted>({
       state.sent = true;
       if (own(state.may[node], message.value)) return state;
       const because =
-        `${node} proposes the value ${message.value}. ` +
-        `The application gave it ${state.given[node] ? 'another one first' : 'none'}, and no promise reports it.`;
+        `${node} proposes the value ${brief(message.value)}. ` +
+        'The application never gave it that value, and no promise reports it.';
       return new Violation(because, ref, ref);
     },
   },
@@ -204,6 +209,7 @@ interface Shown {
 
 export const proposerStatus = property<Shown>({
   id: 'proposer-status',
+  class: 'convention',
   rule: 'A proposer’s status shows which number it last prepared, and what it is doing.',
   source: 'handout, the interface',
   cause:

@@ -15,6 +15,8 @@ import {
 } from '#course';
 import * as messages from '../../messages.ts';
 
+const scripted = roleOf('Scripted', { request: messages.ScriptedRequest });
+
 export const protocol = {
   id: 'single-decree-paxos',
   message: messages.PaxosMessage,
@@ -22,13 +24,21 @@ export const protocol = {
     acceptor: roleOf('Acceptor', { status: messages.AcceptorStatus }),
     proposer: roleOf('Proposer', { request: messages.ProposerRequest, status: messages.ProposerStatus }),
     learner: roleOf('Learner', { output: messages.LearnerOutput, status: messages.LearnerStatus }),
-    scripted: roleOf('Scripted', { request: messages.ScriptedRequest }),
+    scripted,
+    relay: { ...scripted, export: 'Relay', output: messages.Received },
   },
 } satisfies Protocol;
 
 type RoleName = keyof typeof protocol.roles;
-/** `PaxosTypes<'learner'>` is for a rule that reads the requests, outputs and statuses of learners only. */
-export type PaxosTypes<Name extends RoleName = RoleName> = TypesOf<typeof protocol, messages.PaxosOptions, Name>;
+/**
+ * `PaxosTypes<'learner'>` is for a rule that reads the requests and statuses of learners only. Outputs are those of
+ * all roles, so no rule can forget that an acceptor or a proposer may output null.
+ */
+export type PaxosTypes<Name extends RoleName = RoleName> = Omit<
+  TypesOf<typeof protocol, messages.PaxosOptions, Name>,
+  'output'
+> &
+  Pick<TypesOf<typeof protocol>, 'output'>;
 
 /** The other roles run the solution, so a mistake in one part costs no points in another. */
 const onlyOwn = (role: 'acceptor' | 'proposer' | 'learner'): Protocol =>
@@ -41,12 +51,13 @@ export const partC = testsOf('C', onlyOwn('learner'));
 export const partCAsked = testsOf('C', onlyOwn('proposer'));
 export const ofPartD = onlyOwn('proposer');
 export const partD = testsOf('D', ofPartD);
-/** All agents are the student's. Checks rules from every part, which earn their points elsewhere. */
+/** All agents are the student's. Also checks the rules of the earlier parts. */
 export const together = testsOf('D', protocol);
 
 export const isAcceptor = (id: NodeId): boolean => id.startsWith('a');
 export const isProposer = (id: NodeId): boolean => id.startsWith('p');
 export const isLearner = (id: NodeId): boolean => id.startsWith('l');
+export const isScriptedProposer = (id: NodeId): boolean => id.startsWith('s');
 
 /** This many distinct acceptors are a majority. */
 export const majorityOf = (nodes: readonly NodeId[]): number => Math.floor(nodes.filter(isAcceptor).length / 2) + 1;
@@ -55,6 +66,24 @@ export const majorityOf = (nodes: readonly NodeId[]): number => Math.floor(nodes
 export function valueIn({ node, request }: Facts<PaxosTypes>['request']): string | undefined {
   return isProposer(node) && request.type === 'propose' ? request.value : undefined;
 }
+
+/** The value, if a learner reports one to the application. */
+export const learnedIn = ({ value }: Facts<PaxosTypes>['output']): string | undefined =>
+  value?.type === 'learned' ? value.value : undefined;
+
+/** The proposal that an acceptor says that it has accepted, in an `accepted` or in a promise. */
+export const acceptedIn = (message: messages.PaxosMessage): messages.Proposal | null =>
+  message.type === 'promise' ? message.accepted : message.type === 'accepted' ? message : null;
+
+/** A value, short enough for a sentence. */
+export const brief = (value: string): string =>
+  value.length <= 30 ? value : `${value.slice(0, 12)}… (${value.length} characters)`;
+
+export const show = (proposal: messages.Proposal | null): string =>
+  proposal === null ? 'nothing' : `proposal ${proposal.n} (${brief(proposal.value)})`;
+
+/** An agent that has not reacted to a message after this many Δ is taken to have ignored it. */
+export const REACTION_MAX = 5;
 
 /** All agents in a world have the same options. */
 export const optionsOf = (context: Pick<PropertyContext<PaxosTypes>, 'nodes' | 'options'>): messages.PaxosOptions =>

@@ -1,6 +1,7 @@
 /** Steps for this lab's scripts. The steps common to all labs are in `steps` of `#course`. */
 import { type Json, type NodeId, type Step, steps, type Watch } from '#course';
 import type { PaxosMessage, ProposerRequest } from '../../messages.ts';
+import { REACTION_MAX } from './protocol.ts';
 import { DELTA, named } from './worlds.ts';
 
 export const prepare = (n: number): PaxosMessage => ({ type: 'prepare', n });
@@ -16,6 +17,10 @@ export const says = (node: NodeId, to: NodeId, message: PaxosMessage): Step => s
 
 /** An agent answers within Δ, and the message that it answers takes another Δ/2. */
 export const soon = 1.5 * DELTA;
+
+/** Deadlines for liveness rules, which a slow program must meet too: for one message, and for a few attempts. */
+export const reaction = (REACTION_MAX + 0.5) * DELTA;
+export const eventually = 400 * DELTA;
 
 export const anyAcceptor: readonly NodeId[] = named('a', 5);
 
@@ -33,7 +38,7 @@ export const expectPromise = (proposer: NodeId, n: number): Step[] => [
   says(proposer, 'a1', prepare(n)),
   steps.expect(
     steps.sends('a1', proposer, { type: 'promise', n }),
-    soon,
+    reaction,
     `a1 was asked to promise ${n}, and had seen no number as high as ${n}, but it sent no promise.`,
   ),
 ];
@@ -45,7 +50,7 @@ export const expectAcceptance = (proposer: NodeId, n: number, value: string, tol
     const asked = `a1 has promised no number greater than ${n}. When asked to accept proposal ${n} (${value})`;
     return steps.expect(
       steps.sends('a1', to, { type: 'accepted', n, value }),
-      soon,
+      reaction,
       `${asked}, it did not tell ${to} that it had accepted.`,
     );
   }),

@@ -1,75 +1,10 @@
-/** Part C: when a learner asks, and who must tell others what was chosen. */
-import { eventOf, type Fold, type NodeId, type Ref, typed, Violation } from '#course';
+/** Part C: who must tell others what was chosen. */
+import { entry, eventOf, type Fold, type NodeId, type Ref, typed, Violation } from '#course';
 import type { ProposerStatus } from '../../messages.ts';
 import { messagesPerDecision } from './costs.ts';
-import { deltaOf, isLearner, isProposer, majorityOf, optionsOf, type PaxosTypes } from './protocol.ts';
+import { deltaOf, isProposer, majorityOf, optionsOf, type PaxosTypes } from './protocol.ts';
 
 const { property } = typed<PaxosTypes<'proposer'>>();
-
-/** How long a learner waits before it asks, in Δ. */
-const [ASKS_FROM, ASKS_TO] = [10, 20];
-
-interface Asking {
-  /** For each learner that has not learned since it booted: when it last asked, or else when it booted. */
-  readonly since: { [learner: NodeId]: { readonly at: number; readonly ref: Ref; readonly did: 'booted' | 'asked' } };
-  readonly delta: number;
-  readonly end: number;
-  asked: boolean;
-}
-
-function overdue({ since, delta }: Asking, at: number): Violation | undefined {
-  for (const [node, last] of Object.entries(since)) {
-    if (at <= last.at + ASKS_TO * delta + 1000) continue;
-    const because = `${node} has not learned the value, and has not asked a proposer for ${ASKS_TO} Δ.`;
-    return new Violation(because, last.ref, last.ref);
-  }
-  return undefined;
-}
-
-export const learnerAsks = property<Asking>({
-  id: 'learner-asks',
-  rule:
-    `A learner that has not learned the value asks a proposer every ${ASKS_FROM} to ${ASKS_TO} Δ, and does not ` +
-    'always ask the same one. A learner that has learned it does not ask.',
-  source: 'handout, part C',
-  cause:
-    'The timeout is a fixed number of ms instead of a multiple of Δ; or the timer is not set again; ' +
-    'or every message resets it. A learner that asks too often keeps proposers from finishing an attempt.',
-  lecture: 'learners',
-  kind: 'always',
-  goal: 'a learner asks',
-  exercised: ({ asked }) => asked,
-  initial: (context) => ({ since: {}, delta: deltaOf(context), end: 1000 * context.until, asked: false }),
-  on: {
-    boot(state, { node, at, ref }) {
-      if (isLearner(node)) state.since[node] = { at, ref, did: 'booted' };
-      return state;
-    },
-    crash(state, { node }) {
-      delete state.since[node];
-      return state;
-    },
-    output(state, { node }) {
-      delete state.since[node];
-      return state;
-    },
-    deliver: (state, { at }) => overdue(state, at) ?? state,
-    send(state, fact) {
-      const late = overdue(state, fact.at);
-      if (late !== undefined) return late;
-      const { node, at, ref } = fact;
-      if (!isLearner(node) || fact.message.type !== 'query') return state;
-      const last = state.since[node];
-      if (last === undefined) return new Violation(`${node} has learned the value, but still asks.`, ref, ref);
-      state.asked = true;
-      state.since[node] = { at, ref, did: 'asked' };
-      if (eventOf(last.ref) === eventOf(ref) || at >= last.at + ASKS_FROM * state.delta - 1000) return state;
-      const wait = Math.floor((10 * (at - last.at)) / state.delta) / 10;
-      return new Violation(`${node} ${last.did}, and asks just ${wait} Δ later.`, last.ref, ref);
-    },
-  },
-  atEnd: (state) => overdue(state, state.end),
-});
 
 /** Tracks, from the outside, whether a proposer knows what was chosen because a majority has accepted its proposal. */
 interface Knowledge {
@@ -133,6 +68,8 @@ interface Telling extends Knowledge {
   readonly others: readonly NodeId[];
   /** Whom it has told since it booted. */
   told: { [learner: NodeId]: true };
+  /** By proposer: the learners that wait for it to find out. */
+  readonly waiting: { [proposer: NodeId]: { [learner: NodeId]: true } };
   /** The last event in which it received a message. */
   heard: number;
   /** What agents owe, ordered by deadline. */
@@ -155,8 +92,9 @@ function untold({ owed }: Telling, at: number): Violation | undefined {
 
 export const whoKnowsTells = property<Telling>({
   id: 'who-knows-tells',
+  class: 'convention',
   rule:
-    'A proposer that knows what was chosen tells any learner that asks. ' +
+    'A proposer that knows what was chosen tells any learner that asks or is waiting. ' +
     'When the distinguished learner learns the value, it tells the other learners.',
   source: 'Lamport 2001, §2.3',
   cause:
@@ -175,6 +113,7 @@ export const whoKnowsTells = property<Telling>({
       distinguished: distinguishedLearner,
       others: learners.filter((learner) => learner !== distinguishedLearner),
       told: {},
+      waiting: {},
       heard: -1,
       owed: [],
       owes: false,
@@ -183,10 +122,12 @@ export const whoKnowsTells = property<Telling>({
   on: {
     status(state, fact) {
       knowledge.on.status(state, fact);
+      if (state.of[fact.node]?.status.phase === 'ready') delete state.waiting[fact.node];
       return state;
     },
     crash(state, fact) {
       knowledge.on.crash(state, fact);
+      delete state.waiting[fact.node];
       state.owed = state.owed.filter(({ from }) => from !== fact.node);
       if (fact.node === state.distinguished) state.told = {};
       return state;
@@ -197,10 +138,15 @@ export const whoKnowsTells = property<Telling>({
       knowledge.on.deliver(state, fact);
       const { node, from, at, ref } = fact;
       if (node === state.distinguished) state.heard = eventOf(ref);
-      const knows = state.of[node]?.knows ?? null;
-      if (knows === null || fact.message.type !== 'query') return state;
-      state.owes = true;
-      state.owed.push({ from: node, to: from, until: at + state.delta, ref, why: `It was asked by ${from}` });
+      const its = state.of[node];
+      if (its === undefined) return state;
+      if (fact.message.type === 'query') entry(state.waiting, node, {})[from] = true;
+      if (its.knows === null) return state;
+      for (const to in state.waiting[node]) {
+        state.owes = true;
+        state.owed.push({ from: node, to, until: at + state.delta, ref, why: `It was asked by ${to}` });
+      }
+      delete state.waiting[node];
       return state;
     },
     output(state, { node, at, ref }) {
@@ -218,6 +164,7 @@ export const whoKnowsTells = property<Telling>({
       const { node, to } = fact;
       if (found !== undefined || fact.message.type !== 'learned') return found ?? state;
       state.owed = state.owed.filter((it) => it.from !== node || it.to !== to);
+      delete state.waiting[node]?.[to];
       if (node === state.distinguished) state.told[to] = true;
       return state;
     },

@@ -11,7 +11,7 @@ import {
   within,
 } from '#course';
 import type { PaxosOptions } from '../../messages.ts';
-import { promises } from './domain.ts';
+import { promises, usualMax } from './domain.ts';
 
 /** Δ for hand-written schedules, in ms. Storms and statistical tests draw their own. */
 export const DELTA = 20;
@@ -72,26 +72,34 @@ export const slowAccepts = (delta: number, ...share: [number] | [number, number]
   filters: [{ type: 'accept', then: { kind: 'deliver', delay: delta } }],
 });
 
+/** Skips 10, which is one of the unusual ids. */
+const ordinaryId = (place: number): string => `${place + (place < 9 ? 1 : 2)}`;
+
 /** Names this many agents. In half of the worlds, half of them have unusual ids. */
-export const idsOf = (draw: Draw, letter: string, count: number): NodeId[] =>
+const idsOf = (draw: Draw, letter: string, count: number): NodeId[] =>
   draw.chance('odd ids') < 0.5
     ? named(letter, count)
-    : textsOf(draw, promises.ids, count, (place) => `${place + 1}`, letter).map((text) => letter + text);
+    : textsOf(draw, promises.ids, count, ordinaryId, letter).map((text) => letter + text);
 
-interface Least {
-  readonly acceptors?: number;
-  readonly proposers?: number;
-  readonly learners?: number;
+type Kind = keyof typeof usualMax;
+
+/**
+ * Draws a storm's Δ, acceptors, proposers and learners. `least`: default 1 of each kind. `many`: there are more of this
+ * kind than usual. Only one kind is ever large, because the number of messages grows with their product.
+ */
+export function company(draw: Draw, least: { readonly [kind in Kind]?: number } = {}, many?: Kind) {
+  const some = (kind: Kind) => {
+    const [from, to] = kind === many ? [usualMax[kind] + 1, promises[kind].to] : [1, usualMax[kind]];
+    return idsOf(draw, kind.charAt(0), within(draw, { from: Math.max(from, least[kind] ?? 1), to }, kind));
+  };
+  return {
+    delta: within(draw, promises.delta, 'delta'),
+    acceptors: some('acceptors'),
+    proposers: some('proposers'),
+    learners: some('learners'),
+    distinguishedLearner: draw.chance('distinguished') < 0.4,
+  };
 }
-
-/** Draws a storm's Δ, acceptors, proposers and learners. */
-export const company = (draw: Draw, least: Least = {}) => ({
-  delta: within(draw, promises.delta, 'delta'),
-  acceptors: idsOf(draw, 'a', within(draw, { ...promises.acceptors, from: least.acceptors ?? 1 }, 'acceptors')),
-  proposers: idsOf(draw, 'p', within(draw, { ...promises.proposers, from: least.proposers ?? 1 }, 'proposers')),
-  learners: idsOf(draw, 'l', within(draw, { ...promises.learners, from: least.learners ?? 1 }, 'learners')),
-  distinguishedLearner: draw.chance('distinguished') < 0.4,
-});
 export type Company = ReturnType<typeof company>;
 
 /**
@@ -108,7 +116,7 @@ interface Rough {
   readonly requests: number;
   /** How long faults occur, in Δ. After that the network heals. */
   readonly span: number;
-  /** How long the run continues after healing, in Δ. */
+  /** How long the run continues after healing, in Δ. It must be enough even for a backoff without a cap. */
   readonly calmFor: number;
   /** Agents that are up from then on. */
   readonly up: readonly NodeId[];

@@ -1,0 +1,65 @@
+/** Part D: a proposer whose phase 1 has succeeded keeps its promises until it has a reason to start again. */
+import { type NodeId, type Ref, typed, Violation } from '#course';
+import { stableProposer } from './costs.ts';
+import { deltaOf, isProposer, majorityOf, type PaxosTypes } from './protocol.ts';
+
+const { property } = typed<PaxosTypes>();
+
+/** A proposer's latest phase 1. */
+interface Lead {
+  readonly n: number;
+  /** A round trip after its prepares, µs. It may have given up before a later promise arrives. */
+  readonly until: number;
+  /** The acceptors that have promised n in time, and reported nothing. */
+  readonly promised: { [acceptor: NodeId]: true };
+  /** The promise that completed the majority. */
+  ready: Ref | null;
+  /** It has sent its proposal, or has received something that may justify another attempt. */
+  isOver: boolean;
+}
+
+interface Leads {
+  readonly of: { [proposer: NodeId]: Lead };
+  readonly majority: number;
+  /** Δ, µs. */
+  readonly delta: number;
+  exercised: boolean;
+}
+
+/** Used in storms. Statistical tests check the number of message delays. */
+export const staysReady = property<Leads>({
+  ...stableProposer,
+  kind: 'always',
+  goal: 'a majority promises and reports nothing',
+  exercised: ({ exercised }) => exercised,
+  initial: (context) => ({ of: {}, majority: majorityOf(context.nodes), delta: deltaOf(context), exercised: false }),
+  on: {
+    crash(state, { node }) {
+      delete state.of[node];
+      return state;
+    },
+    request(state, { node, request }) {
+      const lead = state.of[node];
+      if (lead !== undefined && request.type === 'lead') lead.isOver = true;
+      return state;
+    },
+    deliver(state, { node, from, at, ref, message }) {
+      const lead = state.of[node];
+      if (lead === undefined) return state;
+      if (message.type !== 'promise' || message.accepted !== null) lead.isOver = true;
+      else if (message.n === lead.n && at < lead.until) lead.promised[from] = true;
+      if (Object.keys(lead.promised).length >= state.majority) lead.ready ??= ref;
+      state.exercised ||= lead.ready !== null;
+      return state;
+    },
+    send(state, { node, at, ref, message }) {
+      const lead = state.of[node];
+      if (lead !== undefined && message.type === 'accept') lead.isOver = true;
+      if (!isProposer(node) || message.type !== 'prepare' || message.n === lead?.n) return state;
+      state.of[node] = { n: message.n, until: at + 2 * state.delta, promised: {}, ready: null, isOver: false };
+      if (lead === undefined || lead.ready === null || lead.isOver) return state;
+      const because = `A majority has promised ${lead.n}, but ${node} prepares ${message.n} instead of using it.`;
+      return new Violation(because, lead.ready, ref);
+    },
+  },
+});
