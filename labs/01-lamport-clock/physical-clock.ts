@@ -19,7 +19,7 @@ export class PhysicalClock extends Node<PhysicalMessage, PhysicalRequest, Physic
 
   override onMessage(_from: NodeId, _message: PhysicalMessage): void {
     todo(
-      'D4: IR2′(b). The message was sent when its sender’s C was message.time, and took at least this.options.mu[from].',
+      'D4: IR2′(b). The message left when its sender’s C was message.time, and took at least this.options.mu[from].',
     );
   }
 

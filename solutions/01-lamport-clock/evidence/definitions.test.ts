@@ -72,7 +72,7 @@ test.each<[clocks.PropertyTestOf, args: Json[], correct: boolean, why: string]>(
   [clocks.happenedBefore, [[1, 0], [1, 1]], true, 'true.'], // biome-ignore format: a row of the table
   [clocks.happenedBefore, [[1, 1], [1, 0]], false, 'false.'], // biome-ignore format: as above
   [clocks.happenedBefore, [[9, 0], [10, 0]], true, 'true.'], // biome-ignore format: as above
-  [clocks.happenedBefore, [[2, 1], [2, 1]], false, 'no event happened before itself: false.'], // biome-ignore format: as above
+  [clocks.happenedBefore, [[2, 1], [2, 1]], false, 'before itself: false.'], // biome-ignore format: as above
   [clocks.concurrent, [[1, 0], [0, 1]], true, 'true.'], // biome-ignore format: as above
   [clocks.concurrent, [[1, 0], [1, 1]], false, 'false.'], // biome-ignore format: as above
 ])('what a property test says about correct and wrong answers (%#)', (propertyTest, args, correct, why) => {

@@ -78,7 +78,7 @@ export const sameTicketAfterCrash: Rule = {
   id: 'same-ticket-after-a-crash',
   class: 'safety',
   isGuarantee: true,
-  rule: 'After a crash, the server remembers which ticket it gave to which question, and continues counting from there.',
+  rule: 'After a crash, the server remembers which ticket it gave to which question, and counts on from there.',
   source: 'handout, rule 6',
   cause: 'The fields of the class are lost in a crash. Only this.storage is left when onStart runs again.',
   lecture: 'executing-once',

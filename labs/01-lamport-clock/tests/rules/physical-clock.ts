@@ -141,24 +141,33 @@ export const sentEveryTau = property<Sent>({
 interface Read {
   readonly node: NodeId;
   readonly id: string;
+  readonly at: number;
   readonly ref: Ref;
 }
 
-export const everyReadAnswered = property<readonly Read[]>({
+export const everyReadAnswered = property<{ readonly tau: number; open: readonly Read[] }>({
   id: 'every-read-answered',
   class: 'liveness',
-  rule: 'Every read request is answered with a reading.',
+  rule: 'Every read request is answered with a reading, within τ at the latest.',
   source: 'handout, the interface',
   cause: 'onRequest does not output a reading, or the reading does not have the id of the request.',
   lecture: 'physical-clocks',
   kind: 'eventually',
-  initial: () => [],
+  initial: ({ options }) => ({ tau: networkOf(options).tau, open: [] }),
   on: {
-    request: (open, { node, request, ref }) => [...open, { node, id: request.id, ref }],
-    output: (open, { node, value }) => open.filter((it) => it.node !== node || it.id !== value.id),
+    request(state, { node, request, at, ref }) {
+      const [first] = state.open;
+      state.open = [...state.open, { node, id: request.id, at, ref }];
+      if (first === undefined || ms(at - first.at) <= state.tau) return state;
+      return new Violation(`${first.node} has not answered the read request ${first.id} within τ.`, first.ref, ref);
+    },
+    output(state, { node, value }) {
+      state.open = state.open.filter((it) => it.node !== node || it.id !== value.id);
+      return state;
+    },
   },
-  missing: ([first]) => first && `${first.node} never answered the read request ${first.id}.`,
-  shownBy: ([first]) => first?.ref,
+  missing: ({ open: [first] }) => first && `${first.node} never answered the read request ${first.id}.`,
+  shownBy: ({ open: [first] }) => first?.ref,
 });
 
 export const physicalRules = [

@@ -31,6 +31,10 @@ const LONG: { readonly [test: string]: number } = {
   'never-at-rest': 220,
   'never-at-rest three-delays-put-off': 258, // a shorter timer takes more work to put off
   'never-quiet': 322,
+  'steady-storm': 127,
+  'burst-storm retries-only-a-few': 518,
+  'crashes-in-bursts': 332,
+  'backlog-storm': 394,
   'four-sites': 50,
   'long-silence': 145,
   // Lab 06. Two terms of one leader:
