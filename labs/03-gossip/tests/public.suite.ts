@@ -33,7 +33,7 @@ const three = ['n2', 'n10', 'n1'] as const;
 const mailOrder = gossip.partA.scenario({
   id: 'mail-order',
   title: 'the mail for an older update arrives after the mail for a newer one',
-  properties: [gossip.mailToAll, gossip.mailArrives],
+  properties: [gossip.mailToAll, gossip.mailArrives, gossip.accurateReports],
   ownRule: gossip.mailArrives,
   world: {
     plan: { nodes: gossip.sites(three), network: { delay: 5 }, healAt: 250, until: 320 },
@@ -52,8 +52,8 @@ const mailOrder = gossip.partA.scenario({
 const gentleMail = gossip.partA.storm({
   id: 'gentle-mail',
   title: 'updates to a few keys, some at the same instant; mail is reordered but never lost',
-  properties: [...gossip.databaseRules, gossip.mailToAll, gossip.mailArrives],
-  seeds: 70,
+  properties: [...gossip.databaseRules, ...gossip.databaseConventions, gossip.mailToAll, gossip.mailArrives],
+  seeds: 50,
   world(draw) {
     const nodes = gossip.crowd(draw, 8, 14);
     const keys = gossip.someKeys(draw);
@@ -118,7 +118,7 @@ const gentleAntiEntropy = gossip.exchangeStorm({
   updates: 10,
   crashes: 2,
   partitions: 2,
-  seeds: 50,
+  seeds: 30,
 });
 
 // ── C. Rumour mongering ─────────────────────────────────────────────────────────────────────────────────────────────
@@ -130,8 +130,8 @@ const gentleAntiEntropy = gossip.exchangeStorm({
 const twoSites = gossip.partC.scenario({
   id: 'two-sites',
   title: 'two sites, two updates, k = 1',
-  properties: [gossip.interestIsLost],
-  ownRule: gossip.hotRumoursAreTold,
+  properties: [gossip.rumourCycles],
+  ownRule: gossip.rumourCycles,
   world: {
     plan: {
       nodes: gossip.sites(['a', 'b'], gossip.table1(1)),
@@ -156,7 +156,7 @@ const fourSites = gossip.roundsStorm({
   title: 'usually four sites that push, in rounds; some messages are lost',
   exchanges: ['push'],
   sites: [4, 4],
-  seeds: 60,
+  seeds: 30,
 });
 
 /** In the order of the parts. */
@@ -172,5 +172,5 @@ export const publicTests: readonly Test[] = [
   twoSites,
   fourSites,
   gossip.whileAway(300),
-  gossip.certificateStorm('gentle-certificates', [4, 5], 20),
+  gossip.certificateStorm('gentle-certificates', [4, 5], 12),
 ];

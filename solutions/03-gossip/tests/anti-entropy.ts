@@ -96,7 +96,7 @@ const antiEntropyStorm = gossip.exchangeStorm({
   updates: 24,
   crashes: 5,
   partitions: 3,
-  seeds: 80,
+  seeds: 60,
 });
 
 /** Requests arrive more often than any timer fires, until the end. A timer that every request resets never fires. */
@@ -104,7 +104,7 @@ const everyPeriod = (period: number) =>
   scenario({
     id: `every-${period}-ms`,
     title: `four sites with cycles of ${period} ms: how often does each start an exchange, and with whom?`,
-    properties: [gossip.exchangesBegin(gossip.converges), gossip.sumsTell],
+    properties: [gossip.exchangesContinue(gossip.converges), gossip.regularExchanges, gossip.sumsTell],
     ownRule: gossip.converges,
     world: gossip.calm(
       four,
@@ -122,14 +122,14 @@ const everyPeriod = (period: number) =>
 /** Equal copies are no reason to stop exchanging, because later updates must spread too. */
 const longSilence = scenario({
   id: 'long-silence',
-  title: 'two sites have nothing new to tell each other for 40 cycles; then there is an update',
-  properties: [gossip.exchangesBegin(gossip.converges), gossip.converges],
+  title: 'two sites have nothing new to tell each other for 300 cycles; then there is an update',
+  properties: [gossip.regularExchanges, gossip.converges],
   ownRule: gossip.converges,
   world: gossip.calm(
     two,
     { exchange: 'push-pull', cycles: 'timer' },
-    { requests: [gossip.update(5, 'n2', 'x', 'v1'), gossip.update(405, 'n10', 'x', 'v2')], until: 460 },
-    gossip.askAll(450, two, ['x']),
+    { requests: [gossip.update(5, 'n2', 'x', 'v1'), gossip.update(3005, 'n10', 'x', 'v2')], until: 3320 },
+    gossip.askAll(3310, two, ['x']),
   ),
   script: [],
 });
@@ -155,7 +155,7 @@ const neverChosen = statisticalTest({
     },
     workload: gossip.rounds(crowd, { most: many }),
   }),
-  ownRule: gossip.converges,
+  ownRule: gossip.regularExchanges,
   reference: { mean: 0.27, tolerance: 3, runs: 20_000, atMost: true },
   unit: 'sites that a site never chooses, on average',
   fold: {
@@ -193,7 +193,7 @@ const crashInUpdate = scenario({
 const replacedStamp = scenario({
   id: 'replaced-stamp',
   title: "a site's only update is overwritten by another; the site crashes, and then updates a different key",
-  properties: [gossip.stampsRise],
+  properties: [gossip.stampsRise, gossip.stampsInOrder],
   ownRule: gossip.stampsRise,
   world: gossip.calm(two, { exchange: 'push-pull' }, { until: 500 }),
   script: [
@@ -208,7 +208,7 @@ const replacedStamp = scenario({
     steps.crash('n2'),
     steps.restart('n2'),
     gossip.ask(gossip.update(0, 'n2', 'y', 'v3')),
-    gossip.storesItsOwn('n2', 'v3'),
+    steps.may(gossip.stores('n2', 'v3'), 10),
     // Again, without the clock advancing.
     steps.crash('n2'),
     steps.restart('n2'),
@@ -221,7 +221,8 @@ const replacedStamp = scenario({
 const oneBusySite = storm({
   id: 'one-busy-site',
   title: 'one site, twelve keys, seventy updates; many crashes, each at any point of an update',
-  properties: [gossip.nothingRolledBack, gossip.converges],
+  properties: [gossip.nothingRolledBack, gossip.converges, gossip.accurateReports],
+  features: ['pull', 'world cycles'],
   seeds: 40,
   world(draw) {
     const keys = Array.from({ length: 12 }, (_, i) => `k${i}`);

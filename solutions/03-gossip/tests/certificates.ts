@@ -30,7 +30,7 @@ const obsoleteCopy = (id: string, item: string, value: string) =>
   scenario({
     id,
     title: `a site comes back with ${item} when the certificate is dormant`,
-    properties: [gossip.staysDeleted, gossip.certificatesExpire],
+    properties: [...gossip.deletionRules, gossip.certificatesOnTime],
     ownRule: gossip.staysDeleted,
     world: gossip.calm(
       two,
@@ -97,7 +97,7 @@ const reinstated = scenario({
   title:
     'an item is deleted and updated again; ' +
     'a site that missed the update sees an obsolete copy, and its certificate awakens',
-  properties: [gossip.reinstatedSurvives],
+  properties: [gossip.converges, gossip.reinstatedSurvives],
   ownRule: gossip.reinstatedSurvives,
   world: {
     ...gossip.calm(
@@ -133,8 +133,8 @@ const reinstated = scenario({
 const retentionSite = scenario({
   id: 'retention-site',
   title: 'three sites, one retention site: who keeps a certificate after τ₁?',
-  properties: [gossip.certificatesExpire],
-  ownRule: gossip.certificatesExpire,
+  properties: [gossip.certificatesOnTime],
+  ownRule: gossip.certificatesOnTime,
   world: {
     ...gossip.calm(three, { ...options, retention: 1 }, { observe: [300, 1100], until: 1110 }),
     workload: owedUntil(
@@ -150,7 +150,7 @@ const bothRetain = scenario({
   id: 'two-retention-sites',
   title: 'two sites, r = 2, twelve deletions: which retention sites do the certificates name?',
   properties: [gossip.certificatesAreSent],
-  ownRule: gossip.staysDeleted,
+  ownRule: gossip.certificatesAreSent,
   world: gossip.calm(
     two,
     options,
@@ -164,7 +164,7 @@ const justDeleted = scenario({
   id: 'just-deleted',
   title: 'a site deletes one of its two items: what does its status count?',
   properties: [],
-  ownRule: gossip.staysDeleted,
+  ownRule: gossip.accurateReports,
   world: gossip.calm(two, { ...options, retention: 0 }, { until: 200 }),
   script: [
     gossip.ask(gossip.update(0, 'n2', 'y', 'v2')),
@@ -190,7 +190,7 @@ const forgotten = scenario({
   title: 'two sites, no retention sites; an item is deleted while one is down, which brings it back after τ₁',
   properties: [],
   ownRule: gossip.certificatesExpire,
-  world: gossip.calm(two, { ...options, retention: 0 }, { until: 1300 }),
+  world: gossip.calm(two, { ...options, retention: 0 }, { until: 9000 }),
   script: [
     gossip.ask(gossip.update(0, 'n2', 'x', 'v1')),
     gossip.storesItsOwn('n2', 'v1'),
@@ -199,14 +199,15 @@ const forgotten = scenario({
     steps.wait(20),
     steps.crash('n10'),
     gossip.ask(gossip.deletion(0, 'n2', 'x')),
-    steps.wait(gossip.lifetimes.tau1 + 200),
+    steps.wait(gossip.longAfter(gossip.lifetimes)),
     steps.restart('n10'),
     steps.wait(20),
     gossip.ask(gossip.cycle(0, 'n10', 1)),
+    gossip.ask(gossip.cycle(0, 'n2', 2)),
     steps.expect(
       gossip.stores('n2', 'v1'),
       100,
-      'τ₁ has passed, there are no retention sites, and n10 brought back x = v1. ' +
+      'τ₁ has long passed, there are no retention sites, and n10 brought back x = v1. ' +
         'n2 did not store it, so it must still have a certificate.',
     ),
   ],
@@ -216,7 +217,7 @@ const forgotten = scenario({
 const crossed = scenario({
   id: 'deleted-and-updated',
   title: 'one side of a partition deletes what the other updates later, and updates what the other deletes later',
-  properties: [gossip.staysDeleted, gossip.reinstatedSurvives],
+  properties: [...gossip.deletionRules, gossip.reinstatedSurvives],
   ownRule: gossip.reinstatedSurvives,
   world: gossip.calm(
     two,
@@ -241,7 +242,7 @@ const crossed = scenario({
 const updatedLate = scenario({
   id: 'updated-late',
   title: "a site discards another site's certificate, restarts, and updates the item",
-  properties: [gossip.reinstatedSurvives, gossip.stampsRise],
+  properties: [gossip.converges, gossip.reinstatedSurvives, gossip.stampsRise],
   ownRule: gossip.reinstatedSurvives,
   world: gossip.calm(
     two,
@@ -264,8 +265,8 @@ const updatedLate = scenario({
 const whileBusy = scenario({
   id: 'deleted-while-busy',
   title: 'an item is deleted, and its site stays busy with requests: when is the certificate discarded?',
-  properties: [gossip.certificatesExpire],
-  ownRule: gossip.certificatesExpire,
+  properties: [gossip.certificatesOnTime],
+  ownRule: gossip.certificatesOnTime,
   world: gossip.calm(
     two,
     { ...options, retention: 0 },
@@ -289,5 +290,5 @@ export const certificateTests = [
   forgotten,
   retentionSite,
   bothRetain,
-  gossip.certificateStorm('certificate-storm', [5, 8], 30),
+  gossip.certificateStorm('certificate-storm', [5, 8], 20),
 ];

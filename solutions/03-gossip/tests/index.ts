@@ -6,6 +6,14 @@ import type { Test } from '#course';
 import { antiEntropyTests } from './anti-entropy.ts';
 import { certificateTests } from './certificates.ts';
 import { mailTests } from './mail.ts';
+import { metrics } from './metrics.ts';
 import { rumourTests } from './rumours.ts';
+import { scriptedStorms } from './scripted-storms.ts';
+import { sizes } from './sizes.ts';
 
-export const hiddenTests: readonly Test[] = [...mailTests, ...antiEntropyTests, ...rumourTests, ...certificateTests];
+export const hiddenTests: readonly Test[] = [
+  ...[...mailTests, scriptedStorms.mail, ...sizes.mail],
+  ...[...antiEntropyTests, scriptedStorms.contents, ...sizes.contents],
+  ...[...rumourTests, scriptedStorms.rumours, ...sizes.rumours, ...metrics],
+  ...[...certificateTests, scriptedStorms.certificates, ...sizes.certificates],
+];

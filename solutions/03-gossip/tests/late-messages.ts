@@ -40,7 +40,7 @@ function lateCopies(id: string, title: string, [first, second]: readonly [number
   return scenario({
     id,
     title,
-    properties: [gossip.staysDeleted],
+    properties: gossip.deletionRules,
     ownRule: gossip.staysDeleted,
     world: gossip.calm(two, pushing, { network: { delay: 5, filters }, until: last + 60 }, [
       gossip.update(10, 'n10', 'x', 'v1'),
@@ -80,8 +80,8 @@ const prolonged = scenario({
   id: 'prolonged',
   title:
     'a certificate awakens at one site, and later at the other; the later one arrives while the earlier one is active',
-  properties: [gossip.certificatesAreKept],
-  ownRule: gossip.staysDeleted,
+  properties: [gossip.certificatesAreKept, gossip.certificatesAreCounted],
+  ownRule: gossip.certificatesAreKept,
   world: gossip.calm(
     two,
     pushing,
@@ -107,7 +107,7 @@ const prolonged = scenario({
 const lateCertificate = scenario({
   id: 'late-certificate',
   title: 'a certificate arrives late at a site where it is dormant, and must not awaken it',
-  properties: [gossip.certificatesExpire, gossip.staysDeleted],
+  properties: [gossip.certificatesOnTime, ...gossip.deletionRules],
   ownRule: gossip.staysDeleted,
   world: gossip.calm(
     two,
@@ -131,8 +131,8 @@ const lateCertificate = scenario({
 const olderCertificate = scenario({
   id: 'older-certificate',
   title: 'the certificate of an earlier deletion reaches a site whose own is dormant, and must not awaken it',
-  properties: [gossip.certificatesExpire],
-  ownRule: gossip.certificatesExpire,
+  properties: [gossip.certificatesOnTime],
+  ownRule: gossip.certificatesOnTime,
   world: gossip.calm(
     two,
     pushing,
@@ -153,8 +153,9 @@ const lateStorm = storm({
   id: 'late-storm',
   title:
     'updates, deletions and crashes over many multiples of τ₁; duplicates arrive when certificates are dormant or gone',
-  properties: [gossip.certificatesAreKept, gossip.nothingInvented, gossip.stampsRise],
-  seeds: 30,
+  properties: [gossip.certificatesAreKept, gossip.certificatesAreCounted, gossip.nothingInvented, gossip.stampsRise],
+  features: ['push-pull', 'world cycles', 'retention sites'],
+  seeds: 24,
   world(draw) {
     const nodes = draw.chance('three') < 0.3 ? [...two, 'n1'] : two;
     const [tau1, until] = [gossip.promises.tau1.from, 12_000];

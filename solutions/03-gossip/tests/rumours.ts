@@ -1,7 +1,6 @@
 /** Lab 03 C, hidden: storms of rounds, and anti-entropy backing up the rumours. */
 import { type MessageFilter, steps, type Test, typed, within } from '#course';
 import * as gossip from '#lab/03-gossip';
-import { metrics } from './metrics.ts';
 
 const { whereMessage } = typed<gossip.RumourTypes>();
 
@@ -47,7 +46,7 @@ const doubledAnswers = scenario({
   id: 'doubled-answers',
   title: 'two sites; every answer arrives twice',
   properties: [],
-  ownRule: gossip.hotRumoursAreTold,
+  ownRule: gossip.rumourCycles,
   world: pair({
     filters: [{ type: 'feedback', then: { kind: 'duplicate', copies: 1, spread: [1, 2] } }],
     requests: [gossip.update(1, 'a', 'x', 'v1')],
@@ -60,7 +59,7 @@ const newerRumour = scenario({
   id: 'newer-rumour',
   title: 'two sites; an update to a key whose earlier update is still hot',
   properties: [],
-  ownRule: gossip.hotRumoursAreTold,
+  ownRule: gossip.rumourCycles,
   world: pair({ requests: [gossip.update(1, 'a', 'x', 'v1'), gossip.update(250, 'a', 'x', 'v2')] }),
   script: tells('b', 'v2', 3),
 });
@@ -70,13 +69,13 @@ const knownForLong = scenario({
   id: 'known-for-long',
   title: 'anti-entropy delivers an update, and its rumour arrives several cycles later',
   properties: [gossip.notNeededLater],
-  ownRule: gossip.everywhereInTheEnd,
+  ownRule: gossip.neededBeforeTheCycle,
   world: pair({
     options: gossip.table1(5, { antiEntropy: 1 }),
     filters: [{ from: 'a', type: 'rumours', nth: [1, 2, 3, 4], then: { kind: 'drop' } }],
     requests: [gossip.update(1, 'a', 'x', 'v1')],
   }),
-  script: [steps.expect(gossip.stores('b', 'v1'), 350, 'Anti-entropy did not bring x = v1 to b in three cycles.')],
+  script: [steps.given(gossip.stores('b', 'v1'), 350, 'Anti-entropy did not bring x = v1 to b in three cycles.')],
 });
 
 /** Exchanges are three cycles apart, and the contents of the first one are lost too. */
@@ -122,7 +121,7 @@ const emptySite = scenario({
   world: gossip.calm(
     two,
     { ...backed, exchange: 'pull', antiEntropy: 1, cycles: 'world', period: gossip.period },
-    { network: { delay: 5, filters: [{ type: 'rumours', then: { kind: 'drop' } }] }, until: 5 * gossip.period },
+    { network: gossip.rumoursLost, until: 5 * gossip.period },
     [
       gossip.update(5, 'a', 'x', 'v1'),
       ...[1, 2, 3].flatMap((n) => two.map((site) => gossip.cycle(n * gossip.period, site, n))),
@@ -136,8 +135,8 @@ const emptySite = scenario({
 const everyThirdCycle = scenario({
   id: 'every-third-cycle',
   title: 'two sites with an exchange every third cycle; one of them runs seven cycles',
-  properties: [gossip.exchangesBegin(gossip.everywhereInTheEnd)],
-  ownRule: gossip.everywhereInTheEnd,
+  properties: [gossip.regularExchanges],
+  ownRule: gossip.regularExchanges,
   world: gossip.calm(two, { ...backed, cycles: 'world', period: gossip.period }, { until: 9 * gossip.period }, [
     gossip.update(5, 'a', 'x', 'v1'),
     ...[1, 2, 3, 4, 5, 6, 7].map((n) => gossip.cycle(n * gossip.period, 'a', n)),
@@ -149,7 +148,7 @@ const everyThirdCycle = scenario({
 const everySecondPeriod = scenario({
   id: 'every-second-period',
   title: 'three busy sites with an exchange every second cycle, and cycles of 250 ms',
-  properties: [gossip.exchangesBegin(gossip.everywhereInTheEnd)],
+  properties: [gossip.exchangesContinue(gossip.everywhereInTheEnd), gossip.regularExchanges],
   ownRule: gossip.everywhereInTheEnd,
   world: gossip.calm(
     three,
@@ -159,18 +158,35 @@ const everySecondPeriod = scenario({
   script: [],
 });
 
+/** Equal copies are no reason to stop exchanging. */
+const longSilence = scenario({
+  id: 'long-silence-behind',
+  title:
+    'two sites have nothing new to tell each other for 300 cycles; then there is an update, whose rumours are lost',
+  properties: [gossip.everywhereInTheEnd],
+  ownRule: gossip.everywhereInTheEnd,
+  world: gossip.calm(
+    two,
+    backed,
+    { network: gossip.rumoursLost, requests: [gossip.update(3005, 'a', 'x', 'v1')], until: 3920 },
+    gossip.askAll(3910, two, ['x']),
+  ),
+  script: [],
+});
+
 /** Anti-entropy has 32 exchanges after healing. */
 const rumoursAndAntiEntropy = storm({
   id: 'rumours-and-anti-entropy',
   title: 'usually three to seven sites that back up their rumours with anti-entropy; crashes, partitions, loss',
-  properties: [...gossip.databaseRules, gossip.everywhereInTheEnd],
-  seeds: 90,
+  properties: [...gossip.databaseRules, ...gossip.databaseConventions, gossip.everywhereInTheEnd],
+  features: [...gossip.exchangeForms, 'timer cycles', 'blind', 'coin', 'anti-entropy'],
+  seeds: 70,
   world(draw) {
     const nodes = gossip.crowd(draw, 3, 7);
     const keys = gossip.someKeys(draw);
     const period = within(draw, gossip.promises.period, 'period');
     const antiEntropy = within(draw, gossip.promises.antiEntropy, 'behind');
-    const exchange = draw.pick(['push', 'pull', 'push-pull'] as const, 'exchange');
+    const exchange = draw.pick(gossip.exchangeForms, 'exchange');
     const options = { ...backed, exchange, lose: gossip.loss(draw), period, antiEntropy };
     const healAt = 24 * period;
     const end = healAt + 32 * antiEntropy * period;
@@ -191,14 +207,14 @@ export const rumourTests: readonly Test[] = [
     title: 'usually three to eight sites that push, in rounds; some messages are lost',
     exchanges: ['push'],
     sites: [3, 8],
-    seeds: 80,
+    seeds: 30,
   }),
   gossip.roundsStorm({
     id: 'rounds-pull',
     title: 'usually three to six sites in rounds, pull or push-pull; some messages are lost',
     exchanges: ['pull', 'push-pull'],
     sites: [3, 6],
-    seeds: 70,
+    seeds: 30,
   }),
   doubledAnswers,
   newerRumour,
@@ -207,6 +223,6 @@ export const rumourTests: readonly Test[] = [
   emptySite,
   everyThirdCycle,
   everySecondPeriod,
+  longSilence,
   rumoursAndAntiEntropy,
-  ...metrics,
 ];

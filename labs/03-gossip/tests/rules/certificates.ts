@@ -1,8 +1,17 @@
 /** Part D: how long a death certificate lives. The rules about the deleted items themselves are in `convergence.ts`. */
-import { type NodeId, type Ref, sharedOptions, typed, Violation } from '#course';
+import {
+  entry,
+  type Facts,
+  type NodeId,
+  type PropertyContext,
+  type Ref,
+  sharedOptions,
+  typed,
+  Violation,
+} from '#course';
 import type { CertificateOptions, Entry, Stamp } from '../../messages.ts';
 import { compare, entriesOf, table } from './entries.ts';
-import type { CertificateTypes } from './protocols.ts';
+import { type CertificateTypes, isScripted } from './protocols.ts';
 
 const { property } = typed<CertificateTypes>();
 
@@ -20,7 +29,9 @@ interface Lives extends Lifetimes {
   ref: Ref;
   deletions: number;
   /** By key: when it was first deleted, ms, and the latest stamp of a certificate. */
-  readonly deleted: { [key: string]: { readonly at: number; stamp?: Stamp } };
+  readonly deleted: { [key: string]: { at: number; stamp?: Stamp } };
+  /** By site: the key that it has yet to store a certificate for. */
+  readonly deleting: { [site: NodeId]: string };
   /**
    * By key: the times (ms) at which it was deleted or an obsolete item reached a site, while a certificate activated
    * then may still be sent.
@@ -34,10 +45,24 @@ interface Lives extends Lifetimes {
   exercised: boolean;
 }
 
-function remember({ moments, tau1 }: Lives, key: string, at: number): void {
-  const before = moments[key] ?? [];
-  if (at - (before.at(-1) ?? -1) < 1) return;
-  moments[key] = [...before.filter((it) => it > at - tau1 - 3 * grace), at];
+function remember(state: Lives, key: string, at: number): void {
+  const before = state.moments[key] ?? [];
+  state.activated = Math.max(state.activated, at);
+  if (before.some((it) => Math.abs(it - at) < 1)) return;
+  state.moments[key] = [...before.filter((it) => it > at - state.tau1 - 3 * grace), at];
+}
+
+function noteDeletion(state: Lives, key: string, at: number, ref: Ref): void {
+  const deletion = entry(state.deleted, key, { at });
+  deletion.at = Math.min(deletion.at, at);
+  state.deletions++;
+  state.ref = ref;
+  remember(state, key, at);
+}
+
+function noteStamp({ deleted, nodes }: Lives, key: string, stamp: Stamp): void {
+  const deletion = deleted[key];
+  if (deletion !== undefined && (!deletion.stamp || compare(stamp, deletion.stamp, nodes) > 0)) deletion.stamp = stamp;
 }
 
 /** An item awakens a certificate if it has an earlier stamp and arrives after τ₁. The site need not report this. */
@@ -47,30 +72,24 @@ function maybeAwakened(state: Lives, { key, stamp }: Entry, at: number): void {
   if (deletion === undefined || retention === 0 || at <= deletion.at + tau1 - grace) return;
   if (deletion.stamp !== undefined && compare(stamp, deletion.stamp, nodes) >= 0) return;
   remember(state, key, at);
-  state.activated = Math.max(state.activated, at);
 }
 
-export const certificatesExpire = property<Lives>({
-  id: 'certificates-expire',
-  rule:
-    'A certificate is sent only until τ₁ after its activation. ' +
-    'After that, at most r sites keep it, dormant, and τ₁ + τ₂ after its activation no site does.',
+type Fact<Kind extends keyof Facts> = Facts<CertificateTypes>[Kind];
+
+/** Tracks when certificates may have been activated. */
+const lives = {
   source: 'Demers et al. 1987, §2.1',
-  cause:
-    'Certificates are never discarded; or dormant ones are sent like active ones, so other sites pick them up ' +
-    'again; or sites that are not retention sites keep them; ' +
-    'or a certificate awakens when another certificate arrives, although only an item may awaken it.',
   lecture: 'dormant-certificates',
   kind: 'always',
-  goal: 'a site has an active certificate, and τ₁ passes',
-  exercised: ({ exercised }) => exercised,
-  initial: ({ nodes, options }) => ({
+  exercised: ({ exercised }: Lives) => exercised,
+  initial: ({ nodes, options }: PropertyContext<CertificateTypes>): Lives => ({
     ...sharedOptions({ nodes, options }),
     nodes,
     activated: 0,
     ref: 0,
     deletions: 0,
     deleted: table(),
+    deleting: table(),
     moments: table(),
     wasActive: false,
     moment: -1,
@@ -78,27 +97,79 @@ export const certificatesExpire = property<Lives>({
     exercised: false,
   }),
   on: {
-    request(state, fact) {
-      const { request } = fact;
+    request(state: Lives, { node, request, at, ref }: Fact<'request'>): Lives {
       if (request.type !== 'delete') return state;
-      state.deletions++;
-      state.activated = Math.max(state.activated, fact.at / 1000);
-      state.ref = fact.ref;
-      state.deleted[request.key] ??= { at: fact.at / 1000 };
-      remember(state, request.key, fact.at / 1000);
+      state.deleting[node] = request.key;
+      noteDeletion(state, request.key, at / 1000, ref);
       return state;
     },
-    output(state, { value: output }) {
+    output(state: Lives, { node, value: output }: Fact<'output'>): Lives {
       if (output.type !== 'stored' || output.value !== null) return state;
-      const deletion = state.deleted[output.key];
-      if (deletion !== undefined && (!deletion.stamp || compare(output.stamp, deletion.stamp, state.nodes) > 0))
-        deletion.stamp = output.stamp;
+      if (state.deleting[node] === output.key) delete state.deleting[node];
+      noteStamp(state, output.key, output.stamp);
       return state;
     },
-    deliver(state, { message, at }) {
-      for (const entry of entriesOf(message)) if (entry.value !== null) maybeAwakened(state, entry, at / 1000);
+    crash(state: Lives, { node }: Fact<'crash'>): Lives {
+      // The site may have stored a certificate without an output, so any item could be older than it.
+      const key = state.deleting[node];
+      if (key !== undefined) noteStamp(state, key, { time: Number.MAX_VALUE, site: node });
+      delete state.deleting[node];
       return state;
     },
+    deliver(state: Lives, { from, message, at, ref }: Fact<'deliver'>): Lives {
+      for (const arrived of entriesOf(message)) {
+        if (arrived.value !== null) maybeAwakened(state, arrived, at / 1000);
+        else if (isScripted(from)) {
+          noteDeletion(state, arrived.key, arrived.activated ?? 0, ref);
+          noteStamp(state, arrived.key, arrived.stamp);
+        }
+      }
+      return state;
+    },
+    status(state: Lives, { after }: Fact<'status'>): Lives {
+      state.wasActive ||= after.certificates > 0;
+      return state;
+    },
+  },
+} as const;
+
+/** By this many ms after the last activation, even a site that is in no hurry has discarded every certificate. */
+export const longAfter = ({ tau1, tau2 }: Lifetimes): number => 3 * (tau1 + tau2);
+
+export const certificatesExpire = property<Lives>({
+  ...lives,
+  id: 'certificates-expire',
+  class: 'liveness',
+  rule: 'Every site eventually discards a certificate that no obsolete item awakens, and retains nothing of it.',
+  cause: 'Certificates are never discarded; or they are hidden from the status, but still block older items.',
+  goal: 'a site has an active certificate, and τ₁ + τ₂ passes several times',
+  on: {
+    ...lives.on,
+    observe(state, { node, status, at, ref }) {
+      const age = Math.floor(at / 1000 - state.activated);
+      if (age < longAfter(state)) return state;
+      state.exercised ||= state.wasActive;
+      const count = status.certificates + status.dormant;
+      const because = `${node} still has ${count} death certificates, ${age} ms after the last one was activated.`;
+      return count === 0 ? state : new Violation(because, state.ref, ref);
+    },
+  },
+});
+
+export const certificatesOnTime = property<Lives>({
+  ...lives,
+  id: 'certificates-on-time',
+  class: 'cost',
+  rule:
+    'A certificate is sent only until τ₁ after its activation. ' +
+    'After that, at most r sites keep it, dormant, and τ₁ + τ₂ after its activation no site does.',
+  cause:
+    'Dormant certificates are sent like active ones, so other sites pick them up again; ' +
+    'or sites that are not retention sites keep them; ' +
+    'or a certificate awakens when another certificate arrives, although only an item may awaken it.',
+  goal: 'a site has an active certificate, and τ₁ passes',
+  on: {
+    ...lives.on,
     send(state, { node, message, at, ref }) {
       const now = at / 1000;
       const { tau1 } = state;
@@ -112,13 +183,10 @@ export const certificatesExpire = property<Lives>({
             ref,
           );
         if ((state.moments[key] ?? []).some((it) => Math.abs(it - activated) <= grace)) continue;
-        const nothing = `at that time no site was asked to delete ${key}, and no older item ${key} reached a site after τ₁`;
+        const nothing =
+          `at that time no site was asked to delete ${key}, ` + `and no older item ${key} reached a site after τ₁`;
         return new Violation(`${because}: ${nothing}.`, state.ref, ref);
       }
-      return state;
-    },
-    status(state, { after }) {
-      state.wasActive ||= after.certificates > 0;
       return state;
     },
     observe(state, { node, status, at, ref }) {

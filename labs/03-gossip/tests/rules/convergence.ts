@@ -1,27 +1,29 @@
 /** Convergence: whether all copies end up equal. Judged from the answers to the `get`s that end every run. */
-import { type Facts, type NodeId, type Property, type Ref, typed } from '#course';
-import type { CertificateStatus } from '../../messages.ts';
-import { type Change, changeOf, compare, handlers, named, show, type Told, table, toldBy } from './entries.ts';
-import type { GossipTypes } from './protocols.ts';
+import { entry, type Facts, type NodeId, type Ref, type Rule, typed, Violation } from '#course';
+import { type Change, changeOf, compare, isSame, named, show, type Told, table, toldBy } from './entries.ts';
+import { type GossipTypes, isScripted } from './protocols.ts';
 
 const { property } = typed<GossipTypes>();
 
 interface Answer {
-  /** null: no such item. */
-  readonly told: Told | null;
+  /** The id of the `get`. */
+  readonly id: string;
+  /** null: no such item. Undefined: it has not been answered yet. */
+  readonly told?: Told | null;
   readonly ref: Ref;
+}
+
+interface Latest extends Told {
+  /** The sites that have had it. */
+  readonly sites: NodeId[];
 }
 
 interface Ending {
   readonly nodes: readonly NodeId[];
-  /** By key: the latest entry in any output. */
-  readonly latest: { [key: string]: Told };
-  /** By site and key: the last answer, or undefined if a `get` is still unanswered. */
-  readonly answers: { [site: NodeId]: { [key: string]: Answer | undefined } };
-  /** By site: the id of the last `get` that it received. */
-  readonly asked: { [site: NodeId]: string };
-  /** By site. Only part D counts certificates, and part A has no sums. */
-  readonly status: { [site: NodeId]: Partial<CertificateStatus> };
+  /** By key: the entries with the latest time in any output. Any of them may win, if it wins everywhere. */
+  readonly latest: { [key: string]: Latest[] };
+  /** By site and key: the last answer since the site started, or what it has stored since that answer. */
+  readonly answers: { [site: NodeId]: { [key: string]: Answer } };
   /** By key and site: the stamps of the deletions it was asked for; null: not seen yet. */
   readonly deletions: { [where: string]: (string | null)[] };
   /**
@@ -29,10 +31,8 @@ interface Ending {
    * taken effect unseen.
    */
   readonly cutOff: { [where: string]: true };
-  /** The change that each site has yet to make. */
-  readonly owed: { [site: NodeId]: Change };
-  /** Sentences that describe an update and a deletion whose handlers output nothing. */
-  readonly undone: { updated?: string; deleted?: string };
+  /** By site and id: the changes that it has yet to report as done. */
+  readonly owed: { [site: NodeId]: { [id: string]: Change } };
 }
 
 const fold = {
@@ -40,163 +40,154 @@ const fold = {
     nodes,
     latest: table(),
     answers: Object.fromEntries(nodes.map((node) => [node, table()])),
-    asked: table(),
-    status: table(),
     deletions: table(),
     cutOff: table(),
-    owed: table(),
-    undone: {},
+    owed: Object.fromEntries(nodes.map((node) => [node, table()])),
   }),
   on: {
-    ...handlers<Change, Ending>(
-      (request, fact, { answers, asked, deletions }) => {
-        const { node } = fact;
-        const site = answers[node];
-        if (request.type === 'get' && site !== undefined) {
-          site[request.key] = undefined;
-          asked[node] = request.id;
-        }
-        if (request.type === 'delete') {
-          const where = `${request.key} ${node}`;
-          deletions[where] = [...(deletions[where] ?? []), null];
-        }
-        return changeOf(request, fact);
-      },
-      ({ id, value }, { node }, { undone }) => {
-        if (value === null)
-          undone.deleted ??= `${node} received request ${id}, but did not output updated from its handler.`;
-        else
-          undone.updated ??= `${node} received request ${id}, but output neither stored nor updated from its handler.`;
-        return undefined;
-      },
-    ),
-    crash(state: Ending, { node }: Facts['crash']): Ending {
-      const change = state.owed[node];
-      if (change?.value === null) state.cutOff[`${change.key} ${node}`] = true;
-      delete state.owed[node];
+    request(state: Ending, fact: Facts<GossipTypes>['request']): Ending {
+      const { node, request, ref } = fact;
+      if (request.type === 'get') (state.answers[node] ?? {})[request.key] = { id: request.id, ref };
+      if (request.type === 'delete') entry(state.deletions, `${request.key} ${node}`, []).push(null);
+      const change = changeOf(request, fact);
+      if (change !== undefined) (state.owed[node] ?? {})[change.id] = change;
       return state;
     },
-    status(state: Ending, fact: Facts<GossipTypes>['status']): Ending {
-      state.status[fact.node] = fact.after;
+    crash(state: Ending, { node }: Facts['crash']): Ending {
+      for (const { key, value } of Object.values(state.owed[node] ?? {}))
+        if (value === null) state.cutOff[`${key} ${node}`] = true;
+      state.owed[node] = table();
+      state.answers[node] = table();
       return state;
     },
     output(state: Ending, fact: Facts<GossipTypes>['output']): Ending {
-      const { node, ref } = fact;
-      const output = fact.value;
-      const site = state.answers[node];
+      const { node, ref, value: output } = fact;
       let told = toldBy(fact);
-      // Ignore an answer to any other request.
-      if (output.type === 'value' && site !== undefined && (state.asked[node] ?? output.id) === output.id)
-        site[output.key] = { told: told ?? null, ref };
-      const change = state.owed[node];
-      if (output.type === 'updated' && change?.id === output.id) {
+      if (output.type === 'updated') {
         // A change that is reported as complete counts, whatever was stored.
-        told = { key: change.key, value: change.value, stamp: output.stamp };
-        delete state.owed[node];
+        const change = state.owed[node]?.[output.id];
+        told = change && { key: change.key, value: change.value, stamp: output.stamp };
+        delete state.owed[node]?.[output.id];
+      } else {
+        const site = state.answers[node] ?? {};
+        const answer = site[output.key];
+        if (answer && (output.type === 'value' ? answer.id === output.id : answer.told !== undefined))
+          site[output.key] = { id: answer.id, told: told === undefined || told.value === null ? null : told, ref };
       }
       if (told === undefined || !wasAsked(state, told)) return state;
       delete state.cutOff[`${told.key} ${node}`];
-      // `stamps-rise` checks whether it is reported as complete.
-      if (told.value !== null && change?.key === told.key && change.value === told.value) delete state.owed[node];
-      const latest = state.latest[told.key];
-      const order = latest === undefined ? 1 : compare(told.stamp, latest.stamp, state.nodes);
-      // The requested value is the correct one, whatever the site stored.
-      if (order > 0 || (order === 0 && output.type === 'updated')) state.latest[told.key] = told;
+      noteLatest(state, node, told, output.type === 'updated');
       return state;
     },
   },
 } as const;
 
+/** `isRequested`: the value is the one that the application gave, which is the correct one for this stamp. */
+function noteLatest({ latest }: Ending, node: NodeId, told: Told, isRequested: boolean): void {
+  const rivals = entry(latest, told.key, []);
+  const time = rivals[0]?.stamp.time ?? -1;
+  if (told.stamp.time < time) return;
+  if (told.stamp.time > time) rivals.length = 0;
+  const same = rivals.find(({ stamp }) => isSame(stamp, told.stamp));
+  if (same === undefined) rivals.push({ ...told, sites: [node] });
+  else if (!same.sites.includes(node)) same.sites.push(node);
+  if (same !== undefined && isRequested) Object.assign(same, told);
+}
+
 /** A site creates one certificate for each deletion requested from it. An awakening does not create another. */
 function wasAsked({ deletions }: Ending, { key, value, stamp }: Told): boolean {
-  if (value !== null) return true;
+  if (value !== null || isScripted(stamp.site)) return true;
   const stamps = deletions[`${key} ${stamp.site}`] ?? [];
   const open = stamps.indexOf(null);
   if (open >= 0 && !stamps.includes(show(stamp))) stamps[open] = show(stamp);
   return stamps.includes(show(stamp));
 }
 
-/** Selects the keys that a rule covers, based on their latest entry. */
-type Scope = 'all' | 'deleted' | 'updated';
+const matches = (told: Told | null | undefined, last: Told): boolean =>
+  last.value === null ? told === null : told?.value === last.value && isSame(told.stamp, last.stamp);
 
-/** The first site that does not have the latest entry for a key. `ref`: the answer that shows it. */
-function behind({ nodes, latest, answers, cutOff }: Ending, scope: Scope): { because: string; ref?: Ref } | undefined {
-  for (const node of nodes) {
-    for (const [key, answer] of Object.entries(answers[node] ?? {})) {
-      const last = latest[key];
-      const isDeleted = last?.value === null;
-      if (scope !== 'all' && isDeleted !== (scope === 'deleted')) continue;
-      if (answer === undefined) return { because: `${node} never answered the get for ${key}.` };
-      const { told, ref } = answer;
-      if (told?.value === null) {
-        const because =
-          `${node} answered that ${key} has the value null and the stamp ${show(told.stamp)}; ` +
-          'if there is no such item, both must be null.';
-        return { because, ref };
-      }
-      if (last === undefined) continue; // no site has it
-      const isLast = isDeleted
-        ? told === null
-        : told?.value === last.value && compare(told.stamp, last.stamp, nodes) === 0;
-      // If there are other sites, they show whether that deletion took effect.
-      if (isLast || (told === null && nodes.length === 1 && cutOff[`${key} ${node}`])) continue;
-      const has = told === null ? `no ${key}` : `${named(told)} with stamp ${show(told.stamp)}`;
-      const was = isDeleted ? `${key} was deleted` : `the latest is ${named(last)}`;
-      return { because: `${node} ends up with ${has}; ${was} with stamp ${show(last.stamp)}.`, ref };
-    }
-  }
-  return undefined;
+/** What a site ends up with for a key, and what it should. */
+interface Outcome {
+  readonly node: NodeId;
+  readonly told: Told | null;
+  readonly ref: Ref;
+  readonly last: Latest;
 }
 
-/** A site whose status disagrees with its answers about the number of items. Certificates are not items. */
-function miscounted({ nodes, answers, status }: Ending): string | undefined {
-  for (const node of nodes) {
-    const given = Object.values(answers[node] ?? {});
-    const had = given.filter((answer) => answer?.told).length;
-    const { items = had } = status[node] ?? {};
-    if (given.length > 0 && items !== had)
-      return `${node}'s status says items: ${items}, but at the end it answered with a value for ${had} of the keys.`;
-  }
-  return undefined;
-}
-
-/** Two sites with the same items and different sums. An active certificate is in the sum too. */
-function differentSums({ nodes, answers, status }: Ending, scope: Scope): string | undefined {
-  const shown = (node: NodeId) =>
-    Object.entries(answers[node] ?? {})
-      .map(([key, answer]) => `${key} ${answer?.told ? `${answer.told.value} ${show(answer.told.stamp)}` : '-'}`)
-      .sort()
-      .join();
-  const [first, ...others] = nodes.filter((node) => shown(node) !== '' && !status[node]?.certificates);
-  if (first === undefined) return undefined;
-  // If all keys are in scope, `behind` has already found the same stamps everywhere.
-  const isEqual = (node: NodeId) => scope === 'all' || shown(node) === shown(first);
-  const other = others.find((it) => isEqual(it) && status[it]?.sum !== status[first]?.sum);
-  if (other === undefined) return undefined;
-  return (
-    `${first} and ${other} answered with the same stamps, but their sums differ: ` +
-    `${status[first]?.sum} and ${status[other]?.sum}.`
+function outcomesOf({ nodes, latest, answers, cutOff }: Ending): Outcome[] {
+  const isAlone = nodes.filter((node) => !isScripted(node)).length === 1;
+  const winners = table<Latest | undefined>();
+  return nodes.flatMap((node) =>
+    Object.entries(answers[node] ?? {}).flatMap(([key, { told, ref }]) => {
+      // If there are other sites, they show whether an interrupted deletion took effect.
+      if (told === undefined || (told === null && isAlone && cutOff[`${key} ${node}`])) return [];
+      const rivals = latest[key] ?? [];
+      winners[key] ??=
+        rivals.find((it) => matches(told, it)) ?? [...rivals].sort((a, b) => compare(b.stamp, a.stamp, nodes))[0];
+      const last = winners[key];
+      return last === undefined ? [] : [{ node, told, ref, last }];
+    }),
   );
 }
 
-const ending = (scope: Scope, about: Pick<Property<Ending>, 'id' | 'rule' | 'source' | 'cause' | 'lecture'>) =>
+function explained({ node, told, last }: Outcome): string {
+  const has = told === null ? named({ key: last.key, value: null }) : `${named(told)} with stamp ${show(told.stamp)}`;
+  const was = last.value === null ? `${last.key} was deleted` : `the latest is ${named(last)}`;
+  return `${node} ends up with ${has}; ${was} with stamp ${show(last.stamp)}.`;
+}
+
+const behind = (state: Ending) => outcomesOf(state).find(({ told, last }) => !matches(told, last));
+
+function unanswered({ nodes, owed, answers }: Ending): string | undefined {
+  for (const node of nodes) {
+    const [id] = Object.keys(owed[node] ?? {});
+    if (id !== undefined) return `${node} received request ${id}, but never output updated.`;
+    const [key] = Object.entries(answers[node] ?? {}).find(([, { told }]) => told === undefined) ?? [];
+    if (key !== undefined) return `${node} never answered the get for ${key}.`;
+  }
+  return undefined;
+}
+
+/** Every site gets the latest entry. */
+const ending = (about: Rule) =>
   property<Ending>({
     ...about,
     ...fold,
+    class: 'liveness',
     kind: 'eventually',
     missing(state) {
-      const { updated, deleted } = state.undone;
-      const because = (scope === 'deleted' ? deleted : updated) ?? behind(state, scope)?.because;
-      return because ?? (scope === 'updated' ? undefined : (miscounted(state) ?? differentSums(state, scope)));
+      const outcome = behind(state);
+      return unanswered(state) ?? (outcome && explained(outcome));
     },
-    shownBy: (state) => behind(state, scope)?.ref,
+    shownBy: (state) => behind(state)?.ref,
   });
 
-export const mailArrives = ending('all', {
+/** No site that has had the latest deletion, or the latest update, goes back on it for good. */
+function lasting(change: 'a deletion' | 'an update', about: Rule) {
+  const covered = (state: Ending) =>
+    outcomesOf(state).filter(
+      ({ node, last }) => (last.value === null) === (change === 'a deletion') && last.sites.includes(node),
+    );
+  return property<Ending>({
+    ...about,
+    ...fold,
+    class: 'safety',
+    isGuarantee: true,
+    kind: 'always',
+    goal: `a site has had ${change} that is the latest for its key, and answers a get for that key at the end`,
+    exercised: (state) => covered(state).length > 0,
+    atEnd(state) {
+      const lost = covered(state).find(({ told, last }) => !state.latest[last.key]?.some((it) => matches(told, it)));
+      return lost && new Violation(explained(lost), lost.ref, lost.ref);
+    },
+  });
+}
+
+export const mailArrives = ending({
   id: 'mail-arrives',
   rule:
-    'If no mail is lost, every site ends up with the latest entry for every key, however the mail is reordered, ' +
-    'and counts its items correctly.',
+    'If no mail is lost, every site ends up with the latest entry for every key, however the mail is reordered. ' +
+    'Every request is answered.',
   source: 'Demers et al. 1987, §1.2: on receiving (v, t), a site replaces its own pair if that has a smaller timestamp',
   cause:
     'An older message that arrives late overwrites a newer one; ' +
@@ -204,20 +195,19 @@ export const mailArrives = ending('all', {
   lecture: 'direct-mail',
 });
 
-export const converges = ending('all', {
+export const converges = ending({
   id: 'converges',
   rule:
-    'Once updates stop and the sites can reach each other, every site ends up with the latest entry for every key, ' +
-    'all sums are equal, and each site counts its items correctly.',
+    'Once updates stop and the sites can reach each other, every site ends up with the latest entry for every key. ' +
+    'Every request is answered, and different copies have different sums.',
   source: 'Demers et al. 1987, §1.3: anti-entropy',
   cause:
-    'If the copies are equal but their sums differ, the sum depends on the order of a Map, of arrival, or of the ' +
-    'fields that come back from storage. If the copies differ, the sites have stopped starting exchanges (the ' +
-    'timer is not set again when it fires, or after a crash), or one direction of the exchange does not work.',
+    'The sites have stopped starting exchanges (the timer is not set again when it fires, or after a crash); or one ' +
+    'direction of the exchange does not work; or the sum or the contents leave some entries out.',
   lecture: 'anti-entropy',
 });
 
-export const everywhereInTheEnd = ending('all', {
+export const everywhereInTheEnd = ending({
   id: 'everywhere-in-the-end',
   rule:
     'With an anti-entropy exchange every `antiEntropy` cycles, an update reaches every site even if its rumour did ' +
@@ -229,25 +219,22 @@ export const everywhereInTheEnd = ending('all', {
   lecture: 'rumours-and-anti-entropy',
 });
 
-export const staysDeleted = ending('deleted', {
+export const staysDeleted = lasting('a deletion', {
   id: 'stays-deleted',
   rule:
-    'An item that was deleted and has not been updated since is eventually absent from every site. ' +
-    'Obsolete copies do not survive if they return within τ₁, or within τ₁ + τ₂ if a retention site is up. ' +
-    'To achieve this, a certificate has r distinct retention sites, and a site keeps each certificate, with its ' +
-    'latest activation, for its full lifetime. A site outputs `updated` from the handler of a deletion. ' +
-    'Certificates are not items, and sites with equal items and no active certificate have equal sums.',
+    'An item that was deleted and has not been updated since does not come back for good, if its obsolete copies ' +
+    'return within τ₁, or within τ₁ + τ₂ if a retention site is up.',
   source: 'Demers et al. 1987, §2 and §2.1',
   cause:
     'A certificate is missing or discarded too early; ' +
     'or a dormant one does not awaken when an obsolete copy arrives; or a site rejects an awakened certificate ' +
-    'because it already has one with the same stamp; or `get` answers with the stamp of a certificate.',
+    'because it already has one with the same stamp.',
   lecture: 'death-certificates',
 });
 
-export const reinstatedSurvives = ending('updated', {
+export const reinstatedSurvives = lasting('an update', {
   id: 'reinstated-survives',
-  rule: 'An item that was updated after its last deletion eventually reaches every site.',
+  rule: 'An item that was updated after its last deletion is not cancelled by a certificate.',
   source: 'Demers et al. 1987, §2.2: the activation timestamp',
   cause:
     'A certificate is given a new stamp when it awakens, and so cancels updates made since the deletion; ' +

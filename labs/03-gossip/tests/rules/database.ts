@@ -1,13 +1,16 @@
-/** Part B: invariants of every site's copy, however entries travel. */
-
-import { type Facts, type NodeId, type Ref, typed, Violation } from '#course';
-import type { GossipOutput } from '../../messages.ts';
+/**
+ * Invariants of every site's copy, however entries travel. The safety rules accept any way to order equal times, as
+ * long as all sites use the same one.
+ */
+import { entry, type Facts, type NodeId, type Ref, typed, Violation } from '#course';
 import {
   type Change,
   changeOf,
   compare,
   entriesOf,
   handlers,
+  isSame,
+  lastWriterWins,
   named,
   show,
   type Told,
@@ -21,8 +24,6 @@ const { property } = typed<GossipTypes>();
 
 interface Held extends Told {
   readonly ref: Ref;
-  /** So far it has appeared only in an `updated` output. */
-  readonly silent?: boolean;
 }
 
 interface Copies {
@@ -41,16 +42,20 @@ const copies = ({ nodes }: { readonly nodes: readonly NodeId[] }): Copies => ({
   replaced: false,
 });
 
+type Output = Facts<GossipTypes>['output'];
+
 interface Outputs extends Copies {
-  /** A site that crashed may have stored something without an output. */
-  readonly crashed: { [site: NodeId]: boolean };
+  /** By the old and the new stamp: a site has replaced an entry with one that has the same time. */
+  readonly ties: { [stamps: string]: { readonly node: NodeId; readonly ref: Ref } };
 }
 
 export const nothingRolledBack = property<Outputs>({
   id: 'nothing-rolled-back',
+  class: 'safety',
+  isGuarantee: true,
   rule:
     "A site's outputs about a key (`stored`, `updated`, `value`) never go back to an earlier stamp, not even after " +
-    'a crash. The site outputs every change.',
+    'a crash.',
   source: 'Demers et al. 1987, §1.1 and §1.3: a pair with a larger timestamp supersedes one with a smaller',
   cause:
     '`stored` or `updated` is output before the entry is in `storage`; or the entries are not reloaded after a ' +
@@ -60,10 +65,9 @@ export const nothingRolledBack = property<Outputs>({
   kind: 'always',
   goal: 'a site replaces its entry for a key with a later one',
   exercised: ({ replaced }) => replaced,
-  initial: (context) => ({ ...copies(context), crashed: table() }),
+  initial: (context) => ({ ...copies(context), ties: table() }),
   on: {
     crash(state, fact) {
-      state.crashed[fact.node] = true;
       delete state.owed[fact.node];
       return state;
     },
@@ -73,63 +77,61 @@ export const nothingRolledBack = property<Outputs>({
       return state;
     },
     output(state, fact) {
-      const { node, ref } = fact;
-      const output = fact.value;
-      if (output.type === 'updated') return reported(state, fact, output);
-      const site = state.held[node] ?? {};
-      const held = site[output.key];
-      const told = toldBy(fact);
-      const violation = (because: string) => new Violation(`${node} ${because}`, held?.ref ?? ref, ref);
-      if (told === undefined)
-        return held === undefined
-          ? state
-          : violation(`answers that it has no ${output.key}; it had stored ${named(held)}.`);
-      const order = held === undefined ? 1 : compare(told.stamp, held.stamp, state.nodes);
-      if (held !== undefined && (order < 0 || (order === 0 && told.value !== held.value))) {
-        const verb = output.type === 'stored' ? 'stores' : 'answers';
-        const stamp =
-          order < 0 ? `stamp ${show(held.stamp)}` : 'the same stamp: two entries with one stamp, see `stamps-rise`';
-        return violation(
-          `${verb} ${named(told)} with stamp ${show(told.stamp)}; it already had ${named(held)} with ${stamp}.`,
-        );
+      const { node, ref, value: output } = fact;
+      if (output.type === 'updated') {
+        const change = state.owed[node];
+        delete state.owed[node];
+        if (change?.id !== output.id) return state;
+        // Once a site has reported a change as complete, it must have that entry. `stamps-rise` judges its stamp.
+        const { stamp } = output;
+        const before = state.held[node]?.[change.key]?.stamp;
+        if (before !== undefined && (stamp.time < before.time || isSame(stamp, before))) return state;
+        return advance(state, { key: change.key, value: change.value, stamp }, fact);
       }
-      if ((order > 0 || held?.silent === true) && output.type === 'value' && state.crashed[node] !== true)
-        return violation(`answers ${named(told)}, but never output stored for it.`);
-      if (order > 0 && held !== undefined) state.replaced = true;
-      site[told.key] = { key: told.key, value: told.value, stamp: told.stamp, ref };
-      return state;
+      const told = toldBy(fact);
+      if (told !== undefined) return advance(state, told, fact);
+      const held = state.held[node]?.[output.key];
+      if (held === undefined) return state;
+      const none = named({ key: output.key, value: null });
+      return new Violation(`${node} answers that it has ${none}; it had stored ${named(held)}.`, held.ref, ref);
     },
   },
 });
 
-/** Once a site has reported a change as complete, it must have that entry from then on. */
-function reported(state: Outputs, { node, ref }: Facts<GossipTypes>['output'], { id, stamp }: Updated): Outputs {
-  const change = state.owed[node];
-  const site = state.held[node];
-  delete state.owed[node];
-  if (change?.id !== id || site === undefined) return state; // see `stamps-rise`
-  const { key, value } = change;
-  const held = site[key];
-  if (held !== undefined && compare(stamp, held.stamp, state.nodes) <= 0) return state; // also left to `stamps-rise`
-  if (held !== undefined) state.replaced = true;
-  site[key] = { key, value, stamp, ref, silent: true };
+/** The site reports that it has this entry now. */
+function advance(state: Outputs, told: Told, { node, ref, value: output }: Output): Outputs | Violation {
+  const site = state.held[node] ?? {};
+  const held = site[told.key];
+  site[told.key] = { ...told, ref };
+  if (held === undefined || (isSame(told.stamp, held.stamp) && told.value === held.value)) return state;
+  const [old, now] = [show(held.stamp), show(told.stamp)];
+  const violation = (rest: string, before = held.ref) => {
+    const has = `${node} ${output.type === 'value' ? 'answers' : 'stores'} ${named(told)} with stamp ${now}`;
+    return new Violation(`${has}; it already had ${named(held)} with ${rest}.`, before, ref);
+  };
+  if (old === now) return violation('the same stamp: two entries with one stamp, see `stamps-rise`');
+  if (told.stamp.time < held.stamp.time) return violation(`stamp ${old}`);
+  if (told.stamp.time === held.stamp.time) {
+    const other = state.ties[`${told.key} ${now} ${old}`];
+    if (other !== undefined) return violation(`stamp ${old}, which ${other.node} took to be the later one`, other.ref);
+    state.ties[`${told.key} ${old} ${now}`] ??= { node, ref };
+  }
+  state.replaced = true;
   return state;
 }
 
-type Updated = Extract<GossipOutput, { type: 'updated' }>;
-
 interface Stamps extends Copies {
-  /** By stamp: the first entry seen with it. */
+  /** By key and stamp: the first entry seen with them. */
   readonly used: { [stamp: string]: Held };
-  /** By stamp: the update that was reported with it. */
-  readonly given: { [stamp: string]: { readonly id: string; readonly ref: Ref } };
 }
 
 export const stampsRise = property<Stamps>({
   id: 'stamps-rise',
+  class: 'safety',
+  isGuarantee: true,
   rule:
-    'A site outputs `updated` from the handler of an update. The stamp names the site, has never been issued ' +
-    'before, and is later than the stamp of the entry that the site had for that key.',
+    'An update replaces the entry that its site had for the key. Its stamp names the site, is later than the stamp ' +
+    'of that entry, and has never been issued for another value of the key.',
   source: 'Demers et al. 1987, §1.1: a globally unique timestamp for every update',
   cause:
     'The stamp is just `now()`, although the clock may not advance between two updates, or may be behind the ' +
@@ -138,47 +140,33 @@ export const stampsRise = property<Stamps>({
   kind: 'always',
   goal: 'a site updates a key whose entry came from another site',
   exercised: ({ replaced }) => replaced,
-  initial: (context) => ({ ...copies(context), used: table(), given: table() }),
+  initial: (context) => ({ ...copies(context), used: table() }),
   on: {
-    ...handlers<Change, Stamps>(
-      (request, fact) => changeOf(request, fact),
-      ({ id, ref }, fact) => {
-        const because = `${fact.node} received update ${id}, but its handler returned without outputting updated.`;
-        return new Violation(because, ref, fact.ref);
-      },
-    ),
-    send: (state, fact) => first(entriesOf(fact.message), (entry) => usedTwice(state, entry, fact)) ?? state,
+    ...handlers<Change, Stamps>(changeOf, () => undefined),
+    send: (state, fact) => first(entriesOf(fact.message), (told) => usedTwice(state, told, fact)) ?? state,
     output(state, fact) {
-      const { node, ref } = fact;
-      const output = fact.value;
+      const { node, ref, value: output } = fact;
       const change = state.owed[node];
       if (output.type === 'updated') {
         const { id, stamp } = output;
+        if (change?.id !== id) return state;
         delete state.owed[node];
-        const violation = (because: string, before = change?.ref ?? ref) => new Violation(because, before, ref);
-        if (change?.id !== id)
-          return violation(
-            `${node} reports update ${id} as complete, but that is not the request that it is handling.`,
-          );
-        if (stamp.site !== node)
-          return violation(`${node} gives its update ${id} the stamp ${show(stamp)}, which names another site.`);
-        const other = state.given[show(stamp)];
-        if (other !== undefined)
-          return violation(`The stamp ${show(stamp)} is assigned twice: to updates ${other.id} and ${id}.`, other.ref);
-        state.given[show(stamp)] = { id, ref };
-        return notLater(state, { key: change.key, value: change.value, stamp }, fact) ?? state;
+        if (stamp.site !== node) {
+          const because = `${node} gives its update ${id} the stamp ${show(stamp)}, which names another site.`;
+          return new Violation(because, change.ref, ref);
+        }
+        const told = { key: change.key, value: change.value, stamp };
+        return usedTwice(state, told, fact) ?? notLater(state, told, fact) ?? state;
       }
       const told = toldBy(fact);
       if (told === undefined) return state;
-      const twice = usedTwice(state, told, fact);
-      if (twice !== undefined) return twice;
       const site = state.held[node] ?? {};
       const held = site[told.key];
       const own = told.stamp.site === node && change?.key === told.key && change.value === told.value;
       if (own && held !== undefined && held.stamp.site !== node) state.replaced = true;
-      const late = own ? notLater(state, told, fact) : undefined;
-      site[told.key] = { key: told.key, value: told.value, stamp: told.stamp, ref };
-      return late ?? state;
+      const violation = usedTwice(state, told, fact) ?? (own ? notLater(state, told, fact) : undefined);
+      site[told.key] = { ...told, ref };
+      return violation ?? state;
     },
   },
 });
@@ -186,14 +174,10 @@ export const stampsRise = property<Stamps>({
 /** Checked in every storm of parts A to C. */
 export const databaseRules = [nothingInvented, nothingRolledBack, stampsRise];
 
-/** An update whose stamp comes before that of the entry it replaces. */
-function notLater(
-  { held, nodes }: Stamps,
-  told: Told,
-  { node, ref }: Facts<GossipTypes>['output'],
-): Violation | undefined {
+/** An update that loses a tie against the entry that it replaces is left to `nothing-rolled-back`. */
+function notLater({ held }: Stamps, told: Told, { node, ref }: Output): Violation | undefined {
   const before = held[node]?.[told.key];
-  if (before === undefined || compare(told.stamp, before.stamp, nodes) >= 0) return undefined;
+  if (before === undefined || told.stamp.time >= before.stamp.time) return undefined;
   const because =
     `${node} gives ${named(told)} the stamp ${show(told.stamp)}, which is not later than ${show(before.stamp)} of ` +
     `its previous entry, ${named(before)}, so the update is lost.`;
@@ -204,12 +188,46 @@ function notLater(
 function usedTwice(
   { used }: Stamps,
   { key, value, stamp }: Told,
-  { node, ref }: Facts<GossipTypes>['output'] | Facts<GossipTypes>['send'],
+  { node, ref }: Output | Facts<GossipTypes>['send'],
 ): Violation | undefined {
   if (stamp.site !== node) return undefined;
-  used[show(stamp)] ??= { key, value, stamp, ref };
-  const before = used[show(stamp)] as Held; // created above if it was missing
-  if (before.key === key && before.value === value) return undefined;
+  const before = entry(used, `${key} ${show(stamp)}`, { key, value, stamp, ref });
+  if (before.value === value) return undefined;
   const because = `The stamp ${show(stamp)} is assigned twice: to ${named(before)} and to ${named({ key, value })}.`;
   return new Violation(because, before.ref, ref);
 }
+
+interface Order extends Copies {
+  /** By stamp: the update that was reported with it. */
+  readonly given: { [stamp: string]: { readonly id: string; readonly ref: Ref } };
+}
+
+/** What `last-writer-wins` says about a run. */
+export const stampsInOrder = property<Order>({
+  ...lastWriterWins,
+  kind: 'always',
+  goal: 'a site replaces an entry',
+  exercised: ({ replaced }) => replaced,
+  initial: (context) => ({ ...copies(context), given: table() }),
+  on: {
+    output(state, { node, ref, value: output }) {
+      if (output.type === 'value') return state;
+      const { stamp } = output;
+      if (output.type === 'updated') {
+        const other = entry(state.given, show(stamp), { id: output.id, ref });
+        if (other.id === output.id) return state;
+        const because = `The stamp ${show(stamp)} is assigned twice: to updates ${other.id} and ${output.id}.`;
+        return new Violation(because, other.ref, ref);
+      }
+      const site = state.held[node] ?? {};
+      const held = site[output.key];
+      site[output.key] = { ...output, ref };
+      state.replaced ||= held !== undefined;
+      if (held?.stamp.time !== stamp.time || compare(stamp, held.stamp, state.nodes) >= 0) return state;
+      const because =
+        `${node} replaces the stamp ${show(held.stamp)} with ${show(stamp)}, but the times are equal, and ` +
+        `${held.stamp.site} comes later in \`nodes\`.`;
+      return new Violation(because, held.ref, ref);
+    },
+  },
+});

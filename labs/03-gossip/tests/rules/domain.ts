@@ -1,6 +1,8 @@
 /** What the handout promises about this lab's worlds. Its table is generated from this, and storms draw from it. */
-import { type FirstRequests, typed, type WorldPlan } from '#course';
-import type { CertificateRequest } from '../../messages.ts';
+import { type Features, type FirstRequests, typed, type WorldPlan } from '#course';
+import type { CertificateRequest, Entry } from '../../messages.ts';
+import type { ScriptedRequest } from '../scripted.ts';
+import { entriesOf } from './entries.ts';
 import type { GossipTypes } from './protocols.ts';
 
 const { domain } = typed<GossipTypes>();
@@ -12,11 +14,19 @@ const optionsOf = ({ nodes }: Plan): GossipTypes['options'] => nodes[0]?.options
 
 const only = <T>(value: T | null | undefined): readonly T[] => (value === undefined || value === null ? [] : [value]);
 
-const requestsOf = ({ requests = [] }: Plan, { workload }: FirstRequests<GossipTypes>): readonly CertificateRequest[] =>
+type Request = CertificateRequest | ScriptedRequest;
+
+const requestsOf = ({ requests = [] }: Plan, { workload }: FirstRequests<GossipTypes>): readonly Request[] =>
   [...requests, ...(workload?.init().requests ?? [])].map(({ request }) => request);
 
+/** What a scripted site is told to send. */
+const scriptedIn = (it: Request): readonly Entry[] => (it.type === 'send' ? entriesOf(it.message) : []);
+
 const keysOf = (plan: Plan, world: FirstRequests<GossipTypes>): readonly string[] =>
-  requestsOf(plan, world).flatMap((it) => ('key' in it ? [it.key] : []));
+  requestsOf(plan, world).flatMap((it) => ('key' in it ? [it.key] : scriptedIn(it).map(({ key }) => key)));
+
+const valuesOf = (plan: Plan, world: FirstRequests<GossipTypes>): readonly string[] =>
+  requestsOf(plan, world).flatMap((it) => (it.type === 'update' ? [it.value] : []));
 
 /** Contains every separator at which a program might split a name. */
 const separators = 'eu/7: a, b|c.d=e@f#g_h-i';
@@ -52,9 +62,9 @@ export const promises = domain({
     seen: keysOf,
   },
   manyKeys: {
-    what: 'distinct keys in a run',
+    what: 'distinct keys in a run, entries in a message, hot rumours, certificates',
     from: 1,
-    to: 40,
+    to: 1100,
     // A script uses its own keys.
     seen: (plan, world) => only(new Set(keysOf(plan, world)).size || null),
   },
@@ -67,7 +77,28 @@ export const promises = domain({
       '`null`': 'null',
       'very long': 'value '.repeat(10),
     },
-    seen: (plan, world) => requestsOf(plan, world).flatMap((it) => (it.type === 'update' ? [it.value] : [])),
+    seen: valuesOf,
+  },
+  keyLength: {
+    what: 'characters in a key',
+    from: 1,
+    to: 1100,
+    seen: (plan, world) => keysOf(plan, world).map(({ length }) => length),
+  },
+  valueLength: {
+    what: 'characters in a value',
+    from: 0,
+    to: 70_000,
+    seen: (plan, world) => valuesOf(plan, world).map(({ length }) => length),
+  },
+  times: {
+    what: "`time` in a scripted site's stamp, perhaps with a fraction (part D: never ahead of the clock)",
+    from: 0,
+    to: 2 ** 48,
+    seen: (plan, world) =>
+      'tau1' in optionsOf(plan)
+        ? []
+        : requestsOf(plan, world).flatMap((it) => scriptedIn(it).map(({ stamp }) => stamp.time)),
   },
   clock: {
     what: 'initial clock reading (part D: about 0)',
@@ -109,3 +140,22 @@ export const promises = domain({
   tau2: { what: 'τ₂', from: 100, to: 15_000, unit: 'ms', seen: (plan) => only(optionsOf(plan).tau2) },
   retention: { what: 'r, `retention`', from: 0, to: 5, seen: (plan) => only(optionsOf(plan).retention) },
 });
+
+export const exchangeForms = ['push', 'pull', 'push-pull'] as const;
+
+const option = (isOn: (options: GossipTypes['options']) => boolean, excludes: readonly string[] = []) => ({
+  seen: (plan: Plan) => isOn(optionsOf(plan)),
+  excludes,
+});
+
+export const features: Features<GossipTypes> = {
+  ...Object.fromEntries(
+    exchangeForms.map((form) => [form, option(({ exchange }) => exchange === form, exchangeForms)]),
+  ),
+  'world cycles': option(({ cycles }) => cycles === 'world'),
+  'timer cycles': option(({ cycles }) => cycles === 'timer', ['world cycles']),
+  blind: option(({ lose }) => lose?.feedback === false),
+  coin: option(({ lose }) => lose?.by === 'coin'),
+  'anti-entropy': option(({ antiEntropy }) => typeof antiEntropy === 'number'),
+  'retention sites': option(({ retention = 0 }) => retention > 0),
+};

@@ -11,9 +11,13 @@ export type Told = Pick<Entry, 'key' | 'value' | 'stamp'>;
 
 export const show = (stamp: Stamp): string => `(${stamp.time}, ${stamp.site})`;
 
+const brief = (text: string): string => (text.length > 80 ? `${text.slice(0, 20)}… (${text.length} characters)` : text);
+
 /** "x = v3", or "no x" for a death certificate. */
 export const named = ({ key, value }: Pick<Entry, 'key' | 'value'>): string =>
-  value === null ? `no ${key}` : `${key} = ${value}`;
+  value === null ? `no ${brief(key)}` : `${brief(key)} = ${brief(value)}`;
+
+export const isSame = (a: Stamp, b: Stamp): boolean => a.time === b.time && a.site === b.site;
 
 /** Negative when a comes before b: by time, with ties broken by the order of `nodes`. */
 export const compare = (a: Stamp, b: Stamp, nodes: readonly NodeId[]): number =>
@@ -21,13 +25,22 @@ export const compare = (a: Stamp, b: Stamp, nodes: readonly NodeId[]): number =>
 
 export const lastWriterWins: Rule = {
   id: 'last-writer-wins',
+  class: 'convention',
   rule:
-    '`newer` orders any two stamps, in the same way at every site: ' +
-    'by time, with ties broken by the order of `nodes`.',
+    'Stamps are ordered by time, with ties broken by the order of `nodes`, both in `newer` and when a site replaces ' +
+    'an entry. No two updates have the same stamp, even if their keys differ.',
   source: 'Demers et al. 1987, §1.1: timestamps are totally ordered',
-  cause: 'Ids are compared as strings (`n10` < `n2`); or a stamp counts as newer than itself.',
+  cause:
+    'Ids are compared as strings (`n10` < `n2`); or a stamp counts as newer than itself; or each key has its own ' +
+    'counter; or a stamp is issued again after a crash.',
   lecture: 'the-database-and-its-stamps',
 };
+
+/** The rule without its fold, for another property that checks a part of it. */
+export const ruleOf = ({ id, class: kind = 'convention', rule, source, cause, lecture }: Rule): Rule => ({
+  ...{ id, rule, source, cause, lecture },
+  class: kind,
+});
 
 /** What is wrong with the answer of newer(a, b, nodes). */
 export function checkNewer(args: readonly Json[], answer: Json): string | undefined {

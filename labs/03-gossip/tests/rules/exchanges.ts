@@ -1,8 +1,8 @@
 /** What sites may send: mail (part A), exchanges (part B), and the exchanges that back up rumours (part C). */
-import { eventOf, type NodeId, type Ref, type Rule, sharedOptions, typed, Violation } from '#course';
+import { type NodeId, type Ref, type Rule, typed, Violation } from '#course';
 import { converges } from './convergence.ts';
-import { handlers, named, show, table, toldBy } from './entries.ts';
-import type { CycleTypes, ExchangeTypes, GossipTypes, MailTypes } from './protocols.ts';
+import { handlers, named, ruleOf, show, table, toldBy } from './entries.ts';
+import { type ExchangeTypes, type GossipTypes, isScripted, type MailTypes } from './protocols.ts';
 
 const { property } = typed<GossipTypes>();
 
@@ -22,6 +22,7 @@ interface Mailings {
 
 export const mailToAll = typed<MailTypes>().property<Mailings>({
   id: 'mail-to-all',
+  class: 'cost',
   rule:
     "The site where an update is made mails the entry from that update's handler, once to each of the n − 1 other " +
     'sites. No site sends anything else.',
@@ -79,9 +80,10 @@ interface Costs {
 
 export const checksumFirst = property<Costs>({
   id: 'checksum-first',
+  class: 'cost',
   rule:
-    `An exchange between equal copies takes at most ${exchangeMax} characters of messages, however large ` +
-    'the database is.',
+    `Equal copies have equal sums, and an exchange between them takes at most ${exchangeMax} characters of ` +
+    'messages, however large the database is.',
   source: 'Demers et al. 1987, §1.3: exchange checksums first, compare the databases only if they disagree',
   cause:
     'Contents are sent without comparing sums first; ' +
@@ -91,11 +93,12 @@ export const checksumFirst = property<Costs>({
   goal: `an exchange starts when all copies are equal, with ${itemsMin} items or more`,
   exercised: ({ exercised }) => exercised,
   initial: ({ nodes }) => {
-    const held = Object.fromEntries(nodes.map((node) => [node, table<string>()]));
+    const held = Object.fromEntries(nodes.flatMap((node) => (isScripted(node) ? [] : [[node, table<string>()]])));
     return { held, equal: false, began: 0, sent: 0, exercised: false };
   },
   on: {
     request(state, { request, ref }) {
+      if (request.type === 'update') state.equal = false;
       if (request.type !== 'cycle') return state;
       const copies = Object.values(state.held).map((copy) => Object.entries(copy).sort().join());
       const items = Object.keys(Object.values(state.held)[0] ?? {}).length;
@@ -112,7 +115,8 @@ export const checksumFirst = property<Costs>({
       state.exercised = true;
       state.sent += JSON.stringify(message).length;
       if (state.sent <= exchangeMax) return state;
-      const because = `All copies were equal when this exchange started, but ${state.sent} characters have been sent in it.`;
+      const sent = `${state.sent} characters have been sent in it`;
+      const because = `All copies were equal when this exchange started, but ${sent}.`;
       return new Violation(because, state.began, ref);
     },
   },
@@ -120,6 +124,7 @@ export const checksumFirst = property<Costs>({
 
 export const exchangeDirection: Rule = {
   id: 'exchange-direction',
+  class: 'convention',
   rule:
     'In push, entries travel from the site that starts the exchange to its partner. ' +
     'In pull, they travel the other way. In push-pull, they travel both ways.',
@@ -128,120 +133,24 @@ export const exchangeDirection: Rule = {
   lecture: 'push-pull-and-both',
 };
 
-interface Beginnings {
-  /** The number of cycles from one exchange to the next. */
-  readonly every: number;
-  /** The length of a cycle in ms if sites have timers, or null if the world starts the cycles. */
-  readonly period: number | null;
-  readonly sites: { readonly [site: NodeId]: Beginning };
-  exercised: boolean;
-}
-
-interface Beginning {
-  cycles: number;
-  begun: number;
-  /** When it last started an exchange, in cycles. `ref` is that send. */
-  last: number;
-  ref: Ref;
-  /** Sends in this event do not start an exchange: they answer a message or announce an update. */
-  event: number;
-  readonly partners: { [site: NodeId]: true };
-}
-
-/** After this many exchanges, a site that chooses at random has contacted each of three others. */
-const many = 50;
-
-/** How many cycles have elapsed. */
-const cyclesAt = ({ period }: Beginnings, { cycles }: Beginning, at: number): number =>
-  period === null ? cycles : at / 1000 / period;
-
-const often = (every: number) => (every === 1 ? 'in every cycle' : `every ${every} cycles`);
-
-/**
- * For worlds without crashes. Any unprompted message starts an exchange, unless it is a rumour or an answer to one. The
- * argument is the rule that depends on the exchanges.
- */
-export const exchangesBegin = ({ id, rule, source, cause, lecture }: Rule) =>
-  typed<CycleTypes>().property<Beginnings>({
-    ...{ id, rule, source, cause, lecture },
-    kind: 'always',
-    goal: 'a site starts two exchanges',
-    exercised: ({ exercised }) => exercised,
-    initial({ nodes, options }) {
-      const { antiEntropy, cycles, period } = sharedOptions({ nodes, options });
-      const site = (): Beginning => ({ cycles: 0, begun: 0, last: 0, ref: 0, event: -1, partners: table() });
-      return {
-        every: antiEntropy ?? 1,
-        period: cycles === 'timer' ? period : null,
-        sites: Object.fromEntries(nodes.map((node) => [node, site()])),
-        exercised: false,
-      };
-    },
-    on: {
-      request(state, { node, request, at, ref }) {
-        const site = state.sites[node] as Beginning; // nodes of the plan
-        const idle = cyclesAt(state, site, at) - site.last;
-        // A timer may be reset a little early or late.
-        if (idle > 1.25 * state.every + 0.75 && Object.keys(state.sites).length > 1) {
-          const because =
-            `${node} has not started an exchange for ${Math.floor(idle)} cycles; ` +
-            `it should start one ${often(state.every)}.`;
-          return new Violation(because, site.ref, ref);
-        }
-        if (request.type === 'cycle') site.cycles++;
-        else site.event = eventOf(ref);
-        return state;
-      },
-      deliver(state, { node, ref }) {
-        (state.sites[node] as Beginning).event = eventOf(ref);
-        return state;
-      },
-      send(state, { node, to, message, at, ref }) {
-        const site = state.sites[node] as Beginning;
-        const { type } = message;
-        if (site.event === eventOf(ref) || type === 'rumours' || type === 'feedback') return state;
-        const now = cyclesAt(state, site, at);
-        const before = site.ref;
-        site.event = eventOf(ref);
-        site.begun++;
-        site.last = now;
-        site.ref = ref;
-        site.partners[to] = true;
-        state.exercised ||= site.begun > 1;
-        const left = Object.keys(state.sites).find((it) => it !== node && site.partners[it] !== true);
-        const because =
-          site.begun > 2 + (1.2 * now) / state.every
-            ? `${node} has started ${site.begun} exchanges in ${Math.floor(now)} cycles; ` +
-              `it should start one ${often(state.every)}.`
-            : site.begun >= many && left !== undefined
-              ? `${node} has started ${site.begun} exchanges, but none with ${left}.`
-              : undefined;
-        return because === undefined ? state : new Violation(because, before, ref);
-      },
-    },
-  });
-
 interface Sums {
   /** By site: its copy, as a value and a stamp for each key. */
   readonly held: { readonly [site: NodeId]: { [key: string]: string } };
-  /** What was observed, by copy and by sum. */
-  readonly sums: { [copy: string]: { readonly node: NodeId; readonly sum: string; readonly ref: Ref } };
+  /** What was observed, by sum. */
   readonly copies: { [sum: string]: { readonly node: NodeId; readonly copy: string; readonly ref: Ref } };
 }
 
 /** For worlds without crashes, in which sites are observed. */
 export const sumsTell = typed<ExchangeTypes>().property<Sums>({
-  id: converges.id,
-  rule: converges.rule,
+  ...ruleOf(converges),
   source: 'Demers et al. 1987, §1.3: checksums',
   cause: 'The sum covers only keys or counts, or is so short that different copies collide.',
   lecture: 'checksums',
   kind: 'always',
   goal: 'two different copies are observed',
-  exercised: ({ sums }) => Object.keys(sums).length > 1,
+  exercised: ({ copies }) => Object.keys(copies).length > 1,
   initial: ({ nodes }) => ({
     held: Object.fromEntries(nodes.map((node) => [node, table<string>()])),
-    sums: table(),
     copies: table(),
   }),
   on: {
@@ -252,16 +161,12 @@ export const sumsTell = typed<ExchangeTypes>().property<Sums>({
       return state;
     },
     observe(state, { node, status, ref }) {
-      const { held, sums, copies } = state;
+      const { held, copies } = state;
       const { sum } = status;
       const copy = JSON.stringify(Object.entries(held[node] ?? {}).sort());
-      const equal = sums[copy] ?? { node, sum, ref };
       const other = copies[sum] ?? { node, copy, ref };
-      if (equal.sum !== sum)
-        return new Violation(`${equal.node} and ${node} had equal copies but different sums.`, equal.ref, ref);
       if (other.copy !== copy)
         return new Violation(`${other.node} and ${node} had different copies but equal sums.`, other.ref, ref);
-      sums[copy] = equal;
       copies[sum] = other;
       return state;
     },

@@ -3,16 +3,22 @@
  * a property in one of these files and give it points in `lab.json`.
  */
 export * from '../../messages.ts';
+export * from './arrivals.ts';
 export * from './certificates.ts';
 export * from './convergence.ts';
 export * from './database.ts';
 export * from './domain.ts';
 export * from './entries.ts';
+export * from './exchange-cycles.ts';
 export * from './exchanges.ts';
 export { nothingInvented } from './origins.ts';
 export * from './protocols.ts';
+export * from './reports.ts';
 export * from './retention.ts';
+export * from './rumour-answers.ts';
+export * from './rumour-cycles.ts';
+export * from './rumour-liveness.ts';
 export * from './rumour-metrics.ts';
-export * from './rumour-mongering.ts';
+export * from './scripted-sites.ts';
 export * from './shared-tests.ts';
 export * from './worlds.ts';

@@ -1,7 +1,7 @@
 /** Every entry that a site stores or sends comes from a real update. */
-import { type Facts, type NodeId, typed, Violation } from '#course';
+import { entry, type Facts, type NodeId, type Ref, typed, Violation } from '#course';
 import { type Change, changeOf, entriesOf, named, show, type Told, table, toldBy } from './entries.ts';
-import type { GossipTypes } from './protocols.ts';
+import { type GossipTypes, isScripted } from './protocols.ts';
 
 const { property } = typed<GossipTypes>();
 
@@ -23,8 +23,13 @@ interface Origins {
 
 const originOf = (site: NodeId, { key, value }: Pick<Told, 'key' | 'value'>) => JSON.stringify([site, key, value]);
 
+const askedOf = ({ asked }: Origins, site: NodeId, { key, value }: Pick<Told, 'key' | 'value'>, ref: Ref): Asked =>
+  entry(asked, originOf(site, { key, value }), { site, key, value, ref, times: 0, stamps: [] });
+
 export const nothingInvented = property<Origins>({
   id: 'nothing-invented',
+  class: 'safety',
+  isGuarantee: true,
   rule:
     'A site stores, sends and returns only updates that the application requested, each with its key, value, site ' +
     'and a single stamp.',
@@ -42,13 +47,18 @@ export const nothingInvented = property<Origins>({
       const change = changeOf(fact.request, fact);
       if (change === undefined) return state;
       state.open[fact.node] = change;
-      const { key, value, ref } = change;
-      const origin = originOf(fact.node, change);
-      state.asked[origin] ??= { site: fact.node, key, value, ref, times: 0, stamps: [] };
-      (state.asked[origin] as Asked).times++; // created above if it was missing
+      askedOf(state, fact.node, change, change.ref).times++;
       return state;
     },
-    send: (state, fact) => first(entriesOf(fact.message), (entry) => foreign(state, entry, fact)) ?? state,
+    deliver(state, { from, message, ref }) {
+      // What a scripted site sends stands for an update that was requested there.
+      for (const told of isScripted(from) ? entriesOf(message) : []) {
+        const asked = askedOf(state, told.stamp.site, told, ref);
+        if (!asked.stamps.includes(show(told.stamp))) asked.times = asked.stamps.push(show(told.stamp));
+      }
+      return state;
+    },
+    send: (state, fact) => first(entriesOf(fact.message), (told) => foreign(state, told, fact)) ?? state,
     output(state, fact) {
       const { node } = fact;
       const output = fact.value;
@@ -69,7 +79,7 @@ export const nothingInvented = property<Origins>({
 
 export const first = (
   entries: readonly Told[],
-  violationOf: (entry: Told) => Violation | undefined,
+  violationOf: (told: Told) => Violation | undefined,
 ): Violation | undefined => entries.map(violationOf).find((found) => found !== undefined);
 
 function foreign(
@@ -80,7 +90,8 @@ function foreign(
   const { value, stamp } = told;
   const origin = asked[originOf(stamp.site, told)];
   if (origin === undefined) {
-    const because = `${node} has ${named(told)} with stamp ${show(stamp)}, but no such update was requested at ${stamp.site}.`;
+    const because =
+      `${node} has ${named(told)} with stamp ${show(stamp)}, ` + `but no such update was requested at ${stamp.site}.`;
     const like = Object.values(asked).find((it) => value !== null && it.value === value);
     return new Violation(because, like?.ref ?? ref, ref);
   }

@@ -1,5 +1,6 @@
 /** What is graded: one protocol for each part, naming the class and the messages that it exchanges. */
-import { type Loose, roleOf, type TSchema, type TypesOf, testsOf } from '#course';
+import { type Loose, type NodeId, type Protocol, roleOf, type TSchema, type TypesOf, testsOf } from '#course';
+import { Type, tagged } from '#schemas';
 import * as gossip from '../../messages.ts';
 
 const protocol = <Message extends TSchema, Status extends TSchema>(name: string, message: Message, status: Status) => ({
@@ -32,3 +33,19 @@ export const partA = testsOf('A', mail);
 export const partB = testsOf('B', exchanges);
 export const partC = testsOf('C', rumours);
 export const partD = testsOf('D', certificates);
+
+/** The scripted sites p1, p2, … belong to the test, and no rule judges them. */
+export const isScripted = (id: NodeId): boolean => id.startsWith('p');
+
+function withScripted({ id, message, roles }: Protocol): Protocol {
+  const request = Type.Union([
+    tagged('send', { to: Type.String(), message }),
+    tagged('hot', { entries: Type.Array(gossip.Entry) }),
+  ]);
+  return { id, message, roles: { ...roles, scripted: roleOf('Scripted', { request }) } };
+}
+
+export const scriptedA = testsOf('A', withScripted(mail));
+export const scriptedB = testsOf('B', withScripted(exchanges));
+export const scriptedC = testsOf('C', withScripted(rumours));
+export const scriptedD = testsOf('D', withScripted(certificates));

@@ -2,12 +2,12 @@
  * Part D: a site keeps a certificate for its full lifetime. Discarding one too early rarely brings its item back in the
  * same run, so this rule tracks the certificate itself. Only for worlds whose clocks all show the true time.
  */
-import { entry, type Facts, type NodeId, type Ref, sharedOptions, typed, Violation } from '#course';
+import { entry, type Facts, type NodeId, type Property, type Ref, sharedOptions, typed, Violation } from '#course';
 import type { Entry, Stamp } from '../../messages.ts';
 import { grace, type Lifetimes } from './certificates.ts';
-import { staysDeleted } from './convergence.ts';
-import { changeOf, compare, entriesOf, named } from './entries.ts';
+import { changeOf, compare, entriesOf, named, ruleOf, table } from './entries.ts';
 import type { CertificateTypes } from './protocols.ts';
+import { accurateReports } from './reports.ts';
 
 const { property } = typed<CertificateTypes>();
 
@@ -37,7 +37,7 @@ interface Retention extends Lifetimes {
 }
 
 const slotOf = ({ slots }: Retention, site: NodeId, key: string): Slot =>
-  entry(entry(slots, site, {}), key, { stamp: 'none', latest: 0, sure: null });
+  entry(slots[site] ?? {}, key, { stamp: 'none', latest: 0, sure: null });
 
 const isActive = ({ tau1 }: Retention, activated: number, now: number): boolean => now < activated + tau1 - grace;
 
@@ -64,6 +64,10 @@ function sees(
     slot.sure = { activated, retains: sites.includes(node), since: now, ref };
 }
 
+function noteStored(state: Retention, slot: Slot, stamp: Stamp): void {
+  if (order(state, stamp, slot) !== 0) Object.assign(slot, { stamp, sure: null });
+}
+
 /** An item has arrived. If the certificate could be either active or dormant, both activations are acceptable. */
 function maybeAwakens(state: Retention, slot: Slot, now: number, ref: Ref): void {
   const sure = required(state, slot, now);
@@ -86,11 +90,14 @@ function tooFewSites({ nodes, retention }: Retention, node: NodeId, { key, sites
   );
 }
 
-export const certificatesAreKept = property<Retention>({
-  id: staysDeleted.id,
-  rule: staysDeleted.rule,
-  source: staysDeleted.source,
-  lecture: staysDeleted.lecture,
+const kept: Property<Retention, CertificateTypes> = {
+  id: 'certificates-kept',
+  class: 'safety',
+  rule:
+    'A certificate has r distinct retention sites, and a site keeps each certificate, with its latest activation, ' +
+    'for its full lifetime, even across crashes.',
+  source: 'Demers et al. 1987, §2 and §2.1',
+  lecture: 'death-certificates',
   cause:
     'A certificate is discarded too early; or the same retention site is drawn twice; ' +
     'or a new activation timestamp is not written to `storage`; or the certificate does not awaken; ' +
@@ -98,7 +105,12 @@ export const certificatesAreKept = property<Retention>({
   kind: 'always',
   goal: 'an obsolete item reaches a site that has its certificate',
   exercised: ({ exercised }) => exercised,
-  initial: ({ nodes, options }) => ({ ...sharedOptions({ nodes, options }), nodes, slots: {}, exercised: false }),
+  initial: ({ nodes, options }) => ({
+    ...sharedOptions({ nodes, options }),
+    nodes,
+    slots: Object.fromEntries(nodes.map((node) => [node, table()])),
+    exercised: false,
+  }),
   on: {
     request(state, fact) {
       const change = changeOf(fact.request, fact);
@@ -129,10 +141,10 @@ export const certificatesAreKept = property<Retention>({
         const sure = required(state, slotOf(state, fact.node, key), now);
         // A site may answer a message before it merges that message's entries.
         if (sure === null || sure.since === now || activated >= sure.activated - grace) continue;
-        // A certificate that was never dormant could not awaken. `certificates-expire` reports that mistake.
+        // A certificate that was never dormant could not awaken. `certificates-on-time` reports that mistake.
         if (sure.awakened && now > activated + state.tau1 + grace) continue;
-        const because = `${had(fact.node, key, sure)}, but sends one that was activated at ${Math.floor(activated)} ms.`;
-        return new Violation(because, sure.ref, fact.ref);
+        const sends = `sends one that was activated at ${Math.floor(activated)} ms`;
+        return new Violation(`${had(fact.node, key, sure)}, but ${sends}.`, sure.ref, fact.ref);
       }
       return state;
     },
@@ -142,7 +154,35 @@ export const certificatesAreKept = property<Retention>({
       const sure = required(state, slot, at / 1000);
       if (sure !== null && order(state, output.stamp, slot) < 0)
         return new Violation(`${had(node, output.key, sure)}, but stores the older ${named(output)}.`, sure.ref, ref);
-      if (order(state, output.stamp, slot) !== 0) Object.assign(slot, { stamp: output.stamp, sure: null });
+      noteStored(state, slot, output.stamp);
+      return state;
+    },
+  },
+};
+
+export const certificatesAreKept = property(kept);
+
+/** The same rule, for worlds without obsolete items. */
+export const certificatesAreSent = property<Retention>({
+  ...kept,
+  kind: 'always',
+  goal: 'a site sends an active certificate',
+  exercised: ({ slots }) => Object.values(slots).some((site) => Object.values(site).some(({ sure }) => sure !== null)),
+});
+
+/** The status counts the certificates that the site must have. */
+export const certificatesAreCounted = property<Retention>({
+  ...kept,
+  ...ruleOf(accurateReports),
+  cause: kept.cause,
+  on: {
+    ...kept.on,
+    send(state, fact) {
+      for (const sent of entriesOf(fact.message)) sees(state, sent, fact);
+      return state;
+    },
+    output(state, { node, value: output }) {
+      if (output.type === 'stored') noteStored(state, slotOf(state, node, output.key), output.stamp);
       return state;
     },
     status(state, { node, after, at, ref }) {
@@ -162,12 +202,4 @@ export const certificatesAreKept = property<Retention>({
       return state;
     },
   },
-});
-
-/** The same rule, for worlds without obsolete items. */
-export const certificatesAreSent = property<Retention>({
-  ...certificatesAreKept,
-  kind: 'always',
-  goal: 'a site sends an active certificate',
-  exercised: ({ slots }) => Object.values(slots).some((site) => Object.values(site).some(({ sure }) => sure !== null)),
 });

@@ -4,7 +4,11 @@ import type { RumourOptions } from '../../messages.ts';
 import { type RumourTypes, rumours } from './protocols.ts';
 import { hop, period, rounds, sites, update } from './worlds.ts';
 
-const tables = { source: 'Demers et al. 1987, §1.4, Tables 1 to 3', lecture: 'residue-traffic-and-delay' };
+const tables = {
+  class: 'result',
+  source: 'Demers et al. 1987, §1.4, Tables 1 to 3',
+  lecture: 'residue-traffic-and-delay',
+} as const;
 
 export const residue: Rule = {
   ...tables,

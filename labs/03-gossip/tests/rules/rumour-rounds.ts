@@ -1,19 +1,28 @@
 /** Part C: the state that the per-cycle rules track for each site, each rumour that it knows, and the current cycle. */
 import { type Facts, type NodeId, type PropertyContext, type Ref, sharedOptions } from '#course';
-import type { Entry, RumourMessage, RumourOptions } from '../../messages.ts';
+import type { Entry, RumourMessage, RumourOptions, Stamp } from '../../messages.ts';
+import { isSame, table } from './entries.ts';
 import type { RumourTypes } from './protocols.ts';
 
-export interface Known {
-  readonly key: string;
-  /** The cycle in which this site stored it. */
+/** When something happened at a site: in which of its cycles, and at what time in µs. */
+export interface Moment {
   readonly cycle: number;
+  readonly at: number;
+}
+
+/** The entry that a site has for a key, and the moment at which it stored it. */
+export interface Known extends Moment {
+  readonly key: string;
+  readonly stamp: Stamp;
   readonly ref: Ref;
+  /** It may or may not be hot, because it may have come by anti-entropy, or the site has crashed. */
+  isOpen: boolean;
   /** Unnecessary contacts in a row, in the order in which answers arrived. In the blind forms, all contacts. */
   unnecessary: number;
   /** It was hot when the current cycle started. */
   owed: boolean;
-  /** The site that it was sent to in this cycle. */
-  told: NodeId | null;
+  /** The sites that it was sent to in this cycle. */
+  told: NodeId[];
   /** The last answer or, until there is one, the event that stored it. */
   heard: Ref;
   /** Whether any contact in the current cycle was useful, or null if the site knows of no contact. */
@@ -30,12 +39,19 @@ export interface SiteState {
   cycle: number;
   /** The last cycle in which anti-entropy brought entries. */
   exchanged?: number;
+  /** When it last started after a crash. */
+  restarted?: Moment;
+  /** The keys that its current handler may store. */
+  handling: readonly string[];
+  /** The keys that it may have stored without an output, because of a crash. */
+  readonly unsure: { [key: string]: true };
+  /** The sites that have asked for rumours in this cycle. */
+  askers: NodeId[];
   /** This cycle's partner. */
   partner: NodeId | null;
   /** The keys that its status lists as hot, or null before its first status. */
   hot: readonly string[] | null;
-  /** By key, stamp time and site. */
-  readonly known: { [name: string]: Known };
+  readonly known: { [key: string]: Known };
   /** Rumours that arrived in this cycle, by sender and name; `given`: how many answers. */
   arrived: { [what: string]: Arrived };
 }
@@ -77,30 +93,61 @@ export const limits = ({ lose: { by, k } }: RumourOptions): readonly [may: numbe
 export const rounds = {
   source: 'Demers et al. 1987, §1.4',
   lecture: 'rumour-mongering',
+  class: 'convention',
   kind: 'always',
   exercised: ({ exercised }: Rounds): boolean => exercised,
   initial: ({ nodes, options }: Pick<PropertyContext<RumourTypes>, 'nodes' | 'options'>): Rounds => ({
     options: sharedOptions({ nodes, options }),
     sites: Object.fromEntries(
-      nodes.map((node) => [node, { cycle: 0, partner: null, hot: null, known: {}, arrived: {} }]),
+      nodes.map((node) => [
+        node,
+        { cycle: 0, handling: [], unsure: table(), askers: [], partner: null, hot: null, known: table(), arrived: {} },
+      ]),
     ),
     exercised: false,
     wasKnown: false,
   }),
 } as const;
 
+/** Whether the moment may lie in the site's current cycle. If it has its own timer, only the time can tell. */
+export const isRecent = ({ options }: Rounds, site: SiteState, moment: Moment | undefined, at: number): boolean =>
+  moment?.cycle === site.cycle && (options.cycles === 'world' || at - moment.at < 2500 * options.period);
+
+/** Undefined if the site has another entry for the key, or none. */
+export function knownOf({ known }: SiteState, { key, stamp }: Pick<Entry, 'key' | 'stamp'>): Known | undefined {
+  const mine = known[key];
+  return mine !== undefined && isSame(mine.stamp, stamp) ? mine : undefined;
+}
+
+/** A site that crashes may forget which rumours are hot, and what it had when the cycle started. */
+export const restarts = {
+  crash(state: Rounds, fact: Facts['crash']): Rounds {
+    const site = siteOf(state, fact);
+    for (const known of Object.values(site.known)) known.isOpen = true;
+    for (const key of site.handling) site.unsure[key] = true;
+    site.arrived = {};
+    return state;
+  },
+  boot(state: Rounds, fact: Facts['boot']): Rounds {
+    const site = siteOf(state, fact);
+    if (fact.boot > 1) site.restarted = { cycle: site.cycle, at: fact.at };
+    return state;
+  },
+};
+
 export function stored(state: Rounds, fact: Facts<RumourTypes>['output']): Rounds {
-  const output = fact.value;
-  if (output.type !== 'stored') return state;
-  const { cycle, known } = siteOf(state, fact);
-  const { ref } = fact;
-  known[nameOf(output)] ??= {
-    key: output.key,
-    cycle,
-    ref,
+  const { value: output, at, ref } = fact;
+  const site = siteOf(state, fact);
+  if (output.type !== 'stored' || knownOf(site, output) !== undefined) return state;
+  const { key, stamp } = output;
+  const { cycle } = site;
+  delete site.unsure[key];
+  site.known[key] = {
+    ...{ key, stamp, cycle, at, ref },
+    isOpen: site.exchanged === cycle || site.restarted?.cycle === cycle,
     unnecessary: 0,
     owed: false,
-    told: null,
+    told: [],
     heard: ref,
     useful: null,
     uselessCycles: 0,
@@ -113,9 +160,10 @@ export function stored(state: Rounds, fact: Facts<RumourTypes>['output']): Round
 export function answered(state: Rounds, fact: Facts<RumourTypes>['deliver']): Rounds {
   const { message } = fact;
   for (const answer of message.type === 'feedback' && state.options.lose.feedback ? message.entries : []) {
-    const known = siteOf(state, fact).known[nameOf(answer)];
+    const known = knownOf(siteOf(state, fact), answer);
     if (known === undefined) continue;
-    known.unnecessary = answer.needed ? 0 : known.unnecessary + 1;
+    // In push, a second answer in one cycle is a duplicate.
+    if (known.useful === null) known.unnecessary = answer.needed ? 0 : known.unnecessary + 1;
     known.useful ||= answer.needed;
     known.heard = fact.ref;
   }

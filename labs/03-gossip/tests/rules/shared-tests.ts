@@ -1,18 +1,26 @@
 /** Parameterised tests, used by both the public and the hidden suite. */
 
-import { type Draw, type Scenario, type Storm, textsOf, within } from '#course';
+import { type Draw, type Scenario, type Storm, textsOf, unscored, within } from '#course';
 import type { Exchange, RumourOptions } from '../../messages.ts';
-import { certificatesExpire } from './certificates.ts';
+import { certificatesOnTime } from './certificates.ts';
 import { converges, reinstatedSurvives, staysDeleted } from './convergence.ts';
-import { databaseRules, stampsRise } from './database.ts';
-import { promises } from './domain.ts';
+import { databaseRules, stampsInOrder, stampsRise } from './database.ts';
+import { exchangeForms, promises } from './domain.ts';
 import { checksumFirst } from './exchanges.ts';
 import { nothingInvented } from './origins.ts';
 import { partB, partC, partD } from './protocols.ts';
-import { hotRumoursAreTold, interestIsLost, neededBeforeTheCycle } from './rumour-mongering.ts';
+import { accurateReports, equalSums } from './reports.ts';
+import { neededBeforeTheCycle } from './rumour-answers.ts';
+import { rumourCycles } from './rumour-cycles.ts';
+import { hotRumoursAreTold, interestIsLost } from './rumour-liveness.ts';
 import * as worlds from './worlds.ts';
 
 const two = ['n2', 'n10'] as const;
+
+export const databaseConventions = [stampsInOrder, accurateReports];
+export const rumourRules = [hotRumoursAreTold, interestIsLost, neededBeforeTheCycle, rumourCycles];
+/** A deletion reaches every site, and lasts. */
+export const deletionRules = [converges, staysDeleted];
 
 /**
  * Two sites receive the same 40 entries, with fairly long keys, in different orders. After that they have nothing more
@@ -46,13 +54,14 @@ interface Crowd extends Pick<Storm, 'id' | 'title'> {
 export const exchangeStorm = ({ sites, updates, crashes, partitions, seeds, ...about }: Crowd): Storm =>
   partB.storm({
     ...about,
-    properties: [...databaseRules, converges],
+    properties: [...databaseRules, ...databaseConventions, converges, equalSums],
+    features: [...exchangeForms, 'timer cycles'],
     seeds,
     world(draw) {
       const nodes = worlds.crowd(draw, ...sites);
       const keys = worlds.someKeys(draw);
       const period = within(draw, promises.period, 'period');
-      const exchange = draw.pick(['push', 'pull', 'push-pull'], 'exchange');
+      const exchange = draw.pick(exchangeForms, 'exchange');
       const plan = {
         nodes: worlds.withClocks(draw, worlds.sites(nodes, { exchange, cycles: 'timer', period })),
         requests: worlds.updates(draw, nodes, keys, updates, 24 * period),
@@ -74,12 +83,8 @@ interface RoundsStorm extends Pick<Storm, 'id' | 'title'> {
 export const roundsStorm = ({ exchanges, sites, seeds, ...about }: RoundsStorm): Storm =>
   partC.storm({
     ...about,
-    properties: [
-      ...databaseRules,
-      neededBeforeTheCycle,
-      hotRumoursAreTold,
-      ...(exchanges[0] === 'push' ? [interestIsLost] : []),
-    ],
+    properties: [...databaseRules, ...rumourRules],
+    features: [...exchanges, 'world cycles', 'blind', 'coin'],
     seeds,
     world(draw) {
       const nodes = worlds.crowd(draw, ...sites);
@@ -124,7 +129,7 @@ export function whileAway(away: number): Scenario {
   return partD.scenario({
     id: `deleted-while-away-${away}`,
     title: `an item is deleted while a site is down for ${away} ms, within τ₁`,
-    properties: [staysDeleted, reinstatedSurvives, certificatesExpire],
+    properties: [...deletionRules, reinstatedSurvives, certificatesOnTime],
     ownRule: staysDeleted,
     world: worlds.calm(
       two,
@@ -157,7 +162,11 @@ export function certificateStorm(id: string, [from, to]: readonly [number, numbe
       `usually ${from} to ${to} sites update and delete the same keys; crashes, partitions, loss; ` +
       'then a long quiet period',
     // A site that has forgotten a deletion may go back to an older item.
-    properties: [nothingInvented, stampsRise, staysDeleted, reinstatedSurvives, certificatesExpire],
+    properties: [
+      ...[nothingInvented, stampsRise, ...deletionRules, unscored(reinstatedSurvives)],
+      ...[certificatesOnTime, accurateReports, equalSums],
+    ],
+    features: [...exchangeForms, 'timer cycles', 'retention sites'],
     seeds,
     world(draw) {
       const nodes = worlds.crowd(draw, from, to);
@@ -168,7 +177,7 @@ export function certificateStorm(id: string, [from, to]: readonly [number, numbe
       const tau1 = draw.pick([50, 60], 'tau1') * period;
       const tau2 = draw.pick([10, 60], 'tau2') * period;
       const options = {
-        exchange: draw.pick(['push', 'pull', 'push-pull'], 'exchange'),
+        exchange: draw.pick(exchangeForms, 'exchange'),
         cycles: 'timer',
         period,
         tau1,

@@ -36,14 +36,17 @@ export function crowd(draw: Draw, from: number, to: number): NodeId[] {
   const { sites, ids } = promises;
   const count = size < 0.05 ? sites.from : size < 0.17 ? sites.to : draw.integer(from, to, 'size');
   const drawn = textsOf(draw, ids, count, (place) => `n${place + 1}`, 'ids');
-  // Shuffled, so that they are in neither string order nor numeric order.
-  return drawn.sort((a, b) => draw.chance('place', a) - draw.chance('place', b));
+  return shuffled(draw, drawn);
 }
 
-/** A few keys or, in one run in eight, the maximum. */
+/** In neither string order nor numeric order. */
+export const shuffled = (draw: Draw, ids: readonly NodeId[], ...key: readonly number[]): NodeId[] =>
+  [...ids].sort((a, b) => draw.chance('place', a, ...key) - draw.chance('place', b, ...key));
+
+/** A few keys or, in one run in eight, forty. */
 export function someKeys(draw: Draw): string[] {
   const { manyKeys, keys } = promises;
-  const count = draw.chance('keys') < 0.12 ? manyKeys.to : draw.integer(manyKeys.from, 4, 'keys');
+  const count = draw.chance('keys') < 0.12 ? 40 : draw.integer(manyKeys.from, 4, 'keys');
   return textsOf(draw, keys, count, (place) => `k${place}`, 'keys');
 }
 
@@ -220,6 +223,9 @@ export const period = 100;
 
 /** A cycle has at most three messages in a row: pull, rumours, feedback. */
 export const hop = (cycle: number) => [cycle / 100, cycle / 4] as const;
+
+/** A network in which only anti-entropy can spread an update. */
+export const rumoursLost = { delay: 5, filters: [{ type: 'rumours', then: { kind: 'drop' } }] } as const;
 
 /** Push, feedback, counter, as in the paper's Table 1; the world starts the cycles. */
 export const table1 = (k: number, changes: Partial<RumourOptions> = {}): RumourOptions => ({

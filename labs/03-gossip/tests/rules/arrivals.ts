@@ -1,0 +1,46 @@
+/** Mail and rumours may come only once, so a site cannot afford to ignore them. Contents come again. */
+import { type NodeId, type Ref, type Rule, typed, Violation } from '#course';
+import { entriesOf, named, ruleOf, show, type Told, table } from './entries.ts';
+import type { GossipTypes } from './protocols.ts';
+
+/** How long a site may take to store what has arrived, in µs. */
+const delayMax = 10_000;
+
+interface Arrivals {
+  /** By site and key: the latest entry that has arrived. */
+  readonly sites: { readonly [site: NodeId]: { [key: string]: Told & { readonly at: number; readonly ref: Ref } } };
+  exercised: boolean;
+}
+
+/** The argument is the liveness rule that depends on this. */
+export const newsIsStored = (rule: Rule) =>
+  typed<GossipTypes>().property<Arrivals>({
+    ...ruleOf(rule),
+    kind: 'always',
+    goal: 'a site answers a get for a key that it has been sent',
+    exercised: ({ exercised }) => exercised,
+    initial: ({ nodes }) => ({ sites: Object.fromEntries(nodes.map((node) => [node, table()])), exercised: false }),
+    on: {
+      deliver(state, { node, message, at, ref }) {
+        const site = state.sites[node] ?? {};
+        for (const entry of message.type === 'contents' ? [] : entriesOf(message))
+          if (entry.stamp.time > (site[entry.key]?.stamp.time ?? -1)) site[entry.key] = { ...entry, at, ref };
+        return state;
+      },
+      crash(state, { node, at }) {
+        const site = state.sites[node] ?? {};
+        for (const arrived of Object.values(site)) if (at - arrived.at <= delayMax) delete site[arrived.key];
+        return state;
+      },
+      output(state, { node, value: output, at, ref }) {
+        if (output.type !== 'value') return state;
+        const arrived = state.sites[node]?.[output.key];
+        if (arrived === undefined || at - arrived.at <= delayMax) return state;
+        state.exercised = true;
+        if ((output.stamp?.time ?? -1) >= arrived.stamp.time) return state;
+        const has = `${named(output)}${output.stamp === null ? '' : ` with stamp ${show(output.stamp)}`}`;
+        const because = `${node} received ${named(arrived)} with stamp ${show(arrived.stamp)}, but now has ${has}.`;
+        return new Violation(because, arrived.ref, ref);
+      },
+    },
+  });

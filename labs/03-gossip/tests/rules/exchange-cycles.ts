@@ -1,0 +1,115 @@
+/** How often sites start an exchange, and with whom: in part B, and behind the rumours of part C. */
+import { eventOf, type NodeId, type Ref, type Rule, sharedOptions, typed, Violation } from '#course';
+import { ruleOf, table } from './entries.ts';
+import type { CycleTypes } from './protocols.ts';
+
+interface Beginnings {
+  /** The number of cycles from one exchange to the next. */
+  readonly every: number;
+  /** The length of a cycle in ms if sites have timers, or null if the world starts the cycles. */
+  readonly period: number | null;
+  readonly sites: { readonly [site: NodeId]: Beginning };
+  exercised: boolean;
+}
+
+interface Beginning {
+  cycles: number;
+  begun: number;
+  /** When it last started an exchange, in cycles. `ref` is that send. */
+  last: number;
+  ref: Ref;
+  /** Sends in this event do not start an exchange: they answer a message or announce an update. */
+  event: number;
+  readonly partners: { [site: NodeId]: true };
+}
+
+/** After this many exchanges, a site that chooses at random has contacted each of three others. */
+const many = 50;
+
+/** How many cycles have elapsed. */
+const cyclesAt = ({ period }: Beginnings, { cycles }: Beginning, at: number): number =>
+  period === null ? cycles : at / 1000 / period;
+
+const often = (every: number) => (every === 1 ? 'in every cycle' : `every ${every} cycles`);
+
+/**
+ * For worlds without crashes. Any unprompted message starts an exchange, unless it is a rumour or an answer to one.
+ * `isExact`: whether it checks the rate and the partners, or only that the exchanges do not stop.
+ */
+const beginnings = (rule: Rule, isExact: boolean) =>
+  typed<CycleTypes>().property<Beginnings>({
+    ...ruleOf(rule),
+    kind: 'always',
+    goal: 'a site starts two exchanges',
+    exercised: ({ exercised }) => exercised,
+    initial({ nodes, options }) {
+      const { antiEntropy, cycles, period } = sharedOptions({ nodes, options });
+      const site = (): Beginning => ({ cycles: 0, begun: 0, last: 0, ref: 0, event: -1, partners: table() });
+      return {
+        every: antiEntropy ?? 1,
+        period: cycles === 'timer' ? period : null,
+        sites: Object.fromEntries(nodes.map((node) => [node, site()])),
+        exercised: false,
+      };
+    },
+    on: {
+      request(state, { node, request, at, ref }) {
+        const site = state.sites[node] as Beginning; // nodes of the plan
+        const idle = cyclesAt(state, site, at) - site.last;
+        // A timer may be reset a little early or late.
+        const most = isExact ? 1.25 * state.every + 0.75 : 20 * state.every;
+        if (idle > most && Object.keys(state.sites).length > 1) {
+          const because =
+            `${node} has not started an exchange for ${Math.floor(idle)} cycles; ` +
+            `it should start one ${often(state.every)}.`;
+          return new Violation(because, site.ref, ref);
+        }
+        if (request.type === 'cycle') site.cycles++;
+        else site.event = eventOf(ref);
+        return state;
+      },
+      deliver(state, { node, ref }) {
+        (state.sites[node] as Beginning).event = eventOf(ref);
+        return state;
+      },
+      send(state, { node, to, message, at, ref }) {
+        const site = state.sites[node] as Beginning;
+        const { type } = message;
+        if (site.event === eventOf(ref) || type === 'rumours' || type === 'feedback') return state;
+        const now = cyclesAt(state, site, at);
+        const before = site.ref;
+        site.event = eventOf(ref);
+        site.begun++;
+        site.last = now;
+        site.ref = ref;
+        site.partners[to] = true;
+        state.exercised ||= site.begun > 1;
+        const left = Object.keys(state.sites).find((it) => it !== node && site.partners[it] !== true);
+        const because =
+          site.begun > 2 + (1.2 * now) / state.every
+            ? `${node} has started ${site.begun} exchanges in ${Math.floor(now)} cycles; ` +
+              `it should start one ${often(state.every)}.`
+            : site.begun >= many && left !== undefined
+              ? `${node} has started ${site.begun} exchanges, but none with ${left}.`
+              : undefined;
+        return because === undefined || !isExact ? state : new Violation(because, before, ref);
+      },
+    },
+  });
+
+/** The argument is the liveness rule that depends on the exchanges. */
+export const exchangesContinue = (rule: Rule) => beginnings(rule, false);
+
+export const regularExchanges = beginnings(
+  {
+    id: 'regular-exchanges',
+    class: 'cost',
+    rule:
+      'A site starts one exchange in each cycle (in part C, every `antiEntropy` cycles), and keeps returning to ' +
+      'every other site.',
+    source: 'Demers et al. 1987, §1.3: every site regularly chooses another site at random',
+    cause: 'The timer ignores `period`, or is reset by other events; or some sites are never chosen.',
+    lecture: 'anti-entropy',
+  },
+  true,
+);

@@ -1,0 +1,105 @@
+/** Part C: the feedback that a site gives. */
+import { type Facts, typed, Violation } from '#course';
+import type { Entry } from '../../messages.ts';
+import { entriesOf, isSame } from './entries.ts';
+import type { RumourTypes } from './protocols.ts';
+import {
+  isCycle,
+  isRecent,
+  nameOf,
+  type Rounds,
+  restarts,
+  rounds,
+  rumoursOf,
+  siteOf,
+  stored,
+} from './rumour-rounds.ts';
+
+const { property } = typed<RumourTypes>();
+
+/** The true answer to a rumour, or null if either is acceptable. */
+function answerTo(state: Rounds, { key, stamp }: Entry, fact: Facts<RumourTypes>['deliver']): boolean | null {
+  const site = siteOf(state, fact);
+  const mine = site.known[key];
+  if (site.unsure[key] || isRecent(state, site, site.restarted, fact.at)) return null;
+  if (mine === undefined || stamp.time > mine.stamp.time) return true;
+  const isMine = isSame(stamp, mine.stamp);
+  if (!isRecent(state, site, mine, fact.at)) return isMine || stamp.time < mine.stamp.time ? false : null;
+  // The handout allows either answer for an entry that anti-entropy has just delivered. A site's own update comes back
+  // within the same cycle only if another site spread it too early.
+  const isOpen = site.exchanged === site.cycle || stamp.site === fact.node || state.options.cycles === 'timer';
+  return isMine && !isOpen ? true : null;
+}
+
+export const neededBeforeTheCycle = property<Rounds>({
+  ...rounds,
+  id: 'needed-before-the-cycle',
+  rule:
+    'Each rumour that arrives is answered once, before the next cycle. ' +
+    'It was needed if the receiver did not have it when this cycle started.',
+  source: `${rounds.source}: feedback; all contacts of a cycle count as simultaneous`,
+  cause:
+    'The answer is based on the current copy, but if two sites bring the same news in one cycle, both were ' +
+    'needed. Or an answer is missing or sent twice.',
+  goal: 'two sites bring the same news to a third in one cycle',
+  on: {
+    ...restarts,
+    output: stored,
+    deliver(state, fact) {
+      const site = siteOf(state, fact);
+      const { arrived, cycle, known } = site;
+      if (fact.message.type === 'contents') site.exchanged = cycle;
+      site.handling = entriesOf(fact.message).map(({ key }) => key);
+      for (const entry of rumoursOf(fact.message)) {
+        const answer = answerTo(state, entry, fact);
+        state.wasKnown ||= answer === false;
+        if (known[entry.key] !== undefined && answer) state.exercised = true;
+        const what = `${fact.from} ${nameOf(entry)}`;
+        // In push-pull two sites may choose each other. The rumour then arrives with both contacts, and one answer is
+        // enough.
+        const { times = 0, given = 0, needed: before } = arrived[what] ?? {};
+        const needed = given < times && before !== answer ? null : answer;
+        arrived[what] = { from: fact.from, key: entry.key, ref: fact.ref, needed, times: times + 1, given };
+      }
+      return state;
+    },
+    send(state, fact) {
+      const { node, to, ref, message } = fact;
+      if (message.type !== 'feedback') return state;
+      if (message.entries.length === 0)
+        return new Violation(`${node} sends ${to} a feedback message with no entries.`, ref, ref);
+      for (const answer of message.entries) {
+        const rumour = siteOf(state, fact).arrived[`${to} ${nameOf(answer)}`];
+        const said = `${node} tells ${to} that ${answer.key} was ${answer.needed ? 'needed' : 'not needed'}`;
+        if (rumour === undefined || rumour.given === rumour.times)
+          return new Violation(`${said}, but it had no such rumour from ${to} to answer.`, ref, ref);
+        const had = rumour.needed ? 'did not have it' : 'had it';
+        if (rumour.needed === !answer.needed)
+          return new Violation(`${said}, but it ${had} when this cycle started.`, rumour.ref, ref);
+        rumour.given++;
+      }
+      return state;
+    },
+    request(state, fact) {
+      const site = siteOf(state, fact);
+      site.handling = fact.request.type === 'update' ? [fact.request.key] : [];
+      if (!isCycle(fact)) return state;
+      const unanswered = state.options.lose.feedback && Object.values(site.arrived).find(({ given }) => given === 0);
+      if (unanswered) {
+        const { from, key, ref } = unanswered;
+        return new Violation(`${fact.node} never told ${from} whether ${key} was needed.`, ref, fact.ref);
+      }
+      site.arrived = {};
+      site.cycle++;
+      return state;
+    },
+  },
+});
+
+/** The same rule, for worlds of two sites. */
+export const notNeededLater = property<Rounds>({
+  ...neededBeforeTheCycle,
+  kind: 'always',
+  goal: 'a rumour reaches a site that already had it before the cycle',
+  exercised: ({ wasKnown }) => wasKnown,
+});

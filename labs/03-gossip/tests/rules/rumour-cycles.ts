@@ -1,0 +1,167 @@
+/** Part C: what a site tells in each cycle, and when exactly it loses interest. Judges only worlds of rounds. */
+import { type NodeId, typed, Violation } from '#course';
+import type { RumourOptions } from '../../messages.ts';
+import type { RumourTypes } from './protocols.ts';
+import {
+  answered,
+  isCycle,
+  type Known,
+  knownOf,
+  limits,
+  type Rounds,
+  restarts,
+  rounds,
+  type SiteState,
+  siteOf,
+  stored,
+} from './rumour-rounds.ts';
+
+const { property } = typed<RumourTypes>();
+
+/** For push, at the end of a cycle: checks what the site sent, and its status. */
+function pushed(node: NodeId, known: Known, { hot }: SiteState, options: RumourOptions) {
+  const { key, unnecessary } = known;
+  const isTold = known.told.length > 0;
+  const [may, must] = limits(options);
+  known.cooling ||= unnecessary >= may;
+  known.useful = null;
+  if (known.owed && !isTold) {
+    const contacts = options.lose.feedback ? 'unnecessary contacts in a row' : 'contacts';
+    return (
+      `${node} did not spread ${key} in the last cycle, though it was hot; ${contacts}: ` +
+      `${unnecessary}, and interest is lost after ${may}.`
+    );
+  }
+  if (hot?.includes(key) === false && isTold && unnecessary < may)
+    return (
+      `${node} spread ${key} in the last cycle and has not lost interest in it, but its status does not ` +
+      'list it as hot.'
+    );
+  if (hot?.includes(key) === true && !isTold && unnecessary >= must)
+    return `${node} has lost interest in ${key} and no longer spreads it, but its status lists it as hot.`;
+  return undefined;
+}
+
+/**
+ * For pull and push-pull, at the end of a cycle. A site does not control how many contacts a cycle has, and their
+ * answers count as one. Only answers that arrived count, since the site cannot know about lost ones. In worlds of
+ * rounds the rest all arrive before the next cycle, so every design has the same count when that cycle starts.
+ */
+function pulled(node: NodeId, known: Known, { cycle, hot, askers }: SiteState, options: RumourOptions) {
+  const { key, lost } = known;
+  const { feedback } = options.lose;
+  const [may, must] = limits(options);
+  const useful = feedback ? known.useful : known.told.length === 0 ? null : false;
+  if (useful !== null) known.uselessCycles = useful ? 0 : known.uselessCycles + 1;
+  known.useful = null;
+  known.lost ||= known.uselessCycles >= must;
+  known.cooling ||= known.uselessCycles >= may;
+  if (known.owed && !known.cooling) {
+    const left = askers.find((asker) => !known.told.includes(asker));
+    if (left !== undefined) return `${left} asked ${node} for rumours, but was not told ${key}, though it was hot.`;
+    if (options.exchange === 'push-pull' && known.told.length === 0)
+      return `${node} did not spread ${key} in the last cycle, though it was hot.`;
+  }
+  // A design need not list a rumour as hot in the cycle in which it arrived.
+  const listed = known.cycle < cycle ? hot?.includes(key) : undefined;
+  const wrong =
+    listed === false && !known.cooling
+      ? `does not list ${key} as hot`
+      : listed === true && lost
+        ? `lists ${key} as hot a cycle after it lost interest`
+        : undefined;
+  if (wrong === undefined) return undefined;
+  const contacts = feedback ? 'only unnecessary contacts' : 'contacts';
+  return (
+    `${node}'s status ${wrong}; cycles in a row with ${contacts}: ${known.uselessCycles}, and interest is lost ` +
+    `after ${may}. All contacts of one cycle count as one${feedback ? ', useful if any was' : ''}.`
+  );
+}
+
+export const rumourCycles = property<Rounds>({
+  ...rounds,
+  id: 'rumour-cycles',
+  rule:
+    'A site tells all its hot rumours to one partner per cycle (push), and to each site that asks (pull), from the ' +
+    'cycle after they arrived until `lose` says that it loses interest. It sends `rumours` with no entries only to ' +
+    'ask. Its status lists what is hot. In the blind forms, no site sends `feedback`.',
+  source: `${rounds.source}: an infected site chooses another at random, and sends it the update`,
+  cause:
+    'Interest is lost too early or too late (in pull, the answers in one cycle count as one contact); ' +
+    'or a cold rumour becomes hot again when other sites send it; or a new rumour is not made hot, or is passed ' +
+    'on immediately; or a site has more than one partner, or can choose itself.',
+  goal: 'a site spreads two hot rumours in one cycle',
+  on: {
+    ...restarts,
+    output: stored,
+    deliver(state, fact) {
+      const site = siteOf(state, fact);
+      if (fact.message.type === 'contents') site.exchanged = site.cycle;
+      if (fact.message.type === 'rumours' && fact.message.pull) site.askers.push(fact.from);
+      return answered(state, fact);
+    },
+    status(state, fact) {
+      siteOf(state, fact).hot = fact.after.hot;
+      return state;
+    },
+    send(state, fact) {
+      const { node, to, ref } = fact;
+      const { exchange, lose } = state.options;
+      const push = exchange === 'push';
+      const site = siteOf(state, fact);
+      const { message } = fact;
+      if (message.type === 'feedback' && !lose.feedback)
+        return new Violation(`${node} sends feedback to ${to}, but with feedback: false no site may do so.`, ref, ref);
+      if (message.type !== 'rumours') return state;
+      if (message.entries.length === 0 && (push || !message.pull))
+        return new Violation(
+          `${node} sends ${to} a rumours message with no entries, which is only allowed as a pull request.`,
+          ref,
+          ref,
+        );
+      if (state.options.cycles === 'timer') return state;
+      const [, must] = limits(state.options);
+      for (const entry of message.entries) {
+        const known = knownOf(site, entry);
+        if (known === undefined || known.isOpen) continue;
+        const { key, unnecessary } = known;
+        const [told] = known.told;
+        const violation = (because: string) => new Violation(because, known.ref, ref);
+        // The site that made an update may send it to a site that pulls in the same cycle.
+        if (known.cycle === site.cycle && (push || entry.stamp.site !== node))
+          return violation(`${node} spreads ${key} in the cycle in which it arrived.`);
+        if (push && told !== undefined)
+          return violation(`${node} sends ${key} to ${to}, but has already sent it to ${told} in the same cycle.`);
+        if (push && site.partner !== null && site.partner !== to)
+          return violation(`${node} sends rumours to ${site.partner} and to ${to} in one cycle.`);
+        if (push && unnecessary >= must) {
+          const were = lose.feedback ? 'were unnecessary' : 'used up its limit';
+          return violation(`${node} spreads ${key} again; its last ${unnecessary} contacts ${were}, and k is ${must}.`);
+        }
+        if (!lose.feedback) known.unnecessary++;
+        known.told.push(to);
+        site.partner = to;
+      }
+      state.exercised ||= Object.values(site.known).filter(({ told }) => told.length > 0).length > 1;
+      return state;
+    },
+    request(state, fact) {
+      if (!isCycle(fact)) return state;
+      const { options } = state;
+      const push = options.exchange === 'push';
+      const site = siteOf(state, fact);
+      const isAlone = Object.keys(state.sites).length === 1; // shrinking may remove the other sites
+      for (const known of Object.values(site.known)) {
+        if (known.isOpen) continue;
+        const because = (push ? pushed : pulled)(fact.node, known, site, options);
+        if (because !== undefined) return new Violation(because, push ? known.ref : known.heard, fact.ref);
+        known.told = [];
+        known.owed = !isAlone && !known.cooling;
+      }
+      site.partner = null;
+      site.askers = [];
+      site.cycle++;
+      return state;
+    },
+  },
+});

@@ -1,0 +1,164 @@
+/**
+ * Part C: a rumour starts to spread, and it stops. These rules leave a site plenty of time, because `rumour-cycles`
+ * judges the exact cycle. They count periods of time, so they also hold for sites with their own timers.
+ */
+import { entry, type Facts, type NodeId, type Ref, sharedOptions, typed, Violation } from '#course';
+import type { RumourOptions } from '../../messages.ts';
+import { table } from './entries.ts';
+import type { RumourTypes } from './protocols.ts';
+import { isCycle, limits, nameOf, rumoursOf } from './rumour-rounds.ts';
+
+const { property } = typed<RumourTypes>();
+
+const about = { class: 'liveness', kind: 'always', lecture: 'rumour-mongering' } as const;
+
+/** Counts the periods in which something has happened. */
+interface Periods {
+  count: number;
+  last: number;
+}
+
+const none = (): Periods => ({ count: 0, last: -1 });
+
+function countIn(periods: Periods, { period }: RumourOptions, at: number): number {
+  const current = Math.floor(at / 1000 / period);
+  if (current !== periods.last) periods.count++;
+  periods.last = current;
+  return periods.count;
+}
+
+interface Teller {
+  /** Whether what the current handler stores becomes hot. */
+  isHot: boolean;
+  /** By key: the output that stored a rumour which the site has never told. */
+  readonly untold: { [key: string]: Ref };
+  /** When it could have told one of these, but told nothing. A site that is busy with other rumours is not to blame. */
+  silent: Periods;
+}
+
+interface Telling {
+  readonly options: RumourOptions;
+  readonly isAlone: boolean;
+  readonly sites: { [site: NodeId]: Teller };
+  exercised: boolean;
+}
+
+const silentMax = 6;
+
+const tellerOf = ({ sites }: Telling, { node }: { readonly node: NodeId }): Teller =>
+  sites[node] ?? entry(sites, node, { isHot: false, untold: table(), silent: none() });
+
+/** The site has a chance to tell its rumours. */
+function offer(state: Telling, fact: Pick<Facts['request'], 'node' | 'at' | 'ref'>): Telling | Violation {
+  const site = tellerOf(state, fact);
+  const [key] = Object.keys(site.untold);
+  if (key === undefined || state.isAlone || countIn(site.silent, state.options, fact.at) <= silentMax) return state;
+  const because = `${fact.node} has never told the new rumour ${key}, and has told nothing for ${silentMax} cycles.`;
+  return new Violation(because, site.untold[key] ?? fact.ref, fact.ref);
+}
+
+const pushesOnTimer = ({ exchange, cycles }: RumourOptions): boolean => exchange !== 'pull' && cycles === 'timer';
+
+export const hotRumoursAreTold = property<Telling>({
+  ...about,
+  id: 'hot-rumours-are-told',
+  rule: 'A site stores every rumour that is news, and eventually tells it, like its own updates, to another site.',
+  source: 'Demers et al. 1987, §1.4: an infected site chooses another at random, and sends it the update',
+  cause: 'A new rumour is not made hot; or some hot rumours are dropped; or a site that asks gets no answer.',
+  goal: 'a site tells a rumour that it has heard from another',
+  exercised: ({ exercised }) => exercised,
+  initial: (context) => ({
+    options: sharedOptions(context),
+    isAlone: context.nodes.length === 1,
+    sites: table(),
+    exercised: false,
+  }),
+  on: {
+    request(state, fact) {
+      tellerOf(state, fact).isHot = fact.request.type === 'update';
+      const pushes = isCycle(fact) ? state.options.exchange !== 'pull' : pushesOnTimer(state.options);
+      return pushes ? offer(state, fact) : state;
+    },
+    deliver(state, fact) {
+      const { message } = fact;
+      tellerOf(state, fact).isHot = message.type === 'rumours';
+      return (message.type === 'rumours' && message.pull) || pushesOnTimer(state.options) ? offer(state, fact) : state;
+    },
+    output(state, fact) {
+      if (fact.value.type !== 'stored') return state;
+      const site = tellerOf(state, fact);
+      if (site.isHot) site.untold[fact.value.key] ??= fact.ref;
+      else {
+        delete site.untold[fact.value.key];
+        site.silent = none();
+      }
+      return state;
+    },
+    send(state, fact) {
+      const site = tellerOf(state, fact);
+      for (const { key, stamp } of rumoursOf(fact.message)) {
+        delete site.untold[key];
+        site.silent = none();
+        state.exercised ||= stamp.site !== fact.node;
+      }
+      return state;
+    },
+    crash(state, { node }) {
+      delete state.sites[node];
+      return state;
+    },
+  },
+});
+
+interface Interest {
+  readonly options: RumourOptions;
+  /** By site and rumour: its periods in a row with unnecessary contacts or, if blind, with any contacts. */
+  readonly sites: { [site: NodeId]: { [name: string]: Periods & { readonly ref: Ref } } };
+  exercised: boolean;
+}
+
+const contactsOf = ({ sites }: Interest, node: NodeId) => sites[node] ?? entry(sites, node, {});
+
+function noteContact(state: Interest, name: string, { node, at, ref }: Facts['send' | 'deliver']): void {
+  const count = countIn(entry(contactsOf(state, node), name, { ...none(), ref }), state.options, at);
+  state.exercised ||= count >= limits(state.options)[1];
+}
+
+/** A coin can keep a rumour hot for any number of cycles, so only the statistical tests judge it, unless k is 1. */
+export const interestIsLost = property<Interest>({
+  ...about,
+  id: 'interest-is-lost',
+  rule: 'A site eventually stops spreading a rumour whose contacts are all unnecessary or, if blind, any rumour.',
+  source: 'Demers et al. 1987, §1.4: counter',
+  cause: 'Answers are not counted; or a rumour becomes hot again whenever another site sends it.',
+  goal: 'a site has k unnecessary contacts in a row or, if blind, k contacts',
+  exercised: ({ exercised }) => exercised,
+  initial: (context) => ({ options: sharedOptions(context), sites: table(), exercised: false }),
+  on: {
+    deliver(state, fact) {
+      const { message } = fact;
+      for (const answer of message.type === 'feedback' && state.options.lose.feedback ? message.entries : []) {
+        if (answer.needed) delete contactsOf(state, fact.node)[nameOf(answer)];
+        else noteContact(state, nameOf(answer), fact);
+      }
+      return state;
+    },
+    send(state, fact) {
+      const { feedback, k } = state.options.lose;
+      const most = 2 * limits(state.options)[1] + 10;
+      for (const rumour of rumoursOf(fact.message)) {
+        if (!feedback) noteContact(state, nameOf(rumour), fact);
+        const contacts = contactsOf(state, fact.node)[nameOf(rumour)];
+        if (contacts === undefined || contacts.count <= most) continue;
+        const cycles = `${contacts.count} cycles with ${feedback ? 'only unnecessary contacts' : 'contacts'}`;
+        const because = `${fact.node} still spreads ${rumour.key} after ${cycles}, although k is ${k}.`;
+        return new Violation(because, contacts.ref, fact.ref);
+      }
+      return state;
+    },
+    crash(state, { node }) {
+      delete state.sites[node];
+      return state;
+    },
+  },
+});

@@ -1,0 +1,42 @@
+/** Worlds in which the test plays some of the sites (`../scripted.ts`). */
+import { type AnyProperty, type Json, type NodeId, type NodePlan, unscored } from '#course';
+import type { Entry, MailMessage, RumourMessage } from '../../messages.ts';
+import { isScripted } from './protocols.ts';
+import type { Requests } from './worlds.ts';
+
+export const mixedSites = (ids: readonly NodeId[], options: Json = {}): NodePlan[] =>
+  ids.map((id) => ({ id, role: isScripted(id) ? 'scripted' : 'site', options }));
+
+export const sends = (
+  at: number,
+  node: NodeId,
+  to: NodeId,
+  message: MailMessage | RumourMessage,
+): Requests[number] => ({
+  at,
+  node,
+  request: { type: 'send', to, message },
+});
+
+/** The site will tell these entries to any site that asks for rumours. */
+export const hasHot = (at: number, node: NodeId, entries: Entry[]): Requests[number] => ({
+  at,
+  node,
+  request: { type: 'hot', entries },
+});
+
+/** The same rule, which sees nothing of what happens at scripted sites. */
+export const ofOwnSites = (rule: AnyProperty): AnyProperty => ({
+  ...rule,
+  on: Object.fromEntries(
+    Object.entries(rule.on).map(([kind, step]) => [
+      kind,
+      // Each step receives only facts of its own kind.
+      (state: unknown, fact: { readonly node: NodeId }) => (isScripted(fact.node) ? state : step(state, fact as never)),
+    ]),
+  ),
+});
+
+/** A correct design may ignore much of what scripted sites send, so most of their tests look only for violations. */
+export const unscoredOfOwnSites = (...rules: readonly AnyProperty[]): AnyProperty[] =>
+  rules.map((rule) => unscored(ofOwnSites(rule)));
