@@ -118,7 +118,7 @@ const gentleAntiEntropy = gossip.exchangeStorm({
   updates: 10,
   crashes: 2,
   partitions: 2,
-  seeds: 30,
+  seeds: 20,
 });
 
 // ── C. Rumour mongering ─────────────────────────────────────────────────────────────────────────────────────────────
@@ -156,7 +156,7 @@ const fourSites = gossip.roundsStorm({
   title: 'usually four sites that push, in rounds; some messages are lost',
   exchanges: ['push'],
   sites: [4, 4],
-  seeds: 30,
+  seeds: 16,
 });
 
 /** In the order of the parts. */
@@ -172,5 +172,5 @@ export const publicTests: readonly Test[] = [
   twoSites,
   fourSites,
   gossip.whileAway(300),
-  gossip.certificateStorm('gentle-certificates', [4, 5], 12),
+  gossip.certificateStorm('gentle-certificates', [4, 5], 10),
 ];

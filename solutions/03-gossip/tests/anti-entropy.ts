@@ -155,16 +155,23 @@ const neverChosen = statisticalTest({
     },
     workload: gossip.rounds(crowd, { most: many }),
   }),
-  ownRule: gossip.regularExchanges,
-  reference: { mean: 0.27, tolerance: 3, runs: 20_000, atMost: true },
-  unit: 'sites that a site never chooses, on average',
   fold: {
     initial: () => new Set<string>(),
-    on: {
-      send: (chosen: Set<string>, { node, to }: Facts['send']) => chosen.add(`${node} ${to}`),
-    },
-    metric: (chosen: Set<string>) => crowd.length - 1 - chosen.size / crowd.length,
+    on: { send: (chosen: Set<string>, { node, to }: Facts['send']) => chosen.add(`${node} ${to}`) },
   },
+  metrics: [
+    {
+      unit: 'sites that a site never chooses, on average',
+      of: (chosen: Set<string>) => crowd.length - 1 - chosen.size / crowd.length,
+      held: { rule: gossip.regularExchanges, reference: { mean: 0.27, tolerance: 3, runs: 20_000, atMost: true } },
+    },
+    {
+      // In push, nothing can ever reach such a site.
+      unit: 'sites that no site ever chooses',
+      of: (chosen: Set<string>) => crowd.filter((to) => !crowd.some((node) => chosen.has(`${node} ${to}`))).length,
+      held: { rule: gossip.converges, reference: { mean: 0, tolerance: 0.5, runs: 20_000, atMost: true } },
+    },
+  ],
 });
 
 const alike = ['user/1', 'User/1', 'user/1 ', 'user'];

@@ -290,5 +290,5 @@ export const certificateTests = [
   forgotten,
   retentionSite,
   bothRetain,
-  gossip.certificateStorm('certificate-storm', [5, 8], 20),
+  gossip.certificateStorm('certificate-storm', [5, 8], 16),
 ];

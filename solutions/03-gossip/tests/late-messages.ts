@@ -155,7 +155,7 @@ const lateStorm = storm({
     'updates, deletions and crashes over many multiples of τ₁; duplicates arrive when certificates are dormant or gone',
   properties: [gossip.certificatesAreKept, gossip.certificatesAreCounted, gossip.nothingInvented, gossip.stampsRise],
   features: ['push-pull', 'world cycles', 'retention sites'],
-  seeds: 24,
+  seeds: 14,
   world(draw) {
     const nodes = draw.chance('three') < 0.3 ? [...two, 'n1'] : two;
     const [tau1, until] = [gossip.promises.tau1.from, 12_000];

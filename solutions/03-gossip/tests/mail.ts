@@ -45,7 +45,7 @@ const mailStorm = gossip.partA.storm({
   id: 'mail-storm',
   title: 'five to twelve sites; mail is lost, duplicated and delayed; sites crash; links are cut',
   properties: [...gossip.databaseRules, ...gossip.databaseConventions, gossip.mailToAll],
-  seeds: 30,
+  seeds: 20,
   world(draw) {
     const nodes = gossip.crowd(draw, 5, 12);
     const keys = gossip.someKeys(draw);

@@ -7,7 +7,7 @@ const { promises } = gossip;
 export const scriptedIds = (count: number): NodeId[] => Array.from({ length: count }, (_, i) => `p${i + 1}`);
 
 /** Whether this run has many keys. It then has few events, because a handler's time grows with the copy. */
-export const isLarge = (draw: Draw): boolean => draw.chance('large') < 0.1;
+export const isLarge = (draw: Draw): boolean => draw.chance('large') < 0.15;
 
 /** Some keys are folders of others, and in some runs two long keys differ only at their ends. */
 export function keysOf(draw: Draw, count: number): string[] {

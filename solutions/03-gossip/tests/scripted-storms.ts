@@ -66,7 +66,7 @@ const contents = gossip.scriptedB.storm({
     const peers = scriptedIds(draw.integer(1, 2, 'peers'));
     const exchange = draw.pick(gossip.exchangeForms, 'exchange');
     const keys = keysOf(draw, isLarge(draw) ? draw.integer(101, 140, 'keys') : draw.integer(1, 6, 'keys'));
-    const times = instants(draw, isLarge(draw) ? 12 : 140, 3);
+    const times = instants(draw, isLarge(draw) ? 12 : 175, 3);
     const history = historyOf(draw, peers, keys, Math.max(keys.length + 10, times.length / 2));
     const requests = times.flatMap((at, i) => {
       const [site, kind] = [draw.pick(two, 'site', i), draw.chance('kind', i)];
@@ -74,7 +74,9 @@ const contents = gossip.scriptedB.storm({
       if (kind < 0.5) return requestOf(draw, at, site, draw.pick(keys, 'key', i), i);
       const entries = batchOf(draw, history, (i + 1) / times.length, i);
       const reply = exchange === 'push-pull' && draw.chance('reply', i) < 0.5;
-      return [gossip.sends(at, draw.pick(peers, 'peer', i), site, { type: 'contents', entries, reply })];
+      // Only an exchange can bring a large copy to the second site.
+      const to = isLarge(draw) ? two[0] : site;
+      return [gossip.sends(at, draw.pick(peers, 'peer', i), to, { type: 'contents', entries, reply })];
     });
     const some = [0, 1].map((i) => draw.pick(keys, 'changed', i));
     const changes = some.map((key, i) => {

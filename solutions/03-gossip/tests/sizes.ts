@@ -1,5 +1,5 @@
 /** Lab 03, hidden: the largest copies, messages, stamps, keys and values. */
-import { type Json, type testsOf, unscored } from '#course';
+import { type AnyProperty, type Json, type testsOf, unscored } from '#course';
 import * as gossip from '#lab/03-gossip';
 import { reconciled, reconciledWithin, turn, two } from './reconciled.ts';
 
@@ -53,7 +53,7 @@ const fullMailbox = gossip.scriptedA.scenario({
       faults: restart(30),
       until: 50,
     },
-    workload: gossip.owed(gossip.askAll(40, [own], keys)),
+    workload: gossip.owed(gossip.askAll(40, [own], [...keys.filter((_, i) => i % 9 === 1), ...ends])),
   },
   script: [],
 });
@@ -82,7 +82,7 @@ interface Copies {
 /** One site restarts with a large copy, and only exchanges can bring it to the other. */
 function copies(
   tests: ReturnType<typeof testsOf>,
-  rules: typeof anyCopy,
+  rules: readonly AnyProperty[],
   { options, requests, changed, ...about }: Copies,
 ) {
   const updates = changed.map((key, i) => [gossip.update(0, two[i % 2] ?? own, key, 'new', `change-${i}`)]);

@@ -23,8 +23,8 @@ export const newsIsStored = (rule: Rule) =>
     on: {
       deliver(state, { node, message, at, ref }) {
         const site = state.sites[node] ?? {};
-        for (const entry of message.type === 'contents' ? [] : entriesOf(message))
-          if (entry.stamp.time > (site[entry.key]?.stamp.time ?? -1)) site[entry.key] = { ...entry, at, ref };
+        for (const { key, value, stamp } of message.type === 'contents' ? [] : entriesOf(message))
+          if (stamp.time > (site[key]?.stamp.time ?? -1)) site[key] = { key, value, stamp, at, ref };
         return state;
       },
       crash(state, { node, at }) {

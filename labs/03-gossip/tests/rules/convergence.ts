@@ -31,6 +31,8 @@ interface Ending {
    * taken effect unseen.
    */
   readonly cutOff: { [where: string]: true };
+  /** By key and site: it has stored a certificate with a stamp that no deletion had. */
+  readonly restamped: { [where: string]: true };
   /** By site and id: the changes that it has yet to report as done. */
   readonly owed: { [site: NodeId]: { [id: string]: Change } };
 }
@@ -42,6 +44,7 @@ const fold = {
     answers: Object.fromEntries(nodes.map((node) => [node, table()])),
     deletions: table(),
     cutOff: table(),
+    restamped: table(),
     owed: Object.fromEntries(nodes.map((node) => [node, table()])),
   }),
   on: {
@@ -74,7 +77,11 @@ const fold = {
         if (answer && (output.type === 'value' ? answer.id === output.id : answer.told !== undefined))
           site[output.key] = { id: answer.id, told: told === undefined || told.value === null ? null : told, ref };
       }
-      if (told === undefined || !wasAsked(state, told)) return state;
+      if (told === undefined) return state;
+      if (!wasAsked(state, told)) {
+        state.restamped[`${told.key} ${node}`] = true;
+        return state;
+      }
       delete state.cutOff[`${told.key} ${node}`];
       noteLatest(state, node, told, output.type === 'updated');
       return state;
@@ -89,7 +96,7 @@ function noteLatest({ latest }: Ending, node: NodeId, told: Told, isRequested: b
   if (told.stamp.time < time) return;
   if (told.stamp.time > time) rivals.length = 0;
   const same = rivals.find(({ stamp }) => isSame(stamp, told.stamp));
-  if (same === undefined) rivals.push({ ...told, sites: [node] });
+  if (same === undefined) rivals.push({ key: told.key, value: told.value, stamp: told.stamp, sites: [node] });
   else if (!same.sites.includes(node)) same.sites.push(node);
   if (same !== undefined && isRequested) Object.assign(same, told);
 }
@@ -162,11 +169,13 @@ const ending = (about: Rule) =>
     shownBy: (state) => behind(state)?.ref,
   });
 
-/** No site that has had the latest deletion, or the latest update, goes back on it for good. */
+/** No site that has had the latest deletion, or the latest update, goes back on it for good, or shuts it out. */
 function lasting(change: 'a deletion' | 'an update', about: Rule) {
   const covered = (state: Ending) =>
-    outcomesOf(state).filter(
-      ({ node, last }) => (last.value === null) === (change === 'a deletion') && last.sites.includes(node),
+    outcomesOf(state).filter(({ node, last }) =>
+      last.value === null
+        ? change === 'a deletion' && last.sites.includes(node)
+        : change === 'an update' && (last.sites.includes(node) || state.restamped[`${last.key} ${node}`]),
     );
   return property<Ending>({
     ...about,

@@ -26,6 +26,8 @@ interface Held extends Told {
   readonly ref: Ref;
 }
 
+const heldOf = ({ key, value, stamp }: Told, ref: Ref): Held => ({ key, value, stamp, ref });
+
 interface Copies {
   readonly nodes: readonly NodeId[];
   /** By site and key. */
@@ -102,7 +104,7 @@ export const nothingRolledBack = property<Outputs>({
 function advance(state: Outputs, told: Told, { node, ref, value: output }: Output): Outputs | Violation {
   const site = state.held[node] ?? {};
   const held = site[told.key];
-  site[told.key] = { ...told, ref };
+  site[told.key] = heldOf(told, ref);
   if (held === undefined || (isSame(told.stamp, held.stamp) && told.value === held.value)) return state;
   const [old, now] = [show(held.stamp), show(told.stamp)];
   const violation = (rest: string, before = held.ref) => {
@@ -165,7 +167,7 @@ export const stampsRise = property<Stamps>({
       const own = told.stamp.site === node && change?.key === told.key && change.value === told.value;
       if (own && held !== undefined && held.stamp.site !== node) state.replaced = true;
       const violation = usedTwice(state, told, fact) ?? (own ? notLater(state, told, fact) : undefined);
-      site[told.key] = { ...told, ref };
+      site[told.key] = heldOf(told, ref);
       return violation ?? state;
     },
   },
@@ -221,7 +223,7 @@ export const stampsInOrder = property<Order>({
       }
       const site = state.held[node] ?? {};
       const held = site[output.key];
-      site[output.key] = { ...output, ref };
+      site[output.key] = heldOf(output, ref);
       state.replaced ||= held !== undefined;
       if (held?.stamp.time !== stamp.time || compare(stamp, held.stamp, state.nodes) >= 0) return state;
       const because =

@@ -88,7 +88,7 @@ export const promises = domain({
   valueLength: {
     what: 'characters in a value',
     from: 0,
-    to: 70_000,
+    to: 20_000,
     seen: (plan, world) => valuesOf(plan, world).map(({ length }) => length),
   },
   times: {

@@ -15,7 +15,9 @@ interface Copy {
   /** By key: the stamp of the item in the last output, or null for no item, and the number of crashes until then. */
   readonly held: { [key: string]: { readonly stamp: string | null; readonly crashes: number } };
   /** Undefined while the site is down. Only part D counts certificates, and part A has no sums. */
-  status?: Partial<CertificateStatus> & { readonly ref: Ref };
+  status: Partial<CertificateStatus> | undefined;
+  /** Where its status last changed. */
+  ref: Ref;
 }
 
 interface Asked {
@@ -42,7 +44,9 @@ const copies = {
   goal: 'a site counts an item',
   exercised: ({ sites }: Reports) => Object.values(sites).some(({ status }) => (status?.items ?? 0) > 0),
   initial: ({ nodes }: { readonly nodes: readonly NodeId[] }): Reports => ({
-    sites: Object.fromEntries(nodes.map((node) => [node, { node, crashes: 0, held: table() }])),
+    sites: Object.fromEntries(
+      nodes.map((node) => [node, { node, crashes: 0, held: table(), status: undefined, ref: 0 }]),
+    ),
     keys: table(),
     hasDeletions: false,
     owed: table(),
@@ -68,13 +72,15 @@ const copies = {
       return state;
     },
     status(state: Reports, fact: Fact<'status'>): Reports {
-      siteOf(state, fact).status = { ...fact.after, ref: fact.ref };
+      const site = siteOf(state, fact);
+      site.status = fact.after;
+      site.ref = fact.ref;
       return state;
     },
     crash(state: Reports, fact: Fact<'crash'>): Reports {
       const site = siteOf(state, fact);
       site.crashes++;
-      delete site.status;
+      site.status = undefined;
       return state;
     },
   },
@@ -118,7 +124,7 @@ function miscounted({ keys, hasDeletions }: Reports, site: Copy): Violation | un
   if (least <= status.items && status.items <= most) return undefined;
   const count = least === most ? least : `${least} to ${most}`;
   const because = `${node}'s status says items: ${status.items}, but its outputs show ${count}.`;
-  return new Violation(because, status.ref, status.ref);
+  return new Violation(because, site.ref, site.ref);
 }
 
 export const accurateReports = property<Reports>({
@@ -163,7 +169,7 @@ export const equalSums = property<Reports>({
       if (other.status?.sum === status.sum) continue;
       const sums = `${other.status?.sum} and ${status.sum}`;
       const because = `${other.node} and ${node} end up with the same stamps, but their sums differ: ${sums}.`;
-      return new Violation(because, other.status?.ref ?? status.ref, status.ref);
+      return new Violation(because, other.ref, site.ref);
     }
     return undefined;
   },

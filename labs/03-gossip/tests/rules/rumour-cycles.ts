@@ -155,7 +155,7 @@ export const rumourCycles = property<Rounds>({
         if (known.isOpen) continue;
         const because = (push ? pushed : pulled)(fact.node, known, site, options);
         if (because !== undefined) return new Violation(because, push ? known.ref : known.heard, fact.ref);
-        known.told = [];
+        if (known.told.length > 0) known.told = [];
         known.owed = !isAlone && !known.cooling;
       }
       site.partner = null;

@@ -120,7 +120,7 @@ interface Interest {
 const contactsOf = ({ sites }: Interest, node: NodeId) => sites[node] ?? entry(sites, node, {});
 
 function noteContact(state: Interest, name: string, { node, at, ref }: Facts['send' | 'deliver']): void {
-  const count = countIn(entry(contactsOf(state, node), name, { ...none(), ref }), state.options, at);
+  const count = countIn(entry(contactsOf(state, node), name, { count: 0, last: -1, ref }), state.options, at);
   state.exercised ||= count >= limits(state.options)[1];
 }
 

@@ -143,7 +143,11 @@ export function stored(state: Rounds, fact: Facts<RumourTypes>['output']): Round
   const { cycle } = site;
   delete site.unsure[key];
   site.known[key] = {
-    ...{ key, stamp, cycle, at, ref },
+    key,
+    stamp,
+    cycle,
+    at,
+    ref,
     isOpen: site.exchanged === cycle || site.restarted?.cycle === cycle,
     unnecessary: 0,
     owed: false,

@@ -43,6 +43,7 @@ export class DeathCertificates extends Site<
       return;
     }
     for (const entry of message.entries) this.take(entry);
+    this.sort(); // a certificate may have arrived after its τ₁
     if (message.reply) this.send(from, { type: 'contents', entries: this.active, reply: false });
   }
 
