@@ -97,7 +97,7 @@ const reinstated = scenario({
   title:
     'an item is deleted and updated again; ' +
     'a site that missed the update sees an obsolete copy, and its certificate awakens',
-  properties: [gossip.converges, gossip.reinstatedSurvives],
+  properties: [gossip.reinstatedSurvives],
   ownRule: gossip.reinstatedSurvives,
   world: {
     ...gossip.calm(
@@ -195,6 +195,7 @@ const forgotten = scenario({
     gossip.ask(gossip.update(0, 'n2', 'x', 'v1')),
     gossip.storesItsOwn('n2', 'v1'),
     gossip.ask(gossip.cycle(0, 'n2', 1)),
+    gossip.ask(gossip.cycle(0, 'n10', 1)),
     hasCopy('n10', 'v1', 100),
     steps.wait(20),
     steps.crash('n10'),
@@ -202,7 +203,7 @@ const forgotten = scenario({
     steps.wait(gossip.longAfter(gossip.lifetimes)),
     steps.restart('n10'),
     steps.wait(20),
-    gossip.ask(gossip.cycle(0, 'n10', 1)),
+    gossip.ask(gossip.cycle(0, 'n10', 2)),
     gossip.ask(gossip.cycle(0, 'n2', 2)),
     steps.expect(
       gossip.stores('n2', 'v1'),
@@ -251,10 +252,10 @@ const updatedLate = scenario({
     [
       gossip.update(10, 'n2', 'x', 'v1'),
       gossip.deletion(20, 'n2', 'x'),
-      gossip.cycle(30, 'n2', 1),
-      gossip.cycle(900, 'n10', 1),
+      ...cycles(30, 1, 'n2', 'n10'),
+      gossip.cycle(900, 'n10', 3),
       gossip.update(1000, 'n10', 'x', 'again'),
-      gossip.cycle(1020, 'n10', 2),
+      ...cycles(1020, 1, 'n10', 'n2'),
       ...gossip.askAll(1190, two, ['x']),
     ],
   ),

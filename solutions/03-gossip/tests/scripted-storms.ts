@@ -203,7 +203,7 @@ const certificates = gossip.scriptedD.storm({
           ...(isDeletion ? { value: null, activated: at, sites } : { value: someValue(draw, i) }),
         });
       }
-      const place = Math.max(0, known.length - 1 - draw.pick([0, 0, 0, 1, 1, 2], 'version', i));
+      const place = Math.max(0, known.length - 1 - draw.pick([0, 0, 1, 1, 1, 2], 'version', i));
       const entry = known[place] as gossip.Entry; // it has at least one
       const { activated = at, sites = [] } = entry;
       // Another retention site has awakened it, perhaps while it was still active here.

@@ -121,7 +121,7 @@ const inD = [gossip.converges, gossip.staysDeleted, gossip.nothingInvented, goss
 const backed = gossip.table1(1, { antiEntropy: 1 });
 const lasting = { exchange: 'push-pull', tau1: gossip.promises.tau1.to, tau2: 1000, retention: 1 };
 
-/** The rumours come twice in the first cycle, and again when they are old. The scripted site also asks in each cycle. */
+/** The rumours come twice in the first cycle, and again when they are old. The scripted site also asks for them. */
 function manyRumours(exchange: gossip.Exchange) {
   const pull = exchange !== 'push';
   const tells = (n: number, entries: gossip.Entry[]) =>

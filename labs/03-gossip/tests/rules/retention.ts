@@ -78,6 +78,11 @@ function maybeAwakens(state: Retention, slot: Slot, now: number, ref: Ref): void
   slot.latest = now;
 }
 
+/** A certificate has arrived. It must not awaken a dormant one, but that mistake is left to `certificates-on-time`. */
+function maybeRoused(state: Retention, slot: Slot, now: number): void {
+  if (slot.sure === null || !isActive(state, slot.sure.activated, now)) slot.latest = now;
+}
+
 const had = (node: NodeId, key: string, { activated }: NonNullable<Slot['sure']>): string =>
   `${node} should have a death certificate for ${key}, activated at ${Math.floor(activated)} ms`;
 
@@ -120,6 +125,7 @@ const kept: Property<Retention, CertificateTypes> = {
     },
     deliver(state, fact) {
       for (const seen of entriesOf(fact.message)) {
+        if (seen.value === null) maybeRoused(state, slotOf(state, fact.node, seen.key), fact.at / 1000);
         sees(state, seen, fact);
         if (seen.value !== null) maybeAwakens(state, slotOf(state, fact.node, seen.key), fact.at / 1000, fact.ref);
       }

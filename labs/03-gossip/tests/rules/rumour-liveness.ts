@@ -145,7 +145,8 @@ export const interestIsLost = property<Interest>({
     },
     send(state, fact) {
       const { feedback, k } = state.options.lose;
-      const most = 2 * limits(state.options)[1] + 10;
+      // Even a site that tosses a coin instead of counting takes longer only once in 10⁸ times.
+      const most = 20 * limits(state.options)[1] - 8;
       for (const rumour of rumoursOf(fact.message)) {
         if (!feedback) noteContact(state, nameOf(rumour), fact);
         const contacts = contactsOf(state, fact.node)[nameOf(rumour)];
