@@ -2,10 +2,9 @@
 import type { NodeConstructor, NodeId } from '#contract';
 import type { Prune } from '#engine';
 import { property, Violation } from '#engine';
+import { about } from './parts.ts';
 
 type Word = { readonly type: string; readonly n?: number };
-
-import { about } from './parts.ts';
 
 /** Sends itself a note about each request, and passes the notes on to its peer one by one. */
 export function clerk(Node: NodeConstructor) {

@@ -2,10 +2,9 @@
 import type { NodeConstructor, NodeId } from '#contract';
 import type { AnyWorkload } from '#engine';
 import { property, Violation } from '#engine';
+import { about } from './parts.ts';
 
 type Word = { readonly type: string; readonly n?: number };
-
-import { about } from './parts.ts';
 
 const violation = (because: string) => new Violation(because, 0, 0);
 
