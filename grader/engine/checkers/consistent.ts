@@ -65,7 +65,7 @@ function consistent<S, I>(
   definition: Operations<S, I>,
   judge: (history: History<I>) => CheckResult,
 ): Property<Recorded<I>> {
-  const { id, class: kind = 'safety', isGuarantee = false, rule, source, cause, lecture, model } = definition;
+  const { id, class: kind, isGuarantee = false, rule, source, cause, lecture, model } = definition;
   return property<Recorded<I>>({
     kind: 'always',
     id,

@@ -89,7 +89,7 @@ export type RuleClass = (typeof ruleClasses)[number];
 export interface Rule {
   /** Kebab-case; unique in its lab. */
   readonly id: string;
-  readonly class?: RuleClass;
+  readonly class: RuleClass;
   /**
    * For a safety rule: it states what the protocol guarantees to its users. Any other safety rule is a step, and needs
    * a variant that shows how violating it breaks a guarantee.

@@ -140,6 +140,10 @@ export function worstOf(ruleVerdicts: Iterable<RuleVerdict>): RuleVerdict {
   return worst;
 }
 
+/** Combines verdicts on one rule. An exception or a Todo must not hide a violation, or it would lift a safety cap. */
+export const onOneRule = (found: readonly RuleVerdict[]): RuleVerdict =>
+  found.find(({ verdict }) => verdict === 'violated' || verdict === 'remark') ?? worstOf(found);
+
 /** Keyed by rule id. Several properties may judge one rule, and the worst verdict counts. */
 export function byRule(
   properties: readonly AnyProperty[],
@@ -147,7 +151,7 @@ export function byRule(
 ): Map<string, RuleVerdict> {
   const found = new Map<string, RuleVerdict>();
   for (const property of properties)
-    found.set(property.id, worstOf([found.get(property.id) ?? passed, verdictOn(property)]));
+    found.set(property.id, onOneRule([found.get(property.id) ?? passed, verdictOn(property)]));
   return found;
 }
 

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { nearest } from '#engine';
+import { nearest, ruleClasses } from '#engine';
 import type { Domain } from '../course/domain.ts';
 import { CourseError } from '../course/errors.ts';
 import type { Features } from '../course/features.ts';
@@ -103,6 +103,8 @@ function testProblems(test: Test, manifest: Manifest): string[] {
   const part = manifest.parts.find(({ id }) => id === test.part);
   if (part === undefined) return [`test "${test.id}" belongs to part "${test.part}", which does not exist.`];
   for (const rule of rulesOf(test)) {
+    if (!ruleClasses.includes(rule.class))
+      problems.push(`"${rule.id}" needs a \`class\`: one of ${ruleClasses.join(', ')}.`);
     if (!needsPoints(rule) || manifest.parts.some(({ points }) => points[rule.id] !== undefined)) continue;
     const near = nearest(rule.id, Object.keys(part.points));
     const hint = near === undefined ? '' : ` Did you mean "${near}"?`;

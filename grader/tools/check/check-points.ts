@@ -28,7 +28,6 @@ export function weightProblems(manifest: Manifest, tests: readonly Test[], varia
     problems.push(`"${id}" is a cost or convention, so only one part may have points for it.`);
   for (const [id] of paid) {
     const rule = rules.get(id);
-    if (rule?.class === undefined) problems.push(`"${id}" has no class.`);
     if (rule?.class !== 'safety' || rule.isGuarantee) continue;
     if (!variants.some(({ breaks, leadsTo }) => breaks === id && leadsTo !== undefined))
       problems.push(

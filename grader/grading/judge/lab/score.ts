@@ -11,7 +11,7 @@ import type { Manifest } from '../../course/manifest.ts';
 import { basesOf, establishes, partOf, rulesOf } from '../../course/rules-of.ts';
 import type { Rule, Test } from '../../course/suite.ts';
 import type { GradeReport, PartResult, PropertyResult, TestResult } from '../report.ts';
-import { notRun, type RuleVerdict, worstOf } from '../verdict.ts';
+import { notRun, onOneRule, type RuleVerdict } from '../verdict.ts';
 
 /**
  * The result of one test, and its verdict on each rule that it judges, by id. It contains only data, because it is sent
@@ -143,13 +143,12 @@ const verdictIn = ({ judged }: Grading, test: string, rule: string): RuleVerdict
 
 /** `judges`: the tests that decide. `tests`: those that the report lists. */
 function resultOf(grading: Grading, id: string, of: number, judges: string[], tests: string[]): PropertyResult {
-  const { rule, source, class: kind = 'convention' } = ruleOf(grading, id);
+  const { rule, source, class: kind } = ruleOf(grading, id);
   // Ties go to the first, and what a test observed is more informative than another test not having run.
   const found = judges
     .map((test) => verdictIn(grading, test, id))
     .sort((a, b) => Number(a.why === 'not-run') - Number(b.why === 'not-run'));
-  // A Todo or an unusable file in one test must not hide a violation in another, or it would lift the cap.
-  const worst = found.find(({ verdict }) => verdict === 'violated' || verdict === 'remark') ?? worstOf(found);
+  const worst = onOneRule(found);
   return { id, rule, source, class: kind, points: worst.verdict === 'passed' ? of : 0, of, ...worst, tests };
 }
 
