@@ -15,8 +15,8 @@ export const Part = Type.Object(
     /** Bonus parts (★) do not count towards the 100 points. */
     bonus: Type.Optional(Type.Boolean()),
     /**
-     * The earlier parts whose code this part needs. A safety violation in one of them caps this part too. Default: all
-     * earlier parts that are not bonus parts.
+     * The earlier parts whose code or guarantees this part relies on. A safety violation in one of them caps this part
+     * too. Default: all earlier parts that are not bonus parts.
      */
     buildsOn: Type.Optional(Type.Array(PartId, { uniqueItems: true })),
     /** Rule id → points. A rule with 0 points in every part is a remark: a violation is reported, but costs nothing. */
