@@ -1,6 +1,5 @@
 /** Explains why a part has fewer points than its rules add up to (`grading/judge/lab/score.ts`). */
 import type { GradeReport, PartResult, PropertyResult } from '#grading';
-import { pointsOf } from '#grading';
 import { plural } from './style.ts';
 
 type Cap = NonNullable<PartResult['cap']>;
@@ -9,8 +8,12 @@ type Cap = NonNullable<PartResult['cap']>;
 export const isListed = ({ of, verdict }: PropertyResult): boolean =>
   of > 0 || verdict === 'remark' || verdict === 'violated';
 
+/** The part's points before its cap. */
+const uncappedPoints = ({ properties, charges }: PartResult): number =>
+  Math.max(0, properties.reduce((sum, it) => sum + it.points, 0) - charges.reduce((sum, it) => sum + it.of, 0));
+
 /** The points that the cap takes from the part. */
-export const cappedPoints = (part: PartResult): number => pointsOf({ ...part, cap: null }) - part.points;
+export const cappedPoints = (part: PartResult): number => uncappedPoints(part) - part.points;
 
 /** "part A", "parts A, B and C" */
 const partWords = (ids: readonly string[]): string =>
@@ -51,7 +54,7 @@ export function scoreSentences({ parts, asked }: Pick<GradeReport, 'parts' | 'as
   const [only] = asked.part === null ? [] : parts;
   const isOpen = only !== undefined && only.cap === null && only.buildsOn.length > 0 && only.points > 0;
   return [
-    ...capSentences(parts.filter((part) => pointsOf({ ...part, cap: null }) > 0)),
+    ...capSentences(parts.filter((part) => uncappedPoints(part) > 0)),
     ...(isOpen ? [`This assumes that there is no safety violation in ${partWords(only.buildsOn)}.`] : []),
   ];
 }

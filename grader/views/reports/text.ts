@@ -162,7 +162,10 @@ function closing(report: GradeReport, style: Style): string[] {
 const showsMistake = ({ verdict }: TestResult): boolean => verdict === 'violated' || verdict === 'threw';
 
 export const pointsNotJudged = ({ parts }: GradeReport): number =>
-  parts.reduce((sum, part) => sum + pointsOf(part, (rule) => standingOf(rule) === 'not-yet') - part.points, 0);
+  parts.reduce((sum, { properties, points, of, cap }) => {
+    const waiting = properties.reduce((total, it) => total + (standingOf(it) === 'not-yet' ? it.of : 0), 0);
+    return sum + Math.min(waiting, (cap?.points ?? of) - points);
+  }, 0);
 
 /** Omits "0 of 0 points" when only a bonus part was requested. */
 export function scoreWords({

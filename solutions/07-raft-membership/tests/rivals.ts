@@ -66,6 +66,7 @@ const FOUR = raft.change(1, 's1 s2 s3 s4', 's5');
 /** The goal of a stage: this server has won this term, and has then been asked for its change. */
 const asked = (node: string, term: number) =>
   property<'waits' | 'leads' | 'asked'>({
+    class: 'liveness',
     id: `${node}-asked`,
     rule: `${node} wins term ${term}, and is asked for a change.`,
     source: 'the test',

@@ -157,7 +157,10 @@ function judgeWorldTest(job: TestJob, test: WorldTest, runner: Runner): JudgedTe
   const ruleVerdicts = endedEarly && tally.failed > 0 ? deferred(found, ['never-happened'], notJudgedYet()) : found;
   if (test.kind === 'scenario') {
     const shared = ruleVerdicts.get(test.ownRule.id); // it may also be the rule of a property, word for word
-    ruleVerdicts.set(test.ownRule.id, shared === undefined ? tally.onOwnRule() : onOneRule([shared, tally.onOwnRule()]));
+    ruleVerdicts.set(
+      test.ownRule.id,
+      shared === undefined ? tally.onOwnRule() : onOneRule([shared, tally.onOwnRule()]),
+    );
   }
   for (const [id, ruleVerdict] of measured?.ruleVerdicts ?? []) ruleVerdicts.set(id, ruleVerdict);
   const ruleVerdict = worstOf([

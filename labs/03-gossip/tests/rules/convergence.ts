@@ -193,6 +193,7 @@ function lasting(change: 'a deletion' | 'an update', about: Rule) {
 }
 
 export const mailArrives = ending({
+  class: 'liveness',
   id: 'mail-arrives',
   rule:
     'If no mail is lost, every site ends up with the latest entry for every key, however the mail is reordered. ' +
@@ -205,6 +206,7 @@ export const mailArrives = ending({
 });
 
 export const converges = ending({
+  class: 'liveness',
   id: 'converges',
   rule:
     'Once updates stop and the sites can reach each other, every site ends up with the latest entry for every key. ' +
@@ -217,6 +219,7 @@ export const converges = ending({
 });
 
 export const everywhereInTheEnd = ending({
+  class: 'liveness',
   id: 'everywhere-in-the-end',
   rule:
     'With an anti-entropy exchange every `antiEntropy` cycles, an update reaches every site even if its rumour did ' +
@@ -229,6 +232,7 @@ export const everywhereInTheEnd = ending({
 });
 
 export const staysDeleted = lasting('a deletion', {
+  class: 'liveness',
   id: 'stays-deleted',
   rule:
     'An item that was deleted and has not been updated since does not come back for good, if its obsolete copies ' +
@@ -242,6 +246,7 @@ export const staysDeleted = lasting('a deletion', {
 });
 
 export const reinstatedSurvives = lasting('an update', {
+  class: 'liveness',
   id: 'reinstated-survives',
   rule: 'An item that was updated after its last deletion is not cancelled by a certificate.',
   source: 'Demers et al. 1987, §2.2: the activation timestamp',

@@ -1,6 +1,15 @@
 /** What is graded: one protocol for each part, naming the class and the messages that it exchanges. */
-import { type Loose, type NodeId, type Protocol, roleOf, type TSchema, type TypesOf, testsOf } from '#course';
-import { Type, tagged } from '#schemas';
+import {
+  type Loose,
+  type NodeId,
+  type Protocol,
+  roleOf,
+  type TSchema,
+  Type,
+  type TypesOf,
+  tagged,
+  testsOf,
+} from '#course';
 import * as gossip from '../../messages.ts';
 
 const protocol = <Message extends TSchema, Status extends TSchema>(name: string, message: Message, status: Status) => ({
