@@ -1,13 +1,6 @@
 /** Formats a report for the terminal: the score, then the failures worth reading now, then what to do next. */
 
-import {
-  type Counterexample,
-  type GradeReport,
-  type PartResult,
-  pointsOf,
-  type TestResult,
-  type Verdict,
-} from '#grading';
+import type { Counterexample, GradeReport, PartResult, TestResult, Verdict } from '#grading';
 import { gradeCommand, handoutPath, hintCommand, sourceFolder } from './commands.ts';
 import {
   asShown,

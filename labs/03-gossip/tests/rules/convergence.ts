@@ -156,7 +156,7 @@ function unanswered({ nodes, owed, answers }: Ending): string | undefined {
 }
 
 /** Every site gets the latest entry. */
-const ending = (about: Rule) =>
+const ending = (about: Omit<Rule, 'class'>) =>
   property<Ending>({
     ...about,
     ...fold,
@@ -193,7 +193,6 @@ function lasting(change: 'a deletion' | 'an update', about: Rule) {
 }
 
 export const mailArrives = ending({
-  class: 'liveness',
   id: 'mail-arrives',
   rule:
     'If no mail is lost, every site ends up with the latest entry for every key, however the mail is reordered. ' +
@@ -206,7 +205,6 @@ export const mailArrives = ending({
 });
 
 export const converges = ending({
-  class: 'liveness',
   id: 'converges',
   rule:
     'Once updates stop and the sites can reach each other, every site ends up with the latest entry for every key. ' +
@@ -219,7 +217,6 @@ export const converges = ending({
 });
 
 export const everywhereInTheEnd = ending({
-  class: 'liveness',
   id: 'everywhere-in-the-end',
   rule:
     'With an anti-entropy exchange every `antiEntropy` cycles, an update reaches every site even if its rumour did ' +
