@@ -9,6 +9,7 @@ import { jointTests } from './joint.ts';
 import { learnerTests } from './learners.ts';
 import { leavingTests } from './leaving.ts';
 import { mixedTests } from './mixed.ts';
+import { playedTests } from './played/storms.ts';
 import { rivalTests } from './rivals.ts';
 import { snapshotTests } from './snapshots.ts';
 import { transferTests } from './transfers.ts';
@@ -23,4 +24,5 @@ export const hiddenTests: readonly Test[] = [
   ...mixedTests,
   ...jointTests,
   ...snapshotTests,
+  ...playedTests,
 ];

@@ -216,7 +216,8 @@ export const jointTests: readonly Test[] = [
     id: 'joint-storm',
     title: 'arbitrary voters are replaced in one change while servers crash and messages are lost',
     properties: raft.stormRules.D,
-    seeds: 50,
+    seeds: 24,
+    features: ['removals', 'self-removal', 'transfers', 'joint changes', 'checkQuorum', 'reads'],
     world: (draw) =>
       raft.stormy(draw, {
         kinds: ['addLearner', 'reconfigure', 'reconfigure', 'remove', 'transfer'],

@@ -50,6 +50,7 @@ export const mixedTests: readonly Test[] = [
     title: 'your servers and ours are removed, added and made leader while servers crash and messages are lost',
     properties: raft.stormRules.mixed,
     seeds: 30,
+    features: ['promotions', 'removals', 'self-removal', 'transfers', 'checkQuorum', 'reads'],
     world: (draw) =>
       raft.stormy(draw, {
         kinds: ['addLearner', 'promote', 'remove', 'transfer'],

@@ -16,6 +16,8 @@ export * from './latency.ts';
 export * from './leaders.ts';
 export * from './log-rule.ts';
 export * from './parts.ts';
+export * from './played-rival.ts';
+export * from './played-server.ts';
 export * from './played-world.ts';
 export * from './progress.ts';
 export * from './replies.ts';

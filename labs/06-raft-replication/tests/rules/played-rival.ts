@@ -41,6 +41,11 @@ export class Rival {
     return raft.configurationIndexOf(this.server.log) <= this.server.commitIndex;
   }
 
+  /** How far this follower has acknowledged its log. */
+  matchOf(follower: NodeId): number {
+    return this.matches.get(follower) ?? 0;
+  }
+
   append(command: raft.Command): void {
     this.server.log.entries.push({ term: this.term, command });
   }
@@ -62,8 +67,8 @@ export class Rival {
     if (reply.type !== 'appendReply' && reply.type !== 'snapshotReply') return;
     if (reply.type === 'appendReply' && !reply.success) return;
     const index = Math.min(reply.matchIndex, server.lastIndex);
-    this.matches.set(from, Math.max(index, this.matches.get(from) ?? 0));
-    const hasIt = (id: NodeId) => id === server.id || (this.matches.get(id) ?? 0) >= index;
+    this.matches.set(from, Math.max(index, this.matchOf(from)));
+    const hasIt = (id: NodeId) => id === server.id || this.matchOf(id) >= index;
     if (raft.termAt(server.log, index) === term && raft.isQuorum(server.configuration, hasIt))
       server.commitIndex = Math.max(server.commitIndex, index);
   }

@@ -6,9 +6,11 @@
 export * from '#lab/06-raft-replication';
 export * from './answers.ts';
 export * from './changes.ts';
-export { promises } from './domain.ts';
+export * from './deadlines.ts';
+export { type Demand, type Kind, promises } from './domain.ts';
 export * from './in-force.ts';
 export * from './leaving.ts';
+export { anyRequest, knownPart } from './operator.ts';
 export * from './overlap.ts';
 export {
   earlierRules,
@@ -25,7 +27,7 @@ export {
 export * from './property-tests.ts';
 export * from './quorums.ts';
 export * from './recovery.ts';
-export type { MembershipTypes } from './requests.ts';
+export { type MembershipTypes, resultOf, without } from './requests.ts';
 export * from './scripts.ts';
 export * from './transfers.ts';
 export { configuration, machines, stormy } from './worlds.ts';

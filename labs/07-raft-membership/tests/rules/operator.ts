@@ -4,13 +4,11 @@
  */
 import { type Draw, type NodeId, typed, type Workload, type WorkloadStep } from '#course';
 import * as raft from '#lab/06-raft-replication';
+import type { Demand, Kind } from './domain.ts';
 import { INSISTS } from './recovery.ts';
 import { type MembershipTypes, without } from './requests.ts';
 
 const { workload } = typed<MembershipTypes>();
-
-/** `removeOther`: a removal of any server except the one that receives the request. */
-export type Kind = raft.OperatorRequest['type'] | 'removeOther';
 
 interface Setting {
   /** What it asks for until the network heals. */
@@ -24,6 +22,7 @@ interface Setting {
 
 /** This state is mutated in place, so it cannot be used in model checks. */
 export interface Operated {
+  readonly demand: Demand;
   clients: raft.Clients;
   /** The latest configuration that any server has applied, and its index. */
   configuration: raft.Configuration;
@@ -64,6 +63,39 @@ export function isContent(state: Operated): boolean {
   return [...configuration.voters, ...configuration.learners].every((id) => (applied[id] ?? 0) >= last);
 }
 
+/** An incorrect program may name any server. */
+export function knownPart({ voters, next, learners }: raft.Configuration, servers: readonly NodeId[]) {
+  const known = (ids: readonly NodeId[]) => ids.filter((id) => servers.includes(id));
+  return { voters: known(voters), next: next && known(next), learners: known(learners) };
+}
+
+/** A request for `node`, which is usually valid in this configuration. Its draws are keyed by `id`. */
+export function anyRequest(
+  draw: Draw,
+  { kinds, servers, configuration: { voters, learners } }: Pick<Setting, 'kinds' | 'servers' | 'configuration'>,
+  node: NodeId,
+  id: number,
+): Request {
+  const spares = without(servers, ...voters, ...learners);
+  const members = [...voters, ...learners];
+  const fitting = {
+    addLearner: spares,
+    promote: learners,
+    remove: [...members, node],
+    removeOther: voters.length > 2 ? members : learners,
+    transfer: voters,
+    reconfigure: members,
+  };
+  const isWild = draw.chance('wild', id) < 0.1;
+  const possible = kinds.filter((kind) => fitting[kind].length > 0);
+  const kind = draw.pick(isWild || possible.length === 0 ? kinds : possible, 'kind', id);
+  const among = isWild || fitting[kind].length === 0 ? servers : fitting[kind];
+  if (kind === 'reconfigure') return { type: kind, voters: among.filter((it) => draw.chance('stays', id, it) < 0.65) };
+  const server = draw.pick(among, 'server', id);
+  if (kind !== 'removeOther') return { type: kind, server };
+  return { type: server === node ? 'promote' : 'remove', server };
+}
+
 export function withOperator(
   draw: Draw,
   clients: Workload<raft.Clients>,
@@ -72,35 +104,15 @@ export function withOperator(
   type Step = WorkloadStep<Operated>;
   const pace = draw.pick([0.3, 0.6, 1], 'operator') * timeout;
 
-  /** Usually a request that is valid, as far as the operator knows. */
-  function anyRequest({ configuration: { voters, learners }, id }: Operated, node: NodeId): Request {
-    const spares = without(servers, ...voters, ...learners);
-    const members = [...voters, ...learners];
-    const fitting = {
-      addLearner: spares,
-      promote: learners,
-      remove: [...members, node],
-      removeOther: voters.length > 2 ? members : learners,
-      transfer: voters,
-      reconfigure: members,
-    };
-    const isWild = draw.chance('wild', id) < 0.1;
-    const possible = kinds.filter((kind) => fitting[kind].length > 0);
-    const kind = draw.pick(isWild || possible.length === 0 ? kinds : possible, 'kind', id);
-    const among = isWild || fitting[kind].length === 0 ? servers : fitting[kind];
-    if (kind === 'reconfigure')
-      return { type: kind, voters: among.filter((it) => draw.chance('stays', id, it) < 0.65) };
-    const server = draw.pick(among, 'server', id);
-    if (kind !== 'removeOther') return { type: kind, server };
-    return { type: server === node ? 'promote' : 'remove', server };
-  }
-
   function askAround(state: Operated, after: number): Step {
     const chanceOf = (node: NodeId) => (state.leads[node] ? 1 : raft.isVoter(state.configuration, node) ? 0.4 : 0.1);
     const asked = servers.filter((node) => draw.chance('asks', state.rounds, node) < chanceOf(node));
     const times = draw.chance('twice', state.rounds) < 0.3 ? [0, after / 10] : [0];
     const requests = times.flatMap((after) =>
-      asked.map((node) => ({ node, after, request: { ...anyRequest(state, node), id: state.id++ }, optional: true })),
+      asked.map((node) => {
+        const request = anyRequest(draw, { kinds, servers, configuration: state.configuration }, node, state.id);
+        return { node, after, request: { ...request, id: state.id++ }, optional: true };
+      }),
     );
     return { state, requests, wake: [{ after, key: 'operator' }] };
   }
@@ -123,6 +135,7 @@ export function withOperator(
     init() {
       const step = clients.init();
       const state = {
+        demand: { kinds, reads: true, isSteady: false, firstId: 1, burst: 1, changes: 1 },
         clients: step.state,
         configuration,
         index: 0,
@@ -155,12 +168,9 @@ export function withOperator(
       if (value.type !== 'applied' || value.command.type !== 'configuration')
         return fromClients(state, clients.onOutput?.(state.clients, node, value));
       if (value.index <= state.index) return { state };
-      // An incorrect program may name any server.
-      const known = (ids: readonly NodeId[]) => ids.filter((id) => servers.includes(id));
-      const { voters, next, learners } = value.command;
-      state.configuration = { voters: known(voters), next: next && known(next), learners: known(learners) };
+      state.configuration = knownPart(value.command, servers);
       state.index = value.index;
-      return next === null ? insist(state) : { state };
+      return value.command.next === null ? insist(state) : { state };
     },
     onLeftOut: (state, asked) =>
       'id' in asked.request ? { state } : fromClients(state, clients.onLeftOut?.(state.clients, asked)),

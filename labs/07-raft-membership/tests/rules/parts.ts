@@ -35,7 +35,13 @@ const server = roleOf('Server', {
 export const protocol: Protocol = {
   id: 'raft-membership',
   message: raft.RaftMessage,
-  roles: { server, played: roleOf('Scripted', { request: record({ to: Type.String(), message: raft.RaftMessage }) }) },
+  roles: {
+    server,
+    played: roleOf('Scripted', {
+      request: record({ to: Type.String(), message: raft.RaftMessage }),
+      output: raft.RaftMessage,
+    }),
+  },
 };
 
 const mixed = withReference({ ...protocol, id: 'raft-mixed', roles: { server, reference: server } }, 'reference');

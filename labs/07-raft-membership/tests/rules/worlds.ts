@@ -1,8 +1,9 @@
 /** The clusters of lab 06, running on machines that are not all members. */
 import { type Draw, type MessageFilter, maybe, type NodeId, type NodePlan, type PlannedWorld, typed } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { promises } from './domain.ts';
-import { isContent, type Kind, type Operated, withOperator } from './operator.ts';
+import { RECOVERY } from './deadlines.ts';
+import { type Kind, promises } from './domain.ts';
+import { isContent, type Operated, withOperator } from './operator.ts';
 import type { MembershipTypes } from './requests.ts';
 
 const { endsWhen, whereMessage } = typed<MembershipTypes>();
@@ -67,7 +68,7 @@ interface Stormy {
 /**
  * How long the faults last and how long the servers then have to recover, in multiples of the maximum election timeout.
  */
-const TIMEOUTS = [12, 60] as const;
+const TIMEOUTS = [12, RECOVERY] as const;
 
 /** A world for storms: each run has its own machines, configuration, timing and mix of faults. */
 export function stormy(draw: Draw, { kinds, checkQuorum, heals, isMixed = false, ...more }: Stormy): PlannedWorld {
@@ -85,7 +86,7 @@ export function stormy(draw: Draw, { kinds, checkQuorum, heals, isMixed = false,
   const world = raft.stormy(draw, { timeouts: TIMEOUTS, crashes: true, sizes, ours, ...clientMix, ...more });
   const { healAt = 0, up: _, endsWhen: __, ...plan } = world.plan;
   const servers = plan.nodes.map(({ id }) => id);
-  const voters = isMixed ? 3 : Math.min(servers.length, draw.pick([1, 2, 3, 3, 4, 4, promises.voters.to], 'voters'));
+  const voters = isMixed ? 3 : Math.min(servers.length, draw.pick([1, 2, 3, 3, 4, 4, 5], 'voters'));
   const learners = servers.slice(voters, voters + draw.integer(0, 2, 'learners'));
   const first = { voters: servers.slice(0, voters), next: null, learners };
   const nodes = plan.nodes.map((node) => ({

@@ -1,0 +1,137 @@
+/**
+ * The handout's deadlines, as properties that a storm can check. Each allows the longest time that applies to any of
+ * its cases; the scenarios check the exact limits. Each takes the rule that a violation counts against.
+ */
+import { type NodeId, type Ref, type Rule, typed, Violation } from '#course';
+import * as raft from '#lab/06-raft-replication';
+import { isLeaving } from './quorums.ts';
+import { describeRequest, leaderRule, type MembershipTypes, statusIn } from './requests.ts';
+
+const { property } = typed<MembershipTypes>();
+
+export const outsiderStandsInTime = (rule: Rule) =>
+  raft.handlerRule({
+    ...rule,
+    goal: 'an outsider starts an election',
+    readsLog: true,
+    /** The last handler that gave it a reason to wait. */
+    memory: (boot): raft.Moment => boot,
+    judge(handler, server) {
+      const { node, before, after, ref } = handler;
+      const { configuration, commitIndex } = statusIn(before);
+      const since = server.memory;
+      const isOwed =
+        before.role !== 'leader' && !raft.isVoter(configuration, node) && isLeaving(node, server.log, commitIndex);
+      if (!isOwed || before.term !== after.term || raft.hearsLeader(handler) || raft.grantsVote(handler)) {
+        server.memory = handler;
+        return isOwed && raft.beginsTerm(handler);
+      }
+      if (!raft.isOverdue(2 * server.options.electionTimeoutMax, since, handler, server)) return false;
+      const because =
+        `${node} does not know whether its removal is committed, and has heard from no leader for ` +
+        `${raft.elapsed(since, handler)}. It does not stand for election.`;
+      return new Violation(because, since.ref, ref);
+    },
+  });
+
+/** A leader may choose the order of its open requests, so any answer counts. */
+export const openRequestsAnswered = (rule: Rule) =>
+  leaderRule({
+    ...rule,
+    goal: 'a leader answers the operator',
+    /** Since when it could have worked on an open request. */
+    memory: (): { since: raft.Moment | null } => ({ since: null }),
+    output({ value }, { memory }) {
+      if ('id' in value) memory.since = null;
+      return value.type === 'changed';
+    },
+    append({ configuration }, { memory }) {
+      if (configuration !== undefined) memory.since = null;
+    },
+    handled(handler, { log, office, options, memory }) {
+      const { node, after, ref } = handler;
+      const { configuration, commitIndex } = statusIn(after);
+      const isFree =
+        after.role === 'leader' &&
+        office.open.size > 0 &&
+        configuration.next === null &&
+        configuration.voters.includes(node) &&
+        raft.termAt(log, commitIndex) === after.term &&
+        raft.configurationIndexOf(log) <= commitIndex;
+      const since = isFree ? (memory.since ?? handler) : null;
+      memory.since = since;
+      const limit = Math.max(3 * options.electionTimeoutMax, 12 * options.heartbeatInterval);
+      if (since === null || !raft.isOverdue(limit, since, handler, { options, resumed: office.resumed })) return false;
+      const because =
+        `${node} has committed its configuration and an entry from its term, but has answered no open request for ` +
+        `${raft.elapsed(since, handler)}: ${[...office.open.values()].slice(0, 3).map(describeRequest).join(', ')}.`;
+      return new Violation(because, since.ref, ref);
+    },
+  });
+
+/** How long a healthy cluster may take to serve a request that is retried, in multiples of electionTimeoutMax. */
+export const RECOVERY = 60;
+
+type Sender = 'command' | 'read' | 'operator';
+
+interface Serving {
+  /** In µs. */
+  readonly patience: number;
+  isHealed: boolean;
+  /** A leader that is a voter. */
+  leader: NodeId | null;
+  /** The first request of each kind since the last success. */
+  readonly waiting: Map<Sender, { readonly at: number; readonly ref: Ref }>;
+  exercised: boolean;
+}
+
+function served(state: Serving, sender: Sender): Serving {
+  if (state.waiting.delete(sender)) state.exercised = true;
+  return state;
+}
+
+/** For worlds with one judged server, in which every other server answers promptly once the network has healed. */
+export const leaderServes = (rule: Rule) =>
+  property<Serving>({
+    ...rule,
+    kind: 'always',
+    goal: 'a leader serves a request after the network has healed',
+    exercised: ({ exercised }) => exercised,
+    initial: (context) => ({
+      patience:
+        1000 * RECOVERY * Math.max(...context.nodes.map((id) => raft.optionsOf(context, id).electionTimeoutMax)),
+      isHealed: false,
+      leader: null,
+      waiting: new Map(),
+      exercised: false,
+    }),
+    on: {
+      healed: (state) => ({ ...state, isHealed: true }),
+      status(state, { node, after }) {
+        if (!raft.isJudged(node)) return state;
+        state.leader = after.role === 'leader' && raft.isVoter(after.configuration, node) ? node : null;
+        if (state.leader === null) state.waiting.clear();
+        return state;
+      },
+      request(state, { node, at, ref, request }) {
+        if (!state.isHealed || node !== state.leader) return state;
+        const sender = 'id' in request ? 'operator' : request.type;
+        const first = state.waiting.get(sender) ?? { at, ref };
+        state.waiting.set(sender, first);
+        if (at - first.at <= state.patience) return state;
+        const fails =
+          'id' in request
+            ? `has not carried out ${describeRequest(request)}, which the operator keeps requesting`
+            : `has not served a single ${sender}`;
+        const ms = Math.round((at - first.at) / 1000);
+        return new Violation(`${node} has led a healthy cluster for ${ms} ms, but ${fails}.`, first.ref, ref);
+      },
+      send: (state, { message }) => (message.type === 'timeoutNow' ? served(state, 'operator') : state),
+      output(state, { value }) {
+        if (value.type === 'applied' && value.command.type === 'client') return served(state, 'command');
+        if (value.type === 'reply' && value.result !== 'ok') return served(state, 'read'); // every command is a put
+        const isDone = value.type === 'changed' || (value.type === 'refused' && value.reason === 'invalid');
+        return isDone ? served(state, 'operator') : state;
+      },
+    },
+  });
