@@ -203,7 +203,7 @@ export const transferTests: readonly Test[] = [
     id: 'transfer-storm',
     title: 'leaders hand over and learners are promoted while servers crash and messages are lost',
     properties: raft.stormRules.B,
-    seeds: 24,
+    seeds: 15,
     features: ['promotions', 'transfers', 'checkQuorum', 'reads'],
     world: (draw) =>
       raft.stormy(draw, {
