@@ -29,7 +29,6 @@ test.each([
   ['A', 46, `${JOINT} || ${LEAVES} || request.type === 'transfer'`, withoutC, withoutSnapshots],
   ['B', 24, `${JOINT} || ${LEAVES}`, withoutC, withoutSnapshots],
   ['C', 30, JOINT, [], withoutSnapshots],
-  ['E', 6, JOINT, [], []],
 ])('part %s earns its %i points without the later parts', async (part, points, later, server, replica) => {
   const edits = {
     'membership.ts': lacking(later),

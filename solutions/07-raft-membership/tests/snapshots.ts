@@ -115,7 +115,7 @@ export const snapshotTests: readonly Test[] = [
     id: 'snapshot-storm',
     title: 'servers are added and removed, and compact their logs, while others crash and messages are lost',
     properties: raft.stormRules.E,
-    seeds: 15,
+    seeds: 24,
     features: ['promotions', 'removals', 'self-removal', 'snapshots', 'checkQuorum', 'reads'],
     world: (draw) =>
       raft.stormy(draw, {

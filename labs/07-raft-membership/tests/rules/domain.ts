@@ -56,7 +56,7 @@ export const promises = domain({
   configurations: {
     what: 'configurations among them',
     from: 0,
-    to: 300,
+    to: 130,
     seen: (plan: Plan) => logsOf(plan).map((log) => log.filter((it) => it.command.type === 'configuration').length),
   },
   firstId: { what: 'the `id` of the operator’s first request', from: 0, to: 2 ** 40, seen: demanded('firstId') },

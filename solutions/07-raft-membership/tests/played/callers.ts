@@ -162,7 +162,7 @@ export class Callers {
     const wanted = kinds.filter((kind) => isLast === endsTerm(kind));
     if (wanted.length === 0) this.wishes++;
     if (this.areContent) return;
-    const any = this.anyRequest(wanted, -this.wishes);
+    const any = this.anyRequest(wanted, this.requests);
     const request =
       any.type === 'remove' && isLast
         ? { ...any, server: JUDGED }
@@ -185,6 +185,9 @@ export class Callers {
     if (isFinal && this.wish?.ids.includes(output.id)) {
       this.wish = undefined;
       this.isLeaving &&= output.type === 'changed';
+      // In a long series, only the changes that are made count.
+      const { changes } = this.setting.demand;
+      if (output.type === 'refused' && changes > 3 && this.wishes <= changes) this.wishes--;
     }
     if (this.isHealed && this.wish === undefined) this.nextWish();
   }

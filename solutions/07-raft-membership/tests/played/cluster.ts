@@ -151,7 +151,8 @@ export class Cluster {
         rival.hears(voter.id, voter.answer(candidate.id, rival.request));
     this.rival = rival;
     // If the request is late, the first that s1 hears of the term is an entry or a snapshot.
-    const isLate = rival.leads && this.tick !== null && (this.tick.crashes || this.draw.chance('late request', term) < 0.5);
+    const isLate =
+      rival.leads && this.tick !== null && (this.tick.crashes || this.draw.chance('late request', term) < 0.5);
     const after = isLate ? this.setting.options.heartbeatInterval / 2 : 0;
     this.send(candidate.id, { ...rival.request, ...(isTransfer && { transfer: true }) }, after);
   }
@@ -206,8 +207,7 @@ export class Cluster {
     const { configuration } = server;
     const isReached = (id: NodeId) => !isCutOff && draw.chance('reaches', key, id) < 0.85;
     for (const peer of this.peers)
-      if (peer === server || (raft.isMember(configuration, peer.id) && isReached(peer.id)))
-        rival.replicate(peer);
+      if (peer === server || (raft.isMember(configuration, peer.id) && isReached(peer.id))) rival.replicate(peer);
     this.noteCommitted(server.commitIndex, raft.configurationOf(server.log, server.commitIndex));
     if (!isJudgedFirst) this.inform(rival, tick);
     if (server.term === rival.term && !rival.leads) this.handOver(rival, key, true);

@@ -45,11 +45,9 @@ export function nextConfiguration(
   return removes ? raft.resultOf(raft.remove(0, server), present) : null;
 }
 
-/** Large sizes cost time, so each is rare. Half of them are the largest that the handout promises. */
+/** Large sizes cost time, so each is rare, and then the largest that the handout promises. */
 const sizeOf = (draw: Draw, key: string, usual: readonly number[], { to }: { to: number }, share: number): number =>
-  draw.chance('large', key) >= share
-    ? draw.pick(usual, 'usual', key)
-    : draw.pick([to, to, draw.integer(Math.ceil(to / 2), to, 'size', key)], 'largest', key);
+  draw.chance('large', key) < share ? to : draw.pick(usual, 'usual', key);
 
 function demandOf(draw: Draw, has: Mixture): raft.Demand {
   const changes = sizeOf(draw, 'changes', [1, 2, 3], promises.changes, 0.025);
@@ -77,7 +75,7 @@ function demandOf(draw: Draw, has: Mixture): raft.Demand {
  */
 function historyOf(draw: Draw, setting: Pick<Setting, 'machines' | 'demand' | 'term'>, first: raft.Configuration) {
   const length = setting.term === 0 ? 0 : sizeOf(draw, 'entries', [0, 0, 2, 5, 12], promises.entries, 0.06);
-  const most = draw.pick([1, 3, promises.configurations.to, promises.configurations.to], 'configurations');
+  const most = draw.pick([2, 5, promises.configurations.to], 'configurations');
   const rate = draw.pick([0.5, 0.9], 'rate of changes');
   const history: raft.Entry[] = [];
   let [present, count, term] = [first, 0, Math.max(1, setting.term - draw.integer(0, 12, 'oldest term'))];
@@ -120,12 +118,12 @@ export function settingOf(draw: Draw, has: Mixture, checkQuorum: boolean): Setti
         ];
   const size = isEndless ? 3 : sizeOf(draw, 'machines', usual, promises.servers, 0.07);
   const played = Array.from({ length: size - 1 }, (_, i) => `p${i + 1}`);
-  const count = Math.min(size, draw.pick(size > 6 ? [size, size, size - 3, 3] : voters, 'voters'));
-  const place = draw.integer(
-    0,
-    isEndless || draw.chance('starts as voter') >= playedShare / 2 ? count - 1 : size - 1,
-    'place',
+  const startsOutside = !isEndless && size <= 6 && draw.chance('starts outside') < 0.8 * playedShare;
+  const count = Math.min(
+    startsOutside ? size - 1 : size,
+    draw.pick(size > 6 ? [size - 7, size - 3, size, size, size] : voters, 'voters'),
   );
+  const place = startsOutside ? count : draw.integer(0, count - 1, 'place');
   const order = played.toSpliced(place, 0, JUDGED);
   const learners = order.slice(count).filter((id) => draw.chance('learner', id) < 0.75);
   const configuration = { voters: order.slice(0, count), next: null, learners };
