@@ -2,7 +2,7 @@
  * The handout's deadlines, as properties that a storm can check. Each allows the longest time that applies to any of
  * its cases; the scenarios check the exact limits. Each takes the rule that a violation counts against.
  */
-import { type NodeId, type Ref, type Rule, typed, Violation } from '#course';
+import { type NodeId, optionsAt, type Ref, type Rule, typed, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { isLeaving } from './quorums.ts';
 import { describeRequest, leaderRule, type MembershipTypes, statusIn } from './requests.ts';
@@ -98,8 +98,7 @@ export const leaderServes = (rule: Rule) =>
     goal: 'a leader serves a request after the network has healed',
     exercised: ({ exercised }) => exercised,
     initial: (context) => ({
-      patience:
-        1000 * RECOVERY * Math.max(...context.nodes.map((id) => raft.optionsOf(context, id).electionTimeoutMax)),
+      patience: 1000 * RECOVERY * Math.max(...context.nodes.map((id) => optionsAt(context, id).electionTimeoutMax)),
       isHealed: false,
       leader: null,
       waiting: new Map(),

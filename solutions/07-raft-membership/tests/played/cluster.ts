@@ -22,7 +22,12 @@ const endOf = ({ log }: Peer): raft.LogEnd => raft.lastEntryOf(log);
 
 function peerOf(id: NodeId, { options: { configuration }, term, history, hasHistory }: Setting): Peer {
   const data = { store: [], sessions: [] };
-  const peer = new raft.PlayedServer(id, { lastIncludedIndex: 0, lastIncludedTerm: 0, configuration, data }, term);
+  const peer = new raft.PlayedServer(
+    id,
+    { lastIncludedIndex: 0, lastIncludedTerm: 0, configuration, data },
+    term,
+    false,
+  );
   if (hasHistory(id)) peer.log.entries.push(...history);
   return peer;
 }
@@ -194,8 +199,8 @@ export class Cluster {
     const { episode, nth, key } = tick;
     const { server } = rival;
     const isCutOff = episode.kind === 'played' && nth > 0 && nth >= episode.ticks - episode.cutOff;
-    if (nth > 0 && draw.chance('tries a transfer', episode.nth) < 0.4)
-      this.handOver(rival, key, true, episode.gap * draw.pick([0, 1.5, 3], 'transfer takes', key));
+    if (nth > 0 && draw.chance('tries a transfer', episode.nth) < (isCutOff ? 0.9 : 0.3))
+      this.handOver(rival, key, true, episode.gap * draw.pick(isCutOff ? [0.5] : [0, 1.5, 3], 'transfer takes', key));
     const count = nth === 0 ? 1 : draw.integer(isCutOff ? 1 : 0, isCutOff ? 3 : 2, 'adds', key);
     for (let left = count; left > 0; left--) {
       const isFetching = episode.kind !== 'played' && !raft.isVoter(server.configuration, JUDGED);

@@ -50,7 +50,7 @@ const sizeOf = (draw: Draw, key: string, usual: readonly number[], { to }: { to:
   draw.chance('large', key) < share ? to : draw.pick(usual, 'usual', key);
 
 function demandOf(draw: Draw, has: Mixture): raft.Demand {
-  const changes = sizeOf(draw, 'changes', [1, 2, 3], promises.changes, 0.025);
+  const changes = sizeOf(draw, 'changes', [1, 2, 3], promises.changes, 0.035);
   const isEndless = changes > 3; // which takes removals
   const wanted: [raft.Kind, boolean][] = [
     ['addLearner', true],
@@ -74,8 +74,8 @@ function demandOf(draw: Draw, has: Mixture): raft.Demand {
  * A committed log. In a long one, the configurations are either spread out or all near the start, far from the end.
  */
 function historyOf(draw: Draw, setting: Pick<Setting, 'machines' | 'demand' | 'term'>, first: raft.Configuration) {
-  const length = setting.term === 0 ? 0 : sizeOf(draw, 'entries', [0, 0, 2, 5, 12], promises.entries, 0.06);
-  const most = draw.pick([2, 5, promises.configurations.to], 'configurations');
+  const length = setting.term === 0 ? 0 : sizeOf(draw, 'entries', [0, 0, 2, 5, 12], promises.entries, 0.08);
+  const most = draw.pick([2, 5, promises.configurations.to, promises.configurations.to], 'configurations');
   const rate = draw.pick([0.5, 0.9], 'rate of changes');
   const history: raft.Entry[] = [];
   let [present, count, term] = [first, 0, Math.max(1, setting.term - draw.integer(0, 12, 'oldest term'))];
