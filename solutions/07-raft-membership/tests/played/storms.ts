@@ -178,7 +178,7 @@ export const playedTests: readonly Test[] = [
     id: 'played-snapshots',
     title: 'one server among played servers takes, sends and installs snapshots during every kind of change',
     properties: rulesOf(stormRules.E, earlierRules.liveness, earlierRules.liveness),
-    seeds: 60,
+    seeds: 85,
     features: [...ofD, 'snapshots'],
     world: (draw, has) => played(draw, always('snapshots', has), true),
   }),
