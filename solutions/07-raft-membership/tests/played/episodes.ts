@@ -85,7 +85,8 @@ export function scheduleOf(draw: Draw, setting: Setting): { ticks: Tick[]; fault
   const faults = ticks.flatMap(({ episode: { gap }, at, key, crashes }): Fault[] => {
     if (!crashes) return [];
     const restartAfter = gap * draw.between(0.05, 0.5, 'down', key);
-    const u = (draw.chance('effects', key) + draw.between(0.2, 1, 'later effects', key)) / 2; // writes are in the middle
+    // Most writes come in the middle of a handler.
+    const u = (draw.chance('effects', key) + draw.between(0.2, 1, 'later effects', key)) / 2;
     return [{ kind: 'crash', node: JUDGED, at, u, waitMs: gap / 4, restartAfter }];
   });
   return { ticks, faults, healAt };
