@@ -88,7 +88,7 @@ function casts(votes: Votes, fact: Facts['crash'], currentTerm: number, votedFor
 export const oneVotePerTerm = property<Votes>({
   id: 'one-vote-per-term',
   class: 'safety',
-  rule: 'A server’s vote counts for at most one candidate per term, including itself, and is never erased while it counts.',
+  rule: 'A server’s vote counts for at most one candidate per term, including itself, and is kept while it counts.',
   source: 'Raft §5.2',
   cause:
     'votedFor is not set, not checked, or cleared too often. Clear it only when the term increases: ' +
