@@ -19,9 +19,9 @@ export const playedTests: readonly Test[] = [
     id: 'rival-storm',
     title: 'a server takes turns as leader with simulated peers, whose messages may arrive many terms late',
     properties: raft.stormRules.peersA,
-    seeds: 80,
+    seeds: 60,
     features,
-    world: (draw, has) => peers(draw, has, { leads: draw.pick([0.2, 0.9], 'leads'), crashes: false }),
+    world: (draw, has) => peers(draw, has, { leads: draw.pick([0.1, 0.9], 'leads'), crashes: false }),
   }),
 
   raft.partB.storm({
@@ -29,16 +29,16 @@ export const playedTests: readonly Test[] = [
     title:
       'a server follows simulated leaders whose logs conflict, sometimes leads, and crashes between any two effects',
     properties: raft.stormRules.peersB,
-    seeds: 120,
+    seeds: 110,
     features,
-    world: (draw, has) => peers(draw, has, { leads: draw.pick([0.1, 0.9], 'leads') }),
+    world: (draw, has) => peers(draw, has, { leads: draw.pick([0.03, 0.9], 'leads') }),
   }),
 
   raft.partC.storm({
     id: 'peer-storm',
     title: 'a server leads simulated followers in several terms, and old replies arrive while its clients wait',
     properties: raft.stormRules.peersC,
-    seeds: 120,
+    seeds: 110,
     features: [...features, 'reads'],
     world: (draw, has) => peers(draw, has, { leads: 0.9, replies: true }),
   }),
@@ -47,13 +47,13 @@ export const playedTests: readonly Test[] = [
     id: 'install-storm',
     title: 'a server exchanges entries and snapshots with simulated peers, and crashes between any two effects',
     properties: raft.stormRules.peersD,
-    seeds: 240,
+    seeds: 170,
     features: [...features, 'reads', 'snapshots'],
     world(draw, has) {
       const options = {
         compactAfter: draw.pick([1, 2, 3, within(draw, raft.promises.compactAfter, 'rarely')], 'compact'),
       };
-      return peers(draw, has, { leads: draw.pick([0.1, 0.9], 'leads'), replies: true, options });
+      return peers(draw, has, { leads: draw.pick([0.03, 0.9], 'leads'), replies: true, options });
     },
   }),
 ];

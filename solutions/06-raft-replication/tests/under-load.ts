@@ -50,17 +50,19 @@ function clientsOf(draw: Draw, load: Load): Workload<Clients> {
   const { backlog, crowd, reads, interval, healAt, followers, rest } = load;
   const gaps = {
     repair: draw.pick([1 / 40, 1 / 40, 1 / 5], 'repair'),
-    latecomer: 1 / draw.pick([20, 100, 700], 'late'),
+    latecomer: 1 / draw.pick([20, 100, 700, 700], 'late'),
   };
   const late = reads > 0 && draw.chance('late read') < 0.4 ? raft.read : raft.put;
   /** A stream always has a few commands, because only `applied` shows that a follower has caught up. */
-  const streamed = (nth: number) => (nth % 32 === 1 ? crowd.newcomer() : crowd.next(reads));
+  const streamed = (nth: number) => [crowd.next(reads), ...(nth % 32 === 1 ? [crowd.newcomer()] : [])];
 
-  function ask(state: Clients, request: raft.ClientRequest, gap: number) {
-    if (crowd.isLatest(request)) state.open.set(request.client, request.seq);
-    const optional = request.client !== raft.LATECOMER;
-    const wake = [{ after: gap * interval, key: 'stream' }];
-    return { state, requests: [{ node: 's1', after: 0, request, optional }], wake };
+  /** With `gap`, the stream goes on after this many heartbeat intervals. */
+  function ask(state: Clients, asked: readonly raft.ClientRequest[], gap?: number) {
+    for (const it of asked) if (crowd.isLatest(it)) state.open.set(it.client, it.seq);
+    const requests = asked.map((request, i) => {
+      return { node: 's1', after: i / 1000, request, optional: request.client !== raft.LATECOMER };
+    });
+    return { state, requests, wake: gap === undefined ? [] : [{ after: gap * interval, key: 'stream' }] };
   }
 
   function settle(state: Clients) {
@@ -79,21 +81,14 @@ function clientsOf(draw: Draw, load: Load): Workload<Clients> {
       if (key === 'repair' || key === 'latecomer') state.phase = key;
       if (key === 'latecomer') {
         state.streamed = STREAM_MAX;
-        return ask(state, late(raft.LATECOMER, 1, 'x'), gaps.latecomer);
+        return ask(state, [late(raft.LATECOMER, 1, 'x')], gaps.latecomer);
       }
       const isRepair = state.phase === 'repair';
       const goesOn = isRepair ? state.behind.size > 0 : state.open.has(raft.LATECOMER);
       if (goesOn && ++state.streamed % STREAM_MAX > 0)
         return ask(state, streamed(state.streamed), isRepair ? gaps.repair : gaps.latecomer);
       state.phase = isRepair ? 'drain' : 'done';
-      if (isRepair) return settle(state);
-      // Whatever the store and the sessions have lost by now shows in the results of these requests.
-      const requests = Array.from({ length: 12 }, () => crowd.next(reads / 2, 0, 0.5));
-      for (const it of requests) if (crowd.isLatest(it)) state.open.set(it.client, it.seq);
-      return {
-        state,
-        requests: requests.map((request, i) => ({ node: 's1', after: i / 100, request, optional: true })),
-      };
+      return isRepair ? settle(state) : ask(state, crowd.audit());
     },
     onOutput(state, node, output) {
       if (output.type === 'applied' && state.phase === 'faults' && node === 's1') state.owed = output.index;
@@ -131,13 +126,15 @@ function withLogs(draw: Draw, nodes: readonly NodePlan[], crowd: raft.Crowd, len
 
 /** Each run is large in one way at most, since the costs would multiply. */
 function underLoad(draw: Draw, has: Mixture, hasSnapshots: boolean): PlannedWorld {
-  const large = has('stored logs') ? draw.pick(['log', 'log', 'backlog', 'outage'], 'large') : 'backlog';
-  const size = draw.pick(large === 'outage' ? [2, 2, 3] : [1, 2, 2, 2, 3, 3, 3, 3, 4], 'servers');
-  const interval = large === 'outage' ? draw.pick([20, 70, 300], 'slow') : draw.pick([20, 20, 45, 100], 'fast');
+  const large = draw.pick(has('stored logs') ? ['log', 'log', 'log', 'backlog', 'outage'] : ['backlog'], 'large');
+  const size = draw.pick(large === 'backlog' ? [1, 2, 2, 2, 3, 3, 3, 4] : [1, 2, 2, 2, 3, 3], 'servers');
+  const interval = large === 'outage' ? draw.pick([20, 70, 300, 300], 'slow') : draw.pick([20, 20, 45, 100], 'fast');
   const timeout = Math.min(PATIENT - 2 * interval, Math.max(90, interval * draw.pick([2, 5, 55], 'timeout')));
   const length = raft.sizeUpTo(draw, large === 'log' ? raft.LARGE.entries : 12, 'log');
-  const backlog =
-    large === 'backlog' ? raft.sizeUpTo(draw, raft.LARGE.backlog, 'backlog') : draw.integer(10, 40, 'few');
+  const backlog = Math.max(
+    large === 'backlog' ? raft.sizeUpTo(draw, raft.LARGE.backlog, 'backlog') : 0,
+    draw.integer(hasSnapshots ? 40 : 20, 60, 'few'),
+  );
   const isSmall = has('small batches') && length < 200;
   const compactAfter = Math.min(30, Math.max(draw.integer(1, 12, 'compact'), Math.ceil((length + backlog) / 12)));
   const setup = {
@@ -153,10 +150,13 @@ function underLoad(draw: Draw, has: Mixture, hasSnapshots: boolean): PlannedWorl
   // A leader may drop reads until it has committed an entry, and the handout gives it this long for a first command.
   const first = { after: timeout + interval, node: 's1', request: crowd.newcomer() };
   const start = first.after + interval * (4 + length / 20);
-  const reads = has('reads') ? draw.pick([0.3, 0.7, 1], 'reads') : 0;
-  const newcomers = draw.pick([0.1, 0.9], 'newcomers');
+  const reads = has('reads') ? draw.pick([0.3, 0.7, 1, 1], 'reads') : 0;
+  const newcomers = draw.pick([0.1, 0.95, 0.95], 'newcomers');
   // Followers that are cut off must not time out.
-  const gap = Math.min(interval / draw.pick([3, 20, 100, 1000], 'gap'), Math.max(1, 900 - 2 * interval) / backlog);
+  const gap = Math.min(
+    interval / draw.pick([3, 20, 100, 1000, 20_000], 'gap'),
+    Math.max(1, 900 - 2 * interval) / backlog,
+  );
   const requests = Array.from({ length: backlog - 1 }, (_, i) => ({
     after: start + (i + 1) * gap,
     optional: true,
@@ -172,17 +172,18 @@ function underLoad(draw: Draw, has: Mixture, hasSnapshots: boolean): PlannedWorl
     const crash = { kind: 'crash', node, at, u: draw.chance('u', place), waitMs: gap / 2 } as const;
     const unheard = { ...lasts, sides: [[node], ['s1']] } as const;
     const away = [crash, unheard, idle > 0 ? crash : ({ ...lasts, sides: [['s1'], [node]] } as const)];
-    return place === 0 || draw.chance('fails', place) < 0.3 ? [draw.pick<Fault>(away, 'fault', place)] : [];
+    return place === 0 || draw.chance('all fail') < 0.4 ? [draw.pick<Fault>(away, 'fault', place)] : [];
   });
   // At least as long as a read may take. With slow heartbeats, more than a minute, which sessions must outlast.
   const rest = interval * (interval === 300 ? draw.integer(205, 260, 'rest') : draw.between(4, 5, 'rest'));
+  const copied = { kind: 'duplicate', copies: 1, spread: [0, interval / 10] } as const;
   const isOver = (statuses: readonly (raft.ReplicationStatus | null)[], { phase, open }: Clients) =>
     phase === 'done' && open.size === 0 && new Set(statuses.map((it) => it?.commitIndex)).size === 1;
   return {
     plan: {
       nodes,
       faults,
-      network: { delay: [interval / 60, interval / 50] },
+      network: { delay: [interval / 60, interval / 50], filters: [{ chance: 0.05, then: copied }] },
       healAt,
       // Long enough to send every entry in a round trip of its own.
       until: healAt + rest + 400 * interval,
@@ -208,7 +209,7 @@ export const loadTests: readonly Test[] = [
     id: 'snapshot-load-storm',
     title: 'a leader compacts a long log while followers are away, and requests never stop arriving',
     properties: raft.stormRules.loadD,
-    seeds: 40,
+    seeds: 25,
     features: [...features, 'snapshots'],
     world: (draw, has) => underLoad(draw, has, true),
   }),

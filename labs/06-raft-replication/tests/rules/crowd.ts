@@ -5,9 +5,9 @@ import { LARGE } from './domain.ts';
 import { append, cas, put, read } from './scripts.ts';
 import { StateMachine } from './state-machine.ts';
 
-/** From 1 to `most`. One draw in seven is `most`; of the others, most are small, because large worlds are slow. */
+/** From 1 to `most`. One draw in four is `most`; of the others, most are small, because large worlds are slow. */
 export function sizeUpTo(draw: Draw, most: number, key: string): number {
-  if (draw.chance('largest', key) < 1 / 7) return most;
+  if (draw.chance('largest', key) < 1 / 4) return most;
   return Math.ceil((most * draw.between(0.5, 1, 'size', key)) / (1 << draw.integer(1, 8, 'halved', key)));
 }
 
@@ -60,20 +60,35 @@ export class Crowd {
     return this.noted({ type: 'command', client: `${this.name}${nth}`, seq: this.firstSeq + 1, op });
   }
 
+  /**
+   * Retries of some commands, the oldest and the newest among them. Each is followed by a cas whose result shows whether
+   * the store has lost that key, or the client's session.
+   */
+  audit(): ClientRequest[] {
+    const commands = this.asked.filter((it) => it.type === 'command');
+    const places = [0, commands.length - 1, ...[1, 2, 3].map((i) => this.draw.integer(0, commands.length, 'audit', i))];
+    return places.flatMap((place) => {
+      const command = commands[place];
+      if (command === undefined) return [];
+      const value = this.expected.read(command.op.key);
+      return [command, this.noted(cas(`${this.name}${this.asked.length}`, 1, value, value, command.op.key))];
+    });
+  }
+
   /** Whether the client has not moved on from this request. */
   isLatest({ client, seq }: ClientRequest): boolean {
     return seq >= (this.latest.get(client)?.seq ?? 0);
   }
 
   /** The arguments are probabilities. With `reads` 1, there are no retries of commands either. */
-  next(reads: number, newcomers = 0.1, retries = 0.2): ClientRequest {
+  next(reads: number, newcomers = 0.1): ClientRequest {
     const { draw, name, asked } = this;
     const nth = asked.length;
     const happens = (chance: number, key: string) => draw.chance(key, name, nth) < chance;
     const pick = <T>(list: readonly T[], key: string) => draw.pick(list, key, name, nth);
     // A cache forgets the oldest requests, and a bounded copy leaves out the newest.
     const earlier = nth === 0 ? undefined : pick(pick([asked.slice(-3), asked.slice(0, 3), asked], 'age'), 'earlier');
-    if (earlier !== undefined && reads < 1 && happens(retries, 'again')) return this.noted(earlier);
+    if (earlier !== undefined && reads < 1 && happens(0.2, 'again')) return this.noted(earlier);
     const [isRead, isNew] = [happens(reads, 'read'), happens(newcomers, 'new')];
     if (isNew && !isRead) return this.newcomer();
     const client = isNew ? `${name}${nth}` : pick(this.regulars, 'client');

@@ -68,7 +68,6 @@ export class PlayedCluster {
   /** Call this before each move. */
   begin(move: number): void {
     this.choices.begin(move);
-    if (this.choices.happens(0.3)) this.network.repeat();
   }
 
   /** From now on, the requests of s1 reach this many servers. */
@@ -195,6 +194,7 @@ export class PlayedCluster {
   private hearReply(server: PlayedServer, reply: raft.VoteReply | raft.AppendReply | raft.SnapshotReply): void {
     const { rival, network } = this;
     server.sees(reply.term);
+    if (this.choices.happens(0.12)) network.repeat();
     if (rival?.server !== server || reply.term !== rival.term) return;
     const hasLed = rival.leads;
     rival.hears('s1', reply);

@@ -69,10 +69,11 @@ class Schedule {
     this.crashRate = played.crashes ? draw.pick(played.leads < 0.5 ? [1] : [0, 0, 0.3, 1], 'crashes') : 0;
     for (let turn = 1; this.messages < messages; turn++) {
       if (draw.chance('leads', turn) < played.leads) this.leaveToJudged(turn);
-      this.leaveToRival(turn);
+      const isCutShort = this.leaveToRival(turn);
+      if (draw.chance('unheard', turn) < (isCutShort ? 0.7 : 0.15)) this.leaveUnheard();
       if (this.crashes(0.1, 'reboots', turn)) this.crash();
     }
-    this.leaveToJudged(0);
+    if (draw.chance('leads last') < played.leads) this.leaveToJudged(0);
     this.at += 3 * this.delay; // the last crash and the last burst come before healing
   }
 
@@ -100,33 +101,40 @@ class Schedule {
     }
   }
 
-  private leaveToRival(turn: number): void {
+  /** Returns whether the turn ends with a crash, so that what s1 does next depends only on what it finds at boot. */
+  private leaveToRival(turn: number): boolean {
     const { draw, delay, played } = this;
-    const requests = draw.pick([0, 1, 1, 1, 1, 2, 2, 3, 6], 'requests', turn);
+    const requests = draw.pick([0, 1, 1, 1, 1, 1, 1, 1, 2, 2, 2, 3, 5], 'requests', turn);
     const spreads = draw.chance('spreads', turn) < 0.5;
-    this.add((cluster) => cluster.elect(requests === 0 || draw.chance('asks', turn) < 0.3), 3 * delay);
+    this.add((cluster) => cluster.elect(requests === 0 || draw.chance('asks', turn) < 0.2), 3 * delay);
     if (draw.chance('asks a follower', turn) < 0.15) this.ask(1, 8 * delay, played.reads ? 0.5 : 0);
     for (let nth = 1; nth <= requests; nth++) {
       const crashes = this.crashes(spreads && nth === 1 ? 0.6 : 0.15, 'crashes', turn, nth);
       if (crashes) this.crash(draw.chance('u', turn, nth));
       this.add((cluster) => cluster.lead(spreads), delay * draw.between(3, 7, 'gap', turn, nth));
-      this.messages += 4;
-      // What s1 does next then depends only on what it found at boot.
-      if (crashes && draw.chance('falls silent', turn, nth) < 0.5) break;
+      this.messages += 3;
+      if (crashes && draw.chance('falls silent', turn, nth) < 0.35) return true;
     }
+    return false;
+  }
+
+  /** s1 campaigns, which reveals where its log ends. No server hears it, so the next leader may have the same term. */
+  private leaveUnheard(): void {
+    this.add((cluster) => cluster.listen(0, false), this.timeout);
+    this.messages += this.peers;
+    this.leaveToRival(-this.moves.length);
   }
 
   /** s1 times out. It reaches fewer and fewer servers, so that it is deposed with unfinished work. */
   private leaveToJudged(turn: number): void {
     const { draw, delay, peers, played, heartbeatInterval } = this;
     const enough = Math.ceil(peers / 2);
-    const isHeard = draw.chance('is heard', turn) < 0.88;
     const phases = [peers, enough, enough - 1, 0].filter(
       (_, i) => draw.chance('phase', turn, i) < (i < 2 ? 0.45 : 0.65),
     );
-    this.add((cluster) => cluster.listen(isHeard ? (phases[0] ?? 0) : 0, isHeard), this.timeout + 2 * delay);
+    this.add((cluster) => cluster.listen(phases[0] ?? 0, true), this.timeout + 2 * delay);
     this.messages += 3 * peers;
-    for (const [phase, count] of (isHeard ? phases : []).entries()) {
+    for (const [phase, count] of phases.entries()) {
       const isBurst = draw.chance('burst', turn, phase) < 0.5;
       // The shortest phase lets only the first request of a burst through.
       const isCutShort = isBurst && draw.chance('cut short', turn, phase) < 0.5;
@@ -156,12 +164,13 @@ const isOver = (status: raft.ReplicationStatus | null | undefined, { cluster, op
 
 /** Once the network has healed, s1 must win again, repair the followers that are up, and answer every client. */
 export function playedPeers(draw: Draw, played: Played): PlannedWorld {
-  const size = played.size ?? draw.pick([2, 3, 3, 3, 4, 5, 5, 5, 5, 5, 5, 5, 7], 'servers');
+  // Among fewer than five servers, an entry that one follower has can hardly be overwritten.
+  const size = played.size ?? draw.pick(played.leads < 0.5 ? [5, 5, 7] : [2, 3, 3, 3, 4, 5, 5, 5, 5, 7], 'servers');
   const hasUnusualClients = draw.chance('unusual clients') < played.leads;
   const crowd = new Crowd(draw, 'c', hasUnusualClients);
   const hasSnapshots = typeof played.options.compactAfter === 'number';
-  const sessions = hasSnapshots ? draw.pick([0, 0, 1, sizeUpTo(draw, LARGE.entries, 'sessions')], 'crowded') : 0;
-  const bulk = draw.chance('bulk') < (hasSnapshots ? 0.15 : 0.45) ? sizeUpTo(draw, LARGE.batch, 'bulk') : 0;
+  const sessions = hasSnapshots ? draw.pick([0, 0, 1, 1, sizeUpTo(draw, LARGE.entries, 'sessions')], 'crowded') : 0;
+  const bulk = draw.chance('bulk') < (hasSnapshots ? 0.08 : 0.35) ? sizeUpTo(draw, LARGE.batch, 'bulk') : 0;
   const schedule = new Schedule(draw, played, size - 1, crowd, MESSAGES[sessions + bulk > 100 ? 'large' : 'small']);
   const { moves, requests, faults, heartbeatInterval, timeout, delay, at: healAt } = schedule;
   const maxEntries = played.hasSmallBatches && bulk < 20 ? draw.pick([1, 2, 5], 'batch') : ranges.maxEntries.to;
