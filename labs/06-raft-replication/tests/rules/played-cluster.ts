@@ -210,6 +210,6 @@ export class PlayedCluster {
       rival.agreed = reply.matchIndex;
       if (reply.matchIndex >= server.lastIndex) return;
     }
-    if (network.isHealed || this.choices.happens(isRefusal ? 0.85 : 0.6)) this.request(rival, rival.agreed);
+    if (network.isHealed || this.choices.happens(isRefusal ? 0.8 : 0.45)) this.request(rival, rival.agreed);
   }
 }

@@ -71,7 +71,7 @@ class Schedule {
       if (draw.chance('leads', turn) < played.leads) this.leaveToJudged(turn);
       const isCutShort = this.leaveToRival(turn);
       if (draw.chance('unheard', turn) < (isCutShort ? 0.7 : 0.15)) this.leaveUnheard();
-      if (this.crashes(0.1, 'reboots', turn)) this.crash();
+      if (this.crashes(0.3, 'reboots', turn)) this.crash();
     }
     if (draw.chance('leads last') < played.leads) this.leaveToJudged(0);
     this.at += 3 * this.delay; // the last crash and the last burst come before healing
