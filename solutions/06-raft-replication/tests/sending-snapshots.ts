@@ -162,7 +162,7 @@ export const sendingTests: readonly Test[] = [
     id: 'snapshot-storm',
     title: 'servers compact after a few entries, through every kind of fault',
     properties: raft.stormRules.D,
-    seeds: 20,
+    seeds: 40,
     features: ['small batches', 'stored logs', 'snapshots'],
     world(draw) {
       const compactAfter = draw.integer(1, 6, 'compact');

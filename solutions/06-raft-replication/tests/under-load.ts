@@ -104,7 +104,7 @@ function clientsOf(draw: Draw, load: Load): Workload<Clients> {
   });
 }
 
-/** s1 has a command from each of many clients, in few or many terms. Another server has a prefix, and perhaps a tail. */
+/** s1 has a command from each of many clients, in few or many terms. Others have a prefix, and perhaps a tail. */
 function withLogs(draw: Draw, nodes: readonly NodePlan[], crowd: raft.Crowd, length: number): NodePlan[] {
   const perTerm = draw.pick([2, 7, 40, 300], 'per term');
   const termAt = (index: number) => Math.ceil(index / perTerm);

@@ -61,8 +61,8 @@ export class Crowd {
   }
 
   /**
-   * Retries of some commands, the oldest and the newest among them. Each is followed by a cas whose result shows whether
-   * the store has lost that key, or the client's session.
+   * Retries of some commands, the oldest and the newest among them. Each is followed by a cas whose result shows
+   * whether the store has lost that key, or the client's session.
    */
   audit(): ClientRequest[] {
     const commands = this.asked.filter((it) => it.type === 'command');

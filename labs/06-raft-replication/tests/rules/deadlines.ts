@@ -1,6 +1,6 @@
 /**
- * The handout's deadlines in heartbeat intervals, for storms with one leader, short round trips and fast disks. Unlike a
- * rule that is judged at the end, they also hold under a load that never rests.
+ * The handout's deadlines in heartbeat intervals, for storms with one leader, short round trips and fast disks. Unlike
+ * a rule that is judged at the end, they also hold under a load that never rests.
  */
 import { type NodeId, type PropertyContext, type Ref, type Rule, Violation } from '#course';
 import { lastIndexOf, type ReplicationStatus } from '#lab/shared/raft';
