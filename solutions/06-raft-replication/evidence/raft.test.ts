@@ -1,7 +1,7 @@
 /** What lab 06 promises beyond its verdicts. */
 import { expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
-import { allTests, carryOver, correctPrograms, loadManifest, loadSuite, type Storm } from '#grading';
+import { allTests, carryOver, correctPrograms, loadManifest, loadSuite, type Storm, withoutRemarks } from '#grading';
 
 const lab = '06-raft-replication';
 const { programOf, reportOf } = gradingOf(lab);
@@ -60,7 +60,8 @@ test('each run of the long storm has five clients and 200 operations, and some a
   const storm = allTests(await loadSuite(lab)).find(({ id }) => id === 'long-storm') as Storm;
   const [solution] = (await correctPrograms(lab))(storm);
   if (solution === undefined) throw new Error('The solution does not build.');
-  const place = storm.properties.findIndex(({ id }) => id === 'linearizable');
+  const { properties } = withoutRemarks(storm, loadManifest(lab)) as Storm;
+  const place = properties.findIndex(({ id }) => id === 'linearizable');
   let unanswered = 0;
   for (let seed = 1; seed <= (storm.seeds ?? 0); seed++) {
     const { world, folds } = solution.simulate({ seed, choices: [] });
