@@ -46,7 +46,8 @@ describe.each(listLabs().map((lab) => lab.id))('%s', async (lab) => {
   const stormsOf = (asked: Protocol) => {
     const alike = storms.filter(({ protocol }) => Object.keys(asked.roles).every((role) => role in protocol.roles));
     const same = alike.filter(({ protocol }) => protocol === asked);
-    return same.length > 0 ? same : alike;
+    const withPlayedPeers = alike.filter(({ protocol }) => protocol.id === asked.id);
+    return [same, withPlayedPeers].find(({ length }) => length > 0) ?? alike;
   };
   const cache = new Map();
   const built = async (source: ProgramSource) => {
@@ -75,7 +76,7 @@ describe.each(listLabs().map((lab) => lab.id))('%s', async (lab) => {
         for (const storm of stormsOf(protocol)) {
           const backend = new LiveBackend({
             start: loadUnsandboxed(code, stateless),
-            classes: protocol.roles,
+            classes: { ...storm.protocol.roles, ...protocol.roles },
             where: () => undefined,
           });
           const seen = bothWays(storm, asking, backend, bounds);

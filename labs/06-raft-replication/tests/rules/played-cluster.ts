@@ -15,8 +15,6 @@ export interface ClusterSetting {
   readonly peers: readonly NodeId[];
   /** The configuration at index 0. */
   readonly configuration: raft.Configuration;
-  /** For lab 07: the configuration that a played leader appends next, if any. `nth` is a key for draws. */
-  readonly change?: (inForce: raft.Configuration, nth: number) => raft.Configuration | undefined;
   readonly hasSnapshots: boolean;
   /** Whether s1 has clients with unusual names. Otherwise the played leaders do. */
   readonly hasUnusualClients: boolean;
@@ -117,7 +115,7 @@ export class PlayedCluster {
     const isFirst = raft.lastEntryOf(server.log).lastLogTerm < rival.term;
     const count = choices.pick(spreads ? [0, 1, 1, 2] : [0, 1, 2, 4, 6]);
     if (isFirst && choices.happens(count === 0 ? 0.9 : 0.3)) rival.append({ type: 'noop' });
-    for (let left = count; left > 0; left--) rival.append(this.nextCommand(rival));
+    for (let left = count; left > 0; left--) rival.append(this.nextCommand());
     if (spreads || choices.happens(0.5))
       for (; this.bulk > 0; this.bulk--) rival.append(commandOf(this.crowd.newcomer()));
     // Around this index, the log of s1 begins to differ.
@@ -137,10 +135,7 @@ export class PlayedCluster {
     }
   }
 
-  private nextCommand(rival: Rival): raft.Command {
-    const { configuration, lastIndex } = rival.server;
-    const next = rival.mayChange ? this.setting.change?.(configuration, lastIndex + rival.term) : undefined;
-    if (next !== undefined) return { type: 'configuration', ...next };
+  private nextCommand(): raft.Command {
     if (this.overheard.length > 0 && this.choices.happens(0.2)) return this.choices.pick(this.overheard.slice(-8));
     const request = this.crowd.next(0);
     return request.type === 'command' ? commandOf(request) : { type: 'noop' }; // this crowd never reads

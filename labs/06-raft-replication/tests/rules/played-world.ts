@@ -2,7 +2,7 @@
  * A world for storms in which s1 is the only real server. Its played peers take turns with it as leader. A real cluster
  * needs several elections to produce one conflict, or one reply from an earlier term; here most terms do.
  */
-import { type Draw, drawFaults, type Fault, type Json, type PlannedWorld, type RequestPlan, typed } from '#course';
+import { type Draw, drawFaults, type Fault, type PlannedWorld, type RequestPlan, typed } from '#course';
 import * as raft from '#lab/shared/raft';
 import { Crowd, sizeUpTo } from './crowd.ts';
 import { LARGE, ranges } from './domain.ts';
@@ -17,7 +17,7 @@ const { endsWhen, workload } = typed<
   Omit<ReplicationTypes, 'output'> & { readonly output: raft.ReplicationOutput | raft.RaftMessage }
 >();
 
-export interface Played extends Partial<Pick<ClusterSetting, 'configuration' | 'change'>> {
+export interface Played {
   /** The number of servers, s1 included. The others are p1, p2, …. Default: drawn. */
   readonly size?: number;
   /** More options for s1. With `compactAfter`, played leaders send snapshots. */
@@ -30,8 +30,6 @@ export interface Played extends Partial<Pick<ClusterSetting, 'configuration' | '
   readonly replies: boolean;
   readonly reads: boolean;
   readonly hasSmallBatches: boolean;
-  /** For lab 07: a request that takes the place of the nth client request, if any. */
-  readonly otherRequest?: (nth: number) => Json | undefined;
 }
 
 type Move = (cluster: PlayedCluster) => void;
@@ -96,7 +94,7 @@ class Schedule {
   private ask(count: number, span: number, reads: number): void {
     const times = Array.from({ length: count }, (_, i) => this.draw.between(0, span, 'asks', this.moves.length, i));
     for (const time of times.sort((a, b) => a - b)) {
-      const request = this.played.otherRequest?.(this.requests.length) ?? this.crowd.next(reads);
+      const request = this.crowd.next(reads);
       this.requests.push({ at: this.at + time, node: 's1', request });
     }
   }
@@ -186,8 +184,7 @@ export function playedPeers(draw: Draw, played: Played): PlannedWorld {
   );
   const setting: ClusterSetting = {
     peers: ids.slice(1),
-    configuration: played.configuration ?? { voters: ids, next: null, learners: [] },
-    ...(played.change && { change: played.change }),
+    configuration: { voters: ids, next: null, learners: [] },
     hasSnapshots,
     hasUnusualClients,
     sessions,
