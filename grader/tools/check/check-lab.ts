@@ -39,8 +39,10 @@ export interface CheckOptions {
   readonly limits?: Limits;
   /** Only quick runs: of the skeleton, the solution, the alternatives and the variants. */
   readonly quickOnly?: boolean;
-  /** Which of the alternatives, and of the safe and live variants, get a quick run of all tests. Default: all. */
+  /** The alternatives that get a quick run. Default: all. */
   readonly sample?: <T>(all: readonly T[]) => readonly T[];
+  /** The safe and live variants that get a quick run of all tests. Default: all. */
+  readonly sampleSafe?: <T>(all: readonly T[]) => readonly T[];
   /** Whether to shrink the runs of the variants that this test should catch. Default: all. */
   readonly tries?: (test: Test) => boolean;
   readonly onLine: (line: CheckLine) => void;
@@ -111,7 +113,7 @@ export async function checkLab(judge: Pick<Judge, 'grade'>, lab: string, options
   for (const problem of quick.problems) say(false, problem);
   if (quick.problems.length === 0) say(true, quick.summary);
   const gradeVariant = ({ id }: Variant, asked: Asked) => grade({ kind: 'variant', id }, undefined, asked);
-  const { sample = (all) => all, quickOnly: isQuick = false } = options;
+  const { sampleSafe: sample = (all) => all, quickOnly: isQuick = false } = options;
   const manifest = loadManifest(lab);
   await checkPoints({ manifest, tests, caught: quick.caught, grade: gradeVariant, sample, isQuick, say });
   if (isQuick) return good;

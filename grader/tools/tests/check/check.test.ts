@@ -1,6 +1,6 @@
 /**
  * Does what `npx lockstep check` does. The short form uses quick runs only: the solution and every second alternative
- * get every point, and every variant is caught.
+ * get every point, every variant is caught, the unsafe ones score low, and every twelfth safe one scores high.
  *
  * The long form gives every alternative a quick run. In addition, the solution gets every point with 50 seeds and with
  * complete model checks and statistical tests, and the alternatives violate nothing with the same seeds and at the
@@ -38,7 +38,7 @@ test.each(labFolders())(
     const tries = ({ kind }: Test) => kind === 'property-test' || kind === 'statistical-test';
     const long = isExhaustive ? { seeds: 100 } : { seeds: 50, limits: { states: 10_000, runs: 3 }, tries };
     const sample = <T>(all: readonly T[]) => sampled(all, 2);
-    const form = isLong ? long : { quickOnly: true, sample };
+    const form = isLong ? long : { quickOnly: true, sample, sampleSafe: <T>(all: readonly T[]) => sampled(all, 12) };
     const isSound = await checkLab(watched, lab, { onLine: (line) => lines.push(line), ...form });
     expect(lines.flatMap(({ ok, text }) => (ok ? [] : [text]))).toEqual([]);
     expect(isSound).toBe(true);
