@@ -101,7 +101,7 @@ describe('lab.json', () => {
     [
       'a file twice',
       JSON.stringify({ ...manifest, handIn: ['one.ts', 'one.ts'] }),
-      ['handIn names a file twice, at [0] and [1].'],
+      ['handIn names the same thing twice, at [0] and [1].'],
     ],
     [
       'no hints',
@@ -126,7 +126,10 @@ describe('lab.json', () => {
     [
       '99 points',
       JSON.stringify({ ...manifest, parts: [{ ...a, points: { safe: 59 } }, b] }),
-      ['the points for all non-bonus parts must add up to 100, but they add up to 99.'],
+      [
+        'the points for all non-bonus parts must add up to 100, but they add up to 99. ' +
+          'When you take points from one rule, give them to another.',
+      ],
     ],
     ['an array', '[]', ['the whole file must be an object, but it is [].']],
   ])('%s', async (_, text, problems) => {
@@ -344,7 +347,7 @@ describe('suites and variants', () => {
     [
       'a rule without points',
       [propertyTest('safe-law', 'A', 'safe'), propertyTest('x', 'A', 'saef')],
-      ['test "x" judges "saef", for which no part has points. Did you mean "safe"?'],
+      ['test "x" judges "saef", which no part lists under "points". Did you mean "safe"?'],
     ],
     ['points that no test judges', [], ['"safe" has points in part A, but no test of that part judges it.']],
     [

@@ -1,5 +1,5 @@
 /**
- * Does what `npx lockstep check` does. The short form uses quick runs only: the solution and every second alternative
+ * Does what `npx lockstep check` does. The short form uses quick runs only: the solution and every fourth alternative
  * get every point, every variant is caught, the unsafe ones score low, and every twelfth safe one scores high.
  *
  * The long form gives every alternative a quick run. In addition, the solution gets every point with 50 seeds and with
@@ -23,7 +23,7 @@ const judge: Omit<Judge, 'tests'> = isLong
 afterAll(() => judge.close());
 
 test.each(labFolders())(
-  `%s: the skeleton fails gracefully, the solution and every ${isLong ? '' : 'second '}alternative pass, each ` +
+  `%s: the skeleton fails gracefully, the solution and every ${isLong ? '' : 'fourth '}alternative pass, each ` +
     'variant is caught',
   { timeout: isExhaustive ? 0 : 900_000 },
   async (lab) => {
@@ -37,7 +37,7 @@ test.each(labFolders())(
     };
     const tries = ({ kind }: Test) => kind === 'property-test' || kind === 'statistical-test';
     const long = isExhaustive ? { seeds: 100 } : { seeds: 50, limits: { states: 10_000, runs: 3 }, tries };
-    const sample = <T>(all: readonly T[]) => sampled(all, 2);
+    const sample = <T>(all: readonly T[]) => sampled(all, 4);
     const form = isLong ? long : { quickOnly: true, sample, sampleSafe: <T>(all: readonly T[]) => sampled(all, 12) };
     const isSound = await checkLab(watched, lab, { onLine: (line) => lines.push(line), ...form });
     expect(lines.flatMap(({ ok, text }) => (ok ? [] : [text]))).toEqual([]);

@@ -85,8 +85,11 @@ const gradedAs = (verdicts: { readonly [test: string]: Verdict }): GradeOutcome 
             id: ruleOf[id] ?? id,
             verdict,
             why: null,
+            points: verdict === 'passed' ? 5 : 0,
             of: 5,
           })),
+          charges: [],
+          cap: null,
         },
       ],
       tests: Object.entries(verdicts).map(([id, verdict]) => ({
