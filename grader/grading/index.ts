@@ -20,7 +20,6 @@ export {
   type Run,
   type WorldTest,
   worldOf,
-  worldSeed,
 } from './course/make-world.ts';
 export { givenPath, Manifest } from './course/manifest.ts';
 export { basesOf, isRemark, rulesOf, withoutRemarks } from './course/rules-of.ts';

@@ -5,7 +5,7 @@
  */
 import type { Draw, JsonTypes, ProtocolTypes, WorldPlan } from '#engine';
 import type { FirstRequests } from './domain.ts';
-import type { PlannedWorld, Storm } from './suite.ts';
+import type { Mixture, PlannedWorld, Storm } from './suite.ts';
 
 export interface Feature<T extends ProtocolTypes = JsonTypes> {
   /** Whether this world has the feature. `check` trusts this, and not what a storm declares. */
@@ -18,9 +18,6 @@ export interface Feature<T extends ProtocolTypes = JsonTypes> {
 export interface Features<T extends ProtocolTypes = JsonTypes> {
   readonly [name: string]: Feature<T>;
 }
-
-/** Whether a run has a feature. */
-export type Mixture = (feature: string) => boolean;
 
 /** Each allowed feature is in 70 % of the runs, like each kind of fault. */
 export const mixtureOf =

@@ -4,8 +4,8 @@
  * disk.
  *
  * `typed.ts` gives rules and tests the types of a lab's protocol, `domain.ts` describes what a lab promises about its
- * worlds, and `fault-profile.ts` and `features.ts` describe what a storm mixes. To add a kind of test, start in `suite.ts`. To add a
- * field to `lab.json`, start in `manifest.ts`.
+ * worlds, and `fault-profile.ts` and `features.ts` describe what a storm mixes. To add a kind of test, start in
+ * `suite.ts`. To add a field to `lab.json`, start in `manifest.ts`.
  */
 export { type Static, type TSchema, Type } from '@sinclair/typebox';
 export * as fc from 'fast-check';
@@ -59,7 +59,7 @@ export {
 export { domain, type FirstRequests, maybe, sharesOf, textsOf, within } from './domain.ts';
 export { entry, own } from './entry.ts';
 export { type Amount, drawFaults, type FaultProfile, type FaultScope } from './fault-profile.ts';
-export type { Features, Mixture } from './features.ts';
+export type { Features } from './features.ts';
 export { record, tagged } from './schemas.ts';
 export * as steps from './steps.ts';
 export * from './suite.ts';

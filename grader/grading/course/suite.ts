@@ -17,7 +17,6 @@ import type {
   WorldModel,
   WorldPlan,
 } from '#engine';
-import type { Mixture } from './features.ts';
 import { referenceName } from './manifest.ts';
 
 export type { Rule, RuleClass } from '#engine';
@@ -81,6 +80,9 @@ interface TestBase {
   /** The part it belongs to: "A". */
   readonly part: string;
 }
+
+/** Whether a run has a feature. */
+export type Mixture = (feature: string) => boolean;
 
 /** Random schedules from seeds. */
 export interface Storm extends TestBase {

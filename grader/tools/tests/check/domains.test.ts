@@ -4,7 +4,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { allTests, domainTable, labFolders, loadDomain, loadManifest, loadSuite } from '#grading';
-import { pointsTable } from '../../check/points-table.ts';
+import { pointsTable } from './points-table.ts';
 
 test.for(labFolders())('%s', async (lab) => {
   const promises = (await loadDomain(lab))?.promises;
