@@ -2,9 +2,11 @@
 import type { NodeConstructor, NodeId } from '#contract';
 import type { Prune } from '#engine';
 import { property, Violation } from '#engine';
-import { about } from './parts.ts';
 
 type Word = { readonly type: string; readonly n?: number };
+
+const common = { class: 'safety', source: 'here', cause: 'a bug' } as const;
+const about = (id: string) => ({ id, rule: `Rule ${id}.`, lecture: id, ...common });
 
 /** Sends itself a note about each request, and passes the notes on to its peer one by one. */
 export function clerk(Node: NodeConstructor) {

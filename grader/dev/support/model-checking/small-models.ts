@@ -2,10 +2,11 @@
 import type { NodeConstructor, NodeId } from '#contract';
 import type { AnyWorkload } from '#engine';
 import { property, Violation } from '#engine';
-import { about } from './parts.ts';
 
 type Word = { readonly type: string; readonly n?: number };
 
+const common = { class: 'safety', source: 'here', cause: 'a bug' } as const;
+const about = (id: string) => ({ id, rule: `Rule ${id}.`, lecture: id, ...common });
 const violation = (because: string) => new Violation(because, 0, 0);
 
 /** Asks until it has an answer or has tried `tries` times. Reports the answer once; `wrong` reports each. */

@@ -225,11 +225,11 @@ test('a test that was not run, or was cut short, has no verdict', () => {
     { id: 'd', verdict: 'not-established', why: 'cut-short', runs },
   ];
   const properties = [
-    { id: 'broken', verdict: 'violated', why: null, of: 5 },
-    { id: 'kept', verdict: 'passed', why: null, of: 5 },
-    { id: 'unknown', verdict: 'not-established', why: 'not-run', of: 5 },
+    { id: 'broken', verdict: 'violated', why: null, points: 0, of: 5 },
+    { id: 'kept', verdict: 'passed', why: null, points: 5, of: 5 },
+    { id: 'unknown', verdict: 'not-established', why: 'not-run', points: 0, of: 5 },
   ];
-  const parts = [{ properties }];
+  const parts = [{ properties, charges: [], cap: null }];
   const outcome = { kind: 'graded', report: { problems: [], parts, tests }, engineNotes: [] } as unknown as Parameters<
     typeof resultOf
   >[0];

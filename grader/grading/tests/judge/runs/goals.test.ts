@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { isLong, sampled } from '#dev/form';
-import { partOf } from '../../../course/rules-of.ts';
+import { partOf, withoutRemarks } from '../../../course/rules-of.ts';
 import { allTests } from '../../../course/suite.ts';
 import { runsOf } from '../../../judge/lab/judge-tests.ts';
 import { correctPrograms } from '../../../judge/runs/correct-programs.ts';
@@ -25,7 +25,9 @@ test.each(sampled(labFolders(), 4))(
     const rare: string[] = [];
     let goals = 0;
     for (const storm of allTests(await loadSuite(lab)).filter((it) => it.kind === 'storm')) {
-      const own = storm.properties.filter(({ id }) => partOf(id, storm, manifest) === storm.part);
+      const own = withoutRemarks(storm, manifest).properties.filter(
+        ({ id }) => partOf(id, storm, manifest) === storm.part,
+      );
       for (const { label, simulate } of sampled(programs(storm), 10)) {
         let open = own.map((rule) => ({ rule, runs: 0 }));
         goals += open.length;
