@@ -10,6 +10,7 @@ export { anyJson, compileCodec } from './codec/index.ts';
 export { compileProtocol } from './course/compile-protocol.ts';
 export { coverageOf, domainTable } from './course/domain.ts';
 export { CourseError, UsageError } from './course/errors.ts';
+export { featureProblems } from './course/features.ts';
 export {
   backendOf,
   boundsOf,
@@ -19,10 +20,9 @@ export {
   type Run,
   type WorldTest,
   worldOf,
-  worldSeed,
 } from './course/make-world.ts';
 export { givenPath, Manifest } from './course/manifest.ts';
-export { rulesOf } from './course/rules-of.ts';
+export { basesOf, isRemark, rulesOf, withoutRemarks } from './course/rules-of.ts';
 export { record } from './course/schemas.ts';
 export * as steps from './course/steps.ts';
 export {
@@ -30,6 +30,7 @@ export {
   type ModelCheck,
   type PlannedWorld,
   type Protocol,
+  type Rule,
   type Scenario,
   type StatisticalTest,
   type Storm,

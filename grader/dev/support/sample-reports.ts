@@ -1,5 +1,6 @@
 /** Hand-written reports, for the tests of everything that shows reports. */
-import type { Counterexample, GradeReport, PartResult, TestResult, Verdict } from '#grading';
+import type { Counterexample, GradeReport, PartResult, PropertyResult, TestResult, Verdict } from '#grading';
+import { pointsOf } from '#grading';
 
 const partA = { id: 'A', title: 'Logical clock', bonus: false } as const;
 const partB = { id: 'B', title: 'Mutual exclusion', bonus: false } as const;
@@ -131,7 +132,12 @@ const noFailure: Counterexample = {
 
 const worst: readonly Verdict[] = ['rejected', 'threw', 'stopped', 'violated', 'todo', 'not-established', 'passed'];
 
-function propertyOf(id: string, tests: readonly TestResult[]): PartResult['properties'][number] {
+const classes: Readonly<Record<string, PropertyResult['class']>> = {
+  'every-request-granted': 'liveness',
+  'message-cost': 'cost',
+};
+
+function propertyOf(id: string, tests: readonly TestResult[]): PropertyResult {
   const [rule, source, of, ids] = rules[id]!; // as above
   const judged = tests.filter((test) => ids.includes(test.id));
   const blamed = judged.filter(
@@ -144,6 +150,7 @@ function propertyOf(id: string, tests: readonly TestResult[]): PartResult['prope
     id,
     rule,
     source,
+    class: classes[id] ?? 'safety',
     points: verdict === 'passed' ? of : 0,
     of,
     verdict,
@@ -162,7 +169,7 @@ export function sampleReport(
   const partOf = (part: typeof partA | typeof partB | typeof partD, ids: readonly string[]): PartResult => {
     const properties = ids.map((id) => propertyOf(id, tests));
     const sum = (field: 'points' | 'of') => properties.reduce((total, it) => total + it[field], 0);
-    return { ...part, points: sum('points'), of: sum('of'), properties };
+    return { ...part, buildsOn: [], points: sum('points'), of: sum('of'), properties, charges: [], cap: null };
   };
   const parts = [
     partOf(partA, ['clock-condition', 'total-order']),
@@ -172,7 +179,7 @@ export function sampleReport(
   const total = (bonus: boolean, field: 'points' | 'of') =>
     parts.filter((part) => part.bonus === bonus).reduce((sum, part) => sum + part[field], 0);
   return {
-    format: 4,
+    format: 5,
     lab: { id: '01-lamport-clock', title: 'Lamport clock' },
     program: 'handed in',
     sourceHash: '5f3c'.padEnd(64, '0'),
@@ -188,4 +195,30 @@ export function sampleReport(
     tests,
     ...changes,
   };
+}
+
+/**
+ * The report with one of each deduction: part B violates a rule of part A and is capped, which also caps part D, and
+ * part A has a remark.
+ */
+export function withDeductions(report: GradeReport): GradeReport {
+  const [a, b, d] = report.parts as [PartResult, PartResult, PartResult]; // as in `sampleReport`
+  const [first, second] = a.properties as [PropertyResult, PropertyResult];
+  const because = 'p1 skips the timestamps 2 to 9.';
+  const remark = { ...first, id: 'small-steps', rule: 'A clock ticks by 1.', class: 'convention', because } as const;
+  const charge = {
+    ...second,
+    points: 0,
+    verdict: 'violated',
+    because: 'p1 and p2 are each before the other.',
+  } as const;
+  const capOf = ({ of }: PartResult) =>
+    ({ cause: 'safety', part: 'B', rule: charge.id, percent: 50, points: Math.ceil(of / 2) }) as const;
+  const parts = [
+    { ...a, properties: [...a.properties, { ...remark, points: 0, of: 0, verdict: 'remark' as const }] },
+    { ...b, buildsOn: ['A'], charges: [charge], cap: capOf(b) },
+    { ...d, buildsOn: ['A', 'B'], cap: capOf(d) },
+  ].map((part) => ({ ...part, points: pointsOf(part) }));
+  const total = (bonus: boolean) => parts.reduce((sum, part) => sum + (part.bonus === bonus ? part.points : 0), 0);
+  return { ...report, parts, points: total(false), bonus: total(true) };
 }

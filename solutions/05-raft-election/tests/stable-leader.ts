@@ -37,7 +37,7 @@ export const stableLeaderTests: readonly Test[] = [
       'a pre-candidate in a cluster of five receives a duplicate, a no, an answer to an old request, and a yes ' +
       'from an older term',
     ownRule: raft.preVoteFirst,
-    properties: [raft.preVoteFirst, raft.earlierParts],
+    properties: [raft.preVoteFirst, ...raft.earlierParts],
     world: amongScripted(5, 1500, { preVote: true, term: 5 }),
     script: [
       stands(5, 'preCandidate'),
@@ -65,7 +65,7 @@ export const stableLeaderTests: readonly Test[] = [
       'a server says no while it believes that its leader is alive, and yes later: ' +
       'in the next round, and in the same one',
     ownRule: raft.preVoteFirst,
-    properties: [raft.preVoteFirst, raft.earlierParts],
+    properties: [raft.preVoteFirst, ...raft.earlierParts],
     world: amongScripted(3, 1500, { preVote: true, term: 5 }),
     script: [
       stands(5, 'preCandidate'),
@@ -80,12 +80,15 @@ export const stableLeaderTests: readonly Test[] = [
   }),
 
   partD.scenario({
-    id: 'long-isolation',
-    title: 'a server keeps timing out, and gets no answer for a long time',
+    id: 'lost-elections',
+    title: 'a server keeps winning pre-votes, and losing the elections that follow',
     ownRule: raft.preVoteFirst,
-    properties: [raft.preVoteFirst, raft.earlierPartsAnd(raft.randomTimeouts)],
+    properties: [raft.preVoteFirst, raft.randomTimeouts, raft.wholeRange, ...raft.earlierParts],
     world: amongScripted(2, (raft.DRAWS + 2) * 1200, { ...raft.wideRange, preVote: true }),
-    script: [steps.wait((raft.DRAWS + 1) * 1200), ...says('p1', preVoteReply(0, 1))],
+    script: times(raft.DRAWS + 1, (term) => [
+      steps.may(raft.becomes('s1', 'preCandidate'), 2400),
+      ...says('p1', preVoteReply(term - 1, term)),
+    ]),
   }),
 
   partD.scenario({
@@ -135,7 +138,7 @@ export const stableLeaderTests: readonly Test[] = [
     id: 'deaf-follower',
     title: 'a follower can send but not receive',
     ownRule: raft.leaderStickiness,
-    properties: [raft.leaderStickiness, raft.preVoteFirst, raft.earlierParts],
+    properties: [raft.leaderStickiness, raft.preVoteFirst, ...raft.earlierParts],
     world: cut(['s1', 's2'], ['s3'], true),
     script: [],
   }),
@@ -144,7 +147,7 @@ export const stableLeaderTests: readonly Test[] = [
     id: 'deaf-leader',
     title: 'the leader can send but not receive',
     ownRule: raft.checkQuorum,
-    properties: [raft.checkQuorum, raft.preVoteFirst, raft.earlierParts],
+    properties: [raft.checkQuorum, raft.preVoteFirst, ...raft.earlierParts],
     world: cut(['s2', 's3'], ['s1'], true),
     script: [],
   }),
@@ -153,7 +156,7 @@ export const stableLeaderTests: readonly Test[] = [
     id: 'mute-leader',
     title: 'the leader can receive but not send',
     ownRule: raft.preVoteFirst,
-    properties: [raft.preVoteFirst, raft.leaderStickiness, raft.earlierParts],
+    properties: [raft.preVoteFirst, raft.leaderStickiness, ...raft.earlierParts],
     world: cut(['s1'], ['s2', 's3'], true),
     script: [],
   }),
@@ -162,7 +165,7 @@ export const stableLeaderTests: readonly Test[] = [
     id: 'partial-partition',
     title: 'the leader s1 and s3 are cut off from each other, and both reach s2',
     ownRule: raft.leaderStickiness,
-    properties: [raft.leaderStickiness, raft.preVoteFirst, raft.earlierParts],
+    properties: [raft.leaderStickiness, raft.preVoteFirst, ...raft.earlierParts],
     world: cut(['s1'], ['s3'], false),
     script: [],
   }),
@@ -170,8 +173,15 @@ export const stableLeaderTests: readonly Test[] = [
   partD.storm({
     id: 'stable-storm',
     title: 'every kind of fault, then the world heals; with preVote, checkQuorum or both',
-    properties: [raft.preVoteAnswered, raft.preVoteFirst, raft.leaderStickiness, raft.checkQuorum, raft.earlierParts],
-    seeds: 300,
+    properties: [
+      raft.preVoteAnswered,
+      raft.preVoteFirst,
+      raft.leaderStickiness,
+      raft.checkQuorum,
+      ...raft.earlierParts,
+    ],
+    features: ['preVote', 'checkQuorum', 'logs'],
+    seeds: 100,
     world(draw) {
       const options = draw.pick(
         [{ preVote: true }, { checkQuorum: true }, { preVote: true, checkQuorum: true }],

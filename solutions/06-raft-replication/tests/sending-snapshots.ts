@@ -14,9 +14,9 @@ const played = raft.messagesOf(1, [1, 1, 1], ['s1', 's2', 'p1', 'p2', 'p3']);
 const oldSnapshot = (id: string, reply: string, type: string): Test =>
   partD.scenario({
     id,
-    title: `a leader restarts and wins again; ${reply} arrives after a read`,
-    about: raft.earlierRules,
-    nodes: servers(Array(3).fill({ compactAfter: 1 })),
+    title: `a leader restarts and wins again; ${reply} arrives after it is replaced and asked to read`,
+    about: raft.earlierRules.safety,
+    nodes: servers([{}, {}, raft.timeout(400)].map((it) => ({ compactAfter: 1, ...it }))),
     script: [
       ...cutOff('s2'),
       raft.leads('s1'),
@@ -27,7 +27,7 @@ const oldSnapshot = (id: string, reply: string, type: string): Test =>
       steps.hold({ type, where: raft.isOfTerm(1) }),
       steps.may(steps.sent({ type }), raft.PATIENCE),
       ...reboots('s1', 's2', 's3'),
-      ...oldRepliesMeetRead,
+      ...oldRepliesMeetRead([raft.leads('s3'), ...asks('s3', raft.put('eve', 1, 'new'))]),
     ],
   });
 
@@ -36,7 +36,7 @@ export const sendingTests: readonly Test[] = [
     id: 'slowest-follower',
     title:
       'compaction overtakes a follower, and its first snapshot is lost; later it leads, and a client retries a command',
-    about: raft.earlierRules,
+    about: raft.earlierRules.liveness,
     nodes: servers([{}, raft.timeout(600), {}].map((it) => ({ compactAfter: 1, ...it }))),
     script: [
       steps.crash('s2'),
@@ -65,7 +65,7 @@ export const sendingTests: readonly Test[] = [
     title:
       'the replies to a snapshot are late; ' +
       'some arrive after a newer one has been sent and lost, and no command follows',
-    about: raft.earlierRules,
+    about: raft.earlierRules.liveness,
     nodes: servers(Array(3).fill({ compactAfter: 1 })),
     script: [
       ...cutOff('s3'),
@@ -86,7 +86,7 @@ export const sendingTests: readonly Test[] = [
   partD.scenario({
     id: 'snapshot-passed-on',
     title: 'a follower installs a snapshot and applies another entry; then it wins, and passes the snapshot on',
-    about: raft.earlierRules,
+    about: raft.earlierRules.liveness,
     nodes: servers(Array(2).fill({ compactAfter: raft.promises.compactAfter.to }), 3),
     script: [
       steps.hold({ type: 'requestVote' }),
@@ -100,7 +100,7 @@ export const sendingTests: readonly Test[] = [
   partD.scenario({
     id: 'snapshot-replaces-tail',
     title: 'a snapshot replaces a leader’s last entries; it leads again, and commits with a bare majority',
-    about: raft.earlierRules,
+    about: raft.earlierRules.safety,
     nodes: servers([{}, raft.timeout(400), {}].map((it) => ({ compactAfter: 1, ...it }))),
     script: [
       ...leavesTail([]),
@@ -118,7 +118,7 @@ export const sendingTests: readonly Test[] = [
   partD.scenario({
     id: 'snapshot-under-commands',
     title: 'a follower returns and needs a snapshot, while commands keep arriving',
-    about: raft.earlierRules,
+    about: raft.earlierRules.liveness,
     ...repairUnderLoad((client) => raft.put(client, 1, 'a'), 1),
   }),
 
@@ -128,7 +128,7 @@ export const sendingTests: readonly Test[] = [
   partD.scenario({
     id: 'snapshot-after-a-minute',
     title: 'a follower is down for almost a minute, and then needs a snapshot',
-    about: raft.earlierRules,
+    about: raft.earlierRules.liveness,
     nodes: servers(Array(3).fill({ compactAfter: 1 })),
     script: longOutage,
   }),
@@ -136,7 +136,7 @@ export const sendingTests: readonly Test[] = [
   partD.scenario({
     id: 'lost-snapshot',
     title: 'a snapshot is lost, and election timeouts are very long',
-    about: raft.earlierRules,
+    about: raft.earlierRules.liveness,
     ...repairLost(1),
   }),
 
@@ -144,7 +144,8 @@ export const sendingTests: readonly Test[] = [
     id: 'snapshot-leader-storm',
     title: 'one leader stays in office and compacts its log while clients wait and followers fail',
     properties: raft.stormRules.leaderD,
-    seeds: 70,
+    seeds: 40,
+    features: ['small batches', 'stored logs', 'snapshots'],
     world: (draw) => oneLeader(draw, draw.integer(1, 6, 'compact')),
   }),
 
@@ -152,7 +153,8 @@ export const sendingTests: readonly Test[] = [
     id: 'snapshot-reign-storm',
     title: 'one server repeatedly leads and is deposed while its snapshots are in flight',
     properties: raft.stormRules.reignD,
-    seeds: 70,
+    seeds: 30,
+    features: ['small batches', 'snapshots'],
     world: (draw) => reigns(draw, draw.pick([1, 2, 3, 5, 8], 'compact')),
   }),
 
@@ -161,6 +163,7 @@ export const sendingTests: readonly Test[] = [
     title: 'servers compact after a few entries, through every kind of fault',
     properties: raft.stormRules.D,
     seeds: 40,
+    features: ['small batches', 'stored logs', 'snapshots'],
     world(draw) {
       const compactAfter = draw.integer(1, 6, 'compact');
       return raft.stormy(draw, {

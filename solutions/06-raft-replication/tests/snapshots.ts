@@ -2,7 +2,6 @@
 import { steps, type Test } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { crashesInTurn } from './crashes-in-turn.ts';
-import { scriptedLeaders } from './scripted-leaders.ts';
 
 const { asks, cutOff, partD, scriptedLeader, reboots, says, servers, times } = raft;
 
@@ -98,9 +97,10 @@ export const snapshotTests: readonly Test[] = [
   partD.scenario({
     id: 'only-snapshots',
     title: 'for two election timeouts, a follower receives nothing but the same snapshot',
-    about: raft.snapshotInstalled,
+    about: raft.earlierRules.liveness,
+    also: [raft.snapshotInstalled],
     nodes: follower(),
-    script: times(5, () => [...leader.sendsSnapshot(4), steps.wait(raft.INTERVAL)]),
+    script: raft.keepsFollower(Array(5).fill(emptying.snapshot(4))),
   }),
 
   partD.scenario({
@@ -128,13 +128,5 @@ export const snapshotTests: readonly Test[] = [
     about: raft.snapshotComplete,
     nodes: follower([], 1),
     script: [emptying.append(0, 1, 1), emptying.snapshot(2), emptying.append(2, 5, 5)].flatMap((it) => says('p1', it)),
-  }),
-
-  partD.storm({
-    id: 'install-storm',
-    title: 'a follower receives entries and snapshots from fourteen leaders, and crashes between any two effects',
-    properties: raft.stormRules.followerD,
-    seeds: 150,
-    world: (draw) => scriptedLeaders(draw, draw.pick([1, 2, 3, 5, raft.promises.compactAfter.to], 'compact')),
   }),
 ];

@@ -5,7 +5,8 @@ import { property, Violation } from '#engine';
 
 type Word = { readonly type: string; readonly n?: number };
 
-const about = (id: string) => ({ id, rule: `Rule ${id}.`, source: 'here', cause: 'a bug', lecture: id });
+const common = { class: 'safety', source: 'here', cause: 'a bug' } as const;
+const about = (id: string) => ({ id, rule: `Rule ${id}.`, lecture: id, ...common });
 
 /** Sends itself a note about each request, and passes the notes on to its peer one by one. */
 export function clerk(Node: NodeConstructor) {

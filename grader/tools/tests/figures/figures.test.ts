@@ -83,7 +83,7 @@ describe('the claims of a figure', () => {
   });
 
   test('a rule may be violated in the second of its properties', async () => {
-    const figure = { lab: '06', variant: 'snapshot-reply-keeps-leader', breaks: 'earlier-rules-kept', marks: [] };
+    const figure = { lab: '06', variant: 'snapshot-reply-keeps-leader', breaks: 'earlier-liveness-kept', marks: [] };
     expect((await simulate(figure)).problems).toEqual([]);
   });
 
@@ -138,7 +138,7 @@ describe('the shortest run until', () => {
   });
 
   test('a liveness property is not reached before the first request', async () => {
-    expect((await steps('04-single-decree-paxos', 'learned-in-the-end')).at(-1)).toContain('outputs');
+    expect((await steps('04-single-decree-paxos', 'duels-end', 'duel')).at(-1)).toContain('outputs');
   });
 
   test('a rule that no model check covers comes from a shrunk run', async () => {

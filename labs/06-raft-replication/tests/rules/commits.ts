@@ -8,15 +8,24 @@ import {
   entryAt,
   holds,
   isAlone,
-  isFromLeader,
   isQuorum,
   lastIndexOf,
   type StoredLog,
   sentIn,
   termAt,
 } from '#lab/shared/raft';
+import { Agreement } from './agreement.ts';
 import { describeAt } from './entries.ts';
-import { acknowledged, hasLed, logRule, type RaftFacts, type Replica } from './log-rule.ts';
+import {
+  acknowledged,
+  hasLed,
+  logRule,
+  type RaftFacts,
+  type Replaced,
+  type Replica,
+  replacedBy,
+  stillCounts,
+} from './log-rule.ts';
 
 /** What a server's followers have acknowledged to it in the latest term that it has heard of. */
 export class Matches {
@@ -45,13 +54,20 @@ export class Matches {
 class Count extends Matches {
   /** The last index of its log when this handler started. */
   began = 0;
+  /** The configurations before its own changes that were uncommitted when this handler started. */
+  replaced: Replaced[] = [];
+
+  ended({ after }: RaftFacts['handled'], log: StoredLog): void {
+    this.began = lastIndexOf(log);
+    if (this.replaced.length > 0) this.replaced = this.replaced.filter((old) => stillCounts(old, after));
+  }
 
   /**
    * The configurations under which this handler may have committed the index. It may have appended one before or after
    * committing.
    */
   clustersFor(index: number, log: StoredLog): Cluster[] {
-    const clusters = [configurationOf(log)];
+    const clusters = [configurationOf(log), ...this.replaced.map(({ cluster }) => cluster)];
     for (let at = lastIndexOf(log); at > Math.max(index, this.began, log.first - 1, log.snapshotIndex); at--)
       if (entryAt(log, at)?.command?.type === 'configuration') clusters.push(configurationOf(log, at - 1));
     return clusters;
@@ -61,11 +77,17 @@ class Count extends Matches {
 const counting = { memory: () => new Count(), shared: ({ nodes }: Pick<PropertyContext, 'nodes'>) => nodes };
 const deliver = (fact: RaftFacts['deliver'], { memory }: Replica<Count>) => memory.add(fact);
 
+function write(fact: RaftFacts['write'], { log, memory }: Replica<Count>): void {
+  const old = replacedBy(fact, log);
+  if (old !== undefined) memory.replaced.push(old);
+}
+
 const leaderCommits = (handler: RaftFacts['handled']): boolean =>
   handler.after.commitIndex > (handler.before?.commitIndex ?? 0) && hasLed(handler);
 
 export const commitByMajority = logRule({
   id: 'commit-by-majority',
+  class: 'safety',
   rule: 'A leader commits an index only when a majority has acknowledged it in this term.',
   source: 'Raft §5.3',
   cause:
@@ -76,11 +98,12 @@ export const commitByMajority = logRule({
   ...counting,
   on: {
     deliver,
+    write,
     handled(handler, { log, memory }) {
       const { node, after } = handler;
       const { commitIndex, term } = after;
       const clusters = leaderCommits(handler) && memory.clustersFor(commitIndex, log);
-      memory.began = lastIndexOf(log);
+      memory.ended(handler, log);
       if (!clusters) return false;
       if (commitIndex > lastIndexOf(log))
         return `${node} commits index ${commitIndex}, but its log ${describeAt(log, commitIndex)}.`;
@@ -96,6 +119,7 @@ export const commitByMajority = logRule({
 
 export const ownTermCommit = logRule({
   id: 'own-term-commit',
+  class: 'safety',
   rule: 'A leader commits an entry by counting replicas only if it is from its own term.',
   source: 'Raft §5.4.2, Figure 8',
   cause:
@@ -137,6 +161,7 @@ function countsLazyCopy(node: NodeId, index: number, { log, durable, memory }: R
 
 export const durableBeforeCommit = logRule({
   id: 'durable-before-commit',
+  class: 'safety',
   rule: 'A leader counts itself only for entries that are durable.',
   source: 'thesis §10.2.1',
   cause: 'A leader that appends lazily needs a matchIndex of its own, which advances after each durable write.',
@@ -145,6 +170,7 @@ export const durableBeforeCommit = logRule({
   ...counting,
   on: {
     deliver,
+    write,
     // A lone server applies entries in the handler in which it wins.
     output: ({ node, value }, server) =>
       value.type === 'applied' &&
@@ -155,7 +181,7 @@ export const durableBeforeCommit = logRule({
       const { node, after } = handler;
       const found = leaderCommits(handler) && (countsLazyCopy(node, after.commitIndex, server) || true);
       server.memory.leads = after.role === 'leader' ? after.term : null;
-      server.memory.began = lastIndexOf(server.log);
+      server.memory.ended(handler, server.log);
       return found;
     },
   },
@@ -163,6 +189,7 @@ export const durableBeforeCommit = logRule({
 
 export const durableBeforeReply = logRule({
   id: 'durable-before-reply',
+  class: 'safety',
   rule: 'A follower’s entries are durable before it acknowledges them.',
   source: 'Raft, Figure 2: persistent state',
   cause: 'Write first, and then send. If you append lazily, the last write before the reply must be a durable one.',
@@ -184,20 +211,16 @@ export const durableBeforeReply = logRule({
 
 export const followerCommit = logRule({
   id: 'follower-commit',
-  rule:
-    'A follower commits as far as its leader has committed and their logs are known to agree. ' +
-    'commitIndex never decreases.',
+  class: 'safety',
+  rule: 'A follower commits only as far as its leader has committed and their logs are known to agree.',
   source: 'Raft, Figure 2: AppendEntries, step 5',
   cause:
     'Only after a successful append: commitIndex = max(commitIndex, min(leaderCommit, prevLogIndex + ' +
     'entries.length)). The length of your log proves nothing, even at boot.',
   lecture: 'commitment',
   goal: 'a follower commits an entry',
-  /**
-   * `agreed`: how far its log is known to match that of the leader of `term`. `told`: how far that leader has
-   * committed.
-   */
-  memory: () => ({ term: 0, agreed: 0, told: 0 }),
+  /** `highest`: its highest commitIndex since it booted. */
+  memory: () => ({ leader: new Agreement(), highest: 0 }),
   /**
    * `known`: the highest index that each server could ever have known to be committed. `last`: the last entries that it
    * received.
@@ -209,23 +232,15 @@ export const followerCommit = logRule({
     },
     deliver({ node, message }, { log, memory }, { known, last }) {
       if (message.type === 'appendEntries' && message.entries.length > 0) last.set(node, message);
-      if (message.term > memory.term && isFromLeader(message))
-        Object.assign(memory, { term: message.term, agreed: 0, told: 0 });
-      if (message.term === memory.term) {
-        if (message.type === 'installSnapshot') learn(memory, message.lastIncludedIndex, message.lastIncludedIndex);
-        if (message.type === 'appendEntries') {
-          const { prevLogIndex, prevLogTerm, entries, leaderCommit } = message;
-          learn(memory, holds(log, prevLogIndex, prevLogTerm) ? prevLogIndex + entries.length : 0, leaderCommit);
-        }
-        // An entry from the leader's own term came from that leader, and so did all earlier entries.
-        if (termAt(log, lastIndexOf(log)) === memory.term) learn(memory, lastIndexOf(log), 0);
-      }
-      const index = acknowledged(message) || Math.min(memory.agreed, memory.told);
+      memory.leader.receive(message, log);
+      const index = acknowledged(message) || Math.min(memory.leader.agreed, memory.leader.told);
       if (index > (known.get(node) ?? 0)) known.set(node, index);
     },
     handled(handler, { log, memory }, { known, last }) {
       const { node, from, message, before, after } = handler;
       const { commitIndex } = after;
+      const { leader, highest } = memory;
+      memory.highest = Math.max(highest, commitIndex);
       if (before === null) {
         const { entries = [], prevLogIndex = 0, leaderCommit = 0 } = last.get(node) ?? {};
         const entry = commitIndex <= leaderCommit ? entries[commitIndex - prevLogIndex - 1] : undefined;
@@ -240,21 +255,11 @@ export const followerCommit = logRule({
           'It never learned that its entry at this index is committed.'
         );
       }
-      if (commitIndex < before.commitIndex)
-        return `The commitIndex of ${node} drops from ${before.commitIndex} to ${commitIndex}.`;
-      if (hasLed(handler)) return false;
-      if (message?.type === 'appendEntries' && sentIn(handler, 'appendReply', from)?.success) {
-        const { prevLogIndex, entries, leaderCommit } = message;
-        const end = prevLogIndex + entries.length;
-        learn(memory, end, 0); // an incorrect success reply violates consistency-check
-        if (prevLogIndex >= before.commitIndex && commitIndex < Math.min(leaderCommit, end))
-          return (
-            `${node} accepts a request up to index ${end} with leaderCommit ${leaderCommit}, but its commitIndex ` +
-            `is then ${commitIndex}.`
-          );
-      }
-      if (commitIndex === before.commitIndex) return false;
-      const { agreed, told } = memory;
+      // An incorrect success violates consistency-check.
+      if (message?.type === 'appendEntries' && sentIn(handler, 'appendReply', from)?.success)
+        leader.learn(message.prevLogIndex + message.entries.length);
+      if (commitIndex <= highest || hasLed(handler)) return false;
+      const { agreed, told } = leader;
       if (commitIndex > told)
         return `${node} commits index ${commitIndex}. Its leader has committed only up to ${told}.`;
       if (commitIndex <= agreed) return true;
@@ -265,8 +270,3 @@ export const followerCommit = logRule({
     },
   },
 });
-
-function learn(memory: { agreed: number; told: number }, agreed: number, told: number): void {
-  memory.agreed = Math.max(memory.agreed, agreed);
-  memory.told = Math.max(memory.told, told);
-}

@@ -23,6 +23,7 @@ export function conflictingTerms(context: PropertyContext<ReplicationTypes>, lea
 
 export const fewRoundTrips = logRule({
   id: 'few-round-trips',
+  class: 'cost',
   rule:
     `A leader finds where a follower’s log agrees with its own in at most k + ${DOUBLINGS} attempts, for k ` +
     'conflicting terms.',
@@ -31,14 +32,15 @@ export const fewRoundTrips = logRule({
     'nextIndex goes back by one entry at a time. ' +
     'Have the refusal say where the log ends, or where the conflicting term starts.',
   lecture: 'backing-up',
-  goal: 'a follower accepts entries',
+  goal: 'a follower’s log matches its leader’s',
   memory: () => new Set<number>(),
   shared: (context) => context,
   on: {
     handled(handler, { memory: refused }, context) {
       const { node, from, message } = handler;
-      if (message?.type !== 'appendEntries' || from === null) return false;
-      if (sentIn(handler, 'appendReply')?.success) return message.entries.length > 0;
+      const reply = sentIn(handler, 'appendReply');
+      if (reply?.success) return reply.matchIndex > 0;
+      if (reply === undefined || message?.type !== 'appendEntries' || from === null) return false;
       const k = conflictingTerms(context, from, node);
       if (refused.add(message.prevLogIndex).size <= k + DOUBLINGS) return false;
       return (
@@ -60,6 +62,7 @@ const [PER_COMMAND, PER_INTERVAL] = [2, 4];
 
 export const messagesPerCommand = logRule({
   id: 'messages-per-command',
+  class: 'cost',
   rule: `A follower receives at most ${PER_COMMAND} requests per command, plus ${PER_INTERVAL} per heartbeat interval.`,
   source: 'the handout',
   cause:
@@ -96,6 +99,7 @@ const bytesOf = (op: Operation): number => JSON.stringify(op).length;
 
 export const bytesPerCommand = logRule({
   id: 'bytes-per-command',
+  class: 'cost',
   rule: `A follower receives at most ${COPIES_MAX} times as many bytes as the commands contain.`,
   source: 'the handout',
   cause:

@@ -3,17 +3,22 @@
  * `log-rule.ts`.
  */
 export * from '#lab/shared/raft';
+export * from './answering.ts';
 export * from './applied.ts';
 export type { Clients } from './clients.ts';
 export * from './commits.ts';
 export * from './costs.ts';
-export { promises } from './domain.ts';
+export * from './crowd.ts';
+export { LARGE, promises, ranges } from './domain.ts';
 export * from './entries.ts';
 export * from './followers.ts';
 export * from './latency.ts';
 export * from './leaders.ts';
 export * from './log-rule.ts';
 export * from './parts.ts';
+export * from './played-rival.ts';
+export * from './played-server.ts';
+export * from './played-world.ts';
 export * from './progress.ts';
 export * from './replies.ts';
 export * from './safety.ts';

@@ -105,6 +105,10 @@ export function logRule<M = null, S = null, T extends Extended = ReplicationType
   });
 }
 
+/** The rule of which this property is one form. */
+export const ruleOf = ({ id, class: ruleClass, rule, source, cause, lecture }: Rule) =>
+  ({ id, class: ruleClass, rule, source, cause, lecture }) as Rule; // the fields come from a rule
+
 export const optionsOf = (context: PropertyContext<ReplicationTypes>, node: NodeId) => optionsAt(context, node);
 
 /** The entry that this write appends to the log, if it does. */
@@ -127,6 +131,27 @@ export const acknowledged = (message: raft.RaftMessage | null): number =>
  */
 export const hasLed = ({ before, after }: Pick<RaftFacts['status'], 'before' | 'after'>): boolean =>
   after.role === 'leader' || (before?.role === 'leader' && before.term === after.term);
+
+/** A configuration, and the index and term of the entry that has replaced it. */
+export interface Replaced {
+  readonly cluster: raft.Cluster;
+  readonly index: number;
+  readonly term: number;
+}
+
+/** The configuration that this write replaces, if it does. `log` is as it was before. */
+export function replacedBy(fact: Facts['write'], log: raft.StoredLog): Replaced | undefined {
+  const added = appended(fact);
+  if (added?.entry.command?.type !== 'configuration') return undefined;
+  return { cluster: raft.configurationOf(log), index: added.index, term: added.entry.term };
+}
+
+/**
+ * Until a leader has committed its own change, a quorum of the old configuration is safe too, and etcd counts that way.
+ * This does not hold for an inherited change, which may be committed and already have a successor.
+ */
+export const stillCounts = (old: Replaced, { term, commitIndex }: Pick<Status, 'term' | 'commitIndex'>): boolean =>
+  old.term === term && old.index > commitIndex;
 
 /** The configuration that this write appends to the log, if it does. */
 export function appendedConfiguration(fact: Facts['write']): raft.Configuration | undefined {

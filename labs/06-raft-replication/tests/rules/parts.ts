@@ -2,6 +2,7 @@
 import {
   type AnyProperty,
   inherited,
+  keptRules,
   type NodePlan,
   type Protocol,
   type RequestPlan,
@@ -15,13 +16,15 @@ import {
   unscored,
 } from '#course';
 import * as raft from '#lab/shared/raft';
-import { appliedInOrder } from './applied.ts';
+import * as answering from './answering.ts';
+import { appliedInOrder, committedApplied } from './applied.ts';
 import * as commits from './commits.ts';
+import { answeredInTime, appliedInTime, repairedInTime } from './deadlines.ts';
 import * as followers from './followers.ts';
 import { commandsNotDeferred } from './latency.ts';
 import * as leaders from './leaders.ts';
 import { linearizableStore } from './linearizable.ts';
-import { appliedInTheEnd, clientsAnswered, eachRequestAnswered, followerRepaired } from './progress.ts';
+import { appliedInTheEnd, clientsAnswered, eachRequestAnswered, followerRepaired, peersRepaired } from './progress.ts';
 import * as replies from './replies.ts';
 import * as safety from './safety.ts';
 import * as snapshots from './snapshots.ts';
@@ -35,7 +38,10 @@ export const protocol: Protocol = {
       output: raft.ReplicationOutput,
       status: raft.ReplicationStatus,
     }),
-    played: roleOf('Scripted', { request: record({ to: Type.String(), message: raft.ReplicationMessage }) }),
+    played: roleOf('Scripted', {
+      request: record({ to: Type.String(), message: raft.ReplicationMessage }),
+      output: raft.ReplicationMessage,
+    }),
   },
 };
 
@@ -53,8 +59,11 @@ const rulesA = [
   safety.logMatching,
   safety.leaderCompleteness,
   safety.stateMachineSafety,
+  answering.leaderAnswered,
+  answering.interfaceFollowed,
+  committedApplied,
 ];
-const rulesB = [...rulesA, commits.durableBeforeReply, commits.durableBeforeCommit, followers.conflictHints];
+const rulesB = [...rulesA, commits.durableBeforeReply, commits.durableBeforeCommit, answering.conflictHints];
 export const rulesC = [
   ...rulesB,
   replies.replyAfterApply,
@@ -67,30 +76,38 @@ export const rulesD = [
   snapshots.snapshotDurable,
   snapshots.snapshotComplete,
   snapshots.logCompacted,
+  snapshots.snapshotLayout,
 ];
 
 const electionRules = raft.electionRulesKept(followers.entriesStored);
 
-/** A violation that occurs only with snapshots costs only bonus points. */
-export const earlierRules: Rule = {
-  id: 'earlier-rules-kept',
-  rule: 'All earlier rules still hold with snapshots.',
+/** The safety and liveness rules that part D checks again, now with snapshots. */
+export const earlierRules = keptRules('earlier', 'lab 05 and parts A to C', {
   source: 'Raft §7',
   cause: 'Some code still reads a discarded entry, or a follower that needs one is never sent a snapshot.',
   lecture: 'earlier-rules',
-};
+});
 
-const withSnapshots = (...more: AnyProperty[]): AnyProperty[] => [
-  ...rulesD,
-  inherited({
-    ...earlierRules,
-    from: 'parts A to C',
-    notes: '06-raft-replication',
-    properties: [...rulesC, ...more],
-    goalOf: snapshots.logCompacted,
-  }),
-  { ...electionRules, ...earlierRules },
-];
+/** Guarantees keep their own ids so that no step hides them, and conventions so that each is charged only once. */
+export const keepsId = (rule: Rule): boolean =>
+  rule.isGuarantee || rule.class === 'cost' || rule.class === 'convention';
+
+function withSnapshots(...more: AnyProperty[]): AnyProperty[] {
+  const earlier = [...rulesC, ...more];
+  const kept = { ...earlierRules, conventions: raft.electionKept().conventions };
+  return [
+    ...rulesD,
+    ...inherited({
+      kept,
+      from: 'parts A to C',
+      notes: '06-raft-replication',
+      properties: earlier.filter((rule) => !keepsId(rule)),
+      goalOf: snapshots.logCompacted,
+    }),
+    ...raft.electionRulesKept(followers.entriesStored, { kept }),
+    ...earlier.filter(keepsId),
+  ];
+}
 
 interface Script {
   readonly id: string;
@@ -150,30 +167,41 @@ export function part(id: string, rules: readonly AnyProperty[], roles = protocol
 export const linearizable = linearizableStore('answers');
 export const linearizableInTheEnd = linearizableStore('end');
 
-export const partA = part('A', [electionRules, ...rulesA]);
-export const partB = part('B', [electionRules, ...rulesB]);
-export const partC = part('C', [electionRules, ...rulesC, linearizableInTheEnd, replies.readConfirmed]);
+export const partA = part('A', [...electionRules, ...rulesA]);
+export const partB = part('B', [...electionRules, ...rulesB]);
+export const partC = part('C', [...electionRules, ...rulesC, linearizableInTheEnd, replies.readConfirmed]);
 export const partD = part('D', withSnapshots(linearizableInTheEnd, replies.readConfirmed));
 
 const ofClients = [linearizableStore('doubling'), replies.readConfirmed, appliedInTheEnd, clientsAnswered];
 const ofOneLeader = [linearizableInTheEnd, replies.readConfirmed, eachRequestAnswered, followerRepaired];
 const latency = unscored(commandsNotDeferred);
+// Played leaders and stored logs have commands that no client in the run asked for, so there is no complete history.
+const ofPeers = [replies.readConfirmed, appliedInTheEnd, clientsAnswered, peersRepaired];
+const deadlines = [repairedInTime, answeredInTime, appliedInTime].map(unscored);
+const ofLoad = [replies.readConfirmed, eachRequestAnswered, followerRepaired, latency, ...deadlines];
+
+/** For a storm in which not every design reaches the goals of these rules. */
+const except = (rules: readonly AnyProperty[], ...unreached: AnyProperty[]): AnyProperty[] =>
+  rules.map((rule) => (unreached.includes(rule) ? unscored(rule) : rule));
 
 export const stormRules = {
-  A: [electionRules, ...rulesA, appliedInTheEnd],
-  B: [electionRules, ...rulesB, appliedInTheEnd],
-  C: [electionRules, ...rulesC, ...ofClients],
+  A: [...electionRules, appliedInTheEnd, ...rulesA],
+  B: [...electionRules, ...rulesB, appliedInTheEnd],
+  C: [...electionRules, ...rulesC, ...ofClients],
   D: withSnapshots(...ofClients),
-  /** For storms in which no judged server ever leads. */
-  followerB: [electionRules, ...rulesB.filter((rule) => rule !== commits.durableBeforeCommit)],
-  followerD: withSnapshots(),
+  /** For storms in which s1 is the only judged server. */
+  peersA: except([...electionRules, ...rulesA, appliedInTheEnd], safety.stateMachineSafety),
+  peersB: [...electionRules, ...rulesB, appliedInTheEnd, peersRepaired],
+  peersC: [...electionRules, ...rulesC, ...ofPeers],
+  peersD: withSnapshots(...ofPeers),
+  /** For storms with one stable leader, short round trips and a load that never rests. */
+  loadC: [...electionRules, ...rulesC, ...ofLoad],
+  loadD: withSnapshots(...ofLoad),
   /** For storms in which one stable leader receives all requests. */
-  leaderC: [electionRules, ...rulesC, ...ofOneLeader, latency],
+  leaderC: [...electionRules, ...rulesC, ...ofOneLeader, latency],
   // Few of these runs restart a server that has a snapshot.
-  leaderD: withSnapshots(...ofOneLeader, latency).map((rule) =>
-    rule === snapshots.snapshotDurable ? unscored(rule) : rule,
-  ),
+  leaderD: except(withSnapshots(...ofOneLeader, latency), snapshots.snapshotDurable),
   /** For storms with fast disks. */
-  reignC: [electionRules, ...rulesC, ...ofClients, latency],
+  reignC: [...electionRules, ...rulesC, ...ofClients, latency],
   reignD: withSnapshots(...ofClients, latency),
 };

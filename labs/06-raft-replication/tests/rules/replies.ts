@@ -5,11 +5,14 @@ import {
   type Cluster,
   configurationOf,
   describeVotes,
+  isJudged,
   isQuorum,
   type ReplicationOutput,
+  type Snapshot,
+  type StoredLog,
 } from '#lab/shared/raft';
 import { isNoop, nameOf, quoted } from './entries.ts';
-import { appended, appendedConfiguration, logRule, type OfNode, type RaftFacts } from './log-rule.ts';
+import { appended, logRule, type OfNode, type RaftFacts, type Replaced, replacedBy, stillCounts } from './log-rule.ts';
 import { StateMachine } from './state-machine.ts';
 
 export type Reply = Extract<ReplicationOutput, { type: 'reply' }>;
@@ -36,7 +39,7 @@ export class Operations {
 /** The state of the store after every entry that any server has applied. */
 class Truth {
   readonly operations = new Operations();
-  readonly store = new StateMachine();
+  store = new StateMachine();
   /** By key: every value that it has had. */
   readonly values = new Map<string, string[]>();
   /** By key: the last request that retried a command on it, or arrived after its client had moved on. */
@@ -51,7 +54,18 @@ class Truth {
     if (index <= this.applied || command.type !== 'client') return;
     this.applied = index;
     this.store.apply(command);
-    const { key } = command.op;
+    this.noteValue(command.op.key);
+  }
+
+  /** The snapshot of a played leader may cover entries that no judged server has applied. */
+  install({ lastIncludedIndex, data }: Snapshot): void {
+    if (lastIncludedIndex <= this.applied) return;
+    this.applied = lastIncludedIndex;
+    this.store = new StateMachine(data);
+    for (const { key } of data.store) this.noteValue(key);
+  }
+
+  private noteValue(key: string): void {
     if (!this.values.has(key)) this.values.set(key, []);
     this.values.get(key)?.push(this.store.read(key));
   }
@@ -59,8 +73,19 @@ class Truth {
 
 interface ReplyRule extends Rule {
   readonly goal: string;
-  readonly judge: (reply: Reply & OfNode, request: ClientRequest, truth: Truth) => Violation | boolean;
+  readonly judge: (
+    reply: Reply & OfNode,
+    request: ClientRequest,
+    truth: Truth,
+    isCommitted: () => boolean,
+  ) => Violation | boolean;
 }
+
+const hasCommand = ({ first, entries }: StoredLog, last: number, { client, seq }: Reply): boolean =>
+  entries.some(
+    ({ command }, i) =>
+      first + i <= last && command?.type === 'client' && command.client === client && command.seq === seq,
+  );
 
 /** Judges replies when their handler ends: within it, `reply` may come before `applied`. */
 const replyRule = ({ judge, ...rule }: ReplyRule) =>
@@ -70,17 +95,21 @@ const replyRule = ({ judge, ...rule }: ReplyRule) =>
     shared: () => new Truth(),
     on: {
       request: (fact, _, truth) => truth.ask(fact),
+      deliver({ from, message }, _, truth) {
+        if (message.type === 'installSnapshot' && !isJudged(from)) truth.install(message);
+      },
       output(fact, { memory }, truth) {
         if (fact.value.type === 'applied') truth.apply(fact.value);
         else if (fact.value.type === 'reply') memory.push(fact);
       },
-      handled(_, { memory }, truth) {
+      handled({ after }, { log, memory }, truth) {
         let isReached = false;
         for (let fact = memory.shift(); fact !== undefined; fact = memory.shift()) {
           const { node, ref, value } = fact;
           const asked = truth.operations.answeredBy(value);
-          // As collected above.
-          const found = asked !== undefined && judge({ node, ref, ...(value as Reply) }, asked.request, truth);
+          const reply = { node, ref, ...(value as Reply) }; // as collected above
+          const isCommitted = () => hasCommand(log, after.commitIndex, reply);
+          const found = asked !== undefined && judge(reply, asked.request, truth, isCommitted);
           if (found instanceof Violation) return found;
           isReached ||= found;
         }
@@ -91,17 +120,18 @@ const replyRule = ({ judge, ...rule }: ReplyRule) =>
 
 export const replyAfterApply = replyRule({
   id: 'reply-after-apply',
-  rule: 'A server replies to a command only once the command has been applied.',
+  class: 'safety',
+  rule: 'A server replies to a command only once the command is committed.',
   source: 'Raft §5.3',
   cause:
     'An entry that is only in the log may still be replaced. ' +
     'If clients are waiting on an index, check whose command is applied there.',
   lecture: 'clients',
   goal: 'a command is answered',
-  judge({ node, ref, client, seq }, request, { store }) {
+  judge({ node, ref, client, seq }, request, { store }, isCommitted) {
     if (request.type === 'read') return false;
     const because = `${node} replies to command ${seq} from ${nameOf(client)}, which no server has applied.`;
-    return store.sessions.get(client)?.seq === seq || new Violation(because, ref, ref);
+    return store.sessions.get(client)?.seq === seq || isCommitted() || new Violation(because, ref, ref);
   },
 });
 
@@ -120,6 +150,8 @@ function wrongResult({ node, client, seq, result }: Reply & OfNode, request: Cli
 
 export const exactlyOnce = replyRule({
   id: 'exactly-once',
+  class: 'safety',
+  isGuarantee: true,
   rule: 'A command takes effect once, however many times it is in the log, and each retry receives the original result.',
   source: 'Raft §8; thesis §6.3',
   cause:
@@ -145,6 +177,8 @@ export const exactlyOnce = replyRule({
 
 export const storeOperations = replyRule({
   id: 'store-operations',
+  class: 'safety',
+  isGuarantee: true,
   rule: 'put, append, cas and read behave as the handout describes.',
   source: 'the handout',
   cause:
@@ -160,6 +194,7 @@ export const storeOperations = replyRule({
 
 export const readsWithoutWrites = logRule({
   id: 'reads-without-writes',
+  class: 'cost',
   rule: 'A read adds nothing to the log: a leader appends at most one no-op in its term.',
   source: 'Raft §8',
   cause:
@@ -188,6 +223,7 @@ export const readsWithoutWrites = logRule({
 /** The judge does not need rounds, because it can see whether a follower replied after the read started. */
 export const readConfirmed = logRule({
   id: 'read-confirmed',
+  class: 'safety',
   rule:
     'A server answers a read only once a majority has confirmed, after the read arrived, that it is ' +
     'still the leader.',
@@ -198,8 +234,8 @@ export const readConfirmed = logRule({
     'A reply that arrives after the read may have been sent long before it.',
   lecture: 'reads',
   goal: 'a read is answered',
-  /** `earlier`: its previous configurations, and when each was replaced. */
-  memory: (): { term: number; answered: Map<NodeId, Ref>; earlier: { cluster: Cluster; until: Ref }[] } => ({
+  /** `earlier`: its previous configurations, and when each ceased to count. */
+  memory: (): { term: number; answered: Map<NodeId, Ref>; earlier: (Replaced & { until: Ref })[] } => ({
     term: 0,
     answered: new Map(),
     earlier: [],
@@ -207,11 +243,13 @@ export const readConfirmed = logRule({
   shared: ({ nodes }) => ({ nodes, operations: new Operations() }),
   on: {
     request: (fact, _, { operations }) => void operations.add(fact),
-    status({ after }, { memory }) {
+    status({ after, ref }, { memory }) {
+      for (const old of memory.earlier) if (old.until > ref && !stillCounts(old, after)) old.until = ref;
       if (after.role === 'leader') memory.term = after.term;
     },
     write(fact, { log, memory }) {
-      if (appendedConfiguration(fact)) memory.earlier.push({ cluster: configurationOf(log), until: fact.ref });
+      const old = replacedBy(fact, log);
+      if (old !== undefined) memory.earlier.push({ ...old, until: Infinity });
     },
     deliver({ from, message, sent }, { memory: { term, answered } }) {
       if (message.term === term && sent > (answered.get(from) ?? 0)) answered.set(from, sent);

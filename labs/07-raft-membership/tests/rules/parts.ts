@@ -3,6 +3,7 @@ import {
   type AnyProperty,
   type Facts,
   inherited,
+  keptRules,
   type Protocol,
   type Rule,
   record,
@@ -13,7 +14,7 @@ import {
   withReference,
 } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import { answersTrue, transferAnswersTrue } from './answers.ts';
+import { answersTrue, reasonsAccurate } from './answers.ts';
 import * as changes from './changes.ts';
 import { inForceWhenAppended, rolledBack, snapshotConfiguration, snapshotInForce } from './in-force.ts';
 import * as leaving from './leaving.ts';
@@ -34,7 +35,13 @@ const server = roleOf('Server', {
 export const protocol: Protocol = {
   id: 'raft-membership',
   message: raft.RaftMessage,
-  roles: { server, played: roleOf('Scripted', { request: record({ to: Type.String(), message: raft.RaftMessage }) }) },
+  roles: {
+    server,
+    played: roleOf('Scripted', {
+      request: record({ to: Type.String(), message: raft.RaftMessage }),
+      output: raft.RaftMessage,
+    }),
+  },
 };
 
 const mixed = withReference({ ...protocol, id: 'raft-mixed', roles: { server, reference: server } }, 'reference');
@@ -73,29 +80,39 @@ const narrowed = new Map<AnyProperty, (handler: Handler) => boolean>([
   [raft.leaderStays, ({ node, after }) => raft.isVoter(statusIn(after).configuration, node)],
   [raft.stepsDown, (it) => !ignoresStranger(it) && !isLateSuccessor(it)],
   [raft.candidateAsks, (it) => !isLateSuccessor(it)],
+  [raft.followsFigure2, (it) => isAmongVoters(it) && !isLateSuccessor(it)],
   [raft.requestsAnswered, isAmongVoters],
   [raft.freshLogAccepted, isAmongVoters],
-  [raft.consistencyCheck, (it) => isAmongVoters(it) || raft.sentIn(it, 'appendReply')?.success === true],
 ]);
 
-const replaced: readonly AnyProperty[] = [raft.commitByMajority, raft.heartbeats, raft.leaderInTheEnd];
+const replaced: readonly AnyProperty[] = [
+  raft.commitByMajority,
+  raft.majorityWins,
+  raft.heartbeats,
+  raft.leaderInTheEnd,
+];
 
 const carriedOver = (rules: readonly AnyProperty[]): AnyProperty[] =>
   rules.flatMap((rule) => {
+    if (rule === raft.leaderAnswered) return raft.answering(raft.answeredRule, isAmongVoters);
     const applies = narrowed.get(rule);
     return replaced.includes(rule) ? [] : ofClients(applies ? onlyIn(applies, rule) : rule);
   });
 
-export const earlierRules: Rule = {
-  id: 'earlier-rules-kept',
-  rule: 'The rules of labs 05 and 06, and of the earlier parts, still hold.',
+const about = {
   source: 'the handout',
   cause: 'New code has changed something that the old code relied on.',
   lecture: 'the-model',
 };
 
-const held = (from: string, notes: string, properties: readonly AnyProperty[], rule = earlierRules): AnyProperty =>
-  inherited({ ...rule, from, notes, properties, goalOf: inForceWhenAppended });
+/** The conventions of earlier parts keep their own ids. */
+export const earlierRules = {
+  ...keptRules('earlier', 'labs 05 and 06, and of the earlier parts,', about),
+  conventions: keptRules('earlier', 'labs 05 and 06', about).conventions,
+};
+
+const held = (from: string, notes: string, properties: readonly AnyProperty[], kept = earlierRules): AnyProperty[] =>
+  inherited({ kept, from, notes, properties, goalOf: inForceWhenAppended });
 
 const ofLab05 = held(
   'lab 05',
@@ -104,7 +121,14 @@ const ofLab05 = held(
 );
 const ofLab06 = (...more: AnyProperty[]) =>
   held('lab 06', '06-raft-replication', carriedOver([...raft.rulesC, raft.linearizableInTheEnd, ...more]));
-const ofParts = (parts: string, ...rules: AnyProperty[]) => held(parts, '07-raft-membership', rules);
+const ofParts = (parts: string, ...rules: AnyProperty[]) => [
+  ...held(
+    parts,
+    '07-raft-membership',
+    rules.filter((rule) => !raft.keepsId(rule)),
+  ),
+  ...rules.filter(raft.keepsId),
+];
 
 // ── The parts ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -113,6 +137,7 @@ const rulesA = [
   rolledBack,
   quorums.onlyVotersStand,
   quorums.anybodyAnswered,
+  quorums.anyLeaderAnswered,
   changes.ownTermFirst,
   changes.oneChangeAtATime,
   changes.changeAsAsked,
@@ -123,13 +148,16 @@ const rulesA = [
   quorums.membersServed,
   answersTrue,
   quorumsOverlap,
+  quorums.quorumSuffices,
+  changes.learnersAsAsked,
+  changes.everyChangeWaits,
+  reasonsAccurate,
 ];
 const rulesB = [
   transfers.successorLevel,
   transfers.transferQuiet,
   transfers.successorStands,
   transfers.transferVoteHeard,
-  transferAnswersTrue,
 ];
 const rulesC = [
   quorums.outsiderElected,
@@ -143,36 +171,42 @@ const rulesC = [
 const rulesD = [changes.jointSteps, quorums.jointElected, quorums.jointCommits];
 const rulesE = [snapshotConfiguration, snapshotInForce];
 
-/** The rules that say what a message means. Our server relies on them, and never throws when one is violated. */
-const ofWire: Rule = {
-  id: 'wire-rules-kept',
-  rule: 'Your messages mean what the handouts say they mean, so that our servers can answer them.',
+/** Among your own servers these conventions are only remarks, but here another program relies on them. */
+const wireFormat: Rule = {
+  id: 'wire-format',
+  class: 'convention',
+  rule: 'In a mixed cluster, hints, rounds and batches are as lab 06 describes.',
   source: 'the handout',
   cause: 'Your servers agree with each other, but not with the handout.',
   lecture: 'the-model',
 };
-const wireRules = [
-  held('lab 05', '05-raft-election', [raft.statusAgrees, raft.logReported], ofWire),
-  held('lab 06', '06-raft-replication', [raft.consistencyCheck, raft.entriesSent, raft.conflictHints], ofWire),
-  held('this lab', '07-raft-membership', [transfers.successorStands, changes.changeAsAsked], ofWire),
-];
 
+/** The guarantees, and the rules that say what a message means. Our server never throws when one is violated. */
 const ofMixed = [
-  ...wireRules,
-  held('lab 05', '05-raft-election', [raft.electionSafety]),
-  held(
+  ...held('lab 05', '05-raft-election', [raft.logReported, raft.electionSafety]),
+  ...held(
     'lab 06',
     '06-raft-replication',
-    carriedOver([raft.leaderCompleteness, raft.stateMachineSafety, raft.linearizableInTheEnd]),
+    carriedOver([
+      raft.consistencyCheck,
+      raft.entriesSent,
+      raft.leaderCompleteness,
+      raft.stateMachineSafety,
+      raft.linearizableInTheEnd,
+      raft.interfaceFollowed,
+      raft.conflictHints,
+    ]),
+    { ...earlierRules, conventions: wireFormat },
   ),
+  ...ofParts('parts A and B', transfers.successorStands, changes.changeAsAsked),
 ];
 
 const before = {
-  A: [ofLab05, ofLab06()],
-  B: [ofParts('part A', ...rulesA), ofLab05, ofLab06()],
-  C: [ofParts('parts A and B', ...rulesA, ...rulesB), ofLab05, ofLab06()],
-  D: [ofParts('parts A to C', ...rulesA, ...rulesB, ...rulesC), ofLab05, ofLab06()],
-  E: [ofParts('parts A to C', ...rulesA, ...rulesB, ...rulesC), ofLab05, ofLab06(...raft.rulesD)],
+  A: [...ofLab05, ...ofLab06()],
+  B: [...ofParts('part A', ...rulesA), ...ofLab05, ...ofLab06()],
+  C: [...ofParts('parts A and B', ...rulesA, ...rulesB), ...ofLab05, ...ofLab06()],
+  D: [...ofParts('parts A to C', ...rulesA, ...rulesB, ...rulesC), ...ofLab05, ...ofLab06()],
+  E: [...ofParts('parts A to C', ...rulesA, ...rulesB, ...rulesC), ...ofLab05, ...ofLab06(...raft.rulesD)],
 };
 
 export const partA = raft.part('A', [...rulesA, ...before.A], protocol);
@@ -183,8 +217,7 @@ export const partD = raft.part('D', [...rulesD, ...before.D], protocol);
 export const partE = raft.part('E', [...rulesE, ...before.E], protocol);
 
 /** For tests that show the damage, where no rule stops the run early, at the root cause. */
-export const harmA = raft.part('A', [], protocol);
-export const harmD = raft.part('D', [], protocol);
+export const harmIn = (part: string) => raft.part(part, [], protocol);
 
 /** Scenarios reach these rules' goals reliably. With some designs, too few runs of a storm do. */
 const passing = (rules: readonly AnyProperty[]) => rules.map(unscored);
@@ -197,5 +230,5 @@ export const stormRules = {
   C: [...passing(rulesC), ...before.C, recovers(changesMade)],
   mixed: [...ofMixed, recovers(mixedClusterWorks)],
   D: [...passing(rulesD), ...before.D, recovers(changesMade)],
-  E: [...passing(rulesE), ...before.E, recovers(earlierRules)],
+  E: [...passing(rulesE), ...before.E, recovers(earlierRules.liveness)],
 };

@@ -1,10 +1,11 @@
 /** The election rules that hold in any cluster, grouped by the part of lab 05 that introduces them. */
-import { type AnyProperty, inherited } from '#course';
-import { candidateAsks, electedByMajority, logReported } from './candidates.ts';
-import { heartbeats, leaderInTheEnd, leaderStays } from './leaders.ts';
-import { electionSafety, oneVotePerTerm, survivesCrashes } from './safety.ts';
+import { type AnyProperty, inherited, type KeptRules, keptRules } from '#course';
+import { candidateAsks, electedByMajority, logReported, majorityWins } from './candidates.ts';
+import { followsFigure2 } from './figure-2.ts';
+import { heartbeats, heartbeatsOnTime, leaderInTheEnd, leaderStays } from './leaders.ts';
+import { electionSafety, oneVotePerTerm, survivesCrashes, termStoredFirst } from './safety.ts';
 import { staleTermRefused, statusAgrees, stepsDown } from './terms.ts';
-import { noEarlyElection, noLateElection } from './timeouts.ts';
+import { electionStarts, noEarlyElection, noLateElection } from './timeouts.ts';
 import { freshLogAccepted, requestsAnswered, staleLogRefused } from './voters.ts';
 
 export const voteRules: readonly AnyProperty[] = [
@@ -12,37 +13,45 @@ export const voteRules: readonly AnyProperty[] = [
   staleTermRefused,
   candidateAsks,
   electedByMajority,
+  majorityWins,
   requestsAnswered,
-  statusAgrees,
   oneVotePerTerm,
   survivesCrashes,
   electionSafety,
+  statusAgrees,
+  followsFigure2,
+  termStoredFirst,
 ];
 
 export const timerRules: readonly AnyProperty[] = [
   leaderStays,
   heartbeats,
+  electionStarts,
+  leaderInTheEnd,
   noEarlyElection,
   noLateElection,
-  leaderInTheEnd,
+  heartbeatsOnTime,
 ];
 
 export const logRules: readonly AnyProperty[] = [logReported, staleLogRefused, freshLogAccepted];
 
-/**
- * All of them combined into one rule, for the later labs. A violation ends with "This is one-vote-per-term from lab
- * 05." `goalOf` is a rule about the new work, whose goal a run must reach. `more` adds rules that hold only in some
- * worlds, such as those without replication. The lab's notes need a heading "Earlier rules".
- */
-export const electionRulesKept = (goalOf: AnyProperty, from = 'lab 05', ...more: AnyProperty[]): AnyProperty =>
-  inherited({
-    id: 'election-rules-kept',
-    rule: `The rules of ${from} still hold.`,
+/** The lab's notes need a heading "Earlier rules". */
+export const electionKept = (): KeptRules =>
+  keptRules('election', 'lab 05', {
     source: 'Raft §5.1, §5.2, §5.4.1',
     cause: 'New code has changed something that the old code relied on.',
     lecture: 'earlier-rules',
-    from,
+  });
+
+/**
+ * All of them combined into one rule per class, for the later labs. A violation ends with "This is one-vote-per-term
+ * from lab 05." `goalOf` is a rule about the new work, whose goal a run must reach.
+ */
+export const electionRulesKept = (goalOf: AnyProperty, { kept = electionKept() } = {}): AnyProperty[] =>
+  inherited({
+    kept,
+    from: 'lab 05',
     notes: '05-raft-election',
-    properties: [...voteRules, ...timerRules, ...logRules, ...more],
+    properties: [...voteRules, ...timerRules, ...logRules],
     goalOf,
   });

@@ -15,6 +15,7 @@ import { byPeer, noteAnswer } from './leaders.ts';
 
 export const leaderStickiness = handlerRule({
   id: 'leader-stickiness',
+  class: 'liveness',
   rule:
     'While it leads, and for electionTimeoutMin after a heartbeat, a server grants no vote or pre-vote and ' +
     'keeps its term.',
@@ -34,13 +35,14 @@ export const leaderStickiness = handlerRule({
     const grants = grantsVote(handler) || sentIn(handler, 'preVoteReply')?.granted;
     if (!grants && after.term === before.term) return true;
     const knows = since === handler ? 'is leader' : `heard from its leader ${elapsed(since, handler)} ago`;
-    const because = `${node} ${knows}, yet it ${grants ? 'grants' : 'adopts the term of'} the ${message.type} from ${from}.`;
-    return new Violation(because, since.ref, ref);
+    const does = grants ? 'grants' : 'adopts the term of';
+    return new Violation(`${node} ${knows}, yet it ${does} the ${message.type} from ${from}.`, since.ref, ref);
   },
 });
 
 export const checkQuorum = handlerRule({
   id: 'check-quorum',
+  class: 'liveness',
   rule: 'A leader steps down if no majority has answered it within twice electionTimeoutMax.',
   source: 'thesis §6.2',
   cause:
