@@ -191,7 +191,7 @@ export function playedPeers(draw: Draw, played: Played): PlannedWorld {
     bulk,
     delay,
   };
-  const isBare = played.configuration === undefined && draw.chance('bare') < 0.5;
+  const isBare = draw.chance('bare') < 0.5;
   const up = isBare ? ids.slice(0, raft.majorityOf(ids)) : ids;
   const late = { probability: [0.02, 0.15], maxDelay: { oneOf: [2, 10] }, only: { to: 's1' } } as const;
   const profile = { timeUnit: delay, reordering: late, duplication: late };
