@@ -42,7 +42,7 @@ export const rumours: Benchmark = {
       for (let seed = 1; seed <= RUNS; seed++) {
         const { folds } = judgeRun(test, { seed: 1_000_000 + seed, choices: [] }, backend(), boundsOf({}));
         test.metrics.forEach((metric, place) => {
-          values[place]?.push(metric.of(folds.stateAt(0)) ?? Number.NaN);
+          values[place]?.push(metric.of(folds.stateOf()) ?? Number.NaN);
         });
       }
       const ms = Number(process.hrtime.bigint() - from) / 1e6 / RUNS;

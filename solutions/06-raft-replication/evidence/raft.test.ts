@@ -61,14 +61,14 @@ test('each run of the long storm has five clients and 200 operations, and some a
   const [solution] = (await correctPrograms(lab))(storm);
   if (solution === undefined) throw new Error('The solution does not build.');
   const { properties } = withoutRemarks(storm, loadManifest(lab)) as Storm;
-  const place = properties.findIndex(({ id }) => id === 'linearizable');
+  const property = properties.find(({ id }) => id === 'linearizable');
   let unanswered = 0;
   for (let seed = 1; seed <= (storm.seeds ?? 0); seed++) {
     const { world, folds } = solution.simulate({ seed, choices: [] });
     // Count at the clients, since an operation that was sent only to crashed servers is in no history.
     const { all } = world.workload as { all: readonly { seq: number }[] };
     expect(all.filter(({ seq }) => seq === 40)).toHaveLength(5);
-    const { operations } = folds.stateAt(place) as { operations: readonly { answer?: unknown }[] };
+    const { operations } = folds.stateOf(property) as { operations: readonly { answer?: unknown }[] };
     unanswered += operations.filter(({ answer }) => answer === undefined).length;
   }
   expect(unanswered).toBeGreaterThan(5 * (storm.seeds ?? 0));

@@ -60,6 +60,7 @@ export class Observers {
     const prunes = model.prunes ?? [];
     this.folds = [
       ...model.properties.map((fold, i) => {
+        if (fold.inherits) throw new Error(`A model check cannot judge ${fold.id}. List the rules that it inherits.`);
         const isReached = reachedBy(fold);
         return new NumberedFold(fold, fold, `The property ${fold.id}`, (state) => (isReached(state) ? 1 << i : 0));
       }),

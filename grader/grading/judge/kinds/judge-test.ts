@@ -135,7 +135,7 @@ function simulateRuns(job: TestJob, test: WorldTest, runner: Runner) {
     for (const run of runs) {
       const judged = judgeRun(test, run, runner.next(), job.bounds, { toTheEnd: true });
       tally.add(run, judged, () => runner.answers());
-      metrics?.add(judged.folds.stateAt(0));
+      metrics?.add(judged.folds.stateOf());
       job.onRun(tally.tried);
       if (judged.world.outcome?.kind === 'events-max') {
         endless = describeEndless(test, run, runner.answers().slice(), job.bounds);

@@ -3,7 +3,7 @@ import type { Rule } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { type Appending, describeRequest, type Leader, leaderRule, leadsTo, resultOf } from './requests.ts';
 
-interface Step extends Appending, Leader<null> {
+interface Step extends Appending, Omit<Leader<null>, 'memory'> {
   readonly configuration: raft.Configuration;
   readonly previous: raft.Configuration;
   /** "s1 appends 3@1 ({s1,s2})" */
@@ -99,7 +99,9 @@ const changeRule = ({ checks, reaches, joint, ...rule }: ChangeRule) =>
       const { node, index, entry, configuration } = appending;
       if (configuration === undefined) return false;
       const appends = `${node} appends ${raft.describeEntry(index, entry)}`;
-      const step = { ...appending, ...leader, configuration, previous: raft.configurationOf(leader.log), appends };
+      const [{ began, at, ref }, { log, office, options }] = [appending, leader];
+      const previous = raft.configurationOf(log);
+      const step = { node, began, at, ref, index, entry, configuration, previous, appends, log, office, options };
       if (joint !== undefined && isJoint(step) !== joint) return false;
       return checks.flatMap((check) => check(step) ?? [])[0] ?? reaches?.(step) ?? true;
     },

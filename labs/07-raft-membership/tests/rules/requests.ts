@@ -139,8 +139,8 @@ interface LeaderRule<M> extends Rule {
 export function leaderRule<M = null>({ memory, request, append, send, output, handled, ...rule }: LeaderRule<M>) {
   type Server = raft.Replica<{ readonly office: Office; readonly own: M }>;
   const judge = <F extends raft.OfNode>(step: Judge<F, M> | undefined, fact: F, server: Server, options: Options) => {
-    const { office, own } = server.memory;
-    return step?.(fact, { log: server.log, office, options: options(fact.node), memory: own });
+    const { log, memory } = server;
+    return step?.(fact, { log, office: memory.office, options: options(fact.node), memory: memory.own });
   };
   type Options = (node: NodeId) => raft.ReplicationOptions;
   return raft.logRule<Server['memory'], Options, MembershipTypes>({
@@ -169,8 +169,9 @@ export function leaderRule<M = null>({ memory, request, append, send, output, ha
         const added = raft.appended(fact);
         if (added === undefined || added.entry.term <= office.follows) return false;
         office.enter(added.entry.term);
-        const appending = { node: fact.node, ...momentOf(fact), ...added };
-        const found = judge(append, { ...appending, configuration: raft.appendedConfiguration(fact) }, server, options);
+        const [{ node, at, ref }, { index, entry }] = [fact, added];
+        const appending = { node, began: at, at, ref, index, entry, configuration: raft.appendedConfiguration(fact) };
+        const found = judge(append, appending, server, options);
         office.own.push(appending);
         office.replaced = raft.replacedBy(fact, server.log) ?? office.replaced;
         return found;

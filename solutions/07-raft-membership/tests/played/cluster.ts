@@ -4,7 +4,7 @@
  */
 import type { Draw, NodeId, WorkloadRequest } from '#course';
 import * as raft from '#lab/07-raft-membership';
-import { type Tick, troubleOf } from './episodes.ts';
+import { conditionOf, type Tick } from './episodes.ts';
 import { JUDGED, nextConfiguration, type Setting } from './setting.ts';
 
 type Peer = raft.PlayedServer;
@@ -91,18 +91,18 @@ export class Cluster {
     const peer = this.peers.find((it) => it.id === id) as Peer; // only they pass messages on
     this.termSeen = Math.max(this.termSeen, message.term);
     const isCounted = raft.isVoter(this.committed.configuration, id);
-    const trouble = tick === null || this.isPlayed ? undefined : troubleOf(draw, tick.episode, id, isCounted);
-    if (trouble === 'stuck' || trouble === 'refusing') {
-      const last = this.sent.get(trouble === 'stuck' ? 'success' : 'refusal')?.findLast(({ from }) => from === id);
+    const link = tick === null || this.isPlayed ? undefined : conditionOf(draw, tick.episode, id, isCounted);
+    if (link === 'stuck' || link === 'refusing') {
+      const last = this.sent.get(link === 'stuck' ? 'success' : 'refusal')?.findLast(({ from }) => from === id);
       if (last !== undefined) this.repeat(last, options.heartbeatInterval / 4);
       return;
     }
-    if (trouble === 'deaf' || (trouble === 'unchanging' && raft.carriesChange(message))) return;
+    if (link === 'deaf' || (link === 'unchanging' && raft.carriesChange(message))) return;
     const reply = peer.answer(JUDGED, message);
     const episode = tick?.episode.nth ?? -1;
     const lag = demand.isSteady ? 0.25 : tick === null ? 0 : draw.pick([0, 0.05, 0.3], 'lag', episode, id);
-    const intervals = trouble === 'slow' ? draw.between(0.3, 3, 'slow', episode, id) : lag;
-    if (reply !== undefined && trouble !== 'mute') this.send(id, reply, intervals * options.heartbeatInterval);
+    const intervals = link === 'slow' ? draw.between(0.3, 3, 'slow', episode, id) : lag;
+    if (reply !== undefined && link !== 'mute') this.send(id, reply, intervals * options.heartbeatInterval);
     if (message.type === 'timeoutNow') {
       const obeys = tick === null || draw.chance('obeys', episode) < 0.5;
       if (obeys && message.term === peer.term && isVoter(peer)) this.stand(peer, peer.term + 1, true);

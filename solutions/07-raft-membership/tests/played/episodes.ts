@@ -97,19 +97,19 @@ export function scheduleOf(draw: Draw, setting: Setting): { ticks: Tick[]; fault
  * lost. `stuck` and `refusing`: all that arrives are copies of its last success, or of its last refusal. `unchanging`:
  * it receives no configuration.
  */
-type Trouble = 'slow' | 'deaf' | 'mute' | 'stuck' | 'refusing' | 'unchanging';
+type Condition = 'slow' | 'deaf' | 'mute' | 'stuck' | 'refusing' | 'unchanging';
 
-const OF_VOTERS: readonly Trouble[] = ['slow', 'deaf', 'mute', 'stuck', 'stuck', 'unchanging'];
-const OF_LEARNERS: readonly Trouble[] = ['deaf', 'stuck', 'stuck', 'refusing', 'refusing'];
+const OF_VOTERS: readonly Condition[] = ['slow', 'deaf', 'mute', 'stuck', 'stuck', 'unchanging'];
+const OF_LEARNERS: readonly Condition[] = ['deaf', 'stuck', 'stuck', 'refusing', 'refusing'];
 
-export function troubleOf(
+export function conditionOf(
   draw: Draw,
   { kind, nth, isAboutChange }: Episode,
   id: NodeId,
   isVoter: boolean,
-): Trouble | undefined {
+): Condition | undefined {
   if (kind !== 'stalled') return draw.chance('slow', nth, id) < 0.2 ? 'slow' : undefined;
-  const share = isVoter ? draw.pick(isAboutChange ? [0, 0, 0.5, 1] : [0, 0.5, 1], 'share troubled', nth) : 0.85;
-  if (draw.chance('troubled', nth, id) >= share) return undefined;
-  return isAboutChange && !isVoter ? 'unchanging' : draw.pick(isVoter ? OF_VOTERS : OF_LEARNERS, 'trouble', nth, id);
+  const share = isVoter ? draw.pick(isAboutChange ? [0, 0, 0.5, 1] : [0, 0.5, 1], 'share stalled', nth) : 0.85;
+  if (draw.chance('stalled', nth, id) >= share) return undefined;
+  return isAboutChange && !isVoter ? 'unchanging' : draw.pick(isVoter ? OF_VOTERS : OF_LEARNERS, 'condition', nth, id);
 }

@@ -15,11 +15,16 @@ export const firstConfiguration = ({ nodes, options }: PropertyContext<RaftTypes
     isFixed: true,
   };
 
+function idsIn(list: Json | undefined): NodeId[] {
+  if (!Array.isArray(list)) return [];
+  for (const id of list) if (typeof id !== 'string') return list.filter((it) => typeof it === 'string');
+  return list;
+}
+
 /** A program may store anything, so whatever is not a list of ids counts as an empty list. */
 export function configurationFrom(stored: Json | undefined): Configuration {
   const { voters, next = null, learners } = fieldsOf(stored);
-  const ids = (list: Json | undefined) => (Array.isArray(list) ? list.filter((id) => typeof id === 'string') : []);
-  return { voters: ids(voters), next: next === null ? null : ids(next), learners: ids(learners) };
+  return { voters: idsIn(voters), next: next === null ? null : idsIn(next), learners: idsIn(learners) };
 }
 
 export const isVoter = ({ voters, next }: Configuration, id: NodeId): boolean =>
@@ -45,9 +50,10 @@ export const sameServers = (a: readonly NodeId[], b: readonly NodeId[]): boolean
   a === b || (a.length === b.length && a.every((id) => b.includes(id)) && b.every((id) => a.includes(id)));
 
 export const sameConfiguration = (a: Configuration, b: Configuration): boolean =>
-  sameServers(a.voters, b.voters) &&
-  sameServers(a.learners, b.learners) &&
-  (a.next === null || b.next === null ? a.next === b.next : sameServers(a.next, b.next));
+  a === b ||
+  (sameServers(a.voters, b.voters) &&
+    sameServers(a.learners, b.learners) &&
+    (a.next === null || b.next === null ? a.next === b.next : sameServers(a.next, b.next)));
 
 /** `{s1,s2}` */
 export const describeServers = (ids: Iterable<NodeId>): string => `{${[...ids].sort().join(',')}}`;

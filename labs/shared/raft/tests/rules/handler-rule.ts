@@ -93,6 +93,7 @@ export function handlerRule<M = undefined>({ memory, judge, readsLog = false, ..
   return property<State<M>>({
     ...rule,
     kind: 'always',
+    watches: isJudged,
     initial: (context) => ({
       cluster: context.nodes,
       servers: context.nodes.map((node) => (isJudged(node) ? known(context, node) : null)),
