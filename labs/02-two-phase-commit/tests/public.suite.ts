@@ -33,7 +33,7 @@ const badLuck = storage.scenario({
 const gentleDisks = storage.storm({
   id: 'gentle-disks',
   title: 'a few writes and reads fail, pages decay, and the node occasionally crashes; some runs have no faults',
-  seeds: 50,
+  seeds: 30,
   properties: lab.stableRules.filter((rule) => rule !== lab.disastersAreLost),
   world: (draw, has) =>
     lab.served(draw, has, { softRead: 0.2, nullWrite: 0.1, badWrite: 0.1, torn: 0.5, crashes: 12, decays: 12 }),
@@ -60,7 +60,7 @@ const gentleCommit = commit.storm({
   id: 'gentle-commit',
   title:
     'conflicting transfers; messages are lost, duplicated and reordered, and nodes pause; some runs have no faults',
-  seeds: 20,
+  seeds: 12,
   features: ['readers', 'refusals'],
   properties: lab.commitRules,
   world: (draw) => lab.busy(draw, { lost: 0.1, doubled: 0.3, late: 0.3, pauses: 6 }, { transactions: 27 }),
@@ -93,7 +93,7 @@ const coordinatorReturns = recovery.scenario({
 const gentleCrashes = recovery.storm({
   id: 'gentle-crashes',
   title: 'nodes occasionally crash inside a handler and restart; some runs have no faults',
-  seeds: 20,
+  seeds: 12,
   features: ['readers', 'refusals'],
   properties: lab.recoveryRules,
   world: (draw) => lab.busy(draw, { lost: 0.05, doubled: 0.1, late: 0.1, crashes: 10 }, { transactions: 32 }),

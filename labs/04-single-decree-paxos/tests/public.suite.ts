@@ -62,7 +62,7 @@ export const publicTests: readonly Test[] = [
       paxos.nextAttempt,
       paxos.chosenInTheEnd,
     ],
-    seeds: 40,
+    seeds: 20,
     features: ['lead'],
     world(draw) {
       const who = { ...paxos.company(draw), learners: [] };

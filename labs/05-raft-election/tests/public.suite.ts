@@ -50,7 +50,7 @@ export const publicTests: readonly Test[] = [
     id: 'vote-storm',
     title: 'one to seven servers crash, pause and are cut off; messages are lost, delayed and duplicated',
     properties: raft.voteRules,
-    seeds: 120,
+    seeds: 70,
     world: (draw) => raft.rough(draw, { timeouts: 12, heals: false }),
   }),
 

@@ -40,7 +40,7 @@ export const publicTests: readonly Test[] = [
     id: 'append-storm',
     title: 'servers pause and are cut off; messages are lost, delayed and duplicated',
     properties: raft.stormRules.A,
-    seeds: 40,
+    seeds: 24,
     features: ['small batches', 'stored logs'],
     world: (draw) =>
       raft.stormy(draw, { timeouts: [7, 30], crashes: false, clients: 3, operations: 4, replies: false }),

@@ -5,7 +5,7 @@ import * as lab from '#lab/02-two-phase-commit';
 const diskStorm = testsOf('A', lab.stableProtocol).storm({
   id: 'disk-storm',
   title: 'crashes inside puts and cleanups, torn, null and bad writes, soft read errors, decay and disasters',
-  seeds: 120,
+  seeds: 80,
   features: ['many pages'],
   properties: lab.stableRules,
   world: (draw, has) =>

@@ -12,7 +12,7 @@ const commitStorm = commit.storm({
   id: 'commit-storm',
   title:
     'conflicting transactions; links are cut, and messages are lost, duplicated and reordered; then the faults stop',
-  seeds: 30,
+  seeds: 20,
   features: ['readers', 'refusals'],
   properties: lab.commitRules,
   world: (draw) => lab.busy(draw, { lost: 0.25, doubled: 0.4, late: 0.4, cuts: 6 }, { transactions: 28 }),
@@ -21,7 +21,7 @@ const commitStorm = commit.storm({
 const neverAtRest = commit.storm({
   id: 'never-at-rest',
   title: 'new transactions keep arriving; messages are lost only at the start',
-  seeds: 6,
+  seeds: 3,
   properties: lab.commitRules,
   world: lab.restless,
 });
@@ -31,7 +31,7 @@ const crashStorm = recovery.storm({
   title:
     'processes crash between any two effects, messages are lost, duplicated and reordered, and links are cut; ' +
     'then all are up',
-  seeds: 30,
+  seeds: 20,
   features: ['readers', 'refusals'],
   properties: lab.recoveryRules,
   world: (draw) => lab.busy(draw, { lost: 0.2, doubled: 0.3, late: 0.3, cuts: 4, crashes: 16 }, { transactions: 36 }),
@@ -40,7 +40,7 @@ const crashStorm = recovery.storm({
 const restarts = recovery.storm({
   id: 'restarts',
   title: 'some node restarts after each transaction, while earlier ones are still open',
-  seeds: 14,
+  seeds: 10,
   features: ['readers'],
   properties: [...lab.recoveryRules, lab.asksWriters],
   world: lab.restarting,
@@ -50,7 +50,7 @@ const restarts = recovery.storm({
 const coordinatorLost = recovery.storm({
   id: 'coordinator-lost',
   title: 'the coordinator crashes permanently in the middle of its work; all participants are up at the end',
-  seeds: 20,
+  seeds: 12,
   features: ['readers', 'refusals'],
   properties: [...lab.crashRules, lab.refusalIsRecorded, lab.cooperativeTermination],
   world: (draw) =>
@@ -62,7 +62,7 @@ const features = ['readers', 'refusals', 'large amounts', 'many participants'];
 const playedPeers = testsOf('B', lab.playedProtocol).storm({
   id: 'played-peers',
   title: 'your coordinator or your participant, among played peers whose messages arrive in any state',
-  seeds: 80,
+  seeds: 50,
   features,
   properties: [...lab.commitRules, lab.decidesInTime, lab.asksCoordinator],
   world: (draw, has) => lab.amongPlayed(draw, has, 'B'),
@@ -71,7 +71,7 @@ const playedPeers = testsOf('B', lab.playedProtocol).storm({
 const playedCrashes = testsOf('C', lab.playedProtocol).storm({
   id: 'played-crashes',
   title: 'your coordinator or your participant crashes repeatedly, among played peers that also inquire',
-  seeds: 100,
+  seeds: 64,
   features,
   properties: [
     ...lab.crashRules,

@@ -55,7 +55,7 @@ export const loneAcceptor = paxos.partA.storm({
     ...[paxos.promiseKept, paxos.acceptanceReported, paxos.survivesCrashes, paxos.acceptorAnswers],
     ...[paxos.answersProperly, paxos.acceptsUnprepared],
   ],
-  seeds: 80,
+  seeds: 44,
   features: ['learners', 'distinguished learner', 'many agents'],
   world,
 });

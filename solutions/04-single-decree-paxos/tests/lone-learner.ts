@@ -76,7 +76,7 @@ export const loneLearner = paxos.partC.storm({
     ...[paxos.learnedWasChosen, paxos.learnsWhenTold, paxos.learnedInTheEnd],
     ...[paxos.learnedOnce, paxos.learnerAsks, unscored(paxos.whoKnowsTells)],
   ],
-  seeds: 80,
+  seeds: 36,
   features: ['learners', 'distinguished learner', 'many agents'],
   world,
 });

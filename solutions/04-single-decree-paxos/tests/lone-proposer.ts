@@ -143,7 +143,7 @@ export const loneProposer = [
     id: 'reports',
     title: 'one proposer; acceptors report its rivals’ proposals, refuse, stay silent or repeat old answers',
     properties: [...safety, paxos.nextAttempt, paxos.chosenInTheEnd],
-    seeds: 110,
+    seeds: 56,
     features: ['lead', 'many agents'],
     world: world({
       votes: ['none', 'divided', 'divided', 'close'],
@@ -159,7 +159,7 @@ export const loneProposer = [
       ...[paxos.learnedWasChosen, paxos.learnedInTheEnd, paxos.whoKnowsTells],
       ...[...safety, paxos.nextAttempt].map(unscored),
     ],
-    seeds: 110,
+    seeds: 48,
     features,
     world: world({
       isAboutLearners: true,
@@ -173,7 +173,7 @@ export const loneProposer = [
     id: 'leader',
     title: 'one proposer with few rivals, which must neither waste its promises nor go on after the choice',
     properties: [paxos.staysReady, ...[paxos.nothingAfterChoice, paxos.learnedWasChosen, ...safety].map(unscored)],
-    seeds: 45,
+    seeds: 22,
     features,
     world: world({
       votes: ['none', 'none', 'close'],

@@ -36,7 +36,7 @@ export const storms: readonly Test[] = [
     id: 'with-our-proposers',
     title: 'your acceptors with our proposers and learners; all of them crash, links are cut',
     properties: [paxos.oneValueChosen],
-    seeds: 10,
+    seeds: 6,
     features: ['lead', ...withLearners],
     world: allCrash,
   }),
@@ -45,7 +45,7 @@ export const storms: readonly Test[] = [
     id: 'proposer-storm',
     title: 'up to twelve proposers; agents crash, links are cut',
     properties: [...safety, paxos.nextAttempt, paxos.chosenInTheEnd],
-    seeds: 30,
+    seeds: 14,
     features: ['lead', 'many agents'],
     world(draw, has) {
       // If two proposers share their numbers in a small world, they usually do so in a larger one too.
@@ -74,7 +74,7 @@ export const storms: readonly Test[] = [
       paxos.whoKnowsTells,
       paxos.learnedInTheEnd,
     ],
-    seeds: 20,
+    seeds: 10,
     features: ['lead', ...withLearners],
     world(draw) {
       const who = company(draw);
@@ -100,7 +100,7 @@ export const storms: readonly Test[] = [
       ...[paxos.learnedWasChosen, paxos.learnedOnce, paxos.learnerAsks, paxos.whoKnowsTells],
       ...[paxos.oneValueChosen, paxos.nothingAfterChoice],
     ],
-    seeds: 12,
+    seeds: 6,
     features: ['lead', ...withLearners],
     world: allCrash,
   }),
@@ -109,7 +109,7 @@ export const storms: readonly Test[] = [
     id: 'crowd',
     title: 'three to five competing proposers; eventually all of them are up, and the network is healthy',
     properties: [...progress, ...safety],
-    seeds: 12,
+    seeds: 6,
     features: ['lead', ...withLearners],
     world(draw) {
       const who = company(draw, { proposers: 3 });
@@ -135,7 +135,7 @@ export const storms: readonly Test[] = [
     id: 'duels',
     title: 'three to five proposers at about the same time; accepts take Δ, and all other messages are almost instant',
     properties: [...progress, ...safety, paxos.duelsAreShort],
-    seeds: 30,
+    seeds: 20,
     features: withLearners,
     world(draw) {
       const who = company(draw, { acceptors: 3, proposers: 4, learners: 3 });

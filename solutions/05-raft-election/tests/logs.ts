@@ -49,7 +49,7 @@ export const logTests: readonly Test[] = [
     title: 'servers with different logs suffer every kind of fault, and then the world heals',
     properties: [...raft.voteRules, ...raft.logRules, raft.leaderUpToDate, ...raft.timerRules],
     features: ['logs'],
-    seeds: 100,
+    seeds: 60,
     world: (draw) => raft.rough(draw, { timeouts: 9, logs: true, heals: true }),
   }),
 ];

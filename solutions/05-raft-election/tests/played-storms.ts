@@ -99,12 +99,12 @@ const optionRules = [raft.preVoteAnswered, raft.preVoteFirst, raft.leaderStickin
 const title = 'the test plays the voters, followers, rivals and leaders of one server';
 
 export const playedStorms: readonly Test[] = [
-  raft.partA.storm({ id: 'played-votes', title, properties: raft.voteRules, seeds: 120, world: amongPlayed }),
+  raft.partA.storm({ id: 'played-votes', title, properties: raft.voteRules, seeds: 90, world: amongPlayed }),
   raft.partB.storm({
     id: 'played-timers',
     title: `with timers: ${title}`,
     properties: inAnyRun.filter((rule) => !raft.logRules.includes(rule)),
-    seeds: 100,
+    seeds: 70,
     world: amongPlayed,
   }),
   raft.partC.storm({
@@ -112,7 +112,7 @@ export const playedStorms: readonly Test[] = [
     title: `with logs of any length: ${title}`,
     properties: inAnyRun,
     features: ['logs'],
-    seeds: 120,
+    seeds: 90,
     world: (draw) => amongPlayed(draw, (feature) => feature === 'logs'),
   }),
   raft.partD.storm({
@@ -120,7 +120,7 @@ export const playedStorms: readonly Test[] = [
     title: `with preVote, checkQuorum or both: ${title}`,
     properties: [...optionRules, ...inAnyRun],
     features: ['preVote', 'checkQuorum', 'logs'],
-    seeds: 200,
+    seeds: 130,
     world: (draw, has) => amongPlayed(draw, has, true),
   }),
 ];

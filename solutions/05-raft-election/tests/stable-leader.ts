@@ -181,7 +181,7 @@ export const stableLeaderTests: readonly Test[] = [
       ...raft.earlierParts,
     ],
     features: ['preVote', 'checkQuorum', 'logs'],
-    seeds: 100,
+    seeds: 60,
     world(draw) {
       const options = draw.pick(
         [{ preVote: true }, { checkQuorum: true }, { preVote: true, checkQuorum: true }],

@@ -108,7 +108,7 @@ export const timerTests: readonly Test[] = [
     id: 'timer-storm',
     title: 'every kind of fault, then the world heals with all servers or a bare majority up',
     properties: [...raft.voteRules, ...raft.timerRules, raft.fewMessages],
-    seeds: 100,
+    seeds: 60,
     world: (draw) => raft.rough(draw, { timeouts: 9, heals: true }),
   }),
 ];

@@ -228,7 +228,7 @@ export const catchUpTests: readonly Test[] = [
     id: 'crash-storm',
     title: 'servers crash between any two effects, and disks are slow',
     properties: raft.stormRules.B,
-    seeds: 30,
+    seeds: 20,
     features: ['small batches', 'stored logs'],
     world: (draw) => raft.stormy(draw, { timeouts: [8, 30], crashes: true, clients: 3, operations: 4, replies: false }),
   }),

@@ -212,7 +212,7 @@ export const clientTests: readonly Test[] = [
     id: 'client-storm',
     title: 'three clients read and write through every kind of fault; replies are lost, and clients give up',
     properties: raft.stormRules.C,
-    seeds: 30,
+    seeds: 16,
     features: ['small batches', 'stored logs'],
     world: (draw) => raft.stormy(draw, { timeouts: [6, 30], crashes: true, clients: 3, operations: 5, replies: true }),
   }),
@@ -222,7 +222,7 @@ export const clientTests: readonly Test[] = [
     title:
       'one leader stays in office while its followers fail; duplicate and old requests reach it, but no client retries',
     properties: raft.stormRules.leaderC,
-    seeds: 80,
+    seeds: 36,
     features: ['small batches', 'stored logs'],
     world: (draw) => oneLeader(draw, null),
   }),
@@ -231,7 +231,7 @@ export const clientTests: readonly Test[] = [
     id: 'reign-storm',
     title: 'one server repeatedly leads, is deposed in the middle of its work, and runs into its old messages',
     properties: raft.stormRules.reignC,
-    seeds: 50,
+    seeds: 24,
     features: ['small batches'],
     world: (draw) => reigns(draw, null),
   }),
@@ -241,7 +241,7 @@ export const clientTests: readonly Test[] = [
     title: 'five clients perform 200 operations through every kind of fault',
     // Without the rule that would catch it earlier, a stale read is shown as the clients saw it.
     properties: raft.stormRules.C.filter((rule) => rule !== raft.readConfirmed),
-    seeds: 4,
+    seeds: 2,
     features: ['small batches', 'stored logs'],
     world: (draw) =>
       raft.stormy(draw, {

@@ -11,6 +11,7 @@ import { deadlineTests } from './deadlines.ts';
 import { modelChecks } from './model-checks.ts';
 import { playedTests } from './played.ts';
 import { sendingTests } from './sending-snapshots.ts';
+import { sizeTests } from './sizes.ts';
 import { snapshotTests } from './snapshots.ts';
 import { storeTests } from './store.ts';
 import { loadTests } from './under-load.ts';
@@ -25,6 +26,7 @@ export const hiddenTests: readonly Test[] = [
   ...clientTests,
   ...snapshotTests,
   ...sendingTests,
+  ...sizeTests,
   ...playedTests,
   ...loadTests,
 ];

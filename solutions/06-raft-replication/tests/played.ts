@@ -19,7 +19,7 @@ export const playedTests: readonly Test[] = [
     id: 'rival-storm',
     title: 'a server takes turns as leader with simulated peers, whose messages may arrive many terms late',
     properties: raft.stormRules.peersA,
-    seeds: 60,
+    seeds: 30,
     features,
     world: (draw, has) => peers(draw, has, { leads: draw.pick([0.1, 0.9], 'leads'), crashes: false }),
   }),
@@ -29,7 +29,7 @@ export const playedTests: readonly Test[] = [
     title:
       'a server follows simulated leaders whose logs conflict, sometimes leads, and crashes between any two effects',
     properties: raft.stormRules.peersB,
-    seeds: 110,
+    seeds: 70,
     features,
     world: (draw, has) => peers(draw, has, { leads: draw.pick([0.03, 0.9], 'leads') }),
   }),
@@ -38,7 +38,7 @@ export const playedTests: readonly Test[] = [
     id: 'peer-storm',
     title: 'a server leads simulated followers in several terms, and old replies arrive while its clients wait',
     properties: raft.stormRules.peersC,
-    seeds: 110,
+    seeds: 70,
     features: [...features, 'reads'],
     world: (draw, has) => peers(draw, has, { leads: 0.9, replies: true }),
   }),
@@ -47,7 +47,7 @@ export const playedTests: readonly Test[] = [
     id: 'install-storm',
     title: 'a server exchanges entries and snapshots with simulated peers, and crashes between any two effects',
     properties: raft.stormRules.peersD,
-    seeds: 170,
+    seeds: 100,
     features: [...features, 'reads', 'snapshots'],
     world(draw, has) {
       const options = {

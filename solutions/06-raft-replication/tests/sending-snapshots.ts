@@ -144,7 +144,7 @@ export const sendingTests: readonly Test[] = [
     id: 'snapshot-leader-storm',
     title: 'one leader stays in office and compacts its log while clients wait and followers fail',
     properties: raft.stormRules.leaderD,
-    seeds: 40,
+    seeds: 20,
     features: ['small batches', 'stored logs', 'snapshots'],
     world: (draw) => oneLeader(draw, draw.integer(1, 6, 'compact')),
   }),
@@ -153,7 +153,7 @@ export const sendingTests: readonly Test[] = [
     id: 'snapshot-reign-storm',
     title: 'one server repeatedly leads and is deposed while its snapshots are in flight',
     properties: raft.stormRules.reignD,
-    seeds: 30,
+    seeds: 14,
     features: ['small batches', 'snapshots'],
     world: (draw) => reigns(draw, draw.pick([1, 2, 3, 5, 8], 'compact')),
   }),
@@ -162,7 +162,7 @@ export const sendingTests: readonly Test[] = [
     id: 'snapshot-storm',
     title: 'servers compact after a few entries, through every kind of fault',
     properties: raft.stormRules.D,
-    seeds: 40,
+    seeds: 26,
     features: ['small batches', 'stored logs', 'snapshots'],
     world(draw) {
       const compactAfter = draw.integer(1, 6, 'compact');

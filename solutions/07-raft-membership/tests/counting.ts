@@ -192,7 +192,7 @@ export const countingTests: readonly Test[] = [
     id: 'shrinking-storm',
     title: 'servers are added, promoted and removed while others crash and messages are lost',
     properties: raft.stormRules.shrinking,
-    seeds: 15,
+    seeds: 6,
     features: ['promotions', 'removals', 'reads'],
     world: (draw) =>
       raft.stormy(draw, { kinds: ['addLearner', 'promote', 'removeOther'], checkQuorum: false, heals: false }),

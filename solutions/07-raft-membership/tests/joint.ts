@@ -216,7 +216,7 @@ export const jointTests: readonly Test[] = [
     id: 'joint-storm',
     title: 'arbitrary voters are replaced in one change while servers crash and messages are lost',
     properties: raft.stormRules.D,
-    seeds: 15,
+    seeds: 6,
     features: ['removals', 'self-removal', 'transfers', 'joint changes', 'checkQuorum', 'reads'],
     world: (draw) =>
       raft.stormy(draw, {

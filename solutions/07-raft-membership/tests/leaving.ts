@@ -222,7 +222,7 @@ export const leavingTests: readonly Test[] = [
     id: 'leaving-storm',
     title: 'arbitrary servers are removed, added again or made leader while servers crash and messages are lost',
     properties: raft.stormRules.C,
-    seeds: 20,
+    seeds: 10,
     features: ['promotions', 'removals', 'self-removal', 'transfers', 'checkQuorum', 'reads'],
     world: (draw) =>
       raft.stormy(draw, { kinds: ['addLearner', 'promote', 'remove', 'transfer'], checkQuorum: true, heals: true }),

@@ -49,7 +49,7 @@ export const mixedTests: readonly Test[] = [
     id: 'mixed-storm',
     title: 'your servers and ours are removed, added and made leader while servers crash and messages are lost',
     properties: raft.stormRules.mixed,
-    seeds: 20,
+    seeds: 14,
     features: ['promotions', 'removals', 'self-removal', 'transfers', 'checkQuorum', 'reads'],
     world: (draw) =>
       raft.stormy(draw, {

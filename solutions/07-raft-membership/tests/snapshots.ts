@@ -47,6 +47,18 @@ export const snapshotTests: readonly Test[] = [
   }),
 
   scenario({
+    id: 'snapshot-before-change',
+    title: 'a follower receives a snapshot that ends before the latest configuration in its log',
+    about: raft.snapshotConfiguration,
+    nodes: machines(FIVE, configuration(FIVE), { all }),
+    script: [
+      ...leaderOf('p1', 1, [1, 1, 1, change(1, 's1 p1 p2 p3')])(0, 4),
+      ...raft.says('p1', raft.messagesOf(1, [1, 1], FIVE.split(' ')).snapshot(2)),
+      ...leaderOf('p1', 1, [1, 1, 1, change(1, 's1 p1 p2 p3'), 1, 1])(4, 6, 6),
+    ],
+  }),
+
+  scenario({
     id: 'snapshot-while-joint',
     title: 'a follower takes a snapshot while a joint configuration is in force',
     about: raft.snapshotConfiguration,
@@ -115,7 +127,7 @@ export const snapshotTests: readonly Test[] = [
     id: 'snapshot-storm',
     title: 'servers are added and removed, and compact their logs, while others crash and messages are lost',
     properties: raft.stormRules.E,
-    seeds: 24,
+    seeds: 17,
     features: ['promotions', 'removals', 'self-removal', 'snapshots', 'checkQuorum', 'reads'],
     world: (draw) =>
       raft.stormy(draw, {

@@ -59,6 +59,7 @@ export function judgeTests(job: LabJob, suite: Suite, session: GradingSession): 
     const found = resultOf(job, suite, test, session, progress);
     const { verdict, why } = found.result;
     if (verdict === 'stopped') queue.stopped(place);
+    else if (found.result.counterexample !== null) queue.failed(place);
     judged.push(found);
     session.progress({ ...progress, ended: { verdict, why } });
   }

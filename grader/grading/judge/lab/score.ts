@@ -166,7 +166,8 @@ function leavesToOthers(test: Test, rule: string, found: RuleVerdict, hasFailure
       return true;
     case 'script-unfinished': // a scenario exists to test its own rule
       return hasFailure || test.kind !== 'scenario' || test.ownRule.id !== rule;
-    case 'never-happened':
+    case 'never-happened': // whether a storm gets there depends on the student's seeds
+      return hasFailure || test.kind === 'storm';
     case 'no-metric':
     case 'undecided':
       return hasFailure;

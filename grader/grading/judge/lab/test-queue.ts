@@ -11,13 +11,16 @@ export const STOPS_MAX = 2;
 export interface Sharing {
   /** Its number, from 0. */
   readonly worker: number;
+  /** Whether the other workers and their guests already have a core each. */
+  readonly isSpare?: boolean;
   /** Shared by all workers: a byte or more for each test, all 0 at first. */
   readonly states: Uint8Array;
 }
 
 const FREE = 0;
 const TAKEN = 1;
-const STOPPED = 2;
+const FAILED = 2;
+const STOPPED = 3;
 
 /**
  * The ranks of the kinds of tests, for even and for odd workers. Each worker compiles the code that it runs, which
@@ -25,17 +28,22 @@ const STOPPED = 2;
  * own are done.
  */
 const ranks: { readonly [K in Test['kind']]: readonly [even: number, odd: number] } = {
-  scenario: [0, 2],
-  'property-test': [0, 2],
-  storm: [0, 2],
-  'statistical-test': [1, 1],
-  'model-check': [2, 0],
+  scenario: [1, 1],
+  'property-test': [1, 1],
+  storm: [0, 3],
+  'statistical-test': [2, 2],
+  'model-check': [3, 0],
 };
 
 export class TestQueue {
   private readonly states: Uint8Array;
   /** Indexes into `tests`, in the order in which this worker tries to take them. */
   private readonly places: readonly number[];
+  /**
+   * A spare worker would only compile the code of the storms a second time. But it does take them once a test has
+   * failed, because a judge and its guest take turns while they shrink a run.
+   */
+  private readonly leftToOthers: readonly boolean[];
 
   /** `first`: ids that every worker takes before all others. Without `sharing`, the tests are taken in order. */
   constructor(tests: readonly Pick<Test, 'id' | 'kind'>[], first: readonly string[] = [], sharing?: Sharing) {
@@ -45,13 +53,19 @@ export class TestQueue {
       return { place, rank: ranks[kind][sharing.worker % 2 === 0 ? 0 : 1] };
     });
     this.places = ranked.sort((a, b) => a.rank - b.rank).map(({ place }) => place);
+    this.leftToOthers = tests.map(({ kind }) => kind === 'storm' && sharing?.isSpare === true);
   }
 
   /** The index of a test that this worker must now judge; −1 when none is left. */
   take(): number {
     const end = this.end();
     const claim = (place: number) => Atomics.compareExchange(this.states, place, FREE, TAKEN) === FREE;
-    return this.places.find((place) => place < end && claim(place)) ?? -1;
+    const hasFailed = this.states.some((state) => state >= FAILED);
+    return this.places.find((place) => place < end && (hasFailed || !this.leftToOthers[place]) && claim(place)) ?? -1;
+  }
+
+  failed(place: number): void {
+    Atomics.store(this.states, place, FAILED);
   }
 
   /** The program had to be stopped in this test. */

@@ -3,6 +3,7 @@
  * share the tests.
  */
 import { createHash } from 'node:crypto';
+import { availableParallelism } from 'node:os';
 import { graderHash, loadManifest, projectRoot, sourceHash, suiteHash } from '../../loader/index.ts';
 import { hiddenEntry, publicEntry } from '../../loader/load-suite.ts';
 import { type BuildCache, type BuiltProgram, buildProgram } from '../../sandbox/index.ts';
@@ -133,7 +134,8 @@ async function judgeTogether(
   try {
     const answers = await Promise.all(
       workers.map(async (worker, nth) => {
-        const sharing = workers.length > 1 ? { worker: nth, states } : undefined;
+        const isSpare = nth % 2 === 1 && 2 * workers.length > availableParallelism();
+        const sharing = workers.length > 1 ? { worker: nth, isSpare, states } : undefined;
         const hasGuest = worker.hasGuest();
         const answer = await worker.ask(
           { kind: 'grade', number, job, program, sharing, hasGuest },

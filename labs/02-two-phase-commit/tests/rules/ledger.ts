@@ -49,15 +49,16 @@ export const writersOf = (work: Work): NodeId[] =>
   Object.keys(work).filter((node) => work[node]?.some((op) => op.type === 'add'));
 
 type News = readonly (readonly [tx: Tx, word: string])[];
-/** Cached, because several rules ask about the same fact in a row. */
-let latest: { readonly fact: Facts<CommitTypes>['status']; readonly news: News } | undefined;
+/** Several rules ask about each fact. */
+const cache = new WeakMap<object, News>();
 
 /**
  * What a status says about transactions, omitting decisions that the previous status already had, since those keep
  * accumulating.
  */
 export function newsIn(fact: Facts<CommitTypes>['status']): News {
-  if (latest?.fact === fact) return latest.news;
+  const cached = cache.get(fact);
+  if (cached !== undefined) return cached;
   const { before, after } = fact;
   const [told, tells] = [before, after].map((status): ByTx<string> => status?.tx ?? {});
   const news: [Tx, string][] = [];
@@ -65,7 +66,7 @@ export function newsIn(fact: Facts<CommitTypes>['status']): News {
     const word = tells[tx] as string; // a key of the record
     if ((word !== 'committed' && word !== 'aborted') || own(told, tx) !== word) news.push([tx, word]);
   }
-  latest = { fact, news };
+  cache.set(fact, news);
   return news;
 }
 

@@ -67,9 +67,11 @@ function noteStamp({ deleted, nodes }: Lives, key: string, stamp: Stamp): void {
 
 /** An item awakens a certificate if it has an earlier stamp and arrives after τ₁. The site need not report this. */
 function maybeAwakened(state: Lives, { key, stamp }: Entry, at: number): void {
-  const { deleted, nodes, retention, tau1 } = state;
+  const { deleted, moments, nodes, retention, tau1 } = state;
   const deletion = deleted[key];
-  if (deletion === undefined || retention === 0 || at <= deletion.at + tau1 - grace) return;
+  if (deletion === undefined || at <= deletion.at + tau1 - grace) return;
+  // Without retention sites, only a certificate that is just being discarded can awaken.
+  if (retention === 0 && !moments[key]?.some((it) => Math.abs(it + tau1 - at) <= grace)) return;
   if (deletion.stamp !== undefined && compare(stamp, deletion.stamp, nodes) >= 0) return;
   remember(state, key, at);
 }

@@ -5,13 +5,13 @@ import { LARGE } from './domain.ts';
 import { append, cas, put, read } from './scripts.ts';
 import { StateMachine } from './state-machine.ts';
 
-/** From 1 to `most`. One draw in four is `most`; of the others, most are small, because large worlds are slow. */
+/** From 1 to `most`. Two draws in five are `most`; of the others, most are small, because large worlds are slow. */
 export function sizeUpTo(draw: Draw, most: number, key: string): number {
-  if (draw.chance('largest', key) < 1 / 4) return most;
+  if (draw.chance('largest', key) < 2 / 5) return most;
   return Math.ceil((most * draw.between(0.5, 1, 'size', key)) / (1 << draw.integer(1, 8, 'halved', key)));
 }
 
-const BOUNDARIES = [10, 100, 256, 1000, 65_536, 0x8000_0000, LARGE.counter, 256 * LARGE.counter];
+const BOUNDARIES = [10, 10, 100, 256, 65_536, 0x8000_0000, ...[1, 16, 256, 4096].map((it) => it * LARGE.counter)];
 
 /** Where a counter starts: at 0, or just before it needs another digit or a wider type. */
 export const counterStart = (draw: Draw, key: string): number =>
@@ -91,8 +91,11 @@ export class Crowd {
     if (earlier !== undefined && reads < 1 && happens(0.2, 'again')) return this.noted(earlier);
     const [isRead, isNew] = [happens(reads, 'read'), happens(newcomers, 'new')];
     if (isNew && !isRead) return this.newcomer();
-    const client = isNew ? `${name}${nth}` : pick(this.regulars, 'client');
-    const seq = (this.latest.get(client)?.seq ?? this.firstSeq) + pick([1, 1, 1, 1, 2, 9], 'seq');
+    const usual = isNew ? `${name}${nth}` : pick(this.regulars, 'client');
+    const [client, seq] = (happens(0.15, 'alike') && this.lookAlike()) || [
+      usual,
+      (this.latest.get(usual)?.seq ?? this.firstSeq) + pick([1, 1, 1, 1, 2, 9], 'seq'),
+    ];
     const earlierKey = earlier?.type === 'command' ? earlier.op.key : earlier?.key;
     const key = earlierKey !== undefined && happens(0.5, 'same key') ? earlierKey : pick(this.keys, 'key');
     if (isRead) return this.noted(read(client, seq, key));
@@ -100,6 +103,15 @@ export class Crowd {
     const old = happens(0.6, 'succeeds') ? this.expected.read(key) : pick(['', 'a'], 'old');
     const commands = [put(client, seq, value, key), append(client, seq, value, key), cas(client, seq, old, value, key)];
     return this.noted(pick(commands, 'op'));
+  }
+
+  /** A client and a new seq of it that, joined, are the same string as those of the last request. */
+  private lookAlike(): [client: string, seq: number] | undefined {
+    const last = this.asked.at(-1);
+    if (last === undefined || !this.regulars.includes(last.client)) return undefined;
+    const [, head = '', tail = '0'] = /^(\d+?)([1-9]\d*)$/.exec(`${last.seq}`) ?? [];
+    const [client, seq] = [last.client + head, Number(tail)];
+    return seq > (this.latest.get(client)?.seq ?? 0) ? [client, seq] : undefined;
   }
 
   private noted<R extends ClientRequest>(request: R): R {

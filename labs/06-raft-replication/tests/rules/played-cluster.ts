@@ -14,7 +14,7 @@ import { PlayedServer } from './played-server.ts';
 export interface ClusterSetting {
   readonly peers: readonly NodeId[];
   /** The configuration at index 0. */
-  readonly configuration: raft.Configuration;
+  readonly configuration: raft.Cluster;
   readonly hasSnapshots: boolean;
   /** Whether s1 has clients with unusual names. Otherwise the played leaders do. */
   readonly hasUnusualClients: boolean;
@@ -133,6 +133,15 @@ export class PlayedCluster {
       const count = choices.happens(spreads ? 0.6 : 0.25) ? choices.pick([0, 0, 1, 2]) : LARGE.batch;
       this.request(rival, Math.max(log.snapshotIndex, prev), count);
     }
+  }
+
+  /** The played leader replaces the longest tail of another played server, but s1 keeps its own (Figure 8). */
+  leadUnseen(): void {
+    const { rival } = this;
+    if (!rival?.leads) return;
+    const others = this.choices.rotated(this.servers.filter((it) => it !== rival.server));
+    rival.append(this.nextCommand());
+    for (const it of others.sort((a, b) => b.lastIndex - a.lastIndex).slice(0, 1)) rival.replicate(it);
   }
 
   private nextCommand(): raft.Command {

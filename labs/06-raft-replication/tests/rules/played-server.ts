@@ -88,7 +88,10 @@ export class PlayedServer {
     const { lastIncludedIndex: index, lastIncludedTerm, data } = snapshot;
     if (index <= this.commitIndex) return;
     this.commitIndex = index;
-    if (!raft.holds(this.log, index, lastIncludedTerm)) [this.log, this.data] = [logAfter(snapshot), data];
+    if (raft.holds(this.log, index, lastIncludedTerm)) return;
+    // Before lab 07, nobody reads the configuration of a snapshot.
+    const { base } = this.log;
+    [this.log, this.data] = [logAfter(base.isFixed ? { ...snapshot, configuration: base } : snapshot), data];
   }
 
   /** As leader: the entries after `prevLogIndex`, up to `last`. */

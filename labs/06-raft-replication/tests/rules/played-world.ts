@@ -102,9 +102,11 @@ class Schedule {
   /** Returns whether the turn ends with a crash, so that what s1 does next depends only on what it finds at boot. */
   private leaveToRival(turn: number): boolean {
     const { draw, delay, played } = this;
-    const requests = draw.pick([0, 1, 1, 1, 1, 1, 1, 1, 2, 2, 2, 3, 5], 'requests', turn);
+    const isUnseen = this.peers >= 4 && draw.chance('unseen', turn) < 0.25 * played.leads;
+    const requests = isUnseen ? 0 : draw.pick([0, 1, 1, 1, 1, 1, 1, 1, 2, 2, 2, 3, 5], 'requests', turn);
     const spreads = draw.chance('spreads', turn) < 0.5;
     this.add((cluster) => cluster.elect(requests === 0 || draw.chance('asks', turn) < 0.2), 3 * delay);
+    if (isUnseen) this.add((cluster) => cluster.leadUnseen(), delay);
     if (draw.chance('asks a follower', turn) < 0.15) this.ask(1, 8 * delay, played.reads ? 0.5 : 0);
     for (let nth = 1; nth <= requests; nth++) {
       const crashes = this.crashes(spreads && nth === 1 ? 0.6 : 0.15, 'crashes', turn, nth);
@@ -184,7 +186,7 @@ export function playedPeers(draw: Draw, played: Played): PlannedWorld {
   );
   const setting: ClusterSetting = {
     peers: ids.slice(1),
-    configuration: { voters: ids, next: null, learners: [] },
+    configuration: { voters: ids, next: null, learners: [], isFixed: true },
     hasSnapshots,
     hasUnusualClients,
     sessions,

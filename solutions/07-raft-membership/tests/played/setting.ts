@@ -50,7 +50,7 @@ const sizeOf = (draw: Draw, key: string, usual: readonly number[], { to }: { to:
   draw.chance('large', key) < share ? to : draw.pick(usual, 'usual', key);
 
 function demandOf(draw: Draw, has: Mixture): raft.Demand {
-  const changes = sizeOf(draw, 'changes', [1, 2, 3], promises.changes, 0.035);
+  const changes = sizeOf(draw, 'changes', [1, 2, 3], promises.changes, 0.05);
   const isEndless = changes > 3; // which takes removals
   const wanted: [raft.Kind, boolean][] = [
     ['addLearner', true],
@@ -65,7 +65,7 @@ function demandOf(draw: Draw, has: Mixture): raft.Demand {
     reads: has('reads'),
     isSteady: has('steady load') && !isEndless && draw.chance('steady') < 0.4,
     firstId: draw.pick([0, 1, 95, 2 ** 31 - 5, 2 ** 32 - 5, promises.firstId.to], 'first id'),
-    burst: sizeOf(draw, 'burst', [1, 2, 2, 3], promises.burst, 0.06),
+    burst: sizeOf(draw, 'burst', [1, 2, 2, 3], promises.burst, 0.09),
     changes,
   };
 }
@@ -74,7 +74,7 @@ function demandOf(draw: Draw, has: Mixture): raft.Demand {
  * A committed log. In a long one, the configurations are either spread out or all near the start, far from the end.
  */
 function historyOf(draw: Draw, setting: Pick<Setting, 'machines' | 'demand' | 'term'>, first: raft.Configuration) {
-  const length = setting.term === 0 ? 0 : sizeOf(draw, 'entries', [0, 0, 2, 5, 12], promises.entries, 0.08);
+  const length = setting.term === 0 ? 0 : sizeOf(draw, 'log length', [0, 0, 2, 5, 12], promises.entries, 0.12);
   const most = draw.pick([2, 5, promises.configurations.to, promises.configurations.to], 'configurations');
   const rate = draw.pick([0.5, 0.9], 'rate of changes');
   const history: raft.Entry[] = [];
@@ -116,7 +116,7 @@ export function settingOf(draw: Draw, has: Mixture, checkQuorum: boolean): Setti
           [2, 3, 3, 4, 4, 5],
           [1, 1, 2, 3, 3, 4],
         ];
-  const size = isEndless ? 3 : sizeOf(draw, 'machines', usual, promises.servers, 0.07);
+  const size = isEndless ? 3 : sizeOf(draw, 'machines', usual, promises.servers, 0.09);
   const played = Array.from({ length: size - 1 }, (_, i) => `p${i + 1}`);
   const startsOutside = !isEndless && size <= 6 && draw.chance('starts outside') < 0.8 * playedShare;
   const count = Math.min(

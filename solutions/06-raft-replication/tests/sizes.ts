@@ -1,0 +1,46 @@
+/**
+ * Lab 06, all parts: a follower starts from the largest state that the handout promises. Only a few runs of a storm
+ * are this large, and a limit on size should cost every student the same.
+ */
+import { steps, type Test } from '#course';
+import * as raft from '#lab/06-raft-replication';
+
+const { batch, entries } = raft.LARGE;
+
+const terms = (count: number, term: number): number[] => Array(count).fill(term);
+
+/** Every entry has a client and a key of its own. */
+const crowded = raft.messagesOf(1, terms(entries + 12, 1), undefined, (nth, term) => {
+  const op = { type: 'append', key: `k${nth > entries ? nth % 2 : nth}`, value: `${nth}` } as const;
+  return { term, command: { type: 'client', client: `c${nth}`, seq: 1, op } };
+});
+
+export const sizeTests: readonly Test[] = [
+  raft.partA.scenario({
+    id: 'long-tail',
+    title: `a follower with ${entries} entries receives ${batch} more at once; the next leader replaces all but two`,
+    about: raft.entriesStored,
+    nodes: raft.servers([{ term: 1, log: terms(entries, 1) }], 4),
+    script: [
+      ...raft.scriptedLeader('p1', 1, terms(entries + batch, 1)).sends(entries, entries + batch),
+      steps.wait(raft.MOMENT),
+      ...raft.scriptedLeader('p2', 2, [1, 1, ...terms(entries, 2)]).sends(entries, entries + 1),
+      steps.wait(raft.MOMENT),
+      ...raft.scriptedLeader('p2', 2, [1, 1, ...terms(entries, 2)]).sends(2, 2 + batch, 2 + batch),
+      steps.wait(raft.MOMENT),
+    ],
+  }),
+
+  raft.partD.scenario({
+    id: 'large-snapshot',
+    title: `a follower installs a snapshot with ${entries} keys and clients, and compacts before and after a restart`,
+    about: raft.snapshotComplete,
+    nodes: raft.servers([{ term: 1, compactAfter: 2 }], 2),
+    script: [
+      ...raft.says('p1', crowded.snapshot(entries), raft.MOMENT),
+      ...raft.says('p1', crowded.append(entries, entries + 6, entries + 6), raft.MOMENT),
+      ...raft.reboots('s1'),
+      ...raft.says('p1', crowded.append(entries + 6, entries + 12, entries + 12), raft.MOMENT),
+    ],
+  }),
+];

@@ -1,0 +1,63 @@
+/**
+ * Lab 07 A: servers start from the largest state that the handout promises. Only a few runs of a storm are this large,
+ * and a limit on size should cost every student the same.
+ */
+import { steps, type Test } from '#course';
+import * as raft from '#lab/07-raft-membership';
+
+const { change, configuration, leaderOf, machines, makes, promises, takesOffice } = raft;
+const { scenario } = raft.partA;
+
+const [ENTRIES, CHANGES, MACHINES] = [promises.entries.to, promises.configurations.to, promises.servers.to];
+
+/** p3 is added and removed again and again. */
+const history = Array.from({ length: ENTRIES }, (_, i) =>
+  i < 1 || i > CHANGES ? 1 : change(1, 's1 p1 p2', i % 2 === 1 ? 'p3' : ''),
+);
+const early = [1, change(1, 's1 p1 p2', 'p3'), ...Array<number>(ENTRIES - 2).fill(1)];
+
+const ids = Array.from({ length: MACHINES }, (_, i) => `s${i + 1}`);
+const last = `s${MACHINES}`;
+
+const rolledBackTo = (log: readonly (number | raft.Entry)[]) => ({
+  about: raft.rolledBack,
+  nodes: machines('s1 p1 p2 p3', configuration('s1 p1 p2'), { s1: { log } }),
+  script: [
+    ...leaderOf('p1', 1, [...log, change(1, 's1 p1 p2 p3')])(ENTRIES, ENTRIES + 1, 2),
+    ...leaderOf('p2', 2, [...log, 2])(ENTRIES, ENTRIES + 1, 2),
+    ...raft.reboots('s1'),
+    steps.wait(1),
+  ],
+});
+
+export const sizeTests: readonly Test[] = [
+  scenario({
+    id: 'distant-configuration',
+    title: `a change is rolled back, and the configuration before it is at the start of a log of ${ENTRIES} entries`,
+    ...rolledBackTo(early),
+  }),
+
+  scenario({
+    id: 'many-configurations',
+    title: `a change is rolled back in a log with ${CHANGES} configurations`,
+    ...rolledBackTo(history),
+  }),
+
+  scenario({
+    id: 'many-voters',
+    title: `the last of ${MACHINES} voters is removed and added again; then only the leader and the last ones are up`,
+    about: raft.changesMade,
+    nodes: machines(ids.join(' '), configuration(ids.join(' '))),
+    script: [
+      ...takesOffice('s1'),
+      ...makes('s1', raft.remove(1, last)),
+      ...makes('s1', raft.addLearner(2, last)),
+      raft.learnersKeepUp,
+      ...makes('s1', raft.promote(3, last)),
+      ...ids.slice(1, raft.majorityOf(ids)).map(steps.crash),
+      ...raft.serves('s1', 'bob'),
+      steps.crash(last),
+      ...raft.tries('s1', raft.put('cy', 1, 'c')),
+    ],
+  }),
+];
