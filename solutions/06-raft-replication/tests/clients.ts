@@ -151,6 +151,25 @@ export const clientTests: readonly Test[] = [
   }),
 
   partC.scenario({
+    id: 'retry-of-an-inherited-command',
+    title: 'a client retries once, at a new leader that has its command but has not committed it',
+    about: raft.clientsAnswered,
+    nodes: succession(),
+    script: [
+      ...settles('s1'),
+      ask('s1', command),
+      reachesFollower,
+      steps.crash('s1'),
+      ...reboots('s3'),
+      hold({ type: 'appendReply' }),
+      leads('s2'),
+      ...tries('s2', command),
+      steps.releaseAll,
+      raft.mustReply('s2', command),
+    ],
+  }),
+
+  partC.scenario({
     id: 'reads-of-a-second-reign',
     title: 'a leader has answered reads, and is replaced; it leads again, and is immediately asked to read and write',
     about: raft.clientsAnswered,

@@ -104,6 +104,24 @@ export const snapshotTests: readonly Test[] = [
   }),
 
   partD.scenario({
+    id: 'follower-compacts-first',
+    title: 'a follower compacts entries whose acknowledgements are lost, so its leader repeats them',
+    about: raft.earlierRules.liveness,
+    nodes: servers([30, 1, 30].map((compactAfter) => ({ compactAfter }))),
+    script: [
+      raft.leads('s1'),
+      ...asks('s1', raft.put('ann', 1, 'a')),
+      steps.wait(raft.MOMENT),
+      steps.hold({ from: 's2' }),
+      ...asks('s1', raft.put('ann', 2, 'b')),
+      steps.wait(3 * raft.INTERVAL),
+      ...raft.reconnect,
+      steps.ask('s1', raft.put('ann', 3, 'c')),
+      raft.mustApply('s2', raft.put('ann', 3, 'c'), raft.REPAIR),
+    ],
+  }),
+
+  partD.scenario({
     id: 'emptied-key',
     title:
       'a follower is cut off while a key is emptied; it installs a snapshot without a restart, and later takes its own',

@@ -15,6 +15,13 @@ const patient = raft.timeout(500);
 const GIVEN_UP = 2 * 200 + raft.MOMENT;
 const sendsTimeoutNow = steps.sent({ type: 'timeoutNow' });
 const timeoutNow = (term: number) => raft.says('p1', { type: 'timeoutNow', term });
+/** s1 is removed, added as a learner, and promoted. */
+const rejoined = raft.leaderOf('p1', 1, [
+  1,
+  raft.change(1, 'p1 p2'),
+  raft.change(1, 'p1 p2', 's1'),
+  raft.change(1, 's1 p1 p2'),
+]);
 
 export const transferTests: readonly Test[] = [
   scenario({
@@ -109,6 +116,14 @@ export const transferTests: readonly Test[] = [
       ...timeoutNow(2),
       wait(300),
     ],
+  }),
+
+  scenario({
+    id: 'timeout-now-while-changing',
+    title: 'timeoutNow arrives late, at a learner; it arrives again when the promotion is appended but not committed',
+    about: raft.successorStands,
+    nodes: machines('s1 p1 p2', configuration('s1 p1 p2'), { s1: patient }),
+    script: [...rejoined(0, 3, 3), ...timeoutNow(1), ...rejoined(3, 4, 3), ...timeoutNow(1), wait(raft.MOMENT)],
   }),
 
   scenario({
