@@ -104,7 +104,10 @@ function problemOf({ keyword, instancePath, params, parentSchema, data, message 
     case 'minLength':
       return `${at} must not be empty.`;
     case 'uniqueItems':
-      return `${at} names the same thing twice, at [${Math.min(params.i, params.j)}] and ` + `[${Math.max(params.i, params.j)}].`;
+      return (
+        `${at} names the same thing twice, at [${Math.min(params.i, params.j)}] and ` +
+        `[${Math.max(params.i, params.j)}].`
+      );
     default:
       return `${at} ${message ?? `violates the constraint ${keyword}`}, ${but}.`;
   }

@@ -64,6 +64,7 @@ export class TestQueue {
     return this.places.find((place) => place < end && (hasFailed || !this.leftToOthers[place]) && claim(place)) ?? -1;
   }
 
+  /** This test has a counterexample. */
   failed(place: number): void {
     Atomics.store(this.states, place, FAILED);
   }

@@ -7,10 +7,17 @@ const tests = kinds.map((kind, place) => ({ id: `t${place}`, kind }));
 const orderOf = (queue: TestQueue) => tests.map(() => queue.take());
 const asWorker = (worker: number) => ({ worker, states: new Uint8Array(tests.length) });
 
-test('one worker keeps the order; of two, one starts with runs and the other with model checks', () => {
+test('one worker keeps the order; of two, one starts with storms and the other with model checks', () => {
   expect(orderOf(new TestQueue(tests))).toEqual([0, 1, 2, 3, 4, 5]);
   expect(orderOf(new TestQueue(tests, [], asWorker(0)))).toEqual([0, 2, 5, 3, 1, 4]);
-  expect(orderOf(new TestQueue(tests, [], asWorker(1)))).toEqual([1, 4, 3, 0, 2, 5]);
+  expect(orderOf(new TestQueue(tests, [], asWorker(1)))).toEqual([1, 4, 2, 5, 3, 0]);
+});
+
+test('a spare worker leaves the storms to the others until a test has failed', () => {
+  const queue = new TestQueue(tests, [], { ...asWorker(1), isSpare: true });
+  expect(orderOf(queue)).toEqual([1, 4, 2, 5, 3, -1]);
+  queue.failed(2);
+  expect(queue.take()).toBe(0);
 });
 
 test.each([0, 1])('worker %i starts with the tests listed in `first`, whatever their kind', (worker) => {
@@ -20,7 +27,7 @@ test.each([0, 1])('worker %i starts with the tests listed in `first`, whatever t
 test('after two stops, the tests before the second one are still taken, and no others', () => {
   const queue = new TestQueue(tests, [], asWorker(1));
   for (let stops = 0; stops < STOPS_MAX; stops++) queue.stopped(queue.take());
-  expect(orderOf(queue)).toEqual([3, 0, 2, -1, -1, -1]);
+  expect(orderOf(queue)).toEqual([2, 3, 0, -1, -1, -1]);
 });
 
 test('however three workers take turns, they judge each test that a single one would, and none twice', () => {
