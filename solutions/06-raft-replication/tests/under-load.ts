@@ -143,6 +143,7 @@ function underLoad(draw: Draw, has: Mixture, hasSnapshots: boolean): PlannedWorl
     compactAfter: hasSnapshots ? compactAfter : null,
   };
   const crowd = new raft.Crowd(draw, 'c');
+  if (hasSnapshots) crowd.room = raft.SNAPSHOT_SIZE.most;
   const plain = raft.servers([{ ...setup, ...raft.timeout(timeout) }, ...Array(size - 1).fill(setup)]);
   const nodes = has('stored logs') ? withLogs(draw, plain, crowd, length) : plain;
   const followers = nodes.slice(1).map(({ id }) => id);

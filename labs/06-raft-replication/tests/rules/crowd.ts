@@ -11,6 +11,9 @@ export function sizeUpTo(draw: Draw, most: number, key: string): number {
   return Math.ceil((most * draw.between(0.5, 1, 'size', key)) / (1 << draw.integer(1, 8, 'halved', key)));
 }
 
+/** A snapshot is one stored value, whose size is limited. These leave a margin, and count as that limit does. */
+export const SNAPSHOT_SIZE = { most: 60_000, perClient: 50 } as const;
+
 const BOUNDARIES = [10, 10, 100, 256, 65_536, 0x8000_0000, ...[1, 16, 256, 4096].map((it) => it * LARGE.counter)];
 
 /** Where a counter starts: at 0, or just before it needs another digit or a wider type. */
@@ -43,6 +46,8 @@ export class Crowd {
   readonly latest = new Map<string, ClientRequest>();
   /** The store if every command takes effect in order, so that some cas operations succeed. */
   readonly expected = new StateMachine();
+  /** How much it may still add to a snapshot. When that runs out, `next` has no new writers and no long values. */
+  room = Number.POSITIVE_INFINITY;
 
   /** Two crowds have no client in common if their names differ and at most one has unusual names. */
   constructor(draw: Draw, name: string, hasUnusualNames = true) {
@@ -56,6 +61,7 @@ export class Crowd {
   /** The first command of a new client, on a new key. */
   newcomer(): Extract<ClientRequest, { type: 'command' }> {
     const nth = this.asked.length;
+    this.room -= SNAPSHOT_SIZE.perClient;
     const op = { type: 'append', key: `k${nth}`, value: `${nth}` } as const;
     return this.noted({ type: 'command', client: `${this.name}${nth}`, seq: this.firstSeq + 1, op });
   }
@@ -89,7 +95,8 @@ export class Crowd {
     // A cache forgets the oldest requests, and a bounded copy leaves out the newest.
     const earlier = nth === 0 ? undefined : pick(pick([asked.slice(-3), asked.slice(0, 3), asked], 'age'), 'earlier');
     if (earlier !== undefined && reads < 1 && happens(0.2, 'again')) return this.noted(earlier);
-    const [isRead, isNew] = [happens(reads, 'read'), happens(newcomers, 'new')];
+    const isRead = happens(reads, 'read');
+    const isNew = happens(newcomers, 'new') && (isRead || this.room > 0);
     if (isNew && !isRead) return this.newcomer();
     const usual = isNew ? `${name}${nth}` : pick(this.regulars, 'client');
     const [client, seq] = (happens(0.15, 'alike') && this.lookAlike()) || [
@@ -99,7 +106,9 @@ export class Crowd {
     const earlierKey = earlier?.type === 'command' ? earlier.op.key : earlier?.key;
     const key = earlierKey !== undefined && happens(0.5, 'same key') ? earlierKey : pick(this.keys, 'key');
     if (isRead) return this.noted(read(client, seq, key));
-    const value = happens(0.02, 'long') ? `${nth}`.padStart(LARGE.value, 'v') : pick(['', 'a', 'b', `${nth}`], 'value');
+    const isLong = happens(0.02, 'long') && this.room >= LARGE.value;
+    if (isLong) this.room -= LARGE.value;
+    const value = isLong ? `${nth}`.padStart(LARGE.value, 'v') : pick(['', 'a', 'b', `${nth}`], 'value');
     const old = happens(0.6, 'succeeds') ? this.expected.read(key) : pick(['', 'a'], 'old');
     const commands = [put(client, seq, value, key), append(client, seq, value, key), cas(client, seq, old, value, key)];
     return this.noted(pick(commands, 'op'));

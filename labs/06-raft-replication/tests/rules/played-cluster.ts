@@ -20,6 +20,8 @@ export interface ClusterSetting {
   readonly hasUnusualClients: boolean;
   /** How many clients and keys their first snapshot has. With 0, they start without one. */
   readonly sessions: number;
+  /** The `room` of their clients, after those. */
+  readonly room: number;
   /** How many entries one of their leaders appends at once. */
   readonly bulk: number;
   /** The longest message delay, in ms. */
@@ -55,6 +57,7 @@ export class PlayedCluster {
     const index = setting.sessions > 0 ? Math.max(setting.sessions, counterStart(draw, 'index')) : 0;
     const term = Math.max(Math.sign(index), counterStart(draw, 'term'));
     for (let left = setting.sessions; left > 0; left--) this.crowd.newcomer();
+    this.crowd.room = setting.room;
     const last = { lastIncludedIndex: index, lastIncludedTerm: index === 0 ? 0 : term };
     const snapshot = { ...last, configuration: setting.configuration, data: this.crowd.expected.data };
     this.servers = setting.peers.map((id) => new PlayedServer(id, snapshot, term, draw.chance('short', id) < 0.2));

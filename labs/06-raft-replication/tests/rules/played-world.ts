@@ -4,7 +4,7 @@
  */
 import { type Draw, drawFaults, type Fault, type PlannedWorld, type RequestPlan, typed } from '#course';
 import * as raft from '#lab/shared/raft';
-import { Crowd, sizeUpTo } from './crowd.ts';
+import { Crowd, SNAPSHOT_SIZE, sizeUpTo } from './crowd.ts';
 import { LARGE, ranges } from './domain.ts';
 import type { ReplicationTypes } from './log-rule.ts';
 import { type ClusterSetting, PlayedCluster } from './played-cluster.ts';
@@ -170,7 +170,11 @@ export function playedPeers(draw: Draw, played: Played): PlannedWorld {
   const crowd = new Crowd(draw, 'c', hasUnusualClients);
   const hasSnapshots = typeof played.options.compactAfter === 'number';
   const sessions = hasSnapshots ? draw.pick([0, 0, 1, 1, sizeUpTo(draw, LARGE.entries, 'sessions')], 'crowded') : 0;
-  const bulk = draw.chance('bulk') < (hasSnapshots ? 0.08 : 0.35) ? sizeUpTo(draw, LARGE.batch, 'bulk') : 0;
+  const hasBulk = sessions < LARGE.entries && draw.chance('bulk') < (hasSnapshots ? 0.08 : 0.35);
+  const bulk = hasBulk ? sizeUpTo(draw, LARGE.batch, 'bulk') : 0;
+  // The clients of the played leaders need the other half.
+  if (hasSnapshots) crowd.room = (SNAPSHOT_SIZE.most - SNAPSHOT_SIZE.perClient * (sessions + bulk)) / 2;
+  const { room } = crowd;
   const schedule = new Schedule(draw, played, size - 1, crowd, MESSAGES[sessions + bulk > 100 ? 'large' : 'small']);
   const { moves, requests, faults, heartbeatInterval, timeout, delay, at: healAt } = schedule;
   const maxEntries = played.hasSmallBatches && bulk < 20 ? draw.pick([1, 2, 5], 'batch') : ranges.maxEntries.to;
@@ -190,6 +194,7 @@ export function playedPeers(draw: Draw, played: Played): PlannedWorld {
     hasSnapshots,
     hasUnusualClients,
     sessions,
+    room,
     bulk,
     delay,
   };
