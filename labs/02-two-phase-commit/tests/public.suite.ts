@@ -33,7 +33,7 @@ const badLuck = storage.scenario({
 const gentleDisks = storage.storm({
   id: 'gentle-disks',
   title: 'a few writes and reads fail, pages decay, and the node occasionally crashes; some runs have no faults',
-  seeds: 30,
+  seeds: 34,
   properties: lab.stableRules.filter((rule) => rule !== lab.disastersAreLost),
   world: (draw, has) =>
     lab.served(draw, has, { softRead: 0.2, nullWrite: 0.1, badWrite: 0.1, torn: 0.5, crashes: 12, decays: 12 }),

@@ -172,5 +172,5 @@ export const publicTests: readonly Test[] = [
   twoSites,
   fourSites,
   gossip.whileAway(300),
-  gossip.certificateStorm('gentle-certificates', [4, 5], 10),
+  gossip.certificateStorm('gentle-certificates', [4, 5], 13),
 ];

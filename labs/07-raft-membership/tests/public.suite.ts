@@ -60,7 +60,7 @@ export const publicTests: readonly Test[] = [
       'learners are added and promoted while servers crash and messages are lost; ' +
       'afterwards the operator’s change succeeds',
     properties: raft.stormRules.growing,
-    seeds: 8,
+    seeds: 13,
     features: ['promotions', 'reads'],
     world: (draw) => raft.stormy(draw, { kinds: ['addLearner', 'promote'], checkQuorum: false, heals: true }),
   }),

@@ -50,7 +50,7 @@ const restarts = recovery.storm({
 const coordinatorLost = recovery.storm({
   id: 'coordinator-lost',
   title: 'the coordinator crashes permanently in the middle of its work; all participants are up at the end',
-  seeds: 12,
+  seeds: 20,
   features: ['readers', 'refusals'],
   properties: [...lab.crashRules, lab.refusalIsRecorded, lab.cooperativeTermination],
   world: (draw) =>

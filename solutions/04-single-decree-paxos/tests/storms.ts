@@ -36,7 +36,7 @@ export const storms: readonly Test[] = [
     id: 'with-our-proposers',
     title: 'your acceptors with our proposers and learners; all of them crash, links are cut',
     properties: [paxos.oneValueChosen],
-    seeds: 6,
+    seeds: 10,
     features: ['lead', ...withLearners],
     world: allCrash,
   }),
@@ -74,7 +74,7 @@ export const storms: readonly Test[] = [
       paxos.whoKnowsTells,
       paxos.learnedInTheEnd,
     ],
-    seeds: 10,
+    seeds: 20,
     features: ['lead', ...withLearners],
     world(draw) {
       const who = company(draw);
@@ -100,7 +100,7 @@ export const storms: readonly Test[] = [
       ...[paxos.learnedWasChosen, paxos.learnedOnce, paxos.learnerAsks, paxos.whoKnowsTells],
       ...[paxos.oneValueChosen, paxos.nothingAfterChoice],
     ],
-    seeds: 6,
+    seeds: 10,
     features: ['lead', ...withLearners],
     world: allCrash,
   }),

@@ -127,7 +127,9 @@ function withLogs(draw: Draw, nodes: readonly NodePlan[], crowd: raft.Crowd, len
 /** Each run is large in one way at most, since the costs would multiply. */
 function underLoad(draw: Draw, has: Mixture, hasSnapshots: boolean): PlannedWorld {
   const large = draw.pick(has('stored logs') ? ['log', 'log', 'log', 'backlog', 'outage'] : ['backlog'], 'large');
-  const size = draw.pick(large === 'backlog' ? [1, 2, 2, 2, 3, 3, 3, 4] : [1, 2, 2, 2, 3, 3], 'servers');
+  // A follower needs a snapshot only if the others can commit without it.
+  const sizes = hasSnapshots ? [1, 2, 3, 3, 3, 3, 3, 3, 3, 3] : [1, 2, 2, 2, 3, 3];
+  const size = draw.pick(large === 'backlog' ? [...sizes, 3, 4] : sizes, 'servers');
   const interval = large === 'outage' ? draw.pick([20, 70, 300, 300], 'slow') : draw.pick([20, 20, 45, 100], 'fast');
   const timeout = Math.min(PATIENT - 2 * interval, Math.max(90, interval * draw.pick([2, 5, 55], 'timeout')));
   const length = raft.sizeUpTo(draw, large === 'log' ? raft.LARGE.entries : 12, 'log');
@@ -173,7 +175,8 @@ function underLoad(draw: Draw, has: Mixture, hasSnapshots: boolean): PlannedWorl
     const crash = { kind: 'crash', node, at, u: draw.chance('u', place), waitMs: gap / 2 } as const;
     const unheard = { ...lasts, sides: [[node], ['s1']] } as const;
     const away = [crash, unheard, idle > 0 ? crash : ({ ...lasts, sides: [['s1'], [node]] } as const)];
-    return place === 0 || draw.chance('all fail') < 0.4 ? [draw.pick<Fault>(away, 'fault', place)] : [];
+    const isAway = place === 0 || draw.chance('all fail') < (hasSnapshots ? 0.1 : 0.4);
+    return isAway ? [draw.pick<Fault>(away, 'fault', place)] : [];
   });
   // At least as long as a read may take. With slow heartbeats, more than a minute, which sessions must outlast.
   const rest = interval * (interval === 300 ? draw.integer(205, 260, 'rest') : draw.between(4, 5, 'rest'));
@@ -210,7 +213,7 @@ export const loadTests: readonly Test[] = [
     id: 'snapshot-load-storm',
     title: 'a leader compacts a long log while followers are away, and requests never stop arriving',
     properties: raft.stormRules.loadD,
-    seeds: 14,
+    seeds: 20,
     features: [...features, 'snapshots'],
     world: (draw, has) => underLoad(draw, has, true),
   }),

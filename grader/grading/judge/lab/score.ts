@@ -166,8 +166,7 @@ function leavesToOthers(test: Test, rule: string, found: RuleVerdict, hasFailure
       return true;
     case 'script-unfinished': // a scenario exists to test its own rule
       return hasFailure || test.kind !== 'scenario' || test.ownRule.id !== rule;
-    case 'never-happened': // whether a storm gets there depends on the student's seeds
-      return hasFailure || test.kind === 'storm';
+    case 'never-happened':
     case 'no-metric':
     case 'undecided':
       return hasFailure;

@@ -166,7 +166,7 @@ export function busy(draw: Draw, most: FaultMix, { transactions, gone = false }:
  */
 export function restless(draw: Draw): PlannedWorld {
   const delay = within(draw, promises.delay, 'Δ');
-  const accounts = drawAccounts(draw, 10);
+  const accounts = drawAccounts(draw, 10, within(draw, { ...usual.participants, from: 2 }, 'participants'));
   const until = (60 + settle) * delay;
   const requests = [];
   for (let i = 0; (i + 1) * 1.2 * delay < until; i++) {

@@ -196,10 +196,11 @@ export const stormRules = {
   peersD: withSnapshots(...ofPeers),
   /** For storms with one stable leader, short round trips and a load that never rests. */
   loadC: [...electionRules, ...rulesC, ...ofLoad],
-  loadD: withSnapshots(...ofLoad),
+  // Few of these runs restart a server that has a snapshot.
+  loadD: except(withSnapshots(...ofLoad), snapshots.snapshotDurable),
   /** For storms in which one stable leader receives all requests. */
   leaderC: [...electionRules, ...rulesC, ...ofOneLeader, latency],
-  // Few of these runs restart a server that has a snapshot.
+  // As in `loadD`, few servers restart with a snapshot.
   leaderD: except(withSnapshots(...ofOneLeader, latency), snapshots.snapshotDurable),
   /** For storms with fast disks. */
   reignC: [...electionRules, ...rulesC, ...ofClients, latency],

@@ -143,13 +143,7 @@ describe('a rule whose situation never arose in one test', () => {
   const never = notEstablished('never-happened', '');
 
   test('is lost if nothing else explains that', () => {
-    const tests = suite.map((it) => (it.id === 'a1' ? ({ ...it, kind: 'model-check' } as unknown as Test) : it));
-    expect(pointsFor({ a1: { elect: never } }, {}, tests)[0]).toBe(10);
-  });
-
-  test('is left to the other tests if that test is a storm, whose seeds differ between students', () => {
-    expect(pointsFor({ a1: { elect: never } })[0]).toBe(30);
-    expect(pointsFor({ a1: { elect: never }, a2: { elect: never } })[0]).toBe(10);
+    expect(pointsFor({ a1: { elect: never } })[0]).toBe(10);
   });
 
   test('is left to the other tests if another rule of the part is violated', () => {
