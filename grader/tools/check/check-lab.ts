@@ -104,11 +104,12 @@ export async function checkLab(judge: Pick<Judge, 'grade'>, lab: string, options
   const skeleton = await grade({ kind: 'handed-in' }, options.quickOnly ? undefined : few, {
     quick: options.quickOnly,
   });
-  say(
-    typeof skeleton !== 'string' && failsGracefully(skeleton),
-    'skeleton: ' +
-      `${typeof skeleton === 'string' ? skeleton : `${pointsOf(skeleton)}, ${skeleton.tests.filter((it) => it.verdict === 'todo').length} of ${skeleton.tests.length} tests name the next step`}`,
-  );
+  if (typeof skeleton === 'string') say(false, `skeleton: ${skeleton}`);
+  else if (!failsGracefully(skeleton)) say(false, `skeleton: ${pointsOf(skeleton)}`);
+  else {
+    const todos = skeleton.tests.filter(({ verdict }) => verdict === 'todo').length;
+    say(true, `skeleton: no points, ${todos} of ${skeleton.tests.length} tests name the next step`);
+  }
   const quick = await quickProblems(judge, lab, options);
   for (const problem of quick.problems) say(false, problem);
   if (quick.problems.length === 0) say(true, quick.summary);

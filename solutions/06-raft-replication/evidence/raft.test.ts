@@ -62,6 +62,7 @@ test('each run of the long storm has five clients and 200 operations, and some a
   if (solution === undefined) throw new Error('The solution does not build.');
   const { properties } = withoutRemarks(storm, loadManifest(lab)) as Storm;
   const property = properties.find(({ id }) => id === 'linearizable');
+  if (property === undefined) throw new Error('The storm does not check linearizability.');
   let unanswered = 0;
   for (let seed = 1; seed <= (storm.seeds ?? 0); seed++) {
     const { world, folds } = solution.simulate({ seed, choices: [] });

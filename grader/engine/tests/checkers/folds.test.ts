@@ -17,8 +17,7 @@ const atMost = (nth: number): AnyProperty =>
     watches: (node) => node === 's1',
     initial: () => 0,
     on: {
-      crash: (count, { node, ref }) =>
-        node !== 's1' ? count : count + 1 >= nth ? new Violation('Crashed.', ref, ref) : count + 1,
+      crash: (count, { ref }) => (count + 1 >= nth ? new Violation('Crashed.', ref, ref) : count + 1),
     },
     exercised: (count) => count > 0,
   });
@@ -45,4 +44,10 @@ test.each([false, true])('only the first inherited violation counts, and names i
   expect(violationsIn(folds)).toEqual(['old-safety-kept at 6']);
   expect(folds.violated[0]?.violation.because).toBe('Crashed. This is crash-3 from lab 1.');
   expect(properties.map((it) => folds.reached(it))).toEqual([true]);
+});
+
+test('a property cannot inherit one that inherits', () => {
+  const from = { kept: keptRules('old', 'lab 1', about), from: 'lab 1', notes: '', goalOf: atMost(2) };
+  const nested = inherited({ ...from, properties: inherited({ ...from, properties: [atMost(3)] }) });
+  expect(() => run(nested, true)).toThrow('old-safety-kept inherits old-safety-kept, which inherits too.');
 });

@@ -11,7 +11,7 @@ export const STOPS_MAX = 2;
 export interface Sharing {
   /** Its number, from 0. */
   readonly worker: number;
-  /** Whether the other workers and their guests already have a core each. */
+  /** True for every second worker if there are too few cores for each worker and each guest to have one. */
   readonly isSpare?: boolean;
   /** Shared by all workers: a byte or more for each test, all 0 at first. */
   readonly states: Uint8Array;
@@ -40,8 +40,8 @@ export class TestQueue {
   /** Indexes into `tests`, in the order in which this worker tries to take them. */
   private readonly places: readonly number[];
   /**
-   * A spare worker would only compile the code of the storms a second time. But it does take them once a test has
-   * failed, because a judge and its guest take turns while they shrink a run.
+   * A spare worker leaves the storms to the others, so that their code is not compiled twice. If a test fails before it
+   * runs out of work, it takes storms too: shrinking keeps only one core busy.
    */
   private readonly leftToOthers: readonly boolean[];
 
@@ -53,7 +53,9 @@ export class TestQueue {
       return { place, rank: ranks[kind][sharing.worker % 2 === 0 ? 0 : 1] };
     });
     this.places = ranked.sort((a, b) => a.rank - b.rank).map(({ place }) => place);
-    this.leftToOthers = tests.map(({ kind }) => kind === 'storm' && sharing?.isSpare === true);
+    this.leftToOthers = tests.map(
+      ({ id, kind }) => kind === 'storm' && !first.includes(id) && sharing?.isSpare === true,
+    );
   }
 
   /** The index of a test that this worker must now judge; −1 when none is left. */

@@ -11,7 +11,10 @@ export function sizeUpTo(draw: Draw, most: number, key: string): number {
   return Math.ceil((most * draw.between(0.5, 1, 'size', key)) / (1 << draw.integer(1, 8, 'halved', key)));
 }
 
-/** A snapshot is one stored value, whose size is limited. These leave a margin, and count as that limit does. */
+/**
+ * A snapshot is stored as one value, whose size is limited. `most` stays safely below that limit, and `perClient` is
+ * what one client and its key add.
+ */
 export const SNAPSHOT_SIZE = { most: 60_000, perClient: 50 } as const;
 
 const BOUNDARIES = [10, 10, 100, 256, 65_536, 0x8000_0000, ...[1, 16, 256, 4096].map((it) => it * LARGE.counter)];
@@ -46,7 +49,7 @@ export class Crowd {
   readonly latest = new Map<string, ClientRequest>();
   /** The store if every command takes effect in order, so that some cas operations succeed. */
   readonly expected = new StateMachine();
-  /** How much it may still add to a snapshot. When that runs out, `next` has no new writers and no long values. */
+  /** How much these clients may still add to a snapshot. After that, `next` creates no newcomers or long values. */
   room = Number.POSITIVE_INFINITY;
 
   /** Two crowds have no client in common if their names differ and at most one has unusual names. */
@@ -114,7 +117,7 @@ export class Crowd {
     return this.noted(pick(commands, 'op'));
   }
 
-  /** A client and a new seq of it that, joined, are the same string as those of the last request. */
+  /** Another client and seq that concatenate to the same string as the last request's: a, 12 becomes a1, 2. */
   private lookAlike(): [client: string, seq: number] | undefined {
     const last = this.asked.at(-1);
     if (last === undefined || !this.regulars.includes(last.client)) return undefined;

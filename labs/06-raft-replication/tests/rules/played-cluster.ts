@@ -20,7 +20,7 @@ export interface ClusterSetting {
   readonly hasUnusualClients: boolean;
   /** How many clients and keys their first snapshot has. With 0, they start without one. */
   readonly sessions: number;
-  /** The `room` of their clients, after those. */
+  /** How much the played leaders' clients may add to that first snapshot. */
   readonly room: number;
   /** How many entries one of their leaders appends at once. */
   readonly bulk: number;

@@ -172,7 +172,7 @@ export function playedPeers(draw: Draw, played: Played): PlannedWorld {
   const sessions = hasSnapshots ? draw.pick([0, 0, 1, 1, sizeUpTo(draw, LARGE.entries, 'sessions')], 'crowded') : 0;
   const hasBulk = sessions < LARGE.entries && draw.chance('bulk') < (hasSnapshots ? 0.08 : 0.35);
   const bulk = hasBulk ? sizeUpTo(draw, LARGE.batch, 'bulk') : 0;
-  // The clients of the played leaders need the other half.
+  // s1's clients get half of the remaining space, and the played leaders' clients get the other half.
   if (hasSnapshots) crowd.room = (SNAPSHOT_SIZE.most - SNAPSHOT_SIZE.perClient * (sessions + bulk)) / 2;
   const { room } = crowd;
   const schedule = new Schedule(draw, played, size - 1, crowd, MESSAGES[sessions + bulk > 100 ? 'large' : 'small']);

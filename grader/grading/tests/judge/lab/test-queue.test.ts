@@ -14,10 +14,12 @@ test('one worker keeps the order; of two, one starts with storms and the other w
 });
 
 test('a spare worker leaves the storms to the others until a test has failed', () => {
-  const queue = new TestQueue(tests, [], { ...asWorker(1), isSpare: true });
-  expect(orderOf(queue)).toEqual([1, 4, 2, 5, 3, -1]);
-  queue.failed(2);
-  expect(queue.take()).toBe(0);
+  const spare = (first: string[] = []) => new TestQueue(tests, first, { ...asWorker(1), isSpare: true });
+  expect(orderOf(spare())).toEqual([1, 4, 2, 5, 3, -1]);
+  expect(spare(['t0']).take()).toBe(0);
+  const queue = spare();
+  queue.failed(queue.take());
+  expect(orderOf(queue)).toEqual([4, 2, 5, 3, 0, -1]);
 });
 
 test.each([0, 1])('worker %i starts with the tests listed in `first`, whatever their kind', (worker) => {
