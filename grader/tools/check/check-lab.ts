@@ -124,7 +124,12 @@ export async function checkLab(judge: Pick<Judge, 'grade'>, lab: string, options
   else {
     say(fullPoints(solution), `solution: ${pointsOf(solution)}`);
     for (const test of solution.tests) {
-      if (test.kind === 'storm') say(isIntense(test), intensityText(test));
+      if (test.kind === 'storm') {
+        // The median of a storm's few runs would say more about its seeds than about the worlds that it draws.
+        const more = test.runs.tried < few ? await grade({ kind: 'solution' }, few, { test: test.id }) : solution;
+        const measured = typeof more === 'string' ? test : (more.tests.find(({ id }) => id === test.id) ?? test);
+        say(isIntense(measured), intensityText(measured));
+      }
       if (test.explored !== null) say(test.explored.exhausted, exploredText(test.id, test.explored));
     }
   }
