@@ -17,6 +17,12 @@ export function sizeUpTo(draw: Draw, most: number, key: string): number {
  */
 export const SNAPSHOT_SIZE = { most: 60_000, perClient: 50 } as const;
 
+/**
+ * A message's size is limited too, and any commands may end up in the same one. This is the number of characters in all
+ * the long commands of a crowd, including retries. It leaves room for a second crowd and a full batch of short ones.
+ */
+const LONG_TOTAL = 5 * LARGE.value;
+
 const BOUNDARIES = [10, 10, 100, 256, 65_536, 0x8000_0000, ...[1, 16, 256, 4096].map((it) => it * LARGE.counter)];
 
 /** Where a counter starts: at 0, or just before it needs another digit or a wider type. */
@@ -45,6 +51,7 @@ export class Crowd {
   private readonly keys: readonly string[];
   private readonly firstSeq: number;
   private readonly asked: ClientRequest[] = [];
+  private longLeft = LONG_TOTAL;
   /** Each client's last operation. */
   readonly latest = new Map<string, ClientRequest>();
   /** The store if every command takes effect in order, so that some cas operations succeed. */
@@ -80,7 +87,8 @@ export class Crowd {
       const command = commands[place];
       if (command === undefined) return [];
       const value = this.expected.read(command.op.key);
-      return [command, this.noted(cas(`${this.name}${this.asked.length}`, 1, value, value, command.op.key))];
+      const check = cas(`${this.name}${this.asked.length}`, 1, value, value, command.op.key);
+      return this.reserve(command) && this.reserve(check) ? [command, this.noted(check)] : [];
     });
   }
 
@@ -97,7 +105,8 @@ export class Crowd {
     const pick = <T>(list: readonly T[], key: string) => draw.pick(list, key, name, nth);
     // A cache forgets the oldest requests, and a bounded copy leaves out the newest.
     const earlier = nth === 0 ? undefined : pick(pick([asked.slice(-3), asked.slice(0, 3), asked], 'age'), 'earlier');
-    if (earlier !== undefined && reads < 1 && happens(0.2, 'again')) return this.noted(earlier);
+    if (earlier !== undefined && reads < 1 && happens(0.2, 'again') && this.reserve(earlier))
+      return this.noted(earlier);
     const isRead = happens(reads, 'read');
     const isNew = happens(newcomers, 'new') && (isRead || this.room > 0);
     if (isNew && !isRead) return this.newcomer();
@@ -114,7 +123,18 @@ export class Crowd {
     const value = isLong ? `${nth}`.padStart(LARGE.value, 'v') : pick(['', 'a', 'b', `${nth}`], 'value');
     const old = happens(0.6, 'succeeds') ? this.expected.read(key) : pick(['', 'a'], 'old');
     const commands = [put(client, seq, value, key), append(client, seq, value, key), cas(client, seq, old, value, key)];
-    return this.noted(pick(commands, 'op'));
+    const command = pick(commands, 'op');
+    return this.noted(this.reserve(command) ? command : put(client, seq, `${nth}`, key));
+  }
+
+  /** Counts a long command against `LONG_TOTAL`. False if it does not fit. */
+  private reserve(request: ClientRequest): boolean {
+    if (request.type !== 'command') return true;
+    const size = request.op.value.length + (request.op.type === 'cas' ? request.op.old.length : 0);
+    if (size < LARGE.value) return true;
+    if (size > this.longLeft) return false;
+    this.longLeft -= size;
+    return true;
   }
 
   /** Another client and seq that concatenate to the same string as the last request's: a, 12 becomes a1, 2. */
