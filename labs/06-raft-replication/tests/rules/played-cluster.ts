@@ -130,7 +130,7 @@ export class PlayedCluster {
     if (this.setting.hasSnapshots && commitIndex > 0 && choices.happens(spreads ? 0.6 : 0.12)) {
       const wanted = choices.pick([commitIndex, commitIndex, settled + 1, settled + choices.pick([2, 3, 0, -4])]);
       const index = Math.max(1, log.snapshotIndex, Math.min(wanted, commitIndex));
-      this.network.send(server, server.snapshotAt(index, ++this.round));
+      this.network.send(server, server.snapshotAt(rival.term, index, ++this.round));
     } else {
       const prev = choices.pick([rival.agreed, settled]) + choices.pick([0, 0, 0, 0, 0, 1, -1, -2, -9]);
       const count = choices.happens(spreads ? 0.6 : 0.25) ? choices.pick([0, 0, 1, 2]) : LARGE.batch;
@@ -154,13 +154,13 @@ export class PlayedCluster {
   }
 
   /** Sends s1 up to `count` entries after this index, or the snapshot that has replaced them. */
-  private request({ server }: Rival, after: number, count: number = LARGE.batch): void {
+  private request({ server, term }: Rival, after: number, count: number = LARGE.batch): void {
     const { snapshotIndex } = server.log;
     const [prev, round] = [Math.min(after, server.lastIndex), ++this.round];
     const isCompacted = prev < snapshotIndex;
     const message = isCompacted
-      ? server.snapshotAt(snapshotIndex, round)
-      : server.entriesAfter(prev, prev + count, round);
+      ? server.snapshotAt(term, snapshotIndex, round)
+      : server.entriesAfter(term, prev, prev + count, round);
     this.network.send(server, message);
   }
 

@@ -52,10 +52,10 @@ export class Rival {
 
   /** Brings another played server up to date. */
   replicate(follower: PlayedServer): void {
-    const { server } = this;
+    const { server, term } = this;
     const { snapshotIndex } = server.log;
-    if (follower.commitIndex < snapshotIndex) follower.answer(server.id, server.snapshotAt(snapshotIndex));
-    this.hears(follower.id, follower.answer(server.id, server.entriesAfter(snapshotIndex, server.lastIndex)));
+    if (follower.commitIndex < snapshotIndex) follower.answer(server.id, server.snapshotAt(term, snapshotIndex));
+    this.hears(follower.id, follower.answer(server.id, server.entriesAfter(term, snapshotIndex, server.lastIndex)));
   }
 
   hears(from: NodeId, reply: raft.RaftMessage | undefined): void {

@@ -94,17 +94,20 @@ export class PlayedServer {
     [this.log, this.data] = [logAfter(base.isFixed ? { ...snapshot, configuration: base } : snapshot), data];
   }
 
-  /** As leader: the entries after `prevLogIndex`, up to `last`. */
-  entriesAfter(prevLogIndex: number, last: number, round = 0): raft.AppendEntries {
-    const { term, log, commitIndex: leaderCommit } = this;
+  /**
+   * As the leader of `term`: the entries after `prevLogIndex`, up to `last`. Its own term may be later already, if a
+   * reply has just deposed it.
+   */
+  entriesAfter(term: number, prevLogIndex: number, last: number, round = 0): raft.AppendEntries {
+    const { log, commitIndex: leaderCommit } = this;
     const entries = log.entries.slice(prevLogIndex - log.snapshotIndex, last - log.snapshotIndex);
     const prevLogTerm = raft.termAt(log, prevLogIndex) ?? 0;
     return { type: 'appendEntries', term, prevLogIndex, prevLogTerm, entries, leaderCommit, round };
   }
 
-  /** As leader: a snapshot up to a committed index. It omits keys whose value is ''. */
-  snapshotAt(index: number, round = 0): raft.InstallSnapshot {
-    const { term, log } = this;
+  /** As the leader of `term`: a snapshot up to a committed index. It omits keys whose value is ''. */
+  snapshotAt(term: number, index: number, round = 0): raft.InstallSnapshot {
+    const { log } = this;
     const state = new StateMachine(this.data);
     for (const { command } of log.entries.slice(0, index - log.snapshotIndex))
       if (command.type === 'client') state.apply(command);

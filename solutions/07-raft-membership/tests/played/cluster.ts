@@ -118,16 +118,16 @@ export class Cluster {
     const isRefusal = reply.type === 'appendReply' && !reply.success;
     const guess = isRefusal ? Math.min(agreed, reply.conflictIndex ?? agreed >> 1) - 1 : agreed;
     rival.agreed = Math.max(guess, rival.matchOf(JUDGED));
-    if (goesOn && rival.agreed !== agreed && rival.agreed < server.lastIndex) this.request(server, rival.agreed);
+    if (goesOn && rival.agreed !== agreed && rival.agreed < server.lastIndex) this.request(rival, rival.agreed);
   }
 
   /** Sends s1 the entries after this index, or the snapshot that has replaced them. */
-  private request(leader: Peer, after: number, count = Infinity): void {
+  private request({ server: leader, term }: raft.Rival, after: number, count = Infinity): void {
     const { snapshotIndex } = leader.log;
     const prev = Math.max(0, Math.min(after, leader.lastIndex));
     const last = prev + Math.min(count, this.setting.options.maxEntries);
-    if (prev < snapshotIndex) this.send(leader.id, leader.snapshotAt(snapshotIndex, this.round++));
-    else this.send(leader.id, leader.entriesAfter(prev, last, this.round++));
+    if (prev < snapshotIndex) this.send(leader.id, leader.snapshotAt(term, snapshotIndex, this.round++));
+    else this.send(leader.id, leader.entriesAfter(term, prev, last, this.round++));
   }
 
   // ── Steps of their own ────────────────────────────────────────────────────────────────────────────────────────────
@@ -231,13 +231,13 @@ export class Cluster {
     return raft.oldEntry(server.lastIndex + 1, term).command;
   }
 
-  private inform({ server, agreed }: raft.Rival, tick: Tick): void {
-    if (this.sendsSnapshot(server, tick)) return;
-    const prev = agreed + this.draw.pick([0, 0, 0, 0, 0, -1, -3, 1], 'prev', tick.key);
-    this.request(server, prev, this.draw.pick([0, 1, Infinity, Infinity, Infinity, Infinity], 'count', tick.key));
+  private inform(rival: raft.Rival, tick: Tick): void {
+    if (this.sendsSnapshot(rival, tick)) return;
+    const prev = rival.agreed + this.draw.pick([0, 0, 0, 0, 0, -1, -3, 1], 'prev', tick.key);
+    this.request(rival, prev, this.draw.pick([0, 1, Infinity, Infinity, Infinity, Infinity], 'count', tick.key));
   }
 
-  private sendsSnapshot(leader: Peer, { key, crashes }: Tick): boolean {
+  private sendsSnapshot({ server: leader, term }: raft.Rival, { key, crashes }: Tick): boolean {
     const { draw } = this;
     if (this.setting.options.compactAfter === null || draw.chance('sends snapshot', key) >= (crashes ? 0.9 : 0.25))
       return false;
@@ -249,7 +249,7 @@ export class Cluster {
     const most = unseen < 0 ? commitIndex : Math.min(commitIndex, log.snapshotIndex + unseen);
     const index = crashes ? most : most - draw.pick([0, 0, 1, 3], 'snapshot lags', key);
     if (index < Math.max(1, log.snapshotIndex)) return false;
-    this.send(leader.id, leader.snapshotAt(index, this.round++));
+    this.send(leader.id, leader.snapshotAt(term, index, this.round++));
     return true;
   }
 
