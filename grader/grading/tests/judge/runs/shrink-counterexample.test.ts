@@ -8,13 +8,14 @@ import type { TraceEvent } from '#engine';
 import { decodeTranscript, fromBase64, type Transcript } from '#engine';
 import { catches } from '#tools';
 import { worldOf } from '../../../course/make-world.ts';
+import { isRemark } from '../../../course/rules-of.ts';
 import { allTests } from '../../../course/suite.ts';
 import type { Counterexample } from '../../../judge/report.ts';
 import { accused, type CorrectPrograms, correctPrograms } from '../../../judge/runs/correct-programs.ts';
 import { replayTranscript } from '../../../judge/runs/replay.ts';
 import { EVENTS_AIM, REPLAYS_MAX } from '../../../judge/runs/shrink-counterexample.ts';
 import { gradeLocally } from '../../../judge/workers/grade-locally.ts';
-import { listLabs, loadSuite, loadVariants, readProgram } from '../../../loader/index.ts';
+import { listLabs, loadManifest, loadSuite, loadVariants, readProgram } from '../../../loader/index.ts';
 
 /** Enough for every storm to catch its variants, and for most model checks. */
 const LIMITS = { seeds: 60, states: 30_000 };
@@ -84,6 +85,31 @@ const LONG: { readonly [test: string]: number } = {
   'transfer-under-load': 416,
   'promotion-under-load': 1111,
   'joint-under-load': 2134,
+  // Mistakes that show only at some size:
+  'backlog-restarts asks-one-at-a-time': 213,
+  'backlog remembers-128-outcomes': 820,
+  'backlog votes-in-a-bit-mask': 119,
+  'long-logs reads-the-end-of-its-log': 3454,
+  'large-copies-push': 467,
+  'large-copies-pull': 266,
+  'reports promisers-in-a-byte': 4690,
+  'reports round-in-16-bits': 88,
+  'reports gives-up-after-a-hundred': 199,
+  'votes room-for-32-numbers': 88,
+  'played-votes voters-by-last-digit': 99,
+  'install-storm index-of-32-bits': 1179,
+  'load-storm thousand-sessions': 72,
+  'many-voters': 236,
+  'played-changes changes-counted-in-a-byte': 1995,
+  // Long scripts, and runs with played peers that the shrinker does not shorten enough:
+  'locked locks-what-begins-alike': 93,
+  'reports requests-restart-it': 2770,
+  'every-case-pre-vote stale-leader-not-told': 325,
+  'lost-elections pre-vote-timeout-fixed': 99,
+  'follower-compacts-first': 136,
+  'peer-storm old-refusal-ends-repair': 682,
+  'leaving-storm successor-forgets-itself': 43,
+  'played-snapshots discarded-joint-never-ends': 1340,
 };
 
 const labs = listLabs().map(({ id }) => id);
@@ -153,7 +179,8 @@ function domainViolations(lab: string, events: readonly TraceEvent[]): string[] 
 }
 
 describe.each(cases)('$lab, variant $id', ({ lab, id, breaks, one }) => {
-  test(`${one.id} shows a short run, which replays`, async () => {
+  // A remark comes without a counterexample.
+  test.skipIf(isRemark(breaks, loadManifest(lab)))(`${one.id} shows a short run, which replays`, async () => {
     const counterexample = await shown(lab, id, breaks, one.id);
     const most = LONG[`${one.id} ${id}`] ?? LONG[one.id] ?? (counterexample.shrunk === null ? WHOLE_MAX : EVENTS_AIM);
     expect(counterexample.events.length).toBeLessThanOrEqual(most);
