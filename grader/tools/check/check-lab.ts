@@ -127,8 +127,8 @@ export async function checkLab(judge: Pick<Judge, 'grade'>, lab: string, options
       if (test.kind === 'storm') {
         // The median of a storm's few runs would say more about its seeds than about the worlds that it draws.
         const more = test.runs.tried < few ? await grade({ kind: 'solution' }, few, { test: test.id }) : solution;
-        const measured = typeof more === 'string' ? test : (more.tests.find(({ id }) => id === test.id) ?? test);
-        say(isIntense(measured), intensityText(measured));
+        if (typeof more === 'string') say(false, `storm ${test.id}: ${more}`);
+        else for (const it of more.tests) if (it.id === test.id) say(isIntense(it), intensityText(it));
       }
       if (test.explored !== null) say(test.explored.exhausted, exploredText(test.id, test.explored));
     }
