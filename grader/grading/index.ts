@@ -11,6 +11,7 @@ export { compileProtocol } from './course/compile-protocol.ts';
 export { coverageOf, domainTable } from './course/domain.ts';
 export { CourseError, UsageError } from './course/errors.ts';
 export { featureProblems } from './course/features.ts';
+export { type Hints, hintsOf } from './course/hints.ts';
 export {
   backendOf,
   boundsOf,

@@ -10,5 +10,5 @@ export { writeFiles } from './classroom/files.ts';
 export { linkPackages } from './classroom/student-copy/trial.ts';
 export { judgeWithEtcd, labWithEtcd, loadEtcd } from './etcd/index.ts';
 export { portedVariantsOf } from './strength/ported-variants.ts';
-export type { WatchState } from './watch/state.ts';
+export { isStale, topicOf, type WatchState } from './watch/state.ts';
 export { watchLab } from './watch/watch.ts';

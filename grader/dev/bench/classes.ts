@@ -21,8 +21,8 @@ const inCopy = (run: (root: string, say: Say) => Promise<void>) => async (say: S
 /** Some wrong programs take five times as long as others, so both sides grade the very same submissions. */
 export const wholeClass: Benchmark = {
   what:
-    `${SIZE} submissions over all labs; submissions per hour with \`class\` / one by one at commit ${BEFORE} (aim: ` +
-    '≥ 4)',
+    `${SIZE} submissions over all labs; submissions per hour with \`class\` / one by one at commit ${BEFORE} (the ` +
+    'baseline is 1.88)',
   run: inCopy(async (root, say) => {
     const old = makeTempFolder();
     checkOut(old);

@@ -9,6 +9,11 @@ const benchmarks: { readonly [name: string]: () => Promise<Benchmark> } = {
   step: async () => (await import('./step.ts')).step,
   pipeline: async () => (await import('./pipeline.ts')).pipeline,
   watch: async () => (await import('./watching.ts')).watching,
+  breaking: async () => (await import('./watching.ts')).breaking,
+  wrong: async () => (await import('./wrong.ts')).wrongPrograms(1),
+  'wrong-sample': async () => (await import('./wrong.ts')).wrongPrograms(10),
+  full: async () => (await import('./wrong.ts')).fullRuns,
+  'class-cpu': async () => (await import('./wrong.ts')).sampleClass,
   loop: async () => (await import('./loop.ts')).loop,
   linearizability: async () => (await import('./linearizability.ts')).linearizability,
   porcupine: async () => (await import('./porcupine.ts')).porcupine,
@@ -20,7 +25,7 @@ const benchmarks: { readonly [name: string]: () => Promise<Benchmark> } = {
 export const benchNames: readonly string[] = Object.keys(benchmarks);
 
 /** These take minutes. */
-const onlyByName: readonly string[] = ['rumours', 'loop', 'class'];
+const onlyByName: readonly string[] = ['rumours', 'loop', 'class', 'wrong', 'wrong-sample', 'full', 'class-cpu'];
 
 /** Runs the benchmarks with these names. Without names it runs all, except those of `onlyByName`. */
 export async function runBench(names: readonly string[], say: Say): Promise<void> {

@@ -2,12 +2,24 @@
  * The times from a save to the first result and to the report, in the real watch loop: real files, a real watcher, warm
  * judges.
  */
-import { appendFileSync, rmSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
+import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CachedResults } from '#grading';
-import { affectedTests, allTests, listLabs, loadSuite, type Manifest, openJudge, readProgram } from '#grading';
-import { type WatchState, watchLab } from '#tools';
+import {
+  affectedTests,
+  allTests,
+  defaultWorkers,
+  isRemark,
+  listLabs,
+  loadManifest,
+  loadSuite,
+  loadVariants,
+  type Manifest,
+  openJudge,
+  readProgram,
+  typeErrorsOf,
+} from '#grading';
+import { isStale, topicOf, type WatchState, watchLab } from '#tools';
 import { copyCourse, solve } from '../support/course-copy.ts';
 import { type Benchmark, fixed, median } from './timing.ts';
 
@@ -33,44 +45,90 @@ export const watching: Benchmark = {
 
 async function timesOf(lab: Manifest, root: string) {
   const tests = allTests(await loadSuite(lab.id));
-  const read = () => readProgram(lab.id, { kind: 'handed-in' }, root, root);
   const [first, whole]: [number[], number[]] = [[], []];
-  const stop = new AbortController();
   let savedAt: number | undefined;
   /** The results of other tests are cached, and arrive immediately. */
   let affected: readonly string[] = [];
   const save = () => {
     const file = lab.handIn[whole.length % lab.handIn.length] ?? '';
-    affected = affectedTests(tests, read().files, [file]).map(({ id }) => id);
+    affected = affectedTests(tests, handedIn(lab, root).files, [file]).map(({ id }) => id);
     savedAt = performance.now();
     appendFileSync(join(root, 'labs', lab.id, file), `// save ${whole.length}\n`);
   };
-  let wasQuick = false;
-  const draw = ({ phase }: WatchState) => {
+  await watch(lab, root, ({ phase }, hasEnded) => {
     const isQuick = phase.kind === 'grading' && phase.depth === 'quick';
-    const hasEnded = wasQuick && !isQuick && phase.kind !== 'saving';
     const hasResult = hasEnded || (isQuick && affected.some((id) => id in phase.ended));
-    wasQuick = isQuick;
     if (savedAt !== undefined && hasResult && first.length === whole.length) first.push(performance.now() - savedAt);
-    if (!hasEnded) return;
+    if (!hasEnded) return true;
     if (savedAt !== undefined) whole.push(performance.now() - savedAt);
     if (whole.length < SAVES) setTimeout(save, PAUSE_MS);
-    else stop.abort();
+    return whole.length < SAVES;
+  });
+  return { first, whole };
+}
+
+export const breaking: Benchmark = {
+  what: `from a save that breaks a Raft to its counterexample, median of ${SAVES} known-wrong programs (aim: ≤ 1.5 s)`,
+  async run(say) {
+    const root = copyCourse();
+    for (const lab of ['05-raft-election', '06-raft-replication', '07-raft-membership'].map((id) => loadManifest(id))) {
+      solve(root, lab.id);
+      const times = await timesToCounterexample(lab, root);
+      say(`lab ${lab.id.slice(0, 2)}: ${fixed(median(times) / 1000)} s (at most ${fixed(Math.max(...times) / 1000)})`);
+    }
+    rmSync(root, { recursive: true });
+  },
+};
+
+async function timesToCounterexample(lab: Manifest, root: string): Promise<number[]> {
+  const variants = loadVariants(lab.id).variants.filter(({ of, breaks }) => !of && !isRemark(breaks, lab));
+  const times: number[] = [];
+  let savedAt: number | undefined;
+  const save = () => {
+    const { id = '' } = variants[Math.floor((times.length * variants.length) / SAVES)] ?? {};
+    const { files } = readProgram(lab.id, { kind: 'variant', id });
+    savedAt = performance.now();
+    for (const name of lab.handIn) writeFileSync(join(root, 'labs', lab.id, name), files.get(name) ?? '');
   };
-  const [quick, longer] = [openJudge({ warm: true, workers: Math.min(availableParallelism(), 4) }), openJudge()];
+  let isRegraded = false;
+  await watch(lab, root, (state, hasEnded) => {
+    isRegraded ||= savedAt !== undefined && isStale(state);
+    if (savedAt !== undefined && isRegraded && (hasEnded || (!isStale(state) && topicOf(state)?.kind === 'failure'))) {
+      times.push(performance.now() - savedAt);
+      [savedAt, isRegraded] = [undefined, false];
+    }
+    if (hasEnded && times.length < SAVES) setTimeout(save, PAUSE_MS);
+    return times.length < SAVES;
+  });
+  return times;
+}
+
+const handedIn = (lab: Manifest, root: string) => readProgram(lab.id, { kind: 'handed-in' }, root, root);
+
+/** Watches until `draw` returns false. `hasEnded`: a quick run has just ended. */
+async function watch(lab: Manifest, root: string, draw: (state: WatchState, hasEnded: boolean) => boolean) {
+  const stop = new AbortController();
+  const [quick, longer] = [openJudge({ warm: true, workers: defaultWorkers() }), openJudge()];
   const cached: CachedResults = new Map();
+  let wasQuick = false;
   await watchLab({
     labs: [lab],
     lab,
     logbook: '',
     view: { width: 80, height: 24, color: false, unicode: true, diagrams: true, keys: false },
     folderOf: () => join(root, 'labs', lab.id),
-    read: async () => read(),
-    grade: (request, depth) => (depth === 'quick' ? quick : longer).grade({ ...request, cached }),
+    read: async () => handedIn(lab, root),
+    grade: (request, depth) => (depth === 'full' ? longer : quick).grade({ ...request, cached }),
+    typeErrors: (_, program, signal) => typeErrorsOf(lab.id, program, root, signal),
     run: async () => undefined,
-    draw,
+    draw(state) {
+      const { phase } = state;
+      const isQuick = phase.kind === 'grading' && phase.depth === 'quick';
+      const hasEnded = wasQuick && !isQuick && phase.kind !== 'saving';
+      wasQuick = isQuick;
+      if (!stop.signal.aborted && !draw(state, hasEnded)) stop.abort();
+    },
     signal: stop.signal,
   });
   await Promise.all([quick.close(), longer.close()]);
-  return { first, whole };
 }

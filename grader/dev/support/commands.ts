@@ -11,10 +11,10 @@ import { projectRoot } from '#grading';
 /** The commit before quick runs and the classroom tools. It has labs 00 to 04. */
 export const BEFORE = '30613a3';
 
-export function checkOut(folder: string): void {
-  const script = `git -C "$0" archive ${BEFORE} | tar x && npm ci --no-audit --no-fund`;
+export function checkOut(folder: string, commit = BEFORE): void {
+  const script = `git -C "$0" archive ${commit} | tar x && npm ci --no-audit --no-fund`;
   const { status, stderr } = spawnSync('sh', ['-c', script, projectRoot], { cwd: folder, encoding: 'utf8' });
-  if (status !== 0) throw new Error(`Commit ${BEFORE} could not be set up. Is this a shallow clone? ${stderr}`);
+  if (status !== 0) throw new Error(`Commit ${commit} could not be set up. Is this a shallow clone? ${stderr}`);
 }
 
 /** In seconds; `cpu` includes all processes that the command has waited for. */

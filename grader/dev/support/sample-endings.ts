@@ -104,8 +104,8 @@ export const halfWay: Readonly<Record<string, Ending>> = {
     verdict: 'violated',
     failed: 3,
     counterexample: {
-      property: 'one-holder',
-      because: 'p3 was granted while p1 still held the resource.',
+      property: 'every-request-granted',
+      because: 'p3 was never granted the resource.',
       seed: 4,
       nodes: ['p1', 'p2', 'p3'],
       events: Array.from({ length: 40 }, (_, n) => ({ n, at: 0, kind: 'pause', node: 'p1' }) as const),
@@ -190,6 +190,13 @@ export const nodeErrors: Readonly<Record<string, Ending>> = {
 };
 
 /** Two files that cannot run, and what is wrong with them. */
+export const typo = {
+  file: 'lamport-clock.ts',
+  line: 39,
+  column: 20,
+  text: "Property 'id' does not exist on type 'Clock'.",
+};
+
 export const unusable = {
   clock: {
     file: 'lamport-clock.ts',

@@ -1,6 +1,6 @@
 /** Hand-written reports, for the tests of everything that shows reports. */
 import type { Counterexample, GradeReport, PartResult, PropertyResult, TestResult, Verdict } from '#grading';
-import { pointsOf } from '#grading';
+import { byImportance, failuresOf, pointsOf, severityOf, unstartedParts } from '#grading';
 
 const partA = { id: 'A', title: 'Logical clock', bonus: false } as const;
 const partB = { id: 'B', title: 'Mutual exclusion', bonus: false } as const;
@@ -37,7 +37,7 @@ export const rules: Readonly<
     'If every grant is released, every request is granted.',
     'Lamport 1978, condition III',
     10,
-    ['grants-storm'],
+    ['grants-storm', 'pauses-storm'],
   ],
   'message-cost': ['A critical section costs at most 3(N−1) messages.', 'Lamport 1978, §4', 5, ['grant-cost']],
   'synchrony-bound': [
@@ -95,15 +95,18 @@ export interface Ending {
 
 const tried = { storm: 500, scenario: 1, 'model-check': 1, 'property-test': 200, 'statistical-test': 4000 } as const;
 
-function testOf(id: string, ending: Ending): TestResult {
+type SampleTest = TestResult & { readonly counterexample: Counterexample | null };
+
+function testOf(id: string, ending: Ending): SampleTest {
   const known = about[id]!; // only ids of the table above are asked for
   return {
     id,
     ...known,
     verdict: ending.verdict,
     why: ending.why ?? null,
-    because: ending.because ?? null,
+    because: ending.because ?? ending.counterexample?.because ?? null,
     runs: { tried: tried[known.kind], failed: ending.failed ?? (ending.counterexample ? 1 : 0) },
+    failingSeed: ending.counterexample?.seed ?? null,
     intensity:
       known.kind === 'property-test'
         ? { events: 0, deliveries: 0, faults: 0 }
@@ -137,7 +140,7 @@ const classes: Readonly<Record<string, PropertyResult['class']>> = {
   'message-cost': 'cost',
 };
 
-function propertyOf(id: string, tests: readonly TestResult[]): PropertyResult {
+function propertyOf(id: string, tests: readonly SampleTest[]): PropertyResult {
   const [rule, source, of, ids] = rules[id]!; // as above
   const judged = tests.filter((test) => ids.includes(test.id));
   const blamed = judged.filter(
@@ -160,6 +163,22 @@ function propertyOf(id: string, tests: readonly TestResult[]): PropertyResult {
   };
 }
 
+/** What the judge would make of the tests' failures if all of them were shown. */
+function failuresIn(tests: readonly SampleTest[], report: Pick<GradeReport, 'parts' | 'unstarted'>) {
+  const judged = tests.map(({ counterexample: given, ...result }) => {
+    const { verdict, because } = result;
+    const counterexample = given ?? (verdict === 'stopped' ? { ...noFailure, because: because ?? '' } : null);
+    if (counterexample === null || verdict === 'passed' || verdict === 'remark' || verdict === 'rejected')
+      return { result, ruleVerdicts: new Map(), failures: [] };
+    const { property, where, events } = counterexample;
+    const id = property ?? (where === null ? verdict : `${where.file}:${where.line}`);
+    const severity = severityOf(property ? (classes[property] ?? 'safety') : verdict === 'todo' ? verdict : 'error');
+    const failure = { ...counterexample, id, verdict, severity, length: events.length, shown: { counterexample } };
+    return { result, ruleVerdicts: new Map(), failures: [failure] };
+  });
+  return failuresOf(byImportance(judged, report), 'all', () => undefined).failures;
+}
+
 /** A report of a lab with parts A, B and D, whose tests end as given; a test that is not named passed. */
 export function sampleReport(
   endings: Readonly<Record<string, Ending>>,
@@ -178,21 +197,25 @@ export function sampleReport(
   ];
   const total = (bonus: boolean, field: 'points' | 'of') =>
     parts.filter((part) => part.bonus === bonus).reduce((sum, part) => sum + part[field], 0);
+  const asked = changes.asked ?? { part: null, test: null };
+  const unstarted = unstartedParts({ parts, tests, asked });
   return {
-    format: 5,
+    format: 6,
     lab: { id: '01-lamport-clock', title: 'Lamport clock' },
     program: 'handed in',
     sourceHash: '5f3c'.padEnd(64, '0'),
     suiteHash: 'a1b2'.padEnd(64, '0'),
     seeds: { kind: 'quick', only: null, perStorm: null, perModelCheck: null, perStatisticalTest: null },
-    asked: { part: null, test: null },
+    asked,
     points: total(false, 'points'),
     of: total(false, 'of'),
     bonus: total(true, 'points'),
     bonusOf: total(true, 'of'),
     problems: [],
+    failures: failuresIn(tests, { parts, unstarted }),
+    unstarted,
     parts,
-    tests,
+    tests: tests.map(({ counterexample, ...test }) => test),
     ...changes,
   };
 }

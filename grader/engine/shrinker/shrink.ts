@@ -2,7 +2,7 @@
  * Makes a failing run simpler: it leaves out what the failure does not need, and gives the rest rounder times. It
  * expresses both as choices (`engine/simulator/deviations.ts`). A run counts as simpler if it fails in the same way and
  * has no more events. Faults go first, then requests, nodes, messages and times, in chunks and then one by one, until
- * nothing more can be removed or the bound on replays is reached. The shrinker uses no randomness and leaves the
+ * nothing more can be removed or the budget is spent. The shrinker uses no randomness and leaves the
  * running to its caller, so it always shrinks the same run in the same way.
  */
 import type { Json } from '#contract';
@@ -29,6 +29,12 @@ export interface Shrinkable {
   readonly scripted: boolean;
 }
 
+/** The maximum number of replays, and of events in all of them. A replay counts as long as the run that it shrinks. */
+export interface Budget {
+  readonly replays: number;
+  readonly events: number;
+}
+
 export interface Shrunk {
   readonly choices: readonly Choice[];
   readonly trial: Trial;
@@ -40,8 +46,8 @@ const BATCH = 6;
 /** Only a run with more events than this is worth a `jump`. */
 const LONG = 20;
 
-export function shrink({ plan, trial, scripted }: Shrinkable, replay: Replay, replaysMax: number): Shrunk {
-  const shrinker = new Shrinker(trial, replay, replaysMax);
+export function shrink({ plan, trial, scripted }: Shrinkable, replay: Replay, budget: Budget): Shrunk {
+  const shrinker = new Shrinker(trial, replay, budget);
   const chances = simplify.filterDecisions(trial);
   if (chances.length > 0) shrinker.step([shrinker.with(chances)], trial.events);
   const mayBeLate = simplify.delaysVary(plan);
@@ -84,13 +90,20 @@ class Shrinker {
   trial: Trial;
   choices: Choices = new Map();
   private replays = 0;
+  private events = 0;
   private readonly replay: Replay;
-  private readonly replaysMax: number;
+  private readonly budget: Budget;
 
-  constructor(trial: Trial, replay: Replay, replaysMax: number) {
+  constructor(trial: Trial, replay: Replay, budget: Budget) {
     this.trial = trial;
     this.replay = replay;
-    this.replaysMax = replaysMax;
+    this.budget = budget;
+  }
+
+  /** How many more replays the budget allows. */
+  private get left(): number {
+    const affordable = Math.floor((this.budget.events - this.events) / this.trial.events);
+    return Math.max(0, Math.min(this.budget.replays - this.replays, affordable));
   }
 
   /**
@@ -101,7 +114,7 @@ class Shrinker {
     let progress = false;
     for (let size = this.open(list()).length; size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
       let rest = this.open(list());
-      while (rest.length > 0 && this.replays < this.replaysMax) {
+      while (rest.length > 0 && this.left > 0) {
         const chunks = chunked(rest, size).slice(0, BATCH);
         const tries = chunks.flatMap((chunk, place) => this.ways(chunk, how).map((choices) => ({ choices, place })));
         const taken = this.step(
@@ -135,10 +148,12 @@ class Shrinker {
 
   /** Continues from the first candidate that makes the run simpler, and returns its index. */
   step(wanted: readonly Choices[], eventsMax: number): number | undefined {
-    const candidates = wanted.slice(0, Math.max(0, this.replaysMax - this.replays));
+    const candidates = wanted.slice(0, this.left);
     if (candidates.length === 0) return undefined;
     const simpler = this.replay(candidates.map(asList), this.trial.failure, eventsMax);
-    this.replays += simpler === undefined ? candidates.length : simpler.place + 1;
+    const replays = simpler === undefined ? candidates.length : simpler.place + 1;
+    this.replays += replays;
+    this.events += replays * this.trial.events;
     if (simpler === undefined) return undefined;
     this.trial = simpler.trial;
     this.choices = candidates[simpler.place] as Choices; // one of the candidates

@@ -24,6 +24,10 @@ const brief: Limits = { value: 60, effects: 6 };
 /** For a reader who asked for everything; a megabyte-sized value is still shortened. */
 const full: Limits = { value: 1000, effects: 200 };
 
+/** The maximum width of a value in a fact of a violation: enough for every field of a message, and a few list items. */
+const FACT_WIDTH = 360;
+const inFact: Limits = { ...brief, value: FACT_WIDTH };
+
 /** `13.222 ms`. */
 export const timeOf = (at: Micros): string => `${millisOf(at)} ms`;
 
@@ -44,12 +48,12 @@ const numbered = (event: TraceEvent, limits: Limits): string =>
 
 /** One fact of an event: the event itself (0), or its k-th effect. An index past the last effect means the status. */
 export function describeFact(event: TraceEvent, effectIndex: number): string {
-  if (event.kind !== 'handler') return sentenceOf(event);
+  if (event.kind !== 'handler') return sentenceOf(event, inFact);
   const effect = event.effects[effectIndex - 1];
-  if (effect !== undefined) return `${name(event.node)} ${describeEffect(effect)}`;
+  if (effect !== undefined) return `${name(event.node)} ${effectWords(effect, inFact)}`;
   if (effectIndex > 0 && event.status !== undefined)
-    return `${name(event.node)} now has status ${status(event.status)}`;
-  return describeCause(event.node, event.cause);
+    return `${name(event.node)} now has status ${status(event.status, FACT_WIDTH)}`;
+  return describeCause(event.node, event.cause, inFact);
 }
 
 function sentenceOf(event: TraceEvent, limits = brief): string {
@@ -83,7 +87,9 @@ function describeCause(node: NodeId, cause: Cause, { value: max } = brief): stri
   }
 }
 
-export const describeEffect = (effect: TraceEffect): string => effectWords(effect, brief);
+/** `value`: the maximum width of a value. */
+export const describeEffect = (effect: TraceEffect, value = brief.value): string =>
+  effectWords(effect, { ...brief, value });
 
 function effectWords(effect: TraceEffect, { value: max }: Limits): string {
   switch (effect.kind) {

@@ -40,7 +40,7 @@ export {
 } from './events.ts';
 export type { FactKind, Facts, JsonTypes, ProtocolTypes } from './facts.ts';
 export { type Quorums, quorumLines } from './quorums.ts';
-export { message, short, status, typeOf, word } from './short.ts';
+export { allFieldsWidth, message, short, status, typeOf, word } from './short.ts';
 export {
   asciiOf,
   glue,

@@ -26,6 +26,19 @@ export const status = (value: Json, max = 100): string =>
  */
 export const short = (value: Json, max = 60): string => whole(value, max) ?? cut(value, max);
 
+/** The width at which every number, flag and short string of a record is shown, and the beginning of its other fields. */
+export function allFieldsWidth(value: Json): number {
+  if (!isRecord(value)) return 0;
+  const widthOfField = (field: Field) =>
+    widthOf(keyOf(field[0], '=')) + 2 + Math.min(nestedMin, widthOf(short(field[1])));
+  return Math.min(
+    allFieldsMax,
+    Object.entries(value).reduce((sum, field) => sum + widthOfField(field), 0),
+  );
+}
+const nestedMin = 24;
+const allFieldsMax = 300;
+
 /** How the fields of a message are written, and those of other records. */
 const inMessage = { is: '=', comma: ', ' };
 const inRecord = { is: ':', comma: ',' };

@@ -8,6 +8,10 @@ const closed = { additionalProperties: false };
 const Kebab = Type.String({ pattern: '^[a-z0-9]+(-[a-z0-9]+)*$' });
 const PartId = Type.String({ pattern: '^[A-Z]$' });
 
+const Sentence = Type.String({ minLength: 1 });
+/** `about`: the rules that it helps with. A plain string is only about the part as a whole. */
+const Hint = Type.Union([Sentence, Type.Object({ about: Type.Array(Kebab), text: Sentence }, closed)]);
+
 export const Part = Type.Object(
   {
     id: PartId,
@@ -22,7 +26,7 @@ export const Part = Type.Object(
     /** Rule id → points. A rule with 0 points in every part is a remark: a violation is reported, but costs nothing. */
     points: Type.Record(Kebab, Type.Integer({ minimum: 0 }), closed),
     /** Hints in the form of questions, from the gentlest to the most explicit. */
-    hints: Type.Array(Type.String({ minLength: 1 }), { minItems: 1 }),
+    hints: Type.Array(Hint, { minItems: 1 }),
     /** What the student's program can do once the part has all its points: one sentence. */
     achievement: Type.Optional(Type.String({ minLength: 1 })),
   },

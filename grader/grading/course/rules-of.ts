@@ -49,6 +49,10 @@ export function withoutRemarks<T extends Test>(test: T, manifest: Pick<Manifest,
   return { ...test, properties: test.properties.filter(({ id }) => !isRemark(id, manifest)) };
 }
 
+/** The test with only one rule, or with none, so that no other violation ends a run first. */
+export const withOnly = <T extends Test>(test: T, ruleId: string | null): T =>
+  'properties' in test ? { ...test, properties: test.properties.filter(({ id }) => id === ruleId) } : test;
+
 /** The ids of the parts that this part builds on, directly or indirectly, in the order of the manifest. */
 export function basesOf(partId: string, { parts }: Pick<Manifest, 'parts'>): string[] {
   const place = parts.findIndex(({ id }) => id === partId);

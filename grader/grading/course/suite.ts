@@ -137,6 +137,8 @@ export interface StatisticalTest extends TestBase {
   };
   /** If none of them is checked against a rule, the test awards no points. */
   readonly metrics: readonly Metric[];
+  /** Every run is much like any other, so even a full run ends as soon as all means are clearly correct. */
+  readonly onlyMeansMatter?: boolean;
 }
 
 export interface Metric {

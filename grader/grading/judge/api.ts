@@ -2,6 +2,7 @@
 
 import type { Choice } from '#engine';
 import type { Program } from '../sandbox/build/program.ts';
+import type { TestFailure } from './kinds/test-failure.ts';
 import type { GradeReport, TestResult } from './report.ts';
 import type { RuleVerdict } from './verdict.ts';
 
@@ -9,6 +10,10 @@ import type { RuleVerdict } from './verdict.ts';
 export interface Asked {
   /** A quick run, which executes a share of each long test (`kinds/quick.ts`). An official run is never quick. */
   readonly quick?: boolean | undefined;
+  /** In a quick run: skip the long tests that cannot find anything more important than a failure before them. */
+  readonly failFast?: boolean | undefined;
+  /** Skip all long tests. The rest take a fraction of a second, and find most mistakes. */
+  readonly shortOnly?: boolean | undefined;
   /**
    * Failures found by an earlier, longer run. A quick run adds the failing seed to a storm, and runs any other such
    * test to completion.
@@ -32,10 +37,10 @@ export interface Asked {
   /** At most this many runs per statistical test. One that needs more is not established. */
   readonly runs?: number | undefined;
   /**
-   * Failing runs are neither shrunk nor described: each `counterexample` is null. Used when grading thousands of
-   * programs.
+   * The failures that get a counterexample. Default: the most important one, which also stands in for an id that is
+   * not among the failures.
    */
-  readonly verdictsOnly?: boolean | undefined;
+  readonly show?: 'all' | 'none' | { readonly id: string } | undefined;
   /** Derives the seeds from a course key, so that no local run reveals them. Pass the result of `officialKeyOf`. */
   readonly official?: { readonly key: string; readonly student: string } | undefined;
   /** Tests to run before the others (`watch` puts earlier failures first). */
@@ -71,7 +76,7 @@ export type Limits = Pick<GradeRequest, 'states' | 'runs'>;
 export interface CachedResult {
   readonly result: TestResult;
   readonly ruleVerdicts: readonly (readonly [rule: string, verdict: RuleVerdict])[];
-  readonly engineNotes: readonly string[];
+  readonly failures: readonly TestFailure[];
 }
 
 /** Key → result, with the most recently used last. */
@@ -93,12 +98,17 @@ export interface Progress {
   readonly ended?: Pick<TestResult, 'verdict' | 'why'>;
 }
 
+export interface EngineNote {
+  readonly failure: string;
+  readonly text: string;
+}
+
 export type GradeOutcome =
   | {
       readonly kind: 'graded';
       readonly report: GradeReport;
-      /** Node's own message for an exception, by test id. For the terminal only: never part of a report. */
-      readonly engineNotes: readonly { readonly test: string; readonly text: string }[];
+      /** Node's own message for an exception, by failure id. For the terminal only: never part of a report. */
+      readonly engineNotes: readonly EngineNote[];
     }
   /** A bug in the course itself, such as a suite that throws or a manifest that does not match. */
   | { readonly kind: 'course-bug'; readonly text: string }

@@ -14,24 +14,37 @@
  * programs.
  *
  * - `verdict.ts`: `judgeRule` chooses a test's verdict on a rule, and records why a rule is "not established".
- * - `lab/`: `judge-tests.ts` judges a lab's tests, `score.ts` turns verdicts into points, and `lab-report.ts` builds
- *   the report.
+ * - `lab/`: `judge-tests.ts` judges a lab's tests, `score.ts` turns verdicts into points, `importance.ts` orders
+ *   the failures, and `lab-report.ts` builds the report.
  * - `kinds/`: each kind of test, from its seeds to its result.
  * - `runs/`: a single run, its counterexample, shrinking and replay.
  * - `workers/`: worker threads and their guest processes.
  *
  * To add a kind of test, start with `course/suite.ts` and `kinds/judge-test.ts`.
  */
-export type { Asked, CachedResult, CachedResults, GradeOutcome, GradeRequest, Judge, Limits, Progress } from './api.ts';
+export type {
+  Asked,
+  CachedResult,
+  CachedResults,
+  EngineNote,
+  GradeOutcome,
+  GradeRequest,
+  Judge,
+  Limits,
+  Progress,
+} from './api.ts';
 export { answersOn } from './kinds/judge-model-check.ts';
-export { judgeTest } from './kinds/judge-test.ts';
+export { severityOf } from './kinds/test-failure.ts';
 export { affectedParts, affectedTests } from './lab/affected.ts';
+export { failuresOf, firstCounterexample } from './lab/failures.ts';
+export { byImportance, unstartedParts } from './lab/importance.ts';
 export { runsOf } from './lab/judge-tests.ts';
 export { entriesIn } from './lab/lab-files.ts';
 export { type OfficialKey, officialKeyOf } from './lab/official.ts';
 export { pointsOf } from './lab/score.ts';
 export {
   Counterexample,
+  Failure,
   GradeReport,
   MetricResult,
   PartResult,
@@ -46,4 +59,4 @@ export { type ReplayOutcome, replayTranscript } from './runs/replay.ts';
 export { median } from './runs/tally.ts';
 export { gradeLocally } from './workers/grade-locally.ts';
 export { LocalRunner } from './workers/guest-runner.ts';
-export { type JudgeOptions, openJudge } from './workers/open-judge.ts';
+export { defaultWorkers, type JudgeOptions, openJudge } from './workers/open-judge.ts';

@@ -57,6 +57,9 @@ const FactText = Type.Object(
   closed,
 );
 
+/** A line of the student's own source. */
+const Where = Type.Object({ file: Type.String(), line: Type.Integer() }, closed);
+
 export const Counterexample = Type.Object(
   {
     /** The property or rule; null for an exception, a refused value, a Todo. */
@@ -65,8 +68,7 @@ export const Counterexample = Type.Object(
     source: nullable(Type.String()),
     /** What contradicts what, or what went wrong, in one sentence. */
     because: Type.String(),
-    /** Where in the student's own source, when it is known. */
-    where: nullable(Type.Object({ file: Type.String(), line: Type.Integer() }, closed)),
+    where: nullable(Where),
     cause: nullable(Type.String()),
     /** "01-lamport-clock/notes.md#mutual-exclusion" */
     lecture: nullable(Type.String()),
@@ -91,6 +93,25 @@ export const Counterexample = Type.Object(
   closed,
 );
 export type Counterexample = Static<typeof Counterexample>;
+
+/** One thing that went wrong, however many tests found it: a violated rule, an exception, or a Todo. */
+export const Failure = Type.Object(
+  {
+    /** The rule, or else the place ("server.ts:12") or the kind of the failure. */
+    id: Type.String(),
+    /** `not-established`: a run did not end. */
+    verdict: oneOf('stopped', 'threw', 'todo', 'violated', 'not-established'),
+    /** The test that shows it best, and that test's part. */
+    test: Type.String(),
+    part: Type.String(),
+    because: Type.String(),
+    where: nullable(Where),
+    /** null unless this failure is shown (`Asked.show`). Shrinking takes longer than judging. */
+    counterexample: nullable(Counterexample),
+  },
+  closed,
+);
+export type Failure = Static<typeof Failure>;
 
 export const PropertyResult = Type.Object(
   {
@@ -195,6 +216,8 @@ export const TestResult = Type.Object(
     /** The reason for the verdict, in one sentence; null for `passed`. */
     because: nullable(Type.String()),
     runs: Type.Object({ tried: Type.Integer(), failed: Type.Integer() }, closed),
+    /** The seed of the failing run that matters most; null if there is none. */
+    failingSeed: nullable(Type.Integer()),
     /** Medians over the runs: how hard the test was. */
     intensity: Type.Object({ events: Type.Integer(), deliveries: Type.Integer(), faults: Type.Integer() }, closed),
     /** How far a model check got; null for other tests, and when only one of its paths was run. */
@@ -226,8 +249,6 @@ export const TestResult = Type.Object(
      * A statistical test's metrics with their reference values; null for other tests, or if a run did not produce one.
      */
     measured: nullable(Type.Array(MetricResult)),
-    /** The shrunk counterexample: a run with an exception if there is one, otherwise the shortest failing run. */
-    counterexample: nullable(Counterexample),
   },
   closed,
 );
@@ -248,7 +269,7 @@ const Problem = Type.Object(
 
 export const GradeReport = Type.Object(
   {
-    format: Type.Literal(5),
+    format: Type.Literal(6),
     lab: Type.Object({ id: Type.String(), title: Type.String() }, closed),
     /** "handed in", "solution", "variant ID", "alternative ID", or the folder given. */
     program: Type.String(),
@@ -277,9 +298,13 @@ export const GradeReport = Type.Object(
      * judged.
      */
     problems: Type.Array(Problem),
+    /** Most important first (`lab/importance.ts`). */
+    failures: Type.Array(Failure),
+    /** The parts that show no sign of work. Their only failures are Todos. */
+    unstarted: Ids,
     parts: Type.Array(PartResult),
     tests: Type.Array(TestResult),
   },
-  { ...closed, $id: 'grade-report-5', title: 'Lockstep grade report, format 5' },
+  { ...closed, $id: 'grade-report-6', title: 'Lockstep grade report, format 6' },
 );
 export type GradeReport = Static<typeof GradeReport>;

@@ -30,6 +30,8 @@ const openReasons = [
   'cut-short',
   /** A quick run skipped the test, or ran only its beginning and saw no violation. Other tests decide the points. */
   'quick',
+  /** A quick run skipped the test because there is already something more important to fix. */
+  'skipped',
   /** The situation that the rule is about never arose. */
   'never-happened',
   /** Another rule was violated, so runs stopped there or no longer say anything about this rule. */
@@ -166,6 +168,8 @@ export const notRunAfter = (stops: number): RuleVerdict => ({
 });
 
 export const leftOut = (): RuleVerdict => notEstablished('quick', 'Only a full run includes this test.');
+
+export const skipped = (): RuleVerdict => notEstablished('skipped', 'Skipped until the failure is fixed.');
 
 export const onlyBegun = (): RuleVerdict =>
   notEstablished('quick', 'No violation so far. A full run explores the remaining schedules.');

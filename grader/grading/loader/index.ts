@@ -12,9 +12,11 @@ export { loadManifest } from './load-manifest.ts';
 export { hiddenEntry, loadDomain, loadSuite, publicEntry, suiteEntries } from './load-suite.ts';
 export { loadEquivalents, loadVariants, variantProblems } from './load-variants.ts';
 export {
+  brokenRule,
   currentLab,
   failedBefore,
   hintsUsed,
+  hintsUsedIn,
   type Logbook,
   type LogbookEntry,
   logbookPath,

@@ -123,6 +123,8 @@ function crossFieldProblems(manifest: Manifest, lab: string): string[] {
   }
   manifest.parts.forEach((part, i) => {
     if (Object.keys(part.points).length === 0) problems.push(`parts[${i}].points is empty.`);
+    for (const id of new Set(part.hints.flatMap((hint) => (typeof hint === 'string' ? [] : hint.about))))
+      if (part.points[id] === undefined) problems.push(`parts[${i}].hints names ${id}, which is not in its points.`);
     for (const id of part.buildsOn ?? [])
       if (!ids.slice(0, i).includes(id))
         problems.push(`parts[${i}].buildsOn names ${id}, which is not an earlier part.`);

@@ -1,6 +1,6 @@
 /**
- * The student's logbook: the current lab, the finished parts, the hints used, and the failures that only longer runs
- * have found. It is a text file with one entry per line, so that Git can merge it. Lines that are not entries are
+ * The student's logbook: the current lab, the finished parts, the hints used, the rules that are broken,
+ * and the failures that only longer runs have found. It is a text file with one entry per line, so that Git can merge it. Lines that are not entries are
  * preserved. Nothing here writes to disk, and no full run depends on the logbook.
  */
 export const logbookPath = 'labs/logbook.txt';
@@ -11,7 +11,10 @@ export type Logbook = string;
 export type LogbookEntry =
   | { readonly kind: 'current'; readonly lab: string }
   | { readonly kind: 'done'; readonly lab: string; readonly part: string; readonly isDone: boolean }
-  | { readonly kind: 'hints'; readonly lab: string; readonly part: string; readonly used: number }
+  /** `hints`: see `Hints.id`. */
+  | { readonly kind: 'hints'; readonly lab: string; readonly hints: string; readonly used: number }
+  /** The most important rule that the part violated when it was last graded; undefined if there was none. */
+  | { readonly kind: 'broken'; readonly lab: string; readonly part: string; readonly rule: string | undefined }
   /** `seed`: null if the test has none; undefined once the test passes. */
   | { readonly kind: 'failed'; readonly lab: string; readonly test: string; readonly seed?: number | null };
 
@@ -29,8 +32,17 @@ export const currentLab = (logbook: Logbook): string | undefined => valuesOf(log
 
 export const partsDone = (logbook: Logbook, lab: string): readonly string[] => valuesOf(logbook, `done ${lab}`);
 
-export const hintsUsed = (logbook: Logbook, lab: string, part: string): number =>
-  Math.max(0, ...valuesOf(logbook, `hints ${lab} ${part}`).map((used) => Number.parseInt(used, 10) || 0));
+export const hintsUsed = (logbook: Logbook, lab: string, hints: string): number =>
+  Math.max(0, ...valuesOf(logbook, `hints ${lab} ${hints}`).map((used) => Number.parseInt(used, 10) || 0));
+
+/** Those about the part as a whole, and those about each of its rules. */
+export function hintsUsedIn(logbook: Logbook, lab: string, part: string): number {
+  const ids = new Set(valuesOf(logbook, `hints ${lab}`).map((value) => value.split(/\s/)[0] ?? ''));
+  return [...ids].reduce((sum, id) => sum + (id.split('/')[0] === part ? hintsUsed(logbook, lab, id) : 0), 0);
+}
+
+export const brokenRule = (logbook: Logbook, lab: string, part: string): string | undefined =>
+  valuesOf(logbook, `broken ${lab} ${part}`).at(-1);
 
 export const failedBefore = (
   logbook: Logbook,
@@ -61,7 +73,9 @@ function lineOf(entry: LogbookEntry, logbook: Logbook): [words: string, value: s
     case 'done':
       return [`${kind} ${lab} ${entry.part}`, entry.isDone ? '' : undefined];
     case 'hints': // more may have been used in another terminal
-      return [`${kind} ${lab} ${entry.part}`, Math.max(entry.used, hintsUsed(logbook, lab, entry.part))];
+      return [`${kind} ${lab} ${entry.hints}`, Math.max(entry.used, hintsUsed(logbook, lab, entry.hints))];
+    case 'broken':
+      return [`${kind} ${lab} ${entry.part}`, entry.rule];
     case 'failed':
       return [`${kind} ${lab} ${entry.test}`, entry.seed === null ? '' : entry.seed];
     default:

@@ -17,7 +17,7 @@ export { type BuildCache, buildProgram } from './build/build-program.ts';
 export type { BuiltProgram } from './build/program.ts';
 export { GAVE_UP, placeOf, readSource } from './build/source-file.ts';
 export { childrenOf } from './build/syntax.ts';
-export { parseTypeErrors, runTypeChecker } from './build/type-checker.ts';
+export { checkTypes, type TypeProblem, typeErrorsOf } from './build/type-checker.ts';
 export { loadUnsandboxed } from './guest/load-unsandboxed.ts';
 export { whereIn } from './guest/where.ts';
 export { isAlive, makeTempFolder, removeTempFolder } from './process/temp-folder.ts';

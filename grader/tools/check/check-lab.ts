@@ -78,7 +78,7 @@ export async function checkLab(judge: Pick<Judge, 'grade'>, lab: string, options
   ): Promise<GradeReport | string> => {
     const outcome = await judge.grade({
       lab,
-      verdictsOnly: true,
+      show: 'none',
       program: readProgram(lab, source),
       ...(seeds === undefined ? {} : { seeds }),
       ...more,
@@ -155,9 +155,9 @@ export async function checkLab(judge: Pick<Judge, 'grade'>, lab: string, options
     const isCaught = (it: GradeReport | string) => typeof it !== 'string' && catches(it, test, breaks);
     const hasStatesLeft = (it: GradeReport | string) =>
       typeof it !== 'string' && it.tests.some(({ explored }) => explored?.exhausted === false);
-    let report = await grade({ kind: 'variant', id }, few, { test, verdictsOnly: false, states: FIRST_STATES });
+    let report = await grade({ kind: 'variant', id }, few, { test, show: { id: breaks }, states: FIRST_STATES });
     if (!isCaught(report) && hasStatesLeft(report))
-      report = await grade({ kind: 'variant', id }, few, { test, verdictsOnly: false });
+      report = await grade({ kind: 'variant', id }, few, { test, show: { id: breaks } });
     const caught = isCaught(report);
     say(
       caught,
@@ -174,9 +174,13 @@ export async function checkLab(judge: Pick<Judge, 'grade'>, lab: string, options
 }
 
 /** The counterexample in a single-test report, if shrinking changed it. */
-function shrunkRunOf({ tests: [result] }: GradeReport, suite: Suite): { test: WorldTest; run: Run } | undefined {
+function shrunkRunOf(
+  { tests: [result], failures }: GradeReport,
+  suite: Suite,
+): { test: WorldTest; run: Run } | undefined {
   const test = allTests(suite).find(({ id }) => id === result?.id);
-  const bytes = result?.counterexample?.shrunk && fromBase64(result.counterexample.transcript?.base64 ?? '');
+  const shown = failures.find(({ counterexample }) => counterexample?.shrunk)?.counterexample;
+  const bytes = shown && fromBase64(shown.transcript?.base64 ?? '');
   if (!bytes || test === undefined || test.kind === 'property-test') return undefined;
   const decoded = decodeTranscript(bytes);
   return decoded.kind === 'transcript' ? { test, run: decoded.transcript } : undefined;

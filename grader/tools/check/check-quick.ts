@@ -78,7 +78,7 @@ export async function quickProblems(
       program,
       tests,
       quick: true,
-      verdictsOnly: true,
+      show: 'none',
       ...(signal && { signal }),
     });
     if (outcome.kind === 'graded') return outcome.report;

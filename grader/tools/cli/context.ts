@@ -2,6 +2,7 @@
  * Everything a command needs from outside. Tests pass a fake terminal and a fake judge (`tools/tests/cli/fakes.ts`).
  */
 import type { Judge, JudgeOptions, Manifest, Program, ProgramSource } from '#grading';
+import type { ExitCode } from './exit.ts';
 import type { Terminal } from './terminal.ts';
 
 /**
@@ -30,6 +31,10 @@ export interface Context {
   readonly now: () => number;
   /** `file`: an absolute path. */
   readonly openInBrowser: (file: string) => Promise<void>;
+  /** Runs this command in a new process, with the same terminal, and resolves to its exit code. */
+  readonly restart: (words: readonly string[]) => Promise<ExitCode>;
+  /** Whether this is such a process. */
+  readonly isRestarted: boolean;
   readonly course: () => Promise<Course>;
   /** Default: as many workers as suit this machine. */
   readonly openJudge: (options?: Pick<JudgeOptions, 'warm' | 'workers'>) => Promise<Judge>;

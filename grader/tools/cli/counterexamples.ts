@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import type { GradeReport } from '#grading';
 import { save } from '#grading';
-import { isSaved, transcriptPath } from '#views';
+import { transcriptPath } from '#views';
 
 export type Saved =
   | { readonly kind: 'saved'; readonly files: readonly string[] }
@@ -10,9 +10,7 @@ export type Saved =
 
 export function saveCounterexamples(report: GradeReport, folder: string): Saved {
   const files: string[] = [];
-  for (const test of report.tests) {
-    const transcript = test.counterexample?.transcript;
-    if (!transcript || !isSaved(test)) continue;
+  for (const transcript of report.failures.flatMap(({ counterexample }) => counterexample?.transcript ?? [])) {
     const file = transcriptPath(transcript.name);
     const saved = save(resolve(folder, file), Buffer.from(transcript.base64, 'base64'), { makeFolder: true });
     if (saved.kind === 'refused') return { kind: 'refused', text: refusedText(file, saved.why) };

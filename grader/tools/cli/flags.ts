@@ -15,6 +15,8 @@ export interface Commands {
 
 export interface GradeFlags {
   readonly full?: boolean;
+  readonly show?: string;
+  readonly verbose?: boolean;
   readonly part?: string;
   readonly test?: string;
   readonly seed?: number;

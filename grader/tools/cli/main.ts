@@ -142,6 +142,8 @@ class CommandLine {
         '--full',
         'run all seeds and schedules, as when your points are calculated (implied by --path and --official)',
       )
+      .option('--show <id>', 'show this failure instead of the most important one')
+      .option('--verbose', 'list every rule and every test')
       .option('--part <letter>', 'only this part', partLetter)
       .option('--test <id>', 'only this test')
       .option('--seed <n>', 'only this seed, in every storm and statistical test', seedNumber)
@@ -151,7 +153,7 @@ class CommandLine {
       .option('--states <n>', 'at most this many states per model check', positive)
       .option('--runs <n>', 'at most this many runs per statistical test', positive)
       .addOption(
-        new Option('--format <format>', 'the report format; html links to every counterexample')
+        new Option('--format <format>', 'the report format; json and html have a counterexample for every failure')
           .choices(['text', 'json', 'html', 'junit'])
           .default('text'),
       )
@@ -195,17 +197,17 @@ class CommandLine {
   }
 
   private hint() {
-    this.command('hint', 'show the next hint for a part of a lab')
+    this.command('hint', 'show the next hint, about the rule that your program breaks')
       .argument('[lab]', currentLab)
-      .argument('[part]', 'A, B, …', partLetter)
+      .argument('[about]', 'a part (A, B, …) or a rule')
       .option('--level <n>', 'show the nth hint; later hints reveal more', positive)
       .option('--all', 'show all hints for the part')
       .action(
         async (first: string | undefined, second: string | undefined, flags: { level?: number; all?: boolean }) => {
           const isPart = second === undefined && /^[a-z]$/i.test(first ?? ''); // `hint B`
-          const [lab, part] = isPart ? [undefined, first?.toUpperCase()] : [first, second];
+          const [lab, about] = isPart ? [undefined, first] : [first, second];
           const { hint } = await import('./commands/hint.ts');
-          this.code = await hint({ lab, part, ...flags }, this.context);
+          this.code = await hint({ lab, about, ...flags }, this.context);
         },
       );
   }

@@ -1,18 +1,14 @@
 /** Runs the command line in this process, with its real streams and signals. */
-import { availableParallelism } from 'node:os';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
 import process from 'node:process';
-import { isStudentCopy, openJudge, projectRoot } from '#grading';
+import { defaultWorkers, isStudentCopy, openJudge, projectRoot } from '#grading';
 import { openInBrowser } from './browser.ts';
 import type { Context } from './context.ts';
-import { exit } from './exit.ts';
+import { type ExitCode, exit } from './exit.ts';
 import { main } from './main.ts';
 import { terminalOf } from './terminal.ts';
-
-/**
- * One worker for each core, but at most 4: only a few tests in a lab are slow, and each worker needs memory for model
- * checking.
- */
-const workers = Math.min(availableParallelism(), 4);
 
 /**
  * This file usually runs in a bundle, which contains no suite. Whatever loads a suite into this thread comes from
@@ -28,8 +24,10 @@ export async function start(importSource: <Module>(path: string) => Promise<Modu
     signal: interrupted.signal,
     now: () => performance.now(),
     openInBrowser,
+    restart: (words) => restart(words, interrupted),
+    isRestarted: process.env.LOCKSTEP_RESTARTED !== undefined,
     course: async () => (await import('./this-course.ts')).thisCourse(process.cwd()),
-    openJudge: async (options) => openJudge({ workers, ...options }),
+    openJudge: async (options) => openJudge({ workers: defaultWorkers(), ...options }),
     checker: () => importSource('../check/check-lab.ts'),
     replayer: () => importSource('./replayer.ts'),
     lectures: () => importSource('../site/index.ts'),
@@ -46,6 +44,17 @@ export async function start(importSource: <Module>(path: string) => Promise<Modu
   process.exitCode = code;
   // Exit only when all output has reached the pipe, and then immediately, even if a library still keeps something open.
   process.stdout.write('', () => process.stderr.write('', () => process.exit(code)));
+}
+
+async function restart(words: readonly string[], { signal }: AbortController): Promise<ExitCode> {
+  const env = { ...process.env, LOCKSTEP_RESTARTED: '1' };
+  const child = spawn(process.execPath, [join(projectRoot, 'grader/tools/cli/bin.mjs'), ...words], {
+    stdio: 'inherit',
+    env,
+  });
+  signal.addEventListener('abort', () => child.kill());
+  const [code] = await once(child, 'exit');
+  return code ?? exit.interrupted;
 }
 
 /** 128 plus the signal number, by shell convention. Undefined until a signal arrives. */

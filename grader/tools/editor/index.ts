@@ -4,7 +4,7 @@
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import type { GradeOutcome, Judge } from '#grading';
 import { loadManifest, loadSuite, openJudge, readProgram } from '#grading';
-import { renderCounterexample, renderProblems } from '#views';
+import { renderFailure, renderProblems } from '#views';
 
 /** Declares one test for each public test of the lab. */
 export async function editorTests(lab: string): Promise<void> {
@@ -39,9 +39,8 @@ function textOf(outcome: GradeOutcome): string {
       if (result?.verdict === 'rejected') return renderProblems(outcome.report.problems);
       if (result === undefined || result.verdict === 'passed')
         return result === undefined ? 'the test did not run' : 'passed';
-      return result.counterexample === null
-        ? (result.because ?? result.verdict)
-        : renderCounterexample(result.counterexample);
+      const [failure] = outcome.report.failures;
+      return failure === undefined ? (result.because ?? result.verdict) : renderFailure(failure);
     }
     case 'course-bug':
       return `This is a mistake in the course, not in your program: ${outcome.text}`;

@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { SharedNode } from '#engine';
-import type { GradeRequest, TestResult } from '#grading';
+import type { Failure, GradeRequest, TestResult } from '#grading';
 import { allTests, gradeLocally, labFolders, loadSuite, loadUnsandboxed, projectRoot, UsageError } from '#grading';
 
 /** File name → the exports that replace the student's. */
@@ -57,10 +57,11 @@ export async function* judgeWithEtcd(
   etcd: EtcdExports,
   plays: Plays,
   { part, ...request }: Pick<GradeRequest, 'lab' | 'program' | 'seeds'> & { readonly part: string | undefined },
-): AsyncGenerator<TestResult> {
+): AsyncGenerator<TestResult & { readonly failure: Failure | undefined }> {
   for (const test of allTests(await loadSuite(request.lab))) {
     if ((test.kind !== 'scenario' && test.kind !== 'storm') || (part ?? test.part) !== test.part) continue;
     const outcome = await gradeLocally({ ...request, test: test.id }, { load: withEtcd(etcd, plays) });
-    if (outcome.kind === 'graded') yield* outcome.report.tests;
+    if (outcome.kind === 'graded')
+      yield* outcome.report.tests.map((result) => ({ ...result, failure: outcome.report.failures[0] }));
   }
 }

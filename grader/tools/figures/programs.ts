@@ -11,8 +11,8 @@ import {
   buildProgram,
   CourseError,
   entriesIn,
+  firstCounterexample,
   judgeRun,
-  judgeTest,
   LocalRunner,
   loadManifest,
   loadSuite,
@@ -57,7 +57,7 @@ async function build(lab: string, variant: string | undefined): Promise<LabProgr
   const bounds = boundsOf(manifest);
   const start = loadUnsandboxed(program.code, program.stateless);
   const origin = { lab, suiteHash: '', sourceHash: '', program: label, lecture: manifest.lecture };
-  const job = { manifest, bounds, origin, choices: [], verdictsOnly: false, onRun() {}, onReplay() {} };
+  const job = { manifest, bounds, origin, choices: [], onRun() {} };
   const live = ({ protocol }: WorldTest) => ({ start, where: whereIn(program), classes: protocol.roles });
   return {
     tests: allTests(suite).filter((test) => test.kind !== 'property-test'),
@@ -70,7 +70,7 @@ async function build(lab: string, variant: string | undefined): Promise<LabProgr
         bounds,
         program.stateless ? loadUnsandboxed(program.code) : undefined,
       );
-      const { counterexample } = judgeTest({ ...job, test, visibility: 'public', seeds, statesMax }, runner).result;
+      const counterexample = firstCounterexample({ ...job, test, visibility: 'public', seeds, statesMax }, runner);
       const saved =
         counterexample?.transcript && decodeTranscript(Buffer.from(counterexample.transcript.base64, 'base64'));
       if (counterexample === null || saved?.kind !== 'transcript') return counterexample;

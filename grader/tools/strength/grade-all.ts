@@ -128,7 +128,7 @@ async function gradeOne(judge: Judge, task: Task, request: GradeAllRequest): Pro
   const { programs, signal, results, onResult } = request;
   const outcome = await judge.grade({
     lab: programs.lab,
-    verdictsOnly: true,
+    show: 'none',
     program,
     signal,
     ...(changed === undefined

@@ -53,7 +53,7 @@ describe('the README', () => {
     const solution = readProgram(lab, { kind: 'solution' });
     const program = { ...solution, files: new Map(solution.files).set('client.ts', node) };
     const outcome = await gradeLocally({ lab, program, test: 'lossy-storm' });
-    const shown = outcome.kind === 'graded' ? outcome.report.tests[0]?.counterexample : undefined;
+    const shown = outcome.kind === 'graded' ? outcome.report.failures[0]?.counterexample : undefined;
     if (!shown) throw new Error("The README's node gets no counterexample.");
     expect(readme).toContain(`**Rule:** ${shown.rule}\n>\n> **Violation:** ${shown.because}`);
     const run = { ...shown, marks: shown.facts.map(({ event }) => event) };

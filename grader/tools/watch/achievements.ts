@@ -1,12 +1,14 @@
 /** Derives logbook entries and milestones from a report on the student's own program. */
 
-import type { GradeReport, Manifest, TestResult } from '#grading';
-import { failedBefore, type Logbook, type LogbookEntry, partsDone, withEntries } from '#grading';
+import type { GradeReport, Manifest, PartResult, PropertyResult, TestResult } from '#grading';
+import { brokenRule, failedBefore, type Logbook, type LogbookEntry, partsDone, withEntries } from '#grading';
 import type { Milestone } from '#views';
 
 /** The tests in which the program did something wrong, or never became idle. */
 export const failedIn = (report: GradeReport | undefined): readonly TestResult[] =>
-  report?.tests.filter(({ verdict, counterexample }) => counterexample !== null || verdict === 'stopped') ?? [];
+  report?.tests.filter(
+    ({ verdict, why }) => ['violated', 'threw', 'todo', 'stopped'].includes(verdict) || why === 'endless',
+  ) ?? [];
 
 /**
  * Records the failures that quick runs must retry. Quick runs always include every scenario and property test in full,
@@ -15,18 +17,33 @@ export const failedIn = (report: GradeReport | undefined): readonly TestResult[]
 export const failureEntries = (lab: string, failed: readonly TestResult[]): LogbookEntry[] =>
   failed
     .filter(
-      ({ kind, why, verdict, counterexample }) =>
+      ({ kind, why, verdict, failingSeed }) =>
         kind !== 'scenario' &&
         kind !== 'property-test' &&
         why !== 'not-run' &&
-        (verdict !== 'todo' || (counterexample?.seed ?? 1) > 1),
+        (verdict !== 'todo' || (failingSeed ?? 1) > 1),
     )
-    .map(({ id, kind, counterexample }) => ({
+    .map(({ id, kind, failingSeed }) => ({
       kind: 'failed',
       lab,
       test: id,
-      seed: kind === 'storm' ? (counterexample?.seed ?? null) : null,
+      seed: kind === 'storm' ? failingSeed : null,
     }));
+
+/** Whether the part is done; undefined if the report cannot tell. `done`: the parts that were done before. */
+function doneness(report: GradeReport, part: PartResult, done: readonly string[]): boolean | undefined {
+  const { id, points, of, properties, buildsOn, cap } = part;
+  if (points === of) {
+    // The tests that were left out might have lowered its points.
+    const isSkipped = report.tests.some((test) => test.part === id && test.why === 'skipped');
+    return isSkipped || (report.asked.part !== null && !buildsOn.every((it) => done.includes(it))) ? undefined : true;
+  }
+  // A file that briefly fails to compile does not undo a finished part.
+  const isUnjudged = ({ verdict, why }: PropertyResult) =>
+    verdict === 'rejected' || verdict === 'stopped' || why === 'skipped';
+  const missing = properties.filter((rule) => rule.points < rule.of);
+  return missing.length > 0 && missing.every(isUnjudged) && cap?.cause !== 'safety' ? undefined : false;
+}
 
 export function achievementsOf(
   report: GradeReport,
@@ -39,21 +56,24 @@ export function achievementsOf(
   const isWhole = [report.asked.test, only, perStorm, perModelCheck, perStatisticalTest].every(
     (limit) => limit === null,
   );
-  const parts = (isWhole ? report.parts : []).flatMap(({ id, points, of, properties }) => {
-    const isDone = points === of;
-    // A file that briefly fails to compile does not undo a finished part.
-    const isKnown =
-      isDone ||
-      !properties.some(({ verdict }) => verdict === 'rejected' || verdict === 'stopped') ||
-      properties.some(({ verdict }) => !['passed', 'remark', 'rejected', 'stopped'].includes(verdict));
-    return isKnown && isDone !== before.includes(id) ? [{ kind: 'done', lab: lab.id, part: id, isDone } as const] : [];
+  const graded = isWhole ? report.parts : [];
+  const parts = graded.flatMap((part) => {
+    const isDone = doneness(report, part, before);
+    return isDone === undefined || isDone === before.includes(part.id)
+      ? []
+      : [{ kind: 'done', lab: lab.id, part: part.id, isDone } as const];
+  });
+  const broken = graded.flatMap(({ id: part }) => {
+    const first = report.failures.find((it) => it.part === part);
+    const rule = first?.verdict === 'violated' ? first.id : undefined;
+    return rule === brokenRule(logbook, lab.id, part) ? [] : [{ kind: 'broken', lab: lab.id, part, rule } as const];
   });
   const fixed = failedBefore(logbook, lab.id)
     .filter(({ test }) => report.tests.some(({ id, verdict }) => id === test && verdict === 'passed'))
     .map(({ test }): LogbookEntry => ({ kind: 'failed', lab: lab.id, test }));
   // Only a quick run retries the recorded seed.
   const failures = !isWhole ? [] : report.seeds.kind === 'quick' ? fixed : failureEntries(lab.id, failedIn(report));
-  const entries = [...parts, ...failures];
+  const entries = [...parts, ...broken, ...failures];
   const fresh = parts.filter(({ isDone }) => isDone).map(({ part }) => part);
   const done = partsDone(withEntries(logbook, entries), lab.id);
   return { entries, milestone: { lab, fresh, done, nextLab: labs.find(({ id }) => id > lab.id) } };

@@ -1,5 +1,5 @@
 /** What can happen while a lab is watched (`WatchEvent`), and what `watch` can do about it (`WatchEffect`). */
-import type { Asked, GradeOutcome, GradeReport, LogbookEntry, Manifest, Progress } from '#grading';
+import type { Asked, GradeOutcome, GradeReport, LogbookEntry, Manifest, Progress, TypeProblem } from '#grading';
 import type { FailedTest } from '#views';
 
 export type WatchEvent =
@@ -11,6 +11,8 @@ export type WatchEvent =
   | { readonly kind: 'typed'; readonly text: string }
   | { readonly kind: 'resized'; readonly view: View }
   | { readonly kind: 'progress'; readonly grading: number; readonly progress: Progress }
+  /** The short tests of a quick run have found a failure. The long ones are still to come. */
+  | { readonly kind: 'early'; readonly grading: number; readonly outcome: Graded }
   | { readonly kind: 'finished'; readonly grading: number; readonly outcome: WatchOutcome }
   /** A message for the student about the outcome of a side effect. */
   | { readonly kind: 'notice'; readonly text: string }
@@ -30,13 +32,22 @@ export interface View {
 }
 
 /** How grading ended. `failed`: the files could not be read, or the judge could not start. */
-export type WatchOutcome = GradeOutcome | { readonly kind: 'failed'; readonly text: string };
+export type WatchOutcome =
+  | Graded
+  | Exclude<GradeOutcome, { readonly kind: 'graded' }>
+  | { readonly kind: 'failed'; readonly text: string };
+
+/** `asked`: the request that gave this report. */
+export type Graded = Extract<GradeOutcome, { readonly kind: 'graded' }> & {
+  readonly asked: Asked;
+  readonly typeErrors: readonly TypeProblem[];
+};
 
 /**
  * A save starts a `quick` run. If that finds nothing, a `full` run follows and then, on request, rounds of `more`
- * seeds.
+ * seeds. `show` repeats the last run from the cache, to shrink a failure that the student has turned to.
  */
-export type Depth = 'quick' | 'full' | 'more';
+export type Depth = 'quick' | 'full' | 'more' | 'show';
 
 /** What the command line does on behalf of `watch`. */
 export type SideEffect =

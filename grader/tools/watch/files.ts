@@ -5,13 +5,44 @@
  */
 import { basename, join } from 'node:path';
 import { watch as chokidar } from 'chokidar';
-import { readText } from '#grading';
+import { readText, suiteHash } from '#grading';
 
 export interface FileWatch {
   close(): Promise<void>;
 }
 
 const pollMs = 250;
+
+/** Reading a suite takes a few milliseconds, and an update needs a moment to finish. */
+const testsPollMs = 1000;
+
+/**
+ * Calls `onChange` when the tests of the current lab have changed, as after `git pull`, and have stopped changing.
+ * Returns a function that stops watching.
+ */
+export function watchTests(root: string, currentLab: () => string, onChange: () => void): () => void {
+  const first = new Map<string, string>();
+  let previous: string | undefined;
+  const look = () => {
+    const lab = currentLab();
+    const version = versionOf(lab, root);
+    if (version !== undefined && !first.has(lab)) first.set(lab, version);
+    if (version !== undefined && version === previous && version !== first.get(lab)) onChange();
+    previous = version;
+  };
+  look();
+  const timer = setInterval(look, testsPollMs);
+  return () => clearInterval(timer);
+}
+
+/** Undefined while the lab cannot be read, as in the middle of an update. */
+function versionOf(lab: string, root: string): string | undefined {
+  try {
+    return JSON.stringify([suiteHash(lab, root), readText(join(root, 'labs', lab, 'lab.json'))]);
+  } catch {
+    return undefined;
+  }
+}
 
 /** Calls `onChange` when the content of a file changes. */
 export function watchFiles(folder: string, files: readonly string[], onChange: () => void): FileWatch {

@@ -3,12 +3,12 @@
  * request.
  */
 
-import type { Asked, GradeReport, Manifest, PartResult } from '#grading';
+import type { Asked, GradeReport, Manifest } from '#grading';
 import { failedBefore, type LogbookEntry, withEntries } from '#grading';
 import { plural, standingOf, topicsOf } from '#views';
 import { achievementsOf, failedIn, failureEntries } from './achievements.ts';
-import type { Depth, WatchEffect, WatchOutcome } from './events.ts';
-import { partOf, reportOf, type Turn, topicOf, topics, type WatchState } from './state.ts';
+import type { Depth, Graded, WatchEffect, WatchOutcome } from './events.ts';
+import { reportOf, type Turn, topicOf, topics, type WatchState, withHintChecked } from './state.ts';
 
 /** Seeds per storm in each round of more seeds. */
 const ROUND_SEEDS = 100;
@@ -58,20 +58,34 @@ export function start(state: WatchState, depth: Depth): Turn {
 }
 
 function askedOf(state: WatchState, depth: Depth): Asked {
-  const { lab, logbook, part, test, more } = state;
+  const { lab, logbook, part, test, more, chosen, outcome } = state;
   const which = test === undefined ? { part } : { test };
   switch (depth) {
-    case 'quick':
-      return { ...which, quick: true, failedBefore: failedBefore(logbook, lab.id), first: failedIds(reportOf(state)) };
+    case 'quick': {
+      const known = { failedBefore: failedBefore(logbook, lab.id), first: failedIds(reportOf(state)) };
+      return { ...which, ...known, quick: true, failFast: true, ...(chosen !== undefined && { show: { id: chosen } }) };
+    }
     case 'full':
       return which;
+    case 'show':
+      return { ...(outcome?.kind === 'graded' && outcome.asked), show: { id: topicOf(state)?.id ?? '' } };
     case 'more': {
       const firstSeed = FIRST_MORE_SEED + more.rounds * ROUND_SEEDS;
-      return { ...which, tests: passedStorms(state), seeds: ROUND_SEEDS, firstSeed };
+      return { ...which, tests: passedStorms(state), seeds: ROUND_SEEDS, firstSeed, show: 'none' };
     }
     default:
       return depth satisfies never;
   }
+}
+
+/** Only one failure is shrunk at a time, so ask for the topic's counterexample if it lacks one, but only once. */
+export function showTopic(turn: Turn): Turn {
+  const { phase, outcome } = turn.state;
+  if (phase.kind !== 'idle' || outcome?.kind !== 'graded') return turn;
+  const [topic, { show }] = [topicOf(turn.state), outcome.asked];
+  const isAsked = typeof show === 'object' && show.id === topic?.id;
+  const isMissing = topic?.kind === 'failure' && topic.failure.counterexample === null && !isAsked;
+  return isMissing ? after(turn.effects, start(turn.state, 'show')) : turn;
 }
 
 const failedIds = (report: GradeReport | undefined): string[] =>
@@ -98,26 +112,32 @@ export function finish(before: WatchState, depth: Depth, outcome: WatchOutcome):
   if (outcome.kind !== 'graded') return { state: { ...state, outcome, more: noMore, offset: 0 }, effects: [] };
   const { report } = outcome;
   if (depth === 'more') return finishRound(state, report);
+  if (depth === 'show') return { state: { ...state, outcome }, effects: [] };
   const { entries, milestone } = achievementsOf(report, state.lab, state.labs, state.logbook);
   const isUndone = entries.some((entry) => entry.kind === 'done' && !entry.isDone);
+  const known = reportOf(state)?.failures.map(({ id }) => id) ?? [];
+  const missed =
+    depth === 'full' ? report.failures.find((it) => it.verdict !== 'todo' && !known.includes(it.id)) : undefined;
   const isSame = report.sourceHash === reportOf(state)?.sourceHash;
-  const known = failedIds(reportOf(state));
-  const [missed] = depth === 'full' ? failedIds(report).filter((id) => !known.includes(id)) : [];
   const shown: WatchState = {
-    ...state,
-    outcome,
+    ...showing(state, outcome, missed?.id),
     logbook: withEntries(state.logbook, entries),
-    chosen: missed ?? stillChosen(state, report),
     milestone: milestone.fresh.length > 0 ? milestone : isSame && !isUndone ? state.milestone : undefined,
     ...(missed && { notice: { text: 'The full run found a failure that the quick run missed.' } }),
   };
-  const isSameTopic = topicOf(shown)?.id === topicOf(state)?.id;
-  const turned = {
-    ...shown,
-    offset: isSame && isSameTopic ? state.offset : 0,
-    hint: partOf(shown)?.id === state.hint?.part ? state.hint : undefined,
-  };
-  return after(logged(entries), proceed(turned, report));
+  return after(logged(entries), proceed(shown, report));
+}
+
+export const showEarly = (state: WatchState, outcome: Graded): WatchState => ({
+  ...showing(state, outcome),
+  milestone: undefined,
+});
+
+/** Replaces the report, and keeps the student's place in it if possible. */
+function showing(state: WatchState, outcome: Graded, chosen = stillChosen(state, outcome.report)): WatchState {
+  const shown = { ...state, outcome, chosen };
+  const isSame = outcome.report.sourceHash === reportOf(state)?.sourceHash && topicOf(shown)?.id === topicOf(state)?.id;
+  return withHintChecked({ ...shown, offset: isSame ? state.offset : 0 });
 }
 
 const logged = (entries: readonly LogbookEntry[]): WatchEffect[] =>
@@ -138,10 +158,7 @@ function proceed(state: WatchState, report: GradeReport): Turn {
     return start({ ...state, test: undefined, notice }, 'quick');
   }
   const depth = nextDepth(state);
-  // If the regular parts have full points, a bonus part with none usually has not been started.
-  const isUntried = (part: PartResult) =>
-    part.bonus && part.points === 0 && report.of > 0 && report.points === report.of;
-  const isBusy = topics(state).some((it) => it.kind === 'problems' || (it.kind === 'failure' && !isUntried(it.part)));
+  const isBusy = topics(state).some(({ kind }) => kind === 'problems' || kind === 'failure');
   if (depth === undefined || isBusy || (depth === 'more' && !state.more.isWanted))
     return { state: { ...state, more: { ...state.more, isWanted: false } }, effects: [] };
   return start(state, depth);
@@ -154,13 +171,13 @@ function finishRound(state: WatchState, report: GradeReport): Turn {
     return start({ ...state, more: { ...state.more, rounds: state.more.rounds + 1, runs } }, 'more');
   const within = `Found a failure within ${plural(runs, 'more run')}`;
   // When a program had to be stopped, the seed is unknown.
-  if (first.counterexample === null)
+  if (first.failingSeed === null)
     return {
       state: { ...state, more: noMore, notice: { text: `${within}, in ${first.id}. ${first.because}` } },
       effects: [],
     };
   const entries = failureEntries(state.lab.id, [first]);
-  const notice = { text: `${within}: seed ${first.counterexample.seed} of ${first.id}.` };
-  const found = { ...state, logbook: withEntries(state.logbook, entries), chosen: first.id, notice };
+  const notice = { text: `${within}: seed ${first.failingSeed} of ${first.id}.` };
+  const found = { ...state, logbook: withEntries(state.logbook, entries), chosen: report.failures[0]?.id, notice };
   return after(logged(entries), start(found, 'quick'));
 }

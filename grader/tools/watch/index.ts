@@ -6,6 +6,7 @@
  * side effects.
  */
 export type { SideEffect, View, WatchEvent } from './events.ts';
+export { watchTests } from './files.ts';
 export { keysIn } from './keys.ts';
 export { plainRenderer } from './plain.ts';
 export { screen } from './screen.ts';

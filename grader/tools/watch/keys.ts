@@ -1,9 +1,19 @@
 /** The keys that are currently active, with their labels and actions. To add a key, add one entry here. */
 import { hintsUsed, partsDone, withEntries } from '#grading';
-import { isLabDone, shortLab } from '#views';
+import { failedTestOf, isLabDone, pageName, shortLab } from '#views';
 import type { SideEffect } from './events.ts';
 import { nextDepth, open, start } from './grading.ts';
-import { isStale, partOf, reportOf, resetChoices, type Turn, topicOf, topics, type WatchState } from './state.ts';
+import {
+  hintsFor,
+  isStale,
+  reportOf,
+  resetChoices,
+  type Turn,
+  topicOf,
+  topics,
+  type WatchState,
+  withHintChecked,
+} from './state.ts';
 
 export interface Key {
   readonly typed: readonly string[];
@@ -80,8 +90,7 @@ function topicKeys(state: WatchState): Key[] {
     const place = all.findIndex(({ id }) => id === topic.id);
     const turn = (by: number) => () => {
       const next = all.at((place + by) % all.length);
-      const hint = next?.part?.id === state.hint?.part ? state.hint : undefined;
-      return become({ ...state, chosen: next?.id, offset: 0, hint, milestone: undefined });
+      return become(withHintChecked({ ...state, chosen: next?.id, offset: 0, milestone: undefined }));
     };
     keys.push(key(['n', ...csi('C')], 'n/p next/prev', turn(1)), key(['p', ...csi('D')], undefined, turn(-1)));
   }
@@ -90,25 +99,27 @@ function topicKeys(state: WatchState): Key[] {
     const line = Math.max(1, where.line);
     keys.push(key(['e'], 'e edit', () => send(state, { kind: 'edit', lab, file: where.file, line })));
   }
-  if (topic.kind === 'failure' && topic.test.counterexample.events.length > 0) {
-    const name = `${shortLab(lab.id)}-${topic.test.id}.html`;
-    keys.push(key(['v'], 'v view run', () => send(state, { kind: 'page', name, report, test: topic.test })));
+  const test = topic.kind === 'failure' ? failedTestOf(report, topic.failure) : undefined;
+  if (test?.counterexample.events.length) {
+    const name = `${shortLab(lab.id)}-${pageName(topic)}`;
+    keys.push(key(['v'], 'v view run', () => send(state, { kind: 'page', name, report, test })));
   }
   return keys;
 }
 
 /** Starts at the last hint that was used, so rereading it reveals nothing new. */
 function hintKeys(state: WatchState): Key[] {
-  const part = partOf(state);
-  if (part === undefined) return [];
-  const used = Math.min(hintsUsed(state.logbook, state.lab.id, part.id), part.hints.length);
+  const hints = hintsFor(state);
+  if (hints === undefined) return [];
+  const { id, texts } = hints;
+  const used = Math.min(hintsUsed(state.logbook, state.lab.id, id), texts.length);
   const level = state.hint === undefined ? Math.max(1, used) : state.hint.level + 1;
-  if (level > part.hints.length)
-    return [key(['h'], 'h first hint', () => become({ ...state, hint: { part: part.id, level: 1 }, offset: 0 }))];
+  if (level > texts.length)
+    return [key(['h'], 'h first hint', () => become({ ...state, hint: { id, level: 1 }, offset: 0 }))];
   const show = () => {
-    const entries = [{ kind: 'hints', lab: state.lab.id, part: part.id, used: Math.max(used, level) } as const];
+    const entries = [{ kind: 'hints', lab: state.lab.id, hints: id, used: Math.max(used, level) } as const];
     const logbook = withEntries(state.logbook, entries);
-    const hint = { part: part.id, level };
+    const hint = { id, level };
     return send({ ...state, logbook, hint, offset: 0, milestone: undefined }, { kind: 'log', entries });
   };
   return [key(['h'], state.hint === undefined ? 'h hint' : 'h next hint', show)];
@@ -119,7 +130,7 @@ function gradingKeys(state: WatchState): Key[] {
   const again = (only: Partial<Pick<WatchState, 'part' | 'test'>>) => () => start({ ...state, ...only }, 'quick');
   const keys: Key[] = [];
   if (state.test === undefined && topic?.kind === 'failure')
-    keys.push(key(['t'], 't this test only', again({ test: topic.test.id })));
+    keys.push(key(['t'], 't this test only', again({ test: topic.failure.test })));
   if (state.test === undefined && state.part === undefined && topic?.part !== undefined)
     keys.push(key(['o'], `o part ${topic.part.id} only`, again({ part: topic.part.id })));
   if (state.test !== undefined || state.part !== undefined)

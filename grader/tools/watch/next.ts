@@ -1,12 +1,14 @@
 /** The state transition for each event. It is a pure function, so tests can try events in any order. */
 import { standingOf } from '#views';
 import type { WatchEvent } from './events.ts';
-import { finish, start } from './grading.ts';
+import { finish, showEarly, showTopic, start } from './grading.ts';
 import { keysOf } from './keys.ts';
 import { scrollingOf } from './screen.ts';
 import type { Turn, WatchState } from './state.ts';
 
-export function next(state: WatchState, event: WatchEvent): Turn {
+export const next = (state: WatchState, event: WatchEvent): Turn => showTopic(react(state, event));
+
+function react(state: WatchState, event: WatchEvent): Turn {
   const unchanged = { state, effects: [] };
   const { phase } = state;
   switch (event.kind) {
@@ -29,6 +31,9 @@ export function next(state: WatchState, event: WatchEvent): Turn {
       const ended = progress.ended ? { ...phase.ended, [progress.test]: standingOf(progress.ended) } : phase.ended;
       return { state: { ...state, phase: { ...phase, progress, ended } }, effects: [] };
     }
+    case 'early':
+      if (phase.kind !== 'grading' || event.grading !== state.latestGrading) return unchanged;
+      return { state: { ...showEarly(state, event.outcome), phase: { ...phase, isEarly: true } }, effects: [] };
     case 'finished':
       if (phase.kind !== 'grading' || event.grading !== state.latestGrading) return unchanged;
       return finish(state, phase.depth, event.outcome);

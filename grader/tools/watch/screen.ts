@@ -6,15 +6,14 @@ import {
   clip,
   ends,
   hang,
-  isUntouched,
   plural,
   pointsNotJudged,
-  type Standing,
   type Style,
   shortLab,
   shown,
-  standingOf,
+  standingIn,
   styleOf,
+  worstStanding,
 } from '#views';
 import { keysOf, type Scrolling } from './keys.ts';
 import { menuOf, newsOf, statusOf, topicSection } from './sections.ts';
@@ -111,18 +110,6 @@ function bodyOf(state: WatchState, style: Style, room: number): string[] {
   return [...news, ...topicSection(state, style, room - news.length)];
 }
 
-/** Worst first. */
-const order: readonly Standing[] = [
-  'rejected',
-  'todo',
-  'threw',
-  'stopped',
-  'violated',
-  'not-established',
-  'passed',
-  'not-yet',
-];
-
 /**
  * The points for each part, with a mark per test if there is space. During a quick run, finished tests show their new
  * mark.
@@ -134,7 +121,8 @@ function boardOf(state: WatchState, style: Style, isTall: boolean): string[] {
   const star = (bonus: boolean) => (!bonus ? '' : style.unicode ? '★' : '*');
   if (!isTall) {
     const cells = parts.map(({ part, marks }) => {
-      const worst = order.flatMap((standing) => marks.filter((it) => it.standing === standing))[0];
+      const standing = worstStanding(marks.map((it) => it.standing));
+      const worst = marks.find((it) => it.standing === standing);
       return `${part.id}${star(part.bonus)} ${worst?.text ?? ' '} ${part.points} of ${part.of}`;
     });
     return [cells.join('    ')];
@@ -151,11 +139,12 @@ function boardOf(state: WatchState, style: Style, isTall: boolean): string[] {
 function marksOf(state: WatchState, report: GradeReport, part: string, style: Style) {
   const { phase } = state;
   const ended = phase.kind === 'grading' && phase.depth === 'quick' ? phase.ended : {};
-  const isSkeleton = isUntouched(report);
   return report.tests
     .filter((test) => test.part === part)
     .map((test) => {
-      const standing = ended[test.id] ?? (isSkeleton ? 'todo' : standingOf(test));
+      // A part that has not been started does not flash red while it is graded again.
+      const fresh = report.unstarted.includes(part) && ended[test.id] !== 'passed' ? undefined : ended[test.id];
+      const standing = fresh ?? standingIn(report, test);
       const isOld = isStale(state) && ended[test.id] === undefined;
       return { standing, text: style.paint(isOld ? 'not-yet' : standing, style.mark(standing)) };
     });

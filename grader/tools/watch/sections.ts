@@ -15,13 +15,13 @@ import {
   shown,
   topicLines,
 } from '#views';
-import { isStale, partOf, reportOf, resetChoices, topicOf, type WatchState } from './state.ts';
+import { hintsFor, isStale, reportOf, resetChoices, topicOf, type WatchState } from './state.ts';
 
 /** The milestone, the notice and the hint. */
 export function newsOf(state: WatchState, style: Style): string[][] {
   const { milestone, notice, hint, view } = state;
   const say = (lead: string, text: string) => hang(lead, shown(text, style.unicode), style.width);
-  const hints = partOf(state)?.hints ?? [];
+  const hints = hintsFor(state)?.texts ?? [];
   return [
     milestone ? milestoneLines(milestone, style, (lab) => (view.keys ? 'press l' : `npx lockstep watch ${lab}`)) : [],
     notice ? say('', notice.text).map(style.ink.yellow) : [],
@@ -43,7 +43,13 @@ export function topicSection(state: WatchState, style: Style, room: number): str
     case 'graded': {
       const topic = topicOf(state);
       if (topic === undefined) return say('Every rule holds.');
-      const options = { ...view, room, engineNotes: outcome.engineNotes };
+      const options = {
+        ...view,
+        room,
+        scrolls: true,
+        engineNotes: outcome.engineNotes,
+        typeErrors: outcome.typeErrors,
+      };
       if (!isStale(state)) return topicLines(outcome.report, topic, options);
       return topicLines(outcome.report, topic, { ...options, color: false }).map(style.ink.dim);
     }
@@ -82,12 +88,18 @@ export function statusOf(state: WatchState, withProgress: boolean): string {
   const beyond = plural(more.runs, 'more run');
   if (phase.kind === 'saving') return 'Grading';
   if (phase.kind === 'grading') {
-    const doing = { quick: 'Grading', full: 'Continuing with a full run', more: 'Trying more seeds' }[phase.depth];
-    if (!withProgress || phase.progress === undefined) return doing;
+    const doing = {
+      quick: 'Grading',
+      full: 'Continuing with a full run',
+      more: 'Trying more seeds',
+      show: 'Shrinking the run',
+    }[phase.depth];
+    if (!withProgress || phase.depth === 'show' || phase.progress === undefined) return doing;
     return `${doing}: ${phase.depth === 'more' ? `nothing found in ${beyond}` : progressWords(phase.progress)}`;
   }
   const kind = reportOf(state)?.seeds.kind;
   if (kind === undefined) return 'Waiting for changes.';
   const done = kind === 'quick' ? 'Quick run' : `Full run${more.runs === 0 ? '' : ` and ${beyond}`}`;
-  return `${done} done. Waiting for changes.`;
+  const skipped = reportOf(state)?.tests.filter(({ why }) => why === 'skipped').length ?? 0;
+  return `${done} done${skipped === 0 ? '' : `, ${plural(skipped, 'test')} skipped`}. Waiting for changes.`;
 }

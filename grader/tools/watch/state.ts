@@ -1,5 +1,5 @@
 /** The state of `watch`, and values derived from it. */
-import type { GradeReport, Logbook, Manifest, Progress } from '#grading';
+import { type GradeReport, type Hints, hintsOf, type Logbook, type Manifest, type Progress } from '#grading';
 import { type Milestone, type Standing, type Topic, topicsOf } from '#views';
 import type { Depth, View, WatchEffect, WatchOutcome } from './events.ts';
 
@@ -19,6 +19,8 @@ export interface WatchState {
         readonly kind: 'grading';
         readonly depth: Depth;
         readonly progress?: Progress;
+        /** `outcome` is already about the files that are being graded. */
+        readonly isEarly?: boolean;
         /** The tests that have finished. */
         readonly ended: { readonly [test: string]: Standing };
       };
@@ -30,8 +32,8 @@ export interface WatchState {
   readonly more: { readonly isWanted: boolean; readonly rounds: number; readonly runs: number };
   /** The id of the topic that the student has selected. Default: the first. */
   readonly chosen: string | undefined;
-  /** The hint that is shown; levels start at 1. */
-  readonly hint: { readonly part: string; readonly level: number } | undefined;
+  /** The hint that is shown (see `Hints.id`); levels start at 1. */
+  readonly hint: { readonly id: string; readonly level: number } | undefined;
   readonly milestone: Milestone | undefined;
   /** Cleared by the next key press and, unless it `lasts`, by the next save. */
   readonly notice: { readonly text: string; readonly lasts?: boolean } | undefined;
@@ -59,15 +61,20 @@ export function topicOf(state: WatchState): Topic | undefined {
   return all.find(({ id }) => id === state.chosen) ?? all[0];
 }
 
-/** The part of the topic that is shown. */
-export function partOf(state: WatchState): Manifest['parts'][number] | undefined {
-  const id = topicOf(state)?.part?.id;
-  return state.lab.parts.find((part) => part.id === id);
+/** The hints for the topic that is shown. */
+export function hintsFor(state: WatchState): Hints | undefined {
+  const topic = topicOf(state);
+  const part = state.lab.parts.find(({ id }) => id === topic?.part?.id);
+  return part && hintsOf(state.lab, part, topic?.kind === 'failure' ? topic.id : undefined);
 }
+
+/** Hides the hint if it is about something other than the topic. */
+export const withHintChecked = (state: WatchState): WatchState =>
+  hintsFor(state)?.id === state.hint?.id ? state : { ...state, hint: undefined };
 
 /** Whether the files have changed since the report was made. */
 export const isStale = ({ phase }: WatchState): boolean =>
-  phase.kind === 'saving' || (phase.kind === 'grading' && phase.depth === 'quick');
+  phase.kind === 'saving' || (phase.kind === 'grading' && phase.depth === 'quick' && !phase.isEarly);
 
 /** What can be reset: each hand-in file alone, and all of them. */
 export const resetChoices = ({ handIn }: Manifest): readonly (readonly string[])[] =>

@@ -1,5 +1,6 @@
 /** The main loop of `watch`: takes one event at a time and performs the effects that `next` returns. */
-import type { GradeOutcome, GradeRequest, Logbook, Manifest, Program } from '#grading';
+import type { Asked, GradeOutcome, GradeRequest, Logbook, Manifest, Program, Progress, TypeProblem } from '#grading';
+import { mayHaveTypeErrors, topicsOf } from '#views';
 import { EventQueue } from './event-queue.ts';
 import type { Depth, SideEffect, View, WatchEffect, WatchEvent, WatchOutcome } from './events.ts';
 import { type FileWatch, watchFiles } from './files.ts';
@@ -13,14 +14,18 @@ export interface WatchOptions {
   readonly part?: string | undefined;
   readonly logbook: Logbook;
   readonly view: View;
+  /** Shown above the first report. */
+  readonly notice?: string | undefined;
   /** Where the hand-in files are. */
   readonly folderOf: (lab: Manifest) => string;
   /** Reads the files as they are now. Throws when one cannot be read. */
   readonly read: (lab: Manifest) => Promise<Program>;
   /**
-   * Requests of the same depth never overlap, but a quick run does not wait for a longer one that is being cancelled.
+   * `quick` and `show` requests never overlap, nor do the longer ones, but the former do not wait for a longer run that
+   * is being cancelled.
    */
   readonly grade: (request: GradeRequest, depth: Depth) => Promise<GradeOutcome>;
+  readonly typeErrors: (lab: Manifest, program: Program, signal: AbortSignal) => Promise<readonly TypeProblem[]>;
   /** Resolves to a message for the student, if there is one. */
   readonly run: (sideEffect: SideEffect) => Promise<string | undefined>;
   readonly draw: (state: WatchState) => void;
@@ -44,6 +49,7 @@ export async function watchLab(options: WatchOptions): Promise<WatchState> {
   signal.addEventListener('abort', stop, { once: true });
   if (signal.aborted) stop();
   options.listen?.(post);
+  if (options.notice !== undefined) post({ kind: 'notice', text: options.notice });
   let turn = open({ labs, logbook, view, latestGrading: 0 }, options.lab, options.part);
   let drawing: NodeJS.Timeout | undefined;
   const draw = () => {
@@ -123,7 +129,7 @@ class Performer {
     this.abort?.abort();
     this.abort = new AbortController();
     const { signal } = this.abort;
-    const line = effect.depth === 'quick' ? 'quick' : 'longer';
+    const line = effect.depth === 'quick' || effect.depth === 'show' ? 'quick' : 'longer';
     this.over[line] = this.over[line].then(async () => {
       if (signal.aborted) return;
       const outcome = await this.outcomeOf(effect, lab, signal).catch(
@@ -135,8 +141,25 @@ class Performer {
 
   private async outcomeOf({ grading, depth, asked }: Grade, lab: Manifest, signal: AbortSignal): Promise<WatchOutcome> {
     const program = await this.options.read(lab);
-    const onProgress: GradeRequest['onProgress'] = (progress) => this.post({ kind: 'progress', grading, progress });
-    return this.options.grade({ ...asked, lab: lab.id, program, signal, onProgress }, depth);
+    const onProgress = (progress: Progress) => this.post({ kind: 'progress', grading, progress });
+    // The type checker runs alongside the tests, so that its errors can be shown first.
+    const checked = depth === 'more' ? [] : this.options.typeErrors(lab, program, signal).catch(() => []);
+    const grade = async (more: Asked & Pick<GradeRequest, 'onProgress'>): Promise<WatchOutcome> => {
+      const outcome = await this.options.grade({ ...asked, ...more, lab: lab.id, program, signal }, depth);
+      const typeErrors = await checked;
+      if (outcome.kind !== 'graded') return outcome;
+      return { ...outcome, asked, typeErrors: mayHaveTypeErrors(outcome.report) ? typeErrors : [] };
+    };
+    if (depth === 'quick' && asked.test === undefined) {
+      // Their results are cached, so running them twice costs nothing.
+      const outcome = await grade({
+        shortOnly: true,
+        onProgress: (it) => it.ended?.why === 'skipped' || onProgress(it),
+      });
+      if (outcome.kind !== 'graded') return outcome;
+      if (topicsOf(outcome.report)[0]?.kind === 'failure') this.post({ kind: 'early', grading, outcome });
+    }
+    return grade({ onProgress });
   }
 }
 

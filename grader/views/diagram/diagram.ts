@@ -22,7 +22,7 @@ import { asciiPen, drawHidden, drawRow, type Pen, type Scene, unicodePen } from 
 import type { Shown } from './excerpt.ts';
 import { flightsOf } from './flights.ts';
 import { type Layout, Lifelines, layoutOf } from './lifelines.ts';
-import type { Row, RowContext } from './row.ts';
+import { isMarked, type Row, type RowContext } from './row.ts';
 import { rowsOf, startsRow } from './rows.ts';
 
 export interface DiagramOptions {
@@ -34,7 +34,7 @@ export interface DiagramOptions {
   readonly unicode?: boolean;
 }
 
-/** The maximum number of lines for the text of one row. The rest is cut off. */
+/** The maximum number of lines for the text of one row. The rest is cut off, unless the event is marked. */
 const linesMax = 4;
 
 /** `shown` is a run, or an `excerpt` of it. `nodes` lists all nodes in order. */
@@ -53,8 +53,14 @@ export function diagram(shown: readonly Shown[], nodes: readonly NodeId[], optio
         lifelines.enter(event);
         lifelines.leave(event);
       }
-      const words = `${pen.ellipsis} ${item.events.length} events not shown ${pen.ellipsis}`;
-      lines.push(line(layout, pen, '', '', [], drawHidden(lifelines.scene(), pen), words));
+      const { length } = item.events;
+      const words = item.repeats
+        ? `these go on for ${length} more events`
+        : `${pen.ellipsis} ${length} events not shown ${pen.ellipsis}`;
+      const picture = drawHidden(lifelines.scene(), pen);
+      lines.push(
+        ...wrap(words, layout.textWidth, linesMax).map((text) => line(layout, pen, '', '', [], picture, text)),
+      );
       i++;
       continue;
     }
@@ -62,7 +68,7 @@ export function diagram(shown: readonly Shown[], nodes: readonly NodeId[], optio
     const events = starts.length > 0 ? starts : [item];
     const rows = starts.length > 0 ? [startsRow(starts, nodes)] : rowsOf(item, context);
     for (const event of events) lifelines.enter(event);
-    lines.push(...linesOf(rows, item, lifelines.scene(), layout, pen));
+    lines.push(...linesOf(rows, item, lifelines.scene(), layout, pen, isMarked(item, context)));
     for (const event of events) lifelines.leave(event);
     i += events.length;
   }
@@ -83,7 +89,14 @@ function quietStarts(shown: readonly Shown[], at: number, facts: readonly Ref[])
 }
 
 /** The lines of one event. The first has its number and time. */
-function linesOf(rows: readonly Row[], event: TraceEvent, scene: Scene, layout: Layout, pen: Pen): string[] {
+function linesOf(
+  rows: readonly Row[],
+  event: TraceEvent,
+  scene: Scene,
+  layout: Layout,
+  pen: Pen,
+  isWhole: boolean,
+): string[] {
   const quiet = drawRow([], scene, pen);
   return rows.flatMap((row, i) => {
     const picture = drawRow(row.strokes, scene, pen);
@@ -91,7 +104,7 @@ function linesOf(rows: readonly Row[], event: TraceEvent, scene: Scene, layout: 
     const who = i === 0 && layout.others && 'node' in event && layout.columnOf(event.node) === layout.columns.length;
     const named = who ? `${name(event.node)}: ${row.text}` : row.text;
     const text = pen === asciiPen ? asciiOf(named) : named;
-    const words = wrap(text, layout.textWidth, linesMax, pen.ellipsis);
+    const words = wrap(text, layout.textWidth, isWhole ? Number.POSITIVE_INFINITY : linesMax, pen.ellipsis);
     return words.map((words, part) => {
       const first = i === 0 && part === 0;
       const [number, time] = first ? [String(event.n), millisOf(event.at)] : ['', ''];

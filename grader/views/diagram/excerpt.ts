@@ -4,6 +4,7 @@
  * relation.
  */
 import { effectOf, eventOf, type HandlerEvent, type Ref, sentOf, type TraceEvent } from '#engine';
+import { firstsAmong, firstsOfKind, kindOf } from './repeats.ts';
 
 /**
  * Events left out of a diagram. We still need them, because their consequences are visible: which nodes are down, and
@@ -12,6 +13,8 @@ import { effectOf, eventOf, type HandlerEvent, type Ref, sentOf, type TraceEvent
 export interface Hidden {
   readonly kind: 'hidden';
   readonly events: readonly TraceEvent[];
+  /** Each of them is of the same kind as an event that is shown above. */
+  readonly repeats?: boolean;
 }
 export type Shown = TraceEvent | Hidden;
 
@@ -35,6 +38,9 @@ const changeDistance = 3;
 /** The maximum number of nodes whose last changes are promoted. There may be hundreds of nodes. */
 const changesMax = 6;
 
+/** A run with more events than this that ends with something missing is shown as one event of each kind. */
+const LONG = 40;
+
 /** The share of the events shown that may go to the consequences of a request. */
 const followedShare = 2 / 3;
 
@@ -50,8 +56,12 @@ export function excerpt(events: readonly TraceEvent[], facts: readonly Ref[], ma
     .map(([place]) => place);
   // When an answer is missing at the end, the fate of the request says more than the last events do.
   const [asked, last] = [Math.min(...facts), Math.max(...facts)].map(eventOf);
-  const followed = end && asked !== last ? consequences(events, asked).slice(0, Math.floor(max * followedShare)) : [];
-  const kept = new Set([...ranked.slice(0, 2), ...followed, ...ranked]);
+  const followed = end && asked !== last ? consequences(events, asked) : [];
+  // A long wait consists of a few kinds of events that repeat. One of each says as much as all of them.
+  const isLongWait = end && events.length > LONG;
+  const fate = (isLongWait ? firstsAmong(events, followed) : followed).slice(0, Math.floor(max * followedShare));
+  const others = isLongWait ? firstsOfKind(events).filter((place) => !isQuietStart(events[place])) : ranked;
+  const kept = new Set([...ranked.slice(0, 2), ...fate, ...others]);
   return gather(events, new Set([...kept].slice(0, max)));
 }
 
@@ -182,12 +192,16 @@ const nodeOf = (event: TraceEvent): string | undefined => ('node' in event ? eve
 
 function gather(events: readonly TraceEvent[], kept: ReadonlySet<number>): Shown[] {
   const shown: Shown[] = [];
+  const kinds = new Set<string>();
   let left: TraceEvent[] = [];
   const flush = () => {
     const [only] = left;
     // "… 1 event not shown …" would take as much space as the event itself.
     if (left.length === 1 && only !== undefined) shown.push(only);
-    else if (left.length > 1) shown.push({ kind: 'hidden', events: left } satisfies Hidden);
+    else if (left.length > 1) {
+      const repeats = left.every((event) => kinds.has(kindOf(event)));
+      shown.push({ kind: 'hidden', events: left, ...(repeats && { repeats }) } satisfies Hidden);
+    }
     left = [];
   };
   for (const [place, event] of events.entries()) {
@@ -197,6 +211,7 @@ function gather(events: readonly TraceEvent[], kept: ReadonlySet<number>): Shown
     }
     flush();
     shown.push(event);
+    kinds.add(kindOf(event));
   }
   flush();
   return shown;

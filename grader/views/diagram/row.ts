@@ -23,5 +23,9 @@ export interface RowContext {
 export const simpleRow = (text: string, ...strokes: Stroke[]): Row => ({ text, strokes, marks: [], joins: false });
 export const point = (node: NodeId, sign: Sign, label = ''): Stroke => ({ kind: 'point', node, sign, label });
 
+/** Whether one of the facts is in this event. All its fields are then shown, since any field may be the wrong one. */
+export const isMarked = ({ n }: { readonly n: number }, { facts }: RowContext): boolean =>
+  facts.some((fact) => eventOf(fact) === n);
+
 export const marksAt = (n: number, effect: number, context: RowContext): number[] =>
   context.facts.flatMap((fact, i) => (eventOf(fact) === n && effectOf(fact) === effect ? [i + 1] : []));

@@ -5,6 +5,7 @@
 
 import type { Json, NodeId } from '#contract';
 import {
+  allFieldsWidth,
   describeClock,
   describeCut,
   describeDisk,
@@ -19,7 +20,6 @@ import {
   message,
   name,
   nodeList,
-  type Ref,
   refOf,
   type Send,
   short,
@@ -32,11 +32,11 @@ import {
   word,
 } from '#engine';
 import type { Stroke } from './canvas.ts';
-import { marksAt, point, type Row, type RowContext, simpleRow } from './row.ts';
+import { isMarked, marksAt, point, type Row, type RowContext, simpleRow } from './row.ts';
 
 export function rowsOf(event: TraceEvent, context: RowContext): Row[] {
   if (event.kind !== 'handler') return [worldRow(event, context)];
-  const marked = context.facts.some((fact) => eventOf(fact) === event.n);
+  const marked = isMarked(event, context);
   // A fact past the last effect is the status, or the status that should have changed.
   const last = context.facts.flatMap((fact, i) =>
     eventOf(fact) === event.n && effectOf(fact) > event.effects.length ? [i + 1] : [],
@@ -51,7 +51,10 @@ export function rowsOf(event: TraceEvent, context: RowContext): Row[] {
   if (event.nodeError !== undefined)
     rows.push(simpleRow(describeNodeError(event.nodeError), point(event.node, 'crash')));
   if (event.status !== undefined && (marked || event.nodeError !== undefined))
-    rows.push({ ...simpleRow(`status ${status(event.status)}`), marks: last });
+    rows.push({
+      ...simpleRow(`status ${status(event.status, widthFor(event.status, STATUS_WIDTH, event, context))}`),
+      marks: last,
+    });
   return joined(rows, context.textWidth);
 }
 
@@ -64,15 +67,21 @@ export function startsRow(starts: readonly HandlerEvent[], all: readonly NodeId[
   return simpleRow(started.length === 1 ? `${who} starts` : `${who} start`, ...strokes);
 }
 
+/** How wide a value of the event may be: `usual`, or enough for all its fields if the event is marked. */
+const widthFor = (value: Json, usual: number, event: { readonly n: number }, context: RowContext): number =>
+  isMarked(event, context) ? Math.max(usual, allFieldsWidth(value)) : usual;
+const VALUE_WIDTH = 60;
+const STATUS_WIDTH = 100;
+
 function causeWords(event: HandlerEvent, context: RowContext): string {
   const { cause } = event;
   switch (cause.kind) {
     case 'start':
       return cause.boot > 1 ? `restarts (boot ${cause.boot})` : 'starts';
     case 'request':
-      return `asked ${message(cause.request)}`;
+      return `asked ${message(cause.request, widthFor(cause.request, VALUE_WIDTH, event, context))}`;
     case 'deliver':
-      return arrival(cause.message, { ...cause, node: event.node }, context);
+      return arrival(cause.message, { ...event, ...cause }, context);
     case 'timer':
       return `timer ${word(cause.name)} fires`;
     default:
@@ -83,12 +92,14 @@ function causeWords(event: HandlerEvent, context: RowContext): string {
 /** The sending row shows the whole message, so the arrival gets one line, or two if the send is not shown. */
 function arrival(
   content: Json,
-  { from, node, sent }: { readonly from: NodeId; readonly node: NodeId; readonly sent: Ref },
-  { textWidth, flights }: RowContext,
+  event: Pick<Extract<TraceEvent, { kind: 'lost' }>, 'n' | 'from' | 'node' | 'sent'>,
+  context: RowContext,
 ): string {
+  const [{ from, node, sent }, { textWidth, flights }] = [event, context];
   const origin = `←${glue}${from === node ? 'itself' : name(from)}${glue}#${eventOf(sent)}`;
   const lines = flights.isShown(eventOf(sent)) ? 1 : 2;
-  return `${message(content, Math.max(16, lines * textWidth - 8 * (lines - 1) - widthOf(origin) - 1))} ${origin}`;
+  const usual = Math.max(16, lines * textWidth - 8 * (lines - 1) - widthOf(origin) - 1);
+  return `${message(content, widthFor(content, usual, event, context))} ${origin}`;
 }
 
 function causeStrokes(event: HandlerEvent): Stroke[] {
@@ -146,7 +157,7 @@ function worldWords(event: WorldEvent, context: RowContext): string {
     case 'healed':
       return 'healed: no more faults';
     case 'observe':
-      return `observed: ${status(event.status)}`;
+      return `observed: ${status(event.status, widthFor(event.status, STATUS_WIDTH, event, context))}`;
     default:
       return event satisfies never;
   }
@@ -225,8 +236,9 @@ function groupRow(
   const [first] = group;
   const sends = group.flatMap((effect) => (effect.kind === 'send' ? [effect] : []));
   const [send] = sends;
+  const width = (value: Json, usual = VALUE_WIDTH) => widthFor(value, usual, event, context);
   if (send !== undefined) {
-    const words = message(send.message, Math.max(24, Math.min(72, 3 * context.textWidth - 24)));
+    const words = message(send.message, width(send.message, Math.max(24, Math.min(96, 4 * context.textWidth - 32))));
     const stub: Stroke = {
       kind: 'stub',
       from: event.node,
@@ -242,10 +254,12 @@ function groupRow(
   }
   if (first?.kind === 'write' && first.op.kind === 'set') {
     const stores = group.flatMap((effect) => (effect.kind === 'write' && effect.op.kind === 'set' ? [effect.op] : []));
-    const pairs = stores.map(({ key, value }) => `${word(key)}=${short(value)}`);
+    const pairs = stores.map(({ key, value }) => `${word(key)}=${short(value, width(value))}`);
     return { text: `stores ${pairs.join(', ')}${first.lazy ? ' (lazily)' : ''}`, strokes: [], joins: true };
   }
-  const text = group.map(describeEffect).join('; ');
+  const text = group
+    .map((effect) => describeEffect(effect, width(effect.kind === 'output' ? effect.value : null)))
+    .join('; ');
   if (first?.kind !== 'output') return { text, strokes: [], joins: true };
   return { text, strokes: [point(event.node, 'output', typeOf(first.value))], joins: false };
 }

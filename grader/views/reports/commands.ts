@@ -26,12 +26,26 @@ export function gradeCommand({ lab, program, seeds }: GradeReport, flags: string
   return `npx lockstep grade ${shortLab(lab.id)}${which}${flags === '' ? '' : ` ${flags}`}${full}`;
 }
 
+/** Repeats the report's own request, but shows this failure. */
+export function showCommand(report: GradeReport, id: string): string {
+  const { asked, seeds } = report;
+  const limits = {
+    seed: seeds.only,
+    seeds: seeds.perStorm,
+    states: seeds.perModelCheck,
+    runs: seeds.perStatisticalTest,
+  };
+  const flags = Object.entries({ ...asked, ...limits, show: id }).filter(([, value]) => value !== null);
+  return gradeCommand(report, flags.map(([name, value]) => `--${name} ${value}`).join(' '));
+}
+
 /** Quotes a word if a shell requires it. */
 export const quoted = (word: string): string =>
   /^[\w@%+=:,./\\-]+$/.test(word) ? word : `"${word.replace(/(["\\$`])/g, '\\$1')}"`;
 
 export const handoutPath = (lab: string): string => `labs/${lab}/README.md`;
-export const hintCommand = (lab: string, part: string): string => `npx lockstep hint ${shortLab(lab)} ${part}`;
+/** `about`: a part or a rule. */
+export const hintCommand = (lab: string, about: string): string => `npx lockstep hint ${shortLab(lab)} ${about}`;
 /** Where a counterexample is saved, relative to the current folder. */
 export const transcriptPath = (name: string, folder = '.lockstep'): string =>
   `${folder}/${name.endsWith('.lockstep') ? name : `${name}.lockstep`}`;

@@ -4,50 +4,26 @@
  */
 
 import { clientLines, type NodeError, quorumLines, timeOf } from '#engine';
-import type { Counterexample, GradeReport, TestResult, Verdict } from '#grading';
+import type { Counterexample, Failure, GradeReport, TestResult, Verdict } from '#grading';
 import { diagram } from '../diagram/diagram.ts';
 import { excerpt } from '../diagram/excerpt.ts';
-import { gradeCommand, handoutPath, sourceFolder, transcriptPath } from './commands.ts';
-import { hang, padEnd } from './layout.ts';
+import { gradeCommand } from './commands.ts';
+import { clip, hang, padEnd } from './layout.ts';
 import { metricWords } from './metrics.ts';
-import { count, plural, type Style, verdictWords } from './style.ts';
-import { todoText } from './unstarted.ts';
+import { count, plural, type Style } from './style.ts';
 
-export interface ReportContext {
-  readonly style: Style;
-  /** Whether the counterexamples were saved under .lockstep/, where `replay` finds them. */
-  readonly saved: boolean;
-  readonly runsFolder?: string | undefined;
-  /** The Node.js message for each exception, by test. */
-  readonly engineNotes: ReadonlyMap<string, string>;
-}
-
+/** A test as seen through one of its failures, whose verdict it has. */
 export type FailedTest = TestResult & { readonly counterexample: Counterexample };
 
-export function counterexampleSection(report: GradeReport, test: FailedTest, context: ReportContext): string[] {
-  const { style } = context;
-  const lines = counterexampleLines(test.counterexample, style, {
-    verdict: test.verdict,
-    folder: sourceFolder(report.lab.id, report.program),
-    engineNote: context.engineNotes.get(test.id),
-    run: runWords(test),
-  });
-  const { transcript } = test.counterexample;
-  const replay = transcript !== null && context.saved && isSaved(test);
-  return [
-    counterexampleHeader(test, style),
-    ...labelled('Test', test.title, style),
-    ...lines,
-    ...publishedLines(test, style),
-    ...(replay
-      ? command('Replay', `npx lockstep replay ${transcriptPath(transcript.name, context.runsFolder)}`, style)
-      : []),
-    ...command('Rerun', rerunCommand(report, test), style),
-  ];
+/** Undefined if the failure has no counterexample. */
+export function failedTestOf({ tests }: GradeReport, failure: Failure): FailedTest | undefined {
+  const { verdict, counterexample } = failure;
+  const test = tests.find(({ id }) => id === failure.test);
+  return test && counterexample ? { ...test, verdict, counterexample } : undefined;
 }
 
 /** A mean that is out of range, or a test that could not finish, is not a counterexample. */
-export function counterexampleHeader({ part, id, kind, verdict }: FailedTest, style: Style): string {
+export function counterexampleHeader({ part, id, verdict }: Failure, { kind }: TestResult, style: Style): string {
   const isCounterexample = verdict === 'threw' || (verdict === 'violated' && kind !== 'statistical-test');
   return header([`Part ${part}`, id, ...(isCounterexample ? ['counterexample'] : [])].join(` ${style.dot} `), style);
 }
@@ -59,30 +35,6 @@ export function publishedLines({ measured }: TestResult, style: Style): string[]
   return measured.flatMap(({ published }) => (published === null ? [] : labelled('Published', `${published}.`, style)));
 }
 
-/** Lists the Todos that the tests reached as the next things to write. These are not failures. */
-export function nextStep(
-  report: GradeReport,
-  part: { readonly id: string },
-  todo: readonly FailedTest[],
-  style: Style,
-): string[] {
-  const failures = todo.map(({ counterexample }) => counterexample);
-  const placeOf = ({ where, because }: Counterexample) => (where ? `${where.file}:${where.line}` : because);
-  const steps = failures.filter((it, i) => failures.findIndex((other) => placeOf(other) === placeOf(it)) === i);
-  const lines = [header(`Part ${part.id} ${style.dot} still to do`, style)];
-  for (const counterexample of steps.slice(0, stepsMax)) {
-    const place = counterexample.where
-      ? `${sourceFolder(report.lab.id, report.program)}/${counterexample.where.file}:${counterexample.where.line}`
-      : handoutPath(report.lab.id);
-    lines.push(...command('Write', place, style), ...labelled('', todoText(counterexample.because), style));
-  }
-  const waiting = `${plural(todo.length, 'test')} cannot continue until you write this.`;
-  return [...lines, ...labelled('Waiting', waiting, style)];
-}
-
-/** The maximum number of steps to show. More would not help. */
-const stepsMax = 3;
-
 export function header(title: string, { ink, divider, width }: Style): string {
   return `${ink.bold(title)} ${ink.dim(divider.repeat(Math.max(0, width - title.length - 1)))}`;
 }
@@ -93,8 +45,6 @@ export interface CounterexampleContext {
   /** The path of the program's folder as shown to the reader; '' for the current folder. */
   readonly folder: string;
   readonly engineNote?: string | undefined;
-  /** Describes which run failed, and out of how many. */
-  readonly run?: string;
 }
 
 export function counterexampleLines(
@@ -102,18 +52,18 @@ export function counterexampleLines(
   style: Style,
   context: CounterexampleContext,
 ): string[] {
-  const { run } = context;
-  const lines = claimLines(counterexample, style, context);
-  if (counterexample.events.length > 0)
-    lines.push(...(run === undefined ? [] : labelled('Run', run, style)), '', ...runLines(counterexample, style), '');
   return [
-    ...lines,
+    ...claimLines(counterexample, style, context),
+    ...(counterexample.events.length === 0 ? [] : ['', ...runLines(counterexample, style), '']),
     ...drawingLines(counterexample, style),
     ...factLines(counterexample, style),
     ...causeLines(counterexample, style),
     ...readLines(counterexample, style),
   ];
 }
+
+/** In columns. A sentence may quote a value of any size. */
+const sentenceMax = 600;
 
 /** The rule, the violation and its location. */
 export function claimLines(
@@ -124,7 +74,14 @@ export function claimLines(
   const lines: string[] = [];
   const say = (label: string, text: string) => lines.push(...labelled(label, text, style));
   if (counterexample.rule !== null) say('Rule', ruleWords(counterexample.rule, counterexample.source));
-  lines.push(...labelled(labelOf(verdict, counterexample), counterexample.because, style, verdict));
+  lines.push(
+    ...labelled(
+      labelOf(verdict, counterexample),
+      clip(counterexample.because, sentenceMax, style.ellipsis),
+      style,
+      verdict,
+    ),
+  );
   if (engineNote !== undefined && counterexample.property === null) say('Node.js says', engineNote);
   if (counterexample.where !== null)
     say('Where', `${folder === '' ? '' : `${folder}/`}${counterexample.where.file}:${counterexample.where.line}`);
@@ -148,7 +105,7 @@ export function drawingLines({ drawing }: Counterexample, { width, unicode }: St
 }
 
 /** How many events of a run to show: about one screen. Events further from the two facts are only counted. */
-export const eventsMax = 24;
+const eventsMax = 24;
 
 export function runLines({ events, facts, nodes }: Counterexample, style: Style, most = eventsMax): string[] {
   const { ink, circled, unicode, width } = style;
@@ -163,16 +120,17 @@ export function runLines({ events, facts, nodes }: Counterexample, style: Style,
   return inked.map((line) => `  ${line}`.trimEnd());
 }
 
-/** A short form for every failure of a part except the first. */
-export function failureLine(report: GradeReport, test: FailedTest, style: Style): string[] {
-  const lead = `  ${style.mark(test.verdict)} `;
-  const words = hang(lead, `${test.id}: ${test.counterexample.property ?? verdictWords[test.verdict]}`, style.width);
-  const line = style.paint(test.verdict, words[0] ?? lead);
-  // A student's own seeds may not reproduce what the official seeds found.
-  const rerun =
-    report.seeds.kind === 'official' ? rerunCommand(report, test) : gradeCommand(report, `--test ${test.id}`);
-  return [line, ...words.slice(1), `      ${style.ink.dim(rerun)}`];
+/** As many events as fit into `room` lines, or else the end of the diagram for just the two facts. */
+export function fittedRunLines(counterexample: Counterexample, style: Style, room: number): string[] {
+  let lines = runLines(counterexample, style);
+  for (let most = Math.min(eventsMax, counterexample.events.length, room); lines.length > room && most >= 2; most--)
+    lines = runLines(counterexample, style, most);
+  if (lines.length <= room) return lines;
+  return room < roomMin ? [] : [...lines.slice(0, 1), `  ${style.ellipsis}`, ...lines.slice(2 - room)];
 }
+
+/** With fewer lines than this, a part of a diagram explains nothing. */
+const roomMin = 5;
 
 export function labelOf(verdict: Verdict, counterexample: Counterexample): string {
   if (verdict === 'stopped') return 'Stopped';
@@ -207,7 +165,7 @@ export function labelled(label: string, text: string, style: Style, verdict?: Ve
 }
 
 /** Commands and paths are never wrapped, so they can be pasted. */
-const command = (label: string, text: string, style: Style): string[] => [
+export const command = (label: string, text: string, style: Style): string[] => [
   `  ${style.ink.dim(padEnd(label, labelWidth))}  ${style.ink.cyan(text)}`,
 ];
 
@@ -226,13 +184,7 @@ export function runWords(test: FailedTest): string {
     );
   if (test.kind === 'scenario') return `a hand-written schedule, ${events} so far`;
   const seed = counterexample.seed === null ? '' : `seed ${counterexample.seed}, `;
-  const among =
-    runs.failed > 1
-      ? `${isShrunk(counterexample) ? 'one' : 'the shortest'} of ${count(runs.failed)} failures in ` +
-        `${plural(runs.tried, 'run')}`
-      : runs.tried === 1
-        ? 'the only run'
-        : `the only failure in ${plural(runs.tried, 'run')}`;
+  const among = runs.tried === 1 ? 'the only run' : `${count(runs.failed)} of ${count(runs.tried)} runs failed`;
   return `${seed}${events}; ${among}`;
 }
 
@@ -259,19 +211,9 @@ export function factLines(counterexample: Counterexample, style: Style): string[
 }
 
 export function rerunCommand(report: GradeReport, test: FailedTest): string {
-  const seeded = (test.kind === 'storm' || test.kind === 'statistical-test') && test.counterexample.seed !== null;
-  return gradeCommand(report, `--test ${test.id}${seeded ? ` --seed ${test.counterexample.seed}` : ''}`);
+  const { seed, property } = test.counterexample;
+  const seeded = (test.kind === 'storm' || test.kind === 'statistical-test') && seed !== null;
+  // The same run may have a more important failure.
+  const shown = property === null || property === report.failures[0]?.id ? '' : ` --show ${property}`;
+  return gradeCommand(report, `--test ${test.id}${seeded ? ` --seed ${seed}` : ''}${shown}`);
 }
-
-/** A run continues after a violation, and may then reach a Todo or throw. The report shows the violation. */
-export const asShown = <T extends TestResult>(test: T): T =>
-  test.counterexample?.property && (test.verdict === 'todo' || test.verdict === 'threw')
-    ? { ...test, verdict: 'violated' }
-    : test;
-
-/** Whether the counterexample is saved for `replay`. A Todo needs no replay, because the next step is known. */
-export const isSaved = (test: TestResult): boolean =>
-  asShown(test).verdict !== 'todo' && Boolean(test.counterexample?.transcript);
-
-export const isFailed = (test: TestResult): test is FailedTest =>
-  test.counterexample !== null && test.verdict !== 'passed';

@@ -48,13 +48,16 @@ export const chargeSentence = ({ id, of }: PropertyResult, part: PartResult): st
   `${id} is a rule of an earlier part, but the tests of part ${part.id} found the violation, so part ${part.id} ` +
   `loses up to ${plural(of, 'point')} for it.`;
 
+/** A safety violation in an earlier part caps this one, and a rule that is violated there is paid for there. */
+const leftOutSentence = ({ id, buildsOn }: PartResult): string =>
+  `This leaves out the tests of ${partWords(buildsOn)}. A failure there can change the points of part ${id}.`;
+
 /** The sentences that go with the score. A cap on a part without points goes unmentioned. */
 export function scoreSentences({ parts, asked }: Pick<GradeReport, 'parts' | 'asked'>): string[] {
   if (asked.test !== null) return [];
   const [only] = asked.part === null ? [] : parts;
-  const isOpen = only !== undefined && only.cap === null && only.buildsOn.length > 0 && only.points > 0;
   return [
     ...capSentences(parts.filter((part) => uncappedPoints(part) > 0)),
-    ...(isOpen ? [`This assumes that there is no safety violation in ${partWords(only.buildsOn)}.`] : []),
+    ...(only === undefined || only.buildsOn.length === 0 ? [] : [leftOutSentence(only)]),
   ];
 }

@@ -1,19 +1,18 @@
 /** The report on an untouched skeleton. Nothing is wrong yet, so it says only what to do first, and where. */
 
 import { widthOf } from '#engine';
-import type { GradeReport, TestResult } from '#grading';
-import { handoutPath, hintCommand, shortLab, sourceFolder } from './commands.ts';
+import type { Failure, GradeReport } from '#grading';
+import { handoutPath, hintCommand, shortLab } from './commands.ts';
 import { ends, hang, padEnd } from './layout.ts';
 import type { Style } from './style.ts';
-import { heading } from './summary.ts';
-import { todoText } from './unstarted.ts';
+import { heading, partName } from './summary.ts';
+import { todoPlace, todoText } from './unstarted.ts';
 
 export function firstSteps(report: GradeReport, style: Style): string[] {
   const { ink } = style;
-  const lines = [...heading(report, style), ''];
+  const lines = [heading(report, style), ''];
   for (const part of report.parts.filter((part) => part.properties.length > 0)) {
-    const star = part.bonus ? (style.unicode ? ' ★' : ' (bonus)') : '';
-    const line = ends(`  Part ${part.id}${star}  ${part.title}`, `0 of ${part.of}`, style.width, style.ellipsis);
+    const line = ends(`  ${partName(part, style)}`, `0 of ${part.of}`, style.width, style.ellipsis);
     lines.push(`${ink.cyan(style.mark('todo'))}${line.slice(1)}`);
   }
   lines.push(
@@ -26,7 +25,7 @@ export function firstSteps(report: GradeReport, style: Style): string[] {
 }
 
 function steps(report: GradeReport, style: Style): string[] {
-  const first = report.tests.find((test) => test.verdict === 'todo' && !test.counterexample?.property);
+  const first = report.failures.find(({ verdict }) => verdict === 'todo');
   if (first === undefined) return [];
   const run = `npx lockstep grade ${shortLab(report.lab.id)} --part ${first.part}`;
   const watch = `npx lockstep watch ${shortLab(report.lab.id)}`;
@@ -43,15 +42,11 @@ function steps(report: GradeReport, style: Style): string[] {
 const step = (number: string, verb: string, text: string, style: Style): string =>
   `  ${number} ${padEnd(verb, 6)}  ${style.ink.cyan(text)}`;
 
-function write(report: GradeReport, first: TestResult, style: Style): string[] {
-  const where = first.counterexample?.where;
-  const place = where
-    ? `${sourceFolder(report.lab.id, report.program)}/${where.file}:${where.line}`
-    : `labs/${report.lab.id}/`;
+function write(report: GradeReport, first: Failure, style: Style): string[] {
   const lead = ' '.repeat(13);
-  const what = todoText(first.counterexample?.because ?? first.title);
+  const what = todoText(first.because);
   return [
-    step('2.', 'Write', place, style),
+    step('2.', 'Write', todoPlace(report, first), style),
     ...hang(lead, what, style.width).map(
       (line) => line.slice(0, widthOf(lead)) + style.ink.dim(line.slice(lead.length)),
     ),

@@ -2,14 +2,23 @@
  * Self-contained HTML pages: one for each counterexample, with all of its events (a terminal shows only an excerpt),
  * and a report that links to them.
  */
-import type { Counterexample, GradeReport, PartResult, PropertyResult, Verdict } from '#grading';
+import type { Counterexample, Failure, GradeReport, PartResult, PropertyResult, Verdict } from '#grading';
 import { escaped, pageOf, runPage } from '../viewer/index.ts';
-import { shortLab, sourceFolder } from './commands.ts';
-import { drawingLines, type FailedTest, labelOf, rerunCommand, ruleWords, runWords } from './counterexample.ts';
+import { shortLab } from './commands.ts';
+import {
+  drawingLines,
+  type FailedTest,
+  failedTestOf,
+  labelOf,
+  rerunCommand,
+  ruleWords,
+  runWords,
+} from './counterexample.ts';
 import { cappedPoints, capWords, chargeSentence, isListed, scoreSentences } from './deductions.ts';
-import { renderProblems } from './problems.ts';
 import { plainPage, plural, shown, standingOf, styleOf, verdictWords } from './style.ts';
-import { failuresOf, scoreWords, verdictOf } from './text.ts';
+import { requestSentences, scoreWords, verdictOf } from './text.ts';
+import { type TopicOptions, topicLines, topicsOf } from './topics.ts';
+import { isUnstarted } from './unstarted.ts';
 
 /** The context of a counterexample, taken from a report or from the header of a transcript. */
 export interface RunContext {
@@ -68,31 +77,53 @@ export const renderRunPage = (report: GradeReport, test: FailedTest): Promise<st
     again: rerunCommand(report, test),
   });
 
-const hasRun = ({ verdict, counterexample }: FailedTest): boolean =>
-  verdict !== 'todo' && counterexample.events.length > 0;
+/** The file name of a failure's page. An id may contain a colon, which Windows does not allow. */
+export const pageName = ({ id }: Pick<Failure, 'id'>): string => `${id.replace(/[^\w.-]/g, '-')}.run.html`;
+
+export const isPageName = (name: string): boolean => name.endsWith('.run.html');
 
 /**
  * Returns the report's page, and the page of each counterexample keyed by its relative path. `folder` names the folder
  * for those pages, and `lead` is HTML to put below the title.
  */
-export async function renderHtml(given: GradeReport, folder: string, lead = '') {
+export async function renderHtml(given: GradeReport, folder: string, lead = '', notes: Notes = {}) {
   const report = shown(given, true);
   const runs = new Map<string, string>();
-  for (const test of report.parts.flatMap((part) => failuresOf(report, part)).filter(hasRun))
-    runs.set(`${folder}/${test.id}.html`, await renderRunPage(report, test));
+  const links = new Map<string, string>();
+  for (const failure of report.failures) {
+    const test = failedTestOf(report, failure);
+    if (!test?.counterexample.events.length) continue;
+    runs.set(`${folder}/${pageName(failure)}`, await renderRunPage(report, test));
+    const words = `Step through ${plural(test.counterexample.events.length, 'event')}`;
+    links.set(failure.id, ` <a href="${encodeURIComponent(folder)}/${pageName(failure)}">${words}</a>`);
+  }
   const title = `Lab ${shortLab(report.lab.id)} · ${report.lab.title} · ${report.program}`;
   const decides = report.asked.test === null ? '' : ` for test ${report.asked.test}`;
-  const quick = report.seeds.kind === 'quick' ? ' This is a quick run. Your points come from a full run (--full).' : '';
-  const problems =
-    report.problems.length === 0 ? '' : renderProblems(report.problems, sourceFolder(report.lab.id, report.program));
-  const parts = report.parts.map((part) => partOf(report, part, encodeURIComponent(folder)));
-  const explanation = scoreSentences(report)
-    .map((sentence) => ` ${escaped(sentence)}`)
-    .join('');
+  const explanation = [...scoreSentences(report), ...requestSentences(report)].map((it) => ` ${escaped(it)}`).join('');
   const body =
-    `<h1>${escaped(title)}</h1>${lead}<p><b>${scoreWords(report)}${decides}.</b>${explanation}${quick}</p>` +
-    `${preOf(problems)}${parts.join('')}`;
+    `<h1>${escaped(title)}</h1>${lead}<p><b>${scoreWords(report)}${decides}.</b>${explanation}</p>` +
+    `${topicsHtml(given, links, notes)}<h2>Points</h2>${report.parts.map((part) => partOf(report, part)).join('')}`;
   return { page: await pageOf(title, `<main>${body}</main>`), runs };
+}
+
+type Notes = Pick<TopicOptions, 'engineNotes' | 'typeErrors'>;
+
+/** The number of lines for the first topic: about one window. */
+const ROOM = 50;
+
+/** The first topic as in a terminal, and one line for each other failure. `links`: HTML, by the failure's id. */
+function topicsHtml(report: GradeReport, links: ReadonlyMap<string, string>, notes: Notes): string {
+  const [first, ...others] = topicsOf(report);
+  if (first === undefined) return '';
+  const lines = topicLines(report, first, { ...plainPage, ...notes, width: 100, room: ROOM });
+  const items = others.flatMap((topic) => {
+    if (topic.kind !== 'failure') return [];
+    const { id, because } = shown(topic.failure, true);
+    return `<li><b>${escaped(id)}</b>: ${escaped(because)}${links.get(id) ?? ''}</li>\n`;
+  });
+  const link = links.has(first.id) ? `<p>${links.get(first.id)}</p>` : '';
+  const also = items.length === 0 ? '' : `<h2>Also failing</h2><ul>${items.join('')}</ul>`;
+  return `<h2>Start here</h2>${link}${preOf(lines.join('\n'))}${also}`;
 }
 
 function ruleRow(it: PropertyResult, points: string, more = ''): string {
@@ -103,7 +134,7 @@ function ruleRow(it: PropertyResult, points: string, more = ''): string {
   );
 }
 
-function partOf(report: GradeReport, part: PartResult, folder: string): string {
+function partOf(report: GradeReport, part: PartResult): string {
   const rules = [
     ...part.properties.filter(isListed).map((it) => ruleRow(it, `${it.points}&nbsp;of&nbsp;${it.of}`)),
     ...part.charges.map((it) => ruleRow(it, `−${it.of}`, ` ${chargeSentence(it, part)}`)),
@@ -113,13 +144,8 @@ function partOf(report: GradeReport, part: PartResult, folder: string): string {
       `<tr><th scope="row">the whole part</th><td></td><td>${capWords(part.cap)}</td>` +
         `<td class="missing">capped</td><td>−${cappedPoints(part)}</td></tr>\n`,
     );
-  const failures = failuresOf(report, part).map((test) => {
-    const run =
-      `<a href="${folder}/${test.id}.html">${test.id}: ` +
-      `step through ${plural(test.counterexample.events.length, 'event')}</a>`;
-    return `<li>${hasRun(test) ? run : `<b>${test.id}</b>`}<br>${escaped(test.counterexample.because)}</li>\n`;
-  });
   const heads = ['rule', 'class', 'what it says', 'verdict', 'points'].map((head) => `<th scope="col">${head}</th>`);
-  return `<h2>Part ${part.id}${part.bonus ? ' ★' : ''} · ${escaped(part.title)} · ${part.points} of ${part.of}</h2>
-<table><tr>${heads.join('')}</tr>${rules.join('')}</table>${failures.length === 0 ? '' : `<ul>${failures.join('')}</ul>`}`;
+  const name = `Part ${part.id}${part.bonus ? ' ★' : ''} · ${escaped(part.title)} · ${part.points} of ${part.of}`;
+  if (isUnstarted(report, part)) return `<p>${name} · not started</p>\n`;
+  return `<details><summary>${name}</summary><table><tr>${heads.join('')}</tr>${rules.join('')}</table></details>\n`;
 }

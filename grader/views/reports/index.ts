@@ -7,30 +7,32 @@
  *
  * 1. `judgeRun` (`grading/judge/runs/judge-run.ts`) simulates a run to its end, and checks each rule until it is
  *    violated.
- * 2. `Tally.add` (`grading/judge/runs/tally.ts`) keeps the few failing runs of a test that are worth showing.
- * 3. `shortest` (`grading/judge/runs/shrink-counterexample.ts`) shrinks them and picks one.
- * 4. `describeCounterexample` (`grading/judge/runs/counterexample.ts`) replays it and records its events as a
- *    `Counterexample` (`grading/judge/report.ts`).
- * 5. `renderText` (`text.ts`) picks the most important failure of each part.
- * 6. `counterexampleSection` (`counterexample.ts`) formats the rule, violation, diagram, likely cause and commands.
+ * 2. `Tally.add` (`grading/judge/runs/tally.ts`) keeps the seeds of the clearest runs for each failure of a test.
+ * 3. `byImportance` (`grading/judge/lab/importance.ts`) merges the failures of all tests, and orders them.
+ * 4. `failuresOf` (`grading/judge/lab/failures.ts`) picks those that are shown, and `show`
+ *    (`grading/judge/runs/shrink-counterexample.ts`) shrinks their runs.
+ * 5. `describeRun` (`grading/judge/runs/counterexample.ts`) replays a run and records its events as a `Counterexample`
+ *    (`grading/judge/report.ts`).
+ * 6. `topicLines` (`topics.ts`) formats the rule, violation, likely cause and diagram, to fit the lines available.
  * 7. `excerpt` (`views/diagram/excerpt.ts`) picks the events that are relevant to the violation.
  * 8. `diagram` (`views/diagram/diagram.ts`) draws them, with text from `rowsOf` (`views/diagram/rows.ts`) and lines
  *    from `drawRow` (`views/diagram/canvas.ts`).
- * 9. `showReport` (`tools/cli/commands/grade.ts`) prints the text; `watch` and `replay` print their own. `html.ts`
- *    passes the whole run to `views/viewer/`.
+ * 9. `renderText` (`text.ts`) adds the score and the other failures; `watch` and `replay` print their own text.
+ *    `html.ts` passes the whole run to `views/viewer/`.
  *
- * A model check enters at step 4, with the path that its search found. An endless run skips steps 2 to 4:
+ * A model check enters at step 3, with the paths that its search found. An endless run is not shrunk:
  * `describeEndless` (`grading/judge/runs/endless.ts`) keeps its last events.
  */
-export { gradeCommand, handoutPath, quoted, shortLab, sourceFolder, transcriptPath } from './commands.ts';
-export { drawingLines, type FailedTest, isFailed, isSaved } from './counterexample.ts';
+export { gradeCommand, handoutPath, hintCommand, quoted, shortLab, sourceFolder, transcriptPath } from './commands.ts';
+export { drawingLines, type FailedTest, failedTestOf } from './counterexample.ts';
 export { capSentences, chargeSentence, isListed, scoreSentences } from './deductions.ts';
 export { distributions } from './distributions.ts';
-export { renderCounterexamplePage, renderHtml, renderRunPage } from './html.ts';
+export { isPageName, pageName, renderCounterexamplePage, renderHtml, renderRunPage } from './html.ts';
 export { renderJson } from './json.ts';
 export { renderJunit } from './junit.ts';
 export { clip, ends, hang, padEnd, padStart } from './layout.ts';
 export { isLabDone, type Milestone, milestoneLines } from './milestone.ts';
+export { standingIn, worstStanding } from './overview.ts';
 export { renderProblems } from './problems.ts';
 export { progressWords } from './progress.ts';
 export {
@@ -45,6 +47,13 @@ export {
   type TextOptions,
   verdictWords,
 } from './style.ts';
-export { pointsNotJudged, type ReportTextOptions, renderCounterexample, renderText, scoreWords } from './text.ts';
+export {
+  pointsNotJudged,
+  type ReportTextOptions,
+  renderCounterexample,
+  renderFailure,
+  renderText,
+  scoreWords,
+} from './text.ts';
 export { type Topic, topicLines, topicsOf } from './topics.ts';
-export { isUntouched } from './unstarted.ts';
+export { mayHaveTypeErrors } from './type-errors.ts';

@@ -6,7 +6,7 @@ import type { Problem } from '#grading';
 import { hang } from './layout.ts';
 import { plainPage, plural, type Style, shown, styleOf, type TextOptions } from './style.ts';
 
-const shownMax = 10;
+const shownMax = 5;
 
 /** `folder` is the prefix for file names ("labs/01-lamport-clock"), or '' if none is needed. */
 export const renderProblems = (problems: readonly Problem[], folder = '', options: TextOptions = plainPage): string =>

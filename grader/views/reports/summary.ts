@@ -1,14 +1,13 @@
-/** The score: one line for every part, rule and test. */
+/** The long form of the score: one line for every part, rule and test. */
 
 import { widthOf } from '#engine';
 import type { GradeReport, PartResult, PropertyResult, TestResult, Verdict } from '#grading';
-import { gradeCommand, handoutPath, sourceFolder } from './commands.ts';
 import { cappedPoints, capWords, chargeSentence, isListed } from './deductions.ts';
 import { distributions } from './distributions.ts';
 import { clip, ends, hang, padEnd, padStart } from './layout.ts';
 import { metricWords } from './metrics.ts';
 import { count, plural, type Standing, type Style, standingOf, verdictWords } from './style.ts';
-import { isUnstarted, testsOfPart, todoText } from './unstarted.ts';
+import { isUnstarted, testsOfPart, todoPlace, todosOf, todoText } from './unstarted.ts';
 
 /** Columns shared by all lines of a report, so that marks and names line up. */
 interface Columns {
@@ -20,7 +19,7 @@ interface Columns {
 }
 
 export function summary(report: GradeReport, style: Style): string[] {
-  const lines = [...heading(report, style)];
+  const lines: string[] = [];
   const columns = columnsOf(report);
   for (const part of report.parts) {
     const tests = testsOfPart(report, part);
@@ -30,44 +29,14 @@ export function summary(report: GradeReport, style: Style): string[] {
   return lines;
 }
 
-/** One part, as in the summary. */
-export const partSummary = (report: GradeReport, part: PartResult, style: Style): string[] =>
-  partBlock(report, part, testsOfPart(report, part), columnsOf(report), style);
-
-export function heading(report: GradeReport, style: Style): string[] {
-  const { ink } = style;
-  const number = /^\d+/.exec(report.lab.id)?.[0] ?? '';
-  const title = `Lab ${number} ${style.dot} ${report.lab.title}`;
-  const line = ends(title, programWords(report, style), style.width, style.ellipsis);
-  const asked = askedWords(report);
-  return [ink.bold(line), ...(asked === undefined ? [] : hang('', asked, style.width).map(ink.dim))];
+export function heading({ lab, program }: GradeReport, style: Style): string {
+  const title = `Lab ${/^\d+/.exec(lab.id)?.[0] ?? ''} ${style.dot} ${lab.title}`;
+  const whose = clip(program, Math.floor(style.width / 2), style.ellipsis);
+  return style.ink.bold(ends(title, whose, style.width, style.ellipsis));
 }
 
-function programWords(report: GradeReport, style: Style): string {
-  return clip(report.program, Math.floor(style.width / 2), style.ellipsis);
-}
-
-function askedWords(report: GradeReport): string | undefined {
-  const { asked, seeds } = report;
-  const words = [
-    ...(asked.part === null ? [] : [`part ${asked.part}`]),
-    ...(asked.test === null ? [] : [`test ${asked.test}`]),
-    ...(seeds.only === null ? [] : [`seed ${seeds.only}`]),
-  ];
-  const perStorm = seeds.perStorm === null ? [] : [`${plural(seeds.perStorm, 'seed')} per storm`];
-  const { perModelCheck, perStatisticalTest } = seeds;
-  const states = perModelCheck === null ? [] : [`up to ${plural(perModelCheck, 'state')} per model check`];
-  const runs = perStatisticalTest === null ? [] : [`up to ${plural(perStatisticalTest, 'run')} per statistical test`];
-  const decides = asked.test === null ? '' : ' Only the points that depend on this test are counted.';
-  const all = [...(words.length === 0 ? [] : [`Only ${words.join(', ')}`]), ...perStorm, ...states, ...runs];
-  const only = all.length === 0 ? undefined : `${all.join(', ')}, as requested.${decides}`;
-  const kinds = {
-    quick: asked.test === null ? ['Quick run: a few seeds per storm, and only the start of the longest tests.'] : [],
-    local: [],
-    official: ['Official run: seeds derived from the course key.'],
-  };
-  return [...kinds[seeds.kind], ...(only === undefined ? [] : [only])].join(' ') || undefined;
-}
+export const partName = ({ id, bonus, title }: PartResult, { unicode }: Style): string =>
+  `Part ${id}${bonus ? (unicode ? ' ★' : ' (bonus)') : ''}  ${title}`;
 
 function columnsOf(report: GradeReport): Columns {
   const properties = report.parts.flatMap((part) => [...part.properties, ...part.charges]).filter(isListed);
@@ -89,10 +58,9 @@ function partBlock(
   style: Style,
 ): string[] {
   const { ink } = style;
-  const star = part.bonus ? (style.unicode ? ' ★' : ' (bonus)') : '';
   const points = `${part.points} of ${part.of}`;
-  const lines = [ink.bold(ends(`Part ${part.id}${star}  ${part.title}`, points, style.width, style.ellipsis))];
-  if (isUnstarted(report, part)) return [...lines, ...todoLines(report, part, tests, style)];
+  const lines = [ink.bold(ends(partName(part, style), points, style.width, style.ellipsis))];
+  if (isUnstarted(report, part)) return [...lines, ...todoLines(report, part, style)];
   if (tests.length > 0 && tests.every((test) => test.verdict === 'rejected'))
     return [...lines, ...rejectedLines(tests, style)];
   for (const rule of part.properties.filter(isListed))
@@ -108,29 +76,18 @@ function partBlock(
   }
   if (tests.length > 0) lines.push(`  ${ink.dim('Tests')}`);
   tests.forEach((test, i) => {
-    const isRepeat = tests
-      .slice(0, i)
-      .some((before) => before.counterexample === null && before.because === test.because);
+    const isRepeat = tests.slice(0, i).some((before) => before.because === test.because);
     lines.push(...testLines(report, test, isRepeat, columns, style));
   });
   return [...lines, ...distributions(tests, style)];
 }
 
 /** A part that has not been started is shown as the next step, not as a list of everything that is missing. */
-function todoLines(report: GradeReport, part: PartResult, tests: readonly TestResult[], style: Style): string[] {
+function todoLines(report: GradeReport, part: PartResult, style: Style): string[] {
   const lead = `  ${style.mark('todo')} ${verdictWords.todo}  `;
-  const counterexample = tests.find(
-    (test) => test.verdict === 'todo' && test.counterexample?.property === null,
-  )?.counterexample;
-  const what = counterexample ? todoText(counterexample.because) : part.title;
-  const where = counterexample?.where
-    ? `${sourceFolder(report.lab.id, report.program)}/${counterexample.where.file}:${counterexample.where.line}`
-    : handoutPath(report.lab.id);
-  const lines = paintLead(hang(lead, `${what} (${where})`, style.width), lead, 'todo', style);
-  const others = tests.filter((test) => test.verdict !== 'todo' && test.why !== 'quick').length;
-  if (others === 0) return lines;
-  const more = `${plural(others, 'other test')} may depend on it: ${gradeCommand(report, `--part ${part.id}`)}`;
-  return [...lines, ...hang(' '.repeat(lead.length), more, style.width).map(style.ink.dim)];
+  const [todo] = todosOf(report, part);
+  const what = todo === undefined ? 'This part is optional.' : `${todoText(todo.because)} (${todoPlace(report, todo)})`;
+  return paintLead(hang(lead, what, style.width), lead, 'todo', style);
 }
 
 /** Explains why no test of the part can run, giving each reason once. */
@@ -168,15 +125,9 @@ function propertyLines(
   return lines;
 }
 
-/** A reason is given once: with the failure, or on the line of the test that gave it. */
-function isGivenBelow(property: PropertyResult, tests: readonly TestResult[]): boolean {
-  const judging = tests.filter((test) => property.tests.includes(test.id));
-  return judging.some((test) =>
-    test.counterexample === null
-      ? test.because === property.because
-      : (test.counterexample.property ?? property.id) === property.id,
-  );
-}
+/** A reason is given once, on the line of the test that gave it. */
+const isGivenBelow = (property: PropertyResult, tests: readonly TestResult[]): boolean =>
+  tests.some((test) => property.tests.includes(test.id) && test.because === property.because);
 
 /** `isRepeat`: an earlier test gave the same reason. */
 function testLines(report: GradeReport, test: TestResult, isRepeat: boolean, columns: Columns, style: Style): string[] {
@@ -192,15 +143,11 @@ function testLines(report: GradeReport, test: TestResult, isRepeat: boolean, col
   const lines = [`  ${verdictColumn(standingOf(test), columns, style)}  ${padEnd(text, room)}  ${ink.dim(runs)}`];
   if (below) lines.push(...hang('      ', test.title, style.width).map(ink.dim));
   if (test.explored !== null) lines.push(...hang('      ', exploredWords(test.explored), style.width).map(ink.dim));
-  // A failure shows its metrics in its own section, and metrics with percentiles go in a table.
-  if (test.measured !== null && test.counterexample === null)
-    for (const metric of test.measured.filter(({ row }) => row === undefined))
-      lines.push(...hang('      ', metricWords(metric), style.width));
-  if (test.because !== null && test.counterexample === null && !isRepeat) {
+  // Metrics with percentiles go in a table.
+  for (const metric of test.measured?.filter(({ row }) => row === undefined) ?? [])
+    lines.push(...hang('      ', metricWords(metric), style.width));
+  if (test.because !== null && !isRepeat)
     lines.push(...hang('      ', test.because, style.width).map((line) => style.paint(standingOf(test), line)));
-    if (standingOf(test) === 'not-established' && report.asked.test === null)
-      lines.push(`      ${ink.dim(gradeCommand(report, `--test ${test.id}`))}`);
-  }
   return lines;
 }
 
@@ -223,7 +170,7 @@ function runWords({ seeds }: GradeReport, test: TestResult): string {
   return test.visibility === 'hidden' ? `${words}, hidden` : words;
 }
 
-function exploredWords(explored: NonNullable<TestResult['explored']>): string {
+export function exploredWords(explored: NonNullable<TestResult['explored']>): string {
   const { exhausted, states, transitions, depth, crashes } = explored;
   const faults = crashes === 0 ? '' : `, with up to ${plural(crashes, 'crash', 'crashes')}`;
   const seen = `${plural(states, 'state')} and ${plural(transitions, 'step')}, up to ${plural(depth, 'step')} deep${faults}`;

@@ -1,64 +1,133 @@
-/** Formats a report for the terminal: the score, then the failures worth reading now, then what to do next. */
+/**
+ * Formats a report for the terminal: the score, the one thing to fix now, a line for each other failure, and the points
+ * of each part.
+ */
 
-import type { Counterexample, GradeReport, PartResult, TestResult, Verdict } from '#grading';
-import { gradeCommand, handoutPath, hintCommand, sourceFolder } from './commands.ts';
-import {
-  asShown,
-  counterexampleLines,
-  counterexampleSection,
-  type FailedTest,
-  failureLine,
-  isFailed,
-  nextStep,
-  nodeErrorOf,
-  type ReportContext,
-} from './counterexample.ts';
+import { widthOf } from '#engine';
+import type { Counterexample, Failure, GradeReport, Verdict } from '#grading';
+import { gradeCommand, hintCommand, showCommand, transcriptPath } from './commands.ts';
+import { command, counterexampleLines, failedTestOf, header, nodeErrorOf, rerunCommand } from './counterexample.ts';
 import { scoreSentences } from './deductions.ts';
 import { firstSteps } from './first-steps.ts';
-import { byImportance } from './importance.ts';
-import { hang } from './layout.ts';
-import { problemSection } from './problems.ts';
-import { plainPage, plural, type Style, shown, standingOf, styleOf, type TextOptions } from './style.ts';
-import { summary } from './summary.ts';
-import { isUnstarted, isUntouched, testsOfPart } from './unstarted.ts';
+import { clip, hang, padEnd } from './layout.ts';
+import { overview } from './overview.ts';
+import {
+  plainPage,
+  plural,
+  type Standing,
+  type Style,
+  shown,
+  standingOf,
+  styleOf,
+  type TextOptions,
+  verdictWords,
+} from './style.ts';
+import { heading, summary } from './summary.ts';
+import { openRules, type Topic, type TopicOptions, topicLines, topicsOf } from './topics.ts';
+import { isUntouched } from './unstarted.ts';
 
-export interface ReportTextOptions extends TextOptions {
+export interface ReportTextOptions extends TextOptions, Pick<TopicOptions, 'engineNotes' | 'typeErrors'> {
   /** Whether the counterexamples were saved. Default: true. */
   readonly saved?: boolean;
   /** Where they were saved. Default: .lockstep/. */
   readonly runsFolder?: string;
-  /** The Node.js messages for exceptions, by test. They are displayed, but are never part of a report. */
-  readonly engineNotes?: readonly { readonly test: string; readonly text: string }[];
+  /** The id of the failure to show. Default: the most important one. */
+  readonly show?: string | undefined;
+  /** How many lines the caller adds, which the report then leaves free. */
+  readonly linesAdded?: number;
+  /** Lists every rule and every test, however long that gets. */
+  readonly verbose?: boolean | undefined;
 }
+
+/** The length of a report that is not verbose. */
+const LINES_MAX = 80;
+/** Failures beyond this number are only counted. */
+const OTHERS_MAX = 14;
 
 export function renderText(given: GradeReport, options: ReportTextOptions): string {
   const style = styleOf(options);
   const report = shown(given, options.unicode);
   if (isUntouched(report)) return finish(firstSteps(report, style));
-  return finish([
-    ...summary(report, style),
-    ...problemsOf(report, options),
-    ...counterexampleSections(report, contextOf(options)),
+  const topics = topicsOf(given);
+  const named = topics.find(({ kind, id }) => kind === 'failure' && id === options.show);
+  const topic = named ?? topics[0];
+  const unknown = `${shown(options.show, options.unicode)} is not among the failures of this run.`;
+  const top = [
+    heading(report, style),
+    ...scoreLines(report, style),
+    ...(options.show === undefined || named ? [] : hang('', unknown, style.width)),
+  ];
+  const bottom = [
+    ...(topic?.kind === 'failure' ? replayLines(report, topic, options, style) : []),
+    ...otherLines(report, topic, options.verbose ? Number.POSITIVE_INFINITY : OTHERS_MAX, style),
+    ...(options.verbose ? summary(report, style) : overview(report, topic === undefined, style)),
     '',
-    ...closing(report, style),
-  ]);
+    ...closing(report, topic, style),
+  ];
+  const room = options.verbose
+    ? Number.POSITIVE_INFINITY
+    : LINES_MAX - (options.linesAdded ?? 0) - top.length - bottom.length - 1;
+  return finish([...top, ...(topic ? ['', ...topicLines(given, topic, { ...options, room })] : []), ...bottom]);
 }
 
-function problemsOf(report: GradeReport, options: TextOptions): string[] {
-  if (report.problems.length === 0) return [];
-  const whole = report.tests.every((test) => test.verdict === 'rejected');
-  const title = whole ? 'The program cannot run yet' : 'Part of the program cannot run yet';
-  return ['', ...problemSection(report.problems, title, sourceFolder(report.lab.id, report.program), options)];
+function scoreLines(report: GradeReport, style: Style): string[] {
+  const waiting = pointsNotJudged(report);
+  const text =
+    `${scoreWords(report)}${report.asked.test === null ? '' : ' for this test'}.` +
+    (waiting === 0 ? '' : ` Not judged yet: ${plural(waiting, 'point')}.`);
+  const isComplete = report.points === report.of && report.failures.length === 0;
+  return hang('', text, style.width).map((line) => style.ink.bold(isComplete ? style.ink.green(line) : line));
 }
 
-function contextOf(options: ReportTextOptions): ReportContext {
-  const notes = shown(options.engineNotes ?? [], options.unicode);
-  return {
-    style: styleOf(options),
-    saved: options.saved ?? true,
-    runsFolder: options.runsFolder,
-    engineNotes: new Map(notes.map((note) => [note.test, note.text])),
-  };
+type FailureTopic = Extract<Topic, { kind: 'failure' }>;
+
+function replayLines(report: GradeReport, { failure }: FailureTopic, options: ReportTextOptions, style: Style) {
+  const test = failedTestOf(report, shown(failure, options.unicode));
+  if (test === undefined) return [];
+  const { transcript } = test.counterexample;
+  const path = transcript && (options.saved ?? true) ? transcriptPath(transcript.name, options.runsFolder) : undefined;
+  return [
+    ...(path === undefined ? [] : command('Replay', `npx lockstep replay ${path}`, style)),
+    ...command('Rerun', rerunCommand(report, test), style),
+  ];
+}
+
+/** One line for each other failure, each rule that is not established for a reason of its own, and each remark. */
+function otherLines(report: GradeReport, first: Topic | undefined, most: number, style: Style): string[] {
+  const topics = topicsOf(report).filter(({ id }) => id !== first?.id);
+  const rules = report.parts.flatMap(({ properties, charges }) => [...properties, ...charges]);
+  const failures = topics.flatMap((topic) => (topic.kind === 'failure' ? topic.failure : []));
+  const kindOf = (id: string, verdict: Verdict) =>
+    verdict === 'violated' ? (rules.find((it) => it.id === id)?.class ?? '') : verdict === 'threw' ? 'exception' : '';
+  const rows: { id: string; verdict: Standing; kind: string; because: string | null }[] = [
+    ...failures.map((it) => ({ ...it, kind: kindOf(it.id, it.verdict) })),
+    ...[
+      ...topics.flatMap((topic) => (topic.kind === 'open' ? openRules(topic.part) : [])),
+      ...rules.filter(({ id, verdict }) => verdict === 'remark' && rules.find((it) => it.id === id)?.of === 0),
+    ].map((it) => ({ ...it, kind: verdictWords[it.verdict] })),
+  ].filter(({ id }, place, all) => all.findIndex((it) => it.id === id) === place);
+  if (rows.length === 0) return [];
+  const listed = rows.slice(0, most);
+  const [ids, kinds] = [listed.map(({ id }) => widthOf(id)), listed.map(({ kind }) => kind.length)];
+  const lines = listed.flatMap(({ id, verdict, kind, because }) => {
+    const name = `  ${style.mark(verdict)} ${padEnd(id, Math.max(...ids))}`;
+    const lead = `${name}  ${padEnd(kind, Math.max(...kinds))}  `;
+    // No command shows more of a remark, so spell it out if there is room.
+    if (verdict === 'remark' && first === undefined)
+      return [style.paint(verdict, name) + lead.slice(name.length), ...hang('    ', because ?? '', style.width)];
+    const text = clip(lead + (because ?? ''), style.width, style.ellipsis);
+    return style.paint(verdict, name) + style.ink.dim(text.slice(name.length));
+  });
+  const more = rows.length - listed.length;
+  // Official seeds cannot be repeated.
+  const next = report.seeds.kind === 'official' ? undefined : failures[0];
+  return [
+    '',
+    header(failures.length > 0 ? 'Also failing' : first === undefined ? 'Remarks, which cost nothing' : 'Also', style),
+    ...lines,
+    ...(more === 0 ? [] : [`  ${style.ellipsis} and ${more} more, which --verbose lists`]),
+    ...(next === undefined ? [] : command('To see one', showCommand(report, next.id), style)),
+  ];
 }
 
 /** Formats one counterexample without a report around it, for the editor's test runner and for `replay`. */
@@ -75,6 +144,18 @@ export function renderCounterexample(
   );
 }
 
+/** Its counterexample, or else just its sentence and its place. */
+export function renderFailure(
+  failure: Failure,
+  options: Parameters<typeof renderCounterexample>[1] = plainPage,
+): string {
+  if (failure.counterexample !== null) return renderCounterexample(failure.counterexample, options);
+  const { because, where } = shown(failure, options.unicode);
+  return finish(
+    hang('  ', `${because}${where === null ? '' : ` (${where.file}:${where.line})`}`, styleOf(options).width),
+  );
+}
+
 export function verdictOf(counterexample: Counterexample): Verdict {
   if (counterexample.property !== null) return 'violated';
   const nodeError = nodeErrorOf(counterexample);
@@ -88,77 +169,52 @@ const finish = (lines: readonly string[]): string =>
     .join('\n')
     .replace(/\n+$/, '')}\n`;
 
-/**
- * Shows the most important failure of each part in full and only lists the others, because nobody reads twelve
- * diagrams.
- */
-function counterexampleSections(report: GradeReport, context: ReportContext): string[] {
-  return report.parts.flatMap((part) => {
-    const failed = failuresOf(report, part);
-    const todo = failed.filter((test) => test.verdict === 'todo');
-    const [first, ...others] = byImportance(failed.filter((test) => test.verdict !== 'todo'));
-    return [
-      ...(todo.length === 0 ? [] : ['', ...nextStep(report, part, todo, context.style)]),
-      ...(first === undefined ? [] : ['', ...counterexampleSection(report, first, context)]),
-      ...(others.length === 0 ? [] : ['', ...alsoFailing(report, part, others, context.style)]),
-    ];
-  });
-}
-
-function alsoFailing(report: GradeReport, part: PartResult, others: readonly FailedTest[], style: Style): string[] {
-  const lead = `Also failing in part ${part.id} (run a command to see the details):`;
+/** What the score leaves out, and the commands to run next. */
+function closing(report: GradeReport, topic: Topic | undefined, style: Style): string[] {
+  const { asked, seeds, lab } = report;
+  const next = (label: string, text: string) => `${label.padEnd(22)} ${style.ink.cyan(text)}`;
+  const isQuick = seeds.kind === 'quick' && asked.test === null;
+  const isDone = topic === undefined || (topic.part?.bonus === true && report.of > 0 && report.points === report.of);
+  const full = gradeCommand(report, asked.part === null ? '--full' : `--part ${asked.part} --full`);
+  const lines = [...scoreSentences(report), ...requestSentences(report)].flatMap((it) => hang('', it, style.width));
+  if (isQuick && isDone) lines.push(next('Before you hand in', full));
+  if (topic?.part === undefined || topic.kind === 'bonus' || seeds.kind === 'official') return lines;
+  const isRule = topic.kind === 'failure' && topic.failure.verdict === 'violated';
   return [
-    ...hang('  ', lead, style.width).map(style.ink.dim),
-    ...others.flatMap((test) => failureLine(report, test, style)),
+    ...lines,
+    ...(asked.part === null
+      ? [next(`Grade only part ${topic.part.id}`, gradeCommand(report, `--part ${topic.part.id}`))]
+      : []),
+    next('Get a hint', hintCommand(lab.id, isRule ? topic.id : topic.part.id)),
   ];
 }
 
-/** Empty for a part that has not been started. */
-export const failuresOf = (report: GradeReport, part: PartResult): FailedTest[] =>
-  isUnstarted(report, part) ? [] : testsOfPart(report, part).filter(isFailed).map(asShown);
-
-function closing(report: GradeReport, style: Style): string[] {
-  const { ink } = style;
-  const decides = report.asked.test === null ? '' : ' for this test';
-  const score = `${scoreWords(report)}${decides}.`;
-  const isQuick = report.seeds.kind === 'quick' && report.asked.test === null;
-  const full = gradeCommand(report, report.asked.part === null ? '--full' : `--part ${report.asked.part} --full`);
-  const beforeHandingIn = [
-    ...hang('', 'Your points come from a full run, which uses all the seeds and may find more.', style.width),
-    `${'Before you hand in'.padEnd(22)} ${ink.cyan(full)}`,
+/** How this report differs from the one that decides the points. */
+export function requestSentences({ asked, seeds, tests }: GradeReport): string[] {
+  const limit = (value: number | null, words: (value: number) => string) => (value === null ? [] : [words(value)]);
+  const limits = [
+    ...limit(seeds.only, (seed) => `seed ${seed}`),
+    ...limit(seeds.perStorm, (n) => `${plural(n, 'seed')} per storm`),
+    ...limit(seeds.perModelCheck, (n) => `up to ${plural(n, 'state')} per model check`),
+    ...limit(seeds.perStatisticalTest, (n) => `up to ${plural(n, 'run')} per statistical test`),
   ];
-  const explanation = scoreSentences(report).flatMap((sentence) => hang('', sentence, style.width));
-  if (report.points === report.of && report.bonus === report.bonusOf && !report.tests.some(showsMistake)) {
-    const runs = report.tests.reduce((sum, test) => sum + test.runs.tried, 0);
-    const tests = report.tests.filter((test) => test.runs.tried > 0).length;
-    const remarks = report.parts.flatMap(({ properties }) => properties).filter((it) => it.verdict === 'remark').length;
-    const found =
-      remarks === 0
-        ? 'no rule was violated'
-        : `${plural(remarks, 'remark')}, which cost${remarks === 1 ? 's' : ''} nothing`;
-    const done = `${score} ${plural(tests, 'test')}, ${plural(runs, 'run')}, and ${found}.`;
-    return [...hang('', done, style.width).map(ink.green), ...explanation, ...(isQuick ? beforeHandingIn : [])];
-  }
-  const waiting = pointsNotJudged(report);
-  const notJudged = waiting === 0 ? '' : ` Not judged yet: ${plural(waiting, 'point')}.`;
-  const lines = hang('', score + notJudged, style.width).map((line) => ink.bold(line));
-  lines.push(...explanation);
-  if (isQuick && waiting > 0) lines.push(`${'Judge them all'.padEnd(22)} ${ink.cyan(full)}`);
-  else if (isQuick && report.of > 0 && report.points === report.of) lines.push(...beforeHandingIn);
-  const part =
-    report.parts.find((part) => part.points < part.of && !part.bonus && part.properties.length > 0) ??
-    report.parts.find((part) => part.points < part.of);
-  if (part !== undefined && report.seeds.kind !== 'official') lines.push(...nextSteps(report, part, style));
-  return lines;
+  const skipped = tests.filter(({ why }) => why === 'skipped').length;
+  const quick = `Quick run: ${skipped === 0 ? 'a few seeds per storm' : `${plural(skipped, 'long test')} skipped`}.`;
+  return [
+    ...(asked.test === null ? [] : [`Only the points that depend on ${asked.test} are counted.`]),
+    ...(limits.length === 0 ? [] : [`Only ${limits.join(', ')}, as requested.`]),
+    ...(seeds.kind === 'official' ? ['This was an official run, with seeds derived from the course key.'] : []),
+    ...(seeds.kind === 'quick' && asked.test === null ? [`${quick} Your points come from a full run (--full).`] : []),
+  ];
 }
 
-const showsMistake = ({ verdict }: TestResult): boolean => verdict === 'violated' || verdict === 'threw';
-
-export const pointsNotJudged = ({ parts }: GradeReport): number =>
-  parts.reduce((sum, { properties, points, of, cap }) => {
-    const waiting = properties.reduce((total, it) => total + (standingOf(it) === 'not-yet' ? it.of : 0), 0);
-    return sum + Math.min(waiting, (cap?.points ?? of) - points);
-  }, 0);
+export const pointsNotJudged = ({ parts, unstarted }: GradeReport): number =>
+  parts
+    .filter(({ id }) => !unstarted.includes(id))
+    .reduce((sum, { properties, points, of, cap }) => {
+      const waiting = properties.reduce((total, it) => total + (standingOf(it) === 'not-yet' ? it.of : 0), 0);
+      return sum + Math.min(waiting, (cap?.points ?? of) - points);
+    }, 0);
 
 /** Omits "0 of 0 points" when only a bonus part was requested. */
 export function scoreWords({
@@ -170,16 +226,4 @@ export function scoreWords({
   const bonusWords = `${bonus} of ${plural(bonusOf, 'bonus point')}`;
   if (of === 0 && bonusOf > 0) return bonusWords;
   return `${points} of ${plural(of, 'point')}${bonusOf === 0 ? '' : `, and ${bonusWords}`}`;
-}
-
-function nextSteps(report: GradeReport, part: PartResult, style: Style): string[] {
-  const { ink } = style;
-  const isStarted = !isUnstarted(report, part);
-  const label = isStarted ? `Rerun part ${part.id}` : `Grade part ${part.id}`;
-  const handout = isStarted ? [] : [`${'Read the handout'.padEnd(22)} ${ink.cyan(handoutPath(report.lab.id))}`];
-  return [
-    ...handout,
-    `${label.padEnd(22)} ${ink.cyan(gradeCommand(report, `--part ${part.id}`))}`,
-    `${'Get a hint'.padEnd(22)} ${ink.cyan(hintCommand(report.lab.id, part.id))}`,
-  ];
 }

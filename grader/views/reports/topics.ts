@@ -1,34 +1,33 @@
 /**
- * Splits a report into topics, which `watch` shows one at a time. A counterexample is fitted to the lines available.
+ * Splits a report into topics: the things to do, most important first. A report shows the first in full, and `watch`
+ * shows one at a time.
  */
 
-import type { GradeReport, PartResult } from '#grading';
-import { handoutPath, sourceFolder } from './commands.ts';
+import type { EngineNote, Failure, GradeReport, PartResult, TypeProblem } from '#grading';
+import { gradeCommand, handoutPath, sourceFolder } from './commands.ts';
 import {
-  asShown,
   causeLines,
   claimLines,
+  command,
   counterexampleHeader,
   drawingLines,
-  eventsMax,
   type FailedTest,
   factLines,
+  failedTestOf,
+  fittedRunLines,
   header,
-  isFailed,
   labelled,
-  nextStep,
   publishedLines,
   readLines,
+  ruleWords,
   runLines,
   runWords,
 } from './counterexample.ts';
-import { byImportance } from './importance.ts';
 import { hang } from './layout.ts';
 import { problemSection } from './problems.ts';
-import { plural, type Style, shown, styleOf, type TextOptions } from './style.ts';
-import { partSummary } from './summary.ts';
-import { failuresOf } from './text.ts';
-import { isUntouched, testsOfPart } from './unstarted.ts';
+import { plural, type Style, shown, standingOf, styleOf, type TextOptions } from './style.ts';
+import { typeErrorSection } from './type-errors.ts';
+import { isUnstarted, isUntouched, testsOfPart, todoPlace, todosOf, todoText } from './unstarted.ts';
 
 /** `id` is stable from one report to the next. `where` is a location in the hand-in files. */
 export type Topic = {
@@ -36,109 +35,163 @@ export type Topic = {
   readonly where?: { readonly file: string; readonly line: number } | null | undefined;
 } & (
   | { readonly kind: 'problems'; readonly part?: undefined }
-  | {
-      readonly kind: 'step';
-      readonly part: PartResult;
-      readonly todo: readonly FailedTest[];
-      readonly failures: number;
-    }
-  | { readonly kind: 'failure'; readonly part: PartResult; readonly test: FailedTest }
-  /** Points are missing, and no run shows why. */
-  | { readonly kind: 'open'; readonly part: PartResult }
+  | { readonly kind: 'failure'; readonly part: PartResult; readonly failure: Failure }
+  /** `step`: a Todo was reached. `open`: points are missing, and no run shows why. `bonus`: it has not been started. */
+  | { readonly kind: 'step' | 'open' | 'bonus'; readonly part: PartResult }
 );
 
-/** Lists the compile problems first and then, for each part, the next step and the failures in order of importance. */
+/** The compile problems come first, and then the failures in the report's order. */
 export function topicsOf(report: GradeReport): readonly Topic[] {
   const [problem] = report.problems;
-  const problems: Topic[] = problem === undefined ? [] : [{ kind: 'problems', id: 'problems', where: problem }];
-  const all = [...problems, ...report.parts.flatMap((part) => topicsOfPart(report, part))];
-  return isUntouched(report) ? all.filter(({ kind }) => kind === 'step') : all; // a skeleton has made no mistakes
+  const topics = report.failures.flatMap((failure): Topic[] => {
+    const { id, where, verdict } = failure;
+    const part = report.parts.find((it) => it.id === failure.part);
+    if (part === undefined) return [];
+    if (verdict !== 'todo') return [{ kind: 'failure', id, part, failure, where }];
+    return todosOf(report, part)[0] === failure ? [{ kind: 'step', id: part.id, part, where }] : [];
+  });
+  if (isUntouched(report)) return topics.filter(({ kind }) => kind === 'step'); // a skeleton has made no mistakes
+  for (const part of report.parts) {
+    const kind = silentKindOf(report, part);
+    if (kind === undefined) continue;
+    const later = topics.findIndex((it) => it.part && it.part.id > part.id && (it.kind === 'step' || it.part.bonus));
+    topics.splice(later < 0 ? topics.length : later, 0, { kind, id: part.id, part });
+  }
+  return problem === undefined ? topics : [{ kind: 'problems', id: 'problems', where: problem }, ...topics];
 }
 
-function topicsOfPart(report: GradeReport, part: PartResult): Topic[] {
-  const tests = testsOfPart(report, part);
-  const todo = tests.filter(isFailed).filter((test) => asShown(test).verdict === 'todo');
-  const failed = byImportance(failuresOf(report, part).filter((test) => test.verdict !== 'todo'));
-  const topics = failed.map(
-    (test): Topic => ({ kind: 'failure', id: test.id, part, test, where: test.counterexample.where }),
+/** The topic of a part that lacks points although none of its tests gives a failure to show. */
+function silentKindOf(report: GradeReport, part: PartResult): 'open' | 'bonus' | undefined {
+  if (isUnstarted(report, part)) return todosOf(report, part).length === 0 ? 'bonus' : undefined;
+  const hasFailed = testsOfPart(report, part).some(
+    ({ verdict, why }) => why === 'endless' || !['passed', 'remark', 'not-established'].includes(verdict),
   );
-  if (todo.length > 0)
-    topics.unshift({
-      kind: 'step',
-      id: part.id,
-      part,
-      todo,
-      failures: failed.length,
-      where: todo[0]?.counterexample.where,
-    });
-  // A cap that comes from another part is that part's topic.
-  const isShort = part.properties.some((rule) => rule.points < rule.of) || part.cap?.part === part.id;
-  const isOpen = topics.length === 0 && isShort && !tests.some((test) => test.verdict === 'rejected');
-  return isOpen ? [{ kind: 'open', id: part.id, part }] : topics;
+  return !hasFailed && openRules(part).length > 0 ? 'open' : undefined;
 }
+
+export const openRules = ({ properties }: PartResult) =>
+  properties.filter((rule) => rule.points < rule.of && standingOf(rule) === 'not-established');
 
 export interface TopicOptions extends TextOptions {
-  /** The number of lines that the essentials should fit into. More may follow below them. */
+  /** The number of lines that the topic should fit into. */
   readonly room: number;
+  /** The reader can scroll, so only the essentials have to fit, and more of the run follows below them. */
+  readonly scrolls?: boolean;
   /** Default: true. A screen reader cannot read a diagram, and would spell out a divider character by character. */
   readonly diagrams?: boolean;
-  readonly engineNotes: readonly { readonly test: string; readonly text: string }[];
+  /** Node's messages for exceptions, and TypeScript's for the hand-in files. Neither is part of a report. */
+  readonly engineNotes?: readonly EngineNote[] | undefined;
+  readonly typeErrors?: readonly TypeProblem[] | undefined;
 }
 
-const failing = (tests: number): string =>
-  `${plural(tests, 'other test')} in this part, possibly because of what you have written so far.`;
+export function topicLines(given: GradeReport, topic: Topic, options: TopicOptions): string[] {
+  const style = { ...styleOf(options), ...(options.diagrams === false && { divider: '' }) };
+  const folder = sourceFolder(given.lab.id, given.program);
+  if (topic.kind === 'problems') {
+    const whole = given.tests.every((test) => test.verdict === 'rejected');
+    return problemSection(given.problems, `${whole ? 'The' : 'Part of the'} program cannot run yet`, folder, options);
+  }
+  const report = shown(given, options.unicode);
+  const part = shown(topic.part, options.unicode);
+  if (topic.kind === 'bonus') return bonusLines(report, part, style);
+  const failure = topic.kind === 'failure' ? shown(topic.failure, options.unicode) : undefined;
+  const { isCause, lines: types } = typeErrorSection(options.typeErrors ?? [], failure, folder, style);
+  const room = options.room - (types.length === 0 || (options.scrolls && !isCause) ? 0 : types.length + 1);
+  const lines = failure
+    ? failureLines(report, failure, style, { ...options, room })
+    : (topic.kind === 'step' ? stepLines : openLines)(report, part, style);
+  return types.length === 0 ? lines : isCause ? [...types, '', ...lines] : [...lines, '', ...types];
+}
+
+/** The maximum number of Todos or open rules to spell out. More would not help. */
+const listedMax = 3;
 
 const welcome =
   'You have not written anything yet. Read the handout, write the first step and save the file. ' +
   'The result will appear here.';
 
-export function topicLines(report: GradeReport, given: Topic, options: TopicOptions): string[] {
-  const style = { ...styleOf(options), ...(options.diagrams === false && { divider: '' }) };
-  const topic = shown(given, options.unicode);
-  const folder = sourceFolder(report.lab.id, report.program);
-  switch (topic.kind) {
-    case 'problems':
-      return problemSection(report.problems, 'The program cannot run yet', folder, options);
-    case 'step':
-      return [
-        ...nextStep(report, topic.part, topic.todo, style),
-        ...(topic.failures === 0 ? [] : labelled('Failing', failing(topic.failures), style, 'violated')),
-        ...labelled('Handout', handoutPath(report.lab.id), style),
-        ...(isUntouched(report) ? ['', ...hang('', welcome, style.width)] : []),
-      ];
-    case 'failure':
-      return fittedCounterexample(topic.test, folder, style, options);
-    case 'open':
-      return partSummary(shown(report, options.unicode), topic.part, style);
-    default:
-      return topic satisfies never;
-  }
+/** Lists the Todos that the tests reached as the next things to write. These are not mistakes. */
+function stepLines(report: GradeReport, part: PartResult, style: Style): string[] {
+  const waiting = testsOfPart(report, part).filter(({ verdict }) => verdict === 'todo').length;
+  return [
+    header(`Part ${part.id} ${style.dot} still to do`, style),
+    ...todosOf(report, part)
+      .slice(0, listedMax)
+      .flatMap((it) => [
+        ...command('Write', todoPlace(report, it), style),
+        ...labelled('', todoText(it.because), style),
+      ]),
+    ...labelled('Waiting', `${plural(waiting, 'test')} cannot continue until you write this.`, style),
+    ...command('Handout', handoutPath(report.lab.id), style),
+    ...(isUntouched(report) ? ['', ...hang('', welcome, style.width)] : []),
+  ];
+}
+
+/** The part may simply not have been written, so nothing here is called a mistake. */
+function bonusLines(report: GradeReport, part: PartResult, style: Style): string[] {
+  const tests = testsOfPart(report, part).filter((it) => !['passed', 'not-yet'].includes(standingOf(it)));
+  const { because } = tests.find(({ verdict }) => verdict === 'violated') ?? tests[0] ?? {};
+  return [
+    header(`Part ${part.id} ${style.dot} optional`, style),
+    ...labelled('Bonus', `${part.title}: no points yet. You can hand in without it.`, style),
+    ...(because ? labelled('So far', because, style) : []),
+    ...command('Handout', handoutPath(report.lab.id), style),
+    ...command('Grade it', gradeCommand(report, `--part ${part.id}`), style),
+  ];
+}
+
+function openLines(report: GradeReport, part: PartResult, style: Style): string[] {
+  const rules = openRules(part);
+  const more = rules.slice(listedMax).map(({ id }) => id);
+  const lines = rules
+    .slice(0, listedMax)
+    .flatMap(({ id, rule, source, because, tests }) => [
+      ...labelled('Rule', `${id}: ${ruleWords(rule, source)}`, style),
+      ...labelled('Problem', because ?? '', style, 'not-established'),
+      ...(tests.length === 1 ? command('Rerun', gradeCommand(report, `--test ${tests[0]}`), style) : []),
+    ]);
+  return [
+    header(`Part ${part.id} ${style.dot} not established`, style),
+    ...lines,
+    ...(more.length === 0 ? [] : labelled('Also', more.join(', '), style)),
+    ...labelled('Meaning', 'No rule was violated, but the runs never showed that your program obeys these.', style),
+  ];
 }
 
 /** The text comes before the diagram, so the likely cause is always visible without scrolling. */
-function fittedCounterexample(test: FailedTest, folder: string, style: Style, options: TopicOptions): string[] {
-  const { counterexample, verdict } = test;
-  const engineNote = shown(options.engineNotes.find((note) => note.test === test.id)?.text, options.unicode);
+function failureLines(report: GradeReport, failure: Failure, style: Style, options: TopicOptions): string[] {
+  const { id, part, verdict, because } = failure;
+  const test = failedTestOf(report, failure);
+  if (test === undefined)
+    return [header(`Part ${part} ${style.dot} ${id}`, style), ...labelled('Problem', because, style, verdict)];
+  const { counterexample } = test;
+  const engineNote = shown(options.engineNotes?.find((note) => note.failure === id)?.text, options.unicode);
   const words = [
-    counterexampleHeader(test, style),
-    ...claimLines(counterexample, style, { verdict, folder, engineNote }),
+    counterexampleHeader(failure, test, style),
+    ...claimLines(counterexample, style, { verdict, folder: sourceFolder(report.lab.id, report.program), engineNote }),
     ...causeLines(counterexample, style),
+    '',
   ];
-  const about = [
-    ...factLines(counterexample, style),
-    ...labelled('Test', test.title, style),
-    ...(counterexample.events.length === 0 ? [] : labelled('Run', runWords(test), style)),
-    ...publishedLines(test, style),
-    ...readLines(counterexample, style),
-  ];
-  if (counterexample.events.length === 0 || options.diagrams === false) return [...words, '', ...about];
+  const about = aboutLines(test, style);
+  if (counterexample.events.length === 0 || options.diagrams === false) return [...words, ...about];
+  const drawing = drawingLines(counterexample, style);
+  if (!options.scrolls) {
+    const room = options.room - words.length - about.length;
+    const fitting = drawing.length < room ? drawing : [];
+    const run = fittedRunLines(counterexample, style, room - fitting.length - 1);
+    return [...words, ...fitting, ...run, ...(run.length === 0 ? [] : ['']), ...about];
+  }
   const usual = runLines(counterexample, style);
-  if (counterexample.drawing !== undefined)
-    return [...words, '', ...drawingLines(counterexample, style), ...about, '', ...usual];
-  const room = options.room - words.length - 1;
-  let fitted = usual;
-  for (let most = Math.min(eventsMax, counterexample.events.length, room); fitted.length > room && most >= 2; most--)
-    fitted = runLines(counterexample, style, most);
+  if (drawing.length > 0) return [...words, ...drawing, ...about, '', ...usual];
+  const fitted = fittedRunLines(counterexample, style, options.room - words.length);
   const rest = fitted.length < usual.length ? ['', header('More of the run', style), ...usual] : [];
-  return [...words, '', ...fitted, '', ...about, ...rest];
+  return [...words, ...fitted, ...(fitted.length === 0 ? [] : ['']), ...about, ...rest];
 }
+
+const aboutLines = (test: FailedTest, style: Style): string[] => [
+  ...factLines(test.counterexample, style),
+  ...labelled('Test', `${test.id}: ${test.title}`, style),
+  ...(test.counterexample.events.length === 0 ? [] : labelled('Run', runWords(test), style)),
+  ...publishedLines(test, style),
+  ...readLines(test.counterexample, style),
+];

@@ -1,36 +1,26 @@
-/** Detects parts that have not been started. Such a part fails too, but only in the ways that an idle node fails. */
-import type { GradeReport, PartResult, TestResult, Verdict } from '#grading';
+/** Helpers for the parts that have not been started (`GradeReport.unstarted`). */
+import type { Failure, GradeReport, PartResult, TestResult } from '#grading';
+import { handoutPath, sourceFolder } from './commands.ts';
 
-export const testsOfPart = (report: GradeReport, part: PartResult): readonly TestResult[] =>
+export const testsOfPart = (report: GradeReport, part: Pick<PartResult, 'id'>): readonly TestResult[] =>
   report.tests.filter((test) => test.part === part.id);
 
-/**
- * The verdicts for a node that does nothing: it reaches a Todo, never answers, or never reaches the situation under
- * test.
- */
-const silent: readonly Verdict[] = ['todo', 'violated', 'not-established'];
-
-/**
- * True if a Todo was reached and the part has no points. If the part was requested by name, its other failures are
- * shown too.
- */
-export function isUnstarted(report: GradeReport, part: PartResult): boolean {
-  const tests = testsOfPart(report, part);
-  const asked = report.asked.part !== null || report.asked.test !== null;
-  const quiet: readonly Verdict[] = asked ? ['todo'] : silent;
-  return (
-    part.points === 0 &&
-    tests.some((test) => test.verdict === 'todo') &&
-    tests.every((test) => quiet.includes(test.verdict) || test.why === 'quick')
-  );
-}
+export const isUnstarted = (report: GradeReport, part: PartResult): boolean => report.unstarted.includes(part.id);
 
 /** Detects the unmodified skeleton: the first part has not been started, and no other part shows an attempt. */
 export function isUntouched(report: GradeReport): boolean {
   const first = report.parts.find((part) => testsOfPart(report, part).length > 0);
-  if (first === undefined || report.points + report.bonus > 0) return false;
-  return isUnstarted(report, first) && report.tests.every((test) => silent.includes(test.verdict));
+  if (first === undefined || report.points + report.bonus > 0 || !isUnstarted(report, first)) return false;
+  return report.tests.every(({ verdict }) => ['todo', 'violated', 'not-established'].includes(verdict));
 }
+
+/** The Todos that the tests of the part reached, in the order of the tests. */
+export const todosOf = (report: GradeReport, part: Pick<PartResult, 'id'>): Failure[] =>
+  report.failures.filter((it) => it.verdict === 'todo' && it.part === part.id);
+
+/** Where to write what the Todo asks for. */
+export const todoPlace = ({ lab, program }: GradeReport, { where }: Failure): string =>
+  where === null ? handoutPath(lab.id) : `${sourceFolder(lab.id, program)}/${where.file}:${where.line}`;
 
 /** "Still to do: part A: the rules IR1 and IR2." → "the rules IR1 and IR2" */
 export const todoText = (because: string): string =>

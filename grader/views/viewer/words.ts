@@ -47,7 +47,7 @@ const en: Words = {
     if (event.kind !== 'handler') return [describeFact(event, 0)];
     const cut = event.cut === undefined ? [] : [describeCut(event)];
     const nodeError = event.nodeError === undefined ? [] : [describeNodeError(event.nodeError)];
-    return [describeFact(event, 0), ...event.effects.map(describeEffect), ...cut, ...nodeError];
+    return [describeFact(event, 0), ...event.effects.map((effect) => describeEffect(effect)), ...cut, ...nodeError];
   },
   stepper: {
     previous: 'Previous',

@@ -13,7 +13,7 @@ test.each(cases)('$id, with $left of its sites', async ({ id, storm, left }) => 
     const choices = out.map((node) => ({ identity: `node ${node.id}`, deviation: 'out' }));
     const outcome = await gradeLocally({ lab, program, test: id, seed, choices });
     if (outcome.kind !== 'graded') throw new Error(outcome.kind);
-    expect(outcome.report.tests.map(({ counterexample }) => counterexample?.because ?? null)).toEqual([null]);
+    expect([outcome.report.tests.length, outcome.report.failures]).toEqual([1, []]);
   }
 });
 

@@ -14,8 +14,8 @@ test.each([
   ['reads-locally', 'deposed-leader-reads'],
   ['reads-locally', 'paused-leader'],
 ])('%s fails in %s within 40 events', async (id, test) => {
-  const { tests } = await reportOf({ program: programOf({ kind: 'variant', id }), test });
-  expect(tests[0]?.counterexample?.events.length).toBeLessThanOrEqual(40);
+  const { failures } = await reportOf({ program: programOf({ kind: 'variant', id }), test });
+  expect(failures[0]?.counterexample?.events.length).toBeLessThanOrEqual(40);
 });
 
 test('part A earns its points without durable entries, hints, replies and reads', async () => {

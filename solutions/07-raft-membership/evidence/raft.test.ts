@@ -42,7 +42,9 @@ test.each([
 
 test('the model check finds the 2015 counterexample, and the report draws it', async () => {
   const program = programOf({ kind: 'variant', id: 'no-own-commit' });
-  const counterexample = (await reportOf({ program, test: 'rival-changes' })).tests[0]?.counterexample;
+  const counterexample = (await reportOf({ program, test: 'rival-changes', show: 'all' })).failures.find(
+    (it) => it.counterexample?.drawing,
+  )?.counterexample;
   expect(counterexample?.because).toMatch(
     /with \{s1,s\d\} of \{s1,s3,s4\}.* with \{s2,s\d\} of \{s2,s3,s4\}: no server is in both/,
   );
@@ -81,7 +83,7 @@ test('a message that our server cannot use is reported as the rule that it viola
     'prevLogIndex: prevLogIndex + 9, prevLogTerm: 0, entries',
   ];
   const program = programOf({ kind: 'solution' }, { 'leader.ts': [beyond] });
-  const [result] = (await reportOf({ program, test: 'two-of-ours' })).tests;
+  const [result] = (await reportOf({ program, test: 'two-of-ours' })).failures;
   expect(result?.counterexample).toMatchObject({
     property: 'earlier-safety-kept',
     because: expect.stringContaining('This is entries-sent from lab 06.'),

@@ -80,9 +80,9 @@ const left = ({ choices }: Shrunk): string[] => {
   return all.filter((it) => !gone.has(it) && !(gone.has('messages ask') && it.startsWith('message')));
 };
 
-const shrunk = (it: Toy, replaysMax = 400, scripted = false) => {
+const shrunk = (it: Toy, replaysMax = 400, scripted = false, events = Number.POSITIVE_INFINITY) => {
   const { replay, trial, asked } = toy(it);
-  return { ...shrink({ plan, trial, scripted }, replay, replaysMax), asked };
+  return { ...shrink({ plan, trial, scripted }, replay, { replays: replaysMax, events }), asked };
 };
 
 describe('only what the failure needs is left', () => {
@@ -115,6 +115,13 @@ describe('only what the failure needs is left', () => {
   });
 });
 
+test('the bound on events holds too, so a long run gets fewer replays', () => {
+  const it = { needs: ['fault 2'] };
+  const { events } = toy(it).trial;
+  expect([shrunk(it, 400, false, events - 1).replays, shrunk(it, 400, false, events).replays]).toEqual([0, 1]);
+  expect(shrunk(it).replays).toBeGreaterThan(1);
+});
+
 test('the bound on replays holds, and the result is the simplest run found by then', () => {
   const needs = ['request 1', 'request 11', 'request 20'];
   for (const max of [0, 1, 7, 20, 60]) {
@@ -135,6 +142,6 @@ test('the same run is shrunk in the same way, replay by replay', () => {
 
 test('no replay is spent on late messages where delays are fixed', () => {
   const { replay, trial, asked } = toy({ needs: [] });
-  shrink({ plan: { ...plan, network: { delay: 5 } }, trial, scripted: true }, replay, 400);
+  shrink({ plan: { ...plan, network: { delay: 5 } }, trial, scripted: true }, replay, { replays: 400, events: 20_000 });
   expect(asked.join()).not.toContain('late');
 });

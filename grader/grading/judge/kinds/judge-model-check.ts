@@ -26,11 +26,12 @@ import {
   notEstablished,
   type RuleVerdict,
 } from '../verdict.ts';
+import { ofNodeError, ofRule, type TestFailure } from './test-failure.ts';
 
 export interface JudgedModelCheck {
   readonly ruleVerdicts: ReadonlyMap<string, RuleVerdict>;
   readonly explored: NonNullable<TestResult['explored']>;
-  readonly counterexample: Counterexample | null;
+  readonly failures: readonly TestFailure[];
 }
 
 interface LimitedModelCheck extends Pick<ExploreHooks, 'statesAfterViolation'> {
@@ -62,8 +63,20 @@ export function judgeModelCheck(
   return {
     ruleVerdicts: byRule(test.properties, ruleVerdict),
     explored: { exhausted: end.kind === 'exhausted' && because === undefined, ...metrics },
-    counterexample: typeof counterexample === 'string' ? null : counterexample,
+    failures: typeof counterexample === 'string' || counterexample === null ? [] : failuresOf(explored, counterexample),
   };
+}
+
+/** `counterexample`: that of the exception or, if there is none, of the first violation. */
+function failuresOf({ end, violated }: Explored, counterexample: Counterexample): TestFailure[] {
+  const pathOf = (steps: readonly PathStep[]) => ({
+    run: { seed: 0, choices: choicesOf(steps) },
+    length: counterexample.nodes.length + steps.length, // every node boots first
+  });
+  return [
+    ...(end.kind === 'threw' ? [{ ...ofNodeError(end.nodeError), ...pathOf(end.steps) }] : []),
+    ...violated.map((it) => ({ ...ofRule(it.property, it.because), ...pathOf([...it.steps, ...it.idle]) })),
+  ].map((failure, place) => (place === 0 ? { ...failure, shown: { counterexample } } : failure));
 }
 
 /** `statesMax`: the limit set by the grade request. */

@@ -5,19 +5,19 @@ import fc from 'fast-check';
 import type { Json } from '#contract';
 import { finish, mix, mixText } from '#engine';
 import type { PropertyTest } from '../../course/suite.ts';
-import type { Counterexample } from '../report.ts';
 import { passed, type RuleVerdict, violated, withError } from '../verdict.ts';
 import type { Runner } from '../workers/guest-runner.ts';
+import { type FailureKind, ofNodeError, ofRule } from './test-failure.ts';
 
 export interface PropertyTestResult {
   readonly ruleVerdict: RuleVerdict;
   readonly tried: number;
-  readonly counterexample: Omit<Counterexample, 'rule' | 'source' | 'cause' | 'lecture' | 'property'> | null;
+  readonly failure: FailureKind | undefined;
 }
 
 interface Wrong {
   readonly ruleVerdict: RuleVerdict;
-  readonly where: Counterexample['where'];
+  readonly failure: FailureKind;
 }
 
 /** Finds the smallest failing case: the first in the table, or the one fast-check shrinks to. */
@@ -28,12 +28,12 @@ export function judgePropertyTest(propertyTest: PropertyTest, seed: number, runn
     tried++;
     const answer = runner.call(propertyTest, args);
     if (answer.kind === 'node-error') {
-      return { ruleVerdict: withError(answer.nodeError), where: answer.nodeError.at ?? null };
+      return { ruleVerdict: withError(answer.nodeError), failure: ofNodeError(answer.nodeError) };
     }
     const because = propertyTest.check(args, answer.value);
     if (because === undefined) return undefined;
     const sentence = `${callText(propertyTest, args)} returned ${JSON.stringify(answer.value)}: ${because}`;
-    return { ruleVerdict: violated(sentence), where: null };
+    return { ruleVerdict: violated(sentence), failure: ofRule(propertyTest.ownRule, sentence) };
   };
 
   if ('table' in propertyTest.cases) {
@@ -56,13 +56,8 @@ export function judgePropertyTest(propertyTest: PropertyTest, seed: number, runn
       tried = details.numRuns;
     }
   }
-  if (last === undefined) return { ruleVerdict: passed, tried, counterexample: null };
-  const { ruleVerdict, where } = last;
-  return { ruleVerdict, tried, counterexample: { ...withoutRun, because: ruleVerdict.because ?? '', where } };
+  return { ruleVerdict: last?.ruleVerdict ?? passed, tried, failure: last?.failure };
 }
-
-/** The fields of a counterexample that has no run to show. */
-export const withoutRun = { where: null, seed: null, shrunk: null, facts: [], nodes: [], events: [], transcript: null };
 
 const callText = (propertyTest: PropertyTest, args: readonly Json[]): string =>
   `${propertyTest.call.export}(${args.map((arg) => JSON.stringify(arg)).join(', ')})`;

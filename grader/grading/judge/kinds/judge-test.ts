@@ -4,14 +4,13 @@ import type { Bounds, Choice } from '#engine';
 import type { Run, WorldTest } from '../../course/make-world.ts';
 import type { Manifest } from '../../course/manifest.ts';
 import { isRemark, partOf, rulesOf, withoutRemarks } from '../../course/rules-of.ts';
-import type { ModelCheck, Rule, Test, Visibility } from '../../course/suite.ts';
+import type { ModelCheck, Test, Visibility } from '../../course/suite.ts';
 import type { JudgedTest } from '../lab/score.ts';
-import type { Counterexample, TestResult } from '../report.ts';
-import { describeCounterexample, type Origin, sectionOf } from '../runs/counterexample.ts';
+import type { TestResult } from '../report.ts';
+import { type Origin, withoutRun } from '../runs/counterexample.ts';
 import { describeEndless } from '../runs/endless.ts';
 import { judgeRun } from '../runs/judge-run.ts';
-import { shortest } from '../runs/shrink-counterexample.ts';
-import { type FailingRun, median, Tally } from '../runs/tally.ts';
+import { median, Tally } from '../runs/tally.ts';
 import {
   byRule,
   notEstablished,
@@ -26,9 +25,10 @@ import {
 } from '../verdict.ts';
 import type { Runner } from '../workers/guest-runner.ts';
 import { judgeModelCheck } from './judge-model-check.ts';
-import { judgePropertyTest, withoutRun } from './judge-property-test.ts';
+import { judgePropertyTest } from './judge-property-test.ts';
 import { Metrics } from './metrics.ts';
 import type { Share } from './quick.ts';
+import { type FailureKind, ofError, ofRule, type TestFailure } from './test-failure.ts';
 
 export interface TestJob {
   readonly manifest: Manifest;
@@ -42,14 +42,10 @@ export interface TestJob {
   readonly statesMax?: number | undefined;
   /** When the test may stop in a quick run. */
   readonly share?: Share | undefined;
-  /** Failing runs are neither shrunk nor described: `counterexample` is null. */
-  readonly verdictsOnly: boolean;
   readonly bounds: Bounds;
   readonly origin: Origin;
   /** `done`: runs, or states of a model check. */
   readonly onRun: (done: number) => void;
-  /** Called before each replay during shrinking. */
-  readonly onReplay: () => void;
 }
 
 /**
@@ -58,12 +54,21 @@ export interface TestJob {
 const FAILURES_MAX = 25;
 
 export function judgeTest(job: TestJob, runner: Runner): JudgedTest {
-  const { ruleVerdicts, result } = judgeKind(job, runner);
+  const { ruleVerdicts, result, failures } = judgeKind(job, runner);
   const counted = (id: string, found: RuleVerdict) =>
     found.verdict === 'violated' && isRemark(id, job.manifest) ? remark(found.because) : found;
+  const verdicts = new Map([...ruleVerdicts].map(([id, found]) => [id, counted(id, found)]));
+  // A violation that only follows from that of another part's rule does not count.
+  const real = failures.filter(({ id, verdict }) => verdict !== 'violated' || verdicts.get(id)?.verdict === 'violated');
+  const [worst] = real.toSorted((a, b) => a.severity - b.severity);
+  const failingSeed = job.test.kind === 'model-check' ? null : (worst?.run?.seed ?? null);
+  const engineNote = runner.engineNotes().at(-1);
   return {
-    ruleVerdicts: new Map([...ruleVerdicts].map(([id, found]) => [id, counted(id, found)])),
-    result: job.verdictsOnly || result.verdict === 'passed' ? { ...result, counterexample: null } : result,
+    ruleVerdicts: verdicts,
+    result: { ...result, failingSeed },
+    failures: real.map((it) =>
+      it.shown && it.verdict === 'threw' ? { ...it, shown: { ...it.shown, engineNote } } : it,
+    ),
   };
 }
 
@@ -80,15 +85,15 @@ function modelCheckResult(job: TestJob, test: ModelCheck, runner: Runner): Judge
   const { bounds, origin, onRun, share } = job;
   const statesMax = share === undefined || share.continues ? job.statesMax : share.size;
   const world = { test, bounds, statesMax, statesAfterViolation: share?.size };
-  const { explored, counterexample, ...found } = judgeModelCheck(world, runner.explore(test), origin, onRun);
+  const { explored, failures, ...found } = judgeModelCheck(world, runner.explore(test), origin, onRun);
   const isCut = share !== undefined && !explored.exhausted && explored.states > share.size;
   const ruleVerdicts = !isCut
     ? found.ruleVerdicts
-    : counterexample === null
+    : failures.length === 0
       ? deferred(found.ruleVerdicts, ['cut-short'], onlyBegun())
       : deferred(found.ruleVerdicts, ['cut-short', 'bound', 'other-rule-violated'], notJudgedYet());
-  const runs = { tried: 1, failed: counterexample === null ? 0 : 1 };
-  return { ruleVerdicts, result: resultOf(job, verdictOf(job, ruleVerdicts), { runs, explored, counterexample }) };
+  const runs = { tried: 1, failed: failures.length === 0 ? 0 : 1 };
+  return { ruleVerdicts, failures, result: resultOf(job, verdictOf(job, ruleVerdicts), { runs, explored }) };
 }
 
 /** A test that has stopped early cannot give these reasons yet. */
@@ -127,18 +132,24 @@ function simulateRuns(job: TestJob, test: WorldTest, runner: Runner) {
       : test.properties.every(
           (it) => !isOwn(job, it.id) || scoring.isRemark(it.id) || tally.property(it).verdict === 'passed',
         ));
-  let endless: Counterexample | undefined;
+  let endless: TestFailure | undefined;
   const size = job.share?.size ?? seeds.length;
   do {
     const runs = seeds.slice(tally.tried, tally.tried + size).map((seed): Run => ({ seed, choices: job.choices }));
     runner.begin(test, runs);
     for (const run of runs) {
       const judged = judgeRun(test, run, runner.next(), job.bounds, { toTheEnd: true });
-      tally.add(run, judged, () => runner.answers());
+      tally.add(run, judged);
       metrics?.add(judged.folds.stateOf());
       job.onRun(tally.tried);
       if (judged.world.outcome?.kind === 'events-max') {
-        endless = describeEndless(test, run, runner.answers().slice(), job.bounds);
+        const counterexample = describeEndless(test, run, runner.answers().slice(), job.bounds);
+        endless = {
+          ...ofError('endless', counterexample.because),
+          length: judged.events,
+          run,
+          shown: { counterexample },
+        };
         tally.endless = notEstablished('endless', endless.because);
       }
       if (isDecided() || endless !== undefined) break;
@@ -168,53 +179,41 @@ function judgeWorldTest(job: TestJob, test: WorldTest, runner: Runner): JudgedTe
     ...(tally.endless === undefined ? [] : [tally.endless]),
     verdictOf(job, ruleVerdicts),
   ]);
-  const counted = withoutRemarks(test, job.manifest);
-  // After an endless run there is no guest left to simulate shorter ones.
-  const shown = endless === undefined || job.verdictsOnly ? shownOf(job, counted, tally, runner) : tally.failing[0];
-  const counterexample =
-    shown !== undefined
-      ? describeCounterexample(counted, shown, job.bounds, job.origin)
-      : measured?.wrong !== undefined
-        ? { ...ruleOf(job, measured.wrong, ruleVerdict), ...withoutRun, because: ruleVerdict.because ?? '' }
-        : (endless ?? null);
+  const wrongMetrics = (measured?.wrong ?? []).map((rule) =>
+    // No single run shows a wrong mean, so it is less clear than any run.
+    withoutAnyRun(job, ofRule(rule, ruleVerdicts.get(rule.id)?.because ?? ''), Number.MAX_SAFE_INTEGER),
+  );
   const result = resultOf(job, ruleVerdict, {
     runs: { tried: tally.tried, failed: tally.failed },
     intensity: { events: median(tally.events), deliveries: median(tally.deliveries), faults: median(tally.faults) },
     measured: measured?.shown ?? null,
-    counterexample,
   });
-  return { ruleVerdicts, result };
-}
-
-function shownOf(job: TestJob, test: WorldTest, tally: Tally, runner: Runner): FailingRun | undefined {
-  if (job.verdictsOnly) return undefined;
-  if (job.choices.length > 0) return tally.failing[0]; // exactly the run that was asked for
-  return shortest(test, tally.failing, runner, job.bounds, () => job.onReplay());
+  return { ruleVerdicts, result, failures: [...tally.failures, ...wrongMetrics, ...(endless ? [endless] : [])] };
 }
 
 function propertyTestResult(job: TestJob, test: Extract<Test, { kind: 'property-test' }>, runner: Runner): JudgedTest {
-  const { ruleVerdict, tried, counterexample } = judgePropertyTest(test, job.seeds[0] ?? 1, runner);
+  const { ruleVerdict, tried, failure } = judgePropertyTest(test, job.seeds[0] ?? 1, runner);
   job.onRun(tried);
   const { ownRule } = test;
   const ruleVerdicts = new Map([[ownRule.id, ruleVerdict]]);
   const result = resultOf(job, verdictOf(job, ruleVerdicts), {
-    runs: { tried, failed: counterexample === null ? 0 : 1 },
-    counterexample: counterexample === null ? null : { ...ruleOf(job, ownRule, ruleVerdict), ...counterexample },
+    runs: { tried, failed: failure === undefined ? 0 : 1 },
   });
-  return { ruleVerdicts, result };
+  return { ruleVerdicts, result, failures: failure === undefined ? [] : [withoutAnyRun(job, failure, 0)] };
 }
 
-/** The rule that a counterexample without a run violates. An exception has none. */
-function ruleOf(
-  job: TestJob,
-  of: Rule,
-  ruleVerdict: RuleVerdict,
-): Pick<Counterexample, 'property' | 'rule' | 'source' | 'cause' | 'lecture'> {
-  if (ruleVerdict.verdict !== 'violated')
-    return { property: null, rule: null, source: null, cause: null, lecture: null };
-  const { id, rule, source, cause } = of;
-  return { property: id, rule, source, cause, lecture: sectionOf(job.origin.lecture, of) };
+/** A failure whose sentence is all there is to show. */
+function withoutAnyRun({ test, origin }: TestJob, failure: FailureKind, length: number): TestFailure {
+  const rule = rulesOf(test).find(({ id }) => id === failure.id);
+  const counterexample = { ...withoutRun(failure.because, rule, origin.lecture), where: failure.where };
+  return { ...failure, length, shown: { counterexample } };
 }
+
+/** For a test in which the program had to be stopped. */
+export const stoppedIn = (job: TestJob, ruleVerdict: RuleVerdict): JudgedTest => ({
+  ...unjudged(job, ruleVerdict),
+  failures: [withoutAnyRun(job, ofError('stopped', ruleVerdict.because ?? ''), Number.MAX_SAFE_INTEGER)],
+});
 
 /** `known`: the fields that this kind of test has. */
 const resultOf = (
@@ -229,10 +228,10 @@ const resultOf = (
   visibility,
   ...ruleVerdict,
   runs: { tried: 0, failed: 0 },
+  failingSeed: null,
   intensity: { events: 0, deliveries: 0, faults: 0 },
   explored: null,
   measured: null,
-  counterexample: null,
   ...known,
 });
 
@@ -240,4 +239,5 @@ const resultOf = (
 export const unjudged = (job: Pick<TestJob, 'test' | 'visibility'>, ruleVerdict: RuleVerdict): JudgedTest => ({
   ruleVerdicts: new Map(rulesOf(job.test).map((rule) => [rule.id, ruleVerdict])),
   result: resultOf(job, ruleVerdict),
+  failures: [],
 });

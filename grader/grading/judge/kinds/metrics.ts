@@ -9,8 +9,8 @@ export interface JudgedMetrics {
   readonly ruleVerdicts: ReadonlyMap<string, RuleVerdict>;
   /** null unless every run ended and produced every metric. */
   readonly shown: MetricResult[] | null;
-  /** The rule of the first metric that is wrong. */
-  readonly wrong: Rule | undefined;
+  /** The rules of the metrics that are wrong. */
+  readonly wrong: readonly Rule[];
 }
 
 export class Metrics {
@@ -36,14 +36,14 @@ export class Metrics {
   }
 
   /**
-   * Whether some metric is wrong and every mean is judged with as much confidence as after all runs. A test that may
-   * still pass always completes its runs, because a mistake may show up in only a few of them. If a wrong program has a
+   * Whether every mean is judged with as much confidence as after all runs. Unless it has `onlyMeansMatter`, a test that
+   * may still pass completes its runs, because a mistake may show up in only a few of them. If a wrong program has a
    * second mistake of that kind, it may go unnoticed.
    */
   areFinal(tried: number): boolean {
     if (tried < RUNS_MIN) return false;
     const decisions = this.decisions(tried, FULL);
-    return decisions.includes('wrong') && !decisions.includes(undefined);
+    return (this.test.onlyMeansMatter === true || decisions.includes('wrong')) && !decisions.includes(undefined);
   }
 
   private decisions(tried: number, thresholds: Thresholds): readonly Decision[] {
@@ -58,7 +58,7 @@ export class Metrics {
     const { metrics } = this.test;
     const ran = tally.onOwnRule();
     const ruleVerdicts = new Map<string, RuleVerdict>();
-    let wrong: Rule | undefined;
+    const wrong = new Map<string, Rule>();
     const all = metrics.map((metric, place) => {
       const values = this.found[place] ?? [];
       const missing = tally.tried - values.length;
@@ -68,11 +68,11 @@ export class Metrics {
       if (metric.held === undefined) continue;
       const { rule } = metric.held;
       const ruleVerdict = ran.verdict !== 'passed' ? ran : compared(metric, values, missing, shown);
-      if (ruleVerdict.verdict === 'violated' && ran.verdict === 'passed') wrong ??= rule;
+      if (ruleVerdict.verdict === 'violated' && ran.verdict === 'passed') wrong.set(rule.id, rule);
       ruleVerdicts.set(rule.id, worstOf([ruleVerdicts.get(rule.id) ?? passed, ruleVerdict]));
     }
     const whole = ran.verdict === 'passed' && all.every(({ missing, values }) => missing === 0 && values.length > 0);
-    return { ruleVerdicts, shown: whole ? all.map(({ shown }) => shown) : null, wrong };
+    return { ruleVerdicts, shown: whole ? all.map(({ shown }) => shown) : null, wrong: [...wrong.values()] };
   }
 }
 

@@ -10,6 +10,7 @@ import type { Test } from '../../course/suite.ts';
 import type { Program } from '../../loader/program.ts';
 import type { BuiltProgram } from '../../sandbox/build/program.ts';
 import type { CachedResult, CachedResults } from '../api.ts';
+import type { Counterexample } from '../report.ts';
 import { isQuick, type LabJob } from './lab-job.ts';
 import type { JudgedTest } from './score.ts';
 
@@ -33,7 +34,7 @@ export function keysOf(
   built: BuiltProgram,
   codeOf: (test: string) => string,
 ): ReadonlyMap<string, string> {
-  const { manifest, seed, choices, seeds, firstSeed, states, runs, verdictsOnly } = job;
+  const { manifest, seed, choices, seeds, firstSeed, states, runs } = job;
   // The number of points that a rule is worth affects no verdict, but its part does, and whether it is a remark.
   const parts = manifest.parts.map(({ id, points }) => [
     id,
@@ -50,41 +51,42 @@ export function keysOf(
     const failed = job.failedBefore?.filter(({ test }) => test === id) ?? [];
     // These are the same for every student.
     const drawnFrom = kind === 'scenario' || kind === 'model-check' ? undefined : job.official;
-    return hashOf([common, codeOf(id), drawnFrom, !!verdictsOnly, id, job.test === id, failed, sources]);
+    return hashOf([common, codeOf(id), drawnFrom, id, job.test === id, failed, sources]);
   };
   const usable = tests.filter(({ files }) => !files.some((file) => job.unusable.has(file)));
   return new Map(usable.map((test) => [test.id, keyOf(test)]));
 }
 
-/** Adds results to the cache. A `stopped` verdict depends on the machine, so it is not cached. */
+/** Adds results to the cache. A `stopped` verdict depends on the machine, and a skip on other tests. */
 export function cacheResults(
   cached: Pick<CachedResults, 'set' | 'delete'>,
   keys: ReadonlyMap<string, string>,
   judged: readonly JudgedTest[],
-  engineNotes: readonly { readonly test: string; readonly text: string }[],
 ): void {
-  for (const { result, ruleVerdicts } of judged) {
+  for (const { result, ruleVerdicts, failures } of judged) {
     const key = keys.get(result.id);
-    if (key === undefined || result.verdict === 'stopped') continue;
-    const notes = engineNotes.filter(({ test }) => test === result.id).map(({ text }) => text);
+    if (key === undefined || result.verdict === 'stopped' || result.why === 'skipped') continue;
     cached.delete(key);
-    cached.set(key, { result, ruleVerdicts: [...ruleVerdicts], engineNotes: notes });
+    cached.set(key, { result, ruleVerdicts: [...ruleVerdicts], failures });
   }
 }
 
-/**
- * Adapts a cached result to this job. A transcript identifies the whole program, whose other files may have changed.
- */
-export function restored(
-  { result, ruleVerdicts }: CachedResult,
-  { program, sourceHash, suiteHash }: LabJob,
-): JudgedTest {
-  const judged = { result, ruleVerdicts: new Map(ruleVerdicts) };
-  const { counterexample } = result;
-  if (!counterexample?.transcript) return judged;
-  const decoded = decodeTranscript(fromBase64(counterexample.transcript.base64) ?? new Uint8Array());
-  if (decoded.kind !== 'transcript') return judged;
+/** Adapts a cached result to this job. */
+export const restored = ({ result, ruleVerdicts, failures }: CachedResult, job: LabJob): JudgedTest => ({
+  result,
+  ruleVerdicts: new Map(ruleVerdicts),
+  failures: failures.map(({ shown, ...failure }) =>
+    shown === undefined
+      ? failure
+      : { ...failure, shown: { ...shown, counterexample: relabelled(shown.counterexample, job) } },
+  ),
+});
+
+/** A transcript identifies the whole program, whose other files may have changed. */
+function relabelled(counterexample: Counterexample, { program, sourceHash, suiteHash }: LabJob): Counterexample {
+  const { transcript } = counterexample;
+  const decoded = transcript && decodeTranscript(fromBase64(transcript.base64) ?? new Uint8Array());
+  if (transcript === null || decoded?.kind !== 'transcript') return counterexample;
   const base64 = toBase64(encodeTranscript({ ...decoded.transcript, program, sourceHash, suiteHash }));
-  const transcript = { ...counterexample.transcript, base64 };
-  return { ...judged, result: { ...result, counterexample: { ...counterexample, transcript } } };
+  return { ...counterexample, transcript: { ...transcript, base64 } };
 }

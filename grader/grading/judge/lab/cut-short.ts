@@ -11,5 +11,5 @@ export function onAllRuns({ test, seeds }: TestJob, judged: JudgedTest): JudgedT
   if (test.kind !== 'statistical-test' || seeds.length >= test.runs || failed > 0 || !isJudged) return judged;
   const ruleVerdict = tooFewRuns(tried, test.runs);
   const all = new Map([...ruleVerdicts.keys()].map((id) => [id, ruleVerdict]));
-  return { ruleVerdicts: all, result: { ...result, ...ruleVerdict, measured: null, counterexample: null } };
+  return { ruleVerdicts: all, result: { ...result, ...ruleVerdict, measured: null }, failures: [] };
 }

@@ -5,12 +5,14 @@ import { boundsOf } from '../../course/make-world.ts';
 import { allTests, filesOf, type Suite, type Test, type Visibility } from '../../course/suite.ts';
 import { GuestGone } from '../../sandbox/process/frames.ts';
 import type { Progress } from '../api.ts';
-import { judgeTest, type TestJob, unjudged } from '../kinds/judge-test.ts';
+import { judgeTest, stoppedIn, type TestJob, unjudged } from '../kinds/judge-test.ts';
 import { shareOf } from '../kinds/quick.ts';
-import { leftOut, type RuleVerdict, rejected, stopped } from '../verdict.ts';
+import type { Origin } from '../runs/counterexample.ts';
+import { leftOut, type RuleVerdict, rejected, skipped, stopped } from '../verdict.ts';
 import type { Runner } from '../workers/guest-runner.ts';
 import { restored } from './cached-results.ts';
 import { onAllRuns } from './cut-short.ts';
+import { failsFast, isLong, isRedundant, severityIn } from './fail-fast.ts';
 import { isQuick, type LabJob } from './lab-job.ts';
 import { officialSeed } from './official.ts';
 import type { JudgedTest } from './score.ts';
@@ -34,7 +36,6 @@ export interface GradingSession {
   /** Whether the report is no longer wanted. */
   cancelled(): boolean;
   progress(progress: TestProgress): void;
-  engineNote(test: string, text: string): void;
 }
 
 /** How far one test has got. */
@@ -46,20 +47,39 @@ export type TestProgress = Omit<Progress, 'testsDone'> & {
 /** Thrown to abort a cancelled job. */
 export class Cancelled extends Error {}
 
+export function checkCancelled(session: Pick<GradingSession, 'cancelled'>): void {
+  if (session.cancelled()) throw new Cancelled();
+}
+
+export const originOf = ({ manifest, suiteHash, sourceHash, program }: LabJob): Origin => ({
+  lab: manifest.id,
+  suiteHash,
+  sourceHash,
+  program,
+  lecture: manifest.lecture,
+});
+
 /** Judges tests until none are left. */
 export function judgeTests(job: LabJob, suite: Suite, session: GradingSession): JudgedTest[] {
   const wanted = wantedTests(job, suite);
   const judged: JudgedTest[] = [];
-  const queue = new TestQueue(wanted, job.first, session.sharing);
+  const queue = new TestQueue(wanted, (test) => isEarly(job, test), session.sharing);
   for (;;) {
     const place = queue.take();
     const test = wanted[place];
     if (test === undefined) break;
     const progress = { place, tests: wanted.length, test: test.id };
+    const isSkipped = (earlier: Test, at: number) => {
+      const severity = at < place ? queue.severityAt(at) : undefined;
+      return severity !== undefined && isRedundant(test, earlier, severity, job.manifest);
+    };
+    if (failsFast(job) && wanted.some(isSkipped)) {
+      session.progress({ ...progress, ended: { verdict: 'not-established', why: 'skipped' } });
+      continue;
+    }
     const found = resultOf(job, suite, test, session, progress);
     const { verdict, why } = found.result;
-    if (verdict === 'stopped') queue.stopped(place);
-    else if (found.result.counterexample !== null) queue.failed(place);
+    queue.ended(place, severityIn(test, found), verdict === 'stopped');
     judged.push(found);
     session.progress({ ...progress, ended: { verdict, why } });
   }
@@ -67,12 +87,10 @@ export function judgeTests(job: LabJob, suite: Suite, session: GradingSession): 
 }
 
 function resultOf(job: LabJob, suite: Suite, test: Test, session: GradingSession, progress: TestProgress): JudgedTest {
-  const cached = job.cached?.get(test.id);
-  if (cached !== undefined) {
-    for (const note of cached.engineNotes) session.engineNote(test.id, note);
-    return restored(cached, job);
-  }
   const testJob = testJobOf(job, suite, test, session, progress);
+  if (job.shortOnly && isLong(test)) return unjudged(testJob, skipped());
+  const cached = job.cached?.get(test.id);
+  if (cached !== undefined) return restored(cached, job);
   const problem = filesOf(test).flatMap((file) => job.unusable.get(file) ?? [])[0];
   if (problem !== undefined) return unjudged(testJob, rejected(problem));
   return testJob.share?.size === 0 ? unjudged(testJob, leftOut()) : judgeOne(testJob, job, session);
@@ -85,10 +103,7 @@ function testJobOf(
   session: Pick<GradingSession, 'cancelled' | 'progress'>,
   progress: TestProgress,
 ): TestJob {
-  const { manifest, suiteHash, sourceHash, program } = job;
-  const checkCancelled = () => {
-    if (session.cancelled()) throw new Cancelled();
-  };
+  const { manifest } = job;
   return {
     manifest,
     test,
@@ -97,15 +112,13 @@ function testJobOf(
     statesMax: job.states,
     share: shareOf(job, test, runsOf(test)),
     choices: job.choices ?? [],
-    verdictsOnly: job.verdictsOnly ?? false,
     bounds: boundsOf(manifest),
-    origin: { lab: manifest.id, suiteHash, sourceHash, program, lecture: manifest.lecture },
+    origin: originOf(job),
     onRun: (done) => {
-      checkCancelled();
+      checkCancelled(session);
       const unit = test.kind === 'model-check' ? 'state' : 'run';
       if (done % PROGRESS_EVERY === 0) session.progress({ ...progress, work: { done, unit } });
     },
-    onReplay: checkCancelled,
   };
 }
 
@@ -115,13 +128,11 @@ function judgeOne(testJob: TestJob, job: LabJob, session: GradingSession): Judge
     const found = judgeTest(testJob, runner);
     return job.runs !== undefined || job.seed !== undefined ? onAllRuns(testJob, found) : found;
   } catch (error) {
-    if (session.cancelled()) throw new Cancelled();
+    checkCancelled(session);
     const ruleVerdict = stoppedBy(error);
     if (ruleVerdict === undefined) throw error;
     runner.discard();
-    return unjudged(testJob, ruleVerdict);
-  } finally {
-    for (const note of runner.engineNotes()) session.engineNote(testJob.test.id, note);
+    return stoppedIn(testJob, ruleVerdict);
   }
 }
 
@@ -135,15 +146,22 @@ function stoppedBy(error: unknown): RuleVerdict | undefined {
   return stopped(error.kind === 'stalled' || error.kind === 'out-of-memory' ? error.kind : 'process-ended');
 }
 
-/** In the order a single worker runs them, starting with those in `first`. The report keeps the suite's order. */
-export function wantedTests({ part, test, tests, first = [] }: LabJob, suite: Suite): readonly Test[] {
+/** The tests that every worker takes before all others. */
+const isEarly = (job: LabJob, test: Test): boolean =>
+  (failsFast(job) && !isLong(test)) || job.first?.includes(test.id) === true;
+
+/** In the order in which a single worker runs them. The report keeps the suite's order. */
+export function wantedTests(job: LabJob, suite: Suite): readonly Test[] {
+  const { part, test, tests, manifest } = job;
   const wanted = allTests(suite).filter(
     (it) =>
       (part === undefined || it.part === part) &&
       (test === undefined || it.id === test) &&
       (tests === undefined || tests.includes(it.id)),
   );
-  return [...wanted.filter((it) => first.includes(it.id)), ...wanted.filter((it) => !first.includes(it.id))];
+  // A failure in one part makes the long tests of later parts redundant, but not the other way round.
+  const placeOf = (it: Test) => (failsFast(job) ? manifest.parts.findIndex(({ id }) => id === it.part) : 0);
+  return wanted.sort((a, b) => Number(isEarly(job, b)) - Number(isEarly(job, a)) || placeOf(a) - placeOf(b));
 }
 
 function seedsFor(job: LabJob, test: Test): readonly number[] {

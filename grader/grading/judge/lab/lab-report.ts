@@ -1,24 +1,47 @@
 /** Builds the report of a lab from the results of its tests. */
+import { boundsOf } from '../../course/make-world.ts';
 import { allTests, type Suite, type Test } from '../../course/suite.ts';
+import type { EngineNote } from '../api.ts';
 import { unjudged } from '../kinds/judge-test.ts';
 import type { GradeReport } from '../report.ts';
-import { notRunAfter } from '../verdict.ts';
-import { visibilityOf, wantedTests } from './judge-tests.ts';
+import { show } from '../runs/shrink-counterexample.ts';
+import { notRunAfter, type RuleVerdict, skipped } from '../verdict.ts';
+import { failsFast, isRedundant, severityIn } from './fail-fast.ts';
+import { failuresOf } from './failures.ts';
+import { byImportance, unstartedParts } from './importance.ts';
+import { checkCancelled, type GradingSession, originOf, visibilityOf, wantedTests } from './judge-tests.ts';
 import { isQuick, type LabJob } from './lab-job.ts';
 import { type JudgedTest, scoreParts, totals } from './score.ts';
 import { STOPS_MAX } from './test-queue.ts';
 
-/** `judged`: in any order. */
-export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[]): GradeReport {
+export interface Reported {
+  readonly report: GradeReport;
+  readonly engineNotes: readonly EngineNote[];
+  /** The judged tests that now have a counterexample too. */
+  readonly shown: readonly JudgedTest[];
+}
+
+/** `judged`: in any order. The session's runner shrinks the failures that are shown. */
+export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[], session: GradingSession): Reported {
   const { manifest } = job;
   const all = allTests(suite);
   const wanted = wantedTests(job, suite);
-  const counted = untilStopped(wanted, suite, judged);
+  const byId = countedTests(job, wanted, suite, judged);
+  const counted = all.flatMap(({ id }) => byId.get(id) ?? []);
   // With --test, only the points that depend on that test count.
   const scored = scoreParts(manifest, job.test === undefined ? all : wanted, counted);
   const parts = scored.filter(({ id }) => job.part === undefined || id === job.part);
-  return {
-    format: 5,
+  const tests = counted.map(({ result }) => result);
+  const asked = { part: job.part ?? null, test: job.test ?? null };
+  const unstarted = unstartedParts({ parts, tests, asked });
+  const shrinking = { bounds: boundsOf(manifest), origin: originOf(job), alive: () => checkCancelled(session) };
+  const { failures, engineNotes, made } = failuresOf(byImportance(counted, { parts, unstarted }), job.show, (it) => {
+    const test = all.find(({ id }) => id === it.test.id);
+    if (test === undefined || test.kind === 'property-test') return undefined;
+    return show({ ...shrinking, test, isNamed: job.test === test.id }, it.failure, session.runner());
+  });
+  const report: GradeReport = {
+    format: 6,
     lab: { id: manifest.id, title: manifest.title },
     program: job.program,
     sourceHash: job.sourceHash,
@@ -30,26 +53,41 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
       perModelCheck: job.states ?? null,
       perStatisticalTest: job.runs ?? null,
     },
-    asked: { part: job.part ?? null, test: job.test ?? null },
+    asked,
     ...totals(parts),
     problems: [...job.problems],
+    failures,
+    unstarted,
     parts,
-    tests: all.flatMap((test) => counted.filter(({ result }) => result.id === test.id).map(({ result }) => result)),
+    tests,
   };
+  const shown = counted
+    .filter((test) => test.failures.some((it) => made.has(it)))
+    .map((test) => ({ ...test, failures: test.failures.map((it) => ({ ...it, shown: made.get(it) ?? it.shown })) }));
+  return { report, engineNotes, shown };
 }
 
 /**
- * Discards the results after too many stops, in the order of `wanted`. Another worker may have judged such a test
- * already, but a single worker would not have run it, and the report must not depend on the number of workers.
+ * Discards the results of redundant tests, and those after too many stops, in the order of `wanted`. Such a result may
+ * come from another worker or from the cache, but a single worker would not have run the test, and the report must
+ * depend on neither.
  */
-function untilStopped(wanted: readonly Test[], suite: Suite, judged: readonly JudgedTest[]): JudgedTest[] {
+function countedTests(job: LabJob, wanted: readonly Test[], suite: Suite, judged: readonly JudgedTest[]) {
   const byId = new Map(judged.map((found) => [found.result.id, found]));
+  const failed: { readonly test: Test; readonly severity: number }[] = [];
   let stops = 0;
-  return wanted.map((test) => {
+  for (const test of wanted) {
+    const instead = (ruleVerdict: RuleVerdict) =>
+      byId.set(test.id, unjudged({ test, visibility: visibilityOf(test, suite) }, ruleVerdict));
     const found = byId.get(test.id);
-    if (found === undefined || stops >= STOPS_MAX)
-      return unjudged({ test, visibility: visibilityOf(test, suite) }, notRunAfter(STOPS_MAX));
-    if (found.result.verdict === 'stopped') stops++;
-    return found;
-  });
+    const isSkipped = failed.some((it) => isRedundant(test, it.test, it.severity, job.manifest));
+    if (stops < STOPS_MAX && isSkipped) instead(skipped());
+    else if (found === undefined || stops >= STOPS_MAX) instead(notRunAfter(STOPS_MAX));
+    else {
+      const severity = failsFast(job) ? severityIn(test, found) : undefined;
+      if (severity !== undefined) failed.push({ test, severity });
+      if (found.result.verdict === 'stopped') stops++;
+    }
+  }
+  return byId;
 }

@@ -10,6 +10,7 @@
 import type { Manifest } from '../../course/manifest.ts';
 import { basesOf, establishes, partOf, rulesOf } from '../../course/rules-of.ts';
 import type { Rule, Test } from '../../course/suite.ts';
+import type { TestFailure } from '../kinds/test-failure.ts';
 import type { GradeReport, PartResult, PropertyResult, TestResult } from '../report.ts';
 import { notRun, onOneRule, type RuleVerdict } from '../verdict.ts';
 
@@ -20,6 +21,7 @@ import { notRun, onOneRule, type RuleVerdict } from '../verdict.ts';
 export interface JudgedTest {
   readonly result: TestResult;
   readonly ruleVerdicts: ReadonlyMap<string, RuleVerdict>;
+  readonly failures: readonly TestFailure[];
 }
 
 /** The default for `safetyCap`, in percent. */
@@ -162,6 +164,7 @@ function leavesToOthers(test: Test, rule: string, found: RuleVerdict, hasFailure
   switch (found.why) {
     case 'other-rule-violated':
     case 'quick':
+    case 'skipped':
     case 'bound': // having more states than a model check can visit is not a mistake
       return true;
     case 'script-unfinished': // a scenario exists to test its own rule

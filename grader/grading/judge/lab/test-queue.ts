@@ -11,16 +11,15 @@ export const STOPS_MAX = 2;
 export interface Sharing {
   /** Its number, from 0. */
   readonly worker: number;
-  /** True for every second worker if there are too few cores for each worker and each guest to have one. */
-  readonly isSpare?: boolean;
   /** Shared by all workers: a byte or more for each test, all 0 at first. */
   readonly states: Uint8Array;
 }
 
 const FREE = 0;
 const TAKEN = 1;
-const FAILED = 2;
-const STOPPED = 3;
+const STOPPED = 2;
+/** Plus the severity of the failure. */
+const FAILED = 3;
 
 /**
  * The ranks of the kinds of tests, for even and for odd workers. Each worker compiles the code that it runs, which
@@ -35,45 +34,38 @@ const ranks: { readonly [K in Test['kind']]: readonly [even: number, odd: number
   'model-check': [3, 0],
 };
 
-export class TestQueue {
+export class TestQueue<T extends Pick<Test, 'kind'>> {
   private readonly states: Uint8Array;
   /** Indexes into `tests`, in the order in which this worker tries to take them. */
   private readonly places: readonly number[];
-  /**
-   * A spare worker leaves the storms to the others, so that their code is not compiled twice. If a test fails before it
-   * runs out of work, it takes storms too: shrinking keeps only one core busy.
-   */
-  private readonly leftToOthers: readonly boolean[];
 
-  /** `first`: ids that every worker takes before all others. Without `sharing`, the tests are taken in order. */
-  constructor(tests: readonly Pick<Test, 'id' | 'kind'>[], first: readonly string[] = [], sharing?: Sharing) {
+  /** Every worker takes the tests that are `isEarly` first. Without `sharing`, all tests are taken in order. */
+  constructor(tests: readonly T[], isEarly: (test: T) => boolean, sharing?: Sharing) {
     this.states = sharing?.states ?? new Uint8Array(tests.length);
-    const ranked = tests.map(({ id, kind }, place) => {
-      if (sharing === undefined || first.includes(id)) return { place, rank: -1 };
-      return { place, rank: ranks[kind][sharing.worker % 2 === 0 ? 0 : 1] };
+    const ranked = tests.map((test, place) => {
+      if (sharing === undefined || isEarly(test)) return { place, rank: -1 };
+      return { place, rank: ranks[test.kind][sharing.worker % 2 === 0 ? 0 : 1] };
     });
     this.places = ranked.sort((a, b) => a.rank - b.rank).map(({ place }) => place);
-    this.leftToOthers = tests.map(
-      ({ id, kind }) => kind === 'storm' && !first.includes(id) && sharing?.isSpare === true,
-    );
   }
 
   /** The index of a test that this worker must now judge; −1 when none is left. */
   take(): number {
     const end = this.end();
     const claim = (place: number) => Atomics.compareExchange(this.states, place, FREE, TAKEN) === FREE;
-    const hasFailed = this.states.some((state) => state >= FAILED);
-    return this.places.find((place) => place < end && (hasFailed || !this.leftToOthers[place]) && claim(place)) ?? -1;
+    return this.places.find((place) => place < end && claim(place)) ?? -1;
   }
 
-  /** This test has a counterexample. */
-  failed(place: number): void {
-    Atomics.store(this.states, place, FAILED);
+  /** `severity`: of the test's failure, if it has one. `isStopped`: the program had to be stopped in it. */
+  ended(place: number, severity: number | undefined, isStopped: boolean): void {
+    if (isStopped) Atomics.store(this.states, place, STOPPED);
+    else if (severity !== undefined) Atomics.store(this.states, place, FAILED + severity);
   }
 
-  /** The program had to be stopped in this test. */
-  stopped(place: number): void {
-    Atomics.store(this.states, place, STOPPED);
+  /** Undefined unless some worker has found a failure in this test. */
+  severityAt(place: number): number | undefined {
+    const state = Atomics.load(this.states, place);
+    return state >= FAILED ? state - FAILED : undefined;
   }
 
   /**

@@ -21,7 +21,6 @@ import type { Run, WorldTest } from '../../course/make-world.ts';
 import type { Rule } from '../../course/suite.ts';
 import type { Counterexample } from '../report.ts';
 import { type Ending, type Judged, judgeRun } from './judge-run.ts';
-import type { FailingRun } from './tally.ts';
 
 /** The part of a transcript that says where it comes from. */
 export type Origin = Pick<Transcript, 'lab' | 'suiteHash' | 'sourceHash' | 'program'> & {
@@ -29,8 +28,25 @@ export type Origin = Pick<Transcript, 'lab' | 'suiteHash' | 'sourceHash' | 'prog
 };
 
 /** Where the notes explain a rule. `notes`: the chapter's folder, if the lab has one. */
-export const sectionOf = (notes: string | undefined, rule: Rule): string | null =>
+const sectionOf = (notes: string | undefined, rule: Rule): string | null =>
   notes === undefined ? null : `${notes}/notes.md#${rule.lecture}`;
+
+/** A counterexample that has no run to show. `notes`: as for `sectionOf`. */
+export const withoutRun = (because: string, rule?: Rule, notes?: string): Counterexample => ({
+  property: rule?.id ?? null,
+  rule: rule?.rule ?? null,
+  source: rule?.source ?? null,
+  because,
+  where: null,
+  cause: rule?.cause ?? null,
+  lecture: rule === undefined ? null : sectionOf(notes, rule),
+  seed: null,
+  shrunk: null,
+  facts: [],
+  nodes: [],
+  events: [],
+  transcript: null,
+});
 
 export interface ReplayedRun {
   readonly judged: Judged;
@@ -43,18 +59,6 @@ export function replayRecorded(test: WorldTest, run: Run, answers: Uint8Array, b
     event: (event) => events.push(event),
   });
   return { judged, events };
-}
-
-export function describeCounterexample(
-  test: WorldTest,
-  worst: FailingRun,
-  bounds: Bounds,
-  origin: Origin,
-): Counterexample {
-  const counterexample = describeRun(test, worst.run, worst.answers, bounds, origin);
-  if (counterexample === null)
-    throw new Error(`The failing run of ${test.id}, seed ${worst.run.seed}, does not fail when it is replayed.`);
-  return { ...counterexample, shrunk: worst.shrunk ?? null };
 }
 
 /** Returns null if the run does not fail. */

@@ -3,8 +3,8 @@
 import type { Bounds, HandlerEvent, TraceEffect, TraceEvent } from '#engine';
 import { name, Player, Reader, shorten, timeOf, typeOf, word } from '#engine';
 import type { Run, WorldTest } from '../../course/make-world.ts';
-import { withoutRun } from '../kinds/judge-property-test.ts';
 import type { Counterexample } from '../report.ts';
+import { withoutRun } from './counterexample.ts';
 import { judgeRun } from './judge-run.ts';
 
 /** How many of the last events are counted: enough to see what repeats. At most twice as many are kept. */
@@ -24,13 +24,7 @@ export function describeEndless(test: WorldTest, run: Run, answers: Uint8Array, 
   const drawn = test.kind === 'storm' || test.kind === 'statistical-test';
   const what = `run had more than ${world.eventsMax} events (by ${timeOf(world.now)})`;
   return {
-    ...withoutRun,
-    property: null,
-    rule: null,
-    source: null,
-    cause: null,
-    lecture: null,
-    because: `${drawn ? `Seed ${run.seed}: a` : 'A'} ${what}: ${whatRepeats(last.slice(-COUNTED))}.`,
+    ...withoutRun(`${drawn ? `Seed ${run.seed}: a` : 'A'} ${what}: ${whatRepeats(last.slice(-COUNTED))}.`),
     seed: drawn ? run.seed : null,
     nodes: [...world.nodes],
     events: last.slice(-SHOWN),

@@ -5,7 +5,7 @@
 
 import type { Transcript } from '#engine';
 import { boundsOf } from '../../course/make-world.ts';
-import { withoutRemarks } from '../../course/rules-of.ts';
+import { withOnly } from '../../course/rules-of.ts';
 import { allTests } from '../../course/suite.ts';
 import { loadManifest, loadSuite, suiteHash } from '../../loader/index.ts';
 import type { Counterexample } from '../report.ts';
@@ -25,7 +25,7 @@ export async function replayTranscript(transcript: Transcript, labs: readonly st
   const named = allTests(await loadSuite(lab)).find((it) => it.id === transcript.test);
   if (named === undefined || named.kind === 'property-test') return { kind: 'unknown-test' };
   const manifest = loadManifest(lab);
-  const test = withoutRemarks(named, manifest);
+  const test = withOnly(named, transcript.property);
   const stale = suiteHash(lab) !== transcript.suiteHash;
   try {
     const replayed = replayRecorded(test, transcript, transcript.answers, {

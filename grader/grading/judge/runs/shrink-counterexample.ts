@@ -1,101 +1,122 @@
 /**
- * Shrinks a failing run before it is shown, to get the same failure with fewer events, faults and requests (step 3 in
+ * Shrinks a failing run that is to be shown, to get the same failure with fewer events, faults and requests (step 4 in
  * `views/reports/index.ts`).
  */
 
 import type { Bounds, ChoicePoint, NodeBackend, Trial } from '#engine';
 import { Malformed, Player, Reader, type Replay, ReplayMismatch, shrink } from '#engine';
 import { type Run, type WorldTest, worldOf } from '../../course/make-world.ts';
+import { withOnly } from '../../course/rules-of.ts';
 import { GuestGone } from '../../sandbox/process/frames.ts';
+import type { Shown, TestFailure } from '../kinds/test-failure.ts';
 import type { Runner } from '../workers/guest-runner.ts';
+import { describeRun, type Origin } from './counterexample.ts';
 import { type Ending, judgeRun } from './judge-run.ts';
-import type { FailingRun } from './tally.ts';
 
-/** The maximum number of replays for one failing run. Together they take a fraction of a second. */
+/** The maximum number of replays for one failing run. */
 export const REPLAYS_MAX = 400;
-/**
- * As many events as a person can follow. If a shrunk run has more, the next failing run is tried: it may become
- * shorter.
- */
-export const EVENTS_AIM = 40;
+/** The maximum number of events in all those replays: about half a second's worth. */
+const EVENTS_MAX = 20_000;
+/** The same, for a test that was asked for by name. */
+const NAMED_EVENTS_MAX = 200_000;
+/** The guest runs ahead of the judge, which wastes too much if the candidates have more events than this. */
+const BATCHED_MAX = 100;
 
-/**
- * The run to show: the first one, shrunk, or a later one if the first is still long. `alive` is called before each
- * replay and may throw.
- */
-export function shortest(
-  test: WorldTest,
-  failing: readonly FailingRun[],
-  runner: Runner,
-  bounds: Bounds,
-  alive: () => void,
-): FailingRun | undefined {
-  let best: FailingRun | undefined;
-  for (const candidate of failing) {
-    if (best !== undefined && (best.length <= EVENTS_AIM || best.ending.kind !== candidate.ending.kind)) break;
-    // A model check has already found a shortest path.
-    const asItIs = test.kind === 'model-check' || isFinal(test, candidate);
-    const simpler = asItIs ? candidate : shrunk(test, candidate, runner, bounds, alive);
-    if (simpler === undefined) return best ?? candidate;
-    if (best === undefined || simpler.length < best.length) best = simpler;
-  }
-  return best;
+export interface Shrinking {
+  readonly test: WorldTest;
+  readonly bounds: Bounds;
+  readonly origin: Origin;
+  /** Whether the test was asked for by name, which is worth a longer wait. */
+  readonly isNamed: boolean;
+  /** Called before each replay. It may throw. */
+  readonly alive: () => void;
 }
 
 /**
- * Whether the run must not be shrunk. A Todo says what to write next, not what went wrong. A scenario's own rule refers
- * to the steps of its script. And if a hand-written schedule violates a liveness property, a shorter schedule may be
- * one in which the expected event need not happen.
+ * Simulates the failure's run again, shrinks it and describes it. Returns undefined if the failure does not recur, or
+ * if the program has to be stopped.
  */
-function isFinal(test: WorldTest, { ending }: FailingRun): boolean {
-  if (ending.kind === 'node-error') return ending.nodeError.kind === 'todo';
-  const { property } = ending.violation;
-  return property === null || (test.kind === 'scenario' && property.kind === 'eventually');
+export function show(shrinking: Shrinking, failure: TestFailure, runner: Runner): Shown | undefined {
+  const { run, id, verdict, length } = failure;
+  if (run === undefined) return undefined;
+  const job = { ...shrinking, test: withOnly(shrinking.test, verdict === 'violated' ? id : null) };
+  const original = unlessStopped(job, runner, () => simulated(job, run, length, runner));
+  if (original === undefined) return undefined;
+  return unlessStopped(job, runner, () => shrunk(job, run, original, runner)) ?? original.shown;
 }
 
-/** Returns the run itself if nothing can be removed, or undefined if the program had to be stopped. */
-function shrunk(
-  test: Exclude<WorldTest, { readonly kind: 'model-check' }>,
-  worst: FailingRun,
-  runner: Runner,
-  bounds: Bounds,
-  alive: () => void,
-): FailingRun | undefined {
-  const { run, length } = worst;
-  const scripted = test.kind === 'scenario';
+function unlessStopped<T>({ alive }: Shrinking, runner: Runner, work: () => T): T | undefined {
   try {
-    const trial = tried(test, run, new Player(new Reader(worst.answers)), bounds);
-    if (trial === undefined) return worst;
-    const { plan } = worldOf(test, run.seed);
-    const replay = replayer(test, run.seed, runner, bounds, alive);
-    const { choices, replays, trial: simplest } = shrink({ plan, trial, scripted }, replay, REPLAYS_MAX);
-    // The reader knows what the script does, so change the run only if that saves events.
-    if (choices.length === 0 || (scripted && simplest.events === length)) return worst;
-    const simpler = { seed: run.seed, choices };
-    runner.begin(test, [simpler]);
-    const { ending, events } = judgeRun(test, simpler, runner.next(), bounds);
-    const answers = runner.answers().slice();
-    runner.end();
-    if (!isFailing(ending)) return worst;
-    return { run: simpler, ending, length: events, answers, shrunk: { fromEvents: length, replays } };
+    return work();
   } catch (error) {
     alive();
     if (!isOfGuest(error)) throw error;
-    // The program had to be stopped in a replay, but it had already failed in a run with the original seed, so show
-    // that one.
     runner.discard();
     return undefined;
   }
 }
 
+interface Simulated {
+  readonly shown: Shown;
+  readonly ending: Ending;
+  readonly answers: Uint8Array;
+}
+
+/** `length`: the guest need not simulate more events than this. A path of a model check ends by itself. */
+function simulated({ test, bounds, origin }: Shrinking, run: Run, length: number, runner: Runner) {
+  runner.engineNotes();
+  runner.begin(test, [test.kind === 'model-check' ? run : { ...run, eventsMax: length }]);
+  const { ending } = judgeRun(test, run, runner.next(), bounds);
+  const answers = runner.answers().slice();
+  runner.end();
+  const counterexample = describeRun(test, run, answers, bounds, origin);
+  const engineNote = ending.kind === 'node-error' ? runner.engineNotes().at(-1) : undefined;
+  return counterexample === null ? undefined : { shown: { counterexample, engineNote }, ending, answers };
+}
+
+/**
+ * Whether the run must stay as it is. A Todo says what to write next, not what went wrong. A scenario's own rule refers
+ * to the steps of its script. And if a hand-written schedule violates a liveness property, a shorter schedule may be
+ * one in which the expected event need not happen.
+ */
+function isFinal(test: WorldTest, ending: Ending): boolean {
+  if (ending.kind === 'node-error') return ending.nodeError.kind === 'todo';
+  const property = ending.kind === 'violated' ? ending.violation.property : null;
+  return property === null || (test.kind === 'scenario' && property.kind === 'eventually');
+}
+
+/** Returns undefined if nothing can be removed. */
+function shrunk(job: Shrinking, run: Run, { ending, answers }: Simulated, runner: Runner): Shown | undefined {
+  const { test, bounds, isNamed } = job;
+  // A model check has already found a shortest path, and a run with choices is exactly the one that was asked for.
+  if (test.kind === 'model-check' || run.choices.length > 0 || isFinal(test, ending)) return undefined;
+  const scripted = test.kind === 'scenario';
+  const trial = tried(test, run, new Player(new Reader(answers)), bounds);
+  if (trial === undefined) return undefined;
+  const { plan } = worldOf(test, run.seed);
+  const budget = { replays: REPLAYS_MAX, events: isNamed ? NAMED_EVENTS_MAX : EVENTS_MAX };
+  const {
+    choices,
+    replays,
+    trial: simplest,
+  } = shrink({ plan, trial, scripted }, replayer(job, run.seed, runner), budget);
+  // The reader knows what the script does, so change the run only if that saves events.
+  if (choices.length === 0 || (scripted && simplest.events === trial.events)) return undefined;
+  const shown = simulated(job, { seed: run.seed, choices }, simplest.events, runner)?.shown;
+  return (
+    shown && { ...shown, counterexample: { ...shown.counterexample, shrunk: { fromEvents: trial.events, replays } } }
+  );
+}
+
 const replayer =
-  (test: WorldTest, seed: number, runner: Runner, bounds: Bounds, alive: () => void): Replay =>
+  ({ test, bounds, alive }: Shrinking, seed: number, runner: Runner): Replay =>
   (candidates, failure, eventsMax) => {
     const runs = candidates.map((choices): Run => ({ seed, choices, eventsMax }));
+    const size = eventsMax > BATCHED_MAX ? 1 : runs.length;
     let found: ReturnType<Replay>;
-    runner.begin(test, runs);
     for (const [place, run] of runs.entries()) {
       alive();
+      if (place % size === 0) runner.begin(test, runs.slice(place, place + size));
       const trial = triedIfPossible(test, run, runner.next(), bounds);
       if (trial?.failure !== failure || trial.events > eventsMax) continue;
       found = { place, trial };
@@ -129,9 +150,6 @@ function tried(test: WorldTest, run: Run, backend: NodeBackend, bounds: Bounds):
   const failure = nameOf(ending);
   return failure === undefined ? undefined : { failure, events, end: world.now, choicePoints };
 }
-
-const isFailing = (ending: Ending): ending is FailingRun['ending'] =>
-  ending.kind === 'violated' || ending.kind === 'node-error';
 
 /** Identical failures get the same name: the rule, or the kind of node error and its place in the source. */
 function nameOf(ending: Ending): string | undefined {

@@ -3,6 +3,7 @@ import type { AnyProperty } from '#engine';
 import { eventOf, type NodeError, ruleClasses } from '#engine';
 import type { Run, WorldTest } from '../../course/make-world.ts';
 import type { Rule } from '../../course/suite.ts';
+import { byClarity, ofNodeError, ofRule, severityOf, type TestFailure } from '../kinds/test-failure.ts';
 import {
   judgeRule,
   neverHappened,
@@ -11,19 +12,10 @@ import {
   otherRuleViolated,
   type RuleVerdict,
 } from '../verdict.ts';
-import type { Ending, Judged, RuleViolation } from './judge-run.ts';
+import type { Judged, RuleViolation } from './judge-run.ts';
 
-/** A failing run that may be shown. */
-export interface FailingRun {
-  readonly run: Run;
-  readonly ending: Extract<Ending, { kind: 'violated' | 'node-error' }>;
-  readonly length: number;
-  readonly answers: Uint8Array;
-  readonly shrunk?: { readonly fromEvents: number; readonly replays: number };
-}
-
-/** How many failing runs to keep. The second and third are shrunk only if the first is still long after shrinking. */
-const WORST_MAX = 3;
+/** How many runs to keep for each failure. The second and third are shrunk only if the first stays long. */
+const RUNS_MAX = 3;
 
 /** What the lab's manifest says about the rules of a test, by their ids. */
 export interface Scoring {
@@ -36,8 +28,8 @@ export class Tally {
   failed = 0;
   /** Runs that finished, so that liveness was judged. */
   ended = 0;
-  /** The failing runs worth showing: exceptions first, then the shortest. Ties go to the earlier run. */
-  readonly failing: FailingRun[] = [];
+  /** For each id, the clearest runs first. Ties go to the earlier run. */
+  private readonly failing = new Map<string, TestFailure[]>();
   readonly events: number[] = [];
   readonly deliveries: number[] = [];
   readonly faults: number[] = [];
@@ -61,7 +53,7 @@ export class Tally {
     this.scoring = scoring;
   }
 
-  add(run: Run, judged: Judged, answers: () => Uint8Array): void {
+  add(run: Run, judged: Judged): void {
     const { world } = judged;
     this.tried++;
     this.events.push(judged.events);
@@ -73,16 +65,17 @@ export class Tally {
       if (!this.undecided.has(property)) this.undecided.set(property, because);
     if (world.outcome?.kind === 'finished') this.ended++;
     if (world.outcome?.kind === 'not-given') this.open ??= notEstablished('script-unfinished', world.outcome.because);
-    const ending = this.failureOf(judged);
-    if (ending === undefined) return;
-    if (ending.kind === 'node-error') this.nodeError ??= ending.nodeError;
-    this.failed++;
-    const length = ending.kind === 'violated' ? eventOf(ending.violation.found) + 1 : judged.events;
-    const place = this.failing.findIndex((than) => better(ending, length, than));
-    if (place < 0 && this.failing.length >= WORST_MAX) return;
-    const worst = { run, ending, length, answers: answers().slice() };
-    this.failing.splice(place < 0 ? this.failing.length : place, 0, worst);
-    this.failing.splice(WORST_MAX);
+    if (judged.ending.kind === 'node-error') this.nodeError ??= judged.ending.nodeError;
+    const failures = this.failuresOf(judged);
+    if (failures.length > 0) this.failed++;
+    for (const failure of failures) {
+      const runs = [...(this.failing.get(failure.id) ?? []), { ...failure, run }];
+      this.failing.set(failure.id, runs.sort(byClarity).slice(0, RUNS_MAX));
+    }
+  }
+
+  get failures(): readonly TestFailure[] {
+    return [...this.failing.values()].flat();
   }
 
   private noteHeld({ world: { outcome }, folds, violations }: Judged): void {
@@ -113,11 +106,20 @@ export class Tally {
     return property ?? (this.test.kind === 'scenario' ? this.test.ownRule : undefined);
   }
 
-  /** How the run fails, if it does. Remarks do not count. */
-  private failureOf({ ending, violations }: Judged): FailingRun['ending'] | undefined {
-    if (ending.kind === 'node-error') return ending;
-    const violation = violations.find((it) => !this.scoring.isRemark(this.ruleOf(it)?.id ?? ''));
-    return violation && { kind: 'violated', violation };
+  /** How the run fails. Remarks do not count. */
+  private failuresOf({ ending, violations, events }: Judged): TestFailure[] {
+    const found = violations.flatMap((violation) => {
+      const rule = this.ruleOf(violation);
+      if (rule === undefined || this.scoring.isRemark(rule.id)) return [];
+      return { ...ofRule(rule, violation.because), length: eventOf(violation.found) + 1 };
+    });
+    if (ending.kind === 'node-error') found.push({ ...ofNodeError(ending.nodeError), length: events });
+    return found.map((failure) => {
+      // After a safety violation, even an exception may be only a symptom.
+      const least = Math.max(failure.severity, severityOf('safety'));
+      const isConsequence = found.some(({ length, severity }) => length < failure.length && severity <= least);
+      return isConsequence ? { ...failure, isConsequence, severity: least } : failure;
+    });
   }
 
   /** Whether more runs would tell the student little: after an exception, or once every rule is violated. */
@@ -153,12 +155,6 @@ export class Tally {
       untested: () => this.endless ?? (this.consequences.has(rule) ? onlyAsConsequence() : untested()),
     });
   }
-}
-
-/** Node errors first (they hide everything else), then the shorter run. */
-function better(ending: FailingRun['ending'], length: number, than: FailingRun): boolean {
-  if (ending.kind !== than.ending.kind) return ending.kind === 'node-error';
-  return length < than.length;
 }
 
 export const median = (numbers: readonly number[]): number =>

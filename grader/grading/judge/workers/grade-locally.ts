@@ -28,7 +28,6 @@ export async function gradeLocally(
     ...build,
   });
   const { program, ...rejected } = usablePart(built);
-  const engineNotes: { test: string; text: string }[] = [];
   const runner = new LocalRunner(
     program,
     load(program.code, program.stateless),
@@ -43,11 +42,7 @@ export async function gradeLocally(
     ...asked,
     ...rejected,
   };
-  const judged = judgeTests(job, suite, {
-    runner: () => runner,
-    cancelled: () => false,
-    progress: () => {},
-    engineNote: (test, text) => engineNotes.push({ test, text }),
-  });
-  return { kind: 'graded', report: reportOf(job, suite, judged), engineNotes };
+  const session = { runner: () => runner, cancelled: () => false, progress: () => {} };
+  const { report, engineNotes } = reportOf(job, suite, judgeTests(job, suite, session), session);
+  return { kind: 'graded', report, engineNotes };
 }

@@ -8,6 +8,7 @@ import { lendChannel } from '../../sandbox/process/lend-channel.ts';
 import { startWorker } from '../../sandbox/process/start-worker.ts';
 import type { GradeRequest } from '../api.ts';
 import type { TestFiles } from '../lab/cached-results.ts';
+import type { TestProgress } from '../lab/judge-tests.ts';
 import type { Entry } from '../lab/lab-files.ts';
 import type { Answer, FromWorker, ToWorker } from './worker-messages.ts';
 
@@ -18,9 +19,6 @@ export interface WorkerOptions {
   /** See `WorkerData`. */
   readonly cancelled: SharedArrayBuffer;
 }
-
-/** What a worker reports before it answers. */
-export type Aside = Extract<FromWorker, { kind: 'progress' | 'engine-note' }>;
 
 /** A thread that ended without an answer. */
 export type Ended = { readonly kind: 'ended'; readonly error: Error | undefined };
@@ -37,7 +35,7 @@ export interface JudgeWorker {
   dismiss(): void;
   close(): Promise<void>;
 }
-type Hear = (aside: Aside) => void;
+type Hear = (progress: TestProgress) => void;
 /** How the guests of a request are started, and who reads their stderr. */
 type GuestStart = Pick<GradeRequest, 'inspect' | 'onGuestStderr'>;
 
@@ -118,8 +116,7 @@ export async function openWorker(options: WorkerOptions, warm: boolean): Promise
             case 'need-guest':
               return handOver(options);
             case 'progress':
-            case 'engine-note':
-              return hear(said);
+              return hear(said.progress);
             default:
               return resolve(said);
           }

@@ -41,6 +41,12 @@ export interface JudgeOptions {
   readonly silentSecondsMax?: number;
 }
 
+/**
+ * One worker for two cores, because its judge and its guest run side by side, and each of them has to compile the
+ * simulator anew. At most 4: only a few tests in a lab are slow, and each worker needs memory for model checking.
+ */
+export const defaultWorkers = (): number => Math.min(Math.ceil(availableParallelism() / 2), 4);
+
 export function openJudge(options: JudgeOptions = {}): Judge {
   const cache: BuildCache = new Map();
   let pool: WorkerPool | undefined;
@@ -92,7 +98,7 @@ export function openJudge(options: JudgeOptions = {}): Judge {
         if (result !== undefined) cached.set(id, result);
       }
       const { outcome, isPoolDead, judged } = await judgeTogether(chosen, { ...job, cached }, built, request);
-      if (results && outcome.kind === 'graded') cacheResults(results, keys, judged, outcome.engineNotes);
+      if (results && outcome.kind === 'graded') cacheResults(results, keys, judged);
       // A guest that was interrupted may still send answers.
       const keepsGuests = options.warm && !inspect && outcome.kind === 'graded';
       for (const worker of chosen.workers) if (!keepsGuests || !worker.hasGuest()) worker.dismiss();
@@ -105,12 +111,11 @@ export function openJudge(options: JudgeOptions = {}): Judge {
   };
 }
 
-type EngineNote = Extract<GradeOutcome, { kind: 'graded' }>['engineNotes'][number];
-
 interface Judged {
   readonly outcome: GradeOutcome;
   /** A thread ended without an answer: the pool cannot be used again. */
   readonly isPoolDead: boolean;
+  /** To be cached. A later entry replaces an earlier one for the same test. */
   readonly judged: readonly JudgedTest[];
 }
 
@@ -127,23 +132,16 @@ async function judgeTogether(
     Atomics.store(cancelled, 0, number);
     for (const worker of workers) worker.dismiss();
   };
-  const engineNotes: EngineNote[] = [];
   const progress = progressOf(request);
   request.signal?.addEventListener('abort', cancel);
   if (request.signal?.aborted) cancel();
   try {
     const answers = await Promise.all(
       workers.map(async (worker, nth) => {
-        const isSpare = nth % 2 === 1 && 2 * workers.length > availableParallelism();
-        const sharing = workers.length > 1 ? { worker: nth, isSpare, states } : undefined;
+        const sharing = workers.length > 1 ? { worker: nth, states } : undefined;
         const hasGuest = worker.hasGuest();
-        const answer = await worker.ask(
-          { kind: 'grade', number, job, program, sharing, hasGuest },
-          request,
-          (aside) => {
-            if (aside.kind === 'engine-note') return void engineNotes.push({ test: aside.test, text: aside.text });
-            progress(worker, aside.progress);
-          },
+        const answer = await worker.ask({ kind: 'grade', number, job, program, sharing, hasGuest }, request, (it) =>
+          progress(worker, it),
         );
         if (answer.kind !== 'judged') cancel(); // the other workers' answers are no longer needed
         return answer;
@@ -154,7 +152,8 @@ async function judgeTogether(
     const deciding =
       failed.length > 0 ? failed : [await workers[0].ask({ kind: 'report', job, judged }, request, () => {})];
     const isPoolDead = deciding.some(({ kind }) => kind === 'ended');
-    return { outcome: outcomeOf(deciding, engineNotes), isPoolDead, judged };
+    const shown = deciding.flatMap((answer) => (answer.kind === 'graded' ? answer.shown : []));
+    return { outcome: outcomeOf(deciding), isPoolDead, judged: [...judged, ...shown] };
   } finally {
     request.signal?.removeEventListener('abort', cancel);
   }
@@ -163,18 +162,12 @@ async function judgeTogether(
 /**
  * Uses the first decisive answer. A bug in the course cancels the other workers, so their answers are less informative.
  */
-function outcomeOf(answers: readonly (Answer | Ended)[], engineNotes: readonly EngineNote[]): GradeOutcome {
+function outcomeOf(answers: readonly (Answer | Ended)[]): GradeOutcome {
   for (const answer of answers) {
     if (answer.kind === 'course-bug') return answer;
     if (answer.kind === 'ended' && answer.error !== undefined)
       return { kind: 'course-bug', text: answer.error.message };
-    if (answer.kind !== 'graded') continue;
-    const { report } = answer;
-    // In the order of the report, without tests that do not count there.
-    const inOrder = report.tests
-      .filter(({ why }) => why !== 'not-run')
-      .flatMap(({ id }) => engineNotes.filter(({ test }) => test === id));
-    return { kind: 'graded', report, engineNotes: inOrder };
+    if (answer.kind === 'graded') return { kind: 'graded', report: answer.report, engineNotes: answer.engineNotes };
   }
   return { kind: 'interrupted' };
 }

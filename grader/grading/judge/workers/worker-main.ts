@@ -5,7 +5,7 @@ import { type MessagePort, parentPort, receiveMessageOnPort, workerData } from '
 import { boundsOf } from '../../course/make-world.ts';
 import { allTests, filesOf, type Suite } from '../../course/suite.ts';
 import { openWorkerChannel } from '../../sandbox/process/worker-channel.ts';
-import { Cancelled, judgeTests } from '../lab/judge-tests.ts';
+import { Cancelled, type GradingSession, judgeTests } from '../lab/judge-tests.ts';
 import { entriesIn } from '../lab/lab-files.ts';
 import { reportOf } from '../lab/lab-report.ts';
 import { GuestRunner } from './guest-runner.ts';
@@ -33,10 +33,11 @@ export function serveJudge(suite: Suite): void {
   };
 
   let runner: GuestRunner | undefined;
-  const grade = ({ number, job, program, sharing, hasGuest }: Grade): Answer => {
+  let session: GradingSession | undefined;
+  const open = ({ number, job, program, sharing, hasGuest }: Grade): GradingSession => {
     if (hasGuest && runner?.discarded === false) runner.load(program, boundsOf(job.manifest));
     else runner = undefined;
-    const judged = judgeTests(job, suite, {
+    return {
       sharing,
       runner() {
         if (runner === undefined || runner.discarded) {
@@ -46,15 +47,17 @@ export function serveJudge(suite: Suite): void {
       },
       cancelled: () => Atomics.load(cancelled, 0) >= number,
       progress: (progress) => say({ kind: 'progress', progress }),
-      engineNote: (test, text) => say({ kind: 'engine-note', test, text }),
-    });
-    return { kind: 'judged', judged };
+    };
   };
 
   const answer = (message: Exclude<ToWorker, { kind: 'begin' }>): Answer => {
     try {
-      if (message.kind === 'grade') return grade(message);
-      return { kind: 'graded', report: reportOf(message.job, suite, message.judged) };
+      if (message.kind === 'grade') {
+        session = open(message);
+        return { kind: 'judged', judged: judgeTests(message.job, suite, session) };
+      }
+      if (session === undefined) throw new Error('a report was requested before any job');
+      return { kind: 'graded', ...reportOf(message.job, suite, message.judged, session) };
     } catch (error) {
       if (error instanceof Cancelled) return { kind: 'cancelled' };
       return { kind: 'course-bug', text: error instanceof Error ? error.message : String(error) };

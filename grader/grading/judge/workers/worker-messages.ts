@@ -6,9 +6,9 @@ import type { TestFiles } from '../lab/cached-results.ts';
 import type { TestProgress } from '../lab/judge-tests.ts';
 import type { Entry } from '../lab/lab-files.ts';
 import type { LabJob } from '../lab/lab-job.ts';
+import type { Reported } from '../lab/lab-report.ts';
 import type { JudgedTest } from '../lab/score.ts';
 import type { Sharing } from '../lab/test-queue.ts';
-import type { GradeReport } from '../report.ts';
 
 /** Shared memory for a thread that blocks: 32-bit counters. */
 export interface WorkerData {
@@ -31,7 +31,7 @@ export type ToWorker =
       /** The previous job's guest is still running, and may be reused for this program. */
       readonly hasGuest: boolean;
     }
-  /** All tests have been judged; build the report. */
+  /** All tests of the last job have been judged; build the report. */
   | { readonly kind: 'report'; readonly job: LabJob; readonly judged: readonly JudgedTest[] };
 
 export type FromWorker =
@@ -39,13 +39,12 @@ export type FromWorker =
   | { readonly kind: 'ready'; readonly entries: readonly Entry[]; readonly tests: readonly TestFiles[] }
   | { readonly kind: 'need-guest' }
   | { readonly kind: 'progress'; readonly progress: TestProgress }
-  | { readonly kind: 'engine-note'; readonly test: string; readonly text: string }
   | Answer;
 
 /** The last message about a `grade` or a `report`. */
 export type Answer =
   | { readonly kind: 'judged'; readonly judged: readonly JudgedTest[] }
-  | { readonly kind: 'graded'; readonly report: GradeReport }
+  | ({ readonly kind: 'graded' } & Reported)
   | { readonly kind: 'cancelled' }
   | { readonly kind: 'course-bug'; readonly text: string };
 

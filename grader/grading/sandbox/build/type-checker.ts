@@ -3,9 +3,12 @@
  * depends on them.
  */
 import { spawn } from 'node:child_process';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import type { Program } from '../../loader/program.ts';
+import { makeTempFolder, removeTempFolder } from '../process/temp-folder.ts';
 
 export interface TypeProblem {
   readonly file: string;
@@ -14,12 +17,56 @@ export interface TypeProblem {
   readonly text: string;
 }
 
+interface Limits {
+  readonly signal: AbortSignal;
+  readonly secondsMax: number;
+}
+
+/**
+ * The type errors in a program's own files, which takes about 0.3 s. Empty if the course in `root` has no type checker.
+ */
+export async function typeErrorsOf(lab: string, program: Program, root: string, signal: AbortSignal) {
+  const checked = await checkTypes(lab, new Map([[OWN, program]]), root, { signal, secondsMax: 20 });
+  return (checked?.errors ?? []).flatMap((error): TypeProblem[] =>
+    error.file.startsWith(`${OWN}/`) ? [{ ...error, file: error.file.slice(OWN.length + 1) }] : [],
+  );
+}
+const OWN = 'program';
+
+/**
+ * Checks several programs in one run, with the course's own settings. The `file` of an error in a program starts with
+ * that program's key and a slash. Undefined if there is no type checker.
+ */
+export async function checkTypes(lab: string, programs: ReadonlyMap<string, Program>, root: string, limits: Limits) {
+  if (!existsSync(join(root, 'tsconfig.json'))) return undefined;
+  const folder = makeTempFolder();
+  try {
+    for (const [id, { files, given }] of programs) {
+      mkdirSync(join(folder, id));
+      for (const [name, text] of files) if (!given?.includes(name)) writeFileSync(join(folder, id, name), text);
+    }
+    const compilerOptions = {
+      // Each program sees the lab's other files as if they were in its folder.
+      rootDirs: [...[...programs.keys()].map((id) => `./${id}`), join(root, 'labs', lab)],
+      paths: { '#contract': [join(root, 'grader/contract/index.ts')] },
+      types: [],
+    };
+    const config = { extends: join(root, 'tsconfig.json'), compilerOptions, include: ['./*/*.ts'] };
+    writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
+    writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
+    const output = await runTypeChecker(root, ['--noEmit', '--pretty', 'false', '--project', '.'], folder, limits);
+    return output === undefined ? undefined : { output, errors: parseTypeErrors(output) };
+  } finally {
+    removeTempFolder(folder);
+  }
+}
+
 /** Runs the type checker installed in `root` and returns what it prints; undefined if there is none. */
-export async function runTypeChecker(
+async function runTypeChecker(
   root: string,
   args: readonly string[],
   cwd: string,
-  options: { readonly signal: AbortSignal; readonly secondsMax: number },
+  options: Limits,
 ): Promise<string | undefined> {
   try {
     const home = dirname(createRequire(join(root, 'package.json')).resolve('typescript/package.json'));
@@ -36,7 +83,7 @@ function outputOf(
   command: string,
   args: readonly string[],
   cwd: string,
-  { signal, secondsMax }: { readonly signal: AbortSignal; readonly secondsMax: number },
+  { signal, secondsMax }: Limits,
 ): Promise<string> {
   return new Promise((done, failed) => {
     const stdio: ['ignore', 'pipe', 'ignore'] = ['ignore', 'pipe', 'ignore'];
@@ -52,7 +99,7 @@ function outputOf(
 }
 
 /** `labs/x/y.ts(12,5): error TS2322: Type …`; indented lines continue the one before and are left out. */
-export function parseTypeErrors(output: string): TypeProblem[] {
+function parseTypeErrors(output: string): TypeProblem[] {
   return output.split(/\r?\n/).flatMap((line) => {
     const match = /^(.+?)\((\d+),(\d+)\): error TS\d+: (.*)$/.exec(line);
     return match

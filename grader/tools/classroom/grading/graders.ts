@@ -87,7 +87,7 @@ async function gradeWith(judge: Judge, task: Task, shared: CachedResults, signal
     delete: (key: string) => now.delete(key),
   };
   const program = withGiven(own, loadManifest(lab));
-  const outcome = await judge.grade({ lab, program, official, testHashes, cached, signal });
+  const outcome = await judge.grade({ lab, program, official, testHashes, cached, show: 'all', signal });
   // Ctrl-C reaches the guests too, and that looks like an error in the program.
   if (signal.aborted) return { kind: 'interrupted' };
   if (versionOf(loadManifest(lab)) !== task.version)
@@ -96,7 +96,7 @@ async function gradeWith(judge: Judge, task: Task, shared: CachedResults, signal
     return { kind: 'failed', why: 'The judge exited early, perhaps because it ran out of memory.' };
   if (outcome.kind === 'course-bug') return { kind: 'failed', why: `The tests have a bug: ${outcome.text}` };
   for (const [key, it] of now) {
-    if (it.result.counterexample !== null) continue; // counterexamples are large
+    if (it.failures.some(({ shown }) => shown)) continue; // counterexamples are large
     shared.delete(key);
     shared.set(key, it);
   }

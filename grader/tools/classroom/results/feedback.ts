@@ -2,18 +2,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GradeReport, Manifest } from '#grading';
-import {
-  escaped,
-  hang,
-  isSaved,
-  pageOf,
-  plainPage,
-  renderHtml,
-  renderJson,
-  renderText,
-  scoreWords,
-  shortLab,
-} from '#views';
+import { escaped, hang, pageOf, plainPage, renderHtml, renderJson, renderText, shortLab } from '#views';
 import { type Content, type Files, inside, type ZipEntry, zipOf } from '../files.ts';
 import type { Platform } from '../submissions/layouts.ts';
 import { replaceFiles } from './own-files.ts';
@@ -40,10 +29,10 @@ export async function feedbackOf(lab: Manifest, result: Result, report: GradeRep
       ['feedback.html', await pageOf(title, `<main><h1>${escaped(title)}</h1>${htmlOf(words)}</main>`)],
     ]);
   }
-  const transcripts = report.tests.filter(isSaved).flatMap(({ counterexample }) => counterexample?.transcript ?? []);
+  const transcripts = report.failures.flatMap(({ counterexample }) => counterexample?.transcript ?? []);
   if (transcripts.length > 0)
     remarks.push(
-      `feedback.html lets you step through the counterexamples. To replay one, copy the folder ${RUNS}/ into your ` +
+      `feedback.html lets you step through a counterexample for each failure. To replay one, copy the folder ${RUNS}/ into your ` +
         'copy of the course. With --live, the replay uses your current program.',
     );
   const { page, runs } = await renderHtml(
@@ -55,9 +44,10 @@ export async function feedbackOf(lab: Manifest, result: Result, report: GradeRep
       ...result.concerns.filter(({ kind }) => kind === 'choice').map(({ text }) => text),
     ]),
   );
-  const text = renderText(report, { ...plainPage, runsFolder: RUNS });
+  const lead = textOf([`${title}.`, ...remarks]);
+  const text = renderText(report, { ...plainPage, runsFolder: RUNS, linesAdded: lead.split('\n').length });
   return new Map<string, Content>([
-    ['feedback.txt', textOf([`${title}: ${scoreWords(report)}.`, ...remarks]) + text],
+    ['feedback.txt', lead + text],
     ['feedback.html', page],
     ['report.json', renderJson(report)],
     ...runs,

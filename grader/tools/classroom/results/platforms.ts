@@ -5,9 +5,9 @@ import type { GradeReport, PartResult, PropertyResult } from '#grading';
 import {
   capSentences,
   chargeSentence,
-  isFailed,
   isListed,
   renderCounterexample,
+  renderFailure,
   renderProblems,
   scoreSentences,
   scoreWords,
@@ -51,18 +51,14 @@ function rulesOf(report: GradeReport) {
     isBonus: part.bonus,
     isPassed: rule.verdict === 'passed' || rule.verdict === 'remark',
     message: clipped(shown([verdictWords[rule.verdict], rule.because ?? []].flat().join(': '), true), SENTENCE_MAX),
-    run: clipped(runOf(report, part, rule), Math.floor(OUTPUTS_MAX / all.length)),
+    run: clipped(runOf(report, rule), Math.floor(OUTPUTS_MAX / all.length)),
   }));
 }
 
 /** The counterexample that shows why the rule has no points; '' if there is none. */
-function runOf({ tests }: GradeReport, part: PartResult, rule: PropertyResult): string {
-  const failed = tests.filter(isFailed).filter(({ id }) => rule.tests.includes(id));
-  const thrown = failed.find(({ counterexample, part: id }) => counterexample.property === null && id === part.id);
-  const test =
-    failed.find(({ counterexample }) => counterexample.property === rule.id) ??
-    (rule.verdict === 'threw' ? thrown : undefined);
-  return test === undefined || isOpen(rule) ? '' : renderCounterexample(test.counterexample);
+function runOf({ failures }: GradeReport, rule: PropertyResult): string {
+  const { counterexample } = failures.find(({ id }) => id === rule.id) ?? {};
+  return !counterexample || isOpen(rule) ? '' : renderCounterexample(counterexample);
 }
 
 function summaryOf(report: Remarked): string {
@@ -71,9 +67,9 @@ function summaryOf(report: Remarked): string {
     `\nNot established: ${open} of the missing points. No test saw a violation of these rules. ` +
     'If you think that your program obeys them, ask your teacher to review it.';
   const problems = report.problems.length === 0 ? '' : `\n\n${renderProblems(report.problems)}`;
-  // Every rule may have passed despite an exception, and then no rule shows it.
-  const thrown = report.tests.filter(isFailed).find(({ verdict }) => verdict === 'threw');
-  const exception = thrown === undefined ? '' : `\n\n${renderCounterexample(thrown.counterexample)}`;
+  // An exception belongs to no rule, so it is shown once, here.
+  const thrown = report.failures.find(({ verdict }) => verdict === 'threw');
+  const exception = thrown === undefined ? '' : `\n\n${renderFailure(thrown)}`;
   const lines = [`${scoreWords(report)}.`, ...scoreSentences(report), ...shown(report.choices ?? [], true)];
   return clipped(`${lines.join('\n')}${open === 0 ? '' : unsure}${problems}${exception}`, 50_000);
 }

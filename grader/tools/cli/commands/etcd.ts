@@ -3,7 +3,7 @@
  * no points.
  */
 
-import type { TestResult } from '#grading';
+import type { Failure, TestResult } from '#grading';
 import { hang, plural, renderCounterexample, shortLab, shown, sourceFolder, styleOf } from '#views';
 import type { Plays } from '../../etcd/index.ts';
 import type { Context } from '../context.ts';
@@ -32,7 +32,7 @@ export async function etcd({ plays, solution, part, seeds }: EtcdArguments, cont
   terminal.status('Building etcd’s library …');
   const library = await loadEtcd(lab.id, context.env).finally(() => terminal.status(null));
   say('', `Lab ${shortLab(lab.id)}: etcd replaces ${servers[plays]} of each cluster.`);
-  const results: TestResult[] = [];
+  const results: (TestResult & { readonly failure: Failure | undefined })[] = [];
   for await (const result of judgeWithEtcd(library, plays, { lab: lab.id, program, seeds, part })) {
     if (signal.aborted) return exit.interrupted;
     const { id, verdict, because } = result;
@@ -41,11 +41,11 @@ export async function etcd({ plays, solution, part, seeds }: EtcdArguments, cont
     if (verdict === 'todo' || verdict === 'rejected') break; // the others would give the same result
   }
   const failed = results.filter(({ verdict }) => verdict !== 'passed');
-  const first = failed.find(({ counterexample, verdict }) => counterexample !== null && verdict !== 'todo');
+  const first = failed.find(({ failure }) => failure?.counterexample)?.failure;
   if (first?.counterexample) {
     const { width, color, unicode } = terminal;
     const options = { width, color, unicode, folder: sourceFolder(lab.id, program.label) };
-    terminal.out(`\n${style.ink.bold(first.id)}\n${renderCounterexample(first.counterexample, options)}`);
+    terminal.out(`\n${style.ink.bold(first.test)}\n${renderCounterexample(first.counterexample, options)}`);
   }
   const runs = results.reduce((sum, { runs }) => sum + runs.tried, 0);
   terminal.out('\n');

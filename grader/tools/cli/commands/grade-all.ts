@@ -9,7 +9,19 @@ import { readLogbook } from '../logbook-file.ts';
 import { progressOn } from '../progress.ts';
 import { exitCodeOf, type GradeArguments } from './grade.ts';
 
-const forOneLab = ['part', 'test', 'seed', 'seeds', 'states', 'runs', 'official', 'inspect', 'out'] as const;
+const forOneLab = [
+  'part',
+  'test',
+  'seed',
+  'seeds',
+  'states',
+  'runs',
+  'official',
+  'inspect',
+  'out',
+  'show',
+  'verbose',
+] as const;
 
 function checkArguments(args: GradeArguments): void {
   const { kind } = args.source;
@@ -32,7 +44,7 @@ export async function gradeAll(args: GradeArguments, context: Context): Promise<
     for (const lab of await course.labs()) {
       const program = await course.program(lab, args.source);
       const onProgress = progressOn(terminal, context.now);
-      const request = { lab: lab.id, program, signal, verdictsOnly: true, quick: !args.full };
+      const request = { lab: lab.id, program, signal, show: 'none' as const, quick: !args.full, failFast: true };
       const isOwnAndQuick = args.source.kind === 'handed-in' && !args.full;
       const failed = isOwnAndQuick ? failedBefore(readLogbook(course.root), lab.id) : [];
       const outcome = await judge.grade({

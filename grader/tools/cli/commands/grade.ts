@@ -1,10 +1,20 @@
 /** `lockstep grade [lab]`: judges a program, prints the report and saves the counterexamples. */
-import { rmSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join, parse, resolve } from 'node:path';
 import { nearest } from '#engine';
 import type { Asked, GradeOutcome, GradeReport, GradeRequest, Judge, Manifest, Program, ProgramSource } from '#grading';
-import { CourseError, failedBefore, type Saved, save, UsageError } from '#grading';
-import { milestoneLines, renderHtml, renderJson, renderJunit, renderText, shortLab, styleOf } from '#views';
+import { CourseError, failedBefore, type Saved, save, typeErrorsOf, UsageError } from '#grading';
+import {
+  isPageName,
+  mayHaveTypeErrors,
+  milestoneLines,
+  renderHtml,
+  renderJson,
+  renderJunit,
+  renderText,
+  shortLab,
+  styleOf,
+} from '#views';
 import { achievementsOf } from '../../watch/achievements.ts';
 import { readCache, writeCache } from '../cache-file.ts';
 import type { Context, Course } from '../context.ts';
@@ -14,13 +24,15 @@ import { labOf, log, readLogbook } from '../logbook-file.ts';
 import { partOf } from '../part-of.ts';
 import { progressOn } from '../progress.ts';
 import { lookOf } from '../terminal.ts';
-import { typeErrorLines } from '../type-check.ts';
 
 export interface GradeArguments
   extends Pick<Asked, 'part' | 'test' | 'seed' | 'seeds' | 'states' | 'runs' | 'official'> {
   readonly lab: string | undefined;
   readonly source: ProgramSource;
   readonly full?: boolean | undefined;
+  /** The id of the failure to show. */
+  readonly show?: string | undefined;
+  readonly verbose?: boolean | undefined;
   readonly inspect?: boolean | undefined;
   readonly format: 'text' | 'json' | 'html' | 'junit';
   readonly out?: string | undefined;
@@ -49,7 +61,7 @@ export async function grade(args: GradeArguments, context: Context): Promise<Exi
     const outcome = await judge.grade({ ...requestOf(args, lab, program, context), ...remembered });
     if (cached && outcome.kind === 'graded' && !context.signal.aborted) writeCache(context.cwd, lab.id, cached);
     context.terminal.status(null);
-    return await conclude(outcome, { args, lab, course }, context);
+    return await conclude(outcome, { args, lab, course, program }, context);
   } finally {
     context.terminal.status(null);
     await opening.then((judge) => judge.close()).catch(() => {});
@@ -96,7 +108,13 @@ function requestOf(args: GradeArguments, lab: Manifest, program: Program, contex
     lab: lab.id,
     program,
     signal: context.signal,
-    ...(args.full || isForPoints(args) ? {} : { quick: true }),
+    ...(args.full || isForPoints(args) ? {} : { quick: true, failFast: true }),
+    show:
+      args.format === 'json' || args.format === 'html'
+        ? 'all'
+        : args.show === undefined
+          ? undefined
+          : { id: args.show },
     ...{ part, test, seed, seeds, states, runs, official },
     ...(args.inspect ? { inspect: true, onGuestStderr: (text: string) => context.terminal.err(text) } : {}),
     ...(onProgress === undefined ? {} : { onProgress }),
@@ -107,6 +125,7 @@ interface Graded {
   readonly args: GradeArguments;
   readonly lab: Manifest;
   readonly course: Course;
+  readonly program: Program;
 }
 
 async function conclude(outcome: GradeOutcome, graded: Graded, context: Context): Promise<ExitCode> {
@@ -132,11 +151,18 @@ async function showReport(
   context: Context,
 ): Promise<ExitCode> {
   const { report, engineNotes } = outcome;
-  const { args, course } = graded;
+  const { args, course, lab, program } = graded;
   const { terminal } = context;
   const saving = saveCounterexamples(report, context.cwd);
-  const options = { saved: saving.kind === 'saved', engineNotes };
-  const text = renderText(report, { ...lookOf(terminal), ...options });
+  const isChecked =
+    mayHaveTypeErrors(report) && args.official === undefined && (!isData(args) || args.out !== undefined);
+  const notes = {
+    engineNotes,
+    typeErrors: isChecked ? await typeErrorsOf(lab.id, program, course.root, context.signal) : [],
+  };
+  const options = { saved: saving.kind === 'saved', show: args.show, verbose: args.verbose, ...notes };
+  const achieved = isOwn(args) ? await recordAchievements(report, graded, context) : { lines: [], logError: undefined };
+  const text = renderText(report, { ...lookOf(terminal), ...options, linesAdded: achieved.lines.length });
   const code = exitCodeOf(report);
   const asData = isData(args);
   const file = !asData
@@ -147,22 +173,20 @@ async function showReport(
   // With --out the file uses the --format format, and the terminal still shows the text.
   const result =
     args.format === 'html'
-      ? await deliverPages(text, report, code, graded, context)
+      ? await deliverPages(text, (folder) => renderHtml(report, folder, '', notes), code, graded, context)
       : deliver(asData && args.out === undefined ? file : text, file, code, graded, context);
   if (saving.kind === 'refused') terminal.err(saving.text);
-  if (!asData && args.source.kind === 'handed-in' && code !== exit.ok && report.problems.length === 0) {
-    terminal.out(await typeErrorLines(course.root, graded.lab, terminal, context.signal));
-  }
-  if (isOwn(args)) await recordAchievements(report, graded, context);
+  if (achieved.lines.length > 0 && !isData(args)) terminal.out(`${achieved.lines.join('\n')}\n`);
+  if (achieved.logError !== undefined) terminal.err(`${achieved.logError}\n`);
   return result;
 }
 
-async function recordAchievements(report: GradeReport, { args, lab, course }: Graded, { terminal }: Context) {
+/** Returns the lines that announce a finished part, and the error if the logbook cannot be written. */
+async function recordAchievements(report: GradeReport, { lab, course }: Graded, { terminal }: Context) {
   const { entries, milestone } = achievementsOf(report, lab, await course.labs(), readLogbook(course.root));
   const logError = log(course.root, entries);
   const lines = milestoneLines(milestone, styleOf(terminal), (next) => `npx lockstep start ${next}`);
-  if (lines.length > 0 && !isData(args)) terminal.out(`\n${lines.join('\n')}\n`);
-  if (logError !== undefined) terminal.err(`${logError}\n`);
+  return { lines: lines.length === 0 ? [] : ['', ...lines], logError };
 }
 
 /** Prints `text`, and writes `file` to the --out path. The text is printed even when the file cannot be written. */
@@ -191,18 +215,29 @@ function tellSaved(saved: Saved, out: string, code: ExitCode, { terminal }: Pick
 }
 
 /** Prints `text`, and writes the report's page, with the pages of its counterexamples in a folder next to it. */
-async function deliverPages(text: string, report: GradeReport, code: ExitCode, { args }: Graded, context: Context) {
+async function deliverPages(
+  text: string,
+  render: (folder: string) => ReturnType<typeof renderHtml>,
+  code: ExitCode,
+  { args, lab }: Graded,
+  context: Context,
+) {
   context.terminal.out(text);
-  const { out = `.lockstep/${shortLab(report.lab.id)}-report.html` } = args;
+  const { out = `.lockstep/${shortLab(lab.id)}-report.html` } = args;
   const { dir, base, name } = parse(resolve(context.cwd, out));
-  const { page, runs } = await renderHtml(report, `${name}-runs`);
+  const { page, runs } = await render(`${name}-runs`);
   let saved: Saved = { kind: 'saved' };
   for (const [path, html] of [...runs, [base, page] as const])
     if (saved.kind === 'saved') saved = save(join(dir, path), html, { makeFolder: true });
-  // Remove the pages of failures that have since been fixed.
-  const stale = report.tests.map(({ id }) => `${name}-runs/${id}.html`).filter((path) => !runs.has(path));
-  if (saved.kind === 'saved') for (const path of stale) rmSync(join(dir, path), { force: true });
+  if (saved.kind === 'saved') removeStalePages(dir, `${name}-runs`, runs);
   return tellSaved(saved, out, code, context);
+}
+
+/** Removes the pages of failures that have since been fixed. */
+function removeStalePages(dir: string, folder: string, current: ReadonlyMap<string, string>): void {
+  const names = existsSync(join(dir, folder)) ? readdirSync(join(dir, folder)) : [];
+  for (const name of names.filter((it) => isPageName(it) && !current.has(`${folder}/${it}`)))
+    rmSync(join(dir, folder, name), { force: true });
 }
 
 /** The exit code for a report. Bonus points count only when nothing but bonus parts was graded. */

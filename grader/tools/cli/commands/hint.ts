@@ -1,11 +1,13 @@
 /**
- * `lockstep hint [lab] [part]`: shows one more hint each time, starting with the gentlest. The logbook remembers how
- * many have been used, including in `watch`.
+ * `lockstep hint [lab] [about]`: shows one more hint each time, starting with the gentlest. The hints for a part are
+ * about the rule that it broke when it was last graded. The logbook remembers that rule, and how many hints have been
+ * used, including in `watch`.
  */
 
-import type { Manifest } from '#grading';
-import { hintsUsed, type Logbook, UsageError } from '#grading';
-import { ends, hang, plural, type Style, shortLab, styleOf } from '#views';
+import { nearest } from '#engine';
+import type { Hints, Logbook, Manifest } from '#grading';
+import { brokenRule, hintsOf, hintsUsed, hintsUsedIn, UsageError } from '#grading';
+import { ends, hang, hintCommand, plural, type Style, styleOf } from '#views';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { labOf, log, readLogbook } from '../logbook-file.ts';
@@ -13,7 +15,8 @@ import { partOf } from '../part-of.ts';
 
 export interface HintArguments {
   readonly lab: string | undefined;
-  readonly part?: string | undefined;
+  /** A part's letter, or a rule's id. */
+  readonly about?: string | undefined;
   readonly level?: number | undefined;
   readonly all?: boolean | undefined;
 }
@@ -23,50 +26,63 @@ export async function hint(args: HintArguments, { terminal, course }: Context): 
   const lab = await labOf(known, args.lab);
   const style = styleOf(terminal);
   const logbook = readLogbook(known.root);
-  if (args.part === undefined) {
+  if (args.about === undefined) {
     terminal.out(`${contents(lab, args, logbook, style).join('\n')}\n`);
     return exit.ok;
   }
-  const part = partOf(lab, args.part);
-  const used = hintsUsed(logbook, lab.id, part.id);
-  const count = part.hints.length;
+  const { part, rule, id, texts } = hintsAbout(args.about, lab, args.all ? '' : logbook);
+  const command = hintCommand(lab.id, rule ?? part.id);
+  const used = hintsUsed(logbook, lab.id, id);
+  const count = texts.length;
   const last = args.all ? count : (args.level ?? Math.min(used + 1, count));
   if (last > count)
     throw new UsageError(
-      `Part ${part.id} of lab ${lab.id} has ${plural(count, 'hint')}. To see the last one: ` +
-        `npx lockstep hint ${shortLab(lab.id)} ${part.id} --level ${count}`,
+      `${rule === undefined ? `Part ${part.id}` : `The rule ${rule}`} of lab ${lab.id} has ${plural(count, 'hint')}. ` +
+        `To see the last one: ${command} --level ${count}`,
     );
-  const logError = last > used && log(known.root, [{ kind: 'hints', lab: lab.id, part: part.id, used: last }]);
+  const logError = last > used && log(known.root, [{ kind: 'hints', lab: lab.id, hints: id, used: last }]);
   // The same command shows the next hint only if this one is the last one recorded in the logbook.
-  const next = `npx lockstep hint ${shortLab(lab.id)} ${part.id}${logError || last < used ? ` --level ${last + 1}` : ''}`;
-  const lines = [style.ink.bold(`Part ${part.id}  ${part.title}`), ''];
+  const next = `${command}${logError || last < used ? ` --level ${last + 1}` : ''}`;
+  const lines = [style.ink.bold(`Part ${part.id}  ${rule === undefined ? part.title : `The rule ${rule}`}`), ''];
   for (let n = args.all ? 1 : (args.level ?? 1); n <= last; n++)
     lines.push(
-      ...hang(`  ${n} of ${count}  `, part.hints[n - 1] ?? '', style.width).map(
+      ...hang(`  ${n} of ${count}  `, texts[n - 1] ?? '', style.width).map(
         n < last && !args.all ? style.ink.dim : String,
       ),
     );
   const notes = lab.lecture ? ` See the lecture notes: ${style.ink.cyan(`lectures/${lab.lecture}/notes.md`)}` : '';
-  lines.push('', last < count ? `Still stuck? ${style.ink.cyan(next)}` : `That was the last hint.${notes}`);
+  const further =
+    rule === undefined ? notes : ` For the whole part: ${style.ink.cyan(`${hintCommand(lab.id, part.id)} --all`)}`;
+  lines.push('', last < count ? `Still stuck? ${style.ink.cyan(next)}` : `That was the last hint.${further}`);
   terminal.out(`${lines.join('\n')}\n`);
   return exit.ok;
 }
 
+function hintsAbout(about: string, lab: Manifest, logbook: Logbook): Hints {
+  if (about.length === 1) {
+    const part = partOf(lab, about.toUpperCase());
+    return hintsOf(lab, part, brokenRule(logbook, lab.id, part.id));
+  }
+  const part = lab.parts.find(({ points }) => Object.hasOwn(points, about));
+  if (part !== undefined) return hintsOf(lab, part, about);
+  const near = nearest(
+    about,
+    lab.parts.flatMap(({ points }) => Object.keys(points)),
+  );
+  throw new UsageError(
+    `Lab ${lab.id} has no rule "${about}".${near === undefined ? '' : ` Did you mean "${near}"?`} ` +
+      `You can also name a part: ${hintCommand(lab.id, lab.parts[0]?.id ?? 'A')}`,
+  );
+}
+
 function contents(lab: Manifest, args: HintArguments, logbook: Logbook, style: Style): string[] {
-  if (args.level !== undefined || args.all)
-    throw new UsageError(
-      `Specify which part you want hints for: npx lockstep hint ${shortLab(lab.id)} ${lab.parts[0]?.id ?? 'A'}`,
-    );
+  const broken = lab.parts.find(({ id }) => brokenRule(logbook, lab.id, id) !== undefined);
+  const command = hintCommand(lab.id, (broken ?? lab.parts[0])?.id ?? 'A');
+  if (args.level !== undefined || args.all) throw new UsageError(`Specify which part you want hints for: ${command}`);
   const lines = lab.parts.map(({ id, title, hints }) => {
-    const used = hintsUsed(logbook, lab.id, id);
+    const used = hintsUsedIn(logbook, lab.id, id);
     const words = `${plural(hints.length, 'hint')}${used === 0 ? '' : `, ${used} used`}`;
     return ends(`  ${id}  ${title}`, words, style.width, style.ellipsis);
   });
-  return [
-    style.ink.bold(lab.title),
-    ...lines,
-    '',
-    'To get the next hint for a part: ' +
-      `${style.ink.cyan(`npx lockstep hint ${shortLab(lab.id)} ${lab.parts[0]?.id ?? 'A'}`)}`,
-  ];
+  return [style.ink.bold(lab.title), ...lines, '', `To get the next hint for a part: ${style.ink.cyan(command)}`];
 }

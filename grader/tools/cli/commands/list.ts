@@ -1,5 +1,5 @@
 /** `lockstep list`: lists the labs in order, with their parts, points and hours, and the progress from the logbook. */
-import { currentLab, hintsUsed, partsDone } from '#grading';
+import { currentLab, hintsUsedIn, partsDone } from '#grading';
 import { ends, isLabDone, plural, shortLab, styleOf } from '#views';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
@@ -23,7 +23,7 @@ export async function list({ terminal, course }: Context): Promise<ExitCode> {
     );
     for (const part of lab.parts) {
       const isDone = done.includes(part.id);
-      const used = hintsUsed(logbook, lab.id, part.id);
+      const used = hintsUsedIn(logbook, lab.id, part.id);
       const points = `${Object.values(part.points).reduce((a, b) => a + b, 0)} points`;
       const name = `  ${isDone ? style.mark('passed') : ' '} ${part.id} ${part.bonus ? star : ' '} ${part.title}`;
       const line = ends(name, used === 0 ? points : `${plural(used, 'hint')} used, ${points}`, width, ellipsis);

@@ -5,7 +5,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { decodeTranscript, describeInFull, explainTranscript, harmlessJson, type Transcript } from '#engine';
-import type { Counterexample, Manifest, ProgramSource, ReplayOutcome, TestResult } from '#grading';
+import type { Counterexample, Failure, Manifest, ProgramSource, ReplayOutcome } from '#grading';
 import { CourseError, describeFileError, isPath, save, UsageError } from '#grading';
 import {
   hang,
@@ -13,6 +13,7 @@ import {
   quoted,
   renderCounterexample,
   renderCounterexamplePage,
+  renderFailure,
   renderProblems,
   shortLab,
   shown,
@@ -190,17 +191,19 @@ async function replayLive(
   const program = await course.program(lab, sourceOf(transcript.program));
   const judge = await context.openJudge();
   try {
-    const { test, seed, choices } = transcript;
-    const outcome = await judge.grade({ lab: lab.id, program, test, seed, choices, signal });
+    const { test, seed, choices, property } = transcript;
+    const show = property === null ? undefined : { id: property };
+    const outcome = await judge.grade({ lab: lab.id, program, test, seed, choices, show, signal });
     if (outcome.kind === 'interrupted' || signal.aborted) {
       terminal.err('Interrupted.\n');
       return exit.interrupted;
     }
     if (outcome.kind === 'course-bug') throw new CourseError(outcome.text);
-    const { tests, problems } = outcome.report;
-    const counterexample = tests[0]?.counterexample;
+    const { tests, problems, failures } = outcome.report;
+    const failure = failures.find(({ id }) => id === property) ?? failures[0];
+    const counterexample = failure?.counterexample;
     if (args.open && counterexample?.events.length) return await openPage(args, transcript, counterexample, context);
-    if (tests[0]?.verdict !== 'rejected') return showLive(args, transcript, tests[0], context);
+    if (tests[0]?.verdict !== 'rejected') return showLive(args, transcript, failure, context);
     terminal.out(
       args.format === 'json'
         ? jsonOf({ format: 1, ...about(transcript), outcome: { kind: 'rejected', problems } })
@@ -225,24 +228,16 @@ export function sourceOf(label: string): ProgramSource {
 function showLive(
   args: ReplayArguments,
   transcript: Transcript,
-  test: TestResult | undefined,
+  found: Failure | undefined,
   { terminal }: Context,
 ): ExitCode {
   const style = styleOf(terminal);
-  const verdict = test?.verdict ?? 'not-established';
-  const same =
-    test?.counterexample !== null &&
-    test?.counterexample !== undefined &&
-    test.counterexample.property === transcript.property;
-  const kind = same
-    ? 'still-breaks'
-    : verdict === 'passed' || (verdict === 'not-established' && !test?.counterexample)
-      ? 'no-longer-breaks'
-      : 'breaks-otherwise';
+  const same = transcript.property === null ? found?.verdict === 'threw' : found?.id === transcript.property;
+  const kind = found === undefined ? 'no-longer-breaks' : same ? 'still-breaks' : 'breaks-otherwise';
   const code = kind === 'no-longer-breaks' ? exit.ok : exit.missing;
   if (args.format === 'json') {
     terminal.out(
-      jsonOf({ format: 1, ...about(transcript), outcome: { kind, counterexample: test?.counterexample ?? null } }),
+      jsonOf({ format: 1, ...about(transcript), outcome: { kind, counterexample: found?.counterexample ?? null } }),
     );
     return code;
   }
@@ -256,11 +251,9 @@ function showLive(
   terminal.out(
     `${heading(transcript, style)}\n${style.paint(kind === 'no-longer-breaks' ? 'passed' : 'violated', sentence)}\n`,
   );
-  if (test?.counterexample) {
-    terminal.out(
-      '\n' +
-        `${renderCounterexample(test.counterexample, { ...lookOf(terminal), folder: sourceFolder(transcript.lab, transcript.program) })}`,
-    );
+  if (found !== undefined) {
+    const look = { ...lookOf(terminal), folder: sourceFolder(transcript.lab, transcript.program) };
+    terminal.out(`\n${renderFailure(found, look)}`);
     return code;
   }
   terminal.out(

@@ -3,7 +3,7 @@
  * appends whatever is new.
  */
 import { join } from 'node:path';
-import type { CachedResults } from '#grading';
+import { type CachedResults, typeErrorsOf } from '#grading';
 import { scoreWords, shortLab } from '#views';
 import {
   keysIn,
@@ -14,6 +14,7 @@ import {
   type WatchOptions,
   type WatchState,
   watchLab as watchFolder,
+  watchTests,
 } from '../../watch/index.ts';
 import { readCache, writeCache } from '../cache-file.ts';
 import type { Context } from '../context.ts';
@@ -45,6 +46,13 @@ export async function watchLab(args: WatchArguments, context: Context): Promise<
     keys: window !== undefined,
   });
   const render = plainRenderer();
+  const updated = new AbortController();
+  let watched = lab.id;
+  const stopWatching = watchTests(
+    course.root,
+    () => watched,
+    () => updated.abort(),
+  );
   let last: WatchState;
   try {
     last = await watchFolder({
@@ -56,20 +64,37 @@ export async function watchLab(args: WatchArguments, context: Context): Promise<
       folderOf: ({ id }) => join(course.root, 'labs', id),
       read: (one) => course.program(one, { kind: 'handed-in' }),
       grade,
+      typeErrors: ({ id }, program, aborted) => typeErrorsOf(id, program, course.root, aborted),
+      notice: context.isRestarted
+        ? 'The tests have changed, so your program is being graded with the new ones.'
+        : undefined,
       run: (sideEffect) => runSideEffect(sideEffect, course.root, context, window),
-      draw: (state) => (isWhole ? window?.draw(screen(state)) : (window?.print ?? terminal.out)(render(state))),
+      draw(state) {
+        watched = state.lab.id;
+        if (isWhole) window?.draw(screen(state));
+        else (window?.print ?? terminal.out)(render(state));
+      },
       listen(post) {
         window?.onInput((chunk) => {
           for (const text of keysIn(chunk)) post({ kind: 'typed', text });
         });
         if (isWhole) window?.onResize(() => post({ kind: 'resized', view: viewNow() }));
       },
-      signal,
+      signal: AbortSignal.any([signal, updated.signal]),
     });
   } finally {
+    stopWatching();
     window?.close();
     await close();
   }
+  // New tests may need a new grader, which only a new process can load.
+  if (updated.signal.aborted && !signal.aborted)
+    return context.restart([
+      'watch',
+      last.lab.id,
+      ...(last.part ? ['--part', last.part] : []),
+      ...(args.plain ? ['--plain'] : []),
+    ]);
   // The report vanished when the screen closed, so print the result.
   const report = reportOf(last);
   if (isWhole && report !== undefined)
@@ -88,7 +113,7 @@ async function openJudges({ openJudge, cwd }: Context) {
     if (depth === 'more') return longer.grade(request);
     const cached = caches.get(request.lab) ?? readCache(cwd, request.lab);
     caches.set(request.lab, cached);
-    const outcome = await (depth === 'quick' ? quick : longer).grade({ ...request, cached });
+    const outcome = await (depth === 'full' ? longer : quick).grade({ ...request, cached });
     if (outcome.kind === 'graded') {
       saveCounterexamples(outcome.report, cwd);
       writeCache(cwd, request.lab, cached);

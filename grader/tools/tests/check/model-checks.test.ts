@@ -101,8 +101,15 @@ describe.each(listLabs().map((lab) => lab.id))('%s', async (lab) => {
   const shownOf = async (id: string, test: string, breaks: string): Promise<number | undefined> => {
     if (!shown.has(id)) {
       const { files } = readProgram(lab, { kind: 'variant', id });
-      const outcome = await gradeLocally({ lab, program: { label: '', files }, test, seeds: SEEDS });
-      const counterexample = outcome.kind === 'graded' ? outcome.report.tests[0]?.counterexample : undefined;
+      const outcome = await gradeLocally({
+        lab,
+        program: { label: '', files },
+        test,
+        seeds: SEEDS,
+        show: { id: breaks },
+      });
+      const counterexample =
+        outcome.kind === 'graded' ? outcome.report.failures.find(({ id }) => id === breaks)?.counterexample : undefined;
       shown.set(id, counterexample?.property === breaks ? counterexample.events.length : undefined);
     }
     return shown.get(id);

@@ -6,7 +6,7 @@ import { courseOf } from '#dev/tiny-course';
 import type { CachedResults } from '#grading';
 import { readCache, writeCache } from '../../cli/cache-file.ts';
 
-const result = { result: sampleReport({}).tests[0]!, ruleVerdicts: [], engineNotes: ['one\ntwo'] };
+const result = { result: { ...sampleReport({}).tests[0]!, because: 'one\ntwo' }, ruleVerdicts: [], failures: [] };
 const resultsOf = (many: number): CachedResults =>
   new Map(Array.from({ length: many }, (_, i) => [`key ${i}`, result]));
 

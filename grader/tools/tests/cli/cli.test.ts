@@ -78,6 +78,9 @@ const conversations: readonly (readonly [line: string, changes?: Parameters<type
   ['hint 01 A --level 3'],
   ['hint 01 A --all'],
   ['hint 01 X'],
+  ['hint 01 one-holder'],
+  ['hint 01 grant-order'],
+  ['hint 01 one-hodler'],
   ['list'],
   ['replay missing.lockstep'],
 ];
@@ -121,10 +124,12 @@ describe('exit codes', () => {
 describe('what `grade` passes to the judge', () => {
   const cached = new Map();
   test.each([
-    ['grade', { quick: true, cached }],
+    ['grade', { quick: true, failFast: true, cached }],
     ['grade 01 --full', { cached }],
-    ['grade 01 --part b --seeds 9', { quick: true, cached, part: 'B', seeds: 9 }],
-    ['grade 01 --test grants-storm --seed 5', { quick: true, cached, test: 'grants-storm', seed: 5 }],
+    ['grade 01 --part b --seeds 9', { quick: true, failFast: true, cached, part: 'B', seeds: 9 }],
+    ['grade 01 --test grants-storm --seed 5', { quick: true, failFast: true, cached, test: 'grants-storm', seed: 5 }],
+    ['grade 01 --full --show one-holder', { cached, show: { id: 'one-holder' } }],
+    ['grade 01 --full --format json', { cached, show: 'all' }],
     ['grade 01 --path ada', {}],
     ['grade 01 --official --key k --student ada', { official: { key: 'k', student: 'ada' } }],
   ])('%s', async (line, wanted) => {

@@ -77,6 +77,8 @@ export function fakeContext(
     signal: new AbortController().signal,
     now: () => 0,
     openInBrowser: refuse,
+    restart: refuse,
+    isRestarted: false,
     course: async () => sampleCourse,
     openJudge: async () => judge,
     checker: refuse,

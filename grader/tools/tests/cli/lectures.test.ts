@@ -75,9 +75,10 @@ test('a port that is taken is reported before anything is built', async () => {
 });
 
 test('grade --format html links the page of every counterexample', async () => {
-  const { root } = smallCourse({ 'back/ada #1-runs/clock-storm.html': 'fixed since' });
+  const { root } = smallCourse({ 'back/ada #1-runs/total-order.run.html': 'fixed since' });
   const report = sampleReport(halfWay);
-  for (const { counterexample } of report.tests) if (counterexample !== null) counterexample.because = '<script>';
+  for (const it of report.failures.flatMap((failure) => [failure, failure.counterexample ?? failure]))
+    it.because = '<script>';
   const grade = (out: string) =>
     main(
       ['grade', '01', '--solution', '--format', 'html', '--out', out],
@@ -88,5 +89,7 @@ test('grade --format html links the page of every counterexample', async () => {
   const links = [...page.matchAll(/href="(.*?)"/g)].map(([, href = '']) => decodeURIComponent(href));
   expect(links.toSorted()).toEqual(readdirSync(join(root, 'back/ada #1-runs')).map((name) => `ada #1-runs/${name}`));
   expect(page).not.toContain('<script>');
-  expect(readFileSync(join(root, 'back/ada #1-runs/grants-storm.html'), 'utf8')).toContain('<dd>&#60;script&#62;</dd>');
+  expect(readFileSync(join(root, 'back/ada #1-runs/one-holder.run.html'), 'utf8')).toContain(
+    '<dd>&#60;script&#62;</dd>',
+  );
 });

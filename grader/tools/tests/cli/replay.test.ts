@@ -22,7 +22,7 @@ const transcript: Transcript = {
   bounds: { stepsMax: 1, effectsMax: 1 },
   answers: new Uint8Array([1]),
 };
-const counterexample = sampleReport(halfWay).tests.find((test) => test.id === 'grants-storm')?.counterexample;
+const counterexample = sampleReport(halfWay).failures[0]?.counterexample;
 if (!counterexample) throw new Error('the sample has this failure');
 
 let cwd = '';
@@ -75,8 +75,12 @@ test('as JSON', async () => {
 });
 
 const only = (endings: Readonly<Record<string, Ending>>) => {
-  const report = sampleReport(endings);
-  return graded({ ...report, tests: report.tests.filter((test) => test.id === 'grants-storm') });
+  const report = sampleReport(endings, { asked: { part: null, test: 'grants-storm' } });
+  return graded({
+    ...report,
+    tests: report.tests.filter((test) => test.id === 'grants-storm'),
+    failures: report.failures.filter(({ test }) => test === 'grants-storm'),
+  });
 };
 
 test.each([

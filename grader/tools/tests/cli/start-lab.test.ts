@@ -12,9 +12,9 @@ import {
   skeletonPath,
   skeletonProblems,
   staleSkeletons,
+  typeErrorsOf,
 } from '#grading';
 import { main } from '../../cli/main.ts';
-import { typeErrorLines } from '../../cli/type-check.ts';
 import { fakeContext, sampleCourse } from './fakes.ts';
 
 const LAB = '05-raft-election';
@@ -108,10 +108,14 @@ test('without a program of one’s own it offers ours, in which the compiler the
     cpSync(join(projectRoot, path), join(root, path));
   mkdirSync(join(root, 'grader'));
   for (const path of ['node_modules', 'grader/contract']) symlinkSync(join(projectRoot, path), join(root, path));
-  const look = { width: 999, color: false, unicode: true };
-  const errors = await typeErrorLines(root, await lab('06'), look, new AbortController().signal);
-  expect(new Set(errors.match(/server\.ts:\d+/g)).size).toBe(1);
-  expect(errors).toMatch(/does not satisfy the expected type 'never'/);
+  const { id } = await lab('06');
+  const errors = await typeErrorsOf(
+    id,
+    readProgram(id, { kind: 'handed-in' }, root, root),
+    root,
+    new AbortController().signal,
+  );
+  expect(errors).toMatchObject([{ file: 'server.ts', text: expect.stringContaining("the expected type 'never'") }]);
 });
 
 test('says so if the earlier program is not finished', async () => {

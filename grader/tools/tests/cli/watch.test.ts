@@ -54,15 +54,15 @@ test('edit, fail, hint, fix, pass, next lab; and after kill -9 it resumes', { ti
     client,
     read(client).replace(/todo\(".*/, "this.output({ type: 'answered', id: message.id, ticket: message.ticket });"),
   );
-  await first.shows(/Part A is done.*Part B · lost-ask.*Likely/s);
+  await first.shows(/Part A is done.*Part B · [\w-]+ · counterexample.*Likely/s);
   first.pty.write('hh');
   await first.shows('Hint 2 of');
-  await expect.poll(() => read('labs/logbook.txt'), { timeout: 60_000 }).toContain(`hints ${LAB} B 2`);
+  await expect.poll(() => read('labs/logbook.txt'), { timeout: 60_000 }).toMatch(/^hints 00-warm-up B\/[\w-]+ 2$/m);
   first.pty.kill('SIGKILL');
   await first.exited;
 
   const { pty, terminal, shows, text, exited } = session(['watch']);
-  await shows(/A ✔ 20 of 20.*lost-ask/s);
+  await shows(/A ✔ 20 of 20.*counterexample/s);
   expect(text()).not.toContain('is done');
   pty.write('h');
   await shows('Hint 2 of');
@@ -101,6 +101,19 @@ test('NO_COLOR, on a file system that reports no changes; a reset keeps the work
   await shows(/Your work is in \.lockstep\/before-reset\/00-1.*still to do/s);
   expect(read('.lockstep/before-reset/00-1/client.ts')).toMatch(/\n\}$/);
   expect(bytes()).not.toMatch(/\[[\d;]*m/);
+});
+
+test('when the tests change, as after `git pull`, the program is graded with the new ones', async () => {
+  solve(root, LAB);
+  const path = `labs/${LAB}/lab.json`;
+  const manifest = read(path);
+  onTestFinished(() => write(path, manifest));
+  const { pty, shows, exited } = session(['watch', '00', '--part', 'A']);
+  await shows('Every rule holds.');
+  write(path, manifest.replace('"title": "', '"title": "Updated '));
+  await shows(/Updated.*only part A.*The tests have changed.*Every rule holds/s);
+  pty.write('q');
+  expect(await exited).toBe(0);
 });
 
 test('--plain prints sentences, and never moves the cursor', async () => {

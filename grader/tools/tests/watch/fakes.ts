@@ -23,7 +23,11 @@ export const sampleManifest: Manifest = {
       id: 'B',
       title: 'Mutual exclusion',
       points: { 'one-holder': 20, 'grant-order': 10, 'every-request-granted': 10, 'message-cost': 5 },
-      hints: ['What must every process have told you before you may go in?'],
+      hints: [
+        'Which five rules does the paper give?',
+        { about: ['one-holder'], text: 'What must every process have told you before you may go in?' },
+        { about: ['every-request-granted'], text: 'Which events can make rule 5 true?' },
+      ],
     },
     { id: 'D', title: 'Physical clock', bonus: true, points: { 'synchrony-bound': 15 }, hints: ['Who is ahead?'] },
   ],

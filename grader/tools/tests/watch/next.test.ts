@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { cannotRun, halfWay, skeleton, unusable } from '#dev/sample-endings';
-import { hintsUsed, partsDone } from '#grading';
+import { cannotRun, halfWay, nodeErrors, skeleton, unusable } from '#dev/sample-endings';
+import { brokenRule, hintsUsed, partsDone } from '#grading';
 import { keysOf } from '../../watch/keys.ts';
 import { scrollingOf } from '../../watch/screen.ts';
-import { reportOf, topicOf } from '../../watch/state.ts';
+import { isStale, reportOf, topicOf } from '../../watch/state.ts';
 import { full, type Move, play, quick, save } from './play.fixture.ts';
 
 const LAB = '01-lamport-clock';
@@ -20,6 +20,21 @@ describe('grading', () => {
   test('a result that arrives after a save, or for an older request, is not shown', () => {
     expect(play([{ kind: 'saved' }, quick(halfWay)]).state.outcome).toBeUndefined();
     expect(play([...save, { kind: 'finished', grading: 1, outcome: quick(halfWay) }]).state.outcome).toBeUndefined();
+  });
+
+  test('a failure in the short tests is shown while the long ones run, but finishes no part', () => {
+    const { state } = play([{ kind: 'early', grading: 1, outcome: quick(halfWay) }]);
+    expect([isStale(state), state.phase.kind, topicOf(state)?.id]).toEqual([false, 'grading', 'one-holder']);
+    expect(partsDone(state.logbook, LAB)).toEqual([]);
+  });
+
+  test('a part is not done if tests that could lower its points were left out', () => {
+    const done = (outcome: Move, logbook = '') => partsDone(play([outcome], {}, logbook).state.logbook, LAB).join('');
+    const { tests, parts } = quick({}).report;
+    const skipped = tests.map((it) => (it.id === 'grants-storm' ? { ...it, why: 'skipped' as const } : it));
+    expect(done(quick({}, { tests: skipped }))).toBe('AD');
+    const onlyB = quick({}, { asked: { part: 'B', test: null }, parts: [{ ...parts[1]!, buildsOn: ['A'] }] });
+    expect([done(onlyB), done(onlyB, `done ${LAB} A`)]).toEqual(['', 'AB']);
   });
 
   test('without a failure a full run follows, and then nothing', () => {
@@ -96,24 +111,31 @@ describe('keys', () => {
   test('next and previous wrap around, and the topic stays chosen after a save', () => {
     const after = (...moves: Move[]) => topicOf(play([quick(halfWay), ...moves]).state)?.id;
     expect([after(), after('n'), after('p'), after('nnn')]).toEqual([
-      'grants-storm',
-      'pauses-storm',
+      'one-holder',
+      'every-request-granted',
       'D',
-      'grants-storm',
+      'one-holder',
     ]);
-    expect(after('n', ...save, quick(halfWay, changed))).toBe('pauses-storm');
-    const earlier = quick({ ...halfWay, 'clock-storm': halfWay['grants-storm']! }, changed);
-    expect(after('n', ...save, earlier), 'unless a new mistake comes before it').toBe('clock-storm');
+    expect(after('n', ...save, quick(halfWay, changed))).toBe('every-request-granted');
+    const earlier = quick({ ...halfWay, 'clock-storm': nodeErrors['clock-storm']! }, changed);
+    expect(after('n', ...save, earlier), 'unless a new mistake comes before it').toBe('lamport-clock.ts:41');
   });
 
-  test('the next step of a half-written part comes before its failures', () => {
-    const todo = { 'late-request': halfWay['ring-of-clocks']! };
-    expect(topicOf(play([quick({ ...halfWay, ...todo })]).state)).toMatchObject({ kind: 'step', id: 'B' });
+  test('turning to a failure without a counterexample repeats the request to shrink it, but only once', () => {
+    const { report, ...outcome } = quick(halfWay);
+    const failures = report.failures.map((it, place) => (place === 0 ? it : { ...it, counterexample: null }));
+    const brief = { ...outcome, report: { ...report, failures } };
+    expect(play([brief]).grading).toBeUndefined();
+    const asked = { quick: true, show: { id: 'every-request-granted' } };
+    expect(play([brief, 'n']).grading).toMatchObject({ depth: 'show', asked });
+    expect(play([brief, 'n', { ...brief, asked }])).toMatchObject({ effects: [], state: { phase: { kind: 'idle' } } });
   });
 
-  test('a violation before a Todo was reached is a failure, not a step', () => {
-    const violated = { 'grants-storm': { ...rare['grants-storm'], verdict: 'todo' as const } };
-    expect(topicOf(play([quick(violated)]).state)).toMatchObject({ kind: 'failure', test: { verdict: 'violated' } });
+  test('hints follow the rule that is shown', () => {
+    const hintAfter = (typed: string) => play([quick(halfWay), typed]).state.hint?.id;
+    expect(['h', 'hn', 'hnh'].map(hintAfter)).toEqual(['B/one-holder', undefined, 'B/every-request-granted']);
+    expect(brokenRule(play([quick(halfWay)]).state.logbook, LAB, 'B')).toBe('one-holder');
+    expect(brokenRule(play([quick(halfWay), ...save, quick({}, changed)]).state.logbook, LAB, 'B')).toBeUndefined();
   });
 
   test('scrolling stops at both ends', () => {
@@ -145,7 +167,7 @@ describe('keys', () => {
   test('v asks for the page of the run that is shown', () => {
     const [effect] = play([quick(rare), 'v']).effects;
     expect(effect).toMatchObject({
-      sideEffect: { kind: 'page', name: '01-grants-storm.html', test: { id: 'grants-storm' } },
+      sideEffect: { kind: 'page', name: '01-one-holder.run.html', test: { id: 'grants-storm' } },
     });
   });
 });

@@ -2,7 +2,7 @@
 
 import { sampleReport } from '#dev/sample-reports';
 import type { GradeReport, Manifest } from '#grading';
-import type { View, WatchEffect, WatchEvent, WatchOutcome } from '../../watch/events.ts';
+import type { Graded, View, WatchEffect, WatchEvent, WatchOutcome } from '../../watch/events.ts';
 import { open } from '../../watch/grading.ts';
 import { keysIn } from '../../watch/keys.ts';
 import { next } from '../../watch/next.ts';
@@ -15,10 +15,12 @@ const labs: Manifest[] = [sampleManifest, { ...sampleManifest, id: '02-commit', 
 /** A string is typed; an outcome finishes the current grading request. */
 export type Move = string | WatchEvent | WatchOutcome;
 
-export const quick = (...sample: Parameters<typeof sampleReport>): WatchOutcome => ({
+export const quick = (...sample: Parameters<typeof sampleReport>): Graded => ({
   kind: 'graded',
   report: sampleReport(...sample),
   engineNotes: [],
+  typeErrors: [],
+  asked: { quick: true },
 });
 export const full = (endings: Parameters<typeof sampleReport>[0], changes: Partial<GradeReport> = {}): WatchOutcome =>
   quick(endings, { seeds: { ...sampleReport({}).seeds, kind: 'local' }, ...changes });

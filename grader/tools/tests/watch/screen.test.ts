@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
-import { cannotRun, clients, halfWay, nodeErrors, skeleton, unusable } from '#dev/sample-endings';
+import { cannotRun, clients, halfWay, nodeErrors, skeleton, typo, unusable } from '#dev/sample-endings';
 import { widthOf } from '#engine';
 import { plainRenderer } from '../../watch/plain.ts';
 import { screen } from '../../watch/screen.ts';
@@ -19,6 +19,7 @@ const screens: readonly (readonly [name: string, moves: readonly Move[], logbook
   ['failures', [quick(halfWay)], doneA],
   ['scrolled to the end', [quick(halfWay), '\u001b[F'], doneA],
   ['the second failure, with a hint', [quick(halfWay), 'nh']],
+  ['a typo', [{ ...quick(nodeErrors), typeErrors: [typo] }]],
   ['what clients saw', [quick(clients)], doneA],
   ['grading again, with first results', [quick(nodeErrors), 'r', ended('clock-storm', 1), ended('grants-storm', 2)]],
   ['the lab is done', [quick({})], doneA],

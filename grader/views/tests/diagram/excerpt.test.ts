@@ -2,7 +2,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { anyRun } from '#dev/arbitrary-run';
 import { Run, send, store } from '#dev/run-builder';
-import { refOf } from '#engine';
+import { describeFact, refOf } from '#engine';
+import { diagram } from '../../diagram/diagram.ts';
 import { eachEvent, excerpt, type Shown } from '../../diagram/excerpt.ts';
 
 /** `3 4 (5) 9`: the events shown, and in brackets how many are not. */
@@ -115,7 +116,7 @@ test('when an answer never came, what became of the request is shown, not what h
   chat();
   run.handler('b', { kind: 'timer', name: 'later' }, []); // 44
   chat();
-  expect(sketch(excerpt(run.events, [refOf(asked, 0), refOf(64, 0)], 5))).toBe('(2) 2 (20) 23 (20) 44 (17) 62 63 64');
+  expect(sketch(excerpt(run.events, [refOf(asked, 0), refOf(64, 0)], 5))).toBe('(2) 2 3 4 (18) 23 (20) 44 (19) 64');
 });
 
 test('one event is shown rather than counted', () => {
@@ -136,4 +137,31 @@ test('nothing is lost, nothing moves, and not many more than `max` events are sh
       expect(visible.length).toBeLessThanOrEqual(2 * max + 1); // single events fill the holes between
     }),
   );
+});
+
+test('a long wait is shown as the first event of each kind since the last fault, and a count', () => {
+  const run = new Run();
+  run.start('a', 'b', 'c');
+  const beat = () => {
+    const sent = run.handler('a', { kind: 'timer', name: 'beat' }, [send('b', { type: 'ping' })]);
+    return run.deliver(run.deliver(sent, 'b', [send('a', { type: 'pong' })]), 'a');
+  };
+  for (let i = 0; i < 20; i++) beat();
+  run.add({ kind: 'crash', node: 'c', inHandler: false });
+  const asked = run.ask('a', { type: 'put' }, [store('x', 1)]);
+  for (let i = 0; i < 1000; i++) beat();
+  const shown = excerpt(run.events, [refOf(asked, 0), refOf(beat(), 0)], 24);
+  expect(sketch(shown)).toBe('(63) 63 64 65 66 67 (2999) 3067');
+  expect(diagram(shown, ['a', 'b', 'c']).join('\n')).toMatch(/63 events not shown.*these go on for 2999 more events/s);
+});
+
+test('no field is cut from the events of a violation', () => {
+  const run = new Run();
+  run.start('a', 'b', 'c', 'd', 'e');
+  const fields = { term: 12, prevLogIndex: 104, prevLogTerm: 11, leaderCommit: 99, round: 1234, last: 'decides' };
+  const sent = run.ask('a', 'go', [send('b', { type: 'appendEntries', ...fields })]);
+  const got = run.deliver(sent, 'b', [send('a', { type: 'appendReply', ...fields })]);
+  const text = (facts: number[]) => diagram(run.events, ['a', 'b', 'c', 'd', 'e'], { facts }).join('\n');
+  expect([text([]), text([refOf(got, 1)])].map((it) => it.match(/last=decides/g)?.length ?? 0)).toEqual([0, 2]);
+  expect(describeFact(run.events[got]!, 1)).toContain('last=decides');
 });

@@ -1,5 +1,6 @@
 import { Ajv } from 'ajv';
 import { describe, expect, test } from 'vitest';
+import { send } from '#dev/run-builder';
 import {
   cannotRun,
   clients,
@@ -8,12 +9,13 @@ import {
   nodeErrors,
   silentSkeleton,
   skeleton,
+  typo,
   unusable,
 } from '#dev/sample-endings';
 import { type Ending, sampleReport, withDeductions } from '#dev/sample-reports';
 import { widthOf } from '#engine';
 import { GradeReport } from '#grading';
-import { type ReportTextOptions, renderJson, renderProblems, renderText, topicsOf } from '../../reports/index.ts';
+import { type ReportTextOptions, renderJson, renderProblems, renderText } from '../../reports/index.ts';
 
 // The golden files are what a student reads. After a change, run `npx vitest run grader/views/tests/reports -u` and
 // review them.
@@ -39,11 +41,21 @@ const samples: readonly Sample[] = [
   { file: 'half-way', endings: halfWay },
   { file: 'half-way-ascii-60', endings: halfWay, options: { unicode: false, width: 60 } },
   { file: 'half-way-unsaved', endings: halfWay, options: { saved: false }, changes: { program: 'my work/lab 1' } },
-  { file: 'errors', endings: nodeErrors, options: { engineNotes: [{ test: 'clock-storm', text: node }] } },
+  {
+    file: 'errors',
+    endings: nodeErrors,
+    options: { engineNotes: [{ failure: 'lamport-clock.ts:41', text: node }], typeErrors: [typo] },
+  },
+  { file: 'verbose', endings: halfWay, options: { verbose: true, show: 'every-request-granted' } },
+  { file: 'not-established', endings: { 'late-request': halfWay['late-request']! } },
+  {
+    file: 'bonus-unstarted',
+    endings: { 'ring-of-clocks': { verdict: 'violated', because: 'p1 never sent its time.' } },
+  },
   { file: 'clients', endings: clients },
   { file: 'cannot-run', endings: cannotRun, changes: { problems: [unusable.clock, unusable.physical] } },
   { file: 'no-bonus', endings: noBonus, changes: { problems: [unusable.physical], program: 'submissions/ada' } },
-  { file: 'capped', endings: {}, changes: withDeductions(sampleReport({})) },
+  { file: 'capped', endings: {}, changes: withDeductions(sampleReport({})), options: { verbose: true } },
   { file: 'all-passed', endings: {}, changes: { program: 'solution' } },
   {
     file: 'one-test',
@@ -83,11 +95,11 @@ describe('as terminal text', () => {
     }
   });
 
-  test('a report on one part says which parts could still cap it', () => {
+  test('a report on one part says what it leaves out', () => {
     const whole = sampleReport({});
     const parts = whole.parts.slice(2).map((part) => ({ ...part, buildsOn: ['A', 'B'] }));
     const text = renderText({ ...whole, parts, asked: { part: 'D', test: null } }, plainTerminal);
-    expect(text).toContain('This assumes that there is no safety violation in parts A and B.');
+    expect(text).toContain('This leaves out the tests of parts A and B.');
   });
 
   test('colours change nothing but colours', () => {
@@ -107,49 +119,38 @@ describe('as terminal text', () => {
   });
 });
 
-describe('the first failure of a part is', () => {
-  const cost = nodeErrors['grant-cost']!;
-  const threw = { ...cost, verdict: 'threw' } as const;
-  const storm = halfWay['grants-storm']!;
-  const endless = { ...storm, verdict: 'not-established' } as const;
-  const longer = halfWay['pauses-storm']!;
-  test.each<[string, Readonly<Record<string, Ending>>, readonly string[]]>([
-    ['the shorter run', { 'pauses-storm': longer, 'grants-storm': storm }, ['grants-storm', 'pauses-storm']],
-    [
-      'a counterexample before a statistic',
-      { 'grant-cost': cost, 'grants-storm': storm },
-      ['grants-storm', 'grant-cost'],
-    ],
-    [
-      'a counterexample before a statistical test that threw',
-      { 'grant-cost': threw, 'pauses-storm': longer },
-      ['pauses-storm', 'grant-cost'],
-    ],
-    [
-      'an endless run before a statistic',
-      { 'grant-cost': cost, 'grants-storm': endless },
-      ['grants-storm', 'grant-cost'],
-    ],
-    [
-      'a violation before an endless run',
-      { 'pauses-storm': longer, 'grants-storm': endless },
-      ['pauses-storm', 'grants-storm'],
-    ],
-    ['a statistical test, if nothing else fails', { 'grant-cost': cost }, ['grant-cost']],
-  ])('%s', (_, endings, order) => {
-    const report = sampleReport(endings);
-    expect(topicsOf(report).map((it) => it.id)).toEqual(order);
-    const text = renderText(report, plainTerminal);
-    expect(text).toMatch(new RegExp(`Part B · ${order[0]} (· counterexample )?─`));
-  });
+test('however much goes wrong, a report has at most 80 lines, and says what went wrong in the first 15', () => {
+  const report = sampleReport(halfWay);
+  const [first] = report.failures;
+  const { counterexample } = first ?? {};
+  if (!first || !counterexample) throw new Error('the sample has changed');
+  const text = 'so much to say '.repeat(200);
+  const effects = Array.from({ length: 30 }, (_, i) => send('p2', { type: 'ask', i, text }));
+  const events = counterexample.events.map((event) => ({ ...event, effects }));
+  const huge = { ...first, counterexample: { ...counterexample, because: `Wrong: ${text}`, events } };
+  const failures = [huge, ...Array.from({ length: 40 }, (_, i) => ({ ...first, id: `rule-${i}`, because: text }))];
+  const typeErrors = Array(40).fill({ ...typo, text: typo.text + text });
+  const lines = renderText({ ...report, failures }, { ...plainTerminal, typeErrors })
+    .trimEnd()
+    .split('\n');
+  expect(lines.length).toBeLessThanOrEqual(80);
+  expect(lines.slice(0, 15).join('\n')).toMatch(/Property 'id'.*Wrong:/s);
 });
 
-test('a test that is not established comes with the command that runs it alone, unless that was the command', () => {
-  const report = sampleReport(halfWay);
-  const alone = 'npx lockstep grade 01 --test late-request';
-  expect(renderText(report, plainTerminal)).toContain(`could arrive after it.\n      ${alone}\n`);
-  const asked = { ...report, asked: { part: null, test: 'late-request' } };
-  expect(renderText(asked, plainTerminal)).not.toContain(alone);
+test('a type error that is not a typo comes after a violation, but before an exception', () => {
+  const typeErrors = [{ ...typo, text: "Parameter 'x' implicitly has an 'any' type." }];
+  const textOf = (endings: Sample['endings']) => renderText(sampleReport(endings), { ...plainTerminal, typeErrors });
+  expect(textOf(halfWay)).toMatch(/Violation.*Type error/s);
+  expect(textOf(nodeErrors)).toMatch(/Type error.*Exception/s);
+});
+
+test('a bonus part that has not been started is not red', () => {
+  const report = sampleReport({ 'ring-of-clocks': { ...halfWay['grants-storm']!, verdict: 'violated' } });
+  const red = '\u001b[31m';
+  for (const verbose of [false, true])
+    expect(renderText(report, { ...plainTerminal, color: true, verbose })).not.toContain(red);
+  const asked = sampleReport({ 'ring-of-clocks': halfWay['grants-storm']! }, { asked: { part: 'D', test: null } });
+  expect(renderText(asked, { ...plainTerminal, color: true })).toContain(red);
 });
 
 test('the diagram of a model check says that its times are steps', () => {

@@ -110,5 +110,15 @@ export function epidemic(it: EpidemicTest): StatisticalTest {
     return value === undefined ? one : { ...one, published: { value, source: 'Demers et al. 1987, Table 1' } };
   });
   const world = () => ({ plan, workload });
-  return statisticalTest({ id, title, part: 'C', protocol: rumours, runs, world, fold, metrics });
+  return statisticalTest({
+    id,
+    title,
+    part: 'C',
+    protocol: rumours,
+    runs,
+    world,
+    fold,
+    metrics,
+    onlyMeansMatter: true,
+  });
 }

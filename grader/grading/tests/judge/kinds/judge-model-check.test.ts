@@ -23,8 +23,10 @@ const said = (word: string): AnyProperty =>
   });
 
 const origin = { lab: '', suiteHash: '', sourceHash: '', program: '', lecture: '' };
-const judged = (model: WorldModel, it: SmallProgram, answering: NodeRunner = nodeRunnerOf(model, it)) =>
-  judgeModelCheck({ test: modelCheckOf(it, model), bounds }, answering, origin, () => {});
+function judged(model: WorldModel, it: SmallProgram, answering: NodeRunner = nodeRunnerOf(model, it)) {
+  const found = judgeModelCheck({ test: modelCheckOf(it, model), bounds }, answering, origin, () => {});
+  return { ...found, counterexample: found.failures[0]?.shown?.counterexample ?? null };
+}
 
 const asked = [{ at: 0, node: 'a', request: 'ask' }];
 

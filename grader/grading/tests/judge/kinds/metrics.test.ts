@@ -76,7 +76,7 @@ test('small values are shown with four digits, and metrics without a reference a
     ['messages', 3.375, 0.2165, 3, 0.1, '3.0 (§2)'],
     ['cycles', 4.375, 0.2165, null, null, null],
   ]);
-  expect(wrong?.id).toBe('traffic');
+  expect(wrong.map(({ id }) => id)).toEqual(['traffic']);
 });
 
 test('after an exception every metric has its verdict, and none is shown', () => {

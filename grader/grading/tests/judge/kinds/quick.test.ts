@@ -57,7 +57,7 @@ test('a failure found by a longer run is retried', async () => {
   expect([of('mutex-storm')?.runs.tried, of('two-ask-thrice')?.verdict]).toEqual([21, 'passed']);
   // The skeleton fails in its first run.
   const firstSeed = async (asked: Asked) =>
-    (await grade({ kind: 'handed-in' }, { tests: ['mutex-storm'], ...asked })).of('mutex-storm')?.counterexample?.seed;
+    (await grade({ kind: 'handed-in' }, { tests: ['mutex-storm'], ...asked })).of('mutex-storm')?.failingSeed;
   expect([await firstSeed({ failedBefore }), await firstSeed({ firstSeed: 77 })]).toEqual([12_345, 77]);
 });
 

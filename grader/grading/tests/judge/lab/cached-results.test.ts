@@ -45,17 +45,13 @@ test('a file that is imported counts, however the import is written', async () =
   expect(partsRun(await grade(edited(program, 'vector-clock.ts'), { cached: await marked(program) }))).toBe('CD');
 });
 
-test.each<Partial<GradeRequest>>([
-  { seeds: 3 },
-  { firstSeed: 9 },
-  { seed: 1 },
-  { states: 301 },
-  { quick: false },
-  { verdictsOnly: true },
-])('with %j no cached result matches', async (other) => {
-  const cached = await marked(solution, { part: 'A' });
-  expect(partsRun(await grade(solution, { part: 'A', cached, ...other }))).toBe('A');
-});
+test.each<Partial<GradeRequest>>([{ seeds: 3 }, { firstSeed: 9 }, { seed: 1 }, { states: 301 }, { quick: false }])(
+  'with %j no cached result matches',
+  async (other) => {
+    const cached = await marked(solution, { part: 'A' });
+    expect(partsRun(await grade(solution, { part: 'A', cached, ...other }))).toBe('A');
+  },
+);
 
 test('official runs share only the results that do not depend on a seed', async () => {
   const as = (student: string, key = 'k') => ({ part: 'A', official: { key, student } });
@@ -81,7 +77,7 @@ test('a report from cached failures is the same as a fresh one, even after seria
   await grade(wrong, { cached });
   const later = edited(wrong, 'physical-clock.ts');
   const fresh = await grade(later);
-  expect(fresh.tests.some(({ counterexample }) => counterexample?.transcript)).toBe(true);
+  expect(fresh.failures.some(({ counterexample }) => counterexample?.transcript)).toBe(true);
   expect(JSON.stringify(await grade(later, { cached: new Map(JSON.parse(JSON.stringify([...cached]))) }))).toBe(
     JSON.stringify(fresh),
   );
@@ -90,11 +86,8 @@ test('a report from cached failures is the same as a fresh one, even after seria
 test('a stopped verdict is not cached', async () => {
   const [result] = (await grade(solution, { test: 'relay' })).tests;
   const cached: CachedResults = new Map();
-  cacheResults(
-    cached,
-    new Map([['relay', 'key']]),
-    [{ result: { ...result!, ...stopped('stalled') }, ruleVerdicts: new Map() }],
-    [],
-  );
+  cacheResults(cached, new Map([['relay', 'key']]), [
+    { result: { ...result!, ...stopped('stalled') }, ruleVerdicts: new Map(), failures: [] },
+  ]);
   expect(cached.size).toBe(0);
 });

@@ -4,31 +4,23 @@ import { STOPS_MAX, TestQueue } from '../../../judge/lab/test-queue.ts';
 
 const kinds = ['storm', 'model-check', 'scenario', 'statistical-test', 'model-check', 'property-test'] as const;
 const tests = kinds.map((kind, place) => ({ id: `t${place}`, kind }));
-const orderOf = (queue: TestQueue) => tests.map(() => queue.take());
+const none = () => false;
+const orderOf = (queue: TestQueue<(typeof tests)[number]>) => tests.map(() => queue.take());
 const asWorker = (worker: number) => ({ worker, states: new Uint8Array(tests.length) });
 
 test('one worker keeps the order; of two, one starts with storms and the other with model checks', () => {
-  expect(orderOf(new TestQueue(tests))).toEqual([0, 1, 2, 3, 4, 5]);
-  expect(orderOf(new TestQueue(tests, [], asWorker(0)))).toEqual([0, 2, 5, 3, 1, 4]);
-  expect(orderOf(new TestQueue(tests, [], asWorker(1)))).toEqual([1, 4, 2, 5, 3, 0]);
+  expect(orderOf(new TestQueue(tests, none))).toEqual([0, 1, 2, 3, 4, 5]);
+  expect(orderOf(new TestQueue(tests, none, asWorker(0)))).toEqual([0, 2, 5, 3, 1, 4]);
+  expect(orderOf(new TestQueue(tests, none, asWorker(1)))).toEqual([1, 4, 2, 5, 3, 0]);
 });
 
-test('a spare worker leaves the storms to the others until a test has failed', () => {
-  const spare = (first: string[] = []) => new TestQueue(tests, first, { ...asWorker(1), isSpare: true });
-  expect(orderOf(spare())).toEqual([1, 4, 2, 5, 3, -1]);
-  expect(spare(['t0']).take()).toBe(0);
-  const queue = spare();
-  queue.failed(queue.take());
-  expect(orderOf(queue)).toEqual([4, 2, 5, 3, 0, -1]);
-});
-
-test.each([0, 1])('worker %i starts with the tests listed in `first`, whatever their kind', (worker) => {
-  expect(orderOf(new TestQueue(tests, ['t0', 't1', 't2'], asWorker(worker))).slice(0, 3)).toEqual([0, 1, 2]);
+test.each([0, 1])('worker %i starts with the early tests, whatever their kind', (worker) => {
+  expect(orderOf(new TestQueue(tests, ({ id }) => id < 't3', asWorker(worker))).slice(0, 3)).toEqual([0, 1, 2]);
 });
 
 test('after two stops, the tests before the second one are still taken, and no others', () => {
-  const queue = new TestQueue(tests, [], asWorker(1));
-  for (let stops = 0; stops < STOPS_MAX; stops++) queue.stopped(queue.take());
+  const queue = new TestQueue(tests, none, asWorker(1));
+  for (let stops = 0; stops < STOPS_MAX; stops++) queue.ended(queue.take(), undefined, true);
   expect(orderOf(queue)).toEqual([2, 3, 0, -1, -1, -1]);
 });
 
@@ -39,8 +31,8 @@ test('however three workers take turns, they judge each test that a single one w
     const taken: number[] = [];
     const underWay = [-1, -1, -1];
     for (const worker of [...workers, ...tests.map(() => 0)]) {
-      const queue = new TestQueue(tests, [], { worker, states });
-      if (stalling.includes(underWay[worker]!)) queue.stopped(underWay[worker]!);
+      const queue = new TestQueue(tests, none, { worker, states });
+      if (stalling.includes(underWay[worker]!)) queue.ended(underWay[worker]!, undefined, true);
       underWay[worker] = queue.take();
       if (underWay[worker] >= 0) taken.push(underWay[worker]);
     }

@@ -31,9 +31,9 @@ test('a storm ends with its first endless run, and another guest answers in the 
   if (outcome.kind !== 'graded') throw new Error(outcome.kind);
   const [endless, other] = [storm, propertyTest].map((id) => outcome.report.tests.find((it) => it.id === id));
   expect(endless).toMatchObject({ verdict: 'not-established', runs: { tried: 1, failed: 0 } });
-  expect(endless?.because).toBe(endless?.counterexample?.because);
+  expect(endless?.because).toBe(outcome.report.failures[0]?.counterexample?.because);
   expect(other).toMatchObject({ verdict: 'passed' });
-  const section = /^Part B · lossy-storm.*?^ {2}Rerun.*?\n/ms.exec(renderText(outcome.report, options))?.[0];
+  const section = /^Part B · endless.*?^ {2}Rerun.*?\n/ms.exec(renderText(outcome.report, options))?.[0];
   await expect(section).toMatchFileSnapshot('golden/endless.txt');
   if (!isLong) return;
   const here = await gradeLocally({ lab: LAB, program: request.program, test: storm, seeds: 60 });

@@ -7,13 +7,16 @@ import { sampled } from '#dev/form';
 import type { TraceEvent } from '#engine';
 import { decodeTranscript, fromBase64, type Transcript } from '#engine';
 import { catches } from '#tools';
+import { plainPage, renderText } from '#views';
 import { worldOf } from '../../../course/make-world.ts';
 import { isRemark } from '../../../course/rules-of.ts';
 import { allTests } from '../../../course/suite.ts';
+import type { GradeOutcome } from '../../../judge/api.ts';
+import { EVENTS_AIM } from '../../../judge/lab/failures.ts';
 import type { Counterexample } from '../../../judge/report.ts';
 import { accused, type CorrectPrograms, correctPrograms } from '../../../judge/runs/correct-programs.ts';
 import { replayTranscript } from '../../../judge/runs/replay.ts';
-import { EVENTS_AIM, REPLAYS_MAX } from '../../../judge/runs/shrink-counterexample.ts';
+import { REPLAYS_MAX } from '../../../judge/runs/shrink-counterexample.ts';
 import { gradeLocally } from '../../../judge/workers/grade-locally.ts';
 import { listLabs, loadManifest, loadSuite, loadVariants, readProgram } from '../../../loader/index.ts';
 
@@ -127,14 +130,25 @@ async function casesOf(lab: string) {
   });
 }
 
+const shownIn = (outcome: GradeOutcome) =>
+  outcome.kind === 'graded' ? outcome.report.failures.find((it) => it.counterexample)?.counterexample : undefined;
+
 /** A model check stops at `LIMITS` if that is enough to show a failure. */
 async function shown(lab: string, id: string, breaks: string, test: string): Promise<Counterexample> {
   const program = readProgram(lab, { kind: 'variant', id });
   for (const limits of [LIMITS, { seeds: LIMITS.seeds }, {}]) {
-    const outcome = await gradeLocally({ lab, program, test, ...limits });
+    const outcome = await gradeLocally({ lab, program, test, show: { id: breaks }, ...limits });
     if (outcome.kind !== 'graded') throw new Error(`${id} is ${outcome.kind}`);
-    const counterexample = outcome.report.tests[0]?.counterexample;
-    if (counterexample && catches(outcome.report, test, breaks)) return counterexample;
+    const counterexample = shownIn(outcome);
+    if (!counterexample || !catches(outcome.report, test, breaks)) continue;
+    const lines = renderText(outcome.report, { ...plainPage, show: breaks })
+      .trimEnd()
+      .split('\n');
+    expect(lines.length).toBeLessThanOrEqual(80);
+    expect(lines.slice(0, 15).join('').replace(/\s/g, '')).toContain(
+      counterexample.because.slice(0, 60).replace(/\s/g, ''),
+    );
+    return counterexample;
   }
   throw new Error(`${test} does not catch ${id} (${breaks})`);
 }
@@ -206,8 +220,9 @@ describe.each(cases)('$lab, variant $id', ({ lab, id, breaks, one }) => {
       test: one.id,
       seed,
       choices: [{ identity: '', deviation: null }],
+      show: { id: counterexample.property ?? '' },
     });
-    const before = own.kind === 'graded' ? own.report.tests[0]?.counterexample : undefined;
+    const before = shownIn(own);
     expect([counterexample.property, counterexample.where]).toEqual([before?.property, before?.where]);
     if (counterexample.shrunk !== null) expect(counterexample.shrunk.fromEvents).toBe(before?.events.length);
     if (worldOf(one, transcript.seed).plan.network.fifo === true)
@@ -233,12 +248,13 @@ describe('a saved run has its choices', () => {
         test: 'mutex-storm',
         seed,
         choices,
+        show: { id: 'gc1-one-holder' },
       });
-      return outcome.kind === 'graded' ? outcome.report.tests[0]?.counterexample : undefined;
+      return shownIn(outcome);
     };
     const same = await live({ kind: 'variant', id: 'queue-by-arrival' });
     expect(same?.events).toEqual(counterexample.events);
-    expect(await live({ kind: 'solution' })).toBeNull();
+    expect(await live({ kind: 'solution' })).toBeUndefined();
   });
 
   test('domainViolations finds a violation', () => {
@@ -269,5 +285,5 @@ test.each([
   if (outcome.kind !== 'graded') throw new Error(outcome.kind);
   const [result] = outcome.report.tests;
   expect(result?.verdict).toBe('threw');
-  expect(result?.counterexample?.events.length).toBeLessThan(10);
+  expect(shownIn(outcome)?.events.length).toBeLessThan(10);
 });

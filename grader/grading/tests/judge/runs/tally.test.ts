@@ -1,6 +1,6 @@
 /** What runs say about a rule when something else goes wrong in them. */
 import { expect, test } from 'vitest';
-import { type AnyProperty, property, type RuleClass } from '#engine';
+import { type AnyProperty, property, type RuleClass, refOf } from '#engine';
 import type { Storm } from '../../../course/suite.ts';
 import type { Judged } from '../../../judge/runs/judge-run.ts';
 import { Tally } from '../../../judge/runs/tally.ts';
@@ -28,18 +28,19 @@ function tallied(...runs: (readonly (AnyProperty | typeof THROWS)[])[]): Tally {
   const tally = new Tally(storm, { isOfOtherPart: (id) => id !== own.id, isRemark: (id) => id === remark.id });
   for (const [seed, happenings] of runs.entries()) {
     const violations = happenings.flatMap((it, i) =>
-      it === THROWS ? [] : { property: it, because: it.id, first: i, second: i, found: i },
+      it === THROWS ? [] : { property: it, because: it.id, first: i, second: i, found: refOf(i, 0) },
     );
     const [violation] = violations;
     const thrown = happenings.includes(THROWS) && { kind: 'node-error', nodeError: { kind: 'threw', text: 'Oops.' } };
     const judged = {
       ending: thrown || (violation === undefined ? { kind: 'held' } : { kind: 'violated', violation }),
       violations,
+      events: happenings.length,
       undecided: new Map(),
       world: { outcome: thrown || { kind: 'finished' } },
       folds: { reached: () => true },
     };
-    tally.add({ seed, choices: [] }, judged as unknown as Judged, () => new Uint8Array());
+    tally.add({ seed, choices: [] }, judged as unknown as Judged);
   }
   return tally;
 }
@@ -68,7 +69,19 @@ test('a rule that holds in no run is not established', () => {
 test('a remark fails no run, and the failing run ends at the violation that counts', () => {
   const tally = tallied([remark], [remark, own]);
   expect(tally.failed).toBe(1);
-  expect(tally.failing).toMatchObject([{ run: { seed: 1 }, ending: { violation: { property: own } } }]);
+  expect(tally.failures).toMatchObject([{ run: { seed: 1 }, id: own.id, length: 2 }]);
+});
+
+test('each rule keeps its own runs, and those in which it is the first to fail come first', () => {
+  const { failures } = tallied([other, own], [otherConvention, remark, own], [own, THROWS]);
+  expect(failures.map(({ id, run, isConsequence }) => [id, run?.seed, isConsequence])).toEqual([
+    [other.id, 0, undefined],
+    [own.id, 2, undefined],
+    [own.id, 1, undefined],
+    [own.id, 0, true],
+    [otherConvention.id, 1, undefined],
+    ['exception', 2, true],
+  ]);
 });
 
 test('after an exception, the runs that ended decide', () => {

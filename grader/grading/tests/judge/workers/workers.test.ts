@@ -35,16 +35,18 @@ test('a program that is stopped repeatedly gets the same report from four worker
   ]);
 });
 
-test('with verdictsOnly the report is the same, without counterexamples', async () => {
+test('if no failure is shown, the report is the same, without counterexamples', async () => {
   const program = readProgram('01-lamport-clock', { kind: 'variant', id: 'majority-is-enough' });
   const request = { lab: '01-lamport-clock', program, seeds, states: 2000 };
-  const [whole, brief] = [await four.grade(request), await four.grade({ ...request, verdictsOnly: true })];
+  const [whole, brief] = [await four.grade(request), await four.grade({ ...request, show: 'none' })];
   if (whole.kind !== 'graded') throw new Error(whole.kind);
-  expect(whole.report.tests.filter(({ counterexample }) => counterexample !== null).map(({ kind }) => kind)).toContain(
-    'storm',
-  );
-  const tests = whole.report.tests.map((it) => ({ ...it, counterexample: null }));
-  expect(brief).toEqual({ ...whole, report: { ...whole.report, tests } });
+  const [first, ...others] = whole.report.failures;
+  expect([first?.counterexample?.events.length, others.map((it) => it.counterexample)]).toEqual([
+    expect.any(Number),
+    others.map(() => null),
+  ]);
+  const failures = [{ ...first, because: expect.any(String), counterexample: null }, ...others];
+  expect(brief).toEqual({ ...whole, report: { ...whole.report, failures } });
 });
 
 test('progress counts the tests that ended, each once, and never goes back', async () => {

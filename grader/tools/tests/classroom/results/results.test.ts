@@ -161,14 +161,18 @@ describe('platforms', () => {
 
   test("a program with a lot of output stays within the platforms' limits", () => {
     const because = '"王\\ '.repeat(30_000);
-    const [failing] = half.tests.filter(({ verdict }) => verdict === 'violated');
+    const [failing] = half.failures;
     const [part] = half.parts;
     const rule = part?.properties[0];
     if (!failing?.counterexample || !part || !rule) throw new Error('the sample has changed');
     const report: GradeReport = {
       ...half,
-      parts: [{ ...part, properties: Array(12).fill({ ...rule, verdict: 'violated', because, tests: [failing.id] }) }],
-      tests: [{ ...failing, counterexample: { ...failing.counterexample, property: rule.id, because } }],
+      parts: [
+        { ...part, properties: Array(12).fill({ ...rule, verdict: 'violated', because, tests: [failing.test] }) },
+      ],
+      failures: [
+        { ...failing, id: rule.id, counterexample: { ...failing.counterexample, property: rule.id, because } },
+      ],
     };
     const json = JSON.stringify(prairieLearnResults(report), null, 2);
     expect([Buffer.byteLength(json) < 2 ** 20, json.includes('\ufffd')]).toEqual([true, false]);

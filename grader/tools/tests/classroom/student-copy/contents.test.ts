@@ -108,9 +108,10 @@ describe('in the copy', () => {
       await copyOf(only(lab)),
     );
     expect(built).toEqual(original);
-    expect(
-      built?.tests.some(({ visibility, counterexample }) => visibility === 'hidden' && counterexample?.events.length),
-    ).toBe(true);
+    expect(built?.tests.some(({ visibility, verdict }) => visibility === 'hidden' && verdict === 'violated')).toBe(
+      true,
+    );
+    expect(built?.failures[0]?.counterexample?.events.length).toBeGreaterThan(0);
   });
 
   test("without the reference, the student's own nodes take its place", async () => {

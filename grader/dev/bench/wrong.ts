@@ -1,0 +1,101 @@
+/** The CPU time for wrong programs, full runs and a class, compared with the commit that shrank every failing test. */
+import { readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { labFolders, loadVariants, makeTempFolder, resolveLab } from '#grading';
+import { checkOut, timed } from '../support/commands.ts';
+import { copyCourse } from '../support/course-copy.ts';
+import { writeClass } from './sample-class.ts';
+import { type Benchmark, fixed, type Say } from './timing.ts';
+
+const BEFORE = '27aa950';
+
+/** CPU seconds. */
+interface Times {
+  readonly now: number;
+  readonly before: number;
+}
+
+const total = (all: readonly Times[]): Times => ({
+  now: all.reduce((sum, it) => sum + it.now, 0),
+  before: all.reduce((sum, it) => sum + it.before, 0),
+});
+
+const ratio = ({ now, before }: Times, aim: number): string =>
+  `${fixed(now / before)} (aim: ≤ ${aim}; ${fixed(now, 1)} s / ${fixed(before, 1)} s)`;
+
+/** Runs a command in both versions. Bundles are cached, as they are after first use, but no results are. */
+type Compare = (command: string) => Times;
+
+const sideBySide = (what: string, run: (compare: Compare, old: string, say: Say) => void): Benchmark => ({
+  what: `${what}, CPU time now / at commit ${BEFORE}`,
+  async run(say) {
+    const [old, now] = [makeTempFolder(), copyCourse()];
+    const cpuTime = (root: string, command: string) => {
+      for (const folder of ['.lockstep', 'results']) rmSync(join(root, folder), { recursive: true, force: true });
+      return timed(root, command).cpu;
+    };
+    const compare: Compare = (command) => ({ now: cpuTime(now, command), before: cpuTime(old, command) });
+    try {
+      checkOut(old, BEFORE);
+      for (const lab of labFolders()) compare(`grade ${lab} --part A --seed 1 --states 1 --runs 1`);
+      run(compare, old, say);
+    } finally {
+      for (const folder of [old, now]) rmSync(folder, { recursive: true });
+    }
+  },
+});
+
+/** `every`: 1 for all known-wrong programs that both versions have, which takes hours. */
+export const wrongPrograms = (every: number): Benchmark =>
+  sideBySide(
+    `quick runs of ${every === 1 ? 'all' : `every ${every}th of the`} known-wrong programs`,
+    (compare, old, say) => {
+      const all = ['02', '06', '07'].flatMap((number) => {
+        const lab = resolveLab(number);
+        const known = variantsAt(old, lab);
+        const ids = loadVariants(lab).variants.flatMap(({ id }) => (known.includes(`=== ${id} `) ? id : []));
+        const solution = compare(`grade ${number} --solution`);
+        const times = ids
+          .filter((_, place) => place % every === 0)
+          .map((id) => ({ id, ...compare(`grade ${number} --variant ${id}`) }));
+        const slowest = times.reduce((a, b) => (b.now > a.now ? b : a));
+        say(
+          `lab ${number}, ${times.length} programs: ${ratio(total(times), 0.5)}; the solution: ${fixed(solution.now / solution.before)}`,
+        );
+        say(`  the slowest (${slowest.id}) / the solution: ${ratio({ now: slowest.now, before: solution.now }, 2)}`);
+        return times;
+      });
+      say(`in total: ${ratio(total(all), 0.5)}`);
+      const slowest = all.toSorted((a, b) => b.before - a.before).slice(0, Math.ceil(all.length / 10));
+      say(`the slowest tenth: ${ratio(total(slowest), 0.25)}`);
+    },
+  );
+
+const variantsAt = (root: string, lab: string): string =>
+  readFileSync(join(root, 'solutions', lab, 'variants.diff'), 'utf8');
+
+export const fullRuns: Benchmark = sideBySide('full runs of the solution', (compare, _, say) => {
+  for (const [lab, aim] of [
+    ['06', 0.6],
+    ['07', 0.7],
+    ['03', 0.7],
+  ] as const) {
+    const times = [1, 2].map(() => compare(`grade ${lab} --solution --full`));
+    say(`lab ${lab}, twice: ${ratio(total(times), aim)}`);
+  }
+});
+
+/** Two correct programs, two variants and two ported variants. */
+const CLASS_SIZE = 6;
+
+export const sampleClass: Benchmark = sideBySide(`a class of ${CLASS_SIZE} for each lab`, (compare, _, say) => {
+  const all = labFolders().map((lab) => {
+    const folder = makeTempFolder();
+    writeClass(folder, lab, CLASS_SIZE, true);
+    const times = compare(`class ${lab} ${folder} --out results`);
+    rmSync(folder, { recursive: true });
+    say(`lab ${lab.slice(0, 2)}: ${ratio(times, 0.55)}`);
+    return times;
+  });
+  say(`in total: ${ratio(total(all), 0.55)}`);
+});

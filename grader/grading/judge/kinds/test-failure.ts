@@ -1,0 +1,62 @@
+/** A failure as one test finds it. `lab/importance.ts` merges those of all tests into the report's failures. */
+import { type NodeError, ruleClasses } from '#engine';
+import type { Run } from '../../course/make-world.ts';
+import type { Rule } from '../../course/suite.ts';
+import type { Counterexample, Failure } from '../report.ts';
+
+/** A counterexample, and Node's own message if it ends in an exception. */
+export interface Shown {
+  readonly counterexample: Counterexample;
+  readonly engineNote?: string | undefined;
+}
+
+/** It contains only data, because it is cached and sent between threads. */
+export interface TestFailure extends Pick<Failure, 'id' | 'verdict' | 'because' | 'where'> {
+  /** An index into `severities`. */
+  readonly severity: number;
+  readonly isGuarantee?: boolean | undefined;
+  /** Something at least as serious went wrong earlier in the same run. */
+  readonly isConsequence?: boolean | undefined;
+  /** The number of events up to the failure. */
+  readonly length: number;
+  /** The run to shrink, if the failure is shown and `shown` is not known yet. */
+  readonly run?: Run | undefined;
+  readonly shown?: Shown | undefined;
+}
+
+/** Most serious first. An error, such as an exception or an endless run, hides whatever would have followed it. */
+const severities = ['error', ruleClasses[0], 'todo', ...ruleClasses.slice(1)] as const;
+export const severityOf = (kind: (typeof severities)[number]): number => severities.indexOf(kind);
+
+/** Which failure it is, without the run that shows it. */
+export type FailureKind = Omit<TestFailure, 'length'>;
+
+export const ofRule = ({ id, class: kind, isGuarantee }: Rule, because: string): FailureKind => ({
+  id,
+  verdict: 'violated',
+  because,
+  where: null,
+  severity: severityOf(kind),
+  isGuarantee,
+});
+
+/** Exceptions count as one if they come from the same line. */
+export const ofNodeError = ({ kind, text, at }: NodeError): FailureKind => ({
+  id: at === undefined ? (kind === 'todo' ? 'todo' : 'exception') : `${at.file}:${at.line}`,
+  verdict: kind === 'todo' ? 'todo' : 'threw',
+  because: text,
+  where: at ?? null,
+  severity: severityOf(kind === 'todo' ? 'todo' : 'error'),
+});
+
+export const ofError = (id: 'endless' | 'stopped', because: string): FailureKind => ({
+  id,
+  verdict: id === 'stopped' ? id : 'not-established',
+  because,
+  where: null,
+  severity: severityOf('error'),
+});
+
+/** Causes before their consequences, and then the shorter run. */
+export const byClarity = (a: TestFailure, b: TestFailure): number =>
+  Number(a.isConsequence ?? false) - Number(b.isConsequence ?? false) || a.length - b.length;

@@ -1,0 +1,39 @@
+/**
+ * Once a program has failed, a quick run skips the long tests that cannot change what the student should do next. The
+ * parts before the failure, and those that do not build on it, are still judged in full.
+ */
+import type { Manifest } from '../../course/manifest.ts';
+import { basesOf, rulesOf } from '../../course/rules-of.ts';
+import type { Test } from '../../course/suite.ts';
+import { severityOf } from '../kinds/test-failure.ts';
+import { isQuick, type LabJob } from './lab-job.ts';
+import type { JudgedTest } from './score.ts';
+
+/** A scenario has a single run, and a property test has none. */
+export const isLong = ({ kind }: Pick<Test, 'kind'>): boolean => kind !== 'scenario' && kind !== 'property-test';
+
+export const failsFast = (job: LabJob): boolean => job.failFast === true && isQuick(job);
+
+/** The most serious violation that the test can find, as an index into `severities`. */
+const reachOf = (test: Test): number =>
+  Math.min(severityOf('convention'), ...rulesOf(test).map((rule) => severityOf(rule.class)));
+
+/**
+ * How serious the test's failures are; undefined if it has none. They never count as more serious than the rules that
+ * it checks. So whatever a skipped test would have made redundant is skipped anyway, and it does not matter whether
+ * another worker has already judged it.
+ */
+export function severityIn(test: Test, { failures }: JudgedTest): number | undefined {
+  // Unfinished code has to be written before any longer test is worth running.
+  const all = failures.map(({ verdict, severity }) => (verdict === 'todo' ? severityOf('error') : severity));
+  return all.length === 0 ? undefined : Math.max(Math.min(...all), isLong(test) ? reachOf(test) : 0);
+}
+
+/** Whether `test` is redundant after an earlier test has failed with this severity. */
+export function isRedundant(test: Test, earlier: Test, severity: number, manifest: Manifest): boolean {
+  if (!isLong(test)) return false;
+  if (earlier.part === test.part) return severity <= reachOf(test);
+  if (!basesOf(test.part, manifest).includes(earlier.part)) return false;
+  const isBonus = (part: string) => manifest.parts.some(({ id, bonus }) => id === part && bonus);
+  return severity <= reachOf(test) || (isBonus(test.part) && !isBonus(earlier.part));
+}

@@ -1,0 +1,80 @@
+/** Turns the failures of the tests into those of the report, with a counterexample for each one that is shown. */
+import type { WorldTest } from '../../course/make-world.ts';
+import type { EngineNote } from '../api.ts';
+import { judgeTest, type TestJob } from '../kinds/judge-test.ts';
+import type { Shown, TestFailure } from '../kinds/test-failure.ts';
+import type { Counterexample, Failure } from '../report.ts';
+import { show } from '../runs/shrink-counterexample.ts';
+import type { Runner } from '../workers/guest-runner.ts';
+import { byImportance, type Occurrence, type Occurrences } from './importance.ts';
+import type { LabJob } from './lab-job.ts';
+
+/** As many events as a person can follow. If a shrunk run has more, another may become shorter. */
+export const EVENTS_AIM = 40;
+/** How many runs are shrunk for one failure, at most. */
+const ATTEMPTS_MAX = 3;
+
+export interface Failures {
+  readonly failures: Failure[];
+  readonly engineNotes: EngineNote[];
+  /** The counterexamples that were made, so that they can be cached. */
+  readonly made: ReadonlyMap<TestFailure, Shown>;
+}
+
+/** `groups`: most important first. `shrink` shows one run, or returns undefined if it cannot. */
+export function failuresOf(
+  groups: readonly Occurrences[],
+  asked: LabJob['show'],
+  shrink: (it: Occurrence) => Shown | undefined,
+): Failures {
+  const made = new Map<TestFailure, Shown>();
+  const engineNotes: EngineNote[] = [];
+  const runs = new Set<string>();
+  const named = typeof asked === 'object' ? groups.find(([{ failure }]) => failure.id === asked.id) : undefined;
+  const failures = groups.map((group): Failure => {
+    const isShown = asked === 'all' || (asked !== 'none' && group === (named ?? groups[0]));
+    // A Todo needs no run, because the next step is known.
+    const attempts = isShown && group[0].failure.verdict !== 'todo' ? group.slice(0, ATTEMPTS_MAX) : [];
+    let best: (Occurrence & Shown) | undefined;
+    for (const it of attempts) {
+      if (best !== undefined && lengthOf(best) <= EVENTS_AIM) break;
+      const shown = it.failure.shown ?? shrink(it);
+      if (shown === undefined) continue;
+      made.set(it.failure, shown);
+      if (!runs.has(runOf(shown)) && (best === undefined || lengthOf(shown) < lengthOf(best)))
+        best = { ...it, ...shown };
+    }
+    const { test, failure } = best ?? group[0];
+    const { id, verdict } = failure;
+    if (best !== undefined && lengthOf(best) > 0) runs.add(runOf(best));
+    if (best?.engineNote !== undefined) engineNotes.push({ failure: id, text: best.engineNote });
+    const { because, where } = best?.counterexample ?? failure;
+    return {
+      id,
+      verdict,
+      test: test.id,
+      part: test.part,
+      because,
+      where,
+      counterexample: best?.counterexample ?? null,
+    };
+  });
+  return { failures, engineNotes, made };
+}
+
+/** Judges one test outside any report, and shows its most important failure; null if there is none. */
+export function firstCounterexample(
+  job: TestJob & { readonly test: WorldTest },
+  runner: Runner,
+): Counterexample | null {
+  const groups = byImportance([judgeTest(job, runner)], { parts: [], unstarted: [] });
+  const shrinking = { ...job, isNamed: true, alive: () => {} };
+  return (
+    failuresOf(groups, undefined, ({ failure }) => show(shrinking, failure, runner)).failures[0]?.counterexample ?? null
+  );
+}
+
+const lengthOf = ({ counterexample }: Shown): number => counterexample.events.length;
+
+/** One run may violate several rules at the same event, but nobody needs to read it twice. */
+const runOf = ({ counterexample }: Shown): string => JSON.stringify(counterexample.events);

@@ -1,0 +1,71 @@
+/**
+ * Merges the failures of all tests, and puts first the one that the student should fix next:
+ *
+ * 1. A bonus part, or a part that has reached a Todo, waits until the parts before it work.
+ * 2. Exceptions come first, then safety violations, the next Todo, and the other classes of rules.
+ * 3. Causes come before symptoms: the first violation in a run before later ones, and a step before a guarantee.
+ * 4. Then come the earlier part and the shorter run.
+ */
+import { byClarity, type TestFailure } from '../kinds/test-failure.ts';
+import type { GradeReport, PartResult, TestResult, Verdict } from '../report.ts';
+import type { JudgedTest } from './score.ts';
+
+/** One run that shows a failure. */
+export interface Occurrence {
+  readonly test: TestResult;
+  readonly failure: TestFailure;
+}
+
+/** The occurrences of one failure, the clearest first. */
+export type Occurrences = readonly [Occurrence, ...Occurrence[]];
+
+export function byImportance(
+  judged: readonly JudgedTest[],
+  { parts, unstarted }: Pick<GradeReport, 'parts' | 'unstarted'>,
+): Occurrences[] {
+  const all = judged
+    .flatMap(({ result, failures }) => failures.map((failure) => ({ test: result, failure })))
+    .filter(({ test, failure }) => failure.verdict === 'todo' || !unstarted.includes(test.part));
+  const waits = ({ id, bonus }: PartResult) =>
+    bonus || all.some(({ test, failure }) => test.part === id && failure.verdict === 'todo');
+  const placeOf = ({ test }: Occurrence) => parts.findIndex(({ id }) => id === test.part);
+  const stageOf = (it: Occurrence) => parts.slice(0, placeOf(it) + 1).filter(waits).length;
+  const flag = (value: boolean | undefined) => Number(value ?? false);
+  const ordered = all.toSorted(
+    (a, b) =>
+      stageOf(a) - stageOf(b) ||
+      a.failure.severity - b.failure.severity ||
+      flag(a.failure.isConsequence) - flag(b.failure.isConsequence) ||
+      flag(a.failure.isGuarantee) - flag(b.failure.isGuarantee) ||
+      placeOf(a) - placeOf(b) ||
+      (a.failure.verdict === 'todo' ? 0 : a.failure.length - b.failure.length), // Todos keep the order of the tests
+  );
+  const groups = new Map<string, [Occurrence, ...Occurrence[]]>();
+  for (const it of ordered) {
+    // Each part has its own next step, even if it is the same line.
+    const key = it.failure.verdict === 'todo' ? `${it.test.part} ${it.failure.id}` : it.failure.id;
+    groups.set(key, [...(groups.get(key) ?? []), it]);
+  }
+  return [...groups.values()].map((group) =>
+    group.sort((a, b) => stageOf(a) - stageOf(b) || byClarity(a.failure, b.failure)),
+  );
+}
+
+/** The verdicts for a node that does nothing: it reaches a Todo, never answers, or never gets to be tested. */
+const idle: readonly Verdict[] = ['todo', 'violated', 'not-established'];
+
+/**
+ * The parts that have no rule's points, fail only as an idle node does, and reach a Todo. A bonus part needs no Todo,
+ * because nobody has to start it, but an idle node is safe. If a part or a test was asked for by name, every failure
+ * counts as an attempt.
+ */
+export function unstartedParts({ parts, tests, asked }: Pick<GradeReport, 'parts' | 'tests' | 'asked'>): string[] {
+  const isNamed = asked.part !== null || asked.test !== null;
+  return parts.flatMap(({ id, properties, bonus, cap }) => {
+    const run = tests.filter(({ part, why }) => part === id && why !== 'quick' && why !== 'skipped');
+    const hasTodo = run.some(({ verdict }) => verdict === 'todo');
+    const isIdle = run.every(({ verdict }) => (isNamed ? verdict === 'todo' : idle.includes(verdict)));
+    const isSilent = isIdle && (hasTodo || (bonus && !isNamed && cap?.part !== id));
+    return isSilent && properties.every(({ points }) => points === 0) ? [id] : [];
+  });
+}

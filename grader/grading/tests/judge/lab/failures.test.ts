@@ -1,0 +1,125 @@
+/** Which failures a report has, in which order, and what a quick run skips after one. */
+import { afterAll, describe, expect, test } from 'vitest';
+import { gradingOf } from '#dev/edited-solution';
+import type { CachedResults } from '../../../judge/api.ts';
+import { severityOf, type TestFailure } from '../../../judge/kinds/test-failure.ts';
+import { failuresOf } from '../../../judge/lab/failures.ts';
+import { byImportance } from '../../../judge/lab/importance.ts';
+import type { Counterexample, GradeReport, PartResult, TestResult } from '../../../judge/report.ts';
+import { openJudge } from '../../../judge/workers/open-judge.ts';
+
+describe('the order of failures', () => {
+  type Kind = Parameters<typeof severityOf>[0];
+  type Sample = readonly [part: string, id: string, kind: Kind, more?: Partial<TestFailure>];
+  const parts = ['A', 'B', 'C', 'D'].map((id) => ({ id, bonus: id === 'D' }) as PartResult);
+  const groupsOf = (samples: readonly Sample[]) =>
+    byImportance(
+      samples.map(([part, id, kind, more], place) => {
+        const verdict = kind === 'error' ? 'threw' : kind === 'todo' ? kind : 'violated';
+        const failure = {
+          id,
+          verdict,
+          because: '',
+          where: null,
+          severity: severityOf(kind),
+          length: 9,
+          ...more,
+        } as const;
+        return { result: { id: `t${place}`, part } as TestResult, ruleVerdicts: new Map(), failures: [failure] };
+      }),
+      { parts, unstarted: [] },
+    );
+
+  test.each<[string, Sample, Sample]>([
+    ['an exception, before a violation', ['B', 'x', 'error'], ['A', 'y', 'safety', { length: 1 }]],
+    ['safety, before a shorter run in an earlier part', ['C', 'x', 'safety'], ['A', 'y', 'liveness', { length: 2 }]],
+    ['a cause, before its consequence', ['B', 'x', 'safety'], ['A', 'y', 'safety', { isConsequence: true }]],
+    ['a step, before a guarantee', ['B', 'x', 'safety'], ['A', 'y', 'safety', { isGuarantee: true }]],
+    ['the earlier part', ['A', 'x', 'cost'], ['B', 'y', 'cost', { length: 1 }]],
+    ['the shorter run', ['A', 'x', 'cost', { length: 1 }], ['A', 'y', 'cost']],
+    ['anything regular, before a bonus part', ['C', 'x', 'convention'], ['D', 'y', 'error']],
+    ['anything in a finished part, before the next Todo', ['A', 'x', 'convention'], ['B', 'y', 'todo']],
+    ['safety in a half-written part, before its Todo', ['A', 'x', 'safety'], ['A', 'y', 'todo']],
+    ['a Todo, before the liveness of its part', ['A', 'x', 'todo'], ['A', 'y', 'liveness']],
+  ])('%s', (_, first, second) => {
+    for (const samples of [
+      [first, second],
+      [second, first],
+    ])
+      expect(groupsOf(samples).map(([{ failure }]) => failure.id)).toEqual(['x', 'y']);
+  });
+
+  /** Each run shrinks to as many events as `lengths` gives for its test. */
+  function shown(samples: readonly Sample[], lengths: readonly number[], show?: 'all' | { id: string }) {
+    const shrunk: string[] = [];
+    const { failures } = failuresOf(groupsOf(samples), show, ({ test }) => {
+      shrunk.push(test.id);
+      return { counterexample: { events: Array(lengths[Number(test.id.slice(1))]).fill(0) } as Counterexample };
+    });
+    return { shrunk, lengths: failures.map(({ counterexample }) => counterexample?.events.length) };
+  }
+  const [x, y]: [Sample, Sample] = [
+    ['A', 'x', 'safety'],
+    ['A', 'y', 'cost'],
+  ];
+
+  test('only the failure that is shown is shrunk', () => {
+    expect(shown([x, x, y], [5, 4, 3])).toEqual({ shrunk: ['t0'], lengths: [5, undefined] });
+    expect(shown([x, x, y], [5, 4, 3], { id: 'y' })).toEqual({ shrunk: ['t2'], lengths: [undefined, 3] });
+    expect(shown([x, x, y], [5, 4, 3], 'all')).toEqual({ shrunk: ['t0', 't2'], lengths: [5, 3] });
+  });
+
+  test('if a run stays long, the next is tried, but not forever', () => {
+    expect(shown([x, x, x], [139, 30, 4])).toEqual({ shrunk: ['t0', 't1'], lengths: [30] });
+    expect(shown([x, x, x, x], [139, 90, 200, 4])).toEqual({ shrunk: ['t0', 't1', 't2'], lengths: [90] });
+  });
+
+  test('no run is shown twice', () => {
+    expect(shown([x, y, y], [2, 2, 7], 'all').lengths).toEqual([2, 7]);
+    expect(shown([x, y], [2, 2], 'all').lengths).toEqual([2, undefined]);
+  });
+});
+
+describe('in lab 05', () => {
+  const LAB = '05-raft-election';
+  const { programOf, reportOf } = gradingOf(LAB);
+  const edited = (...edits: [string, string][]) => programOf({ kind: 'solution' }, { 'server.ts': edits });
+  const forgetful = edited(['this.storage.set(', 'void (']);
+  const quick = { quick: true, failFast: true } as const;
+  const skippedIn = ({ tests }: GradeReport) =>
+    [...new Set(tests.flatMap((it) => (it.why === 'skipped' ? it.part : [])))].sort();
+
+  test('the two leaders are drawn, although every such run violates another rule first', async () => {
+    const { failures } = await reportOf({ program: forgetful, part: 'A', quick: true, show: 'all' });
+    expect(failures[0]?.id).toBe('survives-crashes');
+    const leaders = failures.find(({ id }) => id === 'election-safety')?.counterexample;
+    expect(leaders).toMatchObject({ property: 'election-safety', because: expect.stringContaining('both leaders') });
+  });
+
+  test('one exception is one failure, however many tests reach it', async () => {
+    const report = await reportOf({ program: edited(['this.storage.set(', 'this.storage.put(']), ...quick });
+    expect(report.failures).toMatchObject([{ verdict: 'threw', id: expect.stringMatching(/^server\.ts:\d+$/) }]);
+    expect(report.tests.filter(({ verdict }) => verdict === 'threw').length).toBeGreaterThan(20);
+  });
+
+  test('a quick run judges the parts before a failure in full, and goes on looking for safety violations', async () => {
+    const unsafe = await reportOf({ program: programOf({ kind: 'variant', id: 'longer-log-wins' }), ...quick });
+    expect(skippedIn(unsafe)).toEqual(['C', 'D']);
+    const stuck = await reportOf({ program: programOf({ kind: 'variant', id: 'two-heartbeats-only' }), ...quick });
+    const storms = stuck.tests.filter(({ kind, part }) => kind === 'storm' && part !== 'D');
+    expect([storms.filter(({ why }) => why === 'skipped'), skippedIn(stuck).at(-1)]).toEqual([[], 'D']);
+  });
+
+  const judge = openJudge({ workers: 3 });
+  afterAll(() => judge.close());
+
+  test('what is skipped and shown depends neither on the workers nor on the cache', async () => {
+    const request = { lab: LAB, program: forgetful, ...quick };
+    const cached: CachedResults = new Map();
+    await judge.grade({ ...request, failFast: false, part: 'A', show: 'all', cached });
+    const report = await reportOf(request);
+    expect(skippedIn(report)).toEqual(['A', 'B', 'C', 'D']);
+    expect(await judge.grade(request)).toEqual({ kind: 'graded', report, engineNotes: [] });
+    expect(await judge.grade({ ...request, cached })).toEqual({ kind: 'graded', report, engineNotes: [] });
+  });
+});

@@ -1,0 +1,26 @@
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { gradingOf } from '#dev/edited-solution';
+import { projectRoot } from '../../loader/index.ts';
+import { typeErrorsOf } from '../../sandbox/index.ts';
+
+const LAB = '06-raft-replication';
+const { programOf } = gradingOf(LAB);
+const { signal } = new AbortController();
+const typo = programOf({ kind: 'solution' }, { 'server.ts': [['this.self', 'this.id']] });
+
+test('the errors are those of the program that was graded, wherever its files are', async () => {
+  expect(await typeErrorsOf(LAB, typo, projectRoot, signal)).toEqual([
+    {
+      file: 'server.ts',
+      line: expect.any(Number),
+      column: expect.any(Number),
+      text: "Property 'id' does not exist on type 'Server'.",
+    },
+  ]);
+  expect(await typeErrorsOf(LAB, programOf({ kind: 'solution' }), projectRoot, signal)).toEqual([]);
+});
+
+test('without a type checker there are no errors', async () => {
+  expect(await typeErrorsOf(LAB, typo, join(projectRoot, 'labs'), signal)).toEqual([]);
+});

@@ -1,0 +1,58 @@
+/** Sorts events into kinds, to find out which events of a long run only repeat earlier ones. */
+import { type Cause, type TraceEffect, type TraceEvent, typeOf } from '#engine';
+
+/**
+ * What happens in an event, without its node and its values: "deliver appendEntries: send appendReply". Five followers
+ * that answer the same heartbeat do the same thing.
+ */
+export function kindOf(event: TraceEvent): string {
+  if (event.kind === 'lost') return `lost ${typeOf(event.message)}`;
+  if (event.kind !== 'handler') return event.kind;
+  return `${causeKind(event.cause)}: ${[...new Set(event.effects.flatMap(effectKind))].sort().join(', ')}`;
+}
+
+function causeKind(cause: Cause): string {
+  if (cause.kind === 'deliver') return `deliver ${typeOf(cause.message)}`;
+  if (cause.kind === 'request') return `request ${typeOf(cause.request)}`;
+  return cause.kind === 'timer' ? `timer ${cause.name.replace(/\d+/g, '')}` : 'start';
+}
+
+/** Timers and notes accompany the effects that matter. */
+function effectKind(effect: TraceEffect): string[] {
+  if (effect.kind === 'send') return [`send ${typeOf(effect.message)}`];
+  if (effect.kind === 'output') return [`output ${typeOf(effect.value)}`];
+  return effect.kind === 'write' || effect.kind === 'put' ? [effect.kind] : [];
+}
+
+/** After one of these, the same kind of event may mean something new. */
+const isTurningPoint = (event: TraceEvent | undefined): boolean =>
+  ['crash', 'partition', 'heal', 'healed', 'pause', 'resume'].includes(event?.kind ?? '');
+
+/**
+ * The indexes of the first event of each kind, counted afresh after the last fault. Those come first,
+ * because they show what the program is stuck in. Then come the faults, and what was new before them.
+ */
+export function firstsOfKind(events: readonly TraceEvent[]): number[] {
+  const places = [...events.keys()];
+  const faults = places.filter((place) => isTurningPoint(events[place]));
+  const start = faults.at(-1) ?? -1;
+  const others = places.filter((place) => !isTurningPoint(events[place]));
+  const firsts = firstsAmong(events, [...others.filter((it) => it > start), ...others.filter((it) => it < start)]);
+  const latestFirst = firsts.sort((a, b) => b - a);
+  return [
+    ...latestFirst.filter((it) => it > start),
+    ...faults.slice(-faultsMax).reverse(),
+    ...latestFirst.filter((it) => it < start),
+  ];
+}
+
+/** Those of these indexes whose event is of a kind that no earlier one in the list has. */
+export function firstsAmong(events: readonly TraceEvent[], places: readonly number[]): number[] {
+  const seen = new Set<string>();
+  return places.filter((place) => {
+    const event = events[place];
+    return event !== undefined && !seen.has(kindOf(event)) && seen.add(kindOf(event));
+  });
+}
+
+const faultsMax = 4;

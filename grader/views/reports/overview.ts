@@ -1,0 +1,74 @@
+/** The short form of the score: one line for each part, and the tests as a count. */
+import type { GradeReport, PartResult, TestResult } from '#grading';
+import { cappedPoints } from './deductions.ts';
+import { distributions } from './distributions.ts';
+import { ends, hang } from './layout.ts';
+import { metricWords } from './metrics.ts';
+import { count, plural, type Standing, type Style, standingOf } from './style.ts';
+import { exploredWords, partName } from './summary.ts';
+import { isUnstarted, testsOfPart } from './unstarted.ts';
+
+/** Worst first. */
+const order: readonly Standing[] = ['rejected', 'todo', 'threw', 'stopped', 'violated', 'not-established'];
+
+/** The worst of these standings. Tests that were not judged matter only if there are no others. */
+export const worstStanding = (all: readonly Standing[]): Standing =>
+  order.find((it) => all.includes(it)) ?? (all.includes('passed') ? 'passed' : 'not-yet');
+
+/** A part that has not been started has made no mistakes. */
+export const standingIn = (report: GradeReport, test: TestResult): Standing =>
+  report.unstarted.includes(test.part) && standingOf(test) !== 'not-yet' ? 'todo' : standingOf(test);
+
+function standingOfPart(report: GradeReport, part: PartResult): Standing {
+  const tests = testsOfPart(report, part);
+  const worst = worstStanding(tests.map((test) => standingIn(report, test)));
+  if (worst !== 'passed' && worst !== 'not-established') return worst;
+  // A test that establishes nothing does not always cost points, and a cap may come from another part.
+  if (part.points === part.of) return tests.some(({ why }) => why === 'skipped') ? 'not-yet' : 'passed';
+  return worst === 'passed' ? 'not-yet' : worst;
+}
+
+/** `withMetrics`: if a part or a test was asked for by name, also shows what was measured. */
+export function overview(report: GradeReport, withMetrics: boolean, style: Style): string[] {
+  const parts = report.parts.map((part) => {
+    const standing = standingOfPart(report, part);
+    const notes = [
+      ...(isUnstarted(report, part) ? ['not started'] : cappedPoints(part) > 0 ? ['capped'] : []),
+      ...(testsOfPart(report, part).some(({ why }) => why === 'skipped') && part.points > 0 ? ['so far'] : []),
+    ];
+    const points = `${notes.join(', ')}  ${`${part.points} of ${part.of}`.padStart(8)}`;
+    const line = ends(`  ${partName(part, style)}`, points, style.width, style.ellipsis);
+    return style.paint(standing, style.mark(standing)) + line.slice(1);
+  });
+  const isNamed = report.asked.part !== null || report.asked.test !== null;
+  return [
+    '',
+    ...parts,
+    ...hang('  ', testWords(report), style.width).map(style.ink.dim),
+    ...(withMetrics && isNamed ? metricLines(report, style) : []),
+  ];
+}
+
+function testWords(report: GradeReport): string {
+  const standings = report.tests.map((test) => standingIn(report, test));
+  const among = (...wanted: Standing[]) => standings.filter((it) => wanted.includes(it)).length;
+  const others = [
+    [among('violated', 'threw', 'stopped', 'rejected'), 'failed'],
+    [among('not-established'), 'inconclusive'],
+    [among('todo'), 'to do'],
+    [among('not-yet'), 'skipped'],
+  ] as const;
+  const runs = report.tests.reduce((sum, test) => sum + test.runs.tried, 0);
+  const words = others.flatMap(([n, word]) => (n === 0 ? [] : `, ${count(n)} ${word}`)).join('');
+  return `${plural(among('passed'), 'test')} passed${words || ` in ${plural(runs, 'run')}`} (--verbose lists them).`;
+}
+
+function metricLines({ tests, asked }: GradeReport, style: Style): string[] {
+  const lines = tests.flatMap(({ id, measured, explored }) => {
+    // Metrics with percentiles go in a table.
+    const words = (measured ?? []).flatMap((metric) => (metric.row === undefined ? metricWords(metric) : []));
+    if (explored !== null && asked.test !== null) words.push(exploredWords(explored));
+    return words.length === 0 ? [] : [`  ${id}`, ...words.flatMap((it) => hang('      ', it, style.width))];
+  });
+  return [...(lines.length === 0 ? [] : ['', ...lines]), ...distributions(tests, style)];
+}
