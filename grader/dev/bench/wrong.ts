@@ -60,7 +60,8 @@ export const wrongPrograms = (every: number): Benchmark =>
           .map((id) => ({ id, ...compare(`grade ${number} --variant ${id}`) }));
         const slowest = times.reduce((a, b) => (b.now > a.now ? b : a));
         say(
-          `lab ${number}, ${times.length} programs: ${ratio(total(times), 0.5)}; the solution: ${fixed(solution.now / solution.before)}`,
+          `lab ${number}, ${times.length} programs: ${ratio(total(times), 0.5)}; the solution: ` +
+            `${fixed(solution.now / solution.before)}`,
         );
         say(`  the slowest (${slowest.id}) / the solution: ${ratio({ now: slowest.now, before: solution.now }, 2)}`);
         return times;

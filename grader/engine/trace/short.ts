@@ -26,7 +26,9 @@ export const status = (value: Json, max = 100): string =>
  */
 export const short = (value: Json, max = 60): string => whole(value, max) ?? cut(value, max);
 
-/** The width at which every number, flag and short string of a record is shown, and the beginning of its other fields. */
+/**
+ * The width at which every number, flag and short string of a record is shown, and the beginning of its other fields.
+ */
 export function allFieldsWidth(value: Json): number {
   if (!isRecord(value)) return 0;
   const widthOfField = (field: Field) =>

@@ -1,7 +1,7 @@
 /**
- * The student's logbook: the current lab, the finished parts, the hints used, the rules that are broken,
- * and the failures that only longer runs have found. It is a text file with one entry per line, so that Git can merge it. Lines that are not entries are
- * preserved. Nothing here writes to disk, and no full run depends on the logbook.
+ * The student's logbook: the current lab, the finished parts, the hints used, the rules that are broken, and the
+ * failures that only longer runs have found. It is a text file with one entry per line, so that Git can merge it. Lines
+ * that are not entries are preserved. Nothing here writes to disk, and no full run depends on the logbook.
  */
 export const logbookPath = 'labs/logbook.txt';
 

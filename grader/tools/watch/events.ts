@@ -40,6 +40,7 @@ export type WatchOutcome =
 /** `asked`: the request that gave this report. */
 export type Graded = Extract<GradeOutcome, { readonly kind: 'graded' }> & {
   readonly asked: Asked;
+  readonly isEarly?: boolean;
   readonly typeErrors: readonly TypeProblem[];
 };
 

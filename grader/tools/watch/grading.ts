@@ -129,7 +129,7 @@ export function finish(before: WatchState, depth: Depth, outcome: WatchOutcome):
 }
 
 export const showEarly = (state: WatchState, outcome: Graded): WatchState => ({
-  ...showing(state, outcome),
+  ...showing(state, { ...outcome, isEarly: true }),
   milestone: undefined,
 });
 

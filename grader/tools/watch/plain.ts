@@ -2,7 +2,7 @@
 import { hang, pointsNotJudged, scoreWords, shortLab, shown, styleOf } from '#views';
 import { keysOf } from './keys.ts';
 import { menuOf, newsOf, statusOf, topicSection } from './sections.ts';
-import { isStale, reportOf, type WatchState } from './state.ts';
+import { isEarly, isStale, reportOf, type WatchState } from './state.ts';
 
 /** Returns a function that maps each state to the text to print, which is often ''. */
 export function plainRenderer(): (state: WatchState) => string {
@@ -32,10 +32,11 @@ function sectionsOf(state: WatchState): string[][] {
   }
   const report = reportOf(state);
   const waiting = report === undefined ? 0 : pointsNotJudged(report);
-  const score = report && [
-    `Lab ${shortLab(lab.id)}: ${scoreWords(report)}.${waiting === 0 ? '' : ` Not judged yet: ${waiting}.`}`,
-    ...report.parts.map(({ id, title, points, of }) => `Part ${id}, ${title}: ${points} of ${of}.`),
-  ];
+  const score = report &&
+    !isEarly(state) && [
+      `Lab ${shortLab(lab.id)}: ${scoreWords(report)}.${waiting === 0 ? '' : ` Not judged yet: ${waiting}.`}`,
+      ...report.parts.map(({ id, title, points, of }) => `Part ${id}, ${title}: ${points} of ${of}.`),
+    ];
   const topic = topicSection(state, style, Number.POSITIVE_INFINITY);
-  return [score?.flatMap(say) ?? [], ...newsOf(state, style), topic, say(statusOf(state, false)), keys];
+  return [(score || []).flatMap(say), ...newsOf(state, style), topic, say(statusOf(state, false)), keys];
 }

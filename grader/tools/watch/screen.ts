@@ -1,7 +1,7 @@
 /** Renders the `watch` screen as lines. It is a pure function of the state. */
 import { stripVTControlCharacters } from 'node:util';
 import { takeColumns, widthOf, wrap } from '#engine';
-import type { GradeReport } from '#grading';
+import type { GradeReport, PartResult } from '#grading';
 import {
   clip,
   ends,
@@ -17,7 +17,7 @@ import {
 } from '#views';
 import { keysOf, type Scrolling } from './keys.ts';
 import { menuOf, newsOf, statusOf, topicSection } from './sections.ts';
-import { isStale, reportOf, topicOf, topics, type WatchState } from './state.ts';
+import { isEarly, isStale, reportOf, topicOf, topics, type WatchState } from './state.ts';
 
 /** In a window at least this tall, each part gets its own line. */
 const TALL = 32;
@@ -87,7 +87,7 @@ function hardWrap(line: string, width: number): string[] {
 
 function heading(state: WatchState, style: Style): string {
   const { lab, test, part, view } = state;
-  const report = reportOf(state);
+  const report = isEarly(state) ? undefined : reportOf(state);
   const only = test ?? (part === undefined ? undefined : `part ${part}`);
   const waiting = report === undefined ? 0 : pointsNotJudged(report);
   const right = [
@@ -119,16 +119,17 @@ function boardOf(state: WatchState, style: Style, isTall: boolean): string[] {
   if (report === undefined) return [];
   const parts = report.parts.map((part) => ({ part, marks: marksOf(state, report, part.id, style) }));
   const star = (bonus: boolean) => (!bonus ? '' : style.unicode ? '★' : '*');
+  const pointsOf = ({ points, of }: PartResult) => `${isEarly(state) ? '?' : points} of ${of}`;
   if (!isTall) {
     const cells = parts.map(({ part, marks }) => {
       const standing = worstStanding(marks.map((it) => it.standing));
       const worst = marks.find((it) => it.standing === standing);
-      return `${part.id}${star(part.bonus)} ${worst?.text ?? ' '} ${part.points} of ${part.of}`;
+      return `${part.id}${star(part.bonus)} ${worst?.text ?? ' '} ${pointsOf(part)}`;
     });
     return [cells.join('    ')];
   }
   return parts.map(({ part, marks }) => {
-    const points = `${part.points} of ${part.of}`.padStart(10);
+    const points = pointsOf(part).padStart(10);
     const name = `Part ${part.id}${star(part.bonus).padEnd(1)} ${shown(part.title, style.unicode)}`;
     const shownMarks = marks.length + 20 + points.length > style.width ? [] : marks;
     const left = ends(name, '', style.width - shownMarks.length - points.length, style.ellipsis);

@@ -76,6 +76,9 @@ export const withHintChecked = (state: WatchState): WatchState =>
 export const isStale = ({ phase }: WatchState): boolean =>
   phase.kind === 'saving' || (phase.kind === 'grading' && phase.depth === 'quick' && !phase.isEarly);
 
+/** Whether the report is from the short tests alone. It shows a real failure, but its points mean little. */
+export const isEarly = ({ outcome }: WatchState): boolean => outcome?.kind === 'graded' && outcome.isEarly === true;
+
 /** What can be reset: each hand-in file alone, and all of them. */
 export const resetChoices = ({ handIn }: Manifest): readonly (readonly string[])[] =>
   handIn.length === 1 ? [handIn] : [...handIn.map((file) => [file]), handIn];

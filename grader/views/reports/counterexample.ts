@@ -120,16 +120,23 @@ export function runLines({ events, facts, nodes }: Counterexample, style: Style,
   return inked.map((line) => `  ${line}`.trimEnd());
 }
 
-/** As many events as fit into `room` lines, or else the end of the diagram for just the two facts. */
+/** As many events as fit into `room` lines, but at least those of the two facts. */
 export function fittedRunLines(counterexample: Counterexample, style: Style, room: number): string[] {
   let lines = runLines(counterexample, style);
-  for (let most = Math.min(eventsMax, counterexample.events.length, room); lines.length > room && most >= 2; most--)
+  for (
+    let most = Math.min(eventsMax, counterexample.events.length, Math.max(2, room));
+    lines.length > room && most >= 2;
+    most--
+  )
     lines = runLines(counterexample, style, most);
+  return lines;
+}
+
+/** The heading and the end of a diagram that is still too long; nothing if even that would explain nothing. */
+export function cutToFit(lines: readonly string[], style: Style, room: number): readonly string[] {
   if (lines.length <= room) return lines;
   return room < roomMin ? [] : [...lines.slice(0, 1), `  ${style.ellipsis}`, ...lines.slice(2 - room)];
 }
-
-/** With fewer lines than this, a part of a diagram explains nothing. */
 const roomMin = 5;
 
 export function labelOf(verdict: Verdict, counterexample: Counterexample): string {

@@ -44,7 +44,6 @@ export {
   shown,
   standingOf,
   styleOf,
-  type TextOptions,
   verdictWords,
 } from './style.ts';
 export {

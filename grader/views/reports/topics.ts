@@ -10,6 +10,7 @@ import {
   claimLines,
   command,
   counterexampleHeader,
+  cutToFit,
   drawingLines,
   type FailedTest,
   factLines,
@@ -178,14 +179,15 @@ function failureLines(report: GradeReport, failure: Failure, style: Style, optio
   if (!options.scrolls) {
     const room = options.room - words.length - about.length;
     const fitting = drawing.length < room ? drawing : [];
-    const run = fittedRunLines(counterexample, style, room - fitting.length - 1);
+    const left = room - fitting.length - 1;
+    const run = cutToFit(fittedRunLines(counterexample, style, left), style, left);
     return [...words, ...fitting, ...run, ...(run.length === 0 ? [] : ['']), ...about];
   }
   const usual = runLines(counterexample, style);
   if (drawing.length > 0) return [...words, ...drawing, ...about, '', ...usual];
   const fitted = fittedRunLines(counterexample, style, options.room - words.length);
   const rest = fitted.length < usual.length ? ['', header('More of the run', style), ...usual] : [];
-  return [...words, ...fitted, ...(fitted.length === 0 ? [] : ['']), ...about, ...rest];
+  return [...words, ...fitted, '', ...about, ...rest];
 }
 
 const aboutLines = (test: FailedTest, style: Style): string[] => [

@@ -36,9 +36,9 @@ export class Metrics {
   }
 
   /**
-   * Whether every mean is judged with as much confidence as after all runs. Unless it has `onlyMeansMatter`, a test that
-   * may still pass completes its runs, because a mistake may show up in only a few of them. If a wrong program has a
-   * second mistake of that kind, it may go unnoticed.
+   * Whether every mean is judged with as much confidence as after all runs. Unless it has `onlyMeansMatter`, a test
+   * that may still pass completes its runs, because a mistake may show up in only a few of them. If a wrong program has
+   * a second mistake of that kind, it may go unnoticed.
    */
   areFinal(tried: number): boolean {
     if (tried < RUNS_MIN) return false;

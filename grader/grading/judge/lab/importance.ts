@@ -56,16 +56,16 @@ const idle: readonly Verdict[] = ['todo', 'violated', 'not-established'];
 
 /**
  * The parts that have no rule's points, fail only as an idle node does, and reach a Todo. A bonus part needs no Todo,
- * because nobody has to start it, but an idle node is safe. If a part or a test was asked for by name, every failure
+ * because nobody has to start it. If a part or a test was asked for by name, every failure
  * counts as an attempt.
  */
 export function unstartedParts({ parts, tests, asked }: Pick<GradeReport, 'parts' | 'tests' | 'asked'>): string[] {
   const isNamed = asked.part !== null || asked.test !== null;
-  return parts.flatMap(({ id, properties, bonus, cap }) => {
+  return parts.flatMap(({ id, properties, bonus }) => {
     const run = tests.filter(({ part, why }) => part === id && why !== 'quick' && why !== 'skipped');
     const hasTodo = run.some(({ verdict }) => verdict === 'todo');
     const isIdle = run.every(({ verdict }) => (isNamed ? verdict === 'todo' : idle.includes(verdict)));
-    const isSilent = isIdle && (hasTodo || (bonus && !isNamed && cap?.part !== id));
+    const isSilent = isIdle && (hasTodo || (bonus && !isNamed && !run.some(({ why }) => why === 'endless')));
     return isSilent && properties.every(({ points }) => points === 0) ? [id] : [];
   });
 }

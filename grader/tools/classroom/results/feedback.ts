@@ -32,8 +32,8 @@ export async function feedbackOf(lab: Manifest, result: Result, report: GradeRep
   const transcripts = report.failures.flatMap(({ counterexample }) => counterexample?.transcript ?? []);
   if (transcripts.length > 0)
     remarks.push(
-      `feedback.html lets you step through a counterexample for each failure. To replay one, copy the folder ${RUNS}/ into your ` +
-        'copy of the course. With --live, the replay uses your current program.',
+      'feedback.html lets you step through a counterexample for each failure. To replay one, copy the folder ' +
+        `${RUNS}/ into your copy of the course. With --live, the replay uses your current program.`,
     );
   const { page, runs } = await renderHtml(
     report,

@@ -54,10 +54,10 @@ test('edit, fail, hint, fix, pass, next lab; and after kill -9 it resumes', { ti
     client,
     read(client).replace(/todo\(".*/, "this.output({ type: 'answered', id: message.id, ticket: message.ticket });"),
   );
-  await first.shows(/Part A is done.*Part B · [\w-]+ · counterexample.*Likely/s);
-  first.pty.write('hh');
-  await first.shows('Hint 2 of');
-  await expect.poll(() => read('labs/logbook.txt'), { timeout: 60_000 }).toMatch(/^hints 00-warm-up B\/[\w-]+ 2$/m);
+  await first.shows(/D★ ○ 0 of 20.*Part A is done.*Part B · [\w-]+ · counterexample.*Likely/s);
+  first.pty.write('h');
+  await first.shows('Hint 1 of');
+  await expect.poll(() => read('labs/logbook.txt'), { timeout: 60_000 }).toMatch(/^hints 00-warm-up B\/[\w-]+ 1$/m);
   first.pty.kill('SIGKILL');
   await first.exited;
 
@@ -65,14 +65,14 @@ test('edit, fail, hint, fix, pass, next lab; and after kill -9 it resumes', { ti
   await shows(/A ✔ 20 of 20.*counterexample/s);
   expect(text()).not.toContain('is done');
   pty.write('h');
-  await shows('Hint 2 of');
+  await shows('Hint 1 of');
   pty.resize(100, 40);
   terminal.resize(100, 40);
   await shows(/Part B +Ask again, report once +[✔✘?·]+ +\d+ of 50/);
   pty.write('t');
-  await shows('only lost-ask');
+  await shows(/only [a-z]+-/);
   solve(root, LAB, ['client.ts']);
-  await shows(/Part B is done.*lost-ask passes now/s);
+  await shows(/Part B is done.*passes now/s);
   solve(root, LAB, ['histories.ts']);
   await shows(/Lab 00 is complete.*Next: lab 01/s);
   pty.write('l\r');
@@ -120,7 +120,7 @@ test('--plain prints sentences, and never moves the cursor', async () => {
   solve(root, LAB);
   write(client, read(client).replace('if (!this.waiting.delete(id)) return;', 'this.waiting.delete(id);'));
   const { pty, shows, bytes, exited } = session(['watch', '00', '--plain']);
-  await shows(/Part A, The first line: 20 of 20\..*Likely.*Keys:/s);
+  await shows(/Likely.*Keys:.*Part A, The first line: 20 of 20\./s);
   pty.write('h');
   await shows(/Hint \d of/);
   pty.write('\u0003');

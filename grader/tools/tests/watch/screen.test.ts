@@ -19,6 +19,7 @@ const screens: readonly (readonly [name: string, moves: readonly Move[], logbook
   ['failures', [quick(halfWay)], doneA],
   ['scrolled to the end', [quick(halfWay), '\u001b[F'], doneA],
   ['the second failure, with a hint', [quick(halfWay), 'nh']],
+  ['a failure in the short tests', [{ kind: 'early', grading: 1, outcome: quick(halfWay) }]],
   ['a typo', [{ ...quick(nodeErrors), typeErrors: [typo] }]],
   ['what clients saw', [quick(clients)], doneA],
   ['grading again, with first results', [quick(nodeErrors), 'r', ended('clock-storm', 1), ended('grants-storm', 2)]],

@@ -1,0 +1,85 @@
+/** The parts of the report's schema that describe a single run, and the helpers for all of it. */
+import { type Static, Type } from '@sinclair/typebox';
+import type { ClientLines, Quorums, TraceEvent } from '#engine';
+
+export const closed = { additionalProperties: false };
+export const nullable = <T extends Parameters<typeof Type.Union>[0][number]>(schema: T) =>
+  Type.Union([schema, Type.Null()]);
+export const oneOf = <const T extends readonly string[]>(...words: T) =>
+  Type.Unsafe<T[number]>(Type.Union(words.map((word) => Type.Literal(word))));
+
+const ClientsDrawing = Type.Unsafe<ClientLines>(
+  Type.Object(
+    {
+      operations: Type.Array(
+        Type.Object(
+          {
+            client: Type.String(),
+            text: Type.String(),
+            asked: Type.Number(),
+            answered: nullable(Type.Number()),
+            mark: Type.Integer({ minimum: 0, maximum: 3 }),
+          },
+          closed,
+        ),
+      ),
+      hidden: Type.Integer(),
+      orders: Type.Array(Type.Object({ texts: Type.Array(Type.String()), state: Type.String() }, closed)),
+    },
+    closed,
+  ),
+);
+
+export const Ids = Type.Array(Type.String());
+const QuorumsDrawing = Type.Unsafe<Quorums>(
+  Type.Object(
+    {
+      servers: Ids,
+      decisions: Type.Array(Type.Object({ text: Type.String(), carriers: Ids, voters: Type.Array(Ids) }, closed)),
+    },
+    closed,
+  ),
+);
+
+/** One side of the contradiction, or the event of an exception. */
+const FactText = Type.Object(
+  { ref: Type.Integer(), event: Type.Integer(), atMicros: Type.Integer(), text: Type.String() },
+  closed,
+);
+
+/** A line of the student's own source. */
+export const Where = Type.Object({ file: Type.String(), line: Type.Integer() }, closed);
+
+export const Counterexample = Type.Object(
+  {
+    /** The property or rule; null for an exception, a refused value, a Todo. */
+    property: nullable(Type.String()),
+    rule: nullable(Type.String()),
+    source: nullable(Type.String()),
+    /** What contradicts what, or what went wrong, in one sentence. */
+    because: Type.String(),
+    where: nullable(Where),
+    cause: nullable(Type.String()),
+    /** "01-lamport-clock/notes.md#mutual-exclusion" */
+    lecture: nullable(Type.String()),
+    /** null for a property test. */
+    seed: nullable(Type.Integer()),
+    /** How the run was shrunk; null if it was not. */
+    shrunk: nullable(Type.Object({ fromEvents: Type.Integer(), replays: Type.Integer() }, closed)),
+    facts: Type.Array(FactText),
+    nodes: Type.Array(Type.String()),
+    /** The run up to the violation; empty for a property test. */
+    events: Type.Array(
+      Type.Unsafe<TraceEvent>(Type.Object({ n: Type.Integer(), at: Type.Integer(), kind: Type.String() })),
+    ),
+    /**
+     * A drawing that shows the contradiction better than the run does. See `engine/trace/client-lines.ts` and
+     * `engine/trace/quorums.ts`.
+     */
+    drawing: Type.Optional(Type.Union([ClientsDrawing, QuorumsDrawing])),
+    /** File name under .lockstep/ and its bytes (base64): replays on any machine. null for a property test. */
+    transcript: nullable(Type.Object({ name: Type.String(), base64: Type.String() }, closed)),
+  },
+  closed,
+);
+export type Counterexample = Static<typeof Counterexample>;
