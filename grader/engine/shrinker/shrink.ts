@@ -29,7 +29,7 @@ export interface Shrinkable {
   readonly scripted: boolean;
 }
 
-/** The maximum number of replays, and of events in all of them. A replay counts as long as the run that it shrinks. */
+/** The maximum number of replays, and of events in all of them. Each replay costs the length of the run it shrinks. */
 export interface Budget {
   readonly replays: number;
   readonly events: number;

@@ -5,7 +5,7 @@ type Part = Manifest['parts'][number];
 
 export interface Hints {
   readonly part: Part;
-  /** Undefined if they are the hints of the whole part. */
+  /** Undefined if the hints are for the whole part. */
   readonly rule: string | undefined;
   /** Identifies them in the logbook: "A", or "A/log-matching". */
   readonly id: string;

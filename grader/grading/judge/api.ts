@@ -12,8 +12,8 @@ export interface Asked {
   readonly quick?: boolean | undefined;
   /** In a quick run: skip the long tests that cannot find anything more important than a failure before them. */
   readonly failFast?: boolean | undefined;
-  /** Skip all long tests. The rest take a fraction of a second, and find most mistakes. */
-  readonly shortOnly?: boolean | undefined;
+  /** Skip all long tests except these. The short ones take about a second, and find most mistakes. */
+  readonly longTests?: readonly string[] | undefined;
   /**
    * Failures found by an earlier, longer run. A quick run adds the failing seed to a storm, and runs any other such
    * test to completion.
@@ -43,8 +43,6 @@ export interface Asked {
   readonly show?: 'all' | 'none' | { readonly id: string } | undefined;
   /** Derives the seeds from a course key, so that no local run reveals them. Pass the result of `officialKeyOf`. */
   readonly official?: { readonly key: string; readonly student: string } | undefined;
-  /** Tests to run before the others (`watch` puts earlier failures first). */
-  readonly first?: readonly string[] | undefined;
 }
 
 export interface GradeRequest extends Asked {

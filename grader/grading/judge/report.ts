@@ -23,8 +23,9 @@ export const Failure = Type.Object(
     id: Type.String(),
     /** `not-established`: a run did not end. */
     verdict: oneOf('stopped', 'threw', 'todo', 'violated', 'not-established'),
-    /** The test that shows it best, and that test's part. */
+    /** The test that shows it best. */
     test: Type.String(),
+    /** The earliest part in which it occurs. */
     part: Type.String(),
     because: Type.String(),
     where: nullable(Where),
@@ -222,7 +223,7 @@ export const GradeReport = Type.Object(
     problems: Type.Array(Problem),
     /** Most important first (`lab/importance.ts`). */
     failures: Type.Array(Failure),
-    /** The parts that show no sign of work. Their only failures are Todos. */
+    /** The parts that show no sign of work. Views do not present their failures as mistakes. */
     unstarted: Ids,
     parts: Type.Array(PartResult),
     tests: Type.Array(TestResult),

@@ -29,7 +29,7 @@ export { handInOf, type ProgramSource, readProgram, withGiven } from './read-pro
 export { decodeText, readText, reasonOf, SIZE_MAX, tooLargeFile } from './read-text.ts';
 export { projectRoot } from './root.ts';
 export { describeFileError, removeBelow, type Saved, save } from './save.ts';
-export { readSkeleton, shippedSkeleton, skeletonPath, staleSkeletons } from './skeletons.ts';
+export { editedFiles, readSkeleton, shippedSkeleton, skeletonPath, staleSkeletons } from './skeletons.ts';
 export {
   builtReference,
   builtTests,

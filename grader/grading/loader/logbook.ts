@@ -35,7 +35,7 @@ export const partsDone = (logbook: Logbook, lab: string): readonly string[] => v
 export const hintsUsed = (logbook: Logbook, lab: string, hints: string): number =>
   Math.max(0, ...valuesOf(logbook, `hints ${lab} ${hints}`).map((used) => Number.parseInt(used, 10) || 0));
 
-/** Those about the part as a whole, and those about each of its rules. */
+/** Counts hints about the part as a whole and about each of its rules. */
 export function hintsUsedIn(logbook: Logbook, lab: string, part: string): number {
   const ids = new Set(valuesOf(logbook, `hints ${lab}`).map((value) => value.split(/\s/)[0] ?? ''));
   return [...ids].reduce((sum, id) => sum + (id.split('/')[0] === part ? hintsUsed(logbook, lab, id) : 0), 0);

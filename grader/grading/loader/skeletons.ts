@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { CourseError, UsageError } from '../course/errors.ts';
 import type { Manifest } from '../course/manifest.ts';
+import type { Program } from './program.ts';
 import { readText } from './read-text.ts';
 import { projectRoot } from './root.ts';
 import { isStudentCopy } from './student-copy.ts';
@@ -45,5 +46,16 @@ export function staleSkeletons({ id, handIn }: Manifest, root = projectRoot): st
     return one === other
       ? []
       : `${copy} differs from ${original}. If the original is still the skeleton, run: cp ${original} ${copy}`;
+  });
+}
+
+/**
+ * The hand-in files of a program that differ from their copies, apart from white space. Empty if there are no copies.
+ */
+export function editedFiles({ id, handIn }: Manifest, { files }: Program, root = projectRoot): string[] {
+  const squeezed = (text = '') => text.replace(/\s+/g, '');
+  return handIn.filter((file) => {
+    const copy = readText(join(root, skeletonPath(id, file)));
+    return copy.kind === 'text' && squeezed(copy.text) !== squeezed(files.get(file));
   });
 }

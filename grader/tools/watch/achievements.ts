@@ -32,7 +32,7 @@ export const failureEntries = (lab: string, failed: readonly TestResult[]): Logb
 
 /** Whether the part is done; undefined if the report cannot tell. `done`: the parts that were done before. */
 function doneness(report: GradeReport, part: PartResult, done: readonly string[]): boolean | undefined {
-  const { id, points, of, properties, buildsOn, cap } = part;
+  const { id, points, of, properties, buildsOn, cap, charges } = part;
   if (points === of) {
     // The tests that were left out might have lowered its points.
     const isSkipped = report.tests.some((test) => test.part === id && test.why === 'skipped');
@@ -42,7 +42,8 @@ function doneness(report: GradeReport, part: PartResult, done: readonly string[]
   const isUnjudged = ({ verdict, why }: PropertyResult) =>
     verdict === 'rejected' || verdict === 'stopped' || why === 'skipped';
   const missing = properties.filter((rule) => rule.points < rule.of);
-  return missing.length > 0 && missing.every(isUnjudged) && cap?.cause !== 'safety' ? undefined : false;
+  const isCertain = charges.length > 0 || (cap !== null && cap.cause !== 'endless');
+  return !isCertain && missing.length > 0 && missing.every(isUnjudged) ? undefined : false;
 }
 
 export function achievementsOf(
@@ -64,7 +65,7 @@ export function achievementsOf(
       : [{ kind: 'done', lab: lab.id, part: part.id, isDone } as const];
   });
   const broken = graded.flatMap(({ id: part }) => {
-    const first = report.failures.find((it) => it.part === part);
+    const first = report.unstarted.includes(part) ? undefined : report.failures.find((it) => it.part === part);
     const rule = first?.verdict === 'violated' ? first.id : undefined;
     return rule === brokenRule(logbook, lab.id, part) ? [] : [{ kind: 'broken', lab: lab.id, part, rule } as const];
   });

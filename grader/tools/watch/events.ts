@@ -11,7 +11,9 @@ export type WatchEvent =
   | { readonly kind: 'typed'; readonly text: string }
   | { readonly kind: 'resized'; readonly view: View }
   | { readonly kind: 'progress'; readonly grading: number; readonly progress: Progress }
-  /** The short tests of a quick run have found a failure. The long ones are still to come. */
+  /**
+   * The short tests of a quick run, or those that failed last time, have found a failure. The others are still to come.
+   */
   | { readonly kind: 'early'; readonly grading: number; readonly outcome: Graded }
   | { readonly kind: 'finished'; readonly grading: number; readonly outcome: WatchOutcome }
   /** A message for the student about the outcome of a side effect. */
@@ -46,7 +48,7 @@ export type Graded = Extract<GradeOutcome, { readonly kind: 'graded' }> & {
 
 /**
  * A save starts a `quick` run. If that finds nothing, a `full` run follows and then, on request, rounds of `more`
- * seeds. `show` repeats the last run from the cache, to shrink a failure that the student has turned to.
+ * seeds. `show` repeats the last run from the cache, to shrink a failure that the student has selected.
  */
 export type Depth = 'quick' | 'full' | 'more' | 'show';
 
@@ -61,8 +63,14 @@ export type WatchEffect =
   /** The lab has changed: watch its files. */
   | { readonly kind: 'watch' }
   | { readonly kind: 'settle' }
-  /** Cancels any grading in progress and starts this request. */
-  | { readonly kind: 'grade'; readonly grading: number; readonly depth: Depth; readonly asked: Asked }
+  /** Cancels any grading in progress and starts this request. `failed`: the tests that failed last time. */
+  | {
+      readonly kind: 'grade';
+      readonly grading: number;
+      readonly depth: Depth;
+      readonly asked: Asked;
+      readonly failed: readonly string[];
+    }
   | { readonly kind: 'abort' }
   | { readonly kind: 'side-effect'; readonly sideEffect: SideEffect }
   | { readonly kind: 'quit' };

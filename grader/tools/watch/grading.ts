@@ -53,7 +53,7 @@ export function start(state: WatchState, depth: Depth): Turn {
   const more = depth === 'quick' ? noMore : state.more;
   return {
     state: { ...state, latestGrading: grading, more, phase: { kind: 'grading', depth, ended: {} } },
-    effects: [{ kind: 'grade', grading, depth, asked: askedOf(state, depth) }],
+    effects: [{ kind: 'grade', grading, depth, asked: askedOf(state, depth), failed: failedIds(reportOf(state)) }],
   };
 }
 
@@ -62,8 +62,8 @@ function askedOf(state: WatchState, depth: Depth): Asked {
   const which = test === undefined ? { part } : { test };
   switch (depth) {
     case 'quick': {
-      const known = { failedBefore: failedBefore(logbook, lab.id), first: failedIds(reportOf(state)) };
-      return { ...which, ...known, quick: true, failFast: true, ...(chosen !== undefined && { show: { id: chosen } }) };
+      const show = chosen === undefined ? undefined : { id: chosen };
+      return { ...which, failedBefore: failedBefore(logbook, lab.id), quick: true, failFast: true, show };
     }
     case 'full':
       return which;
@@ -108,7 +108,12 @@ export function nextDepth(state: WatchState): Depth | undefined {
 
 export function finish(before: WatchState, depth: Depth, outcome: WatchOutcome): Turn {
   const state: WatchState = { ...before, phase: { kind: 'idle' } };
-  if (outcome.kind === 'interrupted') return { state, effects: [] };
+  if (outcome.kind === 'interrupted') {
+    // Do not ask for the same counterexample again and again.
+    const asked = depth === 'show' &&
+      state.outcome?.kind === 'graded' && { ...state.outcome, asked: askedOf(state, depth) };
+    return { state: asked ? { ...state, outcome: asked } : state, effects: [] };
+  }
   if (outcome.kind !== 'graded') return { state: { ...state, outcome, more: noMore, offset: 0 }, effects: [] };
   const { report } = outcome;
   if (depth === 'more') return finishRound(state, report);
@@ -117,7 +122,11 @@ export function finish(before: WatchState, depth: Depth, outcome: WatchOutcome):
   const isUndone = entries.some((entry) => entry.kind === 'done' && !entry.isDone);
   const known = reportOf(state)?.failures.map(({ id }) => id) ?? [];
   const missed =
-    depth === 'full' ? report.failures.find((it) => it.verdict !== 'todo' && !known.includes(it.id)) : undefined;
+    depth === 'full'
+      ? report.failures.find(
+          (it) => it.verdict !== 'todo' && !report.unstarted.includes(it.part) && !known.includes(it.id),
+        )
+      : undefined;
   const isSame = report.sourceHash === reportOf(state)?.sourceHash;
   const shown: WatchState = {
     ...showing(state, outcome, missed?.id),
@@ -129,7 +138,7 @@ export function finish(before: WatchState, depth: Depth, outcome: WatchOutcome):
 }
 
 export const showEarly = (state: WatchState, outcome: Graded): WatchState => ({
-  ...showing(state, { ...outcome, isEarly: true }),
+  ...showing(state, { ...outcome, isEarly: true }, state.chosen),
   milestone: undefined,
 });
 

@@ -10,5 +10,5 @@ export { watchTests } from './files.ts';
 export { keysIn } from './keys.ts';
 export { plainRenderer } from './plain.ts';
 export { screen } from './screen.ts';
-export { reportOf, type WatchState } from './state.ts';
+export { isEarly, reportOf, type WatchState } from './state.ts';
 export { type WatchOptions, watchLab } from './watch.ts';

@@ -19,7 +19,7 @@ export interface WatchState {
         readonly kind: 'grading';
         readonly depth: Depth;
         readonly progress?: Progress;
-        /** `outcome` is already about the files that are being graded. */
+        /** `outcome` already reflects the files that are being graded. */
         readonly isEarly?: boolean;
         /** The tests that have finished. */
         readonly ended: { readonly [test: string]: Standing };

@@ -25,6 +25,7 @@ export interface WatchOptions {
    * is being cancelled.
    */
   readonly grade: (request: GradeRequest, depth: Depth) => Promise<GradeOutcome>;
+  /** Never rejects. */
   readonly typeErrors: (lab: Manifest, program: Program, signal: AbortSignal) => Promise<readonly TypeProblem[]>;
   /** Resolves to a message for the student, if there is one. */
   readonly run: (sideEffect: SideEffect) => Promise<string | undefined>;
@@ -139,21 +140,25 @@ class Performer {
     });
   }
 
-  private async outcomeOf({ grading, depth, asked }: Grade, lab: Manifest, signal: AbortSignal): Promise<WatchOutcome> {
+  private async outcomeOf(
+    { grading, depth, asked, failed }: Grade,
+    lab: Manifest,
+    signal: AbortSignal,
+  ): Promise<WatchOutcome> {
     const program = await this.options.read(lab);
     const onProgress = (progress: Progress) => this.post({ kind: 'progress', grading, progress });
-    // The type checker runs alongside the tests, so that its errors can be shown first.
-    const checked = depth === 'more' ? [] : this.options.typeErrors(lab, program, signal).catch(() => []);
+    const check = () => this.options.typeErrors(lab, program, signal);
+    // After a save, the type checker runs alongside the tests, so that its errors can be shown first.
+    const checked = depth === 'quick' ? check() : undefined;
     const grade = async (more: Asked & Pick<GradeRequest, 'onProgress'>): Promise<WatchOutcome> => {
       const outcome = await this.options.grade({ ...asked, ...more, lab: lab.id, program, signal }, depth);
-      const typeErrors = await checked;
       if (outcome.kind !== 'graded') return outcome;
-      return { ...outcome, asked, typeErrors: mayHaveTypeErrors(outcome.report) ? typeErrors : [] };
+      return { ...outcome, asked, typeErrors: mayHaveTypeErrors(outcome.report) ? await (checked ?? check()) : [] };
     };
     if (depth === 'quick' && asked.test === undefined) {
-      // Their results are cached, so running them twice costs nothing.
+      // These results are cached, so the whole quick run does not repeat them.
       const outcome = await grade({
-        shortOnly: true,
+        longTests: failed,
         onProgress: (it) => it.ended?.why === 'skipped' || onProgress(it),
       });
       if (outcome.kind !== 'graded') return outcome;

@@ -38,7 +38,7 @@ const changeDistance = 3;
 /** The maximum number of nodes whose last changes are promoted. There may be hundreds of nodes. */
 const changesMax = 6;
 
-/** A run with more events than this that ends with something missing is shown as one event of each kind. */
+/** If a run is longer than this and ends with something missing, only one event of each kind is shown. */
 const LONG = 40;
 
 /** The share of the events shown that may go to the consequences of a request. */

@@ -30,7 +30,7 @@ const isTurningPoint = (event: TraceEvent | undefined): boolean =>
 
 /**
  * The indexes of the first event of each kind, counted afresh after the last fault. Those come first,
- * because they show what the program is stuck in. Then come the faults, and what was new before them.
+ * because they show where the program is stuck. Then come the faults, and what was new before them.
  */
 export function firstsOfKind(events: readonly TraceEvent[]): number[] {
   const places = [...events.keys()];
@@ -46,7 +46,7 @@ export function firstsOfKind(events: readonly TraceEvent[]): number[] {
   ];
 }
 
-/** Those of these indexes whose event is of a kind that no earlier one in the list has. */
+/** Keeps only the index of the first event of each kind in the list. */
 export function firstsAmong(events: readonly TraceEvent[], places: readonly number[]): number[] {
   const seen = new Set<string>();
   return places.filter((place) => {

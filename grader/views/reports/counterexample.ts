@@ -12,14 +12,14 @@ import { clip, hang, padEnd } from './layout.ts';
 import { metricWords } from './metrics.ts';
 import { count, plural, type Style } from './style.ts';
 
-/** A test as seen through one of its failures, whose verdict it has. */
-export type FailedTest = TestResult & { readonly counterexample: Counterexample };
+/** A view of a test that takes its verdict from one of its failures. */
+export type FailedTest = TestResult & { readonly failure: string; readonly counterexample: Counterexample };
 
 /** Undefined if the failure has no counterexample. */
 export function failedTestOf({ tests }: GradeReport, failure: Failure): FailedTest | undefined {
   const { verdict, counterexample } = failure;
   const test = tests.find(({ id }) => id === failure.test);
-  return test && counterexample ? { ...test, verdict, counterexample } : undefined;
+  return test && counterexample ? { ...test, failure: failure.id, verdict, counterexample } : undefined;
 }
 
 /** A mean that is out of range, or a test that could not finish, is not a counterexample. */
@@ -62,9 +62,6 @@ export function counterexampleLines(
   ];
 }
 
-/** In columns. A sentence may quote a value of any size. */
-const sentenceMax = 600;
-
 /** The rule, the violation and its location. */
 export function claimLines(
   counterexample: Counterexample,
@@ -74,14 +71,7 @@ export function claimLines(
   const lines: string[] = [];
   const say = (label: string, text: string) => lines.push(...labelled(label, text, style));
   if (counterexample.rule !== null) say('Rule', ruleWords(counterexample.rule, counterexample.source));
-  lines.push(
-    ...labelled(
-      labelOf(verdict, counterexample),
-      clip(counterexample.because, sentenceMax, style.ellipsis),
-      style,
-      verdict,
-    ),
-  );
+  lines.push(...labelled(labelOf(verdict, counterexample), counterexample.because, style, verdict));
   if (engineNote !== undefined && counterexample.property === null) say('Node.js says', engineNote);
   if (counterexample.where !== null)
     say('Where', `${folder === '' ? '' : `${folder}/`}${counterexample.where.file}:${counterexample.where.line}`);
@@ -162,10 +152,12 @@ const nodeErrorLabels: Record<NodeError['kind'], string> = {
 };
 
 const labelWidth = 12;
+/** In columns. A sentence may quote a value of any size. */
+const sentenceMax = 600;
 
 export function labelled(label: string, text: string, style: Style, verdict?: Verdict): string[] {
   const lead = `  ${padEnd(label, labelWidth)}  `;
-  return hang(lead, text, style.width).map((line, i) => {
+  return hang(lead, clip(text, sentenceMax, style.ellipsis), style.width).map((line, i) => {
     const rest = line.slice(lead.length);
     return (i === 0 ? style.ink.dim(lead) : lead.replace(/\S/g, ' ')) + (verdict ? style.paint(verdict, rest) : rest);
   });
@@ -218,9 +210,9 @@ export function factLines(counterexample: Counterexample, style: Style): string[
 }
 
 export function rerunCommand(report: GradeReport, test: FailedTest): string {
-  const { seed, property } = test.counterexample;
+  const { seed } = test.counterexample;
   const seeded = (test.kind === 'storm' || test.kind === 'statistical-test') && seed !== null;
   // The same run may have a more important failure.
-  const shown = property === null || property === report.failures[0]?.id ? '' : ` --show ${property}`;
+  const shown = test.failure === report.failures[0]?.id ? '' : ` --show ${test.failure}`;
   return gradeCommand(report, `--test ${test.id}${seeded ? ` --seed ${seed}` : ''}${shown}`);
 }

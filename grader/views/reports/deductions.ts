@@ -48,7 +48,7 @@ export const chargeSentence = ({ id, of }: PropertyResult, part: PartResult): st
   `${id} is a rule of an earlier part, but the tests of part ${part.id} found the violation, so part ${part.id} ` +
   `loses up to ${plural(of, 'point')} for it.`;
 
-/** A safety violation in an earlier part caps this one, and a rule that is violated there is paid for there. */
+/** A safety violation in an earlier part caps this one, and a rule that is violated there loses its points there. */
 const leftOutSentence = ({ id, buildsOn }: PartResult): string =>
   `This leaves out the tests of ${partWords(buildsOn)}. A failure there can change the points of part ${id}.`;
 

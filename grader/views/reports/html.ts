@@ -106,23 +106,27 @@ export async function renderHtml(given: GradeReport, folder: string, lead = '', 
   return { page: await pageOf(title, `<main>${body}</main>`), runs };
 }
 
-type Notes = Pick<TopicOptions, 'engineNotes' | 'typeErrors'>;
+type Notes = Pick<TopicOptions, 'typeErrors'>;
 
 /** The number of lines for the first topic: about one window. */
 const ROOM = 50;
 
 /** The first topic as in a terminal, and one line for each other failure. `links`: HTML, by the failure's id. */
 function topicsHtml(report: GradeReport, links: ReadonlyMap<string, string>, notes: Notes): string {
-  const [first, ...others] = topicsOf(report);
+  const [first] = topicsOf(report);
   if (first === undefined) return '';
   const lines = topicLines(report, first, { ...plainPage, ...notes, width: 100, room: ROOM });
-  const items = others.flatMap((topic) => {
-    if (topic.kind !== 'failure') return [];
-    const { id, because } = shown(topic.failure, true);
-    return `<li><b>${escaped(id)}</b>: ${escaped(because)}${links.get(id) ?? ''}</li>\n`;
-  });
+  const listOf = (title: string, isOptional: boolean) => {
+    const items = shown(report.failures, true)
+      .filter(
+        ({ id, part, verdict }) =>
+          id !== first.id && verdict !== 'todo' && report.unstarted.includes(part) === isOptional,
+      )
+      .map(({ id, because }) => `<li><b>${escaped(id)}</b>: ${escaped(because)}${links.get(id) ?? ''}</li>\n`);
+    return items.length === 0 ? '' : `<h2>${title}</h2><ul>${items.join('')}</ul>`;
+  };
   const link = links.has(first.id) ? `<p>${links.get(first.id)}</p>` : '';
-  const also = items.length === 0 ? '' : `<h2>Also failing</h2><ul>${items.join('')}</ul>`;
+  const also = listOf('Also failing', false) + listOf('If you want the bonus points', true);
   return `<h2>Start here</h2>${link}${preOf(lines.join('\n'))}${also}`;
 }
 
@@ -146,6 +150,6 @@ function partOf(report: GradeReport, part: PartResult): string {
     );
   const heads = ['rule', 'class', 'what it says', 'verdict', 'points'].map((head) => `<th scope="col">${head}</th>`);
   const name = `Part ${part.id}${part.bonus ? ' ★' : ''} · ${escaped(part.title)} · ${part.points} of ${part.of}`;
-  if (isUnstarted(report, part)) return `<p>${name} · not started</p>\n`;
+  if (isUnstarted(report, part)) return `<p>${name} · no points yet</p>\n`;
   return `<details><summary>${name}</summary><table><tr>${heads.join('')}</tr>${rules.join('')}</table></details>\n`;
 }

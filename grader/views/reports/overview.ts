@@ -6,7 +6,7 @@ import { ends, hang } from './layout.ts';
 import { metricWords } from './metrics.ts';
 import { count, plural, type Standing, type Style, standingOf } from './style.ts';
 import { exploredWords, partName } from './summary.ts';
-import { isUnstarted, testsOfPart } from './unstarted.ts';
+import { isUnstarted, testsOfPart, todosOf } from './unstarted.ts';
 
 /** Worst first. */
 const order: readonly Standing[] = ['rejected', 'todo', 'threw', 'stopped', 'violated', 'not-established'];
@@ -33,7 +33,11 @@ export function overview(report: GradeReport, withMetrics: boolean, style: Style
   const parts = report.parts.map((part) => {
     const standing = standingOfPart(report, part);
     const notes = [
-      ...(isUnstarted(report, part) ? ['not started'] : cappedPoints(part) > 0 ? ['capped'] : []),
+      ...(isUnstarted(report, part)
+        ? [todosOf(report, part).length > 0 ? 'not started' : 'optional']
+        : cappedPoints(part) > 0
+          ? ['capped']
+          : []),
       ...(testsOfPart(report, part).some(({ why }) => why === 'skipped') && part.points > 0 ? ['so far'] : []),
     ];
     const points = `${notes.join(', ')}  ${`${part.points} of ${part.of}`.padStart(8)}`;
@@ -56,7 +60,7 @@ function testWords(report: GradeReport): string {
     [among('violated', 'threw', 'stopped', 'rejected'), 'failed'],
     [among('not-established'), 'inconclusive'],
     [among('todo'), 'to do'],
-    [among('not-yet'), 'skipped'],
+    [among('not-yet'), 'not judged yet'],
   ] as const;
   const runs = report.tests.reduce((sum, test) => sum + test.runs.tried, 0);
   const words = others.flatMap(([n, word]) => (n === 0 ? [] : `, ${count(n)} ${word}`)).join('');

@@ -43,6 +43,8 @@ export interface ReportTextOptions extends TextOptions, Pick<TopicOptions, 'engi
 const LINES_MAX = 80;
 /** Failures beyond this number are only counted. */
 const OTHERS_MAX = 14;
+/** The lines around their list: a blank one, a heading, the count and a command. */
+const OTHERS_FRAME = 4;
 
 export function renderText(given: GradeReport, options: ReportTextOptions): string {
   const style = styleOf(options);
@@ -57,17 +59,18 @@ export function renderText(given: GradeReport, options: ReportTextOptions): stri
     ...scoreLines(report, style),
     ...(options.show === undefined || named ? [] : hang('', unknown, style.width)),
   ];
-  const bottom = [
-    ...(topic?.kind === 'failure' ? replayLines(report, topic, options, style) : []),
-    ...otherLines(report, topic, options.verbose ? Number.POSITIVE_INFINITY : OTHERS_MAX, style),
-    ...(options.verbose ? summary(report, style) : overview(report, topic === undefined, style)),
-    '',
-    ...closing(report, topic, style),
-  ];
+  const replay = topic?.kind === 'failure' ? replayLines(report, topic, options, style) : [];
+  const points = options.verbose ? summary(report, style) : overview(report, topic === undefined, style);
+  const bottom = [...points, '', ...closing(report, topic, style)];
+  const first = (room: number) =>
+    topic ? ['', ...topicLines(given, topic, { ...options, room: room - 1 }), ...replay] : [];
   const room = options.verbose
     ? Number.POSITIVE_INFINITY
-    : LINES_MAX - (options.linesAdded ?? 0) - top.length - bottom.length - 1;
-  return finish([...top, ...(topic ? ['', ...topicLines(given, topic, { ...options, room })] : []), ...bottom]);
+    : LINES_MAX - (options.linesAdded ?? 0) - top.length - bottom.length;
+  // The other failures get their lines before the diagram does, but after the topic's text.
+  const most = options.verbose ? room : Math.min(OTHERS_MAX, room - first(0).length - OTHERS_FRAME);
+  const others = otherLines(report, topic, Math.max(1, most), style);
+  return finish([...top, ...first(room - others.length - replay.length), ...others, ...bottom]);
 }
 
 function scoreLines(report: GradeReport, style: Style): string[] {
@@ -112,7 +115,7 @@ function otherLines(report: GradeReport, first: Topic | undefined, most: number,
   const lines = listed.flatMap(({ id, verdict, kind, because }) => {
     const name = `  ${style.mark(verdict)} ${padEnd(id, Math.max(...ids))}`;
     const lead = `${name}  ${padEnd(kind, Math.max(...kinds))}  `;
-    // No command shows more of a remark, so spell it out if there is room.
+    // No command shows a remark in full, so spell it out if there is room.
     if (verdict === 'remark' && first === undefined)
       return [style.paint(verdict, name) + lead.slice(name.length), ...hang('    ', because ?? '', style.width)];
     const text = clip(lead + (because ?? ''), style.width, style.ellipsis);
@@ -144,7 +147,7 @@ export function renderCounterexample(
   );
 }
 
-/** Its counterexample, or else just its sentence and its place. */
+/** Its counterexample, or else just its explanation and location. */
 export function renderFailure(
   failure: Failure,
   options: Parameters<typeof renderCounterexample>[1] = plainPage,

@@ -48,7 +48,7 @@ export function topicsOf(report: GradeReport): readonly Topic[] {
     const { id, where, verdict } = failure;
     const part = report.parts.find((it) => it.id === failure.part);
     if (part === undefined) return [];
-    if (verdict !== 'todo') return [{ kind: 'failure', id, part, failure, where }];
+    if (verdict !== 'todo') return isUnstarted(report, part) ? [] : [{ kind: 'failure', id, part, failure, where }];
     return todosOf(report, part)[0] === failure ? [{ kind: 'step', id: part.id, part, where }] : [];
   });
   if (isUntouched(report)) return topics.filter(({ kind }) => kind === 'step'); // a skeleton has made no mistakes
@@ -61,7 +61,7 @@ export function topicsOf(report: GradeReport): readonly Topic[] {
   return problem === undefined ? topics : [{ kind: 'problems', id: 'problems', where: problem }, ...topics];
 }
 
-/** The topic of a part that lacks points although none of its tests gives a failure to show. */
+/** The topic for a part that is missing points although none of its tests has a failure to show. */
 function silentKindOf(report: GradeReport, part: PartResult): 'open' | 'bonus' | undefined {
   if (isUnstarted(report, part)) return todosOf(report, part).length === 0 ? 'bonus' : undefined;
   const hasFailed = testsOfPart(report, part).some(
@@ -80,14 +80,14 @@ export interface TopicOptions extends TextOptions {
   readonly scrolls?: boolean;
   /** Default: true. A screen reader cannot read a diagram, and would spell out a divider character by character. */
   readonly diagrams?: boolean;
-  /** Node's messages for exceptions, and TypeScript's for the hand-in files. Neither is part of a report. */
+  /** Node's messages for exceptions, and TypeScript's for the hand-in files. Neither is part of a report's data. */
   readonly engineNotes?: readonly EngineNote[] | undefined;
   readonly typeErrors?: readonly TypeProblem[] | undefined;
 }
 
 export function topicLines(given: GradeReport, topic: Topic, options: TopicOptions): string[] {
   const style = { ...styleOf(options), ...(options.diagrams === false && { divider: '' }) };
-  const folder = sourceFolder(given.lab.id, given.program);
+  const folder = sourceFolder(given.lab.id, shown(given.program, options.unicode));
   if (topic.kind === 'problems') {
     const whole = given.tests.every((test) => test.verdict === 'rejected');
     return problemSection(given.problems, `${whole ? 'The' : 'Part of the'} program cannot run yet`, folder, options);
@@ -173,25 +173,25 @@ function failureLines(report: GradeReport, failure: Failure, style: Style, optio
     ...causeLines(counterexample, style),
     '',
   ];
-  const about = aboutLines(test, style);
-  if (counterexample.events.length === 0 || options.diagrams === false) return [...words, ...about];
+  const [facts, about] = [factLines(counterexample, style), aboutLines(test, style)];
+  if (counterexample.events.length === 0 || options.diagrams === false) return [...words, ...facts, ...about];
   const drawing = drawingLines(counterexample, style);
   if (!options.scrolls) {
-    const room = options.room - words.length - about.length;
+    const room = options.room - words.length - facts.length - about.length;
     const fitting = drawing.length < room ? drawing : [];
     const left = room - fitting.length - 1;
     const run = cutToFit(fittedRunLines(counterexample, style, left), style, left);
-    return [...words, ...fitting, ...run, ...(run.length === 0 ? [] : ['']), ...about];
+    // The diagram ends with the violation, which is often below the first screen, so the facts come before it.
+    return [...words, ...facts, ...fitting, ...run, ...(run.length === 0 ? [] : ['']), ...about];
   }
   const usual = runLines(counterexample, style);
-  if (drawing.length > 0) return [...words, ...drawing, ...about, '', ...usual];
+  if (drawing.length > 0) return [...words, ...drawing, ...facts, ...about, '', ...usual];
   const fitted = fittedRunLines(counterexample, style, options.room - words.length);
   const rest = fitted.length < usual.length ? ['', header('More of the run', style), ...usual] : [];
-  return [...words, ...fitted, '', ...about, ...rest];
+  return [...words, ...fitted, '', ...facts, ...about, ...rest];
 }
 
 const aboutLines = (test: FailedTest, style: Style): string[] => [
-  ...factLines(test.counterexample, style),
   ...labelled('Test', `${test.id}: ${test.title}`, style),
   ...(test.counterexample.events.length === 0 ? [] : labelled('Run', runWords(test), style)),
   ...publishedLines(test, style),

@@ -1,4 +1,4 @@
-/** Type errors change no verdict, because the program runs without its types, but they often explain a failure. */
+/** Type errors never affect verdicts, because the program runs without its types, but they often explain a failure. */
 import type { Failure, GradeReport, TypeProblem } from '#grading';
 import { command, header, labelled } from './counterexample.ts';
 import { clip } from './layout.ts';

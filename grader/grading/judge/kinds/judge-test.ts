@@ -58,8 +58,10 @@ export function judgeTest(job: TestJob, runner: Runner): JudgedTest {
   const counted = (id: string, found: RuleVerdict) =>
     found.verdict === 'violated' && isRemark(id, job.manifest) ? remark(found.because) : found;
   const verdicts = new Map([...ruleVerdicts].map(([id, found]) => [id, counted(id, found)]));
-  // A violation that only follows from that of another part's rule does not count.
-  const real = failures.filter(({ id, verdict }) => verdict !== 'violated' || verdicts.get(id)?.verdict === 'violated');
+  // A violation does not count if it merely follows from breaking another part's rule.
+  const real = failures.filter(
+    ({ id, verdict }) => verdict !== 'violated' || ['violated', 'todo'].includes(verdicts.get(id)?.verdict ?? ''),
+  );
   const [worst] = real.toSorted((a, b) => a.severity - b.severity);
   const failingSeed = job.test.kind === 'model-check' ? null : (worst?.run?.seed ?? null);
   const engineNote = runner.engineNotes().at(-1);
@@ -202,7 +204,7 @@ function propertyTestResult(job: TestJob, test: Extract<Test, { kind: 'property-
   return { ruleVerdicts, result, failures: failure === undefined ? [] : [withoutAnyRun(job, failure, 0)] };
 }
 
-/** A failure whose sentence is all there is to show. */
+/** A failure with nothing to show but its explanation. */
 function withoutAnyRun({ test, origin }: TestJob, failure: FailureKind, length: number): TestFailure {
   const rule = rulesOf(test).find(({ id }) => id === failure.id);
   const counterexample = { ...withoutRun(failure.because, rule, origin.lecture), where: failure.where };

@@ -9,7 +9,7 @@ export interface JudgedMetrics {
   readonly ruleVerdicts: ReadonlyMap<string, RuleVerdict>;
   /** null unless every run ended and produced every metric. */
   readonly shown: MetricResult[] | null;
-  /** The rules of the metrics that are wrong. */
+  /** The rules whose metrics are wrong. */
   readonly wrong: readonly Rule[];
 }
 

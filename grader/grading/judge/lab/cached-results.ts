@@ -57,7 +57,7 @@ export function keysOf(
   return new Map(usable.map((test) => [test.id, keyOf(test)]));
 }
 
-/** Adds results to the cache. A `stopped` verdict depends on the machine, and a skip on other tests. */
+/** Adds results to the cache. A `stopped` verdict depends on the machine, and a skip depends on other tests. */
 export function cacheResults(
   cached: Pick<CachedResults, 'set' | 'delete'>,
   keys: ReadonlyMap<string, string>,

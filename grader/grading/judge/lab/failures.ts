@@ -9,7 +9,7 @@ import type { Runner } from '../workers/guest-runner.ts';
 import { byImportance, type Occurrence, type Occurrences } from './importance.ts';
 import type { LabJob } from './lab-job.ts';
 
-/** As many events as a person can follow. If a shrunk run has more, another may become shorter. */
+/** As many events as a person can follow. If a shrunk run has more, another run may shrink further. */
 export const EVENTS_AIM = 40;
 /** How many runs are shrunk for one failure, at most. */
 const ATTEMPTS_MAX = 3;
@@ -30,21 +30,23 @@ export function failuresOf(
   const made = new Map<TestFailure, Shown>();
   const engineNotes: EngineNote[] = [];
   const runs = new Set<string>();
-  const named = typeof asked === 'object' ? groups.find(([{ failure }]) => failure.id === asked.id) : undefined;
+  const named = typeof asked === 'object' ? groups.find(({ all }) => all[0].failure.id === asked.id) : undefined;
   const failures = groups.map((group): Failure => {
     const isShown = asked === 'all' || (asked !== 'none' && group === (named ?? groups[0]));
     // A Todo needs no run, because the next step is known.
-    const attempts = isShown && group[0].failure.verdict !== 'todo' ? group.slice(0, ATTEMPTS_MAX) : [];
+    const attempts = isShown && group.all[0].failure.verdict !== 'todo' ? group.all.slice(0, ATTEMPTS_MAX) : [];
     let best: (Occurrence & Shown) | undefined;
+    let repeated: typeof best;
     for (const it of attempts) {
       if (best !== undefined && lengthOf(best) <= EVENTS_AIM) break;
       const shown = it.failure.shown ?? shrink(it);
       if (shown === undefined) continue;
       made.set(it.failure, shown);
-      if (!runs.has(runOf(shown)) && (best === undefined || lengthOf(shown) < lengthOf(best)))
-        best = { ...it, ...shown };
+      if (runs.has(runOf(shown))) repeated ??= { ...it, counterexample: { ...shown.counterexample, ...noRun } };
+      else if (best === undefined || lengthOf(shown) < lengthOf(best)) best = { ...it, ...shown };
     }
-    const { test, failure } = best ?? group[0];
+    best ??= repeated;
+    const { test, failure } = best ?? group.all[0];
     const { id, verdict } = failure;
     if (best !== undefined && lengthOf(best) > 0) runs.add(runOf(best));
     if (best?.engineNote !== undefined) engineNotes.push({ failure: id, text: best.engineNote });
@@ -53,7 +55,7 @@ export function failuresOf(
       id,
       verdict,
       test: test.id,
-      part: test.part,
+      part: group.part,
       because,
       where,
       counterexample: best?.counterexample ?? null,
@@ -73,6 +75,9 @@ export function firstCounterexample(
     failuresOf(groups, undefined, ({ failure }) => show(shrinking, failure, runner)).failures[0]?.counterexample ?? null
   );
 }
+
+/** What is left of a counterexample whose run has already been shown: the rule, the violation and the cause. */
+const noRun = { events: [], facts: [], shrunk: null, transcript: null };
 
 const lengthOf = ({ counterexample }: Shown): number => counterexample.events.length;
 

@@ -7,7 +7,7 @@
  * 4. Then come the earlier part and the shorter run.
  */
 import { byClarity, type TestFailure } from '../kinds/test-failure.ts';
-import type { GradeReport, PartResult, TestResult, Verdict } from '../report.ts';
+import type { GradeReport, TestResult, Verdict } from '../report.ts';
 import type { JudgedTest } from './score.ts';
 
 /** One run that shows a failure. */
@@ -16,20 +16,27 @@ export interface Occurrence {
   readonly failure: TestFailure;
 }
 
-/** The occurrences of one failure, the clearest first. */
-export type Occurrences = readonly [Occurrence, ...Occurrence[]];
+export interface Occurrences {
+  /** The earliest part in which the failure occurs. */
+  readonly part: string;
+  /** The clearest first. */
+  readonly all: readonly [Occurrence, ...Occurrence[]];
+}
 
 export function byImportance(
   judged: readonly JudgedTest[],
   { parts, unstarted }: Pick<GradeReport, 'parts' | 'unstarted'>,
 ): Occurrences[] {
+  const hasTodo = (part: string) =>
+    judged.some(({ result, failures }) => result.part === part && failures.some(({ verdict }) => verdict === 'todo'));
   const all = judged
     .flatMap(({ result, failures }) => failures.map((failure) => ({ test: result, failure })))
-    .filter(({ test, failure }) => failure.verdict === 'todo' || !unstarted.includes(test.part));
-  const waits = ({ id, bonus }: PartResult) =>
-    bonus || all.some(({ test, failure }) => test.part === id && failure.verdict === 'todo');
+    .filter(
+      ({ test, failure }) => failure.verdict === 'todo' || !(unstarted.includes(test.part) && hasTodo(test.part)),
+    );
+  const waits = parts.map(({ id, bonus }) => bonus || hasTodo(id));
   const placeOf = ({ test }: Occurrence) => parts.findIndex(({ id }) => id === test.part);
-  const stageOf = (it: Occurrence) => parts.slice(0, placeOf(it) + 1).filter(waits).length;
+  const stageOf = (it: Occurrence) => waits.slice(0, placeOf(it) + 1).filter(Boolean).length;
   const flag = (value: boolean | undefined) => Number(value ?? false);
   const ordered = all.toSorted(
     (a, b) =>
@@ -46,26 +53,31 @@ export function byImportance(
     const key = it.failure.verdict === 'todo' ? `${it.test.part} ${it.failure.id}` : it.failure.id;
     groups.set(key, [...(groups.get(key) ?? []), it]);
   }
-  return [...groups.values()].map((group) =>
-    group.sort((a, b) => stageOf(a) - stageOf(b) || byClarity(a.failure, b.failure)),
-  );
+  return [...groups.values()].map((group) => ({
+    part: group.reduce((a, b) => (placeOf(b) < placeOf(a) ? b : a)).test.part,
+    all: group.sort((a, b) => stageOf(a) - stageOf(b) || byClarity(a.failure, b.failure)),
+  }));
 }
 
 /** The verdicts for a node that does nothing: it reaches a Todo, never answers, or never gets to be tested. */
 const idle: readonly Verdict[] = ['todo', 'violated', 'not-established'];
 
 /**
- * The parts that have no rule's points, fail only as an idle node does, and reach a Todo. A bonus part needs no Todo,
- * because nobody has to start it. If a part or a test was asked for by name, every failure
- * counts as an attempt.
+ * The parts that score on no rule, fail only as an idle node does, and reach a Todo. A bonus part needs no Todo,
+ * because nobody has to start it, unless it is among the parts whose own files have been `edited`. If a part or a test
+ * was asked for by name, every failure counts as an attempt.
  */
-export function unstartedParts({ parts, tests, asked }: Pick<GradeReport, 'parts' | 'tests' | 'asked'>): string[] {
+export function unstartedParts(
+  { parts, tests, asked }: Pick<GradeReport, 'parts' | 'tests' | 'asked'>,
+  edited: readonly string[] = [],
+): string[] {
   const isNamed = asked.part !== null || asked.test !== null;
   return parts.flatMap(({ id, properties, bonus }) => {
     const run = tests.filter(({ part, why }) => part === id && why !== 'quick' && why !== 'skipped');
     const hasTodo = run.some(({ verdict }) => verdict === 'todo');
     const isIdle = run.every(({ verdict }) => (isNamed ? verdict === 'todo' : idle.includes(verdict)));
-    const isSilent = isIdle && (hasTodo || (bonus && !isNamed && !run.some(({ why }) => why === 'endless')));
+    const isSilent =
+      isIdle && (hasTodo || (bonus && !isNamed && !edited.includes(id) && !run.some(({ why }) => why === 'endless')));
     return isSilent && properties.every(({ points }) => points === 0) ? [id] : [];
   });
 }

@@ -88,7 +88,7 @@ export function judgeTests(job: LabJob, suite: Suite, session: GradingSession): 
 
 function resultOf(job: LabJob, suite: Suite, test: Test, session: GradingSession, progress: TestProgress): JudgedTest {
   const testJob = testJobOf(job, suite, test, session, progress);
-  if (job.shortOnly && isLong(test)) return unjudged(testJob, skipped());
+  if (isLong(test) && job.longTests?.includes(test.id) === false) return unjudged(testJob, skipped());
   const cached = job.cached?.get(test.id);
   if (cached !== undefined) return restored(cached, job);
   const problem = filesOf(test).flatMap((file) => job.unusable.get(file) ?? [])[0];
@@ -147,8 +147,7 @@ function stoppedBy(error: unknown): RuleVerdict | undefined {
 }
 
 /** The tests that every worker takes before all others. */
-const isEarly = (job: LabJob, test: Test): boolean =>
-  (failsFast(job) && !isLong(test)) || job.first?.includes(test.id) === true;
+const isEarly = (job: LabJob, test: Test): boolean => failsFast(job) && !isLong(test);
 
 /** In the order in which a single worker runs them. The report keeps the suite's order. */
 export function wantedTests(job: LabJob, suite: Suite): readonly Test[] {

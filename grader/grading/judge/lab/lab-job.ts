@@ -14,6 +14,8 @@ export interface LabJob extends Asked {
   readonly program: string;
   readonly sourceHash: string;
   readonly suiteHash: string;
+  /** The hand-in files that differ from their skeletons. */
+  readonly edited: readonly string[];
   /** Cached results by test id. These tests need not run. */
   readonly cached?: ReadonlyMap<string, CachedResult> | undefined;
   /** Why files cannot run … */

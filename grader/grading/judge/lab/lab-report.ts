@@ -1,6 +1,6 @@
 /** Builds the report of a lab from the results of its tests. */
 import { boundsOf } from '../../course/make-world.ts';
-import { allTests, type Suite, type Test } from '../../course/suite.ts';
+import { allTests, filesOf, type Suite, type Test } from '../../course/suite.ts';
 import type { EngineNote } from '../api.ts';
 import { unjudged } from '../kinds/judge-test.ts';
 import type { GradeReport } from '../report.ts';
@@ -33,7 +33,7 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   const parts = scored.filter(({ id }) => job.part === undefined || id === job.part);
   const tests = counted.map(({ result }) => result);
   const asked = { part: job.part ?? null, test: job.test ?? null };
-  const unstarted = unstartedParts({ parts, tests, asked });
+  const unstarted = unstartedParts({ parts, tests, asked }, editedParts(all, job.edited));
   const shrinking = { bounds: boundsOf(manifest), origin: originOf(job), alive: () => checkCancelled(session) };
   const { failures, engineNotes, made } = failuresOf(byImportance(counted, { parts, unstarted }), job.show, (it) => {
     const test = all.find(({ id }) => id === it.test.id);
@@ -66,6 +66,13 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
     .map((test) => ({ ...test, failures: test.failures.map((it) => ({ ...it, shown: made.get(it) ?? it.shown })) }));
   return { report, engineNotes, shown };
 }
+
+/** The parts that use one of these files, which no other part uses. */
+const editedParts = (tests: readonly Test[], files: readonly string[]): string[] =>
+  files.flatMap((file) => {
+    const parts = new Set(tests.flatMap((test) => (filesOf(test).includes(file) ? test.part : [])));
+    return parts.size === 1 ? [...parts] : [];
+  });
 
 /**
  * Discards the results of redundant tests, and those after too many stops, in the order of `wanted`. Such a result may

@@ -17,9 +17,10 @@ export interface Sharing {
 
 const FREE = 0;
 const TAKEN = 1;
-const STOPPED = 2;
 /** Plus the severity of the failure. */
-const FAILED = 3;
+const FAILED = 2;
+/** A bit that is added to `FAILED`. */
+const STOPPED = 0x80;
 
 /**
  * The ranks of the kinds of tests, for even and for odd workers. Each worker compiles the code that it runs, which
@@ -58,13 +59,12 @@ export class TestQueue<T extends Pick<Test, 'kind'>> {
 
   /** `severity`: of the test's failure, if it has one. `isStopped`: the program had to be stopped in it. */
   ended(place: number, severity: number | undefined, isStopped: boolean): void {
-    if (isStopped) Atomics.store(this.states, place, STOPPED);
-    else if (severity !== undefined) Atomics.store(this.states, place, FAILED + severity);
+    if (severity !== undefined) Atomics.store(this.states, place, FAILED + severity + (isStopped ? STOPPED : 0));
   }
 
   /** Undefined unless some worker has found a failure in this test. */
   severityAt(place: number): number | undefined {
-    const state = Atomics.load(this.states, place);
+    const state = Atomics.load(this.states, place) % STOPPED;
     return state >= FAILED ? state - FAILED : undefined;
   }
 
@@ -75,7 +75,7 @@ export class TestQueue<T extends Pick<Test, 'kind'>> {
   private end(): number {
     let place = 0;
     for (let stops = 0; stops < STOPS_MAX && place < this.places.length; place++)
-      if (Atomics.load(this.states, place) === STOPPED) stops++;
+      if (Atomics.load(this.states, place) >= STOPPED) stops++;
     return place;
   }
 }

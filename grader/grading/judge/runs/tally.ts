@@ -14,7 +14,7 @@ import {
 } from '../verdict.ts';
 import type { Judged, RuleViolation } from './judge-run.ts';
 
-/** How many runs to keep for each failure. The second and third are shrunk only if the first stays long. */
+/** How many runs to keep for each failure. The second and third are shrunk only if the first is still long. */
 const RUNS_MAX = 3;
 
 /** What the lab's manifest says about the rules of a test, by their ids. */

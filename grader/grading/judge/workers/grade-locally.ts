@@ -4,7 +4,7 @@
  */
 
 import { boundsOf } from '../../course/make-world.ts';
-import { loadManifest, loadSuite, sourceHash, suiteHash } from '../../loader/index.ts';
+import { editedFiles, loadManifest, loadSuite, sourceHash, suiteHash } from '../../loader/index.ts';
 import { loadUnsandboxed } from '../../sandbox/guest/load.ts';
 import { type BuildCache, buildProgram } from '../../sandbox/index.ts';
 import type { Asked, GradeOutcome, GradeRequest } from '../api.ts';
@@ -37,6 +37,7 @@ export async function gradeLocally(
   const job: LabJob = {
     manifest,
     program: given.label,
+    edited: editedFiles(manifest, given),
     sourceHash: sourceHash(given),
     suiteHash: suiteHash(lab),
     ...asked,

@@ -39,7 +39,7 @@ export interface Runner {
  * from filling the grader's memory.
  */
 const RUN_BYTES_MAX = 64 * 1024 * 1024;
-/** The maximum number of engine notes from one guest, far more than anyone would read. */
+/** The maximum number of engine notes for one test or one batch of runs, far more than anyone would read. */
 const NOTES_MAX = 1000;
 /** Runs per command to the guest: enough to keep both processes busy, few enough to stop early. */
 const BATCH = 32;
@@ -74,6 +74,7 @@ export class GuestRunner implements Runner {
 
   begin(test: WorldTest, runs: readonly Run[]): void {
     this.test = test.id;
+    this.noted = 0;
     this.runs = runs;
     // The guest simulates every requested run even if the test stops early, and a statistical test may have a few long
     // runs.
@@ -112,6 +113,7 @@ export class GuestRunner implements Runner {
   }
 
   explore(test: ModelCheck): NodeRunner {
+    this.noted = 0;
     this.send({ kind: 'explore', test: test.id, bounds: this.bounds });
     const guest = { send: (command: Command) => this.send(command), frame: (kind: number) => this.frame(kind).body };
     return new GuestStates(guest, settingOf(test, this.bounds));

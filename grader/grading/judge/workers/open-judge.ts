@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { availableParallelism } from 'node:os';
-import { graderHash, loadManifest, projectRoot, sourceHash, suiteHash } from '../../loader/index.ts';
+import { editedFiles, graderHash, loadManifest, projectRoot, sourceHash, suiteHash } from '../../loader/index.ts';
 import { hiddenEntry, publicEntry } from '../../loader/load-suite.ts';
 import { type BuildCache, type BuiltProgram, buildProgram } from '../../sandbox/index.ts';
 import { bundleEntry } from '../../sandbox/process/bundle.ts';
@@ -88,7 +88,14 @@ export function openJudge(options: JudgeOptions = {}): Judge {
         await buildProgram({ files, problems, given, entries, cache, sourceRoot }),
       );
       const hashes = { sourceHash: sourceHash(program), suiteHash: suiteHash(lab) };
-      const job: LabJob = { manifest, program: program.label, ...hashes, ...asked, ...rejected };
+      const job: LabJob = {
+        manifest,
+        program: program.label,
+        edited: editedFiles(manifest, program),
+        ...hashes,
+        ...asked,
+        ...rejected,
+      };
       const results = inspect ? undefined : known; // under a debugger the program must run
       const codeOf = (test: string) => testHashes?.[test] ?? chosen.grader();
       const keys = results ? keysOf(job, tests, program, built, codeOf) : new Map<string, string>();

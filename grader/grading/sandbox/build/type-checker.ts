@@ -23,10 +23,13 @@ interface Limits {
 }
 
 /**
- * The type errors in a program's own files, which takes about 0.3 s. Empty if the course in `root` has no type checker.
+ * Finds the type errors in a program's own files, in about 0.3 s. Empty if the course in `root` has no type checker, or
+ * if it cannot run: that must not cost anyone a report.
  */
 export async function typeErrorsOf(lab: string, program: Program, root: string, signal: AbortSignal) {
-  const checked = await checkTypes(lab, new Map([[OWN, program]]), root, { signal, secondsMax: 20 });
+  const checked = await checkTypes(lab, new Map([[OWN, program]]), root, { signal, secondsMax: 20 }).catch(
+    () => undefined,
+  );
   return (checked?.errors ?? []).flatMap((error): TypeProblem[] =>
     error.file.startsWith(`${OWN}/`) ? [{ ...error, file: error.file.slice(OWN.length + 1) }] : [],
   );

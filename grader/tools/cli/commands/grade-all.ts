@@ -63,6 +63,7 @@ export async function gradeAll(args: GradeArguments, context: Context): Promise<
       const isDone = exitCodeOf(report) === exit.ok;
       const name = `${isDone ? style.mark('passed') : ' '} ${shortLab(lab.id)}  ${lab.title}`;
       const score =
+        (report.tests.some(({ why }) => why === 'skipped') && report.points > 0 ? 'so far  ' : '') +
         `${report.points} of ${report.of}` +
         `${report.bonusOf === 0 ? '' : ` + ${report.bonus} of ${report.bonusOf} ${style.unicode ? '★' : '*'}`}`;
       const line = ends(name, score, style.width, style.ellipsis);
@@ -74,7 +75,10 @@ export async function gradeAll(args: GradeArguments, context: Context): Promise<
   }
   const sum = (field: 'points' | 'of' | 'bonus' | 'bonusOf') => reports.reduce((total, it) => total + it[field], 0);
   const total = { points: sum('points'), of: sum('of'), bonus: sum('bonus'), bonusOf: sum('bonusOf') };
-  terminal.out(`\n${scoreWords(total)}${args.full ? '' : ' (quick run)'}.\n`);
+  const isPartial = reports.some(({ tests }) => tests.some(({ why }) => why === 'skipped'));
+  terminal.out(
+    `\n${scoreWords(total)}${args.full ? '' : ` (quick run${isPartial ? ', with tests skipped after a failure' : ''})`}.\n`,
+  );
   const open = reports.filter((it) => exitCodeOf(it) !== exit.ok);
   const flags = `${args.source.kind === 'solution' ? ' --solution' : ''}${args.full ? ' --full' : ''}`;
   const next = (words: string, command: string) =>

@@ -173,7 +173,13 @@ async function showReport(
   // With --out the file uses the --format format, and the terminal still shows the text.
   const result =
     args.format === 'html'
-      ? await deliverPages(text, (folder) => renderHtml(report, folder, '', notes), code, graded, context)
+      ? await deliverPages(
+          text,
+          (folder) => renderHtml(report, folder, '', { typeErrors: notes.typeErrors }),
+          code,
+          graded,
+          context,
+        )
       : deliver(asData && args.out === undefined ? file : text, file, code, graded, context);
   if (saving.kind === 'refused') terminal.err(saving.text);
   if (achieved.lines.length > 0 && !isData(args)) terminal.out(`${achieved.lines.join('\n')}\n`);

@@ -80,7 +80,7 @@ function contents(lab: Manifest, args: HintArguments, logbook: Logbook, style: S
   const command = hintCommand(lab.id, (broken ?? lab.parts[0])?.id ?? 'A');
   if (args.level !== undefined || args.all) throw new UsageError(`Specify which part you want hints for: ${command}`);
   const lines = lab.parts.map(({ id, title, hints }) => {
-    const used = hintsUsedIn(logbook, lab.id, id);
+    const used = Math.min(hints.length, hintsUsedIn(logbook, lab.id, id)); // one hint may serve several rules
     const words = `${plural(hints.length, 'hint')}${used === 0 ? '' : `, ${used} used`}`;
     return ends(`  ${id}  ${title}`, words, style.width, style.ellipsis);
   });

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { type CachedResults, typeErrorsOf } from '#grading';
 import { scoreWords, shortLab } from '#views';
 import {
+  isEarly,
   keysIn,
   plainRenderer,
   reportOf,
@@ -97,7 +98,7 @@ export async function watchLab(args: WatchArguments, context: Context): Promise<
     ]);
   // The report vanished when the screen closed, so print the result.
   const report = reportOf(last);
-  if (isWhole && report !== undefined)
+  if (isWhole && report !== undefined && !isEarly(last))
     terminal.out(`${scoreWords(report)}. For the full report: npx lockstep grade ${shortLab(last.lab.id)}\n`);
   return signal.aborted ? exit.interrupted : exit.ok;
 }

@@ -14,7 +14,7 @@ describe('grading', () => {
   test('a save cancels grading; a quick run starts when the save is complete, failed tests first', () => {
     expect(play([]).grading).toMatchObject({ depth: 'quick', asked: { quick: true } });
     expect(play([{ kind: 'saved' }]).effects).toEqual([{ kind: 'abort' }, { kind: 'settle' }]);
-    expect(play([quick(halfWay), ...save]).grading?.asked.first).toEqual(['grants-storm', 'pauses-storm']);
+    expect(play([quick(halfWay), ...save]).grading?.failed).toEqual(['grants-storm', 'pauses-storm']);
   });
 
   test('a result that arrives after a save, or for an older request, is not shown', () => {
@@ -121,7 +121,7 @@ describe('keys', () => {
     expect(after('n', ...save, earlier), 'unless a new mistake comes before it').toBe('lamport-clock.ts:41');
   });
 
-  test('turning to a failure without a counterexample repeats the request to shrink it, but only once', () => {
+  test('switching to a failure without a counterexample repeats the request to shrink it, but only once', () => {
     const { report, ...outcome } = quick(halfWay);
     const failures = report.failures.map((it, place) => (place === 0 ? it : { ...it, counterexample: null }));
     const brief = { ...outcome, report: { ...report, failures } };

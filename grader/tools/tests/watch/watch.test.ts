@@ -52,7 +52,7 @@ async function watched(
     folderOf: () => folder,
     run: async () => undefined,
     read: async () => ({ label: 'handed in', files: new Map([[file, readFileSync(join(folder, file), 'utf8')]]) }),
-    grade: (request) => (request.shortOnly ? answerAfter(0, request) : judge.grade(request)),
+    grade: (request) => (request.longTests ? answerAfter(0, request) : judge.grade(request)),
     typeErrors: async () => [],
     draw: () => {},
     listen: (give) => {

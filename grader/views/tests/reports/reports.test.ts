@@ -127,7 +127,15 @@ test('however much goes wrong, a report has at most 80 lines, and says what went
   const text = 'so much to say '.repeat(200);
   const effects = Array.from({ length: 30 }, (_, i) => send('p2', { type: 'ask', i, text }));
   const events = counterexample.events.map((event) => ({ ...event, effects }));
-  const huge = { ...first, counterexample: { ...counterexample, because: `Wrong: ${text}`, events } };
+  const huge = {
+    ...first,
+    counterexample: {
+      ...counterexample,
+      because: `Wrong: ${text}`,
+      events,
+      facts: counterexample.facts.map((it) => ({ ...it, text: text.slice(0, 360) })),
+    },
+  };
   const failures = [huge, ...Array.from({ length: 40 }, (_, i) => ({ ...first, id: `rule-${i}`, because: text }))];
   const typeErrors = Array(40).fill({ ...typo, text: typo.text + text });
   const lines = renderText({ ...report, failures }, { ...plainTerminal, typeErrors })
@@ -142,6 +150,11 @@ test('a type error that is not a typo comes after a violation, but before an exc
   const textOf = (endings: Sample['endings']) => renderText(sampleReport(endings), { ...plainTerminal, typeErrors });
   expect(textOf(halfWay)).toMatch(/Violation.*Type error/s);
   expect(textOf(nodeErrors)).toMatch(/Type error.*Exception/s);
+});
+
+test('the name of a program cannot control the terminal', () => {
+  const report = sampleReport(cannotRun, { problems: [unusable.clock], program: 'a\u001b[31mb' });
+  expect(renderText(report, plainTerminal)).not.toContain('\u001b');
 });
 
 test('a bonus part that has not been started is not red', () => {

@@ -7,6 +7,7 @@ import { failuresOf } from '../../../judge/lab/failures.ts';
 import { byImportance } from '../../../judge/lab/importance.ts';
 import type { Counterexample, GradeReport, PartResult, TestResult } from '../../../judge/report.ts';
 import { openJudge } from '../../../judge/workers/open-judge.ts';
+import type { Program } from '../../../loader/program.ts';
 
 describe('the order of failures', () => {
   type Kind = Parameters<typeof severityOf>[0];
@@ -37,7 +38,7 @@ describe('the order of failures', () => {
     ['a step, before a guarantee', ['B', 'x', 'safety'], ['A', 'y', 'safety', { isGuarantee: true }]],
     ['the earlier part', ['A', 'x', 'cost'], ['B', 'y', 'cost', { length: 1 }]],
     ['the shorter run', ['A', 'x', 'cost', { length: 1 }], ['A', 'y', 'cost']],
-    ['anything regular, before a bonus part', ['C', 'x', 'convention'], ['D', 'y', 'error']],
+    ['any required part, before a bonus part', ['C', 'x', 'convention'], ['D', 'y', 'error']],
     ['anything in a finished part, before the next Todo', ['A', 'x', 'convention'], ['B', 'y', 'todo']],
     ['safety in a half-written part, before its Todo', ['A', 'x', 'safety'], ['A', 'y', 'todo']],
     ['a Todo, before the liveness of its part', ['A', 'x', 'todo'], ['A', 'y', 'liveness']],
@@ -46,7 +47,7 @@ describe('the order of failures', () => {
       [first, second],
       [second, first],
     ])
-      expect(groupsOf(samples).map(([{ failure }]) => failure.id)).toEqual(['x', 'y']);
+      expect(groupsOf(samples).map(({ all }) => all[0].failure.id)).toEqual(['x', 'y']);
   });
 
   /** Each run shrinks to as many events as `lengths` gives for its test. */
@@ -76,7 +77,34 @@ describe('the order of failures', () => {
 
   test('no run is shown twice', () => {
     expect(shown([x, y, y], [2, 2, 7], 'all').lengths).toEqual([2, 7]);
-    expect(shown([x, y], [2, 2], 'all').lengths).toEqual([2, undefined]);
+    expect(shown([x, y], [2, 2], 'all').lengths).toEqual([2, 0]);
+  });
+
+  test('a failure belongs to the earliest part, even if a later one shows it better', () => {
+    const { failures } = failuresOf(groupsOf([['B', 'x', 'safety', { length: 1 }], x]), 'none', () => undefined);
+    expect(failures).toMatchObject([{ part: 'A', test: 't0' }]);
+  });
+});
+
+describe('in lab 00', () => {
+  const { programOf, reportOf } = gradingOf('00-warm-up');
+
+  test('a bonus part without points counts as started once its own file has been edited', async () => {
+    const unstarted = async (program: Program) => (await reportOf({ program, quick: true, failFast: true })).unstarted;
+    expect(await unstarted(programOf({ kind: 'skeleton' }))).toContain('D');
+    expect(await unstarted(programOf({ kind: 'variant', id: 'silent-on-duplicates' }))).toEqual([]);
+  });
+
+  test('a Todo does not hide a violation that came before it', async () => {
+    const edits: [string, string][] = [
+      ['import { Node', 'import { todo, Node'],
+      ['if (!this.waiting.delete(id)) return;', "if (!this.waiting.delete(id)) this.setTimer('duplicate', 1);"],
+      ['override onTimer(id: string): void {', "$& if (id === 'duplicate') todo('ignore duplicates');"],
+    ];
+    const program = programOf({ kind: 'solution' }, { 'client.ts': edits });
+    const { failures, tests } = await reportOf({ program, tests: ['lost-ask', 'lossy-storm'] });
+    expect(tests.map(({ verdict }) => verdict)).toEqual(['passed', 'todo']);
+    expect([failures[0]?.verdict, failures.at(-1)?.verdict]).toEqual(['violated', 'todo']);
   });
 });
 

@@ -20,7 +20,7 @@ test.each([0, 1])('worker %i starts with the early tests, whatever their kind', 
 
 test('after two stops, the tests before the second one are still taken, and no others', () => {
   const queue = new TestQueue(tests, none, asWorker(1));
-  for (let stops = 0; stops < STOPS_MAX; stops++) queue.ended(queue.take(), undefined, true);
+  for (let stops = 0; stops < STOPS_MAX; stops++) queue.ended(queue.take(), 0, true);
   expect(orderOf(queue)).toEqual([2, 3, 0, -1, -1, -1]);
 });
 
@@ -32,7 +32,7 @@ test('however three workers take turns, they judge each test that a single one w
     const underWay = [-1, -1, -1];
     for (const worker of [...workers, ...tests.map(() => 0)]) {
       const queue = new TestQueue(tests, none, { worker, states });
-      if (stalling.includes(underWay[worker]!)) queue.ended(underWay[worker]!, undefined, true);
+      if (stalling.includes(underWay[worker]!)) queue.ended(underWay[worker]!, 0, true);
       underWay[worker] = queue.take();
       if (underWay[worker] >= 0) taken.push(underWay[worker]);
     }

@@ -26,7 +26,7 @@ const options = { width: 100, color: false, unicode: true };
 
 test('a storm ends with its first endless run, and another guest answers in the next test', async () => {
   const [storm, propertyTest] = ['lossy-storm', 'worked-example'];
-  const request = { lab: LAB, program: await restless(), tests: [storm, propertyTest], first: [storm], seeds: 60 };
+  const request = { lab: LAB, program: await restless(), tests: [storm, propertyTest], seeds: 60 };
   const outcome = await judge.grade(request);
   if (outcome.kind !== 'graded') throw new Error(outcome.kind);
   const [endless, other] = [storm, propertyTest].map((id) => outcome.report.tests.find((it) => it.id === id));
