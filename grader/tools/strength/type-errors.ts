@@ -16,7 +16,10 @@ export async function mutantTypeErrors(
   signal: AbortSignal,
   root: string = projectRoot,
 ): Promise<ReadonlyMap<string, string>> {
-  const programs = new Map([[UNCHANGED, solution], ...mutants.map(({ id, program }) => [id, program] as const)]);
+  const programs = new Map([
+    [UNCHANGED, solution],
+    ...mutants.map(({ id, program }) => [id, { ...solution, files: program.files }] as const),
+  ]);
   const checked = await checkTypes(lab, programs, root, { signal, secondsMax: 600 });
   if (signal.aborted) return new Map();
   if (checked === undefined)

@@ -109,7 +109,7 @@ describe('the same report, on any machine', async () => {
   test.each(cases)('lab %s %s %s', async (...which) => {
     const [lab, ...rest] = which as [string, ...string[]];
     const baseline = await run(process.execPath, {}, lab, ...rest);
-    expect(JSON.parse(baseline)).toMatchObject({ format: 5 });
+    expect(JSON.parse(baseline)).toMatchObject({ format: 6 });
     expect(
       await run(
         process.execPath,

@@ -83,7 +83,7 @@ describe('a class', () => {
   });
 
   test('has the seeds of an official run, and the same results however often it is interrupted', async () => {
-    const seedsIn = (json: string) => json.match(/"seed": \d+/g);
+    const seedsIn = (json: string) => json.match(/"failingSeed": \d+/g);
     writeFile(at('bob/election.ts'), wrong);
     expect(seedsIn(await run('grade 08 --path bob --official --student 2 --format json'))).toEqual(
       seedsIn(read(out, 'feedback/Bob-Wrong-2/report.json')),
@@ -128,7 +128,7 @@ describe('a class', () => {
 
   test('with --same-seeds, two students with one mistake get the same counterexample', async () => {
     const seedsIn = (folder: string) =>
-      ['Bob-Wrong-2', '学生-6-6'].map((it) => read(folder, 'feedback', it, 'report.json').match(/"seed": \d+/g));
+      ['Bob-Wrong-2', '学生-6-6'].map((it) => read(folder, 'feedback', it, 'report.json').match(/"failingSeed": \d+/g));
     expect(await run('class 08 class.zip --out same --same-seeds')).toMatch(/^0 /);
     const [[one, other], [own, others]] = [seedsIn('same'), seedsIn(out)];
     expect(one).toEqual(other);

@@ -248,7 +248,7 @@ test('a report links to a counterexample, which needs no other file and opens at
   const { page: report, runs } = await renderHtml(sampleReport(halfWay), 'runs');
   const { page, loaded } = await visit(`${write([['report.html', report], ...runs], 'report')}report.html`);
   expect(await barriers(page)).toEqual([]);
-  await page.getByRole('link', { name: /grants-storm/ }).click();
+  await page.getByRole('link', { name: 'Step through 6 events' }).click();
   const [first, second] = halfWay['grants-storm']?.counterexample?.facts ?? [];
   expect(await page.locator('.event b').textContent()).toContain(`#${second?.event} `);
   await page.getByRole('button', { name: '①' }).click();

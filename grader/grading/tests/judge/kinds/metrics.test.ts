@@ -83,7 +83,7 @@ test('after an exception every metric has its verdict, and none is shown', () =>
   const found = judged([{ s: 0.01, m: 3 }], ran(2, withError({ kind: 'threw', text: 'it threw' })));
   expect(verdicts(found)).toBe('residue threw, traffic threw');
   expect(found.shown).toBe(null);
-  expect(found.wrong).toBe(undefined);
+  expect(found.wrong).toEqual([]);
 });
 
 test('a rule with two metrics passes only if both are correct', () => {

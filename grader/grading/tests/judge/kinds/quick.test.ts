@@ -44,7 +44,7 @@ test('a model check stops soon after a violation, and none of its other rules ha
   expect(of('three-ask-once')?.explored?.states).toBeLessThan(16_000);
   const verdicts = report.parts.flatMap(({ properties }) => properties).map(({ verdict, why }) => why ?? verdict);
   expect(new Set(verdicts)).toEqual(new Set(['violated', 'cut-short']));
-  expect(renderText(report, { width: 80, color: false, unicode: true })).toContain('not judged yet');
+  expect(renderText(report, { width: 80, color: false, unicode: true })).toContain('Not judged yet: 10 points.');
 });
 
 test('a failure found by a longer run is retried', async () => {
@@ -68,10 +68,12 @@ test('a statistical test of lab 03 stops when its metrics are clear', async () =
   expect(of('table-1-k3')?.why).toBe('quick');
 });
 
-test('in a full run, only a statistical test with a wrong metric stops early', async () => {
+test('in a full run, a statistical test stops early only if a metric is wrong, or if only its means matter', async () => {
+  const cost = await grade(solution, { tests: ['cost'], quick: false }, '00-warm-up');
+  expect(cost.of('cost')).toMatchObject({ verdict: 'passed', runs: { tried: 100 } });
   const asked = { tests: ['blind-counter'], quick: false, runs: 24 };
   const correct = await grade(solution, asked, '03-gossip');
-  expect(correct.of('blind-counter')).toMatchObject({ verdict: 'passed', runs: { tried: 24 } });
+  expect(correct.of('blind-counter')).toMatchObject({ verdict: 'passed', runs: { tried: 10 } });
   const { of } = await grade({ kind: 'variant', id: 'rumour-passed-on-at-once-figures' }, asked, '03-gossip');
   expect(of('blind-counter')?.verdict).toBe('violated');
   expect(of('blind-counter')?.runs.tried).toBeLessThan(24);
