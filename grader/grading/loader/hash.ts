@@ -17,11 +17,11 @@ export const sourceHash = (program: Program): string => hashFiles(program.files)
 
 /**
  * The hash of lab.json and of every module that the tests import from the course's own files. Hints, achievements and
- * the shares of a quick run do not count, because no full run depends on them. Built tests have the hash of their
+ * the settings of a quick run do not count, because no full run depends on them. Built tests have the hash of their
  * sources.
  */
 export function suiteHash(lab: string, root: string = projectRoot): string {
-  const { quick, parts, ...manifest } = loadManifest(lab, root);
+  const { quick, longScenarios, parts, ...manifest } = loadManifest(lab, root);
   const judged = { ...manifest, parts: parts.map(({ hints, achievement, ...part }) => part) };
   const modules = modulesOf(suiteEntries(lab, root), manifest, root);
   const hash = hashFiles(modules.set(`labs/${lab}/lab.json`, JSON.stringify(judged)));

@@ -83,6 +83,9 @@ function suiteProblems(suite: Suite, manifest: Manifest): string[] {
         problems.push(`"${rule.id}" has one class in test "${other.test}" and another in test "${test.id}".`);
     }
   }
+  for (const id of manifest.longScenarios ?? [])
+    if (!allTests(suite).some((test) => test.id === id && test.kind === 'scenario'))
+      problems.push(`longScenarios names "${id}", but the lab has no scenario with that name.`);
   for (const id of Object.keys(manifest.quick ?? {})) {
     const kind = tests.find((test) => test.id === id)?.kind;
     if (kind !== 'storm' && kind !== 'model-check' && kind !== 'statistical-test')

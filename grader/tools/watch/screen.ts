@@ -3,6 +3,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { takeColumns, widthOf, wrap } from '#engine';
 import type { GradeReport, PartResult } from '#grading';
 import {
+  cappedPoints,
   clip,
   ends,
   hang,
@@ -94,6 +95,7 @@ function heading(state: WatchState, style: Style): string {
     ...(only === undefined ? [] : [`only ${only}`]),
     ...(report === undefined || report.of === 0 ? [] : [`${report.points} of ${plural(report.of, 'point')}`]),
     ...(report?.bonus ? [`${report.bonus} bonus`] : []),
+    ...(report?.parts.some((it) => cappedPoints(it) > 0) ? ['capped'] : []),
     ...(waiting === 0 ? [] : [`${waiting} not judged yet`]),
   ].join(', ');
   const left = `Lab ${shortLab(lab.id)} ${style.dot} ${shown(lab.title, style.unicode)}`;

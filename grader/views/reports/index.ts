@@ -25,7 +25,7 @@
  */
 export { gradeCommand, handoutPath, hintCommand, quoted, shortLab, sourceFolder, transcriptPath } from './commands.ts';
 export { drawingLines, type FailedTest, failedTestOf } from './counterexample.ts';
-export { capSentences, chargeSentence, isListed, scoreSentences } from './deductions.ts';
+export { cappedPoints, capSentences, chargeSentence, isListed, scoreSentences } from './deductions.ts';
 export { distributions } from './distributions.ts';
 export { isPageName, pageName, renderCounterexamplePage, renderHtml, renderRunPage } from './html.ts';
 export { renderJson } from './json.ts';

@@ -6,11 +6,13 @@ import type { Manifest } from '../../course/manifest.ts';
 import { basesOf, rulesOf } from '../../course/rules-of.ts';
 import type { Test } from '../../course/suite.ts';
 import { severityOf } from '../kinds/test-failure.ts';
+import { EVENTS_AIM } from './failures.ts';
 import { isQuick, type LabJob } from './lab-job.ts';
 import type { JudgedTest } from './score.ts';
 
-/** A scenario has a single run, and a property test has none. */
-export const isLong = ({ kind }: Pick<Test, 'kind'>): boolean => kind !== 'scenario' && kind !== 'property-test';
+/** Property tests and most scenarios take milliseconds. */
+export const isLong = ({ id, kind }: Test, { longScenarios = [] }: Manifest): boolean =>
+  kind === 'scenario' ? longScenarios.includes(id) : kind !== 'property-test';
 
 export const failsFast = (job: LabJob): boolean => job.failFast === true && isQuick(job);
 
@@ -23,15 +25,20 @@ const reachOf = (test: Test): number =>
  * it checks. So whatever a skipped test would have made redundant is skipped anyway, and it does not matter whether
  * another worker has already judged it.
  */
-export function severityIn(test: Test, { failures }: JudgedTest): number | undefined {
-  // Unfinished code has to be written before any longer test is worth running.
-  const all = failures.map(({ verdict, severity }) => (verdict === 'todo' ? severityOf('error') : severity));
-  return all.length === 0 ? undefined : Math.max(Math.min(...all), isLong(test) ? reachOf(test) : 0);
+export function severityIn(test: Test, { failures }: JudgedTest, manifest: Manifest): number | undefined {
+  const all = failures.map(({ verdict, severity, length }) => {
+    // Unfinished code has to be written before any longer test is worth running.
+    if (verdict === 'todo') return severityOf('error');
+    // A long script hardly shrinks, so it is worth looking for a shorter run with the same violation.
+    const isUnclear = verdict === 'violated' && test.kind === 'scenario' && length > EVENTS_AIM;
+    return isUnclear ? Math.max(severity, severityOf('liveness')) : severity;
+  });
+  return all.length === 0 ? undefined : Math.max(Math.min(...all), isLong(test, manifest) ? reachOf(test) : 0);
 }
 
 /** Whether `test` is redundant after an earlier test has failed with this severity. */
 export function isRedundant(test: Test, earlier: Test, severity: number, manifest: Manifest): boolean {
-  if (!isLong(test)) return false;
+  if (!isLong(test, manifest)) return false;
   if (earlier.part === test.part) return severity <= reachOf(test);
   if (!basesOf(test.part, manifest).includes(earlier.part)) return false;
   const isBonus = (part: string) => manifest.parts.some(({ id, bonus }) => id === part && bonus);

@@ -34,7 +34,7 @@ export function failuresOf(
   const failures = groups.map((group): Failure => {
     const isShown = asked === 'all' || (asked !== 'none' && group === (named ?? groups[0]));
     // A Todo needs no run, because the next step is known.
-    const attempts = isShown && group.all[0].failure.verdict !== 'todo' ? group.all.slice(0, ATTEMPTS_MAX) : [];
+    const attempts = isShown && group.all[0].failure.verdict !== 'todo' ? attemptsOf(group) : [];
     let best: (Occurrence & Shown) | undefined;
     let repeated: typeof best;
     for (const it of attempts) {
@@ -78,6 +78,12 @@ export function firstCounterexample(
 
 /** What is left of a counterexample whose run has already been shown: the rule, the violation and the cause. */
 const noRun = { events: [], facts: [], shrunk: null, transcript: null };
+
+/** After the clearest run come those of storms, which shrink much further than a hand-written schedule does. */
+function attemptsOf({ all: [clearest, ...others] }: Occurrences): Occurrence[] {
+  const isScripted = ({ test, failure }: Occurrence) => test.kind === 'scenario' && failure.length > EVENTS_AIM;
+  return [clearest, ...others.sort((a, b) => Number(isScripted(a)) - Number(isScripted(b)))].slice(0, ATTEMPTS_MAX);
+}
 
 const lengthOf = ({ counterexample }: Shown): number => counterexample.events.length;
 

@@ -79,7 +79,7 @@ export function judgeTests(job: LabJob, suite: Suite, session: GradingSession): 
     }
     const found = resultOf(job, suite, test, session, progress);
     const { verdict, why } = found.result;
-    queue.ended(place, severityIn(test, found), verdict === 'stopped');
+    queue.ended(place, severityIn(test, found, job.manifest), verdict === 'stopped');
     judged.push(found);
     session.progress({ ...progress, ended: { verdict, why } });
   }
@@ -88,7 +88,7 @@ export function judgeTests(job: LabJob, suite: Suite, session: GradingSession): 
 
 function resultOf(job: LabJob, suite: Suite, test: Test, session: GradingSession, progress: TestProgress): JudgedTest {
   const testJob = testJobOf(job, suite, test, session, progress);
-  if (isLong(test) && job.longTests?.includes(test.id) === false) return unjudged(testJob, skipped());
+  if (isLong(test, job.manifest) && job.longTests?.includes(test.id) === false) return unjudged(testJob, skipped());
   const cached = job.cached?.get(test.id);
   if (cached !== undefined) return restored(cached, job);
   const problem = filesOf(test).flatMap((file) => job.unusable.get(file) ?? [])[0];
@@ -147,7 +147,7 @@ function stoppedBy(error: unknown): RuleVerdict | undefined {
 }
 
 /** The tests that every worker takes before all others. */
-const isEarly = (job: LabJob, test: Test): boolean => failsFast(job) && !isLong(test);
+const isEarly = (job: LabJob, test: Test): boolean => failsFast(job) && !isLong(test, job.manifest);
 
 /** In the order in which a single worker runs them. The report keeps the suite's order. */
 export function wantedTests(job: LabJob, suite: Suite): readonly Test[] {

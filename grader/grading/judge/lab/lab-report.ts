@@ -91,7 +91,7 @@ function countedTests(job: LabJob, wanted: readonly Test[], suite: Suite, judged
     if (stops < STOPS_MAX && isSkipped) instead(skipped());
     else if (found === undefined || stops >= STOPS_MAX) instead(notRunAfter(STOPS_MAX));
     else {
-      const severity = failsFast(job) ? severityIn(test, found) : undefined;
+      const severity = failsFast(job) ? severityIn(test, found, job.manifest) : undefined;
       if (severity !== undefined) failed.push({ test, severity });
       if (found.result.verdict === 'stopped') stops++;
     }

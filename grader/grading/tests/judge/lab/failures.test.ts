@@ -3,7 +3,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
 import type { CachedResults } from '../../../judge/api.ts';
 import { severityOf, type TestFailure } from '../../../judge/kinds/test-failure.ts';
-import { failuresOf } from '../../../judge/lab/failures.ts';
+import { EVENTS_AIM, failuresOf } from '../../../judge/lab/failures.ts';
 import { byImportance } from '../../../judge/lab/importance.ts';
 import type { Counterexample, GradeReport, PartResult, TestResult } from '../../../judge/report.ts';
 import { openJudge } from '../../../judge/workers/open-judge.ts';
@@ -106,6 +106,13 @@ describe('in lab 00', () => {
     expect(tests.map(({ verdict }) => verdict)).toEqual(['passed', 'todo']);
     expect([failures[0]?.verdict, failures.at(-1)?.verdict]).toEqual(['violated', 'todo']);
   });
+});
+
+test('a quick run goes on while the only counterexample is a long script', async () => {
+  const { programOf, reportOf } = gradingOf('04-single-decree-paxos');
+  const program = programOf({ kind: 'variant', id: 'acceptances-are-kept' });
+  const { failures } = await reportOf({ program, part: 'C', quick: true, failFast: true });
+  expect(failures[0]?.counterexample?.events.length).toBeLessThanOrEqual(EVENTS_AIM);
 });
 
 describe('in lab 05', () => {
