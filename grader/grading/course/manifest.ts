@@ -80,7 +80,9 @@ export const Manifest = Type.Object(
      * full run.
      */
     quick: Type.Optional(Type.Record(Kebab, Type.Integer({ minimum: 0 }), closed)),
-    /** Scenarios that take as long as a storm, which a quick run may skip after a failure (`judge/lab/fail-fast.ts`). */
+    /**
+     * Scenarios that take as long as a storm, which a quick run may skip after a failure (`judge/lab/fail-fast.ts`).
+     */
     longScenarios: Type.Optional(Type.Array(Kebab, { uniqueItems: true })),
     bounds: Type.Optional(
       Type.Object(
