@@ -4,6 +4,9 @@ import type { Run } from '../../course/make-world.ts';
 import type { Rule } from '../../course/suite.ts';
 import type { Counterexample, Failure } from '../report.ts';
 
+/** As many events as a person can follow. */
+export const EVENTS_AIM = 40;
+
 /** A counterexample, and Node's own message if it ends in an exception. */
 export interface Shown {
   readonly counterexample: Counterexample;
@@ -15,7 +18,7 @@ export interface TestFailure extends Pick<Failure, 'id' | 'verdict' | 'because' 
   /** An index into `severities`. */
   readonly severity: number;
   readonly isGuarantee?: boolean | undefined;
-  /** Something at least as serious went wrong earlier in the same run. */
+  /** It is probably a symptom of something that went wrong earlier in the same run. */
   readonly isConsequence?: boolean | undefined;
   /** The number of events up to the failure. */
   readonly length: number;

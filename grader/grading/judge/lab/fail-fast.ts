@@ -5,8 +5,7 @@
 import type { Manifest } from '../../course/manifest.ts';
 import { basesOf, rulesOf } from '../../course/rules-of.ts';
 import type { Test } from '../../course/suite.ts';
-import { severityOf } from '../kinds/test-failure.ts';
-import { EVENTS_AIM } from './failures.ts';
+import { EVENTS_AIM, severityOf } from '../kinds/test-failure.ts';
 import { isQuick, type LabJob } from './lab-job.ts';
 import type { JudgedTest } from './score.ts';
 

@@ -2,15 +2,13 @@
 import type { WorldTest } from '../../course/make-world.ts';
 import type { EngineNote } from '../api.ts';
 import { judgeTest, type TestJob } from '../kinds/judge-test.ts';
-import type { Shown, TestFailure } from '../kinds/test-failure.ts';
+import { EVENTS_AIM, type Shown, type TestFailure } from '../kinds/test-failure.ts';
 import type { Counterexample, Failure } from '../report.ts';
 import { show } from '../runs/shrink-counterexample.ts';
 import type { Runner } from '../workers/guest-runner.ts';
 import { byImportance, type Occurrence, type Occurrences } from './importance.ts';
 import type { LabJob } from './lab-job.ts';
 
-/** As many events as a person can follow. If a shrunk run has more, another run may shrink further. */
-export const EVENTS_AIM = 40;
 /** How many runs are shrunk for one failure, at most. */
 const ATTEMPTS_MAX = 3;
 

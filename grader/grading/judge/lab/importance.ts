@@ -4,6 +4,7 @@
  * 1. A bonus part, or a part that has reached a Todo, waits until the parts before it work.
  * 2. Exceptions come first, then safety violations, the next Todo, and the other classes of rules.
  * 3. Causes come before symptoms: the first violation in a run before later ones, and a step before a guarantee.
+ *    `asSymptom` (`runs/tally.ts`) may therefore lower the severity of an exception or of a long wait.
  * 4. Then come the earlier part and the shorter run.
  */
 import { byClarity, type TestFailure } from '../kinds/test-failure.ts';

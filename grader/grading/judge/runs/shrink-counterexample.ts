@@ -17,8 +17,6 @@ import { type Ending, judgeRun } from './judge-run.ts';
 export const REPLAYS_MAX = 400;
 /** The maximum number of events in all those replays: about half a second's worth. */
 const EVENTS_MAX = 20_000;
-/** The same, for a test that was asked for by name. */
-const NAMED_EVENTS_MAX = 200_000;
 /** The guest runs ahead of the judge, which wastes too much if the candidates have more events than this. */
 const BATCHED_MAX = 100;
 
@@ -26,7 +24,7 @@ export interface Shrinking {
   readonly test: WorldTest;
   readonly bounds: Bounds;
   readonly origin: Origin;
-  /** Whether the test was asked for by name, which is worth a longer wait. */
+  /** Whether the test was asked for by name, which is worth all the replays, however long the run is. */
   readonly isNamed: boolean;
   /** Called before each replay. It may throw. */
   readonly alive: () => void;
@@ -94,7 +92,7 @@ function shrunk(job: Shrinking, run: Run, { ending, answers }: Simulated, runner
   const trial = tried(test, run, new Player(new Reader(answers)), bounds);
   if (trial === undefined) return undefined;
   const { plan } = worldOf(test, run.seed);
-  const budget = { replays: REPLAYS_MAX, events: isNamed ? NAMED_EVENTS_MAX : EVENTS_MAX };
+  const budget = { replays: REPLAYS_MAX, events: isNamed ? Number.POSITIVE_INFINITY : EVENTS_MAX };
   const {
     choices,
     replays,

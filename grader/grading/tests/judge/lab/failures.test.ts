@@ -2,8 +2,8 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
 import type { CachedResults } from '../../../judge/api.ts';
-import { severityOf, type TestFailure } from '../../../judge/kinds/test-failure.ts';
-import { EVENTS_AIM, failuresOf } from '../../../judge/lab/failures.ts';
+import { EVENTS_AIM, severityOf, type TestFailure } from '../../../judge/kinds/test-failure.ts';
+import { failuresOf } from '../../../judge/lab/failures.ts';
 import { byImportance } from '../../../judge/lab/importance.ts';
 import type { Counterexample, GradeReport, PartResult, TestResult } from '../../../judge/report.ts';
 import { openJudge } from '../../../judge/workers/open-judge.ts';

@@ -12,7 +12,7 @@ import { worldOf } from '../../../course/make-world.ts';
 import { isRemark } from '../../../course/rules-of.ts';
 import { allTests } from '../../../course/suite.ts';
 import type { GradeOutcome } from '../../../judge/api.ts';
-import { EVENTS_AIM } from '../../../judge/lab/failures.ts';
+import { EVENTS_AIM } from '../../../judge/kinds/test-failure.ts';
 import type { Counterexample } from '../../../judge/report.ts';
 import { accused, type CorrectPrograms, correctPrograms } from '../../../judge/runs/correct-programs.ts';
 import { replayTranscript } from '../../../judge/runs/replay.ts';
@@ -33,7 +33,8 @@ const LONG: { readonly [test: string]: number } = {
   'three-way-duel': 415,
   duels: 450,
   'never-at-rest': 220,
-  'never-at-rest three-delays-put-off': 258, // a shorter timer takes more work to put off
+  'never-at-rest doubt-timer-put-off': 463,
+  'never-at-rest three-delays-put-off': 520, // a shorter timer takes more work to put off
   'never-quiet': 322,
   'steady-storm': 127,
   'burst-storm retries-only-a-few': 518,
@@ -41,12 +42,13 @@ const LONG: { readonly [test: string]: number } = {
   'backlog-storm': 394,
   'four-sites': 50,
   'long-silence': 145,
+  'long-silence gives-up': 724,
   // Lab 06. Two terms of one leader:
   'shorter-log-leads-again': 65,
   'reads-of-a-second-reign': 163,
   'refusals-of-an-earlier-term': 267,
-  'snapshot-of-an-earlier-term': 81,
-  'snapshot-reply-of-an-earlier-term': 79,
+  'snapshot-of-an-earlier-term': 93,
+  'snapshot-reply-of-an-earlier-term': 91,
   'reign-storm': 92,
   'snapshot-reign-storm': 76,
   'snapshot-replaces-tail': 92,
@@ -88,6 +90,14 @@ const LONG: { readonly [test: string]: number } = {
   'transfer-under-load': 416,
   'promotion-under-load': 1111,
   'joint-under-load': 2134,
+  // Scripts that wait as long as the slowest correct design may take:
+  'not-put-off': 314,
+  'two-doubts': 106,
+  'long-logs gives-up-asking': 4422,
+  outbid: 145,
+  'lost-attempts': 134,
+  'four-acceptors': 247,
+  'first-answers-gone': 149,
   // Mistakes that show only at some size:
   'backlog-restarts asks-one-at-a-time': 213,
   'backlog remembers-128-outcomes': 820,
@@ -102,6 +112,8 @@ const LONG: { readonly [test: string]: number } = {
   'played-votes voters-by-last-digit': 99,
   'install-storm index-of-32-bits': 1179,
   'load-storm thousand-sessions': 72,
+  'reports same-value-same-report': 52,
+  'any-order ready-number-not-stored': 64,
   'many-voters': 236,
   'played-changes changes-counted-in-a-byte': 1995,
   // Long scripts, and runs with played peers that the shrinker does not shorten enough:
@@ -137,13 +149,11 @@ const shownIn = (outcome: GradeOutcome) =>
 async function shown(lab: string, id: string, breaks: string, test: string): Promise<Counterexample> {
   const program = readProgram(lab, { kind: 'variant', id });
   for (const limits of [LIMITS, { seeds: LIMITS.seeds }, {}]) {
-    const outcome = await gradeLocally({ lab, program, test, show: { id: breaks }, ...limits });
+    const outcome = await gradeLocally({ lab, program, test, ...limits });
     if (outcome.kind !== 'graded') throw new Error(`${id} is ${outcome.kind}`);
     const counterexample = shownIn(outcome);
     if (!counterexample || !catches(outcome.report, test, breaks)) continue;
-    const lines = renderText(outcome.report, { ...plainPage, show: breaks })
-      .trimEnd()
-      .split('\n');
+    const lines = renderText(outcome.report, plainPage).trimEnd().split('\n');
     expect(lines.length).toBeLessThanOrEqual(80);
     expect(lines.slice(0, 15).join('').replace(/\s/g, '')).toContain(
       counterexample.because.slice(0, 60).replace(/\s/g, ''),
@@ -248,7 +258,6 @@ describe('a saved run has its choices', () => {
         test: 'mutex-storm',
         seed,
         choices,
-        show: { id: 'gc1-one-holder' },
       });
       return shownIn(outcome);
     };
