@@ -48,10 +48,11 @@ export function disks(plan: WorldPlan, { choicePoints }: Trial): readonly Choice
 export const goodDisks = (plan: WorldPlan): readonly Choice[] =>
   plan.nodes.flatMap(({ id, disk }) => (disk === undefined ? [] : [{ identity: `disk ${id}`, deviation: 'good' }]));
 
-export function faults(plan: WorldPlan, { end }: Trial): readonly Choice[] {
+/** In a `scripted` run, when a held message arrives is part of the schedule, and a rule may rely on it. */
+export function faults(plan: WorldPlan, { end }: Trial, scripted: boolean): readonly Choice[] {
   const struck = (plan.faults ?? []).flatMap(({ at }, i) => (at * 1000 <= end ? [out(`fault ${i + 1}`)] : []));
   const filters = (plan.network.filters ?? []).flatMap((filter, i) =>
-    mayBeLeftOut(filter) ? [out(`filter ${i + 1}`)] : [],
+    mayBeLeftOut(filter) && !(scripted && filter.then.kind === 'hold') ? [out(`filter ${i + 1}`)] : [],
   );
   return [...struck, ...filters];
 }

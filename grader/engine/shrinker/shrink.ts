@@ -52,7 +52,7 @@ export function shrink({ plan, trial, scripted }: Shrinkable, replay: Replay, bu
   if (chances.length > 0) shrinker.step([shrinker.with(chances)], trial.events);
   const mayBeLate = simplify.delaysVary(plan);
   const passes: readonly (() => boolean)[] = [
-    () => shrinker.leaveOut(() => simplify.faults(plan, shrinker.trial)),
+    () => shrinker.leaveOut(() => simplify.faults(plan, shrinker.trial, scripted)),
     () => shrinker.leaveOut(() => simplify.goodDisks(plan)),
     () =>
       shrinker.leaveOut(() => simplify.requests(plan, shrinker.trial), {

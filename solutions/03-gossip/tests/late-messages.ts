@@ -55,14 +55,7 @@ function lateCopies(id: string, title: string, [first, second]: readonly [number
       gossip.cycle(push, 'n2', 5),
       ...gossip.askAll(last + 50, two, ['x']),
     ]),
-    script: [
-      sendsLate('n10', 'v1', 100),
-      sendsLate('n2', 'v2', 300),
-      // Without these two events even a correct program loses the certificate, so shrinking must keep them.
-      steps.wait(1000),
-      steps.given(steps.delivered({ from: 'n10', type: 'contents' }), 500, 'The late copy from n10 never arrived.'),
-      steps.given(steps.sent({ from: 'n2', type: 'checksum' }), 500, 'n2 never started its next exchange.'),
-    ],
+    script: [sendsLate('n10', 'v1', 100), sendsLate('n2', 'v2', 300)],
   });
 }
 

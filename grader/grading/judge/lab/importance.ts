@@ -4,10 +4,10 @@
  * 1. A bonus part, or a part that has reached a Todo, waits until the parts before it work.
  * 2. Exceptions come first, then safety violations, the next Todo, and the other classes of rules.
  * 3. Causes come before symptoms: the first violation in a run before later ones, and a step before a guarantee.
- *    `asSymptom` (`runs/tally.ts`) may therefore lower the severity of an exception or of a long wait.
+ *    A long wait even comes after a lesser rule that its test breaks in a short run (`rankOf`).
  * 4. Then come the earlier part and the shorter run.
  */
-import { byClarity, type TestFailure } from '../kinds/test-failure.ts';
+import { byClarity, EVENTS_AIM, severityOf, type TestFailure } from '../kinds/test-failure.ts';
 import type { GradeReport, TestResult, Verdict } from '../report.ts';
 import type { JudgedTest } from './score.ts';
 
@@ -30,11 +30,12 @@ export function byImportance(
 ): Occurrences[] {
   const hasTodo = (part: string) =>
     judged.some(({ result, failures }) => result.part === part && failures.some(({ verdict }) => verdict === 'todo'));
-  const all = judged
+  const found = judged
     .flatMap(({ result, failures }) => failures.map((failure) => ({ test: result, failure })))
     .filter(
       ({ test, failure }) => failure.verdict === 'todo' || !(unstarted.includes(test.part) && hasTodo(test.part)),
     );
+  const all = found.map((it) => ({ ...it, rank: rankOf(it, found) }));
   const waits = parts.map(({ id, bonus }) => bonus || hasTodo(id));
   const placeOf = ({ test }: Occurrence) => parts.findIndex(({ id }) => id === test.part);
   const stageOf = (it: Occurrence) => waits.slice(0, placeOf(it) + 1).filter(Boolean).length;
@@ -42,8 +43,8 @@ export function byImportance(
   const ordered = all.toSorted(
     (a, b) =>
       stageOf(a) - stageOf(b) ||
-      a.failure.severity - b.failure.severity ||
-      flag(a.failure.isConsequence) - flag(b.failure.isConsequence) ||
+      a.rank.severity - b.rank.severity ||
+      flag(a.rank.isConsequence) - flag(b.rank.isConsequence) ||
       flag(a.failure.isGuarantee) - flag(b.failure.isGuarantee) ||
       placeOf(a) - placeOf(b) ||
       (a.failure.verdict === 'todo' ? 0 : a.failure.length - b.failure.length), // Todos keep the order of the tests
@@ -58,6 +59,28 @@ export function byImportance(
     part: group.reduce((a, b) => (placeOf(b) < placeOf(a) ? b : a)).test.part,
     all: group.sort((a, b) => stageOf(a) - stageOf(b) || byClarity(a.failure, b.failure)),
   }));
+}
+
+/** A run with up to this many events usually shrinks to `EVENTS_AIM`. */
+const SHORT = 2 * EVENTS_AIM;
+
+/**
+ * Hundreds of events in which something fails to happen say little about why. If no test shows the liveness violation
+ * in a short run, but one of its tests shows a lesser violation in one, that is probably the cause.
+ */
+function rankOf(
+  { failure: own }: Occurrence,
+  all: readonly Occurrence[],
+): Pick<TestFailure, 'severity' | 'isConsequence'> {
+  const { id, severity } = own;
+  if (severity !== severityOf('liveness')) return own;
+  const same = all.filter(({ failure }) => failure.id === id);
+  if (same.some(({ failure }) => failure.length <= SHORT)) return own;
+  const cause = all.find(
+    ({ test, failure }) =>
+      failure.severity >= severity && failure.length <= SHORT && same.some((one) => one.test === test),
+  );
+  return cause ? { severity: cause.failure.severity, isConsequence: true } : own;
 }
 
 /** The verdicts for a node that does nothing: it reaches a Todo, never answers, or never gets to be tested. */

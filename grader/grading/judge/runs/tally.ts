@@ -3,7 +3,7 @@ import type { AnyProperty } from '#engine';
 import { eventOf, type NodeError, ruleClasses } from '#engine';
 import type { Run, WorldTest } from '../../course/make-world.ts';
 import type { Rule } from '../../course/suite.ts';
-import { byClarity, EVENTS_AIM, ofNodeError, ofRule, severityOf, type TestFailure } from '../kinds/test-failure.ts';
+import { byClarity, ofNodeError, ofRule, severityOf, type TestFailure } from '../kinds/test-failure.ts';
 import {
   judgeRule,
   neverHappened,
@@ -114,7 +114,12 @@ export class Tally {
       return { ...ofRule(rule, violation.because), length: eventOf(violation.found) + 1 };
     });
     if (ending.kind === 'node-error') found.push({ ...ofNodeError(ending.nodeError), length: events });
-    return found.map((failure) => asSymptom(failure, found) ?? failure);
+    return found.map((failure) => {
+      // After a safety violation, even an exception may be only a symptom.
+      const least = Math.max(failure.severity, severityOf('safety'));
+      const isConsequence = found.some(({ length, severity }) => length < failure.length && severity <= least);
+      return isConsequence ? { ...failure, isConsequence, severity: least } : failure;
+    });
   }
 
   /** Whether more runs would tell the student little: after an exception, or once every rule is violated. */
@@ -150,23 +155,6 @@ export class Tally {
       untested: () => this.endless ?? (this.consequences.has(rule) ? onlyAsConsequence() : untested()),
     });
   }
-}
-
-/** A run with up to this many events usually shrinks to `EVENTS_AIM`. */
-const SHORT = 2 * EVENTS_AIM;
-
-/** The failure, ranked behind its probable cause among the failures of its run; undefined if there is none. */
-function asSymptom(failure: TestFailure, all: readonly TestFailure[]): TestFailure | undefined {
-  const earlier = all.filter(({ length }) => length < failure.length);
-  // After a safety violation, even an exception may be only a symptom.
-  const least = Math.max(failure.severity, severityOf('safety'));
-  if (earlier.some(({ severity }) => severity <= least)) return { ...failure, isConsequence: true, severity: least };
-  // A long wait says little. A lesser rule that the same run broke at its very start usually says why.
-  const isLongWait = failure.severity === severityOf('liveness') && failure.length > SHORT;
-  const cause = isLongWait
-    ? earlier.find(({ length, verdict }) => verdict === 'violated' && length <= SHORT)
-    : undefined;
-  return cause && { ...failure, isConsequence: true, severity: cause.severity };
 }
 
 export const median = (numbers: readonly number[]): number =>

@@ -50,6 +50,23 @@ describe('the order of failures', () => {
       expect(groupsOf(samples).map(({ all }) => all[0].failure.id)).toEqual(['x', 'y']);
   });
 
+  test('a long wait comes after a lesser rule that the same test breaks in a short run; a safety violation does not', () => {
+    const firstOf = (kind: Kind, length: number) => {
+      const [[long], [short]] = [
+        groupsOf([['A', 'long', kind, { length: 900 }]]),
+        groupsOf([['A', 'short', 'cost', { length }]]),
+      ];
+      const { test: result, failure } = long!.all[0];
+      const judged = { result, ruleVerdicts: new Map(), failures: [failure, short!.all[0].failure] };
+      return byImportance([judged], { parts, unstarted: [] })[0]?.all[0].failure.id;
+    };
+    expect([firstOf('liveness', 14), firstOf('liveness', 300), firstOf('safety', 14)]).toEqual([
+      'short',
+      'long',
+      'long',
+    ]);
+  });
+
   /** Each run shrinks to as many events as `lengths` gives for its test. */
   function shown(samples: readonly Sample[], lengths: readonly number[], show?: 'all' | { id: string }) {
     const shrunk: string[] = [];

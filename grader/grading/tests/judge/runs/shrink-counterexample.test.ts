@@ -142,21 +142,24 @@ async function casesOf(lab: string) {
   });
 }
 
+/** The shortest, if there are several. */
 const shownIn = (outcome: GradeOutcome) =>
-  outcome.kind === 'graded' ? outcome.report.failures.find((it) => it.counterexample)?.counterexample : undefined;
+  (outcome.kind === 'graded' ? outcome.report.failures : [])
+    .flatMap(({ counterexample }) => (counterexample?.events.length ? counterexample : []))
+    .sort((a, b) => a.events.length - b.events.length)[0];
 
 /** A model check stops at `LIMITS` if that is enough to show a failure. */
-async function shown(lab: string, id: string, breaks: string, test: string): Promise<Counterexample> {
+async function shown(lab: string, id: string, breaks: string, test: string, show?: 'all'): Promise<Counterexample> {
   const program = readProgram(lab, { kind: 'variant', id });
   for (const limits of [LIMITS, { seeds: LIMITS.seeds }, {}]) {
-    const outcome = await gradeLocally({ lab, program, test, ...limits });
+    const outcome = await gradeLocally({ lab, program, test, show, ...limits });
     if (outcome.kind !== 'graded') throw new Error(`${id} is ${outcome.kind}`);
     const counterexample = shownIn(outcome);
     if (!counterexample || !catches(outcome.report, test, breaks)) continue;
     const lines = renderText(outcome.report, plainPage).trimEnd().split('\n');
     expect(lines.length).toBeLessThanOrEqual(80);
     expect(lines.slice(0, 15).join('').replace(/\s/g, '')).toContain(
-      counterexample.because.slice(0, 60).replace(/\s/g, ''),
+      outcome.report.failures[0]?.because.slice(0, 60).replace(/\s/g, ''),
     );
     return counterexample;
   }
@@ -205,9 +208,12 @@ function domainViolations(lab: string, events: readonly TraceEvent[]): string[] 
 describe.each(cases)('$lab, variant $id', ({ lab, id, breaks, one }) => {
   // A remark comes without a counterexample.
   test.skipIf(isRemark(breaks, loadManifest(lab)))(`${one.id} shows a short run, which replays`, async () => {
-    const counterexample = await shown(lab, id, breaks, one.id);
-    const most = LONG[`${one.id} ${id}`] ?? LONG[one.id] ?? (counterexample.shrunk === null ? WHOLE_MAX : EVENTS_AIM);
-    expect(counterexample.events.length).toBeLessThanOrEqual(most);
+    const mostFor = (counterexample: Counterexample) =>
+      LONG[`${one.id} ${id}`] ?? LONG[one.id] ?? (counterexample.shrunk === null ? WHOLE_MAX : EVENTS_AIM);
+    const first = await shown(lab, id, breaks, one.id);
+    // The most important failure may need a long run, but then another one must not.
+    const counterexample = first.events.length <= mostFor(first) ? first : await shown(lab, id, breaks, one.id, 'all');
+    expect(counterexample.events.length).toBeLessThanOrEqual(mostFor(counterexample));
     if (counterexample.shrunk !== null) {
       expect(counterexample.shrunk.replays).toBeLessThanOrEqual(REPLAYS_MAX);
       expect(counterexample.events.length).toBeLessThanOrEqual(counterexample.shrunk.fromEvents);

@@ -2,7 +2,6 @@
 import { expect, test } from 'vitest';
 import { type AnyProperty, property, type RuleClass, refOf } from '#engine';
 import type { Storm } from '../../../course/suite.ts';
-import { severityOf } from '../../../judge/kinds/test-failure.ts';
 import type { Judged } from '../../../judge/runs/judge-run.ts';
 import { Tally } from '../../../judge/runs/tally.ts';
 
@@ -83,19 +82,6 @@ test('each rule keeps its own runs, and those in which it is the first to fail c
     [otherConvention.id, 1, undefined],
     ['exception', 2, true],
   ]);
-});
-
-test('a long wait ranks behind a lesser rule that its run broke at the start, but a safety violation does not', () => {
-  const severityAfter = (kind: RuleClass, causeAt: number) => {
-    const late = rule('late', kind);
-    const happenings = Array.from({ length: 200 }, (_, i) =>
-      i === causeAt ? otherConvention : i === 199 ? late : remark,
-    );
-    return tallied(happenings).failures.find(({ id }) => id === 'late')?.severity;
-  };
-  expect([severityAfter('liveness', 3), severityAfter('liveness', 150), severityAfter('safety', 3)]).toEqual(
-    (['convention', 'liveness', 'safety'] as const).map(severityOf),
-  );
 });
 
 test('after an exception, the runs that ended decide', () => {
