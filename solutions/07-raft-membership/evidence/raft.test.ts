@@ -77,6 +77,13 @@ test('mixed clusters work with the seeds of an official run', async () => {
   expect(report.tests.map(({ verdict }) => verdict)).toEqual(tests.map(() => 'passed'));
 });
 
+test('the operator does not keep a run going when changes have no effect', async () => {
+  const program = programOf({ kind: 'solution' }, { 'configuration.ts': [['[...learners, server]', '[]']] });
+  const [result] = (await reportOf({ program, test: 'leaving-storm', seed: 2, show: 'none' })).tests;
+  expect(result?.verdict).toBe('violated');
+  expect(result?.intensity.events).toBeLessThan(10_000);
+});
+
 test('a message that our server cannot use is reported as the rule that it violates', async () => {
   const beyond: [string, string] = [
     'prevLogIndex, prevLogTerm, entries',

@@ -10,6 +10,12 @@ import { type MembershipTypes, without } from './requests.ts';
 
 const { workload } = typed<MembershipTypes>();
 
+/**
+ * How many times the operator follows a finished change with its next request at once. After that, it only retries
+ * periodically. A few steps reach any goal, but a program whose changes lead nowhere would be asked without end.
+ */
+const STEPS_MAX = 50;
+
 interface Setting {
   /** What it asks for until the network heals. */
   readonly kinds: readonly Kind[];
@@ -32,6 +38,8 @@ export interface Operated {
   /** Whether each server's last answer showed it to be the leader. */
   readonly leads: { [node: NodeId]: boolean };
   rounds: number;
+  /** The changes that have finished since healing. */
+  steps: number;
   id: number;
   /** The goal after healing: the server that should become a voter, and the one that should leave the cluster. */
   wish: { readonly joins: NodeId; readonly leaves: NodeId | null } | null;
@@ -142,6 +150,7 @@ export function withOperator(
         applied: {},
         leads: {},
         rounds: 0,
+        steps: 0,
         id: 1,
         wish: null,
       };
@@ -170,7 +179,8 @@ export function withOperator(
       if (value.index <= state.index) return { state };
       state.configuration = knownPart(value.command, servers);
       state.index = value.index;
-      return value.command.next === null ? insist(state) : { state };
+      if (state.wish === null || value.command.next !== null) return { state };
+      return ++state.steps > STEPS_MAX ? { state } : insist(state);
     },
     onLeftOut: (state, asked) =>
       'id' in asked.request ? { state } : fromClients(state, clients.onLeftOut?.(state.clients, asked)),
