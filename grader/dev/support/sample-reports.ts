@@ -1,6 +1,6 @@
 /** Hand-written reports, for the tests of everything that shows reports. */
 import type { Counterexample, GradeReport, PartResult, PropertyResult, TestResult, Verdict } from '#grading';
-import { byImportance, failuresOf, pointsOf, severityOf, unstartedParts } from '#grading';
+import { byImportance, failuresOf, pointsOf, severityOf, unstartedParts, withoutRun } from '#grading';
 
 const partA = { id: 'A', title: 'Logical clock', bonus: false } as const;
 const partB = { id: 'B', title: 'Mutual exclusion', bonus: false } as const;
@@ -113,25 +113,9 @@ function testOf(id: string, ending: Ending): SampleTest {
         : { events: 640, deliveries: 240, faults: 4 },
     explored: null,
     measured: ending.measured ?? null,
-    counterexample: ending.counterexample ? { ...noFailure, ...ending.counterexample } : null,
+    counterexample: ending.counterexample ? { ...withoutRun(''), ...ending.counterexample } : null,
   };
 }
-
-const noFailure: Counterexample = {
-  property: null,
-  rule: null,
-  source: null,
-  because: '',
-  where: null,
-  cause: null,
-  lecture: null,
-  seed: null,
-  shrunk: null,
-  facts: [],
-  nodes: [],
-  events: [],
-  transcript: null,
-};
 
 const worst: readonly Verdict[] = ['rejected', 'threw', 'stopped', 'violated', 'todo', 'not-established', 'passed'];
 
@@ -167,7 +151,7 @@ function propertyOf(id: string, tests: readonly SampleTest[]): PropertyResult {
 function failuresIn(tests: readonly SampleTest[], report: Pick<GradeReport, 'parts' | 'unstarted'>) {
   const judged = tests.map(({ counterexample: given, ...result }) => {
     const { verdict, because } = result;
-    const counterexample = given ?? (verdict === 'stopped' ? { ...noFailure, because: because ?? '' } : null);
+    const counterexample = given ?? (verdict === 'stopped' ? withoutRun(because ?? '') : null);
     if (counterexample === null || verdict === 'passed' || verdict === 'remark' || verdict === 'rejected')
       return { result, ruleVerdicts: new Map(), failures: [] };
     const { property, where, events } = counterexample;

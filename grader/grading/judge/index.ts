@@ -53,7 +53,7 @@ export {
   Verdict,
 } from './report.ts';
 export { accused, type CorrectPrograms, correctPrograms } from './runs/correct-programs.ts';
-export { counterexampleOf, replayRecorded } from './runs/counterexample.ts';
+export { counterexampleOf, replayRecorded, withoutRun } from './runs/counterexample.ts';
 export { judgeRun, propertiesOf } from './runs/judge-run.ts';
 export { type ReplayOutcome, replayTranscript } from './runs/replay.ts';
 export { median } from './runs/tally.ts';

@@ -64,16 +64,18 @@ export function judgeTests(job: LabJob, suite: Suite, session: GradingSession): 
   const wanted = wantedTests(job, suite);
   const judged: JudgedTest[] = [];
   const queue = new TestQueue(wanted, (test) => isEarly(job, test), session.sharing);
+  const isSkipped = (place: number) =>
+    failsFast(job) &&
+    wanted.slice(0, place).some((earlier, at) => {
+      const [test, severity] = [wanted[place], queue.severityAt(at)];
+      return test !== undefined && severity !== undefined && isRedundant(test, earlier, severity, job.manifest);
+    });
   for (;;) {
-    const place = queue.take();
+    const place = queue.take(isSkipped);
     const test = wanted[place];
     if (test === undefined) break;
     const progress = { place, tests: wanted.length, test: test.id };
-    const isSkipped = (earlier: Test, at: number) => {
-      const severity = at < place ? queue.severityAt(at) : undefined;
-      return severity !== undefined && isRedundant(test, earlier, severity, job.manifest);
-    };
-    if (failsFast(job) && wanted.some(isSkipped)) {
+    if (isSkipped(place)) {
       session.progress({ ...progress, ended: { verdict: 'not-established', why: 'skipped' } });
       continue;
     }

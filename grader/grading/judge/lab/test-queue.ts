@@ -50,9 +50,12 @@ export class TestQueue<T extends Pick<Test, 'kind'>> {
     this.places = ranked.sort((a, b) => a.rank - b.rank).map(({ place }) => place);
   }
 
-  /** The index of a test that this worker must now judge; −1 when none is left. */
-  take(): number {
-    const end = this.end();
+  /**
+   * The index of a test that this worker must now judge; −1 when none is left. A stop does not count if its test
+   * `isSkipped`, which may become known only after another worker has started it.
+   */
+  take(isSkipped: (place: number) => boolean = () => false): number {
+    const end = this.end(isSkipped);
     const claim = (place: number) => Atomics.compareExchange(this.states, place, FREE, TAKEN) === FREE;
     return this.places.find((place) => place < end && claim(place)) ?? -1;
   }
@@ -72,10 +75,10 @@ export class TestQueue<T extends Pick<Test, 'kind'>> {
    * A stop counts only against the tests after it, even if it came earlier in time: a single worker would run every
    * test before it.
    */
-  private end(): number {
+  private end(isSkipped: (place: number) => boolean): number {
     let place = 0;
     for (let stops = 0; stops < STOPS_MAX && place < this.places.length; place++)
-      if (Atomics.load(this.states, place) >= STOPPED) stops++;
+      if (Atomics.load(this.states, place) >= STOPPED && !isSkipped(place)) stops++;
     return place;
   }
 }

@@ -24,6 +24,12 @@ test('after two stops, the tests before the second one are still taken, and no o
   expect(orderOf(queue)).toEqual([2, 3, 0, -1, -1, -1]);
 });
 
+test('a stop in a test that turns out to be skipped does not count', () => {
+  const queue = new TestQueue(tests, none, asWorker(1));
+  for (let stops = 0; stops < STOPS_MAX; stops++) queue.ended(queue.take(), 0, true);
+  expect(tests.map(() => queue.take((place) => place === 4))).toEqual([2, 5, 3, 0, -1, -1]);
+});
+
 test('however three workers take turns, they judge each test that a single one would, and none twice', () => {
   const turns = fc.array(fc.nat(2), { maxLength: 10 });
   const property = fc.property(fc.subarray([...tests.keys()]), turns, (stalling, workers) => {
