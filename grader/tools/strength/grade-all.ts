@@ -3,7 +3,8 @@
 import type { Judge, Limits, Program, Test } from '#grading';
 import { affectedTests, runsOf, sourceHash } from '#grading';
 import type { Programs } from './programs.ts';
-import { failsOften, keyOf, type Result, type Results, resultOf, survives } from './results.ts';
+import { keyOf, type Result, type Results, resultOf, survives } from './results.ts';
+import { failsOften } from './variant-statistics.ts';
 
 export interface Progress {
   readonly done: number;
@@ -91,7 +92,7 @@ export async function gradeAll(request: GradeAllRequest): Promise<'done' | 'inte
   return signal.aborted ? 'interrupted' : 'done';
 }
 
-function tasksOf({ solution, alternatives, variants, portedVariants, mutants }: Programs, seeds: Seeds): Task[] {
+function tasksOf({ solution, alternatives, variants, portedVariants, mutants, tests }: Programs, seeds: Seeds): Task[] {
   const judged = mutants.filter(({ ignored, typeError }) => ignored === null && typeError === null);
   const quickly = (program: Program, changed: readonly string[], needsFullRun: (result: Result) => boolean): Task => ({
     program,
@@ -113,7 +114,7 @@ function tasksOf({ solution, alternatives, variants, portedVariants, mutants }: 
       seeds: seeds.full,
     })),
     ...portedVariants.map(({ program, variant }) =>
-      quickly(program, [...new Set(variant.edits.map(({ file }) => file))], (result) => !failsOften(result)),
+      quickly(program, [...new Set(variant.edits.map(({ file }) => file))], (result) => !failsOften(result, tests)),
     ),
     ...judged.map(({ program, file }) => quickly(program, [file], survives)),
   ];

@@ -5,6 +5,7 @@ import {
   allTests,
   applyEdits,
   CourseError,
+  isRemark,
   loadEquivalents,
   loadManifest,
   loadSuite,
@@ -43,14 +44,18 @@ export async function loadPrograms(lab: string, signal: AbortSignal, root: strin
   const read = (source: Parameters<typeof readProgram>[1]) => readProgram(lab, source, root, root);
   const suite = await loadSuite(lab, root);
   const known = loadVariants(lab, root);
-  const variants = known.variants.map((variant) => ({ variant, program: read({ kind: 'variant', id: variant.id }) }));
+  const manifest = loadManifest(lab, root);
+  // A variant that only earns a remark is meant to keep its points. `check` makes sure that it gets the remark.
+  const variants = known.variants
+    .filter(({ breaks }) => !isRemark(breaks, manifest))
+    .map((variant) => ({ variant, program: read({ kind: 'variant', id: variant.id }) }));
   const alternatives = known.alternatives.map((alternative) => ({
     alternative,
     program: read({ kind: 'alternative', id: alternative.id }),
   }));
   const equivalents = loadEquivalents(lab, root);
   const solution = read({ kind: 'solution' });
-  const earlier = loadManifest(lab, root).continues?.lab;
+  const earlier = manifest.continues?.lab;
   const carried = earlier === undefined ? undefined : readProgram(earlier, { kind: 'solution' }, root, root);
   const mutants = await mutantsOf(solution, carried);
   const visible = mutants.filter(({ ignored }) => ignored === null);

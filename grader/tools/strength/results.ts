@@ -50,12 +50,6 @@ export function killersOf({ verdicts, lost }: Judged): string[] {
   return decided.length > 0 ? decided : failed;
 }
 
-/**
- * Whether a few seeds are enough to show that the program is caught reliably: more than half of some test's runs fail.
- */
-export const failsOften = (result: Result): boolean =>
-  result.kind !== 'graded' || Object.values(result.runs).some(({ tried, failed }) => 2 * failed > tried);
-
 const Cached = Type.Object({ label: Type.String(), key: Type.String(), result: Result });
 
 /** `keyOf` → the program's name and its result. */

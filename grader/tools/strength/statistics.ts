@@ -7,11 +7,12 @@ import { sourceHash } from '#grading';
 import { type Seeds, seedsOf } from './grade-all.ts';
 import type { Mutant } from './mutants.ts';
 import type { Programs } from './programs.ts';
-import { failsOften, type Judged, keyOf, killersOf, type Result, type Results, survives } from './results.ts';
+import { type Judged, keyOf, killersOf, type Result, type Results, survives } from './results.ts';
 import { smallestSet, type TestSet } from './smallest-set.ts';
 import {
   collateralProblems,
   failingOf,
+  failsOften,
   type JudgedVariant,
   judgedVariant,
   luckProblems,
@@ -149,7 +150,7 @@ function variantProblems(program: JudgedVariant & { readonly gradingError: strin
 function portedStatistics({ portedVariants, equivalents, tests }: Programs, find: Find, seeds: Seeds) {
   const graded = portedVariants.flatMap(({ id, program }) => {
     const quick = find(program, seeds.quick);
-    const result = failsOften(quick) ? quick : find(program, seeds.full);
+    const result = failsOften(quick, tests) ? quick : find(program, seeds.full);
     return result.kind === 'rejected' ? [] : [{ id, isAlive: survives(result), ...judged(program.label, result) }];
   });
   const alive = graded.filter(({ isAlive }) => isAlive);

@@ -1,7 +1,7 @@
 /** How reliably each known-wrong program is caught, and how many points it loses on rules that it obeys. */
 import type { Test, Variant } from '#grading';
 import { median, runsOf } from '#grading';
-import { type Judged, killersOf } from './results.ts';
+import { type Judged, killersOf, type Result } from './results.ts';
 
 /** If seven failing runs are expected, there is a one in a thousand chance (e⁻⁷) that a full run sees none. */
 const failingMin = 7;
@@ -34,6 +34,15 @@ export function failingOf(known: Graded, tests: readonly Test[]): number | null 
   const best = Math.max(0, ...expected);
   return best === Number.POSITIVE_INFINITY ? null : Math.round(best * 10) / 10;
 }
+
+/**
+ * Whether a few seeds are enough to show that the program is caught reliably: more than half of some test's runs fail,
+ * and that makes enough failing runs in a full run.
+ */
+export const failsOften = (result: Result, tests: readonly Test[]): boolean =>
+  result.kind !== 'graded' ||
+  (Object.values(result.runs).some(({ tried, failed }) => 2 * failed > tried) &&
+    (failingOf({ label: '', ...result }, tests) ?? failingMin) >= failingMin);
 
 export function judgedVariant(known: Known, tests: readonly Test[]): JudgedVariant {
   const { label, verdicts, variant, lost } = known;

@@ -20,7 +20,7 @@ import {
 import { resultOf } from '../../strength/results.ts';
 import { withStaleMark } from '../../strength/staleness.ts';
 import { trialFile } from '../../strength/trial.ts';
-import { collateralProblems, judgedVariant, surenessProblems } from '../../strength/variant-statistics.ts';
+import { collateralProblems, failsOften, judgedVariant, surenessProblems } from '../../strength/variant-statistics.ts';
 import { entry, LAB, LINE, numbersJudge, strengthCourse, variantEntries } from './fixture.ts';
 
 const TRIAL =
@@ -115,6 +115,13 @@ test('a variant is caught reliably or by luck, and points lost in other rules ne
     'The variant x loses 16 points on rules other than safe, and solutions/ gives no reason ("Also costs ' +
       'other points: …").',
   ]);
+});
+
+test('a few seeds settle a ported variant only if a full run would fail often enough', () => {
+  const runs = { storm: { tried: 6, failed: 4 } };
+  const result = { kind: 'graded', verdicts: { storm: 'violated' }, lost: { safe: 5 }, runs } as const;
+  const withSeeds = (seeds: number) => failsOften(result, [{ id: 'storm', kind: 'storm', seeds } as unknown as Test]);
+  expect([withSeeds(10), withSeeds(11)]).toEqual([false, true]);
 });
 
 test('it is a problem if most variants lose more than 5 points in other rules', () => {
