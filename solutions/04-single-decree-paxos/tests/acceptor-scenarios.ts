@@ -84,6 +84,25 @@ export const acceptorScenarios: readonly Test[] = [
     ],
   }),
 
+  scenario({
+    id: 'numbers-leap',
+    title: 'an acceptor accepts a small number, promises two that need more than 32 bits, and crashes',
+    properties: [paxos.survivesCrashes, paxos.acceptanceReported],
+    ownRule: paxos.acceptorAnswers,
+    world: paxos.calm(cast, 200),
+    script: [
+      ...expectPromise('s1', 3),
+      ...expectAcceptance('s1', 3, 'x', ['s1']),
+      ...expectPromise('s2', 2 ** 32),
+      ...expectPromise('s1', 2 ** 32 + 1),
+      crash('a1'),
+      restart('a1'),
+      says('s2', 'a1', accept(8, 'y')),
+      wait(soon),
+      ...expectPromise('s2', paxos.promises.numbers.to),
+    ],
+  }),
+
   /**
    * The nth acceptance is interrupted after n effects. In any design, one of them is stored but not yet announced to
    * everyone.

@@ -106,6 +106,28 @@ export const askedScenarios: readonly Test[] = [
   }),
 
   asked({
+    id: 'asked-and-crashed',
+    title: 'a proposer that leads is asked what was chosen, and proposes; after a restart it is given another value',
+    properties: [paxos.uniqueNumbers],
+    ownRule: paxos.uniqueNumbers,
+    world: calm({ acceptors: 1, proposers: 2, learners: 1, alsoScripted: 'learners' }, 500),
+    script: [
+      ask('p1', paxos.lead),
+      wait(5 * DELTA),
+      says('l1', 'p1', query),
+      steps.may(paxos.prepares('p1'), soon),
+      ask('p1', propose('x')),
+      steps.may(persuades('p1', 'x'), 10 * DELTA),
+      crash('p1'),
+      restart('p1'),
+      ask('p1', propose('y')),
+      steps.may(paxos.prepares('p1'), 5 * DELTA),
+      ask('p2', propose('z')), // so that there are two numbers in every design
+      steps.may(paxos.prepares('p2'), 5 * DELTA),
+    ],
+  }),
+
+  asked({
     id: 'asked-and-lost',
     title: 'a proposer without a value is asked once; its first prepares are lost, and later its first accepts',
     properties: [],

@@ -280,6 +280,15 @@ export const proposerScenarios: readonly Test[] = [
     ],
   }),
 
+  scenario({
+    id: 'many-proposers',
+    title: 'the only acceptor is down, and the first and last of many proposers keep trying',
+    properties: [paxos.uniqueNumbers],
+    ownRule: paxos.uniqueNumbers,
+    world: calm({ acceptors: 1, proposers: paxos.promises.proposers.to }, 500),
+    script: [crash('a1'), ...['p1', 'p2', 'p11', 'p12'].map((node) => ask(node, propose('x'))), wait(32 * DELTA)],
+  }),
+
   refusedAgain(DELTA),
   refusedAgain(paxos.promises.delta.from),
 ];

@@ -135,7 +135,7 @@ export const storms: readonly Test[] = [
     id: 'duels',
     title: 'three to five proposers at about the same time; accepts take Δ, and all other messages are almost instant',
     properties: [...progress, ...safety, paxos.duelsAreShort],
-    seeds: 20,
+    seeds: 32,
     features: withLearners,
     world(draw) {
       const who = company(draw, { acceptors: 3, proposers: 4, learners: 3 });

@@ -73,6 +73,19 @@ export const catchUpTests: readonly Test[] = [
   }),
 
   partB.scenario({
+    id: 'restart-with-stale-tail',
+    title: 'a follower with stale entries hears how far the leader has committed; then it votes, and restarts',
+    about: raft.followerCommit,
+    nodes: servers([{ term: 2, log: [1, 1, 1] }], 2),
+    script: [
+      ...leader.sends(1, 1, 4),
+      ...raft.says('p2', raft.requestVote(3, [1, 2, 2, 2])), // the vote makes earlier lazy writes durable
+      ...raft.reboots('s1'),
+      ...raft.scriptedLeader('p2', 3, [1, 2, 2, 2]).sends(1, 4, 4),
+    ],
+  }),
+
+  partB.scenario({
     id: 'crashes-while-replacing',
     title: 'a follower replaces entries and commits them, and crashes after each effect in turn',
     about: raft.durableBeforeReply,

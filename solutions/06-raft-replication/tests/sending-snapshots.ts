@@ -9,6 +9,7 @@ import { reigns } from './reigns.ts';
 const { append, asks, cutOff, partD, reboots, says, servers, times } = raft;
 
 const played = raft.messagesOf(1, [1, 1, 1], ['s1', 's2', 'p1', 'p2', 'p3']);
+const lateRead = raft.read('bob', 1);
 
 /** In term 1, messages of this type are late. */
 const oldSnapshot = (id: string, reply: string, type: string): Test =>
@@ -124,6 +125,39 @@ export const sendingTests: readonly Test[] = [
 
   oldSnapshot('snapshot-of-an-earlier-term', 'the refusal of its old snapshot', 'installSnapshot'),
   oldSnapshot('snapshot-reply-of-an-earlier-term', 'the acknowledgement of its old snapshot', 'snapshotReply'),
+
+  partD.scenario({
+    id: 'snapshot-to-a-later-term',
+    title: 'a follower that needs a snapshot is in a later term, and only its reply can tell the leader so',
+    about: raft.earlierRules.liveness,
+    nodes: servers([{}, {}, { term: 2 }].map((it) => ({ compactAfter: 1, ...it }))),
+    script: [
+      ...cutOff('s3'),
+      raft.leads('s1'),
+      ...times(3, (seq) => asks('s1', append('ann', seq, 'a'))),
+      ...raft.reconnect,
+      steps.hold({ type: 'requestVote' }),
+      steps.may(steps.delivered({ from: 's3' }), raft.PATIENCE),
+    ],
+  }),
+
+  partD.scenario({
+    id: 'compaction-during-a-read',
+    title: 'the leader commits and compacts while a read is waiting to be confirmed',
+    about: raft.earlierRules.liveness,
+    nodes: servers(Array(2).fill({ compactAfter: 1 })),
+    script: [
+      ...raft.settles('s1'),
+      steps.hold({ from: 's2' }),
+      ...times(3, (seq) => raft.tries('s1', append(`c${seq}`, 1, 'a'))),
+      steps.hold({ to: 's2' }),
+      ...raft.tries('s1', lateRead),
+      steps.release({ from: 's2' }),
+      steps.wait(raft.MOMENT),
+      steps.releaseAll,
+      raft.mustReply('s1', lateRead),
+    ],
+  }),
 
   partD.scenario({
     id: 'snapshot-after-a-minute',

@@ -28,6 +28,20 @@ export const countingTests: readonly Test[] = [
   }),
 
   scenario({
+    id: 'promotion-rolled-back',
+    title: 'a learner’s promotion is overwritten, and later repeated; each time, its leader then falls silent',
+    about: raft.onlyVotersStand,
+    nodes: machines(`${FIVE} p5`, configuration('p1 p2 p3 p4 p5', 's1')),
+    script: [
+      ...leaderOf('p1', 1, [1, change(1, `${FIVE} p5`)])(0, 2, 1),
+      ...leaderOf('p2', 2, [1, 2])(1, 2, 2),
+      wait(450),
+      ...leaderOf('p2', 2, [1, 2, change(2, `${FIVE} p5`)])(2, 3, 3),
+      steps.may(raft.becomes('s1', 'candidate'), 450),
+    ],
+  }),
+
+  scenario({
     id: 'leader-rolled-back',
     title: 'a leader appends a configuration that reaches no follower, and its successor overwrites that entry',
     about: raft.rolledBack,

@@ -180,6 +180,21 @@ export const leavingTests: readonly Test[] = [
   }),
 
   scenario({
+    id: 'sticky-after-a-transfer',
+    title: 'a leader hands over; an election timeout later, a removed server asks the successor for its vote',
+    about: raft.removedServersIgnored,
+    nodes: machines('s1 s2 p1', configuration('s1 s2'), { all, s2: raft.timeout(300) }),
+    script: [
+      ...takesOffice('s1'),
+      ask('s1', raft.transfer(1, 's2')),
+      raft.leads('s2'),
+      wait(300),
+      ask('p1', { to: 's2', message: raft.requestVote(5) }),
+      wait(raft.MOMENT),
+    ],
+  }),
+
+  scenario({
     id: 'learners-are-no-quorum',
     title: 'the other voter dies, and the leader hears only from its learner',
     about: raft.quorumChecked,

@@ -9,6 +9,7 @@ const { change, configuration, leaderOf, machines, makes, promises, takesOffice 
 const { scenario } = raft.partA;
 
 const [ENTRIES, CHANGES, MACHINES] = [promises.entries.to, promises.configurations.to, promises.servers.to];
+const IN_A_ROW = promises.changes.to;
 
 /** p3 is added and removed again and again. */
 const history = Array.from({ length: ENTRIES }, (_, i) =>
@@ -41,6 +42,19 @@ export const sizeTests: readonly Test[] = [
     id: 'many-configurations',
     title: `a change is rolled back in a log with ${CHANGES} configurations`,
     ...rolledBackTo(history),
+  }),
+
+  scenario({
+    id: 'many-changes',
+    title: `the only voter makes ${IN_A_ROW} changes in one term`,
+    about: raft.changesMade,
+    nodes: machines('s1 s2', configuration('s1')),
+    until: (IN_A_ROW + 5) * raft.CHANGE,
+    script: [
+      steps.crash('s2'),
+      ...takesOffice('s1'),
+      ...raft.times(IN_A_ROW, (id) => makes('s1', id % 2 === 1 ? raft.addLearner(id, 's2') : raft.remove(id, 's2'))),
+    ],
   }),
 
   scenario({

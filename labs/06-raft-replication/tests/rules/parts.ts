@@ -121,6 +121,8 @@ interface Script {
   readonly delay?: number;
   /** Requests that arrive at fixed times, while the script waits. */
   readonly requests?: readonly RequestPlan[];
+  /** When the run ends even if the script has not, in ms. */
+  readonly until?: number;
   readonly script: readonly Step[];
 }
 
@@ -138,7 +140,7 @@ export function part(id: string, rules: readonly AnyProperty[], roles = protocol
      * Links deliver every message in order, unless the script says otherwise. The scenario checks all safety properties
      * so far.
      */
-    scenario({ about, also = [], nodes, delay = raft.DELAY, requests = [], script, ...test }: Script) {
+    scenario({ about, also = [], nodes, delay = raft.DELAY, requests = [], until = 100_000, script, ...test }: Script) {
       const own = 'kind' in about && about.kind === 'always' ? [about, ...also] : also;
       const others = rules.filter((rule) => !own.some((it) => isFormOf(it, rule))).map(unscored);
       const ids = nodes.map((node) => node.id);
@@ -146,7 +148,7 @@ export function part(id: string, rules: readonly AnyProperty[], roles = protocol
         ...test,
         ownRule: about,
         properties: [...own, ...others],
-        world: raft.calm(nodes, 100_000, { requests, network: { delay, fifo: true } }),
+        world: raft.calm(nodes, until, { requests, network: { delay, fifo: true } }),
         // Deliveries to scripted servers would only clutter the report. The final crashes are needed because a running
         // cluster never falls silent.
         script: [
