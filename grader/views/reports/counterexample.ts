@@ -8,7 +8,7 @@ import type { Counterexample, Failure, GradeReport, TestResult, Verdict } from '
 import { diagram } from '../diagram/diagram.ts';
 import { excerpt } from '../diagram/excerpt.ts';
 import { gradeCommand } from './commands.ts';
-import { clip, hang, padEnd } from './layout.ts';
+import { clip, countRepeats, hang, padEnd } from './layout.ts';
 import { metricWords } from './metrics.ts';
 import { count, plural, type Style } from './style.ts';
 
@@ -157,7 +157,7 @@ const sentenceMax = 600;
 
 export function labelled(label: string, text: string, style: Style, verdict?: Verdict): string[] {
   const lead = `  ${padEnd(label, labelWidth)}  `;
-  return hang(lead, clip(text, sentenceMax, style.ellipsis), style.width).map((line, i) => {
+  return hang(lead, clip(countRepeats(text), sentenceMax, style.ellipsis), style.width).map((line, i) => {
     const rest = line.slice(lead.length);
     return (i === 0 ? style.ink.dim(lead) : lead.replace(/\S/g, ' ')) + (verdict ? style.paint(verdict, rest) : rest);
   });

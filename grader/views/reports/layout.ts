@@ -12,6 +12,13 @@ export function clip(text: string, width: number, ellipsis: string): string {
   );
 }
 
+/**
+ * Writes many repeats of a few letters as `(long * 100)`. Tests use such strings as large values, which would bury the
+ * rest of a sentence. Unlike truncating, this keeps whatever makes two values differ.
+ */
+export const countRepeats = (text: string): string =>
+  text.replace(/([a-z]{1,8}?)\1{19,}/gi, (all, unit: string) => `(${unit} * ${all.length / unit.length})`);
+
 /** Wraps a string at spaces into lines of at most `width` columns. A word longer than a line is split. */
 export function wrap(text: string, width: number): string[] {
   const room = Math.max(8, width);

@@ -9,7 +9,7 @@ import { gradeCommand, hintCommand, showCommand, transcriptPath } from './comman
 import { command, counterexampleLines, failedTestOf, header, nodeErrorOf, rerunCommand } from './counterexample.ts';
 import { scoreSentences } from './deductions.ts';
 import { firstSteps } from './first-steps.ts';
-import { clip, hang, padEnd } from './layout.ts';
+import { clip, countRepeats, hang, padEnd } from './layout.ts';
 import { overview } from './overview.ts';
 import {
   plainPage,
@@ -118,7 +118,7 @@ function otherLines(report: GradeReport, first: Topic | undefined, most: number,
     // No command shows a remark in full, so spell it out if there is room.
     if (verdict === 'remark' && first === undefined)
       return [style.paint(verdict, name) + lead.slice(name.length), ...hang('    ', because ?? '', style.width)];
-    const text = clip(lead + (because ?? ''), style.width, style.ellipsis);
+    const text = clip(lead + countRepeats(because ?? ''), style.width, style.ellipsis);
     return style.paint(verdict, name) + style.ink.dim(text.slice(name.length));
   });
   const more = rows.length - listed.length;

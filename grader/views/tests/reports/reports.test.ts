@@ -15,7 +15,9 @@ import {
 import { type Ending, sampleReport, withDeductions } from '#dev/sample-reports';
 import { widthOf } from '#engine';
 import { GradeReport } from '#grading';
+import { labelled } from '../../reports/counterexample.ts';
 import { type ReportTextOptions, renderJson, renderProblems, renderText } from '../../reports/index.ts';
+import { styleOf } from '../../reports/style.ts';
 
 // The golden files are what a student reads. After a change, run `npx vitest run grader/views/tests/reports -u` and
 // review them.
@@ -261,4 +263,11 @@ test('a refused program', async () => {
     plainTerminal,
   );
   await expect(text).toMatchFileSnapshot('golden/rejected.txt');
+});
+
+test('a large value does not bury the sentence, and still differs from a similar one', () => {
+  const large = 'long'.repeat(500);
+  expect(labelled('Violation', `p1 has ${large}a, but p2 has ${large}b.`, styleOf(plainTerminal))).toEqual([
+    '  Violation     p1 has (long * 500)a, but p2 has (long * 500)b.',
+  ]);
 });
