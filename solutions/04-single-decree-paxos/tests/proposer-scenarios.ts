@@ -17,7 +17,7 @@ const givenAccepted = (acceptor: NodeId, n: number, value: string): Step[] => [
 ];
 
 /** a1 has accepted 9 (x), a2 has accepted 10 (y), a3 is down. Both promises arrive, in either order. */
-const twoReports = (id: string, first: NodeId, second: NodeId) =>
+const twoReports = (id: string, first: NodeId, second: NodeId, wanted = 'z') =>
   scenario({
     id,
     title: `two promises report different values, and the one from ${first} arrives first`,
@@ -29,7 +29,7 @@ const twoReports = (id: string, first: NodeId, second: NodeId) =>
       says('s1', 'a1', accept(9, 'x')),
       ...givenAccepted('a2', 10, 'y'),
       hold({ to: 'p1', type: 'promise' }),
-      ask('p1', propose('z')),
+      ask('p1', propose(wanted)),
       ...['a1', 'a2'].map((a) =>
         given(sends(a, 'p1', { type: 'promise' }), 100 * DELTA, `p1 never prepared a number that ${a} could promise.`),
       ),
@@ -137,6 +137,7 @@ export const proposerScenarios: readonly Test[] = [
 
   twoReports('lower-report-last', 'a2', 'a1'),
   twoReports('lower-report-first', 'a1', 'a2'),
+  twoReports('own-value-reported', 'a2', 'a1', 'y'),
 
   scenario({
     id: 'four-acceptors',
