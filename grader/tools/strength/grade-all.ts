@@ -4,7 +4,7 @@ import type { Judge, Limits, Program, Test } from '#grading';
 import { affectedTests, runsOf, sourceHash } from '#grading';
 import type { Programs } from './programs.ts';
 import { keyOf, type Result, type Results, resultOf, survives } from './results.ts';
-import { failsOften } from './variant-statistics.ts';
+import { failsReliably } from './variant-statistics.ts';
 
 export interface Progress {
   readonly done: number;
@@ -38,7 +38,7 @@ const QUICK_SEEDS = 6;
 export const QUICK = { states: 20_000, runs: 1 } as const satisfies Limits;
 
 export interface Seeds {
-  /** For the first pass over a mutant or a ported variant. */
+  /** For the first pass over a mutant. */
   readonly quick: number;
   /** For variants, and when the first pass is inconclusive. Undefined means each storm's default. */
   readonly full: number | undefined;
@@ -55,6 +55,8 @@ interface Task {
   readonly program: Program;
   /** The files that differ from the solution. Only the tests that use them run. If undefined, every test runs. */
   readonly changed?: readonly string[] | undefined;
+  /** The id of the only test to run. */
+  readonly only?: string;
   readonly seeds: number | undefined;
   readonly limits?: Limits;
   /** The task that follows from the result, if any. */
@@ -94,12 +96,10 @@ export async function gradeAll(request: GradeAllRequest): Promise<'done' | 'inte
 
 function tasksOf({ solution, alternatives, variants, portedVariants, mutants, tests }: Programs, seeds: Seeds): Task[] {
   const judged = mutants.filter(({ ignored, typeError }) => ignored === null && typeError === null);
-  const quickly = (program: Program, changed: readonly string[], needsFullRun: (result: Result) => boolean): Task => ({
+  const inFull = (program: Program, edits: readonly { readonly file: string }[]): Task => ({
     program,
-    changed,
-    seeds: seeds.quick,
-    limits: QUICK,
-    next: (result) => (needsFullRun(result) ? { program, changed, seeds: seeds.full } : undefined),
+    changed: edits.map(({ file }) => file),
+    seeds: seeds.full,
   });
   return [
     { program: solution, seeds: seeds.passing },
@@ -108,24 +108,30 @@ function tasksOf({ solution, alternatives, variants, portedVariants, mutants, te
       changed: alternative.files,
       seeds: seeds.passing,
     })),
-    ...variants.map(({ program, variant }) => ({
+    ...variants.map(({ program, variant }) => inFull(program, variant.edits)),
+    // The test that catches a variant usually catches it in other designs too, and then the other tests need not run.
+    ...portedVariants.map(({ program, variant }) => ({
       program,
-      changed: variant.edits.map(({ file }) => file),
+      only: variant.caughtBy,
       seeds: seeds.full,
+      next: (result: Result) => (failsReliably(result, tests) ? undefined : inFull(program, variant.edits)),
     })),
-    ...portedVariants.map(({ program, variant }) =>
-      quickly(program, [...new Set(variant.edits.map(({ file }) => file))], (result) => !failsOften(result, tests)),
-    ),
-    ...judged.map(({ program, file }) => quickly(program, [file], survives)),
+    ...judged.map(({ program, file }) => ({
+      program,
+      changed: [file],
+      seeds: seeds.quick,
+      limits: QUICK,
+      next: (result: Result) => (survives(result) ? inFull(program, [{ file }]) : undefined),
+    })),
   ];
 }
 
-const cachedResult = (results: Results, { program, seeds }: Task): Result | undefined =>
-  results.get(keyOf(sourceHash(program), seeds))?.result;
+const cachedResult = (results: Results, { program, seeds, only }: Task): Result | undefined =>
+  results.get(keyOf(sourceHash(program), seeds, only))?.result;
 
 /** Undefined if grading was interrupted. */
 async function gradeOne(judge: Judge, task: Task, request: GradeAllRequest): Promise<Result | undefined> {
-  const { program, changed, seeds, limits } = task;
+  const { program, changed, only, seeds, limits } = task;
   const { programs, signal, results, onResult } = request;
   const outcome = await judge.grade({
     lab: programs.lab,
@@ -135,6 +141,7 @@ async function gradeOne(judge: Judge, task: Task, request: GradeAllRequest): Pro
     ...(changed === undefined
       ? {}
       : { tests: affectedTests(programs.tests, program.files, changed).map(({ id }) => id) }),
+    ...(only === undefined ? {} : { tests: [only] }),
     ...(seeds === undefined ? {} : { seeds }),
     ...limits,
   });
@@ -142,8 +149,8 @@ async function gradeOne(judge: Judge, task: Task, request: GradeAllRequest): Pro
     if (signal.aborted) return undefined;
     throw new Error(`The judge exited while grading the ${program.label}.`);
   }
-  const result = resultOf(outcome, limits === QUICK);
-  results.set(keyOf(sourceHash(program), seeds), { label: program.label, result });
+  const result = resultOf(outcome, limits === QUICK || only !== undefined);
+  results.set(keyOf(sourceHash(program), seeds, only), { label: program.label, result });
   onResult();
   return result;
 }

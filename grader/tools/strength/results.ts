@@ -55,14 +55,15 @@ const Cached = Type.Object({ label: Type.String(), key: Type.String(), result: R
 /** `keyOf` → the program's name and its result. */
 export type Results = Map<string, { readonly label: string; readonly result: Result }>;
 
-/** `seeds` is per storm. Undefined means each storm's default. */
-export const keyOf = (sourceHash: string, seeds: number | undefined): string => `${sourceHash} ${seeds ?? 'own'}`;
+/** `seeds` is per storm, and undefined means each storm's default. `only` is the test's id if just one test ran. */
+export const keyOf = (sourceHash: string, seeds: number | undefined, only?: string): string =>
+  `${sourceHash} ${seeds ?? 'own'}${only === undefined ? '' : ` ${only}`}`;
 
 /**
- * A test that was cut short counts as not run. With `fewSeeds`, so does a storm that established nothing, and a goal
+ * A test that was cut short counts as not run. With `fewRuns`, so does a storm that established nothing, and a goal
  * that was never reached loses no points, because even the solution may need more runs.
  */
-export function resultOf(outcome: Exclude<GradeOutcome, { kind: 'interrupted' }>, fewSeeds = false): Result {
+export function resultOf(outcome: Exclude<GradeOutcome, { kind: 'interrupted' }>, fewRuns = false): Result {
   switch (outcome.kind) {
     case 'course-bug':
       return { kind: 'course-bug', because: outcome.text };
@@ -71,12 +72,12 @@ export function resultOf(outcome: Exclude<GradeOutcome, { kind: 'interrupted' }>
       if (first !== undefined) return { kind: 'rejected', because: `${first.file}:${first.line} ${first.text}` };
       const run = outcome.report.tests.filter(
         ({ kind, why }) =>
-          why !== 'not-run' && why !== 'cut-short' && !(fewSeeds && kind === 'storm' && why === 'never-happened'),
+          why !== 'not-run' && why !== 'cut-short' && !(fewRuns && kind === 'storm' && why === 'never-happened'),
       );
       const rules = outcome.report.parts.flatMap(({ properties, charges }) => [...properties, ...charges]);
       const failed = rules.filter(
         ({ points, of, why }) =>
-          points < of && why !== 'not-run' && why !== 'cut-short' && !(fewSeeds && why === 'never-happened'),
+          points < of && why !== 'not-run' && why !== 'cut-short' && !(fewRuns && why === 'never-happened'),
       );
       // A cap is no rule's loss, but a program that throws must count as caught.
       const errors = outcome.report.parts.flatMap(({ cap }) =>

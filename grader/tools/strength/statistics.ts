@@ -12,7 +12,7 @@ import { smallestSet, type TestSet } from './smallest-set.ts';
 import {
   collateralProblems,
   failingOf,
-  failsOften,
+  failsReliably,
   type JudgedVariant,
   judgedVariant,
   luckProblems,
@@ -63,13 +63,13 @@ export interface TestStatistics {
   readonly alone: number;
 }
 
-/** The result of a program with this many seeds per storm. */
-type Find = (program: Program, seeds: number | undefined) => Result;
+/** The result of a program with this many seeds per storm. See `keyOf`. */
+type Find = (program: Program, seeds: number | undefined, only?: string) => Result;
 
 export function statisticsOf(programs: Programs, results: Results, seedsAsked: number): Statistics {
   const seeds = seedsOf(programs.tests, seedsAsked);
-  const find: Find = (program, count) => {
-    const cached = results.get(keyOf(sourceHash(program), count));
+  const find: Find = (program, count, only) => {
+    const cached = results.get(keyOf(sourceHash(program), count, only));
     if (cached === undefined) throw new Error(`The ${program.label} was not graded.`);
     return cached.result;
   };
@@ -148,9 +148,9 @@ function variantProblems(program: JudgedVariant & { readonly gradingError: strin
 
 /** A ported variant that the build rejects does not count. */
 function portedStatistics({ portedVariants, equivalents, tests }: Programs, find: Find, seeds: Seeds) {
-  const graded = portedVariants.flatMap(({ id, program }) => {
-    const quick = find(program, seeds.quick);
-    const result = failsOften(quick, tests) ? quick : find(program, seeds.full);
+  const graded = portedVariants.flatMap(({ id, variant, program }) => {
+    const first = find(program, seeds.full, variant.caughtBy);
+    const result = failsReliably(first, tests) ? first : find(program, seeds.full);
     return result.kind === 'rejected' ? [] : [{ id, isAlive: survives(result), ...judged(program.label, result) }];
   });
   const alive = graded.filter(({ isAlive }) => isAlive);

@@ -35,13 +35,10 @@ export function failingOf(known: Graded, tests: readonly Test[]): number | null 
   return best === Number.POSITIVE_INFINITY ? null : Math.round(best * 10) / 10;
 }
 
-/**
- * Whether a few seeds are enough to show that the program is caught reliably: more than half of some test's runs fail,
- * and that makes enough failing runs in a full run.
- */
-export const failsOften = (result: Result, tests: readonly Test[]): boolean =>
+/** Whether the tests that ran are enough to catch the program: it loses points, and not by luck. */
+export const failsReliably = (result: Result, tests: readonly Test[]): boolean =>
   result.kind !== 'graded' ||
-  (Object.values(result.runs).some(({ tried, failed }) => 2 * failed > tried) &&
+  (Object.values(result.runs).some(({ failed }) => failed > 0) &&
     (failingOf({ label: '', ...result }, tests) ?? failingMin) >= failingMin);
 
 export function judgedVariant(known: Known, tests: readonly Test[]): JudgedVariant {

@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { GradeRequest, Test, Variant } from '#grading';
-import { openJudge } from '#grading';
+import { openJudge, sourceHash } from '#grading';
 import {
   decodeResults,
   encodeResults,
@@ -17,10 +17,15 @@ import {
   summaryFile,
   withTable,
 } from '../../strength/index.ts';
-import { resultOf } from '../../strength/results.ts';
+import { keyOf, resultOf } from '../../strength/results.ts';
 import { withStaleMark } from '../../strength/staleness.ts';
 import { trialFile } from '../../strength/trial.ts';
-import { collateralProblems, failsOften, judgedVariant, surenessProblems } from '../../strength/variant-statistics.ts';
+import {
+  collateralProblems,
+  failsReliably,
+  judgedVariant,
+  surenessProblems,
+} from '../../strength/variant-statistics.ts';
 import { entry, LAB, LINE, numbersJudge, strengthCourse, variantEntries } from './fixture.ts';
 
 const TRIAL =
@@ -82,7 +87,11 @@ test('variants are ported to alternatives that have the same lines', async () =>
     'solutions/03-tiny/evidence/equivalents.diff': '=== one-too-in-other\nNobody asks about 1.\n',
   });
   const programs = await loadPrograms(LAB, never, root);
-  const { portedVariants, problems } = statisticsOf(programs, (await run(programs)).results, 1000);
+  const { results } = await run(programs);
+  const gradings = (id: string) => [...results.values()].filter(({ label }) => label === `ported variant ${id}`).length;
+  // The other tests run only if the variant's own test misses it.
+  expect([gradings('nine-too-in-other'), gradings('two-too-in-other')]).toEqual([1, 2]);
+  const { portedVariants, problems } = statisticsOf(programs, results, 1000);
   expect(portedVariants).toMatchObject({
     caught: 2,
     explained: [{ id: 'one-too-in-other' }],
@@ -117,10 +126,11 @@ test('a variant is caught reliably or by luck, and points lost in other rules ne
   ]);
 });
 
-test('a few seeds settle a ported variant only if a full run would fail often enough', () => {
+test('one storm settles a ported variant only if it fails often enough', () => {
   const runs = { storm: { tried: 6, failed: 4 } };
   const result = { kind: 'graded', verdicts: { storm: 'violated' }, lost: { safe: 5 }, runs } as const;
-  const withSeeds = (seeds: number) => failsOften(result, [{ id: 'storm', kind: 'storm', seeds } as unknown as Test]);
+  const withSeeds = (seeds: number) =>
+    failsReliably(result, [{ id: 'storm', kind: 'storm', seeds } as unknown as Test]);
   expect([withSeeds(10), withSeeds(11)]).toEqual([false, true]);
 });
 
@@ -145,8 +155,9 @@ test.each([
   const programs = await loadPrograms(LAB, never, root);
   const { results } = await run(programs);
   const result = { kind: 'graded', verdicts, lost, runs: { storm: { tried: 500, failed: 5 } } } as const;
-  for (const [key, { label }] of results)
-    if (label === 'ported variant nine-too-in-other') results.set(key, { label, result });
+  const { program, variant } = programs.portedVariants.find(({ id }) => id === 'nine-too-in-other')!;
+  for (const only of [variant.caughtBy, undefined])
+    results.set(keyOf(sourceHash(program), undefined, only), { label: program.label, result });
   const tests = [...programs.tests, { id: 'storm', kind: 'storm' } as unknown as Test];
   expect(statisticsOf({ ...programs, tests }, results, 1000).problems).toContainEqual(
     expect.stringContaining(`The ported variant nine-too-in-other ${words}`),
