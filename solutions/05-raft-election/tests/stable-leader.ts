@@ -30,6 +30,20 @@ export const stableLeaderTests: readonly Test[] = [
     ],
   }),
 
+  partD.scenario({
+    id: 'pre-candidate-votes',
+    title: 'a pre-candidate grants a real vote in its own term, shortly before its timer can fire',
+    ownRule: raft.electionTimer,
+    properties: [raft.noEarlyElection],
+    world: amongScripted(3, 1500, { preVote: true, term: 5 }),
+    script: [
+      stands(5, 'preCandidate'),
+      steps.wait(140),
+      ...times(2, () => says('p1', requestVote(5), 145)),
+      steps.wait(450),
+    ],
+  }),
+
   /** etcd@d4471b2. */
   partD.scenario({
     id: 'pre-votes-of-all-ages',
