@@ -38,7 +38,7 @@ export const playedTests: readonly Test[] = [
     id: 'peer-storm',
     title: 'a server leads simulated followers in several terms, and old replies arrive while its clients wait',
     properties: raft.stormRules.peersC,
-    seeds: 70,
+    seeds: 100,
     features: [...features, 'reads'],
     world: (draw, has) => peers(draw, has, { leads: 0.9, replies: true }),
   }),
