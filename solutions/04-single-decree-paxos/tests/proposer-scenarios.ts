@@ -54,6 +54,10 @@ const patience: Rule = {
 /** s1 is ahead by this much each time. */
 const AHEAD = 1_000_000;
 
+const SMALL_DELTA = paxos.promises.delta.from;
+/** In ms. With a small Δ, a design that polls does not run out of events. */
+const OUTAGE = 5000 * SMALL_DELTA;
+
 const proposers = paxos.named('p', 5);
 
 const shows = (phase: ProposerStatus['phase'], proposer = 'p1') =>
@@ -290,6 +294,51 @@ export const proposerScenarios: readonly Test[] = [
     script: [crash('a1'), ...['p1', 'p2', 'p11', 'p12'].map((node) => ask(node, propose('x'))), wait(32 * DELTA)],
   }),
 
+  scenario({
+    id: 'large-number-twice',
+    title: 'a proposer is refused with a very large number, proposes, crashes, and gets the same refusal again',
+    properties: [paxos.uniqueNumbers],
+    ownRule: paxos.uniqueNumbers,
+    world: calm({ proposers: 2, scripted: 1 }, 500),
+    script: [
+      says('s1', 'a3', prepare(paxos.promises.numbers.to)),
+      ...['a1', 'a2'].map(crash),
+      wait(DELTA),
+      ask('p1', propose('x')),
+      steps.may(sends('a3', 'p1', { type: 'refused' }), 5 * DELTA),
+      wait(DELTA / 4),
+      crash('a3'),
+      ...['a1', 'a2'].map(restart),
+      steps.may(persuades('p1', 'x'), 40 * DELTA),
+      ...['p1', 'a1', 'a2'].map(crash),
+      wait(DELTA),
+      ...['p1', 'a3'].map(restart),
+      ask('p1', propose('y')),
+      wait(32 * DELTA),
+      ask('p2', propose('z')), // so that there are two numbers in every design
+      steps.may(prepares('p2'), 5 * DELTA),
+    ],
+  }),
+
+  scenario({
+    id: 'long-outage',
+    title: 'the only acceptor comes back after hundreds of attempts have failed',
+    properties: [],
+    ownRule: paxos.chosenInTheEnd,
+    world: calm({ acceptors: 1, proposers: 1, delta: SMALL_DELTA }, 100 * OUTAGE, {
+      network: { delay: SMALL_DELTA / 2 },
+    }),
+    script: [
+      crash('a1'),
+      ask('p1', propose('x')),
+      wait(OUTAGE),
+      restart('a1'),
+      // Enough even for a backoff without a cap.
+      expect(persuades('p1', 'x'), 50 * OUTAGE, 'a1 is up again, but p1 never got it to accept x.'),
+      crash('p1'), // ends the run even if p1 never falls silent
+    ],
+  }),
+
   refusedAgain(DELTA),
-  refusedAgain(paxos.promises.delta.from),
+  refusedAgain(SMALL_DELTA),
 ];
