@@ -60,6 +60,9 @@ const OUTAGE = 5000 * SMALL_DELTA;
 
 const proposers = paxos.named('p', 5);
 
+/** Makes sure that a run has two different numbers in every design, which is the goal of `uniqueNumbers`. */
+const secondNumber = [ask('p2', propose('z')), steps.may(prepares('p2'), 5 * DELTA)];
+
 const shows = (phase: ProposerStatus['phase'], proposer = 'p1') =>
   typed<paxos.PaxosTypes<'proposer'>>().steps.status(proposer, (now) => now.phase === phase && now.n > 0);
 
@@ -295,6 +298,23 @@ export const proposerScenarios: readonly Test[] = [
   }),
 
   scenario({
+    id: 'proposer-restarts',
+    title: 'a proposer proposes one value, crashes, and is given another',
+    properties: [paxos.uniqueNumbers],
+    ownRule: paxos.uniqueNumbers,
+    world: calm({ acceptors: 1, proposers: 2 }, 500),
+    script: [
+      ask('p1', propose('x')),
+      steps.may(persuades('p1', 'x'), 10 * DELTA),
+      crash('p1'),
+      restart('p1'),
+      ask('p1', propose('y')),
+      steps.may(prepares('p1'), 5 * DELTA),
+      ...secondNumber,
+    ],
+  }),
+
+  scenario({
     id: 'large-number-twice',
     title: 'a proposer is refused with a very large number, proposes, crashes, and gets the same refusal again',
     properties: [paxos.uniqueNumbers],
@@ -315,8 +335,7 @@ export const proposerScenarios: readonly Test[] = [
       ...['p1', 'a3'].map(restart),
       ask('p1', propose('y')),
       wait(32 * DELTA),
-      ask('p2', propose('z')), // so that there are two numbers in every design
-      steps.may(prepares('p2'), 5 * DELTA),
+      ...secondNumber,
     ],
   }),
 
