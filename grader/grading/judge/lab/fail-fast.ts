@@ -15,13 +15,20 @@ export const isLong = ({ id, kind }: Test, { longScenarios = [] }: Manifest): bo
 
 export const failsFast = (job: LabJob): boolean => job.failFast === true && isQuick(job);
 
-/** The most serious violation that the test can find, as an index into `severities`. */
+/**
+ * The most serious violation that a long test is run for, as an index into `severities`. A long scenario counts for the
+ * least, so it waits until the program passes the tests before it. It repeats them at a larger size, where the same
+ * mistake, such as two nodes that answer each other forever, can take minutes to simulate.
+ */
 const reachOf = (test: Test): number =>
-  Math.min(severityOf('convention'), ...rulesOf(test).map((rule) => severityOf(rule.class)));
+  Math.min(
+    severityOf('convention'),
+    ...(test.kind === 'scenario' ? [] : rulesOf(test).map((rule) => severityOf(rule.class))),
+  );
 
 /**
- * How serious the test's failures are; undefined if it has none. They never count as more serious than the rules that
- * it checks. So whatever a skipped test would have made redundant is skipped anyway, and it does not matter whether
+ * How serious the test's failures are; undefined if it has none. They never count as more serious than a long test's
+ * reach. So whatever a skipped test would have made redundant is skipped anyway, and it does not matter whether
  * another worker has already judged it.
  */
 export function severityIn(test: Test, { failures }: JudgedTest, manifest: Manifest): number | undefined {

@@ -132,6 +132,18 @@ test('a quick run goes on while the only counterexample is a long script', async
   expect(failures[0]?.counterexample?.events.length).toBeLessThanOrEqual(EVENTS_AIM);
 });
 
+test('a long scenario waits until the program passes the tests before it, although it checks safety', async () => {
+  const { programOf, reportOf } = gradingOf('03-gossip');
+  const wrong = programOf({ kind: 'solution' }, { 'anti-entropy.ts': [['if (reply) {', 'if (false) {']] });
+  const request = { tests: ['direction-push', 'large-copies-pull'], quick: true, failFast: true };
+  const verdicts = async (program: Program) =>
+    (await reportOf({ program, ...request })).tests.map(({ verdict, why }) => why ?? verdict);
+  expect([await verdicts(wrong), await verdicts(programOf({ kind: 'solution' }))]).toEqual([
+    ['violated', 'skipped'],
+    ['passed', 'passed'],
+  ]);
+});
+
 describe('in lab 05', () => {
   const LAB = '05-raft-election';
   const { programOf, reportOf } = gradingOf(LAB);
