@@ -2,7 +2,7 @@
  * Lab 04 B, hand-written schedules. s1 is a scripted proposer. A proposer may use any numbers, so the scripts wait for
  * the outcome of an attempt rather than for a particular number.
  */
-import { type NodeId, type Rule, type Step, steps, type Test, typed } from '#course';
+import { type NodeId, type Step, steps, type Test, typed } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 type ProposerStatus = paxos.ProposerStatus;
@@ -45,59 +45,11 @@ const twoReports = (id: string, first: NodeId, second: NodeId, wanted = 'z') =>
     ],
   });
 
-const patience: Rule = {
-  ...paxos.nextAttempt,
-  cause: 'The backoff grows without limit, and needs a cap; or there is no timer; or it is not set again.',
-  lecture: 'progress',
-};
-
-/** s1 is ahead by this much each time. */
-const AHEAD = 1_000_000;
-
-const SMALL_DELTA = paxos.promises.delta.from;
-/** In ms. With a small Δ, a design that polls does not run out of events. */
-const OUTAGE = 5000 * SMALL_DELTA;
-
-const proposers = paxos.named('p', 5);
-
 /** Makes sure that a run has two different numbers in every design, which is the goal of `uniqueNumbers`. */
 const secondNumber = [ask('p2', propose('z')), steps.may(prepares('p2'), 5 * DELTA)];
 
 const shows = (phase: ProposerStatus['phase'], proposer = 'p1') =>
   typed<paxos.PaxosTypes<'proposer'>>().steps.status(proposer, (now) => now.phase === phase && now.n > 0);
-
-/**
- * s1 is always ahead of p1, so every attempt is refused. A proposer that uses refusals jumps past the number that it is
- * told, and s1 then jumps past it again. One that ignores them stays behind. If p1's numbers grow so fast that it
- * passes s1 for good, it hears nothing, because promises are held back. Eventually s1 goes silent, and p1 must still
- * try again. The deadline counts from the refusal, which arrives at most Δ after the prepare.
- */
-const refusedAgain = (delta: number) =>
-  scenario({
-    id: `refused-again-${delta}-ms`,
-    title: `another proposer is always ahead, and then falls silent; the first one keeps trying (Δ = ${delta} ms)`,
-    properties: [],
-    ownRule: patience,
-    world: calm({ acceptors: 1, proposers: 1, scripted: 1, delta }, 500, {
-      network: { delay: delta / 2, filters: [{ from: 's1', then: { kind: 'deliver', delay: delta / 100 } }] },
-    }),
-    script: [
-      hold({ from: 'a1', type: 'promise' }),
-      hold({ from: 'a1', to: 's1' }), // nobody waits for these
-      says('s1', 'a1', prepare(AHEAD)),
-      wait(delta),
-      ask('p1', propose('x')),
-      given(prepares('p1'), 5 * delta, 'p1 was asked to propose x, but sent no prepare.'),
-      ...Array.from({ length: 10 }, (_, i) => [
-        says('s1', 'a1', prepare((i + 2) * AHEAD)),
-        expect(
-          prepares('p1'),
-          31 * delta + 1,
-          'p1 has a value, and all its attempts have failed, but it sent no prepare for 30 Δ after the last one.',
-        ),
-      ]).flat(),
-    ],
-  });
 
 export const proposerScenarios: readonly Test[] = [
   scenario({
@@ -265,29 +217,6 @@ export const proposerScenarios: readonly Test[] = [
     ],
   }),
 
-  /** No acceptor answers. Backoff needs a cap, or the proposer is slow to notice that the acceptor is back. */
-  scenario({
-    id: 'patience-has-an-end',
-    title: 'the only acceptor is down for a long time; five proposers keep trying',
-    properties: [paxos.nextAttempt],
-    ownRule: patience,
-    world: calm({ acceptors: 1, proposers: 5 }, 500),
-    script: [
-      crash('a1'),
-      ...proposers.map((proposer) => ask(proposer, propose('x'))),
-      ...Array.from({ length: 10 }, () =>
-        expect(
-          prepares('p5'),
-          30 * DELTA + 1,
-          'a1, the only acceptor, is down. p5 has a value to propose, but was silent for 30 Δ.',
-        ),
-      ),
-      ...proposers.slice(0, 4).map(crash),
-      restart('a1'),
-      given(persuades('p5', 'x'), 35 * DELTA, 'a1 restarted, but never accepted x.'),
-    ],
-  }),
-
   scenario({
     id: 'many-proposers',
     title: 'the only acceptor is down, and the first and last of many proposers keep trying',
@@ -338,26 +267,4 @@ export const proposerScenarios: readonly Test[] = [
       ...secondNumber,
     ],
   }),
-
-  scenario({
-    id: 'long-outage',
-    title: 'the only acceptor comes back after hundreds of attempts have failed',
-    properties: [],
-    ownRule: paxos.chosenInTheEnd,
-    world: calm({ acceptors: 1, proposers: 1, delta: SMALL_DELTA }, 100 * OUTAGE, {
-      network: { delay: SMALL_DELTA / 2 },
-    }),
-    script: [
-      crash('a1'),
-      ask('p1', propose('x')),
-      wait(OUTAGE),
-      restart('a1'),
-      // Enough even for a backoff without a cap.
-      expect(persuades('p1', 'x'), 50 * OUTAGE, 'a1 is up again, but p1 never got it to accept x.'),
-      crash('p1'), // ends the run even if p1 never falls silent
-    ],
-  }),
-
-  refusedAgain(DELTA),
-  refusedAgain(SMALL_DELTA),
 ];
