@@ -5,10 +5,15 @@ import { portedVariantsOf, writeFiles } from '#tools';
 
 /**
  * Writes s001, s002, … and returns their names. `ownFiles`: a comment makes every file the student's own, as in a real
- * class; otherwise a wrong program shares its other files with many.
+ * class; otherwise a wrong program shares its other files with many. `known`: the programs to choose from.
  */
-export function writeClass(folder: string, lab: string, size: number, ownFiles: boolean): string[] {
-  const known = loadVariants(lab);
+export function writeClass(
+  folder: string,
+  lab: string,
+  size: number,
+  ownFiles: boolean,
+  known: Pick<ReturnType<typeof loadVariants>, 'variants' | 'alternatives'> = loadVariants(lab),
+): string[] {
   const variants = known.variants.map((variant) => ({
     variant,
     program: readProgram(lab, { kind: 'variant', id: variant.id }),

@@ -51,9 +51,7 @@ export const wrongPrograms = (every: number): Benchmark =>
     `quick runs of ${every === 1 ? 'all' : `every ${every}th of the`} known-wrong programs`,
     (compare, old, say) => {
       const all = ['02', '06', '07'].flatMap((number) => {
-        const lab = resolveLab(number);
-        const known = variantsAt(old, lab);
-        const ids = loadVariants(lab).variants.flatMap(({ id }) => (known.includes(`=== ${id} `) ? id : []));
+        const ids = inBoth(old, resolveLab(number)).variants.map(({ id }) => id);
         const solution = compare(`grade ${number} --solution`);
         const times = ids
           .filter((_, place) => place % every === 0)
@@ -72,8 +70,18 @@ export const wrongPrograms = (every: number): Benchmark =>
     },
   );
 
-const variantsAt = (root: string, lab: string): string =>
-  readFileSync(join(root, 'solutions', lab, 'variants.diff'), 'utf8');
+/** The programs that both versions have. The old tests may misjudge a newer program, or even throw on it. */
+function inBoth(old: string, lab: string) {
+  const { variants, alternatives } = loadVariants(lab);
+  const isIn = (file: string) => {
+    const text = readFileSync(join(old, 'solutions', lab, file), 'utf8');
+    return ({ id }: { readonly id: string }) => new RegExp(`^=== ${id}(?![\\w-])`, 'm').test(text);
+  };
+  return {
+    variants: variants.filter(isIn('variants.diff')),
+    alternatives: alternatives.filter(isIn('alternatives.diff')),
+  };
+}
 
 export const fullRuns: Benchmark = sideBySide('full runs of the solution', (compare, _, say) => {
   for (const [lab, aim] of [
@@ -89,10 +97,10 @@ export const fullRuns: Benchmark = sideBySide('full runs of the solution', (comp
 /** Two correct programs, two variants and two ported variants. */
 const CLASS_SIZE = 6;
 
-export const sampleClass: Benchmark = sideBySide(`a class of ${CLASS_SIZE} for each lab`, (compare, _, say) => {
+export const sampleClass: Benchmark = sideBySide(`a class of ${CLASS_SIZE} for each lab`, (compare, old, say) => {
   const all = labFolders().map((lab) => {
     const folder = makeTempFolder();
-    writeClass(folder, lab, CLASS_SIZE, true);
+    writeClass(folder, lab, CLASS_SIZE, true, inBoth(old, lab));
     const times = compare(`class ${lab} ${folder} --out results`);
     rmSync(folder, { recursive: true });
     say(`lab ${lab.slice(0, 2)}: ${ratio(times, 0.55)}`);

@@ -22,7 +22,7 @@ export function timed(root: string, command: string): { readonly wall: number; r
   const script = `LOCKSTEP_KEY=bench npx lockstep ${command} >/dev/null; echo "exit $?"; times`;
   const from = performance.now();
   const { stdout, stderr } = spawnSync('sh', ['-c', script], { cwd: root, encoding: 'utf8' });
-  if (!/^exit [014]$/m.test(stdout)) throw new Error(`lockstep ${command} failed in ${root}: ${stderr}`);
+  if (!/^exit [014]$/m.test(stdout)) throw new Error(`lockstep ${command} failed in ${root}: ${stderr}${stdout}`);
   const times = [...stdout.matchAll(/(\d+)m([\d.]+)s/g)];
   const cpu = times.reduce((sum, [, minutes, seconds]) => sum + 60 * Number(minutes) + Number(seconds), 0);
   return { wall: (performance.now() - from) / 1000, cpu };
