@@ -125,10 +125,17 @@ describe('in lab 00', () => {
   });
 });
 
-test('a quick run goes on while the only counterexample is a long script', async () => {
-  const { programOf, reportOf } = gradingOf('04-single-decree-paxos');
-  const program = programOf({ kind: 'variant', id: 'acceptances-are-kept' });
-  const { failures } = await reportOf({ program, part: 'C', quick: true, failFast: true });
+test.each([
+  ['04-single-decree-paxos', 'acceptances-are-kept', 'C'],
+  ['06-raft-replication', 'commands-put-off-heartbeats', 'B'],
+])('a quick run goes on while the only counterexample is a long script: %s, %s', async (lab, id, part) => {
+  const { programOf, reportOf } = gradingOf(lab);
+  const { failures } = await reportOf({
+    program: programOf({ kind: 'variant', id }),
+    part,
+    quick: true,
+    failFast: true,
+  });
   expect(failures[0]?.counterexample?.events.length).toBeLessThanOrEqual(EVENTS_AIM);
 });
 
