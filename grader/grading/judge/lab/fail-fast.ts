@@ -35,8 +35,8 @@ export function severityIn(test: Test, { failures }: JudgedTest, manifest: Manif
   const all = failures.map(({ verdict, severity, length }) => {
     // Unfinished code has to be written before any longer test is worth running.
     if (verdict === 'todo') return severityOf('error');
-    // A long script hardly shrinks, so it is worth looking for a shorter run with the same violation.
-    const isUnclear = verdict === 'violated' && test.kind === 'scenario' && length > EVENTS_AIM;
+    // A long script hardly shrinks, so it is worth looking for a shorter run with the same failure.
+    const isUnclear = ['violated', 'threw'].includes(verdict) && test.kind === 'scenario' && length > EVENTS_AIM;
     return isUnclear ? Math.max(severity, severityOf('liveness')) : severity;
   });
   return all.length === 0 ? undefined : Math.max(Math.min(...all), isLong(test, manifest) ? reachOf(test) : 0);
