@@ -6,6 +6,8 @@ import type { Counterexample, Failure } from '../report.ts';
 
 /** As many events as a person can follow. */
 export const EVENTS_AIM = 40;
+/** A storm's run with up to this many events usually shrinks to `EVENTS_AIM`. */
+export const EVENTS_SHRINKABLE = 2 * EVENTS_AIM;
 
 /** A counterexample, and Node's own message if it ends in an exception. */
 export interface Shown {

@@ -5,7 +5,7 @@
 import type { Manifest } from '../../course/manifest.ts';
 import { basesOf, rulesOf } from '../../course/rules-of.ts';
 import type { Test } from '../../course/suite.ts';
-import { EVENTS_AIM, severityOf } from '../kinds/test-failure.ts';
+import { EVENTS_AIM, EVENTS_SHRINKABLE, severityOf } from '../kinds/test-failure.ts';
 import { isQuick, type LabJob } from './lab-job.ts';
 import type { JudgedTest } from './score.ts';
 
@@ -26,6 +26,9 @@ const reachOf = (test: Test): number =>
     ...(test.kind === 'scenario' ? [] : rulesOf(test).map((rule) => severityOf(rule.class))),
   );
 
+/** After a longer run, it is worth looking for a shorter one with the same failure. A script hardly shrinks. */
+const clearMax: { readonly [K in Test['kind']]?: number } = { scenario: EVENTS_AIM, storm: EVENTS_SHRINKABLE };
+
 /**
  * How serious the test's failures are; undefined if it has none. They never count as more serious than a long test's
  * reach. So whatever a skipped test would have made redundant is skipped anyway, and it does not matter whether
@@ -35,8 +38,7 @@ export function severityIn(test: Test, { failures }: JudgedTest, manifest: Manif
   const all = failures.map(({ verdict, severity, length }) => {
     // Unfinished code has to be written before any longer test is worth running.
     if (verdict === 'todo') return severityOf('error');
-    // A long script hardly shrinks, so it is worth looking for a shorter run with the same failure.
-    const isUnclear = ['violated', 'threw'].includes(verdict) && test.kind === 'scenario' && length > EVENTS_AIM;
+    const isUnclear = ['violated', 'threw'].includes(verdict) && length > (clearMax[test.kind] ?? length);
     return isUnclear ? Math.max(severity, severityOf('liveness')) : severity;
   });
   return all.length === 0 ? undefined : Math.max(Math.min(...all), isLong(test, manifest) ? reachOf(test) : 0);

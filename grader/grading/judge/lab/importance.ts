@@ -7,7 +7,7 @@
  *    A long wait even comes after a lesser rule that its test breaks in a short run (`rankOf`).
  * 4. Then come the earlier part and the shorter run.
  */
-import { byClarity, EVENTS_AIM, severityOf, type TestFailure } from '../kinds/test-failure.ts';
+import { byClarity, EVENTS_SHRINKABLE, severityOf, type TestFailure } from '../kinds/test-failure.ts';
 import type { GradeReport, TestResult, Verdict } from '../report.ts';
 import type { JudgedTest } from './score.ts';
 
@@ -61,9 +61,6 @@ export function byImportance(
   }));
 }
 
-/** A run with up to this many events usually shrinks to `EVENTS_AIM`. */
-const SHORT = 2 * EVENTS_AIM;
-
 /**
  * Hundreds of events in which something fails to happen say little about why. If no test shows the liveness violation
  * in a short run, but one of its tests shows a lesser violation in one, that is probably the cause.
@@ -75,10 +72,10 @@ function rankOf(
   const { id, severity } = own;
   if (severity !== severityOf('liveness')) return own;
   const same = all.filter(({ failure }) => failure.id === id);
-  if (same.some(({ failure }) => failure.length <= SHORT)) return own;
+  if (same.some(({ failure }) => failure.length <= EVENTS_SHRINKABLE)) return own;
   const cause = all.find(
     ({ test, failure }) =>
-      failure.severity >= severity && failure.length <= SHORT && same.some((one) => one.test === test),
+      failure.severity >= severity && failure.length <= EVENTS_SHRINKABLE && same.some((one) => one.test === test),
   );
   return cause ? { severity: cause.failure.severity, isConsequence: true } : own;
 }

@@ -127,9 +127,10 @@ describe('in lab 00', () => {
 
 test.each([
   ['04-single-decree-paxos', 'acceptances-are-kept', 'C'],
+  ['05-raft-election', 'first-vote-after-boot-unsaved', 'C'],
   ['06-raft-replication', 'commands-put-off-heartbeats', 'B'],
   ['06-raft-replication', 'backs-up-at-every-refusal', 'B'],
-])('a quick run goes on while the only counterexample is a long script: %s, %s', async (lab, id, part) => {
+])('a quick run goes on while the only counterexample is long: %s, %s', async (lab, id, part) => {
   const { programOf, reportOf } = gradingOf(lab);
   const { failures } = await reportOf({
     program: programOf({ kind: 'variant', id }),
