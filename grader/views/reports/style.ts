@@ -110,10 +110,17 @@ export function decimal(n: number): string {
 export const shown = <T>(value: T, unicode: boolean): T => shownValue(value, unicode) as T;
 
 function shownValue(value: unknown, unicode: boolean): unknown {
+  if (isPlain(value)) return value;
   if (typeof value === 'string') return unicode ? harmless(value) : ascii(harmless(value));
   if (Array.isArray(value)) return value.map((item) => shownValue(item, unicode));
-  if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, field]) => [key, shownValue(field, unicode)]));
+  return Object.fromEntries(Object.entries(value as object).map(([key, field]) => [key, shownValue(field, unicode)]));
+}
+
+/** Whether all its strings are printable ASCII. Copying a long run with large states would take seconds. */
+function isPlain(value: unknown): boolean {
+  if (typeof value === 'string') return !/[^ -~]/.test(value);
+  if (typeof value !== 'object' || value === null) return true;
+  return (Array.isArray(value) ? value : Object.values(value)).every(isPlain);
 }
 
 /** A character without an ASCII spelling becomes `?`. */

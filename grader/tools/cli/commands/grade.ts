@@ -165,11 +165,12 @@ async function showReport(
   const text = renderText(report, { ...lookOf(terminal), ...options, linesAdded: achieved.lines.length });
   const code = exitCodeOf(report);
   const asData = isData(args);
-  const file = !asData
-    ? renderText(report, { width: 80, color: false, unicode: true, ...options })
-    : args.format === 'json'
-      ? renderJson(report)
-      : renderJunit(report.lab.id, [{ name: report.lab.id, parts: report.parts }]);
+  const file = () =>
+    !asData
+      ? renderText(report, { width: 80, color: false, unicode: true, ...options })
+      : args.format === 'json'
+        ? renderJson(report)
+        : renderJunit(report.lab.id, [{ name: report.lab.id, parts: report.parts }]);
   // With --out the file uses the --format format, and the terminal still shows the text.
   const result =
     args.format === 'html'
@@ -180,7 +181,7 @@ async function showReport(
           graded,
           context,
         )
-      : deliver(asData && args.out === undefined ? file : text, file, code, graded, context);
+      : deliver(asData && args.out === undefined ? file() : text, file, code, graded, context);
   if (saving.kind === 'refused') terminal.err(saving.text);
   if (achieved.lines.length > 0 && !isData(args)) terminal.out(`${achieved.lines.join('\n')}\n`);
   if (achieved.logError !== undefined) terminal.err(`${achieved.logError}\n`);
@@ -196,16 +197,22 @@ async function recordAchievements(report: GradeReport, { lab, course }: Graded, 
 }
 
 /** Prints `text`, and writes `file` to the --out path. The text is printed even when the file cannot be written. */
-function deliver(text: string, file: string, code: ExitCode, { args }: Graded, { terminal, cwd }: Context): ExitCode {
+function deliver(
+  text: string,
+  file: () => string,
+  code: ExitCode,
+  { args }: Graded,
+  { terminal, cwd }: Context,
+): ExitCode {
   terminal.out(text);
   if (args.out === undefined) return code;
   // Write through the open stream, because the file behind it may already contain other output.
   const stream = args.out === '/dev/stdout' ? 'out' : args.out === '/dev/stderr' ? 'err' : undefined;
   if (stream !== undefined) {
-    terminal[stream](file);
+    terminal[stream](file());
     return code;
   }
-  return tellSaved(save(resolve(cwd, args.out), file), args.out, code, { terminal });
+  return tellSaved(save(resolve(cwd, args.out), file()), args.out, code, { terminal });
 }
 
 function tellSaved(saved: Saved, out: string, code: ExitCode, { terminal }: Pick<Context, 'terminal'>): ExitCode {
