@@ -5,7 +5,6 @@
 import type { Module } from './emit.ts';
 import { build, choose, fits, read, text } from './emit.ts';
 import type { Field, NumberShape, ObjectShape, Shape, UnionShape } from './shape.ts';
-import { SIZE_MAX } from './shape.ts';
 
 /**
  * The minimum of an integer that is never negative: only the difference from it is written. Null for any other number.
@@ -160,7 +159,7 @@ function decoder(module: Module, shape: Shape): string {
       case 'array':
         return `(r) {
           const n = ${shape.minItems === shape.maxItems ? shape.minItems : `r.varint() + ${shape.minItems}`};
-          if (n > ${Math.min(shape.maxItems, SIZE_MAX)} || (budget.left -= n) < 0) malformed();
+          if (n > ${Math.min(shape.maxItems, module.sizeMax)} || (budget.left -= n) < 0) malformed();
           const out = [];
           for (let i = 0; i < n; i++) { let x; ${decodedInto(module, shape.item, 'x')} out.push(x); }
           return out;

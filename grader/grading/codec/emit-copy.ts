@@ -2,7 +2,6 @@
 import type { Module } from './emit.ts';
 import { build, choose, fits, isScalar, read, special } from './emit.ts';
 import type { ArrayShape, Field, ObjectShape, RecordShape, Shape, TupleShape, UnionShape } from './shape.ts';
-import { SIZE_MAX } from './shape.ts';
 
 /** Statements that check the variable `x` and replace it with its copy, or return REFUSED. */
 export function copyInto(module: Module, shape: Shape, x: string): string {
@@ -106,7 +105,7 @@ function copyRecord(module: Module, shape: RecordShape): string {
 }
 
 function copyArray(module: Module, shape: ArrayShape): string {
-  const most = Math.min(shape.maxItems, SIZE_MAX);
+  const most = Math.min(shape.maxItems, module.sizeMax);
   return `(v) {
     const n = v.length;
     if (!(isSafe(n) && n >= ${shape.minItems} && n <= ${most} && (budget.left -= n) >= 0)) return REFUSED;

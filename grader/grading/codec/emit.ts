@@ -45,6 +45,11 @@ export class Module {
   private readonly names = new Map<Shape, Map<Operation, string>>();
   private readonly constants: unknown[] = [];
   private defined = 0;
+  readonly sizeMax: number;
+
+  constructor(sizeMax: number) {
+    this.sizeMax = sizeMax;
+  }
 
   /** The name of the function that does `operation` for `shape`; `write` generates its code, once. */
   define(operation: Operation, shape: Shape, write: () => string): string {

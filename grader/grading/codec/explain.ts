@@ -20,12 +20,13 @@ import {
   type UnionShape,
 } from './shape.ts';
 
-type Place = { readonly path: string; readonly above: readonly object[]; readonly budget: { left: number } };
+type Place = { readonly path: string; readonly above: readonly object[]; readonly budget: Budget };
+type Budget = { left: number; readonly max: number };
 
 /** One sentence. Never throws, even if reading the value does. */
-export function explain(shape: Shape, value: unknown, name: string): string {
+export function explain(shape: Shape, value: unknown, name: string, sizeMax: number): string {
   try {
-    const problem = find(shape, value, { path: name, above: [], budget: { left: SIZE_MAX } });
+    const problem = find(shape, value, { path: name, above: [], budget: { left: sizeMax, max: sizeMax } });
     return problem ?? `${name} changed while it was read: use ordinary fields, not getters`;
   } catch {
     return `${name} cannot be read: one of its getters throws; use ordinary fields`;
@@ -90,7 +91,7 @@ const must = (shape: Shape, value: unknown, at: Place): string =>
   `${at.path} must be ${ruleOf(shape)}, but it is ${describe(value)}`;
 
 const tooLarge = (at: Place): string =>
-  `${at.path} makes the value too large: the limit is ${SIZE_MAX} items, fields and characters in total`;
+  `${at.path} makes the value too large: the limit is ${at.budget.max} items, fields and characters in total`;
 
 /** Finds what no schema allows: values that are not JSON data. */
 function findNotData(value: unknown, shape: Shape, at: Place): string | undefined {

@@ -18,13 +18,16 @@ export { type Codec, REFUSED };
 
 type Functions = Omit<Codec, 'refusal'>;
 
-/** `name`: the name of the value in a refusal: "message", "request", "output" or "status". */
-export function compileCodec(schema: TSchema, name = 'value'): Codec {
-  const shape = shapeOf(schema, name);
-  const module = new Module();
+/**
+ * `name`: the name of the value in a refusal: "message", "request", "output" or "status". `sizeMax`: how many items,
+ * fields and characters a value may contain.
+ */
+export function compileCodec(schema: TSchema, name = 'value', sizeMax = SIZE_MAX): Codec {
+  const shape = shapeOf(schema, name, sizeMax);
+  const module = new Module(sizeMax);
   // A getter on the value may itself call `copy`. That inner call must not reset the budget of the outer one.
-  const nested = `const outer = budget.left; budget.left = ${SIZE_MAX};`;
-  const reset = `budget.left = ${SIZE_MAX};`;
+  const nested = `const outer = budget.left; budget.left = ${sizeMax};`;
+  const reset = `budget.left = ${sizeMax};`;
   const functions = module.link(`{
     copy(x) { ${nested} ${copyInto(module, shape, 'x')} budget.left = outer; return x; },
     clone(x) { return ${cloned(module, shape, 'x')}; },
@@ -32,7 +35,7 @@ export function compileCodec(schema: TSchema, name = 'value'): Codec {
     encode(w, x) { ${encoded(module, shape, 'x')} },
     decode(r) { ${reset} let x; ${decodedInto(module, shape, 'x')} return x; },
   }`) as Functions; // the object literal above
-  return { ...functions, refusal: (value) => explain(shape, value, name) };
+  return { ...functions, refusal: (value) => explain(shape, value, name, sizeMax) };
 }
 
 /** Any JSON value, up to DEPTH_MAX levels and SIZE_MAX parts. */

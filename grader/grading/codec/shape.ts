@@ -88,7 +88,7 @@ export type Shape =
 /** How deeply a value may be nested. Recursion must end, and deeper values are nearly always cycles. */
 export const DEPTH_MAX = 64;
 
-/** How many items, fields and characters a value may contain in total, so that copying terminates. */
+/** How many items, fields and characters a value may contain by default, so that copying terminates. */
 export const SIZE_MAX = 65_536;
 
 const NOTES = ['title', 'description', 'default', 'examples', '$id', '$schema', '$comment', 'deprecated', 'readOnly'];
@@ -97,6 +97,7 @@ const ANY_KEY = ['^(.*)$', '^.*$', ''];
 interface Place {
   readonly name: string;
   readonly depth: number;
+  readonly sizeMax: number;
 }
 
 const fail = (at: Place, text: string): never => {
@@ -104,8 +105,8 @@ const fail = (at: Place, text: string): never => {
 };
 
 /** `name`: the name of the value in error messages, for example "message". */
-export function shapeOf(schema: TSchema, name: string): Shape {
-  return read(schema as Raw, { name, depth: 0 });
+export function shapeOf(schema: TSchema, name: string, sizeMax = SIZE_MAX): Shape {
+  return read(schema as Raw, { name, depth: 0, sizeMax });
 }
 
 // A schema before it is checked: each keyword is checked where it is read.
@@ -190,7 +191,7 @@ function stringOf(schema: Raw, at: Place): StringShape {
 
 const below = (at: Place, step: string): Place => {
   if (at.depth + 1 >= DEPTH_MAX) fail(at, `it is nested more than ${DEPTH_MAX} levels deep.`);
-  return { name: `${at.name}${step}`, depth: at.depth + 1 };
+  return { ...at, name: `${at.name}${step}`, depth: at.depth + 1 };
 };
 
 function arrayOf(schema: Raw, at: Place): Shape {
@@ -204,7 +205,7 @@ function arrayOf(schema: Raw, at: Place): Shape {
     kind: 'array',
     item: read((items ?? {}) as Raw, below(at, '[]')),
     minItems: count(schema.minItems, 0),
-    maxItems: count(schema.maxItems, SIZE_MAX),
+    maxItems: count(schema.maxItems, at.sizeMax),
   };
 }
 
@@ -232,7 +233,7 @@ function objectOf(schema: Raw, at: Place): Shape {
       pattern: pattern === null || ANY_KEY.includes(pattern) ? null : pattern,
       value: read(value, below(at, '{}')),
       minProperties: count(schema.minProperties, 0),
-      maxProperties: count(schema.maxProperties, SIZE_MAX),
+      maxProperties: count(schema.maxProperties, at.sizeMax),
     };
   }
   only(schema, at, 'type', 'properties', 'required', 'additionalProperties');
