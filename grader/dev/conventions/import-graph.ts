@@ -62,7 +62,8 @@ export class ImportGraph {
     const isOfLab = (file: string) => /^(labs|solutions)\/(shared\/)?[^/]+\/tests\//.test(file);
     const labs = this.reachable(
       this.code.filter(
-        (file) => isOfLab(file) && /\/(tests\/(etcd\/)?index|public\.suite|domain|lab\.test)\.ts$/.test(file),
+        (file) =>
+          isOfLab(file) && /\/(tests\/(etcd\/)?index|tests\/cluster|public\.suite|domain|lab\.test)\.ts$/.test(file),
       ),
     );
     const isGiven = (file: string) =>

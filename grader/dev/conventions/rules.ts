@@ -36,13 +36,14 @@ export const mayImport: { readonly [module: string]: readonly string[] } = {
 
   check: [],
   classroom: [],
+  cluster: [],
   editor: [],
   etcd: [],
   figures: [],
   site: ['figures'],
   strength: ['check'],
   watch: [],
-  cli: ['check', 'classroom', 'etcd', 'figures', 'site', 'strength', 'watch'],
+  cli: ['check', 'classroom', 'cluster', 'etcd', 'figures', 'site', 'strength', 'watch'],
 };
 
 /**
@@ -58,6 +59,7 @@ export const startedByName = [
   'grader/tools/cli/command/index.mjs',
   'grader/grading/judge/workers/worker-main.ts',
   'grader/grading/sandbox/guest/serve.ts',
+  'grader/tools/cluster/node/main.ts',
 ];
 
 /** What the pure core (`contract/` and `engine/`) must not use, and what to use instead. */

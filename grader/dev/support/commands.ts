@@ -32,6 +32,8 @@ export interface Running {
   readonly pid: number;
   /** Both streams, so far. */
   printed(): string;
+  /** Writes a line to its standard input. */
+  type(line: string): void;
   /** The exit code; null after a signal that it could not catch. */
   readonly ended: Promise<number | null>;
   /** Signals its guests too, as a terminal does. Resolves as `ended` does. */
@@ -54,7 +56,7 @@ export function started(root: string, words: readonly string[], before: readonly
     if (child.exitCode === null && child.signalCode === null) process.kill(-pid, signal);
     return ended;
   };
-  return { pid, printed: () => printed, ended, kill };
+  return { pid, printed: () => printed, type: (line) => void child.stdin.write(`${line}\n`), ended, kill };
 }
 
 /** Path → content, for a folder of results, without its cache. */

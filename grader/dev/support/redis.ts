@@ -1,8 +1,9 @@
-/** Starts a real Valkey or Redis that keeps nothing on the disk, for tests of the queue. */
-import { spawn } from 'node:child_process';
+/** A real Valkey or Redis that keeps nothing on the disk, for tests of the queue, and its command-line client. */
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
+import { promisify } from 'node:util';
 import { installed, onPath } from './system-program.ts';
 
 export interface RedisServer {
@@ -11,7 +12,7 @@ export interface RedisServer {
   stop(): Promise<void>;
 }
 
-async function freePort(): Promise<number> {
+export async function freePort(): Promise<number> {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo; // it listens on TCP
@@ -21,13 +22,21 @@ async function freePort(): Promise<number> {
 
 export const findRedis = (): string | undefined => onPath('valkey-server', 'redis-server');
 
-export async function startRedis(wanted?: number): Promise<RedisServer> {
+function needRedis(): string {
   const program = findRedis() ?? installed('redis-server');
-  if (program === undefined)
-    throw new Error(
-      'The tests of the queue need Valkey or Redis. Install one: ' +
-        '`sudo apt-get install redis-server`, or `brew install valkey`.',
-    );
+  if (program !== undefined) return program;
+  throw new Error(
+    'The tests of the queue and the gateway need Valkey or Redis. Install one: ' +
+      '`sudo apt-get install redis-server`, or `brew install valkey`.',
+  );
+}
+
+/** Runs one command, and resolves to the reply or the error. The client is installed next to the server. */
+export const redisCli = async (port: number, ...words: string[]): Promise<string> =>
+  (await promisify(execFile)(needRedis().replace(/server$/, 'cli'), ['-p', `${port}`, ...words])).stdout.trim();
+
+export async function startRedis(wanted?: number): Promise<RedisServer> {
+  const program = needRedis();
   const port = wanted ?? (await freePort());
   const server = spawn(program, ['--port', `${port}`, '--bind', '127.0.0.1', '--save', ''], { cwd: tmpdir() });
   const ended = once(server, 'exit');

@@ -7,6 +7,7 @@
  * guarantees. Add a new kind of property to `property.ts`, and a new shared object to `consistency/models.ts`.
  */
 export { checkLinearizable, checkSequential } from './consistency/check.ts';
+export { drawingOf } from './consistency/drawing.ts';
 export { answeredAt, type CheckResult, type History, type Operation } from './consistency/history.ts';
 export { type AnyModel, type Model, perKey } from './consistency/model.ts';
 export { keyValue, type RegisterInput, register } from './consistency/models.ts';

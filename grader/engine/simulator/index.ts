@@ -5,6 +5,7 @@
  * - The world: `plan.ts` describes it, `world-state.ts` is its state, `world.ts` the loop; `handlers.ts`,
  *   `apply-effect.ts`, `crashes.ts`, `faults.ts`, `workload.ts` and `network.ts` change it.
  * - The node backend (`backend.ts`): the program (`live-backend.ts`) or its record (`answers.ts`).
+ * - `standalone.ts` runs one node without a world, for real clusters.
  *
  * To add a fault, add a kind of `Fault` to `plan.ts`. The compiler then points to the places that must handle it:
  * `strike` in `faults.ts` (what it does) and `among` in `deviations.ts` (which nodes it affects).
@@ -44,6 +45,7 @@ export type {
 } from './plan.ts';
 export type { Step, Watch } from './script.ts';
 export { ScriptRunner } from './script-runner.ts';
+export { Standalone, type StoredWrite } from './standalone.ts';
 export { Store } from './store.ts';
 export { World } from './world.ts';
 export type { Outcome } from './world-state.ts';

@@ -217,6 +217,8 @@ export const filesOf = (test: Test): readonly string[] =>
 
 /** Constructors for the tests of one part: `const { scenario, storm } = testsOf('B', protocol);` */
 export const testsOf = (part: string, protocol: Protocol) => ({
+  part,
+  protocol,
   storm: (test: Omit<Storm, 'kind' | 'part' | 'protocol'>): Storm => ({ kind: 'storm', part, protocol, ...test }),
   scenario: (test: Omit<Scenario, 'kind' | 'part' | 'protocol'>): Scenario => ({
     kind: 'scenario',

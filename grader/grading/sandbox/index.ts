@@ -20,4 +20,6 @@ export { childrenOf } from './build/syntax.ts';
 export { checkTypes, type TypeProblem, typeErrorsOf } from './build/type-checker.ts';
 export { loadUnsandboxed } from './guest/load-unsandboxed.ts';
 export { whereIn } from './guest/where.ts';
+export { bundleEntry } from './process/bundle.ts';
+export { guardOrphan } from './process/orphan-guard.ts';
 export { isAlive, makeTempFolder, removeTempFolder } from './process/temp-folder.ts';

@@ -13,7 +13,14 @@ export interface Commands {
   readonly end: (code: ExitCode) => void;
 }
 
-export interface GradeFlags {
+export interface ProgramFlags {
+  readonly solution?: boolean;
+  readonly variant?: string;
+  readonly alternative?: string;
+  readonly path?: string;
+}
+
+export interface GradeFlags extends ProgramFlags {
   readonly full?: boolean;
   readonly show?: string;
   readonly verbose?: boolean;
@@ -22,10 +29,6 @@ export interface GradeFlags {
   readonly seed?: number;
   readonly seeds?: number;
   readonly states?: number;
-  readonly solution?: boolean;
-  readonly variant?: string;
-  readonly alternative?: string;
-  readonly path?: string;
   readonly format: 'text' | 'json' | 'html' | 'junit';
   readonly out?: string;
   readonly official?: boolean;
@@ -34,15 +37,15 @@ export interface GradeFlags {
   readonly inspect?: boolean;
 }
 
-export function withProgram(command: Command): Command {
+export function withProgram(command: Command, verb = 'grade'): Command {
   return command
-    .addOption(new Option('--solution', 'grade the reference solution').conflicts(['variant', 'alternative', 'path']))
-    .addOption(new Option('--variant <id>', 'grade a known-wrong variant').conflicts(['alternative', 'path']))
-    .addOption(new Option('--alternative <id>', 'grade an alternative: a different correct design').conflicts('path'))
-    .addOption(new Option('--path <folder>', 'grade the hand-in files in this folder'));
+    .addOption(new Option('--solution', `${verb} the reference solution`).conflicts(['variant', 'alternative', 'path']))
+    .addOption(new Option('--variant <id>', `${verb} a known-wrong variant`).conflicts(['alternative', 'path']))
+    .addOption(new Option('--alternative <id>', `${verb} an alternative: a different correct design`).conflicts('path'))
+    .addOption(new Option('--path <folder>', `${verb} the hand-in files in this folder`));
 }
 
-export function sourceOf(flags: GradeFlags): ProgramSource {
+export function sourceOf(flags: ProgramFlags): ProgramSource {
   if (flags.solution) return { kind: 'solution' };
   if (flags.variant !== undefined) return { kind: 'variant', id: flags.variant };
   if (flags.alternative !== undefined) return { kind: 'alternative', id: flags.alternative };

@@ -6,6 +6,7 @@
  */
 import { Command, type CommandOptions, Option } from 'commander';
 import { classroomCommands, studentCommands } from './classroom-commands.ts';
+import { clusterCommands } from './cluster-commands.ts';
 import type { EtcdArguments } from './commands/etcd.ts';
 import type { ReplayArguments } from './commands/replay.ts';
 import type { StrengthArguments } from './commands/strength.ts';
@@ -77,8 +78,6 @@ class CommandLine {
     this.replay();
     this.hint();
     this.reset();
-    this.etcd();
-    this.doctor();
     const commands: Commands = {
       add: (name, description, options) => this.command(name, description, options),
       context,
@@ -86,6 +85,9 @@ class CommandLine {
         this.code = code;
       },
     };
+    clusterCommands(commands);
+    this.etcd();
+    this.doctor();
     if (context.isStudentCopy) studentCommands(commands);
     else {
       this.program.commandsGroup(teachers);

@@ -20,6 +20,8 @@ export interface Terminal {
   status(line: string | null): void;
   /** The answer in lower case; '' if the input ends. Only when `interactive`. */
   ask(question: string): Promise<string>;
+  /** The lines of standard input. None if it is a terminal but stdout is not, as for a job in the background. */
+  lines(): AsyncIterable<string> | Iterable<string>;
   /** Reads keys until the screen is closed. `whole`: also takes over the window. Only when `interactive`. */
   openScreen(whole: boolean): Screen;
 }
@@ -93,6 +95,7 @@ export function terminalOf({ stdin, stdout, stderr }: Streams, env: Env, platfor
           lines.close();
         });
       }),
+    lines: () => (stdin.isTTY && !stdout.isTTY ? [] : createInterface({ input: stdin })),
     openScreen: (whole) => screenOf(stdin, stdout, whole),
   };
 }

@@ -5,7 +5,7 @@ import type { GradeReport } from '#grading';
 export const shortLab = (id: string): string => /^\d+/.exec(id)?.[0] ?? id;
 
 /** The flags that name the graded program; none for the files in the lab's folder. */
-function programFlags(label: string): string {
+export function programFlags(label: string): string {
   if (label === 'handed in') return '';
   if (label === 'solution') return ' --solution';
   const named = /^(variant|alternative) (\S+)$/.exec(label);

@@ -34,7 +34,7 @@ const row = (term: string, text: string | false | null | undefined): string =>
   text ? `<dt>${term}</dt><dd>${escaped(text)}</dd>\n` : '';
 
 /** Few monospaced fonts have circled digits, and a wider one would shift its line of a diagram. */
-const preOf = (text: string): string =>
+export const preOf = (text: string): string =>
   text === '' ? '' : `<pre tabindex="0">${escaped(text).replace(/[①②]/g, '<span class="narrow">$&</span>')}</pre>`;
 
 /** The counterexample must have events. */

@@ -23,7 +23,16 @@
  * A model check enters at step 3, with the paths that its search found. An endless run is not shrunk:
  * `describeEndless` (`grading/judge/runs/endless.ts`) keeps its last events.
  */
-export { gradeCommand, handoutPath, hintCommand, quoted, shortLab, sourceFolder, transcriptPath } from './commands.ts';
+export {
+  gradeCommand,
+  handoutPath,
+  hintCommand,
+  programFlags,
+  quoted,
+  shortLab,
+  sourceFolder,
+  transcriptPath,
+} from './commands.ts';
 export { drawingLines, type FailedTest, failedTestOf } from './counterexample.ts';
 export { cappedPoints, capSentences, chargeSentence, isListed, scoreSentences } from './deductions.ts';
 export { distributions } from './distributions.ts';
@@ -32,6 +41,7 @@ export { renderJson } from './json.ts';
 export { renderJunit } from './junit.ts';
 export { clip, ends, hang, padEnd, padStart } from './layout.ts';
 export { isLabDone, type Milestone, milestoneLines } from './milestone.ts';
+export { type NemesisReport, renderNemesis, renderNemesisPage } from './nemesis.ts';
 export { standingIn, worstStanding } from './overview.ts';
 export { renderProblems } from './problems.ts';
 export { progressWords } from './progress.ts';
@@ -54,5 +64,6 @@ export {
   renderText,
   scoreWords,
 } from './text.ts';
+export type { FaultSpan } from './timeline.ts';
 export { type Topic, topicLines, topicsOf } from './topics.ts';
 export { mayHaveTypeErrors } from './type-errors.ts';

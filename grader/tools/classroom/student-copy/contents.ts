@@ -34,6 +34,7 @@ const entryPoints = [
   'grading/sandbox/process/bundle-cache.mjs',
   'tools/cli/command/index.mjs',
   'tools/cli/command/package.json',
+  'tools/cluster/node/main.ts',
   'tools/editor/index.ts',
 ].map((path) => `grader/${path}`);
 
@@ -81,7 +82,7 @@ async function labFiles(lab: Manifest, selection: Selection, root: string): Prom
   const handout = read(`labs/${id}/README.md`).toString();
   for (const path of filesUnder(`labs/${id}`, root)) {
     const name = posix.relative(`labs/${id}`, path);
-    if (/^tests\/(rules\/domain\.ts$|etcd\/)/.test(name) || handout.includes(`](${name})`)) copy(path);
+    if (/^tests\/(rules\/domain\.ts$|cluster\.ts$|etcd\/)/.test(name) || handout.includes(`](${name})`)) copy(path);
   }
   for (const name of ['README.md', 'lab.json']) copy(`labs/${id}/${name}`);
   for (const path of [publicEntry(id), ...given.map((name) => givenPath(id, name))]) copy(path);

@@ -34,6 +34,9 @@ export class FakeTerminal implements Terminal {
   ask(): never {
     throw new Error('This terminal is not interactive.');
   }
+  lines(): string[] {
+    return [];
+  }
   openScreen(): never {
     throw new Error('This terminal is not interactive.');
   }

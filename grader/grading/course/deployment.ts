@@ -1,0 +1,76 @@
+/**
+ * How a lab's program runs as real processes (`lockstep cluster`). A lab exports a list of these as `deployments` from
+ * its `tests/cluster.ts`. No verdict depends on them.
+ */
+import type { Json, NodeId } from '#contract';
+import type { NodePlan, RegisterInput, Rule } from '#engine';
+import type { Protocol } from './suite.ts';
+
+// biome-ignore lint/suspicious/noExplicitAny: statuses and outputs fit the protocol's schemas; only the lab reads them
+export interface Deployment<Status = any, Output = any> {
+  /** The parts that run this way, such as "AB". Without `--part`, the lab's first deployment runs. */
+  readonly parts: string;
+  readonly protocol: Protocol;
+  /** The nodes for `--servers count`. Only their `id`, `role`, `options` and `disk` are used. */
+  readonly nodes: (count: number) => readonly NodePlan[];
+  /** A command to try first, such as "p1 send to=p2". */
+  readonly example: string;
+  /** Heading → cell, for the table of nodes. Default: the fields of the status. */
+  readonly columns?: (status: Status) => { readonly [heading: string]: Json };
+  /** The term in which this node claims to lead, if it does. */
+  readonly leads?: (status: Status) => number | undefined;
+  /** With a store, the cluster has a Redis gateway and a nemesis. */
+  readonly store?: KeyValueStore<Output>;
+  readonly operator?: Operator<Status, Output>;
+}
+
+/** Maps a key-value store onto a lab's requests and outputs. Values are strings, and every key starts as ''. */
+// biome-ignore lint/suspicious/noExplicitAny: as above
+export interface KeyValueStore<Output = any> {
+  /** A retry has the same `client` and `seq`. */
+  readonly request: (client: string, seq: number, input: RegisterInput & { readonly key: string }) => Json;
+  /** What an output tells a client: the result, or where to retry (null: anywhere). Undefined for other outputs. */
+  readonly reply: (
+    output: Output,
+  ) => ({ client: string; seq: number } & ({ result: string } | { retryAt: NodeId | null })) | undefined;
+  /** The result of a `cas` that swapped. */
+  readonly swapped: string;
+  /** The types of the outputs that never leave their node, because no client needs them. */
+  readonly unsent: readonly string[];
+  /** The rule that a history must satisfy. Its `lecture` is a path in lectures/. */
+  readonly rule: Rule;
+  /** Options that replace the usual ones while the nemesis runs. */
+  readonly stress: { readonly [option: string]: Json };
+}
+
+/** The node that claims to lead in the highest term. */
+export interface Leader<Status = Json> {
+  readonly id: NodeId;
+  readonly status: Status;
+}
+
+/** Commands that change the cluster itself. Each takes one node as its argument. */
+// biome-ignore lint/suspicious/noExplicitAny: as above
+export interface Operator<Status = any, Output = any> {
+  readonly commands: { readonly [name: string]: { readonly about: string; readonly steps: Steps<Status> } };
+  /** What an output says about the request with this id. Undefined for other outputs. */
+  readonly reply: (output: Output) => { readonly id: number; readonly refusal: string | undefined } | undefined;
+  /** The refusal that no retry can overcome. */
+  readonly invalid: string;
+  /** A command that is safe to run now, for the nemesis. `pick` chooses at random. */
+  readonly choose: (
+    leader: Leader<Status>,
+    nodes: readonly NodeId[],
+    pick: <T>(choices: readonly T[]) => T,
+  ) => readonly [command: string, node: NodeId];
+}
+
+/** Each request is sent to the leader, with a new `id` for each attempt, until it succeeds or its goal holds. */
+type Steps<Status> = (node: NodeId) => readonly {
+  readonly request: { readonly [field: string]: Json };
+  readonly goal: (leader: Leader<Status>) => boolean;
+}[];
+
+/** `numbered('s', 3)`: s1, s2 and s3. */
+export const numbered = (prefix: string, count: number): NodeId[] =>
+  Array.from({ length: count }, (_, place) => `${prefix}${place + 1}`);

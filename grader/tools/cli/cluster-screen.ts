@@ -1,0 +1,122 @@
+/** The screen of a running cluster: a table of its nodes, recent messages, and a line to type commands into. */
+import { PassThrough } from 'node:stream';
+import type { Json } from '#contract';
+import { short, widthOf } from '#engine';
+import { clip, count, ends, padEnd, type Style, shortLab, shown, styleOf } from '#views';
+import type { Cluster, Sessions } from '../cluster/index.ts';
+import type { Terminal } from './terminal.ts';
+
+const FRAME_MS = 100;
+const LOG_MAX = 200;
+
+const cellOf = (value: Json): string => (typeof value === 'string' ? value : value === null ? '' : short(value, 40));
+
+/** A heading, and a line for each node. Nodes with different roles have different fields, which are then named. */
+export function tableOf(cluster: Cluster, style: Style): string[] {
+  const { links, plan, isolated } = cluster;
+  const { columns = (status: Json) => Object(status) as { readonly [field: string]: Json } } = plan.deployment;
+  const isMixed = new Set(plan.nodes.map(({ role }) => role)).size > 1;
+  const fields = links.ids.map((node) => {
+    const status = links.statuses.get(node);
+    return status === undefined ? {} : isMixed ? { status: short(status, style.width) } : columns(status);
+  });
+  const headings = [...new Set(fields.flatMap((it) => Object.keys(it)))];
+  const rows = shown(
+    [
+      ['node', 'pid', 'state', ...headings],
+      ...links.ids.map((node, place) => [
+        node,
+        `${cluster.pidOf(node) ?? ''}`,
+        cluster.stateOf(node) === 'up' && isolated.includes(node) ? 'cut off' : cluster.stateOf(node),
+        ...headings.map((heading) => cellOf(Object(fields[place])[heading] ?? null)),
+      ]),
+    ],
+    style.unicode,
+  );
+  // Wide enough for the usual values, so that the columns stay in place.
+  const widthAt = (column: number) =>
+    Math.max([4, 7, 8, 9][column] ?? 5, ...rows.map((row) => widthOf(row[column] ?? '')));
+  const leader = links.leader()?.id;
+  return rows.map((row, place) => {
+    const cells = row.map((cell, column) => padEnd(cell, widthAt(column)));
+    const line = clip(cells.join('  ').trimEnd(), style.width, style.ellipsis);
+    if (place === 0) return style.ink.dim(line);
+    return row[2] !== 'up' ? style.ink.red(line) : row[0] === leader ? style.ink.green(line) : line;
+  });
+}
+
+interface Shown {
+  readonly cluster: Cluster;
+  readonly sessions: Sessions | undefined;
+  readonly port: number | undefined;
+  readonly program: string;
+}
+
+/** `lines` yields the typed commands, and ends at Ctrl-C or Ctrl-D. `commands`: their names, for the bottom line. */
+export function openClusterScreen({ cluster, sessions, port, program }: Shown, commands: string[], terminal: Terminal) {
+  const screen = terminal.openScreen(true);
+  const lines = new PassThrough({ objectMode: true });
+  const log: string[] = [];
+  const typed: string[] = [];
+  /** How many operations had been answered at each frame of the last second. */
+  const totals: number[] = [];
+  let input = '';
+  let recalled = 0;
+
+  function draw(): void {
+    const style = styleOf(terminal);
+    const { ink, dot, ellipsis, divider, unicode } = style;
+    const { width } = terminal;
+    const rate = (totals.at(-1) ?? 0) - (totals[0] ?? 0);
+    const title = shown(`Lab ${shortLab(cluster.plan.lab)} ${dot} ${program}`, unicode);
+    const gateway = port === undefined ? '' : `${count(rate)} ops/s ${dot} redis-cli -p ${port}`;
+    const rule = ink.dim(divider.repeat(width));
+    const top = [ink.bold(ends(title, gateway, width, ellipsis)), '', ...tableOf(cluster, { ...style, width }), rule];
+    let visible = shown(input, unicode);
+    while (widthOf(visible) > width - 4 && visible !== '') visible = visible.slice(1);
+    const names = ['help', ...commands].join(' ');
+    const bottom = [`> ${visible}${terminal.color ? ink.inverse(' ') : '_'}`, ink.dim(clip(names, width, ellipsis))];
+    const room = Math.max(0, screen.height() - top.length - bottom.length);
+    const recent = Array.from({ length: room }, (_, row) => log[log.length - room + row] ?? '');
+    screen.draw([...top, ...recent, ...bottom].slice(-screen.height()));
+  }
+
+  function print(more: readonly string[]): void {
+    log.push(...more);
+    log.splice(0, log.length - LOG_MAX);
+  }
+
+  function press(key: string): void {
+    if (key === '\u0003' || key === '\u0004') lines.end();
+    else if (key === '\u007f' || key === '\b') input = [...input].slice(0, -1).join('');
+    else if (key === '\u0015') input = '';
+    else if (key.length === 3 && 'AB'.includes(key[2] ?? '')) {
+      recalled = Math.max(0, Math.min(typed.length, recalled + (key[2] === 'A' ? -1 : 1)));
+      input = typed[recalled] ?? '';
+    } else if ((key === '\r' || key === '\n') && input !== '') {
+      const { ink, ellipsis } = styleOf(terminal);
+      print([ink.cyan(clip(`> ${shown(input, terminal.unicode)}`, terminal.width, ellipsis))]);
+      recalled = typed.push(input);
+      lines.write(input);
+      input = '';
+    } else if (key >= ' ') input += key;
+  }
+
+  screen.onInput((chunk) => {
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: an arrow key is an escape sequence
+    for (const key of chunk.match(/\u001b(?:\[[0-9;]*[A-Za-z~]|O[A-Z])|./gsu) ?? []) if (lines.writable) press(key);
+    draw();
+  });
+  const frames = setInterval(() => {
+    if (totals.push(sessions?.answered ?? 0) > 1 + 1000 / FRAME_MS) totals.shift();
+    draw();
+  }, FRAME_MS);
+  return {
+    lines: lines as AsyncIterable<string>,
+    print,
+    close() {
+      clearInterval(frames);
+      screen.close();
+    },
+  };
+}

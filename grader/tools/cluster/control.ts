@@ -1,0 +1,40 @@
+/** The messages between the launcher and the process of one of its nodes. */
+import type { NodeId } from '#contract';
+import type { NodeError, NodePlan } from '#engine';
+import type { BuiltProgram, Protocol } from '#grading';
+import type { Address, Credentials } from './wire.ts';
+
+/** The first message. */
+export interface NodeSetup extends Credentials {
+  readonly self: NodeId;
+  readonly nodes: readonly NodePlan[];
+  readonly protocol: Protocol;
+  readonly program: BuiltProgram;
+  readonly listen: Address;
+  /** The path of its write-ahead log. */
+  readonly wal: string;
+  /** The types of the outputs that gateways do not receive. */
+  readonly unsent: readonly string[];
+}
+
+/** The node boots when it first receives this. */
+export interface Network {
+  readonly kind: 'network';
+  readonly addresses: { readonly [node: NodeId]: Address };
+  /** The peers on the other side of a partition. */
+  readonly blocked: readonly NodeId[];
+}
+
+/** `pause` freezes the process until a byte arrives on its standard input. Windows has no SIGSTOP. */
+export type Order = Network | { readonly kind: 'pause' };
+
+export type News =
+  | { readonly kind: 'listening'; readonly port: number }
+  /** Sent every second, so that the launcher notices a node that hangs. */
+  | { readonly kind: 'alive' }
+  | { readonly kind: 'notice'; readonly text: string }
+  /** Its last message. A string describes a problem with its surroundings, and a `NodeError` one with the program. */
+  | { readonly kind: 'failed'; readonly problem: string | NodeError; readonly engineNote: string | undefined };
+
+/** How many items, fields and characters a message, an output or a stored value may contain. */
+export const SIZE_MAX = 32 << 20;

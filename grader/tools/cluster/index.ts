@@ -1,0 +1,17 @@
+/**
+ * Cluster: runs a student's nodes as operating-system processes, with real sockets, clocks and disks. Nothing here is
+ * deterministic or sandboxed, so nothing here may affect points.
+ *
+ * The **launcher** is the process of the command. `plan.ts` decides what it starts, `cluster.ts` starts one process per
+ * node and injects faults, and `links.ts` connects it to all nodes. `node/` is the code of a node's process, and
+ * `wire.ts` is the protocol between all of them. `gateway/` serves Redis clients, `shell.ts` runs typed commands, and
+ * `nemesis/` is the fault-injection test. What is specific to a lab comes from its `Deployment`.
+ */
+export { Cluster, type Placement } from './cluster.ts';
+export { readClusterFile } from './cluster-file.ts';
+export { openGateway } from './gateway/gateway.ts';
+export { Sessions } from './gateway/sessions.ts';
+export { runNemesis } from './nemesis/nemesis.ts';
+export { type Options, planCluster, SERVERS_MAX, type Wanted } from './plan.ts';
+export { jsonOrString } from './requests.ts';
+export { Shell } from './shell.ts';

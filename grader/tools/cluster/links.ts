@@ -1,0 +1,99 @@
+/** The launcher's connections to all nodes, local or remote. Faults never cut them. */
+import { EventEmitter } from 'node:events';
+import type { Json, NodeId } from '#contract';
+import { REFUSED, type RoleCodecs } from '#engine';
+import { codecsOf, type Leader } from '#grading';
+import { SIZE_MAX } from './control.ts';
+import type { ClusterPlan } from './plan.ts';
+import { type Address, type Connection, type Credentials, dial } from './wire.ts';
+
+const REDIAL_MS = 250;
+
+interface Events {
+  output: [node: NodeId, output: Json];
+  status: [node: NodeId];
+  /** The connection has closed, so earlier requests will get no answer. */
+  closed: [node: NodeId];
+  /** The rest of a sentence that starts with the node. */
+  problem: [node: NodeId, text: string];
+}
+
+export class Links extends EventEmitter<Events> {
+  readonly ids: readonly NodeId[];
+  /** The latest status of each node that is connected. */
+  readonly statuses = new Map<NodeId, Json>();
+  readonly codecs: ReadonlyMap<NodeId, RoleCodecs>;
+  private readonly leads: (status: Json) => number | undefined;
+  private readonly credentials: Credentials;
+  private readonly addresses = new Map<NodeId, Address>();
+  private readonly connections = new Map<NodeId, Connection>();
+  private isFlushDue = false;
+
+  constructor({ nodes, deployment }: ClusterPlan, credentials: Credentials) {
+    super();
+    const { roles } = codecsOf(deployment.protocol, SIZE_MAX);
+    this.ids = nodes.map(({ id }) => id);
+    this.codecs = new Map(nodes.map(({ id, role }) => [id, roles[role] as RoleCodecs])); // a role of this protocol
+    this.leads = deployment.leads ?? (() => undefined);
+    this.credentials = credentials;
+  }
+
+  /** Keeps a connection to this address, or none if it is undefined. */
+  point(node: NodeId, address: Address | undefined): void {
+    if (address === undefined) this.addresses.delete(node);
+    else this.addresses.set(node, address);
+    this.connections.get(node)?.close();
+    this.forget(node);
+    this.connect(node);
+  }
+
+  /** Returns false if the node is not connected. The request must fit the node's schema. */
+  request(node: NodeId, request: Json): boolean {
+    if (!this.statuses.has(node)) return false;
+    this.connections.get(node)?.send(request);
+    if (!this.isFlushDue) setImmediate(() => this.flush());
+    this.isFlushDue = true;
+    return true;
+  }
+
+  leader(): (Leader & { readonly term: number }) | undefined {
+    const claims = [...this.statuses].map(([id, status]) => ({ id, status, term: this.leads(status) ?? -1 }));
+    return claims.filter(({ term }) => term >= 0).sort((a, b) => b.term - a.term)[0];
+  }
+
+  private flush(): void {
+    this.isFlushDue = false;
+    for (const connection of this.connections.values()) connection.flush();
+  }
+
+  private forget(node: NodeId): void {
+    this.connections.delete(node);
+    if (this.statuses.delete(node)) this.emit('closed', node);
+  }
+
+  private connect(node: NodeId): void {
+    const address = this.addresses.get(node);
+    if (address === undefined || this.connections.has(node)) return;
+    const onClose = (problem: string | undefined) => {
+      if (this.connections.get(node) !== connection) return;
+      this.forget(node);
+      if (problem !== undefined) this.emit('problem', node, `at ${address.host}:${address.port} ${problem}.`);
+      setTimeout(() => this.connect(node), REDIAL_MS).unref();
+    };
+    const onFrame = (frame: unknown) => this.receive(node, connection, frame);
+    const connection = dial(address, this.credentials, { from: null, to: node }, onFrame, onClose);
+    this.connections.set(node, connection);
+  }
+
+  /** The node may be on another student's machine, so nothing that it sends is trusted. */
+  private receive(node: NodeId, connection: Connection, frame: unknown): void {
+    const report: { readonly status?: unknown; readonly output?: unknown } = Object(frame);
+    const kind = 'status' in report ? 'status' : 'output';
+    const codec = (this.codecs.get(node) as RoleCodecs)[kind]; // one of `ids`
+    const value = codec.copy(report[kind]);
+    if (value === REFUSED) return connection.close(`sent an invalid value: ${codec.refusal(report[kind])}`);
+    if (kind === 'output') return void this.emit('output', node, value);
+    this.statuses.set(node, value);
+    this.emit('status', node);
+  }
+}

@@ -1,0 +1,203 @@
+/** The gateway's rules, with real clients and a scripted cluster behind it. */
+import { EventEmitter, once } from 'node:events';
+import { connect } from 'node:net';
+import { createClient } from '@redis/client';
+import { Redis } from 'ioredis';
+import { describe, type TestContext, test } from 'vitest';
+import type { NodeId } from '#contract';
+import { eventually } from '#dev/real-cluster';
+import { redisCli } from '#dev/redis';
+import { openGateway, UNKNOWN } from '../../cluster/gateway/gateway.ts';
+import { COMMAND_MAX, RequestParser } from '../../cluster/gateway/resp.ts';
+import { type Input, Sessions } from '../../cluster/gateway/sessions.ts';
+
+type Asked = { node: NodeId; client: string; seq: number; input: Input };
+type Answer = { result: string } | { retryAt: NodeId | null } | 'dies' | undefined;
+
+const store = {
+  request: (client: string, seq: number, input: Input) => ({ client, seq, input }),
+  reply: (output: unknown) => output,
+  swapped: 'ok',
+};
+
+/** A correct store without sessions. */
+function correct(): (asked: Asked) => Answer {
+  const values = new Map<string, string>();
+  return ({ input }) => {
+    const old = values.get(input.key) ?? '';
+    if (input.kind === 'cas' && input.from !== old) return { result: 'failed' };
+    if (input.kind === 'cas') values.set(input.key, `${input.to}`);
+    if ('value' in input) values.set(input.key, `${input.kind === 'append' ? old : ''}${input.value}`);
+    return { result: input.kind === 'get' ? old : 'ok' };
+  };
+}
+
+async function gatewayTo({ onTestFinished }: TestContext, script: (asked: Asked, nth: number) => Answer = correct()) {
+  const asked: Asked[] = [];
+  const notices: string[] = [];
+  const links = Object.assign(new EventEmitter(), {
+    ids: ['s1', 's2', 's3'],
+    request(node: NodeId, request: Omit<Asked, 'node'>) {
+      const one = { node, ...request };
+      const answer = script(one, asked.push(one));
+      setImmediate(() => {
+        if (answer === 'dies') links.emit('closed', node);
+        else if (answer) links.emit('output', node, { ...one, ...answer });
+      });
+      return true;
+    },
+  });
+  const sessions = new Sessions(links as never, store as never);
+  const { port, close } = await openGateway(sessions, 0, (text) => notices.push(text));
+  onTestFinished(close);
+  /** Sends these bytes, ends its side of the connection, and resolves to all replies. */
+  const raw = async (bytes: string) =>
+    (await connect(port).end(bytes, 'latin1').setEncoding('latin1').toArray()).join('');
+  return { port, close, asked, notices, sessions, links, raw };
+}
+
+/** Each runs one command with default options, and resolves to the reply or the error. */
+const clients = {
+  'redis-cli': async (port: number, words: string[]) => (await redisCli(port, ...words)) || null,
+  async ioredis(port: number, [name = '', ...args]: string[]) {
+    const client = new Redis(port);
+    return client
+      .call(name, ...args)
+      .catch(({ message }) => message)
+      .finally(() => client.disconnect());
+  },
+  async 'node-redis'(port: number, words: string[]) {
+    const client = await createClient({ socket: { port } }).connect();
+    return client
+      .sendCommand(words)
+      .catch(({ message }) => message)
+      .finally(() => client.destroy());
+  },
+};
+
+const resp = (...words: string[]) => `*${words.length}\r\n${words.map((it) => `$${it.length}\r\n${it}\r\n`).join('')}`;
+
+describe.concurrent.each(Object.entries(clients))('%s', (_, call) => {
+  test('connects, and gets the replies that it expects', async (context) => {
+    const { port } = await gatewayTo(context);
+    const replies = [];
+    for (const line of ['GET k', 'set k é', 'APPEND k b', 'SET k c IFEQ x', 'GET k', 'SET k c ifeq éb', 'GET k'])
+      replies.push(String(await call(port, line.split(' '))));
+    context.expect(replies).toEqual(['null', 'OK', '0', 'null', 'éb', 'OK', 'c']);
+  });
+
+  test('sends an APPEND once, although the leader dies and others say notLeader', async (context) => {
+    const answers: Answer[] = ['dies', { retryAt: 's1' }, { retryAt: null }, { retryAt: 's3' }, { result: 'ok' }];
+    const { port, asked } = await gatewayTo(context, (_, nth) => answers[nth - 1]);
+    context.expect(String(await call(port, ['APPEND', 'k', 'x']))).toBe('0');
+    context.expect(asked.map(({ node }) => node)).toEqual(['s1', 's2', 's1', 's2', 's3']);
+    context.expect(new Set(asked.map(({ client, seq }) => `${client} ${seq}`)).size).toBe(1);
+  });
+
+  test('is told that the outcome is unknown, and does not resend', async (context) => {
+    const { port, sessions } = await gatewayTo(context, () => undefined);
+    sessions.history = [];
+    context.expect(await call(port, ['APPEND', 'k', 'x'])).toBe(`ERR ${UNKNOWN}`);
+    context.expect(sessions.history.map(({ answer }) => answer)).toEqual([undefined]);
+  });
+});
+
+describe.concurrent('the gateway', () => {
+  test('counts the wait behind other commands towards the deadline', async (context) => {
+    const { raw, asked } = await gatewayTo(context, () => undefined);
+    const replies = (await raw('SET a 1\r\nSET b 2\r\nPING\r\n')).split('\r\n');
+    context
+      .expect(replies.map((it) => it.split(':')[0]))
+      .toEqual(['-ERR outcome unknown', '-ERR not executed', '+PONG', '']);
+    context.expect(new Set(asked.map(({ input }) => input.key))).toEqual(new Set('a'));
+  });
+
+  test('answers a command in flight before it closes, whatever the reason', async (context) => {
+    const { port, raw, close, asked } = await gatewayTo(context, () => undefined);
+    context.expect(await raw('SET a 1\r\n*x\r\n')).toMatch(/^-ERR outcome unknown.*\r\n-ERR Protocol error.*\r\n$/);
+    const socket = connect(port).setEncoding('latin1');
+    socket.write('SET b 1\r\n');
+    await eventually(() => asked.at(-1)?.input.key === 'b');
+    const [replies] = await Promise.all([socket.toArray(), close()]);
+    context.expect(replies.join('')).toBe(`-ERR ${UNKNOWN}\r\n`);
+  });
+
+  test('reuses sessions with growing seq, under names that are new at every start', async (context) => {
+    const [first, second] = [await gatewayTo(context), await gatewayTo(context)];
+    for (let n = 0; n < 20; n++) await first.raw('SET a 1\r\nGET a\r\n');
+    await second.raw('GET a\r\n');
+    const names = new Set(first.asked.map(({ client }) => client));
+    context.expect(names.size).toBeLessThanOrEqual(2); // the last connection may still be closing
+    for (const name of names) {
+      const seqs = first.asked.flatMap(({ client, seq }) => (client === name ? seq : []));
+      context.expect(seqs).toEqual(seqs.map((_, n) => n + 1));
+    }
+    context.expect(names).not.toContain(second.asked[0]?.client);
+  });
+
+  test('records a retried operation once, and ignores replies to anything else', async (context) => {
+    const { raw, sessions, links } = await gatewayTo(context, (asked, nth) => {
+      links.emit('output', 's3', { ...asked, result: 'from a server that was not asked' });
+      setImmediate(() => links.emit('output', asked.node, { ...asked, seq: asked.seq - 1, result: 'old' }));
+      return nth === 1 ? 'dies' : { result: 'v' };
+    });
+    sessions.history = [];
+    context.expect(await raw('GET k\r\n')).toBe('$1\r\nv\r\n');
+    context.expect(sessions.history).toMatchObject([{ input: { kind: 'get', key: 'k' }, answer: { output: 'v' } }]);
+  });
+
+  test('keeps every byte, and uses the nil of each protocol', async (context) => {
+    const { raw } = await gatewayTo(context);
+    const bytes = String.fromCharCode(...Array(256).keys());
+    context.expect(await raw(resp('SET', bytes, bytes) + resp('GET', bytes))).toBe(`+OK\r\n$256\r\n${bytes}\r\n`);
+    context.expect(await raw('GET k\r\nHELLO 3\r\nGET k\r\n')).toMatch(/^\$-1\r\n%7\r\n.*\r\n_\r\n$/s);
+  });
+
+  test('has the answers that other clients need to connect', async (context) => {
+    const { raw } = await gatewayTo(context);
+    context.expect(await raw('INFO REPLICATION\r\n')).toContain('\r\nrole:master\r\n');
+    context
+      .expect(await raw('CLIENT TRACKING ON\r\nCLIENT CACHING YES\r\nCLUSTER SLOTS\r\n'))
+      .toMatch(/^\+OK\r\n(-ERR unknown.*\r\n){2}$/);
+  });
+
+  test.for([
+    ['SET k v IFEQ old GET\r\nSET k v NX\r\nGET\r\n', /^(-ERR .*\r\n){3}$/],
+    ['MULTI\r\nSET k v\r\nEXEC\r\nPING\r\n', /^(-ERR not executed.*\r\n){3}\+PONG\r\n$/],
+    [`${resp('SET', 'k', 'v'.repeat(COMMAND_MAX))}PING\r\n`, /^-ERR not executed.*128 KiB\r\n\+PONG\r\n$/],
+    ['*1\r\n$9999999999\r\n', /^-ERR Protocol error.*\r\n$/],
+    ['Host: localhost\r\nSET k v\r\n', /^-ERR Protocol error: this is not an HTTP server\r\n$/],
+    ['QUIT\r\nSET k v\r\n', /^\+OK\r\n$/],
+  ] as const)('executes nothing of refused input %#', async ([bytes, replies], context) => {
+    const { raw, asked } = await gatewayTo(context);
+    context.expect(await raw(bytes)).toMatch(replies);
+    context.expect(asked).toEqual([]);
+  });
+
+  test('stops working for a client that never reads, serves the others, and can still close', async (context) => {
+    const { port, raw, close, asked, notices } = await gatewayTo(context, () => ({ result: 'v'.repeat(1 << 20) }));
+    const socket = connect(port)
+      .pause()
+      .on('error', () => {});
+    socket.write('GET k\r\n'.repeat(1000));
+    await eventually(() => notices[0]);
+    context.expect(notices[0]).toMatch(/not reading its replies/);
+    context.expect(await raw('PING\r\n')).toBe('+PONG\r\n');
+    await close();
+    context.expect(asked.length).toBeLessThan(100);
+    await once(socket.destroy(), 'close');
+  });
+
+  test('parses a request that is split anywhere', ({ expect }) => {
+    const bytes = `${resp('SET', '', 'a\r\nb')}\r\nPING  x\n*0\r\n${resp('GET', '$1')}`;
+    for (let at = 0; at <= bytes.length; at++) {
+      const parser = new RequestParser();
+      const requests = [...parser.push(bytes.slice(0, at)), ...parser.push(bytes.slice(at))];
+      expect(requests).toEqual([
+        ['SET', '', 'a\r\nb'],
+        ['PING', 'x'],
+        ['GET', '$1'],
+      ]);
+    }
+  });
+});

@@ -1,0 +1,29 @@
+/** How `lockstep cluster` runs this lab as real processes. */
+import { type Deployment, type Json, numbered, type Protocol } from '#course';
+import { clockProtocol, mutexProtocol, physicalProtocol, vectorProtocol } from './rules/protocols.ts';
+
+const deployment = (parts: string, protocol: Protocol, example: string, options?: typeof physical): Deployment => ({
+  parts,
+  protocol,
+  example,
+  nodes(count) {
+    const ids = numbered('p', count);
+    return ids.map((id) => ({ id, role: 'process', options: options?.(ids.filter((it) => it !== id)) ?? {} }));
+  },
+});
+
+/** A real network has no useful lower bound on its delay, so μ is 0. */
+const physical = (neighbours: string[]): Json => ({
+  neighbours,
+  tau: 1000,
+  mu: Object.fromEntries(neighbours.map((id) => [id, 0])),
+  xi: 50,
+  kappa: 0.0001,
+});
+
+export const deployments = [
+  deployment('A', clockProtocol, 'p1 send to=p2'),
+  deployment('B', mutexProtocol, 'p1 request id=a'),
+  deployment('C', vectorProtocol, 'p1 broadcast'),
+  deployment('D', physicalProtocol, 'p1 read', physical),
+];

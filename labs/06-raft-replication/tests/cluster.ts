@@ -1,0 +1,40 @@
+/** How `lockstep cluster` runs this lab as real processes. */
+import type { Deployment, KeyValueStore } from '#course';
+import { leads, servers } from '../../05-raft-election/tests/cluster.ts';
+import type { Output, Status } from '../messages.ts';
+import { linearizableStore } from './rules/linearizable.ts';
+import { protocol } from './rules/parts.ts';
+
+export const replication = { maxEntries: 64, compactAfter: 10_000 };
+
+export const store: KeyValueStore<Output> = {
+  request(client, seq, input) {
+    const { key } = input;
+    if (input.kind === 'cas')
+      return { type: 'command', client, seq, op: { type: 'cas', key, old: input.from, value: input.to } };
+    if ('value' in input) return { type: 'command', client, seq, op: { type: input.kind, key, value: input.value } };
+    return { type: 'read', client, seq, key };
+  },
+  reply(output) {
+    if (output.type === 'notLeader') return { client: output.client, seq: output.seq, retryAt: output.leader };
+    return output.type === 'reply' ? output : undefined;
+  },
+  swapped: 'ok',
+  unsent: ['applied'],
+  rule: { ...linearizableStore('end'), lecture: '06-raft-replication/notes.md#reads' },
+  stress: { compactAfter: 100 },
+};
+
+export const columns = ({ role, term, commitIndex, leader }: Status) => ({ role, term, commit: commitIndex, leader });
+
+export const deployments: Deployment[] = [
+  {
+    parts: 'CD',
+    protocol,
+    nodes: (count) => servers(count, replication),
+    leads,
+    columns,
+    store,
+    example: 'put greeting hello',
+  },
+];
