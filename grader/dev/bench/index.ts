@@ -19,18 +19,22 @@ const benchmarks: { readonly [name: string]: () => Promise<Benchmark> } = {
   porcupine: async () => (await import('./porcupine.ts')).porcupine,
   explore: async () => (await import('./exploring.ts')).exploring,
   rumours: async () => (await import('./rumours.ts')).rumours,
+  cluster: async () => (await import('./cluster-speed.ts')).besideEtcd,
+  'cluster-size': async () => (await import('./cluster-speed.ts')).millionWrites,
+  nemesis: async () => (await import('./nemesis.ts')).correctPrograms,
+  'nemesis-wrong': async () => (await import('./nemesis.ts')).wrongPrograms,
   class: async () => (await import('./classes.ts')).wholeClass,
 };
 
 export const benchNames: readonly string[] = Object.keys(benchmarks);
 
 /** These take minutes. */
-const onlyByName: readonly string[] = ['rumours', 'loop', 'class', 'wrong', 'wrong-sample', 'full', 'class-cpu'];
+const onlyByName = /^(rumours|loop|class|wrong|full|cluster|nemesis)\b/;
 
 /** Runs the benchmarks with these names. Without names it runs all, except those of `onlyByName`. */
 export async function runBench(names: readonly string[], say: Say): Promise<void> {
   for (const [name, load] of Object.entries(benchmarks)) {
-    if (names.length === 0 ? onlyByName.includes(name) : !names.includes(name)) continue;
+    if (names.length === 0 ? onlyByName.test(name) : !names.includes(name)) continue;
     const { what, run } = await load();
     say(`${name}: ${what}`);
     await run((line) => say(`  ${line}`));

@@ -3,13 +3,14 @@
  * etcd, which Jepsen recorded, and 6 from a key-value store. `porcupine/` contains the Go program and pins the version.
  * Without Go there is nothing to compare with.
  */
-import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { execFile, execFileSync, spawnSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Operation } from '#engine';
+import { promisify } from 'node:util';
+import type { History, Operation } from '#engine';
 import { checkLinearizable, keyValue } from '#engine';
+import { makeTempFolder } from '#grading';
 import type { KeyedInput } from '../support/random-histories.ts';
 import { type Benchmark, fixed, median, type Say } from './timing.ts';
 
@@ -36,23 +37,28 @@ export const porcupine: Benchmark = {
       say('Go is not installed, so there is no Porcupine to compare with.');
       return;
     }
-    const folder = mkdtempSync(join(tmpdir(), 'lockstep-bench-'));
-    try {
-      const program = join(folder, 'porcupine');
-      go('build', '-o', program, '.');
-      await compare(program, go('list', '-m', '-f', '{{.Dir}}', module).trim(), say);
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    await compare(buildPorcupine(), go('list', '-m', '-f', '{{.Dir}}', module).trim(), say);
   },
 };
 
 const go = (...args: readonly string[]): string => execFileSync('go', args, { cwd: source, encoding: 'utf8' });
 
-async function compare(program: string, dir: string, say: Say): Promise<void> {
+type Porcupine = (histories: readonly History<KeyedInput>[], rounds: number) => Promise<readonly Judged[]>;
+
+/** Needs Go. Its verdicts are "Ok", "Illegal", and "Unknown" after a minute. */
+export function buildPorcupine(): Porcupine {
+  const program = join(makeTempFolder(), 'porcupine');
+  go('build', '-o', program, '.');
+  return async (histories, rounds) => {
+    const running = promisify(execFile)(program);
+    running.child.stdin?.end(JSON.stringify({ rounds, enough, histories: histories.map(eventsOf) }));
+    return JSON.parse((await running).stdout);
+  };
+}
+
+async function compare(porcupine: Porcupine, dir: string, say: Say): Promise<void> {
   const histories = historiesIn(join(dir, 'test_data'));
-  const input = JSON.stringify({ rounds, enough, histories: [...histories.values()].map(eventsOf) });
-  const theirs: readonly Judged[] = JSON.parse(execFileSync(program, { input, encoding: 'utf8', maxBuffer: 1e8 }));
+  const theirs = await porcupine([...histories.values()], rounds);
   const pairs = [...histories].map(([name, history], i) => ({
     name,
     theirs: theirs[i] as Judged,
@@ -133,11 +139,11 @@ function historyOf(log: string): Operation<KeyedInput>[] {
 
 /** Porcupine needs an answer to every call, so unknown answers are placed at the end. */
 function eventsOf(history: readonly Operation<KeyedInput>[]): readonly unknown[] {
-  const events = history.flatMap(({ client, input, asked, answer }, id) => {
-    const kind = input.kind === 'get' ? 'read' : input.kind;
-    const call = { at: asked, event: { id, client: Number(client), input: { ...input, kind } } };
+  const events = history.flatMap(({ input, asked, answer }, id) => {
+    const kind = input.kind === 'get' ? 'read' : input.kind === 'put' ? 'write' : input.kind;
+    const call = { at: asked, event: { id, input: { ...input, kind } } };
     const output = answer === undefined ? null : String(answer.output);
-    return [call, { at: answer?.at ?? Number.POSITIVE_INFINITY, event: { id, client: Number(client), output } }];
+    return [call, { at: answer?.at ?? Number.POSITIVE_INFINITY, event: { id, output } }];
   });
   return events.sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0)).map(({ event }) => event);
 }

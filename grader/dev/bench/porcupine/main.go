@@ -19,7 +19,6 @@ type input struct {
 // An output is nil when the answer is unknown.
 type event struct {
 	ID     int
-	Client int
 	Input  *input
 	Output *string
 }
@@ -91,7 +90,7 @@ func main() {
 	for _, history := range request.Histories {
 		events := make([]porcupine.Event, len(history))
 		for i, it := range history {
-			events[i] = porcupine.Event{ClientId: it.Client, Kind: porcupine.ReturnEvent, Value: it.Output, Id: it.ID}
+			events[i] = porcupine.Event{Kind: porcupine.ReturnEvent, Value: it.Output, Id: it.ID}
 			if it.Input != nil {
 				events[i].Kind, events[i].Value = porcupine.CallEvent, *it.Input
 			}

@@ -1,0 +1,97 @@
+/**
+ * Programs of labs 06 and 07 as real clusters, for a minute each under the nemesis. Porcupine (in Go) judges every
+ * history too.
+ */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { loadVariants, makeTempFolder, projectRoot, removeTempFolder } from '#grading';
+import type { FaultSpan } from '#views';
+import { started } from '../support/commands.ts';
+import { buildPorcupine } from './porcupine.ts';
+import type { Benchmark, Say } from './timing.ts';
+
+const LABS = ['06-raft-replication', '07-raft-membership'];
+/** The clients rest between operations, so several clusters fit on one core. */
+const AT_ONCE = 4 * availableParallelism();
+const KILLS = 1000;
+
+interface Result {
+  readonly lab: string;
+  readonly isPassed: boolean;
+  readonly kills: number;
+  /** Undefined if Porcupine could not decide. */
+  readonly agrees: boolean | undefined;
+}
+
+/** Runs each program, given as a lab and its flags, and prints one line about it. */
+async function runAll(programs: Iterator<string[]> & Iterable<string[]>, results: Result[], say: Say): Promise<void> {
+  const porcupine = buildPorcupine();
+  const work = async () => {
+    for (const [lab = '', ...flags] of programs) {
+      const cwd = makeTempFolder();
+      const running = started(projectRoot, ['cluster', lab, ...flags, '--nemesis', '60'], [], cwd);
+      const isPassed = (await running.ended) === 0;
+      const folder = join(cwd, '.lockstep/cluster');
+      if (!existsSync(folder)) throw new Error(`${lab} ${flags.join(' ')} did not start: ${running.printed()}`);
+      const file = join(folder, readdirSync(folder)[0] ?? '', 'history.json');
+      const { faults, history } = JSON.parse(readFileSync(file, 'utf8'));
+      removeTempFolder(cwd);
+      const [theirs] = await porcupine([history], 1);
+      const [, headline = '', rest = ''] = /^\S (The .*|A server .*)\n([\s\S]*)/m.exec(running.printed()) ?? [];
+      const ours = headline.includes('not linearizable') ? 'Illegal' : 'Ok';
+      const kills = faults.flatMap(({ kind, nodes }: FaultSpan) => (/kill|power/.test(kind) ? nodes : [])).length;
+      results.push({
+        lab,
+        isPassed,
+        kills,
+        agrees: theirs?.verdict === 'Unknown' ? undefined : theirs?.verdict === ours,
+      });
+      const why = /^ {2}(?:Exception|Stopped) +(.*)/m.exec(rest)?.[1] ?? '';
+      say(
+        `${lab.slice(0, 2)} ${flags.at(-1)}: ${isPassed ? 'passed' : `${headline} ${why}`.trim()} ` +
+          `(${history.length} operations, ${kills} kills; Porcupine: ${theirs?.verdict})`,
+      );
+    }
+  };
+  await Promise.all(Array.from({ length: AT_ONCE }, work));
+}
+
+function sayAgreement(results: readonly Result[], say: Say): void {
+  const countOf = (wanted: boolean | undefined) => results.filter(({ agrees }) => agrees === wanted).length;
+  say(`Porcupine agrees on ${countOf(true)}, disagrees on ${countOf(false)}, and gave up on ${countOf(undefined)}`);
+}
+
+const killsIn = (results: readonly Result[]): number => results.reduce((sum, { kills }) => sum + kills, 0);
+
+export const correctPrograms: Benchmark = {
+  what: `correct programs under the nemesis (aim: all survive, the solutions for ${KILLS} kills)`,
+  async run(say) {
+    const [solutions, alternatives]: [Result[], Result[]] = [[], []];
+    function* untilEnough() {
+      for (let n = 0; killsIn(solutions) < KILLS; n++) yield [LABS[n % LABS.length] ?? '', '--solution'];
+    }
+    await runAll(untilEnough(), solutions, say);
+    const others = LABS.flatMap((lab) => loadVariants(lab).alternatives.map(({ id }) => [lab, '--alternative', id]));
+    await runAll(others.values(), alternatives, say);
+    for (const [name, results] of Object.entries({ solutions, alternatives }))
+      say(
+        `${name}: ${results.filter((it) => it.isPassed).length} of ${results.length} passed, ${killsIn(results)} kills`,
+      );
+    sayAgreement([...solutions, ...alternatives], say);
+  },
+};
+
+export const wrongPrograms: Benchmark = {
+  what: 'the known-wrong programs that the nemesis catches in a minute (the simulator catches all of them)',
+  async run(say) {
+    const results: Result[] = [];
+    const programs = LABS.flatMap((lab) => loadVariants(lab).variants.map(({ id }) => [lab, '--variant', id]));
+    await runAll(programs.values(), results, say);
+    for (const lab of LABS) {
+      const own = results.filter((it) => it.lab === lab);
+      say(`${lab}: ${own.filter((it) => !it.isPassed).length} of ${own.length} caught`);
+    }
+    sayAgreement(results, say);
+  },
+};
