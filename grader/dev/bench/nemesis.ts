@@ -5,6 +5,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
+import { groupBy } from '#engine';
 import { loadVariants, makeTempFolder, projectRoot, removeTempFolder } from '#grading';
 import type { FaultSpan } from '#views';
 import { started } from '../support/commands.ts';
@@ -12,15 +13,16 @@ import { buildPorcupine } from './porcupine.ts';
 import type { Benchmark, Say } from './timing.ts';
 
 const LABS = ['06-raft-replication', '07-raft-membership'];
-/** The clients rest between operations, so several clusters fit on one core. */
-const AT_ONCE = 4 * availableParallelism();
+/** One cluster can keep a core busy, so each gets fewer operations and faults than it would alone. */
+const AT_ONCE = 2 * availableParallelism() + 1;
 const KILLS = 1000;
 
 interface Result {
   readonly lab: string;
-  readonly isPassed: boolean;
+  /** The report's first sentence. */
+  readonly headline: string;
   readonly kills: number;
-  /** Undefined if Porcupine could not decide. */
+  /** Undefined if either checker could not decide. */
   readonly agrees: boolean | undefined;
 }
 
@@ -31,7 +33,7 @@ async function runAll(programs: Iterator<string[]> & Iterable<string[]>, results
     for (const [lab = '', ...flags] of programs) {
       const cwd = makeTempFolder();
       const running = started(projectRoot, ['cluster', lab, ...flags, '--nemesis', '60'], [], cwd);
-      const isPassed = (await running.ended) === 0;
+      await running.ended;
       const folder = join(cwd, '.lockstep/cluster');
       if (!existsSync(folder)) throw new Error(`${lab} ${flags.join(' ')} did not start: ${running.printed()}`);
       const file = join(folder, readdirSync(folder)[0] ?? '', 'history.json');
@@ -41,15 +43,11 @@ async function runAll(programs: Iterator<string[]> & Iterable<string[]>, results
       const [, headline = '', rest = ''] = /^\S (The .*|A server .*)\n([\s\S]*)/m.exec(running.printed()) ?? [];
       const ours = headline.includes('not linearizable') ? 'Illegal' : 'Ok';
       const kills = faults.flatMap(({ kind, nodes }: FaultSpan) => (/kill|power/.test(kind) ? nodes : [])).length;
-      results.push({
-        lab,
-        isPassed,
-        kills,
-        agrees: theirs?.verdict === 'Unknown' ? undefined : theirs?.verdict === ours,
-      });
-      const why = /^ {2}(?:Exception|Stopped) +(.*)/m.exec(rest)?.[1] ?? '';
+      const isUndecided = theirs?.verdict === 'Unknown' || headline.includes('inconclusive');
+      results.push({ lab, headline, kills, agrees: isUndecided ? undefined : theirs?.verdict === ours });
+      const why = /^ {2}(?:Exception|Problem) +(.*)/m.exec(rest)?.[1] ?? '';
       say(
-        `${lab.slice(0, 2)} ${flags.at(-1)}: ${isPassed ? 'passed' : `${headline} ${why}`.trim()} ` +
+        `${lab.slice(0, 2)} ${flags.at(-1)}: ${`${headline} ${why}`.trim()} ` +
           `(${history.length} operations, ${kills} kills; Porcupine: ${theirs?.verdict})`,
       );
     }
@@ -59,10 +57,17 @@ async function runAll(programs: Iterator<string[]> & Iterable<string[]>, results
 
 function sayAgreement(results: readonly Result[], say: Say): void {
   const countOf = (wanted: boolean | undefined) => results.filter(({ agrees }) => agrees === wanted).length;
-  say(`Porcupine agrees on ${countOf(true)}, disagrees on ${countOf(false)}, and gave up on ${countOf(undefined)}`);
+  say(
+    `Porcupine agrees on ${countOf(true)}, disagrees on ${countOf(false)}, and a checker gave up on ${countOf(undefined)}`,
+  );
 }
 
 const killsIn = (results: readonly Result[]): number => results.reduce((sum, { kills }) => sum + kills, 0);
+
+function sayTotals(name: string, results: readonly Result[], say: Say): void {
+  say(`${name}: ${results.length} runs, ${killsIn(results)} kills`);
+  for (const [headline, { length }] of groupBy(results, (it) => it.headline)) say(`  ${length}: ${headline}`);
+}
 
 export const correctPrograms: Benchmark = {
   what: `correct programs under the nemesis (aim: all survive, the solutions for ${KILLS} kills)`,
@@ -74,10 +79,8 @@ export const correctPrograms: Benchmark = {
     await runAll(untilEnough(), solutions, say);
     const others = LABS.flatMap((lab) => loadVariants(lab).alternatives.map(({ id }) => [lab, '--alternative', id]));
     await runAll(others.values(), alternatives, say);
-    for (const [name, results] of Object.entries({ solutions, alternatives }))
-      say(
-        `${name}: ${results.filter((it) => it.isPassed).length} of ${results.length} passed, ${killsIn(results)} kills`,
-      );
+    sayTotals('solutions', solutions, say);
+    sayTotals('alternatives', alternatives, say);
     sayAgreement([...solutions, ...alternatives], say);
   },
 };
@@ -88,10 +91,7 @@ export const wrongPrograms: Benchmark = {
     const results: Result[] = [];
     const programs = LABS.flatMap((lab) => loadVariants(lab).variants.map(({ id }) => [lab, '--variant', id]));
     await runAll(programs.values(), results, say);
-    for (const lab of LABS) {
-      const own = results.filter((it) => it.lab === lab);
-      say(`${lab}: ${own.filter((it) => !it.isPassed).length} of ${own.length} caught`);
-    }
+    for (const [lab, own] of groupBy(results, (it) => it.lab)) sayTotals(lab, own, say);
     sayAgreement(results, say);
   },
 };

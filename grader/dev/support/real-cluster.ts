@@ -20,7 +20,7 @@ export async function eventually<T>(find: () => T | Promise<T>, what = () => Str
     const found = await find();
     if (found) return found;
   }
-  throw new Error(`Waited in vain for ${what()}`);
+  throw new Error(`Timed out waiting for ${what()}`);
 }
 
 /** Resolves once it is ready. `before` is as for `started`. */

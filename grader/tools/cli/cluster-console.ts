@@ -2,20 +2,16 @@
 import { once } from 'node:events';
 import { message } from '#engine';
 import { hang, programFlags, shortLab, shown, sourceFolder, styleOf } from '#views';
-import { type Cluster, type Sessions, Shell } from '../cluster/index.ts';
-import { openClusterScreen, tableOf } from './cluster-screen.ts';
+import { Shell } from '../cluster/index.ts';
+import { openClusterScreen, type Running, tableOf } from './cluster-screen.ts';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';
+import { listing } from './say.ts';
 
-export interface Running {
-  readonly cluster: Cluster;
-  /** Both are undefined if the lab has no store. */
-  readonly sessions: Sessions | undefined;
-  readonly port: number | undefined;
-  /** The program's label, and the data folder as shown to the user. */
-  readonly program: string;
-  readonly data: string;
-}
+const plainCommands = [
+  ['status', 'print the table of nodes'],
+  ['quit', 'stop all nodes'],
+] as const;
 
 /** How long "Ready" waits for the first election. */
 const ELECTION_MS = 3000;
@@ -26,8 +22,14 @@ export async function runConsole(running: Running, plain: boolean, { terminal, s
   const { links, plan, local } = cluster;
   const quit = new AbortController();
   const ended = Promise.race([once(signal, 'abort'), once(quit.signal, 'abort')]);
-  let print = (lines: readonly string[]) => terminal.out(lines.map((line) => `${line}\n`).join(''));
-  const say = (text: string, lead = '') => print(hang(lead, shown(text, terminal.unicode), terminal.width));
+  /** What happens during the start is repeated on the screen, which would hide it. */
+  const printed: string[] = [];
+  const write = (lines: readonly string[]) => terminal.out(lines.map((line) => `${line}\n`).join(''));
+  let print = (lines: readonly string[]) => {
+    printed.push(...lines);
+    write(lines);
+  };
+  const say = (text: string) => print(text === '' ? [] : hang('', shown(text, terminal.unicode), terminal.width));
 
   narrate(running, say);
   await cluster.start();
@@ -42,32 +44,31 @@ export async function runConsole(running: Running, plain: boolean, { terminal, s
   }
 
   const shell = new Shell(cluster, sessions);
+  const screen = terminal.interactive && !plain ? openClusterScreen(running, terminal, () => quit.abort()) : undefined;
+  print = screen?.print ?? write;
+  screen?.print(printed);
   const run = async (line: string) => {
     const word = line.trim().toLowerCase();
     if (word === 'quit' || word === 'exit') return quit.abort();
     if (word === 'status') return print(tableOf(cluster, styleOf(terminal)));
     if (word !== 'help') return word === '' ? undefined : say(await shell.run(line));
-    const rows = [...shell.help(), ['status', 'print the table of nodes'], ['quit', 'stop all nodes, or press Ctrl-C']];
-    const width = Math.max(...rows.map(([usage = '']) => usage.length));
-    for (const [usage = '', about = ''] of rows) say(about, shown(`  ${usage.padEnd(width)}  `, terminal.unicode));
+    const rows = [...shell.help(), ...(screen === undefined ? plainCommands : [])];
+    print(listing(terminal, rows).trimEnd().split('\n'));
   };
-  const screen = terminal.interactive && !plain ? openClusterScreen(running, shell.names, terminal) : undefined;
-  if (screen !== undefined) print = screen.print;
-  // One line, however long, so that a script can wait for it.
+  // Never wrapped, so that a script can wait for it.
   print([port === undefined ? 'Ready.' : `Ready. Connect with: redis-cli -p ${port}`]);
   if (awaitsLeader && links.leader() === undefined) say('No server has won an election yet.');
   say(`The data is in ${data}. The program runs with your permissions, outside the sandbox.`);
-  say(`Type help, or try: ${plan.deployment.example}`);
-  if (cluster.firstFailure !== undefined) say(`${cluster.firstFailure.node} has failed. Type restart to see why.`);
+  print(['Type help, or try this:', `  ${plan.deployment.example}`]);
 
   // The end of piped input does not stop the cluster, so that it can run in the background.
   const reading = (async () => {
-    for await (const line of screen?.lines ?? terminal.lines()) if (cluster.isRunning) await run(line);
-    if (screen !== undefined) quit.abort();
+    for await (const line of screen?.lines ?? terminal.lines())
+      if (cluster.isRunning && !quit.signal.aborted) await run(line);
   })();
   await Promise.race([ended, reading.then(() => ended)]).finally(() => screen?.close());
   print = () => {};
-  terminal.out(`Stopped. The data stays in ${shown(data, terminal.unicode)}.\n`);
+  terminal.out(`Stopped. Your data is still in ${shown(data, terminal.unicode)}.\n`);
   return exit.ok;
 }
 

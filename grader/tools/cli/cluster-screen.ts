@@ -1,7 +1,7 @@
 /** The screen of a running cluster: a table of its nodes, recent messages, and a line to type commands into. */
 import { PassThrough } from 'node:stream';
 import type { Json } from '#contract';
-import { short, widthOf } from '#engine';
+import { short, status as statusWords, widthOf } from '#engine';
 import { clip, count, ends, padEnd, type Style, shortLab, shown, styleOf } from '#views';
 import type { Cluster, Sessions } from '../cluster/index.ts';
 import type { Terminal } from './terminal.ts';
@@ -18,7 +18,7 @@ export function tableOf(cluster: Cluster, style: Style): string[] {
   const isMixed = new Set(plan.nodes.map(({ role }) => role)).size > 1;
   const fields = links.ids.map((node) => {
     const status = links.statuses.get(node);
-    return status === undefined ? {} : isMixed ? { status: short(status, style.width) } : columns(status);
+    return status === undefined ? {} : isMixed ? { status: statusWords(status, style.width) } : columns(status);
   });
   const headings = [...new Set(fields.flatMap((it) => Object.keys(it)))];
   const rows = shown(
@@ -45,15 +45,18 @@ export function tableOf(cluster: Cluster, style: Style): string[] {
   });
 }
 
-interface Shown {
+export interface Running {
   readonly cluster: Cluster;
+  /** Both are undefined if the lab has no store. */
   readonly sessions: Sessions | undefined;
   readonly port: number | undefined;
+  /** The program's label, and the data folder as shown to the user. */
   readonly program: string;
+  readonly data: string;
 }
 
-/** `lines` yields the typed commands, and ends at Ctrl-C or Ctrl-D. `commands`: their names, for the bottom line. */
-export function openClusterScreen({ cluster, sessions, port, program }: Shown, commands: string[], terminal: Terminal) {
+/** `lines` yields the typed commands. Ctrl-C and Ctrl-D call `quit`. */
+export function openClusterScreen({ cluster, sessions, port, program }: Running, terminal: Terminal, quit: () => void) {
   const screen = terminal.openScreen(true);
   const lines = new PassThrough({ objectMode: true });
   const log: string[] = [];
@@ -74,8 +77,8 @@ export function openClusterScreen({ cluster, sessions, port, program }: Shown, c
     const top = [ink.bold(ends(title, gateway, width, ellipsis)), '', ...tableOf(cluster, { ...style, width }), rule];
     let visible = shown(input, unicode);
     while (widthOf(visible) > width - 4 && visible !== '') visible = visible.slice(1);
-    const names = ['help', ...commands].join(' ');
-    const bottom = [`> ${visible}${terminal.color ? ink.inverse(' ') : '_'}`, ink.dim(clip(names, width, ellipsis))];
+    const keys = `help lists the commands ${dot} Ctrl-C stops the cluster`;
+    const bottom = [`> ${visible}${terminal.color ? ink.inverse(' ') : '_'}`, ink.dim(clip(keys, width, ellipsis))];
     const room = Math.max(0, screen.height() - top.length - bottom.length);
     const recent = Array.from({ length: room }, (_, row) => log[log.length - room + row] ?? '');
     screen.draw([...top, ...recent, ...bottom].slice(-screen.height()));
@@ -87,7 +90,7 @@ export function openClusterScreen({ cluster, sessions, port, program }: Shown, c
   }
 
   function press(key: string): void {
-    if (key === '\u0003' || key === '\u0004') lines.end();
+    if (key === '\u0003' || key === '\u0004') quit();
     else if (key === '\u007f' || key === '\b') input = [...input].slice(0, -1).join('');
     else if (key === '\u0015') input = '';
     else if (key.length === 3 && 'AB'.includes(key[2] ?? '')) {
@@ -104,7 +107,7 @@ export function openClusterScreen({ cluster, sessions, port, program }: Shown, c
 
   screen.onInput((chunk) => {
     // biome-ignore lint/suspicious/noControlCharactersInRegex: an arrow key is an escape sequence
-    for (const key of chunk.match(/\u001b(?:\[[0-9;]*[A-Za-z~]|O[A-Z])|./gsu) ?? []) if (lines.writable) press(key);
+    for (const key of chunk.match(/\u001b(?:\[[0-9;]*[A-Za-z~]|O[A-Z])|./gsu) ?? []) press(key);
     draw();
   });
   const frames = setInterval(() => {

@@ -78,7 +78,7 @@ export class Cluster extends EventEmitter<Events> {
   /** Resolves when every local node has booted or failed. Throws a UsageError if the data folder is unusable. */
   async start(): Promise<void> {
     this.bundle = await bundleNode();
-    this.unlock = claimFolder(this.placement.data, this.owner, this.placement.isScratch ?? false);
+    this.unlock = claimFolder(this.placement.data, this.owner, this.local, this.placement.isScratch);
     for (const [node, address] of Object.entries(this.addresses))
       if (!this.local.includes(node)) this.links.point(node, address);
     await this.restart(this.local);

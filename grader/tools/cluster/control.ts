@@ -33,8 +33,11 @@ export type News =
   /** Sent every second, so that the launcher notices a node that hangs. */
   | { readonly kind: 'alive' }
   | { readonly kind: 'notice'; readonly text: string }
-  /** Its last message. A string describes a problem with its surroundings, and a `NodeError` one with the program. */
+  /** Its last message. A string describes a problem with its environment, and a `NodeError` one with the program. */
   | { readonly kind: 'failed'; readonly problem: string | NodeError; readonly engineNote: string | undefined };
 
-/** How many items, fields and characters a message, an output or a stored value may contain. */
-export const SIZE_MAX = 32 << 20;
+/**
+ * How many items, fields and characters a value may contain. Exceeding it stops the node, so it is well above the limit
+ * on frames, which only drops the message.
+ */
+export const SIZE_MAX = 256 << 20;

@@ -1,9 +1,9 @@
-/** The folder that holds a cluster's write-ahead logs. It records whose it is, and only one launcher may use it. */
+/** The folder that holds a cluster's write-ahead logs. One cluster owns it, and one launcher uses it at a time. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { NodeId } from '#contract';
 import { describeFileError, isAlive, UsageError } from '#grading';
-import { syncFolder } from './node/wal.ts';
+import { syncFolder, Wal } from './node/wal.ts';
 
 const OWNER = 'owner.txt';
 const LOCK = /^lock-(\d+)$/;
@@ -11,22 +11,22 @@ const LOCK = /^lock-(\d+)$/;
 export const walOf = (folder: string, node: NodeId): string => join(folder, `${node}.wal`);
 
 /**
- * Creates and locks the folder, and returns the function that unlocks it. `owner` describes the cluster in words. If
- * `isScratch`, the logs are deleted both now and when the folder is unlocked. Throws a UsageError.
+ * Creates and locks the folder, and returns the function that unlocks it. `owner` describes the cluster in words. A new
+ * folder gets an empty log for each of `nodes`, so a log that is missing later has been lost. If `isScratch`, the
+ * folder always counts as new, and the logs are deleted when it is unlocked. Throws a UsageError.
  */
-export function claimFolder(folder: string, owner: string, isScratch: boolean): () => void {
+export function claimFolder(folder: string, owner: string, nodes: readonly NodeId[], isScratch = false): () => void {
   const lock = join(folder, `lock-${process.pid}`);
-  const clear = () => {
-    for (const name of readdirSync(folder))
-      if (/\.wal(\.new)?$/.test(name)) rmSync(join(folder, name), { force: true });
+  const createLogs = () => {
+    for (const node of nodes) new Wal(walOf(folder, node), () => []).close();
   };
   try {
     mkdirSync(folder, { recursive: true });
     // Each launcher first announces itself and then looks for others, so two can never both succeed.
     writeFileSync(lock, '');
     checkAlone(folder);
-    if (isScratch) clear();
-    else checkOwner(folder, owner);
+    if (isScratch) createLogs();
+    else checkOwner(folder, owner, createLogs);
   } catch (error) {
     if (existsSync(lock)) rmSync(lock);
     if (error instanceof UsageError) throw error;
@@ -34,7 +34,7 @@ export function claimFolder(folder: string, owner: string, isScratch: boolean): 
     throw new UsageError(`The data folder ${folder} cannot be used: ${why}. Choose another one with --data.`);
   }
   return () => {
-    if (isScratch && existsSync(folder)) clear();
+    for (const node of isScratch ? nodes : []) rmSync(walOf(folder, node), { force: true });
     rmSync(lock, { force: true });
   };
 }
@@ -52,7 +52,7 @@ function checkAlone(folder: string): void {
   }
 }
 
-function checkOwner(folder: string, owner: string): void {
+function checkOwner(folder: string, owner: string, createLogs: () => void): void {
   const [file, draft] = [join(folder, OWNER), join(folder, `${OWNER}.new`)];
   if (existsSync(file)) {
     const found = readFileSync(file, 'utf8').trim();
@@ -62,10 +62,11 @@ function checkOwner(folder: string, owner: string): void {
         'Choose another folder with --data, or delete this one to start over.',
     );
   }
-  rmSync(draft, { force: true });
-  if (readdirSync(folder).some((name) => !LOCK.test(name)))
+  // A draft means that an earlier attempt was interrupted.
+  if (!existsSync(draft) && readdirSync(folder).some((name) => !LOCK.test(name)))
     throw new UsageError(`The data folder ${folder} contains other files. Choose a new or empty folder with --data.`);
   writeFileSync(draft, `${owner}\n`, { flush: true });
+  createLogs();
   renameSync(draft, file);
   for (const each of [folder, dirname(folder)]) syncFolder(each);
 }

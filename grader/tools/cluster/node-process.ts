@@ -46,7 +46,12 @@ export class NodeProcess {
       child.on('close', (code, signal) => {
         clearInterval(watchdog);
         const why = /^.*(Error|ERROR).*$/m.exec(stderr)?.[0] ?? signal ?? `exit code ${code}`;
-        resolve(this.failure ?? (this.isKilled ? undefined : { problem: `has died (${why}).`, engineNote: undefined }));
+        // Ctrl-C can reach a process that is still starting, before it ignores the signal.
+        this.isKilled ||= signal === 'SIGINT';
+        resolve(
+          this.failure ??
+            (this.isKilled ? undefined : { problem: `exited unexpectedly (${why}).`, engineNote: undefined }),
+        );
       }),
     );
     this.listening = new Promise((resolve) => {

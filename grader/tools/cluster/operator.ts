@@ -23,7 +23,7 @@ export async function operate(
       // An earlier attempt may have succeeded without an answer.
       if (refusal === undefined || (refusal === operator.invalid && isReached())) break;
       if (refusal === operator.invalid || performance.now() > deadline || !cluster.isRunning)
-        return refusal === null ? 'no leader answered, so it may still happen' : `the leader refused: ${refusal}`;
+        return refusal === null ? 'outcome unknown: no leader answered' : `the leader refused: ${refusal}`;
       await cluster.until(() => false, RETRY_MS);
     }
   }

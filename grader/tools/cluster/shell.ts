@@ -26,10 +26,6 @@ export class Shell {
     this.commands = new Map(Object.entries(all));
   }
 
-  get names(): string[] {
-    return [...this.commands.keys()];
-  }
-
   /** The form of each command, and what it does. */
   help(): (readonly [usage: string, about: string])[] {
     const { nodes, deployment } = this.cluster.plan;
@@ -48,10 +44,10 @@ export class Shell {
       if (this.cluster.links.ids.includes(name)) return this.request(name, args);
       const command = this.commands.get(name.toLowerCase());
       if (command === undefined)
-        return `There is no command "${name}".${didYouMean(name, this.names)} Type help for the list.`;
+        return `There is no command "${name}".${didYouMean(name, [...this.commands.keys()])} Type help for the list.`;
       const wanted = command.takes.match(/\S+/g)?.length ?? 0;
       if (command.takes.endsWith('…') ? args.length < wanted : args.length !== wanted)
-        return `Usage: ${`${name} ${command.takes}`.trim()}${wanted > 1 ? '. Quote a string that has spaces.' : ''}`;
+        return `Usage: ${`${name} ${command.takes}`.trim()}${wanted > 1 ? '. Put quotes around values that contain spaces.' : ''}`;
       return await command.run(args);
     } catch (error) {
       if (error instanceof UsageError) return error.message;
@@ -87,13 +83,14 @@ export class Shell {
 
   private faultCommands(): { readonly [name: string]: Command } {
     const { cluster } = this;
-    const fault = (about: string, done: string, inject: (nodes: NodeId[]) => unknown): Command => ({
+    const fault = (about: string, done: string, inject: (nodes: NodeId[]) => unknown, kills = false): Command => ({
       takes: 'NODE…',
       about,
       run: async (words) => {
         const nodes = this.nodesIn(words);
         await inject(nodes);
-        return `${done} ${nodes.join(', ')}.`;
+        const down = kills ? [] : nodes.filter((node) => cluster.stateOf(node) === 'down');
+        return down.length > 0 ? `Down: ${down.join(', ')}.` : `${done} ${nodes.join(', ')}.`;
       },
     });
     const restart = async (nodes: NodeId[]) => {
@@ -106,8 +103,8 @@ export class Shell {
     };
     const names = cluster.plan.deployment.leads === undefined ? 'all' : 'leader or all';
     return {
-      kill: fault(`kill -9 (NODE can also be ${names})`, 'Killed', (nodes) => cluster.kill(nodes)),
-      poweroff: fault('kill, and drop unsynced writes', 'Powered off', (nodes) => cluster.kill(nodes, true)),
+      kill: fault(`kill -9 (NODE can also be ${names})`, 'Killed', (nodes) => cluster.kill(nodes), true),
+      poweroff: fault('kill, and drop unsynced writes', 'Powered off', (nodes) => cluster.kill(nodes, true), true),
       restart: fault('start again from the data on disk', 'Restarted', restart),
       pause: fault('freeze until heal', 'Paused', (nodes) => cluster.pause(nodes)),
       partition: fault('cut these off from the other nodes', 'Cut off', (nodes) => cluster.partition(nodes)),
@@ -125,7 +122,7 @@ export class Shell {
         const [node = '', other] = this.nodesIn(words, false);
         if (other !== undefined) return `Usage: ${name} NODE`;
         const why = await operate(this.cluster, operator, name, node);
-        return why === undefined ? 'OK' : `Not done: ${why}.`;
+        return why === undefined ? 'OK' : `Error: ${why}.`;
       },
     });
     return Object.fromEntries(Object.entries(operator.commands).map(([name, it]) => [name, commandOf(name, it.about)]));
@@ -139,12 +136,16 @@ function storeCommands(sessions: Sessions): { readonly [name: string]: Command }
     async run(words) {
       // As bytes, so that Redis clients see the same strings.
       const [key = '', a = '', b = ''] = words.map((word) => Buffer.from(word).toString('latin1'));
-      if ((key + a + b).length > COMMAND_MAX) return `A command may have at most ${COMMAND_MAX >> 10} KiB.`;
+      if ((key + a + b).length > COMMAND_MAX) return `Commands are limited to ${COMMAND_MAX >> 10} KiB.`;
       const session = sessions.take();
       const outcome = await session.execute(inputOf(key, a, b));
       sessions.giveBack(session);
       if (typeof outcome === 'string') return JSON.stringify(Buffer.from(outcome, 'latin1').toString());
-      return outcome === undefined ? `Error: ${UNKNOWN}.` : outcome ? 'OK' : 'Not swapped: the key has another value.';
+      return outcome === undefined
+        ? `Error: ${UNKNOWN}.`
+        : outcome
+          ? 'OK'
+          : 'Not swapped: the key has a different value.';
     },
   });
   return {

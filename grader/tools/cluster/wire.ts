@@ -30,8 +30,11 @@ export type Report = { readonly output: Json } | { readonly status: Json };
 
 /** In bytes. A snapshot travels as one message. */
 export const FRAME_MAX = 64 << 20;
+/** An empty frame. */
+const PING = Buffer.alloc(4);
 const HELLO_MAX = 1024;
-const HELLO_MS = 5000;
+/** How long the other end may be silent during the greeting, or at any time if it may be on another machine. */
+const SILENCE_MS = 5000;
 /** In bytes. Frames for a receiver that is this far behind are dropped, as a congested network would drop them. */
 const BACKLOG_MAX = 8 << 20;
 
@@ -44,33 +47,39 @@ export class Connection {
   private limit = HELLO_MAX;
   private unsent: string[] = [];
   private unsentSize = 0;
-  private readonly helloTimer = setTimeout(() => this.close(`did not respond within ${HELLO_MS / 1000} s`), HELLO_MS);
+  private readonly watchdog = setTimeout(() => this.close(`did not respond within ${SILENCE_MS / 1000} s`), SILENCE_MS);
+  private pings: NodeJS.Timeout | undefined;
   private problem: string | undefined;
   onFrame: (frame: unknown) => void = () => {};
 
   /** `onClose` receives what the other end did wrong, such as "sent …", if anything. */
   constructor(socket: Socket, onClose: (problem: string | undefined) => void) {
-    this.socket = socket.setNoDelay(true).setKeepAlive(true, 1000);
+    this.socket = socket.setNoDelay(true);
     socket.on('data', (chunk) => this.receive(chunk));
     socket.on('error', () => {}); // 'close' follows
     socket.on('close', () => {
-      clearTimeout(this.helloTimer);
+      clearTimeout(this.watchdog);
+      clearInterval(this.pings);
       onClose(this.problem);
     });
   }
 
   /** The greeting is over: frames may be large from now on. */
   accept(): void {
-    clearTimeout(this.helloTimer);
     this.limit = FRAME_MAX;
+    // After a laptop has lost its network for a while, TCP may wait for minutes before it tries again.
+    if ('encrypted' in this.socket) this.pings = setInterval(() => this.socket.write(PING), SILENCE_MS / 5);
+    else clearTimeout(this.watchdog);
   }
 
-  /** Queues a frame until `flush`. */
-  send(value: unknown): void {
-    if (this.socket.writableLength + this.unsentSize > BACKLOG_MAX) return;
+  /** Queues a frame until `flush`. Returns false if the value is too large for a frame. */
+  send(value: unknown): boolean {
+    if (this.socket.writableLength + this.unsentSize > BACKLOG_MAX) return true;
     const json = JSON.stringify(value);
+    if (3 * json.length > FRAME_MAX && Buffer.byteLength(json) > FRAME_MAX) return false;
     this.unsent.push(json);
     this.unsentSize += json.length;
+    return true;
   }
 
   flush(): void {
@@ -91,6 +100,7 @@ export class Connection {
   }
 
   private receive(chunk: Buffer): void {
+    if (this.pings !== undefined) this.watchdog.refresh();
     this.chunks.push(chunk);
     this.buffered += chunk.length;
     if (this.buffered < this.needed) return;
@@ -102,13 +112,15 @@ export class Connection {
           this.limit === HELLO_MAX ? 'does not speak this protocol' : `sent more than ${FRAME_MAX >> 20} MiB at once`,
         );
       if (bytes.length < this.needed) break;
+      const json = bytes.toString('utf8', 4, this.needed);
+      bytes = bytes.subarray(this.needed);
+      if (json === '') continue;
       let frame: unknown;
       try {
-        frame = JSON.parse(bytes.toString('utf8', 4, this.needed));
+        frame = JSON.parse(json);
       } catch {
         return this.close('sent something that is not JSON');
       }
-      bytes = bytes.subarray(this.needed);
       this.onFrame(frame);
     }
     [this.chunks, this.buffered] = [bytes.length === 0 ? [] : [bytes], bytes.length];
@@ -146,7 +158,7 @@ export function dial(
     isInHandshake = false;
   });
   const connection = new Connection(socket, (problem) =>
-    onClose(problem ?? (isInHandshake ? 'broke off the handshake: check that it has the same secret' : undefined)),
+    onClose(problem ?? (isInHandshake ? 'aborted the handshake: check that it has the same secret' : undefined)),
   );
   connection.onFrame = (refusal) => {
     if (refusal !== null) return connection.close(`refused the connection: ${String(JSON.stringify(refusal))}`);
@@ -162,7 +174,7 @@ export function dial(
 export function serverFor({ secret }: Credentials, onSocket: (socket: Socket) => void, onStranger: () => void): Server {
   if (secret === undefined) return createServer(onSocket);
   return tls()
-    .createServer({ ...pskOnly, pskCallback: () => keyOf(secret), handshakeTimeout: HELLO_MS }, onSocket)
+    .createServer({ ...pskOnly, pskCallback: () => keyOf(secret), handshakeTimeout: SILENCE_MS }, onSocket)
     .on('tlsClientError', ({ code }: NodeJS.ErrnoException, socket) => {
       socket.destroy();
       if (code?.startsWith('ERR_SSL')) onStranger();

@@ -28,7 +28,7 @@ const titleOf = ({ lab, program, servers, seconds }: NemesisReport): string =>
 
 function headlineOf({ verdict, counterexample }: NemesisReport): string {
   if (verdict === 'passed') return 'The history is linearizable, and the cluster recovered.';
-  if (verdict === 'not-established') return 'The checker could not decide.';
+  if (verdict === 'not-established') return 'The run was inconclusive.';
   if (verdict !== 'violated') return 'A server stopped.';
   return counterexample?.drawing ? 'The history is not linearizable.' : 'The cluster did not recover.';
 }
@@ -48,8 +48,8 @@ function factsOf({ history, faults }: NemesisReport): [term: string, text: strin
 
 function adviceOf({ lab, program, verdict }: NemesisReport): [text: string, command: string] {
   const lesson =
-    verdict === 'passed'
-      ? 'A real run tries only a few schedules, and most wrong programs survive it. The simulator tries far more:'
+    verdict === 'passed' || verdict === 'not-established'
+      ? 'A real run tries only a few schedules, and many wrong programs survive it. The simulator tries far more:'
       : 'A real run cannot be replayed. The simulator usually finds the same bug, with a short counterexample:';
   return [
     `This earns no points, because it is not deterministic. ${lesson}`,

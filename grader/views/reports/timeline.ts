@@ -103,7 +103,7 @@ export function timelineOf(
       ? []
       : [
           `<path class="violation" d="M${x(violatedAt).toFixed(1)} ${throughputTop}V${bottom}"/>`,
-          text(x(violatedAt), throughputTop + PLOT + 14, '②', 'middle', 'title'),
+          text(x(violatedAt) + 4, throughputTop + 14, '②', 'start', 'title'),
         ]),
   ];
   const keys = ['p50', 'p99', ...new Set(faults.map(({ kind }) => classOf(kind)).sort())];

@@ -1,7 +1,7 @@
 /** `lockstep cluster` and `lockstep node`: run a program as real processes. They award no points. */
 import { join, relative, resolve } from 'node:path';
-import { type ProgramSource, save, UsageError } from '#grading';
-import { count, renderNemesis, renderNemesisPage, renderProblems, shortLab, sourceFolder } from '#views';
+import { type Deployment, type ProgramSource, save, UsageError } from '#grading';
+import { count, renderNemesis, renderNemesisPage, renderProblems, sourceFolder } from '#views';
 import {
   Cluster,
   jsonOrString,
@@ -14,7 +14,8 @@ import {
   Sessions,
   type Wanted,
 } from '../../cluster/index.ts';
-import { type Running, runConsole } from '../cluster-console.ts';
+import { runConsole } from '../cluster-console.ts';
+import type { Running } from '../cluster-screen.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { paragraph } from '../say.ts';
@@ -59,11 +60,13 @@ export async function runCluster(args: ClusterArguments, context: Context): Prom
   const wanted = { lab, part, servers, options, underNemesis: nemesis !== undefined };
   // Each program and each shape of cluster has its own data.
   const whose = source.kind === 'handed-in' ? [] : 'id' in source ? source.id : source.kind;
-  const name = [shortLab(lab) + (part ?? ''), whose, `${servers}-servers`].flat().join('-');
-  if (nemesis === undefined)
-    return withCluster(wanted, { data: resolve(context.cwd, args.data ?? join(FOLDER, name)) }, args, context);
-  const placement = { data: resolve(context.cwd, FOLDER, `${name}-nemesis`), isScratch: true };
-  return withCluster(wanted, placement, { port: 0, ...args }, context, (it) => underNemesis(it, nemesis, context));
+  const isScratch = nemesis !== undefined;
+  const place = ({ protocol }: Deployment) => {
+    const name = [protocol.id, whose, servers, isScratch ? 'nemesis' : []].flat().join('-');
+    return { data: resolve(context.cwd, args.data ?? join(FOLDER, name)), isScratch };
+  };
+  if (nemesis === undefined) return withCluster(wanted, place, args, context);
+  return withCluster(wanted, place, { port: 0, ...args }, context, (it) => underNemesis(it, nemesis, context));
 }
 
 export async function runNode(args: NodeArguments, context: Context): Promise<ExitCode> {
@@ -71,13 +74,13 @@ export async function runNode(args: NodeArguments, context: Context): Promise<Ex
   const file = readClusterFile(resolve(context.cwd, args.file), args.file, listen);
   const { id: lab } = await (await context.course()).lab(file.lab);
   const data = resolve(context.cwd, args.data ?? join(FOLDER, `${file.name}-${self}`));
-  return withCluster({ ...file, lab }, { data, member: { file, self, listen } }, args, context);
+  return withCluster({ ...file, lab }, () => ({ data, member: { file, self, listen } }), args, context);
 }
 
 /** `use` starts the cluster. Whatever happens, no process is left running. */
 async function withCluster(
   wanted: Wanted,
-  placement: Placement,
+  place: (deployment: Deployment) => Placement,
   { source, port = PORT, plain = false }: SharedArguments,
   context: Context,
   use = (running: Running) => runConsole(running, plain, context),
@@ -90,6 +93,7 @@ async function withCluster(
     terminal.err(renderProblems(plan, sourceFolder(wanted.lab, program.label), lookOf(terminal)));
     return exit.missing;
   }
+  const placement = place(plan.deployment);
   const cluster = new Cluster(plan, placement);
   const { store } = plan.deployment;
   const sessions = store && new Sessions(cluster.links, store);

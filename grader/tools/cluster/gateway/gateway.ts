@@ -1,8 +1,8 @@
 /**
- * The gateway poses as one standalone Redis server, in a process that faults spare. Its rules follow from what real
- * clients do: several of them silently resend a command if its connection closes or its answer takes 5 s, and nothing
- * distinguishes that from a second command. So the gateway never closes a connection with a command in flight, and
- * answers every command within `DEADLINE_MS` of its arrival, if only to say that the outcome is unknown.
+ * The gateway poses as one standalone Redis server, in a process that is never killed or paused. Its rules follow from
+ * what real clients do: several of them silently resend a command if its connection closes or its answer takes 5 s, and
+ * nothing distinguishes that from a second command. So the gateway never closes a connection with a command in flight,
+ * and answers every command within `DEADLINE_MS` of its arrival, if only to say that the outcome is unknown.
  */
 import { createServer, type Socket } from 'node:net';
 import { UsageError } from '#grading';
@@ -30,7 +30,7 @@ export async function openGateway(sessions: Sessions, port: number, notice: (tex
   const clients = new Set<Client>();
   const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
     socket.on('error', () => {}); // a client may vanish at any time
-    if (clients.size >= CLIENTS_MAX) return void socket.end(error('max number of clients reached')).resume();
+    if (clients.size >= CLIENTS_MAX) return socket.end(error('max number of clients reached')).destroySoon();
     const client = new Client(socket, sessions, notice);
     clients.add(client);
     socket.on('close', () => clients.delete(client));

@@ -73,7 +73,7 @@ export class RequestParser {
     }
     this.length = -1;
     if (--this.missing > 0) return true;
-    const error = `not executed: a command may have at most ${COMMAND_MAX >> 10} KiB`;
+    const error = `not executed: commands are limited to ${COMMAND_MAX >> 10} KiB`;
     requests.push(isSkipped ? { error, isFatal: false } : this.words);
     [this.words, this.size] = [[], 0];
     return true;

@@ -108,10 +108,10 @@ export class Session {
       return this.finish(pending, reply.result);
     }
     if (node !== this.server) return;
-    const hint = this.pool.links.ids.find((id) => id === reply.retryAt && id !== node);
-    // Hints may go round in a circle, so only one that names a new server is followed at once.
-    if (hint !== undefined && !pending.asked.includes(hint)) this.attempt(pending, hint);
-    else this.retry(pending, BACKOFF_MS, hint);
+    // Each hint is followed only once, or a minority that still believes in its old leader would trap the session.
+    const hint = this.pool.links.ids.find((id) => id === reply.retryAt && !pending.asked.includes(id));
+    if (hint === undefined) this.retry(pending, BACKOFF_MS);
+    else this.attempt(pending, hint);
   }
 
   /** The connection to this node has closed. */
@@ -131,20 +131,17 @@ export class Session {
     this.retry(pending, BACKOFF_MS);
   }
 
-  private retry(pending: Pending, ms: number, server?: NodeId): void {
+  /** Asks the next server after `ms`, unless the deadline comes first. */
+  private retry(pending: Pending, ms: number): void {
     const { ids } = this.pool.links;
     const left = pending.deadline - performance.now();
+    const next = () => {
+      if (performance.now() >= pending.deadline) return this.finish(pending, undefined);
+      if (left <= ms) return this.retry(pending, ms); // the timer was early
+      this.attempt(pending, ids[(ids.indexOf(this.server) + 1) % ids.length]);
+    };
     clearTimeout(this.timer);
-    this.timer = setTimeout(
-      () => {
-        this.server = server ?? ids[(ids.indexOf(this.server) + 1) % ids.length] ?? '';
-        if (performance.now() >= pending.deadline) this.finish(pending, undefined);
-        else if (left <= ms)
-          this.retry(pending, ms, this.server); // the timer was early
-        else this.attempt(pending);
-      },
-      Math.max(0, Math.min(ms, left)),
-    );
+    this.timer = setTimeout(next, Math.max(0, Math.min(ms, left)));
   }
 
   private finish(pending: Pending, result: string | undefined): void {

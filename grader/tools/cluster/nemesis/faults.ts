@@ -4,8 +4,8 @@ import type { FaultSpan } from '#views';
 import type { Cluster } from '../cluster.ts';
 import { operate } from '../operator.ts';
 
-/** In ms. Faults last for up to a few election timeouts, and the rests between them are often too short to recover. */
-const [FAULT_MS, REST_MS] = [1200, 1200];
+/** In ms. Faults last for up to a few election timeouts, and the gaps between them are often too short to recover. */
+const [FAULT_MS, GAP_MS] = [1200, 1200];
 
 /** The caller guarantees that there is a choice. */
 export const pick = <T>(choices: readonly T[]): T => choices[Math.floor(Math.random() * choices.length)] as T;
@@ -23,7 +23,7 @@ const deck = ['kill', 'kill', 'poweroff', 'pause', 'partition', 'partition'] as 
 export async function injectFaults(cluster: Cluster, faults: FaultSpan[], isOver: () => boolean): Promise<void> {
   const wait = (most: number) => cluster.until(isOver, most * (0.1 + 0.9 * Math.random()));
   let kinds: (typeof deck)[number][] = [];
-  for (await wait(REST_MS); !isOver(); await wait(REST_MS)) {
+  for (await wait(GAP_MS); !isOver(); await wait(GAP_MS)) {
     if (kinds.length === 0) kinds = shuffled(deck);
     const kind = kinds.pop() ?? 'kill';
     const nodes = victimsOf(cluster, kind === 'kill' || kind === 'poweroff');
@@ -49,7 +49,7 @@ function victimsOf({ local, links, plan }: Cluster, mayBeAll: boolean): NodeId[]
 /** Runs the lab's operator commands until `isOver`, independently of the faults, and adds the successful ones. */
 export async function changeMembers(cluster: Cluster, faults: FaultSpan[], isOver: () => boolean): Promise<void> {
   const { operator } = cluster.plan.deployment;
-  while (operator !== undefined && !(await cluster.until(isOver, 2 * REST_MS * Math.random()))) {
+  while (operator !== undefined && !(await cluster.until(isOver, 2 * GAP_MS * Math.random()))) {
     const leader = cluster.links.leader();
     if (leader === undefined) continue;
     const [kind, node] = operator.choose(leader, cluster.local, pick);

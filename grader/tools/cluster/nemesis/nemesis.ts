@@ -10,7 +10,7 @@ import type { Failure } from '../node-process.ts';
 import { changeMembers, injectFaults, pick } from './faults.ts';
 
 const CLIENTS = 10;
-/** The longest rest between two operations of a client. It keeps a laptop responsive and the history checkable. */
+/** The longest pause between two operations of a client. It keeps a laptop responsive and the history checkable. */
 const THINK_MS = 30;
 /** Three keys are in use at a time, and the oldest is retired after this many operations, which keeps values short. */
 const OPERATIONS_PER_KEY = 60;
@@ -72,6 +72,11 @@ class Workload {
     return kind === 'get' ? { kind, key } : kind === 'cas' ? { kind, key, from: old, to: value } : { kind, key, value };
   }
 
+  /** An operation without an end is concurrent with all later ones, and many on one key make checking exponential. */
+  retireKeySooner(): void {
+    this.count += OPERATIONS_PER_KEY / 2;
+  }
+
   keys(): string[] {
     return [...this.guesses.keys()];
   }
@@ -84,6 +89,7 @@ async function runClient(sessions: Sessions, workload: Workload, isOver: () => b
     if (Math.random() < 0.1) session.server = pick(sessions.links.ids);
     const input = workload.next();
     const outcome = await session.execute(input);
+    if (outcome === undefined) workload.retireKeySooner();
     if (typeof outcome === 'string') workload.guesses.set(input.key, outcome);
     await sleep(THINK_MS * Math.random());
   }
@@ -93,10 +99,10 @@ async function runClient(sessions: Sessions, workload: Workload, isOver: () => b
 /** A write that was lost long ago shows only now. Resolves to false if the cluster stops answering. */
 async function readAll(sessions: Sessions, keys: readonly string[], isCut: () => boolean): Promise<boolean> {
   const session = sessions.take();
-  for (const input of [{ kind: 'put', key: 'end', value: 'end' }, ...keys.map((key) => ({ kind: 'get', key }))]) {
+  const reads = ['end', ...keys].map((key): Input => ({ kind: 'get', key }));
+  for (const input of [{ kind: 'put', key: 'end', value: 'end' } as const, ...reads]) {
     const deadline = performance.now() + RECOVERY_MS;
-    while (!isCut() && (await session.execute(input as Input)) === undefined)
-      if (performance.now() > deadline) return false;
+    while (!isCut() && (await session.execute(input)) === undefined) if (performance.now() > deadline) return false;
   }
   return true;
 }
@@ -128,8 +134,9 @@ function judge(
   }
   if (failure !== undefined) {
     const { node, problem, engineNote } = failure;
+    // Such as a full disk, which is not the program's fault.
     if (typeof problem === 'string')
-      return { verdict: 'stopped', counterexample: { ...blank, because: `${node} ${problem}` } };
+      return { verdict: 'not-established', counterexample: { ...blank, because: `${node} ${problem}` } };
     const because = engineNote === undefined ? problem.text : `${problem.text} (${engineNote})`;
     const verdict = problem.kind === 'todo' ? 'todo' : 'threw';
     return { verdict, counterexample: { ...blank, because, where: problem.at ?? null } };
@@ -138,8 +145,8 @@ function judge(
     const about = {
       property: 'recovers',
       rule: 'Once all faults have been repaired, the cluster answers its clients again.',
-      because: `All servers were up and connected, but an operation got no answer for ${RECOVERY_MS / 1000} s.`,
-      cause: 'No server can win an election, or the leader never repairs a follower. An overloaded machine is rarer.',
+      because: `After the last fault was repaired, an operation got no answer for ${RECOVERY_MS / 1000} s.`,
+      cause: 'No server can win an election, or the leader never repairs a follower. Or this machine is overloaded.',
     };
     return { verdict: 'violated', counterexample: { ...blank, ...about } };
   }

@@ -9,10 +9,10 @@ import { type Network, type News, type NodeSetup, type Order, SIZE_MAX } from '.
 import { listen } from '../wire.ts';
 import { Runtime } from './runtime.ts';
 import { Sockets } from './sockets.ts';
-import { DamagedLog, Wal } from './wal.ts';
+import { DamagedLog, replay, Wal } from './wal.ts';
 
 /** Far above a simulation's, because real stores are larger. An infinite loop still stops within seconds. */
-const bounds = { stepsMax: 1_000_000_000, effectsMax: 5_000_000 };
+const bounds = { stepsMax: 200_000_000, effectsMax: 5_000_000 };
 
 const die = () => process.kill(process.pid, 'SIGKILL');
 const tell = (news: News, then = () => {}) => process.send?.(news, then);
@@ -28,8 +28,8 @@ function describeLogError(error: unknown, { wal }: NodeSetup): string {
       'lost. Fix that, then restart it.'
     );
   return (
-    `refuses to start: ${error.message}. Skipping the damage could lose a vote or an acknowledged write. Restore the ` +
-    'file from a copy, or delete the whole data folder to start over.'
+    `refuses to start: ${error.message}. It could forget a vote or an acknowledged write. Continue without this ` +
+    'node, or delete the data of the whole cluster (on every machine) to start over.'
   );
 }
 
@@ -53,11 +53,11 @@ async function run(setup: NodeSetup): Promise<void> {
   });
   let wal: Wal;
   try {
-    wal = new Wal(setup.wal, node.restore.bind(node), node.checkpoint.bind(node));
+    if (replay(setup.wal, (write) => node.restore(write))) notice('dropped a torn write from the end of its log.');
+    wal = new Wal(setup.wal, () => node.checkpoint());
   } catch (error) {
     return void stop(describeLogError(error, setup));
   }
-  if (wal.dropped > 0) notice('dropped a torn write from the end of its log.');
   const runtime = new Runtime(node, {
     wal,
     release: (effects) => sockets.release(effects),

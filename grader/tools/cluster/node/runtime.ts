@@ -9,7 +9,7 @@ import type { Wal } from './wal.ts';
 
 export type Outgoing = Extract<Effect, { kind: 'send' | 'output' }> | { readonly kind: 'status'; readonly value: Json };
 
-export interface Surroundings {
+export interface Environment {
   readonly wal: Pick<Wal, 'append'>;
   /** Sends these, in order. */
   readonly release: (effects: readonly Outgoing[]) => void;
@@ -19,7 +19,7 @@ export interface Surroundings {
 
 export class Runtime {
   private readonly node: Pick<Standalone, 'handle' | 'status'>;
-  private readonly around: Surroundings;
+  private readonly environment: Environment;
   private readonly timers = new Timers((name) => this.handle(TIMER, name));
   private writes: StoredWrite[] = [];
   /** The effects before the first durable write of this turn, and those after it (undefined until there is one). */
@@ -29,9 +29,9 @@ export class Runtime {
   private isFlushDue = false;
   private hasFailed = false;
 
-  constructor(node: Runtime['node'], around: Surroundings) {
+  constructor(node: Runtime['node'], environment: Environment) {
     this.node = node;
-    this.around = around;
+    this.environment = environment;
   }
 
   /** The arguments are as for `Standalone.handle`. */
@@ -72,22 +72,21 @@ export class Runtime {
 
   private flush(): void {
     if (this.hasFailed) return;
-    const { writes, free, held, node, around } = this;
+    const { writes, free, held, node, environment } = this;
     [this.writes, this.free, this.held, this.isFlushDue] = [[], [], undefined, false];
     if (node.status !== this.status) (held ?? free).push({ kind: 'status', value: node.status });
     this.status = node.status;
-    // A lazy write reaches the page cache before what follows it leaves, so that only a power failure can lose it.
-    if (held !== undefined) around.release(free);
+    if (held !== undefined) environment.release(free); // these need not wait for the fsync
     try {
-      if (writes.length > 0) around.wal.append(writes, held !== undefined);
+      if (writes.length > 0) environment.wal.append(writes, held !== undefined);
     } catch (error) {
       return this.fail(error as Error); // from the file system
     }
-    around.release(held ?? free);
+    environment.release(held ?? free);
   }
 
   private fail(problem: NodeError | Error): void {
     this.hasFailed = true;
-    this.around.fail(problem);
+    this.environment.fail(problem);
   }
 }

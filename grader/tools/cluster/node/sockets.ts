@@ -3,7 +3,7 @@ import type { Server, Socket } from 'node:net';
 import type { Json, NodeId } from '#contract';
 import { type CallKind, type Codec, MESSAGE, REFUSED, REQUEST, typeOf } from '#engine';
 import type { Network, NodeSetup } from '../control.ts';
-import { Connection, dial, type Hello, type Report, serverFor } from '../wire.ts';
+import { Connection, dial, FRAME_MAX, type Hello, type Report, serverFor } from '../wire.ts';
 import type { Outgoing } from './runtime.ts';
 
 /** After a connection to a peer has failed, messages for it are dropped for this long. */
@@ -54,13 +54,18 @@ export class Sockets {
 
   private report(report: Report): void {
     if ('status' in report) this.status = report;
-    for (const gateway of this.gateways) gateway.send(report);
+    for (const gateway of this.gateways) this.transmit(gateway, report);
+  }
+
+  private transmit(connection: Connection | undefined, value: unknown): void {
+    if (connection?.send(value) === false)
+      this.handlers.notice(`dropped a message or reply of over ${FRAME_MAX >> 20} MiB. The store has grown too large.`);
   }
 
   private send(place: number, message: Json): void {
     const to = this.ids[place] as NodeId; // the port has checked it
     if (to === this.setup.self) return void setImmediate(() => this.handlers.deliver(MESSAGE, message, place));
-    if (!this.network.blocked.includes(to)) (this.peers.get(to) ?? this.connect(to))?.send(message);
+    if (!this.network.blocked.includes(to)) this.transmit(this.peers.get(to) ?? this.connect(to), message);
   }
 
   private connect(to: NodeId): Connection | undefined {

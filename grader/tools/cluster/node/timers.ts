@@ -46,8 +46,8 @@ export class Timers {
 
   private wake(): void {
     const time = now();
-    const ripe = [...this.due].filter(([, at]) => at <= time).sort(([, a], [, b]) => a - b);
-    for (const [name, at] of ripe) {
+    const expired = [...this.due].filter(([, at]) => at <= time).sort(([, a], [, b]) => a - b);
+    for (const [name, at] of expired) {
       if (this.due.get(name) !== at) continue; // an earlier handler has replaced or cancelled it
       this.due.delete(name);
       this.fire(name);

@@ -3,16 +3,15 @@
  *
  * A record has a 12-byte header (the payload's length, its CRC-32, and the CRC-32 of those eight bytes) and a payload,
  * which is a JSON array of writes. Every fsync is followed by a **sync marker**, a record without a payload. A bad
- * record with no marker after it was never acknowledged: it is a torn tail, and is dropped. A bad record before a
- * marker was once durable: that is damage, and the log refuses to open. A record's own checksum cannot tell the two
- * apart (Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage", 2018, §3.3.3).
+ * record with no marker after it is a torn tail, and is dropped. A bad record before a marker was once durable: that is
+ * damage, and the log is refused. A record's own checksum cannot tell the two apart (Alagappan et al., "Protocol-Aware
+ * Recovery for Consensus-Based Storage", 2018). Damage that also destroys every later marker looks like a torn tail.
  */
 import {
   closeSync,
   existsSync,
   fdatasyncSync,
   fsyncSync,
-  ftruncateSync,
   openSync,
   readFileSync,
   renameSync,
@@ -56,45 +55,41 @@ function scan(bytes: Buffer): { readonly payloads: Buffer[]; readonly end: numbe
 
 export class DamagedLog extends Error {}
 
-/** All methods throw what the file system throws. After that, the log must be opened again. */
+/** Calls `restore` for each write in a log, and returns whether it has a torn tail. Throws a `DamagedLog`. */
+export function replay(path: string, restore: (write: StoredWrite) => void): boolean {
+  if (!existsSync(path)) throw new DamagedLog(`${path} is missing`);
+  const bytes = readFileSync(path);
+  const { payloads, end } = scan(bytes);
+  // A log is created atomically, with a marker at its end.
+  if (bytes.includes(MARKER, end) || !payloads.some(({ length }) => length === 0))
+    throw new DamagedLog(`${path} is damaged at byte ${end} of ${bytes.length}`);
+  for (const payload of payloads) if (payload.length > 0) JSON.parse(payload.toString()).forEach(restore);
+  return end < bytes.length;
+}
+
+/** All methods throw what the file system throws. After that, the log must be replayed again. */
 export class Wal {
   private readonly path: string;
   private readonly checkpoint: () => readonly StoredWrite[];
   private fd = -1;
   private size = 0;
   private compactAt = COMPACT_AT;
-  /** The length in bytes of the torn tail that was dropped when the log was opened. */
-  readonly dropped: number = 0;
 
-  /**
-   * Opens or creates the log, and calls `restore` for each write in it. `checkpoint` returns writes that are equivalent
-   * to all writes so far. Throws a `DamagedLog` without changing the file.
-   */
-  constructor(path: string, restore: (write: StoredWrite) => void, checkpoint: () => readonly StoredWrite[]) {
+  /** `checkpoint` returns writes that are equivalent to all writes so far. Replaces the file with those. */
+  constructor(path: string, checkpoint: () => readonly StoredWrite[]) {
     this.path = path;
     this.checkpoint = checkpoint;
-    if (!existsSync(path)) {
-      this.compact();
-      return;
-    }
-    const bytes = readFileSync(path);
-    const { payloads, end } = scan(bytes);
-    // A log is created with a marker at its end, and all at once.
-    if (bytes.includes(MARKER, end) || !payloads.some(({ length }) => length === 0))
-      throw new DamagedLog(`${path} is damaged at byte ${end} of ${bytes.length}`);
-    for (const payload of payloads) if (payload.length > 0) JSON.parse(payload.toString()).forEach(restore);
-    this.dropped = bytes.length - end;
-    this.fd = openSync(path, 'r+');
-    this.size = end;
-    ftruncateSync(this.fd, end);
-    this.sync(); // the last boot may have left records in the page cache, and this one is about to act on them
+    // An old file is never appended to. After a crash or a failed fsync, parts of it may exist only in the page cache.
+    this.compact();
   }
 
   /** If `isDurable`, these writes and all earlier ones are on the disk when it returns. */
   append(writes: readonly StoredWrite[], isDurable: boolean): void {
     if (this.size >= this.compactAt) return this.compact();
     this.writeRecords(writes);
-    if (isDurable) this.sync();
+    if (!isDurable) return;
+    fdatasyncSync(this.fd);
+    this.write(MARKER);
   }
 
   close(): void {
@@ -110,11 +105,6 @@ export class Wal {
   private write(bytes: Buffer): void {
     for (let at = 0; at < bytes.length; ) at += writeSync(this.fd, bytes, at, bytes.length - at, this.size + at);
     this.size += bytes.length;
-  }
-
-  private sync(): void {
-    fdatasyncSync(this.fd);
-    this.write(MARKER);
   }
 
   /** A crash at any point leaves either the old file or the new one. */

@@ -49,7 +49,8 @@ test('no APPEND is lost or doubled when leaders are killed under load, and data 
   const appends = [
     (value: string) => io.append('k', value),
     (value: string) => node.append('k', value),
-    (value: string) => redisCli(cluster.port, 'APPEND', 'k', value).then((reply) => expect(reply).toBe('0')),
+    (value: string) =>
+      redisCli(cluster.port, 'APPEND', 'k', value).then((reply) => reply === '0' || Promise.reject(reply)),
   ];
   const acknowledged: string[] = [];
   let [count, isOver] = [0, false];
@@ -95,15 +96,15 @@ test('no APPEND is lost or doubled when leaders are killed under load, and data 
 test('lab 07 changes its members, and a minority cannot write', async () => {
   const cluster = await start(makeTempFolder(), 'cluster 07 --solution --servers 1');
   for (const line of ['put "a key" "é b"', 'add s2', 'transfer s2'])
-    await eventually(async () => (await cluster.ask(line, /OK|Error|Not done/))[0] === 'OK');
+    await eventually(async () => (await cluster.ask(line, /OK|Error/))[0] === 'OK');
   await eventually(async () => (await cluster.table())[1]?.at(-1) === 's1 s2');
   await cluster.ask('partition s1', /Cut off s1/);
   await cluster.ask('put x y', /outcome unknown/);
   await cluster.ask('heal', /No node/);
-  await eventually(async () => (await cluster.ask('remove s1', /OK|Not done/))[0] === 'OK');
+  await eventually(async () => (await cluster.ask('remove s1', /OK|Error/))[0] === 'OK');
   await cluster.ask('kill s1', /Killed/);
   expect(await insist(cluster, 'GET', 'a key')).toBe('é b');
-  await cluster.ask('remove s2', /Not done: the leader refused: invalid/);
+  await cluster.ask('remove s2', /Error: the leader refused: invalid/);
 });
 
 test.skipIf(process.platform === 'win32')(
@@ -216,7 +217,7 @@ test.for(listLabs().slice(0, 5))('every part of $id answers its example, also af
 test('the nemesis passes the solution, and catches a store that forgets', async () => {
   const cwd = makeTempFolder();
   expect(await refusal(cwd, 'cluster 07 --solution --nemesis 3')).toMatch(/^0 .*The history is linearizable/);
-  const page = readFileSync(join(cwd, '.lockstep/cluster/07-solution-3-servers-nemesis/report.html'), 'utf8');
+  const page = readFileSync(join(cwd, '.lockstep/cluster/raft-membership-solution-3-nemesis/report.html'), 'utf8');
   expect(page).toMatch(/Operations per second.*<rect class="\w+ band"/s);
   for (const [name, text] of readProgram('06-raft-replication', { kind: 'solution' }).files)
     writeFileSync(join(cwd, name), text.replace("this.values.get(key) ?? ''", "''"));

@@ -90,7 +90,7 @@ describe.concurrent.each(Object.entries(clients))('%s', (_, call) => {
     const answers: Answer[] = ['dies', { retryAt: 's1' }, { retryAt: null }, { retryAt: 's3' }, { result: 'ok' }];
     const { port, asked } = await gatewayTo(context, (_, nth) => answers[nth - 1]);
     context.expect(String(await call(port, ['APPEND', 'k', 'x']))).toBe('0');
-    context.expect(asked.map(({ node }) => node)).toEqual(['s1', 's2', 's1', 's2', 's3']);
+    context.expect(asked.map(({ node }) => node)).toEqual(['s1', 's2', 's3', 's1', 's2']);
     context.expect(new Set(asked.map(({ client, seq }) => `${client} ${seq}`)).size).toBe(1);
   });
 
@@ -110,6 +110,12 @@ describe.concurrent('the gateway', () => {
       .expect(replies.map((it) => it.split(':')[0]))
       .toEqual(['-ERR outcome unknown', '-ERR not executed', '+PONG', '']);
     context.expect(new Set(asked.map(({ input }) => input.key))).toEqual(new Set('a'));
+  });
+
+  test('escapes from a minority whose hints name a silent leader', async (context) => {
+    const answers: { [node: NodeId]: Answer } = { s2: { retryAt: 's1' }, s3: { result: 'ok' } };
+    const { raw } = await gatewayTo(context, ({ node }) => answers[node]);
+    context.expect(await raw('SET a 1\r\n')).toBe('+OK\r\n');
   });
 
   test('answers a command in flight before it closes, whatever the reason', async (context) => {
@@ -174,7 +180,7 @@ describe.concurrent('the gateway', () => {
     context.expect(asked).toEqual([]);
   });
 
-  test('stops working for a client that never reads, serves the others, and can still close', async (context) => {
+  test('stops serving a client that never reads, serves the others, and can still close', async (context) => {
     const { port, raw, close, asked, notices } = await gatewayTo(context, () => ({ result: 'v'.repeat(1 << 20) }));
     const socket = connect(port)
       .pause()

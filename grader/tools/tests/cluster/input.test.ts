@@ -1,12 +1,14 @@
 /** Bad input that needs no running cluster. */
 import { once } from 'node:events';
-import { readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { makeTempFolder, readProgram } from '#grading';
 import { claimFolder } from '../../cluster/data-folder.ts';
 import { planCluster, readClusterFile, type Wanted } from '../../cluster/index.ts';
+import { replay } from '../../cluster/node/wal.ts';
+import { NodeProcess } from '../../cluster/node-process.ts';
 import { Connection, FRAME_MAX, listen } from '../../cluster/wire.ts';
 
 const file = { name: 'a', lab: '07', servers: 1, addresses: { s1: '[::1]:7401' } };
@@ -40,18 +42,39 @@ test.for<[Partial<Wanted>, RegExp]>([
 test('a folder with other files is not used, and stays as it was', () => {
   const folder = makeTempFolder();
   writeFileSync(join(folder, 'notes.txt'), '');
-  expect(() => claimFolder(folder, 'a cluster', false)).toThrow(/contains other files/);
-  expect(() => claimFolder(join(folder, 'notes.txt'), 'a cluster', false)).toThrow(/it is a file/);
+  expect(() => claimFolder(folder, 'a cluster', ['s1'])).toThrow(/contains other files/);
+  expect(() => claimFolder(join(folder, 'notes.txt'), 'a cluster', ['s1'])).toThrow(/it is a file/);
   expect(readdirSync(folder)).toEqual(['notes.txt']);
 });
 
-test('a scratch folder starts without logs, and keeps the report of the last run', () => {
+test('a scratch folder starts with empty logs, and keeps the report of the last run', () => {
   const folder = makeTempFolder();
   for (const name of ['s1.wal', 'report.html']) writeFileSync(join(folder, name), '');
-  const unlock = claimFolder(folder, 'a cluster', true);
-  expect(readdirSync(folder).sort()).toEqual([`lock-${process.pid}`, 'report.html']);
+  const unlock = claimFolder(folder, 'a cluster', ['s1'], true);
+  expect(replay(join(folder, 's1.wal'), () => {})).toBe(false);
   unlock();
   expect(readdirSync(folder)).toEqual(['report.html']);
+});
+
+test('a log that has been deleted is not created again', () => {
+  const folder = makeTempFolder();
+  claimFolder(folder, 'a cluster', ['s1'])();
+  rmSync(join(folder, 's1.wal'));
+  claimFolder(folder, 'a cluster', ['s1'])();
+  expect(() => replay(join(folder, 's1.wal'), () => {})).toThrow(/s1.wal is missing/);
+});
+
+test('a node that hangs where no steps are counted is killed, unless it is only paused', async () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const file = join(makeTempFolder(), 'silent.cjs');
+  writeFileSync(file, 'setInterval(() => {}, 1000);');
+  const [hung, paused] = [0, 1].map(() => new NodeProcess(file, {} as never, () => {}));
+  paused?.pause();
+  vi.advanceTimersByTime(15_000);
+  paused?.kill();
+  expect((await hung?.ended)?.problem).toMatch(/did not respond for 15 s/);
+  expect(await paused?.ended).toBeUndefined();
 });
 
 function frame(text: string, length = text.length): Buffer {

@@ -3,13 +3,12 @@ import { join } from 'node:path';
 import { beforeEach, expect, test, vi } from 'vitest';
 import type { StoredWrite } from '#engine';
 import { makeTempFolder } from '#grading';
-import { DamagedLog, dropUnsynced, Wal } from '../../cluster/node/wal.ts';
+import { DamagedLog, dropUnsynced, replay, Wal } from '../../cluster/node/wal.ts';
 
-/** The calls that make data durable are recorded instead of made: the tests open thousands of logs. */
+/** The calls that write, in order. */
 const calls = vi.hoisted((): string[] => []);
 vi.mock('node:fs', async (original) => {
   const real = await original<typeof fs>();
-  const sync = () => void calls.push('sync');
   const recorded =
     (name: string, call: (...args: never[]) => unknown) =>
     (...args: never[]) => {
@@ -17,26 +16,22 @@ vi.mock('node:fs', async (original) => {
       return call(...args);
     };
   const [writeSync, renameSync] = [recorded('write', real.writeSync), recorded('rename', real.renameSync)];
-  return { ...real, fsyncSync: sync, fdatasyncSync: sync, writeSync, renameSync };
+  const [fsyncSync, fdatasyncSync] = [real.fsyncSync, real.fdatasyncSync].map((call) => recorded('sync', call));
+  return { ...real, fsyncSync, fdatasyncSync, writeSync, renameSync };
 });
 
 const path = join(makeTempFolder(), 's1.wal');
 const set = (key: string, value = 'v'): StoredWrite => ({ kind: 'set', key, value });
 
-function open(checkpoint: () => StoredWrite[] = () => []) {
-  const restored: StoredWrite[] = [];
-  return { wal: new Wal(path, (write) => restored.push(write), checkpoint), restored };
-}
-
 function contents(): StoredWrite[] {
-  const { wal, restored } = open();
-  wal.close();
+  const restored: StoredWrite[] = [];
+  replay(path, (write) => restored.push(write));
   return restored;
 }
 
 /** a and b are durable, and c and d are not. Returns the file, and the length of its synced part. */
 function written(): { bytes: Buffer; synced: number } {
-  const { wal } = open();
+  const wal = new Wal(path, () => []);
   for (const key of 'ab') wal.append([set(key)], true);
   const synced = fs.statSync(path).size;
   for (const key of 'cd') wal.append([set(key)], false);
@@ -50,7 +45,7 @@ beforeEach(() => fs.rmSync(path, { force: true }));
 
 test('a new log is synced before and after it gets its name, and a durable write before its marker', () => {
   calls.length = 0;
-  const { wal } = open();
+  const wal = new Wal(path, () => []);
   expect(calls.splice(0)).toEqual(['write', 'sync', 'rename', ...(process.platform === 'win32' ? [] : ['sync'])]);
   wal.append([set('a')], false);
   expect(calls.splice(0)).toEqual(['write']);
@@ -62,6 +57,7 @@ test('a new log is synced before and after it gets its name, and a durable write
 test('unsynced writes survive kill -9, and a restart syncs them before it uses them', () => {
   written();
   expect(contents()).toEqual([...'abcd'].map((key) => set(key)));
+  new Wal(path, contents).close();
   dropUnsynced(path);
   expect(contents()).toHaveLength(4);
 });
@@ -69,8 +65,8 @@ test('unsynced writes survive kill -9, and a restart syncs them before it uses t
 test('a power failure loses them and leaves a torn tail, and the log goes on from there', () => {
   written();
   dropUnsynced(path);
-  const { wal } = open();
-  expect(wal.dropped).toBeGreaterThan(0);
+  expect(replay(path, () => {})).toBe(true);
+  const wal = new Wal(path, contents);
   wal.append([set('e')], true);
   wal.close();
   expect(contents()).toEqual([set('a'), set('b'), set('e')]);
@@ -87,25 +83,24 @@ test('whatever happens to the unsynced tail, a prefix with every synced write re
   }
 });
 
-test('a flipped bit in any synced record, even the last, is refused, and the file is left alone', () => {
+test('a flipped bit in any synced record, even the last, is refused', () => {
   const { bytes, synced } = written();
   const lastMarker = synced - 12;
   for (let at = 0; at < lastMarker; at++) {
     const damaged = flipped(bytes.subarray(0, synced), at);
     fs.writeFileSync(path, damaged);
-    expect(open).toThrow(DamagedLog);
-    expect(fs.readFileSync(path).equals(damaged)).toBe(true);
+    expect(contents).toThrow(DamagedLog);
   }
 });
 
 test.each([0, 100])('a file of %d zeros is not mistaken for a new log', (length) => {
   fs.writeFileSync(path, Buffer.alloc(length));
-  expect(open).toThrow(`s1.wal is damaged at byte 0 of ${length}`);
+  expect(contents).toThrow(`s1.wal is damaged at byte 0 of ${length}`);
 });
 
 test('compaction bounds the file, and keeps the latest value', () => {
   let latest = set('k');
-  const { wal } = open(() => [latest]);
+  const wal = new Wal(path, () => [latest]);
   for (let n = 0; n < 100; n++) {
     latest = set('k', `${n}`.padEnd(200_000));
     wal.append([latest], true);
