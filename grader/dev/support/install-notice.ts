@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { TestProject } from 'vitest/node';
 import { launchExisting } from './chromium.ts';
 import { comparedMajors, hasNode, otherNode, otherVersions } from './other-node.ts';
-import { findRedis, startRedis } from './redis.ts';
+import { findRedis, redisCli, startRedis } from './redis.ts';
 import { canInstall } from './system-program.ts';
 
 /** Empty if nothing will be installed. `sources`: the text of each test file of this run. */
@@ -12,8 +12,8 @@ export async function installNotice(sources: readonly string[], long: boolean): 
   const lines: string[] = [];
   if (canInstall() && calls('launchChromium') && !(await hasBrowser()))
     lines.push('chromium and fonts-liberation, system-wide with apt-get, for the tests of the lecture site');
-  if (canInstall() && calls(startRedis.name) && findRedis() === undefined)
-    lines.push('redis-server, system-wide with apt-get, for the tests of the grading queue');
+  if (canInstall() && (calls(startRedis.name) || calls(redisCli.name)) && findRedis() === undefined)
+    lines.push('redis-server, system-wide with apt-get, for the tests of the grading queue and the gateway');
   const nodes = comparedMajors(long).flatMap((major) => (hasNode(major) ? [] : [otherVersions[major]]));
   if (calls(otherNode.name) && nodes.length > 0)
     lines.push(`Node.js ${nodes.join(', ')}, from npm into node_modules/.cache, to compare reports across versions`);

@@ -32,6 +32,15 @@ test('only the chosen labs and solutions are in it', async () => {
   expect(paths.filter((path) => path.startsWith('solutions')).length).toBe(3);
 });
 
+test('a copy with only lab 06 runs a real cluster', async () => {
+  const [lab, folder] = ['06-raft-replication', makeTempFolder()];
+  writeFiles(folder, await copyOf(only(lab, { solutions: [lab] })));
+  linkPackages(folder);
+  const running = started(folder, 'cluster 06 --solution --servers 1 --port 0'.split(' '));
+  running.type('quit');
+  expect([await running.ended, running.printed()]).toEqual([0, expect.stringContaining('Ready.')]);
+});
+
 test('hidden tests may import each other, but never a solution', async () => {
   const built = (path: string) =>
     builtSuite(
