@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { projectRoot } from '#grading';
+import { count } from '#views';
 import { eventually, startCluster } from '../support/real-cluster.ts';
 import { freePort } from '../support/redis.ts';
 import { type Benchmark, fixed, median, wall } from './timing.ts';
@@ -148,7 +149,7 @@ export const millionWrites: Benchmark = {
           const servers = (await cluster.table()).map(([, pid]) => megabytesOf(pid));
           const disk = readdirSync(data).reduce((sum, name) => sum + statSync(join(data, name)).size, 0);
           say(
-            `${tenth}00,000 writes (${failed} failed): servers ${servers.join(', ')} MB, ` +
+            `${count(tenth * 100_000)} writes (${failed} failed): servers ${servers.join(', ')} MB, ` +
               `gateway ${megabytesOf(cluster.pid)} MB, disk ${fixed(disk / 2 ** 20, 1)} MB`,
           );
         }
