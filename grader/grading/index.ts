@@ -14,17 +14,20 @@ export { CourseError, UsageError } from './course/errors.ts';
 export { featureProblems } from './course/features.ts';
 export { type Hints, hintsOf } from './course/hints.ts';
 export {
+  actionChoices,
   backendOf,
   boundsOf,
   choicesOf,
   isPath,
   makeWorld,
   type Run,
+  splitChoices,
   type WorldTest,
   worldOf,
 } from './course/make-world.ts';
-export { givenPath, Manifest } from './course/manifest.ts';
-export { basesOf, isRemark, rulesOf, withoutRemarks } from './course/rules-of.ts';
+export { givenPath, Manifest, referenceName } from './course/manifest.ts';
+export { isPlayed, isPlayTest } from './course/playground.ts';
+export { basesOf, isRemark, rulesOf, withOnly, withoutRemarks } from './course/rules-of.ts';
 export { record } from './course/schemas.ts';
 export * as steps from './course/steps.ts';
 export {

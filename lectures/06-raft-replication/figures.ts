@@ -1,6 +1,7 @@
 /** The figures of chapter 06: the lab's solution and its known-wrong variants, in small scenarios. */
 import { type Figure, figure, steps } from '#figure';
 import * as raft from '#lab/06-raft-replication';
+import { termsOfLogs } from '../../labs/shared/raft/tests/picture.ts';
 
 const { append, asks, cutOff, leads, put, read, reconnect, servers, settles, timeout } = raft;
 const { ask, crash, hold, may, wait } = steps;
@@ -83,6 +84,47 @@ export const lateRequest = figure({
   ],
 });
 
+const appends = { type: 'appendEntries' };
+const usual = { term: 1, log: [1], maxEntries: 1 };
+
+/** Steps (a) to (c) of Figure 8. Only s1 and s5 ever time out. */
+const upToC = {
+  ...lab,
+  world: cluster(1700, usual, usual, usual, usual, { ...usual, ...timeout(300) }),
+  picture: termsOfLogs,
+  script: [
+    hold({ ...appends, to: ['s3', 's4', 's5'] }),
+    ...settles('s1'),
+    crash('s1'),
+    ...reconnect,
+    hold(appends),
+    leads('s5'),
+    crash('s5'),
+    ...reconnect,
+    hold({ ...appends, to: ['s2', 's4'] }),
+    steps.restart('s1'),
+    may(steps.sends('s3', 's1', { type: 'appendReply', matchIndex: 2 }), 600),
+    hold(appends),
+    wait(3),
+  ],
+};
+const stepC = 's1 receives … matchIndex=2) from s3';
+
+export const figure8 = figure({
+  ...upToC,
+  script: [...upToC.script, crash('s1'), ...reconnect, steps.restart('s5'), leads('s5'), steps.restart('s1')],
+  marks: ['s2 receives … appends log[2]', 's5 receives … role=leader, term=3', stepC, 's5: timer heartbeat'],
+  panels: ['(a)', '(b)', '(c)', '(d)'],
+  never: ['… applied(index=2, term=2'],
+});
+
+export const figure8Committed = figure({
+  ...upToC,
+  script: [...upToC.script, steps.releaseAll, hold({ to: 's4' })],
+  marks: [stepC, 's1 receives … commitIndex=3'],
+  panels: ['(c)', '(e)'],
+});
+
 /** The logs after step (b) of Figure 8, on three servers. s1 times out first, and s3 next. */
 const rivals = cluster(
   420,
@@ -137,16 +179,36 @@ export const ownTermCommit = figure({
   never: ['s1 … commitIndex=2', 's3 … role=leader'],
 });
 
-/** The leader of Figure 7, with its followers (e) and (f). */
-const figure7 = [
-  [1, 1, 1, 4, 4, 5, 5, 6, 6, 6],
-  [1, 1, 1, 4, 4, 4, 4],
-  [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
-];
+/** The logs of Figure 7. */
+const logsOf = {
+  s1: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6],
+  a: [1, 1, 1, 4, 4, 5, 5, 6, 6],
+  b: [1, 1, 1, 4],
+  c: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 6],
+  d: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7],
+  e: [1, 1, 1, 4, 4, 4, 4],
+  f: [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
+};
+
+export const figure7 = figure({
+  ...lab,
+  world: raft.calm(
+    servers(Object.values(logsOf).map((log) => ({ term: 7, log }))).map((plan, i) => ({
+      ...plan,
+      id: Object.keys(logsOf)[i] ?? plan.id,
+    })),
+    210,
+  ),
+  // The rules recognise a server by its name, and these have the paper's names.
+  properties: [],
+  marks: ['s1 receives voteReply … role=leader, term=8'],
+  picture: termsOfLogs,
+  panels: ['①'],
+});
 
 export const repair = figure({
   ...lab,
-  world: raft.calm(servers(figure7.map((log) => ({ term: 7, log }))), 320, {
+  world: raft.calm(servers([logsOf.s1, logsOf.e, logsOf.f].map((log) => ({ term: 7, log }))), 320, {
     network: {
       delay: raft.DELAY,
       // Repair one follower at a time, and commit nothing until both are done.

@@ -23,13 +23,14 @@ const benchmarks: { readonly [name: string]: () => Promise<Benchmark> } = {
   'cluster-size': async () => (await import('./cluster-speed.ts')).millionWrites,
   nemesis: async () => (await import('./nemesis.ts')).correctPrograms,
   'nemesis-wrong': async () => (await import('./nemesis.ts')).wrongPrograms,
+  play: async () => (await import('./playground.ts')).playground,
   class: async () => (await import('./classes.ts')).wholeClass,
 };
 
 export const benchNames: readonly string[] = Object.keys(benchmarks);
 
 /** These take minutes. */
-const onlyByName = /^(rumours|loop|class|wrong|full|cluster|nemesis)\b/;
+const onlyByName = /^(rumours|loop|class|wrong|full|cluster|nemesis|play)\b/;
 
 /** Runs the benchmarks with these names. Without names it runs all, except those of `onlyByName`. */
 export async function runBench(names: readonly string[], say: Say): Promise<void> {

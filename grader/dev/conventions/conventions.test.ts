@@ -89,6 +89,9 @@ describe('dead code', () => {
   });
 });
 
+/** A lab fresh from `lockstep new` has none, and so no run for its lesson to show. */
+const hasPlayground = (lab: string) => code.includes(`labs/${lab}/tests/playground.ts`);
+
 describe('layout', () => {
   const entriesOf = (folder: string) =>
     [
@@ -104,7 +107,8 @@ describe('layout', () => {
   test.each(listLabs())(
     '$id shows a student only the handout, the message types and their own files',
     ({ id, handIn }) => {
-      expect(entriesOf(`labs/${id}/`)).toEqual(['README.md', 'lab.json', 'messages.ts', 'tests', ...handIn].sort());
+      const handout = ['README.md', 'spec.md', ...(hasPlayground(id) ? ['run.svg'] : [])];
+      expect(entriesOf(`labs/${id}/`)).toEqual([...handout, 'lab.json', 'messages.ts', 'tests', ...handIn].sort());
       expect(entriesOf(`solutions/${id}/`).filter((it) => it !== 'tests' && it !== 'evidence')).toEqual(
         [...handIn].sort(),
       );
@@ -162,6 +166,17 @@ describe('size', () => {
 });
 
 describe('documentation', () => {
+  test.each(listLabs().filter(({ id }) => hasPlayground(id)))(
+    'the lesson of $id is short, shows a run, and starts with links to the rest',
+    ({ id, lecture }) => {
+      const lesson = text(`labs/${id}/README.md`);
+      expect(lesson.trim().split(/\s+/).length).toBeLessThanOrEqual(1500);
+      expect(lesson).toMatch(/!\[[^\]]+\]\(run\.svg\)/);
+      const [top] = lesson.split('\n## ');
+      for (const link of ['spec.md', `../../lectures/${lecture}/notes.md`]) expect(top).toContain(`](${link}`);
+    },
+  );
+
   test('links lead to files that exist', () => {
     const broken = markdown
       .filter((file) => !/^lectures\/\d|\/golden\//.test(file)) // the publisher checks the notes

@@ -63,7 +63,10 @@ export class ImportGraph {
     const labs = this.reachable(
       this.code.filter(
         (file) =>
-          isOfLab(file) && /\/(tests\/(etcd\/)?index|tests\/cluster|public\.suite|domain|lab\.test)\.ts$/.test(file),
+          isOfLab(file) &&
+          /\/(tests\/(etcd\/)?index|tests\/(cluster|picture|playground)|public\.suite|domain|lab\.test)\.ts$/.test(
+            file,
+          ),
       ),
     );
     const isGiven = (file: string) =>
@@ -183,7 +186,7 @@ function whyForbidden({ file, specifier, target, kind }: Import): string | undef
   if (!target.startsWith('grader/')) return 'the grader knows no lab';
   if (isTestCode(target)) return 'the product must not use test code';
   if (rankOf(target) > rankOf(file)) return `${groupOf(target)} is above ${groupOf(file)}`;
-  if (groupOf(file) === 'views' && groupOf(target) === 'grading' && kind !== 'type')
+  if (groupOf(file) === 'views' && groupOf(target) === 'grading' && kind !== 'type' && specifier !== '#bundle-cache')
     return 'views only present results, so they import only types from grading';
   const [from, to] = [moduleOf(file), moduleOf(target)];
   if (groupOf(file) !== groupOf(target) || from === to || from.startsWith('index.')) return undefined;

@@ -31,19 +31,22 @@ export const mayImport: { readonly [module: string]: readonly string[] } = {
   judge: ['course', 'codec', 'loader', 'sandbox'],
 
   diagram: [],
-  viewer: [],
-  reports: ['diagram', 'viewer'],
+  picture: [],
+  viewer: ['picture'],
+  reports: ['diagram', 'picture', 'viewer'],
 
   check: [],
-  classroom: [],
+  classroom: ['playground'],
   cluster: [],
-  editor: [],
+  editor: ['playground'],
   etcd: [],
-  figures: [],
-  site: ['figures'],
+  figures: ['playground'],
+  loopback: [],
+  playground: ['loopback', 'watch'],
+  site: ['figures', 'loopback'],
   strength: ['check'],
   watch: [],
-  cli: ['check', 'classroom', 'cluster', 'etcd', 'figures', 'site', 'strength', 'watch'],
+  cli: ['check', 'classroom', 'cluster', 'etcd', 'figures', 'playground', 'site', 'strength', 'watch'],
 };
 
 /**

@@ -20,7 +20,7 @@ export async function launchChromium(): Promise<Browser> {
   const browser = (await launchExisting()) ?? (await at(installed('chromium', 'fonts-liberation')));
   if (browser !== undefined) return browser;
   throw new Error(
-    'The tests of the lecture site need Chromium, Chrome or Edge, and none could be started. Install one (`sudo ' +
+    'The tests of the lecture site and the playground need Chromium, Chrome or Edge, and none could be started. Install one (`sudo ' +
       'apt-get install chromium`, or `npx playwright-core install chromium`), or set the variable ' +
       'CHROMIUM to its path.',
   );

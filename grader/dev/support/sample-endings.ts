@@ -43,6 +43,7 @@ export const halfWay: Readonly<Record<string, Ending>> = {
       because: 'p2 was granted while p1 still held the resource.',
       cause: 'A request was granted before a message with a later time stamp had arrived from every other process.',
       lecture: '01-lamport-clock/notes.md#mutual-exclusion',
+      spec: '01-lamport-clock/spec.md#one-holder',
       seed: 17,
       shrunk: { fromEvents: 412, replays: 230 },
       facts: [
@@ -160,6 +161,7 @@ export const nodeErrors: Readonly<Record<string, Ending>> = {
         'p10 in `nodes`.',
       cause: 'Ids compared as strings: "p10" < "p2" is true.',
       lecture: '01-lamport-clock/notes.md#total-order',
+      spec: '01-lamport-clock/spec.md#total-order',
     },
   },
   'grants-storm': {
@@ -240,6 +242,7 @@ export const clients: Readonly<Record<string, Ending>> = {
       source: rules['one-holder']![1],
       because: 'No order explains both alice\'s "acquire alice" and bob\'s "acquire bob".',
       lecture: '01-lamport-clock/notes.md#mutual-exclusion',
+      spec: '01-lamport-clock/spec.md#one-holder',
       drawing: {
         operations: [
           { client: 'carol', text: 'acquire carol no', asked: 2, answered: 9, mark: 0 },

@@ -24,6 +24,11 @@ export class Heap<T extends HeapItem> {
     return this.items.length;
   }
 
+  /** In no particular order. */
+  get all(): readonly T[] {
+    return this.items;
+  }
+
   push(item: T): void {
     item.order = this.inserted++;
     this.items.push(item);

@@ -17,6 +17,7 @@ export { canonical, valueIn } from './nodes/canonical.ts';
 export type { Setting } from './nodes/handler-runner.ts';
 export { LocalStates } from './nodes/local-states.ts';
 export type { Answer, LocalHistory, NodeRunner, Question } from './nodes/node-runner.ts';
+export { GraphPlayer, GraphRecorder, OutsideGraph, type StateGraph } from './nodes/state-graph.ts';
 export { isPathStep, type PathStep } from './paths/path.ts';
 export { durationOf, PathDirector } from './paths/path-director.ts';
 export { StateBackend, Unreadable } from './paths/state-backend.ts';

@@ -149,8 +149,9 @@ function setTimer(world: WorldState, node: NodeState, name: string, ms: number):
     0,
   );
   entry.due = due;
+  entry.ms = ms;
   node.timers.set(name, entry);
-  if (world.setup.director?.takesOver === undefined) world.queue.push(entry);
+  if (world.firesTimers) world.queue.push(entry);
 }
 
 function cancelTimer(world: WorldState, node: NodeState, name: string): void {

@@ -41,23 +41,8 @@ function strike(world: WorldState, fault: Fault, plan: WorldPlan): void {
         ),
       );
       return;
-    case 'clock': {
-      const node = stateOf(world, fault.node);
-      if ((fault.step ?? 0) < 0)
-        throw new Error(
-          `A clock may only step forward within a boot, but step ${fault.step} ms of ${fault.node} is negative.`,
-        );
-      node.clock.change(world.now, fault.rate, fault.step);
-      if (node.timers.size > 0) world.faults++;
-      rearm(world, node);
-      world.nextEvent();
-      return world.record({
-        kind: 'clock',
-        node: node.id,
-        ...(fault.rate === undefined ? {} : { rate: fault.rate }),
-        ...(fault.step === undefined ? {} : { stepMs: fault.step }),
-      });
-    }
+    case 'clock':
+      return changeClock(world, stateOf(world, fault.node), fault);
     case 'decay':
     case 'revive':
       return changePage(world, fault);
@@ -83,6 +68,26 @@ function crash(world: WorldState, fault: Extract<Fault, { kind: 'crash' }>): voi
   });
   node.armed = { keep: (effects) => Math.floor(u * (effects + 1)), restartAfter: fault.restartAfter, deadline };
   world.queue.push(deadline);
+}
+
+/** `step`: ms. */
+export function changeClock(
+  world: WorldState,
+  node: NodeState,
+  { rate, step }: { readonly rate?: number; readonly step?: number },
+): void {
+  if ((step ?? 0) < 0)
+    throw new Error(`A clock may only step forward within a boot, but step ${step} ms of ${node.id} is negative.`);
+  node.clock.change(world.now, rate, step);
+  if (node.timers.size > 0) world.faults++;
+  rearm(world, node);
+  world.nextEvent();
+  world.record({
+    kind: 'clock',
+    node: node.id,
+    ...(rate === undefined ? {} : { rate }),
+    ...(step === undefined ? {} : { stepMs: step }),
+  });
 }
 
 /** A fault that affects a page, without its time. */

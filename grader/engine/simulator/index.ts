@@ -5,11 +5,14 @@
  * - The world: `plan.ts` describes it, `world-state.ts` is its state, `world.ts` the loop; `handlers.ts`,
  *   `apply-effect.ts`, `crashes.ts`, `faults.ts`, `workload.ts` and `network.ts` change it.
  * - The node backend (`backend.ts`): the program (`live-backend.ts`) or its record (`answers.ts`).
+ * - `manual-world.ts` lets a person steer a world with `actions.ts`, for the playground.
+ * - `run-state.ts` follows the events of a run, for pictures of state.
  * - `standalone.ts` runs one node without a world, for real clusters.
  *
  * To add a fault, add a kind of `Fault` to `plan.ts`. The compiler then points to the places that must handle it:
  * `strike` in `faults.ts` (what it does) and `among` in `deviations.ts` (which nodes it affects).
  */
+export { type Action, isAction, type Move } from './actions.ts';
 export { Player, Recorder } from './answers.ts';
 export type { NodeBackend } from './backend.ts';
 export { enter, SharedNode } from './current-node.ts';
@@ -28,6 +31,7 @@ export {
 } from './effects.ts';
 export type { HandlerPlace } from './handler-bytes.ts';
 export { type BootedProgram, LiveBackend, type LiveProgram, type LoadHooks, type StartBoot } from './live-backend.ts';
+export { FOREVER_MS, ManualWorld, type MessageInFlight } from './manual-world.ts';
 export { checkedNodeError, ReplayMismatch } from './node-error-bytes.ts';
 export { blind, type ChoicePoint, type Observer } from './observer.ts';
 export type {
@@ -43,9 +47,9 @@ export type {
   WorkloadStep,
   WorldPlan,
 } from './plan.ts';
+export { RunState } from './run-state.ts';
 export type { Step, Watch } from './script.ts';
 export { ScriptRunner } from './script-runner.ts';
 export { Standalone, type StoredWrite } from './standalone.ts';
-export { Store } from './store.ts';
 export { World } from './world.ts';
 export type { Outcome } from './world-state.ts';

@@ -15,16 +15,18 @@ const TIE = 1;
 const DELAY = 2;
 const FILTER = 3;
 const COPY = 4;
+/** The delay in ms once a person takes over a world whose messages take no time. */
+const VISIBLE_DELAY = 5;
 /** Up to this many nodes, each node counts its sent messages in an array; larger worlds use a map. */
 const ARRAY_NODES_MAX = 100;
 
 export class Network {
-  private readonly plan: NetworkPlan;
-  private readonly deviations: Deviations | undefined;
+  private plan: NetworkPlan;
+  private deviations: Deviations | undefined;
   private readonly draws: number;
-  private readonly filters: readonly { readonly fits: Matcher; readonly filter: MessageFilter }[];
+  private filters: readonly { readonly fits: Matcher; readonly filter: MessageFilter }[];
   private readonly size: number;
-  private readonly healAt: number;
+  private healAt: number;
   private readonly delayMax: number;
   private readonly types = new Map<string, { readonly index: number; readonly hash: number }>();
   private typeSlots = 4;
@@ -130,6 +132,25 @@ export class Network {
   /** The arrival time of a message that a script held back until now. */
   arrivalOfHeld(sent: Sent, now: number): number {
     return this.arrival(sent, now, this.delay(sent, undefined));
+  }
+
+  /** A typical delay for a message, in µs; never 0. */
+  get usualDelay(): number {
+    return delayFrom(this.plan.delay, 0x8000_0000) || toMicros(VISIBLE_DELAY);
+  }
+
+  /** From now on the network only misbehaves when a person tells it to. */
+  calm(): void {
+    if (this.delayMax === 0) this.plan = { ...this.plan, delay: VISIBLE_DELAY };
+    this.filters = [];
+    this.deviations = undefined;
+    this.healAt = Number.POSITIVE_INFINITY;
+  }
+
+  /** On a FIFO link, messages that are sent from now on arrive after `at` µs. */
+  keepBehind(from: number, to: number, at: number): void {
+    const link = from * this.size + to;
+    if (this.plan.fifo) this.lastArrival[link] = Math.max(at, this.lastArrival[link] as number); // link < size²
   }
 
   isCut(from: number, to: number): boolean {

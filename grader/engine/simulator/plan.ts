@@ -169,6 +169,8 @@ export interface WorldPlan<T extends ProtocolTypes = JsonTypes> {
   };
   /** A run that reaches this many events stops, and is `not established`. Default 200,000. */
   readonly eventsMax?: number;
+  /** Timers fire only when a person fires them (`actions.ts`). */
+  readonly hasManualTimers?: boolean;
 }
 
 export const defaults = { eventsMax: 200_000, crashWaitMs: 100 } as const;

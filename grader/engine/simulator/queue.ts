@@ -23,6 +23,8 @@ export class Entry implements HeapItem {
   readonly act: (() => void) | undefined;
   /** When a timer fires on its node's own clock, in local microseconds. */
   due = 0;
+  /** The duration that a timer was set for. */
+  ms = 0;
 
   constructor(
     time: number,

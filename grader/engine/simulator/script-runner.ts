@@ -12,7 +12,7 @@ import { changePage, pause, resume } from './faults.ts';
 import { type HeldMessage, type Matcher, matcher, type Sent } from './messages.ts';
 import type { NodeState } from './node-state.ts';
 import { controlEntry, type Entry } from './queue.ts';
-import type { Action, Step, Watch } from './script.ts';
+import type { ScriptAction, Step, Watch } from './script.ts';
 import { request } from './workload.ts';
 import type { Director, WorldState } from './world-state.ts';
 
@@ -35,7 +35,7 @@ export class ScriptRunner implements Director {
   private lastRef: Ref = 0;
   private deadline: Entry | undefined;
   private readonly holds: Matcher[] = [];
-  private held: HeldMessage[] = [];
+  private heldBack: HeldMessage[] = [];
   private readonly identities = new Map<Ref, Sent>();
 
   constructor(steps: readonly Step[]) {
@@ -76,8 +76,12 @@ export class ScriptRunner implements Director {
     this.identities.set(fact.ref, sent);
     this.seen.push({ kind: 'sent', ref: fact.ref, sent, at: fact.at });
     if (sent.from === sent.to || !this.holds.some((holds) => holds(sent, fact.at))) return undefined;
-    this.held.push({ sent, ref: fact.ref });
+    this.heldBack.push({ sent, ref: fact.ref });
     return 'held';
+  }
+
+  held(): readonly HeldMessage[] {
+    return this.heldBack;
   }
 
   delivered(_from: NodeState, _to: NodeState, fact: Facts['deliver']): void {
@@ -121,7 +125,7 @@ export class ScriptRunner implements Director {
   }
 
   /** True when the fact that the step waits for was seen. */
-  private look(step: Exclude<Step, Action>): boolean {
+  private look(step: Exclude<Step, ScriptAction>): boolean {
     if (this.looked < 0) {
       this.looked = 0;
       this.waitsSince = this.world.now;
@@ -156,7 +160,7 @@ export class ScriptRunner implements Director {
     return false;
   }
 
-  private act(action: Exclude<Action, { kind: 'wait' }>): void {
+  private act(action: Exclude<ScriptAction, { kind: 'wait' }>): void {
     const { world } = this;
     const node =
       'node' in action ? (world.states[world.placeOf.get(action.node) ?? -1] as NodeState | undefined) : undefined;
@@ -198,15 +202,15 @@ export class ScriptRunner implements Director {
     }
   }
 
-  private release(action: Extract<Action, { kind: 'release' | 'discard' | 'release-all' }>): void {
+  private release(action: Extract<ScriptAction, { kind: 'release' | 'discard' | 'release-all' }>): void {
     if (action.kind === 'release-all') this.holds.length = 0;
-    const stillHeld: typeof this.held = [];
+    const stillHeld: typeof this.heldBack = [];
     const wanted = action.kind === 'release-all' ? () => true : matcher(action.match);
-    for (const item of this.held) {
+    for (const item of this.heldBack) {
       if (!wanted(item.sent, this.world.now)) stillHeld.push(item);
       else if (action.kind !== 'discard') release(this.world, item.sent, item.ref);
     }
-    this.held = stillHeld;
+    this.heldBack = stillHeld;
   }
 }
 

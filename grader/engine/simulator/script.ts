@@ -11,7 +11,7 @@ export type Watch =
   | { readonly kind: 'output'; readonly node?: NodeId; readonly where?: (value: Json) => boolean }
   | { readonly kind: 'status'; readonly node: NodeId; readonly where: (status: Json) => boolean };
 
-export type Action =
+export type ScriptAction =
   | { readonly kind: 'request'; readonly node: NodeId; readonly request: Json }
   | { readonly kind: 'crash' | 'restart' | 'pause' | 'resume'; readonly node: NodeId }
   /**
@@ -41,7 +41,7 @@ export type Action =
   | { readonly kind: 'wait'; readonly ms: number };
 
 export type Step =
-  | Action
+  | ScriptAction
   /** Must happen within `within` ms: otherwise the scenario's own rule is violated, and `sentence` explains how. */
   | { readonly kind: 'expect'; readonly what: Watch; readonly within: number; readonly sentence: string }
   /** Must not happen within `within` ms: otherwise that rule is violated, and `sentence` explains how. */

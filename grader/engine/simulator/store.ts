@@ -44,6 +44,11 @@ export class Store {
     return entries === undefined ? 0 : entries.first + entries.values.length - 1;
   }
 
+  /** The entries that are still stored. Later writes change the array. */
+  entriesOf(log: string): readonly Json[] {
+    return this.logs.get(log)?.values ?? [];
+  }
+
   read(log: string, index: number): Json | undefined {
     const entries = this.logs.get(log);
     // The engine treats a negative index as a property name, which is so slow that a runaway loop would seem to hang.

@@ -11,7 +11,7 @@ import type { NodeBackend, WorldView } from './backend.ts';
 import { toMicros } from './delay.ts';
 import type { Deviations } from './deviations.ts';
 import type { Bounds, ProtocolCodecs } from './effects.ts';
-import type { Sent } from './messages.ts';
+import type { HeldMessage, Sent } from './messages.ts';
 import { Network } from './network.ts';
 import { NodeState, namesIn } from './node-state.ts';
 import type { Observer } from './observer.ts';
@@ -56,6 +56,8 @@ export interface Director {
    * network routes it.
    */
   sent(sent: Sent, fact: Facts['send']): 'held' | 'sent' | undefined;
+  /** The messages that it has not yet allowed to arrive. */
+  held(): readonly HeldMessage[];
   delivered(from: NodeState, to: NodeState, fact: Facts['deliver']): void;
   output(fact: Facts['output']): void;
   status(fact: Facts['status']): void;
@@ -84,7 +86,8 @@ type Draft = { -readonly [K in keyof HandlerEvent]: HandlerEvent[K] } & { readon
 type Recorded = TraceEvent extends infer E ? (E extends TraceEvent ? Omit<E, 'n' | 'at'> : never) : never;
 
 export abstract class WorldState implements WorldView {
-  readonly setup: WorldSetup;
+  /** Changes only when a person takes over (`manual-world.ts`). */
+  setup: WorldSetup;
   readonly nodes: readonly NodeId[];
   readonly placeOf = new Map<NodeId, number>();
   readonly states: readonly NodeState[];
@@ -106,6 +109,8 @@ export abstract class WorldState implements WorldView {
   workload: Json = null;
   readonly wants: { readonly [K in FactKind]: boolean };
   readonly eventsMax: number;
+  /** If false, a timer waits outside the queue until a director or a person fires it. */
+  firesTimers: boolean;
   /** Undefined when no handler is running, or when the run is not recorded. */
   draft: Draft | undefined;
 
@@ -116,6 +121,7 @@ export abstract class WorldState implements WorldView {
     this.bounds = setup.bounds;
     this.wants = setup.observer.wants;
     this.eventsMax = plan.eventsMax ?? defaults.eventsMax;
+    this.firesTimers = setup.director?.takesOver === undefined && plan.hasManualTimers !== true;
     this.nodes = namesIn(plan.nodes);
     this.states = plan.nodes.map((node, index) => {
       this.placeOf.set(node.id, index);

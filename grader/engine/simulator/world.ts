@@ -12,27 +12,31 @@ import { applyStep, planRequest } from './workload.ts';
 import { type Outcome, WorldState } from './world-state.ts';
 
 export class World extends WorldState {
+  /** When the run ends, in µs, as far as is known now. */
+  protected end = toMicros(this.setup.plan.until);
+
   run(): Outcome {
     this.begin();
-    const until = toMicros(this.setup.plan.until);
-    let end = until;
-    while (this.outcome === undefined) {
-      const entry = this.queue.peek();
-      if (entry === undefined || entry.time > end) {
-        this.now = end;
-        this.outcome = this.setup.director?.unfinished() ?? { kind: 'finished' };
-        break;
-      }
-      this.queue.remove(entry);
-      this.now = entry.time;
-      this.step(entry);
-      this.setup.director?.settle();
-      if (!this.statusChanged) continue;
-      this.statusChanged = false;
-      const early = this.earlyEnd();
-      end = early === undefined ? until : Math.min(end, early);
-    }
+    while (this.outcome === undefined) this.advance();
     return this.outcome;
+  }
+
+  /** Processes the next entry of the queue, or ends the run if none is due before the end. Call `begin` first. */
+  advance(): void {
+    const entry = this.queue.peek();
+    if (entry === undefined || entry.time > this.end) {
+      this.now = this.end;
+      this.outcome = this.setup.director?.unfinished() ?? { kind: 'finished' };
+      return;
+    }
+    this.queue.remove(entry);
+    this.now = entry.time;
+    this.step(entry);
+    this.setup.director?.settle();
+    if (!this.statusChanged) return;
+    this.statusChanged = false;
+    const early = this.earlyEnd();
+    this.end = early === undefined ? toMicros(this.setup.plan.until) : Math.min(this.end, early);
   }
 
   /** When the run ends, in µs, if the plan's `endsWhen` holds from now on; undefined if it does not hold. */
@@ -46,7 +50,7 @@ export class World extends WorldState {
   }
 
   /** Queues everything that the plan fixes in advance. */
-  private begin(): void {
+  begin(): void {
     const { plan, workload, director } = this.setup;
     for (const node of this.states) this.queue.push(this.startEntry(node));
     scheduleFaults(this, plan);

@@ -218,7 +218,7 @@ function describeWorld(event: Exclude<TraceEvent, HandlerEvent>, limits: Limits)
 }
 
 export const whyLost = (event: Extract<TraceEvent, { readonly kind: 'lost' }>): string =>
-  event.why === 'down' ? `${name(event.node)} is down` : 'the link is cut';
+  ({ down: `${name(event.node)} is down`, cut: 'the link is cut', dropped: 'dropped by hand' })[event.why];
 
 export function describeClock(event: Extract<TraceEvent, { readonly kind: 'clock' }>): string {
   const changes: string[] = [];

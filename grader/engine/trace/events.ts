@@ -84,14 +84,14 @@ export type TraceEvent = { readonly n: number; readonly at: Micros } & (
       readonly status?: Json;
       readonly nodeError?: NodeError;
     }
-  /** A message that was not delivered: the link was cut, or the node was down. */
+  /** A message that was not delivered: the link was cut, the node was down, or a person dropped it. */
   | {
       readonly kind: 'lost';
       readonly node: NodeId;
       readonly from: NodeId;
       readonly message: Json;
       readonly sent: Ref;
-      readonly why: 'cut' | 'down';
+      readonly why: 'cut' | 'down' | 'dropped';
     }
   | { readonly kind: 'lost-request'; readonly node: NodeId; readonly request: Json }
   /** A crash inside the previous event's handler (`inHandler`), or at any other moment, such as during a slow write. */

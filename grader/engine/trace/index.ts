@@ -39,6 +39,7 @@ export {
   type WriteOp,
 } from './events.ts';
 export type { FactKind, Facts, JsonTypes, ProtocolTypes } from './facts.ts';
+export type { Box, Colour, DrawPicture, NodeView, Picture, PictureRow } from './picture.ts';
 export { type Quorums, quorumLines } from './quorums.ts';
 export { allFieldsWidth, message, short, status, typeOf, word } from './short.ts';
 export {

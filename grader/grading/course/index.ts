@@ -11,13 +11,20 @@ export { type Static, type TSchema, Type } from '@sinclair/typebox';
 export * as fc from 'fast-check';
 export type { Json, NodeId } from '#contract';
 export type {
+  Action,
+  Box,
   CheckResult,
+  Colour,
+  DrawPicture,
   Fault,
   History,
   MessageFilter,
   MessageMatch,
   NodePlan,
+  NodeView,
   Operation,
+  Picture,
+  PictureRow,
   RequestPlan,
   Step,
   Watch,
@@ -61,6 +68,7 @@ export { domain, type FirstRequests, maybe, sharesOf, textsOf, within } from './
 export { entry, own } from './entry.ts';
 export { type Amount, drawFaults, type FaultProfile, type FaultScope } from './fault-profile.ts';
 export type { Features } from './features.ts';
+export type { Challenge, Playground, PlaygroundWorld, RequestButton } from './playground.ts';
 export { record, tagged } from './schemas.ts';
 export * as steps from './steps.ts';
 export * from './suite.ts';

@@ -3,16 +3,18 @@
  * each.
  */
 
-import type { Bounds, Choice, NodeBackend, Observer, Setting, WorldPlan } from '#engine';
+import type { Action, Bounds, Choice, NodeBackend, Observer, Setting, WorldPlan } from '#engine';
 import {
   Deviations,
   drawFrom,
   durationOf,
   finish,
+  isAction,
   isPathStep,
   LiveBackend,
   type LiveProgram,
   LocalStates,
+  ManualWorld,
   mix,
   mixText,
   PathDirector,
@@ -36,6 +38,18 @@ export const choicesOf = (steps: readonly PathStep[]): Choice[] =>
 /** Whether a run is a path of a model check. Such a run has no seed. */
 export const isPath = (choices: readonly Choice[]): boolean => choices[0]?.identity === 'step 1';
 
+/** What a person did in the playground becomes choices too, so that a transcript can hold it. */
+export const actionChoices = (actions: readonly Action[]): Choice[] =>
+  actions.map((action, i) => ({ identity: `action ${i + 1}`, deviation: { ...action } }));
+
+const isActionChoice = ({ identity }: Choice): boolean => identity.startsWith('action ');
+
+/** Separates the actions from the other choices. */
+export const splitChoices = (all: readonly Choice[]): { choices: Choice[]; actions: Action[] } => ({
+  choices: all.filter((choice) => !isActionChoice(choice)),
+  actions: all.filter(isActionChoice).flatMap(({ deviation }) => (isAction(deviation) ? [deviation] : [])),
+});
+
 /** Together with its test, this determines a run. */
 export interface Run {
   readonly seed: number;
@@ -43,6 +57,8 @@ export interface Run {
   readonly choices: readonly Choice[];
   /** Stop the run after this many events. Default: the plan's own bound. */
   readonly eventsMax?: number;
+  /** The world is a `ManualWorld` even if there are no actions yet. */
+  readonly isManual?: boolean;
 }
 
 export const boundsOf = (manifest: Pick<Manifest, 'bounds'>): Bounds => ({
@@ -62,49 +78,30 @@ export function worldOf(test: Exclude<WorldTest, ModelCheck>, seed: number): Pla
 
 export function makeWorld(
   test: WorldTest,
-  { seed, choices, eventsMax }: Run,
-  backend: NodeBackend,
-  observer: (plan: World['setup']['plan']) => Observer,
-  bounds: Bounds,
-): World {
-  if (test.kind === 'model-check') return pathWorld(test, choices, backend, observer, bounds);
-  const { plan: whole, workload } = worldOf(test, seed);
-  const deviations = choices.length === 0 ? undefined : new Deviations(choices, whole);
-  const applied = deviations?.applied(whole, workload) ?? whole;
-  const plan = eventsMax === undefined ? applied : { ...applied, eventsMax };
-  return new World({
-    plan,
-    workload,
-    seed: worldSeed(test, seed),
-    backend,
-    protocol: compileProtocol(test.protocol),
-    bounds,
-    observer: observer(plan),
-    director: test.kind === 'scenario' ? new ScriptRunner(test.script) : undefined,
-    deviations,
-  });
-}
-
-function pathWorld(
-  test: ModelCheck,
-  choices: readonly Choice[],
+  run: Run,
   backend: NodeBackend,
   observer: (plan: WorldPlan) => Observer,
   bounds: Bounds,
 ): World {
+  const { choices, actions } = splitChoices(run.choices);
+  const own = test.kind === 'model-check' ? pathSetup(test, choices) : drawnSetup(test, { ...run, choices });
+  const setup = { ...own, backend, protocol: compileProtocol(test.protocol), bounds, observer: observer(own.plan) };
+  return run.isManual || actions.length > 0 ? new ManualWorld(setup, actions) : new World(setup);
+}
+
+function drawnSetup(test: Exclude<WorldTest, ModelCheck>, { seed, choices, eventsMax }: Run) {
+  const { plan: whole, workload } = worldOf(test, seed);
+  const deviations = choices.length === 0 ? undefined : new Deviations(choices, whole);
+  const applied = deviations?.applied(whole, workload) ?? whole;
+  const plan = eventsMax === undefined ? applied : { ...applied, eventsMax };
+  const director = test.kind === 'scenario' ? new ScriptRunner(test.script) : undefined;
+  return { plan, workload, seed: worldSeed(test, seed), director, deviations };
+}
+
+function pathSetup({ nodes, requests = [], workload, network }: ModelCheck, choices: readonly Choice[]) {
   const steps = choices.flatMap(({ deviation }) => (isPathStep(deviation) ? [deviation] : []));
-  const { nodes, requests = [], workload, network, protocol } = test;
   const plan = { nodes, requests, network: { delay: 0 }, until: durationOf(steps) };
-  return new World({
-    plan,
-    workload,
-    seed: 0,
-    backend,
-    protocol: compileProtocol(protocol),
-    bounds,
-    observer: observer(plan),
-    director: new PathDirector(network, steps),
-  });
+  return { plan, workload, seed: 0, director: new PathDirector(network, steps) };
 }
 
 /** Runs the program itself in the worlds of this test. */

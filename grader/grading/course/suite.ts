@@ -9,6 +9,7 @@ import type {
   AnyProperty,
   AnyWorkload,
   Draw,
+  DrawPicture,
   FactKind,
   Facts,
   PropertyContext,
@@ -207,6 +208,8 @@ export interface Suite {
   readonly lab: string;
   readonly public: readonly Test[];
   readonly hidden: readonly Test[];
+  /** From the lab's `tests/picture.ts`. No verdict depends on it, so it is not part of the suite's hash. */
+  readonly picture?: DrawPicture | undefined;
 }
 
 export const allTests = (suite: Suite): readonly Test[] => [...suite.public, ...suite.hidden];

@@ -1,6 +1,6 @@
 /** The parts of the report's schema that describe a single run, and the helpers for all of it. */
 import { type Static, Type } from '@sinclair/typebox';
-import type { ClientLines, Quorums, TraceEvent } from '#engine';
+import type { ClientLines, Picture, Quorums, TraceEvent } from '#engine';
 
 export const closed = { additionalProperties: false };
 export const nullable = <T extends Parameters<typeof Type.Union>[0][number]>(schema: T) =>
@@ -41,6 +41,10 @@ const QuorumsDrawing = Type.Unsafe<Quorums>(
   ),
 );
 
+const PictureOfState = Type.Unsafe<Picture>(
+  Type.Object({ legend: Type.String(), columns: Type.Array(Type.String()), rows: Type.Array(Type.Object({})) }, closed),
+);
+
 /** One side of the contradiction, or the event of an exception. */
 const FactText = Type.Object(
   { ref: Type.Integer(), event: Type.Integer(), atMicros: Type.Integer(), text: Type.String() },
@@ -62,6 +66,8 @@ export const Counterexample = Type.Object(
     cause: nullable(Type.String()),
     /** "01-lamport-clock/notes.md#mutual-exclusion" */
     lecture: nullable(Type.String()),
+    /** The section that states the rule, in labs/: "01-lamport-clock/spec.md#gc1-one-holder". */
+    spec: Type.Optional(Type.String()),
     /** null for a property test. */
     seed: nullable(Type.Integer()),
     /** How the run was shrunk; null if it was not. */
@@ -77,6 +83,11 @@ export const Counterexample = Type.Object(
      * `engine/trace/quorums.ts`.
      */
     drawing: Type.Optional(Type.Union([ClientsDrawing, QuorumsDrawing])),
+    /**
+     * The state of the nodes after each of the last events that changed it, oldest first. See
+     * `engine/trace/picture.ts`.
+     */
+    pictures: Type.Optional(Type.Array(Type.Object({ event: Type.Integer(), picture: PictureOfState }, closed))),
     /** File name under .lockstep/ and its bytes (base64): replays on any machine. null for a property test. */
     transcript: nullable(Type.Object({ name: Type.String(), base64: Type.String() }, closed)),
   },

@@ -9,7 +9,8 @@ export { isDay } from './day.ts';
 export { graderHash, hashFiles, modulesOf, pathOf, sourceHash, suiteHash } from './hash.ts';
 export { LAB_FOLDER, labFolders, listLabs, resolveLab } from './labs.ts';
 export { loadManifest } from './load-manifest.ts';
-export { hiddenEntry, loadDomain, loadSuite, publicEntry, suiteEntries } from './load-suite.ts';
+export { loadPlaygroundTests, playgroundEntry } from './load-playground.ts';
+export { hiddenEntry, loadDomain, loadSuite, pictureEntry, publicEntry, suiteEntries } from './load-suite.ts';
 export { loadEquivalents, loadVariants, variantProblems } from './load-variants.ts';
 export {
   brokenRule,
@@ -31,6 +32,7 @@ export { projectRoot } from './root.ts';
 export { describeFileError, removeBelow, type Saved, save } from './save.ts';
 export { editedFiles, readSkeleton, shippedSkeleton, skeletonPath, staleSkeletons } from './skeletons.ts';
 export {
+  builtGraph,
   builtReference,
   builtTests,
   isStudentCopy,

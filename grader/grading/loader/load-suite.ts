@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { nearest, ruleClasses } from '#engine';
+import { type DrawPicture, nearest, ruleClasses } from '#engine';
 import type { Domain } from '../course/domain.ts';
 import { CourseError } from '../course/errors.ts';
 import type { Features } from '../course/features.ts';
@@ -23,6 +23,18 @@ export const publicEntry = (lab: string): string => `labs/${lab}/tests/public.su
 export const suiteEntries = (lab: string, root: string): string[] =>
   [publicEntry(lab), hiddenEntry(lab, root) ?? []].flat();
 
+/** The module that draws the lab's picture of state. Undefined if the lab has none. */
+export const pictureEntry = (lab: string, root: string): string | undefined =>
+  [`labs/${lab}/tests/picture.ts`].find((path) => existsSync(join(root, path)));
+
+async function loadPicture(lab: string, root: string): Promise<DrawPicture | undefined> {
+  const entry = pictureEntry(lab, root);
+  if (entry === undefined) return undefined;
+  const { picture } = await import(/* @vite-ignore */ pathToFileURL(join(root, entry)).href);
+  if (typeof picture !== 'function') throw new CourseError(`${entry} must export a function \`picture\`.`);
+  return picture;
+}
+
 export async function loadSuite(lab: string, root: string = projectRoot): Promise<Suite> {
   const manifest = loadManifest(lab, root);
   const hidden = hiddenEntry(lab, root);
@@ -30,6 +42,7 @@ export async function loadSuite(lab: string, root: string = projectRoot): Promis
     lab,
     public: await importList<Test>(join(root, publicEntry(lab)), publicEntry(lab), 'publicTests'),
     hidden: hidden === undefined ? [] : await importList<Test>(join(root, hidden), hidden, 'hiddenTests'),
+    picture: await loadPicture(lab, root),
   };
   const problems = suiteProblems(suite, manifest);
   if (problems.length > 0) {

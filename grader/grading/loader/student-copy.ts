@@ -46,3 +46,7 @@ export const builtTests = (lab: string): string => `labs/${lab}/tests/hidden.js`
 /** Minified and gzipped, so that students do not come across it by accident in a search or an editor. */
 export const builtReference = (lab: string, file: string): string =>
   `labs/${lab}/tests/reference/${file.replace(/\.ts$/, '.js.gz')}`;
+
+/** The state graph of a challenge, which stands in for its program. */
+export const builtGraph = (lab: string, challenge: string): string =>
+  `labs/${lab}/tests/challenges/${challenge}.json.gz`;

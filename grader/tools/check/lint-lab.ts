@@ -1,6 +1,6 @@
 /**
- * Finds the problems in a lab that are visible without running it: missing files, and links to lecture headings that do
- * not exist.
+ * Finds the problems in a lab that are visible without running it: missing files, a specification that is incomplete
+ * or out of date, and links to lecture headings that do not exist.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,6 +18,7 @@ import {
   variantProblems,
 } from '#grading';
 import { weightProblems } from './check-points.ts';
+import { specProblems } from './specification.ts';
 
 export async function lintLab(lab: string): Promise<string[]> {
   const problems: string[] = [];
@@ -28,11 +29,12 @@ export async function lintLab(lab: string): Promise<string[]> {
     problems.push(`${path.join('/')} is missing.`);
     return undefined;
   };
-  const handout = read('labs', lab, 'README.md') ?? '';
+  const lesson = read('labs', lab, 'README.md') ?? '';
+  const spec = read('labs', lab, 'spec.md');
   for (const file of manifest.handIn) {
     read('labs', lab, file);
     read('solutions', lab, file);
-    if (!handout.includes(file)) problems.push(`labs/${lab}/README.md never mentions the hand-in file ${file}.`);
+    if (!lesson.includes(file)) problems.push(`labs/${lab}/README.md never mentions the hand-in file ${file}.`);
   }
   const { lecture } = manifest;
   const notes = lecture === undefined ? '' : (read('lectures', lecture, 'notes.md') ?? '');
@@ -40,6 +42,7 @@ export async function lintLab(lab: string): Promise<string[]> {
   problems.push(...staleSkeletons(manifest));
   const tests = suiteEntries(lab, projectRoot).map((entry) => read(entry));
   if (tests.includes(undefined)) return problems; // nothing else can be checked without them
+  if (spec !== undefined) problems.push(...(await specProblems(lab, spec)));
   const anchors = new Set([...notes.matchAll(/^#+ +(.+)$/gm)].map((heading) => anchorOf(heading[1] ?? '')));
   for (const test of allTests(await loadSuite(lab))) {
     for (const rule of rulesOf(test)) {

@@ -2,10 +2,10 @@
 import { pathToFileURL } from 'node:url';
 
 /** Never fails: without a browser, as over SSH, the caller's message still tells the user where the page is. */
-export async function openInBrowser(file: string): Promise<void> {
+export async function openInBrowser(page: string): Promise<void> {
   try {
     const { default: open } = await import('open');
-    (await open(pathToFileURL(file).href)).on('error', () => {});
+    (await open(page.startsWith('http:') ? page : pathToFileURL(page).href)).on('error', () => {});
   } catch {
     // see above
   }

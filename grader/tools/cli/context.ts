@@ -29,8 +29,8 @@ export interface Context {
   readonly signal: AbortSignal;
   /** In milliseconds. For progress only. */
   readonly now: () => number;
-  /** `file`: an absolute path. */
-  readonly openInBrowser: (file: string) => Promise<void>;
+  /** `page`: an absolute path, or an http URL. */
+  readonly openInBrowser: (page: string) => Promise<void>;
   /** Runs this command in a new process, with the same terminal, and resolves to its exit code. */
   readonly restart: (words: readonly string[]) => Promise<ExitCode>;
   /** Whether this is such a process. */

@@ -1,8 +1,8 @@
 /** The checks behind `lockstep doctor`. */
-import { accessSync, constants, existsSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { availableParallelism, totalmem } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import process from 'node:process';
 import { save } from '#grading';
 import type { Context } from './context.ts';
@@ -27,7 +27,6 @@ export async function* examine(context: Context): AsyncGenerator<Diagnosis> {
   yield await builder();
   yield await sandbox(context);
   yield typeChecker();
-  yield browser(context.env, process.platform);
 }
 
 /** The major versions on which `npm run test:long` checks that grading gives the same report, byte for byte. */
@@ -187,31 +186,5 @@ function typeChecker(): Diagnosis {
       cost: 'Type errors are not shown after grading; the verdicts are the same.',
       fix: 'Run `npm ci` without --omit=dev to install it.',
     };
-  }
-}
-
-/** A later version will need a browser for its time-travel debugger. Nothing needs one yet. */
-function browser(env: Context['env'], platform: string): Diagnosis {
-  const names =
-    platform === 'win32'
-      ? ['chrome.exe', 'msedge.exe']
-      : ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable', 'microsoft-edge'];
-  const folders = [
-    ...(env.PATH ?? '').split(delimiter),
-    '/Applications/Google Chrome.app/Contents/MacOS',
-    '/Applications/Chromium.app/Contents/MacOS',
-  ].filter((folder) => folder !== '');
-  const macNames = ['Google Chrome', 'Chromium'];
-  const found = folders.flatMap((folder) => [...names, ...macNames].map((name) => join(folder, name))).find(isProgram);
-  if (found !== undefined) return { kind: 'fine', what: 'Chromium', found: 'found; nothing in this version uses it' };
-  return { kind: 'fine', what: 'Chromium', found: 'not found, and not needed: nothing in this version uses it' };
-}
-
-function isProgram(file: string): boolean {
-  try {
-    accessSync(file, constants.X_OK);
-    return existsSync(file);
-  } catch {
-    return false;
   }
 }

@@ -24,6 +24,7 @@ import {
   withProgram,
 } from './flags.ts';
 import { lectureCommands } from './lecture-commands.ts';
+import { playCommand } from './play-command.ts';
 
 const teachers = 'For teachers:';
 const currentLab = 'a number such as 01, or part of a name (default: your current lab)';
@@ -85,6 +86,7 @@ class CommandLine {
         this.code = code;
       },
     };
+    playCommand(commands);
     clusterCommands(commands);
     this.etcd();
     this.doctor();

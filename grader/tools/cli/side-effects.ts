@@ -10,9 +10,45 @@ import type { Context } from './context.ts';
 import { log } from './logbook-file.ts';
 import type { Screen } from './terminal.ts';
 
+type Play = Extract<SideEffect, { kind: 'play' }>;
+type Served = Awaited<ReturnType<typeof import('./commands/play.ts').servePlayground>>;
+
+/** Serves each lab's playground from the first time that it is opened until `watch` ends. */
+export class Playgrounds {
+  private readonly context: Context;
+  private readonly served = new Map<string, Promise<Served>>();
+
+  constructor(context: Context) {
+    this.context = context;
+  }
+
+  /** Resolves to a message for the student. */
+  async open({ lab, part }: Play): Promise<string> {
+    const serving = this.served.get(lab.id) ?? this.serve(lab);
+    this.served.set(lab.id, serving);
+    const address = (await serving).address(part === undefined ? {} : { part });
+    void this.context.openInBrowser(address);
+    return `Opening the playground. If no browser appears, go to ${address}`;
+  }
+
+  async close(): Promise<void> {
+    await Promise.allSettled([...this.served.values()].map(async (serving) => (await serving).close()));
+  }
+
+  private async serve(lab: Play['lab']): Promise<Served> {
+    try {
+      const { servePlayground } = await import('./commands/play.ts');
+      return await servePlayground(lab, this.context);
+    } catch (error) {
+      this.served.delete(lab.id); // so that the next key press tries again
+      throw error;
+    }
+  }
+}
+
 /** Resolves to a message for the student, if there is one. */
 export async function runSideEffect(
-  sideEffect: SideEffect,
+  sideEffect: Exclude<SideEffect, Play>,
   root: string,
   { cwd, env, openInBrowser }: Context,
   screen?: Screen,

@@ -4,7 +4,8 @@
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import type { GradeOutcome, Judge } from '#grading';
 import { loadManifest, loadSuite, openJudge, readProgram } from '#grading';
-import { renderFailure, renderProblems } from '#views';
+import { renderCounterexample, renderFailure, renderProblems } from '#views';
+import { buildFor, loadLab, type PlayedRun } from '../playground/index.ts';
 
 /** Declares one test for each public test of the lab. */
 export async function editorTests(lab: string): Promise<void> {
@@ -23,13 +24,32 @@ export async function editorTests(lab: string): Promise<void> {
             const program = readProgram(lab, { kind: 'handed-in' });
             const outcome = await judge.grade({ lab, program, test: id, seeds: 50 });
             const text = textOf(outcome);
-            // Omit the stack trace, which would show the grader's code below the student's failure.
-            if (text !== 'passed') throw Object.assign(new Error(`\n${text}`), { name: 'Failed', stack: '' });
+            if (text !== 'passed') fail(text);
           });
         }
       });
     }
   });
+}
+
+/** Declares a test that repeats a run from the playground with the student's current program, in this process. */
+export function playedTest(lab: string, title: string, run: PlayedRun): void {
+  test(title, async ({ annotate }) => {
+    const loaded = await loadLab(loadManifest(lab), run.test);
+    const { built, problems } = await buildFor(loaded, readProgram(lab, { kind: 'handed-in' }));
+    if (problems.length > 0) fail(renderProblems(problems));
+    const session = loaded.playground.open(run, built);
+    session.finish();
+    const counterexample = session.counterexample();
+    if (counterexample !== null) fail(renderCounterexample(counterexample));
+    const { skipped } = session.frame();
+    if (skipped > 0) await annotate(`${skipped} of the actions found no such message or timer this time.`, 'warning');
+  });
+}
+
+/** Omits the stack trace, which would show the grader's code below the student's failure. */
+function fail(text: string): never {
+  throw Object.assign(new Error(`\n${text}`), { name: 'Failed', stack: '' });
 }
 
 function textOf(outcome: GradeOutcome): string {

@@ -12,6 +12,7 @@ export interface Selection {
 
 /** `term=1` is not found in `term=12`, nor `s1` in `s10`. */
 function expressionOf(pattern: Pattern): RegExp {
+  if (/^#\d+$/.test(pattern)) return new RegExp(`^${pattern} `);
   const pieces = pattern.split(/…|\.\.\./).map((piece) =>
     piece
       .trim()

@@ -1,20 +1,19 @@
 /** A figure as data: a program, a scenario, a seed, and what the run must show. */
-import type { NodeId } from '#contract';
-import type { AnyProperty, Step, WorldPlan } from '#engine';
+import type { AnyProperty, DrawPicture, NodeView as JsonView, Step, WorldPlan } from '#engine';
 import type { PlannedWorld } from '#grading';
+import type { PlayedRun } from '../playground/index.ts';
 
 /**
  * Identifies events by their descriptions, as `npx lockstep lectures run` lists them. A pattern matches from the start
  * of the description, and `…` (or `...`) matches any text: `'s1 receives voteReply … role=leader'`, `'… heartbeat'`.
+ * `'#17'` is the event with that number.
  */
 export type Pattern = string;
 
 /** A node after an event. */
-export interface NodeView {
-  readonly node: NodeId;
+export interface NodeView extends JsonView {
   // biome-ignore lint/suspicious/noExplicitAny: only the figure knows the types of its program
   readonly status: any;
-  /** The entries of a log in the node's storage, starting with the first one still stored. */
   // biome-ignore lint/suspicious/noExplicitAny: as above
   readonly log: (name: string) => readonly any[];
   // biome-ignore lint/suspicious/noExplicitAny: as above
@@ -48,6 +47,8 @@ export interface Figure {
   readonly seed?: number;
   /** Instead of a scenario: the run that `npx lockstep show` finds for this rule or state. */
   readonly until?: string;
+  /** Instead of a scenario: a run that was made by hand. The playground saves a whole figure of this kind. */
+  readonly played?: PlayedRun;
 
   // ── What the caption claims ──
 
@@ -82,6 +83,13 @@ export interface Figure {
   readonly label?: (message: any) => string;
   /** Draws a bar from each request to the node's next output: the operations of a history. */
   readonly operations?: boolean;
+  /**
+   * Draws the picture of state after each mark instead of a diagram. These are the labels of the panels, one for each
+   * mark, such as `['(a)', '(b)']`. The caption must mention each.
+   */
+  readonly panels?: readonly string[];
+  /** The picture of state. Default: the lab's. */
+  readonly picture?: DrawPicture;
 }
 
 const defined = new WeakSet<object>();

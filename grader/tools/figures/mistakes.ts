@@ -21,6 +21,7 @@ const kinds: { readonly [Field in keyof Figure]-?: 'string' | 'number' | 'boolea
     properties: 'array',
     seed: 'number',
     until: 'string',
+    played: 'object',
     marks: 'array',
     never: 'array',
     thenNever: 'array',
@@ -33,6 +34,8 @@ const kinds: { readonly [Field in keyof Figure]-?: 'string' | 'number' | 'boolea
     state: 'function',
     label: 'function',
     operations: 'boolean',
+    panels: 'array',
+    picture: 'function',
   };
 
 /** Throws a `UsageError`. */
@@ -44,6 +47,8 @@ export function assertFields(figure: Figure): void {
     if (value !== undefined && kind !== (Array.isArray(value) ? 'array' : typeof value))
       throw new UsageError(`\`${field}\` must be ${/^[ao]/.test(kind) ? 'an' : 'a'} ${kind}.`);
   }
+  if (figure.panels !== undefined && figure.panels.length !== figure.marks.length)
+    throw new UsageError('`panels` needs one label for each of the `marks`.');
 }
 
 /** Throws a `UsageError`. */

@@ -56,7 +56,7 @@ async function build(lab: string, variant: string | undefined): Promise<LabProgr
   const { program } = built;
   const bounds = boundsOf(manifest);
   const start = loadUnsandboxed(program.code, program.stateless);
-  const origin = { lab, suiteHash: '', sourceHash: '', program: label, lecture: manifest.lecture };
+  const origin = { lab, suiteHash: '', sourceHash: '', program: label, manifest };
   const job = { manifest, bounds, origin, choices: [], onRun() {} };
   const live = ({ protocol }: WorldTest) => ({ start, where: whereIn(program), classes: protocol.roles });
   return {

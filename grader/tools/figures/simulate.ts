@@ -1,29 +1,38 @@
 /** Simulates a figure and checks its run against its claims. */
 import type { NodeId } from '#contract';
-import type { Bounds, LiveProgram, NodePlan, TraceEvent } from '#engine';
-import { describeNodeError, Store, timeOf } from '#engine';
+import type { Bounds, Choice, LiveProgram, TraceEvent } from '#engine';
+import { describeNodeError, timeOf } from '#engine';
 import type { Protocol, Scenario } from '#grading';
 import {
+  actionChoices,
   backendOf,
   boundsOf,
+  isPlayTest,
   judgeRun,
+  loadPlaygroundTests,
+  loadSuite,
   loadVariants,
   propertiesOf,
   resolveLab,
   runsOf,
   UsageError,
   type WorldTest,
+  withOnly,
   worldOf,
 } from '#grading';
-import type { ShownRun } from '#views';
+import type { Panel, ShownRun } from '#views';
+import type { PlayedRun } from '../playground/index.ts';
 import { select } from './claims.ts';
 import type { Figure } from './figure.ts';
 import { assertFields, assertWorld, guarded } from './mistakes.ts';
-import { labProgram, ownProgram } from './programs.ts';
+import { type LabProgram, labProgram, ownProgram } from './programs.ts';
+import { fieldsAfter, picturesAfter } from './states.ts';
 import { guided, named, runUntil } from './until.ts';
 
 export interface SimulatedFigure {
   readonly run: ShownRun;
+  /** Drawn instead of the run's diagram. */
+  readonly panels?: readonly Panel[];
   /** Where the run comes from. `test`: only if the scenario is the test's. */
   readonly origin: { readonly lab?: string; readonly variant?: string; readonly test?: string; readonly seed?: number };
   /** The claims that the run does not satisfy, as sentences. */
@@ -60,7 +69,16 @@ export async function simulate(figure: Figure): Promise<SimulatedFigure> {
   const unexpected = violated.filter(({ id }) => breaks === undefined || id === undefined || keeps.includes(id));
   const unjudged = keeps.filter((id) => !propertiesOf(test).some((it) => it.id === id));
   const others = violated.length === 0 ? '' : `; it violates ${violated.map(({ id }) => id).join(', ')}`;
+  const draw = figure.picture ?? (lab === undefined ? undefined : (await loadSuite(lab)).picture);
+  const present = plans.filter(({ id }) => nodes.includes(id));
+  const panels =
+    figure.panels &&
+    picturesAfter(new Set(marks), draw, present, events).map(({ picture }, i) => ({
+      caption: figure.panels?.[i] ?? '',
+      picture,
+    }));
   return {
+    ...(panels && { panels }),
     run: {
       nodes,
       events,
@@ -68,7 +86,9 @@ export async function simulate(figure: Figure): Promise<SimulatedFigure> {
       shown,
       label,
       operations,
-      stateAfter: statesOf(guarded('state', figure.state), plans, events),
+      stateAfter: fieldsAfter(guarded('state', figure.state), plans, events),
+      // The default picture would only repeat the table of states.
+      pictures: draw && !panels ? picturesAfter(shown, draw, present, events) : undefined,
     },
     origin: {
       ...(lab && { lab }),
@@ -97,6 +117,7 @@ async function simulateLab(figure: Figure, lab: string): Promise<Simulated> {
   const { variant, until, breaks, seed = 1 } = figure;
   if (until !== undefined) return { ...(await runUntil(lab, until, figure.test)), violated: [] };
   const program = await labProgram(lab, variant);
+  if (figure.played !== undefined) return simulatePlayed(figure.played, lab, program);
   const id = figure.test ?? loadVariants(lab).variants.find((it) => it.id === variant)?.caughtBy;
   if (id === undefined) throw new UsageError(`It needs a \`test\` of lab ${lab}, or a \`variant\`.`);
   const given = named(program.tests, id, `Lab ${lab} has no simulated test called`);
@@ -126,6 +147,15 @@ async function simulateLab(figure: Figure, lab: string): Promise<Simulated> {
   return { test, nodes: [], events: [], seed, violated: [] };
 }
 
+async function simulatePlayed(played: PlayedRun, lab: string, program: LabProgram): Promise<Simulated> {
+  const { seed, choices = [], actions, rule = null } = played;
+  const isOwn = isPlayTest(played.test);
+  const tests = isOwn ? await loadPlaygroundTests(await loadSuite(lab)) : program.tests;
+  const found = named<WorldTest>(tests, played.test, `Lab ${lab} has no world or test called`);
+  const test = isOwn ? found : withOnly(found, rule);
+  return simulateToEnd(test, seed, program.live(test), program.bounds, [...choices, ...actionChoices(actions)]);
+}
+
 function scenarioOf(figure: Figure, protocol: Protocol, rules: Scenario['properties']): Scenario {
   const { world, script = [], properties = rules } = figure;
   if (world === undefined) throw new UsageError('It has no `world`.');
@@ -136,12 +166,18 @@ function scenarioOf(figure: Figure, protocol: Protocol, rules: Scenario['propert
 }
 
 /** The run continues after a violation, because a figure may show its consequences. */
-function simulateToEnd(test: WorldTest, seed: number, live: LiveProgram, bounds: Bounds): Simulated {
+function simulateToEnd(
+  test: WorldTest,
+  seed: number,
+  live: LiveProgram,
+  bounds: Bounds,
+  choices: Choice[] = [],
+): Simulated {
   const events: TraceEvent[] = [];
   let said = '';
   const backend = backendOf(test, { ...live, engineNote: (text) => (said = ` Node.js says: ${text}`) }, bounds);
   const record = { toTheEnd: true, event: (event: TraceEvent) => events.push(event) };
-  const { world, violations } = judgeRun(test, { seed, choices: [] }, backend, bounds, record);
+  const { world, violations } = judgeRun(test, { seed, choices }, backend, bounds, record);
   const ownRule = (test.kind === 'scenario' && test.ownRule.id) || undefined;
   const violated = violations.map(({ property, because }) => ({ id: property?.id ?? ownRule, because }));
   const { outcome } = world;
@@ -149,37 +185,10 @@ function simulateToEnd(test: WorldTest, seed: number, live: LiveProgram, bounds:
     throw new UsageError(
       `At ${timeOf(world.now)}, ${outcome.node} ${describeNodeError(outcome.nodeError).replace(/\.?$/, '.')}${said}`,
     );
-  // A lab's script is written for correct programs, so it may stall once a rule is violated.
-  const mayStall = ownRule !== undefined && violated.length > 0;
+  // A lab's script is written for correct programs, so it may stall once a rule is violated. A played run
+  // just stops.
+  const mayStall = (ownRule !== undefined && violated.length > 0) || choices.length > 0;
   if (outcome?.kind === 'not-given' && !mayStall) violated.push({ id: undefined, because: outcome.because });
   if (outcome?.kind === 'events-max') violated.push({ id: undefined, because: 'the run does not end' });
   return { test, nodes: world.nodes, events, seed, violated };
-}
-
-/** Tracks the status and storage of each node through the run, for the figure's `state`. */
-function statesOf(
-  state: Figure['state'],
-  plans: readonly NodePlan[],
-  events: readonly TraceEvent[],
-): ShownRun['stateAfter'] {
-  if (state === undefined) return undefined;
-  const nodes = new Map(plans.map(({ id }) => [id, { store: new Store(), status: null as unknown }]));
-  for (const { id, storage } of plans) if (storage !== undefined) nodes.get(id)?.store.load(storage);
-  const states = new Map<number, object>();
-  for (const event of events) {
-    const node = 'node' in event ? nodes.get(event.node) : undefined;
-    if (event.kind === 'crash') node?.store.crash();
-    if (event.kind !== 'handler' || node === undefined) continue;
-    const { store } = node;
-    for (const effect of event.effects) {
-      if (effect.kind !== 'write') continue;
-      store.write(effect.op);
-      store.settle(effect.lazy);
-    }
-    node.status = event.status ?? node.status;
-    if (node.status === null) continue; // it crashed in its first handler
-    const log = (name: string) => store.content().logs.find(([it]) => it === name)?.[2] ?? [];
-    states.set(event.n, state({ node: event.node, status: node.status, log, stored: (key) => store.get(key) }));
-  }
-  return states;
 }

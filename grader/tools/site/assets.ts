@@ -18,7 +18,8 @@ let assets: Promise<File[]> | undefined;
 export function assetsOf(): Promise<readonly File[]> {
   const own = async ([name, entry]: [string, string]): Promise<File> => [
     `assets/${name}`,
-    await bundle(new URL(entry, import.meta.url)),
+    // The style sheet of reveal.js embeds a spinner for link previews, which our slides never show.
+    (await bundle(new URL(entry, import.meta.url))).replace(/url\(data:image\/gif[^)]*\)/, 'none'),
   ];
   assets ??= Promise.all(Object.entries(entries).map(own)).then((files) => [...files, ...ofKatex()]);
   return assets;

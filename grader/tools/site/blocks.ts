@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import hljs from 'highlight.js/lib/common';
 import { didYouMean } from '#engine';
-import { escaped, shortLab, svgOf } from '#views';
+import { escaped, panelsSvg, shortLab, svgOf } from '#views';
 import type { SimulatedFigure } from '../figures/simulate.ts';
 import { isRefused } from './references.ts';
 import { emptyYield, hrefOf, type Rendering } from './rendering.ts';
@@ -106,25 +106,37 @@ function figure(token: Directive, it: Rendering): string {
 
   const { source, words } = it;
   const { id, label } = it.numbered.get(`figure ${name}`) ?? { id: '', label: '' };
+  const { lab, variant, test, seed } = found.origin;
+  const program = lab && (variant ? words.variant(shortLab(lab), variant) : words.solution(shortLab(lab)));
+  const origin = [program ?? words.model, test && words.test(test), seed !== undefined && words.seed(seed)];
+  const described = (alt ?? '').replace(/\s+/g, ' ').trim();
+  const content = (svg: string, button: string, ...more: string[]) =>
+    `<div class="stage"><div class="picture" tabindex="0">${svg}</div></div>
+<figcaption>${headed(`<b>${label}</b>`, caption.replace(/\s([①-⑨])/g, '\u00a0$1'))}<p class="origin">${button}${escaped([...origin, ...more].filter(Boolean).join(' · '))}</p></figcaption>`;
+  if (found.panels !== undefined)
+    return `<figure class="run panels" id="${id}">${content(panelsSvg(found.panels, described), '')}</figure>`;
+
   const run = found.rows[source.language];
   const data = `${posix.dirname(source.page)}/runs/${inLanguage(name, source.language, 'js')}`;
   // A script, because a page opened from disk cannot use `fetch`. A separate file, because most readers never need it.
   it.out.files.set(data, `document.currentScript.data=${JSON.stringify(run)}\n`);
-  const { lab, variant, test, seed } = found.origin;
-  const program = lab && (variant ? words.variant(shortLab(lab), variant) : words.solution(shortLab(lab)));
-  const origin = [program ?? words.model, test && words.test(test), seed !== undefined && words.seed(seed)];
-  const told = [...origin, words.drawn(run.rows.length, found.run.events.length)].filter(Boolean).join(' · ');
+  const button = `<button type="button" hidden>${words.step}</button> `;
   return `<figure class="run${run.rows.length <= FLAT_MAX ? ' flat' : ''}" id="${id}" data-run="${hrefOf(source.page, data)}">
-<div class="stage"><div class="picture" tabindex="0">${svgOf(run, (alt ?? '').replace(/\s+/g, ' ').trim())}</div></div>
-<figcaption>${headed(`<b>${label}</b>`, caption.replace(/\s([①-⑨])/g, '\u00a0$1'))}<p class="origin"><button type="button" hidden>${words.step}</button> ${escaped(told)}</p></figcaption></figure>`;
+${content(svgOf(run, described), button, words.drawn(run.rows.length, found.run.events.length))}</figure>`;
 }
 
-function checkClaims(token: Directive, { run, problems }: SimulatedFigure, caption: string, it: Rendering): void {
+function checkClaims(token: Directive, figure: SimulatedFigure, caption: string, it: Rendering): void {
+  const { run, panels, problems } = figure;
   const chapter = shortLab(posix.dirname(it.source.page));
   const look = `To list its events: npx lockstep lectures run ${chapter} ${token.argument}`;
   for (const problem of problems)
     it.refuse(token, `The run no longer shows what the caption claims: ${problem.replace(/\.$/, '')}. ${look}`);
   if (problems.length > 0) return;
+  if (panels !== undefined) {
+    const missing = panels.find((panel) => !caption.includes(panel.caption));
+    if (missing !== undefined) it.refuse(token, `The caption does not mention the panel ${missing.caption}.`);
+    return;
+  }
   const told = [...circled].filter((sign) => caption.includes(sign)).join('');
   const marked = circled.slice(0, run.marks.length);
   if (told !== marked || marked === '' || run.marks.length > circled.length)

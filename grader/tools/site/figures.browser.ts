@@ -1,6 +1,6 @@
 /** Makes figures interactive, on pages and on slides. Without JavaScript they remain static images. */
 import type { SpaceTime } from '#views';
-import { stepThrough } from '#views/browser';
+import { type pictureSvg, stepThrough } from '#views/browser';
 
 /** Loads a script that sets `document.currentScript.data`: unlike `fetch`, this works in a page opened from disk. */
 export const load = <Data>(src: string): Promise<Data> =>
@@ -11,8 +11,11 @@ export const load = <Data>(src: string): Promise<Data> =>
     document.head.append(script);
   });
 
-/** May be called again for new figures. `onOpened` is called when a figure has grown to show its controls. */
-export function offerSteps(onOpened: () => void = () => {}): void {
+/**
+ * May be called again for new figures. `onOpened` is called when a figure has grown to show its controls. A slide has
+ * no room for the picture of state, so it passes no `drawState`.
+ */
+export function offerSteps({ onOpened, drawState }: { onOpened?: () => void; drawState?: typeof pictureSvg }): void {
   for (const figure of document.querySelectorAll<HTMLElement>('figure.run')) {
     const [button, svg, stage] = [
       figure.querySelector('button'),
@@ -25,8 +28,8 @@ export function offerSteps(onOpened: () => void = () => {}): void {
       const run = await load<SpaceTime>(figure.dataset.run ?? '');
       if (button.hidden) return; // a double click
       button.hidden = true;
-      const go = stepThrough(run, svg, stage);
-      onOpened();
+      const go = stepThrough(run, svg, stage, drawState);
+      onOpened?.();
       go(0);
     };
   }

@@ -51,7 +51,10 @@ export async function simulateFigures(root: string, chapter: string, known?: Fig
 async function simulateAndDraw(figure: Figure): Promise<DrawnFigure | string> {
   try {
     const simulated = await simulate(figure);
-    const rows = Object.fromEntries(languages.map((language) => [language, spaceTimeOf(simulated.run, language)]));
+    // A lab's picture has English words in it.
+    const runIn = (language: Language) =>
+      language === 'en' ? simulated.run : { ...simulated.run, pictures: undefined };
+    const rows = Object.fromEntries(languages.map((language) => [language, spaceTimeOf(runIn(language), language)]));
     return { ...simulated, rows: rows as DrawnFigure['rows'] }; // one for each language
   } catch (error) {
     return messageOf(error);

@@ -1,11 +1,12 @@
 /** The script for every page except the slides: figures, search and the theme. The text needs none of it. */
+import { pictureSvg } from '#views/browser';
 import { offerSteps } from './figures.browser.ts';
 import { offerSearch } from './search.browser.ts';
 
 const one = <T extends HTMLElement>(selector: string) => document.querySelector(selector) as T; // the frame has it
 
-offerSteps();
-addEventListener('replaced', () => offerSteps());
+offerSteps({ drawState: pictureSvg });
+addEventListener('replaced', () => offerSteps({ drawState: pictureSvg }));
 offerSearch(one('#search'), one('dialog'));
 
 const { dataset } = document.documentElement;

@@ -7,12 +7,19 @@ import { wordsIn } from './words.ts';
 
 export type Page<S extends Source = Source> = S & Rendered & { readonly isReleased: boolean };
 
+/** One of the two pages of a lab's handout. */
+interface Handout extends Source {
+  readonly kind: 'lesson' | 'specification';
+  readonly lab: string;
+  readonly chapter: string | undefined;
+}
+
 /** One edition of the site. */
 export interface Site {
   readonly home: Page;
   /** Originals and translations, including unreleased ones. */
   readonly notes: readonly Page<Note>[];
-  readonly handouts: readonly Page<Source & { readonly lab: string; readonly chapter: string | undefined }>[];
+  readonly handouts: readonly Page<Handout>[];
   readonly references: References;
   readonly isForInstructors: boolean;
   /** Today: "2027-03-01". */
@@ -106,7 +113,7 @@ export function chapterPage(site: Site, note: Page<Note>): string {
   const forms = [
     words.chapter(shortLab(chapter)),
     to(slidesPath(note), words.slides),
-    ...site.handouts.flatMap((it) => (it.chapter === chapter && it.isReleased ? to(it.page, words.handout) : [])),
+    ...site.handouts.flatMap((it) => (it.chapter === chapter && it.isReleased ? to(it.page, words[it.kind]) : [])),
     ...site.notes.flatMap((it) =>
       it.chapter === chapter && it !== note
         ? to(it.page, wordsIn[it.language].name, langOf(it.language, language))
@@ -140,7 +147,7 @@ ${[...notices, ...rest, ...works].join('\n')}<p class="turns">${turns.join('')}<
 }
 
 /** Each part of the lab links back to the sections that mention it. */
-export function handoutPage(site: Site, handout: Site['handouts'][number]): string {
+export function handoutPage(site: Site, handout: Page<Handout>): string {
   const chapters = chaptersOf(site, 'en');
   const main = bodyOf(handout).map((html) => {
     const part = /^<h\d[^>]*>Part ([A-Z])\b/.exec(html)?.[1];
@@ -173,7 +180,9 @@ export function homePage(site: Site): string {
       const forms = [
         `<a href="${slidesPath(note)}">Slides</a>`,
         ...site.handouts.flatMap((it) =>
-          it.chapter === chapter && it.isReleased ? `<a href="${it.page}">Lab ${shortLab(it.lab)}</a>` : [],
+          it.chapter === chapter && it.isReleased && it.kind === 'lesson'
+            ? `<a href="${it.page}">Lab ${shortLab(it.lab)}</a>`
+            : [],
         ),
         ...site.notes.flatMap((it) =>
           it.chapter === chapter && it !== note

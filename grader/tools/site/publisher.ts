@@ -146,12 +146,14 @@ export class Publisher {
       return { file, page, language: 'en' as const, text };
     };
     const home = { ...sourceOf(homeFile, 'index.html', '# Lecture notes'), isReleased: true };
-    const handouts = labs.map(({ id, lecture, title }) => ({
-      ...sourceOf(`labs/${id}/README.md`, `labs/${id}.html`, `# ${title}`),
-      lab: id,
-      chapter: lecture,
-      isReleased: edition.labs?.includes(id) ?? notes.find(({ chapter }) => chapter === lecture)?.isReleased ?? true,
-    }));
+    const handouts = labs.flatMap(({ id, lecture, title }) => {
+      const isReleased = edition.labs?.includes(id) ?? notes.find((it) => it.chapter === lecture)?.isReleased ?? true;
+      const common = { lab: id, chapter: lecture, isReleased };
+      return [
+        { ...sourceOf(`labs/${id}/README.md`, `labs/${id}.html`, `# ${title}`), ...common, kind: 'lesson' },
+        { ...sourceOf(`labs/${id}/spec.md`, `labs/${id}-spec.html`, `# ${title}`), ...common, kind: 'specification' },
+      ] as const;
+    });
     const places = new Map(
       [home, ...notes, ...handouts].map(({ file, page, isReleased }) => [file, { page, isReleased }]),
     );

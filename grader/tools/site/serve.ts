@@ -1,11 +1,9 @@
 /** Serves the site locally, rebuilds it on every change, and notifies open pages. */
-import { once } from 'node:events';
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { extname, join, relative, sep } from 'node:path';
 import { watch } from 'chokidar';
-import { UsageError } from '#grading';
 import { bundle } from '#views';
+import { EventStream, listenOnLoopback } from '../loopback/index.ts';
 import type { Built, Edition, Publisher } from './publisher.ts';
 import { describeProblem } from './sources.ts';
 
@@ -36,21 +34,15 @@ export async function serve(
   onBuilt: (built: Pick<Built, 'problems' | 'remarks'>) => void,
 ): Promise<Serving> {
   const live = `<script>${await bundle(new URL('./live.browser.ts', import.meta.url))}</script>`;
-  const listeners = new Set<ServerResponse>();
+  const pages = new EventStream();
   let files: Built['files'] | undefined;
   let problems: readonly string[] = [];
   let version = 0;
-  const news = () => `data: ${JSON.stringify({ version, problems })}\n\n`;
 
   const answer = async (request: IncomingMessage, response: ServerResponse) => {
-    // Prevents DNS rebinding: another site could point its own name at this machine and read the answers.
-    if (!/^(localhost|127\.0\.0\.1)(:\d+)?$/.test(request.headers.host ?? '')) return response.writeHead(403).end();
     await building;
     const path = pathOf(request.url ?? '');
-    if (path === 'live') {
-      listeners.add(response.on('close', () => listeners.delete(response)));
-      return response.writeHead(200, { 'content-type': 'text/event-stream' }).write(news());
-    }
+    if (path === 'live') return pages.add(response, { version, problems });
     if (files?.has(`${path}/index.html`)) return response.writeHead(302, { location: encodeURI(`/${path}/`) }).end();
     const found = files?.get(path);
     const type = found === undefined ? types['.html'] : types[extname(path)];
@@ -67,15 +59,7 @@ export async function serve(
   };
 
   let building: Promise<void> = Promise.resolve();
-  const server = createServer(answer).listen(port, '127.0.0.1');
-  await once(server, 'listening').catch(({ code }: NodeJS.ErrnoException) => {
-    const why =
-      code === 'EADDRINUSE' ? 'is in use; perhaps the notes are already being served' : `cannot be used (${code})`;
-    throw new UsageError(
-      `Port ${port} ${why}. Choose another one: ` +
-        `npx lockstep lectures --port ${port < 1024 || port === 65535 ? 4301 : port + 1}`,
-    );
-  });
+  const server = await listenOnLoopback(port, 'npx lockstep lectures', answer);
 
   const { root } = publisher;
   const watcher = watch(join(root, 'lectures'), {
@@ -91,7 +75,7 @@ export async function serve(
     // Keep the last good pages. If there are none, pages with gaps are better than none.
     if (!(built instanceof Error) && (problems.length === 0 || files === undefined))
       [files, version] = [built.files, version + 1];
-    for (const listener of listeners) listener.write(news());
+    pages.send({ version, problems });
     for (const file of built instanceof Error ? [] : built.outside) {
       if (!watched.has(file)) watcher.add(join(root, file));
       watched.add(file);
@@ -113,13 +97,12 @@ export async function serve(
   building = building.then(build);
   await building;
   return {
-    address: `http://localhost:${(server.address() as AddressInfo).port}/`, // it listens on TCP
+    address: `${server.origin}/`,
     async close() {
       clearTimeout(timer);
       await building;
       await watcher.close();
-      server.closeAllConnections();
-      await once(server.close(), 'close');
+      await server.close();
     },
   };
 }

@@ -38,7 +38,7 @@ async function loadSpeakerView() {
 }
 
 void deck.initialize().then(() => {
-  offerSteps(fit);
+  offerSteps({ onOpened: fit });
   fit();
   // Opening an answer makes the slide taller.
   addEventListener('toggle', fit, true);

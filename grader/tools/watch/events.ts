@@ -57,6 +57,7 @@ export type SideEffect =
   | { readonly kind: 'log'; readonly entries: readonly LogbookEntry[] }
   | { readonly kind: 'edit'; readonly lab: Manifest; readonly file: string; readonly line: number }
   | { readonly kind: 'page'; readonly name: string; readonly report: GradeReport; readonly test: FailedTest }
+  | { readonly kind: 'play'; readonly lab: Manifest; readonly part: string | undefined }
   | { readonly kind: 'reset'; readonly lab: Manifest; readonly files: readonly string[] };
 
 export type WatchEffect =

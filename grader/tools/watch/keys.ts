@@ -6,6 +6,7 @@ import { nextDepth, open, start } from './grading.ts';
 import {
   hintsFor,
   isStale,
+  partToPlay,
   reportOf,
   resetChoices,
   type Turn,
@@ -60,6 +61,7 @@ export function keysOf(state: WatchState, scrolling: Scrolling): readonly Key[] 
   return [
     ...scrollKeys(state, scrolling),
     ...topicKeys(state),
+    key(['p'], 'p playground', () => send(state, { kind: 'play', lab, part: partToPlay(state) })),
     ...gradingKeys(state),
     key(['l'], 'l labs', () => become({ ...state, menu: { kind: 'labs', cursor } })),
     key(['x'], 'x reset', () => become({ ...state, menu: { kind: 'reset', cursor: file } })),
@@ -92,7 +94,7 @@ function topicKeys(state: WatchState): Key[] {
       const next = all.at((place + by) % all.length);
       return become(withHintChecked({ ...state, chosen: next?.id, offset: 0, milestone: undefined }));
     };
-    keys.push(key(['n', ...csi('C')], 'n/p next/prev', turn(1)), key(['p', ...csi('D')], undefined, turn(-1)));
+    keys.push(key(['n', ...csi('C')], 'n next', turn(1)), key(csi('D'), undefined, turn(-1)));
   }
   const { where } = topic;
   if (where && lab.handIn.includes(where.file)) {

@@ -8,6 +8,7 @@ import {
   hang,
   isLabDone,
   milestoneLines,
+  playCommand,
   plural,
   progressWords,
   type Style,
@@ -22,8 +23,11 @@ export function newsOf(state: WatchState, style: Style): string[][] {
   const { milestone, notice, hint, view } = state;
   const say = (lead: string, text: string) => hang(lead, shown(text, style.unicode), style.width);
   const hints = hintsFor(state)?.texts ?? [];
+  const start = (lab: string) => (view.keys ? 'press l' : `npx lockstep watch ${lab}`);
+  // Without a topic, `successLines` offers the playground.
+  const play = topicOf(state) && howToPlay(state);
   return [
-    milestone ? milestoneLines(milestone, style, (lab) => (view.keys ? 'press l' : `npx lockstep watch ${lab}`)) : [],
+    milestone ? milestoneLines(milestone, style, { start, play }) : [],
     notice ? say('', notice.text).map(style.ink.yellow) : [],
     hint ? say(`Hint ${hint.level} of ${hints.length}  `, hints[hint.level - 1] ?? '').map(style.ink.cyan) : [],
   ];
@@ -42,7 +46,7 @@ export function topicSection(state: WatchState, style: Style, room: number): str
       return say(outcome.text);
     case 'graded': {
       const topic = topicOf(state);
-      if (topic === undefined) return say('Every rule holds.');
+      if (topic === undefined) return successLines(state, style);
       const options = {
         ...view,
         room,
@@ -56,6 +60,30 @@ export function topicSection(state: WatchState, style: Style, room: number): str
     default:
       return outcome satisfies never;
   }
+}
+
+function howToPlay(state: WatchState): string {
+  const command = playCommand(state.lab.id);
+  return state.view.keys ? `press p, or run ${command}` : command;
+}
+
+const invitation =
+  'In the playground your own program runs in front of you, one message at a time. Crash a node, cut a link or ' +
+  'drop a message, and see how it copes.';
+
+/** There is nothing left to fix: what the program can do, unless the milestone says so, and how to see it. */
+function successLines(state: WatchState, style: Style): string[] {
+  const { lab, logbook, milestone } = state;
+  const say = (lead: string, text: string) => hang(lead, shown(text, style.unicode), style.width);
+  const done = milestone?.fresh.length ? [] : partsDone(logbook, lab.id);
+  const achievements = lab.parts.flatMap(({ id, achievement }) =>
+    achievement !== undefined && done.includes(id) ? say(`${style.mark('passed')} `, achievement) : [],
+  );
+  return [
+    ...say('', `Every rule holds. Now see it work: ${howToPlay(state)}`).map(style.ink.bold),
+    ...say('', invitation),
+    ...(achievements.length === 0 ? [] : ['', ...achievements.map(style.ink.green)]),
+  ];
 }
 
 export interface Menu {

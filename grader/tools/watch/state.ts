@@ -61,6 +61,10 @@ export function topicOf(state: WatchState): Topic | undefined {
   return all.find(({ id }) => id === state.chosen) ?? all[0];
 }
 
+/** The part that was just finished, or else the one being worked on. */
+export const partToPlay = (state: WatchState): string | undefined =>
+  state.milestone?.fresh.at(-1) ?? topicOf(state)?.part?.id ?? state.part;
+
 /** The hints for the topic that is shown. */
 export function hintsFor(state: WatchState): Hints | undefined {
   const topic = topicOf(state);

@@ -176,8 +176,10 @@ const lostShown = 4;
 
 function worldStrokes(event: WorldEvent): Stroke[] {
   switch (event.kind) {
-    case 'lost':
-      return [{ kind: 'arrow', from: event.from, to: event.node, label: typeOf(event.message), end: event.why }];
+    case 'lost': {
+      const end = event.why === 'down' ? 'down' : 'cut';
+      return [{ kind: 'arrow', from: event.from, to: event.node, label: typeOf(event.message), end }];
+    }
     case 'lost-request':
       return [point(event.node, 'lost')];
     case 'healed':

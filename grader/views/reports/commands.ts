@@ -43,7 +43,8 @@ export function showCommand(report: GradeReport, id: string): string {
 export const quoted = (word: string): string =>
   /^[\w@%+=:,./\\-]+$/.test(word) ? word : `"${word.replace(/(["\\$`])/g, '\\$1')}"`;
 
-export const handoutPath = (lab: string): string => `labs/${lab}/README.md`;
+export const lessonPath = (lab: string): string => `labs/${lab}/README.md`;
+export const playCommand = (lab: string): string => `npx lockstep play ${shortLab(lab)}`;
 /** `about`: a part or a rule. */
 export const hintCommand = (lab: string, about: string): string => `npx lockstep hint ${shortLab(lab)} ${about}`;
 /** Where a counterexample is saved, relative to the current folder. */

@@ -7,6 +7,7 @@ import { clientLines, type NodeError, quorumLines, timeOf } from '#engine';
 import type { Counterexample, Failure, GradeReport, TestResult, Verdict } from '#grading';
 import { diagram } from '../diagram/diagram.ts';
 import { excerpt } from '../diagram/excerpt.ts';
+import { pictureLines } from '../picture/lines.ts';
 import { gradeCommand } from './commands.ts';
 import { clip, countRepeats, hang, padEnd } from './layout.ts';
 import { metricWords } from './metrics.ts';
@@ -57,6 +58,7 @@ export function counterexampleLines(
     ...(counterexample.events.length === 0 ? [] : ['', ...runLines(counterexample, style), '']),
     ...drawingLines(counterexample, style),
     ...factLines(counterexample, style),
+    ...stateLines(counterexample, style),
     ...causeLines(counterexample, style),
     ...readLines(counterexample, style),
   ];
@@ -84,14 +86,24 @@ export const ruleWords = (rule: string, source: string | null): string =>
 export const causeLines = ({ cause }: Counterexample, style: Style): string[] =>
   cause === null ? [] : labelled('Likely cause', cause, style);
 
-export const readLines = ({ lecture }: Counterexample, style: Style): string[] =>
-  lecture === null ? [] : command('Read', `lectures/${lecture}`, style);
+export const readLines = ({ lecture, spec }: Counterexample, style: Style): string[] => [
+  ...(spec === undefined ? [] : command('Exact rule', `labs/${spec}`, style)),
+  ...(lecture === null ? [] : command('Read', `lectures/${lecture}`, style)),
+];
 
 export function drawingLines({ drawing }: Counterexample, { width, unicode }: Style): string[] {
   if (drawing === undefined) return [];
   const look = { width: width - 2, unicode };
   const lines = 'decisions' in drawing ? quorumLines(drawing, look) : clientLines(drawing, look);
   return [...lines.map((it) => `  ${it}`), ''];
+}
+
+/** The last picture of state. */
+export function stateLines({ pictures }: Counterexample, { width, unicode, ink }: Style): string[] {
+  const last = pictures?.at(-1);
+  if (last === undefined) return [];
+  const lines = pictureLines(last.picture, { width: width - 2, unicode });
+  return [...[ink.dim('State when the run stopped'), ...lines].map((it) => `  ${it}`), ''];
 }
 
 /** How many events of a run to show: about one screen. Events further from the two facts are only counted. */

@@ -2,7 +2,7 @@
 
 import { widthOf } from '#engine';
 import type { Failure, GradeReport } from '#grading';
-import { handoutPath, hintCommand, shortLab } from './commands.ts';
+import { hintCommand, lessonPath, playCommand, shortLab } from './commands.ts';
 import { ends, hang, padEnd } from './layout.ts';
 import type { Style } from './style.ts';
 import { heading, partName } from './summary.ts';
@@ -31,10 +31,12 @@ function steps(report: GradeReport, style: Style): string[] {
   const watch = `npx lockstep watch ${shortLab(report.lab.id)}`;
   const orWatch = `${' '.repeat(13)}${style.ink.dim('or, to grade every time you save:')} ${style.ink.cyan(watch)}`;
   return [
-    step('1.', 'Read', handoutPath(report.lab.id), style),
+    step('1.', 'Read', lessonPath(report.lab.id), style),
     ...write(report, first, style),
     step('3.', 'Run', run, style),
     orWatch,
+    step('4.', 'Play', playCommand(report.lab.id), style),
+    `${' '.repeat(13)}${style.ink.dim('to see your program run, or try a challenge')}`,
     step('  ', 'Stuck?', hintCommand(report.lab.id, first.part), style),
   ];
 }

@@ -5,18 +5,11 @@
 import type { Counterexample, Failure, GradeReport, PartResult, PropertyResult, Verdict } from '#grading';
 import { escaped, pageOf, runPage } from '../viewer/index.ts';
 import { shortLab } from './commands.ts';
-import {
-  drawingLines,
-  type FailedTest,
-  failedTestOf,
-  labelOf,
-  rerunCommand,
-  ruleWords,
-  runWords,
-} from './counterexample.ts';
+import { drawingLines, type FailedTest, failedTestOf, rerunCommand, runWords } from './counterexample.ts';
 import { cappedPoints, capWords, chargeSentence, isListed, scoreSentences } from './deductions.ts';
+import { explanationOf } from './explanation.ts';
 import { plainPage, plural, shown, standingOf, styleOf, verdictWords } from './style.ts';
-import { requestSentences, scoreWords, verdictOf } from './text.ts';
+import { requestSentences, scoreWords } from './text.ts';
 import { type TopicOptions, topicLines, topicsOf } from './topics.ts';
 import { isUnstarted } from './unstarted.ts';
 
@@ -41,9 +34,11 @@ export const preOf = (text: string): string =>
 export function renderCounterexamplePage(given: Counterexample, around: RunContext): Promise<string> {
   const [counterexample, context] = shown([given, around] as const, true);
   const marks = [...new Set(counterexample.facts.map(({ event }) => event))];
-  const facts = counterexample.facts.map(({ event, text }) =>
+  const explanation = explanationOf(counterexample, context).map(({ term, text, event }) =>
     row(
-      `<button type="button" data-event="${event}" title="Go to this event">${'①②'[marks.indexOf(event)]}</button>`,
+      event === undefined
+        ? term
+        : `<button type="button" data-event="${event}" title="Go to this event">${term}</button>`,
       text,
     ),
   );
@@ -51,12 +46,7 @@ export function renderCounterexamplePage(given: Counterexample, around: RunConte
   const isCutShort = last?.kind === 'handler' && last.status === undefined && marks.includes(last.n);
   const rows = [
     row('Test', context.test),
-    row('Rule', counterexample.rule && ruleWords(counterexample.rule, counterexample.source)),
-    row(labelOf(context.verdict ?? verdictOf(counterexample), counterexample), counterexample.because),
-    row('Where', counterexample.where && `${counterexample.where.file}:${counterexample.where.line}`),
-    ...facts,
-    row('Likely cause', counterexample.cause),
-    row('Read', counterexample.lecture && `lectures/${counterexample.lecture}`),
+    ...explanation,
     row('Run', context.run),
     row(
       'End',

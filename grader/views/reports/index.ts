@@ -25,8 +25,9 @@
  */
 export {
   gradeCommand,
-  handoutPath,
   hintCommand,
+  lessonPath,
+  playCommand,
   programFlags,
   quoted,
   shortLab,

@@ -18,12 +18,13 @@ export const isLabDone = (lab: Manifest, done: readonly string[]): boolean =>
 
 const sentence = (title: string): string => (/[.?!]$/.test(title) ? title : `${title}.`);
 
-/** `howTo` says how to start the next lab, given its number. */
-export function milestoneLines(
-  { lab, fresh, done, nextLab }: Milestone,
-  style: Style,
-  howTo: (lab: string) => string,
-): string[] {
+/** What the reader must do to start the lab with this number, and to open the playground, if it is offered. */
+interface HowTo {
+  readonly start: (lab: string) => string;
+  readonly play: string | undefined;
+}
+
+export function milestoneLines({ lab, fresh, done, nextLab }: Milestone, style: Style, howTo: HowTo): string[] {
   const { ink, width, unicode } = style;
   const say = (lead: string, text: string) => hang(lead, shown(text, unicode), width);
   const mark = `${style.mark('passed')} `;
@@ -32,6 +33,7 @@ export function milestoneLines(
   const lines = parts.flatMap(({ id, achievement = '' }) =>
     say(mark, `Part ${id} is done. ${achievement}`).map(ink.green),
   );
+  if (howTo.play) lines.push(...say('  ', `See it work: ${howTo.play}`));
   const left = lab.parts.filter(({ id }) => !done.includes(id));
   const next = left.find(({ bonus }) => !bonus);
   if (next !== undefined) return [...lines, ...say('  ', `Next: part ${next.id}, ${sentence(next.title)}`)];
@@ -40,7 +42,7 @@ export function milestoneLines(
     left[0] === undefined ? [] : say('  ', `For bonus points: part ${left[0].id}, ${sentence(left[0].title)}`);
   const number = shortLab(nextLab?.id ?? '');
   const then = nextLab
-    ? `Next: lab ${number}, ${nextLab.title} (${howTo(number)}).`
+    ? `Next: lab ${number}, ${nextLab.title} (${howTo.start(number)}).`
     : 'That was the last lab in this copy of the course.';
   const whole = say(`${stars} `, `Lab ${shortLab(lab.id)} is complete. Well done!`).map((line) =>
     ink.bold(ink.green(line)),

@@ -4,7 +4,7 @@
  */
 
 import type { EngineNote, Failure, GradeReport, PartResult, TypeProblem } from '#grading';
-import { gradeCommand, handoutPath, sourceFolder } from './commands.ts';
+import { gradeCommand, lessonPath, sourceFolder } from './commands.ts';
 import {
   causeLines,
   claimLines,
@@ -23,6 +23,7 @@ import {
   ruleWords,
   runLines,
   runWords,
+  stateLines,
 } from './counterexample.ts';
 import { hang } from './layout.ts';
 import { problemSection } from './problems.ts';
@@ -108,7 +109,7 @@ export function topicLines(given: GradeReport, topic: Topic, options: TopicOptio
 const listedMax = 3;
 
 const welcome =
-  'You have not written anything yet. Read the handout, write the first step and save the file. ' +
+  'You have not written anything yet. Read the lesson, write the first step and save the file. ' +
   'The result will appear here.';
 
 /** Lists the Todos that the tests reached as the next things to write. These are not mistakes. */
@@ -123,7 +124,7 @@ function stepLines(report: GradeReport, part: PartResult, style: Style): string[
         ...labelled('', todoText(it.because), style),
       ]),
     ...labelled('Waiting', `${plural(waiting, 'test')} cannot continue until you write this.`, style),
-    ...command('Handout', handoutPath(report.lab.id), style),
+    ...command('Lesson', lessonPath(report.lab.id), style),
     ...(isUntouched(report) ? ['', ...hang('', welcome, style.width)] : []),
   ];
 }
@@ -136,7 +137,7 @@ function bonusLines(report: GradeReport, part: PartResult, style: Style): string
     header(`Part ${part.id} ${style.dot} optional`, style),
     ...labelled('Bonus', `${part.title}: no points yet. You can hand in without it.`, style),
     ...(because ? labelled('So far', because, style) : []),
-    ...command('Handout', handoutPath(report.lab.id), style),
+    ...command('Lesson', lessonPath(report.lab.id), style),
     ...command('Grade it', gradeCommand(report, `--part ${part.id}`), style),
   ];
 }
@@ -149,6 +150,7 @@ function openLines(report: GradeReport, part: PartResult, style: Style): string[
     .flatMap(({ id, rule, source, because, tests }) => [
       ...labelled('Rule', `${id}: ${ruleWords(rule, source)}`, style),
       ...labelled('Problem', because ?? '', style, 'not-established'),
+      ...command('Exact rule', `labs/${report.lab.id}/spec.md#${id}`, style),
       ...(tests.length === 1 ? command('Rerun', gradeCommand(report, `--test ${tests[0]}`), style) : []),
     ]);
   return [
@@ -176,19 +178,23 @@ function failureLines(report: GradeReport, failure: Failure, style: Style, optio
   const [facts, about] = [factLines(counterexample, style), aboutLines(test, style)];
   if (counterexample.events.length === 0 || options.diagrams === false) return [...words, ...facts, ...about];
   const drawing = drawingLines(counterexample, style);
+  const state = stateLines(counterexample, style);
   if (!options.scrolls) {
     const room = options.room - words.length - facts.length - about.length;
     const fitting = drawing.length < room ? drawing : [];
-    const left = room - fitting.length - 1;
+    const free = room - fitting.length - 1;
+    // The picture of state may displace any events except those of the two facts.
+    const pictured = state.length + runLines(counterexample, style, 2).length <= free ? state : [];
+    const left = free - pictured.length;
     const run = cutToFit(fittedRunLines(counterexample, style, left), style, left);
     // The diagram ends with the violation, which is often below the first screen, so the facts come before it.
-    return [...words, ...facts, ...fitting, ...run, ...(run.length === 0 ? [] : ['']), ...about];
+    return [...words, ...facts, ...fitting, ...run, ...(run.length === 0 ? [] : ['']), ...pictured, ...about];
   }
   const usual = runLines(counterexample, style);
-  if (drawing.length > 0) return [...words, ...drawing, ...facts, ...about, '', ...usual];
+  if (drawing.length > 0) return [...words, ...drawing, ...facts, ...state, ...about, '', ...usual];
   const fitted = fittedRunLines(counterexample, style, options.room - words.length);
   const rest = fitted.length < usual.length ? ['', header('More of the run', style), ...usual] : [];
-  return [...words, ...fitted, '', ...facts, ...about, ...rest];
+  return [...words, ...fitted, '', ...facts, ...state, ...about, ...rest];
 }
 
 const aboutLines = (test: FailedTest, style: Style): string[] => [

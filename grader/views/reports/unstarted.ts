@@ -1,6 +1,6 @@
 /** Helpers for the parts that have not been started (`GradeReport.unstarted`). */
 import type { Failure, GradeReport, PartResult, TestResult } from '#grading';
-import { handoutPath, sourceFolder } from './commands.ts';
+import { lessonPath, sourceFolder } from './commands.ts';
 
 export const testsOfPart = (report: GradeReport, part: Pick<PartResult, 'id'>): readonly TestResult[] =>
   report.tests.filter((test) => test.part === part.id);
@@ -20,7 +20,7 @@ export const todosOf = (report: GradeReport, part: Pick<PartResult, 'id'>): Fail
 
 /** Where to write what the Todo asks for. */
 export const todoPlace = ({ lab, program }: GradeReport, { where }: Failure): string =>
-  where === null ? handoutPath(lab.id) : `${sourceFolder(lab.id, program)}/${where.file}:${where.line}`;
+  where === null ? lessonPath(lab.id) : `${sourceFolder(lab.id, program)}/${where.file}:${where.line}`;
 
 /** "Still to do: part A: the rules IR1 and IR2." → "the rules IR1 and IR2" */
 export const todoText = (because: string): string =>

@@ -1,9 +1,11 @@
 /** Builds a script or a style sheet for the browser, including everything it imports. */
+import { basename, dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { cachedBundle } from '#bundle-cache';
 
 const built = new Map<string, Promise<string>>();
 
-/** Each entry is built once per process. */
+/** Each entry is read from the cache, or built, once per process. */
 export function bundle(entry: URL): Promise<string> {
   const text = built.get(entry.href) ?? build(fileURLToPath(entry));
   built.set(entry.href, text);
@@ -11,15 +13,7 @@ export function bundle(entry: URL): Promise<string> {
 }
 
 async function build(file: string): Promise<string> {
-  const esbuild = await import('esbuild');
-  const { outputFiles } = await esbuild.build({
-    entryPoints: [file],
-    bundle: true,
-    minify: true,
-    charset: 'utf8',
-    format: 'iife',
-    write: false,
-    logLevel: 'silent',
-  });
-  return outputFiles.map(({ text }) => text).join('');
+  const outFile = basename(file);
+  const entry = `${outFile.endsWith('.css') ? '@' : ''}import './${outFile}';`;
+  return (await cachedBundle({ entry, resolveDir: dirname(file), outFile, forBrowser: true })).code;
 }

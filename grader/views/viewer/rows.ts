@@ -1,4 +1,5 @@
 /** A run as the rows of a diagram: JSON data that is embedded in a page. Time flows down, with one event per row. */
+import type { Picture } from '#engine';
 
 export interface SpaceTime {
   /** The names of the lifelines. */
@@ -6,6 +7,13 @@ export interface SpaceTime {
   readonly rows: readonly Row[];
   readonly spans: readonly Span[];
   readonly words: StepperWords;
+  readonly pictures?: readonly PictureAfter[];
+}
+
+/** The picture of state from this event until the next one that has a picture. */
+export interface PictureAfter {
+  readonly event: number;
+  readonly picture: Picture;
 }
 
 export interface Row {

@@ -13,7 +13,7 @@ import {
   typeOf,
   widthOf,
 } from '#engine';
-import type { Row, SpaceTime, Span } from './rows.ts';
+import type { PictureAfter, Row, SpaceTime, Span } from './rows.ts';
 import { type Language, sidesOf, type Words, wordsIn } from './words.ts';
 
 export interface ShownRun {
@@ -27,6 +27,8 @@ export interface ShownRun {
   readonly stateAfter?: ReadonlyMap<number, object> | undefined;
   readonly label?: ((message: Json) => string) | undefined;
   readonly operations?: boolean | undefined;
+  /** Oldest first. */
+  readonly pictures?: readonly PictureAfter[] | undefined;
 }
 
 /** Any further nodes share one lifeline. */
@@ -83,6 +85,7 @@ class Builder {
       rows: this.rows,
       spans: spans.filter(({ from, to }) => from < to),
       words: this.words.stepper,
+      ...(this.run.pictures && { pictures: this.run.pictures }),
     };
   }
 

@@ -1,12 +1,21 @@
 /** Lets a reader step through a diagram: slider, buttons, arrow keys, or a click on a row. */
+import type { pictureSvg } from '../picture/svg.ts';
 import { type Relation, relationsTo, type SpaceTime, statesAt } from './rows.ts';
 import { escaped, layoutOf, namesOf, ROW, rowsOf, TOP, WHOLE_MAX } from './svg.ts';
 
 /** A long run is drawn in blocks of this many rows. */
 const BLOCK = 16;
 
-/** Adds the controls to `holder` and takes over drawing into `svg`. Returns a function that jumps to a row. */
-export function stepThrough(run: SpaceTime, svg: SVGSVGElement, holder: HTMLElement): (row: number) => void {
+/**
+ * Adds the controls to `holder` and takes over drawing into `svg`. Returns a function that jumps to a row. Without
+ * `drawState` there is no picture of state.
+ */
+export function stepThrough(
+  run: SpaceTime,
+  svg: SVGSVGElement,
+  holder: HTMLElement,
+  drawState?: typeof pictureSvg,
+): (row: number) => void {
   const { rows, words } = run;
   const layout = layoutOf(run);
   const panel = document.createElement('div');
@@ -14,7 +23,7 @@ export function stepThrough(run: SpaceTime, svg: SVGSVGElement, holder: HTMLElem
   panel.innerHTML = `<div class="buttons"><button type="button">← ${words.previous}</button>
 <input type="range" min="0" max="${rows.length - 1}" aria-label="${words.event}"><button type="button">${words.next} →</button></div>
 <p class="legend"><span class="past">● ${words.past}</span> · <span class="future">● ${words.future}</span> · ○ ${words.concurrent}</p>
-<div class="account" tabindex="0"><div class="event" aria-live="polite"></div><table aria-label="${words.states}"></table></div>`;
+<div class="account" tabindex="0"><div class="event" aria-live="polite"></div><div class="state"></div><table aria-label="${words.states}"></table></div>`;
   holder.append(panel);
   const part = <T extends Element>(selector: string) => panel.querySelector(selector) as T; // written above
   const slider = part<HTMLInputElement>('input');
@@ -41,6 +50,8 @@ export function stepThrough(run: SpaceTime, svg: SVGSVGElement, holder: HTMLElem
     slider.value = String(now);
     slider.setAttribute('aria-valuetext', `${now + 1} / ${rows.length}`);
     part('.event').innerHTML = eventOf(run, now);
+    const shown = run.pictures?.findLast(({ event }) => event <= (rows[now]?.n ?? 0));
+    part('.state').innerHTML = shown && drawState ? drawState(shown.picture) : '';
     part('table').innerHTML = tableOf(run, now);
     reveal(svg, (TOP + ROW * now) / layout.height, panel);
     draw();

@@ -2,10 +2,11 @@
  * Draws rows as SVG, both at build time and in the browser. Colours and fonts are in `diagram.css`. Lengths are in
  * pixels.
  */
+import { escaped, widthOf } from '../picture/svg-text.ts';
 import { type Arrow, arrowOf, type Point } from './arrows.ts';
 import type { Relation, Row, SpaceTime, Span } from './rows.ts';
 
-export const escaped = (text: string): string => text.replace(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+export { escaped };
 
 export const ROW = 26;
 /** The space above the first row, for the names of the nodes. */
@@ -20,13 +21,6 @@ export interface Layout {
   readonly words: number;
   readonly gap: number;
 }
-
-/**
- * A slightly generous estimate, because no font metrics are available and every machine must produce the same picture.
- */
-const widthOf = (text: string, size: number): number =>
-  [...text].reduce((sum, sign) => sum + (sign >= '\u2e80' ? 1 : /[ ,.:;()[\]filjrt]/.test(sign) ? 0.38 : 0.62), 0) *
-  size;
 
 export function layoutOf({ lanes, rows }: SpaceTime): Layout {
   const widest = (of: (row: Row) => number) => rows.reduce((most, row) => Math.max(most, of(row)), 0);

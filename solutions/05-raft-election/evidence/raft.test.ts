@@ -59,11 +59,13 @@ test('a later lab names the violated rule of lab 05, and its notes', async () =>
   if (built.kind === 'rejected') throw new Error('does not build');
   const live = { start: loadUnsandboxed(built.program.code), classes: raft.protocol.roles, where: () => undefined };
   const judged = judgeRun(later, { seed: 1, choices: [] }, backendOf(later, live, boundsOf({})), boundsOf({}));
-  expect(counterexampleOf(later, 1, { judged, events: [] }, '06-next')).toMatchObject({
+  const next = { id: '06-next', lecture: '06-next', parts: [] };
+  expect(counterexampleOf(later, 1, { judged, events: [] }, next)).toMatchObject({
     property: 'election-safety-kept',
     rule: raft.oneVotePerTerm.rule,
     because: 's1 voted for p1 in term 1. In the same term it votes for p2. This is one-vote-per-term from lab 05.',
     lecture: '05-raft-election/notes.md#votes',
+    spec: '05-raft-election/spec.md#one-vote-per-term',
   });
 });
 

@@ -61,9 +61,13 @@ export class PathDirector implements Director {
   unfinished(): ReturnType<Director['unfinished']> {
     if (this.again !== undefined) return { kind: 'finished', again: this.again };
     const requests = [...this.pending.values()].flat();
-    const messages = this.messages.filter((message) => !message.arrived && mayArrive(message));
-    const resting = requests.length + messages.length + this.wakes.length === 0 && this.world.states.every(this.rests);
+    const resting =
+      requests.length + this.held().length + this.wakes.length === 0 && this.world.states.every(this.rests);
     return resting ? undefined : { kind: 'not-given', because: 'The path ends before everything has come to rest.' };
+  }
+
+  held(): readonly HeldMessage[] {
+    return this.messages.filter((message) => !message.arrived && mayArrive(message));
   }
 
   private readonly rests = ({ up, index, timers }: NodeState): boolean =>

@@ -207,7 +207,7 @@ function propertyTestResult(job: TestJob, test: Extract<Test, { kind: 'property-
 /** A failure with nothing to show but its explanation. */
 function withoutAnyRun({ test, origin }: TestJob, failure: FailureKind, length: number): TestFailure {
   const rule = rulesOf(test).find(({ id }) => id === failure.id);
-  const counterexample = { ...withoutRun(failure.because, rule, origin.lecture), where: failure.where };
+  const counterexample = { ...withoutRun(failure.because, rule, origin.manifest), where: failure.where };
   return { ...failure, length, shown: { counterexample } };
 }
 

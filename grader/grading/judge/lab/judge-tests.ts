@@ -51,12 +51,13 @@ export function checkCancelled(session: Pick<GradingSession, 'cancelled'>): void
   if (session.cancelled()) throw new Cancelled();
 }
 
-export const originOf = ({ manifest, suiteHash, sourceHash, program }: LabJob): Origin => ({
+export const originOf = ({ manifest, suiteHash, sourceHash, program }: LabJob, { picture }: Suite): Origin => ({
   lab: manifest.id,
   suiteHash,
   sourceHash,
   program,
-  lecture: manifest.lecture,
+  manifest,
+  picture,
 });
 
 /** Judges tests until none are left. */
@@ -115,7 +116,7 @@ function testJobOf(
     share: shareOf(job, test, runsOf(test)),
     choices: job.choices ?? [],
     bounds: boundsOf(manifest),
-    origin: originOf(job),
+    origin: originOf(job, suite),
     onRun: (done) => {
       checkCancelled(session);
       const unit = test.kind === 'model-check' ? 'state' : 'run';

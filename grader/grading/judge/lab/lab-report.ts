@@ -34,7 +34,7 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   const tests = counted.map(({ result }) => result);
   const asked = { part: job.part ?? null, test: job.test ?? null };
   const unstarted = unstartedParts({ parts, tests, asked }, editedParts(all, job.edited));
-  const shrinking = { bounds: boundsOf(manifest), origin: originOf(job), alive: () => checkCancelled(session) };
+  const shrinking = { bounds: boundsOf(manifest), origin: originOf(job, suite), alive: () => checkCancelled(session) };
   const { failures, engineNotes, made } = failuresOf(byImportance(counted, { parts, unstarted }), job.show, (it) => {
     const test = all.find(({ id }) => id === it.test.id);
     if (test === undefined || test.kind === 'property-test') return undefined;

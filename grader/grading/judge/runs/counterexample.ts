@@ -3,7 +3,7 @@
  * collecting the events. `views/reports/index.ts` describes how a counterexample reaches the screen.
  */
 
-import type { Bounds, Outcome } from '#engine';
+import type { Bounds, DrawPicture, Outcome } from '#engine';
 import {
   describeFact,
   effectOf,
@@ -18,28 +18,44 @@ import {
   transcriptName,
 } from '#engine';
 import type { Run, WorldTest } from '../../course/make-world.ts';
+import type { Manifest } from '../../course/manifest.ts';
 import type { Rule } from '../../course/suite.ts';
 import type { Counterexample } from '../report.ts';
 import { type Ending, type Judged, judgeRun } from './judge-run.ts';
+import { picturesOf } from './pictures.ts';
 
 /** The part of a transcript that says where it comes from. */
 export type Origin = Pick<Transcript, 'lab' | 'suiteHash' | 'sourceHash' | 'program'> & {
-  readonly lecture: string | undefined;
+  readonly manifest: Lab;
+  readonly picture?: DrawPicture | undefined;
 };
 
-/** Where the notes explain a rule. `notes`: the chapter's folder, if the lab has one. */
-const sectionOf = (notes: string | undefined, rule: Rule): string | null =>
-  notes === undefined ? null : `${notes}/notes.md#${rule.lecture}`;
+type Lab = Pick<Manifest, 'id' | 'lecture' | 'parts'>;
 
-/** A counterexample that has no run to show. `notes`: as for `sectionOf`. */
-export const withoutRun = (because: string, rule?: Rule, notes?: string): Counterexample => ({
+/**
+ * Where the notes explain a rule, and where a specification states it. `earlier`: the folder of the lab from which the
+ * rule is inherited.
+ */
+function sectionsOf(rule: Rule | null, lab?: Lab, earlier?: string): Pick<Counterexample, 'lecture' | 'spec'> {
+  if (rule === null || lab === undefined) return { lecture: null };
+  const notes = earlier ?? lab.lecture;
+  // A rule that only sets the scene for a scenario has no points, and so no section.
+  const isStated = earlier !== undefined || lab.parts.some(({ points }) => Object.hasOwn(points, rule.id));
+  return {
+    lecture: notes === undefined ? null : `${notes}/notes.md#${rule.lecture}`,
+    ...(isStated && { spec: `${earlier ?? lab.id}/spec.md#${rule.id}` }),
+  };
+}
+
+/** A counterexample that has no run to show. */
+export const withoutRun = (because: string, rule?: Rule, lab?: Lab): Counterexample => ({
   property: rule?.id ?? null,
   rule: rule?.rule ?? null,
   source: rule?.source ?? null,
   because,
   where: null,
   cause: rule?.cause ?? null,
-  lecture: rule === undefined ? null : sectionOf(notes, rule),
+  ...sectionsOf(rule ?? null, lab),
   seed: null,
   shrunk: null,
   facts: [],
@@ -70,7 +86,8 @@ export function describeRun(
   origin: Origin,
 ): Counterexample | null {
   const { seed, choices } = run;
-  const counterexample = counterexampleOf(test, seed, replayRecorded(test, run, answers, bounds), origin.lecture);
+  const replayed = replayRecorded(test, run, answers, bounds);
+  const counterexample = counterexampleOf(test, seed, replayed, origin.manifest, origin.picture);
   if (counterexample === null) return null;
   const transcript: Transcript = {
     lab: origin.lab,
@@ -95,12 +112,15 @@ export function counterexampleOf(
   test: WorldTest,
   seed: number,
   replayed: ReplayedRun,
-  lecture: string | undefined,
+  lab: Lab,
+  picture?: DrawPicture,
 ): Counterexample | null {
   const { ending, world } = replayed.judged;
   if (ending.kind !== 'violated' && ending.kind !== 'node-error') return null;
   const scored = ending.kind === 'node-error' ? null : (ending.violation.property ?? ownRuleOf(test));
-  const { rule, notes } = (ending.kind === 'violated' && ending.violation.earlier) || { rule: scored, notes: lecture };
+  const earlier = ending.kind === 'violated' ? ending.violation.earlier : undefined;
+  const rule = earlier?.rule ?? scored;
+  const plans = world.states.map(({ plan }) => plan);
   return {
     property: scored?.id ?? null,
     rule: rule?.rule ?? null,
@@ -108,13 +128,14 @@ export function counterexampleOf(
     because: ending.kind === 'node-error' ? ending.nodeError.text : ending.violation.because + repeating(world.outcome),
     where: (ending.kind === 'node-error' ? ending.nodeError.at : undefined) ?? null,
     cause: rule?.cause ?? null,
-    lecture: rule === null ? null : sectionOf(notes, rule),
+    ...sectionsOf(rule, lab, earlier?.notes),
     seed: test.kind === 'model-check' ? null : seed, // a model check uses no randomness
     shrunk: null,
     facts: factsOf(ending, replayed.events),
     nodes: [...replayed.judged.world.nodes],
     events: [...replayed.events],
     ...(ending.kind === 'violated' && ending.violation.drawing && { drawing: ending.violation.drawing }),
+    ...picturesOf(plans, replayed.events, picture),
     transcript: null,
   };
 }

@@ -58,7 +58,14 @@ export const propertiesOf = (test: WorldTest): readonly AnyProperty[] =>
  * By default the run stops at its first violation, which is best for displaying and shrinking it. With `toTheEnd`, it
  * continues so that all rules are judged. `record` receives the run's events or its choice points.
  */
-export function judgeRun(
+export function judgeRun(...args: Parameters<typeof watchRun>): Judged {
+  const { world, judged } = watchRun(...args);
+  world.run();
+  return judged();
+}
+
+/** Like `judgeRun`, but the caller runs the world. Call `judged` when the world has an outcome. */
+export function watchRun(
   test: WorldTest,
   run: Run,
   backend: NodeBackend,
@@ -67,7 +74,7 @@ export function judgeRun(
     toTheEnd = false,
     ...record
   }: Partial<Pick<Observer, 'event' | 'choicePoint'>> & { readonly toTheEnd?: boolean } = {},
-): Judged {
+): { readonly world: World; readonly judged: () => Judged } {
   let folds: Folds | undefined;
   const world = makeWorld(
     test,
@@ -85,8 +92,9 @@ export function judgeRun(
   );
   const watched = folds as Folds | undefined;
   if (watched === undefined) throw new Error('the world was made without its observer');
-  world.run();
-  return { world, folds: watched, events: world.event + 1, ...endingOf(world, watched) };
+  let judged: Judged | undefined;
+  const judge = () => ({ world, folds: watched, events: world.event + 1, ...endingOf(world, watched) });
+  return { world, judged: () => (judged ??= judge()) };
 }
 
 const observing = (folds: Folds, record: Partial<Pick<Observer, 'event' | 'choicePoint'>>): Observer => ({

@@ -5,9 +5,10 @@
 
 import type { Transcript } from '#engine';
 import { boundsOf } from '../../course/make-world.ts';
+import { isPlayTest } from '../../course/playground.ts';
 import { withOnly } from '../../course/rules-of.ts';
 import { allTests } from '../../course/suite.ts';
-import { loadManifest, loadSuite, suiteHash } from '../../loader/index.ts';
+import { loadManifest, loadPlaygroundTests, loadSuite, suiteHash } from '../../loader/index.ts';
 import type { Counterexample } from '../report.ts';
 import { counterexampleOf, replayRecorded } from './counterexample.ts';
 
@@ -22,17 +23,19 @@ export type ReplayOutcome =
 export async function replayTranscript(transcript: Transcript, labs: readonly string[]): Promise<ReplayOutcome> {
   const { lab } = transcript;
   if (!labs.includes(lab)) return { kind: 'unknown-lab' };
-  const named = allTests(await loadSuite(lab)).find((it) => it.id === transcript.test);
+  const suite = await loadSuite(lab);
+  const isOwn = isPlayTest(transcript.test);
+  const named = (isOwn ? await loadPlaygroundTests(suite) : allTests(suite)).find((it) => it.id === transcript.test);
   if (named === undefined || named.kind === 'property-test') return { kind: 'unknown-test' };
   const manifest = loadManifest(lab);
-  const test = withOnly(named, transcript.property);
+  const test = isOwn ? named : withOnly(named, transcript.property);
   const stale = suiteHash(lab) !== transcript.suiteHash;
   try {
     const replayed = replayRecorded(test, transcript, transcript.answers, {
       ...boundsOf(manifest),
       ...transcript.bounds,
     });
-    const counterexample = counterexampleOf(test, transcript.seed, replayed, manifest.lecture);
+    const counterexample = counterexampleOf(test, transcript.seed, replayed, manifest, suite.picture);
     return counterexample === null ? { kind: 'holds', stale } : { kind: 'fails', counterexample, stale };
   } catch {
     // The bytes passed their checksum, so it is the world that has changed and needs different answers.

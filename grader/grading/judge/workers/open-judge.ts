@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { editedFiles, graderHash, loadManifest, projectRoot, sourceHash, suiteHash } from '../../loader/index.ts';
-import { hiddenEntry, publicEntry } from '../../loader/load-suite.ts';
+import { hiddenEntry, pictureEntry, publicEntry } from '../../loader/load-suite.ts';
 import { type BuildCache, type BuiltProgram, buildProgram } from '../../sandbox/index.ts';
 import { bundleEntry } from '../../sandbox/process/bundle.ts';
 import { tuneEngine } from '../../sandbox/process/tune-engine.ts';
@@ -225,10 +225,12 @@ function bundleFor(lab: string, side: 'guest' | 'judge') {
   const [name, file] =
     side === 'guest' ? ['serveGuest', 'sandbox/guest/serve.ts'] : ['serveJudge', 'judge/workers/worker-main.ts'];
   const hidden = hiddenEntry(lab, projectRoot);
+  const picture = side === 'judge' ? pictureEntry(lab, projectRoot) : undefined;
   const entry = `import { ${name} } from './grader/grading/${file}';
 import { publicTests } from './${publicEntry(lab)}';
 ${hidden === undefined ? 'const hiddenTests = [];' : `import { hiddenTests } from './${hidden}';`}
-${name}({ lab: '${lab}', public: publicTests, hidden: hiddenTests });
+${picture === undefined ? 'const picture = undefined;' : `import { picture } from './${picture}';`}
+${name}({ lab: '${lab}', public: publicTests, hidden: hiddenTests, picture });
 `;
   return bundleEntry({ entry, resolveDir: projectRoot, outFile: `${side}.cjs` });
 }

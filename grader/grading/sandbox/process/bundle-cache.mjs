@@ -14,6 +14,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
  * @property {string} resolveDir The folder from which its imports are resolved.
  * @property {string} outFile Name of the bundle, such as "guest.cjs": stack traces show it.
  * @property {readonly string[]} [external] Packages to leave out.
+ * @property {boolean} [forBrowser] A minified script, or a style sheet if `outFile` ends in .css. Default: CommonJS.
  */
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
@@ -30,7 +31,7 @@ const settings = [
 const mark = '\n// built from ';
 
 /**
- * Returns the bundle as CommonJS. Rejects with esbuild's error if a source is wrong, but never because of the cache.
+ * Returns the bundle. Rejects with esbuild's error if a source is wrong, but never because of the cache.
  *
  * @param {BundleRequest} request
  * @returns {Promise<{ code: string, file: string | undefined }>} `file`: undefined if the bundle was not cached.
@@ -87,8 +88,21 @@ function tryToWrite(file, text) {
 /** @param {string} path */
 const isInPackage = (path) => path.replace(root, '').includes('node_modules');
 
+/** @type {import('esbuild').BuildOptions} */
+const nodeOptions = {
+  platform: 'node',
+  target: 'node20',
+  format: 'cjs',
+  // Modules are strict, but a .cjs file must say so; SES refuses to start in sloppy mode.
+  banner: { js: "'use strict';" },
+  legalComments: 'none',
+};
+
+/** @type {import('esbuild').BuildOptions} */
+const browserOptions = { minify: true, charset: 'utf8', format: 'iife' };
+
 /** @param {BundleRequest} request */
-async function build({ entry, resolveDir, outFile, external = [] }) {
+async function build({ entry, resolveDir, outFile, external = [], forBrowser = false }) {
   const sources = Object.fromEntries(settings.map((path) => [path, hashOfFile(path)]));
 
   /**
@@ -108,17 +122,17 @@ async function build({ entry, resolveDir, outFile, external = [] }) {
 
   const esbuild = await import('esbuild');
   const { outputFiles, metafile } = await esbuild.build({
-    stdin: { contents: entry, resolveDir, sourcefile: `entry of ${outFile}`, loader: 'ts' },
+    stdin: {
+      contents: entry,
+      resolveDir,
+      sourcefile: `entry of ${outFile}`,
+      loader: outFile.endsWith('.css') ? 'css' : 'ts',
+    },
     plugins: [{ name: 'sources', setup: ({ onLoad }) => onLoad({ filter: /./ }, load) }],
     absWorkingDir: root,
     bundle: true,
-    platform: 'node',
-    target: 'node20',
-    format: 'cjs',
-    // Modules are strict, but a .cjs file must say so; SES refuses to start in sloppy mode.
-    banner: { js: "'use strict';" },
+    ...(forBrowser ? browserOptions : nodeOptions),
     external: [...external],
-    legalComments: 'none',
     metafile: true,
     write: false,
     logLevel: 'silent',

@@ -9,6 +9,7 @@ import {
   hashFiles,
   loadSuite,
   modulesOf,
+  pictureEntry,
   projectRoot,
   sourceHash,
   suiteEntries,
@@ -21,11 +22,19 @@ export const hashOf = (value: unknown): string => createHash('sha256').update(JS
 const graderVersion = (): string =>
   hashOf([graderHash(), JSON.parse(readFileSync(join(projectRoot, 'package.json'), 'utf8')).dependencies]);
 
+/** Counterexamples contain pictures. */
+const pictureHash = (lab: Manifest, root = projectRoot): string =>
+  hashFiles(modulesOf([pictureEntry(lab.id, root) ?? []].flat(), lab, root));
+
 /** A hash of everything that the reports of these labs depend on, except the submissions and the seeds. */
 export const versionOf = (...labs: readonly Manifest[]): string =>
   hashOf([
     graderVersion(),
-    labs.map((lab) => [suiteHash(lab.id), sourceHash(withGiven({ label: '', files: new Map() }, lab))]),
+    labs.map((lab) => [
+      suiteHash(lab.id),
+      pictureHash(lab),
+      sourceHash(withGiven({ label: '', files: new Map() }, lab)),
+    ]),
   ]);
 
 /**
@@ -34,7 +43,7 @@ export const versionOf = (...labs: readonly Manifest[]): string =>
  */
 export async function testHashesOf(lab: Manifest, root = projectRoot): Promise<Record<string, string>> {
   const { public: open, hidden } = await loadSuite(lab.id, root);
-  const grader = graderVersion();
+  const grader = [graderVersion(), pictureHash(lab, root)];
   const closures = [...modulesOf(suiteEntries(lab.id, root), lab, root).keys()]
     .map((path) => ({ path, modules: modulesOf([path], lab, root) }))
     .sort((a, b) => a.modules.size - b.modules.size);

@@ -29,6 +29,8 @@ import { topFiles } from './top-files.ts';
 const entryPoints = [
   ...['contract', 'engine', 'grading', 'views'].map((group) => `${group}/index.ts`),
   'grading/course/index.ts',
+  'grading/index.portable.ts',
+  'views/index.browser.ts',
   'grading/judge/workers/worker-main.ts',
   'grading/sandbox/guest/serve.ts',
   'grading/sandbox/process/bundle-cache.mjs',
@@ -79,12 +81,17 @@ async function labFiles(lab: Manifest, selection: Selection, root: string): Prom
   const [stale] = staleSkeletons(lab, root);
   if (stale !== undefined)
     throw new CourseError(`${stale}\nIf you worked on the lab in place, run: npx lockstep reset ${id.slice(0, 2)}`);
-  const handout = read(`labs/${id}/README.md`).toString();
+  const pages = ['README.md', 'spec.md'];
+  const handout = pages.map((name) => read(`labs/${id}/${name}`)).join('\n');
   for (const path of filesUnder(`labs/${id}`, root)) {
     const name = posix.relative(`labs/${id}`, path);
-    if (/^tests\/(rules\/domain\.ts$|cluster\.ts$|etcd\/)/.test(name) || handout.includes(`](${name})`)) copy(path);
+    if (
+      /^tests\/(rules\/domain\.ts$|(cluster|picture|playground)\.ts$|etcd\/)/.test(name) ||
+      handout.includes(`](${name})`)
+    )
+      copy(path);
   }
-  for (const name of ['README.md', 'lab.json']) copy(`labs/${id}/${name}`);
+  for (const name of [...pages, 'lab.json']) copy(`labs/${id}/${name}`);
   for (const path of [publicEntry(id), ...given.map((name) => givenPath(id, name))]) copy(path);
   const editorTests = `labs/${id}/tests/lab.test.ts`;
   if (existsSync(join(root, editorTests))) copy(editorTests);

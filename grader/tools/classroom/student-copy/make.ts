@@ -3,6 +3,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { relative } from 'node:path';
 import type { Selection } from '#grading';
 import { CourseError, projectRoot, UsageError } from '#grading';
+import { graphFiles } from '../../playground/index.ts';
 import { type Content, contentAt, type Files, hashOfFile, inside, removeFile, writeFiles, writeZip } from '../files.ts';
 import { scan } from './canaries.ts';
 import { courseFiles, leftOut } from './contents.ts';
@@ -49,6 +50,7 @@ export async function makeStudentCopy(request: StudentCopyRequest): Promise<Stud
   const { path, earlier, selection } = request;
   const gathered = new Map([
     ...(await courseFiles(selection, projectRoot)),
+    ...(await graphFiles(selection.labs)),
     ...inside('lectures', withPointers(request.site)),
   ]);
   const { canaries, leaks } = scan(gathered, selection, request.key, projectRoot);

@@ -52,7 +52,7 @@ npm ci && npx lockstep grade ${firstLab}
 
 In Windows PowerShell, write \`npm.cmd ci; npx.cmd lockstep grade ${firstLab}\`.
 
-**Read the [students' guide](labs/README.md) next.** It lists the labs and the commands. Each lab's handout says which
+**Read the [students' guide](labs/README.md) next.** It lists the labs and the commands. Each lab's lesson says which
 files to hand in. The lecture notes start at \`lectures/index.html\`.
 
 ## When your teacher releases a new version

@@ -8,6 +8,7 @@ import {
   isPageName,
   mayHaveTypeErrors,
   milestoneLines,
+  playCommand,
   renderHtml,
   renderJson,
   renderJunit,
@@ -192,7 +193,10 @@ async function showReport(
 async function recordAchievements(report: GradeReport, { lab, course }: Graded, { terminal }: Context) {
   const { entries, milestone } = achievementsOf(report, lab, await course.labs(), readLogbook(course.root));
   const logError = log(course.root, entries);
-  const lines = milestoneLines(milestone, styleOf(terminal), (next) => `npx lockstep start ${next}`);
+  const lines = milestoneLines(milestone, styleOf(terminal), {
+    start: (next) => `npx lockstep start ${next}`,
+    play: playCommand(lab.id),
+  });
   return { lines: lines.length === 0 ? [] : ['', ...lines], logError };
 }
 

@@ -6,7 +6,8 @@ import { listing } from '../say.ts';
 
 /** What each file contains: the first matching pattern wins. */
 const contents = [
-  [/README\.md$/, 'the handout'],
+  [/README\.md$/, 'the lesson'],
+  [/spec\.md$/, 'the specification'],
   [/lab\.json$/, 'parts, points and hints'],
   [/messages\.ts$/, 'the message types'],
   [/\.suite\.ts$/, 'rules and tests'],

@@ -2,11 +2,10 @@
  * `lockstep replay <file>`: judges the recorded answers of a run again, without the program that gave them. With --live
  * the current program runs on the same schedule, which shows whether the bug is fixed.
  */
-import { readFileSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import { decodeTranscript, describeInFull, explainTranscript, harmlessJson, type Transcript } from '#engine';
-import type { Counterexample, Failure, Manifest, ProgramSource, ReplayOutcome } from '#grading';
-import { CourseError, describeFileError, isPath, save, UsageError } from '#grading';
+import { describeInFull, harmlessJson, type Transcript } from '#engine';
+import type { Counterexample, Failure, Manifest, ReplayOutcome } from '#grading';
+import { CourseError, isPath, isPlayed, save, UsageError } from '#grading';
 import {
   hang,
   plural,
@@ -16,13 +15,13 @@ import {
   renderFailure,
   renderProblems,
   shortLab,
-  shown,
   sourceFolder,
   styleOf,
 } from '#views';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { lookOf } from '../terminal.ts';
+import { labOfTranscript, readTranscript, sourceOf } from '../transcript-file.ts';
 
 export interface ReplayArguments {
   readonly file: string;
@@ -35,39 +34,15 @@ export interface ReplayArguments {
 }
 
 export async function replay(args: ReplayArguments, context: Context): Promise<ExitCode> {
-  const transcript = read(args.file, context.cwd);
+  const transcript = readTranscript(args.file, context.cwd);
   const course = await context.course();
   const labs = await course.labs();
-  const lab = labs.find((lab) => lab.id === transcript.lab);
-  if (lab === undefined)
+  const lab = labOfTranscript(transcript, args.file, labs);
+  if (args.live && isPlayed(transcript))
     throw new UsageError(
-      `${args.file} is a run from lab ${transcript.lab}, which is not in this course. Available labs: ` +
-        `${labs.map((lab) => lab.id).join(', ')}.`,
+      `${args.file} was saved from the playground. To repeat it with the current program: npx lockstep play ${quoted(args.file)}`,
     );
   return args.live ? replayLive(args, transcript, lab, context) : replayRecorded(args, transcript, labs, context);
-}
-
-function read(file: string, folder: string): Transcript {
-  const path = resolve(folder, file);
-  let bytes: Uint8Array | undefined;
-  let why = 'it is a pipe or a device, not a file'; // reading it might never end, and no signal could interrupt that
-  try {
-    const stats = statSync(path);
-    if (stats.isFile() || stats.isDirectory()) bytes = readFileSync(path);
-  } catch (error) {
-    why = describeFileError(error);
-  }
-  if (bytes === undefined) {
-    throw new UsageError(
-      `${file} cannot be read: ${why}.\nCounterexamples are saved in .lockstep/, in the folder where you ran \`npx ` +
-        `lockstep grade\`. The report names the file for each failing test. ` +
-        `In your teacher's feedback, they are in the runs/ folder.`,
-    );
-  }
-  const decoded = decodeTranscript(bytes);
-  if (decoded.kind !== 'transcript') throw new UsageError(explainTranscript(decoded, basename(file)));
-  // The file may come from someone else: its text must not contain control characters that move the cursor.
-  return { ...decoded.transcript, ...shown(headerWords(decoded.transcript), true) };
 }
 
 async function replayRecorded(
@@ -83,6 +58,7 @@ async function replayRecorded(
   );
   if (args.format === 'json') {
     context.terminal.out(jsonOf({ format: 1, ...about(transcript), outcome }));
+    if (outcome.kind === 'holds' && isPlayed(transcript)) return exit.ok;
     return outcome.kind === 'fails' ? exit.missing : exit.notEstablished;
   }
   if (args.open && outcome.kind === 'fails') return openPage(args, transcript, outcome.counterexample, context);
@@ -96,7 +72,7 @@ async function openPage(
   context: Context,
 ): Promise<ExitCode> {
   const title = heading(transcript, styleOf({ ...context.terminal, color: false, unicode: true }));
-  const again = `npx lockstep replay ${quoted(args.file)} --live`;
+  const again = `npx lockstep ${isPlayed(transcript) ? `play ${quoted(args.file)}` : `replay ${quoted(args.file)} --live`}`;
   const name = `.lockstep/${basename(args.file, '.lockstep')}${args.live ? '-live' : ''}.html`;
   const file = resolve(context.cwd, name);
   const saved = save(file, await renderCounterexamplePage(counterexample, { title, again }), { makeFolder: true });
@@ -108,8 +84,6 @@ async function openPage(
   await context.openInBrowser(file);
   return exit.missing;
 }
-
-const headerWords = ({ lab, test, property, program }: Transcript) => ({ lab, test, property, program });
 
 const about = ({ lab, test, seed, property, program }: Transcript) => ({ lab, test, seed, property, program });
 
@@ -142,12 +116,18 @@ function showRecorded(
       terminal.out(
         `Step by step, in your browser:          ${style.ink.cyan(`npx lockstep replay ${typed} --open`)}\n`,
       );
-      terminal.out(
-        `The current program, same schedule:     ${style.ink.cyan(`npx lockstep replay ${typed} --live`)}\n`,
-      );
+      if (!isPlayed(transcript))
+        terminal.out(
+          `The current program, same schedule:     ${style.ink.cyan(`npx lockstep replay ${typed} --live`)}\n`,
+        );
+      terminal.out(`Continue by hand from any event:        ${style.ink.cyan(`npx lockstep play ${typed}`)}\n`);
       return exit.missing;
     }
     case 'holds':
+      if (isPlayed(transcript)) {
+        say(`This run violates no rule. To see it: npx lockstep play ${quoted(args.file)}`);
+        return exit.ok;
+      }
       say(
         outcome.stale
           ? "The lab's tests have changed since this run was recorded. Under the current tests, it violates no rule."
@@ -155,6 +135,12 @@ function showRecorded(
       );
       return exit.notEstablished;
     case 'mismatch':
+      if (isPlayed(transcript)) {
+        say(
+          `The playground has changed since this run was saved. To repeat it: npx lockstep play ${quoted(args.file)}`,
+        );
+        return exit.notEstablished;
+      }
       say(
         'The recording does not match the world of this ' +
           `test${outcome.stale ? ', which has changed since it was made' : ''}. Record the run again: ` +
@@ -213,16 +199,6 @@ async function replayLive(
   } finally {
     await judge.close();
   }
-}
-
-/** The program that the label of a transcript names. */
-export function sourceOf(label: string): ProgramSource {
-  if (label === 'handed in') return { kind: 'handed-in' };
-  if (label === 'solution') return { kind: 'solution' };
-  const named = /^(variant|alternative) (\S+)$/.exec(label);
-  if (named?.[1] === 'variant') return { kind: 'variant', id: named[2] ?? '' };
-  if (named?.[1] === 'alternative') return { kind: 'alternative', id: named[2] ?? '' };
-  return { kind: 'folder', path: label };
 }
 
 function showLive(

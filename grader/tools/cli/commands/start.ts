@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path';
 import { carryOver, save, UsageError } from '#grading';
-import { handoutPath, hang, shortLab, styleOf } from '#views';
+import { hang, lessonPath, shortLab, styleOf } from '#views';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { log } from '../logbook-file.ts';
@@ -38,7 +38,7 @@ export async function startLab(args: StartArguments, { terminal, course }: Conte
   const logError = log(known.root, [{ kind: 'current', lab: lab.id }]);
   say(logError ?? `Lab ${shortLab(lab.id)} is now your current lab. Commands use it by default.`);
   terminal.out('\n');
-  step('Read', handoutPath(lab.id));
+  step('Read', lessonPath(lab.id));
   if (files.length > 0) step('Check', 'npx tsc');
   step('Run', `npx lockstep watch ${shortLab(lab.id)}`);
   return exit.ok;

@@ -23,7 +23,7 @@ import { saveCounterexamples } from '../counterexamples.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { labOf, readLogbook } from '../logbook-file.ts';
 import { partOf } from '../part-of.ts';
-import { runSideEffect } from '../side-effects.ts';
+import { Playgrounds, runSideEffect } from '../side-effects.ts';
 import { lookOf } from '../terminal.ts';
 
 export interface WatchArguments {
@@ -47,6 +47,7 @@ export async function watchLab(args: WatchArguments, context: Context): Promise<
     keys: window !== undefined,
   });
   const render = plainRenderer();
+  const playgrounds = new Playgrounds(context);
   const updated = new AbortController();
   let watched = lab.id;
   const stopWatching = watchTests(
@@ -69,7 +70,7 @@ export async function watchLab(args: WatchArguments, context: Context): Promise<
       notice: context.isRestarted
         ? 'The tests have changed, so your program is being graded with the new ones.'
         : undefined,
-      run: (sideEffect) => runSideEffect(sideEffect, course.root, context, window),
+      run: (it) => (it.kind === 'play' ? playgrounds.open(it) : runSideEffect(it, course.root, context, window)),
       draw(state) {
         watched = state.lab.id;
         if (isWhole) window?.draw(screen(state));
@@ -86,7 +87,7 @@ export async function watchLab(args: WatchArguments, context: Context): Promise<
   } finally {
     stopWatching();
     window?.close();
-    await close();
+    await Promise.all([close(), playgrounds.close()]);
   }
   // New tests may need a new grader, which only a new process can load.
   if (updated.signal.aborted && !signal.aborted)

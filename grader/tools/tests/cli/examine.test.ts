@@ -64,17 +64,7 @@ test('the quick findings come first', async () => {
     fakeContext({ judge: fakeJudge(() => graded(sampleReport(nodeErrors))), cwd: tmpdir() }),
   ))
     findings.push(what);
-  expect(findings).toEqual([
-    'Node.js',
-    'Cores',
-    'Memory',
-    'Terminal',
-    'Writing',
-    'Builder',
-    'Sandbox',
-    'TypeScript',
-    'Chromium',
-  ]);
+  expect(findings).toEqual(['Node.js', 'Cores', 'Memory', 'Terminal', 'Writing', 'Builder', 'Sandbox', 'TypeScript']);
 });
 
 test('the versions of Node that doctor calls tested are the ones that the tests run', () => {

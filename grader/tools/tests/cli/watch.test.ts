@@ -103,6 +103,25 @@ test('NO_COLOR, on a file system that reports no changes; a reset keeps the work
   expect(bytes()).not.toMatch(/\[[\d;]*m/);
 });
 
+test('p serves the playground once, until watch ends', async () => {
+  solve(root, LAB);
+  // Without a PATH, no browser can be found.
+  const { pty, shows, text, exited } = session(['watch', '00', '--part', 'A'], { PATH: '' });
+  const open = async () => {
+    await shows('Every rule holds. Now see it work: press p');
+    pty.write('p');
+    await shows(/http:\/\/\S+/);
+    return /http:\/\/\S+/.exec(text())?.[0] ?? '';
+  };
+  const address = await open();
+  expect((await fetch(address)).status).toBe(200);
+  pty.write('r');
+  await expect.poll(text, { timeout: 60_000 }).not.toContain('http:');
+  expect(await open()).toBe(address);
+  pty.write('q');
+  expect(await exited).toBe(0);
+});
+
 test('when the tests change, as after `git pull`, the program is graded with the new ones', async () => {
   solve(root, LAB);
   const path = `labs/${LAB}/lab.json`;

@@ -49,6 +49,7 @@ describe('the claims of a figure', () => {
   test.each<[object, string]>([
     [{ nevr: [] }, 'no field "nevr". Did you mean "never"?'],
     [{ marks: undefined }, '`marks` must be an array.'],
+    [{ panels: ['(a)'] }, '`panels` needs one label for each of the `marks`.'],
     [{ lab: 5 }, '`lab` must be a string.'],
     [{ roles: { count: Counter } }, 'a has the role "counter". The roles are: count.'],
     [{ world: { nodes: [] } }, 'Its world needs'],
@@ -107,6 +108,19 @@ test('a figure shows the storage as it is, without the lazy writes that a crash 
     state: ({ log }) => ({ sums: log('sums').join(' ') }),
   });
   expect(spaceTimeOf(run).rows.map(({ result }) => result)).toEqual(['sums=10', 'sums=10 12', '', 'sums=10']);
+});
+
+test("panels show the lab's picture at the marks: here, a wrong program has two leaders in one term", async () => {
+  const { panels } = await simulate({
+    lab: '05',
+    variant: 'half-is-enough',
+    breaks: 'election-safety',
+    marks: ['… role=leader', '… role=leader'],
+    panels: ['(a)', '(b)'],
+  });
+  const leaders = panels?.map(({ picture }) => picture.rows.filter((row) => row.isHighlighted).map((row) => row.badge));
+  expect(leaders?.map((terms) => terms.length)).toEqual([1, 2]);
+  expect(new Set(leaders?.flat()).size).toBe(1);
 });
 
 describe('the shortest run until', () => {

@@ -27,6 +27,7 @@ export function smallCourse(files: { readonly [file: string]: string } = {}) {
     'lectures/references.yaml': 'raft:\n  label: Raft 2014\n  authors: O. and O.\n  title: In Search\n  in: ATC\n',
     [`${lab}/lab.json`]: JSON.stringify({ ...JSON.parse(real(`${lab}/lab.json`)), lecture: '11-heartbeats' }),
     [`${lab}/README.md`]: '# Paxos\n\n## Part A · Acceptor\n',
+    [`${lab}/spec.md`]: '# Specification\n\n### `kept`\n\nSee [the lesson](README.md#part-a--acceptor).\n',
     ...files,
   };
   for (const [file, text] of Object.entries(all)) write(file, text);

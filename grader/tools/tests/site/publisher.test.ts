@@ -81,6 +81,7 @@ describe('a problem names its file and line', () => {
     [figures, 'seed: 1,', 'label: (it) => it.a.b,', /notes.md:11: .*Its `label` throws/],
     [figures, 'this.status.suspects = true', 'this.a.b = true', /notes.md:11: .*monitor throws.*Node\.js says/],
     [notes, ' ②', '', /notes.md:11: The caption mentions ①, but the figure has 2/],
+    [figures, 'seed: 1,', "panels: ['①', '(b)'],", /notes.md:11: The caption does not mention the panel \(b\)/],
     [notes, 'Alt: ', '', /notes.md:11: The figure has no text alternative/],
     [
       notes,
@@ -126,6 +127,10 @@ test('a part of a lab and a section link to each other', async () => {
   const built = await build(appended(':lab[04 A]'));
   expect(page(built)).toContain('<a href="../labs/04-single-decree-paxos.html#part-A">lab 04, part A</a>');
   expect(page(built, 'labs/04-single-decree-paxos.html')).toContain('href="../11-heartbeats/index.html#a-false-alarm"');
+  expect(page(built)).toContain('<a href="../labs/04-single-decree-paxos-spec.html">Specification</a>');
+  const spec = page(built, 'labs/04-single-decree-paxos-spec.html');
+  expect(spec).toContain('<h3 id="kept">');
+  expect(spec).toContain('href="04-single-decree-paxos.html#part-a--acceptor"');
 });
 
 describe('editions', () => {

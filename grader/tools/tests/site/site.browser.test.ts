@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import axe from 'axe-core';
-import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
+import type { Browser, BrowserContextOptions } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { barriers } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
 import { longRun } from '#dev/long-run';
 import { halfWay } from '#dev/sample-endings';
@@ -56,24 +56,6 @@ async function visit(address: string, options: BrowserContextOptions = {}) {
   });
   await page.goto(address);
   return { page, loaded };
-}
-
-/** The violations that axe finds of WCAG 2.1 AA. A theme changes only colours. */
-async function barriers(page: Page): Promise<string[]> {
-  const found: string[] = [];
-  await page.evaluate(axe.source);
-  for (const [colorScheme, runOnly] of [
-    ['light', ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa']],
-    ['dark', ['color-contrast', 'link-in-text-block']],
-  ] as const) {
-    await page.emulateMedia({ colorScheme });
-    const options = JSON.stringify({ runOnly, resultTypes: ['violations'], preload: false });
-    const violations = await page.evaluate<axe.Result[]>(`axe.run(${options}).then((it) => it.violations)`);
-    found.push(
-      ...violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${colorScheme}: ${id}: ${html.slice(0, 120)}`)),
-    );
-  }
-  return found;
 }
 
 describe('the notes', () => {

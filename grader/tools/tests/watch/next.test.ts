@@ -101,16 +101,26 @@ describe('keys', () => {
   };
 
   test('only those that work are shown, and the others do nothing', () => {
-    expect(shownAfter()).toBe('r l x q');
-    expect(shownAfter(quick({}))).toBe('m r l x q');
-    expect(shownAfter(quick(skeleton))).toBe('h n/p e o r l x q');
-    expect(shownAfter(quick(halfWay))).toBe('↑↓ h n/p v t o m r l x q');
-    expect(play(['nphevtoam y'])).toMatchObject({ state: play([]).state, effects: [] });
+    expect(shownAfter()).toBe('p r l x q');
+    expect(shownAfter(quick({}))).toBe('p m r l x q');
+    expect(shownAfter(quick(skeleton))).toBe('h n e p o r l x q');
+    expect(shownAfter(quick(halfWay))).toBe('↑↓ h n v p t o m r l x q');
+    expect(play(['nhevtoam y'])).toMatchObject({ state: play([]).state, effects: [] });
+  });
+
+  test('the playground opens at the part that was just finished, or else at the one that is shown', () => {
+    const played = (moves: Move[], logbook?: string) => play([...moves, 'p'], {}, logbook).effects;
+    const opens = (part: string | undefined) => [
+      { sideEffect: { kind: 'play', lab: { id: '01-lamport-clock' }, part } },
+    ];
+    expect(played([])).toMatchObject(opens(undefined));
+    expect(played([quick(halfWay)])).toMatchObject(opens('A'));
+    expect(played([quick(halfWay)], 'done 01-lamport-clock A')).toMatchObject(opens('B'));
   });
 
   test('next and previous wrap around, and the topic stays chosen after a save', () => {
     const after = (...moves: Move[]) => topicOf(play([quick(halfWay), ...moves]).state)?.id;
-    expect([after(), after('n'), after('p'), after('nnn')]).toEqual([
+    expect([after(), after('n'), after('\u001b[D'), after('nnn')]).toEqual([
       'one-holder',
       'every-request-granted',
       'D',

@@ -24,6 +24,7 @@ const screens: readonly (readonly [name: string, moves: readonly Move[], logbook
   ['what clients saw', [quick(clients)], doneA],
   ['grading again, with first results', [quick(nodeErrors), 'r', ended('clock-storm', 1), ended('grants-storm', 2)]],
   ['the lab is done', [quick({})], doneA],
+  ['the lab was done before', [quick({})], ['A', 'B', 'D'].map((part) => `done 01-lamport-clock ${part}`).join('\n')],
   ['more seeds were tried', [quick({}), 'm', full({}), full({}), 'm']],
   ['a program that cannot run', [quick(cannotRun, { problems: [unusable.clock, unusable.physical] })]],
   ['the labs', [quick({}), 'l']],

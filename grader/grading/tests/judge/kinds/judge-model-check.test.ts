@@ -22,7 +22,7 @@ const said = (word: string): AnyProperty =>
     missing: (is) => (is ? undefined : `nobody said ${word}`),
   });
 
-const origin = { lab: '', suiteHash: '', sourceHash: '', program: '', lecture: '' };
+const origin = { lab: '', suiteHash: '', sourceHash: '', program: '', manifest: { id: '', parts: [] } };
 function judged(model: WorldModel, it: SmallProgram, answering: NodeRunner = nodeRunnerOf(model, it)) {
   const found = judgeModelCheck({ test: modelCheckOf(it, model), bounds }, answering, origin, () => {});
   return { ...found, counterexample: found.failures[0]?.shown?.counterexample ?? null };

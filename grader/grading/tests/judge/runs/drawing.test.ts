@@ -95,7 +95,12 @@ function judged(readAt: number) {
     { stepsMax: 1e6, effectsMax: 1e4 },
     { event: (event) => events.push(event) },
   );
-  return counterexampleOf(run(readAt), 1, { judged: result, events }, '06-store');
+  return counterexampleOf(
+    run(readAt),
+    1,
+    { judged: result, events },
+    { id: '06-store', lecture: '06-store', parts: [] },
+  );
 }
 
 test('a stale read is shown with both facts and the operations of the clients', async () => {

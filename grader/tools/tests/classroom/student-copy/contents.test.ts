@@ -10,6 +10,7 @@ import { scan } from '../../../classroom/student-copy/canaries.ts';
 import { builtSuite, courseFiles, leftOut } from '../../../classroom/student-copy/contents.ts';
 import { withRecord } from '../../../classroom/student-copy/record.ts';
 import { linkPackages, tryCopy } from '../../../classroom/student-copy/trial.ts';
+import { graphFiles } from '../../../playground/index.ts';
 
 const whole: Selection = { labs: labFolders(), solutions: [], reference: true };
 const files = await courseFiles(whole, projectRoot);
@@ -32,13 +33,15 @@ test('only the chosen labs and solutions are in it', async () => {
   expect(paths.filter((path) => path.startsWith('solutions')).length).toBe(3);
 });
 
-test('a copy with only lab 06 runs a real cluster', async () => {
+test('a copy with only lab 06 runs a real cluster, and the playground with its challenge', async () => {
   const [lab, folder] = ['06-raft-replication', makeTempFolder()];
   writeFiles(folder, await copyOf(only(lab, { solutions: [lab] })));
   linkPackages(folder);
   const running = started(folder, 'cluster 06 --solution --servers 1 --port 0'.split(' '));
   running.type('quit');
   expect([await running.ended, running.printed()]).toEqual([0, expect.stringContaining('Ready.')]);
+  writeFiles(folder, await graphFiles([lab]));
+  expect(await started(folder, 'play 06 --out page.html'.split(' ')).ended).toBe(0);
 });
 
 test('hidden tests may import each other, but never a solution', async () => {

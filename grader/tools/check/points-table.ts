@@ -1,6 +1,6 @@
-/** The table in a handout that gives each rule's class and points. */
+/** The table in a specification that gives each rule's class and points. */
 import { basesOf, type Manifest, type Rule, type Test } from '#grading';
-import { isCostOrConvention, rulesById } from '../../check/check-points.ts';
+import { isCostOrConvention, rulesById } from './check-points.ts';
 
 const columns: readonly (readonly [head: string, has: (rule: Rule) => boolean])[] = [
   ['safety', (rule) => rule.class === 'safety'],

@@ -1,0 +1,103 @@
+/**
+ * The state graph of a program in one small world: every answer that a model check needed. It stands in for the program
+ * in that world, without containing any of its code.
+ */
+import type { Json } from '#contract';
+import type { Effect } from '../../simulator/effects.ts';
+import { canonical } from './canonical.ts';
+import type { Answer, NodeRunner, Question } from './node-runner.ts';
+
+/** JSON data. Most edges have the same few messages, effects and statuses, so they refer to `values` by index. */
+export interface StateGraph {
+  /** If false, the clock is not part of a question. */
+  readonly readsClock: boolean;
+  readonly values: readonly Json[];
+  readonly edges: readonly Edge[];
+}
+
+type Edge = readonly [
+  ...question: [node: number, kind: number, state: number, from: number, subject: number, clock: number],
+  ...answer: [state: number, effects: number, status: number, left: number],
+];
+const QUESTION_LENGTH = 6;
+
+/** Passes questions on to the program, and remembers the answers. */
+export class GraphRecorder implements NodeRunner {
+  private readonly program: NodeRunner;
+  private readonly numbers = new Map<string, number>();
+  private readonly edges: Edge[] = [];
+  private readsClock = false;
+
+  constructor(program: NodeRunner) {
+    this.program = program;
+  }
+
+  answer(questions: readonly Question[]): readonly Answer[] {
+    const answers = this.program.answer(questions);
+    for (const [i, { node, kind, state, from, subject, clock = 0 }] of questions.entries()) {
+      const answer = answers[i] as Answer; // one for each question
+      if (answer.state < 0) continue; // the model check reports it
+      this.readsClock ||= answer.readsClock;
+      // Notes are the author's words, and may give the code away.
+      const effects = answer.effects.filter((it) => it.kind !== 'note');
+      const results = [this.number(effects), this.number(answer.status), this.number(answer.left)] as const;
+      this.edges.push([node, kind, state, from, this.number(subject), clock, answer.state, ...results]);
+    }
+    return answers;
+  }
+
+  audit(history: Parameters<NodeRunner['audit']>[0]): string | undefined {
+    return this.program.audit(history);
+  }
+
+  get graph(): StateGraph {
+    const values = [...this.numbers.keys()].map((text): Json => JSON.parse(text));
+    return { readsClock: this.readsClock, values, edges: this.edges };
+  }
+
+  private number(value: unknown): number {
+    const text = JSON.stringify(value);
+    const number = this.numbers.get(text) ?? this.numbers.size;
+    this.numbers.set(text, number);
+    return number;
+  }
+}
+
+/** Thrown when a run takes a step that the model check never explored. */
+export class OutsideGraph extends Error {}
+
+export class GraphPlayer implements NodeRunner {
+  private readonly graph: StateGraph;
+  private readonly edges = new Map<string, Edge>();
+
+  constructor(graph: StateGraph) {
+    this.graph = graph;
+    const subjects = new Map<number, string>();
+    for (const edge of graph.edges) {
+      const [node, kind, state, from, subject, clock] = edge;
+      const text = subjects.get(subject) ?? canonical(graph.values[subject] ?? null);
+      subjects.set(subject, text);
+      this.edges.set(this.keyOf({ node, kind, state, from, clock }, text), edge);
+    }
+  }
+
+  /** Throws `OutsideGraph`. */
+  answer(questions: readonly Question[]): readonly Answer[] {
+    return questions.map((question) => {
+      const edge = this.edges.get(this.keyOf(question, canonical(question.subject)));
+      if (edge === undefined) throw new OutsideGraph();
+      const [, effects, status = null, left] = edge.slice(QUESTION_LENGTH).map((it) => this.graph.values[it]);
+      return {
+        ...{ state: edge[QUESTION_LENGTH], status, nodeError: undefined, unreadable: undefined },
+        ...{ effects: effects as readonly Effect[], left: left as readonly number[] }, // as the recorder stored them
+        ...{ readsClock: false, lacksOutcome: false, tellsApart: false },
+      };
+    });
+  }
+
+  audit(): undefined {}
+
+  private keyOf(it: Pick<Question, 'node' | 'state' | 'from' | 'clock'> & { kind: number }, subject: string): string {
+    return `${it.node} ${it.kind} ${it.state} ${it.from} ${this.graph.readsClock ? (it.clock ?? 0) : 0} ${subject}`;
+  }
+}

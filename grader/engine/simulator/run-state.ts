@@ -1,0 +1,98 @@
+/** Follows the events of a run, and keeps what they say about each node. */
+import type { Json, NodeId } from '#contract';
+import { pictureOf } from '../trace/draw-picture.ts';
+import type { HandlerEvent, TraceEffect, TraceEvent } from '../trace/events.ts';
+import type { DrawPicture, NodeView, Picture } from '../trace/picture.ts';
+import type { NodePlan } from './plan.ts';
+import { Store } from './store.ts';
+
+export class RunState {
+  private readonly trackers: ReadonlyMap<NodeId, Tracker>;
+
+  constructor(plans: readonly NodePlan[]) {
+    this.trackers = new Map(plans.map((plan) => [plan.id, new Tracker(plan)]));
+  }
+
+  /** Takes the next event of the run. It may come straight from a world that is still running its handler. */
+  add(event: TraceEvent): void {
+    if ('node' in event) this.trackers.get(event.node)?.add(event);
+  }
+
+  /** The nodes after the last event, in the order of the plans. Later events change these views. */
+  get nodes(): readonly NodeView[] {
+    return Array.from(this.trackers.values(), (tracker) => tracker.catchUp());
+  }
+
+  /** Never throws: if `draw` does, the result is the default picture, with the error as its legend. */
+  picture(draw?: DrawPicture): Picture {
+    return pictureOf(this.nodes, draw);
+  }
+}
+
+class Tracker {
+  private readonly store = new Store();
+  private readonly view;
+  /** The node's latest handler, to which the world may still add effects, and how many of them have been applied. */
+  private handler: HandlerEvent | undefined;
+  private applied = 0;
+
+  constructor({ id, role, options = {}, storage }: NodePlan) {
+    const { store } = this;
+    if (storage !== undefined) store.load(storage);
+    this.view = {
+      node: id,
+      role,
+      options,
+      isUp: true,
+      status: null as Json,
+      boot: 0,
+      log: (name: string) => store.entriesOf(name),
+      first: (name: string) => store.first(name),
+      stored: (key: string) => store.get(key),
+      keys: () => store.keys(''),
+      pages: new Map<number, readonly [Json | undefined, Json | undefined]>(),
+      requests: [] as NodeView['requests'][number][],
+      outputs: [] as NodeView['outputs'][number][],
+      sent: [] as NodeView['sent'][number][],
+      received: [] as NodeView['received'][number][],
+    };
+  }
+
+  add(event: TraceEvent): void {
+    if (event.kind !== 'handler' && event.kind !== 'crash') return;
+    this.catchUp();
+    const { view } = this;
+    view.isUp = event.kind === 'handler';
+    this.handler = event.kind === 'handler' ? event : undefined;
+    this.applied = 0;
+    if (event.kind === 'crash') return this.store.crash();
+    const { cause } = event;
+    if (cause.kind === 'start') view.boot = cause.boot;
+    const { boot } = view;
+    if (cause.kind === 'request') view.requests.push({ boot, request: cause.request });
+    if (cause.kind === 'deliver') view.received.push({ boot, from: cause.from, message: cause.message });
+  }
+
+  catchUp(): NodeView {
+    const { handler, view } = this;
+    if (handler === undefined) return view;
+    const { effects, status } = handler;
+    while (this.applied < effects.length) this.apply(effects[this.applied++] as TraceEffect); // applied < length
+    if (status !== undefined) view.status = status;
+    return view;
+  }
+
+  private apply(effect: TraceEffect): void {
+    const { view, store } = this;
+    const { boot } = view;
+    if (effect.kind === 'send') view.sent.push({ boot, to: effect.to, message: effect.message });
+    else if (effect.kind === 'output') view.outputs.push({ boot, value: effect.value });
+    else if (effect.kind === 'write') {
+      store.write(effect.op);
+      store.settle(effect.lazy);
+    } else if (effect.kind === 'put' && effect.fate === 'good') {
+      const [first, second] = view.pages.get(effect.page) ?? [];
+      view.pages.set(effect.page, effect.copy === 0 ? [effect.data, second] : [first, effect.data]);
+    }
+  }
+}

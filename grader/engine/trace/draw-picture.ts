@@ -1,0 +1,92 @@
+/** Turns the nodes of a run into a picture that any view can draw safely: harmless, short and of a bounded size. */
+import type { Json } from '#contract';
+import type { Box, Colour, DrawPicture, NodeView, Picture } from './picture.ts';
+import { short } from './short.ts';
+import { harmless, shorten } from './text.ts';
+
+const ROWS_MAX = 32;
+const COLUMNS_MAX = 40;
+
+export function pictureOf(nodes: readonly NodeView[], draw: DrawPicture | undefined): Picture {
+  try {
+    return bounded(draw?.(nodes) ?? defaultPicture(nodes), nodes);
+  } catch (error) {
+    // A picture is part of a report, and the messages of built-in errors depend on the version of Node.js.
+    const reason = error instanceof Error ? (error.name === 'Error' ? error.message : error.name) : 'it threw';
+    return bounded({ ...defaultPicture(nodes), legend: `The lab's own picture failed: ${reason}` }, nodes);
+  }
+}
+
+/** One column for each field of the statuses. Equal values in a column get the same colour. */
+function defaultPicture(nodes: readonly NodeView[]): Picture {
+  const statuses = nodes.slice(0, ROWS_MAX).map(({ status }) => fieldsOf(status));
+  const columns = [...new Set(statuses.flatMap((fields) => [...fields.keys()]))].slice(0, 8);
+  const seen = columns.map((): string[] => []);
+  const hasRoles = nodes.some(({ role }) => role !== nodes[0]?.role);
+  const boxesOf = (fields: ReadonlyMap<string, Json> | undefined): Box[] =>
+    columns.flatMap((name, column) => {
+      const value = fields?.get(name);
+      if (value === undefined) return [];
+      const text = short(value, 20);
+      const texts = seen[column] ?? [];
+      if (!texts.includes(text)) texts.push(text);
+      return [{ column, text, ...(value !== null && { colour: texts.indexOf(text) + 1 }) }];
+    });
+  return {
+    legend: columns.length === 0 ? 'No node has reported a status.' : 'The status that each node last reported.',
+    columns,
+    rows: nodes.map(({ node, role }, i) => ({ node, summary: hasRoles ? role : '', boxes: boxesOf(statuses[i]) })),
+  };
+}
+
+function fieldsOf(status: Json): ReadonlyMap<string, Json> {
+  if (status === null) return new Map();
+  return new Map(typeof status === 'object' && !Array.isArray(status) ? Object.entries(status) : [['status', status]]);
+}
+
+function bounded({ legend, columns, rows }: Picture, nodes: readonly NodeView[]): Picture {
+  const down = new Set(nodes.filter(({ isUp }) => !isUp).map(({ node }) => node));
+  const width = Math.min(columns.length, COLUMNS_MAX);
+  const more = rows.length > ROWS_MAX ? ` The first ${ROWS_MAX} of ${rows.length} nodes are shown.` : '';
+  return {
+    legend: clipped(legend, 200) + more,
+    columns: columns.slice(0, width).map((heading) => clipped(heading, 24)),
+    rows: rows.slice(0, ROWS_MAX).map(({ node, summary, badge, colour, isHighlighted, boxes }) => ({
+      node: clipped(node, 24),
+      summary: clipped(summary, 48),
+      ...(badge !== undefined && { badge: clipped(badge, 3) }),
+      ...coloured(colour),
+      ...(isHighlighted && { isHighlighted }),
+      ...(down.has(node) && { isDown: true }),
+      boxes: boundedBoxes(boxes, width),
+    })),
+  };
+}
+
+/** From left to right, omitting those that lie outside the columns or overlap an earlier one. */
+function boundedBoxes(boxes: readonly Box[], width: number): Box[] {
+  const kept: Box[] = [];
+  let free = 0;
+  const inside = boxes.filter(({ column }) => Number.isInteger(column) && column < width);
+  for (const box of inside.sort((a, b) => a.column - b.column)) {
+    const { column, text, detail, colour, isTentative } = box;
+    if (column < free) continue;
+    const span = Math.max(1, Math.min(Math.floor(box.span ?? 1) || 1, width - column));
+    free = column + span;
+    kept.push({
+      column,
+      ...(span > 1 && { span }),
+      text: clipped(text, 32),
+      ...(detail && { detail: clipped(detail, 32) }),
+      ...coloured(colour),
+      ...(isTentative && { isTentative }),
+    });
+  }
+  return kept;
+}
+
+const coloured = (colour: Colour | undefined): { colour?: Colour } =>
+  colour !== undefined && (typeof colour === 'string' || Number.isFinite(colour)) ? { colour } : {};
+
+/** A program's string may be a megabyte long, so it is truncated before it is examined. */
+const clipped = (text: string, max: number): string => shorten(harmless(String(text).slice(0, 4 * max)), max);

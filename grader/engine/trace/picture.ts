@@ -1,0 +1,80 @@
+/**
+ * A picture of state: one row of boxes for each node, like the logs in Figure 7 of the Raft paper. A picture is JSON
+ * data, which `views/picture/` draws as SVG and as text. A lab exports a `DrawPicture` as `picture` from its
+ * `tests/picture.ts`. No verdict depends on it.
+ */
+import type { Json, NodeId } from '#contract';
+import type { JsonTypes, ProtocolTypes } from './facts.ts';
+
+export interface Picture {
+  /** How to read the boxes, in one short sentence. */
+  readonly legend: string;
+  /** The headings above the boxes, such as log indices. */
+  readonly columns: readonly string[];
+  readonly rows: readonly PictureRow[];
+}
+
+/** A number picks from a palette, which repeats; equal numbers get equal colours. Colour is never the only cue. */
+export type Colour = number | 'good' | 'bad';
+
+export interface PictureRow {
+  readonly node: NodeId;
+  /** A few words next to the node's name: "leader, term 3". */
+  readonly summary: string;
+  /** Up to three characters for the node's circle in the playground, such as its term. */
+  readonly badge?: string;
+  /** The colour of that circle. Default: grey. */
+  readonly colour?: Colour;
+  /** The node stands out, as a leader or the holder of a lock does. */
+  readonly isHighlighted?: boolean;
+  /** Set by `RunState`, not by the lab. */
+  readonly isDown?: boolean;
+  readonly boxes: readonly Box[];
+}
+
+export interface Box {
+  /** An index into `columns`. */
+  readonly column: number;
+  /** How many columns it covers. Default 1. */
+  readonly span?: number;
+  readonly text: string;
+  /** A second, smaller line. */
+  readonly detail?: string;
+  /** Default: grey. */
+  readonly colour?: Colour;
+  /** It may still change, as an uncommitted entry may. It gets a dashed outline. */
+  readonly isTentative?: boolean;
+}
+
+/** What the facts of a run say about one node so far. It never includes the program's own fields. */
+export interface NodeView<T extends ProtocolTypes = JsonTypes> {
+  readonly node: NodeId;
+  readonly role: string;
+  readonly options: T['options'];
+  readonly isUp: boolean;
+  /** The last status that it reported, even if it has crashed since; null before the first. */
+  readonly status: T['status'] | null;
+  /** The entries of a log in its storage, starting with the first one still stored. */
+  readonly log: (name: string) => readonly Json[];
+  /** The index of that entry. */
+  readonly first: (name: string) => number;
+  readonly stored: (key: string) => Json | undefined;
+  /** The keys in its storage, sorted. */
+  readonly keys: () => readonly string[];
+  /** The last data that it put successfully on each of the two copies of each page. */
+  readonly pages: ReadonlyMap<number, readonly [Json | undefined, Json | undefined]>;
+  /** These four cover all boots, oldest first. `boot` counts from 1. */
+  readonly requests: readonly { readonly boot: number; readonly request: T['request'] }[];
+  readonly outputs: readonly { readonly boot: number; readonly value: T['output'] }[];
+  readonly sent: readonly { readonly boot: number; readonly to: NodeId; readonly message: T['message'] }[];
+  readonly received: readonly { readonly boot: number; readonly from: NodeId; readonly message: T['message'] }[];
+  /** Its current boot, or its last one if it is down. */
+  readonly boot: number;
+}
+
+/**
+ * A pure function that must cope with any program, however wrong, and with every protocol of its lab. It returns
+ * undefined to get the default picture.
+ */
+// biome-ignore lint/suspicious/noExplicitAny: only the lab knows the types of its protocols
+export type DrawPicture<T extends ProtocolTypes = any> = (nodes: readonly NodeView<T>[]) => Picture | undefined;

@@ -1,0 +1,151 @@
+/**
+ * What `lockstep play` offers for a lab. A lab exports a `Playground` as `playground` from its `tests/playground.ts`.
+ * No grade depends on it. Times are ms of virtual time.
+ */
+import type { Json, NodeId } from '#contract';
+import {
+  type Action,
+  type AnyProperty,
+  type AnyWorkload,
+  FOREVER_MS,
+  type Transcript,
+  type WorldModel,
+  type WorldPlan,
+} from '#engine';
+import { splitChoices, worldOf } from './make-world.ts';
+import type { Protocol, Storm, Test } from './suite.ts';
+
+export interface Playground {
+  /** The page opens with the first, or with the first for the part that the student asks for. */
+  readonly worlds: readonly PlaygroundWorld[];
+  readonly challenges?: readonly Challenge[];
+  /** The run of the solution that the handout shows, in `run.svg`. */
+  readonly example?: Example;
+}
+
+/** A cluster in which the student's own program runs until the student stops it. */
+export interface PlaygroundWorld {
+  /** Kebab-case; unique among the lab's worlds and challenges. */
+  readonly id: string;
+  /** For the menu: "Five servers". */
+  readonly title: string;
+  /** The parts that it is for, such as "AB". */
+  readonly parts: string;
+  readonly protocol: Protocol;
+  /** Invariants that a correct program obeys under any actions except those in `outsideModel`. */
+  readonly properties: readonly AnyProperty[];
+  /** `requests` happen without the student's help, so that there is something to see from the start. */
+  readonly plan: Pick<WorldPlan, 'nodes' | 'network' | 'requests'>;
+  readonly workload?: AnyWorkload;
+  /** The requests that the student can send. */
+  readonly buttons: readonly RequestButton[];
+  /** At normal speed, this much virtual time passes in one second. A message should take about one second. */
+  readonly msPerSecond: number;
+  /** Timers fire only when the student fires them. */
+  readonly hasManualTimers?: boolean;
+  /** Actions that the lab's model rules out. They still work, but the page says that the program is not to blame. */
+  readonly outsideModel?: readonly Action['kind'][];
+}
+
+export interface RequestButton {
+  /** "put x" */
+  readonly label: string;
+  /** Which nodes have the button. Default: all. */
+  readonly nodes?: readonly NodeId[];
+  /** `nth` counts all requests that the student sends in a run, from 1: use it for unique ids. */
+  readonly request: (nth: number, node: NodeId) => Json;
+}
+
+/**
+ * A puzzle: steer a given program into a given situation. The page gets the state graph of the program in this small
+ * world, never its code. The search must be exhaustive, so bound it with `prunes`. Timers fire only by hand, and each
+ * of the model's `requests` becomes a button.
+ */
+export interface Challenge
+  extends Pick<WorldModel, 'nodes' | 'network' | 'requests' | 'crashes' | 'prunes' | 'timers' | 'partition'> {
+  readonly id: string;
+  /** For the menu: "Lose a committed entry". */
+  readonly title: string;
+  /** The starting position and what to achieve, in two or three sentences. */
+  readonly task: string;
+  readonly hint: string;
+  /** What the prunes and `crashes` allow, to finish the sentence "This challenge allows …": "terms up to 5". */
+  readonly limits: string;
+  /** What the student has just shown, in a sentence or two. */
+  readonly moral: string;
+  /** The id of a known-wrong program. Default: the solution. */
+  readonly variant?: string;
+  readonly protocol: Protocol;
+  /** The student wins by violating this invariant. It may be one of the lab's rules, or one written for the puzzle. */
+  readonly goal: AnyProperty;
+}
+
+export interface Example {
+  /** The id of a world. */
+  readonly world: string;
+  readonly actions: readonly Action[];
+  /** Each moment becomes one panel with the picture of state. */
+  readonly moments: readonly { readonly at: number; readonly caption: string }[];
+  /** What the panels show, for readers who cannot see them. */
+  readonly alt: string;
+}
+
+/** In a challenge every message takes this many ms. */
+export const CHALLENGE_DELAY = 10;
+
+/** The id under which a run of this world or challenge is saved. */
+export const playTestId = (id: string): string => `play-${id}`;
+
+export const isPlayTest = (test: string): boolean => test.startsWith(playTestId(''));
+
+/** Whether a saved run comes from the playground. */
+export const isPlayed = ({ test, choices }: Pick<Transcript, 'test' | 'choices'>): boolean =>
+  isPlayTest(test) || splitChoices(choices).actions.length > 0;
+
+/** Its worlds and challenges as tests, so that the judge can replay their runs. They are not part of any suite. */
+export const testsIn = ({ worlds, challenges = [] }: Playground): Storm[] => [
+  ...worlds.map((world) => {
+    const plan = { ...world.plan, hasManualTimers: world.hasManualTimers === true };
+    return testOf(world, world.properties, plan, world.workload);
+  }),
+  ...challenges.map((challenge) => {
+    const network = { delay: CHALLENGE_DELAY, fifo: challenge.network === 'fifo' };
+    const { nodes, goal, partition: sides } = challenge;
+    const faults = sides ? [{ kind: 'partition', at: 0, for: FOREVER_MS, sides } as const] : [];
+    return testOf(challenge, [goal], { nodes, network, faults, hasManualTimers: true });
+  }),
+];
+
+const testOf = (
+  { id, title, protocol }: PlaygroundWorld | Challenge,
+  properties: readonly AnyProperty[],
+  plan: Omit<WorldPlan, 'until'>,
+  workload?: AnyWorkload,
+): Storm => ({
+  ...{ kind: 'storm', id: playTestId(id), title, part: '', protocol, properties },
+  world: () => ({ plan: { ...plan, until: FOREVER_MS }, ...(workload && { workload }) }),
+});
+
+/** For a lab that defines none: the first public storm or scenario of each part, without its faults. */
+export function defaultPlayground(tests: readonly Test[]): Playground {
+  const usable = [...tests.filter((it) => it.kind === 'storm'), ...tests.filter((it) => it.kind === 'scenario')];
+  const parts = [...new Set(usable.map(({ part }) => part))].sort();
+  const worlds = parts.flatMap((part): PlaygroundWorld[] => {
+    const test = usable.find((it) => it.part === part);
+    if (test === undefined) return [];
+    const { plan, workload } = worldOf(test, 1);
+    const { filters: _, ...network } = plan.network;
+    const { delay } = network;
+    return [
+      {
+        ...{ id: `part-${part.toLowerCase()}`, title: `Part ${part}`, parts: part, protocol: test.protocol },
+        properties: test.properties.filter((it) => it.kind === 'always' && it.class === 'safety'),
+        plan: { nodes: plan.nodes, network, requests: plan.requests ?? [] },
+        ...(workload && { workload }),
+        buttons: [],
+        msPerSecond: (typeof delay === 'number' ? delay : 'mean' in delay ? delay.mean : delay[1]) || 1,
+      },
+    ];
+  });
+  return { worlds };
+}

@@ -1,0 +1,22 @@
+/** `#grading/portable`: the part of grading that needs nothing from Node.js, so that it also runs in a browser. */
+export { compileProtocol } from './course/compile-protocol.ts';
+export { CourseError } from './course/errors.ts';
+export { actionChoices, backendOf, makeWorld, type WorldTest, worldOf } from './course/make-world.ts';
+export {
+  CHALLENGE_DELAY,
+  type Challenge,
+  defaultPlayground,
+  type Playground,
+  type PlaygroundWorld,
+  playTestId,
+  type RequestButton,
+  testsIn,
+} from './course/playground.ts';
+export { withOnly } from './course/rules-of.ts';
+export type { Protocol, Test } from './course/suite.ts';
+export type { Counterexample } from './judge/report.ts';
+export { counterexampleOf } from './judge/runs/counterexample.ts';
+export { propertiesOf, watchRun } from './judge/runs/judge-run.ts';
+export type { BuiltProgram } from './sandbox/build/program.ts';
+export { loadUnsandboxed } from './sandbox/guest/load-unsandboxed.ts';
+export { whereIn } from './sandbox/guest/where.ts';

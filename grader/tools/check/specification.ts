@@ -1,0 +1,116 @@
+/**
+ * The generated text of a lab's specification, `spec.md`: the tables of points and of the domain, and a quote under
+ * each rule's heading. It comes from the code that grades, so that the two cannot drift apart.
+ */
+import type { AnyProperty } from '#engine';
+import {
+  allTests,
+  domainTable,
+  loadDomain,
+  loadManifest,
+  loadSuite,
+  type Manifest,
+  type Rule,
+  rulesOf,
+  type Test,
+} from '#grading';
+import { shortLab } from '#views';
+import { pointsTable } from './points-table.ts';
+
+const WIDTH = 120;
+
+/** A rule's heading, and the quote that follows it, if there is one yet. */
+const ruleHeading = /^### `([^`\n]+)`[ \t]*(?:\n+|$)((?:>.*(?:\n+|$))*)/gm;
+
+/** The specification with its generated text up to date, and the problems that only its author can fix. */
+export async function refreshedSpec(lab: string, written: string): Promise<{ text: string; problems: string[] }> {
+  const manifest = loadManifest(lab);
+  const tests = allTests(await loadSuite(lab));
+  const promises = (await loadDomain(lab))?.promises;
+  const tables = [
+    ['points', 'labs/…/lab.json', pointsTable(manifest, tests)],
+    ...(promises === undefined ? [] : [['domain', 'labs/…/tests/rules/domain.ts', domainTable(promises)]]),
+  ];
+  const problems = sectionProblems(manifest, written);
+  let text = written;
+  for (const [name, source, table] of tables) {
+    const [begin, end] = [`<!-- ${name}: ${source} -->`, `<!-- end of ${name} -->`];
+    const [from, to] = [text.indexOf(begin), text.indexOf(end)];
+    if (from < 0 || to < from) problems.push(`has no place for its ${name} table. Add the lines ${begin} and ${end}.`);
+    else text = `${text.slice(0, from)}${begin}\n${table}\n${text.slice(to)}`;
+  }
+  text = text.replace(ruleHeading, (section, id: string) => {
+    const quote = quoteOf(id, manifest, tests);
+    return quote === undefined ? section : `### \`${id}\`\n\n${quote}\n\n`;
+  });
+  return { text: `${text.trimEnd()}\n`, problems: problems.map((problem) => `labs/${lab}/spec.md ${problem}`) };
+}
+
+/** As `refreshedSpec`, but stale text is a problem too. */
+export async function specProblems(lab: string, written: string): Promise<string[]> {
+  const current = written.replaceAll('\r\n', '\n');
+  const { text, problems } = await refreshedSpec(lab, current);
+  if (text === current) return problems;
+  return [...problems, `labs/${lab}/spec.md is out of date. Run: npx vitest run specs.test -u -t ${lab}`];
+}
+
+const partsWith = (id: string, { parts }: Manifest) => parts.filter(({ points }) => Object.hasOwn(points, id));
+
+function sectionProblems(manifest: Manifest, text: string): string[] {
+  const sections = [...text.matchAll(ruleHeading)].map(({ 1: id = '', index }) => ({
+    id,
+    part: [...text.slice(0, index).matchAll(/^## (?:Part (\w))?/gm)].at(-1)?.[1],
+  }));
+  const ids = new Set([
+    ...manifest.parts.flatMap(({ points }) => Object.keys(points)),
+    ...sections.map(({ id }) => id),
+  ]);
+  return [...ids].flatMap((id) => {
+    const part = partsWith(id, manifest)[0]?.id;
+    const found = sections.filter((section) => section.id === id);
+    if (part === undefined) return `has a section for "${id}", but lab.json lists no such rule.`;
+    if (found.length === 0) return `has no section for "${id}". Add the heading ### \`${id}\` under "## Part ${part}".`;
+    if (found.length > 1) return `has ${found.length} sections for "${id}". Keep the one under "## Part ${part}".`;
+    return found[0]?.part === part
+      ? []
+      : `has the section for "${id}" in the wrong place. Move it to "## Part ${part}".`;
+  });
+}
+
+function quoteOf(id: string, manifest: Manifest, tests: readonly Test[]): string | undefined {
+  // Tests may cite different sources for one rule, and make it inherit different rules.
+  const versions = tests.flatMap(rulesOf).filter((rule) => rule.id === id);
+  const [rule] = versions;
+  if (rule === undefined) return undefined;
+  const points = partsWith(id, manifest).map(({ id: part, bonus, points: { [id]: of } }) =>
+    of === 0
+      ? `no points in part ${part}`
+      : `${of} ${bonus ? 'bonus ' : ''}point${of === 1 ? '' : 's'} in part ${part}`,
+  );
+  const sources = new Set(versions.map(({ source }) => source).filter((source) => source !== 'the handout'));
+  const about = [`**${rule.class}**`, points.join(', '), ...sources].filter((it) => it !== '').join(' · ');
+  const paragraphs = [rule.rule, ...inheritedLists(versions, manifest.id), about];
+  return paragraphs.map(quoted).join('\n>\n');
+}
+
+/** One sentence for each lab that states some of the inherited rules, with links to their sections. */
+function inheritedLists(versions: readonly (Rule & Pick<AnyProperty, 'inherits'>)[], lab: string): string[] {
+  const inherited = versions.flatMap(({ inherits }) => inherits ?? []);
+  return [...new Set(inherited.map(({ notes }) => notes))].sort().map((from) => {
+    const [name, page] = from === lab ? ['this lab', ''] : [`lab ${shortLab(from)}`, `../${from}/spec.md`];
+    const rules = inherited.flatMap(({ notes, properties }) => (notes === from ? properties : []));
+    return `From ${name}: ${[...new Set(rules.map(({ id }) => `[\`${id}\`](${page}#${id})`))].join(', ')}.`;
+  });
+}
+
+function quoted(paragraph: string): string {
+  const lines = ['>'];
+  for (const word of paragraph.split(' ')) {
+    // At the start of a line, these would begin a list, a heading or a nested quote, so they take a word along.
+    const line = lines.pop() ?? '>';
+    const cut = /^([-+*>#]|\d+[.)])$/.test(word) ? line.lastIndexOf(' ') : line.length;
+    if (line.length + 1 + word.length <= WIDTH) lines.push(`${line} ${word}`);
+    else lines.push(line.slice(0, cut), `>${line.slice(cut)} ${word}`);
+  }
+  return lines.join('\n');
+}

@@ -1,0 +1,131 @@
+/** `lockstep play <lab>`: opens a page in which the program runs in the simulator, steered by hand. */
+import { once } from 'node:events';
+import { resolve } from 'node:path';
+import { didYouMean, type Transcript } from '#engine';
+import { isPlayTest, type Manifest, type ProgramSource, referenceName, save, splitChoices, UsageError } from '#grading';
+import { hang, shortLab } from '#views';
+import type { LoadedLab, PlayedRun } from '../../playground/index.ts';
+import { loadLab, pageAssets, pageProgram, serve, standalonePage } from '../../playground/index.ts';
+import type { Context } from '../context.ts';
+import { type ExitCode, exit } from '../exit.ts';
+import { labOf } from '../logbook-file.ts';
+import { labOfTranscript, readTranscript, sourceOf } from '../transcript-file.ts';
+
+interface View {
+  readonly part?: string | undefined;
+  readonly challenge?: string | undefined;
+}
+
+export interface PlayArguments extends View {
+  /** A lab, or a .lockstep file. */
+  readonly what: string | undefined;
+  /** Default: the file's program, or the student's. */
+  readonly source: ProgramSource | undefined;
+  readonly port?: number | undefined;
+  readonly out?: string | undefined;
+  readonly open: boolean;
+}
+
+const handedIn: ProgramSource = { kind: 'handed-in' };
+
+export async function play(args: PlayArguments, context: Context): Promise<ExitCode> {
+  const { terminal, signal } = context;
+  const say = (text: string) => terminal.out(`${hang('', text, terminal.width).join('\n')}\n`);
+  const course = await context.course();
+  const { what = '' } = args;
+  const transcript = /\.lockstep($|[/\\])/i.test(what) ? readTranscript(what, context.cwd) : undefined;
+  const manifest = transcript ? labOfTranscript(transcript, what, await course.labs()) : await labOf(course, args.what);
+  const canRead = async (source: ProgramSource) => {
+    try {
+      return (await course.program(manifest, source)).files.size > 0;
+    } catch {
+      return false;
+    }
+  };
+  const saved = transcript && runIn(transcript);
+  const lab = await load(manifest, saved);
+  const isChallenge = lab.playground.menu.challenges.some(({ test }) => test === saved?.test);
+  let source = args.source ?? (transcript && !isChallenge ? sourceOf(transcript.program) : handedIn);
+  // A teacher's run names a program that students do not have.
+  if (args.source === undefined && source.kind !== 'handed-in' && !(await canRead(source))) {
+    say(`The run was saved with a program that is not here (${transcript?.program}), so yours runs instead.`);
+    source = handedIn;
+  }
+  const start = fragmentOf(lab, args);
+  if (args.out !== undefined) {
+    const program = await pageProgram(lab, await course.program(manifest, source));
+    const page = await standalonePage(lab, { program, saved, start });
+    const written = save(resolve(context.cwd, args.out), page);
+    if (written.kind === 'refused')
+      throw new UsageError(`${args.out} cannot be written: ${written.why}. Use --out to choose a writable folder.`);
+    const usesReference = lab.entries.some(({ file }) => manifest.reference?.map(referenceName).includes(file));
+    const secrets = [
+      `the code in ${program.folder}`,
+      ...(usesReference ? ['part of the solution'] : []),
+      ...(saved && !isPlayTest(saved.test) ? ['the hidden tests'] : []),
+    ].join(' and ');
+    say(`The playground is in ${args.out}. It works offline. It contains ${secrets}, so be careful where you put it.`);
+    return exit.ok;
+  }
+  const serving = await serveLab(lab, source, saved, args.port, context);
+  const address = `${serving.address}${start && `#${start}`}`;
+  terminal.out(`The playground of lab ${shortLab(manifest.id)} is at ${address}\n`);
+  say('When you save a file, the page replays the run with your new code. Press Ctrl-C to stop.');
+  if (args.open) await context.openInBrowser(address);
+  if (!signal.aborted) await once(signal, 'abort');
+  await serving.close();
+  return exit.ok;
+}
+
+/** Serves the playground without printing anything, for `watch`. Throws a UsageError or a CourseError. */
+export async function servePlayground(lab: Manifest, context: Context) {
+  const { address, close } = await serveLab(await load(lab), handedIn, undefined, undefined, context);
+  return { address: ({ part }: View = {}) => `${address}${part ? `#part=${part}` : ''}`, close };
+}
+
+async function load(manifest: Manifest, saved?: PlayedRun): Promise<LoadedLab> {
+  const [lab] = await Promise.all([loadLab(manifest, saved?.test), pageAssets()]);
+  const grade = `npx lockstep grade ${shortLab(manifest.id)}`;
+  if (saved !== undefined && !lab.playground.has(saved.test))
+    throw new UsageError(`Lab ${manifest.id} no longer has a test "${saved.test}". To see the current tests: ${grade}`);
+  if (lab.playground.menu.worlds.length === 0)
+    throw new UsageError(`Lab ${manifest.id} runs no nodes, so it has no playground. To test it: ${grade}`);
+  return lab;
+}
+
+async function serveLab(
+  lab: LoadedLab,
+  source: ProgramSource,
+  saved: PlayedRun | undefined,
+  port: number | undefined,
+  context: Context,
+) {
+  const course = await context.course();
+  const { manifest } = lab;
+  const read = () => course.program(manifest, source);
+  const folder =
+    source.kind === 'folder'
+      ? resolve(context.cwd, source.path)
+      : resolve(course.root, source.kind === 'handed-in' ? 'labs' : 'solutions', manifest.id);
+  return serve({ lab, read, folder, saved, port: port ?? 0 });
+}
+
+/** The page opens where the run was saved, so that the user can continue from there. */
+function runIn({ test, seed, property, choices: all }: Transcript): PlayedRun {
+  const { choices, actions } = splitChoices(all);
+  return { test, seed, choices, rule: property, actions };
+}
+
+/** Throws a UsageError if the lab has no such part or challenge. */
+function fragmentOf({ manifest, playground }: LoadedLab, { part, challenge }: View): string {
+  const { worlds, challenges } = playground.menu;
+  const [ids, parts] = [challenges.map(({ id }) => id), [...new Set(worlds.flatMap((it) => [...it.parts]))].sort()];
+  const lab = `Lab ${shortLab(manifest.id)}`;
+  if (challenge !== undefined && !ids.includes(challenge))
+    throw new UsageError(
+      `${lab} has no challenge "${challenge}".${didYouMean(challenge, ids)} Its challenges: ${ids.join(', ') || 'none'}.`,
+    );
+  if (part !== undefined && !parts.includes(part))
+    throw new UsageError(`${lab} has no playground for part ${part}. These parts have one: ${parts.join(', ')}.`);
+  return challenge ? `challenge=${challenge}` : part ? `part=${part}` : '';
+}

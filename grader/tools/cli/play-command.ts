@@ -1,0 +1,19 @@
+/** Defines the `play` command. */
+import { Option } from 'commander';
+import type { PlayArguments } from './commands/play.ts';
+import { type Commands, type ProgramFlags, partLetter, portNumber, sourceOf, withProgram } from './flags.ts';
+
+export function playCommand({ add, context, end }: Commands): void {
+  withProgram(add('play', 'watch your program run in a browser, and inject faults by hand'), 'run')
+    .argument('[lab]', 'a number such as 06, part of a name, or a .lockstep file (default: your current lab)')
+    .option('--part <letter>', 'start with a world for this part', partLetter)
+    .addOption(new Option('--challenge <id>', 'start with this challenge').conflicts('part'))
+    .option('--port <n>', 'the port to serve the page on (default: a free one)', portNumber)
+    .option('--no-open', 'print the address, but do not open a browser')
+    .addOption(new Option('--out <file>', 'write one self-contained page instead of serving it').conflicts('port'))
+    .action(async (what: string | undefined, flags: ProgramFlags & Omit<PlayArguments, 'what' | 'source'>) => {
+      const { play } = await import('./commands/play.ts');
+      const source = sourceOf(flags);
+      end(await play({ ...flags, what, source: source.kind === 'handed-in' ? undefined : source }, context));
+    });
+}

@@ -1,0 +1,187 @@
+/**
+ * A lab as the playground sees it. `load-lab.ts` bundles this file with the lab's definitions, and that one bundle runs
+ * both in Node.js and in the page's worker.
+ */
+import type { AnyProperty, Bounds, DrawPicture, LiveProgram, NodePlan, PathStep, Picture, StateGraph } from '#engine';
+import { explore, GraphPlayer, GraphRecorder, LocalStates, message, StateBackend } from '#engine';
+import type {
+  BuiltProgram,
+  Challenge,
+  Playground,
+  PlaygroundWorld,
+  Protocol,
+  RequestButton,
+  Test,
+  WorldTest,
+} from '#grading/portable';
+import {
+  backendOf,
+  CHALLENGE_DELAY,
+  CourseError,
+  compileProtocol,
+  defaultPlayground,
+  loadUnsandboxed,
+  playTestId,
+  testsIn,
+  whereIn,
+  withOnly,
+  worldOf,
+} from '#grading/portable';
+import type { PlayedRun } from './frame.ts';
+import { type LabManifest, Session, type SessionSetup } from './session.ts';
+
+export interface LabDefinitions {
+  readonly playground?: Playground;
+  readonly picture?: DrawPicture;
+  /** Only needed for a counterexample, or if there is no `playground`. */
+  readonly tests: readonly Test[];
+  readonly bounds: Bounds;
+  readonly manifest: LabManifest;
+}
+
+/** What the page needs for its menu. `test` is the id for a `PlayedRun`. */
+export interface Menu {
+  readonly worlds: readonly { readonly test: string; readonly title: string; readonly parts: string }[];
+  readonly challenges: readonly (Pick<Challenge, 'id' | 'title' | 'task' | 'hint' | 'moral' | 'variant'> & {
+    readonly test: string;
+  })[];
+}
+
+/** A challenge that needs more states would keep the student waiting. */
+const STATES_MAX = 1_000_000;
+
+export class PlaygroundLab {
+  private readonly lab: LabDefinitions;
+  private readonly playground: Playground;
+  private readonly own: readonly WorldTest[];
+
+  constructor(lab: LabDefinitions) {
+    this.lab = lab;
+    this.playground = lab.playground ?? defaultPlayground(lab.tests);
+    this.own = testsIn(this.playground);
+  }
+
+  get menu(): Menu {
+    const { worlds, challenges = [] } = this.playground;
+    return {
+      worlds: worlds.map(({ id, title, parts }) => ({ test: playTestId(id), title, parts })),
+      challenges: challenges.map(({ id, title, task, hint, moral, variant }) => ({
+        ...{ id, test: playTestId(id), title, task, hint, moral },
+        ...(variant !== undefined && { variant }),
+      })),
+    };
+  }
+
+  /** The classes that a program must export, for the worlds of the menu and for this test. */
+  entriesFor(test?: string): readonly { readonly file: string; readonly export: string }[] {
+    const needed = this.worldTests.filter((it) => it.id === test || this.own.includes(it));
+    const all = needed.flatMap(({ protocol }) => Object.values(protocol.roles));
+    return [...new Map(all.map((it) => [`${it.file} ${it.export}`, { file: it.file, export: it.export }])).values()];
+  }
+
+  has(test: string): boolean {
+    return this.worldTests.some(({ id }) => id === test);
+  }
+
+  /** Starts the run. A challenge takes its state graph instead of a program. Throws a CourseError. */
+  open(run: PlayedRun, program: BuiltProgram | StateGraph, onProgress?: () => void): Session {
+    const found = this.worldTests.find(({ id }) => id === run.test);
+    if (found === undefined) throw new CourseError(`This lab has no test or world called "${run.test}".`);
+    const { bounds, picture, manifest } = this.lab;
+    const isScripted = !this.own.includes(found);
+    const test = isScripted ? withOnly(found, run.rule ?? null) : found;
+    const common = { test, run, bounds, picture, manifest, isScripted, onProgress };
+    const backend = backendFor(test, program, bounds);
+    return new Session({ ...common, ...this.controlsOf(test, run.seed), backend });
+  }
+
+  /** Model-checks a challenge. `answer` is a shortest way to win it. Throws a CourseError. */
+  graphOf(id: string, program: BuiltProgram): { graph: StateGraph; states: number; answer: readonly PathStep[] } {
+    const challenge = this.playground.challenges?.find((it) => it.id === id);
+    if (challenge === undefined) throw new CourseError(`This lab has no challenge called "${id}".`);
+    const { goal, nodes } = challenge;
+    const protocol = compileProtocol(challenge.protocol);
+    const setting = { nodes, protocol, bounds: this.lab.bounds, tellsApart: true };
+    const recorder = new GraphRecorder(new LocalStates(setting, liveOf(program, challenge.protocol)));
+    // The search would stop at the goal, but the student may wander anywhere first.
+    const neverViolated: AnyProperty = { ...goal, id: `${goal.id}-never`, on: {}, initial: () => null };
+    const properties = [goal, { ...neverViolated, kind: 'always' as const, goal: '', exercised: () => true }];
+    const model = { ...challenge, properties, bounds: { states: STATES_MAX } };
+    const { end, violated, states } = explore(model, protocol, recorder);
+    const problem = (text: string) => new CourseError(`The challenge "${id}" ${text}`);
+    if (end.kind === 'threw') throw problem(`has a program that fails: ${end.nodeError.text}`);
+    if (end.kind !== 'exhausted') throw problem(`cannot be searched in full (${states} states). Add prunes.`);
+    if (violated[0] === undefined) throw problem(`cannot be won: none of its ${states} states violates ${goal.id}.`);
+    return { graph: recorder.graph, states, answer: violated[0].steps };
+  }
+
+  /** The panels of the handout's picture. Throws a CourseError if the program fails in that run. */
+  example(program: BuiltProgram): { alt: string; panels: { caption: string; picture: Picture }[] } | undefined {
+    const { example } = this.playground;
+    if (example === undefined) return undefined;
+    const session = this.open({ test: playTestId(example.world), seed: 1, actions: example.actions }, program);
+    const panels = example.moments.map(({ at, caption }) => {
+      session.reach({ at: at * 1000, taken: example.actions.length });
+      const { picture, ending, skipped } = session.frame();
+      if (ending?.kind === 'failed') throw new CourseError(`The example fails: ${ending.counterexample.because}`);
+      if (skipped > 0) throw new CourseError(`An action of the example before ${at} ms does nothing.`);
+      return { caption, picture };
+    });
+    return { alt: example.alt, panels };
+  }
+
+  private get worldTests(): readonly WorldTest[] {
+    return [...this.own, ...this.lab.tests.filter((test) => test.kind !== 'property-test')];
+  }
+
+  private controlsOf(
+    test: WorldTest,
+    seed: number,
+  ): Pick<SessionSetup, 'buttons' | 'outsideModel' | 'msPerSecond' | 'limits'> {
+    const { worlds, challenges = [] } = this.playground;
+    const challenge = challenges.find(({ id }) => playTestId(id) === test.id);
+    if (challenge !== undefined) {
+      const buttons = (challenge.requests ?? []).map(
+        ({ node, request }): RequestButton => ({ label: message(request), nodes: [node], request: () => request }),
+      );
+      return { buttons, outsideModel: [], msPerSecond: CHALLENGE_DELAY, limits: challenge.limits };
+    }
+    const own = worlds.find(({ id }) => playTestId(id) === test.id);
+    if (own !== undefined) return { outsideModel: [], ...own };
+    // A counterexample borrows the buttons of a similar world. Its nodes have other names, but the same roles.
+    const like = worlds.find(({ protocol }) => protocol.id === test.protocol.id);
+    const nodes = test.kind === 'model-check' ? test.nodes : worldOf(test, seed).plan.nodes;
+    return { buttons: like ? borrowedButtons(like, nodes) : [], outsideModel: like?.outsideModel ?? [] };
+  }
+}
+
+/** Added to `nth`, so that a button's ids differ from those in the test's own requests. */
+const BORROWED_IDS = 1000;
+
+/** A request that names a node which the test lacks would make even a correct program fail. */
+function borrowedButtons({ buttons, plan }: PlaygroundWorld, nodes: readonly NodePlan[]): RequestButton[] {
+  const missing = plan.nodes.filter(({ id }) => !nodes.some((it) => it.id === id)).map(({ id }) => `"${id}"`);
+  return buttons.map(({ label, nodes: owners, request: original }) => {
+    const request: typeof original = (nth, node) => original(BORROWED_IDS + nth, node);
+    const roles = plan.nodes.filter(({ id }) => owners?.includes(id) ?? true).map(({ role }) => role);
+    const canSend = ({ id, role }: NodePlan) =>
+      roles.includes(role) && !missing.some((name) => JSON.stringify(request(1, id)).includes(name));
+    return { label, request, nodes: nodes.filter(canSend).map(({ id }) => id) };
+  });
+}
+
+const liveOf = (program: BuiltProgram, protocol: Protocol): LiveProgram => ({
+  start: loadUnsandboxed(program.code, program.stateless),
+  ...(program.stateless && { fresh: loadUnsandboxed(program.code) }),
+  where: whereIn(program),
+  classes: protocol.roles,
+});
+
+function backendFor(test: WorldTest, program: BuiltProgram | StateGraph, bounds: Bounds): SessionSetup['backend'] {
+  if ('edges' in program) {
+    const player = new GraphPlayer(program);
+    return () => new StateBackend(player);
+  }
+  const live = liveOf(program, test.protocol);
+  return () => backendOf(test, live, bounds);
+}

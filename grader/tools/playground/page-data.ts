@@ -1,0 +1,54 @@
+/** What passes between the server, the page and the page's worker. */
+import type { NodeId } from '#contract';
+import type { Move, Transcript } from '#engine';
+import type { BuiltProgram } from '#grading/portable';
+import type { Frame, Moment, PlayedRun } from './frame.ts';
+import type { Menu } from './lab.ts';
+
+export interface PageData {
+  readonly lab: { readonly id: string; readonly title: string; readonly suiteHash: string };
+  readonly menu: Menu;
+  /** `LoadedLab.code`. */
+  readonly labCode: string;
+  /** Undefined if a server sends it, so that the page can load while the program is being built. */
+  readonly program?: PageProgram;
+  /** The run from a file, if the page was opened with one. */
+  readonly saved?: PlayedRun | undefined;
+  /** What a self-contained page opens with, as a URL fragment: "part=B" or "challenge=ID". */
+  readonly start?: string | undefined;
+  /** Challenge → its state graph, gzipped, in base64. Undefined if a server provides them. */
+  readonly graphs?: { readonly [challenge: string]: string } | undefined;
+}
+
+export interface PageProgram {
+  /** "handed in", "solution", … */
+  readonly label: string;
+  /** Where its files are, for messages. */
+  readonly folder: string;
+  readonly sourceHash: string;
+  readonly built: BuiltProgram;
+  /** What keeps some of its files from running, as the terminal would show it; '' if nothing does. */
+  readonly problems: string;
+}
+
+export type Command =
+  | { readonly kind: 'load'; readonly labCode: string }
+  /** `program`: a state graph is gzipped. Without `moment`, the run is simulated to its end. */
+  | { readonly kind: 'open'; readonly run: PlayedRun; readonly program: BuiltProgram | Blob; readonly moment?: Moment }
+  | { readonly kind: 'play'; readonly to: number }
+  | { readonly kind: 'seek'; readonly step: number }
+  | { readonly kind: 'forward' | 'back' }
+  | { readonly kind: 'act'; readonly moves: readonly Move[]; readonly at: number }
+  | { readonly kind: 'press'; readonly node: NodeId; readonly label: string; readonly at: number }
+  | { readonly kind: 'save'; readonly origin: Pick<Transcript, 'lab' | 'suiteHash' | 'sourceHash' | 'program'> };
+
+/** The run so far, in the forms that the page can save. */
+export interface Saved {
+  readonly run: PlayedRun;
+  readonly transcript: Uint8Array<ArrayBuffer>;
+}
+
+export type Reply =
+  | { readonly kind: 'working' }
+  | { readonly kind: 'done'; readonly frame?: Frame | undefined; readonly saved?: Saved | undefined }
+  | { readonly kind: 'error'; readonly text: string };

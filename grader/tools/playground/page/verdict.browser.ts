@@ -1,0 +1,65 @@
+/** What the page has to say: a challenge's task, why the run has ended, and what is wrong with the program. */
+import { html, nothing } from 'lit-html';
+import { explanationOf } from '#views/browser';
+import type { Ending, Frame } from '../frame.ts';
+import type { Player } from './player.browser.ts';
+
+export function verdict(player: Player, frame: Frame | undefined) {
+  const { challenge, error, program } = player;
+  const ending = frame?.ending;
+  const hasProblems = challenge === undefined && program.problems !== '';
+  const isWon = challenge !== undefined && ending?.kind === 'failed';
+  // A file with problems is left out of the program, so its class is missing. Saying so would only confuse.
+  const isFollowOn = hasProblems && ending?.kind === 'failed' && frame?.at === 0;
+  return html`${challenge && !isWon ? task(challenge) : nothing}
+    ${frame?.isScripted ? scripted(player, frame) : nothing}
+    <div role="alert">
+      ${error === '' ? nothing : html`<p class="card failed">${error}</p>`}
+      ${hasProblems ? html`<pre class="card failed" tabindex="0">${program.problems}</pre>` : nothing}
+      ${
+        isWon
+          ? html`<div class="card won"><h2>You did it</h2><p>${ending.counterexample.because}</p><p>${challenge.moral}</p></div>`
+          : ending && !isFollowOn
+            ? ended(player, ending)
+            : nothing
+      }
+    </div>`;
+}
+
+const task = ({ title, task, hint }: NonNullable<Player['challenge']>) =>
+  html`<div class="card"><h2>Challenge: ${title}</h2><p>${task}</p>
+    <details><summary>Hint</summary><p>${hint}</p></details></div>`;
+
+const scripted = (player: Player, { ending }: Frame) =>
+  html`<p class="card">This is the schedule of the test <code>${player.run.test}</code>, with the current program.
+    Rewind to any event and act: from then on, you replace the test.
+    ${ending ? nothing : html`<button type="button" @click=${() => player.act()}>Go on from here</button>`}</p>`;
+
+function ended(player: Player, ending: Ending) {
+  if (ending.kind !== 'failed') {
+    const { rule } = player.run;
+    const finished = `The test's schedule has ended, and the program ${rule ? `does not violate ${rule}` : 'has not failed'}.`;
+    return ending.kind === 'finished'
+      ? html`<p class="card won">${finished}</p>`
+      : html`<p class="card">The run has reached its event limit. Rewind it, or start again.</p>`;
+  }
+  const { counterexample, outsideModel } = ending;
+  const { menu } = player.data;
+  const [last] = counterexample.events;
+  const isTodo = last?.kind === 'handler' && last.nodeError?.kind === 'todo';
+  const rows = explanationOf(counterexample, { folder: player.program.folder });
+  const title = isTodo ? 'This step is still to do' : (counterexample.property ?? 'The program failed');
+  const challenges =
+    menu.challenges.length === 0 ? '' : ' Until then, try a challenge from the menu: it needs no code.';
+  return html`<div class="card ${isTodo ? '' : 'failed'}">
+    <h2>${counterexample.property === null ? title : html`The run violates <code>${title}</code>`}</h2>
+    <dl>${rows.map(({ term, text }) => html`<dt>${term}</dt><dd>${text}</dd>`)}</dl>
+    ${isTodo ? html`<p>Write it and save the file, and the run starts again.${challenges}</p>` : nothing}
+    ${
+      outsideModel.length === 0
+        ? nothing
+        : html`<p><b>The program may not be to blame:</b> this lab's model rules out some of your actions
+            (${outsideModel.join(', ')}).</p>`
+    }
+  </div>`;
+}

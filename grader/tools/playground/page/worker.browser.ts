@@ -1,0 +1,62 @@
+/** Runs the simulation, so that a program which never returns cannot freeze the page. */
+import { encodeTranscript, type StateGraph } from '#engine';
+import type { PlaygroundLab } from '../lab.ts';
+import type { Command, Reply, Saved } from '../page-data.ts';
+import type { Session } from '../session.ts';
+
+let lab: PlaygroundLab; // the page sends `load` first, and then `open`
+let session: Session;
+
+const reply = (it: Reply) => postMessage(it);
+
+addEventListener('message', async ({ data }: MessageEvent<Command>) => {
+  try {
+    const saved = await execute(data);
+    reply({ kind: 'done', frame: session?.frame(), saved });
+  } catch (error) {
+    reply({ kind: 'error', text: error instanceof Error ? error.message : String(error) });
+  }
+});
+
+async function execute(command: Command): Promise<Saved | undefined> {
+  switch (command.kind) {
+    case 'load': {
+      const module = { exports: {} as { default: PlaygroundLab } }; // the code fills it
+      new Function('module', command.labCode)(module);
+      lab = module.exports.default;
+      break;
+    }
+    case 'open': {
+      const { run, program, moment } = command;
+      const runnable = program instanceof Blob ? await graphIn(program) : program;
+      session = lab.open(run, runnable, () => reply({ kind: 'working' }));
+      if (moment === undefined) session.finish();
+      else session.reach(moment);
+      break;
+    }
+    case 'play':
+      session.play(command.to);
+      break;
+    case 'seek':
+      session.seek(command.step);
+      break;
+    case 'forward':
+    case 'back':
+      session[command.kind]();
+      break;
+    case 'act':
+      session.act(command.moves, command.at);
+      break;
+    case 'press':
+      session.act([session.requestOf(command.node, command.label)], command.at);
+      break;
+    case 'save':
+      return { run: session.played(), transcript: encodeTranscript(session.transcript(command.origin)).slice() };
+    default:
+      command satisfies never;
+  }
+  return undefined;
+}
+
+const graphIn = (file: Blob): Promise<StateGraph> =>
+  new Response(file.stream().pipeThrough(new DecompressionStream('gzip'))).json();

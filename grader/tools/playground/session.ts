@@ -1,0 +1,236 @@
+/**
+ * One run in the playground: it can be played, rewound and steered. Programs cannot be copied, so a rewind simulates
+ * the run again from its start. This file runs in a browser's worker as well as in Node.js.
+ */
+import type { Json, NodeId } from '#contract';
+import type { Action, Bounds, DrawPicture, Move, NodeBackend, TraceEvent, Transcript } from '#engine';
+import { blind, FOREVER_MS, ManualWorld, OutsideGraph, REFUSED, Recorder, RunState, Writer } from '#engine';
+import type { Counterexample, RequestButton, WorldTest } from '#grading/portable';
+import { actionChoices, counterexampleOf, makeWorld, propertiesOf, watchRun, withOnly } from '#grading/portable';
+import type { Ending, Frame, Moment, PlayedRun } from './frame.ts';
+import { marksOf, viewOf } from './view.ts';
+
+export type LabManifest = Parameters<typeof counterexampleOf>[3];
+
+export interface SessionSetup {
+  readonly test: WorldTest;
+  readonly run: PlayedRun;
+  /** A new backend for each simulation. */
+  readonly backend: () => NodeBackend;
+  readonly bounds: Bounds;
+  readonly picture: DrawPicture | undefined;
+  readonly manifest: LabManifest;
+  readonly buttons: readonly RequestButton[];
+  readonly outsideModel: readonly Action['kind'][];
+  /** Default: the time that a message usually takes. */
+  readonly msPerSecond?: number | undefined;
+  /** A test's schedule runs until the first action. */
+  readonly isScripted: boolean;
+  /** For a challenge: what its state graph covers. */
+  readonly limits?: string;
+  /** Called now and then during a long simulation, as a sign of life. */
+  readonly onProgress?: (() => void) | undefined;
+}
+
+/** One call of `play` takes at most this many steps, so that a flood of messages cannot freeze the page. */
+const STEPS_PER_FRAME = 500;
+const PROGRESS_EVERY = 1024;
+
+export class Session {
+  private readonly setup: SessionSetup;
+  private world!: ManualWorld; // these are set by `restart`
+  private judged!: ReturnType<typeof watchRun>['judged'];
+  private state!: RunState;
+  /** Event number → the event, and the step in which it happened. */
+  private events: TraceEvent[] = [];
+  private stepOf: number[] = [];
+  private step = 0;
+  private furthest = 0;
+  /** Checking the rules takes half the time, so a rewind skips them until the run goes somewhere new. */
+  private hasRules = true;
+  private ending: Ending | undefined;
+  private refusal: string | undefined;
+
+  constructor(setup: SessionSetup) {
+    this.setup = setup;
+    this.restart(setup.run.actions);
+  }
+
+  /** Simulates up to this time, or as far as one frame allows. */
+  play(to: number): void {
+    const last = this.step + STEPS_PER_FRAME;
+    this.advanceWhile((world) => world.nextAt <= to && !world.isIdle && this.step < last);
+  }
+
+  /** Simulates up to a moment that is not in the past. */
+  reach({ at, taken }: Moment): void {
+    this.advanceWhile((world) => world.nextAt <= at && !(world.isActionDue && world.taken >= taken));
+  }
+
+  /** Simulates a saved run up to its end, or up to its `stop`. That action is removed, so that the run can continue. */
+  finish(): void {
+    const { actions } = this.world;
+    const taken = actions.length - Number(actions.at(-1)?.kind === 'stop');
+    this.reach({ at: Number.POSITIVE_INFINITY, taken });
+    this.world.actions.length = taken;
+  }
+
+  seek(step: number): void {
+    if (step < this.step) this.restart(this.world.actions, this.setup.isScripted);
+    this.advanceWhile(() => this.step < step);
+  }
+
+  /** To the next event or action. */
+  forward(): void {
+    const [events, taken] = [this.events.length, this.world.taken];
+    this.advanceWhile((world) => this.events.length === events && world.taken === taken && !world.isIdle);
+  }
+
+  /** To the previous event or action. */
+  back(): void {
+    this.seek(Math.max(0, this.step - 1));
+  }
+
+  /** Makes these moves at time `at`, and discards the actions that came later. */
+  act(moves: readonly Move[], at: number): void {
+    this.refusal = this.ending === undefined ? this.invalid(moves) : 'The run has ended. Go back a step first.';
+    if (this.refusal !== undefined) return;
+    this.addRules();
+    const { world, step } = this;
+    const before = [...world.actions];
+    const time = Math.max(world.now, Math.min(Math.round(at), world.nextAt));
+    world.actions.length = world.taken;
+    for (const move of this.isScripted ? [{ kind: 'take-over' } as const, ...moves] : moves) {
+      if (world.outcome !== undefined || this.refusal !== undefined) break;
+      world.actions.push(world.actionFor(move, Math.max(time, world.now)));
+      const isSoon = () => world.nextAt <= world.now + 1;
+      this.advanceWhile(() => world.taken < world.actions.length || (world.isSelfMessageDue && isSoon()));
+    }
+    if (this.refusal === undefined) this.furthest = this.step;
+    else this.redo(before, step);
+  }
+
+  /** The request that this button would send to the node now. */
+  requestOf(node: NodeId, label: string): Move {
+    const button = this.buttonsOf(node).find((it) => it.label === label);
+    const nth = this.past.filter(({ kind }) => kind === 'request').length + 1;
+    return { kind: 'request', node, request: button?.request(nth, node) ?? null };
+  }
+
+  frame(): Frame {
+    const { world, setup, refusal } = this;
+    this.refusal = undefined;
+    const buttonsOf = (node: NodeId) => this.buttonsOf(node);
+    return {
+      ...viewOf(world, this.events, this.stepOf, buttonsOf, marksOf(setup.test.protocol)),
+      ...{ step: this.step, steps: this.furthest, isScripted: this.isScripted, ending: this.ending, refusal },
+      msPerSecond: setup.msPerSecond ?? world.network.usualDelay / 1000,
+      rules: [...new Set(propertiesOf(setup.test).map(({ id }) => id))],
+      picture: this.state.picture(setup.picture),
+    };
+  }
+
+  /** Null unless the run has ended in a failure. */
+  counterexample(): Counterexample | null {
+    const { test, run, manifest, picture } = this.setup;
+    if (this.world.outcome === undefined) return null;
+    return counterexampleOf(test, run.seed, { judged: this.judged(), events: this.events }, manifest, picture);
+  }
+
+  /** The run up to now. */
+  played(): PlayedRun {
+    const { world } = this;
+    // A test's own schedule ends by itself. Its `stop` never happens, and only marks the run as played.
+    const at = this.isScripted && world.outcome ? 1000 * FOREVER_MS : world.now;
+    return { ...this.setup.run, actions: [...this.past, world.actionFor({ kind: 'stop' }, at)] };
+  }
+
+  /** The run up to now, for `lockstep replay`. */
+  transcript(origin: Pick<Transcript, 'lab' | 'suiteHash' | 'sourceHash' | 'program'>): Transcript {
+    const { test, bounds, backend } = this.setup;
+    const run = this.runOf(this.played());
+    const writer = new Writer();
+    makeWorld(test, run, new Recorder(backend(), writer), () => blind, bounds).run();
+    const violated = this.ending?.kind === 'failed' ? this.ending.counterexample.property : null;
+    const property = violated ?? this.setup.run.rule ?? null;
+    return { ...origin, ...run, test: test.id, property, bounds, answers: writer.take() };
+  }
+
+  private get past(): readonly Action[] {
+    return this.world.actions.slice(0, this.world.taken);
+  }
+
+  private get isScripted(): boolean {
+    return this.setup.isScripted && this.world.taken === 0;
+  }
+
+  private buttonsOf(node: NodeId): readonly RequestButton[] {
+    return this.setup.buttons.filter(({ nodes }) => nodes?.includes(node) ?? true);
+  }
+
+  private runOf({ seed, choices = [], actions }: PlayedRun) {
+    return { seed, choices: [...choices, ...actionChoices(actions)] };
+  }
+
+  private restart(actions: readonly Action[], hasRules = true): void {
+    const { run, backend, bounds } = this.setup;
+    const test = hasRules ? this.setup.test : withOnly(this.setup.test, null);
+    this.hasRules = hasRules;
+    const event = (event: TraceEvent) => {
+      this.events.push(event);
+      this.stepOf.push(this.step);
+      this.state.add(event);
+    };
+    const manual = { ...this.runOf({ ...run, actions }), isManual: true };
+    const { world, judged } = watchRun(test, manual, backend(), bounds, { event });
+    if (!(world instanceof ManualWorld)) throw new Error('a manual run needs a manual world');
+    [this.world, this.judged, this.state] = [world, judged, new RunState(world.setup.plan.nodes)];
+    [this.events, this.stepOf, this.step, this.ending] = [[], [], 0, undefined];
+    world.begin();
+  }
+
+  private addRules(): void {
+    if (!this.hasRules) this.redo(this.world.actions, this.step);
+  }
+
+  private advanceWhile(wanted: (world: ManualWorld) => boolean): void {
+    try {
+      while (this.world.outcome === undefined && wanted(this.world)) {
+        if (this.step + 1 >= this.furthest) this.addRules(); // only the furthest step can have violated one
+        if (++this.step % PROGRESS_EVERY === 0) this.setup.onProgress?.();
+        this.world.advance();
+      }
+    } catch (error) {
+      if (!(error instanceof OutsideGraph)) throw error;
+      this.redo(this.world.actions, this.step - 1);
+      this.refusal = `That goes beyond this challenge, which allows ${this.setup.limits}. Try something else.`;
+      return;
+    }
+    this.furthest = Math.max(this.furthest, this.step);
+    if (this.world.outcome !== undefined) this.ending ??= this.endingOf();
+  }
+
+  private redo(actions: readonly Action[], step: number): void {
+    this.restart(actions);
+    this.seek(step);
+  }
+
+  private endingOf(): Ending {
+    const found = this.counterexample();
+    if (found === null) return { kind: this.world.outcome?.kind === 'events-max' ? 'too-long' : 'finished' };
+    return {
+      kind: 'failed',
+      counterexample: { ...found, events: found.events.slice(-1), pictures: [] },
+      outsideModel: this.setup.outsideModel.filter((kind) => this.past.some((action) => action.kind === kind)),
+    };
+  }
+
+  /** Why the protocol does not allow one of these requests. */
+  private invalid(moves: readonly Move[]): string | undefined {
+    const refusalOf = (node: NodeId, request: Json) => {
+      const codec = this.world.states.find(({ id }) => id === node)?.codecs.request;
+      return codec?.copy(request) === REFUSED ? `${node} cannot be sent that request: ${codec.refusal(request)}.` : [];
+    };
+    return moves.flatMap((move) => (move.kind === 'request' ? refusalOf(move.node, move.request) : []))[0];
+  }
+}

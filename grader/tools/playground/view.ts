@@ -1,0 +1,102 @@
+/** Reads the part of a frame that describes the world itself: its nodes, messages, links and latest events. */
+import type { NodeId } from '#contract';
+import { describeEvent, eventOf, type ManualWorld, short, status, type TraceEvent } from '#engine';
+import type { Protocol, RequestButton } from '#grading/portable';
+import type { FrameMessage, FrameNode, Mark } from './frame.ts';
+
+/** More would be unreadable, and slow to draw. */
+const NODES_MAX = 40;
+const MESSAGES_MAX = 200;
+const TIMERS_MAX = 12;
+const EVENTS_MAX = 40;
+const OUTPUTS_MAX = 2;
+/** How many events are searched for outputs. */
+const RECENT = 1000;
+/** In characters. */
+const TEXT_MAX = 400;
+
+const typesIn = (schema: Protocol['message']): string[] =>
+  schema.anyOf?.flatMap(typesIn) ?? [schema.properties?.type?.const ?? []].flat();
+
+/** Message type → its mark. "appendEntries" is AE, "prepare" is Pr, and "promise" then has to be Po. */
+export function marksOf({ message }: Protocol): ReadonlyMap<string, Mark> {
+  const marks = new Map<string, Mark>();
+  for (const type of new Set(typesIn(message))) {
+    const first = type.slice(0, 1).toUpperCase();
+    const initials = (type.match(/(?<=.)[A-Z]|(?<=[-_])./g) ?? []).map((it) => it.toUpperCase());
+    const taken = [...marks.values()].map(({ label }) => label);
+    const label = [...initials, ...type.slice(1)].map((it) => first + it).find((it) => !taken.includes(it)) ?? first;
+    marks.set(type, { label, colour: marks.size + 1 });
+  }
+  return marks;
+}
+
+/** `stepOf`: event number → the step in which it happened. */
+export function viewOf(
+  world: ManualWorld,
+  events: readonly TraceEvent[],
+  stepOf: readonly number[],
+  buttonsOf: (node: NodeId) => readonly RequestButton[],
+  marks: ReadonlyMap<string, Mark>,
+) {
+  const shown = world.states.slice(0, NODES_MAX);
+  const isShown = (node: NodeId) => (world.placeOf.get(node) ?? NODES_MAX) < NODES_MAX;
+  const inFlight = world.inFlight();
+  const recent = events.slice(-RECENT).reverse();
+  const copies = new Map<number, number>();
+  const messageOf = ({ message, ...rest }: (typeof inFlight)[number]): FrameMessage => {
+    const copy = (copies.get(rest.sent) ?? 0) + 1;
+    copies.set(rest.sent, copy);
+    const left = events[eventOf(rest.sent)]?.at ?? 0;
+    const mark = marks.get(rest.type) ?? { label: rest.type.slice(0, 2), colour: 0 };
+    return { ...rest, key: `${rest.sent} ${copy}`, text: short(message, TEXT_MAX), left, mark };
+  };
+  return {
+    ...{ at: world.now, nextAt: world.nextAt, actions: world.actions, taken: world.taken, skipped: world.skipped },
+    isIdle: world.isIdle,
+    hasManualTimers: !world.firesTimers,
+    nodes: shown.map((node) => ({
+      ...nodeOf(node, world.firesTimers, buttonsOf(node.id)),
+      outputs: outputsOf(node.id, recent),
+    })),
+    messages: inFlight
+      .filter(({ from, to }) => isShown(from) && isShown(to))
+      .slice(0, MESSAGES_MAX)
+      .map(messageOf),
+    messageCount: inFlight.length,
+    cuts: shown.flatMap((from) =>
+      shown.filter((to) => world.network.isCut(from.index, to.index)).map((to) => [from.id, to.id] as const),
+    ),
+    events: events
+      .slice(-EVENTS_MAX)
+      .map((event) => ({ n: event.n, step: stepOf[event.n] ?? 0, text: describeEvent(event) }))
+      .reverse(),
+  };
+}
+
+/** `recent`: newest first. */
+function outputsOf(node: NodeId, recent: readonly TraceEvent[]): FrameNode['outputs'] {
+  const latest = new Map<unknown, FrameNode['outputs'][number]>();
+  for (const event of recent) {
+    if (event.kind !== 'handler' || event.node !== node) continue;
+    for (const effect of event.effects.toReversed())
+      if (effect.kind === 'output' && latest.size < OUTPUTS_MAX && !latest.has(Object(effect.value).type))
+        latest.set(Object(effect.value).type, { at: event.at, text: short(effect.value, TEXT_MAX) });
+  }
+  return [...latest.values()];
+}
+
+function nodeOf(
+  node: ManualWorld['states'][number],
+  firesTimers: boolean,
+  buttons: readonly RequestButton[],
+): Omit<FrameNode, 'outputs'> {
+  const timers = [...node.timers].sort(([, a], [, b]) => a.due - b.due).slice(0, TIMERS_MAX);
+  return {
+    ...{ id: node.id, isUp: node.up, hasStarted: node.boot > 0, isPaused: node.paused, waiting: node.deferred.length },
+    status: node.status === null ? '' : status(node.status, TEXT_MAX),
+    timers: timers.map(([name, { ms, time }]) => ({ name, ms, due: firesTimers ? time : undefined })),
+    buttons: buttons.map(({ label }) => label),
+    sample: JSON.stringify(buttons[0]?.request(1, node.id) ?? { type: '' }),
+  };
+}

@@ -1,0 +1,40 @@
+/**
+ * Every lab's specification states each of its rules. `npx vitest run specs.test -u -t NN-name` writes a lab's
+ * generated text: its tables, and the quote under each rule's heading.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { labFolders, projectRoot } from '#grading';
+import { refreshedSpec, specProblems } from '../../check/specification.ts';
+
+const fileOf = (lab: string) => join(projectRoot, 'labs', lab, 'spec.md');
+
+test.for(labFolders())('%s', async (lab) => {
+  const { text, problems } = await refreshedSpec(lab, readFileSync(fileOf(lab), 'utf8'));
+  await expect(text).toMatchFileSnapshot(fileOf(lab));
+  expect(problems).toEqual([]);
+});
+
+describe('a specification that is edited by hand', () => {
+  const lab = '06-raft-replication';
+  const changed = (from: string | RegExp, to: string) => readFileSync(fileOf(lab), 'utf8').replace(from, to);
+  const heading = '### `log-compacted`\n';
+
+  test.for([
+    ['a missing section', heading, '', 'has no section for "log-compacted". Add the heading'],
+    ['a second section', heading, `${heading}\n${heading}`, 'has 2 sections for "log-compacted"'],
+    ['an unknown rule', heading, `### \`log-burnt\`\n\n${heading}`, '"log-burnt", but lab.json lists no such rule'],
+    ['the wrong part', '\n## Part D', '\n## Part E', '"log-compacted" in the wrong place. Move it to "## Part D"'],
+    ['a missing table', '<!-- end of points -->', '', 'has no place for its points table'],
+    ['a stale quote', '> **safety**', '> **cost**', 'is out of date. Run: npx vitest run specs.test -u'],
+  ] as const)('%s is a problem', async ([, from, to, problem]) => {
+    expect(await specProblems(lab, changed(from, to))).toContainEqual(expect.stringContaining(problem));
+  });
+
+  test('gets its quotes back, and keeps what its author wrote', async () => {
+    const bare = changed(/(?<=^### `.*`\n\n)(>.*\n)+\n?/gm, '');
+    expect(bare).not.toContain('**safety** ·');
+    expect((await refreshedSpec(lab, bare)).text).toBe(readFileSync(fileOf(lab), 'utf8'));
+  });
+});

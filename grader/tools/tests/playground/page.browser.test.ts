@@ -1,0 +1,200 @@
+/** The playground in Chromium, through the real command. */
+import { spawnSync } from 'node:child_process';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { get } from 'node:http';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { barriers } from '#dev/axe';
+import { launchChromium } from '#dev/chromium';
+import { started } from '#dev/commands';
+import { copyCourse, solve } from '#dev/course-copy';
+import { isLong } from '#dev/form';
+import { labFolders, loadManifest, makeTempFolder, projectRoot, readProgram } from '#grading';
+import { figure } from '../../figures/figure.ts';
+import { simulate } from '../../figures/simulate.ts';
+import { loadLab, pageProgram, standalonePage } from '../../playground/index.ts';
+
+const folder = makeTempFolder();
+let browser: Browser;
+beforeAll(async () => {
+  browser = await launchChromium();
+}, 900_000); // it may have to be installed
+afterAll(async () => {
+  await browser?.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+/** With reduced motion the page starts paused, so that a test decides when time passes. */
+async function visit(address: string): Promise<Page> {
+  const context = await browser.newContext({ offline: address.startsWith('file:'), reducedMotion: 'reduce' });
+  context.setDefaultTimeout(0); // the test's own timeout is enough
+  const page = await context.newPage();
+  const errors: string[] = [];
+  page.on('pageerror', ({ message }) => errors.push(message));
+  onTestFinished(async () => {
+    await context.close();
+    expect(errors).toEqual([]);
+  });
+  await page.goto(address);
+  await page.waitForSelector('.ring');
+  return page;
+}
+
+/** A self-contained page with the solution. `code`: replaces the built program. */
+async function visitSolution(id: string, code?: string): Promise<Page> {
+  const lab = await loadLab(loadManifest(id));
+  const program = await pageProgram(lab, readProgram(id, { kind: 'solution' }));
+  const built = { ...program.built, ...(code && { code }) };
+  const file = join(folder, `${id}.html`);
+  writeFileSync(file, await standalonePage(lab, { program: { ...program, built } }));
+  return visit(pathToFileURL(file).href);
+}
+
+async function lockstep(...words: string[]) {
+  const running = started(projectRoot, words, [], folder);
+  return { code: await running.ended, printed: running.printed() };
+}
+
+async function served(...words: string[]): Promise<string> {
+  const running = started(projectRoot, ['play', ...words, '--no-open'], [], folder);
+  onTestFinished(async () => void (await running.kill('SIGINT')));
+  await expect.poll(running.printed, { timeout: 100_000 }).toContain('Ctrl-C');
+  return /http\S+/.exec(running.printed())?.[0] ?? '';
+}
+
+/** Presses a key, and waits until the newest event matches. */
+async function press(page: Page, key: string, event: RegExp): Promise<void> {
+  await page.keyboard.press(key);
+  await page.locator('.list.paused li:first-child', { hasText: event }).waitFor();
+}
+
+async function selectMessage(page: Page, title: string): Promise<void> {
+  await page.keyboard.press('m');
+  await page.getByRole('heading', { name: title }).waitFor();
+}
+
+async function download(page: Page, name: string): Promise<string> {
+  const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name }).click()]);
+  await file.saveAs(join(folder, file.suggestedFilename()));
+  return join(folder, file.suggestedFilename());
+}
+
+test.for(labFolders())('%s: every world and challenge opens offline, and is accessible in both themes', async (id) => {
+  const page = await visitSolution(id);
+  await page.getByLabel('Speed').selectOption('16');
+  await page.getByRole('button', { name: 'Play', exact: true }).click();
+  await page
+    .locator('.list li', { hasText: /receives|is asked/ })
+    .first()
+    .waitFor();
+  await page.getByRole('button', { name: 'Pause', exact: true }).click();
+  expect(await barriers(page)).toEqual([]);
+  const menu = page.getByLabel('World or challenge');
+  for (let index = 1; index < (await menu.locator('option').count()); index++) {
+    await menu.selectOption({ index });
+    await page.locator('main[aria-busy=false]').waitFor();
+    expect(await page.locator('.card.failed').allTextContents()).toEqual([]);
+  }
+  await page.getByRole('heading', { name: 'Challenge:' }).waitFor();
+  if (isLong || id === labFolders()[0]) expect(await barriers(page)).toEqual([]); // only the text of the task differs
+});
+
+test('a student finds a bug by keyboard, saves the run, and fixes the bug', async () => {
+  const [lab, mine] = ['00-warm-up', join(folder, 'mine')];
+  cpSync(join(projectRoot, 'solutions', lab), mine, {
+    recursive: true,
+    filter: (path) => !/tests|evidence/.test(path),
+  });
+  const correct = readFileSync(join(mine, 'client.ts'), 'utf8');
+  const write = (line: string) =>
+    writeFileSync(join(mine, 'client.ts'), correct.replace('if (!this.waiting.delete(id)) return;', line));
+  write('this.waiting.delete(id);');
+  const address = await served('00', '--path', mine);
+  const page = await visit(address);
+
+  await press(page, 'ArrowRight', /is asked/);
+  await selectMessage(page, 'Message from c1 to s');
+  await press(page, 'd', /s receives ask/);
+  await selectMessage(page, 'Message from s to c1');
+  await page.keyboard.press('u');
+  await page.getByRole('heading', { name: 'In flight 2' }).waitFor();
+  await press(page, 'd', /c1 receives answer.*outputs/);
+  await page.keyboard.press('Space');
+  const card = page.locator('.card.failed');
+  await card.getByText(/c1 reported the answer to \w+ twice/).waitFor();
+  expect(await card.textContent()).toContain(`labs/${lab}/spec.md#`);
+  expect(await barriers(page)).toEqual([]);
+
+  const course = copyCourse();
+  onTestFinished(() => rmSync(course, { recursive: true, force: true }));
+  solve(course, lab);
+  cpSync(await download(page, 'Scenario'), join(course, 'labs', lab, 'tests/saved.test.ts'));
+  const runScenario = () => {
+    cpSync(join(mine, 'client.ts'), join(course, 'labs', lab, 'client.ts'));
+    const words = [join(projectRoot, 'node_modules/vitest/vitest.mjs'), 'run', `labs/${lab}/tests/saved`];
+    return spawnSync(process.execPath, words, { cwd: course, encoding: 'utf8' });
+  };
+  expect(runScenario()).toMatchObject({ status: 1, stderr: expect.stringContaining('reported the answer') });
+
+  const file = await download(page, 'Replay');
+  const { code, printed } = await lockstep('replay', file, '--format', 'json');
+  expect(code).toBe(1);
+  expect(await card.textContent()).toContain(JSON.parse(printed).outcome.counterexample.because);
+  const reopened = await visit(await served(file));
+  expect(await reopened.locator('.card.failed').textContent()).toBe(await card.textContent());
+
+  for (const [line, message] of [
+    ['oops(;', /client\.ts:\d+:\d+/],
+    ["throw new Error('oops');", /oops[\s\S]*client\.ts:\d+/],
+    ['for (;;) this.waiting.delete(id);', /took more than/],
+  ] as const) {
+    write(line);
+    await card.filter({ hasText: message }).waitFor();
+  }
+  write('if (!this.waiting.delete(id)) return;');
+  await card.waitFor({ state: 'detached' });
+  expect(await page.locator('.list.paused li, .list li', { hasText: 'c1 receives answer' }).count()).toBeGreaterThan(1);
+  await press(page, 'ArrowLeft', /./);
+  expect(await lockstep('replay', await download(page, 'Replay'))).toMatchObject({ code: 0 });
+
+  expect(runScenario()).toMatchObject({ status: 0 });
+
+  const source = readFileSync(await download(page, 'Figure'), 'utf8').replace(/^import .*/m, '');
+  const { problems, run } = await simulate(
+    new Function('figure', source.replace(/export const \w+ =/, 'return'))(figure),
+  );
+  expect([problems, run.marks.length]).toEqual([[], 1]);
+
+  const statusOf = (url: string, host?: string) =>
+    new Promise((resolve) =>
+      get(url.replace('localhost', '127.0.0.1'), { headers: host ? { host } : {} }, (it) =>
+        resolve(it.resume().statusCode),
+      ),
+    );
+  expect([
+    await statusOf(address),
+    await statusOf(new URL('/', address).href),
+    await statusOf(address, 'example.org'),
+  ]).toEqual([200, 404, 403]);
+});
+
+test('a program that never returns is stopped, and the page stays usable', async () => {
+  const page = await visitSolution('00-warm-up', '() => () => { for (;;); }');
+  await page.getByText('did not return').waitFor();
+  await page
+    .getByLabel('World or challenge')
+    .selectOption({ index: (await page.locator('header option').count()) - 1 });
+  await page.locator('.list li', { hasText: 'starts' }).first().waitFor();
+  expect(await page.locator('.card.failed').count()).toBe(0);
+});
+
+test('--out names no path of this machine, and mistakes in the command are explained', async () => {
+  expect(await lockstep('play', '00', '--solution', '--out', 'page.html')).toMatchObject({ code: 0 });
+  expect(readFileSync(join(folder, 'page.html'), 'utf8')).not.toContain(projectRoot);
+  expect(await lockstep('play', '00', '--challenge', 'x')).toEqual({
+    code: 2,
+    printed: expect.stringContaining('Its challenges:'),
+  });
+});

@@ -1,0 +1,68 @@
+/** Two ways to steer a session without a person: at random, and along a model check's path. */
+import { canonical, drawFrom, type Move, type PathStep, short } from '#engine';
+import { loadManifest, type ProgramSource, readProgram } from '#grading';
+import { buildFor, loadLab } from '../../playground/index.ts';
+import type { Session } from '../../playground/session.ts';
+
+export async function labWith(id: string, source: ProgramSource = { kind: 'solution' }, test?: string) {
+  const lab = await loadLab(loadManifest(id), test);
+  return { ...lab, built: (await buildFor(lab, readProgram(id, source))).built };
+}
+
+/** Makes random moves, except those of the `forbidden` kinds, until the run ends. */
+export function playAtRandom(session: Session, seed: number, moves: number, forbidden: readonly string[] = []): void {
+  const draw = drawFrom(seed);
+  let draws = 0;
+  const choose = <T>(from: readonly T[]) => draw.pick(from, draws++);
+  const pick = <T>(from: readonly T[]) => (from.length === 0 ? undefined : choose(from));
+  let now = 0;
+  for (let made = 0; made < moves; made++) {
+    const { nodes, messages, cuts, msPerSecond, ending, at } = session.frame();
+    if (ending !== undefined) return;
+    const [node, other, message, cut] = [choose(nodes), choose(nodes), pick(messages), pick(cuts)];
+    const [timer, label] = [pick(node.timers)?.name, pick(node.buttons)];
+    const named = message && { from: message.from, to: message.to, type: message.type, nth: message.nth };
+    const undoing = nodes.flatMap(({ id, isUp, isPaused }): Move[] =>
+      isPaused ? [{ kind: 'resume', node: id }] : isUp ? [] : [{ kind: 'restart', node: id }],
+    );
+    const request = label === undefined ? undefined : session.requestOf(node.id, label);
+    const choices: (Move | undefined)[] = [
+      ...[pick(undoing), pick(undoing), pick(undoing), request, request, request],
+      { kind: choose(['crash', 'pause'] as const), node: node.id },
+      cut && { kind: 'heal', from: cut[0], to: cut[1] },
+      cut && { kind: 'heal', from: cut[0], to: cut[1] },
+      { kind: 'cut', from: node.id, to: other.id, oneWay: choose([true, false]) },
+      timer === undefined ? undefined : { kind: 'fire', node: node.id, timer },
+      named && { kind: choose(['deliver', 'drop', 'duplicate'] as const), ...named },
+      named && { kind: 'delay', ...named, ms: msPerSecond * choose([2, 20]) },
+    ];
+    const move = choose(choices.filter((it) => it !== undefined));
+    now = Math.max(now, at);
+    if (!forbidden.includes(move.kind)) session.act([move], now);
+    now += 1000 * msPerSecond * choose([0, 0.2, 0.5, 1, 3]);
+    session.play(now);
+  }
+}
+
+/** Makes the moves that a person would make to follow this path, without letting time pass. */
+export function followPath(session: Session, steps: readonly PathStep[]): void {
+  session.play(0);
+  for (const [i, step] of steps.entries()) {
+    const { messages, nodes, ending, at } = session.frame();
+    if (ending !== undefined) return;
+    const act = (...moves: Move[]) => session.act(moves, at);
+    if (step.kind === 'crash' || step.kind === 'restart') act({ kind: step.kind, node: step.node });
+    if (step.kind === 'timer') act({ kind: 'fire', node: step.node, timer: step.name });
+    if (step.kind === 'request') {
+      const used = steps.slice(0, i).filter((it) => it.kind === 'request' && it.node === step.node).length;
+      act(session.requestOf(step.node, nodes.find(({ id }) => id === step.node)?.buttons[used] ?? ''));
+    }
+    if (step.kind !== 'deliver' || step.from === step.to) continue;
+    const text = short(step.message, 400);
+    const found = messages.find((it) => it.from === step.from && it.to === step.to && it.text === text);
+    if (found === undefined) throw new Error(`Step ${i + 1} delivers ${text}, which is not in flight.`);
+    const name = { from: found.from, to: found.to, type: found.type, nth: found.nth };
+    const isNeededAgain = steps.slice(i + 1).some((it) => canonical(it) === canonical(step));
+    act(...(isNeededAgain ? [{ kind: 'duplicate', ...name } as const] : []), { kind: 'deliver', ...name });
+  }
+}

@@ -1,0 +1,76 @@
+/** Draws a picture as text: `[1]` is a box, and `(1)` is one that is dashed. */
+import { asciiOf, type Box, type Picture, type PictureRow, padEnd, shorten, widthOf, wrap } from '#engine';
+import { columnWidths, extentOf } from './columns.ts';
+
+const ROWS_MAX = 9;
+
+/**
+ * Lines of at most `width` columns. A picture that is too wide first loses the details of its boxes, then the gaps
+ * between them, and then continues below.
+ */
+export function pictureLines(whole: Picture, { width, unicode }: { width: number; unicode: boolean }): string[] {
+  const spelt = (text: string) => (unicode ? text : asciiOf(text));
+  const cut = (text: string, max: number) => shorten(text, max, spelt('…'));
+  const picture = { ...whole, columns: whole.columns.map(spelt), rows: whole.rows.slice(0, ROWS_MAX) };
+  const { columns, rows } = picture;
+  const names = Math.max(0, ...rows.map(({ node }) => widthOf(spelt(node))));
+  const labelOf = ({ node, isDown, summary }: PictureRow) =>
+    `${padEnd(spelt(node), names)}  ${spelt([isDown && 'down', summary].filter(Boolean).join(', '))}`.trimEnd();
+  const labels = rows.map((row) => cut(labelOf(row), Math.floor(width / 2)));
+  const left = Math.max(0, ...labels.map(widthOf)) + 2;
+  const room = width - left;
+
+  const brief = ({ text }: Box) => spelt(text);
+  const full = ({ text, detail }: Box) => spelt(detail === undefined ? text : `${text} ${detail}`);
+  const attempt = (words: (box: Box) => string, gap: number) => {
+    const needed = columnWidths(
+      picture,
+      (it) => widthOf(it) + 1 - gap,
+      (it) => widthOf(words(it)) + 2,
+      gap,
+    );
+    return {
+      words,
+      gap,
+      widths: needed.map((it) => Math.min(it, room)),
+      total: extentOf(needed, 0, columns.length, gap),
+    };
+  };
+  const { words, gap, widths } =
+    [attempt(full, 1), attempt(brief, 1)].find(({ total }) => total <= room) ?? attempt(brief, 0);
+
+  const cellsOf = ({ boxes }: PictureRow, from: number, to: number): string => {
+    let line = '';
+    for (const box of boxes) {
+      const [start, end] = [Math.max(from, box.column), Math.min(to, box.column + (box.span ?? 1))];
+      if (start >= end) continue;
+      const inside = Math.max(0, extentOf(widths, start, end - start, gap) - 2);
+      const text = padEnd(cut(words(box), inside), inside);
+      line =
+        padEnd(line, extentOf(widths, from, start - from, gap) + gap) + (box.isTentative ? `(${text})` : `[${text}]`);
+    }
+    return line;
+  };
+  // A heading starts above the text of its boxes, if there is room.
+  const headingOf = (heading: string, size: number) =>
+    padEnd(widthOf(heading) < size ? ` ${heading}` : cut(heading, size), size);
+
+  const lines: string[] = [];
+  let from = 0;
+  do {
+    let to = from + 1;
+    while (to < columns.length && extentOf(widths, from, to + 1 - from, gap) <= room) to++;
+    const headings = columns.slice(from, to).map((heading, i) => headingOf(heading, widths[from + i] ?? 0));
+    if (headings.length > 0) lines.push(' '.repeat(left) + headings.join(' '.repeat(gap)));
+    lines.push(...rows.map((row, i) => padEnd(labels[i] ?? '', left) + cellsOf(row, from, to)));
+    from = to;
+  } while (from < columns.length);
+
+  const isDashed = rows.some(({ boxes }) => boxes.some(({ isTentative }) => isTentative));
+  const legend = [
+    whole.legend,
+    ...(isDashed ? ['Dashed boxes are in (round brackets).'] : []),
+    ...(whole.rows.length > ROWS_MAX ? [`Only ${ROWS_MAX} nodes fit here.`] : []),
+  ];
+  return [...lines, ...wrap(spelt(legend.join(' ')), width, 4, spelt('…'))].map((line) => cut(line.trimEnd(), width));
+}

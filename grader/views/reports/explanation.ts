@@ -1,0 +1,30 @@
+/** Explains a counterexample as a list of terms and sentences, for its page and for the playground. */
+import type { Counterexample, Verdict } from '#grading';
+import { labelOf, ruleWords } from './counterexample.ts';
+import { verdictOf } from './text.ts';
+
+export interface ExplanationRow {
+  readonly term: string;
+  readonly text: string;
+  /** For one of the two facts: the number of its event. */
+  readonly event?: number;
+}
+
+/** `folder`: the prefix for the program's files. */
+export function explanationOf(
+  counterexample: Counterexample,
+  { verdict, folder }: { readonly verdict?: Verdict | undefined; readonly folder?: string },
+): ExplanationRow[] {
+  const { rule, source, because, where, facts, cause, spec, lecture } = counterexample;
+  const marks = [...new Set(facts.map(({ event }) => event))];
+  const row = (term: string, text: string | null | undefined) => (text ? [{ term, text }] : []);
+  return [
+    ...row('Rule', rule && ruleWords(rule, source)),
+    ...row(labelOf(verdict ?? verdictOf(counterexample), counterexample), because),
+    ...row('Where', where && `${folder ? `${folder}/` : ''}${where.file}:${where.line}`),
+    ...facts.map(({ event, text }) => ({ term: '①②'.charAt(marks.indexOf(event)), text, event })),
+    ...row('Likely cause', cause),
+    ...row('Exact rule', spec && `labs/${spec}`),
+    ...row('Read', lecture && `lectures/${lecture}`),
+  ];
+}

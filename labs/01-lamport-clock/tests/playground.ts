@@ -1,0 +1,174 @@
+/** What `lockstep play 01` offers. */
+import { type NodeId, type Playground, type PlaygroundWorld, type RequestButton, typed } from '#course';
+import * as clocks from './rules/index.ts';
+
+const three = clocks.named(3);
+const nodes = clocks.processes(three);
+const delay = [8, 12] as const;
+const msPerSecond = 10;
+
+const ask = (at: number, node: NodeId, type: string, id: string, to?: NodeId) => ({
+  at,
+  node,
+  request: { type, id, ...(to !== undefined && { to }) },
+});
+
+/** The worlds' own requests have letters as ids, so these numbered ones never clash with them. */
+const eventButtons: RequestButton[] = [
+  { label: 'local event', request: (nth) => ({ type: 'local', id: `e${nth}` }) },
+  ...three.map((to) => ({
+    label: `send to ${to}`,
+    nodes: three.filter((node) => node !== to),
+    request: (nth: number) => ({ type: 'send', id: `m${nth}`, to }),
+  })),
+];
+
+const logicalClocks: PlaygroundWorld = {
+  id: 'logical-clocks',
+  title: 'Logical clocks',
+  parts: 'A',
+  protocol: clocks.clockProtocol,
+  properties: [clocks.clockCondition, clocks.oneOutputPerEvent],
+  plan: {
+    nodes,
+    network: { delay },
+    requests: [
+      ask(2, 'p1', 'local', 'a'),
+      ask(6, 'p1', 'send', 'b', 'p2'),
+      ask(10, 'p3', 'local', 'c'),
+      ask(24, 'p2', 'send', 'd', 'p3'),
+    ],
+  },
+  buttons: eventButtons,
+  msPerSecond,
+  outsideModel: ['crash', 'duplicate'],
+};
+
+const turns = (first: number, think: number): clocks.Turn[] =>
+  Array.from({ length: 100 }, (_, i) => ({ think: i === 0 ? first : think, hold: 25 }));
+
+/** There are no buttons, because a request or a release at the wrong moment would break the workload's promises. */
+const takingTurns: PlaygroundWorld = {
+  id: 'taking-turns',
+  title: 'Taking turns',
+  parts: 'B',
+  protocol: clocks.mutexProtocol,
+  properties: [
+    clocks.gc1OneHolder,
+    clocks.gc2RequestOrder,
+    clocks.grantOrder,
+    clocks.messagesPerEntry,
+    clocks.clockAndStatus,
+  ],
+  plan: { nodes, network: { delay, fifo: true } },
+  workload: clocks.mutexWorkload({ p1: turns(4, 70), p2: turns(2, 90), p3: turns(40, 80) }),
+  buttons: [],
+  msPerSecond,
+  outsideModel: ['crash', 'drop', 'duplicate', 'cut'],
+};
+
+const causalBroadcast: PlaygroundWorld = {
+  id: 'causal-broadcast',
+  title: 'Causal broadcast',
+  parts: 'C',
+  protocol: clocks.vectorProtocol,
+  properties: [clocks.vectorExactness, clocks.causalDelivery, clocks.noNeedlessWait, clocks.oneOutputPerEvent],
+  plan: {
+    nodes,
+    network: { delay, filters: [{ from: 'p1', to: 'p3', window: [16, 17], then: { kind: 'deliver', delay: 60 } }] },
+    requests: [ask(2, 'p3', 'send', 'a', 'p1'), ask(16, 'p1', 'broadcast', 'Q'), ask(32, 'p2', 'broadcast', 'A')],
+  },
+  buttons: [{ label: 'broadcast', request: (nth) => ({ type: 'broadcast', id: `b${nth}` }) }, ...eventButtons],
+  msPerSecond,
+  outsideModel: ['crash', 'duplicate'],
+};
+
+const TAU = 50;
+const READ_EVERY = 25;
+
+const readAll = (round: number) => ({
+  state: round,
+  requests: three.map((node) => ({ node, after: 0, request: { type: 'read', id: `${node}.${round}` } })),
+  wake: [{ after: READ_EVERY, key: 'read' }],
+});
+
+const driftingClocks: PlaygroundWorld = {
+  id: 'drifting-clocks',
+  title: 'Drifting clocks',
+  parts: 'D',
+  protocol: clocks.physicalProtocol,
+  properties: [clocks.neverSetBack, clocks.clockRate, clocks.timePassedOn],
+  plan: {
+    nodes: [
+      { id: 'p1', from: 'p3', to: 'p2', clock: { offset: 500, rate: 1.04 } },
+      { id: 'p2', from: 'p1', to: 'p3', clock: { offset: 200, rate: 1 } },
+      { id: 'p3', from: 'p2', to: 'p1', clock: { offset: 0, rate: 0.96 } },
+    ].map(({ id, from, to, clock }) => ({
+      ...{ id, role: 'process', clock },
+      options: { neighbours: [to], tau: TAU, mu: { [from]: delay[0] }, xi: 5, kappa: 0.05 },
+    })),
+    network: { delay },
+  },
+  workload: typed<clocks.PhysicalTypes>().workload({ init: () => readAll(1), onTime: (round) => readAll(round + 1) }),
+  buttons: [],
+  msPerSecond,
+  // Firing a timer early makes the local clock jump, which κ forbids.
+  outsideModel: ['crash', 'fire'],
+};
+
+export const playground: Playground = {
+  worlds: [logicalClocks, takingTurns, causalBroadcast, driftingClocks],
+  challenges: [
+    {
+      id: 'two-holders',
+      title: 'Grant the resource twice',
+      task:
+        'These processes follow Lamport’s five rules exactly, but you can deliver their messages in any order. ' +
+        'Let p1 and p2 request the resource, and make both hold it at once.',
+      hint: 'p2 enters if it hears a later time from p1 without having seen p1’s request. Which message could overtake?',
+      limits: 'one request each from p1 and p2, and no duplicated messages',
+      moral:
+        'Rule 5 takes a later time as proof that no earlier request is still on its way. ' +
+        'That is true only if each link delivers its messages in order.',
+      protocol: clocks.mutexProtocol,
+      goal: clocks.gc1OneHolder,
+      nodes,
+      network: 'multiset',
+      requests: [ask(0, 'p1', 'request', 'a'), ask(0, 'p2', 'request', 'b')],
+    },
+    {
+      id: 'answer-first',
+      title: 'Deliver the answer before the question',
+      task:
+        'These processes deliver each sender’s broadcasts in the order in which it sent them. p1 broadcasts a ' +
+        'question Q, and p2 broadcasts an answer A. Make a process deliver A first, although Q caused it.',
+      hint: 'A depends on Q only if p2 delivers Q before it broadcasts A. Who has not seen either yet?',
+      limits: 'one broadcast each from p1 and p2, and no duplicated messages',
+      moral:
+        'Keeping each sender’s order is not enough, because a cause can come from another sender. ' +
+        'A broadcast has to say what its sender had delivered.',
+      variant: 'waits-for-the-origin-only',
+      protocol: clocks.vectorProtocol,
+      goal: clocks.causalDelivery,
+      nodes,
+      network: 'multiset',
+      requests: [ask(0, 'p1', 'broadcast', 'Q'), ask(0, 'p2', 'broadcast', 'A')],
+    },
+  ],
+  example: {
+    world: takingTurns.id,
+    actions: [],
+    moments: [
+      { at: 5, caption: 'p1 and p2 both request at time 1. Each is first in its own queue, so that is not enough.' },
+      {
+        at: 30,
+        caption: 'All queues agree: the tie goes to p1. It has heard a later time from everyone, so it enters.',
+      },
+      { at: 70, caption: 'p1’s release makes p2 first. p3 asked later, and waits behind it.' },
+      { at: 105, caption: 'p2 releases, and p3 gets its turn. The grants followed the order ⇒, with no coordinator.' },
+    ],
+    alt:
+      'Three processes with their clocks and request queues. p1 and p2 request with equal times. Every queue puts ' +
+      'p1 first, and p1 holds the resource. After its release, p2 holds it, and then p3.',
+  },
+};

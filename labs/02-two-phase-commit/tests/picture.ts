@@ -1,0 +1,107 @@
+/** The two copies of each page in part A; each process's transactions, records and locks in parts B and C. */
+import { type Box, type DrawPicture, type Json, type Loose, type NodeView, own, type Picture } from '#course';
+import { done, type Tx } from './rules/ledger.ts';
+import type { CommitTypes, StableTypes } from './rules/protocols.ts';
+
+type Storage = NodeView<StableTypes>;
+type Process = NodeView<CommitTypes>;
+
+const PAGES_MAX = 4;
+const TRANSACTIONS_MAX = 4;
+const ACCOUNTS_MAX = 3;
+
+export const picture: DrawPicture = (nodes) => (nodes[0]?.role === 'storage' ? pages(nodes[0]) : bank(nodes));
+
+function pages({ node, pages, requests, status }: Storage): Picture {
+  const asked = requests.flatMap(({ request }) => ('page' in request ? [request.page] : []));
+  const shown = last([...pages.keys(), ...asked], PAGES_MAX).sort((a, b) => a - b);
+  const lost = status?.lost ?? [];
+  const boxes = shown.flatMap((page, i) => {
+    const texts = [0, 1].map((copy) => JSON.stringify(pages.get(page)?.[copy] ?? null));
+    const colour = lost.includes(page) ? 'bad' : 'good';
+    return texts.map(
+      (text, copy): Box => ({
+        column: 2 * i + copy,
+        text,
+        detail: `copy ${copy}`,
+        ...(texts[0] === texts[1] ? { colour } : { isTentative: true }),
+      }),
+    );
+  });
+  return {
+    legend: 'What was last written successfully to each copy. Dashed: the two copies differ.',
+    columns: shown.flatMap((page) => [`page ${page}`, `page ${page}`]),
+    rows: [{ node, summary: lost.length === 0 ? 'nothing lost' : `lost: ${lost.join(', ')}`, boxes }],
+  };
+}
+
+const looks: { readonly [state: string]: Pick<Box, 'colour' | 'isTentative'> } = {
+  collecting: { isTentative: true },
+  prepared: { colour: 1, isTentative: true },
+  committed: { colour: 'good' },
+  aborted: { colour: 'bad' },
+  'voted no': { colour: 'bad' },
+};
+
+function bank(nodes: readonly Process[]): Picture {
+  const begun = nodes.flatMap(({ requests }) => requests.filter(({ request }) => request.type === 'begin'));
+  const open = nodes.flatMap(inDoubt);
+  const all = begun.map(({ request }) => request.tx);
+  // A transaction that is still in doubt matters more than the ones that began after it.
+  const chosen = last([...all, ...open], TRANSACTIONS_MAX);
+  const shown = all.filter((tx) => chosen.includes(tx));
+  const accounts = nodes.map(accountsOf);
+  const width = Math.max(0, ...accounts.map(({ length }) => length));
+  return {
+    legend: 'Each account with its lock, then each transaction with its number of log records. Dashed: undecided.',
+    columns: [...Array.from({ length: width }, () => 'account'), ...shown],
+    rows: nodes.map((process, i) => {
+      const transactions = shown.flatMap((tx, column): Box[] => {
+        const text = stateOf(process, tx);
+        if (text === undefined) return [];
+        return [{ column: width + column, text, detail: recordsOf(process, tx), ...looks[text] }];
+      });
+      const role = /coordinator/i.test(process.role) ? 'coordinator' : 'participant';
+      const boxes = [...(accounts[i] ?? []), ...transactions];
+      if (inDoubt(process).length === 0) return { node: process.node, summary: role, boxes };
+      return { node: process.node, summary: 'in doubt', badge: '?', colour: 1, isHighlighted: true, boxes };
+    }),
+  };
+}
+
+/** The last `most` distinct values. */
+const last = <T>(values: readonly T[], most: number): T[] => [...new Set([...values].reverse())].slice(0, most);
+
+const inDoubt = (process: Process): Tx[] =>
+  Object.keys(process.status?.tx ?? {}).filter((tx) => stateOf(process, tx) === 'prepared');
+
+/** If there are too many accounts to show, the locked ones come first. */
+function accountsOf({ status }: Process): Box[] {
+  const { balances = {}, locks = {} }: Loose<CommitTypes['status']> = status ?? { tx: {} };
+  const names = last([...Object.keys(balances).reverse(), ...Object.keys(locks)], ACCOUNTS_MAX).sort();
+  return names.map((name, column) => {
+    const [text, holder] = [`${name}: ${own(balances, name) ?? '?'}`, own(locks, name)];
+    return holder === undefined
+      ? { column, text, detail: 'free' }
+      : { column, text, detail: `lock: ${holder}`, colour: 1 };
+  });
+}
+
+/** A status need not list every transaction, so outputs, votes and requests fill the gaps. */
+function stateOf({ status, outputs, sent, requests, isUp, boot }: Process, tx: Tx): string | undefined {
+  const listed = own<string>(status?.tx, tx);
+  const decided = outputs.findLast(({ value }) => value.tx === tx);
+  // A run may end at an output that violates a rule, before the status has caught up.
+  const isStale = listed === 'prepared' ? decided?.boot === boot : listed === 'collecting' && !isUp;
+  if (listed !== undefined && !isStale) return listed;
+  if (decided !== undefined) return done(decided.value.outcome);
+  const message = sent.findLast(({ message }) => message.type === 'vote' && message.tx === tx)?.message;
+  if (message?.type === 'vote') return message.vote === 'read-only' ? message.vote : `voted ${message.vote}`;
+  const begin = requests.find(({ request }) => request.type === 'begin' && request.tx === tx);
+  return begin && (isUp && begin.boot === boot ? 'collecting' : 'forgotten');
+}
+
+function recordsOf({ log }: Process, tx: Tx): string {
+  const count = log('tx').filter((record: Json) => Object(record).tx === tx).length;
+  return count === 0 ? 'no record' : count === 1 ? '1 record' : `${count} records`;
+}

@@ -1,0 +1,143 @@
+/** What `lockstep play 03` offers. */
+import {
+  type Challenge,
+  type Json,
+  type NodeId,
+  numbered,
+  type Playground,
+  type PlaygroundWorld,
+  type RequestButton,
+  typed,
+  Violation,
+} from '#course';
+import * as lab from './rules/index.ts';
+
+const { property, prune } = typed<lab.RumourTypes>();
+
+const update = (key: string): RequestButton => ({
+  label: `update ${key}`,
+  request: (nth) => ({ type: 'update', id: `r${nth}`, key, value: `v${nth + 1}` }),
+});
+const deleteX: RequestButton = { label: 'delete x', request: (nth) => ({ type: 'delete', id: `r${nth}`, key: 'x' }) };
+
+const firstUpdate = lab.update(1, 's1', 'x', 'v1');
+
+function world(
+  { part, protocol }: typeof lab.partA,
+  size: number,
+  options: Json,
+): Omit<PlaygroundWorld, 'id' | 'title'> {
+  return {
+    parts: part,
+    protocol,
+    properties: [...lab.databaseRules, ...lab.databaseConventions],
+    plan: { nodes: lab.sites(numbered('s', size), options), network: { delay: [16, 24] }, requests: [firstUpdate] },
+    buttons: [update('x'), update('y')],
+    msPerSecond: 24,
+  };
+}
+
+const exchanges = { exchange: 'push-pull', cycles: 'timer', period: lab.period };
+const rumours = (antiEntropy: number | null) => lab.table1(1, { cycles: 'timer', antiEntropy });
+
+const worlds: PlaygroundWorld[] = [
+  { id: 'mail', title: 'Direct mail', ...world(lab.partA, 5, {}) },
+  { id: 'anti-entropy', title: 'Anti-entropy', ...world(lab.partB, 7, exchanges) },
+  { id: 'rumours', title: 'Rumours', ...world(lab.partC, 7, rumours(null)) },
+  { id: 'backed-up', title: 'Rumours with anti-entropy', ...world(lab.partC, 7, rumours(5)) },
+  {
+    id: 'certificates',
+    title: 'Death certificates',
+    ...world(lab.partD, 5, { ...exchanges, tau1: 500, tau2: 1000, retention: 2 }),
+    // A site that has discarded a certificate accepts older items again, so `nothing-rolled-back` does not hold.
+    properties: [lab.nothingInvented, lab.stampsRise, ...lab.databaseConventions],
+    buttons: [update('x'), deleteX],
+  },
+];
+
+const threeSites = numbered('s', 3);
+const CYCLES_MAX = 5;
+
+interface Limits {
+  /** The cycles that each site may still start. */
+  left: { [site: NodeId]: number };
+  isExceeded: boolean;
+}
+
+/** In push-pull every cycle sends a message that asks for rumours, so the cycles can be counted. */
+const fewCycles = prune<Limits>({
+  initial: () => ({ left: {}, isExceeded: false }),
+  on: {
+    request: (state) => Object.assign(state, { left: { s1: CYCLES_MAX, s2: CYCLES_MAX } }),
+    send(state, { node, message }) {
+      if (message.type !== 'rumours' || !message.pull) return state;
+      const left = state.left[node] ?? 0;
+      state.left[node] = left - 1;
+      state.isExceeded ||= left === 0;
+      return state;
+    },
+    deliver: (state, { node }) => Object.assign(state, { isExceeded: node === 's3' }),
+  },
+  when: ({ isExceeded }) => isExceeded,
+});
+
+/** By site: whether it has the update, and whether that is hot. */
+type Epidemic = { [site: NodeId]: 'hot' | 'cold' };
+
+const killARumour: Challenge = {
+  id: 'kill-a-rumour',
+  title: 'Kill a rumour',
+  task:
+    'Make the update at s1, then fire the timers of s1 and s2. In each cycle, a site swaps hot rumours with a random ' +
+    'partner. It loses interest after a cycle in which the partner already knew. ' +
+    'Make the rumour die before s3 hears it.',
+  hint:
+    'Drop whatever goes to s3, and let s1 and s2 tell each other. News stays news until the receiver’s next cycle, ' +
+    'and a site loses interest only when its own next cycle starts.',
+  limits: `the update, and then ${CYCLES_MAX} cycles each at s1 and s2`,
+  moral:
+    'A site guesses from its own contacts that everybody knows, and the guess can be wrong. That is why rumours are ' +
+    'backed up by anti-entropy.',
+  protocol: lab.partC.protocol,
+  nodes: lab.sites(threeSites, { ...rumours(null), exchange: 'push-pull' }),
+  network: 'set',
+  requests: [firstUpdate],
+  prunes: [fewCycles],
+  goal: property<Epidemic>({
+    id: 'rumour-survives',
+    class: 'safety',
+    rule: 'A rumour stays hot somewhere until every site has heard it.',
+    source: 'Demers et al. 1987, §1.4',
+    cause: 'Rumour mongering does not promise this.',
+    lecture: 'rumour-mongering',
+    kind: 'always',
+    goal: 'a site has the update',
+    exercised: (state) => Object.keys(state).length > 0,
+    initial: () => ({}),
+    on: {
+      status(state, { node, after, ref }) {
+        if (after.items === 0) return state;
+        state[node] = after.hot.length > 0 ? 'hot' : 'cold';
+        const missed = threeSites.find((site) => state[site] === undefined);
+        if (missed === undefined || Object.values(state).includes('hot')) return state;
+        return new Violation(`Nobody is spreading x any more, and ${missed} has never heard of it.`, ref, ref);
+      },
+    },
+  }),
+};
+
+export const playground: Playground = {
+  worlds,
+  challenges: [killARumour],
+  example: {
+    world: 'backed-up',
+    actions: [],
+    moments: [
+      { at: 190, caption: 'Cycle 1: s1 tells its update to a random partner.' },
+      { at: 290, caption: 'Cycle 2: both pass it on, and the rumour doubles.' },
+      { at: 490, caption: 'Cycle 4: sites begin to lose interest. Nobody has told s5.' },
+      { at: 590, caption: 'Cycle 5: the rumour is dead, but anti-entropy reaches s5.' },
+    ],
+    alt: 'An update spreads among seven sites as a rumour, which dies out. Anti-entropy brings it to the last site.',
+  },
+};

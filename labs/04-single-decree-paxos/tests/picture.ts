@@ -1,0 +1,111 @@
+/** Promises and acceptances: a column for each proposal number. It is drawn from messages, as the rules judge them. */
+import type { Box, DrawPicture, NodeView, PictureRow } from '#course';
+import type { AcceptorStatus, LearnerStatus, Proposal, ProposerStatus } from '../messages.ts';
+import { acceptedIn, isAcceptor, isLearner, majorityOf, type PaxosTypes } from './rules/protocol.ts';
+
+type Agent = NodeView<PaxosTypes>;
+
+const COLUMNS_MAX = 6;
+
+const short = (value: string): string => ([...value].length <= 6 ? value : `${[...value].slice(0, 5).join('')}…`);
+
+/** Depends only on the value, so that it keeps its colour for the whole run. */
+const colourOf = (value: string): number => [...value].reduce((sum, letter) => sum + letter.charCodeAt(0), 1);
+
+const keyOf = ({ n, value }: Proposal): string => `${n} ${value}`;
+
+/** A report in a promise counts too, since a crash may have cut off the `accepted`. */
+const acceptedBy = ({ sent }: Agent): Proposal[] => sent.flatMap(({ message }) => acceptedIn(message) ?? []);
+
+const sentOfType = <T extends 'prepare' | 'promise' | 'accept'>({ sent }: Agent, type: T) =>
+  sent.flatMap(({ message }) => (message.type === type ? (message as Extract<typeof message, { type: T }>) : []));
+
+/** The proposals that a majority has accepted, by `keyOf`. */
+function chosenAmong(agents: readonly Agent[]): Map<string, Proposal> {
+  const majority = majorityOf(agents.map(({ node }) => node));
+  const votes = new Map<string, Set<string>>();
+  const chosen = new Map<string, Proposal>();
+  for (const acceptor of agents.filter(({ node }) => isAcceptor(node)))
+    for (const proposal of acceptedBy(acceptor)) {
+      const key = keyOf(proposal);
+      const voters = (votes.get(key) ?? new Set<string>()).add(acceptor.node);
+      votes.set(key, voters);
+      if (voters.size >= majority) chosen.set(key, proposal);
+    }
+  return chosen;
+}
+
+/** The latest numbers, and the first with which each value was chosen, since those explain the rest. */
+function numbersToShow(agents: readonly Agent[], chosen: readonly Proposal[]): number[] {
+  const used = agents.flatMap(({ sent }) => sent.flatMap(({ message }) => ('n' in message ? message.n : [])));
+  const firsts = new Map([...chosen].sort((a, b) => b.n - a.n).map(({ n, value }) => [value, n]));
+  const byImportance = new Set([...firsts.values(), ...[...new Set(used)].sort((a, b) => b - a)]);
+  return [...byImportance].slice(0, COLUMNS_MAX).sort((a, b) => a - b);
+}
+
+/** The role says which status an agent has. A scripted one has none. */
+function labelsOf({ role, status }: Agent): Omit<PictureRow, 'node' | 'boxes'> {
+  if (status === null) return { summary: ['scripted', 'relay'].includes(role) ? 'scripted' : role };
+  const badgeOf = (n: number) => (n > 0 && n < 1000 ? { badge: `${n}` } : {});
+  if (role === 'acceptor') {
+    const { promised, accepted } = status as AcceptorStatus;
+    const summary = promised === 0 ? 'no promise' : `promised ${promised}`;
+    return { summary, ...badgeOf(promised), ...(accepted && { colour: colourOf(accepted.value) }) };
+  }
+  if (role === 'proposer') {
+    const { n, phase } = status as ProposerStatus;
+    return { summary: phase === 'idle' ? phase : `${phase} ${n}`, ...badgeOf(n) };
+  }
+  const { learned } = status as LearnerStatus;
+  if (learned === null) return { summary: 'not learned' };
+  const badge = [...learned].slice(0, 3).join('');
+  return { summary: `learned ${short(learned)}`, badge, colour: colourOf(learned), isHighlighted: true };
+}
+
+export const picture: DrawPicture<PaxosTypes> = (agents) => {
+  const chosen = chosenAmong(agents);
+  const numbers = numbersToShow(agents, [...chosen.values()]);
+
+  const boxOf = (proposal: Proposal, detail: string): Omit<Box, 'column'> => ({
+    text: short(proposal.value),
+    detail,
+    colour: colourOf(proposal.value),
+    isTentative: !chosen.has(keyOf(proposal)),
+  });
+
+  /** By number. Phase 2 comes second, so that it replaces phase 1. */
+  function stepsOf(agent: Agent): Map<number, Omit<Box, 'column'>> {
+    const steps = new Map<number, Omit<Box, 'column'>>();
+    for (const { n } of sentOfType(agent, 'prepare')) steps.set(n, { text: 'prepare', isTentative: true });
+    for (const { n, accepted } of sentOfType(agent, 'promise'))
+      steps.set(n, {
+        text: 'promise',
+        ...(accepted && { detail: `reports ${short(accepted.value)}` }),
+        isTentative: true,
+      });
+    for (const proposal of sentOfType(agent, 'accept')) steps.set(proposal.n, boxOf(proposal, 'accept'));
+    if (isAcceptor(agent.node)) for (const it of acceptedBy(agent)) steps.set(it.n, boxOf(it, 'accepted'));
+    if (!isLearner(agent.node)) return steps;
+    const heard = new Map<number, Set<string>>();
+    for (const { boot, from, message } of agent.received) {
+      if (boot !== agent.boot || message.type !== 'accepted') continue;
+      const voters = (heard.get(message.n) ?? new Set<string>()).add(from);
+      heard.set(message.n, voters);
+      steps.set(message.n, boxOf(message, `heard ${voters.size}`));
+    }
+    return steps;
+  }
+
+  return {
+    legend: 'Columns are proposal numbers. A box becomes solid when a majority has accepted its proposal.',
+    columns: numbers.map(String),
+    rows: agents.map((agent) => {
+      const steps = stepsOf(agent);
+      const boxes = numbers.flatMap((n, column) => {
+        const step = steps.get(n);
+        return step === undefined ? [] : { column, ...step };
+      });
+      return { node: agent.node, ...labelsOf(agent), boxes };
+    }),
+  };
+};

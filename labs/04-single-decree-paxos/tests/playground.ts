@@ -1,0 +1,225 @@
+/** What `lockstep play 04` offers. */
+import {
+  type Challenge,
+  type Json,
+  type NodeId,
+  type Playground,
+  type PlaygroundWorld,
+  typed,
+  Violation,
+} from '#course';
+import type { PaxosMessage, PaxosOptions } from '../messages.ts';
+import * as paxos from './rules/index.ts';
+
+const { accept, agents, DELTA, lead, prepare, propose, protocol } = paxos;
+const { property, prune } = typed<paxos.PaxosTypes>();
+
+const acceptorRules = [paxos.promiseKept, paxos.acceptanceReported, paxos.survivesCrashes, paxos.acceptorStatus];
+const proposerRules = [paxos.uniqueNumbers, paxos.p2c, paxos.onlyProposed, paxos.proposerStatus, paxos.oneValueChosen];
+const allRules = [...acceptorRules, ...proposerRules, paxos.learnedWasChosen, paxos.learnedOnce];
+
+const network = { delay: [0.7 * DELTA, DELTA] } as const;
+
+/** `delays`: when, in Δ. */
+const ask = (delays: number, node: NodeId, request: Json) => ({ at: delays * DELTA, node, request });
+const button = (label: string, node: NodeId, request: Json) => ({ label, nodes: [node], request: () => request });
+const toA1 = (message: PaxosMessage) => paxos.send('a1', message);
+
+const proposeButtons = [button('propose x', 'p1', propose('x')), button('propose y', 'p2', propose('y'))];
+
+const worlds: PlaygroundWorld[] = [
+  {
+    id: 'one-acceptor',
+    title: 'One acceptor',
+    parts: 'A',
+    protocol,
+    properties: acceptorRules,
+    plan: {
+      nodes: agents({ scripted: 2, acceptors: 1, learners: 1, alsoScripted: 'learners' }),
+      network,
+      requests: [
+        ask(0.2, 's1', toA1(prepare(1))),
+        ask(1.5, 's2', toA1(prepare(2))),
+        ask(3, 's1', toA1(accept(1, 'x'))),
+        ask(5, 's2', toA1(accept(2, 'y'))),
+      ],
+    },
+    buttons: [
+      button('accept 1 (x)', 's1', toA1(accept(1, 'x'))),
+      button('prepare 3', 's1', toA1(prepare(3))),
+      button('accept 2 (y)', 's2', toA1(accept(2, 'y'))),
+      button('accept 4 (y)', 's2', toA1(accept(4, 'y'))),
+    ],
+    msPerSecond: DELTA,
+  },
+  {
+    id: 'two-proposers',
+    title: 'Two proposers',
+    parts: 'B',
+    protocol,
+    properties: [...acceptorRules, ...proposerRules],
+    plan: {
+      nodes: agents({ proposers: 2 }),
+      network,
+      requests: [ask(0.2, 'p1', propose('x')), ask(6, 'p2', propose('y'))],
+    },
+    buttons: proposeButtons,
+    msPerSecond: DELTA,
+  },
+  {
+    id: 'two-learners',
+    title: 'A learner that misses the news',
+    parts: 'C',
+    protocol,
+    properties: allRules,
+    plan: {
+      nodes: agents({ proposers: 2, learners: 2 }),
+      network: { ...network, filters: [{ type: 'accepted', to: 'l2', then: { kind: 'drop' } }] },
+      requests: [ask(0.2, 'p1', propose('x'))],
+    },
+    buttons: proposeButtons,
+    msPerSecond: DELTA,
+  },
+  {
+    id: 'slow-accepts',
+    title: 'Slow accepts',
+    parts: 'D',
+    protocol,
+    properties: allRules,
+    plan: {
+      nodes: agents({ proposers: 2, learners: 1 }),
+      network: paxos.slowAccepts(DELTA, 0.37, 0.4),
+      // p2's prepares overtake p1's accepts.
+      requests: [ask(0.1, 'p1', propose('x')), ask(1.2, 'p2', propose('y'))],
+    },
+    buttons: proposeButtons,
+    msPerSecond: DELTA / 2,
+  },
+  {
+    id: 'a-leader',
+    title: 'A leader',
+    parts: 'D',
+    protocol,
+    properties: allRules,
+    plan: { nodes: agents({ proposers: 2, learners: 1 }), network, requests: [ask(0.2, 'p1', lead)] },
+    buttons: [...proposeButtons, { label: 'lead', nodes: ['p1', 'p2'], request: () => lead }],
+    msPerSecond: DELTA,
+  },
+];
+
+type Attempts = { [n: number]: NodeId };
+
+const attemptsUpTo = (most: { readonly [proposer: NodeId]: number }) =>
+  prune({
+    initial: (): Attempts => ({}),
+    on: {
+      send: (made: Attempts, { node, message }) => (message.type === 'prepare' ? { ...made, [message.n]: node } : made),
+    },
+    when: (made: Attempts) =>
+      Object.entries(most).some(([node, count]) => Object.values(made).filter((it) => it === node).length > count),
+  });
+
+const noAcceptance = prune({
+  initial: () => false,
+  on: { send: (isOver: boolean, { message }) => isOver || message.type === 'accepted' },
+  when: (isOver: boolean) => isOver,
+});
+
+/** Its state is the proposers whose accept has reached an acceptor that had promised a higher number. */
+const noDuel = property<{ readonly promised: { [acceptor: NodeId]: number }; loser: NodeId | null }>({
+  id: 'no-duel',
+  class: 'safety',
+  rule: 'Two proposers never pre-empt each other. (Paxos does not promise this.)',
+  source: 'Lamport 2001, §2.4',
+  cause: 'Each prepare arrived before the other proposer’s accepts.',
+  lecture: 'progress',
+  kind: 'always',
+  goal: 'a proposal is pre-empted',
+  exercised: ({ loser }) => loser !== null,
+  initial: () => ({ promised: {}, loser: null }),
+  on: {
+    send(state, { node, message }) {
+      if (message.type === 'promise') state.promised[node] = message.n;
+      return state;
+    },
+    deliver(state, { node, from, message, ref }) {
+      if (message.type !== 'accept' || message.n >= (state.promised[node] ?? 0)) return state;
+      state.loser ??= from;
+      if (state.loser === from) return state;
+      return new Violation(
+        `${from} pre-empted ${state.loser}, and now ${state.loser} has pre-empted ${from}.`,
+        ref,
+        ref,
+      );
+    },
+  },
+});
+
+/** Each proposer talks to just two of the three acceptors, which keeps the search small. */
+const withBareMajorities = agents({ proposers: 2 }).map((agent) => {
+  const acceptors = { p1: ['a1', 'a2'], p2: ['a2', 'a3'] }[agent.id];
+  return acceptors ? { ...agent, options: { ...(agent.options as PaxosOptions), acceptors } } : agent;
+});
+
+const rivals = {
+  protocol,
+  network: 'set',
+  requests: [ask(0, 'p1', propose('x')), ask(0, 'p2', propose('y'))],
+} as const;
+
+const challenges: Challenge[] = [
+  {
+    ...rivals,
+    id: 'duel',
+    title: 'Make two proposers duel',
+    task:
+      'These agents are correct, and a majority needs both acceptors. p1 wants x, and p2 wants y. ' +
+      'Get an accept from each of them refused, before any acceptor has accepted anything.',
+    hint:
+      'Let p1 collect both promises, and hold its accepts back until p2 has both as well. ' +
+      'Then fire p1’s timer, and do the same to p2.',
+    limits: 'two attempts by p1, one by p2, and no acceptance',
+    moral:
+      'Nothing was lost and nobody crashed, yet you could go on like this for ever. ' +
+      'Paxos is safe under any timing, but it makes progress only when one proposer is left alone for long enough.',
+    nodes: agents({ proposers: 2, acceptors: 2 }),
+    prunes: [attemptsUpTo({ p1: 2, p2: 1 }), noAcceptance],
+    goal: noDuel,
+  },
+  {
+    ...rivals,
+    id: 'two-values',
+    title: 'Get two values chosen',
+    task:
+      'p1 wants x, and asks a1 and a2. p2 wants y, and asks a2 and a3. The acceptors keep everything in memory. ' +
+      'With one crash, get each value accepted by a majority.',
+    hint: 'Get x chosen first. Who would tell p2 about it?',
+    limits: 'one attempt by each proposer, and one crash of an acceptor',
+    moral:
+      'Two majorities always share an acceptor, but that helps only if it remembers. ' +
+      'An acceptor must store what it says before it says it.',
+    nodes: withBareMajorities,
+    variant: 'nothing-on-disk',
+    crashes: { most: 1, nodes: ['a1', 'a2', 'a3'], betweenHandlers: true },
+    prunes: [attemptsUpTo({ p1: 1, p2: 1 })],
+    goal: paxos.oneValueChosen,
+  },
+];
+
+export const playground: Playground = {
+  worlds,
+  challenges,
+  example: {
+    world: 'two-proposers',
+    actions: [{ at: 2.3 * DELTA, kind: 'drop', from: 'p1', to: 'a3', type: 'accept' }],
+    moments: [
+      { at: 1.3 * DELTA, caption: 'p1 wants x. It prepares number 2, and the acceptors promise.' },
+      { at: 4.5 * DELTA, caption: 'a3 misses the accept, but a1 and a2 are a majority: x is chosen.' },
+      { at: 7.1 * DELTA, caption: 'p2 wants y, and prepares 3. Any two promises include a report of x.' },
+      { at: 10.5 * DELTA, caption: 'So p2 proposes x instead of y, and the choice stands.' },
+    ],
+    alt:
+      'Promises and acceptances of three acceptors. Two accept x with number 2. ' +
+      'A second proposer, which wanted y, then gets x accepted with number 3.',
+  },
+};

@@ -1,0 +1,178 @@
+/** What `lockstep play 06` offers. */
+import {
+  type AnyProperty,
+  type Challenge,
+  inherited,
+  type NodeId,
+  type Playground,
+  type PlaygroundWorld,
+  type RequestButton,
+  typed,
+} from '#course';
+import * as raft from './rules/index.ts';
+
+const { prune } = typed<raft.RaftTypes>();
+
+// ── Shared with lab 07 ──────────────────────────────────────────────────────────────────────────────────────────────
+
+/** A round trip just fits between two heartbeats, and a timeout lasts five to twelve message delays. */
+export const pace = { network: { delay: [16, 22] }, msPerSecond: 25 } as const;
+
+/** s1 always times out first, so the lesson can say who leads, and a world's own requests can go to the leader. */
+export const timesOf = (id: NodeId): raft.Setup => ({
+  heartbeatInterval: 45,
+  ...(id === 's1' ? raft.timeout(90) : { electionTimeoutMin: 130, electionTimeoutMax: 230 }),
+});
+
+/** Each press is a new client, because a client has only one operation in progress at a time. */
+export const putX: RequestButton = { label: 'put x', request: (nth) => raft.put(`c${nth}`, 1, `${nth}`) };
+export const readX: RequestButton = { label: 'read x', request: (nth) => raft.read(`c${nth}`, 1) };
+
+/** The liveness rules have deadlines, which a student can make any program miss. */
+export const untimed = (rules: readonly AnyProperty[]) => rules.filter((rule) => rule.class !== 'liveness');
+
+/** Ends a challenge's path when a server stands for a term after its `last`, or has no `last` and stands at all. */
+export const elections = (last: { readonly [candidate: NodeId]: number }) =>
+  prune({
+    initial: () => false,
+    on: {
+      status: (isOver: boolean, { node, after }) =>
+        isOver || (after?.role === 'candidate' && after.term > (last[node] ?? 0)),
+    },
+    when: (isOver: boolean) => isOver,
+  });
+
+// ── Worlds ──────────────────────────────────────────────────────────────────────────────────────────────────────────
+
+const ofElections = inherited({
+  kept: raft.electionKept(),
+  from: 'lab 05',
+  notes: '05-raft-election',
+  properties: [...raft.voteRules, ...raft.logRules].filter((rule) => rule.class === 'safety'),
+  goalOf: raft.entriesStored,
+});
+/** The rules of part C say nothing about a server that does not reply yet. */
+const properties = [...ofElections, ...untimed(raft.rulesC), raft.readConfirmed, raft.linearizable];
+
+/** One server for each log. A log lists the terms of its entries. */
+function servers(logs: readonly (readonly number[])[], more: raft.Setup = {}) {
+  const term = Math.max(0, ...logs.flat());
+  return raft.servers(logs.map((log, i) => ({ term, log, ...timesOf(`s${i + 1}`), ...more })));
+}
+
+/** Requests for s1, starting just after it has won. */
+const toLeader = (...requests: raft.ClientRequest[]) =>
+  requests.map((request, i) => ({ at: 150 + 90 * i, node: 's1', request }));
+const puts = (...clients: string[]) => toLeader(...clients.map((client) => raft.put(client, 1, client.charAt(0))));
+
+const { network, msPerSecond } = pace;
+const common = { protocol: raft.protocol, properties, buttons: [putX], msPerSecond };
+
+const figure7 = [
+  [1, 1, 1, 4, 4, 5, 5, 6, 6, 6],
+  [1, 1, 1, 4, 4, 5, 5, 6, 6],
+  [1, 1, 1, 4],
+  [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 6],
+  [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7],
+  [1, 1, 1, 4, 4, 4, 4],
+  [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
+];
+const longLog = [1, 1, 1, 1, 1, 2, 2, 2, 2];
+const bobsAppend = raft.append('bob', 1, 'b');
+
+const worlds: PlaygroundWorld[] = [
+  {
+    ...common,
+    id: 'five-servers',
+    title: 'Five servers',
+    parts: 'A',
+    plan: { nodes: servers([[], [], [], [], []]), network, requests: puts('ann', 'bob', 'cy') },
+  },
+  {
+    ...common,
+    id: 'seven-servers',
+    title: 'Seven servers with the logs of Figure 7',
+    parts: 'B',
+    plan: { nodes: servers(figure7), network, requests: puts('ann') },
+  },
+  {
+    ...common,
+    id: 'figure-8',
+    title: 'Figure 8 by hand',
+    parts: 'AB',
+    plan: { nodes: servers([[1], [1], [1], [1], [1]], { maxEntries: 1 }), network },
+    hasManualTimers: true,
+  },
+  {
+    ...common,
+    id: 'clients',
+    title: 'Clients',
+    parts: 'C',
+    plan: {
+      nodes: servers([[], [], []]),
+      network,
+      requests: toLeader(raft.put('ann', 1, 'a'), bobsAppend, raft.read('ann', 2)),
+    },
+    buttons: [putX, readX, { label: 'retry bob’s append', request: () => bobsAppend }],
+  },
+  {
+    ...common,
+    id: 'snapshots',
+    title: 'Snapshots',
+    parts: 'D',
+    properties: [...properties, ...untimed(raft.rulesD)],
+    plan: {
+      // With one entry in each message, s1 discards its log before s3 has caught up.
+      nodes: servers([longLog, longLog, []], { maxEntries: 1, compactAfter: 3 }),
+      network,
+      requests: puts('ann', 'bob', 'cy', 'dee'),
+    },
+    buttons: [putX, readX],
+  },
+];
+
+// ── The challenge: Figure 8 with three servers ──────────────────────────────────────────────────────────────────────
+
+const loseAnEntry: Challenge = {
+  id: 'lose-an-entry',
+  title: 'Lose a committed entry',
+  task:
+    'This Raft lacks the check of §5.4.2: a leader commits any entry that a majority has, whatever its term. ' +
+    's1 and s3 each led for a moment and left a different entry at index 2, and the link between them is cut. ' +
+    'Get one of these entries committed, and then elect a leader that does not have it.',
+  hint:
+    'Elect s1, and deliver its messages one at a time until it commits index 2. Keep index 3 away from s2. ' +
+    'Whose log does s2 now find more up-to-date, its own or s3’s?',
+  limits: 'terms up to 5, with s1 and s3 as candidates',
+  moral:
+    'Voters compare the terms of their last entries, so an old entry can be overwritten even when a majority has ' +
+    'it. It is safe only once a majority also has an entry from the leader’s own term.',
+  variant: 'old-term-commit',
+  protocol: raft.protocol,
+  goal: raft.leaderCompleteness,
+  nodes: servers([[1, 2], [1], [1, 3]], { maxEntries: 1 }),
+  network: 'set',
+  partition: [['s1'], ['s3']],
+  prunes: [elections({ s1: 5, s3: 5 })],
+};
+
+export const playground: Playground = {
+  worlds,
+  challenges: [loseAnEntry],
+  example: {
+    world: 'five-servers',
+    actions: [
+      ...['s3', 's4', 's5'].flatMap((to) => ['s1', 's2'].map((from) => ({ at: 235, kind: 'cut', from, to }) as const)),
+      ...['s3', 's4', 's5'].flatMap((to) => ['s1', 's2'].map((from) => ({ at: 600, kind: 'heal', from, to }) as const)),
+    ],
+    moments: [
+      { at: 234, caption: 's1 leads term 1. A majority has its entries, so it commits them.' },
+      { at: 370, caption: 's1 and s2 are cut off. Two more commands reach only these two, and stay uncommitted.' },
+      { at: 599, caption: 'The other three elect a leader, which commits an entry of its own at index 3.' },
+      { at: 800, caption: 'The network heals. The uncommitted entries are replaced, and all five logs agree.' },
+    ],
+    alt:
+      'The logs of five servers at four moments. A leader in a minority appends two entries that it cannot commit, ' +
+      'and the next leader replaces them.',
+  },
+};

@@ -1,0 +1,155 @@
+/** What `lockstep play 07` offers. */
+import type { AnyProperty, Challenge, Playground, PlaygroundWorld, RequestButton } from '#course';
+import { elections, pace, putX, timesOf } from '../../06-raft-replication/tests/playground.ts';
+import * as raft from './rules/index.ts';
+
+type Setups = NonNullable<Parameters<typeof raft.machines>[2]>;
+
+/** The machines `ids`, with the timeouts of lab 06's playground. */
+function machines(ids: string, first: raft.Configuration, setups: Setups = {}) {
+  const timed = ids.split(' ').map((id) => [id, { ...timesOf(id), ...setups[id] }]);
+  return raft.machines(ids, first, { ...setups, ...Object.fromEntries(timed) });
+}
+
+// ── Worlds ──────────────────────────────────────────────────────────────────────────────────────────────────────────
+
+/** Most of the other rules have deadlines, which a student can make any program miss. */
+const safety = (rules: readonly AnyProperty[]) => rules.filter((rule) => rule.class === 'safety');
+const ofChanges = [raft.onlyVotersStand, raft.learnersAsAsked, raft.everyChangeWaits];
+const ofTransfers = [raft.successorLevel, raft.transferQuiet, raft.successorStands, raft.transferVoteHeard];
+
+/** Every world begins with a command, so that even a leader without a no-op commits an entry from its term. */
+const toLeader = (...requests: (readonly [at: number, request: raft.MembershipRequest])[]) =>
+  [[150, raft.put('ann', 1, 'a')] as const, ...requests].map(([at, request]) => ({ at, node: 's1', request }));
+
+/** The ids up to 10 belong to the world's own requests. */
+const button = (label: string, request: (id: number) => raft.OperatorRequest): RequestButton => ({
+  label,
+  request: (nth) => request(10 + nth),
+});
+
+const { network, msPerSecond } = pace;
+const common = { protocol: raft.protocol, buttons: [putX], msPerSecond };
+const three = raft.configuration('s1 s2 s3');
+const sticky = { all: { checkQuorum: true } };
+const longLog = { log: [1, raft.change(1, 's1 s2 s3', 's4'), 1, 1, 1, 1, 1, 1, 1] };
+
+const worlds: PlaygroundWorld[] = [
+  {
+    ...common,
+    id: 'growing',
+    title: 'Three servers become five',
+    parts: 'A',
+    properties: [...safety(raft.stormRules.growing), ...ofChanges],
+    plan: {
+      nodes: machines('s1 s2 s3 s4 s5', three),
+      network,
+      requests: toLeader([240, raft.addLearner(1, 's4')], [440, raft.promote(2, 's4')]),
+    },
+    buttons: [
+      putX,
+      button('add s5', (id) => raft.addLearner(id, 's5')),
+      button('promote s5', (id) => raft.promote(id, 's5')),
+      // Before part C, a leader is never asked to remove itself.
+      { ...button('remove s3', (id) => raft.remove(id, 's3')), nodes: ['s1', 's2', 's4', 's5'] },
+    ],
+  },
+  {
+    ...common,
+    id: 'transfer',
+    title: 'Leadership transfer',
+    parts: 'B',
+    properties: [...safety(raft.stormRules.B), ...ofChanges, ...ofTransfers],
+    plan: { nodes: machines('s1 s2 s3', three, sticky), network, requests: toLeader([240, raft.transfer(1, 's2')]) },
+    buttons: [putX, ...['s1', 's2', 's3'].map((to) => button(`transfer to ${to}`, (id) => raft.transfer(id, to)))],
+  },
+  {
+    ...common,
+    id: 'leaving',
+    title: 'Servers leave',
+    parts: 'C',
+    properties: [...safety(raft.stormRules.C), ...ofChanges, ...ofTransfers],
+    plan: {
+      nodes: machines('s1 s2 s3 s4', raft.configuration('s1 s2 s3 s4'), sticky),
+      network,
+      requests: toLeader([240, raft.remove(1, 's4')]),
+    },
+    buttons: [putX, button('remove s1', (id) => raft.remove(id, 's1'))],
+  },
+  {
+    ...common,
+    id: 'joint',
+    title: 'Joint consensus',
+    parts: 'D',
+    properties: [...safety(raft.stormRules.D), ...ofChanges],
+    plan: {
+      nodes: machines('s1 s2 s3 s4 s5', raft.configuration('s1 s2 s3', 's4 s5'), sticky),
+      network,
+      requests: toLeader([300, raft.reconfigure(1, 's1 s4 s5')]),
+    },
+  },
+  {
+    ...common,
+    id: 'snapshots',
+    title: 'A configuration in a snapshot',
+    parts: 'E',
+    properties: [...safety(raft.stormRules.E), ...ofChanges],
+    plan: {
+      // With one entry in each message, s1 discards the configuration's entry before s4 has received it.
+      nodes: machines('s1 s2 s3 s4', three, {
+        all: { checkQuorum: true, maxEntries: 1, compactAfter: 3 },
+        ...{ s1: longLog, s2: longLog, s3: longLog },
+      }),
+      network,
+      requests: toLeader(),
+    },
+    buttons: [putX, button('promote s4', (id) => raft.promote(id, 's4'))],
+  },
+];
+
+// ── The challenge: the flaw that Ongaro announced in 2015 ───────────────────────────────────────────────────────────
+
+const splitTheCluster: Challenge = {
+  id: 'split-the-cluster',
+  title: 'Split the cluster',
+  task:
+    'This Raft follows the thesis as it was printed: a new leader may change the configuration at once. ' +
+    's1 led term 1 and appended the removal of s2, but sent it to nobody, and now it can reach only s4. ' +
+    'Make two servers commit an entry, and the other two elect a leader that does not have it.',
+  hint:
+    'Elect s2, and ask it to remove s1 at once. How many servers does s2 need for a commit now? ' +
+    'Keep its entries away from s4, and count the votes that s1 needs in its own configuration.',
+  limits: 'one election by s1 and one by s2',
+  moral:
+    'Each change removed just one server, but the two configurations are two steps apart, so their majorities need ' +
+    'not overlap. Had s2 first committed an entry from its own term, s4 would have had it, and would have refused s1.',
+  variant: 'no-own-commit',
+  protocol: raft.protocol,
+  goal: raft.quorumsOverlap,
+  nodes: machines('s1 s2 s3 s4', raft.configuration('s1 s2 s3 s4'), {
+    all: { term: 1 },
+    s1: { term: 2, log: [raft.change(1, 's1 s3 s4')] },
+  }),
+  network: 'set',
+  partition: [['s1'], ['s2', 's3']],
+  requests: [{ at: 0, node: 's2', request: raft.remove(1, 's1') }],
+  prunes: [elections({ s1: 3, s2: 2 })],
+};
+
+export const playground: Playground = {
+  worlds,
+  challenges: [splitTheCluster],
+  example: {
+    world: 'growing',
+    actions: [],
+    moments: [
+      { at: 235, caption: 's1, s2 and s3 are the voters. The other two machines are not members.' },
+      { at: 400, caption: 's1 has added s4 as a learner. s4 receives the log, but does not count.' },
+      { at: 490, caption: 's4 has caught up, so s1 promotes it. The new configuration is in force at once.' },
+      { at: 600, caption: 'The promotion is committed. A quorum is now three of the four voters.' },
+    ],
+    alt:
+      'The logs of five machines at four moments. A cluster of three adds s4 as a learner, lets it catch up, and ' +
+      'then makes it a voter.',
+  },
+};

@@ -1,0 +1,165 @@
+/**
+ * Raft's state as the paper draws it: the logs side by side, with a colour for each term. A program may store anything,
+ * so nothing here trusts a schema.
+ */
+import type { Box, DrawPicture, Json, NodeView, Picture, PictureRow } from '#course';
+
+/** The minimum and maximum number of indices drawn. The minimum leaves room for the first entries. */
+const INDICES_MIN = 4;
+const INDICES_MAX = 12;
+
+type Fields = { readonly [field: string]: Json | undefined };
+const fieldsOf = (value: Json | undefined): Fields => Object(value);
+const countOf = (value: Json | undefined): number => (Number.isSafeInteger(value) ? Math.max(0, Number(value)) : 0);
+const textOf = (value: Json | undefined): string => (typeof value === 'string' ? value : '?');
+
+/** One server's log. `snapshot` and `commit` are indices, or 0 for none. */
+interface Log {
+  readonly view: NodeView;
+  readonly entries: readonly Json[];
+  readonly first: number;
+  readonly last: number;
+  readonly snapshot: number;
+  readonly commit: number;
+}
+
+function logOf(view: NodeView): Log {
+  const [entries, first] = [view.log('log'), view.first('log')];
+  const snapshot = countOf(fieldsOf(view.stored('snapshot')).lastIncludedIndex);
+  const commit = countOf(fieldsOf(view.status).commitIndex);
+  return { view, entries, first, last: Math.max(snapshot, first + entries.length - 1), snapshot, commit };
+}
+
+const termAt = ({ entries, first }: Log, index: number): number => countOf(fieldsOf(entries[index - first]).term);
+
+/** Lab 05: each server's term and vote, and its log if the test prepared one. */
+export const elections: DrawPicture = (nodes) => {
+  const logs = serversOf(nodes).map(logOf);
+  const indices = indicesOf(logs, 0);
+  const legend = 'A term or a vote is dashed until the server has stored it.';
+  return {
+    legend: indices.length === 0 ? legend : `${legend} Each log entry shows its term.`,
+    columns: ['term', 'voted for', 'leader', ...indices.map(String)],
+    rows: logs.map((log): PictureRow => {
+      const { view } = log;
+      const { role, term, votedFor, leader } = fieldsOf(view.status);
+      if (role === undefined) return rowOf(view, []);
+      const stored = fieldsOf(view.stored('hardState'));
+      const colour = countOf(term);
+      const boxes: Box[] = [
+        { column: 0, text: String(term), colour, isTentative: countOf(stored.currentTerm) < colour },
+      ];
+      if (votedFor)
+        boxes.push({ column: 1, text: textOf(votedFor), colour, isTentative: stored.votedFor !== votedFor });
+      if (leader && view.isUp) boxes.push({ column: 2, text: textOf(leader), colour });
+      for (const [i, index] of indices.entries())
+        if (index <= log.last) boxes.push({ column: 3 + i, text: `${termAt(log, index)}`, colour: termAt(log, index) });
+      return { ...rowOf(view, boxes), summary: view.isUp ? roleOf(view) : '' };
+    }),
+  };
+};
+
+/** Labs 06 and 07: entries, commit marks, snapshots and configurations. */
+export function logs(nodes: readonly NodeView[], least = INDICES_MIN): Picture {
+  const all = serversOf(nodes).map(logOf);
+  const indices = indicesOf(all, least);
+  const later = Math.max(0, ...all.map(({ last }) => last)) > (indices.at(-1) ?? 0);
+  const rows = all.map((log) => rowOf(log.view, boxesOf(log, indices)));
+  const hasSets = rows.some(({ boxes }) => boxes.some(({ detail }) => detail?.startsWith('{')));
+  const sets = hasSets ? ' A configuration reads {voters}→{new voters}+{learners}.' : '';
+  return {
+    legend: `An entry shows its term and command, and ${dashed}${sets}`,
+    columns: [...indices.map(String), ...(later ? ['later'] : [])],
+    rows,
+  };
+}
+
+/** Only the terms of the entries, as in Figures 7 and 8. */
+export const termsOfLogs: DrawPicture = (nodes) => {
+  const { columns, rows } = logs(nodes, 3);
+  return {
+    legend: `An entry shows its term, and ${dashed}`,
+    columns,
+    rows: rows.map((row) => ({ ...row, boxes: row.boxes.map(({ detail, ...box }) => box) })),
+  };
+};
+
+const dashed = 'is dashed until its server knows it is committed.';
+
+/** A test may play some servers itself. Those have no state to show. */
+const serversOf = (nodes: readonly NodeView[]) => nodes.filter(({ role }) => role === 'server' || role === 'reference');
+
+/** The last indices, unless the logs first conflict before those: then the indices around that conflict. */
+function indicesOf(all: readonly Log[], least: number): number[] {
+  const end = Math.max(least, ...all.map(({ last }) => last));
+  let from = Math.max(1, end - INDICES_MAX + 1);
+  for (const [i, a] of all.entries())
+    for (const b of all.slice(0, i)) {
+      const shared = Math.min(from + 1, a.first + a.entries.length - 1, b.first + b.entries.length - 1);
+      let index = Math.max(a.first, b.first, a.snapshot + 1, b.snapshot + 1);
+      while (index <= shared && termAt(a, index) === termAt(b, index)) index++;
+      if (index <= shared) from = Math.max(1, index - 2);
+    }
+  return Array.from({ length: Math.min(INDICES_MAX, end - from + 1) }, (_, i) => from + i);
+}
+
+function boxesOf(log: Log, indices: readonly number[]): Box[] {
+  const { view, entries, first, last, snapshot, commit } = log;
+  const [from = 1] = indices;
+  const boxes: Box[] = [];
+  if (snapshot >= from) {
+    const term = countOf(fieldsOf(view.stored('snapshot')).lastIncludedTerm);
+    const span = Math.min(indices.length, snapshot - from + 1);
+    boxes.push({ column: 0, span, text: 'snapshot', detail: `to ${snapshot}, term ${term}` });
+  }
+  for (const [column, index] of indices.entries()) {
+    if (index <= snapshot || index < first || index > last) continue;
+    const term = termAt(log, index);
+    const detail = commandOf(fieldsOf(fieldsOf(entries[index - first]).command));
+    boxes.push({ column, text: String(term), detail, colour: term, isTentative: index > commit });
+  }
+  if (last > 0 && last < from) boxes.push({ column: 0, text: `← ${last}`, detail: 'last index' });
+  if (last >= from + indices.length)
+    boxes.push({ column: indices.length, text: `… ${last}`, isTentative: last > Math.max(commit, snapshot) });
+  return boxes;
+}
+
+function commandOf({ type, op, voters, next, learners }: Fields): string {
+  if (type === 'noop') return 'no-op';
+  if (type === 'configuration') {
+    const joint = Array.isArray(next) ? `→${setOf(next)}` : '';
+    return `${setOf(voters)}${joint}${Array.isArray(learners) && learners.length > 0 ? `+${setOf(learners)}` : ''}`;
+  }
+  if (type !== 'client') return '?';
+  const { type: kind, key, value } = fieldsOf(op);
+  const brief = (text: string) => (text.length > 4 ? `${text.slice(0, 3)}…` : text);
+  return `${brief(textOf(key))}${kind === 'append' ? '+=' : kind === 'cas' ? '?=' : '='}${brief(textOf(value))}`;
+}
+
+/** `{1,2,3}` for s1, s2 and s3. */
+const setOf = (servers: Json | undefined): string =>
+  `{${(Array.isArray(servers) ? servers : []).map((id) => textOf(id).replace(/^s(?=\d)/, '')).sort()}}`;
+
+function rowOf(view: NodeView, boxes: readonly Box[]): PictureRow {
+  const { node, status, isUp } = view;
+  if (status === null) return { node, summary: '', boxes };
+  const { role, term } = fieldsOf(status);
+  return {
+    node,
+    summary: isUp ? `${roleOf(view)}, term ${term}` : `term ${term}`,
+    badge: String(term),
+    colour: countOf(term),
+    isHighlighted: isUp && role === 'leader',
+    boxes,
+  };
+}
+
+/** In lab 07, a follower that does not vote is called a learner or a non-member, according to its own configuration. */
+function roleOf({ node, status }: NodeView): string {
+  const { role, configuration } = fieldsOf(status);
+  if (role === 'preCandidate') return 'pre-candidate';
+  if (role !== 'follower' || configuration === undefined) return textOf(role);
+  const { voters, next, learners } = fieldsOf(configuration);
+  const isIn = (servers: Json | undefined) => Array.isArray(servers) && servers.includes(node);
+  return isIn(voters) || isIn(next) ? role : isIn(learners) ? 'learner' : 'non-member';
+}
