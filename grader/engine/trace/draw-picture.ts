@@ -17,9 +17,10 @@ export function pictureOf(nodes: readonly NodeView[], draw: DrawPicture | undefi
   }
 }
 
-/** One column for each field of the statuses. Equal values in a column get the same colour. */
+/** One column for each field of the statuses, if there are any. Equal values in a column get the same colour. */
 function defaultPicture(nodes: readonly NodeView[]): Picture {
-  const statuses = nodes.slice(0, ROWS_MAX).map(({ status }) => fieldsOf(status));
+  const hasStatus = nodes.some(({ status }) => status !== null);
+  const statuses = nodes.slice(0, ROWS_MAX).map((it) => (hasStatus ? fieldsOf(it.status) : latestOf(it)));
   const columns = [...new Set(statuses.flatMap((fields) => [...fields.keys()]))].slice(0, 8);
   const seen = columns.map((): string[] => []);
   const hasRoles = nodes.some(({ role }) => role !== nodes[0]?.role);
@@ -27,16 +28,22 @@ function defaultPicture(nodes: readonly NodeView[]): Picture {
     columns.flatMap((name, column) => {
       const value = fields?.get(name);
       if (value === undefined) return [];
-      const text = short(value, 20);
+      const text = short(value, hasStatus ? 20 : 30);
       const texts = seen[column] ?? [];
       if (!texts.includes(text)) texts.push(text);
       return [{ column, text, ...(value !== null && { colour: texts.indexOf(text) + 1 }) }];
     });
   return {
-    legend: columns.length === 0 ? 'No node has reported a status.' : 'The status that each node last reported.',
+    legend: hasStatus ? 'The status that each node last reported.' : 'What each node last received, sent and output.',
     columns,
     rows: nodes.map(({ node, role }, i) => ({ node, summary: hasRoles ? role : '', boxes: boxesOf(statuses[i]) })),
   };
+}
+
+/** For a protocol without a status. */
+function latestOf({ received, sent, outputs }: NodeView): ReadonlyMap<string, Json> {
+  const latest = { received: received.at(-1)?.message, sent: sent.at(-1)?.message, output: outputs.at(-1)?.value };
+  return new Map(Object.entries(latest).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])));
 }
 
 function fieldsOf(status: Json): ReadonlyMap<string, Json> {

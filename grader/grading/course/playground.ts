@@ -13,7 +13,7 @@ import {
   type WorldPlan,
 } from '#engine';
 import { splitChoices, worldOf } from './make-world.ts';
-import type { Protocol, Storm, Test } from './suite.ts';
+import type { PlannedWorld, Protocol, Storm, Test } from './suite.ts';
 
 export interface Playground {
   /** The page opens with the first, or with the first for the part that the student asks for. */
@@ -126,6 +126,10 @@ const testOf = (
   world: () => ({ plan: { ...plan, until: FOREVER_MS }, ...(workload && { workload }) }),
 });
 
+/** A storm's worlds vary in size, and this many nodes are easy to follow. */
+const NODES_WANTED = 5;
+const SEEDS_TRIED = 50;
+
 /** For a lab that defines none: the first public storm or scenario of each part, without its faults. */
 export function defaultPlayground(tests: readonly Test[]): Playground {
   const usable = [...tests.filter((it) => it.kind === 'storm'), ...tests.filter((it) => it.kind === 'scenario')];
@@ -133,7 +137,9 @@ export function defaultPlayground(tests: readonly Test[]): Playground {
   const worlds = parts.flatMap((part): PlaygroundWorld[] => {
     const test = usable.find((it) => it.part === part);
     if (test === undefined) return [];
-    const { plan, workload } = worldOf(test, 1);
+    const misfit = ({ plan }: PlannedWorld) => Math.abs(plan.nodes.length - NODES_WANTED);
+    const drawn = Array.from({ length: SEEDS_TRIED }, (_, i) => worldOf(test, i + 1));
+    const { plan, workload } = drawn.reduce((best, it) => (misfit(it) < misfit(best) ? it : best));
     const { filters: _, ...network } = plan.network;
     const { delay } = network;
     return [

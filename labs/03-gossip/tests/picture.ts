@@ -10,14 +10,15 @@ const KEYS_MAX = 6;
 export const picture: DrawPicture<GossipTypes> = (nodes) => {
   const ids = nodes.map(({ node }) => node);
   const updates = nodes.flatMap(storedBy).sort((a, b) => compare(a.stamp, b.stamp, ids));
-  const latest = new Map(updates.map((it) => [it.key, it]));
+  const held = nodes.flatMap((site) => [...copyAt(site).values()]).sort((a, b) => compare(a.stamp, b.stamp, ids));
+  const latest = new Map(held.map((it) => [it.key, it]));
   const keys = [...new Set(updates.map(({ key }) => key).reverse())].slice(0, KEYS_MAX).sort();
   const colours = new Map([...new Set(updates.map(nameOf))].map((name, i) => [name, i]));
 
   function rowOf(site: Site): PictureRow {
     const { node } = site;
     if (isScripted(node)) return { node, summary: 'scripted', boxes: [] };
-    const copy = new Map(storedBy(site).map((it) => [it.key, it]));
+    const copy = copyAt(site);
     const isCurrent = (key: string) => nameOf(copy.get(key)) === nameOf(latest.get(key));
     const hot = site.isUp && site.status !== null && 'hot' in site.status ? site.status.hot : [];
     const boxes = keys.flatMap((key, column): Box[] => {
@@ -33,7 +34,7 @@ export const picture: DrawPicture<GossipTypes> = (nodes) => {
       summary: hot.length > 0 ? 'has a hot rumour' : isBehind ? 'out of date' : 'up to date',
       ...(hot.length > 0 && { badge: 'hot', isHighlighted: true }),
       // The circles take on the colour of the newest update as it reaches them.
-      ...(!isBehind && colours.size > 0 && { colour: colours.size - 1 }),
+      ...(!isBehind && colours.size > 0 && { colour: colours.get(nameOf(held.at(-1))) ?? 0 }),
       boxes,
     };
   }
@@ -47,6 +48,12 @@ export const picture: DrawPicture<GossipTypes> = (nodes) => {
 
 const storedBy = ({ outputs }: Site): Told[] =>
   outputs.flatMap(({ value }) => (value.type === 'stored' ? [value] : []));
+
+/** Key → the entry that the site has now. A discarded certificate leaves none. */
+function copyAt(site: Site): Map<string, Told> {
+  const last = new Map(storedBy(site).map((it) => [it.key, it]));
+  return new Map([...last].filter(([, entry]) => textOf(site, entry) !== undefined));
+}
 
 const nameOf = (entry: Told | undefined) => entry && `${entry.stamp.time} ${entry.stamp.site}`;
 

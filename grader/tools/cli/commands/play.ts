@@ -58,13 +58,14 @@ export async function play(args: PlayArguments, context: Context): Promise<ExitC
     const written = save(resolve(context.cwd, args.out), page);
     if (written.kind === 'refused')
       throw new UsageError(`${args.out} cannot be written: ${written.why}. Use --out to choose a writable folder.`);
-    const usesReference = lab.entries.some(({ file }) => manifest.reference?.map(referenceName).includes(file));
+    const references = program.folder.startsWith('solutions/') ? [] : (manifest.reference ?? []).map(referenceName);
     const secrets = [
       `the code in ${program.folder}`,
-      ...(usesReference ? ['part of the solution'] : []),
+      ...(lab.entries.some(({ file }) => references.includes(file)) ? ['part of the solution'] : []),
       ...(saved && !isPlayTest(saved.test) ? ['the hidden tests'] : []),
-    ].join(' and ');
-    say(`The playground is in ${args.out}. It works offline. It contains ${secrets}, so be careful where you put it.`);
+    ];
+    const contents = new Intl.ListFormat('en-GB').format(secrets);
+    say(`The playground is in ${args.out}. It works offline. It contains ${contents}, so be careful where you put it.`);
     return exit.ok;
   }
   const serving = await serveLab(lab, source, saved, args.port, context);

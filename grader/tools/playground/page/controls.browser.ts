@@ -60,7 +60,7 @@ export function nodeControls(player: Player, frame: Frame, it: FrameNode) {
   const timer = ({ name }: FrameNode['timers'][number], i: number) =>
     button(name, () => player.act({ kind: 'fire', node, timer: name }), i === 0 ? 'T' : undefined);
   const request = (label: string, i: number) =>
-    button(label, () => player.press(node, label), i === 0 ? 'R' : undefined);
+    button(label, () => player.press(node, label), i === 0 ? 'R' : undefined, !it.isUp);
   const output = ({ at, text }: FrameNode['outputs'][number]) =>
     html`<span title=${text}><i>${msOf(at)}</i> ${text}</span>`;
   const requests = [...it.buttons.map(request), ...(player.challenge ? [] : [customRequest(player, it)])];

@@ -96,8 +96,8 @@ function animate(now: number): void {
 function onKey(event: KeyboardEvent): void {
   const { target, key, shiftKey } = event;
   const isOn = (selector: string) => target instanceof Element && target.matches(selector);
-  if (event.ctrlKey || event.metaKey || event.altKey || isOn('input:not([type=range]), select')) return;
-  if ((key === ' ' && isOn('button, summary')) || (key.startsWith('Arrow') && isOn('input'))) return;
+  if (event.ctrlKey || event.metaKey || event.altKey || isOn('input:not([type=range])')) return;
+  if ((key === ' ' && isOn('button, summary, select')) || (key.startsWith('Arrow') && isOn('input, select'))) return;
   const { nodes = [], messages = [] } = player.frame ?? {};
   const name = key === ' ' ? 'Space' : key.length === 1 ? key.toUpperCase() : key;
   const shortcut = document.querySelector<HTMLElement>(`[aria-keyshortcuts="${CSS.escape(name)}"]`);
@@ -112,10 +112,19 @@ function onKey(event: KeyboardEvent): void {
   event.preventDefault();
 }
 
-// After a click with the mouse, the space bar should still play and pause, and not press that button again.
-addEventListener('click', ({ detail, target }) => {
-  if (detail > 0 && target instanceof Element) target.closest('button')?.blur();
-});
+// After a click with the mouse, Space and the arrow keys should still steer the run, and not operate that control.
+let isByMouse = false;
+for (const type of ['pointerdown', 'keydown'])
+  addEventListener(type, () => {
+    isByMouse = type === 'pointerdown';
+  });
+for (const [type, control] of [
+  ['click', 'button'],
+  ['change', 'select'],
+] as const)
+  addEventListener(type, ({ target }) => {
+    if (isByMouse && target instanceof Element) target.closest(control)?.blur();
+  });
 
 function start(program: PageProgram): void {
   player = new Player(data, program, simulator, () => {

@@ -115,7 +115,9 @@ test('a student finds a bug by keyboard, saves the run, and fixes the bug', asyn
   const page = await visit(address);
 
   await press(page, 'ArrowRight', /is asked/);
+  await page.getByLabel('World or challenge').focus(); // a letter must not search the menu
   await selectMessage(page, 'Message from c1 to s');
+  await page.keyboard.press('Shift+Tab');
   await press(page, 'd', /s receives ask/);
   await selectMessage(page, 'Message from s to c1');
   await page.keyboard.press('u');
