@@ -13,7 +13,7 @@ import {
   type WorldPlan,
 } from '#engine';
 import { splitChoices, worldOf } from './make-world.ts';
-import type { PlannedWorld, Protocol, Storm, Test } from './suite.ts';
+import type { ModelCheck, PlannedWorld, Protocol, Scenario, Storm, Test } from './suite.ts';
 
 export interface Playground {
   /** The page opens with the first, or with the first for the part that the student asks for. */
@@ -126,20 +126,29 @@ const testOf = (
   world: () => ({ plan: { ...plan, until: FOREVER_MS }, ...(workload && { workload }) }),
 });
 
-/** A storm's worlds vary in size, and this many nodes are easy to follow. */
-const NODES_WANTED = 5;
-const SEEDS_TRIED = 50;
+/** More nodes than this are hard to follow. */
+const NODES_MAX = 9;
 
-/** For a lab that defines none: the first public storm or scenario of each part, without its faults. */
+/** The worlds of a test that could serve as a playground. A storm's worlds vary in size, so it offers several. */
+function worldsOf(test: Storm | Scenario | ModelCheck): PlannedWorld[] {
+  if (test.kind !== 'model-check') return Array.from({ length: 20 }, (_, i) => worldOf(test, i + 1));
+  const { nodes, requests = [], network } = test;
+  return [{ plan: { nodes, requests, network: { delay: [5, 10], fifo: network === 'fifo' }, until: FOREVER_MS } }];
+}
+
+/** For a lab that defines none: for each part, the first world of a handy size in its tests, without the faults. */
 export function defaultPlayground(tests: readonly Test[]): Playground {
-  const usable = [...tests.filter((it) => it.kind === 'storm'), ...tests.filter((it) => it.kind === 'scenario')];
+  const usable = [
+    ...tests.filter((it) => it.kind === 'storm'),
+    ...tests.filter((it) => it.kind === 'model-check'),
+    ...tests.filter((it) => it.kind === 'scenario'),
+  ];
   const parts = [...new Set(usable.map(({ part }) => part))].sort();
   const worlds = parts.flatMap((part): PlaygroundWorld[] => {
-    const test = usable.find((it) => it.part === part);
-    if (test === undefined) return [];
-    const misfit = ({ plan }: PlannedWorld) => Math.abs(plan.nodes.length - NODES_WANTED);
-    const drawn = Array.from({ length: SEEDS_TRIED }, (_, i) => worldOf(test, i + 1));
-    const { plan, workload } = drawn.reduce((best, it) => (misfit(it) < misfit(best) ? it : best));
+    const all = usable.flatMap((test) => (test.part === part ? worldsOf(test).map((it) => ({ ...it, test })) : []));
+    const found = all.find(({ plan: { nodes } }) => nodes.length > 1 && nodes.length <= NODES_MAX) ?? all[0];
+    if (found === undefined) return [];
+    const { test, plan, workload } = found;
     const { filters: _, ...network } = plan.network;
     const { delay } = network;
     return [

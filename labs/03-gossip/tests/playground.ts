@@ -49,8 +49,8 @@ const worlds: PlaygroundWorld[] = [
     id: 'certificates',
     title: 'Death certificates',
     ...world(lab.partD, 5, { ...exchanges, tau1: 500, tau2: 1000, retention: 2 }),
-    // A site that has discarded a certificate accepts older items again, so `nothing-rolled-back` does not hold.
-    properties: [lab.nothingInvented, lab.stampsRise, ...lab.databaseConventions],
+    // A site that has discarded a certificate accepts older items again, so the rules against that do not hold.
+    properties: [lab.nothingInvented, lab.stampsRise, lab.accurateReports],
     buttons: [update('x'), deleteX],
   },
 ];
