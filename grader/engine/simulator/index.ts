@@ -47,7 +47,7 @@ export type {
   WorkloadStep,
   WorldPlan,
 } from './plan.ts';
-export { RunState } from './run-state.ts';
+export { picturesAfter, RunState } from './run-state.ts';
 export type { Step, Watch } from './script.ts';
 export { ScriptRunner } from './script-runner.ts';
 export { Standalone, type StoredWrite } from './standalone.ts';

@@ -29,6 +29,20 @@ export class RunState {
   }
 }
 
+/** The picture after each of the `wanted` events, which are given by number. */
+export function picturesAfter(
+  wanted: ReadonlySet<number>,
+  draw: DrawPicture | undefined,
+  plans: readonly NodePlan[],
+  events: readonly TraceEvent[],
+): { event: number; picture: Picture }[] {
+  const state = new RunState(plans);
+  return events.flatMap((event) => {
+    state.add(event);
+    return wanted.has(event.n) ? { event: event.n, picture: state.picture(draw) } : [];
+  });
+}
+
 class Tracker {
   private readonly store = new Store();
   private readonly view;

@@ -9,7 +9,7 @@ export { isDay } from './day.ts';
 export { graderHash, hashFiles, modulesOf, pathOf, sourceHash, suiteHash } from './hash.ts';
 export { LAB_FOLDER, labFolders, listLabs, resolveLab } from './labs.ts';
 export { loadManifest } from './load-manifest.ts';
-export { loadPlaygroundTests, playgroundEntry } from './load-playground.ts';
+export { loadSavedTest, playgroundEntry } from './load-playground.ts';
 export { hiddenEntry, loadDomain, loadSuite, pictureEntry, publicEntry, suiteEntries } from './load-suite.ts';
 export { loadEquivalents, loadVariants, variantProblems } from './load-variants.ts';
 export {

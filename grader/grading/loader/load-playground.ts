@@ -2,13 +2,22 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { defaultPlayground, testsIn } from '../course/playground.ts';
-import type { Storm, Suite } from '../course/suite.ts';
+import type { WorldTest } from '../course/make-world.ts';
+import { defaultPlayground, isPlayTest, testsIn } from '../course/playground.ts';
+import { withOnly } from '../course/rules-of.ts';
+import { allTests, type Storm, type Suite } from '../course/suite.ts';
 import { projectRoot } from './root.ts';
 
 export const playgroundEntry = (lab: string): string => `labs/${lab}/tests/playground.ts`;
 
-export async function loadPlaygroundTests(suite: Suite): Promise<readonly Storm[]> {
+/** The test of a saved run. A test of the suite keeps only `rule`; a world of the playground keeps all its rules. */
+export async function loadSavedTest(suite: Suite, id: string, rule: string | null): Promise<WorldTest | undefined> {
+  if (isPlayTest(id)) return (await loadPlaygroundTests(suite)).find((it) => it.id === id);
+  const test = allTests(suite).find((it) => it.id === id);
+  return test === undefined || test.kind === 'property-test' ? undefined : withOnly(test, rule);
+}
+
+async function loadPlaygroundTests(suite: Suite): Promise<readonly Storm[]> {
   const file = join(projectRoot, playgroundEntry(suite.lab));
   if (!existsSync(file)) return testsIn(defaultPlayground(suite.public));
   return testsIn((await import(/* @vite-ignore */ pathToFileURL(file).href)).playground);

@@ -1,15 +1,14 @@
 /** Simulates a figure and checks its run against its claims. */
 import type { NodeId } from '#contract';
 import type { Bounds, Choice, LiveProgram, TraceEvent } from '#engine';
-import { describeNodeError, timeOf } from '#engine';
+import { describeNodeError, picturesAfter, timeOf } from '#engine';
 import type { Protocol, Scenario } from '#grading';
 import {
   actionChoices,
   backendOf,
   boundsOf,
-  isPlayTest,
   judgeRun,
-  loadPlaygroundTests,
+  loadSavedTest,
   loadSuite,
   loadVariants,
   propertiesOf,
@@ -17,7 +16,6 @@ import {
   runsOf,
   UsageError,
   type WorldTest,
-  withOnly,
   worldOf,
 } from '#grading';
 import type { Panel, ShownRun } from '#views';
@@ -26,7 +24,7 @@ import { select } from './claims.ts';
 import type { Figure } from './figure.ts';
 import { assertFields, assertWorld, guarded } from './mistakes.ts';
 import { type LabProgram, labProgram, ownProgram } from './programs.ts';
-import { fieldsAfter, picturesAfter } from './states.ts';
+import { fieldsAfter } from './states.ts';
 import { guided, named, runUntil } from './until.ts';
 
 export interface SimulatedFigure {
@@ -149,10 +147,8 @@ async function simulateLab(figure: Figure, lab: string): Promise<Simulated> {
 
 async function simulatePlayed(played: PlayedRun, lab: string, program: LabProgram): Promise<Simulated> {
   const { seed, choices = [], actions, rule = null } = played;
-  const isOwn = isPlayTest(played.test);
-  const tests = isOwn ? await loadPlaygroundTests(await loadSuite(lab)) : program.tests;
-  const found = named<WorldTest>(tests, played.test, `Lab ${lab} has no world or test called`);
-  const test = isOwn ? found : withOnly(found, rule);
+  const test = await loadSavedTest(await loadSuite(lab), played.test, rule);
+  if (test === undefined) throw new UsageError(`Lab ${lab} has no world or test called "${played.test}".`);
   return simulateToEnd(test, seed, program.live(test), program.bounds, [...choices, ...actionChoices(actions)]);
 }
 

@@ -1,5 +1,5 @@
-/** What a figure shows of its nodes: the fields of its `state`, and its lab's picture of state. */
-import { type DrawPicture, type NodePlan, RunState, type TraceEvent } from '#engine';
+/** Follows the fields of a figure's `state` through its run. */
+import { type NodePlan, RunState, type TraceEvent } from '#engine';
 import type { ShownRun } from '#views';
 import type { Figure } from './figure.ts';
 
@@ -19,18 +19,4 @@ export function fieldsAfter(
     if (view !== undefined && view.status !== null) fields.set(event.n, fieldsOf(view));
   }
   return fields;
-}
-
-/** The picture after each of the `wanted` events. */
-export function picturesAfter(
-  wanted: ReadonlySet<number>,
-  draw: DrawPicture | undefined,
-  plans: readonly NodePlan[],
-  events: readonly TraceEvent[],
-): NonNullable<ShownRun['pictures']> {
-  const state = new RunState(plans);
-  return events.flatMap((event) => {
-    state.add(event);
-    return wanted.has(event.n) ? { event: event.n, picture: state.picture(draw) } : [];
-  });
 }

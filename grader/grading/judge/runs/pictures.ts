@@ -1,5 +1,5 @@
 /** The pictures of state that a counterexample carries. */
-import { type DrawPicture, type NodePlan, RunState, type TraceEvent } from '#engine';
+import { type DrawPicture, type NodePlan, picturesAfter, type TraceEvent } from '#engine';
 import type { Counterexample } from '../report.ts';
 
 /** Only the end of a long run is drawn, because a picture takes a few kilobytes of the report. */
@@ -12,17 +12,9 @@ export function picturesOf(
   events: readonly TraceEvent[],
   draw?: DrawPicture,
 ): Pick<Counterexample, 'pictures'> {
-  const state = new RunState(plans);
-  const pictures: NonNullable<Counterexample['pictures']> = [];
-  let previous = '';
-  for (const [place, event] of events.entries()) {
-    state.add(event);
-    if (place < events.length - EVENTS_MAX) continue;
-    const picture = state.picture(draw);
-    const text = JSON.stringify(picture);
-    if (text !== previous) pictures.push({ event: event.n, picture });
-    previous = text;
-  }
+  const all = picturesAfter(new Set(events.slice(-EVENTS_MAX).map(({ n }) => n)), draw, plans, events);
+  const texts = all.map(({ picture }) => JSON.stringify(picture));
+  const pictures = all.filter((_, i) => texts[i] !== texts[i - 1]);
   const isEmpty = pictures.every(({ picture }) => picture.columns.length === 0);
   return isEmpty ? {} : { pictures: pictures.slice(-PICTURES_MAX) };
 }

@@ -5,10 +5,7 @@
 
 import type { Transcript } from '#engine';
 import { boundsOf } from '../../course/make-world.ts';
-import { isPlayTest } from '../../course/playground.ts';
-import { withOnly } from '../../course/rules-of.ts';
-import { allTests } from '../../course/suite.ts';
-import { loadManifest, loadPlaygroundTests, loadSuite, suiteHash } from '../../loader/index.ts';
+import { loadManifest, loadSavedTest, loadSuite, suiteHash } from '../../loader/index.ts';
 import type { Counterexample } from '../report.ts';
 import { counterexampleOf, replayRecorded } from './counterexample.ts';
 
@@ -24,11 +21,9 @@ export async function replayTranscript(transcript: Transcript, labs: readonly st
   const { lab } = transcript;
   if (!labs.includes(lab)) return { kind: 'unknown-lab' };
   const suite = await loadSuite(lab);
-  const isOwn = isPlayTest(transcript.test);
-  const named = (isOwn ? await loadPlaygroundTests(suite) : allTests(suite)).find((it) => it.id === transcript.test);
-  if (named === undefined || named.kind === 'property-test') return { kind: 'unknown-test' };
+  const test = await loadSavedTest(suite, transcript.test, transcript.property);
+  if (test === undefined) return { kind: 'unknown-test' };
   const manifest = loadManifest(lab);
-  const test = isOwn ? named : withOnly(named, transcript.property);
   const stale = suiteHash(lab) !== transcript.suiteHash;
   try {
     const replayed = replayRecorded(test, transcript, transcript.answers, {

@@ -54,10 +54,12 @@ beforeAll(async () => {
   ]);
 });
 
-test('a new lab passes the check, in eight files and 200 lines; nothing is overwritten', async () => {
+test('a new lab passes the check, in seven files, 150 lines and a specification; nothing is overwritten', async () => {
   expect(await run('check 08')).toMatch(/^0 .*variant passes-all: caught.*No problems found in the course/);
-  const texts = ['labs', 'solutions'].flatMap((top) => Object.values(contentsOf(at(top, '08-ring'))));
-  expect([texts.length, texts.join('').split('\n').length <= 200]).toEqual([8, true]);
+  const { 'spec.md': spec = '', ...lab } = contentsOf(at('labs', '08-ring'));
+  const texts = [lab, contentsOf(at('solutions', '08-ring'))].flatMap(Object.values);
+  expect([texts.length, texts.join('').split('\n').length <= 150]).toEqual([7, true]);
+  expect(spec.split('\n').length).toBeLessThanOrEqual(50);
   expect(await run('new 08-other')).toBe(
     '2 08-ring already exists. Use the next free number: npx lockstep new 09-other ',
   );
