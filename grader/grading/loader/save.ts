@@ -17,29 +17,63 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 
 export type Saved = { readonly kind: 'saved' } | { readonly kind: 'refused'; readonly why: string };
 
+interface SaveOptions {
+  readonly makeFolder?: boolean;
+  /** The file's permissions, before the umask is applied. */
+  readonly mode?: number;
+}
+
 /** Synchronous, so that Ctrl-C cannot interrupt it. */
-export function save(path: string, data: string | Uint8Array, options: { readonly makeFolder?: boolean } = {}): Saved {
+export function save(path: string, data: string | Uint8Array, options: SaveOptions = {}): Saved {
   let temporary: string | undefined;
   try {
     if (options.makeFolder) mkdirSync(dirname(path), { recursive: true });
     const file = replaceable(path);
     if (file === undefined) writeThrough(path, data);
     else {
-      temporary = `${file}.${process.pid}.tmp`;
-      writeFileSync(temporary, data, { flag: 'wx' });
+      temporary = draftFor(file);
+      writeFileSync(temporary, data, { flag: 'wx', mode: options.mode ?? 0o666 });
       renameSync(temporary, file);
     }
     return { kind: 'saved' };
   } catch (error) {
     const why = describeFileError(error);
     // Leave another process's file alone.
-    if (temporary !== undefined && why !== exists) rmSync(temporary, { force: true });
+    if (temporary !== undefined && why !== exists) discard(temporary);
     return { kind: 'refused', why };
   }
+}
+
+/**
+ * The temporary file in which this process prepares `file`. Removes those that a killed process has left for the same
+ * file. That process may have had our id, which is usual in a container. Throws if the folder cannot be read.
+ */
+export function draftFor(file: string): string {
+  const [folder, start] = [dirname(file), `${basename(file)}.`];
+  for (const name of readdirSync(folder)) {
+    const pid = name.startsWith(start) ? /^(\d+)\.tmp$/.exec(name.slice(start.length))?.[1] : undefined;
+    if (pid !== undefined && !isOtherProcess(Number(pid))) discard(join(folder, name));
+  }
+  return `${file}.${process.pid}.tmp`;
+}
+
+function isOtherProcess(pid: number): boolean {
+  try {
+    return pid !== process.pid && process.kill(pid, 0);
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EPERM';
+  }
+}
+
+/** Removes a temporary file. If that fails, the next attempt to write the same file removes it. */
+export function discard(draft: string): void {
+  try {
+    rmSync(draft, { force: true });
+  } catch {}
 }
 
 /**

@@ -1,22 +1,13 @@
 /** Sets of files, as a folder or a zip archive. Every function that writes throws an `Unwritten` on failure. */
 import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
-import {
-  chmodSync,
-  createWriteStream,
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-} from 'node:fs';
+import { createWriteStream, existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { ZipFile } from 'yazl';
-import { describeFileError, removeBelow, save, UsageError } from '#grading';
+import { describeFileError, discard, draftFor, removeBelow, save, UsageError } from '#grading';
 
 export type Content = string | Buffer;
 /** Path, with `/` as the separator → content. */
@@ -66,9 +57,8 @@ export const contentAt = (folder: string, path: string): Buffer | undefined =>
 const isScript = (content: Content): boolean => String(content.slice(0, 2)) === '#!';
 
 export function writeFile(path: string, content: Content): void {
-  const saved = save(path, content, { makeFolder: true });
+  const saved = save(path, content, { makeFolder: true, mode: isScript(content) ? 0o777 : 0o666 });
   if (saved.kind === 'refused') throw new Unwritten(path, saved.why);
-  if (isScript(content)) chmodSync(path, 0o755);
 }
 
 export function writeFiles(folder: string, files: Files): void {
@@ -119,13 +109,14 @@ export const zipOf = (entries: Iterable<ZipEntry>): Promise<Buffer> => buffer(zi
 
 /** Writes the archive atomically. */
 export async function writeZip(path: string, entries: Iterable<ZipEntry>): Promise<void> {
-  const draft = `${path}.${process.pid}.tmp`;
+  let draft: string | undefined;
   try {
     mkdirSync(dirname(path), { recursive: true });
+    draft = draftFor(path);
     await pipeline(zipStream(entries), createWriteStream(draft));
     renameSync(draft, path);
   } catch (error) {
-    if (existsSync(draft)) rmSync(draft);
+    if (draft !== undefined) discard(draft);
     throw new Unwritten(path, describeFileError(error));
   }
 }
