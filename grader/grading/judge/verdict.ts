@@ -57,7 +57,9 @@ export type OpenReason = (typeof openReasons)[number];
 /** Why the grader stopped the program, each with its sentence. */
 const stopSentences = {
   'senseless-answers': 'it sent invalid responses',
-  stalled: 'it stopped responding. Look for a regular expression or a built-in call that takes forever',
+  stalled:
+    'it stopped responding. Look for a regular expression or a built-in call that takes forever. If there is none, ' +
+    'the machine was too busy, so try again',
   'out-of-memory': 'it used too much memory. Look for data that grows without bound',
   'process-ended': 'its process ended',
 } as const;
