@@ -11,6 +11,9 @@ import { projectRoot } from '#grading';
 /** The commit before quick runs and the classroom tools. It has labs 00 to 04. */
 export const BEFORE = '30613a3';
 
+/** A course key that is long enough to be accepted. */
+export const testKey = 'the-course-key-of-a-test';
+
 export function checkOut(folder: string, commit = BEFORE): void {
   const script = `git -C "$0" archive ${commit} | tar x && npm ci --no-audit --no-fund`;
   const { status, stderr } = spawnSync('sh', ['-c', script, projectRoot], { cwd: folder, encoding: 'utf8' });
@@ -19,7 +22,7 @@ export function checkOut(folder: string, commit = BEFORE): void {
 
 /** In seconds; `cpu` includes all processes that the command has waited for. */
 export function timed(root: string, command: string): { readonly wall: number; readonly cpu: number } {
-  const script = `LOCKSTEP_KEY=bench npx lockstep ${command} >/dev/null; echo "exit $?"; times`;
+  const script = `LOCKSTEP_KEY=${testKey} npx lockstep ${command} >/dev/null; echo "exit $?"; times`;
   const from = performance.now();
   const { stdout, stderr } = spawnSync('sh', ['-c', script], { cwd: root, encoding: 'utf8' });
   if (!/^exit [014]$/m.test(stdout)) throw new Error(`lockstep ${command} failed in ${root}: ${stderr}${stdout}`);
@@ -43,7 +46,7 @@ export interface Running {
 /** `before`: a command that starts it, such as taskset. */
 export function started(root: string, words: readonly string[], before: readonly string[] = [], cwd = root): Running {
   const [program = '', ...rest] = [...before, process.execPath, join(root, 'grader/tools/cli/bin.mjs'), ...words];
-  const env = { ...process.env, LOCKSTEP_KEY: 'the-key-of-a-test', NO_COLOR: '1' };
+  const env = { ...process.env, LOCKSTEP_KEY: testKey, NO_COLOR: '1' };
   const child = spawn(program, rest, { cwd, env, detached: true });
   let printed = '';
   for (const stream of [child.stdout, child.stderr])

@@ -4,7 +4,7 @@
  * course. The last argument is always the course's root folder, which defaults to the one that contains this file.
  */
 export { carryOver, skeletonProblems } from './carry-over.ts';
-export { KEY_FILE, makeCourseKey, readCourseKey } from './course-key.ts';
+export { checkedKey, KEY_FILE, makeCourseKey, readCourseKey } from './course-key.ts';
 export { isDay } from './day.ts';
 export { graderHash, hashFiles, modulesOf, pathOf, sourceHash, suiteHash } from './hash.ts';
 export { LAB_FOLDER, labFolders, listLabs, resolveLab } from './labs.ts';

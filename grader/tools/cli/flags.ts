@@ -1,7 +1,7 @@
 /** Parses and validates the values of flags. */
 import { type Command, CommanderError, type CommandOptions, InvalidArgumentError, Option } from 'commander';
 import type { ProgramSource } from '#grading';
-import { isDay, type OfficialKey, officialKeyOf, readCourseKey } from '#grading';
+import { checkedKey, isDay, type OfficialKey, officialKeyOf, readCourseKey } from '#grading';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';
 
@@ -57,7 +57,7 @@ export async function officialOf(flags: GradeFlags, { env, course }: Context): P
     if (flags.key === undefined && flags.student === undefined) return undefined;
     throw usage('--key and --student choose the seeds of an official run. Add --official, or remove them.');
   }
-  const key = flags.key ?? readCourseKey((await course()).root, env);
+  const key = flags.key === undefined ? readCourseKey((await course()).root, env) : checkedKey(flags.key, '--key');
   if (key === undefined)
     throw usage('An official run derives its seeds from the course key. Pass --key KEY, or set LOCKSTEP_KEY.');
   if (flags.student === undefined)

@@ -167,7 +167,7 @@ describe('a class', () => {
   });
 
   test('never overwrites other files, and is not regraded with a different key', async () => {
-    const elsewhere = started(root, ['class', '08', 'class.zip'], ['env', 'LOCKSTEP_KEY=other']);
+    const elsewhere = started(root, ['class', '08', 'class.zip'], ['env', 'LOCKSTEP_KEY=the-key-of-another-course']);
     expect([await elsewhere.ended, elsewhere.printed()]).toEqual([
       2,
       expect.stringContaining('a different course key'),

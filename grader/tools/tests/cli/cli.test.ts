@@ -11,6 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { testKey } from '#dev/commands';
 import { cannotRun, halfWay, noBonus, nodeErrors, skeleton, unusable } from '#dev/sample-endings';
 import { sampleReport } from '#dev/sample-reports';
 import type { GradeOutcome } from '#grading';
@@ -62,7 +63,8 @@ const conversations: readonly (readonly [line: string, changes?: Parameters<type
   ['grade 01 --format yaml'],
   ['grade 01 02'],
   ['grade 01 --official'],
-  ['grade 01 --official --key k'],
+  [`grade 01 --official --key ${testKey}`],
+  ['grade 01 --official --key short --student ada'],
   ['grade 01 --student ada'],
   ['grade 01 --variant broken'],
   ['grade 01 --out missing/report.txt --test grant-cost', { judge: fakeJudge(() => graded(sampleReport({}))) }],
@@ -131,7 +133,7 @@ describe('what `grade` passes to the judge', () => {
     ['grade 01 --full --show one-holder', { cached, show: { id: 'one-holder' } }],
     ['grade 01 --full --format json', { cached, show: 'all' }],
     ['grade 01 --path ada', {}],
-    ['grade 01 --official --key k --student ada', { official: { key: 'k', student: 'ada' } }],
+    [`grade 01 --official --key ${testKey} --student ada`, { official: { key: testKey, student: 'ada' } }],
   ])('%s', async (line, wanted) => {
     const judge = fakeJudge(() => graded(sampleReport({})));
     await run(line, { judge });
@@ -152,8 +154,8 @@ describe('what `grade` passes to the judge', () => {
 
   test('the key may come from the environment', async () => {
     const judge = fakeJudge(() => graded(sampleReport({})));
-    await run('grade 01 --official --student ada', { judge, env: { LOCKSTEP_KEY: 'secret' } });
-    expect(judge.requests[0]?.official).toEqual({ key: 'secret', student: 'ada' });
+    await run('grade 01 --official --student ada', { judge, env: { LOCKSTEP_KEY: testKey } });
+    expect(judge.requests[0]?.official).toEqual({ key: testKey, student: 'ada' });
   });
 });
 
