@@ -170,7 +170,7 @@ export async function hostedRequest(
       : { files: [], problems: lab.handIn.map((name) => wholeFile(name, 'the upload was not graded', found.why)) };
   const request = { lab: lab.id, program: withGiven({ label: 'handed in', files: new Map(files), problems }, lab) };
   const key = readCourseKey(projectRoot, env);
-  const choices = found.kind === 'found' ? found.choices : [];
+  const choices = found.kind === 'found' ? [...found.choices, ...found.remarks] : [];
   if (key === undefined || student === undefined) return { request, choices };
   const file = join(folder, student.file);
   const ids = existsSync(file) ? student.of(JSON.parse(readFileSync(file, 'utf8'))) : [];

@@ -17,7 +17,7 @@ export async function feedbackOf(lab: Manifest, result: Result, report: GradeRep
   const remarks = result.concerns.flatMap(({ kind, text }) => {
     // The grader's own error message may contain paths.
     if (kind === 'failed') return 'The grader failed on your program. This is not your fault.';
-    return kind === 'refused' || kind === 'choice' ? text : [];
+    return kind === 'refused' || kind === 'choice' || kind === 'ignored' ? text : [];
   });
   const textOf = (paragraphs: readonly string[]) =>
     paragraphs.map((it) => `${hang('', it, plainPage.width).join('\n')}\n\n`).join('');
@@ -41,7 +41,7 @@ export async function feedbackOf(lab: Manifest, result: Result, report: GradeRep
     htmlOf([
       `${title}.` +
         `${transcripts.length === 0 ? '' : ' feedback.txt explains how to replay the counterexamples with your own program.'}`,
-      ...result.concerns.filter(({ kind }) => kind === 'choice').map(({ text }) => text),
+      ...result.concerns.filter(({ kind }) => kind === 'choice' || kind === 'ignored').map(({ text }) => text),
     ]),
   );
   const lead = textOf([`${title}.`, ...remarks]);

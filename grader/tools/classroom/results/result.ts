@@ -23,6 +23,7 @@ export const concerns = {
   rejected: ['cannot run', 'Files that cannot run. Their tests earn no points, even if the mistake is small'],
   zero: ['no points', 'No points at all. Is this the skeleton, or the wrong version?'],
   choice: ['several versions', 'More than one version was handed in'],
+  ignored: ['ignored files', 'Graded, but the upload also has links or archives that were not read'],
   hidden: ['not established', 'Rules that are not established, perhaps because of a mistake in the same part'],
 } as const;
 
@@ -55,6 +56,7 @@ export function resultOf({ found: upload, ...student }: Submission, found: Grade
         text: `${file}${line ? `:${line}` : ''}: ${text}.`,
       })),
     ...(upload.kind === 'found' ? upload.choices : []).map((text) => ({ kind: 'choice' as const, text })),
+    ...(upload.kind === 'found' ? upload.remarks : []).map((text) => ({ kind: 'ignored' as const, text })),
   ];
   const inOrder = Object.keys(concerns).flatMap((kind) => all.filter((it) => it.kind === kind));
   return {

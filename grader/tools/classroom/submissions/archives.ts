@@ -21,6 +21,8 @@ export interface Member {
   readonly size: number;
   /** Present only if it is needed. A string says why it cannot be read: "is encrypted". */
   readonly content?: Buffer | string;
+  /** It has to be unpacked even if it is not needed, to reach the next member. */
+  readonly isStreamed?: boolean;
 }
 
 /** Whether to read a file, or to enter a folder. */
@@ -100,7 +102,7 @@ async function* inTar(chunks: AsyncIterable<Buffer>, needs: Needs): AsyncGenerat
     onReadEntry(entry) {
       const { path: name, type, size } = entry;
       const kind = type === 'Directory' ? 'folder' : /^(Old|Contiguous)?File$/.test(type) ? 'file' : 'special';
-      const member = { name, kind, size } as const;
+      const member = { name, kind, size, isStreamed: true } as const;
       unexplained -= size + HEADERS_MAX;
       if (kind === 'file' && needs(member)) {
         const parts: Buffer[] = [];

@@ -3,7 +3,8 @@
 import { nearest } from '#engine';
 import type { Manifest, Problem } from '#grading';
 import { decodeText, handInOf, LAB_FOLDER, labFolders, SIZE_MAX, tooLargeFile } from '#grading';
-import { type Entry, inNaturalOrder, limits, tooLarge, type Wants } from './tree.ts';
+import { codeOf, skeletonOf, todosIn } from './skeleton.ts';
+import { ARCHIVE, type Entry, escaping, inNaturalOrder, limits, linked, tooLarge, type Wants } from './tree.ts';
 
 /** JSON data that can be sent to other machines. */
 export interface HandIn {
@@ -12,67 +13,151 @@ export interface HandIn {
 }
 
 export type Found =
-  /** `choices` has a sentence for each ambiguity in the upload and how it was resolved. */
-  | { readonly kind: 'found'; readonly handIn: HandIn; readonly choices: readonly string[] }
+  | {
+      readonly kind: 'found';
+      readonly handIn: HandIn;
+      /** A sentence for each ambiguity in the upload and how it was resolved. */
+      readonly choices: readonly string[];
+      /** Sentences about links, damaged archives and the like, which were ignored. */
+      readonly remarks: readonly string[];
+      /** None of the files contains any work. */
+      readonly isSkeleton: boolean;
+    }
   | { readonly kind: 'refused'; readonly why: string };
 
-/** Browsers and Canvas number a file that they receive twice: "server (1).ts", "server-1.ts". */
-const unnumbered = (name: string): string => name.toLowerCase().replace(/(-\d+| ?\(\d+\))(?=\.ts$)/, '');
+/** Browsers and Canvas number a file that they receive twice: "server (1).ts", "server-1.ts", "server 2.ts". */
+const unnumbered = (name: string): string => name.toLowerCase().replace(/([- ]\d+| ?\(\d+\))(?=\.ts$)/, '');
 
-/** A platform may put the student's name in front. */
+/** A platform may put the student's name in front. A copy of the course has its skeletons in NAME.ts.txt. */
 export const wantsOf =
   ({ handIn }: Manifest): Wants =>
   (name, size) =>
-    size <= SIZE_MAX && handIn.some((file) => [name, unnumbered(name)].some((it) => it.endsWith(file)));
+    size <= SIZE_MAX &&
+    handIn.some((file) => name === `${file}.txt` || [name, unnumbered(name)].some((it) => it.endsWith(file)));
 
 /**
- * The paths of `entries` are relative to the upload. If two folders match equally well, the shallower one wins, and
- * then the later one.
+ * How likely a file is to be the student's work. `unstarted`: it differs from the skeleton, but its folder still has
+ * every todo, as an earlier version of the skeleton would.
  */
+const ranks = { empty: 0, skeleton: 1, unstarted: 2, unreadable: 3, own: 4 };
+
+/** A file that has the name of a hand-in file. */
+interface Candidate {
+  readonly name: string;
+  readonly entry: Entry;
+  readonly rank: number;
+}
+
+const REMARKS_MAX = 5;
+
+/** The paths of `entries` are relative to the upload. */
 export function findHandIn(entries: readonly Entry[], lab: Manifest): Found {
-  const hostile = entries.find(({ problem }) => problem !== undefined);
-  if (hostile !== undefined) return refused(`${shown(hostile.path) || 'The upload'} ${hostile.problem}.`);
-  if (entries.reduce((sum, { size }) => sum + size, 0) > limits.unpacked) return refused(`The upload ${tooLarge}.`);
   const files = inNaturalOrder(entries).filter(({ path }) => path.at(-1) !== '');
-  const folders = new Map<string, Map<string, Entry>>();
-  const labs = labFolders();
-  const candidates = files.flatMap((entry) => {
+  const folders = foldersOf(files, lab);
+  const candidates = folders.flat();
+  const [best = []] = folders;
+  // The sort is stable, so the better folder wins among files of the same rank.
+  const usable = candidates.filter((it) => it.entry.problem === undefined || best.includes(it));
+  const chosen = lab.handIn.flatMap(
+    (name) => usable.filter((it) => it.name === name).sort((a, b) => b.rank - a.rank)[0] ?? [],
+  );
+  const unread = files.filter(({ problem }) => problem !== undefined);
+  const isHuge = entries.reduce((sum, { size }) => sum + size, 0) > limits.unpacked;
+  const fatal = unread.find((it) => chosen.some(({ entry }) => it === entry || taints(it, entry)));
+  if (fatal !== undefined) return refused(problemOf(fatal));
+  const problems = unread.slice(0, REMARKS_MAX).map(problemOf);
+  if (chosen.length === 0) {
+    const others = files.length === unread.length && unread.length > 0 ? [] : [noFiles(files, lab)];
+    return refused([...(isHuge ? [`The upload ${tooLarge}.`] : []), ...problems, ...others].join(' '));
+  }
+  if (chosen.every(({ rank }) => rank === ranks.empty))
+    return refused(`There is nothing in ${chosen.map(({ entry }) => shown(entry.path)).join(', ')}.`);
+  const isSkeleton = chosen.every(({ rank }) => rank <= ranks.skeleton);
+  // The student's work may be in there.
+  const closed = unread.find((it) => ARCHIVE.test(nameOf(it)) || candidates.some(({ entry }) => entry === it));
+  if (isSkeleton && closed) return refused(`${problemOf(closed)} The other files are the untouched skeleton.`);
+  const remarks = [
+    ...(isHuge ? [`The upload ${tooLarge}. Only the hand-in files were read.`] : []),
+    ...problems.map((it) => `${it} It was ignored.`),
+    ...(unread.length > REMARKS_MAX ? [`${unread.length - REMARKS_MAX} more such files were ignored.`] : []),
+  ];
+  const choices = choicesOf(chosen, usable, best);
+  return { kind: 'found', handIn: handInFrom(chosen, files, lab), choices, remarks, isSkeleton };
+}
+
+/**
+ * The candidates of each folder, best first: the folder with the student's own work, then the one with more of the
+ * files, then the shallower one, and then the later one. Within a folder, the later file comes first.
+ */
+function foldersOf(files: readonly Entry[], lab: Manifest): Candidate[][] {
+  const [labs, skeleton] = [labFolders(), skeletonOf(lab)];
+  const copies = files.filter((it) => it.bytes && folderOf(it).endsWith('tests/skeleton'));
+  const shipped = new Set([...skeleton.values(), ...copies.map(({ bytes }) => codeOf(String(bytes)))]);
+  const folders = new Map<string, { name: string; entry: Entry; code: string | undefined }[]>();
+  for (const entry of files.toReversed()) {
     const name = lab.handIn.find((it) => [nameOf(entry), unnumbered(nameOf(entry))].includes(it));
-    return name === undefined || isCourseFile(entry.path, lab, labs) ? [] : [{ name, entry }];
+    if (name === undefined || isCourseFile(entry.path, lab, labs)) continue;
+    if (!folders.has(folderOf(entry))) folders.set(folderOf(entry), []);
+    folders.get(folderOf(entry))?.push({ name, entry, code: entry.bytes && codeOf(String(entry.bytes)) });
+  }
+  const ranked = [...folders].map(([folder, all]) => {
+    const keepsTodos = ({ name, code }: (typeof all)[number]) => todosIn(code) >= todosIn(skeleton.get(name));
+    const isUnstarted = all.every(keepsTodos) && all.some(({ name }) => todosIn(skeleton.get(name)) > 0);
+    const rankOf = (it: (typeof all)[number]) => {
+      // A link counts as the student's file, so that it is refused instead of an older version being graded.
+      if (it.entry.problem !== undefined) return it.entry.problem === linked ? ranks.own : ranks.unreadable;
+      if (it.entry.bytes?.toString().trim() === '') return ranks.empty;
+      if (it.code !== undefined && shipped.has(it.code)) return ranks.skeleton;
+      return isUnstarted || (todosIn(skeleton.get(it.name)) > 0 && keepsTodos(it)) ? ranks.unstarted : ranks.own;
+    };
+    const candidates = all.map((it) => ({ name: it.name, entry: it.entry, rank: rankOf(it) }));
+    return {
+      candidates,
+      rank: candidates.reduce((most, { rank }) => Math.max(most, rank), 0),
+      fit: new Set(all.map(({ name }) => name)).size + (`/${folder}`.endsWith(`/labs/${lab.id}`) ? 0.5 : 0),
+      depth: folder === '' ? 0 : folder.split('/').length,
+    };
   });
-  for (const { name, entry } of candidates)
-    folders.set(folderOf(entry), (folders.get(folderOf(entry)) ?? new Map()).set(name, entry));
-  const fitOf = ([folder, found]: [string, Map<string, Entry>]) =>
-    found.size + (`/${folder}`.endsWith(`/labs/${lab.id}`) ? 0.5 : 0);
-  const depthOf = ([folder]: [string, unknown]) => (folder === '' ? 0 : folder.split('/').length);
-  const [folder, chosen] = [...folders].sort((a, b) => fitOf(a) - fitOf(b) || depthOf(b) - depthOf(a)).at(-1) ?? [];
-  if (chosen === undefined) return refused(noFiles(files, lab));
-  if ([...chosen.values()].every(({ bytes }) => bytes?.toString().trim() === ''))
-    return refused(`There is nothing in ${[...chosen.values()].map(({ path }) => shown(path)).join(', ')}.`);
+  return ranked.sort((a, b) => b.rank - a.rank || b.fit - a.fit || a.depth - b.depth).map((it) => it.candidates);
+}
+
+/** Nothing is trusted in an archive that tries to write outside its folder. */
+function taints({ path, problem }: Entry, other: Entry): boolean {
+  const archive = path.slice(0, path.slice(0, -1).findLastIndex((part) => ARCHIVE.test(part)) + 1);
+  return problem === escaping && archive.every((part, place) => other.path[place] === part);
+}
+
+function handInFrom(chosen: readonly Candidate[], files: readonly Entry[], lab: Manifest): HandIn {
   const textOf = (name: string) => {
-    const entry = chosen.get(name);
+    const entry = chosen.find((it) => it.name === name)?.entry;
     return entry === undefined ? ({ kind: 'missing' } as const) : entry.bytes ? decodeText(entry.bytes) : tooLargeFile;
   };
   const fixOf = (name: string) => {
-    const elsewhere = candidates.find((it) => it.name === name)?.entry;
-    const others = files.filter((it) => folderOf(it) === folder && !lab.handIn.includes(nameOf(it))).map(nameOf);
-    const near = nearest(name, others);
-    if (elsewhere !== undefined) return `Found ${shown(elsewhere.path)}: put all files in one folder.`;
+    const folders = chosen.map(({ entry }) => folderOf(entry));
+    const others = files.filter((it) => folders.includes(folderOf(it)) && !lab.handIn.includes(nameOf(it)));
+    const near = nearest(name, others.map(nameOf));
     return near === undefined
       ? `Hand in all of these: ${lab.handIn.join(', ')}.`
       : `Found ${near}: rename it to ${name}.`;
   };
   const { files: texts, problems = [] } = handInOf(lab, textOf, fixOf);
-  const differs = ({ name, entry }: (typeof candidates)[number]) =>
-    chosen.has(name) && String(entry.bytes) !== String(chosen.get(name)?.bytes);
-  const other = candidates.find(differs);
-  const taken = other && shown(chosen.get(other.name)?.path ?? []);
-  const choices = other
-    ? [`${taken} was graded instead of ${shown(other.entry.path)}, which has different contents.`]
-    : [];
-  return { kind: 'found', handIn: { files: [...texts], problems }, choices };
+  return { files: [...texts], problems };
 }
 
+function choicesOf(chosen: readonly Candidate[], all: readonly Candidate[], best: readonly Candidate[]): string[] {
+  const pathOf = ({ entry }: Candidate) => shown(entry.path);
+  const [instead] = chosen.flatMap((taken) => {
+    const differs = ({ name, entry, rank }: Candidate) =>
+      name === taken.name && rank > ranks.skeleton && String(entry.bytes) !== String(taken.entry.bytes);
+    const other = all.find(differs);
+    return other ? `${pathOf(taken)} was graded instead of ${pathOf(other)}, which has different contents.` : [];
+  });
+  const isSpread = chosen.some((it) => !best.includes(it));
+  const spread = `The files that were graded are in different folders: ${chosen.map(pathOf).join(', ')}.`;
+  return [...(instead === undefined ? [] : [instead]), ...(isSpread ? [spread] : [])];
+}
+
+const problemOf = ({ path, problem }: Entry): string => `${shown(path) || 'The upload'} ${problem}.`;
 const refused = (why: string): Found => ({ kind: 'refused', why });
 const shown = (path: readonly string[]): string => path.join('/').slice(-200);
 const nameOf = ({ path }: Entry): string => path.at(-1) ?? '';

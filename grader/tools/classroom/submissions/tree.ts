@@ -1,4 +1,4 @@
-/** Lists the contents of a folder or an archive, including nested archives, and flags hostile entries. */
+/** Lists the contents of a folder or an archive, including nested archives, and flags what it cannot read. */
 import { statSync } from 'node:fs';
 import { describeFileError, UsageError } from '#grading';
 import { inArchive, inFolder, type Member, type Needs } from './archives.ts';
@@ -10,7 +10,7 @@ export interface Entry {
   readonly size: number;
   /** Present only if the file is wanted. */
   readonly bytes?: Buffer;
-  /** Why its owner's submission is refused. Continues a sentence that starts with its path. */
+  /** Why it was not read. Continues a sentence that starts with its path. */
   readonly problem?: string;
 }
 
@@ -19,7 +19,10 @@ export type Wants = (name: string, size: number) => boolean;
 
 export const ARCHIVE = /\.(zip|tar|tar\.gz|tgz)$/i;
 
-/** Limits for one archive, including nested ones. A whole course with its node_modules stays far below them. */
+/**
+ * Limits for one archive. `unpacked` counts only the bytes that have to be unpacked. A whole course with its
+ * node_modules stays far below them.
+ */
 export const limits = {
   packed: 200_000_000,
   unpacked: 1_000_000_000,
@@ -29,7 +32,13 @@ export const limits = {
   parts: 100,
 };
 
-const isClutter = (part: string): boolean => /^(node_modules|\.git|\.lockstep|__MACOSX|\.DS_Store|\._.*)$/.test(part);
+/** The archives inside an archive may together use this multiple of the limits. */
+const NESTED_FACTOR = 3;
+/** In bytes: what it costs to pass over a member. */
+const HEADER = 512;
+
+const isClutter = (part: string): boolean =>
+  /^(node_modules|site-packages|__pycache__|\.git|\.lockstep|__MACOSX|\.DS_Store|\._.*)$/.test(part);
 const partsOf = (name: string): string[] =>
   name
     .normalize('NFC')
@@ -80,43 +89,60 @@ type Used = Record<'unpacked' | 'retained' | 'files', number>;
 class Bomb extends Error {}
 
 export const tooLarge = `unpacks to more than ${limits.unpacked / 1e9} GB, far too much for a program`;
+export const linked = 'is a link or a special file';
+export const escaping = 'has a path that points outside its folder';
 
-/** `used`: undefined for the folder or export that the teacher passed in. */
+const unused = (): Used => ({ unpacked: 0, retained: 0, files: 0 });
+
+/** Throws a Bomb, and charges nothing, if the cost does not fit. */
+function charge(used: Used, cost: Used, factor: number): void {
+  const keys = ['unpacked', 'retained', 'files'] as const;
+  const over = keys.find((key) => used[key] + cost[key] > factor * limits[key]);
+  if (over !== undefined) throw new Bomb(over === 'unpacked' ? tooLarge : 'contains far too many files');
+  for (const key of keys) used[key] += cost[key];
+}
+
+/** `nested`: what the archives inside the outermost one have used. Undefined for what the teacher passed in. */
 async function entriesOf(
   members: Iterable<Member> | AsyncIterable<Member>,
   wants: Wants,
   above: readonly string[],
-  used: Used | undefined,
+  nested: Used | undefined,
 ): Promise<Entry[]> {
   const entries: Entry[] = [];
-  for await (const { name, kind, size, content } of members) {
+  const used = unused();
+  const depth = above.filter((part) => ARCHIVE.test(part)).length;
+  for await (const { name, kind, size, content, isStreamed } of members) {
     const parts = partsOf(name);
     const path = [...above, ...parts.slice(0, limits.parts)];
     const isArchive = kind === 'file' && ARCHIVE.test(name);
-    if (used !== undefined) {
-      used.unpacked += size;
-      used.retained += path.join().length + (content === undefined || isArchive ? 0 : size);
-      if (used.unpacked > limits.unpacked) throw new Bomb(tooLarge);
-      if (++used.files > limits.files || used.retained > limits.retained) throw new Bomb('contains far too many files');
+    const escapes = /^([/\\]|[a-z]:[/\\])/i.test(name) || parts.includes('..');
+    const isListed = escapes || (parts.length > 0 && !parts.some(isClutter));
+    if (nested !== undefined) {
+      const cost = {
+        unpacked: HEADER + (isStreamed || content !== undefined ? size : 0),
+        retained: isListed ? path.join().length + (content === undefined || isArchive ? 0 : size) : 0,
+        files: isListed ? 1 : 0,
+      };
+      charge(used, cost, 1);
+      if (depth > 1) charge(nested, cost, NESTED_FACTOR);
     }
     const refuse = (why: string) => entries.push({ path, size, problem: why });
-    if (/^([/\\]|[a-z]:[/\\])/i.test(name) || parts.includes('..')) refuse('has a path that points outside its folder');
-    else if (parts.length === 0 || parts.some(isClutter)) continue;
+    if (!isListed) continue;
+    if (escapes) refuse(escaping);
     else if (path.length >= limits.parts) refuse('is nested in too many folders');
-    else if (kind === 'special') refuse('is a link or a special file');
+    else if (kind === 'special') refuse(linked);
     else if (kind === 'folder') entries.push({ path: [...path, ''], size });
     else if (typeof content === 'string') refuse(content);
     else if (!isArchive) entries.push({ path, size, ...(content && { bytes: content }) });
     else if (content === undefined) refuse(`is larger than ${limits.packed / 1e6} MB, far too much for a program`);
-    else if (above.filter((part) => ARCHIVE.test(part)).length >= limits.depth)
-      refuse('is nested in too many archives');
+    else if (depth >= limits.depth) refuse('is nested in too many archives');
     else {
       try {
-        const own = used ?? { unpacked: 0, retained: 0, files: 0 };
-        for (const entry of await entriesOf(inArchive(content, needing(wants)), wants, path, own)) entries.push(entry);
+        const inner = inArchive(content, needing(wants));
+        for (const entry of await entriesOf(inner, wants, path, nested ?? unused())) entries.push(entry);
         entries.push({ path: [...path, ''], size: 0 });
       } catch (error) {
-        if (error instanceof Bomb && used !== undefined) throw error; // the outermost archive is to blame
         refuse(error instanceof Bomb ? error.message : 'is damaged, or is not a zip or tar archive');
       }
     }

@@ -31,7 +31,7 @@ const of = (name: string, id: string, found: GradeReport | NoGrade, isLate = fal
       team: id,
       isLate,
       feedbackName: undefined,
-      found: { kind: 'found', handIn: { files: [], problems: [] }, choices },
+      found: { kind: 'found', remarks: [], isSkeleton: false, handIn: { files: [], problems: [] }, choices },
     },
     found,
   );

@@ -179,8 +179,8 @@ describe('an upload is refused with a reason, and the others are unaffected', as
   // biome-ignore format: a table
   test.each<[string, Content, string]>([
     ['bob.zip', await zip({}), 'The upload is empty.'],
-    ['bob.zip', await claiming(2_500_000_000, 4), 'bob.zip unpacks to more than 1 GB, far too much for a program.'],
-    ['bob.zip', await zip({ 'a.zip': await claiming(6e8, 1), 'b.zip': await claiming(6e8, 1) }), 'bob.zip unpacks to more than 1 GB'],
+    ['bob.zip', await claiming(2_500_000_000, 4), 'The upload unpacks to more than 1 GB, far too much for a program.'],
+    ['bob.zip', await zip({ 'a.zip': await claiming(6e8, 1), 'b.zip': await claiming(6e8, 1) }), 'The upload unpacks to more than 1 GB'],
     ['bob.tgz', gzipSync(tar({ big: '' }, { size: 5e9 })), 'bob.tgz unpacks to more than 1 GB'],
     ['bob.tgz', gzipSync(Buffer.concat([tar(good), Buffer.alloc(17_000_000)])), 'bob.tgz is damaged'],
     ['bob.tgz', gzipSync(gzipSync(tar(good))), 'bob.tgz is damaged'],
