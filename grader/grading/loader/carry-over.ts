@@ -29,8 +29,8 @@ export interface CarriedFile {
 }
 
 /**
- * The files that the lab starts with; none if it does not continue another lab. Throws a UsageError if one of them is
- * no longer the skeleton, or if the earlier program cannot be read.
+ * The files that the lab starts with; none if it does not continue another lab. Throws a UsageError if the earlier
+ * program cannot be read, or if one of the files is neither the skeleton nor what an interrupted attempt has written.
  */
 export function carryOver(
   { id, continues }: Manifest,
@@ -39,15 +39,8 @@ export function carryOver(
 ): CarriedFile[] {
   if (continues === undefined) return [];
   const earlier = readProgram(continues.lab, { kind: from }, root, root);
-  return continues.files.map((name) => {
-    const path = `labs/${id}/${name}`;
+  const files = continues.files.map((name): CarriedFile => {
     const skeleton = readSkeleton(id, name, root);
-    const present = readText(join(root, path));
-    if (present.kind !== 'missing' && (present.kind !== 'text' || present.text !== skeleton))
-      throw new UsageError(
-        `${path} no longer matches the skeleton, so nothing was changed. To continue your work, run: ` +
-          `npx lockstep watch ${id.slice(0, 2)}. To start over, first run: npx lockstep reset ${id.slice(0, 2)}`,
-      );
     const own = earlier.files.get(name);
     if (own === undefined)
       throw new UsageError(
@@ -58,6 +51,22 @@ export function carryOver(
     if (steps === undefined) return { name, own, text: own };
     return { name, own, ...withSteps(missingImports(skeleton, own, steps.text) + own, steps) };
   });
+  const holds = (name: string, text: string) => {
+    const present = readText(join(root, 'labs', id, name));
+    return present.kind === 'missing' || (present.kind === 'text' && present.text === text);
+  };
+  const isSkeleton = ({ name }: CarriedFile) => holds(name, readSkeleton(id, name, root));
+  const edited = files.find((it) => !isSkeleton(it) && !holds(it.name, it.text));
+  if (edited === undefined) return files;
+  const waiting = files.filter((it) => isSkeleton(it) && !holds(it.name, it.text)).map(({ name }) => name);
+  const [path, number] = [`labs/${id}/${edited.name}`, id.slice(0, 2)];
+  throw new UsageError(
+    `${path} no longer matches the skeleton, so nothing was changed. ` +
+      (waiting.length === 0
+        ? `To continue your work, run: npx lockstep watch ${number}. To start over, first run: `
+        : `Not carried over yet: ${waiting.join(', ')}. To back up your work and start over, first run: `) +
+      `npx lockstep reset ${number}`,
+  );
 }
 
 /** Describes anything that prevents `carryOver` from working with the shipped skeletons. */

@@ -29,13 +29,14 @@ export { applyEdits } from './program-edits.ts';
 export { handInOf, type ProgramSource, readProgram, withGiven } from './read-program.ts';
 export { decodeText, readText, reasonOf, SIZE_MAX, tooLargeFile } from './read-text.ts';
 export { projectRoot } from './root.ts';
-export { describeFileError, discard, draftFor, removeBelow, type Saved, save } from './save.ts';
+export { describeFileError, discard, draftFor, isDraft, removeBelow, removeDrafts, type Saved, save } from './save.ts';
 export { editedFiles, readSkeleton, shippedSkeleton, skeletonPath, staleSkeletons } from './skeletons.ts';
 export {
   builtGraph,
   builtReference,
   builtTests,
   isStudentCopy,
+  pendingUpdatePath,
   readRecord,
   recordIn,
   recordPath,

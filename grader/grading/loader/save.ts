@@ -48,17 +48,25 @@ export function save(path: string, data: string | Uint8Array, options: SaveOptio
   }
 }
 
-/**
- * The temporary file in which this process prepares `file`. Removes those that a killed process has left for the same
- * file. That process may have had our id, which is usual in a container. Throws if the folder cannot be read.
- */
+/** The temporary file in which this process prepares `file`. Calls `removeDrafts` first. */
 export function draftFor(file: string): string {
+  removeDrafts(file);
+  return `${file}.${process.pid}.tmp`;
+}
+
+/** Whether this is the name of such a temporary file. */
+export const isDraft = (path: string): boolean => /\.\d+\.tmp$/.test(path);
+
+/**
+ * Removes the temporary files that a killed process has left for `file`. That process may have had our id, which is
+ * usual in a container. Throws if the folder cannot be read.
+ */
+export function removeDrafts(file: string): void {
   const [folder, start] = [dirname(file), `${basename(file)}.`];
-  for (const name of readdirSync(folder)) {
+  for (const name of existsSync(folder) ? readdirSync(folder) : []) {
     const pid = name.startsWith(start) ? /^(\d+)\.tmp$/.exec(name.slice(start.length))?.[1] : undefined;
     if (pid !== undefined && !isOtherProcess(Number(pid))) discard(join(folder, name));
   }
-  return `${file}.${process.pid}.tmp`;
 }
 
 function isOtherProcess(pid: number): boolean {
@@ -101,10 +109,10 @@ function writeThrough(path: string, data: string | Uint8Array): void {
  * throws.
  */
 export function removeBelow(folder: string, path: string): void {
-  if (!existsSync(join(folder, path))) return;
-  rmSync(join(folder, path));
-  const isEmpty = (up: string) => readdirSync(join(folder, up)).length === 0;
-  for (let up = dirname(path); up !== '.' && isEmpty(up); up = dirname(up)) rmdirSync(join(folder, up));
+  if (existsSync(join(folder, path))) rmSync(join(folder, path));
+  const isEmpty = (at: string) => existsSync(at) && lstatSync(at).isDirectory() && readdirSync(at).length === 0;
+  // Even if the file is gone: an earlier attempt may have stopped halfway.
+  for (let up = dirname(path); up !== '.'; up = dirname(up)) if (isEmpty(join(folder, up))) rmdirSync(join(folder, up));
 }
 
 const exists = 'another process is writing it';

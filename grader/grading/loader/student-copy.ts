@@ -23,6 +23,9 @@ export interface StudentCopyRecord extends Selection {
 
 export const recordPath = 'grader/handout.json';
 
+/** Exists while an update is unfinished. `tools/cli/bin.mjs` has its own copy of this path. */
+export const pendingUpdatePath = '.lockstep/pending-update.mjs';
+
 export const isStudentCopy = (root: string): boolean => existsSync(join(root, recordPath));
 
 /** Returns undefined if the text is not such a record. */

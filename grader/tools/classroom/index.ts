@@ -16,8 +16,9 @@ export { defaultJobs, localGraders } from './grading/graders.ts';
 export { newLab } from './new-lab.ts';
 export { claimFolder } from './results/folder.ts';
 export { diffLines, overviewLines, pointsOf, reviewLines, tableLines } from './results/tables.ts';
+export { attemptsAt } from './student-copy/destination.ts';
 export { earlierCopy, makeStudentCopy } from './student-copy/make.ts';
-export { type Change, undoUpdate, update } from './student-copy/update.ts';
+export type { Change, Plan } from './student-copy/update.ts';
 export { collect } from './submissions/collect.ts';
 
 /** Loaded on demand, because its packages are slow to load. */

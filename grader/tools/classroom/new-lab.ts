@@ -1,7 +1,7 @@
 /** Starts a new lab as a copy of `example/`: Chang and Roberts' election on a ring. */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { LAB_FOLDER, labFolders, projectRoot, UsageError } from '#grading';
+import { isDraft, LAB_FOLDER, labFolders, projectRoot, UsageError } from '#grading';
 import { writeFiles } from './files.ts';
 
 /** Returns the paths written. If it throws a UsageError, nothing has been overwritten. */
@@ -12,11 +12,6 @@ export function newLab(id: string, root: string = projectRoot): string[] {
     throw new UsageError(
       `A lab's name is two digits followed by lower-case words: npx lockstep new ${free}-ring-election`,
     );
-  const taken =
-    labs.find((lab) => lab.startsWith(id.slice(0, 2))) ??
-    ['labs', 'solutions'].map((top) => `${top}/${id}`).find((it) => existsSync(join(root, it)));
-  if (taken !== undefined)
-    throw new UsageError(`${taken} already exists. Use the next free number: npx lockstep new ${free}${id.slice(2)}`);
   const files = ['labs', 'solutions'].flatMap((top) => {
     const example = join(projectRoot, 'grader/tools/classroom/example', top, 'ring-election');
     return readdirSync(example, { recursive: true, encoding: 'utf8' })
@@ -30,6 +25,19 @@ export function newLab(id: string, root: string = projectRoot): string[] {
         return [`${top}/${id}/${name}`, text] as const;
       });
   });
-  writeFiles(root, new Map(files));
+  // An interrupted attempt has left some of these files, but not lab.json, which is written last.
+  const texts = new Map<string, string>(
+    files.toSorted(([a], [b]) => Number(a.endsWith('/lab.json')) - Number(b.endsWith('/lab.json'))),
+  );
+  const isOurs = (path: string): boolean =>
+    statSync(join(root, path)).isDirectory()
+      ? readdirSync(join(root, path)).every((name) => isOurs(`${path}/${name}`))
+      : isDraft(path) || readFileSync(join(root, path), 'utf8') === texts.get(path);
+  const taken =
+    labs.find((lab) => lab.startsWith(id.slice(0, 2))) ??
+    ['labs', 'solutions'].map((top) => `${top}/${id}`).find((it) => existsSync(join(root, it)) && !isOurs(it));
+  if (taken !== undefined)
+    throw new UsageError(`${taken} already exists. Use the next free number: npx lockstep new ${free}${id.slice(2)}`);
+  writeFiles(root, texts);
   return files.map(([path]) => path);
 }

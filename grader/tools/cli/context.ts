@@ -44,5 +44,7 @@ export interface Context {
   readonly finder: () => Promise<Pick<typeof import('../figures/until.ts'), 'runUntil'>>;
   readonly strength: () => Promise<typeof import('../strength/index.ts')>;
   readonly classroom: () => Promise<typeof import('../classroom/index.ts')>;
+  /** The part of `classroom` that the student copy has. */
+  readonly forStudents: () => Promise<typeof import('../classroom/for-students.ts')>;
   readonly etcd: () => Promise<typeof import('../etcd/index.ts')>;
 }

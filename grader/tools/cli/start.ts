@@ -34,6 +34,7 @@ export async function start(importSource: <Module>(path: string) => Promise<Modu
     finder: () => importSource('../figures/until.ts'),
     strength: () => importSource('../strength/index.ts'),
     classroom: () => importSource('../classroom/index.ts'),
+    forStudents: () => importSource('../classroom/for-students.ts'),
     etcd: () => importSource('../etcd/index.ts'),
   };
   onSignals(interrupted, context);

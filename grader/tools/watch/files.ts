@@ -3,9 +3,10 @@
  * or twice in a row. Some file systems report no changes at all (network drives, shared folders of a container or of
  * WSL), so the files are also polled.
  */
+import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { watch as chokidar } from 'chokidar';
-import { readText, suiteHash } from '#grading';
+import { pendingUpdatePath, readText, recordPath, suiteHash } from '#grading';
 
 export interface FileWatch {
   close(): Promise<void>;
@@ -17,18 +18,23 @@ const pollMs = 250;
 const testsPollMs = 1000;
 
 /**
- * Calls `onChange` when the tests of the current lab have changed, as after `git pull`, and have stopped changing.
- * Returns a function that stops watching.
+ * Calls `onChange` when the tests of the current lab, or the version of the student copy, have changed and have stopped
+ * changing, as after `update` or `git pull`. Returns a function that stops watching.
  */
 export function watchTests(root: string, currentLab: () => string, onChange: () => void): () => void {
+  // The record changes with any file that is handed out: the grader, a given file, or a lab that is opened only later.
+  const recordNow = () => JSON.stringify(readText(join(root, recordPath)));
+  const firstRecord = recordNow();
   const first = new Map<string, string>();
   let previous: string | undefined;
   const look = () => {
+    if (existsSync(join(root, pendingUpdatePath))) return;
     const lab = currentLab();
-    const version = versionOf(lab, root);
+    const [record, version] = [recordNow(), versionOf(lab, root)];
     if (version !== undefined && !first.has(lab)) first.set(lab, version);
-    if (version !== undefined && version === previous && version !== first.get(lab)) onChange();
-    previous = version;
+    const hasChanged = record !== firstRecord || (version !== undefined && version !== first.get(lab));
+    if (hasChanged && record + version === previous) onChange();
+    previous = record + version;
   };
   look();
   const timer = setInterval(look, testsPollMs);

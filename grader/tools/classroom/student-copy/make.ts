@@ -1,16 +1,14 @@
 /** Makes the student copy of the course: gathers the files, scans them, tests them, and only then writes them. */
 import { readdirSync, statSync } from 'node:fs';
 import { relative } from 'node:path';
-import type { Selection } from '#grading';
 import { CourseError, projectRoot, UsageError } from '#grading';
 import { graphFiles } from '../../playground/index.ts';
-import { type Content, contentAt, type Files, hashOfFile, inside, removeFile, writeFiles, writeZip } from '../files.ts';
+import { type Content, type Files, inside } from '../files.ts';
 import { scan } from './canaries.ts';
 import { courseFiles, leftOut } from './contents.ts';
+import { assertUntouched, attemptsAt, type Destination, isZip, writeCopy } from './destination.ts';
 import { type Copy, readCopy, withRecord } from './record.ts';
 import { type TrialOptions, tryCopy } from './trial.ts';
-
-const isZip = (path: string): boolean => /\.zip$/i.test(path);
 
 /** The copy that an earlier command made there, if any. Throws a UsageError if anything else would be overwritten. */
 export async function earlierCopy(path: string, shown: string): Promise<Copy | undefined> {
@@ -20,18 +18,14 @@ export async function earlierCopy(path: string, shown: string): Promise<Copy | u
   if (stats === undefined || (stats.isDirectory() && readdirSync(path).every((it) => it.startsWith('.'))))
     return undefined;
   const copy = stats.isDirectory() !== isZip(path) ? await readCopy(path, shown) : undefined;
-  if (copy === undefined)
+  if (copy === undefined && attemptsAt(path) === undefined)
     throw new UsageError(
       `${shown} already exists and is not a student copy. Choose a new or empty folder, or a new .zip.`,
     );
   return copy;
 }
 
-export interface StudentCopyRequest extends TrialOptions {
-  readonly path: string;
-  readonly shown: string;
-  readonly earlier: Copy | undefined;
-  readonly selection: Selection;
+export interface StudentCopyRequest extends Destination, TrialOptions {
   /** The students' edition of the lecture site. */
   readonly site: ReadonlyMap<string, string | Uint8Array>;
   readonly key: string | undefined;
@@ -47,7 +41,7 @@ export interface StudentCopy {
 
 /** Throws a CourseError if the copy leaks or does not work, and a UsageError if it cannot be written. */
 export async function makeStudentCopy(request: StudentCopyRequest): Promise<StudentCopy> {
-  const { path, earlier, selection } = request;
+  const { selection } = request;
   const gathered = new Map([
     ...(await courseFiles(selection, projectRoot)),
     ...(await graphFiles(selection.labs)),
@@ -59,44 +53,16 @@ export async function makeStudentCopy(request: StudentCopyRequest): Promise<Stud
       `The student copy was not written, because it would leak secret material:\n  ${leaks.join('\n  ')}`,
     );
   const files = withRecord(gathered, selection, projectRoot);
-  if (!isZip(path)) assertUntouched(request, files);
+  assertUntouched(request, files);
   await tryCopy(files, selection.labs, request);
-  const gone = [...(earlier?.files.keys() ?? [])].filter((name) => !files.has(name));
-  const changed = new Map(
-    [...files].filter(([name, content]) => hashOfFile(content) !== hashOfFile(earlier?.files.get(name))),
-  );
-  if (isZip(path)) await writeZip(path, inside('lockstep', files));
-  else {
-    for (const name of gone) removeFile(path, name);
-    try {
-      writeFiles(path, changed);
-    } catch (error) {
-      // So that the next attempt finds it empty.
-      if (earlier === undefined) for (const name of changed.keys()) removeFile(path, name);
-      throw error;
-    }
-  }
+  const changed = await writeCopy(request, files);
   const written = new Map([...files].filter(([name]) => !name.startsWith('lectures/')));
   return {
     files: files.size,
     canaries,
     leftOut: leftOut(written, selection.labs, projectRoot),
-    changed: changed.size + gone.length,
+    changed,
   };
-}
-
-/** Manual edits in the destination must be neither lost nor handed out. */
-function assertUntouched({ path, shown, earlier }: StudentCopyRequest, files: Files): void {
-  const recorded = earlier?.record.files ?? {};
-  const edited = [...new Set([...Object.keys(recorded), ...[...files.keys()].slice(0, -1)])].filter((name) => {
-    const hash = hashOfFile(contentAt(path, name));
-    return hash !== undefined && hash !== recorded[name] && hash !== hashOfFile(files.get(name));
-  });
-  if (edited.length > 0)
-    throw new UsageError(
-      `Files in ${shown} have been edited, so nothing was written:\n  ${edited.slice(0, 10).join('\n  ')}\n` +
-        'Move these files away, or choose another folder. Anything meant for students belongs in the course itself.',
-    );
 }
 
 /**

@@ -17,6 +17,9 @@ import { readTree } from '../submissions/tree.ts';
 
 const originalsPath = 'grader/originals.json.gz';
 
+/** Exists in a folder while `handout` is writing to it. See `destination.ts`. */
+export const attemptsPath = '.handout-unfinished.json';
+
 /** An update overwrites these files even if the student changed them, because a half-updated grader would not run. */
 export const isGraderFile = (path: string): boolean =>
   /^(grader\/|lectures\/|package-lock\.json$|labs\/[^/]+\/tests\/(hidden\.js$|reference\/|skeleton\/))/.test(path);
@@ -55,6 +58,8 @@ export interface Copy {
   readonly record: StudentCopyRecord;
   /** The files in the record that exist, followed by the record itself. */
   readonly files: Files;
+  /** `handout` was interrupted, so the files may be a mixture of two versions. */
+  readonly isUnfinished: boolean;
 }
 
 const FILE_MAX = 50_000_000;
@@ -74,5 +79,5 @@ export async function readCopy(path: string, shown: string): Promise<Copy | unde
     const bytes = all.get(top + name); // a path outside the folder never has any content
     return bytes === undefined ? [] : [[name, bytes] as const];
   });
-  return { record, files: new Map(files) };
+  return { record, files: new Map(files), isUnfinished: all.has(top + attemptsPath) };
 }

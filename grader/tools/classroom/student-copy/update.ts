@@ -1,24 +1,38 @@
 /**
  * Updates a student copy, or undoes an update. Each file gets a three-way merge of the version that was handed out, the
  * student's version and the new one. A journal saves what each update replaced.
+ *
+ * Planning changes nothing. `carryOut` saves the whole plan in one write before it touches a file, and from then on the
+ * next command finishes an interrupted update (see `write-steps.mjs`).
  */
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { merge } from 'node-diff3';
-import { readRecord, recordPath, UsageError } from '#grading';
-import { type Content, contentAt, hashOfFile, removeFile, textOf, writeFile } from '../files.ts';
+import { describeFileError, pendingUpdatePath, readRecord, recordPath, UsageError } from '#grading';
+import { type Content, contentAt, hashOfFile, textOf, writeFile } from '../files.ts';
+import { type Breakage, breakagesOf, type CheckOptions } from './breakage.ts';
 import { isGraderFile, readCopy, readOriginals } from './record.ts';
+import { digestAt, type Step, writeSteps } from './write-steps.mjs';
 
 export interface Change {
   readonly path: string;
   /**
    * `taken`: the student had not changed it. `merged`: both changes are in it. `replaced`: the student had changed a
    * grader file. `conflict`: both changed the same lines, so the other version is written next to the student's.
+   * `unmerged`: likewise, because the merged program would not compile.
    */
-  readonly kind: 'taken' | 'merged' | 'replaced' | 'conflict';
+  readonly kind: 'taken' | 'merged' | 'replaced' | 'conflict' | 'unmerged';
   /** Undefined means that the file is deleted. */
   readonly content: Content | undefined;
+}
+
+export interface Plan {
+  readonly isUndo: boolean;
+  readonly changes: readonly Change[];
+  /** The programs that will have new type errors, or that could not be checked. */
+  readonly breakages: readonly Breakage[];
+  readonly steps: readonly Step[];
 }
 
 interface Versions {
@@ -42,31 +56,46 @@ function changeOf(root: string, path: string, { baseHash, base, theirs }: Versio
   return hashOfFile(content) === ownHash ? [] : { path, kind: 'merged', content };
 }
 
-function apply(root: string, changes: readonly Change[]): void {
-  for (const { path, content } of changes)
-    if (content === undefined) removeFile(root, path);
-    else writeFile(join(root, path), content);
-}
-
 const JOURNAL = '.lockstep/updates';
 
 /** Path, and its content before and after, in base64. */
 type Journal = readonly (readonly [path: string, before: string | null, after: string | null])[];
 
-const journalFile = (root: string, number: number): string => join(root, JOURNAL, `${number}.json.gz`);
+const journalPath = (number: number): string => `${JOURNAL}/${number}.json.gz`;
 
 const readJournal = (root: string, number: number): Journal =>
-  JSON.parse(gunzipSync(readFileSync(journalFile(root, number))).toString());
+  JSON.parse(gunzipSync(readFileSync(join(root, journalPath(number)))).toString());
 
 const numbersIn = (root: string): number[] =>
   (existsSync(join(root, JOURNAL)) ? readdirSync(join(root, JOURNAL)) : [])
     .flatMap((name) => (/^\d+\.json\.gz$/.test(name) ? Number.parseInt(name, 10) : []))
     .sort((a, b) => a - b);
 
-/**
- * `source`: a folder or an archive. Throws a UsageError. If it is interrupted, running it again finishes the update.
- */
-export async function update(root: string, source: string, shown: string): Promise<readonly Change[]> {
+const coded = (content: Content | undefined) =>
+  content === undefined ? null : Buffer.from(content).toString('base64');
+
+const stepOf = (root: string, { path, content }: Pick<Change, 'path' | 'content'>): Step => ({
+  path,
+  before: digestAt(join(root, path)),
+  after: coded(content),
+});
+
+/** Merges each file, except where that would break a program. */
+async function checkedChanges(root: string, all: ReadonlyMap<string, Versions>, ending: string, options: CheckOptions) {
+  const wanted = [...all].flatMap(([path, versions]) => changeOf(root, path, versions, ending));
+  const merged = wanted.flatMap(({ path, kind }) => (kind === 'merged' ? path : []));
+  const found = await breakagesOf(root, new Map(wanted.map((it) => [it.path, it.content])), merged, options);
+  const changes = wanted.map(
+    (it): Change =>
+      found.some(({ kept }) => kept.includes(it.path))
+        ? { path: `${it.path}.${ending}`, kind: 'unmerged', content: all.get(it.path)?.theirs }
+        : it,
+  );
+  return { changes, breakages: found.filter(({ errors }) => errors?.length !== 0) };
+}
+
+/** `source`: a folder or an archive. Throws a UsageError. */
+export async function planUpdate(root: string, source: string, shown: string, options: CheckOptions): Promise<Plan> {
   const copy = await readCopy(source, shown);
   if (copy === undefined)
     throw new UsageError(
@@ -75,41 +104,53 @@ export async function update(root: string, source: string, shown: string): Promi
   const missing = Object.keys(copy.record.files).find((path) => !copy.files.has(path));
   if (missing !== undefined)
     throw new UsageError(`${shown} is missing ${missing}, so nothing was changed. Download it again.`);
+  if (copy.isUnfinished)
+    throw new UsageError(`${shown} is only partly written, so nothing was changed. Ask your teacher for a new copy.`);
   const [recorded, originals] = [readRecord(root)?.files ?? {}, readOriginals(root)];
   const gone = Object.keys(recorded).filter((path) => !copy.files.has(path) && !path.split(/[/\\]/).includes('..'));
-  const changes = [...gone, ...copy.files.keys()].flatMap((path) => {
+  const versions = [...gone, ...copy.files.keys()].map((path) => {
     const baseHash = path === recordPath ? hashOfFile(contentAt(root, path)) : recorded[path];
-    return changeOf(root, path, { baseHash, base: originals[path], theirs: copy.files.get(path) }, 'new');
+    return [path, { baseHash, base: originals[path], theirs: copy.files.get(path) }] as const;
   });
-  if (changes.length === 0) return [];
-  const coded = (content: Content | undefined) =>
-    content === undefined ? null : Buffer.from(content).toString('base64');
+  const { changes, breakages } = await checkedChanges(root, new Map(versions), 'new', options);
   const journal: Journal = changes.map(({ path, content }) => [path, coded(contentAt(root, path)), coded(content)]);
-  // An interrupted update leaves the record unchanged. Continue its journal, so that one undo reverts both attempts.
-  const last = numbersIn(root).at(-1) ?? 0;
-  const earlier = last === 0 ? [] : readJournal(root, last);
-  const isResumed = earlier.some(([path, before]) => path === recordPath && before === coded(contentAt(root, path)));
-  const whole = new Map((isResumed ? earlier : []).map((entry) => [entry[0], entry]));
-  for (const [path, before, after] of journal) whole.set(path, [path, (whole.get(path) ?? [path, before])[1], after]);
-  writeFile(journalFile(root, isResumed ? last : last + 1), gzipSync(JSON.stringify([...whole.values()])));
-  // Write the record and the originals last, so that a retry still knows how the copy was handed out.
-  const isLast = ({ path }: Change) => Number(/^grader\/[^/]+$/.test(path));
-  apply(
-    root,
-    changes.toSorted((a, b) => isLast(a) - isLast(b)),
-  );
-  return changes;
+  const entry = { path: journalPath((numbersIn(root).at(-1) ?? 0) + 1), content: gzipSync(JSON.stringify(journal)) };
+  const steps = changes.length === 0 ? [] : [entry, ...changes].map((it) => stepOf(root, it));
+  return { isUndo: false, changes, breakages, steps };
 }
 
 /** Reverts the last update, keeping what the student has written since. Throws a UsageError. */
-export function undoUpdate(root: string): readonly Change[] {
+export async function planUndo(root: string, options: CheckOptions): Promise<Plan> {
   const number = numbersIn(root).at(-1);
   if (number === undefined) throw new UsageError('There is no update to undo.');
-  const changes = readJournal(root, number).flatMap(([path, ...coded]) => {
-    const [theirs, base] = coded.map((it) => (it === null ? undefined : Buffer.from(it, 'base64')));
-    return changeOf(root, path, { baseHash: hashOfFile(base), base, theirs }, 'old');
-  });
-  apply(root, changes);
-  rmSync(journalFile(root, number));
-  return changes;
+  // Deletions come first, in case a file has given way to a folder of the same name.
+  const versions = readJournal(root, number)
+    .toSorted(([, a], [, b]) => Number(a !== null) - Number(b !== null))
+    .map(([path, ...both]) => {
+      const [theirs, base] = both.map((it) => (it === null ? undefined : Buffer.from(it, 'base64')));
+      return [path, { baseHash: hashOfFile(base), base, theirs }] as const;
+    });
+  const { changes, breakages } = await checkedChanges(root, new Map(versions), 'old', options);
+  const steps = [...changes, { path: journalPath(number), content: undefined }].map((it) => stepOf(root, it));
+  return { isUndo: true, changes, breakages, steps };
+}
+
+/**
+ * `report`: what to tell the student if a later command has to finish the work. Returns what `writeSteps` returns.
+ * Throws a UsageError.
+ */
+export function carryOut(root: string, { isUndo, steps }: Plan, report: string): string[] {
+  const script = join(root, pendingUpdatePath);
+  const code = readFileSync(new URL('./write-steps.mjs', import.meta.url), 'utf8');
+  writeFile(script, `${code}\nexport const plan = ${JSON.stringify({ isUndo, report, steps })};\n`);
+  try {
+    const beside = writeSteps(root, steps);
+    rmSync(script, { force: true });
+    return beside;
+  } catch (error) {
+    throw new UsageError(
+      `${(error as NodeJS.ErrnoException).path ?? pendingUpdatePath} cannot be written: ${describeFileError(error)}. ` +
+        'Nothing is lost. Fix this and run the command again to finish it.',
+    );
+  }
 }

@@ -22,7 +22,7 @@ export async function handout(args: HandoutArguments, context: Context): Promise
   const [course, classroom] = [await context.course(), await context.classroom()];
   const [path, shown] = [resolve(context.cwd, args.folder), args.folder];
   const earlier = await classroom.earlierCopy(path, shown);
-  const selection = await selectionOf(args, course, earlier?.record);
+  const selection = await selectionOf(args, course, earlier?.record ?? classroom.attemptsAt(path)?.selection);
   const site = await builtSite({ edition: 'students', date: args.date, labs: selection.labs }, context);
   if (site === undefined) return exit.course;
   const onStep = (words: string) => terminal.status(`Testing the copy: ${words} …`);

@@ -32,13 +32,13 @@ export async function reset(args: ResetArguments, { terminal, course }: Context)
       return exit.ok;
     }
   }
-  say(resetFiles(known.root, lab, files));
-  // The next report will show which parts still pass with the remaining files.
+  // The next report will show which parts still pass. This comes first, since a second attempt may have no file left.
   if (files.length > 0)
     log(
       known.root,
       lab.parts.map(({ id }) => ({ kind: 'done', lab: lab.id, part: id, isDone: false })),
     );
+  say(resetFiles(known.root, lab, files));
   return exit.ok;
 }
 
@@ -58,13 +58,20 @@ export function resetFiles(root: string, lab: Manifest, wanted: readonly string[
   const write = (path: string, data: string | Uint8Array) => {
     const saved = save(join(root, path), data, { makeFolder: true });
     if (saved.kind === 'refused')
-      throw new UsageError(`${path} cannot be written: ${saved.why}. None of your work is lost.`);
+      throw new UsageError(
+        `${path} cannot be written: ${saved.why}. None of your work is lost. Fix this and run the command again.`,
+      );
   };
   const folderOf = (nth: number) => `.lockstep/before-reset/${shortLab(lab.id)}-${nth}`;
-  let nth = 1;
-  while (existsSync(join(root, folderOf(nth)))) nth++;
   const work = files.filter((name) => existsSync(join(root, 'labs', lab.id, name)));
-  for (const name of work) write(`${folderOf(nth)}/${name}`, readFileSync(join(root, 'labs', lab.id, name)));
+  const own = (name: string) => readFileSync(join(root, 'labs', lab.id, name));
+  let nth = 1;
+  while (existsSync(join(root, folderOf(nth + 1)))) nth++;
+  // Add to the last backup unless that would overwrite something, so that an interrupted reset ends with just one.
+  const isTaken = (name: string, path = join(root, folderOf(nth), name)) =>
+    existsSync(path) && !readFileSync(path).equals(own(name));
+  if (work.some((name) => isTaken(name))) nth++;
+  for (const name of work) write(`${folderOf(nth)}/${name}`, own(name));
   for (const name of files) write(`labs/${lab.id}/${name}`, readSkeleton(lab.id, name, root));
   return `Reset ${files.join(', ')}.${work.length === 0 ? '' : ` Your work is in ${folderOf(nth)}/.`}`;
 }

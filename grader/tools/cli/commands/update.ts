@@ -2,12 +2,13 @@
  * `lockstep update <version>`, in the student copy: installs a new version of the course, or undoes the last update.
  */
 import { resolve } from 'node:path';
-import { UsageError } from '#grading';
-import { plural } from '#views';
-import type { Change } from '../../classroom/index.ts';
+import { type Manifest, UsageError } from '#grading';
+import { plural, shortLab } from '#views';
+import type { Change, Plan } from '../../classroom/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { paragraph } from '../say.ts';
+import type { Terminal } from '../terminal.ts';
 
 export interface UpdateArguments {
   readonly source: string | undefined;
@@ -15,19 +16,32 @@ export interface UpdateArguments {
 }
 
 export async function update({ source, undo }: UpdateArguments, context: Context): Promise<ExitCode> {
-  const say = (text: string, lead = '') => context.terminal.out(paragraph(context.terminal, text, lead));
+  const { terminal, signal } = context;
   if ((source === undefined) !== Boolean(undo))
     throw new UsageError('Specify the zip archive or folder from your teacher, or use --undo.');
-  const [course, classroom] = [await context.course(), await context.classroom()];
-  const before = await course.labs();
-  const changes =
-    source === undefined
-      ? classroom.undoUpdate(course.root)
-      : await classroom.update(course.root, resolve(context.cwd, source), source);
-  if (changes.length === 0) {
-    say('Your copy is already up to date.');
+  const [course, classroom] = [await context.course(), await context.forStudents()];
+  const options = { labs: await course.labs(), signal };
+  const plan = await (source === undefined
+    ? classroom.planUndo(course.root, options)
+    : classroom.planUpdate(course.root, resolve(context.cwd, source), source, options));
+  if (plan.steps.length === 0) {
+    terminal.out('Your copy is already up to date.\n');
     return exit.ok;
   }
+  const report = reportOf(plan, options.labs, terminal);
+  const beside = classroom.carryOut(course.root, plan, report);
+  terminal.out(report);
+  for (const path of beside) terminal.out(paragraph(terminal, ...wordsOf({ path, kind: 'conflict', content: '' })));
+  return exit.ok;
+}
+
+const ERRORS_SHOWN = 3;
+
+function reportOf({ isUndo: undo, changes, breakages }: Plan, before: readonly Manifest[], terminal: Terminal): string {
+  let report = '';
+  const say = (text: string, lead = '') => {
+    report += paragraph(terminal, text, lead);
+  };
   say(`${undo ? 'The update was undone' : 'The course was updated'}: ${plural(changes.length, 'file')} changed.`);
   const added = changes.flatMap(({ path, content }) =>
     content === undefined ? [] : (/^labs\/([^/]+)\/lab\.json$/.exec(path)?.[1] ?? []),
@@ -44,9 +58,24 @@ export async function update({ source, undo }: UpdateArguments, context: Context
       .some(({ id }) => change.path.startsWith(`labs/${id}/`));
     if (change.kind !== 'taken' || isOfOldLab) say(...wordsOf(change));
   }
+  for (const { lab, errors } of breakages) {
+    const program = `Your program for lab ${shortLab(lab)}`;
+    if (errors === undefined)
+      say(
+        `${program} may no longer compile. TypeScript is not installed: run \`npm ci\`, then \`npx tsc\`.`,
+        '  Check     ',
+      );
+    else
+      say(
+        `${program} no longer compiles: it has ${plural(errors.length, 'new type error')}. \`npx tsc\` lists all errors.`,
+        '  Broken    ',
+      );
+    for (const { file, line, text } of errors?.slice(0, ERRORS_SHOWN) ?? [])
+      say(`${file}:${line}: ${text}`, ' '.repeat(12));
+  }
   if (changes.some(({ path }) => path === 'package-lock.json')) say('The packages have changed too: run `npm ci` now.');
   if (!undo) say('To undo this: npx lockstep update --undo');
-  return exit.ok;
+  return report;
 }
 
 function wordsOf({ path, kind, content }: Change): [text: string, lead: string] {
@@ -64,6 +93,12 @@ function wordsOf({ path, kind, content }: Change): [text: string, lead: string] 
       return [
         `${path.replace(/\.\w+$/, '')} is unchanged. ` +
           `It could not be merged with the course's version, which was saved as ${path}.`,
+        '  Compare   ',
+      ];
+    case 'unmerged':
+      return [
+        `${path.replace(/\.\w+$/, '')} is unchanged. ` +
+          `Merging it with the course's version would cause type errors, so that version was saved as ${path}.`,
         '  Compare   ',
       ];
     default:

@@ -68,7 +68,7 @@ export async function watchLab(args: WatchArguments, context: Context): Promise<
       grade,
       typeErrors: ({ id }, program, aborted) => typeErrorsOf(id, program, course.root, aborted),
       notice: context.isRestarted
-        ? 'The tests have changed, so your program is being graded with the new ones.'
+        ? 'The course has changed, so your program is being graded with the new version.'
         : undefined,
       run: (it) => (it.kind === 'play' ? playgrounds.open(it) : runSideEffect(it, course.root, context, window)),
       draw(state) {

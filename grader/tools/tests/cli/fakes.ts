@@ -91,6 +91,7 @@ export function fakeContext(
     strength: refuse,
     etcd: refuse,
     classroom: refuse,
+    forStudents: refuse,
     ...changes,
     terminal: (changes.terminal as FakeTerminal | undefined) ?? new FakeTerminal(), // tests only ever give a fake one
   };

@@ -1,6 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { contentsOf } from '#dev/commands';
+import { failingEveryWrite } from '#dev/failing-writes';
 import { courseOf, tiny } from '#dev/tiny-course';
 import { loadManifest, skeletonPath } from '#grading';
 import { main } from '../../cli/main.ts';
@@ -34,6 +36,20 @@ test('asks, backs up the work byte for byte, and never overwrites an earlier cop
     'mine 1\r\n',
     'again',
   ]);
+});
+
+test('whichever write fails, the same command finishes it, with all the work in one backup', async () => {
+  let one = course();
+  await one.reset(['--yes']);
+  const whole = contentsOf(one.root);
+  const prepare = () => {
+    one = course();
+    return one.root;
+  };
+  for await (const { root, where } of failingEveryWrite(prepare, () => one.reset(['--yes']))) {
+    expect(await one.reset(['--yes']), where).toMatch(/^0 /);
+    expect(contentsOf(root), where).toEqual(whole);
+  }
 });
 
 test('one file, named as the shell completes it', async () => {

@@ -1,8 +1,10 @@
 /** `lockstep start` in a course with the real lab 05, and a small lab 06 that continues it. */
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
-import { courseOf, manifest } from '#dev/tiny-course';
+import { describe, expect, test } from 'vitest';
+import { contentsOf } from '#dev/commands';
+import { failingEveryWrite } from '#dev/failing-writes';
+import { courseOf, type Files, manifest } from '#dev/tiny-course';
 import {
   loadManifest,
   loadVariants,
@@ -37,7 +39,7 @@ export class Server extends Node<Message, Request, Output, Options> {
 ${steps}}
 `;
 
-function course(own: string) {
+function course(own: string, more: Files = {}) {
   const continues = { lab: LAB, files: ['server.ts'] };
   const copied = [`labs/${LAB}/lab.json`, `labs/${LAB}/tests/scripted.ts`, `solutions/${LAB}/server.ts`];
   const root = courseOf({
@@ -47,6 +49,7 @@ function course(own: string) {
     [OWN]: own,
     [NEXT]: skeleton,
     [skeletonPath('06-next', 'server.ts')]: skeleton,
+    ...more,
   });
   const lab = async (typed: string) => loadManifest(resolveLab(typed, root), root);
   const start = async (...args: string[]) => {
@@ -97,6 +100,43 @@ test('never overwrites work, and begins again when the work is moved away', asyn
   expect(read(NEXT)).toBe(work);
   rmSync(join(root, NEXT));
   expect(await start('06', '--from', 'reference')).toContain('0 Copied solutions/');
+});
+
+describe('with two files', () => {
+  const files = ['server.ts', 'log.ts'];
+  const two = () =>
+    course(head + begin + end, {
+      [`labs/${LAB}/lab.json`]: JSON.stringify({ ...manifest, id: LAB, handIn: files }),
+      'labs/06-next/lab.json': JSON.stringify({
+        ...manifest,
+        id: '06-next',
+        handIn: files,
+        continues: { lab: LAB, files },
+      }),
+      [`labs/${LAB}/log.ts`]: '// mine\r\n',
+      'labs/06-next/log.ts': '// skeleton\n',
+      [skeletonPath('06-next', 'log.ts')]: '// skeleton\n',
+    });
+
+  test('whichever write fails, the same command finishes it', async () => {
+    let one = two();
+    await one.start('06');
+    const whole = contentsOf(one.root);
+    const prepare = () => {
+      one = two();
+      return one.root;
+    };
+    for await (const { root, where } of failingEveryWrite(prepare, () => one.start('06'))) {
+      expect(await one.start('06'), where).toMatch(/^0 /);
+      expect(contentsOf(root), where).toEqual(whole);
+    }
+  });
+
+  test('it does not say to continue while one has not been carried over', async () => {
+    const { root, start } = two();
+    writeFileSync(join(root, NEXT), 'work');
+    expect(await start('06')).toMatch(/^2 .*Not carried over yet: log.ts. To back up/);
+  });
 });
 
 test('without a program of one’s own it offers ours, in which the compiler then names the new messages', async () => {

@@ -1,11 +1,13 @@
-import { mkdirSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
-import { contentsOf } from '#dev/commands';
-import { makeTempFolder } from '#grading';
-import { inside, writeFiles, writeZip } from '../../../classroom/files.ts';
-import { withRecord } from '../../../classroom/student-copy/record.ts';
-import { type Change, undoUpdate, update } from '../../../classroom/student-copy/update.ts';
+import { describe, expect, test } from 'vitest';
+import { contentsOf, started } from '#dev/commands';
+import { failingEveryWrite } from '#dev/failing-writes';
+import { makeTempFolder, pendingUpdatePath, projectRoot } from '#grading';
+import { inside, writeFile, writeFiles, writeZip } from '../../../classroom/files.ts';
+import { attemptsPath, withRecord } from '../../../classroom/student-copy/record.ts';
+import { type Change, carryOut, type Plan, planUndo, planUpdate } from '../../../classroom/student-copy/update.ts';
 
 type Tree = Record<string, string>;
 
@@ -19,6 +21,15 @@ function copyOf(tree: Tree, own: Tree = {}): string {
   writeFiles(folder, new Map([...versionOf(tree), ...filesOf(own)]));
   return folder;
 }
+
+const options = { labs: [], signal: new AbortController().signal };
+function carried(root: string, plan: Plan): readonly Change[] {
+  if (plan.steps.length > 0) carryOut(root, plan, 'The report.');
+  return plan.changes;
+}
+const update = async (root: string, source: string, shown: string) =>
+  carried(root, await planUpdate(root, source, shown, options));
+const undoUpdate = async (root: string) => carried(root, await planUndo(root, options));
 
 const all = (root: string) =>
   Object.fromEntries(Object.entries(contentsOf(root)).filter(([path]) => !path.startsWith('.lockstep')));
@@ -80,16 +91,16 @@ test('an update keeps every line that the student wrote, and can be undone byte 
     'grader/x/y': 'new',
   });
   expect(await update(root, copyOf(second), 'new')).toEqual([]);
-  expect(told(undoUpdate(root))).toEqual([]);
+  expect(told(await undoUpdate(root))).toEqual([]);
   expect(all(root)).toEqual(before);
-  expect(() => undoUpdate(root)).toThrow('There is no update to undo.');
+  await expect(undoUpdate(root)).rejects.toThrow('There is no update to undo.');
 });
 
 test('what the student writes after an update survives an undo', async () => {
   const root = copyOf(first, own);
   await update(root, copyOf(second), 'new');
   writeFiles(root, filesOf({ 'labs/1/both': 'A b c d later', 'labs/1/theirs': 'later', 'labs/2/added': 'later' }));
-  expect(told(undoUpdate(root))).toEqual(['merged labs/1/both', 'conflict labs/1/theirs.old']);
+  expect(told(await undoUpdate(root))).toEqual(['merged labs/1/both', 'conflict labs/1/theirs.old']);
   expect(wordsIn(root)).toMatchObject({
     'labs/1/both': 'a b c d later',
     'labs/1/theirs': 'later',
@@ -105,22 +116,81 @@ test('a zip archive works too, and Windows line endings do not count as a change
   expect(all(root)['labs/1/both']).toBe('A\r\nb\r\nc\r\nd\r\nmine\r\n');
 });
 
-test('an interrupted update is finished by the next one, and one undo reverts both', async () => {
-  const root = copyOf(first, own);
-  const before = all(root);
-  mkdirSync(join(root, 'labs/2/added'));
-  await expect(update(root, copyOf(second), 'new')).rejects.toThrow('cannot be written: it is a folder');
-  rmSync(join(root, 'labs/2/added'), { recursive: true });
-  await update(root, copyOf(second), 'new');
-  expect(wordsIn(root)).toMatchObject({ 'labs/1/both': 'A b c d mine', 'labs/2/added': 'new' });
-  undoUpdate(root);
-  expect(all(root)).toEqual(before);
+describe('whichever write fails', () => {
+  const old = { 'labs/1/both': a, 'labs/1/clash': a, 'grader/old/name': a, 'grader/x': a };
+  const next = { 'labs/1/both': 'A b c d e', 'labs/1/clash': 'X', 'grader/new/name': a, 'grader/x/y': a };
+  const fresh = () => copyOf(old, { 'labs/1/both': 'a b c d mine', 'labs/1/clash': 'mine' });
+  const updated = async (root = fresh()) => {
+    await update(root, source, 'new');
+    return root;
+  };
+  const source = copyOf(next);
+  const stateOf = (root: string) => [
+    all(root),
+    readdirSync(root, { recursive: true, encoding: 'utf8' })
+      .filter((it) => it !== '.lockstep')
+      .sort(),
+  ];
+
+  /** What bin.mjs does before any command. Returns whether there was anything to finish. */
+  function finish(root: string): boolean {
+    const script = join(root, pendingUpdatePath);
+    if (!existsSync(script)) return false;
+    const { plan, writeSteps } = createRequire(script)(script);
+    expect(writeSteps(root, plan.steps)).toEqual([]);
+    rmSync(script);
+    return true;
+  }
+
+  test('the same update finishes, and one undo reverts it', async () => {
+    const [before, after] = [stateOf(fresh()), stateOf(await updated())];
+    for await (const { root, where } of failingEveryWrite(fresh, updated)) {
+      if (!finish(root)) expect(all(root), where).toEqual(before[0]);
+      expect(stateOf(await updated(root)), where).toEqual(after);
+      await undoUpdate(root);
+      expect(stateOf(root), where).toEqual(before);
+    }
+  });
+
+  test('the same undo finishes', async () => {
+    const before = stateOf(fresh());
+    for await (const { root, where } of failingEveryWrite(() => updated(), undoUpdate)) {
+      if (!finish(root)) await undoUpdate(root);
+      expect(stateOf(root), where).toEqual(before);
+    }
+  });
+
+  test('the real command needs no other file to finish it, and keeps what was written in the meantime', async () => {
+    const root = fresh();
+    const bin = 'grader/tools/cli/bin.mjs';
+    writeFile(join(root, bin), readFileSync(join(projectRoot, bin)));
+    writeFile(join(root, 'grader/tools/cli/load.mjs'), 'export const loadStart = async () => console.log("Loaded.");');
+    const run = async (...words: string[]) => {
+      const running = started(root, words);
+      return `${await running.ended} ${running.printed()}`;
+    };
+    writeFile(join(root, 'grader/new'), 'in the way');
+    await expect(updated(root)).rejects.toThrow('grader/new/name cannot be written');
+    expect(await run('list')).toMatch(/^2 `update` was interrupted, and cannot be finished, because grader\/new\/name/);
+    rmSync(join(root, 'grader/new'));
+    writeFiles(root, filesOf({ 'labs/1/both': 'later' }));
+    expect(await run('list')).toMatch(/^0 (?=.*Loaded).*now been finished.\nThe report.*in labs\/1\/both\.new/s);
+    expect(wordsIn(root)).toMatchObject({ 'grader/new/name': a, 'labs/1/both': 'later' });
+
+    writeFile(join(root, 'grader/old'), 'in the way');
+    await expect(undoUpdate(root)).rejects.toThrow('grader/old/name cannot be written');
+    rmSync(join(root, 'grader/old'));
+    expect(await run('update', '--undo')).toMatch(/^0 `update --undo` was interrupted, and has now(?!.*Loaded)/s);
+    expect(await run('update', '--undo')).toBe('0 Loaded.\n');
+  });
 });
 
 test('an incomplete copy changes nothing', async () => {
   const [root, part] = [copyOf(first), copyOf(second)];
   rmSync(join(part, 'labs/2/added'));
   await expect(update(root, part, 'new')).rejects.toThrow('new is missing labs/2/added, so nothing was changed.');
+  writeFiles(part, filesOf({ 'labs/2/added': 'old', [attemptsPath]: '' }));
+  await expect(update(root, part, 'new')).rejects.toThrow('new is only partly written');
   await expect(update(root, makeTempFolder(), 'new')).rejects.toThrow('new is not a copy of the course.');
   expect(wordsIn(root)).toEqual(first);
 });

@@ -1,0 +1,5 @@
+/**
+ * The part of the classroom that runs in the student copy. The copy contains only what this file imports, and students
+ * install only the packages that those files need.
+ */
+export { carryOut, planUndo, planUpdate } from './student-copy/update.ts';
