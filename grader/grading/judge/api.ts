@@ -63,6 +63,8 @@ export interface GradeRequest extends Asked {
   readonly inspect?: boolean;
   /** Receives the guest's stderr. With `inspect`, that includes the debugger's address. */
   readonly onGuestStderr?: (text: string) => void;
+  /** Receives the process id of each guest that starts to run the program. */
+  readonly onGuest?: (pid: number) => void;
   readonly onProgress?: (progress: Progress) => void;
   readonly signal?: AbortSignal;
 }

@@ -22,4 +22,5 @@ export { loadUnsandboxed } from './guest/load-unsandboxed.ts';
 export { whereIn } from './guest/where.ts';
 export { bundleEntry } from './process/bundle.ts';
 export { guardOrphan } from './process/orphan-guard.ts';
+export { cpuSeconds } from './process/proc.ts';
 export { isAlive, makeTempFolder, removeTempFolder } from './process/temp-folder.ts';

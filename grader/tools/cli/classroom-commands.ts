@@ -33,6 +33,11 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .option('--diff', 'instead of the table, show who gained or lost points when the results last changed')
     .option('--same-seeds', 'use the same secret seeds for everyone, so identical programs get identical points')
     .option('--due <time>', 'flag submissions made after this time (Gradescope exports only)', moment)
+    .option(
+      '--cpu-limit <seconds>',
+      'CPU time for each program; a slower one gets no grade (default: 3 to 12 minutes)',
+      positive,
+    )
     .addOption(jobs().conflicts('queue'))
     .option('--queue <url>', 'distribute grading to workers through a queue: redis://host:6379')
     .action(async (lab: string, submissions: string, flags: Omit<ClassArguments, 'lab' | 'submissions'>) =>

@@ -37,7 +37,7 @@ export interface Context {
   readonly isRestarted: boolean;
   readonly course: () => Promise<Course>;
   /** Default: as many workers as suit this machine. */
-  readonly openJudge: (options?: Pick<JudgeOptions, 'warm' | 'workers'>) => Promise<Judge>;
+  readonly openJudge: (options?: JudgeOptions) => Promise<Judge>;
   readonly checker: () => Promise<Pick<typeof import('../check/check-lab.ts'), 'checkLab'>>;
   readonly replayer: () => Promise<typeof import('./replayer.ts')>;
   readonly lectures: () => Promise<typeof import('../site/index.ts')>;

@@ -37,7 +37,7 @@ export interface JudgeWorker {
 }
 type Hear = (progress: TestProgress) => void;
 /** How the guests of a request are started, and who reads their stderr. */
-type GuestStart = Pick<GradeRequest, 'inspect' | 'onGuestStderr'>;
+type GuestStart = Pick<GradeRequest, 'inspect' | 'onGuest' | 'onGuestStderr'>;
 
 /** With `warm`, the first guest starts up while the program is being built. */
 export async function openWorker(options: WorkerOptions, warm: boolean): Promise<JudgeWorker> {
@@ -50,7 +50,7 @@ export async function openWorker(options: WorkerOptions, warm: boolean): Promise
   let spare: Guest | undefined;
   let heard: (message: FromWorker) => void = () => {};
 
-  const handOver = ({ inspect = false, onGuestStderr }: GuestStart) => {
+  const handOver = ({ inspect = false, onGuest, onGuestStderr }: GuestStart) => {
     const guest = spare ?? startGuest({ bundle: guestFile, inspect, ...patience });
     spare = undefined;
     busy.add(guest);
@@ -58,6 +58,7 @@ export async function openWorker(options: WorkerOptions, warm: boolean): Promise
     void guest.exited.then(() => {
       if (last === guest) last = undefined;
     });
+    onGuest?.(guest.pid);
     if (onGuestStderr !== undefined) guest.onStderr(onGuestStderr);
     const { channel, transfer } = lendChannel(guest);
     guests.postMessage(channel, [...transfer]);

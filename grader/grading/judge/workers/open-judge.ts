@@ -74,6 +74,7 @@ export function openJudge(options: JudgeOptions = {}): Judge {
         inspect = false,
         cached: known,
         testHashes,
+        onGuest,
         onGuestStderr,
         onProgress,
         signal,

@@ -6,6 +6,7 @@ import { tryWriting, type Unwritten } from '../files.ts';
 import { writeFeedback } from '../results/feedback.ts';
 import { type NoGrade, type Result, resultOf } from '../results/result.ts';
 import type { Submission } from '../submissions/collect.ts';
+import { defaultCpuLimit, type Slow } from './cpu-limit.ts';
 import type { Graders, Task, TestResults } from './graders.ts';
 import { readCache, writeCache } from './store.ts';
 import { hashOf, testHashesOf, versionOf } from './version.ts';
@@ -16,6 +17,8 @@ export interface ClassProgress {
   readonly all: number;
   /** How many of `done` were not cached and had to be graded. */
   readonly graded: number;
+  /** The names of the students whose programs are being graded, starting with the one that has taken longest. */
+  readonly waitingFor: readonly string[];
 }
 
 export interface ClassRequest {
@@ -24,27 +27,35 @@ export interface ClassRequest {
   readonly key: string;
   /** Every student gets the seeds of the id `everybody`. */
   readonly sameSeeds: boolean;
+  /** For each submission, in seconds of CPU time. The default depends on the lab. */
+  readonly cpuLimit?: number | undefined;
   /** The folder of results. */
   readonly out: string;
   readonly graders: Graders;
   readonly signal: AbortSignal;
+  /** Also called every few seconds while nothing changes. */
   readonly onProgress: (progress: ClassProgress) => void;
   /** Grading continues. Anything that could not be cached is graded again next time. */
   readonly onUnwritten: (error: Unwritten) => void;
 }
 
-interface Cached {
-  /** The task's id. */
-  readonly id: string;
-  readonly report: GradeReport;
-  readonly results: TestResults;
+/** `id`: the task's. */
+type Cached = { readonly id: string; readonly results: TestResults } & ({ readonly report: GradeReport } | Slow);
+
+/**
+ * Undefined if the task has to be graded. Whether a program or its compiler has to be stopped depends on the machine,
+ * so each run tries again. A slow program would hold up every run, so it waits for a higher limit.
+ */
+function reusable(cached: Cached | undefined, id: string, cpuLimit: number): GradeReport | Slow | undefined {
+  if (cached?.id !== id) return undefined;
+  if ('why' in cached) return cached.cpuLimit >= cpuLimit ? cached : undefined;
+  const { tests, problems } = cached.report;
+  const wasStopped =
+    tests.some(({ verdict }) => verdict === 'stopped') || problems.some(({ text }) => text === GAVE_UP);
+  return wasStopped ? undefined : cached.report;
 }
 
-/** Whether a program or its compiler has to be stopped depends on the machine, so each run tries again. */
-const isValid = (cached: Cached | undefined, id: string): cached is Cached =>
-  cached?.id === id &&
-  !cached.report.tests.some(({ verdict }) => verdict === 'stopped') &&
-  !cached.report.problems.some(({ text }) => text === GAVE_UP);
+const PROGRESS_MS = 5000;
 
 const nameOf = ({ id }: Submission): string => hashOf(id).slice(0, 32);
 
@@ -56,16 +67,21 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
   setMaxListeners(0, signal);
   const version = versionOf(lab);
   const results = new Map<Submission, Result>();
+  const cpuLimit = request.cpuLimit ?? defaultCpuLimit(lab);
+  const running = new Set<Submission>();
   let graded = 0;
+  const showProgress = () =>
+    onProgress({ done: results.size, all: submissions.length, graded, waitingFor: [...running].map((it) => it.name) });
   const writing = (write: () => unknown) => tryWriting(write, request.onUnwritten);
   const conclude = async (submission: Submission, found: GradeReport | NoGrade) => {
     const result = resultOf(submission, found);
     await writing(() => writeFeedback(out, lab, result, 'why' in found ? undefined : found));
     results.set(submission, result);
-    onProgress({ done: results.size, all: submissions.length, graded });
+    running.delete(submission);
+    showProgress();
   };
   // The same program with the same seeds is one task.
-  const waiting = new Map<string, { task: Omit<Task, 'testHashes' | 'results'>; owners: Submission[] }>();
+  const waiting = new Map<string, { task: Omit<Task, 'testHashes' | 'results' | 'cpuLimit'>; owners: Submission[] }>();
   for (const submission of submissions) {
     if (signal.aborted) return undefined;
     const { found, team } = submission;
@@ -75,30 +91,35 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
     }
     const [{ handIn }, official] = [found, officialKeyOf(key, request.sameSeeds ? 'everybody' : team)];
     const id = hashOf([version, handIn, official]);
-    const cached = readCache<Cached>(out, nameOf(submission));
-    if (isValid(cached, id)) await conclude(submission, cached.report);
+    const cached = reusable(readCache<Cached>(out, nameOf(submission)), id, cpuLimit);
+    if (cached !== undefined) await conclude(submission, cached);
     else {
       const owners = [...(waiting.get(id)?.owners ?? []), submission];
       waiting.set(id, { task: { id, lab: lab.id, version, handIn, official }, owners });
     }
   }
-  onProgress({ done: results.size, all: submissions.length, graded });
+  showProgress();
   const testHashes = waiting.size === 0 ? {} : await testHashesOf(lab);
   const next = waiting.values();
   const lane = async () => {
     for (const { task, owners } of next) {
       if (signal.aborted) return;
       const before = readCache<Cached>(out, nameOf(owners[0] as Submission))?.results ?? []; // every task has an owner
-      const outcome = await graders.grade({ ...task, testHashes, results: before }, signal);
+      for (const owner of owners) running.add(owner);
+      showProgress();
+      const outcome = await graders.grade({ ...task, cpuLimit, testHashes, results: before }, signal);
       if (outcome.kind === 'interrupted') return;
       for (const owner of owners) {
         graded++;
-        if (outcome.kind === 'graded') await writing(() => writeCache(out, nameOf(owner), { ...outcome, id: task.id }));
+        if (outcome.kind !== 'failed')
+          await writing(() => writeCache(out, nameOf(owner), { results: before, ...outcome, id: task.id }));
         await conclude(owner, outcome.kind === 'graded' ? outcome.report : outcome);
       }
     }
   };
+  const timer = setInterval(showProgress, PROGRESS_MS);
   await Promise.all(Array.from({ length: graders.capacity }, () => lane().catch((error) => failed.abort(error))));
+  clearInterval(timer);
   if (failed.signal.aborted && !request.signal.aborted) throw failed.signal.reason;
   return signal.aborted ? undefined : submissions.flatMap((it) => results.get(it) ?? []);
 }

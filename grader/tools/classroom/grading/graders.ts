@@ -1,8 +1,9 @@
 /** Grades submissions on this machine, several at a time. `queue.ts` does the same on other machines. */
 import { availableParallelism, totalmem } from 'node:os';
-import type { CachedResult, CachedResults, GradeReport, Judge, OfficialKey } from '#grading';
+import type { CachedResult, CachedResults, GradeReport, Judge, JudgeOptions, OfficialKey } from '#grading';
 import { loadManifest, UsageError, withGiven } from '#grading';
 import type { HandIn } from '../submissions/hand-in.ts';
+import { overLimit, type Slow, silenceLimitOf, stalledIn, watchCpu } from './cpu-limit.ts';
 import { versionOf } from './version.ts';
 
 /** The results of a submission's tests, by their keys. */
@@ -18,6 +19,8 @@ export interface Task {
   readonly handIn: HandIn;
   readonly official: OfficialKey;
   readonly testHashes: Readonly<Record<string, string>>;
+  /** In seconds of CPU time. */
+  readonly cpuLimit: number;
   /** Cached from the last time this student was graded. */
   readonly results: TestResults;
 }
@@ -26,6 +29,7 @@ export type Outcome =
   | { readonly kind: 'graded'; readonly report: GradeReport; readonly results: TestResults }
   /** The student is not to blame. `why` is a sentence. */
   | { readonly kind: 'failed'; readonly why: string }
+  | Slow
   | { readonly kind: 'interrupted' };
 
 export interface Graders {
@@ -52,14 +56,18 @@ export const defaultJobs = (): number =>
 /** How many test results are cached for other students who have the same file and the same seeds for that test. */
 const SHARED_MAX = 5000;
 
-/** `openJudge` must open a judge with one worker that is not warm, so that no two students share a guest. */
-export function localGraders(openJudge: () => Promise<Judge>, capacity: number): Graders {
-  const idle: Judge[] = [];
+export function localGraders(openJudge: (options: JudgeOptions) => Promise<Judge>, capacity: number): Graders {
+  const idle: { readonly judge: Judge; readonly silentSecondsMax: number }[] = [];
   const shared: CachedResults = new Map();
   return {
     capacity,
     async grade(task, signal) {
-      const judge = idle.pop() ?? (await openJudge());
+      const silentSecondsMax = silenceLimitOf(task.cpuLimit, loadManifest(task.lab));
+      const last = idle.pop();
+      const fits = last?.silentSecondsMax === silentSecondsMax;
+      if (!fits) await last?.judge.close();
+      // It is not warm, so no two students share a guest.
+      const judge = fits ? last.judge : await openJudge({ workers: 1, silentSecondsMax });
       try {
         return await gradeWith(judge, task, shared, signal);
       } catch (error) {
@@ -69,10 +77,10 @@ export function localGraders(openJudge: () => Promise<Judge>, capacity: number):
         if (name === 'UsageError' || name === 'CourseError' || syscall !== undefined) throw error;
         return { kind: 'failed', why: `The program could not be built or judged (${message}). Check its source.` };
       } finally {
-        idle.push(judge);
+        idle.push({ judge, silentSecondsMax });
       }
     },
-    close: async () => void (await Promise.all(idle.splice(0).map((judge) => judge.close()))),
+    close: async () => void (await Promise.all(idle.splice(0).map(({ judge }) => judge.close()))),
   };
 }
 
@@ -87,11 +95,20 @@ async function gradeWith(judge: Judge, task: Task, shared: CachedResults, signal
     delete: (key: string) => now.delete(key),
   };
   const program = withGiven(own, loadManifest(lab));
-  const outcome = await judge.grade({ lab, program, official, testHashes, cached, show: 'all', signal });
+  const { onGuest, ...cpu } = watchCpu(task.cpuLimit);
+  const request = { lab, program, official, testHashes, cached, show: 'all' } as const;
+  let test: string | undefined;
+  const onProgress = (progress: { test: string }) => {
+    test = progress.test;
+  };
+  const outcome = await judge
+    .grade({ ...request, onGuest, onProgress, signal: AbortSignal.any([signal, cpu.signal]) })
+    .finally(cpu.end);
   // Ctrl-C reaches the guests too, and that looks like an error in the program.
   if (signal.aborted) return { kind: 'interrupted' };
   if (versionOf(loadManifest(lab)) !== task.version)
     throw new UsageError(`Lab ${lab} or the grader changed during grading. Run the command again.`);
+  if (cpu.signal.aborted) return overLimit(task.cpuLimit, test);
   if (outcome.kind === 'interrupted')
     return { kind: 'failed', why: 'The judge exited early, perhaps because it ran out of memory.' };
   if (outcome.kind === 'course-bug') return { kind: 'failed', why: `The tests have a bug: ${outcome.text}` };
@@ -101,5 +118,5 @@ async function gradeWith(judge: Judge, task: Task, shared: CachedResults, signal
     shared.set(key, it);
   }
   for (const key of shared.keys()) if (shared.size > SHARED_MAX) shared.delete(key);
-  return { kind: 'graded', report: outcome.report, results: [...now] };
+  return stalledIn(outcome.report, task.cpuLimit) ?? { kind: 'graded', report: outcome.report, results: [...now] };
 }

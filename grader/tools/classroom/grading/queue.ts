@@ -1,7 +1,7 @@
 /**
  * Grades on other machines: tasks go through a BullMQ queue in Redis or Valkey. A worker holds a lock on its task. If
- * the worker dies, the lock expires and another worker takes over. A task's id is also its job id, so each task is
- * queued once and counted once.
+ * the worker dies, the lock expires and another worker takes over. A job's id is that of its task, with its limit, so
+ * each task is queued once and counted once.
  */
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -69,12 +69,13 @@ export async function queueGraders(url: string, onWaiting: OnWaiting): Promise<G
     );
   const looking = setInterval(() => redis.status === 'ready' && lookForWorkers().catch(() => {}), 4 * POLL_MS);
   const outcomeOf = async (task: Task, signal: AbortSignal): Promise<Outcome> => {
+    const jobId = `${task.id}-${task.cpuLimit}`;
     for (; ; await sleep(POLL_MS, undefined, { signal })) {
-      const state = await queue.getJobState(task.id);
+      const state = await queue.getJobState(jobId);
       const removal = { removeOnComplete: { age: EXPIRES_AFTER }, removeOnFail: { age: EXPIRES_AFTER } };
       // This also happens after a server without persistence restarts.
-      if (state === 'unknown') await queue.add(task.lab, packed(task), { jobId: task.id, ...removal });
-      const job = state === 'completed' || state === 'failed' ? await queue.getJob(task.id) : undefined;
+      if (state === 'unknown') await queue.add(task.lab, packed(task), { jobId, ...removal });
+      const job = state === 'completed' || state === 'failed' ? await queue.getJob(jobId) : undefined;
       if (job === undefined) continue;
       await job.remove().catch(() => {}); // it expires anyway
       if (state === 'completed') return unpacked(job.returnvalue);

@@ -17,6 +17,7 @@ export async function feedbackOf(lab: Manifest, result: Result, report: GradeRep
   const remarks = result.concerns.flatMap(({ kind, text }) => {
     // The grader's own error message may contain paths.
     if (kind === 'failed') return 'The grader failed on your program. This is not your fault.';
+    if (kind === 'slow') return 'Your program took too long to grade. Look for work that it repeats in every handler.';
     return kind === 'refused' || kind === 'choice' || kind === 'ignored' ? text : [];
   });
   const textOf = (paragraphs: readonly string[]) =>

@@ -10,7 +10,7 @@ export type Score = Pick<GradeReport, 'points' | 'of' | 'bonus' | 'bonusOf' | 'p
 
 /** `refused`: the upload cannot be graded. `failed`: the grader is to blame. `why` is a sentence. */
 export interface NoGrade {
-  readonly kind: 'refused' | 'failed';
+  readonly kind: 'refused' | 'failed' | 'slow';
   readonly why: string;
 }
 
@@ -18,6 +18,7 @@ export interface NoGrade {
 export const concerns = {
   refused: ['no grade', 'No grade: the upload cannot be graded'],
   failed: ['grader failed', 'No grade: the grader failed. The next run will retry'],
+  slow: ['too slow', 'No grade: the program takes too long, although it may be correct'],
   stopped: ['stopped', 'The program had to be stopped. This may depend on the machine, so the next run will retry'],
   open: ['not established', 'Points are missing, but no mistake was found in that part'],
   rejected: ['cannot run', 'Files that cannot run. Their tests earn no points, even if the mistake is small'],

@@ -2,7 +2,7 @@
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { shorten } from '#engine';
 import { readCourseKey, UsageError } from '#grading';
-import { plural, shortLab, styleOf } from '#views';
+import { plural, shortLab, shown, styleOf } from '#views';
 import type { ClassProgress, GradedClass } from '../../classroom/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
@@ -19,6 +19,8 @@ export interface ClassArguments {
   /** In ms since 1970. */
   readonly due?: number;
   readonly jobs?: number;
+  /** In seconds. */
+  readonly cpuLimit?: number;
   readonly queue?: string;
 }
 
@@ -61,7 +63,7 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
 
   const graders =
     args.queue === undefined
-      ? classroom.localGraders(() => context.openJudge({ workers: 1 }), args.jobs ?? classroom.defaultJobs())
+      ? classroom.localGraders(context.openJudge, args.jobs ?? classroom.defaultJobs())
       : await (await classroom.loadQueue()).queueGraders(args.queue, reportOnce(warn));
   const progress = progressOf(context);
   let unwritten: string | undefined;
@@ -76,6 +78,7 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
     sameSeeds,
     out,
     graders,
+    cpuLimit: args.cpuLimit,
     signal,
     onUnwritten,
     onProgress: progress.show,
@@ -101,7 +104,7 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
     '',
     ...(args.diff ? changes() : classroom.tableLines(lab, results, style)),
     '',
-    ...classroom.reviewLines(results, style, ['refused', 'failed']),
+    ...classroom.reviewLines(results, style, ['refused', 'failed', 'slow']),
     ...classroom.overviewLines(results, style),
   ];
   terminal.out(`${lines.join('\n')}\n`);
@@ -174,11 +177,12 @@ export function reportOnce(tell: (text: string) => void): (why: string | undefin
 const LOG_MS = 60_000;
 
 function progressOf({ terminal, now }: Context) {
-  let last: ClassProgress = { done: 0, all: 0, graded: 0 };
+  let last: ClassProgress = { done: 0, all: 0, graded: 0, waitingFor: [] };
   let [began, logged] = [now(), now()];
   const show = (progress: ClassProgress) => {
-    const { done, all, graded } = progress;
-    if (graded === 0) began = now(); // cached results take no time, so they would skew the estimate
+    const { done, all, graded, waitingFor } = progress;
+    // Cached results take no time, so they would skew the estimate.
+    if (graded === 0 && waitingFor.length === 0) began = now();
     last = progress;
     const minutes = Math.round((((now() - began) / graded) * (all - done)) / 60_000);
     const left =
@@ -187,7 +191,9 @@ function progressOf({ terminal, now }: Context) {
         : minutes === 0
           ? ', less than a minute left'
           : `, about ${plural(minutes, 'minute')} left`;
-    const words = `${done} of ${all}${left}`;
+    const more = waitingFor.length > 2 ? ` and ${waitingFor.length - 2} more` : '';
+    const names = waitingFor.length === 0 ? '' : `; waiting for ${waitingFor.slice(0, 2).join(', ')}${more}`;
+    const words = `${done} of ${all}${left}${shown(names, terminal.unicode)}`;
     terminal.status(shorten(`${progressBar(done / all, terminal.unicode)} ${words}`, terminal.width - 1, '...'));
     if (terminal.live || now() - logged < LOG_MS) return;
     logged = now();

@@ -13,7 +13,7 @@ export async function worker(
   const say = (text: string) => terminal.out(paragraph(terminal, text));
   const classroom = await context.classroom();
   const { work } = await classroom.loadQueue();
-  const graders = classroom.localGraders(() => context.openJudge({ workers: 1 }), args.jobs ?? classroom.defaultJobs());
+  const graders = classroom.localGraders(context.openJudge, args.jobs ?? classroom.defaultJobs());
   await work(args.queue, {
     graders,
     signal,

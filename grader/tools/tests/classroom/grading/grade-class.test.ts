@@ -3,7 +3,9 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { GradeReport } from '#grading';
 import { GAVE_UP, gradeLocally, loadManifest, makeTempFolder, readProgram } from '#grading';
 import { inside, writeFiles } from '../../../classroom/files.ts';
+import { overLimit } from '../../../classroom/grading/cpu-limit.ts';
 import { gradeClass } from '../../../classroom/grading/grade-class.ts';
+import type { Graders } from '../../../classroom/grading/graders.ts';
 import { collect } from '../../../classroom/submissions/collect.ts';
 
 const lab = loadManifest('00-warm-up');
@@ -12,21 +14,12 @@ const outcome = await gradeLocally({ lab: lab.id, program, tests: ['hello'] });
 if (outcome.kind !== 'graded') throw new Error(outcome.kind);
 const problem = (text: string) => ({ file: 'client.ts', line: 0, column: 0, text, fix: '', source: '' });
 
-test.each<[string, number, Partial<GradeReport>]>([
-  ['a syntax error', 1, { problems: [problem('not valid TypeScript')] }],
-  ['a compiler that gave up', 2, { problems: [problem(GAVE_UP)] }],
-  ['a program that was stopped', 2, { tests: outcome.report.tests.map((it) => ({ ...it, verdict: 'stopped' })) }],
-])('after %s, two runs of a class grade the student %i times', async (_, times, found) => {
+async function requestFor(grade: Graders['grade']) {
   const folder = makeTempFolder();
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFiles(folder, inside('class/ada', program.files));
   const { submissions } = await collect(`${folder}/class`, 'class', { lab });
-  let gradings = 0;
-  const grade = async () => {
-    gradings++;
-    return { kind: 'graded', report: { ...outcome.report, ...found }, results: [] } as const;
-  };
-  const request = {
+  return {
     lab,
     submissions,
     key: 'key',
@@ -37,7 +30,42 @@ test.each<[string, number, Partial<GradeReport>]>([
     onProgress: () => {},
     onUnwritten: (error: Error) => expect.unreachable(error.message),
   };
+}
+
+test.each<[string, number, Partial<GradeReport>]>([
+  ['a syntax error', 1, { problems: [problem('not valid TypeScript')] }],
+  ['a compiler that gave up', 2, { problems: [problem(GAVE_UP)] }],
+  ['a program that was stopped', 2, { tests: outcome.report.tests.map((it) => ({ ...it, verdict: 'stopped' })) }],
+])('after %s, two runs of a class grade the student %i times', async (_, times, found) => {
+  let gradings = 0;
+  const grade = async () => {
+    gradings++;
+    return { kind: 'graded', report: { ...outcome.report, ...found }, results: [] } as const;
+  };
+  const request = await requestFor(grade);
   await gradeClass(request);
   await gradeClass(request);
   expect(gradings).toBe(times);
+});
+
+test('a slow program is named while it runs, gets no grade, and runs again only with a higher limit', async () => {
+  const limits: number[] = [];
+  const waitedFor = new Set<string>();
+  const request = await requestFor(async ({ cpuLimit }) => {
+    limits.push(cpuLimit);
+    expect([...waitedFor]).toEqual(['ada']);
+    return cpuLimit < 100 ? overLimit(cpuLimit, 'hello') : { kind: 'graded', report: outcome.report, results: [] };
+  });
+  const kinds = [];
+  for (const cpuLimit of [10, 10, 5, 100, 10]) {
+    const [ada] =
+      (await gradeClass({
+        ...request,
+        cpuLimit,
+        onProgress: (it) => it.waitingFor.map((name) => waitedFor.add(name)),
+      })) ?? [];
+    kinds.push(ada?.score === undefined ? ada?.concerns[0]?.kind : 'graded');
+  }
+  expect(kinds).toEqual(['slow', 'slow', 'slow', 'graded', 'graded']);
+  expect(limits).toEqual([10, 100]);
 });
