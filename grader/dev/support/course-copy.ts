@@ -11,8 +11,8 @@ import { linkPackages } from '#tools';
 export function copyCourse(): string {
   const root = mkdtempSync(join(tmpdir(), 'lockstep-copy-'));
   const filter = (path: string) => path !== join(projectRoot, logbookPath);
-  const tops = ['package.json', 'package-lock.json', 'tsconfig.json', '.npmrc', '.gitignore', 'LICENSE', 'README.md'];
-  for (const name of [...tops, 'grader', 'labs', 'solutions', 'lectures'])
+  const tops = ['package.json', 'package-lock.json', 'tsconfig.json', '.npmrc', '.gitignore', '.gitattributes'];
+  for (const name of [...tops, 'LICENSE', 'README.md', 'grader', 'labs', 'solutions', 'lectures'])
     cpSync(join(projectRoot, name), join(root, name), { recursive: true, filter });
   linkPackages(root);
   symlinkSync(join(root, 'grader/tools/cli/bin.mjs'), join(root, 'node_modules/.bin/lockstep'));

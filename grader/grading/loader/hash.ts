@@ -3,9 +3,9 @@
  * order of the files do not count.
  */
 import { createHash } from 'node:crypto';
-import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Manifest } from '../course/manifest.ts';
+import { listFolder } from './clutter.ts';
 import { loadManifest } from './load-manifest.ts';
 import { suiteEntries } from './load-suite.ts';
 import type { Program } from './program.ts';
@@ -54,10 +54,10 @@ const judging = ['contract', 'engine', 'grading'];
 export function graderHash(root: string = projectRoot): string {
   const files = new Map<string, string>();
   for (const group of judging) {
-    for (const name of readdirSync(join(root, 'grader', group), { recursive: true, encoding: 'utf8' })) {
-      if (!name.endsWith('.ts') || /^tests[\\/]/.test(name)) continue;
+    for (const name of listFolder(join(root, 'grader', group), { recursive: true })) {
+      if (!name.endsWith('.ts') || name.startsWith('tests/')) continue;
       const file = readText(join(root, 'grader', group, name));
-      if (file.kind === 'text') files.set(`${group}/${name.replaceAll('\\', '/')}`, file.text);
+      if (file.kind === 'text') files.set(`${group}/${name}`, file.text);
     }
   }
   return hashFiles(files);

@@ -4,6 +4,7 @@
  * course. The last argument is always the course's root folder, which defaults to the one that contains this file.
  */
 export { carryOver, skeletonProblems } from './carry-over.ts';
+export { isClutter, listFolder } from './clutter.ts';
 export { checkedKey, KEY_FILE, makeCourseKey, readCourseKey } from './course-key.ts';
 export { isDay } from './day.ts';
 export { graderHash, hashFiles, modulesOf, pathOf, sourceHash, suiteHash } from './hash.ts';

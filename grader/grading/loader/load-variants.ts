@@ -1,9 +1,10 @@
 /** Loads the programs of `solutions/NN-name/evidence/` on which the grader itself is tested. */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { CourseError } from '../course/errors.ts';
 import { rulesOf } from '../course/rules-of.ts';
 import { allTests, type Suite } from '../course/suite.ts';
+import { listFolder } from './clutter.ts';
 import { loadManifest } from './load-manifest.ts';
 import { type Entry, parseEntries } from './program-edits.ts';
 import { readText, reasonOf } from './read-text.ts';
@@ -38,7 +39,7 @@ export function loadVariants(lab: string, root: string = projectRoot): Variants 
         if (baseLab === lab) throw new CourseError(`The alternative "${id}" must be based on a lab other than ${lab}.`);
         const inherited = base && loadVariants(base.lab, root).alternatives.find((one) => one.id === baseId)?.files;
         const folder = join(root, 'solutions', lab, 'evidence/alternatives', id);
-        const whole = existsSync(folder) ? readdirSync(folder) : [];
+        const whole = existsSync(folder) ? listFolder(folder) : [];
         const files = [...new Set([...whole, ...(inherited ?? []), ...edits.map(({ file }) => file)])].sort();
         if (files.length === 0) problem('changes nothing: it is the solution.');
         for (const file of whole) if (!handIn.includes(file)) problem(`replaces ${file}, which is not handed in.`);

@@ -1,7 +1,7 @@
 /** Starts a new lab as a copy of `example/`: Chang and Roberts' election on a ring. */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { isDraft, LAB_FOLDER, labFolders, projectRoot, UsageError } from '#grading';
+import { isDraft, LAB_FOLDER, labFolders, listFolder, projectRoot, UsageError } from '#grading';
 import { writeFiles } from './files.ts';
 
 /** Returns the paths written. If it throws a UsageError, nothing has been overwritten. */
@@ -14,10 +14,8 @@ export function newLab(id: string, root: string = projectRoot): string[] {
     );
   const files = ['labs', 'solutions'].flatMap((top) => {
     const example = join(projectRoot, 'grader/tools/classroom/example', top, 'ring-election');
-    return readdirSync(example, { recursive: true, encoding: 'utf8' })
+    return listFolder(example, { recursive: true })
       .filter((name) => statSync(join(example, name)).isFile())
-      .map((name) => name.replaceAll('\\', '/'))
-      .sort()
       .map((name) => {
         const text = readFileSync(join(example, name), 'utf8')
           .replace('"00-ring-election"', `"${id}"`)
@@ -31,7 +29,7 @@ export function newLab(id: string, root: string = projectRoot): string[] {
   );
   const isOurs = (path: string): boolean =>
     statSync(join(root, path)).isDirectory()
-      ? readdirSync(join(root, path)).every((name) => isOurs(`${path}/${name}`))
+      ? listFolder(join(root, path)).every((name) => isOurs(`${path}/${name}`))
       : isDraft(path) || readFileSync(join(root, path), 'utf8') === texts.get(path);
   const taken =
     labs.find((lab) => lab.startsWith(id.slice(0, 2))) ??

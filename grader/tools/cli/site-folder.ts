@@ -4,7 +4,7 @@
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
-import { describeFileError, removeBelow, UsageError } from '#grading';
+import { describeFileError, isClutter, removeBelow, UsageError } from '#grading';
 
 /** Lists the files of the last build: only these are ours to remove. */
 const list = '.lockstep-site';
@@ -22,7 +22,7 @@ export function assertSiteFolder(folder: string, shownAs: string): void {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw unwritable(shownAs, error); // a file system error
   }
-  if (names.some((name) => !name.startsWith('.') && name !== 'CNAME') && !names.includes(list))
+  if (names.some((name) => !isClutter(name) && name !== 'CNAME') && !names.includes(list))
     throw new UsageError(
       `${shownAs} contains files that are not part of a Lockstep site. Use --out to choose a new or empty folder.`,
     );

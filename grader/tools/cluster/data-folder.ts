@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { NodeId } from '#contract';
-import { describeFileError, isAlive, UsageError } from '#grading';
+import { describeFileError, isAlive, listFolder, UsageError } from '#grading';
 import { syncFolder, Wal } from './node/wal.ts';
 
 const OWNER = 'owner.txt';
@@ -63,7 +63,7 @@ function checkOwner(folder: string, owner: string, createLogs: () => void): void
     );
   }
   // A draft means that an earlier attempt was interrupted.
-  if (!existsSync(draft) && readdirSync(folder).some((name) => !LOCK.test(name)))
+  if (!existsSync(draft) && listFolder(folder).some((name) => !LOCK.test(name)))
     throw new UsageError(`The data folder ${folder} contains other files. Choose a new or empty folder with --data.`);
   writeFileSync(draft, `${owner}\n`, { flush: true });
   createLogs();

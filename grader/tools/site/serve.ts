@@ -2,6 +2,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { extname, join, relative, sep } from 'node:path';
 import { watch } from 'chokidar';
+import { isClutter } from '#grading';
 import { bundle } from '#views';
 import { EventStream, listenOnLoopback } from '../loopback/index.ts';
 import type { Built, Edition, Publisher } from './publisher.ts';
@@ -64,7 +65,7 @@ export async function serve(
   const { root } = publisher;
   const watcher = watch(join(root, 'lectures'), {
     ignoreInitial: true,
-    ignored: (path) => isEditorFile(relative(root, path)),
+    ignored: (path) => relative(root, path).split(sep).some(isClutter),
   });
   const watched = new Set<string>();
   const build = async () => {
@@ -106,9 +107,6 @@ export async function serve(
     },
   };
 }
-
-/** Swap files and backups. */
-const isEditorFile = (path: string): boolean => path.split(sep).some((name) => /^[.#]|~$/.test(name));
 
 function pathOf(url: string): string {
   const path = url

@@ -6,7 +6,7 @@ import { type Static, type TSchema, Type } from '@sinclair/typebox';
 import { Ajv, type ErrorObject } from 'ajv';
 import { isMap, isNode, LineCounter, parseDocument } from 'yaml';
 import { didYouMean } from '#engine';
-import { isDay, record } from '#grading';
+import { isClutter, isDay, record } from '#grading';
 import { type Language, languages } from '#views';
 
 /** The lines between the two `---` that open a Markdown file, and the text after them. */
@@ -139,7 +139,9 @@ export function chaptersIn(root: string, problems: Problem[] = []): string[] {
   const folder = join(root, 'lectures');
   const entries = existsSync(folder) ? readdirSync(folder, { withFileTypes: true }) : [];
   const chapters: string[] = [];
-  for (const name of entries.flatMap((entry) => (entry.isDirectory() ? entry.name : [])).sort()) {
+  for (const name of entries
+    .flatMap((entry) => (entry.isDirectory() && !isClutter(entry.name) ? entry.name : []))
+    .sort()) {
     const refuse = (text: string) => problems.push({ file: `lectures/${name}/notes.md`, line: 1, text });
     if (chapters.at(-1)?.slice(0, 3) === name.slice(0, 3)) refuse(`${chapters.at(-1)} has the same number.`);
     if (/^\d\d-/.test(name)) chapters.push(name);

@@ -1,7 +1,8 @@
 /** What each student gets back. It mentions no other student and no path on the teacher's machine. */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GradeReport, Manifest } from '#grading';
+import { listFolder } from '#grading';
 import { escaped, hang, pageOf, plainPage, renderHtml, renderJson, renderText, shortLab } from '#views';
 import { type Content, type Files, inside, type ZipEntry, zipOf } from '../files.ts';
 import type { Platform } from '../submissions/layouts.ts';
@@ -71,11 +72,9 @@ export function uploadEntries(out: string, platform: Platform, results: readonly
     const read = (path: string) => readFileSync(join(out, FEEDBACK, folder, path));
     const text = async () => read('feedback.txt');
     const all = () => {
-      const paths = readdirSync(join(out, FEEDBACK, folder), { recursive: true, encoding: 'utf8' });
-      const files = paths
-        .filter((path) => statSync(join(out, FEEDBACK, folder, path)).isFile())
-        .map((path) => path.replaceAll('\\', '/'));
-      return zipOf(files.sort().map((path) => [path, read(path)]));
+      const paths = listFolder(join(out, FEEDBACK, folder), { recursive: true });
+      const files = paths.filter((path) => statSync(join(out, FEEDBACK, folder, path)).isFile());
+      return zipOf(files.map((path) => [path, read(path)]));
     };
     if (name === undefined) return [];
     // Canvas names the attachment after the student's file, so it must be of the same type.

@@ -6,7 +6,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Manifest } from '#grading';
-import { KEY_FILE, UsageError } from '#grading';
+import { KEY_FILE, listFolder, UsageError } from '#grading';
 import { plainPage, renderJunit, styleOf } from '#views';
 import { writeZip } from '../files.ts';
 import { readCache, STATE, writeCache } from '../grading/store.ts';
@@ -43,7 +43,7 @@ export function claimFolder(
   makeKey: () => string,
 ): string {
   const history = historyOf(out);
-  const isEmpty = () => statSync(out).isDirectory() && readdirSync(out).every((it) => it.startsWith('.'));
+  const isEmpty = () => statSync(out).isDirectory() && listFolder(out).length === 0;
   if ((existsSync(out) && !existsSync(join(out, STATE)) && !isEmpty()) || (history?.lab ?? lab) !== lab)
     throw new UsageError(
       `${shown} contains ${history ? `the results of lab ${history.lab}` : 'other files'}. ` +

@@ -3,7 +3,7 @@
  * imports, so a file that nothing needs stays out, whatever its name. Lecture notes and the record are added in
  * `make.ts`.
  */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { build, transform } from 'esbuild';
@@ -13,6 +13,7 @@ import {
   CourseError,
   givenPath,
   hiddenEntry,
+  listFolder,
   loadManifest,
   type Manifest,
   pathOf,
@@ -151,8 +152,8 @@ export async function builtSuite(lab: string, root: string): Promise<string> {
 }
 
 const filesUnder = (folder: string, root: string): string[] =>
-  (existsSync(join(root, folder)) ? readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }) : [])
-    .map((path) => `${folder}/${path.replaceAll('\\', '/')}`)
+  (existsSync(join(root, folder)) ? listFolder(join(root, folder), { recursive: true }) : [])
+    .map((path) => `${folder}/${path}`)
     .filter((path) => statSync(join(root, path), { throwIfNoEntry: false })?.isFile());
 
 /** The files of the course, excluding installed packages and caches. */

@@ -1,7 +1,7 @@
 /** Makes the student copy of the course: gathers the files, scans them, tests them, and only then writes them. */
-import { readdirSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { relative } from 'node:path';
-import { CourseError, projectRoot, UsageError } from '#grading';
+import { CourseError, listFolder, projectRoot, UsageError } from '#grading';
 import { graphFiles } from '../../playground/index.ts';
 import { type Content, type Files, inside } from '../files.ts';
 import { scan } from './canaries.ts';
@@ -15,8 +15,7 @@ export async function earlierCopy(path: string, shown: string): Promise<Copy | u
   if (/^(labs|solutions|grader|lectures|node_modules|$)([/\\]|$)/.test(relative(projectRoot, path)))
     throw new UsageError(`${shown} is part of the course itself. Choose a folder outside it, such as ../students.`);
   const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats === undefined || (stats.isDirectory() && readdirSync(path).every((it) => it.startsWith('.'))))
-    return undefined;
+  if (stats === undefined || (stats.isDirectory() && listFolder(path).length === 0)) return undefined;
   const copy = stats.isDirectory() !== isZip(path) ? await readCopy(path, shown) : undefined;
   if (copy === undefined && attemptsAt(path) === undefined)
     throw new UsageError(

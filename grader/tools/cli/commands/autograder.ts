@@ -2,9 +2,9 @@
  * `lockstep autograder <lab> <platform>` builds the package that a teacher uploads; `lockstep autograde` then runs on
  * the platform.
  */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { CourseError, UsageError } from '#grading';
+import { CourseError, listFolder, UsageError } from '#grading';
 import { scoreWords, shortLab } from '#views';
 import type { Platform } from '../../classroom/index.ts';
 import type { Context } from '../context.ts';
@@ -54,7 +54,7 @@ export async function autograder(
     throw new UsageError(
       `For ${args.platform}, --out must be ${mark === undefined ? 'a file that ends in .zip' : 'a folder'}.`,
     );
-  if (mark !== undefined && existsSync(path) && !existsSync(join(path, mark)) && readdirSync(path).length > 0)
+  if (mark !== undefined && existsSync(path) && !existsSync(join(path, mark)) && listFolder(path).length > 0)
     throw new UsageError(`${out} contains other files. Use --out to choose a new or empty folder.`);
   const files = new Map(await classroom.autograderFiles(args.platform, lab, () => courseKey(course.root, context)));
   // The teacher may have edited the question, and PrairieLearn identifies it by the id it contains.
