@@ -8,6 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { listLabs, projectRoot } from '#grading';
 import { ImportGraph, isCode, isProduct, isTest, withoutComments } from './import-graph.ts';
 import { bans, columnsMax, groups, linesPerFileMax, wideLinesMax } from './rules.ts';
+import { shellMistakes } from './shell-advice.ts';
 
 const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
   cwd: projectRoot,
@@ -201,6 +202,38 @@ describe('documentation', () => {
         ),
     );
     expect(missing).toEqual([]);
+  });
+});
+
+describe('advice works in PowerShell too', () => {
+  test('in every guide, hint and message', () => {
+    const guides = files.filter((file) => /\.md$|\/lab\.json$/.test(file) && !file.startsWith('findings/'));
+    // A hosted autograder's scripts run on its platform's Linux.
+    const messages = product.filter((file) => !/autograder/.test(file));
+    const wrong = [...guides, ...messages].flatMap((file) =>
+      shellMistakes(isCode(file) ? text(file).replace(/^\s*(\/\/|\/?\*).*/gm, '') : text(file)).map(
+        (mistake) => `${file}:${mistake}`,
+      ),
+    );
+    expect(wrong).toEqual([]);
+  });
+
+  test.each([
+    'npm ci && npx lockstep grade 01',
+    '`LOCKSTEP_DEBUG=1 npx lockstep grade 00` shows it',
+    'export LOCKSTEP_KEY=abc',
+    'npx lockstep grade 01 --path "my work" --format json > report.json',
+    '`redis-cli GET counter | wc -c`',
+    'npx lockstep show 05 --until role=leader,term=2',
+    'npx lockstep class 01 @list',
+    'npx lockstep class 01 ~/Downloads/class.zip',
+    'mkdir -p ../trial/ada',
+    'mkdir ../ada ../bob',
+    'To start over, run: rm -rf results',
+    'run `chmod -R u+rX` on its folder',
+  ])('but not: %s', (line) => {
+    expect(shellMistakes(line)).toHaveLength(1);
+    expect(shellMistakes(`${line}\n\nIn PowerShell, write something else.`)).toEqual([]);
   });
 });
 

@@ -74,7 +74,7 @@ function outside(path: string, within: string): Unusable | undefined {
   return inside ? undefined : unusable('is a link that points outside its folder', fileItself);
 }
 
-const permit = 'Give yourself permission: run `chmod -R u+rX` on its folder';
+const permit = 'Close any program that locks it, or give yourself permission to read it and its folder';
 const words: { readonly [code: string]: readonly [why: string, fix: string] } = {
   EACCES: ['cannot be read: permission denied', permit],
   EPERM: ['cannot be read: permission denied', permit],

@@ -39,7 +39,8 @@ export function explain(error: unknown, { terminal, env, signal }: Context, isTe
   }
   terminal.err(
     `This is a bug in Lockstep, not in your program: ${lines[0]}\n` +
-      'Please report it, and include the command you ran. Set LOCKSTEP_DEBUG=1 to see a stack trace.\n',
+      'Please report it, and include the command you ran. To see a stack trace, set the environment variable ' +
+      'LOCKSTEP_DEBUG to 1.\n',
   );
   if (env.LOCKSTEP_DEBUG) terminal.err(`\n${stack}\n`);
   return exit.course;

@@ -54,7 +54,7 @@ export function lectureCommands({ add, context, end }: Commands): void {
     .argument('<lab>', 'a number such as 01, or part of a name')
     .requiredOption(
       '--until <rule-or-state>',
-      'the id of a rule, or fields of a status or an output: role=leader,term=2 or s2:role=leader',
+      'the id of a rule, or fields of a status or an output: "role=leader,term=2" or s2:role=leader',
     )
     .option('--test <id>', 'search only the world of this test')
     .addOption(new Option('--format <format>', 'default: text, or svg if --out ends in .svg').choices(['text', 'svg']))

@@ -146,7 +146,7 @@ function stateTarget(text: string, seen: Map<string, Set<string>>): AnyProperty 
   const [, node, list = ''] = /^(?:(\w+):)?(.*)$/s.exec(text) ?? [];
   const fields = list.split(',').map((field) => field.split('=').map((it) => it.trim()));
   if (fields.some((field) => field.length !== 2 || field.includes('')))
-    throw new UsageError(`"${text}" is not a state. Write role=leader, or role=leader,term=2, or s2:role=leader.`);
+    throw new UsageError(`"${text}" is not a state. Write role=leader, or "role=leader,term=2", or s2:role=leader.`);
   const judge = (fact: Facts['status' | 'output'], value: Json) => {
     for (const [field, it] of [['nodes', fact.node], ...Object.entries(Object(value))] as [string, Json][]) {
       const all = seen.get(field) ?? new Set();

@@ -39,9 +39,20 @@ export function showCommand(report: GradeReport, id: string): string {
   return gradeCommand(report, flags.map(([name, value]) => `--${name} ${value}`).join(' '));
 }
 
-/** Quotes a word if a shell requires it. */
-export const quoted = (word: string): string =>
-  /^[\w@%+=:,./\\-]+$/.test(word) ? word : `"${word.replace(/(["\\$`])/g, '\\$1')}"`;
+/**
+ * Quotes a path, if necessary, so that both a POSIX shell and PowerShell read it as one word. The two have no escape
+ * character in common, so each character goes between the kind of quote that needs none.
+ */
+export function quoted(path: string): string {
+  // PowerShell's completion ends a folder with a backslash, which would escape the closing quote on its way to Node.
+  const word = path.replace(/\\+$/, '/');
+  if (/^[\w./][\w@%+=:./-]*$/.test(word)) return word;
+  if (!/["“”„$`!]|\\\\/.test(word)) return `"${word}"`;
+  if (!/['‘’‚‛]/.test(word)) return `'${word}'`;
+  // PowerShell joins quoted pieces only if the word does not start with one.
+  const [, start = './', rest = ''] = /^([\w./]+)?(.*)$/s.exec(word) ?? [];
+  return start + rest.replace(/(['‘’‚‛]+)|[^'‘’‚‛]+/g, (piece, quotes) => (quotes ? `"${piece}"` : `'${piece}'`));
+}
 
 export const lessonPath = (lab: string): string => `labs/${lab}/README.md`;
 export const playCommand = (lab: string): string => `npx lockstep play ${shortLab(lab)}`;

@@ -5,7 +5,7 @@
 
 import { widthOf } from '#engine';
 import type { Counterexample, Failure, GradeReport, Verdict } from '#grading';
-import { gradeCommand, hintCommand, showCommand, transcriptPath } from './commands.ts';
+import { gradeCommand, hintCommand, quoted, showCommand, transcriptPath } from './commands.ts';
 import { command, counterexampleLines, failedTestOf, header, nodeErrorOf, rerunCommand } from './counterexample.ts';
 import { scoreSentences } from './deductions.ts';
 import { firstSteps } from './first-steps.ts';
@@ -90,7 +90,7 @@ function replayLines(report: GradeReport, { failure }: FailureTopic, options: Re
   const { transcript } = test.counterexample;
   const path = transcript && (options.saved ?? true) ? transcriptPath(transcript.name, options.runsFolder) : undefined;
   return [
-    ...(path === undefined ? [] : command('Replay', `npx lockstep replay ${path}`, style)),
+    ...(path === undefined ? [] : command('Replay', `npx lockstep replay ${quoted(path)}`, style)),
     ...command('Rerun', rerunCommand(report, test), style),
   ];
 }
