@@ -36,17 +36,18 @@ export const mayImport: { readonly [module: string]: readonly string[] } = {
   reports: ['diagram', 'picture', 'viewer'],
 
   check: [],
-  classroom: ['playground'],
+  classroom: ['course-file', 'playground'],
   cluster: [],
+  'course-file': [],
   editor: ['playground'],
   etcd: [],
   figures: ['playground'],
   loopback: [],
   playground: ['loopback', 'watch'],
-  site: ['figures', 'loopback'],
+  site: ['course-file', 'figures', 'loopback'],
   strength: ['check'],
   watch: [],
-  cli: ['check', 'classroom', 'cluster', 'etcd', 'figures', 'playground', 'site', 'strength', 'watch'],
+  cli: ['check', 'classroom', 'cluster', 'course-file', 'etcd', 'figures', 'playground', 'site', 'strength', 'watch'],
 };
 
 /**

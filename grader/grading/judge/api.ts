@@ -22,6 +22,8 @@ export interface Asked {
   /** Only this part, only this test (ids as in the manifest and the suite). */
   readonly part?: string | undefined;
   readonly test?: string | undefined;
+  /** Only these parts: those that a course assigns. */
+  readonly parts?: readonly string[] | undefined;
   /** Only these tests. */
   readonly tests?: readonly string[] | undefined;
   /** Only this seed, in every storm and statistical test. */

@@ -18,8 +18,8 @@ import {
 import { scan } from './student-copy/canaries.ts';
 import { courseFiles } from './student-copy/contents.ts';
 import { withRecord } from './student-copy/record.ts';
-import { teamOf } from './submissions/collect.ts';
 import { findHandIn, wantsOf } from './submissions/hand-in.ts';
+import { teamOf } from './submissions/submission.ts';
 import { readTree } from './submissions/tree.ts';
 
 export type Platform = 'gradescope' | 'prairielearn' | 'classroom50';

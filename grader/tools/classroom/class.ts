@@ -4,11 +4,16 @@ import { join } from 'node:path';
 import { harmless } from '#engine';
 import type { Manifest } from '#grading';
 import { readProgram } from '#grading';
-import { tryWriting } from './files.ts';
+import { tryWriting, writeFile } from './files.ts';
+import { noAdjustments } from './gradebook/adjustments.ts';
+import { decisionOf, gradeOf } from './gradebook/grade.ts';
+import { saveWork } from './gradebook/term.ts';
 import { type ClassRequest, gradeClass } from './grading/grade-class.ts';
+import type { OpenClass } from './open-class.ts';
+import { type Exported, exportOf, gradesByHand } from './results/exports.ts';
 import { type Changed, notePoints, writeResults } from './results/folder.ts';
 import { EDITED, replaceFiles } from './results/own-files.ts';
-import type { Result } from './results/result.ts';
+import type { Policy, Result } from './results/result.ts';
 import { namesOf } from './results/tables.ts';
 import { type Similarity, similarityOf, similarityText } from './similarity.ts';
 import type { Collected } from './submissions/collect.ts';
@@ -16,24 +21,45 @@ import type { Collected } from './submissions/collect.ts';
 export interface GradedClass extends Changed {
   readonly results: readonly Result[];
   readonly similarity: Similarity;
+  /** Undefined if it could not be written. */
+  readonly exported: Exported | undefined;
   /** Whether files that the teacher edited have been moved to edited/, in this run or an earlier one. */
   readonly hasEdited: boolean;
 }
 
 /** Returns undefined if interrupted. Write errors go to `onUnwritten`, and the results are still returned. */
-export async function runClass(request: ClassRequest & Collected): Promise<GradedClass | undefined> {
-  const { lab, out, graders, signal, onUnwritten } = request;
-  const results = await gradeClass(request).finally(() => graders.close());
+export async function runClass(request: Omit<ClassRequest, 'policy'> & OpenClass): Promise<GradedClass | undefined> {
+  const { lab, parts, out, terms, adjustments, adjustmentsFile, graders, signal, onUnwritten } = request;
+  const writing = <T>(write: () => T) => tryWriting(write, onUnwritten);
+  if (!existsSync(adjustmentsFile)) await writing(() => writeFile(adjustmentsFile, noAdjustments));
+  const byHand = gradesByHand(out, request);
+  const policy: Policy = (work) =>
+    gradeOf({ ...work, byHand: byHand.get(work.id) }, terms, adjustments.get(work.id) ?? []);
+  const results = await gradeClass({ ...request, policy }).finally(() => graders.close());
   if (results === undefined) return undefined;
-  const changed = await tryWriting(() => notePoints(out, results), onUnwritten);
-  await tryWriting(() => writeResults(out, { ...request, results }), onUnwritten);
+  const changed = await writing(() => notePoints(out, results));
+  const decisions = new Map([...adjustments].map(([id, own]) => [id, decisionOf(own)]));
+  const exported = await writing(() => exportOf(out, { ...request, results, byHand, decisions }));
+  if (exported)
+    await writing(() => writeResults(out, { ...request, lab: request.counted, results, exports: exported.files }));
+  const hasTermIds = request.roster?.hasTermIds ?? request.platform !== 'moodle';
+  const works = results.map(({ work, grade }) => ({ work: { ...work, byHand: byHand.get(work.id) }, grade }));
+  await writing(() => saveWork(out, { lab: lab.id, parts, hasTermIds }, works));
   const similarity = await compare(lab, request);
   if (signal.aborted) return undefined;
   await tryWriting(
     () => replaceFiles(out, 'similarity', new Map([['similarity.txt', similarityText(similarity)]])),
     onUnwritten,
   );
-  return { results, similarity, before: undefined, isNew: false, ...changed, hasEdited: existsSync(join(out, EDITED)) };
+  return {
+    results,
+    similarity,
+    exported,
+    before: undefined,
+    isNew: false,
+    ...changed,
+    hasEdited: existsSync(join(out, EDITED)),
+  };
 }
 
 function compare(lab: Manifest, { submissions }: Collected): Promise<Similarity> {

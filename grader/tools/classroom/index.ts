@@ -3,23 +3,28 @@
  * a class, and returns the results. It never prints. Main function: `runClass` (`class.ts`).
  *
  * - `student-copy/`: `contents.ts` decides what the copy contains, `make.ts` builds it, and `update.ts` updates it.
+ * - `open-class.ts` reads what `class` needs. `roster/`: who is in the class, according to Moodle, Canvas or a CSV.
+ * - `gradebook/`: turns points into grades, with the late policy and the adjustments; `term.ts` joins the labs.
  * - `submissions/`: turns folders and archives into programs. To support a new export, add a layout to `layouts.ts`.
  * - `grading/`: `grade-class.ts` decides what to grade; `graders.ts` grades locally, `queue.ts` on other machines.
  * - `results/`: pure functions from reports to feedback, tables and other tools' formats; `folder.ts` writes them.
  * - `autograder.ts` grades on hosted platforms, `similarity.ts` compares programs, and `new-lab.ts` copies `example/`.
  */
+
+export { loadCourseFile, releasedOn, scheduleOf } from '../course-file/index.ts';
 export { autograderFiles, hostedRequest, hostedResults, type Platform } from './autograder.ts';
 export { type GradedClass, runClass } from './class.ts';
 export { writeFiles, writeZip } from './files.ts';
+export { cellOf, termOf, writeGradebook } from './gradebook/term.ts';
 export type { ClassProgress } from './grading/grade-class.ts';
 export { defaultJobs, localGraders } from './grading/graders.ts';
 export { newLab } from './new-lab.ts';
+export { type ClassOptions, type OpenClass, openClass, shownFrom } from './open-class.ts';
 export { claimFolder } from './results/folder.ts';
-export { diffLines, overviewLines, pointsOf, reviewLines, tableLines } from './results/tables.ts';
+export { diffLines, namesOf, overviewLines, pointsOf, reviewLines, tableLines } from './results/tables.ts';
 export { attemptsAt } from './student-copy/destination.ts';
 export { earlierCopy, makeStudentCopy } from './student-copy/make.ts';
 export type { Change, Plan } from './student-copy/update.ts';
-export { collect } from './submissions/collect.ts';
 
 /** Loaded on demand, because its packages are slow to load. */
 export const loadQueue = () => import('./grading/queue.ts');

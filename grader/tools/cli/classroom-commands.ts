@@ -29,10 +29,12 @@ export function classroomCommands({ add, context, end }: Commands): void {
       '<submissions>',
       'a folder with one subfolder or archive per student, or a Moodle, Canvas or Gradescope export',
     )
-    .option('--out <folder>', 'where to write the results (default: next to the submissions, in NAME-results/NN)')
+    .option('--roster <file>', "Moodle's grading worksheet, Canvas's gradebook, or a CSV with id and name")
+    .option('--adjustments <file>', 'overrides, extensions and comments (default: adjustments.csv in the results)')
+    .option('--out <folder>', 'where to write the results (default: as course.yaml says, or in NAME-results/NN)')
     .option('--diff', 'instead of the table, show who gained or lost points when the results last changed')
     .option('--same-seeds', 'use the same secret seeds for everyone, so identical programs get identical points')
-    .option('--due <time>', 'flag submissions made after this time (Gradescope exports only)', moment)
+    .option('--due <time>', 'flag submissions made after this time, if course.yaml sets no deadline', moment)
     .option(
       '--cpu-limit <seconds>',
       'CPU time for each program; a slower one gets no grade (default: 3 to 12 minutes)',
@@ -42,6 +44,12 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .option('--queue <url>', 'distribute grading to workers through a queue: redis://host:6379')
     .action(async (lab: string, submissions: string, flags: Omit<ClassArguments, 'lab' | 'submissions'>) =>
       end(await (await import('./commands/class.ts')).gradeClass({ ...flags, lab, submissions }, context)),
+    );
+  add('gradebook', 'join the results of the labs into one table for the term')
+    .argument('[folders...]', 'folders with results from `class` (default: the one in course.yaml)')
+    .option('--out <file>', 'where to write the table (default: gradebook.csv, with the results)')
+    .action(async (folders: string[], { out }: { out?: string }) =>
+      end(await (await import('./commands/gradebook.ts')).gradebook({ folders, out }, context)),
     );
   add('worker', 'grade submissions queued by `class --queue`, until Ctrl-C')
     .requiredOption('--queue <url>', 'redis://host:6379')

@@ -2,6 +2,7 @@
 import { type Command, CommanderError, type CommandOptions, InvalidArgumentError, Option } from 'commander';
 import type { ProgramSource } from '#grading';
 import { checkedKey, isDay, type OfficialKey, officialKeyOf, readCourseKey } from '#grading';
+import { parseTime, type Time } from '../course-file/time.ts';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';
 
@@ -95,9 +96,8 @@ export function day(text: string): string {
   return text;
 }
 
-/** In ms since 1970. The time zone is required: a deadline must not depend on the machine. */
-export function moment(text: string): number {
-  const time = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d)?(Z|[+-]\d\d:\d\d)$/.test(text) ? Date.parse(text) : Number.NaN;
-  if (Number.isNaN(time)) throw new InvalidArgumentError('Include the time zone, as in 2027-03-01T23:59:59-08:00.');
+export function moment(text: string): Time {
+  const time = parseTime(text);
+  if (time === undefined) throw new InvalidArgumentError('Use the format 2027-03-01T23:59, or 2027-03-01T23:59-08:00.');
   return time;
 }

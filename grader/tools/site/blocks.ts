@@ -3,10 +3,11 @@ import { posix } from 'node:path';
 import hljs from 'highlight.js/lib/common';
 import { didYouMean } from '#engine';
 import { escaped, panelsSvg, shortLab, svgOf } from '#views';
+import { readYaml } from '../course-file/index.ts';
 import type { SimulatedFigure } from '../figures/simulate.ts';
 import { isRefused } from './references.ts';
 import { emptyYield, hrefOf, type Rendering } from './rendering.ts';
-import { Facts, inLanguage, readSource, readYaml } from './sources.ts';
+import { Facts, inLanguage, readSource } from './sources.ts';
 import { type Directive, tokensIn } from './syntax.ts';
 
 type Render = (token: Directive, it: Rendering) => string;

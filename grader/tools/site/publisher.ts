@@ -7,6 +7,7 @@ import { didYouMean } from '#engine';
 import type { Manifest } from '#grading';
 import { listLabs, UsageError } from '#grading';
 import { shortLab } from '#views';
+import { COURSE_FILE, readCourseFile, releasedOn } from '../course-file/index.ts';
 import { assetsOf } from './assets.ts';
 import { type Figures, noFigures, simulateFigures } from './figures.ts';
 import { type Rendered, render } from './markdown.ts';
@@ -16,11 +17,11 @@ import { slidesPage } from './slides.ts';
 import { chaptersIn, type Note, type Problem, readNotes, readReferences, readSource, type Source } from './sources.ts';
 
 export interface Edition {
-  /** Instructors get every chapter and every answer. Students get them on the dates in the front matter. */
+  /** Instructors get every chapter and every answer. Students get them on their release dates. */
   readonly readers: 'students' | 'instructors';
   /** Today: "2027-03-01". */
   readonly day: string;
-  /** Only the handouts of these labs. Default: those of all released chapters. */
+  /** Only the handouts of these labs. Default: those that the course file, or else their chapter, releases. */
   readonly labs?: readonly string[] | undefined;
 }
 
@@ -113,7 +114,9 @@ export class Publisher {
         .filter(isAsked)
         .sort((a, b) => (a.file === b.file ? a.line - b.line : a.file < b.file ? -1 : 1)),
       remarks: site.notes.flatMap(lagOf).filter(isAsked),
-      outside: all.flatMap(({ file, quoted }) => [file, ...quoted]).filter((file) => !/^(lectures|\.\.)\//.test(file)),
+      outside: [COURSE_FILE, ...all.flatMap(({ file, quoted }) => [file, ...quoted])].filter(
+        (file) => !/^(lectures|\.\.)\//.test(file),
+      ),
       chapters: {
         all: originals.length,
         released: released.length,
@@ -138,8 +141,11 @@ export class Publisher {
       if (problem !== undefined) problems.push(problem);
     }
     const isForInstructors = edition.readers === 'instructors';
+    const course = readCourseFile(root, (line, text) => problems.push({ file: COURSE_FILE, line, text }));
+    const released = edition.labs ?? (course && !isForInstructors ? releasedOn(edition.day, course).labs : undefined);
     const notes = chapters
       .flatMap((chapter) => readNotes(root, chapter, problems))
+      .map((note) => ({ ...note, front: { ...note.front, ...course?.chapters.get(note.chapter) } }))
       .map((note) => ({ ...note, isReleased: isForInstructors || (note.front.release ?? '') <= edition.day }));
     const sourceOf = (file: string, page: string, otherwise: string) => {
       const text = readSource(root, file) ?? otherwise;
@@ -147,7 +153,7 @@ export class Publisher {
     };
     const home = { ...sourceOf(homeFile, 'index.html', '# Lecture notes'), isReleased: true };
     const handouts = labs.flatMap(({ id, lecture, title }) => {
-      const isReleased = edition.labs?.includes(id) ?? notes.find((it) => it.chapter === lecture)?.isReleased ?? true;
+      const isReleased = released?.includes(id) ?? notes.find((it) => it.chapter === lecture)?.isReleased ?? true;
       const common = { lab: id, chapter: lecture, isReleased };
       return [
         { ...sourceOf(`labs/${id}/README.md`, `labs/${id}.html`, `# ${title}`), ...common, kind: 'lesson' },

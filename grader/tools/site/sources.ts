@@ -2,12 +2,10 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Static, type TSchema, Type } from '@sinclair/typebox';
-import { Ajv, type ErrorObject } from 'ajv';
-import { isMap, isNode, LineCounter, parseDocument } from 'yaml';
-import { didYouMean } from '#engine';
-import { isClutter, isDay, record } from '#grading';
+import { type Static, Type } from '@sinclair/typebox';
+import { isClutter, record } from '#grading';
 import { type Language, languages } from '#views';
+import { Day, readYaml, Text } from '../course-file/index.ts';
 
 /** The lines between the two `---` that open a Markdown file, and the text after them. */
 function frontMatterOf(text: string): { readonly yaml: string | undefined; readonly body: string } {
@@ -43,8 +41,6 @@ export interface Note extends Source {
   readonly lagsBehind?: string;
 }
 
-const Text = Type.String({ minLength: 1, description: 'a string' });
-const Day = Type.Optional(Type.String({ format: 'day', description: 'a date such as 2027-03-01' }));
 const Original = record({ summary: Text, release: Day, answers: Day });
 const Translation = record({ summary: Text, original: Text });
 type FrontMatter = Static<typeof Original> & Static<typeof Translation>;
@@ -63,58 +59,6 @@ export const Facts = Type.Array(
   record({ system: Text, version: Text, does: Text, textbook: Text, follows: Text, source: Text }),
   { minItems: 1, description: 'a list: each fact starts with `- system:`' },
 );
-
-const ajv = new Ajv({ allErrors: true, verbose: true, formats: { day: isDay } });
-
-/** Every value stays a string: version 17.10 is not 17.1. `refuse` gets the line within `text`, from 1. */
-export function readYaml<S extends TSchema>(
-  text: string,
-  schema: S,
-  refuse: (line: number, text: string) => void,
-): Static<S> | undefined {
-  const lineCounter = new LineCounter();
-  const document = parseDocument(text, { schema: 'failsafe', lineCounter, prettyErrors: false });
-  const lineAt = (offset = 0) => Math.max(1, lineCounter.linePos(offset).line);
-  const advice = 'A string that contains ": " or starts with punctuation needs quotes.';
-  const [error] = document.errors;
-  if (error !== undefined) {
-    refuse(lineAt(error.pos[0]), `Invalid YAML: ${error.message}. ${advice}`);
-    return undefined;
-  }
-  let value: unknown;
-  try {
-    value = document.toJS() ?? {};
-  } catch {
-    refuse(lineAt(text.search(/(?<=[:-] )\*/)), `Invalid YAML: * starts the name of an anchor. ${advice}`);
-    return undefined;
-  }
-  const validate = ajv.compile<Static<S>>(schema);
-  if (validate(value)) return value;
-  for (const problem of validate.errors ?? []) {
-    const node = document.getIn(problem.instancePath.split('/').slice(1), true);
-    const extra = isMap(node)
-      ? node.items.find(({ key }) => String(key) === problem.params.additionalProperty)
-      : undefined;
-    const place = extra?.key ?? node;
-    refuse(lineAt(isNode(place) ? place.range?.[0] : 0), wordsFor(problem));
-  }
-  return undefined;
-}
-
-function wordsFor({ keyword, params, instancePath, parentSchema }: ErrorObject): string {
-  const fields = Object.keys(parentSchema?.properties ?? {});
-  if (keyword === 'required') return `The field "${params.missingProperty}" is missing.`;
-  if (keyword === 'additionalProperties')
-    return (
-      `There is no field "${params.additionalProperty}".${didYouMean(params.additionalProperty, fields)} ` +
-      `Available: ${fields.join(', ')}.`
-    );
-  const name = instancePath.split('/').at(-1);
-  return (
-    `${name && !/^\d+$/.test(name) ? `"${name}"` : 'This'} must be ` +
-    `${parentSchema?.description ?? `the fields ${fields.join(', ')}`}.`
-  );
-}
 
 /** Normalised so that the text is the same on every system. Undefined if there is no such file. */
 export function readSource(root: string, file: string): string | undefined {

@@ -11,6 +11,8 @@ export interface JunitSuite {
   readonly name: string;
   /** A string explains why the program was not graded. */
   readonly parts: GradeReport['parts'] | string;
+  /** Shown with the suite, unless they are empty. */
+  readonly properties?: Readonly<Record<string, string>>;
 }
 
 /** A rule that is not established counts as skipped: it has not failed, but must not pass unnoticed. */
@@ -36,7 +38,7 @@ const casesOf = (part: PartResult) => [
     : [{ name: `${part.id} runs to the end`, verdict: 'threw' as const, because: capSentences([part]).join(' ') }]),
 ];
 
-function suiteOf({ name, parts }: JunitSuite): string {
+function suiteOf({ name, parts, properties = {} }: JunitSuite): string {
   const cases =
     typeof parts === 'string'
       ? [{ name: 'submission', verdict: 'rejected' as const, because: parts }]
@@ -51,7 +53,11 @@ function suiteOf({ name, parts }: JunitSuite): string {
   const counts =
     `tests="${cases.length}" failures="${countOf('failure')}" errors="${countOf('error')}" ` +
     `skipped="${countOf('skipped')}"`;
-  return `  <testsuite name="${xml(name)}" ${counts}>\n${lines.join('')}  </testsuite>\n`;
+  const listed = Object.entries(properties).flatMap(([key, value]) =>
+    value === '' ? [] : `<property name="${xml(key)}" value="${xml(value)}"/>`,
+  );
+  const head = listed.length === 0 ? '' : `    <properties>${listed.join('')}</properties>\n`;
+  return `  <testsuite name="${xml(name)}" ${counts}>\n${head}${lines.join('')}  </testsuite>\n`;
 }
 
 export const renderJunit = (lab: string, suites: readonly JunitSuite[]): string =>

@@ -13,7 +13,7 @@ import type { Runner } from '../workers/guest-runner.ts';
 import { restored } from './cached-results.ts';
 import { onAllRuns } from './cut-short.ts';
 import { failsFast, isLong, isRedundant, severityIn } from './fail-fast.ts';
-import { isQuick, type LabJob } from './lab-job.ts';
+import { isQuick, type LabJob, wantsPart } from './lab-job.ts';
 import { officialSeed } from './official.ts';
 import type { JudgedTest } from './score.ts';
 import { type Sharing, TestQueue } from './test-queue.ts';
@@ -154,10 +154,10 @@ const isEarly = (job: LabJob, test: Test): boolean => failsFast(job) && !isLong(
 
 /** In the order in which a single worker runs them. The report keeps the suite's order. */
 export function wantedTests(job: LabJob, suite: Suite): readonly Test[] {
-  const { part, test, tests, manifest } = job;
+  const { test, tests, manifest } = job;
   const wanted = allTests(suite).filter(
     (it) =>
-      (part === undefined || it.part === part) &&
+      wantsPart(job, it.part) &&
       (test === undefined || it.id === test) &&
       (tests === undefined || tests.includes(it.id)),
   );

@@ -10,7 +10,7 @@ import { failsFast, isRedundant, severityIn } from './fail-fast.ts';
 import { failuresOf } from './failures.ts';
 import { byImportance, unstartedParts } from './importance.ts';
 import { checkCancelled, type GradingSession, originOf, visibilityOf, wantedTests } from './judge-tests.ts';
-import { isQuick, type LabJob } from './lab-job.ts';
+import { isQuick, type LabJob, wantsPart } from './lab-job.ts';
 import { type JudgedTest, scoreParts, totals } from './score.ts';
 import { STOPS_MAX } from './test-queue.ts';
 
@@ -30,7 +30,7 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   const counted = all.flatMap(({ id }) => byId.get(id) ?? []);
   // With --test, only the points that depend on that test count.
   const scored = scoreParts(manifest, job.test === undefined ? all : wanted, counted);
-  const parts = scored.filter(({ id }) => job.part === undefined || id === job.part);
+  const parts = scored.filter(({ id }) => wantsPart(job, id));
   const tests = counted.map(({ result }) => result);
   const asked = { part: job.part ?? null, test: job.test ?? null };
   const unstarted = unstartedParts({ parts, tests, asked }, editedParts(all, job.edited));

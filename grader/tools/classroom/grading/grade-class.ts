@@ -4,8 +4,8 @@ import type { GradeReport, Manifest } from '#grading';
 import { GAVE_UP, officialKeyOf } from '#grading';
 import { tryWriting, type Unwritten } from '../files.ts';
 import { writeFeedback } from '../results/feedback.ts';
-import { type NoGrade, type Result, resultOf } from '../results/result.ts';
-import type { Submission } from '../submissions/collect.ts';
+import { type NoGrade, type Policy, type Result, resultOf } from '../results/result.ts';
+import type { Submission } from '../submissions/submission.ts';
 import { defaultCpuLimit, type Slow } from './cpu-limit.ts';
 import type { Graders, Task, TestResults } from './graders.ts';
 import { readCache, writeCache } from './store.ts';
@@ -23,7 +23,10 @@ export interface ClassProgress {
 
 export interface ClassRequest {
   readonly lab: Manifest;
+  /** Only these parts. */
+  readonly parts?: readonly string[] | undefined;
   readonly submissions: readonly Submission[];
+  readonly policy: Policy;
   readonly key: string;
   /** Every student gets the seeds of the id `everybody`. */
   readonly sameSeeds: boolean;
@@ -61,7 +64,7 @@ const nameOf = ({ id }: Submission): string => hashOf(id).slice(0, 32);
 
 /** The results in the order of the submissions; undefined if it was interrupted. Writes each student's feedback. */
 export async function gradeClass(request: ClassRequest): Promise<readonly Result[] | undefined> {
-  const { lab, submissions, key, out, graders, onProgress } = request;
+  const { lab, parts, submissions, key, out, graders, onProgress } = request;
   const failed = new AbortController();
   const signal = AbortSignal.any([request.signal, failed.signal]);
   setMaxListeners(0, signal);
@@ -74,7 +77,7 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
     onProgress({ done: results.size, all: submissions.length, graded, waitingFor: [...running].map((it) => it.name) });
   const writing = (write: () => unknown) => tryWriting(write, request.onUnwritten);
   const conclude = async (submission: Submission, found: GradeReport | NoGrade) => {
-    const result = resultOf(submission, found);
+    const result = resultOf(submission, found, request.policy);
     await writing(() => writeFeedback(out, lab, result, 'why' in found ? undefined : found));
     results.set(submission, result);
     running.delete(submission);
@@ -85,17 +88,17 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
   for (const submission of submissions) {
     if (signal.aborted) return undefined;
     const { found, team } = submission;
-    if (found.kind === 'refused') {
+    if (found.kind !== 'found') {
       await conclude(submission, found);
       continue;
     }
     const [{ handIn }, official] = [found, officialKeyOf(key, request.sameSeeds ? 'everybody' : team)];
-    const id = hashOf([version, handIn, official]);
+    const id = hashOf([version, parts, handIn, official]);
     const cached = reusable(readCache<Cached>(out, nameOf(submission)), id, cpuLimit);
     if (cached !== undefined) await conclude(submission, cached);
     else {
       const owners = [...(waiting.get(id)?.owners ?? []), submission];
-      waiting.set(id, { task: { id, lab: lab.id, version, handIn, official }, owners });
+      waiting.set(id, { task: { id, lab: lab.id, parts, version, handIn, official }, owners });
     }
   }
   showProgress();

@@ -11,9 +11,10 @@ export type TestResults = readonly (readonly [key: string, result: CachedResult]
 
 /** One submission to grade: JSON data that can be sent to other machines. */
 export interface Task {
-  /** The hash of `version`, `handIn` and `official`. The same id means the same report. */
+  /** The hash of `version`, `parts`, `handIn` and `official`. The same id means the same report. */
   readonly id: string;
   readonly lab: string;
+  readonly parts: readonly string[] | undefined;
   /** The result of `versionOf` for the lab. */
   readonly version: string;
   readonly handIn: HandIn;
@@ -85,7 +86,7 @@ export function localGraders(openJudge: (options: JudgeOptions) => Promise<Judge
 }
 
 async function gradeWith(judge: Judge, task: Task, shared: CachedResults, signal: AbortSignal): Promise<Outcome> {
-  const { lab, handIn, official, testHashes } = task;
+  const { lab, parts, handIn, official, testHashes } = task;
   // With this label, the commands in a report work in the student's own copy of the course.
   const own = { label: 'handed in', files: new Map(handIn.files), problems: handIn.problems };
   const [before, now]: [CachedResults, CachedResults] = [new Map(task.results), new Map()];
@@ -96,7 +97,7 @@ async function gradeWith(judge: Judge, task: Task, shared: CachedResults, signal
   };
   const program = withGiven(own, loadManifest(lab));
   const { onGuest, ...cpu } = watchCpu(task.cpuLimit);
-  const request = { lab, program, official, testHashes, cached, show: 'all' } as const;
+  const request = { lab, parts, program, official, testHashes, cached, show: 'all' } as const;
   let test: string | undefined;
   const onProgress = (progress: { test: string }) => {
     test = progress.test;

@@ -5,6 +5,7 @@ import type { GradeReport, Manifest } from '#grading';
 import { listFolder } from '#grading';
 import { escaped, hang, pageOf, plainPage, renderHtml, renderJson, renderText, shortLab } from '#views';
 import { type Content, type Files, inside, type ZipEntry, zipOf } from '../files.ts';
+import type { Grade } from '../gradebook/grade.ts';
 import type { Platform } from '../submissions/layouts.ts';
 import { replaceFiles } from './own-files.ts';
 import type { Result } from './result.ts';
@@ -12,9 +13,25 @@ import type { Result } from './result.ts';
 export const FEEDBACK = 'feedback';
 const RUNS = 'runs';
 
-/** `report`: undefined if there is no grade. */
-export async function feedbackOf(lab: Manifest, result: Result, report: GradeReport | undefined): Promise<Files> {
+/** A student, or without `grade` a group. */
+type Addressee = Pick<Result, 'name' | 'concerns'> & Partial<Pick<Result, 'grade'>>;
+
+/** Nothing, if the report says it all. */
+function gradeWords(grade: Grade | undefined, report: GradeReport | undefined): string[] {
+  if (grade === undefined)
+    return ["This is your group's report. Your own grade may differ, because of an extension, for example."];
+  const { status, points, bonus, notes } = grade;
+  if (status === 'missing') return ['We received no upload from you.', ...notes];
+  if (status === 'pending') return ['Your work has not received a grade yet. Please talk to your teacher.', ...notes];
+  if (status === 'excused' || (notes.length === 0 && report !== undefined)) return [...notes];
+  const tests = report === undefined ? [] : ['The report below has the points from the tests alone.'];
+  return [`Your grade is ${points} of 100${bonus === 0 ? '' : `, with a bonus of ${bonus}`}.`, ...notes, ...tests];
+}
+
+/** `report`: undefined if the tests did not run. */
+export async function feedbackOf(lab: Manifest, result: Addressee, report: GradeReport | undefined): Promise<Files> {
   const title = `Feedback on lab ${shortLab(lab.id)} for ${result.name}`;
+  const grade = gradeWords(result.grade, report);
   const remarks = result.concerns.flatMap(({ kind, text }) => {
     // The grader's own error message may contain paths.
     if (kind === 'failed') return 'The grader failed on your program. This is not your fault.';
@@ -25,7 +42,7 @@ export async function feedbackOf(lab: Manifest, result: Result, report: GradeRep
     paragraphs.map((it) => `${hang('', it, plainPage.width).join('\n')}\n\n`).join('');
   const htmlOf = (paragraphs: readonly string[]) => paragraphs.map((it) => `<p>${escaped(it)}</p>`).join('');
   if (report === undefined) {
-    const words = ['Your upload has not received a grade yet. Please talk to your teacher.', ...remarks];
+    const words = [...grade, ...remarks];
     return new Map([
       ['feedback.txt', textOf([title, ...words])],
       ['feedback.html', await pageOf(title, `<main><h1>${escaped(title)}</h1>${htmlOf(words)}</main>`)],
@@ -43,10 +60,11 @@ export async function feedbackOf(lab: Manifest, result: Result, report: GradeRep
     htmlOf([
       `${title}.` +
         `${transcripts.length === 0 ? '' : ' feedback.txt explains how to replay the counterexamples with your own program.'}`,
+      ...grade,
       ...result.concerns.filter(({ kind }) => kind === 'choice' || kind === 'ignored').map(({ text }) => text),
     ]),
   );
-  const lead = textOf([`${title}.`, ...remarks]);
+  const lead = textOf([`${title}.`, ...grade, ...remarks]);
   const text = renderText(report, { ...plainPage, runsFolder: RUNS, linesAdded: lead.split('\n').length });
   return new Map<string, Content>([
     ['feedback.txt', lead + text],
@@ -58,9 +76,12 @@ export async function feedbackOf(lab: Manifest, result: Result, report: GradeRep
 }
 
 /** `out`: the folder of results. */
-export async function writeFeedback(out: string, ...about: Parameters<typeof feedbackOf>): Promise<void> {
-  const folder = `${FEEDBACK}/${about[1].folder}`;
-  replaceFiles(out, folder, inside(folder, await feedbackOf(...about)));
+export async function writeFeedback(out: string, lab: Manifest, result: Result, report?: GradeReport): Promise<void> {
+  const { folder, returned, group = '', concerns } = result;
+  const write = async (name: string, to: Addressee) =>
+    replaceFiles(out, `${FEEDBACK}/${name}`, inside(`${FEEDBACK}/${name}`, await feedbackOf(lab, to, report)));
+  await write(folder, result);
+  if (returned !== undefined && returned.folder !== folder) await write(returned.folder, { name: group, concerns });
 }
 
 /**
@@ -68,7 +89,8 @@ export async function writeFeedback(out: string, ...about: Parameters<typeof fee
  * built from the feedback folders.
  */
 export function uploadEntries(out: string, platform: Platform, results: readonly Result[]): ZipEntry[] {
-  return results.flatMap(({ folder, feedbackName: name }): ZipEntry[] => {
+  const returned = results.flatMap((result) => result.returned ?? []);
+  return returned.flatMap(({ folder, name }): ZipEntry[] => {
     const read = (path: string) => readFileSync(join(out, FEEDBACK, folder, path));
     const text = async () => read('feedback.txt');
     const all = () => {
@@ -76,7 +98,6 @@ export function uploadEntries(out: string, platform: Platform, results: readonly
       const files = paths.filter((path) => statSync(join(out, FEEDBACK, folder, path)).isFile());
       return zipOf(files.map((path) => [path, read(path)]));
     };
-    if (name === undefined) return [];
     // Canvas names the attachment after the student's file, so it must be of the same type.
     if (platform === 'canvas') return [[name, /\.zip$/i.test(name) ? all : text]];
     return [

@@ -8,17 +8,25 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Manifest } from '#grading';
 import { KEY_FILE, listFolder, UsageError } from '#grading';
 import { plainPage, renderJunit, styleOf } from '#views';
-import { writeZip } from '../files.ts';
+import type { Time } from '../../course-file/index.ts';
+import { type Files, writeZip } from '../files.ts';
+import { ADJUSTMENTS } from '../gradebook/adjustments.ts';
 import { readCache, STATE, writeCache } from '../grading/store.ts';
 import { hashOf } from '../grading/version.ts';
 import type { Platform } from '../submissions/layouts.ts';
 import { FEEDBACK, uploadEntries } from './feedback.ts';
-import { canvasCsv, gradesCsv, moodleCsv } from './gradebooks.ts';
 import { removeDrafts, replaceFiles } from './own-files.ts';
 import type { Result } from './result.ts';
-import { type Points, pointsOf, reviewLines } from './tables.ts';
+import { gradesCsv, type Points, pointsOf, reviewLines } from './tables.ts';
 
-interface History {
+/** The options of `class` that a later run must not lose by omitting them. Paths are relative to the results. */
+export interface Remembered {
+  readonly roster?: string | undefined;
+  readonly adjustments?: string | undefined;
+  readonly due?: Time | undefined;
+}
+
+interface History extends Remembered {
   readonly lab: string;
   /** The hash of the course key. */
   readonly key: string;
@@ -30,6 +38,8 @@ interface History {
 
 const historyOf = (out: string) => readCache<History>(out, 'history');
 
+export const rememberedIn = (out: string): Remembered => historyOf(out) ?? {};
+
 /**
  * Returns the course key. Throws a UsageError unless the folder is new, is empty, or contains results for this lab and
  * these seeds. `shown` is the path as the user typed it. `makeKey` is called if there is no key and the folder's
@@ -38,12 +48,12 @@ const historyOf = (out: string) => readCache<History>(out, 'history');
 export function claimFolder(
   out: string,
   shown: string,
-  { lab, sameSeeds }: Pick<History, 'lab' | 'sameSeeds'>,
+  { lab, sameSeeds, ...options }: Pick<History, 'lab' | 'sameSeeds'> & Remembered,
   known: string | undefined,
   makeKey: () => string,
 ): string {
   const history = historyOf(out);
-  const isEmpty = () => statSync(out).isDirectory() && listFolder(out).length === 0;
+  const isEmpty = () => statSync(out).isDirectory() && listFolder(out).every((it) => it === ADJUSTMENTS);
   if ((existsSync(out) && !existsSync(join(out, STATE)) && !isEmpty()) || (history?.lab ?? lab) !== lab)
     throw new UsageError(
       `${shown} contains ${history ? `the results of lab ${history.lab}` : 'other files'}. ` +
@@ -60,7 +70,8 @@ export function claimFolder(
         'Use the same setting, or choose a new folder with --out.',
     );
   const key = known ?? makeKey();
-  if (history === undefined) writeCache(out, 'history', { lab, sameSeeds, key: hashOf(key.trim()) });
+  const now = { ...history, ...options, lab, sameSeeds, key: hashOf(key.trim()) };
+  if (hashOf(now) !== hashOf(history ?? null)) writeCache(out, 'history', now);
   return key;
 }
 
@@ -83,13 +94,16 @@ export interface ClassResults {
   readonly platform: Platform;
   readonly results: readonly Result[];
   readonly strays: readonly string[];
+  /** The files that the platform imports. */
+  readonly exports: Files;
 }
 
 /** Also removes what an earlier run left behind: feedback for students who are gone, and partly written files. */
-export async function writeResults(out: string, { lab, platform, results, strays }: ClassResults): Promise<void> {
+export async function writeResults(out: string, all: ClassResults): Promise<void> {
+  const { lab, platform, results, strays, exports } = all;
   removeDrafts(out);
   for (const name of existsSync(join(out, FEEDBACK)) ? readdirSync(join(out, FEEDBACK)) : [])
-    if (!results.some(({ folder }) => folder === name.normalize('NFC')))
+    if (!results.some(({ folder, returned }) => [folder, returned?.folder].includes(name.normalize('NFC'))))
       replaceFiles(out, `${FEEDBACK}/${name}`, new Map());
   const aside = [
     "Skipped: not a student's folder, zip or tar archive. If a student sent one of these, put it in a folder:",
@@ -97,18 +111,17 @@ export async function writeResults(out: string, { lab, platform, results, strays
     '',
   ];
   const review = [...(strays.length === 0 ? [] : aside), ...reviewLines(results, styleOf(plainPage))];
-  const suites = results.map(({ folder, score, concerns }) => ({
+  const suites = results.map(({ folder, score, concerns, grade }) => ({
     name: folder,
-    parts: score?.parts ?? concerns[0]?.text ?? '',
+    parts: score?.parts ?? concerns[0]?.text ?? grade.notes.join(' '),
+    properties: { grade: String(grade.points ?? grade.status), notes: grade.notes.join(' ') },
   }));
   const files = new Map([
     ['grades.csv', gradesCsv(lab, results)],
     ['review.txt', review.length === 0 ? 'Nothing to review.\n' : review.join('\n')],
     ['junit.xml', renderJunit(lab.id, suites)],
   ]);
-  const gradebook =
-    platform === 'moodle' ? moodleCsv(results) : platform === 'canvas' ? canvasCsv(lab, results) : undefined;
-  replaceFiles(out, 'tables', gradebook === undefined ? files : files.set(`${platform}.csv`, gradebook));
-  if (gradebook !== undefined)
+  replaceFiles(out, 'tables', new Map([...files, ...exports]));
+  if (results.some(({ returned }) => returned !== undefined))
     await writeZip(join(out, `${platform}-feedback.zip`), uploadEntries(out, platform, results));
 }

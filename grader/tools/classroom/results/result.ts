@@ -4,21 +4,32 @@ import { harmless } from '#engine';
 import type { GradeReport, PartResult, PropertyResult } from '#grading';
 import { GAVE_UP, pointsOf } from '#grading';
 import { verdictWords } from '#views';
-import type { Submission } from '../submissions/collect.ts';
+import type { Grade, Work } from '../gradebook/grade.ts';
+import type { Submission } from '../submissions/submission.ts';
 
 export type Score = Pick<GradeReport, 'points' | 'of' | 'bonus' | 'bonusOf' | 'parts'>;
 
-/** `refused`: the upload cannot be graded. `failed`: the grader is to blame. `why` is a sentence. */
+/** `missing`: there is no upload. `refused`: it cannot be graded. `failed`: the grader is to blame. */
 export interface NoGrade {
-  readonly kind: 'refused' | 'failed' | 'slow';
+  readonly kind: 'missing' | 'refused' | 'failed' | 'slow';
+  /** A sentence. */
   readonly why: string;
 }
 
 /** Kind → its label in a table, and the heading of its section for the teacher. Most urgent first. */
 export const concerns = {
+  stranger: ['not on the roster', 'Not on the roster, and so in no gradebook'],
   refused: ['no grade', 'No grade: the upload cannot be graded'],
   failed: ['grader failed', 'No grade: the grader failed. The next run will retry'],
   slow: ['too slow', 'No grade: the program takes too long, although it may be correct'],
+  absent: ['no files', 'No grade: the files are not in the export'],
+  draft: ['draft', 'No grade: a draft that was never submitted'],
+  untimed: ['time unknown', 'No grade: late, but it is not known by how much'],
+  byHand: ['graded by hand', 'No grade: somebody gave another grade on the platform, which is left as it is'],
+  missing: ['no upload', "No upload. The exports leave these students out, and the term's total counts 0"],
+  lookalike: ['same student?', 'Graded separately, but perhaps one student. With a roster, the last attempt counts'],
+  deadline: ['check the time', 'Graded, but check the time'],
+  overridden: ['override', 'An override is lower than the points from the tests'],
   stopped: ['stopped', 'The program had to be stopped. This may depend on the machine, so the next run will retry'],
   open: ['not established', 'Points are missing, but no mistake was found in that part'],
   rejected: ['cannot run', 'Files that cannot run. Their tests earn no points, even if the mistake is small'],
@@ -34,18 +45,54 @@ export interface Concern {
 }
 
 export interface Result extends Omit<Submission, 'found'> {
-  /** Undefined is not zero: a person must decide. */
+  /** The points from the tests. Undefined is not zero: a person must decide. */
   readonly score: Score | undefined;
+  readonly work: Work;
+  readonly grade: Grade;
   readonly concerns: readonly Concern[];
 }
 
-export function resultOf({ found: upload, ...student }: Submission, found: GradeReport | NoGrade): Result {
-  if ('why' in found)
-    return { ...student, score: undefined, concerns: [{ kind: found.kind, text: harmless(found.why) }] };
-  const { points, of, bonus, bonusOf, parts, problems } = found;
+/** Applies the late policy and the student's adjustments. */
+export type Policy = (work: Work) => Grade;
+
+export function resultOf(submission: Submission, found: GradeReport | NoGrade, policy: Policy): Result {
+  const { found: upload, ...student } = submission;
+  const { entry, platformId, lookalikes, folder, team, returned, ...facts } = student;
+  const report = 'why' in found ? undefined : found;
+  const tested = report && { points: report.points, of: report.of, bonus: report.bonus };
+  const work: Work = { ...facts, score: upload.kind === 'missing' ? 'missing' : tested };
+  const grade = policy(work);
+  const stranger = 'Add the student to the roster, or put their id into the name of the upload.';
+  const all: Concern[] = [
+    ...grade.doubts,
+    ...(student.isEnrolled ? [] : [{ kind: 'stranger' as const, text: stranger }]),
+    ...(lookalikes.length === 0 ? [] : [{ kind: 'lookalike' as const, text: `See ${lookalikes.join(', ')}.` }]),
+    ...('why' in found
+      ? found.kind === 'missing' || grade.status !== 'pending'
+        ? []
+        : [{ kind: found.kind, text: found.why }]
+      : concernsIn(found, upload)),
+  ];
+  const inOrder = Object.keys(concerns).flatMap((kind) => all.filter((it) => it.kind === kind));
+  return {
+    ...student,
+    score: report && {
+      points: report.points,
+      of: report.of,
+      bonus: report.bonus,
+      bonusOf: report.bonusOf,
+      parts: report.parts,
+    },
+    work,
+    grade,
+    concerns: inOrder.map(({ kind, text }) => ({ kind, text: harmless(text) })),
+  };
+}
+
+function concernsIn({ points, bonus, parts, problems }: GradeReport, upload: Submission['found']): Concern[] {
   // The others have concerns of their own.
   const first = parts.flatMap(({ properties }) => properties).find((it) => it.verdict !== 'rejected' && !isOpen(it));
-  const all: Concern[] = [
+  return [
     ...parts.flatMap(concernsOf),
     ...(points + bonus === 0 && first
       ? [{ kind: 'zero' as const, text: `${first.id}, ${verdictWords[first.verdict]}: ${first.because}` }]
@@ -59,12 +106,6 @@ export function resultOf({ found: upload, ...student }: Submission, found: Grade
     ...(upload.kind === 'found' ? upload.choices : []).map((text) => ({ kind: 'choice' as const, text })),
     ...(upload.kind === 'found' ? upload.remarks : []).map((text) => ({ kind: 'ignored' as const, text })),
   ];
-  const inOrder = Object.keys(concerns).flatMap((kind) => all.filter((it) => it.kind === kind));
-  return {
-    ...student,
-    score: { points, of, bonus, bonusOf, parts },
-    concerns: inOrder.map(({ kind, text }) => ({ kind, text: harmless(text) })),
-  };
 }
 
 /** No violation of the rule was seen, but it still earns no points. */

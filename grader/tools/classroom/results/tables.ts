@@ -3,10 +3,31 @@
 import { widthOf } from '#engine';
 import type { Manifest } from '#grading';
 import { clip, hang, padEnd, padStart, plural, type Style, shown } from '#views';
-import { concernWords } from './gradebooks.ts';
-import { concerns, type Result } from './result.ts';
+import { csvOf } from '../csv.ts';
+import { rounded } from '../gradebook/grade.ts';
+import { concerns, openPoints, type Result } from './result.ts';
 
 const NAME_MAX = 28;
+
+type Parts = Pick<Manifest, 'parts'>;
+
+const concernWords = (result: Result): string[] => [...new Set(result.concerns.map(({ kind }) => concerns[kind][0]))];
+
+const pointsIn = ({ score }: Result, part: string) => score?.parts.find(({ id }) => id === part)?.points;
+
+/** For a spreadsheet. `points` and `bonus` are the final grade; the parts have the points from the tests. */
+export function gradesCsv({ parts }: Parts, results: readonly Result[]): string {
+  const rows = results.map((result) => {
+    const { name, id, group, score, grade } = result;
+    return [
+      ...[name, id, grade.points, grade.points === undefined ? undefined : grade.bonus],
+      ...parts.map((part) => pointsIn(result, part.id)),
+      ...[score && openPoints(score), group, grade.late, grade.notes.join(' '), concernWords(result).join(', ')],
+    ];
+  });
+  const head = ['name', 'id', 'points', 'bonus', ...parts.map(({ id }) => `part ${id}`)];
+  return csvOf([[...head, 'not established', 'group', 'late', 'notes', 'review'], ...rows], true);
+}
 
 /** Adds the id if the name alone is ambiguous. */
 export function namesOf(
@@ -15,24 +36,22 @@ export function namesOf(
   return ({ name, id }) => (results.some((other) => other.name === name && other.id !== id) ? `${name} (${id})` : name);
 }
 
-export function tableLines({ parts }: Manifest, results: readonly Result[], style: Style): string[] {
+export function tableLines({ parts }: Parts, results: readonly Result[], style: Style): string[] {
   const nameOf = namesOf(results);
   const names = results.map((it) => clip(shown(nameOf(it), style.unicode), NAME_MAX, style.ellipsis));
   const width = Math.max(7, ...names.map(widthOf));
   const hasBonus = parts.some(({ bonus }) => bonus);
-  const counted = parts.flatMap(({ id, bonus }, place) => (bonus ? [] : [{ id, place }]));
+  const counted = parts.filter(({ bonus }) => !bonus);
   const heads = [...counted.map(({ id }) => ` ${id}`), 'points', ...(hasBonus ? ['bonus'] : [])];
   const line = (name: string, cells: readonly (string | number | undefined)[]) =>
     [padEnd(name, width), ...heads.map((head, i) => padStart(String(cells[i] ?? '-'), head.length + 1))].join(' ');
   const rows = results.map((result, row) => {
-    const { score, isLate } = result;
-    const start = line(names[row] ?? '', [
-      ...counted.map(({ place }) => score?.parts[place]?.points),
-      score?.points,
-      score?.bonus,
-    ]);
-    const words = [...(isLate ? ['late'] : []), ...concernWords(result)].join(', ');
-    const ink = score === undefined ? style.ink.red : style.ink.yellow;
+    const { points, bonus, status, late, isOverridden } = result.grade;
+    const cells = [...counted.map(({ id }) => pointsIn(result, id)), points, points === undefined ? points : bonus];
+    const start = line(names[row] ?? '', cells);
+    const decided = status === 'excused' ? status : isOverridden ? 'override' : late;
+    const words = [...new Set([decided || [], concernWords(result)].flat())].join(', ');
+    const ink = status === 'pending' ? style.ink.red : style.ink.yellow;
     return words === '' ? start : `${start}  ${ink(clip(words, style.width - widthOf(start) - 2, style.ellipsis))}`;
   });
   return [style.ink.bold(line('student', heads)), ...rows];
@@ -41,17 +60,17 @@ export function tableLines({ parts }: Manifest, results: readonly Result[], styl
 /** The median, and the rules that the most students violated. */
 export function overviewLines(results: readonly Result[], style: Style): string[] {
   const scores = results.flatMap(({ score }) => score ?? []);
-  const points = scores.map((it) => it.points).sort((a, b) => a - b);
-  const median = ((points[(points.length - 1) >> 1] ?? 0) + (points[points.length >> 1] ?? 0)) / 2;
-  const whole = scores.filter((it) => it.points === it.of).length;
+  const points = results.flatMap(({ grade }) => grade.points ?? []).sort((a, b) => a - b);
+  const median = rounded(((points[(points.length - 1) >> 1] ?? 0) + (points[points.length >> 1] ?? 0)) / 2);
+  const whole = points.filter((it) => it === 100).length;
   const violated = new Map<string, number>();
   for (const part of scores.flatMap(({ parts }) => parts.filter(({ bonus }) => !bonus)))
     for (const { id, verdict } of [...part.properties, ...part.charges])
       if (verdict === 'violated') violated.set(`${part.id} ${id}`, (violated.get(`${part.id} ${id}`) ?? 0) + 1);
   const most = [...violated].sort((a, b) => b[1] - a[1]).slice(0, 4);
   const sentences = [
-    `Graded: ${scores.length} of ${results.length}.`,
-    ...(scores.length === 0 ? [] : [`Median: ${median} points. Full marks: ${plural(whole, 'student')}.`]),
+    `Graded: ${points.length} of ${results.length}.`,
+    ...(points.length === 0 ? [] : [`Median: ${median} points. Full marks: ${plural(whole, 'student')}.`]),
     ...(most.length === 0
       ? []
       : [`Most often violated: ${most.map(([rule, times]) => `${rule} (${times})`).join(', ')}.`]),
@@ -72,16 +91,21 @@ export function reviewLines(results: readonly Result[], style: Style, kinds = Ob
   });
 }
 
-/** What `diffLines` compares. `rules`: "B one-holder" → its points; null without a grade. */
+/**
+ * What `diffLines` compares. `rules`: "B one-holder" → its points, and "other" → the effect of scaling, lateness and
+ * overrides; null without a grade.
+ */
 export type Points = readonly (Pick<Result, 'name' | 'id'> & { readonly rules: Record<string, number> | null })[];
 
 export const pointsOf = (results: readonly Result[]): Points =>
-  results.map(({ name, id, score }) => {
-    const rules = score?.parts.flatMap((part) => [
+  results.map(({ name, id, score, grade }) => {
+    if (grade.points === undefined) return { name, id, rules: null };
+    const rules = (score?.parts ?? []).flatMap((part) => [
       ...part.properties.map((it) => [`${part.id} ${it.id}`, it.points]),
       [`${part.id} deductions`, part.properties.reduce((left, it) => left - it.points, part.points)],
     ]);
-    return { name, id, rules: rules === undefined ? null : Object.fromEntries(rules) };
+    const rest = rounded(grade.points + grade.bonus - (score?.points ?? 0) - (score?.bonus ?? 0));
+    return { name, id, rules: Object.fromEntries([...rules, ['other', rest]]) };
   });
 
 /** Who gains and who loses points, including the bonus. The biggest loss comes first. */
@@ -91,23 +115,23 @@ export function diffLines(before: Points, now: Points, style: Style): string[] {
   const signed = (n: number) => `${n > 0 ? '+' : ''}${n}`;
   const changes = everybody.flatMap((student) => {
     const [old, fresh] = [before, now].map((points) => points.find(({ id }) => id === student.id)?.rules);
-    const sumOf = (rules: typeof old) => Object.values(rules ?? {}).reduce((a, b) => a + b, 0);
+    const sumOf = (rules: typeof old) => rounded(Object.values(rules ?? {}).reduce((a, b) => a + b, 0));
     const wordsOf = (rules: typeof old) => (rules ? sumOf(rules) : rules === null ? 'no grade' : 'no upload');
     const rules = Object.keys({ ...old, ...fresh }).flatMap((rule) => {
-      const change = (fresh?.[rule] ?? 0) - (old?.[rule] ?? 0);
+      const change = rounded((fresh?.[rule] ?? 0) - (old?.[rule] ?? 0));
       return change === 0 || !old || !fresh ? [] : `${rule} ${signed(change)}`;
     });
     if (rules.length === 0 && wordsOf(old) === wordsOf(fresh)) return [];
     const text =
       `${nameOf(student)}: ${wordsOf(old)} ${style.arrow} ` +
       `${wordsOf(fresh)}${rules.length === 0 ? '' : ` (${rules.join(', ')})`}`;
-    return [{ change: sumOf(fresh) - sumOf(old), isNew: !old || !fresh, text }];
+    return [{ change: rounded(sumOf(fresh) - sumOf(old)), isNew: !old || !fresh, text }];
   });
   const [gain, lose] = [1, -1].map((sign) => changes.filter(({ change }) => Math.sign(change) === sign).length);
   const lines = changes
     .filter(({ change, isNew }) => change !== 0 || isNew)
     .sort((a, b) => a.change - b.change)
-    .flatMap(({ change, text }) => hang(`${padStart(signed(change), 6)}  `, shown(text, style.unicode), style.width));
+    .flatMap(({ change, text }) => hang(`${padStart(signed(change), 7)}  `, shown(text, style.unicode), style.width));
   return [
     style.ink.bold(`Gained: ${gain}. Lost: ${lose}. Unchanged: ${everybody.length - (gain ?? 0) - (lose ?? 0)}.`),
     ...lines,

@@ -4,82 +4,74 @@ import { harmless } from '#engine';
 import type { Manifest } from '#grading';
 import { UsageError } from '#grading';
 import { quoted } from '#views';
-import { type Found, findHandIn, wantsOf } from './hand-in.ts';
-import { layoutOf, METADATA, type Platform, type Student, type Upload } from './layouts.ts';
-import { ARCHIVE, type Entry, inNaturalOrder, limits, readTree } from './tree.ts';
-
-export interface Submission extends Student {
-  /**
-   * The name of this student's feedback folder: safe on every file system, and unique even on case-insensitive ones.
-   */
-  readonly folder: string;
-  /** The id from which the seeds are drawn: the same for all members of a group. */
-  readonly team: string;
-  readonly isLate: boolean;
-  /** See `Upload`. */
-  readonly feedbackName: string | undefined;
-  readonly found: Found;
-}
+import { canvasSheet } from '../roster/canvas.ts';
+import { moodleSheet } from '../roster/moodle.ts';
+import type { Roster, Sheet } from '../roster/roster.ts';
+import { wantsOf } from './hand-in.ts';
+import { layoutOf, METADATA, type Platform, type Uploader } from './layouts.ts';
+import { ownersOn } from './owners.ts';
+import { type Attempt, type Submission, submissionsOf } from './submission.ts';
+import { type Entry, inNaturalOrder, limits, readTree } from './tree.ts';
 
 export interface Collected {
   readonly platform: Platform;
-  /** Sorted by name. */
+  /** Sorted by name. With a roster, everyone on it has one, even without an upload. */
   readonly submissions: readonly Submission[];
-  /** The names of entries that belong to no student. */
+  /** The names of entries that are not uploads. */
   readonly strays: readonly string[];
+  readonly roster: Roster | undefined;
+  /** Undefined if no platform could import these grades. */
+  readonly sheet: Sheet | undefined;
 }
 
 export interface CollectOptions {
   readonly lab: Manifest;
-  /** In ms since 1970. */
-  readonly due?: number | undefined;
-}
-
-interface Part {
-  readonly top: string;
-  readonly upload: Upload;
-  readonly entries: readonly Entry[];
+  /** Called when the uploads are known, so that it can look for a roster that fits them. */
+  readonly rosterFor?: (platform: Platform, uploaders: readonly Uploader[]) => Roster | undefined;
 }
 
 /** `shown`: the path as the user typed it. Throws a UsageError if it contains no submission. */
-export async function collect(path: string, shown: string, options: CollectOptions): Promise<Collected> {
-  const wants = wantsOf(options.lab);
+export async function collect(path: string, shown: string, { lab, rosterFor }: CollectOptions): Promise<Collected> {
+  const wants = wantsOf(lab);
   const all = await readTree(
     path,
     shown,
     (name, size) => (name === METADATA && size <= limits.packed) || wants(name, size),
   );
   const entries = unwrapped(all);
-  const layout = layoutOf(entries, options.due);
+  const { platform, uploadOf } = layoutOf(entries);
   const strays: string[] = [];
-  const byStudent = new Map<string, { student: Student; parts: Part[] }>();
+  const byAuthor = new Map<string, Attempt>();
   for (const [top, own] of byTop(entries)) {
     const isFolder = own.some(({ path, problem }) => path.length > 1 || problem !== undefined);
-    const upload = layout.uploadOf(top, isFolder);
+    const upload = uploadOf(top, isFolder);
     if (upload === undefined && top !== METADATA && !/^\.[^.]/.test(top)) strays.push(harmless(top));
     if (upload === undefined) continue;
-    for (const student of upload.students) {
-      const parts = [...(byStudent.get(student.id)?.parts ?? []), { top, upload, entries: own }];
-      byStudent.set(student.id, { student, parts });
-    }
+    // Moodle and Canvas export an attempt's files separately.
+    const key = upload.feedbackName === undefined && upload.file === undefined ? top : `/${upload.students[0]?.id}`;
+    byAuthor.set(key, [...(byAuthor.get(key) ?? []), { top, upload, entries: own }]);
   }
-  const taken = new Set<string>();
-  const keyOf = ({ student }: { student: Student }) => `${student.name.toLowerCase()}\0${student.id}`;
-  const submissions = [...byStudent.values()]
-    .sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1))
-    .map(({ student, parts }) => ({
-      name: harmless(student.name).trim(),
-      id: harmless(student.id),
-      folder: folderOf(student, taken),
-      ...submissionOf(parts, options),
-    }));
-  const collected = { platform: layout.platform, submissions, strays };
-  if (!submissions.some(({ found }) => found.kind === 'found')) assertIsClass(collected, shown, options.lab);
-  return collected;
+  const attempts = [...byAuthor.values()];
+  const unmatched = submissionsOf(attempts, { lab, platform });
+  if (!unmatched.some(({ found }) => found.kind === 'found')) assertIsClass(unmatched, strays, shown, lab);
+
+  const uploaders = attempts.flatMap(([first]) => first?.upload.students ?? []);
+  const roster = rosterFor?.(platform, uploaders);
+  const submissions = roster
+    ? submissionsOf(attempts, { lab, platform, members: roster.members, owners: ownersOn(roster, platform, uploaders) })
+    : unmatched;
+  const usual = platform === 'moodle' ? moodleSheet() : canvasSheet(lab);
+  const sheet = roster?.sheet ?? (submissions.some(({ entry }) => entry) ? usual : undefined);
+  return { platform, submissions, strays, roster, sheet };
 }
 
 /** If no student has a program, the path or the lab is probably wrong. */
-function assertIsClass({ submissions, strays }: Collected, shown: string, { id, handIn }: Manifest): void {
+function assertIsClass(
+  submissions: readonly Submission[],
+  strays: readonly string[],
+  shown: string,
+  { id, handIn }: Manifest,
+): void {
   const [first, second] = submissions;
   if (strays.some((name) => handIn.includes(name)))
     throw new UsageError(
@@ -115,53 +107,10 @@ function byTop(entries: readonly Entry[]): Map<string, Entry[]> {
 function unwrapped(entries: readonly Entry[]): readonly Entry[] {
   if (new Set(entries.map(({ path }) => path[0])).size !== 1) return entries;
   const inner = entries.flatMap((it) => (it.path[1] ? [{ ...it, path: it.path.slice(1) }] : []));
-  if (inner.length === 0 || layoutOf(entries, undefined).platform !== 'folders') return entries;
+  if (inner.length === 0 || layoutOf(entries).platform !== 'folders') return entries;
   const owners = new Set(inner.flatMap(({ path, bytes }) => (bytes ? [path.length > 1 ? path[0] : ''] : [])));
-  if (layoutOf(inner, undefined).platform !== 'folders') return inner;
+  if (layoutOf(inner).platform !== 'folders') return inner;
   if (owners.has('') || owners.has('labs')) return entries;
   const deeper = owners.size > 1 ? inner : unwrapped(inner);
   return owners.size > 1 || deeper !== inner ? deeper : entries;
-}
-
-function submissionOf(given: readonly Part[], { lab }: CollectOptions) {
-  const parts = given.toSorted((a, b) => a.upload.number - b.upload.number);
-  const { upload: last, top } = parts.at(-1) as Part; // every student has at least one part
-  const counted = parts.filter(({ upload }) => upload.file !== undefined || upload.number === last.number);
-  const entries = counted.flatMap(({ top, upload, entries }) => {
-    // Platforms put the student's name into the upload's name, and feedback for a group must not show it.
-    const head =
-      upload.file ?? (upload.feedbackName === undefined && (counted.length > 1 || ARCHIVE.test(top)) ? top : []);
-    return entries.map((entry) => ({ ...entry, path: [head, entry.path.slice(1)].flat() }));
-  });
-  const found = findHandIn(entries, lab);
-  const earlier = parts.filter((part) => !counted.includes(part)).map((part) => part.top);
-  const tries =
-    earlier.length === 0 ? [] : [`${top} is the latest attempt and was used instead of ${earlier.join(', ')}.`];
-  return {
-    team: teamOf(last.students.map(({ id }) => id)),
-    isLate: counted.some(({ upload }) => upload.isLate),
-    feedbackName: last.feedbackName,
-    found:
-      found.kind === 'found'
-        ? { ...found, choices: [...tries, ...found.choices].map(harmless) }
-        : { ...found, why: harmless([found.why, ...tries].join(' ')) },
-  };
-}
-
-/** An id that `officialKeyOf` accepts, whatever the names contain. */
-export const teamOf = (ids: readonly string[]): string =>
-  (ids.map((id) => id.toLowerCase()).sort()[0] ?? '').replace(/[\p{C}\p{Zl}\p{Zp}\ufffd]/gu, '?').trim() || '?';
-
-function folderOf({ name, id }: Student, taken: Set<string>): string {
-  const safe = (text: string) =>
-    [...text.replace(/[^\p{L}\p{M}\p{N}@._-]+/gu, '-')]
-      .slice(0, 30)
-      .join('')
-      .replace(/^[.-]+|[.-]+$/g, '');
-  const base = [...new Set([safe(name), safe(id)])].filter((it) => it !== '').join('-') || 'student';
-  // Windows reserves these for devices.
-  let folder = /^(con|prn|aux|nul|com\d|lpt\d)(\.|$)/i.test(base) ? `_${base}` : base;
-  for (let nth = 2; taken.has(folder.toLowerCase()); nth++) folder = `${base}-${nth}`;
-  taken.add(folder.toLowerCase());
-  return folder;
 }

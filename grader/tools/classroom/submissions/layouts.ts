@@ -6,26 +6,31 @@ import { type Static, Type } from '@sinclair/typebox';
 import { Value } from '@sinclair/typebox/value';
 import { parseAllDocuments } from 'yaml';
 import { UsageError } from '#grading';
+import { parseTime } from '../../course-file/index.ts';
+import { canvasKeys } from '../roster/canvas.ts';
+import { moodleKeys } from '../roster/moodle.ts';
+import type { Student, Timing } from '../roster/roster.ts';
 import { ARCHIVE, type Entry } from './tree.ts';
 
 export type Platform = 'moodle' | 'canvas' | 'gradescope' | 'folders';
 
-export interface Student {
-  readonly name: string;
-  /** Moodle's participant number, Canvas's user id, the email address on Gradescope, or the name of the folder. */
-  readonly id: string;
+/** What the export or the folder name says about an upload's author. */
+export interface Uploader extends Student {
+  /** The name of a folder without an ending such as "-try2" or "_late". */
+  readonly stem?: string | undefined;
+  /** The cells by which the platform's gradebook recognises this student. */
+  readonly keys?: readonly string[] | undefined;
 }
 
 /** What the name of a top-level entry tells us. */
-export interface Upload {
+export interface Upload extends Timing {
   /** More than one for a group. */
-  readonly students: readonly Student[];
+  readonly students: readonly Uploader[];
   /** The name that the student gave it, if it is one file of several. Undefined if it is a whole attempt. */
   readonly file?: string | undefined;
   /** Orders one student's uploads: later ones have higher numbers. */
   readonly number: number;
-  readonly isLate: boolean;
-  /** The name that the platform expects for a feedback file. For Moodle, the prefix of that name. */
+  /** The name that the platform expects for a feedback file. For Moodle, its prefix; '' if there is none. */
   readonly feedbackName?: string;
 }
 
@@ -37,10 +42,9 @@ export interface Layout {
 
 export const METADATA = 'submission_metadata.yml';
 
-/** `due`: ms since 1970; only Gradescope says when something was handed in. */
-export function layoutOf(entries: readonly Entry[], due: number | undefined): Layout {
+export function layoutOf(entries: readonly Entry[]): Layout {
   const metadata = entries.find(({ path }) => path.length === 1 && path[0] === METADATA)?.bytes;
-  if (metadata !== undefined) return gradescope(metadata.toString(), due);
+  if (metadata !== undefined) return gradescope(metadata.toString());
   const names = [...new Set(entries.map(({ path }) => path[0] ?? ''))];
   if (names.some((name) => moodle.uploadOf(name, false))) return moodle;
   const students = names.flatMap((name) => canvas.uploadOf(name, false)?.students ?? []);
@@ -54,18 +58,20 @@ export function layoutOf(entries: readonly Entry[], due: number | undefined): La
 
 /**
  * "Ada Lovelace_123_assignsubmission_file", with a trailing "_" before Moodle 4.1, or with "_server.ts" without
- * folders.
+ * folders. The default group has no number.
  */
 const moodle: Layout = {
   platform: 'moodle',
   uploadOf(top) {
     // The first number must be Moodle's, or a student on Canvas could give a file such a name.
     const form = /^(?!(?:LATE_)?anon_)((?:[^_]|_(?!\d+_))*)_(\d+)_assignsubmission_[a-z0-9]+(?:_(.+)?)?$/s;
-    const [, name, id, file] = form.exec(top) ?? [];
-    if (name === undefined || id === undefined) return undefined;
-    // An archive treats "J:" as a drive.
-    const feedbackName = `${name.replace(/[:\\]/g, ' ')}_${id}_assignsubmission_file_`;
-    return { students: [{ name, id }], file, number: 0, isLate: false, feedbackName };
+    const [, name, id, file] = form.exec(top) ?? /^([^_]+)()_assignsubmission_[a-z0-9]+(?:_(.+)?)?$/s.exec(top) ?? [];
+    if (name === undefined) return undefined;
+    if (!id) return { students: [{ name, id: name }], file, number: 0, feedbackName: '' };
+    // Moodle reads only the number, but skips a file that starts with "." or "~". An archive treats "J:" as a drive.
+    const safe = name.replace(/^[^\p{L}\p{N}]+/u, '').replace(/[:\\]/g, ' ') || 'Student';
+    const feedbackName = `${safe}_${id}_assignsubmission_file_`;
+    return { students: [{ name, id, keys: moodleKeys(name, id) }], file, number: 0, feedbackName };
   },
 };
 
@@ -82,7 +88,8 @@ const canvas: Layout = {
     if (found === null) return undefined;
     const { name = '', id = '', late, number, file = 'text.html' } = found.groups ?? {};
     const upload = {
-      students: [{ name: name || id, id }],
+      // Canvas would read an anonymous id such as 12kQm as user 12.
+      students: [{ name: name || id, id, keys: name === 'anon' ? undefined : canvasKeys(name || id, id) }],
       file,
       number: Number(number ?? 0),
       isLate: late !== undefined,
@@ -111,7 +118,7 @@ function metadataIn(text: string): Record<string, unknown> {
 }
 
 /** Folders "submission_1001", and one file that maps them to students. */
-function gradescope(metadata: string, due: number | undefined): Layout {
+function gradescope(metadata: string): Layout {
   const known = metadataIn(metadata);
   return {
     platform: 'gradescope',
@@ -123,20 +130,23 @@ function gradescope(metadata: string, due: number | undefined): Layout {
         ? entry
         : { ':submitters': [{}] };
       const students = submitters.map((it) => ({ name: it[':name'] || top, id: it[':email'] || top }));
-      const time = Date.parse(at.replace(/^(\S+) (\S+?)(?:\.\d+)? ?(Z|[+-]\d\d:\d\d)$/, '$1T$2$3'));
-      return { students, number: Number(number), isLate: due !== undefined && time > due };
+      return { students, number: Number(number), submitted: parseTime(at) };
     },
   };
 }
 
-/** "ada/" or "ada.zip". Later attempts: "ada (2).zip", "ada-try2/", "ada_late.zip". */
+/**
+ * "ada/" or "ada.zip". "ada (2).zip", "ada-try2/" and "ada_late.zip" look like later attempts, but only a roster can
+ * confirm that. A longer number is a student number.
+ */
 const folders: Layout = {
   platform: 'folders',
   uploadOf(top, isFolder) {
     if (!isFolder || top.startsWith('.')) return undefined;
-    const ending = /^(.+?)([-_ ]late)?(?: ?\((\d+)\)|[-_ ](?:try|attempt|v)[-_ ]?(\d+))?([-_ ]late)?$/is;
-    const [, name = top, lateFirst, copy, attempt, late = lateFirst] = ending.exec(top.replace(ARCHIVE, '')) ?? [];
-    const number = Number(copy ?? attempt ?? 0) + (late === undefined ? 0 : 1e6);
-    return { students: [{ name, id: name }], number, isLate: late !== undefined };
+    const name = top.replace(ARCHIVE, '');
+    const ending = /^(.+?)([-_ ]late)?(?: ?\((\d\d?)\)|[-_ ](?:try|attempt|v)[-_ ]?(\d\d?))?([-_ ]late)?$/is;
+    const [, stem, lateFirst, copy, attempt, late = lateFirst] = ending.exec(name) ?? [];
+    const number = Number(copy ?? attempt ?? 0) + (late === undefined ? 0 : 100);
+    return { students: [{ name, id: name, stem }], number, ...(late !== undefined && { isLate: true }) };
   },
 };

@@ -1,23 +1,19 @@
 /** `lockstep class <lab> <submissions>`: grades a class, prints its table, and says where the results are. */
-import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { shorten } from '#engine';
-import { readCourseKey, UsageError } from '#grading';
+import { readCourseKey } from '#grading';
 import { plural, shortLab, shown, styleOf } from '#views';
-import type { ClassProgress, GradedClass } from '../../classroom/index.ts';
+import type { ClassOptions, ClassProgress } from '../../classroom/index.ts';
+import { contentsOf } from '../class-contents.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { courseKey } from '../official-key.ts';
 import { progressBar } from '../progress.ts';
 import { listing, paragraph } from '../say.ts';
 
-export interface ClassArguments {
+export interface ClassArguments extends ClassOptions {
   readonly lab: string;
-  readonly submissions: string;
-  readonly out?: string;
   readonly diff?: boolean;
   readonly sameSeeds?: boolean;
-  /** In ms since 1970. */
-  readonly due?: number;
   readonly jobs?: number;
   /** In seconds. */
   readonly cpuLimit?: number;
@@ -33,33 +29,28 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
   const lab = await course.lab(args.lab);
   terminal.status('Reading the submissions …');
   const classroom = await context.classroom();
-  const source = resolve(cwd, args.submissions);
-  const collected = await classroom.collect(source, args.submissions, { lab, due: args.due });
-  const { platform, submissions, strays } = collected;
+  const opened = await classroom.openClass(lab, args, { root: course.root, cwd });
+  const { platform, submissions, strays, roster, out, remembered } = opened;
   const { sameSeeds = false } = args;
-  const defaultOut = join(
-    dirname(source),
-    `${basename(source).replace(/\.(zip|tar|tar\.gz|tgz)$/i, '')}-results`,
-    shortLab(lab.id),
-  );
-  const shownOut = args.out ?? (isAbsolute(args.submissions) ? defaultOut : relative(cwd, defaultOut));
-  const out = resolve(cwd, shownOut);
-  if (!relative(source, out).startsWith('..') && !isAbsolute(relative(source, out)))
-    throw new UsageError(
-      `${shownOut} is inside the submissions folder and would be treated as a submission. ` +
-        'Use --out to choose another folder.',
-    );
-  if (args.due !== undefined && platform !== 'gradescope')
-    throw new UsageError('Only Gradescope exports include submission times. Remove --due.');
+  const shownOut = args.out ?? classroom.shownFrom(cwd, out);
   const key = classroom.claimFolder(
     out,
     shownOut,
-    { lab: lab.id, sameSeeds },
+    { lab: lab.id, sameSeeds, ...remembered },
     readCourseKey(course.root, context.env),
     () => courseKey(course.root, context),
   );
   const from = platform === 'folders' ? args.submissions : platformNames[platform];
-  warn(`Lab ${shortLab(lab.id)}: ${plural(submissions.length, 'student')} in ${from}.`);
+  const enrolled = roster ? `, and ${roster.members.length} in ${roster.shown}` : '';
+  const uploaded = submissions.filter(({ found }) => found.kind !== 'missing').length;
+  const parts = opened.parts ? ` (${opened.parts.length === 1 ? 'part' : 'parts'} ${opened.parts.join(', ')})` : '';
+  warn(`Lab ${shortLab(lab.id)}${parts}: ${plural(uploaded, 'student')} in ${from}${enrolled}.`);
+  if (
+    (opened.terms.due ?? opened.terms.late) !== undefined &&
+    !submissions.some((it) => it.submitted) &&
+    platform !== 'canvas'
+  )
+    warn('Nothing says when this work was handed in, so late work goes unnoticed. Use a roster that has the times.');
 
   const graders =
     args.queue === undefined
@@ -72,11 +63,9 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
     unwritten = why;
   };
   const graded = await classroom.runClass({
-    ...collected,
-    lab,
+    ...opened,
     key,
     sameSeeds,
-    out,
     graders,
     cpuLimit: args.cpuLimit,
     signal,
@@ -102,9 +91,9 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
   ];
   const lines = [
     '',
-    ...(args.diff ? changes() : classroom.tableLines(lab, results, style)),
+    ...(args.diff ? changes() : classroom.tableLines(opened.counted, results, style)),
     '',
-    ...classroom.reviewLines(results, style, ['refused', 'failed', 'slow']),
+    ...classroom.reviewLines(results, style, ['stranger', 'refused', 'failed', 'slow', 'byHand']),
     ...classroom.overviewLines(results, style),
   ];
   terminal.out(`${lines.join('\n')}\n`);
@@ -127,41 +116,12 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
     );
     return exit.usage;
   }
-  terminal.out(`\nIn ${shownOut}:\n${listing(terminal, contentsOf(graded, platform))}`);
+  terminal.out(`\nIn ${shownOut}:\n${listing(terminal, contentsOf(graded, opened))}`);
+  const adjustments = classroom.shownFrom(cwd, opened.adjustmentsFile);
+  terminal.out(
+    `\n${paragraph(terminal, `For overrides, extensions and comments, edit ${adjustments} and run this again.`)}`,
+  );
   return results.some(({ concerns }) => concerns.some(({ kind }) => kind === 'failed')) ? exit.course : exit.ok;
-}
-
-function contentsOf({ results, similarity, hasEdited }: GradedClass, platform: string): (readonly [string, string])[] {
-  const concerned = results.filter(({ concerns }) => concerns.length > 0).length;
-  const alike =
-    `${plural(similarity.pairs.length + similarity.more, 'pair')} of similar programs, ` +
-    `${plural(new Set(similarity.solution.map(({ names }) => names[0])).size, 'program')} similar to the solution`;
-  const ungraded = results.filter(({ score }) => score === undefined).length;
-  const without = ungraded === 0 ? '' : `. Omits the ${plural(ungraded, 'student')} without a grade`;
-  const uploads: Record<string, (readonly [string, string])[]> = {
-    moodle: [
-      [
-        'moodle.csv',
-        `for "Upload grading worksheet"; tick "Allow updating records". Not for group assignments${without}`,
-      ],
-      ['moodle-feedback.zip', 'for "Upload multiple feedback files in a zip"'],
-    ],
-    canvas: [
-      ['canvas.csv', `for Grades, "Import"${without}`],
-      ['canvas-feedback.zip', 'for "Re-upload submissions"'],
-    ],
-  };
-  return [
-    [
-      'review.txt',
-      concerned === 0 ? 'nothing to review' : `${plural(concerned, 'student')} to review before you release grades`,
-    ],
-    ['similarity.txt', alike],
-    ['grades.csv', 'the points, for a spreadsheet; junit.xml has each rule'],
-    ['feedback/', 'a folder for each student, ready to return'],
-    ...(uploads[platform] ?? []),
-    ...(hasEdited ? [['edited/', 'files you edited that were replaced by newer results'] as const] : []),
-  ];
 }
 
 /** Reports each problem once when it starts, not repeatedly while it lasts. */

@@ -3,6 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { GradeReport } from '#grading';
 import { GAVE_UP, gradeLocally, loadManifest, makeTempFolder, readProgram } from '#grading';
 import { inside, writeFiles } from '../../../classroom/files.ts';
+import { gradeOf, type Work } from '../../../classroom/gradebook/grade.ts';
 import { overLimit } from '../../../classroom/grading/cpu-limit.ts';
 import { gradeClass } from '../../../classroom/grading/grade-class.ts';
 import type { Graders } from '../../../classroom/grading/graders.ts';
@@ -22,6 +23,7 @@ async function requestFor(grade: Graders['grade']) {
   return {
     lab,
     submissions,
+    policy: (work: Work) => gradeOf(work, { lab: lab.id }, []),
     key: 'key',
     sameSeeds: false,
     out: `${folder}/results`,

@@ -4,16 +4,25 @@ import { cannotRun, halfWay, nodeErrors, unusable } from '#dev/sample-endings';
 import { sampleReport, withDeductions } from '#dev/sample-reports';
 import type { GradeReport, Manifest } from '#grading';
 import { plainPage, renderJunit, styleOf } from '#views';
+import { gradeOf } from '../../../classroom/gradebook/grade.ts';
 import { feedbackOf } from '../../../classroom/results/feedback.ts';
-import { canvasCsv, gradesCsv, moodleCsv } from '../../../classroom/results/gradebooks.ts';
 import {
   classroom50Result,
   githubSummary,
   gradescopeResults,
   prairieLearnResults,
 } from '../../../classroom/results/platforms.ts';
-import { type NoGrade, type Result, resultOf } from '../../../classroom/results/result.ts';
-import { diffLines, overviewLines, pointsOf, reviewLines, tableLines } from '../../../classroom/results/tables.ts';
+import { type NoGrade, resultOf } from '../../../classroom/results/result.ts';
+import {
+  diffLines,
+  gradesCsv,
+  overviewLines,
+  pointsOf,
+  reviewLines,
+  tableLines,
+} from '../../../classroom/results/tables.ts';
+import { canvasKeys, canvasSheet } from '../../../classroom/roster/canvas.ts';
+import { moodleKeys, moodleSheet } from '../../../classroom/roster/moodle.ts';
 
 const [perfect, half] = [sampleReport({}), sampleReport(halfWay)];
 const open = sampleReport({
@@ -30,10 +39,14 @@ const of = (name: string, id: string, found: GradeReport | NoGrade, isLate = fal
       folder: id,
       team: id,
       isLate,
-      feedbackName: undefined,
+      aliases: [],
+      isEnrolled: true,
+      lookalikes: [],
+      returned: undefined,
       found: { kind: 'found', remarks: [], isSkeleton: false, handIn: { files: [], problems: [] }, choices },
     },
     found,
+    (work) => gradeOf(work, { lab: lab.id }, []),
   );
 
 const results = [
@@ -59,8 +72,6 @@ test('what the teacher reads and imports', async () => {
     reviewLines(results, style).join('\n'),
     diffLines(pointsOf(results), pointsOf(changed), style).join('\n'),
     gradesCsv(lab, results).slice(1),
-    canvasCsv(lab, results),
-    moodleCsv(results),
     renderJunit(lab.id, [
       { name: 'ada', parts: half.parts },
       { name: '<sam & "co">\u001b\uffff', parts: 'The upload is empty.' },
@@ -73,7 +84,9 @@ test.each(['=1+1', '+1', '-1', '@SUM(A1)', '＝1', '=a,"b"', 'a\\"b'])(
   'the name %s is one cell, not a formula',
   (name) => {
     const one = [of(name, name, perfect)];
-    for (const csv of [gradesCsv(lab, one), canvasCsv(lab, one), moodleCsv(one)]) {
+    const mark = { grade: 1, bonus: 0, comment: name };
+    const canvas = canvasSheet(lab).csvOf([{ ...mark, keys: canvasKeys(name, '1') }]);
+    for (const csv of [gradesCsv(lab, one), canvas, moodleSheet().csvOf([{ ...mark, keys: moodleKeys(name, '1') }])]) {
       const cells = parse(csv, { bom: true }).flat(); // throws if the rows differ in length
       expect(cells.filter((cell) => /^[=+\-@＝]/.test(cell))).toEqual([]);
       expect(cells.some((cell) => cell.endsWith(name.slice(-2)))).toBe(true);
@@ -134,10 +147,8 @@ describe('platforms', () => {
   });
 
   test('a new cap is a change of grade, even if every rule keeps its points', () => {
-    const [before, now] = [perfect, withDeductions(perfect)].map((report) =>
-      pointsOf([{ name: 'Ada', id: 'ada', score: report } as unknown as Result]),
-    );
-    expect(diffLines(before!, now!, styleOf(plainPage)).join('\n')).toMatch(/-29.*B deductions/s);
+    const [before, now] = [perfect, withDeductions(perfect)].map((report) => pointsOf([of('Ada', 'ada', report)]));
+    expect(diffLines(before!, now!, styleOf(plainPage)).join('\n')).toMatch(/Lost: 1.*B deductions -/s);
   });
 
   test('PrairieLearn: a fraction of the points without the bonus; no attempt is used up if nothing can run', () => {

@@ -7,7 +7,9 @@ import { manifest } from '#dev/tiny-course';
 import type { Manifest } from '#grading';
 import { makeTempFolder } from '#grading';
 import { type Content, writeFiles, zipOf } from '../../../classroom/files.ts';
-import { collect, type Submission } from '../../../classroom/submissions/collect.ts';
+import type { Member } from '../../../classroom/roster/roster.ts';
+import { collect } from '../../../classroom/submissions/collect.ts';
+import type { Submission } from '../../../classroom/submissions/submission.ts';
 
 type Tree = Record<string, Content>;
 
@@ -39,7 +41,7 @@ function folderOf(tree: Tree): string {
 
 function lineOf({ name, id, isLate, found }: Submission): string {
   const what =
-    found.kind === 'refused'
+    found.kind !== 'found'
       ? [found.why]
       : [
           found.handIn.files.map(([, text]) => text).join(' '),
@@ -49,10 +51,18 @@ function lineOf({ name, id, isLate, found }: Submission): string {
   return `${name}${id === name ? '' : ` [${id}]`}${isLate ? ' late' : ''}: ${what.join(' | ')}`;
 }
 
-const read = (path: string, due?: number) => collect(path, 'class', { lab: manifest as Manifest, due });
-const linesOf = async (tree: Tree) => (await read(folderOf(tree))).submissions.map(lineOf);
-const exported = async (archive: Content, due?: number) =>
-  read(join(folderOf({ 'export.zip': archive }), 'export.zip'), due);
+/** `students`: a plain roster, with ids or with more. */
+function read(path: string, students?: readonly (string | Partial<Member>)[]) {
+  const members = students?.map((it) => {
+    const { id = '', ...rest } = typeof it === 'string' ? { id: it } : it;
+    return { id, name: id, aliases: [], ...rest };
+  });
+  const rosterFor = () => members && { shown: 'roster.csv', members, hasTermIds: true };
+  return collect(path, 'class', { lab: manifest as Manifest, rosterFor });
+}
+const linesOf = async (tree: Tree, students?: Parameters<typeof read>[1]) =>
+  (await read(folderOf(tree), students)).submissions.map(lineOf);
+const exported = async (archive: Content) => read(join(folderOf({ 'export.zip': archive }), 'export.zip'));
 
 describe('folders and archives', () => {
   test('the files are found at any depth, under names in any script', async () => {
@@ -85,23 +95,26 @@ describe('folders and archives', () => {
     ]);
   });
 
-  test('the last of several attempts counts, and the choice is reported', async () => {
+  test('with a roster, the last of several attempts counts, and the choice is reported', async () => {
     expect(
-      await linesOf({
-        'ada.zip': 'damaged',
-        'ada (10).zip': await zip(both('', '10')),
-        'ada (9).zip': await zip(both('', '9')),
-        ...both('bob-try2/', '2'),
-        ...both('bob_late/', 'l'),
-        ...both('cy/v9/', '9'),
-        ...both('cy/v10/', '10'),
-        ...both('di/', 'new'),
-        ...both('di/backup/', 'old'),
-        ...both('ed(1)/12-final/', '1'),
-        ...both('ed_late (2)/12-final/', '2'),
-        ...both('student-1/', '1'),
-        ...both('student-2/', '2'),
-      }),
+      await linesOf(
+        {
+          'ada.zip': 'damaged',
+          'ada (10).zip': await zip(both('', '10')),
+          'ada (9).zip': await zip(both('', '9')),
+          ...both('bob-try2/', '2'),
+          ...both('bob_late/', 'l'),
+          ...both('cy/v9/', '9'),
+          ...both('cy/v10/', '10'),
+          ...both('di/', 'new'),
+          ...both('di/backup/', 'old'),
+          ...both('ed(1)/12-final/', '1'),
+          ...both('ed_late (2)/12-final/', '2'),
+          ...both('student-1/', '1'),
+          ...both('student-2/', '2'),
+        },
+        ['ada', 'bob', 'cy', 'di', 'ed', 'student-1', 'student-2'],
+      ),
     ).toEqual([
       'ada: 10 10 | ada (10).zip is the latest attempt and was used instead of ada.zip, ada (9).zip.',
       'bob late: l l | bob_late is the latest attempt and was used instead of bob-try2.',
@@ -111,6 +124,55 @@ describe('folders and archives', () => {
       'student-1: 1 1',
       'student-2: 2 2',
     ]);
+  });
+
+  const numbered = {
+    ...both('Student A (20261234)/', '1'),
+    ...both('Student A (20265678)/', '2'),
+    ...both('student_V00123456/', '3'),
+    ...both('student_V00987654/', '4'),
+  };
+
+  test('without a roster, no two uploads are merged', async () => {
+    const tree = { ...numbered, ...both('ada/', '5'), 'ada.zip': await zip(both('', '6')), ...both('ada (2)/', '7') };
+    const { submissions } = await read(folderOf(tree));
+    expect(submissions.map(lineOf)).toEqual([
+      'ada: 5 5',
+      'ada [ada #2]: 6 6',
+      'ada (2): 7 7',
+      'Student A (20261234): 1 1',
+      'Student A (20265678): 2 2',
+      'student_V00123456: 3 3',
+      'student_V00987654: 4 4',
+    ]);
+    expect(submissions.map(({ lookalikes }) => lookalikes.length)).toEqual([2, 2, 2, 0, 0, 0, 0]);
+  });
+
+  test('a roster finds its students by id, login, name or group, but never by a guess', async () => {
+    const tree = { ...numbered, ...both('lee/', '5'), ...both('ZOE  O_NEILL/', '6'), ...both('team-1/', '7') };
+    const roster = [
+      { id: '20261234', name: 'Student A' },
+      { id: 'v00123456', name: 'Vee' },
+      { id: '1', name: 'Li', aliases: ['lee@example.invalid'] },
+      { id: '2', name: "Zoe O'Neill" },
+      ...['3', '4'].map((id) => ({ id, name: 'Sam', group: 'Team 1' })),
+      ...['5', '6'].map((id) => ({ id, name: 'Wei' })),
+    ];
+    const { submissions } = await read(folderOf({ ...tree, ...both('wei/', '8') }), roster);
+    expect(submissions.map((it) => `${it.isEnrolled ? '' : '? '}${lineOf(it)}`)).toEqual([
+      'Li [1]: 5 5',
+      'Sam [3]: 7 7',
+      'Sam [4]: 7 7',
+      'Student A [20261234]: 1 1',
+      '? Student A (20265678): 2 2',
+      '? student_V00987654: 4 4',
+      'Vee [v00123456]: 3 3',
+      'Wei [5]: Nothing was handed in.',
+      'Wei [6]: Nothing was handed in.',
+      '? wei: 8 8',
+      "Zoe O'Neill [2]: 6 6",
+    ]);
+    await expect(linesOf(tree, ['ada'])).rejects.toThrow('7 of the 7 uploads belong to nobody in roster.csv');
   });
 
   test('a missing or unreadable file affects only that file', async () => {
@@ -232,7 +294,7 @@ describe('exports', () => {
       'Ada Lovelace [12]: b b',
       '李 雷 [13]: l l',
     ]);
-    expect(submissions[0]?.feedbackName).toBe('Ada Lovelace_11_assignsubmission_file_');
+    expect(submissions[0]?.returned?.name).toBe('Ada Lovelace_11_assignsubmission_file_');
   });
 
   test('Canvas: late, repeated and anonymous uploads', async () => {
@@ -267,7 +329,7 @@ describe('exports', () => {
     expect(await linesOf(tree)).toEqual([`${one}: a a`, `${other}: b b`]);
   });
 
-  test('Gradescope: groups, the deadline, and metadata in several documents', async () => {
+  test('Gradescope: groups, times, and metadata in several documents', async () => {
     const entry = (number: number, at: string, ...names: string[]) =>
       `submission_${number}:\n  :submitters:\n` +
       `${names.map((name) => `  - :name: ${name}\n    :sid: '007'\n    :email: ${name}@example.edu\n`).join('')}  ` +
@@ -282,14 +344,14 @@ describe('exports', () => {
         ...both('assignment_5_export/submission_1/', 'g'),
         ...both('assignment_5_export/submission_2/src/', 'b'),
       }),
-      Date.parse('2027-03-02T00:00-08:00'),
     );
     expect([platform, ...submissions.map(lineOf)]).toEqual([
       'gradescope',
       'Ada [Ada@example.edu]: g g',
-      'Bob [Bob@example.edu] late: b b',
+      'Bob [Bob@example.edu]: b b',
       'Cy [Cy@example.edu]: g g',
     ]);
+    expect(submissions[0]?.submitted).toEqual({ clock: Date.parse('2027-03-01T23:59Z'), offset: -8 * 3_600_000 });
     expect(submissions.map(({ team }) => team)).toEqual(['ada@example.edu', 'bob@example.edu', 'ada@example.edu']);
   });
 });

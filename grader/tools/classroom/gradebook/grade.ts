@@ -1,0 +1,130 @@
+/** Turns the points from the tests into a grade, by applying the late policy and the adjustments. */
+import { shortLab } from '#views';
+import { formatTime } from '../../course-file/index.ts';
+import type { Member } from '../roster/roster.ts';
+import { type Adjustment, lastOf, sentence } from './adjustments.ts';
+import { latenessOf, type Terms } from './lateness.ts';
+
+/** Everything about a student's work that the grade depends on. JSON data, saved for `gradebook`. */
+export interface Work extends Omit<Member, 'entry' | 'platformId'> {
+  readonly isEnrolled: boolean;
+  /** `missing`: there is no upload. Undefined: there is one, but it has no points. */
+  readonly score: { readonly points: number; readonly of: number; readonly bonus: number } | 'missing' | undefined;
+  readonly byHand?: ByHand | undefined;
+}
+
+/** A grade on the platform that did not come from Lockstep. */
+export interface ByHand {
+  /** As the platform shows it, and out of how many. */
+  readonly grade: string;
+  readonly maximum: number;
+  /** The result of `decisionOf` before that grade was seen. Any later decision settles the matter. */
+  readonly decision: string;
+}
+
+export type Doubt = 'absent' | 'missing' | 'draft' | 'byHand' | 'untimed' | 'deadline' | 'overridden';
+
+export interface Grade {
+  /** `pending`: a person must decide. Only `graded` has points; the term's total counts `missing` as 0. */
+  readonly status: 'graded' | 'excused' | 'missing' | 'pending';
+  /** Out of 100, with at most two decimals, like the bonus. */
+  readonly points: number | undefined;
+  readonly bonus: number;
+  readonly isOverridden: boolean;
+  /** See `Lateness`. */
+  readonly late: string;
+  /** Sentences for the student: everything that makes the grade differ from the tests' points, and the comments. */
+  readonly notes: readonly string[];
+  /** For the teacher only. */
+  readonly doubts: readonly { readonly kind: Doubt; readonly text: string }[];
+}
+
+/** To two decimals. The small term keeps a half, such as 1.005, from rounding down for lack of an exact binary form. */
+export const rounded = (points: number): number => Math.round(100 * points + 1e-7) / 100;
+
+/** Whether a platform shows this grade like that, given that it may round. */
+export function isShownAs(grade: number, shown: string): boolean {
+  const [whole, decimals = ''] = shown.split(/[.,]/);
+  return Math.abs(grade - Number(`${whole}.${decimals}`)) <= 0.5 / 10 ** Math.min(2, decimals.length || 2) + 1e-7;
+}
+
+/** Identifies the override or excuse that is in force; '' if there is none. */
+export function decisionOf(own: readonly Adjustment[]): string {
+  const last = lastOf(own, 'override', 'excuse');
+  return last === undefined ? '' : JSON.stringify([last.kind === 'override' && last.points, last.reason]);
+}
+
+/** `own`: the student's adjustments, in ascending order of precedence. Throws a UsageError. */
+export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): Grade {
+  const { score, byHand } = work;
+  const doubts: Grade['doubts'][number][] = [];
+  const line = (rest: string) => `add this to the adjustments: ${shortLab(terms.lab)},${work.id},${rest},REASON`;
+  const comments = own.flatMap((it) => (it.kind === 'comment' ? `Comment: ${sentence(it.text)}` : []));
+  const timing = latenessOf(score === 'missing' ? { extension: work.extension } : work, terms, own);
+  const tested = typeof score === 'object' ? score : undefined;
+  const scaled = tested && (100 * tested.points) / tested.of;
+  const earned = scaled === undefined ? undefined : rounded(scaled * timing.share);
+  const bonus = rounded((tested?.bonus ?? 0) * timing.share);
+  const decision = lastOf(own, 'override', 'excuse');
+  const notes = [
+    ...(tested && tested.of !== 100 ? [`${tested.points} of ${tested.of} points are scaled to 100.`] : []),
+    ...timing.notes,
+  ];
+  const graded = (status: Grade['status'], points?: number): Grade => {
+    // The tests' own grade is never a surprise, even if this folder has not exported it.
+    const isDisputed =
+      byHand?.decision === decisionOf(own) &&
+      !(points !== undefined && isShownAs(rounded((points * byHand.maximum) / 100), byHand.grade));
+    if (isDisputed) {
+      const keep = /\d/.test(byHand.grade)
+        ? `override,${byHand.grade.replace(',', '.')} of ${byHand.maximum}`
+        : 'excuse,';
+      const ours = points === undefined ? 'no grade' : `${points} of 100`;
+      const text = `The platform has ${byHand.grade}, and Lockstep has ${ours}. To keep the platform's, ${line(keep)}`;
+      doubts.push({ kind: 'byHand', text });
+    }
+    const isFinal = status === 'graded' && !isDisputed;
+    return {
+      status: isDisputed ? 'pending' : status,
+      points: isFinal ? points : undefined,
+      bonus: isFinal ? bonus : 0,
+      isOverridden: decision?.kind === 'override',
+      late: timing.late,
+      notes: [...notes, ...comments],
+      doubts,
+    };
+  };
+
+  if (decision?.kind === 'excuse') {
+    notes.splice(0, notes.length, `Excused from this lab: ${sentence(decision.reason)}`);
+    return graded('excused');
+  }
+  if (decision !== undefined) {
+    const points = rounded(decision.points);
+    notes.push(`Grade set to ${points} of 100: ${sentence(decision.reason)}`);
+    if (earned !== undefined && earned > points)
+      doubts.push({ kind: 'overridden', text: `${decision.place} gives ${points}, but the tests give ${earned}.` });
+    return graded('graded', points);
+  }
+  if (score === 'missing' && (work.submitted === undefined || work.isDraft)) {
+    doubts.push({ kind: 'missing', text: 'Nothing was handed in.' });
+    return graded('missing');
+  }
+  if (score === 'missing') {
+    const text = 'The roster has a time of submission, but there are no files. Was the attempt reopened?';
+    doubts.push({ kind: 'absent', text: `${text} Add the files, or ${line('override,POINTS')}` });
+  }
+  if (earned === undefined) return graded('pending');
+  if (work.isDraft && !terms.acceptsDrafts && lastOf(own, 'submitted') === undefined) {
+    notes.push('Your work is a draft that was never submitted.');
+    const accept = line(`submitted,${work.submitted ? formatTime(work.submitted.clock) : 'on time'}`);
+    doubts.push({ kind: 'draft', text: `The tests give it ${rounded(scaled ?? 0)}. To accept it, ${accept}` });
+    return graded('pending');
+  }
+  if (timing.isUnknown) {
+    doubts.push({ kind: 'untimed', text: `Look up the time, and ${line('submitted,TIME')}` });
+    return graded('pending');
+  }
+  doubts.push(...timing.doubts.map((text) => ({ kind: 'deadline' as const, text })));
+  return graded('graded', earned);
+}

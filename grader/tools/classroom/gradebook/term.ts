@@ -1,0 +1,168 @@
+/**
+ * Joins the labs into one table for the term. It works the grades out again from what `class` saved, so it always
+ * follows the current course file and adjustments.
+ */
+import { existsSync, readdirSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { UsageError } from '#grading';
+import { shortLab } from '#views';
+import { COURSE_FILE, type CourseFile } from '../../course-file/index.ts';
+import { csvOf } from '../csv.ts';
+import { readCache, writeCache } from '../grading/store.ts';
+import { hashOf } from '../grading/version.ts';
+import { adjustmentsIn, shownFrom } from '../open-class.ts';
+import { rememberedIn } from '../results/folder.ts';
+import { replaceFiles } from '../results/own-files.ts';
+import { idsOf, type Student } from '../roster/roster.ts';
+import { adjustmentsFor, readAdjustments } from './adjustments.ts';
+import { type Grade, gradeOf, rounded, type Work } from './grade.ts';
+import { termsOf } from './lateness.ts';
+
+interface Saved {
+  readonly lab: string;
+  readonly parts: readonly string[] | undefined;
+  /** See `Roster`. */
+  readonly hasTermIds: boolean;
+  /** `told`: the hash of the grade in the student's feedback and in the exports. */
+  readonly students: readonly { readonly work: Work; readonly told: string }[];
+}
+
+const toldOf = ({ status, points, bonus, notes }: Grade): string => hashOf([status, points, bonus, notes]);
+
+/** `out`: the lab's folder of results. Throws an `Unwritten`. */
+export function saveWork(
+  out: string,
+  lab: Omit<Saved, 'students'>,
+  all: readonly { work: Work; grade: Grade }[],
+): void {
+  const students = all.map(({ work, grade }) => ({ work, told: toldOf(grade) }));
+  writeCache(out, 'work', { ...lab, students } satisfies Saved);
+}
+
+export interface TermRow extends Student {
+  /** One for each lab. Undefined: the student was not in that lab's class. */
+  readonly grades: readonly (Grade | undefined)[];
+  /** Weighted means over the labs that count for this student. Undefined until each of those has a grade. */
+  readonly total: number | undefined;
+  readonly bonus: number | undefined;
+}
+
+export interface Term {
+  /** The labs that have results. `percent`: a lab's share of the total. */
+  readonly labs: readonly { readonly id: string; readonly percent: number }[];
+  /** Sorted by name. */
+  readonly rows: readonly TermRow[];
+  /** The labs in the course file that have a weight but no results. */
+  readonly ungraded: readonly string[];
+  /** The labs whose feedback and exports no longer have these grades. */
+  readonly stale: readonly string[];
+}
+
+/** `folders`: absolute; folders of results, or folders up to two levels above them. Throws a UsageError. */
+export function termOf(folders: readonly string[], course: CourseFile | undefined, cwd: string): Term {
+  const found = [...new Set(folders.flatMap((it) => resultsIn(it, 2)))].flatMap((out) => {
+    const saved = readCache<Saved>(out, 'work');
+    const assignment = course?.labs.find(({ lab }) => lab.id === saved?.lab);
+    if (saved === undefined)
+      throw new UsageError(`The grading in ${shownFrom(cwd, out)} did not finish. Run \`class\` again to complete it.`);
+    return course && !assignment ? [] : [{ ...saved, out, assignment, weight: assignment?.weight ?? 1 }];
+  });
+  if (found.length === 0)
+    throw new UsageError(
+      `There are no results in ${folders.map((it) => shownFrom(cwd, it)).join(', ')}. Grade a lab first: ` +
+        'npx lockstep class 01 SUBMISSIONS',
+    );
+  const labs = found.sort((a, b) => (a.lab < b.lab ? -1 : 1));
+  const people: { student: Student; ids: Set<string>; grades: (Grade | undefined)[] }[] = [];
+  const stale = new Set<string>();
+  for (const [place, { lab, out, parts, assignment, hasTermIds, students }] of labs.entries()) {
+    const [name, shown, next] = [`Lab ${shortLab(lab)}`, shownFrom(cwd, out), labs[place + 1]];
+    if (next?.lab === lab)
+      throw new UsageError(
+        `${name} has results in both ${shown} and ${shownFrom(cwd, next.out)}. Move one away, or name the folders to use.`,
+      );
+    if (String(parts) !== String(assignment?.parts))
+      throw new UsageError(`${name} was graded with other parts than those in ${COURSE_FILE}. Run \`class\` again.`);
+    if (!hasTermIds && labs.length > 1)
+      throw new UsageError(
+        `${name} has only Moodle's participant numbers, which differ in every assignment. Run \`class\` again with ` +
+          '--roster and a grading worksheet that shows email addresses or ID numbers.',
+      );
+    const remembered = rememberedIn(out);
+    const file = remembered.adjustments ? resolve(out, remembered.adjustments) : adjustmentsIn(out, course);
+    const all = remembered.adjustments || existsSync(file) ? readAdjustments(file, shownFrom(cwd, file)) : [];
+    const adjustments = adjustmentsFor(
+      lab,
+      students.map(({ work }) => work),
+      all,
+    );
+    const terms = termsOf(lab, course, assignment?.due === undefined ? remembered.due : undefined);
+    for (const { work, told } of students.filter((it) => it.work.isEnrolled)) {
+      const grade = gradeOf(work, terms, adjustments.get(work.id) ?? []);
+      if (toldOf(grade) !== told) stale.add(lab);
+      const free = people.filter(({ grades }) => grades[place] === undefined);
+      // An email address can change during the term, so any id will do, but the main one is tried first.
+      const known = idsOf(work)
+        .map((id) => free.find(({ ids }) => ids.has(id)))
+        .find(Boolean);
+      const person = known ?? { student: work, ids: new Set<string>(), grades: labs.map(() => undefined) };
+      if (known === undefined) people.push(person);
+      for (const id of idsOf(work)) person.ids.add(id);
+      [person.student, person.grades[place]] = [work, grade];
+    }
+  }
+  const weights = labs.map(({ weight }) => weight);
+  const rows = people.map(({ student: { name, id }, grades }) => ({ name, id, grades, ...totalOf(grades, weights) }));
+  const keyOf = ({ name, id }: Student) => `${name.toLowerCase()}\0${id}`;
+  const sum = weights.reduce((a, b) => a + b) || 1;
+  return {
+    labs: labs.map(({ lab, weight }) => ({ id: lab, percent: rounded((100 * weight) / sum) })),
+    rows: rows.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)),
+    ungraded: (course?.labs ?? []).flatMap(({ lab, weight }) =>
+      weight === 0 || labs.some((it) => it.lab === lab.id) ? [] : lab.id,
+    ),
+    stale: [...stale],
+  };
+}
+
+function resultsIn(folder: string, depth: number): string[] {
+  if (readCache(folder, 'history') !== undefined) return [folder];
+  try {
+    const inner = depth === 0 ? [] : readdirSync(folder).filter((name) => !/^(\.|node_modules$)/.test(name));
+    return inner.sort().flatMap((name) => resultsIn(join(folder, name), depth - 1));
+  } catch {
+    return []; // not a folder
+  }
+}
+
+function totalOf(grades: TermRow['grades'], weights: readonly number[]): Pick<TermRow, 'total' | 'bonus'> {
+  const counted = weights.flatMap((weight, place) =>
+    weight === 0 || grades[place]?.status === 'excused' ? [] : { weight, grade: grades[place] },
+  );
+  const isKnown = counted.length > 0 && counted.every(({ grade }) => grade && grade.status !== 'pending');
+  const sumOf = (value: (grade?: Grade) => number) => counted.reduce((sum, it) => sum + it.weight * value(it.grade), 0);
+  const meanOf = (field: 'points' | 'bonus') =>
+    isKnown ? rounded(sumOf((grade) => grade?.[field] ?? 0) / sumOf(() => 1)) : undefined;
+  return { total: meanOf('points'), bonus: meanOf('bonus') };
+}
+
+/** The points, or a word that says why there are none. */
+export const cellOf = (grade: Grade | undefined): string | number => grade?.points ?? grade?.status ?? 'unlisted';
+
+/** If the teacher has edited the last table, that moves to edited/. Throws an `Unwritten`. */
+export const writeGradebook = (path: string, term: Term): void =>
+  replaceFiles(dirname(path), basename(path), new Map([[basename(path), termCsv(term)]]));
+
+function termCsv({ labs, rows }: Term): string {
+  const notesOf = ({ grades }: TermRow) =>
+    labs.flatMap(({ id }, place) =>
+      grades[place]?.notes.length ? `Lab ${shortLab(id)}: ${grades[place].notes.join(' ')}` : [],
+    );
+  return csvOf(
+    [
+      ['name', 'id', ...labs.map(({ id, percent }) => `lab ${shortLab(id)} (${percent} %)`), 'total', 'bonus', 'notes'],
+      ...rows.map((it) => [it.name, it.id, ...it.grades.map(cellOf), it.total, it.bonus, notesOf(it).join(' ')]),
+    ],
+    true,
+  );
+}

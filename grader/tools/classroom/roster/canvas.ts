@@ -1,0 +1,73 @@
+/** Canvas's gradebook: what Grades → Export writes, and what Grades → Import reads. */
+import type { Manifest } from '#grading';
+import { UsageError } from '#grading';
+import { shortLab } from '#views';
+import { type Cell, csvOf, numberIn, type Table } from '../csv.ts';
+import { labColumnOf, type Roster, type Sheet } from './roster.ts';
+
+const KEYS = ['Student', 'ID', 'SIS User ID', 'SIS Login ID', 'Section'];
+
+/** Undefined if the table is something else. A column "Group" may be added by hand. Throws a UsageError. */
+export function canvasRoster(table: Table, lab: Manifest): Roster | undefined {
+  const { shown, head, rows } = table;
+  const [name = -1, id = -1, sis = -1, login = -1, section = -1] = KEYS.map((it) => head.indexOf(it));
+  const [last, first] = [head.indexOf('LastName'), head.indexOf('FirstName')];
+  if (id < 0 || section < 0 || Math.max(name, last) < 0) return undefined;
+  // An assignment's column ends with its id.
+  const columnsOf = (isBonus: boolean) =>
+    head.filter(
+      (it) =>
+        new RegExp(`^lab\\W*0*${Number(shortLab(lab.id))}\\b.*\\(\\d+\\)$`, 'i').test(it) &&
+        /bonus/i.test(it) === isBonus,
+    );
+  const [[title, other], [bonusTitle]] = [columnsOf(false), columnsOf(true)];
+  if (other !== undefined)
+    throw new UsageError(`In ${shown}, both "${title}" and "${other}" could be this lab. Delete the other column.`);
+  const column = head.indexOf(title ?? '\0');
+  const isStudent = ({ cells }: (typeof rows)[number]) => /^\d+$/.test(cells[id] ?? '');
+  // The rows without an id hold the posting policy and the points possible.
+  const maximum = rows.filter((it) => !isStudent(it)).flatMap(({ cells }) => numberIn(cells[column]) || []);
+  const group = labColumnOf(table, 'group', lab);
+  const members = rows.filter(isStudent).flatMap(({ cells }) => {
+    const [own = '', full = `${cells[last]}, ${cells[first]}`] = [cells[id], cells[name]];
+    if (full === 'Student, Test') return []; // the teacher's "Student View"
+    const keys = [full, own, ...[sis, login, section].map((it) => cells[it] ?? '')];
+    return {
+      id: own,
+      name: full,
+      aliases: [sis, login].flatMap((it) => cells[it] || []),
+      platformId: own,
+      group: cells[group] || undefined,
+      entry: { keys, grade: cells[column] || undefined },
+    };
+  });
+  return {
+    shown,
+    members,
+    hasTermIds: true,
+    sheet: { ...canvasSheet(lab, title, bonusTitle, maximum[0]), isDownloaded: true },
+  };
+}
+
+export const canvasKeys = (name: string, id: string): string[] => [name, id, '', '', ''];
+
+/** The bonus is an assignment with 0 possible points, which is Canvas's form of extra credit. */
+export function canvasSheet(
+  lab: Manifest,
+  title = `Lab ${shortLab(lab.id)}`,
+  bonusTitle = `Lab ${shortLab(lab.id)} bonus`,
+  maximum = 100,
+): Sheet {
+  const withBonus = (cells: Cell[], bonus: Cell) => (lab.parts.some((part) => part.bonus) ? [...cells, bonus] : cells);
+  return {
+    platform: 'canvas',
+    maximum,
+    isDownloaded: false,
+    csvOf: (rows) =>
+      csvOf([
+        withBonus([...KEYS, title], bonusTitle),
+        withBonus([...canvasKeys('Points Possible', ''), maximum], 0),
+        ...rows.map(({ keys, grade = 'EX', bonus }) => withBonus([...keys, grade], bonus)),
+      ]),
+  };
+}

@@ -1,0 +1,115 @@
+/**
+ * Moodle's grading worksheet. Its headings are in the teacher's language, and which columns it has depends on the
+ * assignment, so they are recognised by their contents and order: identifier, name, identity fields, status, group and
+ * other options, grade, maximum grade, whether it can be changed, time of submission, time of grading, comments.
+ */
+import { UsageError } from '#grading';
+import { csvOf, numberIn, type Table } from '../csv.ts';
+import { moodleTime } from './moodle-time.ts';
+import type { Member, Roster, Sheet, Timing } from './roster.ts';
+
+const HEAD = ['Identifier', 'Full name', 'Grade', 'Last modified (grade)', 'Feedback comments'];
+
+export const moodleKeys = (name: string, id: string): string[] => [`Participant ${id}`, name];
+
+/** `head`: the headings of `HEAD` in the teacher's language. The last is missing if comments are switched off. */
+export function moodleSheet(head: readonly string[] = HEAD, maximum = 100): Sheet {
+  return {
+    platform: 'moodle',
+    maximum,
+    isDownloaded: head !== HEAD,
+    // Moodle skips a grade above the maximum, so only the comment has the bonus.
+    csvOf: (rows) =>
+      csvOf([
+        head,
+        ...rows.map(({ keys, grade = '', comment }) =>
+          // PHP treats a backslash before a quote as an escape.
+          [...keys, String(grade), '', asHtml(comment)].slice(0, head.length).map((it) => it.replaceAll('\\', '')),
+        ),
+      ]),
+  };
+}
+
+/** Moodle imports a comment as HTML, and exports it without its tags. */
+const asHtml = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
+const asText = (html = ''): string => html.replaceAll('&lt;', '<').replaceAll('&gt;', '>').replaceAll('&amp;', '&');
+
+const isTime = (cell: string): boolean => /^'?-$|^.{0,40}\d{4}.{0,40}\d[:.h]\d\d\D{0,12}$/.test(cell);
+
+/** Undefined if the table is something else. Throws a UsageError. */
+export function moodleRoster({ shown, head, rows }: Table): Roster | undefined {
+  const cellsOf = (column: number) => rows.map(({ cells }) => cells[column] ?? '');
+  const columns = head.map((_, column) => column);
+  const all = (column: number, holds: (cell: string) => unknown) =>
+    column < head.length && cellsOf(column).every(holds);
+  if (rows.length === 0 || !all(0, (it) => /^\D+\d+$/.test(it))) return undefined;
+  const graded = columns.findLast((it) => it >= 6 && all(it, isTime));
+  const handedIn = columns.findLast((it) => it >= 5 && it < (graded ?? 0) && all(it, isTime));
+  if (graded === undefined || handedIn === undefined) return undefined;
+  // With a marking workflow, its state comes after the maximum.
+  const grade = handedIn - (all(handedIn - 2, numberIn) ? 3 : 4);
+  const maximum = all(grade + 1, numberIn) && numberIn(rows[0]?.cells[grade + 1]);
+  if (!maximum)
+    throw new UsageError(
+      `The assignment in ${shown} has no maximum grade. In its settings, choose the grade type "Point", and ` +
+        'download the worksheet again.',
+    );
+  const before = columns.slice(1, grade);
+  const status =
+    before.find((it) => /^(stat(us|ut|o)|estado?|状态|狀態)$/i.test(head[it] ?? '')) ??
+    before.find((it) => all(it, (cell) => cell.includes(' -'))) ??
+    grade - 1;
+  // Fields such as the department are not ids, because students share them.
+  const identity = columns.slice(2, status).filter((column) => {
+    const filled = cellsOf(column).filter((it) => it !== '');
+    return new Set(filled).size === filled.length;
+  });
+  const id = identity.find((it) => all(it, (cell) => cell.includes('@'))) ?? identity.find((it) => all(it, Boolean));
+  // It could also be the marker. Only the export tells, by the names of its folders.
+  const group = columns.slice(status + 1, grade).find((it) => all(it, (cell) => cell !== '' && !isTime(cell)));
+  // These three appear if anybody's dates are overridden: when submissions open, are due, and close.
+  const hasDates = [1, 2, 3].every((n) => status + n < grade && all(status + n, (it) => it === '' || isTime(it)));
+  const dues = hasDates ? cellsOf(status + 2) : [];
+  const countOf = (due: string) => dues.filter((it) => it === due).length;
+  const usual = dues.toSorted((a, b) => countOf(b) - countOf(a))[0];
+  const members = rows.map(({ cells }): Member => {
+    const [identifier = '', name = ''] = [cells[0], cells[status > 1 ? 1 : 0]]; // blind marking hides the names
+    const platformId = identifier.replace(/^\D+/, '');
+    return {
+      id: cells[id ?? -1] ?? platformId,
+      name,
+      aliases: identity.flatMap((it) => (it !== id && cells[it]) || []),
+      platformId,
+      group: cells[group ?? -1] || undefined,
+      ...timingOf(
+        cells[status] ?? '',
+        cells[handedIn] ?? '',
+        hasDates && cells[status + 2] !== usual ? cells[status + 2] : '',
+      ),
+      entry: { keys: [identifier, name], grade: cells[grade] || undefined, comment: asText(cells[graded + 1]) },
+    };
+  });
+  const own = [head[0], status > 1 ? head[1] : HEAD[1], head[grade], head[graded], head[graded + 1]];
+  return {
+    shown,
+    members,
+    hasTermIds: id !== undefined,
+    sheet: moodleSheet(
+      own.filter((it) => it !== undefined),
+      maximum,
+    ),
+  };
+}
+
+/** A status: "Draft (not submitted)", "Submitted for grading - 2 days late", "… - Extension granted until: DATE". */
+function timingOf(status: string, time: string, ownDue = ''): Timing {
+  const [state = '', ...remarks] = status.split(' - ');
+  const isDraft = /[(（]/.test(state);
+  const isHandedIn = /\d/.test(time);
+  return {
+    submitted: moodleTime(time),
+    isDraft,
+    isLate: isHandedIn && !isDraft && remarks.some((it) => /\d/.test(it) && !/\d{4}/.test(it)),
+    extension: [...remarks, ownDue].map((it) => moodleTime(it)).find(Boolean),
+  };
+}

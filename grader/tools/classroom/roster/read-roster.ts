@@ -1,0 +1,65 @@
+/** Reads a roster: Moodle's grading worksheet, Canvas's gradebook, or a plain CSV. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Manifest } from '#grading';
+import { UsageError } from '#grading';
+import { parseTime } from '../../course-file/index.ts';
+import { columnOf, readTable, type Table } from '../csv.ts';
+import { canvasRoster } from './canvas.ts';
+import { moodleRoster } from './moodle.ts';
+import { labColumnOf, type Member, type Roster } from './roster.ts';
+
+/** `shown`: the path as the user knows it. Throws a UsageError. */
+export function readRoster(path: string, shown: string, lab: Manifest): Roster {
+  const table = readTable(path, shown);
+  const roster = canvasRoster(table, lab) ?? moodleRoster(table) ?? plainRoster(table, lab);
+  if (roster.members.length === 0) throw new UsageError(`${shown} lists no students.`);
+  const owners = new Map<string, Member>();
+  for (const member of roster.members) {
+    const other = owners.get(member.id.toLowerCase());
+    if (other !== undefined)
+      throw new UsageError(`In ${shown}, ${other.name} and ${member.name} have the same id, ${member.id}.`);
+    owners.set(member.id.toLowerCase(), member);
+  }
+  return roster;
+}
+
+/** The paths of the files in that folder that are Moodle worksheets, with their contents. */
+export function worksheetsIn(folder: string, shownOf: (path: string) => string): (readonly [string, Roster])[] {
+  const names = readdirSync(folder).filter((name) => /^[^.].*\.csv$/i.test(name));
+  return names.sort().flatMap((name) => {
+    const path = join(folder, name);
+    try {
+      const roster = moodleRoster(readTable(path, shownOf(path)));
+      return roster === undefined ? [] : [[path, roster] as const];
+    } catch (error) {
+      if (error instanceof UsageError) return []; // the user did not ask for this file
+      throw error;
+    }
+  });
+}
+
+function plainRoster(table: Table, lab: Manifest): Roster {
+  const { shown, head, rows } = table;
+  const email = columnOf(table, 'email', 'e-mail', 'email address');
+  const id = columnOf(table, 'id', 'student id', 'sid', head[email]?.toLowerCase() ?? 'email');
+  if (id < 0)
+    throw new UsageError(
+      `${shown} is not a roster: its first line has no column "id". Use Moodle's grading worksheet, Canvas's ` +
+        'gradebook, or a CSV with the columns id and name, and optionally email, group and submitted.',
+    );
+  const name = columnOf(table, 'name', 'full name');
+  const [group, time] = ['group', 'submitted'].map((it) => labColumnOf(table, it, lab));
+  const members = rows.map(({ line, cells }): Member => {
+    const [own, given] = [cells[id], cells[time ?? -1]];
+    const submitted = given ? parseTime(given) : undefined;
+    if (!own) throw new UsageError(`${shown}:${line}: This student has no ${head[id]}.`);
+    if (cells.slice(head.length).some((it) => it !== ''))
+      throw new UsageError(`${shown}:${line}: There are more cells than columns. Put a name with a comma in quotes.`);
+    if (given && submitted === undefined)
+      throw new UsageError(`${shown}:${line}: "${given}" is not a time such as 2027-03-01 23:59.`);
+    const aliases = email === id ? [] : [cells[email] || []].flat();
+    return { id: own, name: cells[name] || own, aliases, group: cells[group ?? -1] || undefined, submitted };
+  });
+  return { shown, members, hasTermIds: true };
+}

@@ -1,0 +1,68 @@
+/** Describes the files that `class` has written, and what to do with each. */
+import { plural } from '#views';
+import type { GradedClass, OpenClass } from '../classroom/index.ts';
+
+type Line = readonly [name: string, words: string];
+
+export function contentsOf(graded: GradedClass, opened: OpenClass): Line[] {
+  const { results, similarity, hasEdited } = graded;
+  const concerned = results.filter(({ concerns }) => concerns.length > 0).length;
+  const alike =
+    `${plural(similarity.pairs.length + similarity.more, 'pair')} of similar programs, ` +
+    `${plural(new Set(similarity.solution.map(({ names }) => names[0])).size, 'program')} similar to the solution`;
+  return [
+    [
+      'review.txt',
+      concerned === 0 ? 'nothing to review' : `${plural(concerned, 'student')} to review before you release grades`,
+    ],
+    ['similarity.txt', alike],
+    ['grades.csv', 'the grades, for a spreadsheet; junit.xml has each rule'],
+    ['feedback/', 'a folder for each student, ready to return'],
+    ...exportLines(graded, opened),
+    ...feedbackLines(graded, opened),
+    ...(hasEdited ? [['edited/', 'files you edited that were replaced by newer results'] as const] : []),
+  ];
+}
+
+const imports = {
+  moodle: 'for "Upload grading worksheet"; tick "Allow updating records"',
+  canvas: 'for Grades, "Import"',
+};
+
+const assumptions = {
+  moodle:
+    'It is only right for an individual assignment with a maximum grade of 100, and with Moodle in English. ' +
+    'Otherwise, pass the grading worksheet with --roster',
+  canvas: "It assumes an individual assignment worth 100 points. Otherwise, pass Canvas's gradebook with --roster",
+};
+
+function exportLines({ results, exported }: GradedClass, { sheet, platform }: OpenClass): Line[] {
+  const anonymous =
+    'the export is anonymous, and Canvas would give the grades to the wrong students. Enter them in SpeedGrader, ' +
+    'or post the grades to reveal the names and download the submissions again';
+  if (sheet === undefined && platform === 'canvas') return [['no canvas.csv', anonymous]];
+  if (sheet === undefined && platform === 'moodle')
+    return [['no moodle.csv', 'pass the grading worksheet with --roster']];
+  if (sheet === undefined || exported === undefined) return [];
+  const { changed, isRepeated } = exported;
+  const omitted = results.filter(({ grade, entry }) => !entry || !['graded', 'excused'].includes(grade.status)).length;
+  const sentences = [
+    imports[sheet.platform],
+    sheet.maximum === 100 ? [] : `Scaled to a maximum of ${sheet.maximum}`,
+    sheet.isDownloaded ? [] : assumptions[sheet.platform],
+    omitted === 0 ? [] : `Omits ${plural(omitted, 'student')}`,
+    changed === undefined ? [] : `Has only the ${plural(changed, 'row')} that changed`,
+    isRepeated ? 'Nothing has changed, so do not upload it a second time' : [],
+  ];
+  const all = 'every row. Use this instead if you have not uploaded any grades for this lab yet';
+  return [
+    [`${sheet.platform}.csv`, sentences.flat().join('. ')],
+    ...(changed === undefined ? [] : [[`${sheet.platform}-all.csv`, all] as const]),
+  ];
+}
+
+function feedbackLines({ results }: GradedClass, { platform }: OpenClass): Line[] {
+  if (!results.some(({ returned }) => returned)) return [];
+  const action = platform === 'moodle' ? 'Upload multiple feedback files in a zip' : 'Re-upload submissions';
+  return [[`${platform}-feedback.zip`, `for "${action}"`]];
+}

@@ -1,0 +1,16 @@
+/**
+ * The course file: the labs and parts that a teacher assigns, with their weights and dates, and the late policy. It
+ * drives `handout`, `class`, `gradebook` and the lecture site. Main function: `readCourseFile` (`course-file.ts`).
+ */
+export {
+  type Assignment,
+  COURSE_FILE,
+  type CourseFile,
+  type LatePolicy,
+  loadCourseFile,
+  readCourseFile,
+  releasedOn,
+} from './course-file.ts';
+export { scheduleOf } from './schedule.ts';
+export { DAY, formatTime, localTime, MINUTE, parseTime, type Time } from './time.ts';
+export { Day, readYaml, Text } from './yaml.ts';

@@ -1,0 +1,35 @@
+/** What students need to know from the course file. */
+import { plural, shortLab } from '#views';
+import type { CourseFile } from './course-file.ts';
+import { formatTime } from './time.ts';
+
+/** A section of Markdown. */
+export function scheduleOf({ labs, late, timeZone }: CourseFile): string {
+  const total = labs.reduce((sum, { weight }) => sum + weight, 0) || 1;
+  const rows = labs.map(({ lab, parts, weight, release = '', due }) => {
+    const counted = lab.parts.filter(({ id }) => parts?.includes(id) ?? true);
+    const cells = [
+      `${shortLab(lab.id)} ${lab.title}`,
+      counted.map(({ id, bonus }) => (bonus ? `${id} (bonus)` : id)).join(', '),
+      `${Math.round((1000 * weight) / total) / 10} %`,
+      release,
+      due === undefined ? '' : formatTime(due),
+    ];
+    return `| ${cells.join(' | ')} |\n`;
+  });
+  const policy =
+    late &&
+    (late.days === 0
+      ? 'Late work earns no points.'
+      : `Late work loses ${late.percentPerDay} % of its points for each day or part of a day, and earns none after ` +
+        `${plural(late.days, 'day')}.`);
+  const sentences = [
+    ...(labs.some(({ parts }) => parts)
+      ? ['Only the parts listed here count, and their points are scaled to 100.']
+      : []),
+    policy ?? [],
+    timeZone === undefined ? [] : `Times are in ${timeZone} time.`,
+  ];
+  const head = '## Schedule\n\n| lab | parts | weight | released | due |\n| --- | --- | --- | --- | --- |\n';
+  return `${head}${rows.join('')}\n${sentences.flat().join('\n')}\n`;
+}
