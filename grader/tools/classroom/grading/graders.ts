@@ -14,7 +14,7 @@ export interface Task {
   /** The hash of `version`, `parts`, `handIn` and `official`. The same id means the same report. */
   readonly id: string;
   readonly lab: string;
-  readonly parts: readonly string[] | undefined;
+  readonly parts?: readonly string[] | undefined;
   /** The result of `versionOf` for the lab. */
   readonly version: string;
   readonly handIn: HandIn;
