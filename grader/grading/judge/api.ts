@@ -22,7 +22,7 @@ export interface Asked {
   /** Only this part, only this test (ids as in the manifest and the suite). */
   readonly part?: string | undefined;
   readonly test?: string | undefined;
-  /** Only these parts: those that a course assigns. */
+  /** Only these parts, unless a part or a test is named. Default: those that the student copy assigns. */
   readonly parts?: readonly string[] | undefined;
   /** Only these tests. */
   readonly tests?: readonly string[] | undefined;

@@ -43,5 +43,6 @@ export {
   recordPath,
   type Selection,
   type StudentCopyRecord,
+  withParts,
 } from './student-copy.ts';
 export type { Alternative, Equivalent, Variant } from './variants.ts';

@@ -3,10 +3,14 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Manifest } from '../course/manifest.ts';
 import { readText } from './read-text.ts';
+import { projectRoot } from './root.ts';
 
 /** What a teacher hands out. */
 export interface Selection {
+  /** Lab id → the parts that the course file assigns, for the labs that it does not assign in full. */
+  readonly parts?: { readonly [lab: string]: readonly string[] | undefined };
   /** The ids of the labs, and of those among them whose solution is handed out too. */
   readonly labs: readonly string[];
   readonly solutions: readonly string[];
@@ -42,6 +46,10 @@ export function readRecord(root: string): StudentCopyRecord | undefined {
   const file = readText(join(root, recordPath));
   return file.kind === 'text' ? recordIn(file.text) : undefined;
 }
+
+/** The lab with only these parts. Default: those that the student copy assigns, or else all of them. */
+export const withParts = (lab: Manifest, parts = readRecord(projectRoot)?.parts?.[lab.id]): Manifest =>
+  parts === undefined ? lab : { ...lab, parts: lab.parts.filter(({ id }) => parts.includes(id)) };
 
 /** The hidden tests, bundled and minified. */
 export const builtTests = (lab: string): string => `labs/${lab}/tests/hidden.js`;

@@ -11,7 +11,7 @@
  * - `autograder.ts` grades on hosted platforms, `similarity.ts` compares programs, and `new-lab.ts` copies `example/`.
  */
 
-export { loadCourseFile, releasedOn, scheduleOf } from '../course-file/index.ts';
+export { type CourseFile, loadCourseFile, partsIn, releasedOn, scheduleOf } from '../course-file/index.ts';
 export { autograderFiles, hostedRequest, hostedResults, type Platform } from './autograder.ts';
 export { type GradedClass, runClass } from './class.ts';
 export { writeFiles, writeZip } from './files.ts';

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import type { Manifest } from '#grading';
-import { UsageError } from '#grading';
+import { UsageError, withParts } from '#grading';
 import { shortLab } from '#views';
 import { COURSE_FILE, type CourseFile, loadCourseFile, type Time } from '../course-file/index.ts';
 import { ADJUSTMENTS, type Adjustment, adjustmentsFor, readAdjustments } from './gradebook/adjustments.ts';
@@ -58,7 +58,7 @@ export async function openClass(lab: Manifest, options: ClassOptions, { root, cw
   if (course !== undefined && assignment === undefined)
     throw new UsageError(`Lab ${shortLab(lab.id)} is not in ${COURSE_FILE}. Add it to "labs"; its weight may be 0.`);
   const parts = assignment?.parts;
-  const counted = { ...lab, parts: lab.parts.filter(({ id }) => parts?.includes(id) ?? true) };
+  const counted = withParts(lab, parts);
 
   const source = resolve(cwd, options.submissions);
   const results = course?.results ?? join(dirname(source), `${basename(source).replace(ARCHIVE, '')}-results`);

@@ -2,7 +2,17 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type Static, Type } from '@sinclair/typebox';
-import { basesOf, loadManifest, type Manifest, readText, reasonOf, record, resolveLab, UsageError } from '#grading';
+import {
+  basesOf,
+  loadManifest,
+  type Manifest,
+  readText,
+  reasonOf,
+  record,
+  resolveLab,
+  type Selection,
+  UsageError,
+} from '#grading';
 import { shortLab } from '#views';
 import { DAY, formatTime, localTime, parseTime, type Time } from './time.ts';
 import { Day, readYaml, Text } from './yaml.ts';
@@ -195,3 +205,7 @@ export function releasedOn(day: string, course: CourseFile): { readonly labs: st
     solutions: labs.flatMap(({ lab, solution }) => (solution !== undefined && solution <= day ? lab.id : [])),
   };
 }
+
+/** For `Selection.parts`. */
+export const partsIn = (course: CourseFile | undefined): Pick<Selection, 'parts'> =>
+  course === undefined ? {} : { parts: Object.fromEntries(course.labs.map(({ lab, parts }) => [lab.id, parts])) };

@@ -8,6 +8,7 @@ export {
   type CourseFile,
   type LatePolicy,
   loadCourseFile,
+  partsIn,
   readCourseFile,
   releasedOn,
 } from './course-file.ts';

@@ -1,4 +1,5 @@
 /** What students need to know from the course file. */
+import { withParts } from '#grading';
 import { plural, shortLab } from '#views';
 import type { CourseFile } from './course-file.ts';
 import { formatTime } from './time.ts';
@@ -7,7 +8,7 @@ import { formatTime } from './time.ts';
 export function scheduleOf({ labs, late, timeZone }: CourseFile): string {
   const total = labs.reduce((sum, { weight }) => sum + weight, 0) || 1;
   const rows = labs.map(({ lab, parts, weight, release = '', due }) => {
-    const counted = lab.parts.filter(({ id }) => parts?.includes(id) ?? true);
+    const counted = withParts(lab, parts).parts;
     const cells = [
       `${shortLab(lab.id)} ${lab.title}`,
       counted.map(({ id, bonus }) => (bonus ? `${id} (bonus)` : id)).join(', '),

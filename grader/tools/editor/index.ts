@@ -3,13 +3,13 @@
  */
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import type { GradeOutcome, Judge } from '#grading';
-import { loadManifest, loadSuite, openJudge, readProgram } from '#grading';
+import { loadManifest, loadSuite, openJudge, readProgram, withParts } from '#grading';
 import { renderCounterexample, renderFailure, renderProblems } from '#views';
 import { buildFor, loadLab, type PlayedRun } from '../playground/index.ts';
 
 /** Declares one test for each public test of the lab. */
 export async function editorTests(lab: string): Promise<void> {
-  const manifest = loadManifest(lab);
+  const manifest = withParts(loadManifest(lab));
   const suite = await loadSuite(lab);
   describe(`${manifest.title}`, () => {
     let judge: Judge;

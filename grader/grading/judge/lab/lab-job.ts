@@ -9,7 +9,6 @@ import type { Asked, CachedResult } from '../api.ts';
 
 export const isQuick = ({ quick, official }: Asked): boolean => quick === true && official === undefined;
 
-/** `part` takes precedence over `parts`, so that a student can still try a part that the course leaves out. */
 export const wantsPart = ({ part, parts, test }: Asked, id: string): boolean =>
   part === undefined ? test !== undefined || (parts?.includes(id) ?? true) : id === part;
 

@@ -95,6 +95,7 @@ export function openJudge(options: JudgeOptions = {}): Judge {
         edited: editedFiles(manifest, program),
         ...hashes,
         ...asked,
+        parts: withParts(manifest, asked.parts).parts.map(({ id }) => id),
         ...rejected,
       };
       const results = inspect ? undefined : known; // under a debugger the program must run

@@ -27,6 +27,8 @@ export async function earlierCopy(path: string, shown: string): Promise<Copy | u
 export interface StudentCopyRequest extends Destination, TrialOptions {
   /** The students' edition of the lecture site. */
   readonly site: ReadonlyMap<string, string | Uint8Array>;
+  /** Markdown for the end of the README. */
+  readonly schedule?: string | undefined;
   readonly key: string | undefined;
 }
 
@@ -46,6 +48,7 @@ export async function makeStudentCopy(request: StudentCopyRequest): Promise<Stud
     ...(await graphFiles(selection.labs)),
     ...inside('lectures', withPointers(request.site)),
   ]);
+  if (request.schedule) gathered.set('README.md', `${gathered.get('README.md')}\n${request.schedule}`);
   const { canaries, leaks } = scan(gathered, selection, request.key, projectRoot);
   if (leaks.length > 0)
     throw new CourseError(

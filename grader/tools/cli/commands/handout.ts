@@ -3,10 +3,11 @@ import { resolve } from 'node:path';
 import type { Manifest, Selection } from '#grading';
 import { readCourseKey, UsageError } from '#grading';
 import { count, plural, shortLab } from '#views';
+import type { CourseFile } from '../../classroom/index.ts';
 import type { Context, Course } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { listing, paragraph } from '../say.ts';
-import { builtSite } from './lectures.ts';
+import { builtSite, editionOf } from './lectures.ts';
 
 export interface HandoutArguments {
   readonly folder: string;
@@ -22,8 +23,11 @@ export async function handout(args: HandoutArguments, context: Context): Promise
   const [course, classroom] = [await context.course(), await context.classroom()];
   const [path, shown] = [resolve(context.cwd, args.folder), args.folder];
   const earlier = await classroom.earlierCopy(path, shown);
-  const selection = await selectionOf(args, course, earlier?.record ?? classroom.attemptsAt(path)?.selection);
-  const site = await builtSite({ edition: 'students', date: args.date, labs: selection.labs }, context);
+  const plan = classroom.loadCourseFile(course.root);
+  const { day } = editionOf({ edition: 'students', date: args.date });
+  const planned = plan && { ...plan, ...classroom.partsIn(plan), day, released: classroom.releasedOn(day, plan) };
+  const selection = await selectionOf(args, course, earlier?.record ?? classroom.attemptsAt(path)?.selection, planned);
+  const site = await builtSite({ edition: 'students', date: day, labs: selection.labs }, context);
   if (site === undefined) return exit.course;
   const onStep = (words: string) => terminal.status(`Testing the copy: ${words} …`);
   const key = readCourseKey(course.root, env);
@@ -33,6 +37,7 @@ export async function handout(args: HandoutArguments, context: Context): Promise
     earlier,
     selection,
     site: site.files,
+    schedule: plan && classroom.scheduleOf(plan),
     key,
     signal,
     onStep,
@@ -87,11 +92,30 @@ export async function handout(args: HandoutArguments, context: Context): Promise
 const isExposed = ({ id, reference }: Manifest, { labs, solutions }: Selection): boolean =>
   reference !== undefined && labs.includes(id) && !solutions.includes(id);
 
-/** Omitted flags keep their previous values, so forgetting one cannot release the rest of the term. */
-async function selectionOf(args: HandoutArguments, course: Course, earlier: Selection | undefined): Promise<Selection> {
-  const all = (await course.labs()).map(({ id }) => id);
-  const last = args.upTo === undefined ? (earlier?.labs.at(-1) ?? all.at(-1) ?? '') : (await course.lab(args.upTo)).id;
-  const labs = all.filter((id) => id <= last);
+/** The course file, and what it has released by that day. */
+type Planned = CourseFile &
+  Pick<Selection, 'parts'> & { readonly day: string; readonly released: Pick<Selection, 'labs' | 'solutions'> };
+
+/**
+ * Omitted flags keep their previous values, so forgetting one cannot release the rest of the term. The course file adds
+ * to those as its days pass.
+ */
+async function selectionOf(
+  args: HandoutArguments,
+  course: Course,
+  earlier: Selection | undefined,
+  planned: Planned | undefined,
+): Promise<Selection> {
+  const all = (planned?.labs.map(({ lab }) => lab) ?? (await course.labs())).map(({ id }) => id);
+  const last = args.upTo === undefined ? undefined : (await course.lab(args.upTo)).id;
+  const isOut = (id: string) =>
+    planned ? planned.released.labs.includes(id) || earlier?.labs.includes(id) : id <= (earlier?.labs.at(-1) ?? id);
+  const labs = all.filter((id) => (last === undefined ? isOut(id) : id <= last));
+  if (labs.length === 0)
+    throw new UsageError(
+      `As of ${planned?.day}, course.yaml releases no lab. To make the copy ahead of time, add --date ` +
+        `${planned?.labs[0]?.release}.`,
+    );
   const named =
     args.solutions && (await Promise.all(args.solutions.filter((it) => it !== 'none').map((it) => course.lab(it))));
   const early = named?.find(({ id }) => !labs.includes(id));
@@ -100,6 +124,12 @@ async function selectionOf(args: HandoutArguments, course: Course, earlier: Sele
       `Lab ${shortLab(early.id)} is not in the student copy, so its solution cannot be included. ` +
         `Add --up-to ${shortLab(early.id)}.`,
     );
-  const solutions = labs.filter((id) => (named?.map((lab) => lab.id) ?? earlier?.solutions)?.includes(id));
-  return { labs, solutions, reference: args.reference ?? earlier?.reference ?? true };
+  const wanted = named?.map(({ id }) => id) ?? [earlier?.solutions ?? [], planned?.released.solutions ?? []].flat();
+  const solutions = labs.filter((id) => wanted.includes(id));
+  return {
+    ...(planned?.parts && { parts: planned.parts }),
+    labs,
+    solutions,
+    reference: args.reference ?? earlier?.reference ?? true,
+  };
 }

@@ -17,7 +17,7 @@ export interface EditionFlags {
   readonly labs?: Edition['labs'];
 }
 
-function editionOf({ edition, date, labs }: EditionFlags): Edition {
+export function editionOf({ edition, date, labs }: EditionFlags): Edition {
   const now = new Date();
   const today = new Date(now.getTime() - now.getTimezoneOffset() * 60_000).toJSON().slice(0, 10);
   return { readers: edition, day: date ?? today, labs };
