@@ -6,6 +6,7 @@ import { createHash } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { editedFiles, graderHash, loadManifest, projectRoot, sourceHash, suiteHash } from '../../loader/index.ts';
 import { hiddenEntry, pictureEntry, publicEntry } from '../../loader/load-suite.ts';
+import { withParts } from '../../loader/student-copy.ts';
 import { type BuildCache, type BuiltProgram, buildProgram } from '../../sandbox/index.ts';
 import { bundleEntry } from '../../sandbox/process/bundle.ts';
 import { tuneEngine } from '../../sandbox/process/tune-engine.ts';
