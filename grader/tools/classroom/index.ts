@@ -8,11 +8,12 @@
  * - `submissions/`: turns folders and archives into programs. To support a new export, add a layout to `layouts.ts`.
  * - `grading/`: `grade-class.ts` decides what to grade; `graders.ts` grades locally, `queue.ts` on other machines.
  * - `results/`: pure functions from reports to feedback, tables and other tools' formats; `folder.ts` writes them.
+ * - `for-students.ts` is the entry for the commands that run in the student copy, which does not contain this file.
  * - `autograder.ts` grades on hosted platforms, `similarity.ts` compares programs, and `new-lab.ts` copies `example/`.
  */
 
 export { type CourseFile, loadCourseFile, partsIn, releasedOn, scheduleOf } from '../course-file/index.ts';
-export { autograderFiles, hostedRequest, hostedResults, type Platform } from './autograder.ts';
+export { autograderFiles, type Platform } from './autograder.ts';
 export { type GradedClass, runClass } from './class.ts';
 export { writeFiles, writeZip } from './files.ts';
 export { cellOf, termOf, writeGradebook } from './gradebook/term.ts';

@@ -24,6 +24,7 @@ import {
   staleSkeletons,
 } from '#grading';
 import type { Content } from '../files.ts';
+import { packageFiles } from './packages.ts';
 import { topFiles } from './top-files.ts';
 
 /** Entry points: files that are loaded by name rather than imported. */
@@ -42,7 +43,7 @@ const entryPoints = [
 ].map((path) => `grader/${path}`);
 
 /** Only the teacher's commands load these modules. */
-const teachers = /^grader\/tools\/(figures|site|strength|classroom\/example)\//;
+const teachers = /^grader\/tools\/((check|figures|site|strength|classroom\/example)\/|classroom\/index\.ts$)/;
 
 /** Throws a CourseError. */
 export async function courseFiles(selection: Selection, root: string): Promise<Map<string, Content>> {
@@ -66,7 +67,7 @@ export async function courseFiles(selection: Selection, root: string): Promise<M
     !path.includes('/tests/') && existsSync(join(root, path.replace(/^labs/, 'solutions')));
   const sources = [...files.keys()].filter((path) => /^labs\/.*\.[jt]s$/.test(path));
   follow(sources, (path) => path.startsWith('labs/') && !isHandIn(path));
-  return files;
+  return new Map([...files, ...packageFiles(files, root)]);
 }
 
 async function labFiles(lab: Manifest, selection: Selection, root: string): Promise<Map<string, Content>> {

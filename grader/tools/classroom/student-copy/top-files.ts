@@ -11,10 +11,9 @@ export function topFiles(labs: readonly Manifest[], root: string): Files {
   const changed = (name: string, change: (json: Record<string, object>) => object) =>
     [name, `${JSON.stringify(change(JSON.parse(read(name))), null, 2)}\n`] as const;
   return new Map([
-    ...['package-lock.json', '.npmrc', '.gitignore', '.gitattributes', 'LICENSE', 'labs/cluster.md'].map(
+    ...['.npmrc', '.gitignore', '.gitattributes', 'LICENSE', 'labs/cluster.md'].map(
       (name) => [name, read(name)] as const,
     ),
-    changed('package.json', (it) => ({ ...it, scripts: { test: 'vitest run' } })),
     changed('tsconfig.json', (it) => ({
       compilerOptions: { ...it.compilerOptions, rootDirs: ['labs', 'solutions'] },
       include: ['labs', 'solutions'],

@@ -1,17 +1,23 @@
 /** Tries out a student copy as a student would, in a temporary folder. */
 import { execFile } from 'node:child_process';
-import { cpSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GradeReport } from '#grading';
 import { CourseError, loadManifest, makeTempFolder, projectRoot, removeTempFolder } from '#grading';
 import { scoreWords } from '#views';
 import { type Files, writeFiles } from '../files.ts';
 
-/** Links this installation's packages into a copy of the course. The copy keeps its own command and bundle cache. */
+/**
+ * Links the packages that a copy of the course lists in its package.json to those of this installation, so it cannot
+ * import any other. The copy keeps its own command and bundle cache.
+ */
 export function linkPackages(copy: string): void {
+  const { dependencies, devDependencies } = JSON.parse(readFileSync(join(copy, 'package.json'), 'utf8'));
   mkdirSync(join(copy, 'node_modules/.bin'), { recursive: true });
-  for (const name of readdirSync(join(projectRoot, 'node_modules')).filter((it) => !it.startsWith('.')))
+  for (const name of Object.keys({ ...dependencies, ...devDependencies })) {
+    mkdirSync(join(copy, 'node_modules', name, '..'), { recursive: true });
     symlinkSync(join(projectRoot, 'node_modules', name), join(copy, 'node_modules', name), 'junction');
+  }
 }
 
 export interface TrialOptions {

@@ -68,7 +68,7 @@ export async function autograder(
 /** Exits with 0 regardless of the points, because a platform treats any other code as a failure of the autograder. */
 export async function autograde(args: Arguments & { readonly folder: string }, context: Context): Promise<ExitCode> {
   const { terminal, env, signal } = context;
-  const [course, classroom] = [await context.course(), await context.classroom()];
+  const [course, classroom] = [await context.course(), await context.forStudents()];
   const folder = resolve(context.cwd, args.folder);
   const { request, choices } = await classroom.hostedRequest(args.platform, await course.lab(args.lab), folder, env);
   // A container sees all of the machine's cores, but has its own memory limit.

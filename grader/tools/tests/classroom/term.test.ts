@@ -10,6 +10,7 @@ import { contentsOf, type Running, started } from '#dev/commands';
 import { copyCourse } from '#dev/course-copy';
 import { startRedis } from '#dev/redis';
 import { writeFile, writeFiles, writeZip, zipOf } from '../../classroom/files.ts';
+import { courseFiles } from '../../classroom/student-copy/contents.ts';
 import { linkPackages } from '../../classroom/student-copy/trial.ts';
 import { readTree } from '../../classroom/submissions/tree.ts';
 
@@ -181,8 +182,11 @@ describe('a class', () => {
 describe('an autograder runs as its platform starts it', () => {
   // Here npm installs nothing: the packages are linked instead.
   const npm = `#!/bin/sh\n[ "$1" = ci ] && ln -s "${at('packages/node_modules')}" node_modules\n`;
-  beforeAll(() => {
+  beforeAll(async () => {
     writeFile(at('bin/npm'), npm);
+    const copy = await courseFiles({ labs: [], solutions: [], reference: false }, root);
+    const { dependencies } = JSON.parse(String(copy.get('package.json'))); // as with --omit=dev
+    writeFile(at('packages/package.json'), JSON.stringify({ dependencies }));
     linkPackages(at('packages'));
   });
   const platform = (folder: string, command: string, more: object = {}) =>

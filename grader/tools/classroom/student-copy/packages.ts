@@ -1,0 +1,99 @@
+/**
+ * The package.json and lock file of the student copy: the course's own, reduced to the packages that the copy's code
+ * imports. It needs no network, and every version stays the one that the teacher has.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { CourseError } from '#grading';
+import type { Files } from '../files.ts';
+
+type Versions = Readonly<Record<string, string>>;
+
+/** A package.json, or an entry of the lock file's `packages`. */
+interface Package {
+  readonly dependencies?: Versions;
+  readonly devDependencies?: Versions;
+  readonly optionalDependencies?: Versions;
+  readonly peerDependencies?: Versions;
+  readonly peerDependenciesMeta?: Readonly<Record<string, { readonly optional?: boolean }>>;
+  /** If true, the package is in the folder `resolved`. */
+  readonly link?: boolean;
+  readonly resolved?: string;
+}
+
+/** Folder → package. The course itself is ''. */
+type Packages = Readonly<Record<string, Package>>;
+
+/** Needed although nothing imports them: the `lockstep` command, and the types that tsconfig.json names. */
+const alwaysNeeded = ['lockstep-command', '@types/node'];
+
+/** Finds the package's name in an import, or in a call such as `require.resolve`. */
+const imported = /(?:\bfrom|\bimport|\brequire|\.resolve)\s*\(?\s*['"]((?:@[\w.-]+\/)?[\w.-]+)['"/]/g;
+
+/** `files`: the rest of the copy. Throws a CourseError if the lock file is out of date. */
+export function packageFiles(files: Files, root: string): Files {
+  const read = (name: string) => JSON.parse(readFileSync(join(root, name), 'utf8'));
+  const [own, lock] = [read('package.json'), read('package-lock.json')];
+  const code = [...files].flatMap(([path, content]) => (/\.(ts|m?js|css)$/.test(path) ? String(content) : []));
+  const needed = new Set(alwaysNeeded);
+  for (const text of code) for (const [, name = ''] of text.matchAll(imported)) needed.add(name);
+  const only = (versions: Versions | undefined, isKept: (name: string) => boolean) =>
+    Object.fromEntries(Object.entries(versions ?? {}).filter(([name]) => isKept(name)));
+  const top = {
+    dependencies: only(own.dependencies, (name) => needed.has(name)),
+    devDependencies: only(own.devDependencies, (name) => needed.has(name)),
+  };
+  const packages = pruned({ ...lock.packages, '': { ...lock.packages[''], ...top } });
+  const overrides = only(own.overrides, (name) => `node_modules/${name}` in packages);
+  const json = (value: object) => `${JSON.stringify(value, null, 2)}\n`;
+  return new Map([
+    ['package.json', json({ ...own, scripts: { test: 'vitest run' }, ...top, overrides })],
+    ['package-lock.json', json({ ...lock, packages })],
+  ]);
+}
+
+type Edge = 'prod' | 'dev' | 'optional' | 'peer';
+
+/**
+ * Drops the packages that the top one does not need, and recomputes the flags that `npm ci --omit` relies on. Optional
+ * packages stay for every platform.
+ */
+function pruned(packages: Packages): Packages {
+  const without = (...omitted: Edge[]) => reachable(packages, omitted);
+  const [all, notDev, notOptional] = [without(), without('dev'), without('optional')];
+  const [neither, notPeer] = [without('dev', 'optional'), without('peer')];
+  const entries = Object.entries(packages).flatMap(([folder, entry]) => {
+    if (!all.has(folder)) return [];
+    const [dev, optional, peer] = [notDev, notOptional, notPeer].map((it) => !it.has(folder) || undefined);
+    const devOptional = (!neither.has(folder) && !dev && !optional) || undefined;
+    return [[folder, entry.link ? entry : { ...entry, dev, optional, devOptional, peer }] as const];
+  });
+  return Object.fromEntries(entries);
+}
+
+function reachable(packages: Packages, omitted: readonly Edge[]): Set<string> {
+  const found = new Set(['']);
+  for (const folder of found) {
+    const it = packages[folder] ?? {};
+    if (it.link && it.resolved !== undefined) found.add(it.resolved);
+    const edges: Record<Edge, string[]> = {
+      prod: Object.keys(it.dependencies ?? {}),
+      dev: Object.keys(it.devDependencies ?? {}),
+      optional: Object.keys(it.optionalDependencies ?? {}),
+      peer: Object.keys(it.peerDependencies ?? {}).filter((name) => !it.peerDependenciesMeta?.[name]?.optional),
+    };
+    for (const [edge, names] of Object.entries(edges))
+      for (const name of omitted.includes(edge as Edge) ? [] : names) found.add(folderOf(name, folder, packages));
+  }
+  return found;
+}
+
+/** As Node resolves it: in the nearest node_modules that has it. */
+function folderOf(name: string, from: string, packages: Packages): string {
+  const parts = from.split('/').filter((it) => it !== '');
+  for (let length = parts.length; length >= 0; length--) {
+    const folder = [...parts.slice(0, length), 'node_modules', name].join('/');
+    if (folder in packages) return folder;
+  }
+  throw new CourseError(`package-lock.json does not list ${name}, which students need. Run \`npm install\`.`);
+}

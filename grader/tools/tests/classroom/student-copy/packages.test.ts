@@ -1,0 +1,95 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, lstatSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { isLong } from '#dev/form';
+import { courseOf } from '#dev/tiny-course';
+import { labFolders, projectRoot } from '#grading';
+import { courseFiles } from '../../../classroom/student-copy/contents.ts';
+import { packageFiles } from '../../../classroom/student-copy/packages.ts';
+import { linkPackages } from '../../../classroom/student-copy/trial.ts';
+
+test('the lock file keeps what is imported and what that needs, and says again what only development needs', () => {
+  const top = {
+    dependencies: { used: '1', unused: '1', 'lockstep-command': 'file:command' },
+    devDependencies: { '@dev/tool': '1', linter: '1' },
+  };
+  const packages = {
+    '': top,
+    command: {},
+    'node_modules/lockstep-command': { link: true, resolved: 'command' },
+    'node_modules/used': { dependencies: { shared: '2' }, optionalDependencies: { windows: '1' } },
+    'node_modules/used/node_modules/shared': {},
+    'node_modules/windows': { optional: true, os: ['win32'] },
+    'node_modules/unused': { dependencies: { shared: '1' } },
+    'node_modules/shared': {},
+    'node_modules/@dev/tool': {
+      dev: true,
+      dependencies: { shared: '1' },
+      peerDependencies: { linter: '1' },
+      peerDependenciesMeta: { linter: { optional: true } },
+    },
+    'node_modules/linter': { dev: true },
+  };
+  const root = courseOf({
+    'package.json': JSON.stringify({ ...top, overrides: { unused: '1', shared: '1' } }),
+    'package-lock.json': JSON.stringify({ packages }),
+  });
+  const code = new Map([
+    ['a.ts', "import { a } from 'used/part';"],
+    ['b.js', 'await import("@dev/tool")'],
+    ['c.md', "import 'unused';"],
+  ]);
+  const [own, lock] = [...packageFiles(code, root).values()].map((it) => JSON.parse(String(it)));
+  const kept = {
+    dependencies: { used: '1', 'lockstep-command': 'file:command' },
+    devDependencies: { '@dev/tool': '1' },
+  };
+  expect(own).toEqual({ ...kept, overrides: { shared: '1' }, scripts: { test: 'vitest run' } });
+  const { 'node_modules/unused': _, 'node_modules/linter': __, ...staying } = packages;
+  expect(lock.packages).toEqual({ ...staying, '': kept, 'node_modules/shared': { dev: true } });
+});
+
+describe('a copy with every lab', async () => {
+  const files = await courseFiles({ labs: labFolders(), solutions: [], reference: true }, projectRoot);
+  const MEGABYTES_MAX = 120;
+
+  /** As `du` counts it on a disk with 4 KB blocks, without nested packages. */
+  const bytesAt = (path: string): number => {
+    const stats = lstatSync(path, { throwIfNoEntry: false });
+    if (!stats?.isDirectory()) return Math.ceil((stats?.size ?? 0) / 4096) * 4096;
+    return readdirSync(path).reduce((sum, it) => sum + (it === 'node_modules' ? 0 : bytesAt(join(path, it))), 4096);
+  };
+  const packages: [string, { deprecated?: string }][] = Object.entries(
+    JSON.parse(String(files.get('package-lock.json'))).packages,
+  );
+  const megabytesIn = (root: string) =>
+    packages.reduce((sum, [folder]) => sum + (folder === '' ? 0 : bytesAt(join(root, folder))), 0) / 2 ** 20;
+
+  test(`needs at most ${MEGABYTES_MAX} MB of packages, none of them deprecated`, () => {
+    expect(megabytesIn(projectRoot)).toBeLessThanOrEqual(MEGABYTES_MAX);
+    expect(packages.filter(([, it]) => it.deprecated)).toEqual([]);
+  });
+
+  test("is tried out without the teacher's packages", () => {
+    const copy = courseOf({ 'package.json': files.get('package.json') ?? '' });
+    linkPackages(copy);
+    const names = ['vitest', 'typescript', 'bullmq', '@dodona/dolos-core', 'marked', '@biomejs/biome'];
+    expect(names.filter((name) => existsSync(join(copy, 'node_modules', name)))).toEqual(['vitest', 'typescript']);
+  });
+
+  test.runIf(isLong).each(['', '--os=win32 --cpu=x64 --ignore-scripts', '--os=darwin --cpu=arm64 --ignore-scripts'])(
+    'installs without a warning: npm ci %s',
+    { timeout: 600_000 },
+    (flags) => {
+      const cwd = courseOf(Object.fromEntries(files));
+      const { status, stderr } = spawnSync(`npm ci --no-audit --engine-strict ${flags}`, {
+        cwd,
+        shell: true,
+        encoding: 'utf8',
+      });
+      expect([status, stderr.match(/^npm (warn|error).*/gim)]).toEqual([0, null]);
+      expect(megabytesIn(cwd)).toBeLessThanOrEqual(MEGABYTES_MAX);
+    },
+  );
+});
