@@ -5,7 +5,7 @@ import { didYouMean } from '#engine';
 import { escaped, panelsSvg, shortLab, svgOf } from '#views';
 import { readYaml } from '../course-file/index.ts';
 import type { SimulatedFigure } from '../figures/simulate.ts';
-import { isRefused } from './references.ts';
+import { quotable } from './quotable.ts';
 import { emptyYield, hrefOf, type Rendering } from './rendering.ts';
 import { Facts, inLanguage, readSource } from './sources.ts';
 import { type Directive, tokensIn } from './syntax.ts';
@@ -174,10 +174,11 @@ export const highlighted = (code: string, language: string): string =>
 function snippet(token: Directive, it: Rendering): string {
   const [, path, wanted = ''] = /^(\S+) +"(.+)"$/.exec(token.argument) ?? [];
   if (path === undefined) return it.refuse(token, 'Write ::snippet FILE "a part of its first line".');
-  const file = posix.join(path.startsWith('./') ? posix.dirname(it.source.file) : '.', path);
+  const found = quotable(/^\.[/\\]/.test(path) ? posix.dirname(it.source.file) : '.', path, token, it);
+  if (found === undefined) return '';
+  const { file, isInCourse } = found;
   it.out.quoted.push(file);
-  if (isRefused(file, token, it)) return '';
-  const lines = file.startsWith('../') ? undefined : readSource(it.root, file)?.split('\n');
+  const lines = isInCourse ? readSource(it.root, file)?.split('\n') : undefined;
   if (lines === undefined) return it.refuse(token, `Snippet not found: the course has no file ${file}.`);
   const places = lines.flatMap((line, place) => (line.includes(wanted) ? place : []));
   const [at] = places;

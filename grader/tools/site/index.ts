@@ -4,8 +4,10 @@
  *
  * `sources.ts` reads the notes and `figures.ts` simulates their figures. `markdown.ts` renders one file, using marked,
  * its extensions and our directives (`syntax.ts` finds them; `blocks.ts` and `references.ts` render them). `pages.ts`
- * and `slides.ts` lay out the result, `publisher.ts` checks the links between pages, and `serve.ts` serves them. To add
- * a directive, add a line to `blocks.ts`. To add a language, start in `grader/views/viewer/words.ts`.
+ * and `slides.ts` lay out the result, `publisher.ts` checks the links between pages, and `serve.ts` serves them.
+ * `markers.ts`, `quotable.ts` and `leaks.ts` keep withheld content out of the students' edition.
+ *
+ * To add a directive, add a line to `blocks.ts`. To add a language, start in `grader/views/viewer/words.ts`.
  */
 export { type Built, type Edition, Publisher } from './publisher.ts';
 export { serve } from './serve.ts';

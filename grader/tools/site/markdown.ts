@@ -9,6 +9,7 @@ import { getHeadingList, gfmHeadingId } from 'marked-gfm-heading-id';
 import { markedHighlight } from 'marked-highlight';
 import markedKatex from 'marked-katex-extension';
 import { directive, highlighted } from './blocks.ts';
+import { refuseSlips } from './markers.ts';
 import { image, link, mention, numberedKinds } from './references.ts';
 import {
   type Block,
@@ -20,15 +21,7 @@ import {
   type Yield,
 } from './rendering.ts';
 import type { Source } from './sources.ts';
-import {
-  type Directive,
-  directiveSyntax,
-  linesOf,
-  type Mention,
-  mentionSyntax,
-  strayDirective,
-  tokensIn,
-} from './syntax.ts';
+import { type Directive, directiveSyntax, linesOf, type Mention, mentionSyntax, tokensIn } from './syntax.ts';
 import { wordsIn } from './words.ts';
 
 export interface Rendered extends Yield {
@@ -69,7 +62,8 @@ export function render(source: Source, surroundings: Surroundings): Rendered {
         for (const [token, line] of linesOf(tokens, source.text)) lines.set(token, line);
         const all = tokens.filter(({ type }) => type !== 'footnotes').flatMap(tokensIn);
         number(all, it);
-        for (const token of all) refuseStray(token, it);
+        for (const token of all) refuseOpenFormula(token, it);
+        refuseSlips(all, it);
         return tokens;
       },
       provideParser: () => (tokens, given) => {
@@ -84,7 +78,14 @@ export function render(source: Source, surroundings: Surroundings): Rendered {
   const whole = blocks.map(({ html }) => html).join('');
   const shown = headings().filter(({ id }) => whole.includes(` id="${id}"`));
   if (shown[0]?.level !== 1) it.refuse(1, 'The text does not start with a title: "# …".');
-  return { ...it.out, title: shown[0]?.text ?? '', blocks: blocks.filter(({ html }) => html !== ''), headings: shown };
+  // A withheld heading must not become the title of a link from a handout.
+  const placeOf = ({ id }: Heading) => headings().findIndex((heading) => heading.id === id);
+  const labParts = it.out.labParts.flatMap((part) => {
+    const section = shown.findLast((heading) => placeOf(heading) <= placeOf(part.section));
+    return section === undefined ? [] : { ...part, section };
+  });
+  const title = shown[0]?.text ?? '';
+  return { ...it.out, labParts, title, blocks: blocks.filter(({ html }) => html !== ''), headings: shown };
 }
 
 function extensionsOf(it: Rendering): MarkedExtension[] {
@@ -139,14 +140,9 @@ function math(it: Rendering): MarkedExtension {
   return { extensions: (extensions as RendererExtension[]).map(guarded) }; // both have a renderer
 }
 
-function refuseStray(token: Token, it: Rendering): void {
+function refuseOpenFormula(token: Token, it: Rendering): void {
   if (it.number !== undefined && token.type === 'text' && !('tokens' in token) && token.raw.includes('$$'))
     it.refuse(token, 'This formula is never closed. Put it between two "$$" lines, after a blank line.');
-  const line = strayDirective(token);
-  if (line === undefined) return;
-  const why =
-    it.number === undefined ? 'Only chapters have directives.' : 'Start it at the left margin, after a blank line.';
-  it.refuse(it.lineOf(token) + line, `This directive would be published as text. ${why}`);
 }
 
 /** Runs before anything is rendered, because a sentence may mention a figure that comes later. */

@@ -10,11 +10,21 @@ import { shortLab } from '#views';
 import { COURSE_FILE, readCourseFile, releasedOn } from '../course-file/index.ts';
 import { assetsOf } from './assets.ts';
 import { type Figures, noFigures, simulateFigures } from './figures.ts';
+import { leaksIn } from './leaks.ts';
 import { type Rendered, render } from './markdown.ts';
 import * as pages from './pages.ts';
 import { type Surroundings, textOf } from './rendering.ts';
 import { slidesPage } from './slides.ts';
-import { chaptersIn, type Note, type Problem, readNotes, readReferences, readSource, type Source } from './sources.ts';
+import {
+  chaptersIn,
+  type Note,
+  type Problem,
+  readNotes,
+  readReferences,
+  readSource,
+  referencesFile,
+  type Source,
+} from './sources.ts';
 
 export interface Edition {
   /** Instructors get every chapter and every answer. Students get them on their release dates. */
@@ -26,7 +36,7 @@ export interface Edition {
 }
 
 export interface Built {
-  /** Path in the site → content. Do not publish these if there are problems. */
+  /** Path in the site → content. With problems, the instructors' edition has gaps and the students' is empty. */
   readonly files: ReadonlyMap<string, string | Uint8Array>;
   readonly problems: readonly Problem[];
   /** Warnings for the author that do not prevent publishing. */
@@ -98,11 +108,14 @@ export class Publisher {
       'assets/search.js',
       `document.currentScript.data=[${all.flatMap((it) => (it.isReleased ? sectionsOf(it) : []))}]\n`,
     );
-    for (const [path, content] of await assetsOf()) files.set(path, content);
     problems.push(
       ...all.flatMap((page) => [...page.problems, ...brokenAnchors(page, whole)]),
-      ...site.notes.flatMap((it) => otherFigures(it, site)),
+      ...site.notes.flatMap((it) => mistranslations(it, site)),
     );
+    if (!site.isForInstructors && problems.length === 0) problems.push(...this.leaks(files, all, site, edition));
+    for (const [path, content] of await assetsOf()) files.set(path, content);
+    // Any mistake may have turned an answer into ordinary text.
+    if (!site.isForInstructors && problems.length > 0) files.clear();
 
     const isAsked = ({ file }: Problem) =>
       only === undefined || file.startsWith(`lectures/${only}/`) || !/^lectures\/\d/.test(file);
@@ -123,6 +136,14 @@ export class Publisher {
         answered: released.filter((it) => showsAnswers(it, edition)).length,
       },
     };
+  }
+
+  private leaks(files: Built['files'], all: readonly pages.Page[], site: pages.Site, edition: Edition): Problem[] {
+    const isAnswered = (page: pages.Page) =>
+      site.notes.some((it) => it === page && it.isReleased && showsAnswers(it, edition));
+    const sources = all.map((it) => ({ ...it, withheld: isAnswered(it) ? ['instructor'] : ['instructor', 'answer'] }));
+    const quoted = [referencesFile, ...all.flatMap((it) => it.quoted)].map((file) => readSource(this.root, file) ?? '');
+    return leaksIn(files, sources, [...quoted, ...site.notes.map(({ front }) => front.summary ?? '')]);
   }
 
   private async read(edition: Edition, problems: Problem[], only?: string): Promise<pages.Site> {
@@ -237,11 +258,21 @@ function brokenAnchors({ file: from, links }: pages.Page, whole: ReadonlyMap<str
   });
 }
 
-/** An up-to-date translation has the same figures as its original. */
-function otherFigures(note: pages.Page<Note>, { notes }: pages.Site): Problem[] {
+/** An up-to-date translation has the figures of its original. If it has all the exercises, it has their answers too. */
+function mistranslations(note: pages.Page<Note>, { notes }: pages.Site): Problem[] {
   const original = notes.find(({ chapter }) => chapter === note.chapter) ?? note;
-  if (note.lagsBehind !== undefined || String(original.figures) === String(note.figures)) return [];
-  return [{ file: note.file, line: 1, text: `The original has different figures: ${original.figures.join(', ')}.` }];
+  if (note.lagsBehind !== undefined) return [];
+  const count = (name: string, { text }: Note) => text.match(new RegExp(`^:::+ ?${name}\\b`, 'gm'))?.length ?? 0;
+  const [wanted, found] = [count('answer', original), count('answer', note)];
+  const texts: string[] = [];
+  if (String(original.figures) !== String(note.figures))
+    texts.push(`The original has different figures: ${original.figures.join(', ')}.`);
+  if (found < wanted && count('exercise', note) >= count('exercise', original))
+    texts.push(
+      `The original has ${wanted} :::answer, but this translation has ${found}, so an answer may be in plain view. ` +
+        'To omit one, leave its :::answer empty.',
+    );
+  return texts.map((text) => ({ file: note.file, line: 1, text }));
 }
 
 function lagOf({ file, lagsBehind }: Note): Problem[] {

@@ -4,6 +4,7 @@ import { join, posix } from 'node:path';
 import type { Tokens } from 'marked';
 import { didYouMean } from '#engine';
 import { escaped, shortLab } from '#views';
+import { quotable } from './quotable.ts';
 import { hrefOf, type Rendering } from './rendering.ts';
 import { referencesFile } from './sources.ts';
 import type { Mention } from './syntax.ts';
@@ -41,21 +42,14 @@ function linkTo(file: string, anchor: string, html: string, token: object, it: R
   return `<a href="${page}${anchor === '' ? '' : `#${escaped(anchor)}`}">${html}</a>`;
 }
 
-/** Refuses a solution or a hidden test where students could see it. */
-export function isRefused(file: string, token: object, it: Rendering): boolean {
-  const isSecret = /^solutions\//i.test(file) && !it.isPrivate;
-  if (isSecret) it.refuse(token, `Students must not see ${file}. Put this between ":::instructor" and ":::".`);
-  return isSecret;
-}
-
 export function image(token: Tokens.Image, it: Rendering): string {
   const { href, text } = token;
   if (text.trim() === '')
     return it.refuse(token, `The image has no text alternative. Write ![what it shows](${href}).`);
-  const file = posix.join(posix.dirname(it.source.file), decoded(href));
-  if (isRefused(file, token, it)) return '';
-  const isFile = statSync(join(it.root, file), { throwIfNoEntry: false })?.isFile();
-  if (isOutside(href) || file.startsWith('../') || !isFile)
+  const found = quotable(posix.dirname(it.source.file), decoded(href), token, it);
+  if (found === undefined) return '';
+  const { file, isInCourse } = found;
+  if (isOutside(href) || !isInCourse || !statSync(join(it.root, file)).isFile())
     return it.refuse(
       token,
       `The image "${href}" is not a file in the course. ` +

@@ -69,11 +69,14 @@ export async function serve(
   });
   const watched = new Set<string>();
   const build = async () => {
-    const built = await publisher.build(edition()).catch((error: Error) => error);
+    const current = edition();
+    const built = await publisher.build(current).catch((error: Error) => error);
     const told =
       built instanceof Error ? { problems: [{ file: 'lectures', line: 1, text: built.message }], remarks: [] } : built;
-    problems = told.problems.map(describeProblem);
-    // Keep the last good pages. If there are none, pages with gaps are better than none.
+    // A problem may quote an answer.
+    const shown = current.readers === 'students' ? { text: 'See the terminal.' } : {};
+    problems = told.problems.map((problem) => describeProblem({ ...problem, ...shown }));
+    // Keep the last good pages. If there are none, pages with gaps are better than none, where the edition has them.
     if (!(built instanceof Error) && (problems.length === 0 || files === undefined))
       [files, version] = [built.files, version + 1];
     pages.send({ version, problems });

@@ -65,7 +65,7 @@ export function readSource(root: string, file: string): string | undefined {
   try {
     return readFileSync(join(root, file), 'utf8')
       .replace(/^\ufeff/, '')
-      .replaceAll('\r\n', '\n');
+      .replace(/\r\n?/g, '\n');
   } catch {
     return undefined;
   }

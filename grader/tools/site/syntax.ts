@@ -74,20 +74,6 @@ function childrenOf(token: Token): Token[] {
 export const tokensIn = (token: Token): Token[] => [token, ...childrenOf(token).flatMap(tokensIn)];
 
 /**
- * Finds a directive that was parsed as text, which could publish an answer. Returns the number of lines before it in
- * this token.
- */
-export function strayDirective(token: Token): number | undefined {
-  const isText = token.type === 'text' ? !('tokens' in token) : token.type === 'html' && !token.raw.startsWith('<!--');
-  if (!isText && !(token.type === 'code' && token.codeBlockStyle === 'indented')) return undefined;
-  const line = token.raw
-    .trim()
-    .split('\n')
-    .findIndex((it) => /(^|\s)(:::+ ?[a-z]|::snippet)/i.test(it));
-  return line < 0 ? undefined : line;
-}
-
-/**
  * Every token with its line, in source order. Marked does not record positions, so we search for each token after the
  * previous one. We search only for its first line, because the other lines of a list or a quotation have lost their
  * indentation.

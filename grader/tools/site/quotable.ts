@@ -1,0 +1,52 @@
+/** Decides which file a snippet or an image names, and whether students may see it. */
+import { realpathSync } from 'node:fs';
+import { isAbsolute, join, posix, relative, sep } from 'node:path';
+import type { Rendering } from './rendering.ts';
+
+/** Solutions and hidden tests, sources with answers, results, and dot files such as the course key and Git's data. */
+const secret = /^(solutions|grader\/dev\/support\/models|[^/]*-results)\/|^lectures\/.*\/notes[^/]*\.md|(^|\/)\.[^./]/i;
+
+/** Each of these may be a link to a folder elsewhere. */
+const tops = ['solutions', 'lectures', 'labs', ''];
+
+/**
+ * The file's own path in the course, whatever links or other spellings lead to it. Undefined if it does not exist, or
+ * lies outside the course.
+ */
+function canonical(root: string, file: string): string | undefined {
+  const real = (path: string) => {
+    try {
+      return realpathSync.native(join(root, path));
+    } catch {
+      return undefined;
+    }
+  };
+  const target = real(file);
+  for (const top of tops) {
+    const folder = real(top);
+    if (folder === undefined || target === undefined) continue;
+    const path = relative(folder, target);
+    if (!isAbsolute(path) && path.split(sep)[0] !== '..') return posix.join(top, ...path.split(sep));
+  }
+  return undefined;
+}
+
+export interface Quotable {
+  /** Relative to the course root, with `/` as the separator. */
+  readonly file: string;
+  /** False if it does not exist, or lies outside the course. */
+  readonly isInCourse: boolean;
+}
+
+/**
+ * `path` is relative to `folder`, and may have backslashes on every system. If students must not see the file here,
+ * reports that at `token` and returns undefined.
+ */
+export function quotable(folder: string, path: string, token: object, it: Rendering): Quotable | undefined {
+  const file = posix.join(folder, path.replaceAll('\\', '/'));
+  const own = canonical(it.root, file);
+  const shown = it.isPrivate ? undefined : [own, file].find((name) => name !== undefined && secret.test(name));
+  if (shown === undefined) return { file, isInCourse: own !== undefined && !file.startsWith('../') };
+  it.refuse(token, `Students must not see ${shown}. Put this between ":::instructor" and ":::".`);
+  return undefined;
+}
