@@ -41,3 +41,5 @@ jobs:
         run: npm.cmd ci; npx.cmd lockstep grade 01 --solution
       - if: runner.os != 'Windows'
         run: npm ci && npx lockstep grade 01 --solution
+      # What only the real system can show: its report of CPU time, its shell's quoting, and its file names.
+      - run: npx vitest run guest-watch.test quoted.test clutter.test withheld.test

@@ -22,6 +22,12 @@ test('a fresh container is told about everything, with more versions of Node in 
   expect(await installNotice(sources, true)).toMatch(/Node.js 20[\d.]+, 22[\d.]+, 24[\d.]+, 26[\d.]+, from npm/);
 });
 
+test.runIf(process.platform === 'linux' && process.arch === 'x64')('Wine is only for the long form', async () => {
+  const windows = ['openWindows'].map((name) => `${name}()`);
+  expect(await installNotice(windows, true)).toMatch(/wine.*apt-get.*\n.*Windows' Node/);
+  expect(await installNotice(windows, false)).toBe('');
+});
+
 test('apt-get is announced only to root', async () => {
   machine.root = false;
   expect(await installNotice(sources, false)).toMatch(/^.*\n {2}- Node.js .*\n$/);

@@ -4,7 +4,8 @@ import type { TestProject } from 'vitest/node';
 import { launchExisting } from './chromium.ts';
 import { comparedMajors, hasNode, otherNode, otherVersions } from './other-node.ts';
 import { findRedis, redisCli, startRedis } from './redis.ts';
-import { canInstall } from './system-program.ts';
+import { canInstall, onPath } from './system-program.ts';
+import { canRunWine } from './wine.ts';
 
 /** Empty if nothing will be installed. `sources`: the text of each test file of this run. */
 export async function installNotice(sources: readonly string[], long: boolean): Promise<string> {
@@ -14,6 +15,11 @@ export async function installNotice(sources: readonly string[], long: boolean): 
     lines.push('chromium and fonts-liberation, system-wide with apt-get, for the tests of the lecture site');
   if (canInstall() && (calls(startRedis.name) || calls(redisCli.name)) && findRedis() === undefined)
     lines.push('redis-server, system-wide with apt-get, for the tests of the grading queue and the gateway');
+  if (long && calls('openWindows') && canRunWine) {
+    if (canInstall() && onPath('wine') === undefined)
+      lines.push('wine, wine64 and binutils, system-wide with apt-get, to compare reports with those on Windows');
+    lines.push("Windows' Node.js and the course's packages for Windows, from npm, to run them under Wine");
+  }
   const nodes = comparedMajors(long).flatMap((major) => (hasNode(major) ? [] : [otherVersions[major]]));
   if (calls(otherNode.name) && nodes.length > 0)
     lines.push(`Node.js ${nodes.join(', ')}, from npm into node_modules/.cache, to compare reports across versions`);

@@ -16,29 +16,28 @@ export const comparedMajors = (long: boolean): readonly Major[] =>
   long ? (Object.keys(otherVersions).map(Number) as Major[]) : [process.versions.node.startsWith('24.') ? 20 : 24];
 
 const cache = fileURLToPath(new URL('../../../node_modules/.cache/lockstep-node', import.meta.url));
-const name = `node-${process.platform === 'win32' ? 'win' : process.platform}-${process.arch}`;
+const thisSystem = `node-${process.platform === 'win32' ? 'win' : process.platform}-${process.arch}`;
 
-const programOf = (major: Major): string =>
-  join(cache, otherVersions[major], 'node_modules', name, 'bin', process.platform === 'win32' ? 'node.exe' : 'node');
+const folderOf = (major: Major, name: string): string =>
+  join(cache, otherVersions[major] + (name === thisSystem ? '' : `-${name}`));
+const programOf = (major: Major, name = thisSystem): string =>
+  join(folderOf(major, name), 'node_modules', name, 'bin', name.startsWith('node-win') ? 'node.exe' : 'node');
 
 export const hasNode = (major: Major): boolean => existsSync(programOf(major));
 
-/** Path of the executable; installs it when it is not there. */
-export function otherNode(major: Major): string {
+/** Path of the executable; installs it when it is not there. `name`: the package, which may be for another system. */
+export function otherNode(major: Major, name = thisSystem): string {
   const version = otherVersions[major];
-  const folder = join(cache, version);
-  const program = programOf(major);
+  const folder = folderOf(major, name);
+  const program = programOf(major, name);
   if (existsSync(program)) return program;
   mkdirSync(folder, { recursive: true });
+  const flags = ['--no-save', '--no-audit', '--no-fund', '--ignore-scripts', '--force']; // even for another system
   try {
-    execFileSync(
-      'npm',
-      ['install', '--prefix', folder, '--no-save', '--no-audit', '--no-fund', '--ignore-scripts', `${name}@${version}`],
-      {
-        stdio: 'pipe',
-        shell: process.platform === 'win32',
-      },
-    );
+    execFileSync('npm', ['install', '--prefix', folder, ...flags, `${name}@${version}`], {
+      stdio: 'pipe',
+      shell: process.platform === 'win32',
+    });
   } catch (error) {
     throw new Error(
       `This test compares Node versions and needs Node ${version}: \`npm install ${name}@${version}\` failed. ` +
