@@ -25,8 +25,8 @@ export function contentsOf(graded: GradedClass, opened: OpenClass): Line[] {
 }
 
 const imports = {
-  moodle: 'for "Upload grading worksheet"; tick "Allow updating records"',
-  canvas: 'for Grades, "Import"',
+  moodle: '"Upload grading worksheet", with "Allow updating records" ticked',
+  canvas: 'Grades, "Import"',
 };
 
 const assumptions = {
@@ -47,17 +47,18 @@ function exportLines({ results, exported }: GradedClass, { sheet, platform }: Op
   const { changed, isRepeated } = exported;
   const omitted = results.filter(({ grade, entry }) => !entry || !['graded', 'excused'].includes(grade.status)).length;
   const sentences = [
-    imports[sheet.platform],
+    `all grades, for the first upload: ${imports[sheet.platform]}`,
     sheet.maximum === 100 ? [] : `Scaled to a maximum of ${sheet.maximum}`,
     sheet.isDownloaded ? [] : assumptions[sheet.platform],
     omitted === 0 ? [] : `Omits ${plural(omitted, 'student')}`,
-    changed === undefined ? [] : `Has only the ${plural(changed, 'row')} that changed`,
-    isRepeated ? 'Nothing has changed, so do not upload it a second time' : [],
   ];
-  const all = 'every row. Use this instead if you have not uploaded any grades for this lab yet';
+  const later =
+    changed === undefined
+      ? `the same${isRepeated ? ', because nothing has changed' : ''}. After a regrading, it has only the rows to update`
+      : `only the ${plural(changed, 'row')} to update, if you have uploaded this lab's grades before`;
   return [
-    [`${sheet.platform}.csv`, sentences.flat().join('. ')],
-    ...(changed === undefined ? [] : [[`${sheet.platform}-all.csv`, all] as const]),
+    [`${sheet.platform}-all.csv`, sentences.flat().join('. ')],
+    [`${sheet.platform}.csv`, later],
   ];
 }
 

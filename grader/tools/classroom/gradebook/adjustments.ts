@@ -15,8 +15,8 @@ export const noAdjustments = csvOf([COLUMNS], true);
 export type When = Time | { readonly after: number };
 
 export type Decision =
-  /** The final points, out of 100. */
-  | { readonly kind: 'override'; readonly points: number }
+  /** The final points, out of 100. Without `bonus`, the tests decide that. */
+  | { readonly kind: 'override'; readonly points: number; readonly bonus: number | undefined }
   /** The lab does not count for this student. */
   | { readonly kind: 'excuse' }
   | { readonly kind: 'extension'; readonly when: When }
@@ -35,11 +35,13 @@ export type Adjustment = Decision & {
 
 const kinds: Record<Decision['kind'], (value: string) => Decision | string> = {
   override(value) {
-    const [given, of = 100, more] = value.split(/\s*(?:\/|of)\s*/).map((it) => numberIn(it) ?? Number.NaN);
-    const points = (100 * (given ?? Number.NaN)) / of;
-    return points <= 100 && more === undefined
-      ? { kind: 'override', points }
-      : 'the points out of 100, such as 95, or out of another maximum, such as 19 of 20';
+    const [, given, of = '100', extra] = /^([\d.,]+)(?: ?(?:\/|of) ?([\d.,]+))?(?: ?\+ ?(\d+))?$/.exec(value) ?? [];
+    const points = (100 * (numberIn(given) ?? Number.NaN)) / (numberIn(of) ?? Number.NaN);
+    // Whoever sets 0 does not mean to leave a bonus.
+    const bonus = extra === undefined ? (points === 0 ? 0 : undefined) : Number(extra);
+    return points <= 100
+      ? { kind: 'override', points, bonus }
+      : 'the points out of 100, such as 95; with a bonus, as in 95 + 10; or out of another maximum, as in 19 of 20';
   },
   excuse: (value) => (value === '' ? { kind: 'excuse' } : 'empty'),
   extension(value) {
@@ -113,9 +115,12 @@ export function adjustmentsFor(lab: string, students: readonly Named[], all: rea
     const known = students.flatMap(({ name, id, group }) => [id, name, group ?? []].flat());
     if (named.length > 1)
       mistakes.push(`${place}: "${student}" could be ${named.map(({ id }) => id).join(' or ')}. Write the id.`);
+    else if (named.length > 0 && group.some((it) => !named.includes(it)))
+      mistakes.push(`${place}: "${student}" is both a student and a group. Write a line for each student, by name.`);
     else if (named.length + group.length === 0)
       mistakes.push(
-        `${place}: This lab has no student or group "${student}".${didYouMean(student, known)} grades.csv lists the ids.`,
+        `${place}: This lab has no student or group "${student}".${didYouMean(student, known)} If they joined late, ` +
+          'download the roster again. If they have left, delete the line.',
       );
     const rank = named.length > 0 ? 2 : word === '*' ? 0 : 1;
     for (const { id } of named.length > 0 ? named : group) found.get(id)?.[rank]?.push(adjustment);

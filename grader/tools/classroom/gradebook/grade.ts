@@ -22,7 +22,7 @@ export interface ByHand {
   readonly decision: string;
 }
 
-export type Doubt = 'absent' | 'missing' | 'draft' | 'byHand' | 'untimed' | 'deadline' | 'overridden';
+export type Doubt = 'absent' | 'missing' | 'draft' | 'byHand' | 'untimed' | 'deadline' | 'overridden' | 'replaced';
 
 export interface Grade {
   /** `pending`: a person must decide. Only `graded` has points; the term's total counts `missing` as 0. */
@@ -45,14 +45,12 @@ export const rounded = (points: number): number => Math.round(100 * points + 1e-
 /** Whether a platform shows this grade like that, given that it may round. */
 export function isShownAs(grade: number, shown: string): boolean {
   const [whole, decimals = ''] = shown.split(/[.,]/);
-  return Math.abs(grade - Number(`${whole}.${decimals}`)) <= 0.5 / 10 ** Math.min(2, decimals.length || 2) + 1e-7;
+  return Math.abs(grade - Number(`${whole}.${decimals}`)) <= 0.5 / 10 ** Math.min(2, decimals.length) + 1e-7;
 }
 
-/** Identifies the override or excuse that is in force; '' if there is none. */
-export function decisionOf(own: readonly Adjustment[]): string {
-  const last = lastOf(own, 'override', 'excuse');
-  return last === undefined ? '' : JSON.stringify([last.kind === 'override' && last.points, last.reason]);
-}
+/** A string that changes when an override or an excuse is added, or its points change. */
+export const decisionOf = (own: readonly Adjustment[]): string =>
+  own.flatMap((it) => (it.kind === 'override' ? it.points : it.kind === 'excuse' ? it.kind : [])).join();
 
 /** `own`: the student's adjustments, in ascending order of precedence. Throws a UsageError. */
 export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): Grade {
@@ -64,18 +62,26 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
   const tested = typeof score === 'object' ? score : undefined;
   const scaled = tested && (100 * tested.points) / tested.of;
   const earned = scaled === undefined ? undefined : rounded(scaled * timing.share);
-  const bonus = rounded((tested?.bonus ?? 0) * timing.share);
   const decision = lastOf(own, 'override', 'excuse');
+  const bonus = rounded(
+    (decision?.kind === 'override' ? decision.bonus : undefined) ?? (tested?.bonus ?? 0) * timing.share,
+  );
   const notes = [
     ...(tested && tested.of !== 100 ? [`${tested.points} of ${tested.of} points are scaled to 100.`] : []),
     ...timing.notes,
   ];
   const graded = (status: Grade['status'], points?: number): Grade => {
     // The tests' own grade is never a surprise, even if this folder has not exported it.
-    const isDisputed =
-      byHand?.decision === decisionOf(own) &&
+    const differs =
+      byHand !== undefined &&
       !(points !== undefined && isShownAs(rounded((points * byHand.maximum) / 100), byHand.grade));
-    if (isDisputed) {
+    const isDisputed = differs && byHand.decision === decisionOf(own);
+    if (differs && !isDisputed && points !== undefined)
+      doubts.push({
+        kind: 'replaced',
+        text: `${decision?.place ?? 'The export'} replaces the platform's ${byHand.grade}.`,
+      });
+    if (differs && isDisputed) {
       const keep = /\d/.test(byHand.grade)
         ? `override,${byHand.grade.replace(',', '.')} of ${byHand.maximum}`
         : 'excuse,';
@@ -122,7 +128,10 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
     return graded('pending');
   }
   if (timing.isUnknown) {
-    doubts.push({ kind: 'untimed', text: `Look up the time, and ${line('submitted,TIME')}` });
+    doubts.push({
+      kind: 'untimed',
+      text: `${work.isUnsubmitted ? 'The roster is older than this upload. Download it again, or' : 'It is late. Look up the time, and'} ${line('submitted,TIME')}`,
+    });
     return graded('pending');
   }
   doubts.push(...timing.doubts.map((text) => ({ kind: 'deadline' as const, text })));

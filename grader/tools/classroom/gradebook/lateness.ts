@@ -71,8 +71,9 @@ export function latenessOf(work: Timing, terms: Terms, own: readonly Adjustment[
   const isDecided = own.some(({ kind }) => kind === 'extension' || kind === 'submitted');
   const when = corrected?.when ?? work.submitted;
   if (due === undefined || when === undefined) {
-    const isLate = work.isLate === true && !isDecided;
-    return { share: 1, late: isLate ? 'late' : '', isUnknown: isLate && policy !== undefined, notes, doubts: [] };
+    const isLate = work.isLate === true && corrected === undefined;
+    const isUnknown = due !== undefined && policy !== undefined && (isLate || work.isUnsubmitted === true);
+    return { share: 1, late: isLate && (isUnknown || !isDecided) ? 'late' : '', isUnknown, notes, doubts: [] };
   }
   const [at, deadline] = [clockOf(when, terms), Math.max(due, extension ? clockOf(extension.when, terms) : due)];
   const days = at - deadline <= (policy?.graceMinutes ?? 0) * MINUTE ? 0 : Math.ceil((at - deadline) / DAY);

@@ -73,9 +73,9 @@ export function termOf(folders: readonly string[], course: CourseFile | undefine
         'npx lockstep class 01 SUBMISSIONS',
     );
   const labs = found.sort((a, b) => (a.lab < b.lab ? -1 : 1));
-  const people: { student: Student; ids: Set<string>; grades: (Grade | undefined)[] }[] = [];
+  const people = peopleIn(labs.map(({ students }) => students.filter(({ work }) => work.isEnrolled)));
   const stale = new Set<string>();
-  for (const [place, { lab, out, parts, assignment, hasTermIds, students }] of labs.entries()) {
+  const columns = labs.map(({ lab, out, parts, assignment, hasTermIds, students }, place) => {
     const [name, shown, next] = [`Lab ${shortLab(lab)}`, shownFrom(cwd, out), labs[place + 1]];
     if (next?.lab === lab)
       throw new UsageError(
@@ -91,28 +91,24 @@ export function termOf(folders: readonly string[], course: CourseFile | undefine
     const remembered = rememberedIn(out);
     const file = remembered.adjustments ? resolve(out, remembered.adjustments) : adjustmentsIn(out, course);
     const all = remembered.adjustments || existsSync(file) ? readAdjustments(file, shownFrom(cwd, file)) : [];
-    const adjustments = adjustmentsFor(
-      lab,
-      students.map(({ work }) => work),
-      all,
-    );
+    // An adjustment may be for someone who joined after this lab was graded.
+    const works = people.map(({ latest, inLabs }) => inLabs[place]?.work ?? unlisted(latest));
+    const strangers = students.flatMap(({ work }) => (works.some(({ id }) => id === work.id) ? [] : work));
+    const adjustments = adjustmentsFor(lab, [...works, ...strangers], all);
     const terms = termsOf(lab, course, assignment?.due === undefined ? remembered.due : undefined);
-    for (const { work, told } of students.filter((it) => it.work.isEnrolled)) {
-      const grade = gradeOf(work, terms, adjustments.get(work.id) ?? []);
+    return works.map((work, nth) => {
+      const [own, told] = [adjustments.get(work.id) ?? [], people[nth]?.inLabs[place]?.told];
+      const grade = gradeOf(work, terms, own);
+      if (told === undefined) return grade.status === 'missing' ? undefined : grade;
       if (toldOf(grade) !== told) stale.add(lab);
-      const free = people.filter(({ grades }) => grades[place] === undefined);
-      // An email address can change during the term, so any id will do, but the main one is tried first.
-      const known = idsOf(work)
-        .map((id) => free.find(({ ids }) => ids.has(id)))
-        .find(Boolean);
-      const person = known ?? { student: work, ids: new Set<string>(), grades: labs.map(() => undefined) };
-      if (known === undefined) people.push(person);
-      for (const id of idsOf(work)) person.ids.add(id);
-      [person.student, person.grades[place]] = [work, grade];
-    }
-  }
+      return grade;
+    });
+  });
   const weights = labs.map(({ weight }) => weight);
-  const rows = people.map(({ student: { name, id }, grades }) => ({ name, id, grades, ...totalOf(grades, weights) }));
+  const rows = people.map(({ latest: { name, id } }, nth) => {
+    const grades = columns.map((column) => column[nth]);
+    return { name, id, grades, ...totalOf(grades, weights) };
+  });
   const keyOf = ({ name, id }: Student) => `${name.toLowerCase()}\0${id}`;
   const sum = weights.reduce((a, b) => a + b) || 1;
   return {
@@ -123,6 +119,29 @@ export function termOf(folders: readonly string[], course: CourseFile | undefine
     ),
     stale: [...stale],
   };
+}
+
+const unlisted = ({ name, id, aliases }: Work): Work => ({ name, id, aliases, isEnrolled: true, score: 'missing' });
+
+/** Each student's entries in the labs. An email address can change, so aliases count too, but only after all ids. */
+function peopleIn(labs: readonly Saved['students'][]) {
+  const people: { latest: Work; inLabs: (Saved['students'][number] | undefined)[] }[] = [];
+  for (const [place, students] of labs.entries()) {
+    const waiting = new Set(students);
+    for (const keysOf of [({ id }: Work) => [id.toLowerCase()], idsOf])
+      for (const student of waiting) {
+        const keys = keysOf(student.work);
+        const person = people.find(
+          ({ inLabs }) => !inLabs[place] && inLabs.some((it) => it && keysOf(it.work).some((id) => keys.includes(id))),
+        );
+        if (person === undefined) continue;
+        [person.latest, person.inLabs[place]] = [student.work, student];
+        waiting.delete(student);
+      }
+    for (const it of waiting)
+      people.push({ latest: it.work, inLabs: labs.map((_, n) => (n === place ? it : undefined)) });
+  }
+  return people;
 }
 
 function resultsIn(folder: string, depth: number): string[] {

@@ -5,10 +5,11 @@
  * the platform may not have yet, and leaves out every row whose grade did not come from Lockstep. We cannot see an
  * upload happen: a row counts as uploaded if it has not changed since the first export, or if a fresh roster has it.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { harmless } from '#engine';
 import { scoreWords } from '#views';
 import type { Files } from '../files.ts';
-import { type ByHand, isShownAs, rounded } from '../gradebook/grade.ts';
+import { type ByHand, decisionOf, isShownAs, rounded } from '../gradebook/grade.ts';
 import { readCache, writeCache } from '../grading/store.ts';
 import { hashOf } from '../grading/version.ts';
 import type { Entry, Mark, Sheet } from '../roster/roster.ts';
@@ -37,15 +38,23 @@ const historyOf = (out: string) => readCache<History>(out, 'exports');
 const isRecorded = ({ grade }: Mark, entry: Entry | undefined): boolean =>
   entry?.grade !== undefined && (grade === undefined ? entry.grade === 'EX' : isShownAs(grade, entry.grade));
 
+/** `isFresh`: the roster has grades, and is not the one that the last export saw. */
+function rosterIn(students: readonly Pick<Result, 'id' | 'entry'>[], history: History | undefined) {
+  const graded = students.flatMap(({ id, entry }) => (entry?.grade ? [[id, entry.grade, entry.comment]] : []));
+  const hash = graded.length === 0 ? (history?.roster ?? '') : hashOf(graded);
+  return { hash, hasGrades: graded.length > 0, isFresh: hash !== (history?.roster ?? '') };
+}
+
 /** Student id → the grade that somebody gave on the platform. `out`: the folder of results. */
 export function gradesByHand(out: string, { submissions, sheet }: Collected): ReadonlyMap<string, ByHand> {
-  const rows = new Map(historyOf(out)?.rows);
+  const history = historyOf(out);
+  const [rows, { isFresh }] = [new Map(history?.rows), rosterIn(submissions, history)];
   const found = new Map<string, ByHand>();
   for (const { id, entry } of submissions) {
-    const { sent = [], decision = '', byHand } = rows.get(id) ?? {};
-    if (entry?.grade === undefined || entry.grade === byHand?.grade) {
-      if (byHand !== undefined) found.set(id, byHand); // an older roster does not undo it
-    } else if (sheet !== undefined && !sent.some((mark) => isRecorded(mark, entry)))
+    const { sent = [], possible = [], decision = decisionOf([]), byHand } = rows.get(id) ?? {};
+    const isOurs = sent.some((mark, nth) => possible.includes(nth) && isRecorded(mark, entry));
+    if (byHand !== undefined && (!isFresh || entry?.grade === byHand.grade)) found.set(id, byHand);
+    else if (isFresh && sheet !== undefined && entry?.grade !== undefined && !isOurs)
       found.set(id, { grade: entry.grade, maximum: sheet.maximum, decision });
   }
   return found;
@@ -56,15 +65,16 @@ function markOf({ grade, score }: Result, { platform, maximum }: Sheet): Mark | 
   const scaled = (points: number) => rounded((points * maximum) / 100);
   const sentences = [score && grade.status === 'graded' ? `${scoreWords(score)}.` : [], grade.notes].flat();
   return {
-    grade: grade.points === undefined ? undefined : scaled(grade.points),
+    ...(grade.points !== undefined && { grade: scaled(grade.points) }),
     bonus: scaled(grade.bonus),
     comment: platform === 'moodle' ? harmless(sentences.join(' ')) : '',
   };
 }
 
 export interface Exported {
+  /** PLATFORM-all.csv has every row. PLATFORM.csv has only those that changed, if some did and others did not. */
   readonly files: Files;
-  /** The rows in PLATFORM.csv, if it has only those that changed. PLATFORM-all.csv then has all of them. */
+  /** The rows in PLATFORM.csv; undefined if it has all of them. */
   readonly changed: number | undefined;
   /** Whether it has all rows, just as an earlier run's did. */
   readonly isRepeated: boolean;
@@ -80,59 +90,54 @@ export interface ExportRequest extends Pick<Collected, 'sheet'> {
 /** Also notes in the folder of results what has been exported. Throws an `Unwritten`. */
 export function exportOf(out: string, { sheet, results, byHand, decisions }: ExportRequest): Exported {
   if (sheet === undefined) return { files: new Map(), changed: undefined, isRepeated: false };
-  const listed = results.filter(({ entry }) => entry !== undefined);
   const history = historyOf(out);
-  const before = new Map(history?.rows);
-  const roster = hashOf(listed.flatMap(({ id, entry }) => (entry?.grade ? [id, entry.grade, entry.comment] : [])));
-  const hasGrades = listed.some(({ entry }) => entry?.grade !== undefined);
-  const isFresh = hasGrades && roster !== history?.roster;
-  const rows = listed.map((result) => {
+  const [rows, { hash, hasGrades, isFresh }] = [new Map(history?.rows), rosterIn(results, history)];
+  const lines = results.flatMap((result) => {
     const { id, entry } = result;
+    if (entry === undefined) return [];
     const mark = markOf(result, sheet);
-    const earlier = before.get(id)?.sent ?? [];
-    const known = earlier.findIndex((it) => hashOf(it) === hashOf(mark ?? null));
-    const sent = mark === undefined || known >= 0 ? earlier : [...earlier, mark];
-    const place = mark === undefined ? -1 : known >= 0 ? known : earlier.length;
-    const comment = entry?.comment?.replace(/\s+/g, ' ') ?? '';
-    const recorded = sent.flatMap((it, nth) => (isRecorded(it, entry) ? { ...it, nth } : []));
-    const [longest] = recorded
-      .filter((it) => comment.includes(it.comment))
-      .sort((a, b) => a.comment.length - b.comment.length)
-      .slice(-1);
-    const possible = isFresh
-      ? [(longest ?? recorded[0])?.nth ?? -1]
-      : (before.get(id)?.possible ?? (history === undefined ? [place] : [-1]));
-    // What somebody has added to the comment stays.
-    const added = sent
-      .toSorted((a, b) => b.comment.length - a.comment.length)
-      .reduce((rest, it) => rest.replace(it.comment, ''), comment)
-      .trim();
-    const line = mark && {
-      ...mark,
-      keys: entry?.keys ?? [],
-      comment: mark.comment.includes(added) ? mark.comment : `${mark.comment} ${added}`,
-    };
-    const row: Row = {
+    const earlier = rows.get(id)?.sent ?? [];
+    const sent = mark === undefined || earlier.some((it) => isDeepStrictEqual(it, mark)) ? earlier : [...earlier, mark];
+    const place = sent.findIndex((it) => isDeepStrictEqual(it, mark));
+    const possible = isFresh ? placesOf(entry, sent) : (rows.get(id)?.possible ?? [history ? -1 : place]);
+    rows.set(id, {
       sent,
       possible: [...new Set(mark === undefined ? possible : [...possible, place])],
-      byHand: byHand.get(id),
-      decision: decisions.get(id) ?? '',
-    };
-    return { id, row, line, isChanged: possible.some((it) => it !== place) };
+      byHand: mark !== undefined && isRecorded(mark, entry) ? undefined : byHand.get(id),
+      decision: decisions.get(id) ?? decisionOf([]),
+    });
+    if (mark === undefined) return [];
+    const line = { ...mark, keys: entry.keys, comment: withAdditions(mark.comment, entry, sent) };
+    return [{ line, isChanged: possible.some((it) => it !== place) }];
   });
-  const kept = new Map([...before, ...rows.map(({ id, row }) => [id, row] as const)]);
-  writeCache(out, 'exports', {
-    roster: hasGrades ? roster : (history?.roster ?? roster),
-    rows: [...kept],
-  } satisfies History);
-  const all = rows.flatMap(({ line }) => line ?? []);
-  const changed = rows.flatMap(({ line, isChanged }) => (line && isChanged ? line : []));
-  const isWhole = changed.length === all.length || (changed.length === 0 && !hasGrades);
-  const files = new Map([[`${sheet.platform}.csv`, sheet.csvOf(isWhole ? all : changed)]]);
-  if (!isWhole) files.set(`${sheet.platform}-all.csv`, sheet.csvOf(all));
+  writeCache(out, 'exports', { roster: hash, rows: [...rows] } satisfies History);
+  const changed = lines.filter(({ isChanged }) => isChanged);
+  const isWhole = changed.length === lines.length || (changed.length === 0 && !hasGrades);
+  const csvOf = (chosen: typeof lines) => sheet.csvOf(chosen.map(({ line }) => line));
   return {
-    files,
+    files: new Map([
+      [`${sheet.platform}.csv`, csvOf(isWhole ? lines : changed)],
+      [`${sheet.platform}-all.csv`, csvOf(lines)],
+    ]),
     changed: isWhole ? undefined : changed.length,
     isRepeated: history !== undefined && isWhole && changed.length === 0,
   };
+}
+
+const commentIn = (entry: Entry): string => entry.comment?.replace(/\s+/g, ' ') ?? '';
+
+/** Which of these marks the platform's row may be. It shows no bonus, so there can be several. */
+function placesOf(entry: Entry, sent: readonly Mark[]): number[] {
+  const recorded = sent.filter((it) => isRecorded(it, entry));
+  const quoted = recorded.filter(({ comment }) => commentIn(entry).includes(comment));
+  const longest = Math.max(...quoted.map(({ comment }) => comment.length));
+  const found = quoted.length === 0 ? recorded : quoted.filter(({ comment }) => comment.length === longest);
+  return found.length === 0 ? [-1] : found.map((it) => sent.indexOf(it));
+}
+
+/** An import replaces the comment, so ours is followed by whatever somebody has written on the platform. */
+function withAdditions(comment: string, entry: Entry, sent: readonly Mark[]): string {
+  const ours = sent.map((it) => it.comment).sort((a, b) => b.length - a.length);
+  const added = ours.reduce((rest, it) => rest.replace(it, ''), commentIn(entry)).trim();
+  return comment.includes(added) ? comment : `${comment} ${added}`;
 }

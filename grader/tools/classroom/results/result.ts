@@ -24,11 +24,12 @@ export const concerns = {
   slow: ['too slow', 'No grade: the program takes too long, although it may be correct'],
   absent: ['no files', 'No grade: the files are not in the export'],
   draft: ['draft', 'No grade: a draft that was never submitted'],
-  untimed: ['time unknown', 'No grade: late, but it is not known by how much'],
+  untimed: ['time unknown', 'No grade: the late policy needs the time of submission'],
   byHand: ['graded by hand', 'No grade: somebody gave another grade on the platform, which is left as it is'],
   missing: ['no upload', "No upload. The exports leave these students out, and the term's total counts 0"],
   lookalike: ['same student?', 'Graded separately, but perhaps one student. With a roster, the last attempt counts'],
   deadline: ['check the time', 'Graded, but check the time'],
+  replaced: ['check the platform', 'An adjustment disagrees with the grade on the platform'],
   overridden: ['override', 'An override is lower than the points from the tests'],
   stopped: ['stopped', 'The program had to be stopped. This may depend on the machine, so the next run will retry'],
   open: ['not established', 'Points are missing, but no mistake was found in that part'],
@@ -65,6 +66,9 @@ export function resultOf(submission: Submission, found: GradeReport | NoGrade, p
   const stranger = 'Add the student to the roster, or put their id into the name of the upload.';
   const all: Concern[] = [
     ...grade.doubts,
+    ...(grade.status === 'excused' && /\d/.test(entry?.grade ?? '')
+      ? [{ kind: 'replaced' as const, text: `Excused, but it has ${entry?.grade}. In Moodle, remove that by hand.` }]
+      : []),
     ...(student.isEnrolled ? [] : [{ kind: 'stranger' as const, text: stranger }]),
     ...(lookalikes.length === 0 ? [] : [{ kind: 'lookalike' as const, text: `See ${lookalikes.join(', ')}.` }]),
     ...('why' in found

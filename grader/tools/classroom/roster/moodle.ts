@@ -109,6 +109,7 @@ function timingOf(status: string, time: string, ownDue = ''): Timing {
   return {
     submitted: moodleTime(time),
     isDraft,
+    isUnsubmitted: !isHandedIn,
     isLate: isHandedIn && !isDraft && remarks.some((it) => /\d/.test(it) && !/\d{4}/.test(it)),
     extension: [...remarks, ownDue].map((it) => moodleTime(it)).find(Boolean),
   };

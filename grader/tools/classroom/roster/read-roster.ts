@@ -7,7 +7,7 @@ import { parseTime } from '../../course-file/index.ts';
 import { columnOf, readTable, type Table } from '../csv.ts';
 import { canvasRoster } from './canvas.ts';
 import { moodleRoster } from './moodle.ts';
-import { labColumnOf, type Member, type Roster } from './roster.ts';
+import { idsOf, labColumnOf, type Member, type Roster } from './roster.ts';
 
 /** `shown`: the path as the user knows it. Throws a UsageError. */
 export function readRoster(path: string, shown: string, lab: Manifest): Roster {
@@ -19,10 +19,17 @@ export function readRoster(path: string, shown: string, lab: Manifest): Roster {
     const other = owners.get(member.id.toLowerCase());
     if (other !== undefined)
       throw new UsageError(`In ${shown}, ${other.name} and ${member.name} have the same id, ${member.id}.`);
+    if (isRounded(member.id))
+      throw new UsageError(`In ${shown}, a spreadsheet has rounded the id ${member.id}. Format that column as text.`);
     owners.set(member.id.toLowerCase(), member);
   }
-  return roster;
+  // An alias that two students share would move grades between them.
+  const all = roster.members.flatMap((it) => [...new Set(idsOf(it))]);
+  const isOwn = (alias: string) => all.filter((it) => it === alias.toLowerCase()).length === 1 && !isRounded(alias);
+  return { ...roster, members: roster.members.map((it) => ({ ...it, aliases: it.aliases.filter(isOwn) })) };
 }
+
+const isRounded = (id: string): boolean => /^\d[.,]\d+E\+\d+$/.test(id);
 
 /** The paths of the files in that folder that are Moodle worksheets, with their contents. */
 export function worksheetsIn(folder: string, shownOf: (path: string) => string): (readonly [string, Roster])[] {

@@ -19,6 +19,8 @@ export interface Timing {
   /** Whether the platform calls it late. Undefined if it does not say. */
   readonly isLate?: boolean | undefined;
   readonly isDraft?: boolean | undefined;
+  /** Whether the platform said that nothing had been handed in, when the roster was downloaded. */
+  readonly isUnsubmitted?: boolean | undefined;
   /** A deadline of the student's own, set on the platform. */
   readonly extension?: Time | undefined;
 }
@@ -43,7 +45,7 @@ export interface Member extends Student, Timing {
 
 export interface Mark {
   /** On the platform's scale. Undefined: the student is excused. */
-  readonly grade: number | undefined;
+  readonly grade?: number;
   readonly bonus: number;
   readonly comment: string;
 }

@@ -35,10 +35,14 @@ function ownersBy({ members, sheet }: Roster, platform: Platform, uploaders: rea
 
   if (sheet?.platform === 'moodle' && platform === 'moodle') {
     // Moodle itself decides who hands in together, and then its export has the groups' ids.
-    const numbered = ({ id }: Uploader) =>
-      members.flatMap((it) => (it.platformId === id ? { ...it, group: undefined } : []));
-    const isOwn = (uploader: Uploader) => numbered(uploader).some(isNamed(uploader.name));
-    const isByGroup = uploaders.some((it) => groupNamed(it.name).length > 0 && !isOwn(it));
+    // Those could also be participant numbers on another worksheet, so the name must fit, unless marking is blind.
+    const numbered = ({ id, name }: Uploader) =>
+      members.flatMap((it) =>
+        it.platformId === id && (it.name === it.entry?.keys[0] || resembles(it.name, name))
+          ? { ...it, group: undefined }
+          : [],
+      );
+    const isByGroup = uploaders.some((it) => groupNamed(it.name).length > 0 && numbered(it).length === 0);
     return isByGroup ? ({ name }) => groupNamed(name) : numbered;
   }
   if (sheet?.platform === 'canvas' && platform === 'canvas')
@@ -71,3 +75,15 @@ const wordsOf = (text: string): string =>
     .toLowerCase()
     .replace(/[^\p{L}\p{M}\p{N}]+/gu, ' ')
     .trim();
+
+/** Moodle may leave out a middle name, and orders the parts of a name by language. */
+function resembles(one: string, other: string): boolean {
+  const sorted = (name: string) => [...lettersOf(name)].sort().join('');
+  const words = wordsOf(other).split(' ');
+  return (
+    sorted(one) === sorted(other) ||
+    wordsOf(one)
+      .split(' ')
+      .some((it) => it.length > 1 && words.includes(it))
+  );
+}

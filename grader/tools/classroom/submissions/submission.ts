@@ -1,4 +1,5 @@
 /** Turns uploads into one submission per student: chooses the attempt that counts, and adds what the roster knows. */
+import { isDeepStrictEqual } from 'node:util';
 import { harmless } from '#engine';
 import type { Manifest } from '#grading';
 import type { Member, Student } from '../roster/roster.ts';
@@ -75,7 +76,7 @@ export function submissionsOf(attempts: readonly Attempt[], options: Options): S
       lookalikes: alike.map((it) => harmless(it.own[0]?.top ?? '')),
       folder: folderOf(member, taken),
     };
-    const chosen = choose(own);
+    const chosen = choose(own, member.group);
     if (chosen === undefined) {
       const found = { kind: 'missing', why: 'Nothing was handed in.' } as const;
       return { ...student, group: undefined, team: teamOf([member.id]), returned: undefined, found };
@@ -115,12 +116,26 @@ function read(attempt: Attempt, lab: Manifest) {
 }
 
 /** The last attempt, unless it is the untouched skeleton and an earlier one is not. */
-function choose(own: readonly Read[]): { readonly attempt: Read; readonly found: Found } | undefined {
+function choose(
+  own: readonly Read[],
+  group: string | undefined,
+): { readonly attempt: Read; readonly found: Found } | undefined {
   const all = own.toSorted((a, b) => a.upload.number - b.upload.number);
   const attempt = all.findLast(({ found }) => found.kind !== 'found' || !found.isSkeleton) ?? all.at(-1);
   if (attempt === undefined) return undefined;
   const { top, upload, found } = attempt;
   const others = all.filter((it) => it !== attempt);
+  // The roster's groups may be tutorial groups, whose members work alone.
+  const authorOf = ({ upload: { students } }: Read) => (students[0]?.stem ?? students[0]?.id)?.toLowerCase();
+  const isRival = (it: Read) =>
+    authorOf(it) !== authorOf(attempt) &&
+    it.found.kind === 'found' &&
+    !it.found.isSkeleton &&
+    !(found.kind === 'found' && isDeepStrictEqual(it.found.handIn, found.handIn));
+  if (group !== undefined && others.some(isRival)) {
+    const why = `Members of the group ${group} handed in different programs, and only one can count.`;
+    return { attempt, found: { kind: 'refused', why: harmless(why) } };
+  }
   const why = others.every((it) => it.upload.number < upload.number) ? 'is the latest attempt and was' : 'was';
   const tries = others.length === 0 ? [] : [`${top} ${why} used instead of ${others.map((it) => it.top).join(', ')}.`];
   return {

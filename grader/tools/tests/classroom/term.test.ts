@@ -74,7 +74,7 @@ describe('a class', () => {
     expect(printed).toMatch(
       /^0 .* =Ada Lovelace 100 100 Bob Wrong 0 0 no points, not established Cy Broken 0 0 cannot run Di Lost - - no grade/,
     );
-    expect(read(out, 'moodle.csv')).toContain("Participant 1,'=Ada Lovelace,100,");
+    expect(read(out, 'moodle-all.csv')).toContain("Participant 1,'=Ada Lovelace,100,");
     const feedback = contentsOf(at(out, 'feedback/Bob-Wrong-2'));
     expect(Object.values(feedback).join()).not.toMatch(new RegExp(`${dirname(root)}/|Lovelace|the-key-of`));
     const upload = await readTree(at(out, 'moodle-feedback.zip'), '', () => false);

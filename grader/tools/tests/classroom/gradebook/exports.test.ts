@@ -1,4 +1,4 @@
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { contentsOf } from '#dev/commands';
@@ -20,6 +20,8 @@ const [ada, bob, cy] = [
   { id: 2, name: 'Bob' },
   { id: 3, name: 'Cy' },
 ] as const;
+
+const lateCourse = 'results: .\nlate: { percentPerDay: 10, days: 2 }\nlabs: [{ lab: 0, weight: 1, due: 2027-03-01 }]';
 
 describe('Moodle', () => {
   test('the worksheet beside the export shows late work, drafts, and everyone without files', async () => {
@@ -51,7 +53,12 @@ describe('Moodle', () => {
     expect((await graded(root, { ...lab, due: parseTime('2026-12-24T16:06') })).lines[5]).toMatch(/70, 2 days late$/);
     expect((await graded(root, lab)).lines[5]).toMatch(/2 days late$/); // the deadline is remembered
     await expect(graded(root, { ...lab, roster: 'other lab.csv' })).rejects.toThrow('its own grading worksheet');
-    write(root, { 'Grades (1).csv': worksheet([1, 4, 9].map((id) => ({ id, name: 'X' }))) });
+    write(root, {
+      'Grades (1).csv': worksheet([
+        { id: 1, name: 'Ada Odell' },
+        { id: 9, name: 'Dara' },
+      ]),
+    });
     await expect(graded(root, lab)).rejects.toThrow('several rosters for this export: Grades (1).csv, Grades.csv.');
   });
 
@@ -101,6 +108,49 @@ describe('Moodle', () => {
     const [shared] = await returnedBy(root);
     expect(shared?.path).toEqual(['Team A_1_assignsubmission_file_feedback.txt']);
     expect(String(shared?.bytes)).toMatch(/^Feedback on lab 00 for Team A\.(?!.*(Private|Ada))/s);
+  });
+
+  test("a group's id is not taken for a participant number", async () => {
+    const root = courseWith({ ...moodle({ 'Team A_1': 100, 'Team B_2': 75 }), 'Grades.csv': worksheet([ada, bob]) });
+    await expect(graded(root, { ...lab, roster: 'Grades.csv' })).rejects.toThrow('2 of the 2 uploads belong to nobody');
+  });
+
+  test('an upload that is newer than the worksheet is not assumed to be on time', async () => {
+    const root = courseWith({
+      ...moodle({ Ada_1: 100, Bob_2: 75 }),
+      'Grades.csv': worksheet([ada, { ...bob, day: 0 }]),
+      'course.yaml': lateCourse,
+    });
+    expect((await graded(root, lab)).lines).toEqual(['Ada: 100', 'Bob: pending, untimed']);
+  });
+
+  test('a grade by hand counts even if an old export had it, and only a new decision replaces it', async () => {
+    const root = courseWith({ ...moodle({ Ada_1: 30, Bob_2: 87 }), 'Grades.csv': worksheet([ada, bob]) });
+    const after = async (files: Record<string, string>) => {
+      write(root, files);
+      return (await graded(root, lab)).lines[0];
+    };
+    const showing = (grade?: string) => ({
+      'Grades.csv': worksheet([
+        { ...ada, ...(grade && { grade }) },
+        { ...bob, grade: '87' },
+      ]),
+    });
+    const deciding = (...lines: string[]) => ({ [`${out}/adjustments.csv`]: adjustments(...lines) });
+    expect([
+      await after({}),
+      await after(deciding('0,Ada,override,89.6,tpyo')),
+      await after(showing('90')), // without decimals
+      await after(showing('30')),
+      await after(deciding('0,Ada,override,89.6,typo')),
+      await after(showing()),
+      await after(showing('40')),
+      await after(deciding('0,Ada,override,89.6,typo', '0,Ada,override,89.6,It stands')),
+    ]).toEqual(
+      ['30', '89.6', '89.6', 'pending, byHand', 'pending, byHand', '89.6', 'pending, byHand', '89.6, replaced'].map(
+        (it) => `Ada: ${it}`,
+      ),
+    );
   });
 
   test('a regrading exports only what changed, and never overwrites a grade given by hand', async () => {
@@ -153,13 +203,16 @@ describe('Canvas', () => {
   test("the gradebook gives the lab's column and its points; late work waits for its time", async () => {
     const root = courseWith({
       ...uploads('lab', { quillada_7_1_: '100+20', chenwei_LATE_8_2_: 80, roycy_LATE_9_3_: 80 }),
-      'course.yaml':
-        'results: .\nroster: book.csv\nlate: { percentPerDay: 10, days: 2 }\nlabs: [{ lab: 0, weight: 1, due: 2027-03-01 }]',
+      'course.yaml': `${lateCourse}\nroster: book.csv`,
       'book.csv':
         'Student;ID;SIS User ID;SIS Login ID;Section;Lab 0: Warm-up (41);Lab 01 (42);Current Score\n' +
         ';;;;;Manual Posting;;\n    Points Possible;;;;;10,00;100,00;(read only)\n' +
         'Quill, Ada;7;A7;ada;S;;;\nChen, Wei;8;A8;wei;S;;;\nRoy, Cy;9;A9;cy;S;;;\nShow, No;10;;no;S;;;\nStudent, Test;99;;;S;;;\n',
-      'adjustments.csv': adjustments('00,A9,submitted,2 days late,From SpeedGrader', '00,no,excuse,,Ill'),
+      'adjustments.csv': adjustments(
+        '00,A9,submitted,2 days late,From SpeedGrader',
+        '00,no,excuse,,Ill',
+        '00,wei,extension,1 hour,Outage',
+      ),
     });
     const { lines, read } = await graded(root, lab);
     expect(lines).toEqual([
@@ -176,6 +229,13 @@ describe('Canvas', () => {
       '"Show, No",10,,no,S,EX,0',
       '',
     ]);
+
+    // The gradebook does not show that the bonus is out of date.
+    const book = readFileSync(join(root, 'book.csv'), 'utf8')
+      .replace('ada;S;', 'ada;S;10,00')
+      .replace('cy;S;', 'cy;S;6,40');
+    write(root, { 'book.csv': book.replace('no;S;', 'no;S;EX'), ...uploads('lab', { quillada_7_1_: '100+10' }) });
+    expect((await graded(root, lab)).rows('canvas.csv').slice(1)).toEqual(['Quill, Ada|7|A7|ada|S|10|1']);
   });
 });
 

@@ -69,6 +69,32 @@ describe('adjustments', () => {
     await expect(graded(courseWith({ ...files, 'a.csv': adjustments(line) }), options)).rejects.toThrow(words);
   });
 
+  test('an override can set the bonus, and 0 removes it', async () => {
+    const root = courseWith({
+      ...uploads('lab', { a: '50+20', b: '50+20', c: '50+20' }),
+      'a.csv': adjustments('0,a,override,0,Copied', '0,b,override,60 + 5,Oral exam', '0,c,override,60,Typo'),
+    });
+    await graded(root, { submissions: 'lab', adjustments: 'a.csv' });
+    expect(termIn(root, 'lab-results').lines).toEqual(['a: 0 = 0 + 0', 'b: 60 = 60 + 5', 'c: 60 = 60 + 20']);
+  });
+
+  test("a group's grade is not guessed, and neither is whether a number means a student or a group", async () => {
+    const root = courseWith({
+      ...uploads('lab', { 1: 100, 2: 20, 3: 50, 4: 50 }),
+      'roster.csv': 'id,group\n1,1\n2,1\n3,2\n4,2\n5,2',
+      'a.csv': adjustments(),
+    });
+    expect((await graded(root, options)).lines.map((it) => it.split(',')[0])).toEqual([
+      '1: pending',
+      '2: pending',
+      '3: 50',
+      '4: 50',
+      '5: 50',
+    ]);
+    write(root, { 'a.csv': adjustments('0,2,override,1,x') });
+    await expect(graded(root, options)).rejects.toThrow('"2" is both a student and a group');
+  });
+
   test('come from any spreadsheet, reach every file, and stay when their option is forgotten', async () => {
     const text =
       '\ufeffLab\tStudent\tKind\tValue\tReason\r\n0\tADA\tOverride\t14,5 of 20\tOral exam\r\n0\t*\tcomment\tSee §3\r\n';
@@ -134,17 +160,35 @@ labs:
 
   write(root, {
     'course.yaml': course(1),
-    'results/adjustments.csv': adjustments('01,Ed,submitted,on time,Forgot to click'),
+    'results/adjustments.csv': adjustments('01,Ed,submitted,on time,Forgot to click', '00,Flo,excuse,,Joined late'),
   });
   const changed = termIn(root, 'results');
-  expect([changed.lines[1], changed.lines[4], changed.stale]).toEqual([
+  expect([changed.lines[1], changed.lines[4], changed.lines[5], changed.stale]).toEqual([
     'Bob: 64 40 = 52 + 0',
     'Ed: 50 10 = 30 + 0',
+    'Flo: excused 100 = 100 + 0',
     ['01-lamport-clock'],
   ]);
+  write(root, { 'results/adjustments.csv': adjustments() });
   await graded(root, { submissions: '00', out: 'again' });
   expect(() => termIn(root, 'results', 'again')).toThrow('Lab 00 has results in both');
   write(root, { 'course.yaml': course(1, '[A]') });
   expect(() => termIn(root, 'results')).toThrow('Lab 01 was graded with other parts');
   await expect(graded(root, { submissions: '00' }, '03')).rejects.toThrow('Lab 03 is not in course.yaml');
+});
+
+test('a changed id is followed by its alias, but not by one that students share', async () => {
+  const root = courseWith({
+    ...uploads('00', { bob: 10, cy: 20, di: 30 }),
+    '00.csv': 'id,email\nbob,none\ncy,none\ndi,di@x',
+    ...uploads('01', { ada: 40, bob: 50, cy: 60, dee: 70 }, '01'),
+    '01.csv': 'id,email\nada,none\nbob,none\ncy,none\ndee,di@x',
+  });
+  for (const lab of ['00', '01']) await graded(root, { submissions: lab, roster: `${lab}.csv` }, lab);
+  expect(termIn(root, '00-results', '01-results').lines.map((it) => it.split(' =')[0])).toEqual([
+    'ada: unlisted 40',
+    'bob: 10 50',
+    'cy: 20 60',
+    'dee: 30 70',
+  ]);
 });

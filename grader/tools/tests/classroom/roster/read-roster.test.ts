@@ -82,6 +82,7 @@ test.each<[Content, string]>([
   ['id,name\n1,Ada\n,Bob', 'roster.csv:3: This student has no id.'],
   ['id,name\na1,Ada\nA1,Bob', 'Ada and Bob have the same id'],
   ['name,id\nQuill, Ada,1', 'roster.csv:2: There are more cells than columns.'],
+  ['id,name\n2.02612E+11,Ada', 'a spreadsheet has rounded the id'],
   ['id,submitted\n1,3/1/27', '"3/1/27" is not a time'],
   [Buffer.from('id,name\n1,Zo\xeb', 'latin1'), 'save it as "CSV UTF-8"'],
 ])('the roster %j is refused', (content, words) => {
