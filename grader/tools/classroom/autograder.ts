@@ -2,10 +2,20 @@
  * Autograders for Gradescope, PrairieLearn and Classroom 50: the files that a teacher uploads, and the code that grades
  * one submission there.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GradeRequest, Manifest } from '#grading';
-import { CourseError, KEY_FILE, officialKeyOf, projectRoot, readCourseKey, wholeFile, withGiven } from '#grading';
+import {
+  CourseError,
+  KEY_FILE,
+  officialKeyOf,
+  projectRoot,
+  readCourseKey,
+  readRecord,
+  readText,
+  wholeFile,
+  withGiven,
+} from '#grading';
 import { type Content, type Files, inside, zipOf } from './files.ts';
 import { hashOf } from './grading/version.ts';
 import {
@@ -28,6 +38,16 @@ type Env = Readonly<Record<string, string | undefined>>;
 
 const NODE = 'v22.23.3';
 const INSTALL = 'npm ci --omit=dev --no-audit --no-fund';
+
+/**
+ * For a folder that the teacher commits. Git prefers these files to those of the repository around it, whose patterns
+ * (`build/`, `*.zip`, `.course-key`) would leave files out without a word, or store a Git LFS pointer in their place.
+ */
+const commitEverything: Files = new Map([
+  ['.gitignore', '# The autograder needs every one of these files.\n!*\nnode_modules/\n'],
+  ['.gitattributes', '* -text -filter\n'],
+]);
+
 const json = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
 
 /**
@@ -58,6 +78,7 @@ if [ "$(node -p process.features.require_module 2>/dev/null)" != true ]; then # 
   hash -r
 fi
 cd "\${AUTOGRADER:-/autograder}/source/course"
+[ -s ${KEY_FILE} ] || { echo "course/${KEY_FILE} is missing. Upload the zip exactly as Lockstep made it." >&2; exit 1; }
 ${INSTALL}
 `,
         ],
@@ -68,7 +89,8 @@ ${INSTALL}
       ]);
     case 'prairielearn':
       return new Map([
-        ...inside('tests/course', withKey()),
+        ...inside('tests/course', new Map([...withKey(), ...commitEverything])), // replaces the student copy's own
+        ...inside('tests', commitEverything),
         [
           'tests/run.sh',
           `#!/usr/bin/env bash\nset -e\ncd "$(dirname "$0")/course"\n${INSTALL}\nexec node ${command} ../..\n`,
@@ -84,6 +106,7 @@ ${INSTALL}
       ]);
     case 'classroom50':
       return new Map<string, Content>([
+        ...commitEverything,
         ['course.zip', await zipOf(open)],
         [
           'autograder.py',
@@ -118,6 +141,13 @@ const questionOf = ({ title }: Manifest) => ({
   },
 });
 
+/** The platform's file that says who handed in, and how to find their ids in it. */
+interface Identity {
+  readonly file: string;
+  // biome-ignore lint/suspicious/noExplicitAny: the platform's own JSON
+  readonly of: (json: any) => readonly unknown[];
+}
+
 /**
  * For each platform: where it puts the submission, who handed it in, and the files that it expects back. All paths are
  * relative to the platform's folder.
@@ -126,20 +156,23 @@ const platforms: Record<
   Platform,
   {
     readonly submission: string;
-    // biome-ignore lint/suspicious/noExplicitAny: the platform's own JSON
-    readonly student?: { readonly file: string; readonly of: (json: any) => readonly string[] };
+    /** Absent if the platform cannot keep a key secret. */
+    readonly student?: Identity;
     readonly results: (report: Remarked, env: Env) => Record<string, string>;
   }
 > = {
   gradescope: {
     submission: 'submission',
-    student: { file: 'submission_metadata.json', of: ({ users = [] }) => users.map(({ email = '' }) => email) },
+    student: {
+      file: 'submission_metadata.json',
+      of: ({ users }) => users.map(({ email }: { email: unknown }) => email),
+    },
     results: (report) => ({ 'results/results.json': json(gradescopeResults(report)) }),
   },
   prairielearn: {
     submission: 'student',
-    // It does not identify the student.
-    student: { file: 'data/data.json', of: ({ variant_seed }) => [String(variant_seed)] },
+    // It does not name the student, but each student has one variant.
+    student: { file: 'data/data.json', of: ({ variant_seed }) => [variant_seed] },
     results: (report) => ({ 'results/results.json': json(prairieLearnResults(report)) }),
   },
   classroom50: {
@@ -151,17 +184,54 @@ const platforms: Record<
   },
 };
 
+const notGraded = (why: string, next: string) =>
+  new CourseError(`Nothing was graded, and the submission is not at fault: ${why}\nFor the course staff: ${next}`);
+
+/** Empty only if the platform says that the upload belongs to nobody. Throws a CourseError. */
+function idsIn(folder: string, { file, of }: Identity): string[] {
+  const read = readText(join(folder, file));
+  try {
+    const ids = of(JSON.parse(read.kind === 'text' ? read.text : ''));
+    if (ids.every((id) => typeof id === 'number' || (typeof id === 'string' && id.trim() !== '')))
+      return ids.map(String);
+  } catch {
+    // Reported below, like a file without the ids.
+  }
+  throw notGraded(
+    `${file} ${read.kind === 'text' ? 'does not say who handed it in' : 'cannot be read'}, and the seeds depend on that.`,
+    'the platform writes this file. Check that the autograder was made for this platform, and grade again.',
+  );
+}
+
+/** Throws a CourseError if the autograder in `root` lacks a file: without some of them, it would give other points. */
+function checkComplete(platform: Platform, lab: Manifest, root: string, isKeyMissing: boolean): void {
+  const needed = Object.keys(readRecord(root)?.files ?? {}).filter((path) => /^(grader|labs)\//.test(path));
+  const missing = [...(isKeyMissing ? [KEY_FILE] : []), ...needed.filter((path) => !existsSync(join(root, path)))];
+  if (missing.length === 0) return;
+  throw notGraded(
+    `the autograder lacks ${isKeyMissing ? 'its secret key, ' : ''}${missing[0]}` +
+      `${missing.length > 1 ? `, and ${missing.length - 1} more of its files` : ''}.`,
+    `hidden files are easily lost in copying. Run \`npx lockstep autograder ${lab.id} ${platform}\` again, ` +
+      'upload or commit all that it writes, and regrade.',
+  );
+}
+
 /**
  * What to grade on a platform, and the choices made in reading the upload. A refused upload also gets a report, which
- * says why.
+ * says why. Throws a CourseError, rather than grade with other seeds or tests than the teacher meant, if the autograder
+ * in `root` is incomplete or the student is unknown.
  */
 export async function hostedRequest(
   platform: Platform,
   lab: Manifest,
   folder: string,
   env: Env,
+  root: string,
 ): Promise<{ readonly request: GradeRequest; readonly choices: readonly string[] }> {
   const { submission, student } = platforms[platform];
+  const key = student && readCourseKey(root, env);
+  checkComplete(platform, lab, root, student !== undefined && !key);
+  const ids = student && idsIn(folder, student);
   const entries = await readTree(join(folder, submission), submission, wantsOf(lab));
   const found = findHandIn(entries, lab);
   const { files, problems } =
@@ -169,11 +239,10 @@ export async function hostedRequest(
       ? found.handIn
       : { files: [], problems: lab.handIn.map((name) => wholeFile(name, 'the upload was not graded', found.why)) };
   const request = { lab: lab.id, program: withGiven({ label: 'handed in', files: new Map(files), problems }, lab) };
-  const key = readCourseKey(projectRoot, env);
   const choices = found.kind === 'found' ? [...found.choices, ...found.remarks] : [];
-  if (key === undefined || student === undefined) return { request, choices };
-  const file = join(folder, student.file);
-  const ids = existsSync(file) ? student.of(JSON.parse(readFileSync(file, 'utf8'))) : [];
+  if (key === undefined || ids === undefined) return { request, choices };
+  // Gradescope's "Test Autograder" button makes such an upload.
+  if (ids.length === 0) choices.push("This upload belongs to no student, so it was graded with nobody's seeds.");
   return { request: { ...request, official: officialKeyOf(key, teamOf(ids)) }, choices };
 }
 

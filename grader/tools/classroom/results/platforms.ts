@@ -91,8 +91,8 @@ export const gradescopeResults = (report: Remarked) => ({
 });
 
 /**
- * PrairieLearn's results.json. `score` is a fraction from 0 to 1, without the bonus. A submission that cannot run does
- * not use up an attempt.
+ * PrairieLearn's results.json. `score` is a fraction from 0 to 1, without the bonus. Its page shows the sum of the
+ * rules next to that, so bonus rules score 0 out of 0. A submission that cannot run does not use up an attempt.
  */
 export const prairieLearnResults = (report: Remarked) =>
   report.tests.every(({ verdict }) => verdict === 'rejected')
@@ -104,16 +104,17 @@ export const prairieLearnResults = (report: Remarked) =>
         tests: rulesOf(report).map((it) => ({
           name: it.name,
           description: it.rule,
-          points: it.points,
-          max_points: it.of,
-          message: it.message,
+          points: it.isBonus ? 0 : it.points,
+          max_points: it.isBonus ? 0 : it.of,
+          message: it.isBonus ? `${it.points} of ${it.of} bonus points; ${it.message}` : it.message,
           output: it.run,
         })),
       };
 
 /**
  * Classroom 50's result.json, version 1. `env` has the variables that its runner passes to an autograder. Scores are
- * whole numbers that add up and never exceed their maximum, so bonus rules score 0 out of 0.
+ * whole numbers that add up and never exceed their maximum, so bonus rules score 0 out of 0. The commit gets a green
+ * tick if all tests have passed, so a test fails exactly if it loses points, and other failures are left out.
  */
 export const classroom50Result = (report: GradeReport, env: Readonly<Record<string, string | undefined>>) => ({
   schema: 'classroom50/result/v1',
@@ -128,12 +129,14 @@ export const classroom50Result = (report: GradeReport, env: Readonly<Record<stri
   datetime: env.SUBMISSION_TAG?.replace(/^submit\/(.{13})-(\d\d)-(\d\d)Z.*/, '$1:$2:$3Z'),
   score: report.points,
   'max-score': report.of,
-  tests: rulesOf(report).map((it) => ({
-    'test-name': it.name,
-    passed: it.isPassed,
-    score: it.isBonus ? 0 : it.points,
-    'max-score': it.isBonus ? 0 : it.of,
-  })),
+  tests: rulesOf(report)
+    .filter((it) => it.isPassed || (!it.isBonus && it.of > 0))
+    .map((it) => ({
+      'test-name': it.name,
+      passed: it.isBonus || it.points === it.of,
+      score: it.isBonus ? 0 : it.points,
+      'max-score': it.isBonus ? 0 : it.of,
+    })),
 });
 
 /** Markdown for a GitHub release or job page. A release allows 125,000 characters. */

@@ -27,14 +27,14 @@ const steps: Record<Platform, { readonly mark?: string; readonly words: string }
   prairielearn: {
     mark: 'tests/run.sh',
     words:
-      'Copy this folder into questions/ in your course. ' +
+      'Copy this folder, with its hidden files, into questions/ in your course. ' +
       'It contains the secret for its seeds, so that repository must be private.',
   },
   classroom50: {
     mark: 'autograder.py',
     words:
-      'Copy its files into CLASSROOM/autograders/ASSIGNMENT/ in your classroom50 repository, and give the ' +
-      'assignment the runtime {"node": "22"}. ' +
+      'Copy its files, hidden ones too, into CLASSROOM/autograders/ASSIGNMENT/ in your classroom50 repository, and ' +
+      'give the assignment the runtime {"node": "22"}. ' +
       "Those files are public, so it grades with the seeds that students have, and without the solution's " +
       'nodes. For official grades, run `npx lockstep class` on the files that `gh teacher download` fetches.',
   },
@@ -65,12 +65,16 @@ export async function autograder(
   return exit.ok;
 }
 
-/** Exits with 0 regardless of the points, because a platform treats any other code as a failure of the autograder. */
+/**
+ * Exits with 0 regardless of the points. If the autograder itself is at fault, it writes no results and exits with
+ * another code, which a platform reports as an error and not as a grade.
+ */
 export async function autograde(args: Arguments & { readonly folder: string }, context: Context): Promise<ExitCode> {
   const { terminal, env, signal } = context;
   const [course, classroom] = [await context.course(), await context.forStudents()];
   const folder = resolve(context.cwd, args.folder);
-  const { request, choices } = await classroom.hostedRequest(args.platform, await course.lab(args.lab), folder, env);
+  const lab = await course.lab(args.lab);
+  const { request, choices } = await classroom.hostedRequest(args.platform, lab, folder, env, course.root);
   // A container sees all of the machine's cores, but has its own memory limit.
   const judge = await context.openJudge({ workers: Math.min(2, classroom.defaultJobs()) });
   const outcome = await judge.grade({ ...request, signal }).finally(() => judge.close());

@@ -157,6 +157,32 @@ describe('platforms', () => {
     expect(prairieLearnResults(nothing)).toMatchObject({ gradable: false });
   });
 
+  const withoutBonus = (report: GradeReport): GradeReport => ({
+    ...report,
+    bonus: 0,
+    parts: report.parts.map((part) =>
+      part.bonus
+        ? { ...part, points: 0, properties: part.properties.map((it) => ({ ...it, points: 0, verdict: 'violated' })) }
+        : part,
+    ),
+  });
+  const reports = [perfect, withoutBonus(perfect), half, open, withDeductions(perfect)];
+
+  test('PrairieLearn: the rules add up to the score and its maximum, with or without the bonus', () => {
+    for (const report of reports) {
+      const { tests = [] } = prairieLearnResults(report);
+      expect([sum(tests.map((it) => it.points)), sum(tests.map((it) => it.max_points))]).toEqual([report.points, 65]);
+    }
+    expect(prairieLearnResults(perfect).tests?.at(-1)?.message).toMatch(/^(\d+) of \1 bonus points; passed/);
+  });
+
+  test('Classroom 50: all tests pass, which makes the commit green, exactly if the points are full', () => {
+    // An exception caps a part although all of its rules have passed.
+    const parts = perfect.parts.map((it, index) => (index === 0 ? { ...it, points: it.points - 1 } : it));
+    for (const report of [...reports, { ...perfect, parts, points: perfect.points - 1 }])
+      expect(classroom50Result(report, env).tests.every((it) => it.passed)).toBe(report.points === report.of);
+  });
+
   test('Classroom 50: whole numbers that add up and stay within their maximum', () => {
     for (const report of [perfect, half, withDeductions(perfect)]) {
       const { tests, ...head } = classroom50Result(report, env);
