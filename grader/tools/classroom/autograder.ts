@@ -197,8 +197,9 @@ function idsIn(folder: string, { file, of }: Identity): string[] {
   } catch {
     // Reported below, like a file without the ids.
   }
+  const fault = read.kind === 'text' ? 'does not say who handed it in' : 'cannot be read';
   throw notGraded(
-    `${file} ${read.kind === 'text' ? 'does not say who handed it in' : 'cannot be read'}, and the seeds depend on that.`,
+    `${file} ${fault}, and the seeds depend on that.`,
     'the platform writes this file. Check that the autograder was made for this platform, and grade again.',
   );
 }

@@ -8,8 +8,9 @@ import { tryWriting, writeFile } from './files.ts';
 import { noAdjustments } from './gradebook/adjustments.ts';
 import { decisionOf, gradeOf } from './gradebook/grade.ts';
 import { saveWork } from './gradebook/term.ts';
-import { type ClassRequest, gradeClass } from './grading/grade-class.ts';
+import { type ClassRequest, cachedReport, gradeClass } from './grading/grade-class.ts';
 import type { OpenClass } from './open-class.ts';
+import { classPage } from './results/class-page.ts';
 import { type Exported, exportOf, gradesByHand } from './results/exports.ts';
 import { type Changed, notePoints, writeResults } from './results/folder.ts';
 import { EDITED, replaceFiles } from './results/own-files.ts';
@@ -45,6 +46,8 @@ export async function runClass(request: Omit<ClassRequest, 'policy'> & OpenClass
   const hasTermIds = request.roster?.hasTermIds ?? request.platform !== 'moodle';
   const works = results.map(({ work, grade }) => ({ work: { ...work, byHand: byHand.get(work.id) }, grade }));
   await writing(() => saveWork(out, { lab: lab.id, parts, hasTermIds }, works));
+  const page = await classPage(lab, results, (student) => cachedReport(out, student));
+  await writing(() => replaceFiles(out, 'page', new Map([['class.html', page]])));
   const similarity = await compare(lab, request);
   if (signal.aborted) return undefined;
   await tryWriting(

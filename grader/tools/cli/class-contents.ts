@@ -17,6 +17,7 @@ export function contentsOf(graded: GradedClass, opened: OpenClass): Line[] {
     ],
     ['similarity.txt', alike],
     ['grades.csv', 'the grades, for a spreadsheet; junit.xml has each rule'],
+    ['class.html', 'how the class did, and its commonest mistakes, to show in a lecture'],
     ['feedback/', 'a folder for each student, ready to return'],
     ...exportLines(graded, opened),
     ...feedbackLines(graded, opened),

@@ -3,7 +3,9 @@
  * and a report that links to them.
  */
 import type { Counterexample, Failure, GradeReport, PartResult, PropertyResult, Verdict } from '#grading';
-import { escaped, pageOf, runPage } from '../viewer/index.ts';
+import { excerpt } from '../diagram/excerpt.ts';
+import { pictureSvg } from '../picture/svg.ts';
+import { escaped, pageOf, runPage, spaceTimeOf, svgOf } from '../viewer/index.ts';
 import { shortLab } from './commands.ts';
 import { drawingLines, type FailedTest, failedTestOf, rerunCommand, runWords } from './counterexample.ts';
 import { cappedPoints, capWords, chargeSentence, isListed, scoreSentences } from './deductions.ts';
@@ -58,6 +60,36 @@ export function renderCounterexamplePage(given: Counterexample, around: RunConte
   ];
   const drawing = preOf(drawingLines(counterexample, styleOf(plainPage)).join('\n'));
   return runPage(context.title, `<dl>${rows.join('')}</dl>${drawing}`, { ...counterexample, marks });
+}
+
+/** How many events fit on a slide. */
+const FIGURE_ROWS = 16;
+
+/**
+ * HTML without a script: an excerpt of the run, its drawing, and its last picture of state. Each figure has its width
+ * in pixels in the CSS variable `--width`. The counterexample must have events.
+ */
+export function counterexampleFigures(given: Counterexample): string {
+  const counterexample = shown(given, true);
+  const { nodes, events, facts, pictures } = counterexample;
+  const figure = (svg: string, caption: string) =>
+    `<figure tabindex="0" style="--width:${/ width="([\d.]+)"/.exec(svg)?.[1]}">${svg}` +
+    `<figcaption>${caption}</figcaption></figure>`;
+  const refs = facts.map(({ ref }) => ref);
+  const kept = new Set(excerpt(events, refs, FIGURE_ROWS).flatMap((it) => (it.kind === 'hidden' ? [] : it.n)));
+  const marks = [...new Set(facts.map(({ event }) => event))];
+  const run = spaceTimeOf({ nodes, events, marks, shown: kept.size < events.length ? kept : undefined });
+  const alt = `Space-time diagram. ${run.rows.map(({ lines }) => lines.join(', ')).join('. ')}.`;
+  const captions = [
+    ...facts.map(({ event, text }) => `${'①②'.charAt(marks.indexOf(event))} ${escaped(text)}`),
+    ...(kept.size < events.length ? [`The diagram shows ${kept.size} of ${events.length} events.`] : []),
+  ];
+  const last = pictures?.at(-1);
+  return (
+    figure(svgOf(run, alt), captions.join('<br>')) +
+    preOf(drawingLines(counterexample, styleOf(plainPage)).join('\n')) +
+    (last === undefined ? '' : figure(pictureSvg(last.picture), 'The state when the run stopped'))
+  );
 }
 
 export const renderRunPage = (report: GradeReport, test: FailedTest): Promise<string> =>

@@ -37,7 +37,14 @@ export {
 export { drawingLines, type FailedTest, failedTestOf } from './counterexample.ts';
 export { cappedPoints, capSentences, chargeSentence, isListed, scoreSentences } from './deductions.ts';
 export { distributions } from './distributions.ts';
-export { isPageName, pageName, renderCounterexamplePage, renderHtml, renderRunPage } from './html.ts';
+export {
+  counterexampleFigures,
+  isPageName,
+  pageName,
+  renderCounterexamplePage,
+  renderHtml,
+  renderRunPage,
+} from './html.ts';
 export { renderJson } from './json.ts';
 export { renderJunit } from './junit.ts';
 export { clip, ends, hang, padEnd, padStart } from './layout.ts';

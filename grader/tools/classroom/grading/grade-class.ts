@@ -60,7 +60,13 @@ function reusable(cached: Cached | undefined, id: string, cpuLimit: number): Gra
 
 const PROGRESS_MS = 5000;
 
-const nameOf = ({ id }: Submission): string => hashOf(id).slice(0, 32);
+const nameOf = ({ id }: Pick<Submission, 'id'>): string => hashOf(id).slice(0, 32);
+
+/** The report that `gradeClass` last cached for the student in the folder of results `out`, if any. */
+export function cachedReport(out: string, student: Pick<Submission, 'id'>): GradeReport | undefined {
+  const cached = readCache<Cached>(out, nameOf(student));
+  return cached !== undefined && 'report' in cached ? cached.report : undefined;
+}
 
 /** The results in the order of the submissions; undefined if it was interrupted. Writes each student's feedback. */
 export async function gradeClass(request: ClassRequest): Promise<readonly Result[] | undefined> {

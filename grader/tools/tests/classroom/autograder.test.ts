@@ -11,7 +11,7 @@ import { writeFiles } from '../../classroom/files.ts';
 const top = mkdtempSync(join(tmpdir(), 'lockstep-autograder-'));
 afterAll(() => rmSync(top, { recursive: true }));
 const lab = loadManifest('00-warm-up', projectRoot);
-const key = '0123456789abcdef'.repeat(4);
+const key = 'f3a91c07be58d264e0b7419c8a6d25f0';
 
 function folderWith(files: Record<string, string>): string {
   const folder = mkdtempSync(join(top, 'case-'));
