@@ -45,6 +45,10 @@ const entryPoints = [
 /** Only the teacher's commands load these modules. */
 const teachers = /^grader\/tools\/((check|figures|site|strength|classroom\/example)\/|classroom\/index\.ts$)/;
 
+/** The copy's `tsc` never reaches the commands, so the files that they take only types from can stay out. */
+const neededOf = (path: string, code: string): string =>
+  /^grader\/tools\/(cli|classroom)\//.test(path) ? code.replace(/^(import|export) type \{[^}]*\} from .*/gm, '') : code;
+
 /** Throws a CourseError. */
 export async function courseFiles(selection: Selection, root: string): Promise<Map<string, Content>> {
   const labs = selection.labs.map((id) => loadManifest(id, root));
@@ -55,7 +59,7 @@ export async function courseFiles(selection: Selection, root: string): Promise<M
     const found = new Set(paths);
     for (const path of found) {
       if (!files.has(path)) files.set(path, read(path));
-      const named = [...String(files.get(path)).matchAll(/(['"])(\.\.?\/[^'"\n]+|#lab\/[^'"\n]+)\1/g)];
+      const named = [...neededOf(path, String(files.get(path))).matchAll(/(['"])(\.\.?\/[^'"\n]+|#lab\/[^'"\n]+)\1/g)];
       for (const target of named.map(([, , name = '']) => pathOf(name, path)))
         if (mayEnter(target) && statSync(join(root, target), { throwIfNoEntry: false })?.isFile()) found.add(target);
     }
