@@ -15,7 +15,7 @@
 export { type CourseFile, loadCourseFile, partsIn, releasedOn, scheduleOf } from '../course-file/index.ts';
 export { autograderFiles, type Platform } from './autograder.ts';
 export { type GradedClass, runClass } from './class.ts';
-export { writeFiles, writeZip } from './files.ts';
+export { remove, writeFiles, writeZip } from './files.ts';
 export { cellOf, termOf, writeGradebook } from './gradebook/term.ts';
 export type { ClassProgress } from './grading/grade-class.ts';
 export { defaultJobs, localGraders } from './grading/graders.ts';

@@ -40,6 +40,9 @@ const steps: Record<Platform, { readonly mark?: string; readonly words: string }
   },
 };
 
+/** Written first and removed last, so that the next attempt recognises a folder that is only partly written. */
+const UNFINISHED = '.unfinished';
+
 export async function autograder(
   args: Arguments & { readonly out: string | undefined },
   context: Context,
@@ -54,13 +57,17 @@ export async function autograder(
     throw new UsageError(
       `For ${args.platform}, --out must be ${mark === undefined ? 'a file that ends in .zip' : 'a folder'}.`,
     );
-  if (mark !== undefined && existsSync(path) && !existsSync(join(path, mark)) && listFolder(path).length > 0)
+  const isOurs = mark === undefined || [mark, UNFINISHED].some((name) => existsSync(join(path, name)));
+  if (!isOurs && existsSync(path) && listFolder(path).length > 0)
     throw new UsageError(`${out} contains other files. Use --out to choose a new or empty folder.`);
   const files = new Map(await classroom.autograderFiles(args.platform, lab, () => courseKey(course.root, context)));
   // The teacher may have edited the question, and PrairieLearn identifies it by the id it contains.
   for (const name of ['info.json', 'question.html']) if (existsSync(join(path, name))) files.delete(name);
   if (mark === undefined) await classroom.writeZip(path, files);
-  else classroom.writeFiles(path, files);
+  else {
+    classroom.writeFiles(path, new Map([[UNFINISHED, ''], ...files]));
+    classroom.remove(join(path, UNFINISHED));
+  }
   terminal.out(`The autograder is in ${out}\n${paragraph(terminal, words)}`);
   return exit.ok;
 }
