@@ -1,9 +1,6 @@
 /** Turns the submissions of a class into a folder of results. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { harmless } from '#engine';
-import type { Manifest } from '#grading';
-import { readProgram } from '#grading';
 import { tryWriting, writeFile } from './files.ts';
 import { noAdjustments } from './gradebook/adjustments.ts';
 import { decisionOf, gradeOf } from './gradebook/grade.ts';
@@ -15,9 +12,8 @@ import { type Exported, exportOf, gradesByHand } from './results/exports.ts';
 import { type Changed, notePoints, writeResults } from './results/folder.ts';
 import { EDITED, replaceFiles } from './results/own-files.ts';
 import type { Policy, Result } from './results/result.ts';
-import { namesOf } from './results/tables.ts';
-import { type Similarity, similarityOf, similarityText } from './similarity.ts';
-import type { Collected } from './submissions/collect.ts';
+import type { Similarity } from './similarity/compare.ts';
+import { compareClass } from './similarity/compare-class.ts';
 
 export interface GradedClass extends Changed {
   readonly results: readonly Result[];
@@ -36,8 +32,10 @@ export async function runClass(request: Omit<ClassRequest, 'policy'> & OpenClass
   const byHand = gradesByHand(out, request);
   const policy: Policy = (work) =>
     gradeOf({ ...work, byHand: byHand.get(work.id) }, terms, adjustments.get(work.id) ?? []);
-  const results = await gradeClass({ ...request, policy }).finally(() => graders.close());
-  if (results === undefined) return undefined;
+  const graded = await gradeClass({ ...request, policy }).finally(() => graders.close());
+  if (graded === undefined) return undefined;
+  const { results, similarity, text } = await compareClass(request, graded);
+  if (signal.aborted) return undefined;
   const changed = await writing(() => notePoints(out, results));
   const decisions = new Map([...adjustments].map(([id, own]) => [id, decisionOf(own)]));
   const exported = await writing(() => exportOf(out, { ...request, results, byHand, decisions }));
@@ -48,12 +46,7 @@ export async function runClass(request: Omit<ClassRequest, 'policy'> & OpenClass
   await writing(() => saveWork(out, { lab: lab.id, parts, hasTermIds }, works));
   const page = await classPage(lab, results, (student) => cachedReport(out, student));
   await writing(() => replaceFiles(out, 'page', new Map([['class.html', page]])));
-  const similarity = await compare(lab, request);
-  if (signal.aborted) return undefined;
-  await tryWriting(
-    () => replaceFiles(out, 'similarity', new Map([['similarity.txt', similarityText(similarity)]])),
-    onUnwritten,
-  );
+  await writing(() => replaceFiles(out, 'similarity', new Map([['similarity.txt', text]])));
   return {
     results,
     similarity,
@@ -63,14 +56,4 @@ export async function runClass(request: Omit<ClassRequest, 'policy'> & OpenClass
     ...changed,
     hasEdited: existsSync(join(out, EDITED)),
   };
-}
-
-function compare(lab: Manifest, { submissions }: Collected): Promise<Similarity> {
-  const nameOf = namesOf(submissions);
-  const authors = submissions.flatMap(({ found, team, ...student }) =>
-    found.kind === 'found' ? { name: harmless(nameOf(student)), team, files: found.handIn.files } : [],
-  );
-  const filesOf = (kind: 'skeleton' | 'solution') =>
-    [...readProgram(lab.id, { kind }).files].filter(([name]) => lab.handIn.includes(name));
-  return similarityOf(authors, filesOf('skeleton'), filesOf('solution'));
 }

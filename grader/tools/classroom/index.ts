@@ -9,7 +9,8 @@
  * - `grading/`: `grade-class.ts` decides what to grade; `graders.ts` grades locally, `queue.ts` on other machines.
  * - `results/`: pure functions from reports to feedback, tables and other tools' formats; `folder.ts` writes them.
  * - `for-students.ts` is the entry for the commands that run in the student copy, which does not contain this file.
- * - `autograder.ts` grades on hosted platforms, `similarity.ts` compares programs, and `new-lab.ts` copies `example/`.
+ * - `similarity/`: compares the programs with each other, with solutions/ and with earlier terms.
+ * - `autograder.ts` grades on hosted platforms, and `new-lab.ts` copies `example/`.
  */
 
 export { type CourseFile, loadCourseFile, partsIn, releasedOn, scheduleOf } from '../course-file/index.ts';
@@ -23,6 +24,7 @@ export { newLab } from './new-lab.ts';
 export { type ClassOptions, type OpenClass, openClass, shownFrom } from './open-class.ts';
 export { claimFolder } from './results/folder.ts';
 export { diffLines, namesOf, overviewLines, pointsOf, reviewLines, tableLines } from './results/tables.ts';
+export { noteReleases } from './similarity/released.ts';
 export { attemptsAt } from './student-copy/destination.ts';
 export { earlierCopy, makeStudentCopy } from './student-copy/make.ts';
 export type { Change, Plan } from './student-copy/update.ts';

@@ -10,13 +10,14 @@ import { latenessOf, type Terms, termsOf } from './gradebook/lateness.ts';
 import { type Remembered, rememberedIn } from './results/folder.ts';
 import { readRoster, worksheetsIn } from './roster/read-roster.ts';
 import type { Roster } from './roster/roster.ts';
+import { type Comparison, type ComparisonOptions, openComparison } from './similarity/compare-class.ts';
 import { type Collected, collect } from './submissions/collect.ts';
 import type { Platform, Uploader } from './submissions/layouts.ts';
 import { ownersOn } from './submissions/owners.ts';
 import { ARCHIVE } from './submissions/tree.ts';
 
 /** Paths are as the user typed them. */
-export interface ClassOptions {
+export interface ClassOptions extends ComparisonOptions {
   readonly submissions: string;
   readonly out?: string | undefined;
   readonly roster?: string | undefined;
@@ -44,6 +45,7 @@ export interface OpenClass extends Collected {
   readonly adjustments: ReadonlyMap<string, readonly Adjustment[]>;
   readonly terms: Terms;
   readonly remembered: Remembered;
+  readonly comparison: Comparison;
 }
 
 /** A path for a message: relative, unless that is longer. */
@@ -110,7 +112,20 @@ export async function openClass(lab: Manifest, options: ClassOptions, { root, cw
     adjustments: typed || earlier || all.length > 0 ? relative(out, adjustmentsFile) : undefined,
     due,
   };
-  return { ...collected, lab, counted, parts, course, out, adjustmentsFile, adjustments, terms, remembered };
+  const comparison = await openComparison(lab, options, { root, cwd, course, due: terms.due });
+  return {
+    ...collected,
+    lab,
+    counted,
+    parts,
+    course,
+    out,
+    adjustmentsFile,
+    adjustments,
+    terms,
+    remembered,
+    comparison,
+  };
 }
 
 /** Where the adjustments are, unless the teacher has chosen another file. `out`: a lab's folder of results. */

@@ -7,9 +7,10 @@ type Line = readonly [name: string, words: string];
 export function contentsOf(graded: GradedClass, opened: OpenClass): Line[] {
   const { results, similarity, hasEdited } = graded;
   const concerned = results.filter(({ concerns }) => concerns.length > 0).length;
+  const { pairs, published, earlier } = similarity;
   const alike =
-    `${plural(similarity.pairs.length + similarity.more, 'pair')} of similar programs, ` +
-    `${plural(new Set(similarity.solution.map(({ names }) => names[0])).size, 'program')} similar to the solution`;
+    `${plural(pairs.length, 'pair')} of similar programs, ${published.length} similar to a program in solutions/` +
+    `${opened.comparison.programs.length === 0 ? '' : `, ${earlier.length} to one from an earlier term`}`;
   return [
     [
       'review.txt',

@@ -35,6 +35,11 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .option('--diff', 'instead of the table, show who gained or lost points when the results last changed')
     .option('--same-seeds', 'use the same secret seeds for everyone, so identical programs get identical points')
     .option('--due <time>', 'flag submissions made after this time, if course.yaml sets no deadline', moment)
+    .option('--earlier <folders...>', 'also compare the programs with these folders or exports from earlier terms')
+    .option(
+      '--released <labs...>',
+      'earlier labs whose solutions you gave out without `handout`; similarity ignores them',
+    )
     .option(
       '--cpu-limit <seconds>',
       'CPU time for each program; a slower one gets no grade (default: 3 to 12 minutes)',

@@ -25,7 +25,7 @@ export type ReadResult =
 
 const tsconfigRaw = { compilerOptions: { target: 'es2022', useDefineForClassFields: true } } as const;
 
-export async function readSource(name: string, text: string): Promise<ReadResult> {
+export async function readSource(name: string, text: string, { minifySyntax = false } = {}): Promise<ReadResult> {
   let output: { readonly code: string; readonly map: string };
   try {
     output = await inTurn(() =>
@@ -39,6 +39,7 @@ export async function readSource(name: string, text: string): Promise<ReadResult
         sourcesContent: false,
         legalComments: 'none',
         logLevel: 'silent',
+        minifySyntax,
         tsconfigRaw,
       }),
     );

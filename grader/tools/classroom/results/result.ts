@@ -31,6 +31,7 @@ export const concerns = {
   deadline: ['check the time', 'Graded, but check the time'],
   replaced: ['check the platform', 'An adjustment disagrees with the grade on the platform'],
   overridden: ['override', 'An override is lower than the points from the tests'],
+  copy: ['near-copy', 'Near-copies. Their points are unchanged; similarity.txt says where to look'],
   stopped: ['stopped', 'The program had to be stopped. This may depend on the machine, so the next run will retry'],
   open: ['not established', 'Points are missing, but no mistake was found in that part'],
   rejected: ['cannot run', 'Files that cannot run. Their tests earn no points, even if the mistake is small'],

@@ -26,7 +26,7 @@ export type Found =
   | { readonly kind: 'refused'; readonly why: string };
 
 /** Browsers and Canvas number a file that they receive twice: "server (1).ts", "server-1.ts", "server 2.ts". */
-const unnumbered = (name: string): string => name.toLowerCase().replace(/([- ]\d+| ?\(\d+\))(?=\.ts$)/, '');
+export const unnumbered = (name: string): string => name.toLowerCase().replace(/([- ]\d+| ?\(\d+\))(?=\.ts$)/, '');
 
 /** A platform may put the student's name in front. A copy of the course has its skeletons in NAME.ts.txt. */
 export const wantsOf =
@@ -164,7 +164,7 @@ const nameOf = ({ path }: Entry): string => path.at(-1) ?? '';
 const folderOf = ({ path }: Entry): string => path.slice(0, -1).join('/');
 
 /** Students hand in their whole copy of the course, where several labs have a server.ts. */
-const isCourseFile = (path: readonly string[], { id }: Manifest, labs: readonly string[]): boolean =>
+export const isCourseFile = (path: readonly string[], { id }: Manifest, labs: readonly string[]): boolean =>
   path.some(
     (part, place) =>
       (part !== id && (labs.includes(part) || (path[place - 1] === 'labs' && LAB_FOLDER.test(part)))) ||

@@ -1,69 +1,194 @@
-import { transformSync } from 'esbuild';
-import { expect, test } from 'vitest';
-import { loadManifest, type ProgramSource, readProgram } from '#grading';
-import { similarityOf, similarityText } from '../../classroom/similarity.ts';
+import { join } from 'node:path';
+import { buildSync, transformSync } from 'esbuild';
+import { describe, expect, test } from 'vitest';
+import { isLong } from '#dev/form';
+import { courseOf } from '#dev/tiny-course';
+import { carryOver, listLabs, loadManifest, loadVariants, type Manifest, projectRoot } from '#grading';
+import { zipOf } from '../../classroom/files.ts';
+import { type Background, type Match, similarityOf } from '../../classroom/similarity/compare.ts';
+import { openComparison } from '../../classroom/similarity/compare-class.ts';
+import { codeIn, filesOf, handedOut, publicPrograms } from '../../classroom/similarity/course-code.ts';
+import { noteReleases } from '../../classroom/similarity/released.ts';
+import { nearCopies, similarityText } from '../../classroom/similarity/report.ts';
+import { parseTime } from '../../course-file/index.ts';
 
-const lab = loadManifest('07-raft-membership');
-const filesOf = (source: ProgramSource) =>
-  [...readProgram(lab.id, source).files].filter(([name]) => lab.handIn.includes(name));
-const [skeleton, solution] = [filesOf({ kind: 'skeleton' }), filesOf({ kind: 'solution' })];
-const design = (id: string) => filesOf({ kind: 'alternative', id });
+type Files = readonly (readonly [string, string])[];
 
-/** Different names for variables and methods, no types, no comments, no layout, and the files in another order. */
-const disguised = (files: typeof solution) =>
+const [warmUp, election, replication, membership] = [
+  loadManifest('00-warm-up'),
+  loadManifest('05-raft-election'),
+  loadManifest('06-raft-replication'),
+  loadManifest('07-raft-membership'),
+];
+const design = (lab: Manifest, id: string) => filesOf(lab, { kind: 'alternative', id });
+const solutionOf = (lab: Manifest) => filesOf(lab, { kind: 'solution' });
+const only = (name: string, files: Files) => files.filter(([it]) => it === name);
+
+/** Other names for everything, other syntax, no types, no comments, no layout, and the files in another order. */
+const minified = (files: Files): Files =>
   files
     .map(([name, text]) => {
-      const options = {
-        loader: 'ts',
-        format: 'esm',
-        minifyIdentifiers: true,
-        minifyWhitespace: true,
-        mangleProps: /./,
-      } as const;
+      const options = { loader: 'ts', format: 'esm', minify: true, mangleProps: /./ } as const;
       return [name, transformSync(text, options).code] as const;
     })
     .reverse();
 
-const compare = (all: Record<string, Iterable<readonly [string, string]>>, teamOf = (name: string) => name) =>
+function bundled({ id, handIn }: Manifest): Files {
+  const contents = handIn.map((name) => `export * from './${name}';`).join('');
+  const stdin = { contents, resolveDir: join(projectRoot, 'solutions', id) };
+  const external = ['#contract', './messages.ts'];
+  const { outputFiles } = buildSync({ stdin, external, bundle: true, minify: true, format: 'esm', write: false });
+  return [['server.ts', outputFiles[0]?.text ?? '']];
+}
+
+const compare = (lab: Manifest, all: Record<string, Files>, background: Partial<Background> = {}) =>
   similarityOf(
-    Object.entries(all).map(([name, files]) => ({ name, team: teamOf(name), files })),
-    skeleton,
-    solution,
+    Object.entries(all).map(([name, files]) => ({ name, id: name, team: name.replace(/\d$/, ''), files })),
+    { handedOut: handedOut(lab, []), published: [], earlier: [], ...background },
   );
 
-test('a disguised copy is listed; programs by other authors are not, and neither are skeletons', async () => {
-  const found = await compare({
-    ada: design('late-ticks'),
-    bob: design('rounds'),
-    cy: design('by-distance'),
-    copy: disguised(design('late-ticks')),
-    lazy: skeleton,
-    idle: skeleton,
-    broken: [['server.ts', 'export class {']],
+const near = (matches: readonly Match[]) =>
+  matches
+    .filter((it) => it.isNearCopy)
+    .map(({ author, source, file = 'all' }) => `${author.name}: ${source.name}, ${file}`);
+
+test('disguised copies of public programs are near-copies, even in the smallest lab', async () => {
+  const found = await compare(
+    warmUp,
+    {
+      ada: minified(solutionOf(warmUp)),
+      bob: bundled(warmUp),
+      cy: minified(only('client.ts', design(warmUp, 'answered-set'))),
+      idle: filesOf(warmUp, { kind: 'skeleton' }),
+      broken: [['server.ts', 'export class {']],
+    },
+    { published: publicPrograms(warmUp) },
+  );
+  expect(near(found.published).sort()).toEqual([
+    'ada: the solution to lab 00, all',
+    'bob: the solution to lab 00, all',
+    'cy: the alternative answered-set of lab 00, client.ts',
+  ]);
+  expect(found.published).toHaveLength(3);
+});
+
+test('a padded copy is a near-copy; independent designs and the members of a group are not listed', async () => {
+  const [deadlines, classes] = [design(election, 'deadlines'), design(election, 'role-classes')];
+  const found = await compare(election, {
+    ada: deadlines,
+    copy: [...minified(deadlines), ...solutionOf(warmUp), ...solutionOf(election)],
+    bob1: classes,
+    bob2: classes,
+    cy: design(election, 'pure-transitions'),
   });
-  expect(found.pairs.map(({ names }) => names)).toEqual([['ada', 'copy']]);
-  expect(found.solution).toEqual([]);
-  expect(similarityText(found)).toMatch(
-    /\n +(9\d|100) % {2}ada and copy\n +replica\.ts:\d+–end and \w+\.ts:1–end\n +server\.ts:\d+–\d+ and server\.ts:1–1\n/,
+  expect([found.pairs.length, ...near(found.pairs)]).toEqual([1, 'copy: ada, all']);
+  expect([...nearCopies(found)].map(([{ name }, sentences]) => [name, ...sentences])).toEqual([
+    ['copy', 'Contains 100 % of the program by ada.'],
+    ['ada', '100 % of it is in the program by copy.'],
+  ]);
+  expect(similarityText(found, { released: [], earlier: 0, unread: [] })).toMatch(
+    /\n {2}100 % {2}copy and ada: near-copy\n +server\.ts:1 and server\.ts:\d{2,}\n/,
   );
 });
 
-test('one file of the solution is found in a program of another design', async () => {
-  const leader = solution.filter(([name]) => name === 'leader.ts');
-  const found = await compare({ ada: [...design('rounds'), ...disguised(leader)] });
-  expect(found.solution.map(({ names }) => names)).toEqual([['ada', "the solution's leader.ts"]]);
+test('a few lines that many students have in common are a lead, but not a near-copy', async () => {
+  const client = only('client.ts', solutionOf(warmUp));
+  const found = await compare(warmUp, Object.fromEntries([...'abcdefgh'].map((name) => [name, client])));
+  expect([found.pairs.length, near(found.pairs)]).toEqual([28, []]);
 });
 
-test('code that two programs share with the skeleton is ignored', async () => {
-  const authors = ['ada', 'bob'].map((name, place) => ({
-    name,
-    team: name,
-    files: [...solution, ...design(place ? 'rounds' : 'late-ticks').filter(([file]) => file === 'leader.ts')],
-  }));
-  const pairsBeside = async (given: typeof solution) => (await similarityOf(authors, given, [])).pairs.length;
-  expect([await pairsBeside([]), await pairsBeside(solution)]).toEqual([1, 0]);
+test('the labs that continue a lab count as its public programs, and the other way round', () => {
+  const namesIn = (lab: Manifest) => publicPrograms(lab).map(({ name }) => name);
+  expect(namesIn(election)).toEqual(namesIn(membership));
+  expect(namesIn(election)).toEqual(
+    expect.arrayContaining(['05', '06', '07'].map((it) => `the solution to lab ${it}`)),
+  );
 });
 
-test('the members of a group are not compared', async () => {
-  expect((await compare({ ada: design('rounds'), bob: design('rounds') }, () => 'team')).pairs).toEqual([]);
+test('a released solution counts as little as the skeleton', async () => {
+  const started = carryOver(membership, 'solution').map(({ name, text }) => [name, text] as const);
+  const published = [replication, membership].map((lab) => ({ name: lab.id, files: solutionOf(lab) }));
+  const all = { ada: started, bob: started, cy: solutionOf(membership) };
+  const found = await compare(membership, all, { published, handedOut: handedOut(membership, [replication.id]) });
+  expect([found.pairs, found.published.length, near(found.published)]).toEqual([[], 1, [`cy: ${membership.id}, all`]]);
+});
+
+test('so does a fragment of code in a lesson', async () => {
+  const server = only('server.ts', solutionOf(warmUp));
+  const members = /^export class .*\n([\s\S]*)^\}/m.exec(server[0]?.[1] ?? '')?.[1];
+  const lesson = codeIn(`Like this:\n\n\`\`\`ts\n${members}\`\`\`\n`).map((code) => ['lesson.ts', code] as const);
+  const pairsBeside = async (handedOut: Files) =>
+    (await compare(warmUp, { ada: server, bob: server }, { handedOut })).pairs.length;
+  expect([await pairsBeside([]), await pairsBeside(lesson)]).toEqual([1, 0]);
+});
+
+describe('what a class is compared with', () => {
+  const open = (lab: Manifest, root: string, options: object, due?: string) =>
+    openComparison(
+      lab,
+      { submissions: 'now', ...options },
+      { root, cwd: root, course: undefined, due: due === undefined ? undefined : parseTime(due)?.clock },
+    );
+
+  test("only solutions to earlier labs are ignored, and only if they were out by this lab's deadline", async () => {
+    const root = courseOf({});
+    noteReleases(root, [election.id], '2027-03-01');
+    noteReleases(root, [election.id, replication.id, membership.id], '2027-04-01');
+    const released = async (lab: Manifest, options = {}, due?: string) =>
+      (await open(lab, root, options, due)).released;
+    expect(await released(election, { released: ['05'] })).toEqual([]);
+    expect(await released(replication)).toEqual([election.id]);
+    expect(await released(membership)).toEqual([election.id, replication.id]);
+    expect(await released(membership, {}, '2027-03-31')).toEqual([election.id]);
+    expect(await released(membership, { released: ['none', '06'] })).toEqual([replication.id]);
+  });
+
+  test('earlier terms may be folders and exports at any depth', async () => {
+    const [[, copied = ''] = []] = design(election, 'deadlines');
+    const root = courseOf({
+      'old/2025/ada/src/server.ts': copied,
+      'old/2025/bob.zip': '',
+      'old/2026.zip': await zipOf([
+        ['hopper_9_50_server-1.ts', 'a'],
+        ['lamport_8_51_server.ts', 'b'],
+      ]),
+      'other/notes.txt': '',
+    });
+    const { programs, unread } = await open(election, root, { earlier: ['old'] });
+    expect(programs.map(({ name }) => name)).toEqual([
+      'old/2025/ada/src',
+      'old/2026.zip/hopper_9',
+      'old/2026.zip/lamport_8',
+    ]);
+    expect(unread).toEqual(['old/2025/bob.zip is damaged, or is not a zip or tar archive.']);
+    const found = await compare(election, { eve: minified([['server.ts', copied]]) }, { earlier: programs });
+    expect(near(found.earlier)).toEqual(['eve: old/2025/ada/src, all']);
+    await expect(open(election, root, { earlier: ['other'] })).rejects.toThrow('other contains none of the files');
+    await expect(open(election, root, { earlier: ['.'] })).rejects.toThrow("contains this term's submissions");
+  });
+});
+
+describe.runIf(isLong).each(listLabs())('$id', (lab) => {
+  const { alternatives, variants } = loadVariants(lab.id);
+
+  test('every program in solutions/ is a near-copy, even after minifying', async () => {
+    const all = Object.fromEntries([
+      ['bundle', bundled(lab)],
+      ...alternatives.map(({ id }) => [`alternative ${id}.`, minified(design(lab, id))]),
+      ...variants.map(({ id }) => [`variant ${id}.`, minified(filesOf(lab, { kind: 'variant', id }))]),
+    ]);
+    const { published } = await compare(lab, all, { published: publicPrograms(lab) });
+    const caught = published.filter(({ isNearCopy }) => isNearCopy).map(({ author }) => author.name);
+    expect(Object.keys(all).filter((name) => !caught.includes(name))).toEqual([]);
+  }, 600_000);
+
+  test('independent designs are not listed', async () => {
+    // Edited files, and those that an alternative takes from the solution, are not independent.
+    const designs = alternatives.map(({ id, files, edits, base }) => {
+      const isOwn = (name: string) => base?.id !== undefined || !(base || edits.some(({ file }) => file === name));
+      return [`${id}.`, design(lab, id).filter(([name]) => files.includes(name) && isOwn(name))];
+    });
+    const { pairs } = await compare(lab, { solution: solutionOf(lab), ...Object.fromEntries(designs) });
+    expect(pairs.map(({ author, source, file, share }) => [author.name, source.name, file, share])).toEqual([]);
+  });
 });

@@ -43,11 +43,14 @@ function gradeSlow(waste: string, cpuLimit: number, silentSecondsMax: number) {
     .map(([name, text]) => [name, text.replace('this.waiting.add(', `${waste} $&`)] as const);
   const task = { id: '', lab: lab.id, version: versionOf(lab), official: officialKeyOf('key', 'ada'), cpuLimit };
   const signal = new AbortController().signal;
-  return graders.grade({ ...task, handIn: { files, problems: [] }, testHashes: {}, results: [] }, signal);
+  return graders.grade(
+    { ...task, parts: undefined, handIn: { files, problems: [] }, testHashes: {}, results: [] },
+    signal,
+  );
 }
 
 test('a correct but slow program gets no grade, and the teacher learns how to grade it', async () => {
-  const waste = "for (let n = 0; n < 3; n++) Array.from('lockstep'.repeat(500)).sort();";
+  const waste = "/^(a+)+$/.test('a'.repeat(17) + 'b');";
   expect(await gradeSlow(waste, 1, 10)).toMatchObject({
     kind: 'slow',
     why: expect.stringContaining('--cpu-limit 10.'),

@@ -1,0 +1,21 @@
+/** The note in which `handout` records the solutions that it has released, so that `class` can ignore their code. */
+import { join } from 'node:path';
+import { readText, type Saved, save } from '#grading';
+
+const NOTE = '.lockstep/released-solutions.txt';
+
+/** Lab id → the day on which its solution was first handed out. */
+export function releasesIn(root: string): Map<string, string> {
+  const note = readText(join(root, NOTE));
+  const lines = note.kind === 'text' ? [...note.text.matchAll(/^(\S+) (\d{4}-\d\d-\d\d)$/gm)] : [];
+  return new Map(lines.map(([, lab = '', day = '']) => [lab, day]));
+}
+
+/** A solution stays in the note if a later copy omits it, since students may still have it. */
+export function noteReleases(root: string, labs: readonly string[], day: string): Saved {
+  const known = releasesIn(root);
+  const fresh = labs.filter((lab) => !known.has(lab)).map((lab) => [lab, day]);
+  if (fresh.length === 0) return { kind: 'saved' };
+  const text = [...known, ...fresh].map((line) => `${line.join(' ')}\n`).join('');
+  return save(join(root, NOTE), text, { makeFolder: true });
+}

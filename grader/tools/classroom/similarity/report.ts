@@ -1,0 +1,79 @@
+/** What the teacher reads about similar programs. None of it may reach a student. */
+import { harmless } from '#engine';
+import { hang, plural, shortLab } from '#views';
+import type { Match, Similarity } from './compare.ts';
+import type { Program } from './fingerprints.ts';
+
+const [PAIRS_MAX, SENTENCES_MAX] = [50, 3];
+
+const percent = (share: number): string => `${Math.round(100 * share)} %`;
+const sourceOf = ({ source, file }: Match): string => (file === undefined ? source.name : `${source.name} (${file})`);
+
+/** Sentences for review.txt, for each author with a near-copy. */
+export function nearCopies({ pairs, published, earlier }: Similarity): Map<Program, string[]> {
+  const all = new Map<Program, string[]>();
+  const add = (author: Program, sentence: string) => all.get(author)?.push(sentence) ?? all.set(author, [sentence]);
+  for (const it of [...published, ...earlier].filter(({ isNearCopy }) => isNearCopy))
+    add(it.author, `Contains ${percent(it.share)} of ${sourceOf(it)}.`);
+  for (const it of pairs.filter(({ isNearCopy }) => isNearCopy)) {
+    add(it.author, `Contains ${percent(it.share)} of the program by ${sourceOf(it)}.`);
+    add(it.source, `${percent(it.share)} of ${it.file ?? 'it'} is in the program by ${it.author.name}.`);
+  }
+  for (const sentences of all.values()) {
+    const more = sentences.splice(SENTENCES_MAX).length;
+    if (more > 0) sentences.push(`And ${more} more.`);
+  }
+  return all;
+}
+
+/** What went into the comparison. */
+export interface Scope {
+  /** The ids of the labs whose solutions were ignored. */
+  readonly released: readonly string[];
+  /** How many programs from earlier terms were compared, and a sentence for each file that could not be read. */
+  readonly earlier: number;
+  readonly unread: readonly string[];
+}
+
+export function similarityText({ pairs, published, earlier, median }: Similarity, scope: Scope): string {
+  const paragraph = (text: string) => hang('', harmless(text), 80);
+  const entry = (it: Match) => [
+    ...hang(
+      `${percent(it.share).padStart(7)}  `,
+      harmless(`${it.author.name} and ${sourceOf(it)}${it.isNearCopy ? ': near-copy' : ''}`),
+      80,
+    ),
+    ...it.places.map((both) => `           ${both.join(' and ')}`),
+  ];
+  const section = (title: string, all: readonly Match[]) => [
+    '',
+    ...paragraph(title),
+    ...(all.length === 0 ? ['  None.'] : all.flatMap(entry)),
+  ];
+  const released =
+    scope.released.length === 0
+      ? 'That includes no solution. If students could start from that of an earlier lab, name it with --released.'
+      : `That includes the solutions to these labs: ${scope.released.map(shortLab).join(', ')}.`;
+  const lines = [
+    ...paragraph(
+      'These are leads to review, not verdicts. Correct programs for a short protocol are naturally similar, and ' +
+        'this comparison does not detect rewritten code. Each figure says how much of the second program, or of the ' +
+        'file in parentheses, is in the first. Names, types, comments and layout are ignored, and so is the code ' +
+        `that you handed out. ${released}`,
+    ),
+    ...section(
+      `Similar programs in this class. The median of all pairs is ${percent(median)}.`,
+      pairs.slice(0, PAIRS_MAX),
+    ),
+    ...(pairs.length > PAIRS_MAX ? [`  … and ${pairs.length - PAIRS_MAX} more.`] : []),
+    ...section('Programs that are similar to one in solutions/, which is public.', published),
+    ...(scope.earlier === 0
+      ? ['', 'Earlier terms were not compared. To do so, add --earlier FOLDER.']
+      : section(
+          `Programs that are similar to work from earlier terms (${plural(scope.earlier, 'program')}).`,
+          earlier,
+        )),
+    ...scope.unread.flatMap((it) => hang('  Not compared: ', harmless(it), 80)),
+  ];
+  return `${lines.join('\n')}\n`;
+}
