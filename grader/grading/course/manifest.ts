@@ -49,7 +49,7 @@ export const Manifest = Type.Object(
     given: Type.Optional(Type.Array(Type.String({ pattern: '^[a-z0-9-]+\\.ts$' }), { minItems: 1, uniqueItems: true })),
     /**
      * Hand-in files whose solution is also part of every program, under another name (`withReference` in `suite.ts`),
-     * so that a mistake in one part costs no points in another.
+     * so that a mistake in one part costs no points in another. In a student copy, the student's own files stand in.
      */
     reference: Type.Optional(
       Type.Array(Type.String({ pattern: '^[a-z0-9-]+\\.ts$' }), { minItems: 1, uniqueItems: true }),

@@ -56,7 +56,8 @@ export interface Protocol {
 
 /**
  * The protocol with these roles filled by the solution, so that a test of one part judges only that part. The
- * manifest's `reference` names their files.
+ * manifest's `reference` names their files. A student copy has no solution, so there the student's own nodes fill
+ * these roles (`judge/lab/stand-ins.ts`). Only hidden tests may use it.
  */
 export const withReference = (protocol: Protocol, ...roles: readonly string[]): Protocol => ({
   ...protocol,

@@ -212,6 +212,8 @@ export const GradeReport = Type.Object(
     ),
     /** What was requested; null means everything. */
     asked: Type.Object({ part: nullable(Type.String()), test: nullable(Type.String()) }, closed),
+    /** Present if the student's own nodes took the place of the solution's in some test, as in a student copy. */
+    hasStandIns: Type.Optional(Type.Boolean()),
     points: Type.Integer(),
     of: Type.Integer(),
     bonus: Type.Integer(),

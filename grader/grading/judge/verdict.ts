@@ -32,6 +32,8 @@ const openReasons = [
   'quick',
   /** A quick run skipped the test because there is already something more important to fix. */
   'skipped',
+  /** In a student copy, the test needs a node from another part, and that node does not work yet. */
+  'waiting',
   /** The situation that the rule is about never arose. */
   'never-happened',
   /** Another rule was violated, so runs stopped there or no longer say anything about this rule. */
@@ -172,6 +174,10 @@ export const notRunAfter = (stops: number): RuleVerdict => ({
 export const leftOut = (): RuleVerdict => notEstablished('quick', 'Only a full run includes this test.');
 
 export const skipped = (): RuleVerdict => notEstablished('skipped', 'Skipped until the failure is fixed.');
+
+/** `state` completes "which …". */
+export const waiting = (part: string, file: string, state: string): RuleVerdict =>
+  notEstablished('waiting', `Waits for part ${part}, because it also runs your ${file}, which ${state}.`);
 
 export const onlyBegun = (): RuleVerdict =>
   notEstablished('quick', 'No violation so far. A full run explores the remaining schedules.');

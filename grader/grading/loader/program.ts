@@ -41,6 +41,8 @@ export interface Program {
   readonly problems?: readonly Problem[];
   /** The names of the files that the lab itself provides. */
   readonly given?: readonly string[];
+  /** The hand-in files that stand in for the solution's, which a student copy does not have (`withReference`). */
+  readonly standIns?: readonly string[];
   /** The URL of their folder, for a debugger. Absent when the program is not in a folder. Never part of a report. */
   readonly folder?: string;
 }

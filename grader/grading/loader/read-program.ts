@@ -1,8 +1,7 @@
 /** Reads the files of a program: exactly the hand-in files, and those that the lab gives to every program. */
-import { type Dirent, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { type Dirent, existsSync, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { gunzipSync } from 'node:zlib';
 import { nearest } from '#engine';
 import { CourseError, UsageError } from '../course/errors.ts';
 import { givenFiles, givenPath, type Manifest, referenceName } from '../course/manifest.ts';
@@ -13,7 +12,7 @@ import { applyEdits, type Edit } from './program-edits.ts';
 import { readText, reasonOf, type TextFile } from './read-text.ts';
 import { projectRoot } from './root.ts';
 import { shippedSkeleton } from './skeletons.ts';
-import { builtReference, isStudentCopy } from './student-copy.ts';
+import { isStudentCopy } from './student-copy.ts';
 import type { Alternative } from './variants.ts';
 
 /** Which program of a lab to read. */
@@ -44,18 +43,20 @@ export function withGiven(program: Program, manifest: Manifest, root: string = p
   const files = new Map(program.files);
   const read = (path: string) => courseFile(join(root, path), path);
   for (const name of manifest.given ?? []) files.set(name, read(givenPath(manifest.id, name)));
-  for (const name of manifest.reference ?? []) {
-    const [built, source] = [join(root, builtReference(manifest.id, name)), `solutions/${manifest.id}/${name}`];
-    // In a student copy that was made without it, the student's own file takes its place.
-    const isLeftOut = isStudentCopy(root) && !existsSync(join(root, source));
-    const text = existsSync(built)
-      ? gunzipSync(readFileSync(built)).toString()
-      : isLeftOut
-        ? program.files.get(name)
-        : read(source);
-    if (text !== undefined) files.set(referenceName(name), withReferenceImports(text, manifest));
-  }
+  const { id, reference = [] } = manifest;
+  const sourceOf = (name: string) => `solutions/${id}/${name}`;
+  if (isStudentCopy(root) && reference.some((name) => !existsSync(join(root, sourceOf(name)))))
+    return withStandIns({ ...program, files, given }, manifest);
+  for (const name of reference) files.set(referenceName(name), withReferenceImports(read(sourceOf(name)), manifest));
   return { ...program, files, given };
+}
+
+/** The program as a student copy runs it: its own nodes take the place of the solution's. */
+export function withStandIns(program: Program, { reference = [] }: Manifest): Program {
+  const files = new Map(program.files);
+  // Unlike a copy of the text, this reports each problem once, in the file that the student wrote.
+  for (const name of reference) files.set(referenceName(name), `export * from './${name}';\n`);
+  return { ...program, files, standIns: reference };
 }
 
 /** When a reference file imports another hand-in file, it gets the reference version of that file too. */

@@ -14,8 +14,6 @@ export interface Selection {
   /** The ids of the labs, and of those among them whose solution is handed out too. */
   readonly labs: readonly string[];
   readonly solutions: readonly string[];
-  /** Whether it includes the built form of the files that a manifest names under `reference`. */
-  readonly reference: boolean;
 }
 
 export interface StudentCopyRecord extends Selection {
@@ -53,10 +51,6 @@ export const withParts = (lab: Manifest, parts = readRecord(projectRoot)?.parts?
 
 /** The hidden tests, bundled and minified. */
 export const builtTests = (lab: string): string => `labs/${lab}/tests/hidden.js`;
-
-/** Minified and gzipped, so that students do not come across it by accident in a search or an editor. */
-export const builtReference = (lab: string, file: string): string =>
-  `labs/${lab}/tests/reference/${file.replace(/\.ts$/, '.js.gz')}`;
 
 /** The state graph of a challenge, which stands in for its program. */
 export const builtGraph = (lab: string, challenge: string): string =>

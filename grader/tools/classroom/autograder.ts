@@ -2,7 +2,7 @@
  * Autograders for Gradescope, PrairieLearn and Classroom 50: the files that a teacher uploads, and the code that grades
  * one submission there.
  */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GradeRequest, Manifest } from '#grading';
 import {
@@ -53,15 +53,17 @@ const json = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
 /**
  * The files to upload: the student copy of this lab and the scripts that start it. Students see counterexamples on
  * every upload, so the seeds come from a derived key that does not reveal `key`. Classroom 50 publishes the files, so
- * it gets neither a key nor the reference.
+ * it gets neither a key nor the solution's nodes.
  */
 export async function autograderFiles(platform: Platform, lab: Manifest, key: () => string): Promise<Files> {
-  const selection = { labs: [lab.id], solutions: [], reference: platform !== 'classroom50' };
+  const selection = { labs: [lab.id], solutions: [] };
   const gathered = await courseFiles(selection, projectRoot);
   const { leaks } = scan(gathered, selection, readCourseKey(projectRoot, {}), projectRoot);
   if (leaks.length > 0) throw new CourseError(`The autograder would leak secret material:\n  ${leaks.join('\n  ')}`);
   const open = withRecord(gathered, selection, projectRoot);
-  const withKey = () => new Map(open).set(KEY_FILE, `${hashOf(['autograder', key()])}\n`);
+  const ours = (lab.reference ?? []).map((name) => `solutions/${lab.id}/${name}`);
+  const secret = ours.map((path) => [path, readFileSync(join(projectRoot, path))] as const);
+  const withKey = () => new Map([...open, ...secret]).set(KEY_FILE, `${hashOf(['autograder', key()])}\n`);
   const command = `grader/tools/cli/bin.mjs autograde ${lab.id} ${platform}`;
   switch (platform) {
     case 'gradescope':

@@ -16,8 +16,6 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .argument('<folder>', 'a folder, or a file that ends in .zip')
     .option('--up-to <lab>', 'include only the labs up to this one (default: as course.yaml says, or as last time)')
     .option('--solutions <labs...>', 'include the solutions to these labs, or "none" (default: same as last time)')
-    .option('--reference', "include the minified reference nodes, which some tests run alongside a student's (default)")
-    .option('--no-reference', "omit them; the student's own nodes replace them, except when you grade")
     .option('--date <day>', 'include the notes, and the labs in course.yaml, as of this day (default: today)', day)
     .action(async (folder: string, flags: Omit<HandoutArguments, 'folder'>) =>
       end(await (await import('./commands/handout.ts')).handout({ ...flags, folder }, context)),

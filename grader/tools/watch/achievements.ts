@@ -35,12 +35,15 @@ function doneness(report: GradeReport, part: PartResult, done: readonly string[]
   const { id, points, of, properties, buildsOn, cap, charges } = part;
   if (points === of) {
     // The tests that were left out might have lowered its points.
-    const isSkipped = report.tests.some((test) => test.part === id && test.why === 'skipped');
+    const hasOpenBase = report.parts.some((it) => buildsOn.includes(it.id) && it.points < it.of);
+    const isSkipped = report.tests.some(
+      (test) => test.part === id && (test.why === 'skipped' || (test.why === 'waiting' && hasOpenBase)),
+    );
     return isSkipped || (report.asked.part !== null && !buildsOn.every((it) => done.includes(it))) ? undefined : true;
   }
   // A file that briefly fails to compile does not undo a finished part.
   const isUnjudged = ({ verdict, why }: PropertyResult) =>
-    verdict === 'rejected' || verdict === 'stopped' || why === 'skipped';
+    verdict === 'rejected' || verdict === 'stopped' || why === 'skipped' || why === 'waiting';
   const missing = properties.filter((rule) => rule.points < rule.of);
   const isCertain = charges.length > 0 || (cap !== null && cap.cause !== 'endless');
   return !isCertain && missing.length > 0 && missing.every(isUnjudged) ? undefined : false;

@@ -70,6 +70,7 @@ export {
   renderCounterexample,
   renderFailure,
   renderText,
+  STAND_INS,
   scoreWords,
 } from './text.ts';
 export type { FaultSpan } from './timeline.ts';

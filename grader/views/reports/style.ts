@@ -18,7 +18,7 @@ export const plainPage: TextOptions = { width: 80, color: false, unicode: true }
 export type Standing = Verdict | 'not-yet';
 
 export const standingOf = ({ verdict, why }: Pick<TestResult, 'verdict' | 'why'>): Standing =>
-  why === 'quick' || why === 'skipped' || why === 'cut-short' ? 'not-yet' : verdict;
+  why === 'quick' || why === 'skipped' || why === 'waiting' || why === 'cut-short' ? 'not-yet' : verdict;
 
 export interface Style {
   readonly width: number;

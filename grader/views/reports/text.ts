@@ -193,7 +193,8 @@ function closing(report: GradeReport, topic: Topic | undefined, style: Style): s
 }
 
 /** How this report differs from the one that decides the points. */
-export function requestSentences({ asked, seeds, tests }: GradeReport): string[] {
+export function requestSentences(report: GradeReport): string[] {
+  const { asked, seeds, tests } = report;
   const limit = (value: number | null, words: (value: number) => string) => (value === null ? [] : [words(value)]);
   const limits = [
     ...limit(seeds.only, (seed) => `seed ${seed}`),
@@ -204,12 +205,26 @@ export function requestSentences({ asked, seeds, tests }: GradeReport): string[]
   const skipped = tests.filter(({ why }) => why === 'skipped').length;
   const quick = `Quick run: ${skipped === 0 ? 'a few seeds per storm' : `${plural(skipped, 'long test')} skipped`}.`;
   return [
+    ...standInSentences(report),
     ...(asked.test === null ? [] : [`Only the points that depend on ${asked.test} are counted.`]),
     ...(limits.length === 0 ? [] : [`Only ${limits.join(', ')}, as requested.`]),
     ...(seeds.kind === 'official' ? ['This was an official run, with seeds derived from the course key.'] : []),
     ...(seeds.kind === 'quick' && asked.test === null ? [`${quick} Your points come from a full run (--full).`] : []),
   ];
 }
+
+/** The tests that wait for another part. If there are none, what else sets a student copy's grading apart. */
+function standInSentences({ hasStandIns, tests, unstarted, seeds, asked }: GradeReport): string[] {
+  const waiting = tests.filter(({ why, part }) => why === 'waiting' && !unstarted.includes(part));
+  const [first] = waiting;
+  const more = waiting.length > 1 ? ` (one of ${waiting.length} tests that wait)` : '';
+  if (first !== undefined) return [`Test ${first.id}${more}: ${first.because}`];
+  const isRoutine = seeds.kind === 'quick' && asked.part === null && asked.test === null;
+  return hasStandIns && !isRoutine ? [STAND_INS] : [];
+}
+
+export const STAND_INS =
+  'Some tests run our nodes alongside yours when your teacher grades. Here, yours play both roles.';
 
 export const pointsNotJudged = ({ parts, unstarted }: GradeReport): number =>
   parts

@@ -16,7 +16,7 @@ const { prune } = typed<warmUp.WarmUpTypes>();
 const { clientProtocol, cast, question } = warmUp;
 
 /**
- * The student's own client and server. The graded tests of part D use our client instead. Here a client can be crashed
+ * The student's own client and server. Unlike in the graded tests of part D, a client can be crashed
  * too, which the lab does not ask it to survive, so its status may show any count.
  */
 const serverProtocol = {

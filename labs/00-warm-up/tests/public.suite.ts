@@ -2,8 +2,8 @@
 import { type Fault, type MessageFilter, maybe, propertyTest, steps, type Test } from '#course';
 import * as warmUp from './rules/index.ts';
 
-const { about, answered, anyTicketBut, anyWorld, asks, partA, partB, partD, reports, world } = warmUp;
-const { expect, given, hold, never, output, releaseAll, sent, wait } = steps;
+const { about, answered, anyTicketBut, anyWorld, asks, partA, partB, reports, scriptedD, world } = warmUp;
+const { expect, given, hold, never, releaseAll, sent, wait } = steps;
 
 const hello = partA.scenario({
   id: 'hello',
@@ -124,7 +124,10 @@ const workedExample = propertyTest({
     answer === 'sequential' ? undefined : 'the handout explains, below the diagram, why a different model is correct.',
 });
 
-const restartedServer = partD.scenario({
+const gives = (id: string, ticket?: number) => sent({ from: 's', type: 'answer', where: about(id, ticket) });
+
+/** The client is scripted, so this test does not depend on yours. */
+const restartedServer = scriptedD.scenario({
   id: 'restarted-server',
   title: 'the server crashes after answering, and is asked again',
   properties: [],
@@ -132,20 +135,20 @@ const restartedServer = partD.scenario({
   world: world(1, { until: 5000 }),
   script: [
     asks('c1', 'q1'),
-    given(output('c1'), 500, 'c1 never reported an answer to q1.'),
-    hold({ from: 's', type: 'answer' }),
+    given(gives('q1'), 500, 'The server never answered q1.'),
     asks('c1', 'q2'),
-    given(sent({ from: 's', type: 'answer', where: about('q2', 2) }), 500, 'The server never gave q2 ticket 2.'),
+    given(gives('q2', 2), 500, 'The server never gave q2 ticket 2.'),
     steps.crash('s'),
     wait(5),
     steps.restart('s'),
-    steps.discard({ from: 's', type: 'answer' }),
-    releaseAll,
+    asks('c1', 'q2'),
     never(anyTicketBut('q2', 2), 1000, 'After the crash, c1 asked q2 again and did not get ticket 2 again.'),
-    given(reports('c1', 'q2'), 100, 'After the crash, c1 asked q2 again and got no answer.'),
     asks('c1', 'q3'),
     never(anyTicketBut('q3', 3), 1000, 'After the crash, the next question (q3) did not get the next ticket (3).'),
-    given(reports('c1', 'q3'), 100, 'After the crash, the next question (q3) got no answer.'),
+    asks('c1', 'q2'),
+    given(gives('q2', 2), 500, 'After the crash, c1 asked q2 again and got no answer.'),
+    asks('c1', 'q3'),
+    given(gives('q3', 3), 500, 'After the crash, the next question (q3) got no answer.'),
   ],
 });
 

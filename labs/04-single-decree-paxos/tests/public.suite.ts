@@ -1,12 +1,19 @@
 /**
- * This lab's public tests. Their rules are in `rules/`. `npx lockstep grade 04` also runs hidden tests, which check the
- * same rules with more schedules.
+ * This lab's public tests. Each runs one kind of your agents among scripted ones, so it needs no other part. Their
+ * rules are in `rules/`. `npx lockstep grade 04` also runs hidden tests, which check the same rules with more
+ * schedules.
  */
 import { steps, type Test } from '#course';
 import * as paxos from './rules/index.ts';
 
 const { accepted, DELTA, eventually, learns, persuades, says } = paxos;
-const { ask, expect, given, never } = steps;
+const { ask, expect, never } = steps;
+
+/** Says yes, whatever the number. */
+const agreement = (message: paxos.Asking, reported: paxos.Proposal | null): paxos.PaxosMessage =>
+  message.type === 'prepare'
+    ? { type: 'promise', n: message.n, accepted: reported }
+    : accepted(message.n, message.value);
 
 export const publicTests: readonly Test[] = [
   // ── A. Acceptor ───────────────────────────────────────────────────────────────────────────────────────────────────
@@ -26,55 +33,56 @@ export const publicTests: readonly Test[] = [
     ],
   }),
 
-  // ── B. Proposer ───────────────────────────────────────────────────────────────────────────────────────────────────
-
-  paxos.partB.scenario({
-    id: 'lone-proposer',
-    title: 'one proposer, and then another one, on a network that loses nothing',
-    properties: [paxos.onlyProposed, paxos.uniqueNumbers],
-    ownRule: paxos.chosenInTheEnd,
-    world: paxos.calm({ proposers: 2 }, 500),
+  /** s1's accepts are so late that s2 has already had y chosen, by a majority that has crashed since. */
+  paxos.partA.scenario({
+    id: 'overtaken',
+    title: 'three acceptors; one scripted proposer overtakes another, and two acceptors crash',
+    properties: [paxos.oneValueChosen],
+    ownRule: paxos.acceptorAnswers,
+    world: paxos.calm({ scripted: 2 }, 100),
     script: [
-      ask('p1', paxos.propose('x')),
-      expect(persuades('p1', 'x'), eventually, 'p1 was asked to propose x, but no acceptor ever accepted it.'),
-      ask('p2', paxos.propose('y')),
-      given(
-        steps.sends('p2', 'a1', { type: 'prepare' }),
-        40 * DELTA,
-        'p2 was asked to propose y, but sent no prepare.',
-      ),
-      never(
-        steps.sends('p2', 'a1', { type: 'accept', value: 'y' }),
-        100 * DELTA,
-        'x is already chosen, but when p2 was asked to propose y, it asked a1 to accept y.',
-      ),
+      ...['a1', 'a2'].flatMap((acceptor) => paxos.expectPromise('s1', 1, acceptor)),
+      ...['a2', 'a3'].flatMap((acceptor) => paxos.expectPromise('s2', 2, acceptor)),
+      ...['a2', 'a3'].flatMap((acceptor) => paxos.expectAcceptance('s2', 2, 'y', ['s2'], acceptor)),
+      ...['a2', 'a3'].flatMap((acceptor) => [steps.crash(acceptor), steps.wait(DELTA), steps.restart(acceptor)]),
+      ...['a1', 'a2', 'a3'].map((acceptor) => says('s1', acceptor, paxos.accept(1, 'x'))),
+      steps.wait(paxos.reaction),
     ],
   }),
 
-  paxos.partB.storm({
-    id: 'gentle-proposers',
-    title: 'one to five proposers; some messages are lost, proposers crash',
-    properties: [
-      paxos.uniqueNumbers,
-      paxos.p2c,
-      paxos.onlyProposed,
-      paxos.oneValueChosen,
-      paxos.nextAttempt,
-      paxos.chosenInTheEnd,
+  // ── B. Proposer ───────────────────────────────────────────────────────────────────────────────────────────────────
+
+  paxos.proposerIn('B').scenario({
+    id: 'first-proposal',
+    title: 'one proposer, and scripted acceptors that agree to everything',
+    properties: [paxos.onlyProposed],
+    ownRule: paxos.chosenInTheEnd,
+    world: paxos.withReplies({ proposers: 1 }, 500, (_, message) => agreement(message, null)),
+    script: [
+      ask('p1', paxos.propose('x')),
+      expect(persuades('p1', 'x'), eventually, 'p1 was asked to propose x, but no acceptor ever accepted it.'),
     ],
-    seeds: 20,
-    features: ['lead'],
-    world(draw) {
-      const who = { ...paxos.company(draw), learners: [] };
-      const { acceptors, proposers } = who;
-      return paxos.rough(draw, who, {
-        restarts: 60,
-        requests: 200,
-        span: 160,
-        up: [...acceptors, draw.pick(proposers, 'survivor')],
-        calmFor: 1200,
-      });
-    },
+  }),
+
+  /** s1 has been here before, with the numbers 400, 700 and 1000. a3 is silent. */
+  paxos.proposerIn('B').scenario({
+    id: 'earlier-proposals',
+    title: 'scripted acceptors refuse low numbers, and then report two earlier proposals',
+    properties: [paxos.onlyProposed, paxos.p2c],
+    ownRule: paxos.chosenInTheEnd,
+    world: paxos.withReplies({ proposers: 1, scripted: 1 }, 500, (acceptor, message) => {
+      if (acceptor === 'a3') return undefined;
+      if (message.n <= 1000) return { type: 'refused', n: message.n, promised: 1000 };
+      return agreement(message, acceptor === 'a1' ? { n: 400, value: 'x' } : { n: 700, value: 'y' });
+    }),
+    script: [
+      ask('p1', paxos.propose('z')),
+      expect(
+        steps.sends(paxos.anyAcceptor, 'p1', { type: 'accepted' }),
+        eventually,
+        'a1 and a2 refuse every number up to 1000 and agree to any higher one, but p1 never got a proposal accepted.',
+      ),
+    ],
   }),
 
   // ── C. Learner ────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -107,41 +115,22 @@ export const publicTests: readonly Test[] = [
 
   // ── D. Progress ───────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /**
-   * Nothing is lost, and no message takes longer than Δ, but accepts are slow and everything else is fast. If proposers
-   * answer a refusal immediately with a higher number, each prepare beats the other's accepts, forever.
-   */
-  paxos.partD.scenario({
-    id: 'duel',
-    title: 'two proposers; accepts take Δ, and all other messages are almost instant',
-    properties: [paxos.duelsEnd, paxos.duelsAreShort],
-    ownRule: paxos.duelsEnd,
-    world: paxos.calm({ proposers: 2, learners: 1 }, 450, {
-      network: paxos.slowAccepts(DELTA, 0.02),
-      requests: [
-        { at: DELTA / 2, node: 'p1', request: paxos.propose('x') },
-        { at: 0.9 * DELTA, node: 'p2', request: paxos.propose('y') },
-      ],
-    }),
+  paxos.proposerIn('D').scenario({
+    id: 'head-start',
+    title: 'a proposer leads, scripted acceptors promise, and only then does the value arrive',
+    properties: [paxos.staysReady],
+    ownRule: paxos.stableProposer,
+    world: paxos.withReplies({ proposers: 1 }, 50, (_, message) => agreement(message, null)),
     script: [
-      given(paxos.prepares('p1'), 20 * DELTA, 'p1 never sent a prepare.'),
+      ask('p1', paxos.lead),
+      expect(paxos.prepares('p1'), 4 * DELTA, 'p1 was told to lead, but sent no prepare.'),
+      steps.wait(2 * DELTA),
+      ask('p1', paxos.propose('x')),
       expect(
-        learns('l1'),
-        eventually,
-        'No message was lost, but l1 has learned nothing after 400 Δ: p1 and p2 keep pre-empting each other.',
+        steps.sends('p1', paxos.anyAcceptor, { type: 'accept', value: 'x' }),
+        DELTA / 2,
+        'Every acceptor had promised, but when p1 was asked to propose x, it did not send its accepts at once.',
       ),
     ],
   }),
-
-  paxos.cost(
-    {
-      id: 'cold-decision',
-      title: 'message delays from the request until all learners know, one proposer',
-      ownRule: paxos.decisionDelays,
-      world: (draw) => paxos.decision(draw, { acceptors: draw.pick([3, 5], 'acceptors') }),
-      fold: paxos.delays,
-      unit: 'message delays',
-    },
-    4,
-  ),
 ];

@@ -1,5 +1,5 @@
 /** Lab 04 C, hand-written schedules in which learners ask the student's proposer what was chosen. */
-import { type Rule, type Step, steps, type Test } from '#course';
+import { type Rule, type Step, steps, type Test, testsOf } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { accept, calm, DELTA, eventually, learns, persuades, propose, says, soon } = paxos;
@@ -59,7 +59,7 @@ export const askedScenarios: readonly Test[] = [
   }),
 
   /** No learner heard what was chosen, and its proposer is silent. p1 has no value, and must find out. */
-  asked({
+  testsOf('C', paxos.only('proposer', 'acceptor', 'learner')).scenario({
     id: 'asked-proposer',
     title: 'a proposer that knows nothing and has no value is asked what was chosen',
     properties: [],

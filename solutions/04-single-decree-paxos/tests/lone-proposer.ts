@@ -6,6 +6,7 @@ import {
   type NodeId,
   type PlannedWorld,
   type RequestPlan,
+  testsOf,
   typed,
   unscored,
 } from '#course';
@@ -137,9 +138,10 @@ const world =
 
 const safety = [paxos.p2c, paxos.uniqueNumbers, paxos.onlyProposed, paxos.oneValueChosen];
 const features = ['lead', 'learners', 'distinguished learner', 'many agents'];
+const withLearner = paxos.only('proposer', 'learner');
 
 export const loneProposer = [
-  paxos.partB.storm({
+  paxos.proposerIn('B').storm({
     id: 'reports',
     title: 'one proposer; acceptors report its rivals’ proposals, refuse, stay silent or repeat old answers',
     properties: [...safety, paxos.nextAttempt, paxos.chosenInTheEnd],
@@ -152,7 +154,7 @@ export const loneProposer = [
     }),
   }),
 
-  paxos.partCAsked.storm({
+  testsOf('C', withLearner).storm({
     id: 'any-order',
     title: 'one proposer is told to lead, asked by learners, given values and restarted, in any order',
     properties: [
@@ -169,7 +171,7 @@ export const loneProposer = [
     }),
   }),
 
-  paxos.partD.storm({
+  testsOf('D', withLearner).storm({
     id: 'leader',
     title: 'one proposer with few rivals, which must neither waste its promises nor go on after the choice',
     properties: [paxos.staysReady, ...[paxos.nothingAfterChoice, paxos.learnedWasChosen, ...safety].map(unscored)],

@@ -39,12 +39,15 @@ const messages = (id: string, title: string, how: Led & { readonly acceptors: nu
     (how.leads ? 1 : 3) * how.acceptors + how.acceptors * (2 + 1), // two learners
   );
 
-const refuses = (acceptor: string) =>
+/** Our acceptor refuses. The student's, which stands in for it in a student copy, is allowed to stay silent. */
+const refuses = (acceptor: string) => [
   given(
-    sends(acceptor, 'p1', { type: 'refused' }),
+    steps.delivered({ from: 'p1', to: acceptor, type: 'prepare' }),
     5 * DELTA,
-    `${acceptor} has promised a greater number, but did not refuse p1's.`,
-  );
+    `p1 sent no prepare to ${acceptor}, so there was nothing to refuse.`,
+  ),
+  steps.may(sends(acceptor, 'p1', { type: 'refused' }), DELTA),
+];
 
 export const progressTests: readonly Test[] = [
   scenario({
@@ -129,7 +132,7 @@ export const progressTests: readonly Test[] = [
       paxos.says('s1', 'a3', paxos.prepare(promises.numbers.to)),
       wait(DELTA),
       releaseAll,
-      refuses('a3'),
+      ...refuses('a3'),
       never(
         sent({ from: 'p1' }),
         35 * DELTA,
@@ -159,7 +162,7 @@ export const progressTests: readonly Test[] = [
       discard({}),
       hold({ from: 'a3', to: 'p1', type: 'refused' }),
       ask('p1', propose('x')),
-      refuses('a3'),
+      ...refuses('a3'),
       hold({ to: 'p1', type: 'accepted' }),
       ...['nobody', 'only one'].map((who) =>
         given(

@@ -3,7 +3,7 @@
  * has its own mix of faults. After healing, a bare majority of acceptors is up. In parts B and C only one proposer is,
  * so backoff is not needed.
  */
-import type { Draw, PlannedWorld, Test } from '#course';
+import { type Draw, type PlannedWorld, type Test, testsOf } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { company, rough, valuesOf } = paxos;
@@ -32,9 +32,9 @@ function allCrash(draw: Draw): PlannedWorld {
 
 export const storms: readonly Test[] = [
   /** Shows what the acceptor's rules are for. */
-  paxos.partA.storm({
+  testsOf('A', paxos.only('acceptor', 'proposer', 'learner')).storm({
     id: 'with-our-proposers',
-    title: 'your acceptors with our proposers and learners; all of them crash, links are cut',
+    title: 'your acceptors with proposers and learners; all of them crash, links are cut',
     properties: [paxos.oneValueChosen],
     seeds: 10,
     features: ['lead', ...withLearners],
@@ -64,7 +64,7 @@ export const storms: readonly Test[] = [
     },
   }),
 
-  paxos.partC.storm({
+  testsOf('C', paxos.only('learner', 'acceptor', 'proposer')).storm({
     id: 'learner-storm',
     title: 'learners crash and are cut off; with or without a distinguished learner',
     properties: [

@@ -4,10 +4,11 @@
  */
 import type { Manifest } from '../../course/manifest.ts';
 import { basesOf, rulesOf } from '../../course/rules-of.ts';
-import type { Test } from '../../course/suite.ts';
+import type { Suite, Test } from '../../course/suite.ts';
 import { EVENTS_AIM, EVENTS_SHRINKABLE, severityOf } from '../kinds/test-failure.ts';
 import { isQuick, type LabJob } from './lab-job.ts';
 import type { JudgedTest } from './score.ts';
+import { needsLaterPart } from './stand-ins.ts';
 
 /** Property tests and most scenarios take milliseconds. */
 export const isLong = ({ id, kind }: Test, { longScenarios = [] }: Manifest): boolean =>
@@ -34,14 +35,15 @@ const clearMax: { readonly [K in Test['kind']]?: number } = { scenario: EVENTS_A
  * reach. So whatever a skipped test would have made redundant is skipped anyway, and it does not matter whether
  * another worker has already judged it.
  */
-export function severityIn(test: Test, { failures }: JudgedTest, manifest: Manifest): number | undefined {
+export function severityIn(test: Test, { failures }: JudgedTest, job: LabJob, suite: Suite): number | undefined {
+  if (needsLaterPart(test, job, suite)) return undefined;
   const all = failures.map(({ verdict, severity, length }) => {
     // Unfinished code has to be written before any longer test is worth running.
     if (verdict === 'todo') return severityOf('error');
     const isUnclear = ['violated', 'threw'].includes(verdict) && length > (clearMax[test.kind] ?? length);
     return isUnclear ? Math.max(severity, severityOf('liveness')) : severity;
   });
-  return all.length === 0 ? undefined : Math.max(Math.min(...all), isLong(test, manifest) ? reachOf(test) : 0);
+  return all.length === 0 ? undefined : Math.max(Math.min(...all), isLong(test, job.manifest) ? reachOf(test) : 0);
 }
 
 /** Whether `test` is redundant after an earlier test has failed with this severity. */

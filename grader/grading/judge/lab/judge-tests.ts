@@ -82,7 +82,7 @@ export function judgeTests(job: LabJob, suite: Suite, session: GradingSession): 
     }
     const found = resultOf(job, suite, test, session, progress);
     const { verdict, why } = found.result;
-    queue.ended(place, severityIn(test, found, job.manifest), verdict === 'stopped');
+    queue.ended(place, severityIn(test, found, job, suite), verdict === 'stopped');
     judged.push(found);
     session.progress({ ...progress, ended: { verdict, why } });
   }

@@ -19,6 +19,8 @@ export interface LabJob extends Asked {
   readonly suiteHash: string;
   /** The hand-in files that differ from their skeletons. */
   readonly edited: readonly string[];
+  /** See `Program`. */
+  readonly standIns?: readonly string[] | undefined;
   /** Cached results by test id. These tests need not run. */
   readonly cached?: ReadonlyMap<string, CachedResult> | undefined;
   /** Why files cannot run … */

@@ -12,6 +12,7 @@ import { byImportance, unstartedParts } from './importance.ts';
 import { checkCancelled, type GradingSession, originOf, visibilityOf, wantedTests } from './judge-tests.ts';
 import { isQuick, type LabJob, wantsPart } from './lab-job.ts';
 import { type JudgedTest, scoreParts, totals } from './score.ts';
+import { standInsOf, withWaiting } from './stand-ins.ts';
 import { STOPS_MAX } from './test-queue.ts';
 
 export interface Reported {
@@ -26,7 +27,7 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   const { manifest } = job;
   const all = allTests(suite);
   const wanted = wantedTests(job, suite);
-  const byId = countedTests(job, wanted, suite, judged);
+  const byId = withWaiting(countedTests(job, wanted, suite, judged), job, suite);
   const counted = all.flatMap(({ id }) => byId.get(id) ?? []);
   // With --test, only the points that depend on that test count.
   const scored = scoreParts(manifest, job.test === undefined ? all : wanted, counted);
@@ -54,6 +55,7 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
       perStatisticalTest: job.runs ?? null,
     },
     asked,
+    ...(wanted.some((test) => standInsOf(test, job).length > 0) && { hasStandIns: true }),
     ...totals(parts),
     problems: [...job.problems],
     failures,
@@ -91,7 +93,7 @@ function countedTests(job: LabJob, wanted: readonly Test[], suite: Suite, judged
     if (stops < STOPS_MAX && isSkipped) instead(skipped());
     else if (found === undefined || stops >= STOPS_MAX) instead(notRunAfter(STOPS_MAX));
     else {
-      const severity = failsFast(job) ? severityIn(test, found, job.manifest) : undefined;
+      const severity = failsFast(job) ? severityIn(test, found, job, suite) : undefined;
       if (severity !== undefined) failed.push({ test, severity });
       if (found.result.verdict === 'stopped') stops++;
     }

@@ -165,6 +165,7 @@ function leavesToOthers(test: Test, rule: string, found: RuleVerdict, hasFailure
     case 'other-rule-violated':
     case 'quick':
     case 'skipped':
+    case 'waiting':
     case 'bound': // having more states than a model check can visit is not a mistake
       return true;
     case 'script-unfinished': // a scenario exists to test its own rule

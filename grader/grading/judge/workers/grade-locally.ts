@@ -38,6 +38,7 @@ export async function gradeLocally(
     manifest,
     program: given.label,
     edited: editedFiles(manifest, given),
+    standIns: given.standIns,
     sourceHash: sourceHash(given),
     suiteHash: suiteHash(lab),
     ...asked,

@@ -94,6 +94,7 @@ export function openJudge(options: JudgeOptions = {}): Judge {
         manifest,
         program: program.label,
         edited: editedFiles(manifest, program),
+        standIns: program.standIns,
         ...hashes,
         ...asked,
         parts: withParts(manifest, asked.parts).parts.map(({ id }) => id),

@@ -5,10 +5,8 @@
  */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { gzipSync } from 'node:zlib';
-import { build, transform } from 'esbuild';
+import { build } from 'esbuild';
 import {
-  builtReference,
   builtTests,
   CourseError,
   givenPath,
@@ -75,7 +73,7 @@ export async function courseFiles(selection: Selection, root: string): Promise<M
 }
 
 async function labFiles(lab: Manifest, selection: Selection, root: string): Promise<Map<string, Content>> {
-  const { id, handIn, given = [], reference = [] } = lab;
+  const { id, handIn, given = [] } = lab;
   const files = new Map<string, Content>();
   const read = (path: string) => {
     if (existsSync(join(root, path))) return readFileSync(join(root, path));
@@ -108,21 +106,7 @@ async function labFiles(lab: Manifest, selection: Selection, root: string): Prom
   }
   if (!handIn.some((name) => /\btodo\(/.test(String(files.get(skeletonPath(id, name))))))
     throw new CourseError(`The skeleton of lab ${id} never calls todo(). Was the lab solved in place, in labs/${id}?`);
-  for (const name of selection.reference ? reference : [])
-    files.set(builtReference(id, name), gzipSync(await minified(read(`solutions/${id}/${name}`))));
   return files.set(builtTests(id), await builtSuite(id, root));
-}
-
-/** Statements are left unchanged, so the code takes the same steps as its source, and no verdict differs. */
-async function minified(source: Buffer): Promise<string> {
-  const options = {
-    loader: 'ts',
-    format: 'esm',
-    legalComments: 'none',
-    minifyWhitespace: true,
-    minifyIdentifiers: true,
-  } as const;
-  return (await transform(source, options)).code;
 }
 
 /** One file, which imports the rules and the grader as its sources do. */

@@ -22,7 +22,7 @@ export const attemptsPath = '.handout-unfinished.json';
 
 /** An update overwrites these files even if the student changed them, because a half-updated grader would not run. */
 export const isGraderFile = (path: string): boolean =>
-  /^(grader\/|lectures\/|package-lock\.json$|labs\/[^/]+\/tests\/(hidden\.js$|reference\/|skeleton\/))/.test(path);
+  /^(grader\/|lectures\/|package-lock\.json$|labs\/[^/]+\/tests\/(hidden\.js$|skeleton\/))/.test(path);
 
 /** Adds the record, as the last file, and the original contents of the files that students may change. */
 export function withRecord(given: Files, selection: Selection, root: string): Files {

@@ -1,6 +1,6 @@
 /** `lockstep handout <folder>`: makes the student copy, and reports what it left out and what it tested. */
 import { resolve } from 'node:path';
-import type { Manifest, Selection } from '#grading';
+import type { Selection } from '#grading';
 import { readCourseKey, UsageError } from '#grading';
 import { count, plural, shortLab } from '#views';
 import type { CourseFile } from '../../classroom/index.ts';
@@ -13,7 +13,6 @@ export interface HandoutArguments {
   readonly folder: string;
   readonly upTo?: string;
   readonly solutions?: readonly string[];
-  readonly reference?: boolean;
   readonly date?: string;
 }
 
@@ -50,7 +49,7 @@ export async function handout(args: HandoutArguments, context: Context): Promise
   const numbers = (labs: readonly string[]) => `${labs.length === 1 ? 'lab' : 'labs'} ${labs.map(shortLab).join(', ')}`;
   const { released, all, answered } = site.chapters;
   const solutions =
-    selection.solutions.length === 0 ? 'no readable solution' : `the solution to ${numbers(selection.solutions)}`;
+    selection.solutions.length === 0 ? 'no solution' : `the solution to ${numbers(selection.solutions)}`;
   const when = released === all ? '; lectures/README.md explains how to withhold chapters' : '';
   say(
     `${shown} contains ${numbers(selection.labs)}, ${solutions}, and ${released} of ${plural(all, 'chapter')} of ` +
@@ -66,15 +65,6 @@ export async function handout(args: HandoutArguments, context: Context): Promise
     "Tested: the labs have no type errors, the editor's tests run, each skeleton gets no points and each solution " +
       'gets full points.',
   );
-  const exposed = (await course.labs())
-    .filter((lab) => selection.reference && isExposed(lab, selection))
-    .map(({ id }) => id);
-  if (exposed.length > 0)
-    say(
-      `Warning: tests in ${numbers(exposed)} run the solution's nodes alongside the student's. ` +
-        'The copy therefore contains that code, minified and packed, and a determined student could extract it. ' +
-        `\`class\` flags anyone who submits it; --no-reference leaves it out.`,
-    );
   terminal.out('\n');
   const isZip = /\.zip$/i.test(shown);
   if (earlier === undefined)
@@ -91,9 +81,6 @@ export async function handout(args: HandoutArguments, context: Context): Promise
     );
   return exit.ok;
 }
-
-const isExposed = ({ id, reference }: Manifest, { labs, solutions }: Selection): boolean =>
-  reference !== undefined && labs.includes(id) && !solutions.includes(id);
 
 /** The course file, and what it has released by that day. */
 type Planned = CourseFile &
@@ -133,6 +120,5 @@ async function selectionOf(
     ...(planned?.parts && { parts: planned.parts }),
     labs,
     solutions,
-    reference: args.reference ?? earlier?.reference ?? true,
   };
 }

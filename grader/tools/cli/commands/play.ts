@@ -53,12 +53,14 @@ export async function play(args: PlayArguments, context: Context): Promise<ExitC
   }
   const start = fragmentOf(lab, args);
   if (args.out !== undefined) {
-    const program = await pageProgram(lab, await course.program(manifest, source));
+    const read = await course.program(manifest, source);
+    const program = await pageProgram(lab, read);
     const page = await standalonePage(lab, { program, saved, start });
     const written = save(resolve(context.cwd, args.out), page);
     if (written.kind === 'refused')
       throw new UsageError(`${args.out} cannot be written: ${written.why}. Use --out to choose a writable folder.`);
-    const references = program.folder.startsWith('solutions/') ? [] : (manifest.reference ?? []).map(referenceName);
+    const isOwn = program.folder.startsWith('solutions/') || read.standIns !== undefined;
+    const references = isOwn ? [] : (manifest.reference ?? []).map(referenceName);
     const secrets = [
       `the code in ${program.folder}`,
       ...(lab.entries.some(({ file }) => references.includes(file)) ? ['part of the solution'] : []),

@@ -14,6 +14,7 @@ import {
   renderCounterexamplePage,
   renderFailure,
   renderProblems,
+  STAND_INS,
   shortLab,
   sourceFolder,
   styleOf,
@@ -189,7 +190,16 @@ async function replayLive(
     const failure = failures.find(({ id }) => id === property) ?? failures[0];
     const counterexample = failure?.counterexample;
     if (args.open && counterexample?.events.length) return await openPage(args, transcript, counterexample, context);
-    if (tests[0]?.verdict !== 'rejected') return showLive(args, transcript, failure, context);
+    const [result] = tests;
+    if (result?.why === 'waiting')
+      throw new UsageError(
+        `The test ${test} cannot run yet. ${result.because} To see the run as it was recorded, leave out --live.`,
+      );
+    if (outcome.report.hasStandIns && args.format === 'text')
+      terminal.out(
+        `${hang('', `${STAND_INS} So this run may differ from the recording.`, terminal.width).join('\n')}\n`,
+      );
+    if (result?.verdict !== 'rejected') return showLive(args, transcript, failure, context);
     terminal.out(
       args.format === 'json'
         ? jsonOf({ format: 1, ...about(transcript), outcome: { kind: 'rejected', problems } })

@@ -184,7 +184,7 @@ describe('an autograder runs as its platform starts it', () => {
   const npm = `#!/bin/sh\n[ "$1" = ci ] && ln -s "${at('packages/node_modules')}" node_modules\n`;
   beforeAll(async () => {
     writeFile(at('bin/npm'), npm);
-    const copy = await courseFiles({ labs: [], solutions: [], reference: false }, root);
+    const copy = await courseFiles({ labs: [], solutions: [] }, root);
     const { dependencies } = JSON.parse(String(copy.get('package.json'))); // as with --omit=dev
     writeFile(at('packages/package.json'), JSON.stringify({ dependencies }));
     linkPackages(at('packages'));
@@ -241,9 +241,7 @@ test('the student copy works, can be updated, and never overwrites manual edits'
   await run('reset 00 --yes');
   writeFile(at('labs/00-warm-up/exam.ts'), '');
   const made = await run('handout students --up-to 00');
-  expect(made).toMatch(
-    /^0 students contains lab 00, no readable solution.* labs\/00-warm-up\/exam.ts, which nothing imports/,
-  );
+  expect(made).toMatch(/^0 students contains lab 00, no solution.* labs\/00-warm-up\/exam.ts, which nothing imports/);
   expect(read('students/README.md')).not.toMatch(/lockstep (\w+ 0[1-9]|check)/);
   expect(read('students/lectures/00-warm-up/notes.md')).toMatch(
     /^## .*\n\n\[Read this in your browser\]\(index\.html#/m,

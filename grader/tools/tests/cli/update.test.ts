@@ -23,7 +23,7 @@ function versionOf(changes: Record<string, string>) {
     [MESSAGES]: 'export interface Ask { id: number }\n',
     ...changes,
   };
-  const selection = { labs: [], solutions: [], reference: true };
+  const selection = { labs: [], solutions: [] };
   return Object.fromEntries(withRecord(new Map(Object.entries(files)), selection, ''));
 }
 

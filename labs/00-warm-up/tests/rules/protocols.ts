@@ -1,4 +1,4 @@
-/** What is graded: your client against our server and, in part D, your server against our client. */
+/** What is graded: your client against our server and, in part D, your server against a full or a scripted client. */
 import {
   type Loose,
   type NodeId,
@@ -30,6 +30,10 @@ const serverProtocol = withReference(protocol('tickets', roleOf('Server', nothin
 export const partA = testsOf('A', clientProtocol);
 export const partB = testsOf('B', clientProtocol);
 export const partD = testsOf('D', serverProtocol);
+export const scriptedD = testsOf('D', {
+  ...serverProtocol,
+  roles: { ...serverProtocol.roles, client: roleOf('Scripted', { request: Request }) },
+});
 
 /** Written out because `Nothing` has no values, which its inferred type does not show. Only our server has `issued`. */
 export interface WarmUpTypes {

@@ -40,17 +40,27 @@ export type PaxosTypes<Name extends RoleName = RoleName> = Omit<
 > &
   Pick<TypesOf<typeof protocol>, 'output'>;
 
-/** The other roles run the solution, so a mistake in one part costs no points in another. */
-const onlyOwn = (role: 'acceptor' | 'proposer' | 'learner'): Protocol =>
-  withReference(protocol, ...['acceptor', 'proposer', 'learner'].filter((it) => it !== role));
+type Agent = 'acceptor' | 'proposer' | 'learner';
 
-export const partA = testsOf('A', onlyOwn('acceptor'));
-export const partB = testsOf('B', onlyOwn('proposer'));
-export const partC = testsOf('C', onlyOwn('learner'));
+/**
+ * The student's agent among scripted ones. `ours`: the roles that the solution plays, so that a mistake in one part
+ * costs no points in another. In the student copy, the student's own agents play them.
+ */
+export function only(own: Agent, ...ours: readonly Agent[]): Protocol {
+  const wanted = [own, ...ours, 'scripted', 'relay'];
+  const roles = Object.entries(protocol.roles).filter(([name]) => wanted.includes(name));
+  return withReference({ ...protocol, roles: Object.fromEntries(roles) }, ...ours);
+}
+
+export const partA = testsOf('A', only('acceptor'));
+export const partB = testsOf('B', only('proposer', 'acceptor'));
+export const partC = testsOf('C', only('learner'));
 /** `query` in the proposer belongs to part C. */
-export const partCAsked = testsOf('C', onlyOwn('proposer'));
-export const ofPartD = onlyOwn('proposer');
+export const partCAsked = testsOf('C', only('proposer', 'acceptor'));
+export const ofPartD = only('proposer', 'acceptor', 'learner');
 export const partD = testsOf('D', ofPartD);
+/** The proposer with no agents but scripted ones. */
+export const proposerIn = (part: 'B' | 'D') => testsOf(part, only('proposer'));
 /** All agents are the student's. Also checks the rules of the earlier parts. */
 export const together = testsOf('D', protocol);
 

@@ -33,23 +33,29 @@ export const persuades = (proposer: NodeId, value: string): Watch =>
 export const learns = (learner: NodeId, value?: string): Watch =>
   steps.output(learner, value === undefined ? undefined : { value });
 
-/** n is the highest number that a1 has seen, so it must promise. The properties check what it reports. */
-export const expectPromise = (proposer: NodeId, n: number): Step[] => [
-  says(proposer, 'a1', prepare(n)),
+/** n is the highest number that the acceptor has seen, so it must promise. The properties check what it reports. */
+export const expectPromise = (proposer: NodeId, n: number, acceptor = 'a1'): Step[] => [
+  says(proposer, acceptor, prepare(n)),
   steps.expect(
-    steps.sends('a1', proposer, { type: 'promise', n }),
+    steps.sends(acceptor, proposer, { type: 'promise', n }),
     reaction,
-    `a1 was asked to promise ${n}, and had seen no number as high as ${n}, but it sent no promise.`,
+    `${acceptor} was asked to promise ${n}, and had seen no number as high as ${n}, but it sent no promise.`,
   ),
 ];
 
-/** a1 has promised no greater number, so it must accept this proposal and notify these agents. */
-export const expectAcceptance = (proposer: NodeId, n: number, value: string, told: readonly NodeId[]): Step[] => [
-  says(proposer, 'a1', accept(n, value)),
+/** The acceptor has promised no greater number, so it must accept this proposal and notify these agents. */
+export const expectAcceptance = (
+  proposer: NodeId,
+  n: number,
+  value: string,
+  told: readonly NodeId[],
+  acceptor = 'a1',
+): Step[] => [
+  says(proposer, acceptor, accept(n, value)),
   ...told.map((to) => {
-    const asked = `a1 has promised no number greater than ${n}. When asked to accept proposal ${n} (${value})`;
+    const asked = `${acceptor} has promised no number greater than ${n}. When asked to accept proposal ${n} (${value})`;
     return steps.expect(
-      steps.sends('a1', to, { type: 'accepted', n, value }),
+      steps.sends(acceptor, to, { type: 'accepted', n, value }),
       reaction,
       `${asked}, it did not tell ${to} that it had accepted.`,
     );

@@ -7,11 +7,13 @@ import {
   type NodePlan,
   type PlannedWorld,
   textsOf,
+  typed,
   type WorldPlan,
   within,
 } from '#course';
-import type { PaxosOptions } from '../../messages.ts';
+import type { PaxosMessage, PaxosOptions } from '../../messages.ts';
 import { promises, usualMax } from './domain.ts';
+import type { PaxosTypes } from './protocol.ts';
 
 /** Δ for hand-written schedules, in ms. Storms and statistical tests draw their own. */
 export const DELTA = 20;
@@ -62,6 +64,31 @@ export function agents(cast: Cast): NodePlan[] {
 export const calm = (cast: Cast, until: number, more: Partial<WorldPlan> = {}): PlannedWorld => ({
   plan: { nodes: agents(cast), network: { delay: DELTA / 2 }, until: until * DELTA, ...more },
 });
+
+/** What a proposer asks of an acceptor. */
+export type Asking = Extract<PaxosMessage, { type: 'prepare' | 'accept' }>;
+
+/** As `calm`, but the acceptors are scripted. They remember nothing, and send whatever `replyTo` returns. */
+export function withReplies(
+  cast: Cast,
+  until: number,
+  replyTo: (acceptor: NodeId, message: Asking) => PaxosMessage | undefined,
+): PlannedWorld {
+  const nodes = agents(cast).map((node) => (node.role === 'acceptor' ? { ...node, role: 'relay' } : node));
+  const workload = typed<PaxosTypes>().workload({
+    init: () => ({ state: null }),
+    onOutput(state, node, output) {
+      if (output?.type !== 'received') return { state };
+      const { from, message } = output;
+      const reply = message.type === 'prepare' || message.type === 'accept' ? replyTo(node, message) : undefined;
+      return {
+        state,
+        requests: reply ? [{ node, after: 0, request: { type: 'send', to: from, message: reply } }] : [],
+      };
+    },
+  });
+  return { ...calm(cast, until, { nodes }), workload };
+}
 
 /** The first message of this type on each link is lost. */
 export const lose = (type: string): MessageFilter => ({ type, nth: 1, then: { kind: 'drop' } });

@@ -5,7 +5,7 @@
 import type { NodeId } from '#contract';
 import { SharedNode } from '#engine';
 import type * as raft from '#lab/06-raft-replication';
-import { StateMachine } from '#lab/06-raft-replication';
+import { dataOf, extend, historyOf, valueIn } from '#lab/06-raft-replication';
 import type { Call, Library, Ready } from './library.ts';
 import {
   fromBytes,
@@ -30,7 +30,7 @@ export class EtcdServer extends SharedNode<
   private readonly library: Library;
   private readonly log = this.storage.log('log');
   private readonly translation = new Translation(this.options.maxEntries, (index) => this.termAt(index));
-  private store = new StateMachine();
+  private store = historyOf();
   private snapshot = (this.storage.get('snapshot') as raft.Snapshot | undefined) ?? this.snapshotAt(0, 0);
   private reads = 0;
 
@@ -43,7 +43,7 @@ export class EtcdServer extends SharedNode<
     const { log, snapshot } = this;
     const { currentTerm: term = 0, votedFor = null } = (this.storage.get('hardState') ?? {}) as Partial<raft.HardState>;
     this.status = { ...this.status, term, votedFor };
-    this.store = new StateMachine(snapshot.data);
+    this.store = historyOf(snapshot.data);
     const entries = [];
     for (let index = log.first; index <= log.length; index++)
       entries.push(toPbEntry(log.read(index) as raft.Entry, index));
@@ -104,7 +104,7 @@ export class EtcdServer extends SharedNode<
     if (snapshot.metadata.index > 0) {
       this.log.truncateFrom(this.log.first, { lazy: true });
       this.saveSnapshot(fromPbSnapshot(snapshot));
-      this.store = new StateMachine(this.snapshot.data);
+      this.store = historyOf(this.snapshot.data);
     }
     for (const entry of entries) {
       if (entry.Index <= this.log.length) this.log.truncateFrom(entry.Index, { lazy: true });
@@ -127,19 +127,19 @@ export class EtcdServer extends SharedNode<
       const { term, command } = fromPbEntry(entry);
       this.output({ type: 'applied', index: entry.Index, term, command });
       if (command.type !== 'client') continue;
-      this.store.apply(command);
-      const session = this.store.sessions.get(command.client);
+      extend(this.store, command);
+      const session = this.store.clients.get(command.client);
       if (this.status.role === 'leader' && session?.seq === command.seq) this.output({ type: 'reply', ...session });
     }
     for (const { RequestCtx } of reads) {
       const { client, seq, key } = fromBytes(RequestCtx);
-      this.output({ type: 'reply', client, seq, result: this.store.read(key) });
+      this.output({ type: 'reply', client, seq, result: valueIn(this.store, key) });
     }
   }
 
   private snapshotAt(lastIncludedIndex: number, lastIncludedTerm: number): raft.Snapshot {
     const configuration = { voters: [...this.nodes], next: null, learners: [] };
-    return { lastIncludedIndex, lastIncludedTerm, configuration, data: this.store.data };
+    return { lastIncludedIndex, lastIncludedTerm, configuration, data: dataOf(this.store) };
   }
 
   private saveSnapshot(snapshot: raft.Snapshot): void {

@@ -2,8 +2,8 @@
 import type { Draw } from '#course';
 import type { ClientRequest, Command } from '#lab/shared/raft';
 import { LARGE } from './domain.ts';
+import { extend, historyOf, valueIn } from './history.ts';
 import { append, cas, put, read } from './scripts.ts';
-import { StateMachine } from './state-machine.ts';
 
 /** From 1 to `most`. Two draws in five are `most`; of the others, most are small, because large worlds are slow. */
 export function sizeUpTo(draw: Draw, most: number, key: string): number {
@@ -55,7 +55,7 @@ export class Crowd {
   /** Each client's last operation. */
   readonly latest = new Map<string, ClientRequest>();
   /** The store if every command takes effect in order, so that some cas operations succeed. */
-  readonly expected = new StateMachine();
+  readonly expected = historyOf();
   /** How much these clients may still add to a snapshot. After that, `next` creates no newcomers or long values. */
   room = Number.POSITIVE_INFINITY;
 
@@ -86,7 +86,7 @@ export class Crowd {
     return places.flatMap((place) => {
       const command = commands[place];
       if (command === undefined) return [];
-      const value = this.expected.read(command.op.key);
+      const value = valueIn(this.expected, command.op.key);
       const check = cas(`${this.name}${this.asked.length}`, 1, value, value, command.op.key);
       return this.reserve(command) && this.reserve(check) ? [command, this.noted(check)] : [];
     });
@@ -121,7 +121,7 @@ export class Crowd {
     const isLong = happens(0.02, 'long') && this.room >= LARGE.value;
     if (isLong) this.room -= LARGE.value;
     const value = isLong ? `${nth}`.padStart(LARGE.value, 'v') : pick(['', 'a', 'b', `${nth}`], 'value');
-    const old = happens(0.6, 'succeeds') ? this.expected.read(key) : pick(['', 'a'], 'old');
+    const old = happens(0.6, 'succeeds') ? valueIn(this.expected, key) : pick(['', 'a'], 'old');
     const commands = [put(client, seq, value, key), append(client, seq, value, key), cas(client, seq, old, value, key)];
     const command = pick(commands, 'op');
     return this.noted(this.reserve(command) ? command : put(client, seq, `${nth}`, key));
@@ -150,7 +150,7 @@ export class Crowd {
     const { client, seq } = request;
     this.asked.push(request);
     if (seq > (this.latest.get(client)?.seq ?? 0)) this.latest.set(client, request);
-    if (request.type === 'command') this.expected.apply({ ...request, type: 'client' });
+    if (request.type === 'command') extend(this.expected, { ...request, type: 'client' });
     return request;
   }
 }

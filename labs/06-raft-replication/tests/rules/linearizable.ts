@@ -1,18 +1,12 @@
 /** The store as its clients see it (§8). */
 import { type AnyProperty, type Facts, keyValue, linearizable, type Ref, typed } from '#course';
 import { type ClientRequest, isJudged } from '#lab/shared/raft';
+import { inputOf } from './history.ts';
 import type { ReplicationTypes } from './log-rule.ts';
 import { Operations, type Reply } from './replies.ts';
 import { Witness } from './witness.ts';
 
 const { property } = typed<ReplicationTypes>();
-
-function inputOf(request: ClientRequest) {
-  if (request.type === 'read') return { kind: 'get', key: request.key } as const;
-  const { op } = request;
-  if (op.type === 'cas') return { kind: op.type, key: op.key, from: op.old, to: op.value };
-  return { kind: op.type, key: op.key, value: op.value };
-}
 
 /**
  * `judged` is passed on to `linearizable`. The history records only the first reply that a client is still waiting for.

@@ -6,6 +6,7 @@ import type { Draw, NodeId } from '#course';
 import * as raft from '#lab/shared/raft';
 import { Crowd, commandOf, counterStart } from './crowd.ts';
 import { LARGE } from './domain.ts';
+import { dataOf } from './history.ts';
 import { acknowledged } from './log-rule.ts';
 import { Choices, PlayedNetwork } from './played-network.ts';
 import { Rival } from './played-rival.ts';
@@ -59,7 +60,7 @@ export class PlayedCluster {
     for (let left = setting.sessions; left > 0; left--) this.crowd.newcomer();
     this.crowd.room = setting.room;
     const last = { lastIncludedIndex: index, lastIncludedTerm: index === 0 ? 0 : term };
-    const snapshot = { ...last, configuration: setting.configuration, data: this.crowd.expected.data };
+    const snapshot = { ...last, configuration: setting.configuration, data: dataOf(this.crowd.expected) };
     this.servers = setting.peers.map((id) => new PlayedServer(id, snapshot, term, draw.chance('short', id) < 0.2));
     this.reached = this.servers;
   }

@@ -1,7 +1,7 @@
 /** The state of a server that a test plays, and its answers to requests. It never loses anything. */
 import type { NodeId } from '#course';
 import * as raft from '#lab/shared/raft';
-import { StateMachine } from './state-machine.ts';
+import { dataAfter } from './history.ts';
 
 export class PlayedServer {
   readonly id: NodeId;
@@ -108,17 +108,13 @@ export class PlayedServer {
   /** As the leader of `term`: a snapshot up to a committed index. It omits keys whose value is ''. */
   snapshotAt(term: number, index: number, round = 0): raft.InstallSnapshot {
     const { log } = this;
-    const state = new StateMachine(this.data);
-    for (const { command } of log.entries.slice(0, index - log.snapshotIndex))
-      if (command.type === 'client') state.apply(command);
-    const { store, sessions } = state.data;
     return {
       type: 'installSnapshot',
       term,
       lastIncludedIndex: index,
       lastIncludedTerm: raft.termAt(log, index) ?? 0,
       configuration: raft.configurationFrom(raft.configurationOf(log, index)),
-      data: { store: store.filter(({ value }) => value !== ''), sessions },
+      data: dataAfter(log.entries.slice(0, index - log.snapshotIndex), this.data),
       round,
     };
   }

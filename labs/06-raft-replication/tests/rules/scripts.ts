@@ -4,8 +4,8 @@
  */
 import { type NodeId, type Step, steps, typed, type Watch } from '#course';
 import * as raft from '#lab/shared/raft';
+import { dataAfter } from './history.ts';
 import type { ReplicationTypes } from './log-rule.ts';
-import { StateMachine } from './state-machine.ts';
 import { INTERVAL, oldEntry } from './worlds.ts';
 
 const { whereMessage } = typed<ReplicationTypes>();
@@ -28,10 +28,8 @@ export function messagesOf(
       return { type: 'appendEntries', term, ...piece, leaderCommit, round: last };
     },
     snapshot(last: number): raft.InstallSnapshot {
-      const state = new StateMachine();
-      for (const { command } of entries(0, last)) if (command.type === 'client') state.apply(command);
       const configuration = { voters: [...voters], next: null, learners: [] };
-      const data = { ...state.data, store: state.data.store.filter(({ value }) => value !== '') };
+      const data = dataAfter(entries(0, last));
       const snapshot = { lastIncludedIndex: last, lastIncludedTerm: termAt(last), configuration, data };
       return { type: 'installSnapshot', term, ...snapshot, round: last };
     },

@@ -4,8 +4,8 @@ import * as raft from '#lab/shared/raft';
 import { Agreement } from './agreement.ts';
 import { ofInterface } from './answering.ts';
 import { describeAt, isNoop, quoted } from './entries.ts';
+import { extend, type History, historyOf, valueIn } from './history.ts';
 import { logRule, optionsOf } from './log-rule.ts';
-import { StateMachine } from './state-machine.ts';
 
 export const logCompacted = logRule({
   id: 'log-compacted',
@@ -40,11 +40,11 @@ export const logCompacted = logRule({
 
 /** What snapshots must contain, keyed by their last index. */
 class States {
-  readonly known = new Map([[0, new StateMachine()]]);
+  readonly known = new Map([[0, historyOf()]]);
   readonly applied = new Map<number, raft.Entry>();
 
   /** The state at an index of this log, or undefined if no server has applied that far. */
-  at(last: number, log: raft.StoredLog): StateMachine | undefined {
+  at(last: number, log: raft.StoredLog): History | undefined {
     const commands = [];
     let index = last;
     for (; !this.known.has(index); index--) {
@@ -55,8 +55,9 @@ class States {
       if (last - index > ENTRIES_MAX) return undefined;
     }
     if (index === last) return this.known.get(last);
-    const state = new StateMachine(this.known.get(index)?.data);
-    for (const command of commands.reverse()) state.apply(command);
+    const before = this.known.get(index);
+    const state = { keys: new Map(before?.keys), clients: new Map(before?.clients) };
+    for (const command of commands.reverse()) extend(state, command);
     this.known.set(last, state);
     return state;
   }
@@ -100,17 +101,17 @@ function flawOf(snapshot: raft.Snapshot, log: raft.StoredLog, states: States): s
   if (expected === undefined) return `ends at index ${index}, but no server has applied that far`;
   const expectedTerm = states.applied.get(index)?.term ?? term;
   if (term !== expectedTerm) return `ends at ${index}@${term}, but that entry has term ${expectedTerm}`;
-  const found = new StateMachine(data);
-  for (const { values, sessions } of [expected, found]) {
-    for (const key of values.keys()) {
-      if (found.read(key) !== expected.read(key))
+  const found = historyOf(data);
+  for (const { keys, clients } of [expected, found]) {
+    for (const key of keys.keys()) {
+      if (valueIn(found, key) !== valueIn(expected, key))
         return (
-          `has ${quoted(found.read(key))} for the key ${quoted(key)}. ` +
-          `Applying the log up to index ${index} gives ${quoted(expected.read(key))}`
+          `has ${quoted(valueIn(found, key))} for the key ${quoted(key)}. ` +
+          `Applying the log up to index ${index} gives ${quoted(valueIn(expected, key))}`
         );
     }
-    for (const client of sessions.keys()) {
-      const [has, needs] = [found.sessions.get(client), expected.sessions.get(client)];
+    for (const client of clients.keys()) {
+      const [has, needs] = [found.clients.get(client), expected.clients.get(client)];
       if (has?.seq !== needs?.seq || has?.result !== needs?.result)
         return (
           `has ${describeSession(has)} for ${quoted(client)}. ` +
@@ -138,7 +139,7 @@ export const snapshotComplete = logRule({
     },
     deliver({ from, message }, _, { known }) {
       if (message.type === 'installSnapshot' && !raft.isJudged(from))
-        known.set(message.lastIncludedIndex, new StateMachine(message.data));
+        known.set(message.lastIncludedIndex, historyOf(message.data));
     },
     send({ node, message }, { log }, states) {
       const flaw = message.type === 'installSnapshot' && flawOf(message, log, states);

@@ -4,12 +4,12 @@
  * of steps when many appends are unanswered.
  */
 import type { ClientRequest, ReplicationOutput } from '#lab/shared/raft';
-import { StateMachine } from './state-machine.ts';
+import { covers, extend, historyOf, valueIn } from './history.ts';
 
 export class Witness {
   /** False once a reply does not fit this order. Another order may still explain it. */
   holds = true;
-  private readonly store = new StateMachine();
+  private readonly store = historyOf();
   /** By seq and client. `since`: how many writes there were at the first request. */
   private readonly asked = new Map<string, { readonly request: ClientRequest; readonly since: number }>();
   private readonly writes: { readonly key: string; readonly old: string }[] = [];
@@ -21,11 +21,11 @@ export class Witness {
 
   /** Only operations that a client requested take effect, whatever a server claims to apply. */
   apply({ client, seq }: Pick<ClientRequest, 'client' | 'seq'>): void {
-    if (seq <= (this.store.sessions.get(client)?.seq ?? 0)) return;
+    if (covers(this.store, { client, seq })) return;
     const request = this.asked.get(`${seq} ${client}`)?.request;
     if (request?.type !== 'command') return;
-    this.writes.push({ key: request.op.key, old: this.store.read(request.op.key) });
-    this.store.apply({ type: 'client', client, seq, op: request.op });
+    this.writes.push({ key: request.op.key, old: valueIn(this.store, request.op.key) });
+    extend(this.store, { type: 'client', client, seq, op: request.op });
   }
 
   /** For the first reply to a client's latest operation. Within a handler, it may come before `applied`. */
@@ -35,10 +35,10 @@ export class Witness {
     if (asked?.request.type === 'read') {
       const { key } = asked.request;
       const had = () => this.writes.slice(asked.since).some((it) => it.key === key && it.old === result);
-      this.holds &&= result === this.store.read(key) || had();
+      this.holds &&= result === valueIn(this.store, key) || had();
     } else {
       this.apply(reply);
-      const session = this.store.sessions.get(client);
+      const session = this.store.clients.get(client);
       this.holds &&= session?.seq === seq && session.result === result;
     }
   }

@@ -4,7 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { started } from '#dev/commands';
 import { courseOf, tiny } from '#dev/tiny-course';
 import type { GradeReport, Selection } from '#grading';
-import { labFolders, makeTempFolder, projectRoot, readProgram } from '#grading';
+import { gradeLocally, labFolders, loadManifest, makeTempFolder, projectRoot, readProgram } from '#grading';
+import { autograderFiles } from '../../../classroom/autograder.ts';
 import { type Files, writeFiles } from '../../../classroom/files.ts';
 import { scan } from '../../../classroom/student-copy/canaries.ts';
 import { builtSuite, courseFiles, leftOut } from '../../../classroom/student-copy/contents.ts';
@@ -12,7 +13,7 @@ import { withRecord } from '../../../classroom/student-copy/record.ts';
 import { linkPackages, tryCopy } from '../../../classroom/student-copy/trial.ts';
 import { graphFiles } from '../../../playground/index.ts';
 
-const whole: Selection = { labs: labFolders(), solutions: [], reference: true };
+const whole: Selection = { labs: labFolders(), solutions: [] };
 const files = await courseFiles(whole, projectRoot);
 const source = (path: string) => readFileSync(join(projectRoot, path), 'utf8');
 const only = (lab: string, more: Partial<Selection> = {}): Selection => ({ ...whole, labs: [lab], ...more });
@@ -101,10 +102,7 @@ describe('in the copy', () => {
         [],
         program,
       ).ended;
-      // The hash of the source covers the reference, and a transcript contains that hash.
-      found.push(
-        JSON.parse(readFileSync(out, 'utf8'), (key, value) => (key === 'sourceHash' || key === 'base64' ? '' : value)),
-      );
+      found.push(JSON.parse(readFileSync(out, 'utf8')));
     }
     return found;
   }
@@ -112,12 +110,12 @@ describe('in the copy', () => {
   test.each([
     ['04-single-decree-paxos', 'promise-in-memory', '--seeds 5 --states 3000'],
     ['07-raft-membership', 'match-is-next-index', '--part C --seeds 2'],
-  ])('built tests and the built reference give the report of their sources: %s', async (lab, variant, flags) => {
+  ])('with a released solution, built tests give the report of their sources: %s', async (lab, variant, flags) => {
     const [built, original] = await reports(
       lab,
       readProgram(lab, { kind: 'variant', id: variant }).files,
       flags,
-      await copyOf(only(lab)),
+      await copyOf(only(lab, { solutions: [lab] })),
     );
     expect(built).toEqual(original);
     expect(built?.tests.some(({ visibility, verdict }) => visibility === 'hidden' && verdict === 'violated')).toBe(
@@ -126,13 +124,28 @@ describe('in the copy', () => {
     expect(built?.failures[0]?.counterexample?.events.length).toBeGreaterThan(0);
   });
 
-  test("without the reference, the student's own nodes take its place", async () => {
-    const lab = '04-single-decree-paxos';
-    const copy = await copyOf(only(lab, { reference: false }));
-    expect([...copy.keys()].filter((path) => path.includes('/reference/'))).toEqual([]);
-    const begun = new Map(readProgram(lab, { kind: 'skeleton' }).files).set('proposer.ts', proposer);
-    const both = await reports(lab, begun, '--part B --seeds 2 --states 300', copy);
-    expect(both.map(({ tests }) => tests.some(({ verdict }) => verdict === 'todo'))).toEqual([true, false]);
+  test('an official counterexample with our nodes replays, but a live replay waits for the missing part', async () => {
+    const [lab, folder] = ['04-single-decree-paxos', makeTempFolder()];
+    const program = readProgram(lab, { kind: 'variant', id: 'nothing-on-disk' });
+    const outcome = await gradeLocally({
+      lab,
+      program: { ...program, label: 'handed in' },
+      test: 'with-our-proposers',
+      seed: 15,
+    });
+    const transcript = outcome.kind === 'graded' ? outcome.report.failures[0]?.counterexample?.transcript : undefined;
+    writeFiles(
+      folder,
+      new Map(await copyOf(only(lab))).set('run.lockstep', Buffer.from(transcript?.base64 ?? '', 'base64')),
+    );
+    linkPackages(folder);
+    const replay = async (...flags: string[]) => {
+      const running = started(folder, ['replay', 'run.lockstep', ...flags]);
+      await running.ended;
+      return running.printed().replace(/\s+/g, ' ');
+    };
+    expect(await replay()).toContain('Only a single value is ever chosen');
+    expect(await replay('--live')).toContain('Waits for part B, because it also runs your proposer.ts');
   });
 });
 
@@ -142,4 +155,16 @@ test('the trial refuses a copy whose skeleton is a solution', async () => {
   await expect(tryCopy(copy, [lab], { signal: new AbortController().signal, onStep() {} })).rejects.toThrow(
     /lab 00: the skeleton gets no points\.\nIt scores \d+ of 100 points/,
   );
+});
+
+test("a secret autograder has the solution's nodes, and a public one does not", async () => {
+  const lab = loadManifest('00-warm-up');
+  const secret = await autograderFiles('gradescope', lab, () => 'a key');
+  const folder = makeTempFolder();
+  writeFiles(folder, secret);
+  const { files } = readProgram(lab.id, { kind: 'skeleton' }, folder, join(folder, 'course'));
+  expect(files.get('reference-client.ts')).toBe(source('solutions/00-warm-up/client.ts'));
+  const open = await autograderFiles('classroom50', lab, () => 'a key');
+  expect(String(open.get('course.zip'))).toContain('labs/00-warm-up/client.ts');
+  expect(String(open.get('course.zip'))).not.toContain('solutions/00-warm-up');
 });

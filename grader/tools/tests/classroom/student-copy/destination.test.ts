@@ -9,7 +9,7 @@ import { assertUntouched, attemptsAt, writeCopy } from '../../../classroom/stude
 import { earlierCopy } from '../../../classroom/student-copy/make.ts';
 import { withRecord } from '../../../classroom/student-copy/record.ts';
 
-const selection = { labs: [], solutions: [], reference: true };
+const selection = { labs: [], solutions: [] };
 const versionOf = (tree: Record<string, string>) => withRecord(new Map(Object.entries(tree)), selection, '');
 const versions = {
   first: versionOf({ same: '1', changed: '1', 'gone/file': '1' }),

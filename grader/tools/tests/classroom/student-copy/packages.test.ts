@@ -51,7 +51,7 @@ test('the lock file keeps what is imported and what that needs, and says again w
 });
 
 describe('a copy with every lab', async () => {
-  const files = await courseFiles({ labs: labFolders(), solutions: [], reference: true }, projectRoot);
+  const files = await courseFiles({ labs: labFolders(), solutions: [] }, projectRoot);
   const MEGABYTES_MAX = 120;
 
   /** As `du` counts it on a disk with 4 KB blocks, without nested packages. */

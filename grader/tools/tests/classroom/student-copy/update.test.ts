@@ -13,7 +13,7 @@ type Tree = Record<string, string>;
 
 const lines = (words: string) => `${words.replaceAll(' ', '\n')}\n`;
 const filesOf = (tree: Tree) => new Map(Object.entries(tree).map(([path, words]) => [path, lines(words)]));
-const versionOf = (tree: Tree) => withRecord(filesOf(tree), { labs: [], solutions: [], reference: true }, '');
+const versionOf = (tree: Tree) => withRecord(filesOf(tree), { labs: [], solutions: [] }, '');
 
 /** A student copy in which the student has then written `own`. */
 function copyOf(tree: Tree, own: Tree = {}): string {

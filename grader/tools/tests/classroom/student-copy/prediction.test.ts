@@ -1,0 +1,107 @@
+/**
+ * A student copy grades with the student's nodes in place of ours. This compares its full grading with the official one
+ * on the known programs. Both get the same seeds, because the strength pages already measure what seeds change. The
+ * long form grades every program and checks `evidence/prediction.md` (-u rewrites it).
+ */
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { isLong } from '#dev/form';
+import type { CachedResults, GradeReport, Program, ProgramSource } from '#grading';
+import {
+  allTests,
+  labFolders,
+  loadManifest,
+  loadSuite,
+  loadVariants,
+  openJudge,
+  projectRoot,
+  readProgram,
+  referenceName,
+  withStandIns,
+} from '#grading';
+
+const sample = ['00-warm-up: alternative one-timer', '00-warm-up: variant ten-copies'];
+
+const labs = labFolders()
+  .map((id) => loadManifest(id))
+  .filter(({ id, reference }) => reference !== undefined && (isLong || sample.some((it) => it.startsWith(id))));
+
+/** A full run takes about a minute. It is left out if a test that is the same in both copies catches the program. */
+const slow = '07-raft-membership';
+
+const totalOf = ({ points, bonus }: GradeReport) => points + bonus;
+
+describe.each(labs)('$id', async (manifest) => {
+  const { id: lab, reference = [] } = manifest;
+  const judge = openJudge({ warm: true });
+  afterAll(() => judge.close());
+  const suite = await loadSuite(lab);
+  const solution = readProgram(lab, { kind: 'solution' });
+  const cached: CachedResults = new Map();
+  const grade = async (program: Program, tests?: readonly string[]) => {
+    const outcome = await judge.grade({ lab, program, tests, cached, show: 'none' });
+    if (outcome.kind !== 'graded') throw new Error(JSON.stringify(outcome));
+    return outcome.report;
+  };
+
+  /** `same`: the tests that run different code give the same verdicts, so the points are equal too. */
+  async function pointsOf(official: Program, caughtBy: string | undefined) {
+    const changed = reference.filter((name) => official.files.get(name) !== solution.files.get(name));
+    const copy = withStandIns(official, manifest);
+    // An unchanged file that imports no other is the solution's. Under the same text, its results are cached.
+    const isSame = (name: string) =>
+      !changed.includes(name) && !reference.some((it) => official.files.get(name)?.includes(`./${it}`));
+    const same = reference.filter(isSame).map(referenceName);
+    const files = new Map([...copy.files, ...[...official.files].filter(([name]) => same.includes(name))]);
+    const differs = (file: string) => changed.length > 0 && !same.includes(file);
+    const ours = reference.map(referenceName).filter(differs);
+    const tests = allTests(suite)
+      .filter((it) => 'protocol' in it && Object.values(it.protocol.roles).some(({ file }) => ours.includes(file)))
+      .map(({ id }) => id);
+    const both = async (only?: readonly string[]) =>
+      [await grade({ ...copy, files }, only), await grade(official, only)] as const;
+    const verdictsOf = (report: GradeReport) =>
+      JSON.stringify([
+        report.tests.map(({ verdict, why }) => [verdict, why]),
+        report.failures.map(({ id }) => id).sort(),
+        report.parts.map(({ properties }) => properties.map(({ verdict }) => verdict)),
+      ]);
+    const [here, there] = await both(tests);
+    if (verdictsOf(here) === verdictsOf(there)) return 'same';
+    if (lab === slow && caughtBy !== undefined && !tests.includes(caughtBy)) return 'not compared';
+    const [atHome, officially] = await both();
+    return { home: totalOf(atHome), official: totalOf(officially), of: atHome.of + atHome.bonusOf };
+  }
+
+  const { variants, alternatives } = loadVariants(lab);
+  const sources: ProgramSource[] = [
+    { kind: 'solution' },
+    ...alternatives.map(({ id }) => ({ kind: 'alternative', id }) as const),
+    ...variants.map(({ id }) => ({ kind: 'variant', id }) as const),
+  ];
+  const programs = sources
+    .map((source) => ({ source, label: 'id' in source ? `${source.kind} ${source.id}` : source.kind }))
+    .filter(({ label }) => isLong || sample.includes(`${lab}: ${label}`));
+  const rows: string[] = [];
+  const uncompared: string[] = [];
+
+  test.each(programs)('$label', { timeout: 900_000 }, async ({ source, label }) => {
+    const caughtBy = variants.find(({ id }) => label === `variant ${id}`)?.caughtBy;
+    const found = await pointsOf(readProgram(lab, source), caughtBy);
+    console.log('PRED', lab, label, JSON.stringify(found));
+    if (found === 'not compared') uncompared.push(label);
+    const { home = 0, official = 0, of = 1 } = typeof found === 'string' ? {} : found;
+    if (home !== official) rows.push(`| ${label} | ${home} | ${official} |`);
+    if (source.kind !== 'variant') expect(home, 'a correct program loses nothing at home').toBe(official);
+    expect(home === of && official < home, 'full marks only at home').toBe(false);
+  });
+
+  test.runIf(isLong)('the published comparison is up to date', () =>
+    expect(
+      `# Lab ${lab}: does a student's own grading predict the official one?\n\n` +
+        "Generated by `prediction.test.ts`. A student copy runs the student's nodes in place of ours. In a full run with the\n" +
+        `same seeds, **${programs.length - rows.length} of ${programs.length}** known programs get the same points both ways.\n` +
+        (rows.length === 0 ? '' : `\n| program | student copy | official |\n| --- | --- | --- |\n${rows.join('\n')}\n`),
+    ).toMatchFileSnapshot(join(projectRoot, 'solutions', lab, 'evidence/prediction.md')),
+  );
+});
