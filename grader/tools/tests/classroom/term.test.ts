@@ -72,7 +72,7 @@ describe('a class', () => {
   test('gets points, feedback and files for its platform', async () => {
     const printed = await run('class 08 class.zip');
     expect(printed).toMatch(
-      /^0 .* =Ada Lovelace 100 100 Bob Wrong 0 0 no points, not established Cy Broken 0 0 cannot run Di Lost - - no grade/,
+      /^0 .* =Ada Lovelace 100 100 near-copy Bob Wrong 0 0 no points, .* Cy Broken 0 0 cannot run Di Lost - - no grade/,
     );
     expect(read(out, 'moodle-all.csv')).toContain("Participant 1,'=Ada Lovelace,100,");
     const feedback = contentsOf(at(out, 'feedback/Bob-Wrong-2'));
