@@ -2,7 +2,7 @@
 import { type Rule, type Step, steps, type Test, testsOf } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
-const { accept, calm, DELTA, eventually, learns, persuades, propose, says, soon } = paxos;
+const { calm, DELTA, eventually, learns, persuades, propose, says, soon } = paxos;
 const { ask, crash, discard, expect, given, hold, release, releaseAll, restart, sends, wait } = steps;
 /** Here the proposer is the student's, and the learner is not. */
 const asked = paxos.partCAsked.scenario;
@@ -67,8 +67,8 @@ export const askedScenarios: readonly Test[] = [
     world: calm({ proposers: 1, scripted: 1, learners: 1 }, 500),
     script: [
       hold({ to: 'l1', type: 'accepted' }),
-      says('s1', 'a1', accept(1, 'x')),
-      says('s1', 'a2', accept(1, 'x')),
+      ...paxos.proposesTo('a1', 1, 'x'),
+      ...paxos.proposesTo('a2', 1, 'x'),
       ...['a1', 'a2'].map((a) =>
         given(sends(a, 'l1', { type: 'accepted' }), 5 * DELTA, `${a} did not accept proposal 1 (x).`),
       ),
@@ -136,11 +136,14 @@ export const askedScenarios: readonly Test[] = [
       cause: 'A failed attempt is retried only when there is a value to propose, and not when a learner is waiting.',
     },
     world: calm({ proposers: 1, scripted: 1, learners: 1, alsoScripted: 'learners' }, 500, {
-      network: { delay: DELTA / 2, filters: [paxos.lose('prepare'), { ...paxos.lose('accept'), from: 'p1' }] },
+      network: {
+        delay: DELTA / 2,
+        filters: ['prepare', 'accept'].map((type) => ({ ...paxos.lose(type), from: 'p1' })),
+      },
     }),
     script: [
       crash('a3'),
-      says('s1', 'a1', accept(7, 'x')), // most designs are refused once, too
+      ...paxos.proposesTo('a1', 7, 'x'), // most designs are refused once, too
       given(sends('a1', 's1', { type: 'accepted' }), soon, 'a1 did not accept proposal 7 (x).'),
       says('l1', 'p1', query),
       expect(
@@ -185,7 +188,7 @@ export const askedScenarios: readonly Test[] = [
       crash('a4'),
       crash('a5'),
       ...['a1', 'a2'].flatMap((a) => [
-        says('s1', a, accept(1, 'x')),
+        ...paxos.proposesTo(a, 1, 'x'),
         given(sends(a, 's1', { type: 'accepted' }), 5 * DELTA, `${a} did not accept proposal 1 (x).`),
       ]),
       says('l1', 'p1', query),
@@ -206,8 +209,8 @@ export const askedScenarios: readonly Test[] = [
     world: calm({ proposers: 1, scripted: 1, learners: 1, alsoScripted: 'learners' }, 500),
     script: [
       crash('a3'),
-      says('s1', 'a1', accept(1, 'x')),
-      says('s1', 'a2', accept(2, 'x')),
+      ...paxos.proposesTo('a1', 1, 'x'),
+      ...paxos.proposesTo('a2', 2, 'x'),
       ...['a1', 'a2'].map((a) => given(sends(a, 's1', { type: 'accepted' }), soon, `${a} did not accept x.`)),
       says('l1', 'p1', query),
       given(

@@ -6,13 +6,13 @@ import { type NodeId, type Step, steps, type Test, typed } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 type ProposerStatus = paxos.ProposerStatus;
-const { accept, calm, DELTA, eventually, lose, persuades, prepare, prepares, propose, says } = paxos;
+const { calm, DELTA, eventually, lose, persuades, prepare, prepares, propose, says } = paxos;
 const { scenario } = paxos.partB;
 const { ask, crash, expect, given, hold, release, releaseAll, restart, sends, wait } = steps;
 
 /** The acceptor has accepted this proposal from s1. */
 const givenAccepted = (acceptor: NodeId, n: number, value: string): Step[] => [
-  says('s1', acceptor, accept(n, value)),
+  ...paxos.proposesTo(acceptor, n, value),
   given(sends(acceptor, 's1', { type: 'accepted' }), 5 * DELTA, `${acceptor} did not accept proposal ${n} (${value}).`),
 ];
 
@@ -26,7 +26,7 @@ const twoReports = (id: string, first: NodeId, second: NodeId, wanted = 'z') =>
     world: calm({ proposers: 1, scripted: 1 }, 500),
     script: [
       crash('a3'),
-      says('s1', 'a1', accept(9, 'x')),
+      ...paxos.proposesTo('a1', 9, 'x'),
       ...givenAccepted('a2', 10, 'y'),
       hold({ to: 'p1', type: 'promise' }),
       ask('p1', propose(wanted)),

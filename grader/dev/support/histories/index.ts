@@ -112,9 +112,18 @@ interface RuleInTest {
 function ruleIn(suite: Suite, [id, , test]: readonly string[]): RuleInTest {
   for (const one of allTests(suite)) {
     const property = (test === undefined || one.id === test) && propertiesOf(one).find((it) => it.id === id);
-    if (property && 'protocol' in one) return { property, protocol: one.protocol };
+    if (property && 'protocol' in one) return { property, protocol: withAllRoles(one.protocol, suite) };
   }
   throw new Error(`No test${test === undefined ? '' : ` ${test}`} of lab ${suite.lab} has the property ${id}.`);
+}
+
+/** A test may leave out the roles that it does not run, but a history of its rules may have them. */
+function withAllRoles(protocol: Protocol, suite: Suite): Protocol {
+  if (Object.keys(protocol.roles).length === 1) return protocol;
+  const others = allTests(suite).flatMap((it) =>
+    'protocol' in it && it.protocol.id === protocol.id ? it.protocol : [],
+  );
+  return { ...protocol, roles: Object.assign({ ...protocol.roles }, ...others.map((it) => it.roles), protocol.roles) };
 }
 
 const propertiesOf = (test: Test): readonly AnyProperty[] => ('properties' in test ? test.properties : []);

@@ -15,6 +15,13 @@ export const send = (to: NodeId, message: PaxosMessage): Json => ({ type: 'send'
 
 export const says = (node: NodeId, to: NodeId, message: PaxosMessage): Step => steps.ask(node, send(to, message));
 
+/** s1 prepares before it proposes, because an acceptor need not accept a number whose prepare it has missed. */
+export const proposesTo = (acceptor: NodeId, n: number, value: string): Step[] => [
+  says('s1', acceptor, prepare(n)),
+  steps.wait(1),
+  says('s1', acceptor, accept(n, value)),
+];
+
 /** An agent answers within Δ, and the message that it answers takes another Δ/2. */
 export const soon = 1.5 * DELTA;
 
