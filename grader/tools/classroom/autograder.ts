@@ -53,10 +53,10 @@ const json = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
 /**
  * The files to upload: the student copy of this lab and the scripts that start it. Students see counterexamples on
  * every upload, so the seeds come from a derived key that does not reveal `key`. Classroom 50 publishes the files, so
- * it gets neither a key nor the solution's nodes.
+ * it gets neither a key nor the solution's nodes. `lab`: with only the parts to grade.
  */
 export async function autograderFiles(platform: Platform, lab: Manifest, key: () => string): Promise<Files> {
-  const selection = { labs: [lab.id], solutions: [] };
+  const selection = { labs: [lab.id], solutions: [], parts: { [lab.id]: lab.parts.map(({ id }) => id) } };
   const gathered = await courseFiles(selection, projectRoot);
   const { leaks } = scan(gathered, selection, readCourseKey(projectRoot, {}), projectRoot);
   if (leaks.length > 0) throw new CourseError(`The autograder would leak secret material:\n  ${leaks.join('\n  ')}`);

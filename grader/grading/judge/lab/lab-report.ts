@@ -57,7 +57,7 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
     asked,
     ...(wanted.some((test) => standInsOf(test, job).length > 0) && { hasStandIns: true }),
     ...totals(parts),
-    problems: [...job.problems],
+    problems: problemsOf(job, all),
     failures,
     unstarted,
     parts,
@@ -67,6 +67,15 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
     .filter((test) => test.failures.some((it) => made.has(it)))
     .map((test) => ({ ...test, failures: test.failures.map((it) => ({ ...it, shown: made.get(it) ?? it.shown })) }));
   return { report, engineNotes, shown };
+}
+
+/** A file that only unassigned parts need may be missing or unfinished. */
+function problemsOf({ problems, unusable, parts }: LabJob, tests: readonly Test[]): GradeReport['problems'] {
+  const needed = tests.flatMap((test) => (parts?.includes(test.part) === false ? [] : filesOf(test)));
+  const causes = needed.map((file) => unusable.get(file)?.file);
+  const isUnassigned = (file: string) =>
+    !needed.includes(file) && !causes.includes(file) && tests.some((test) => filesOf(test).includes(file));
+  return problems.filter(({ file }) => !isUnassigned(file));
 }
 
 /** The parts that use one of these files, which no other part uses. */

@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { CourseError, listFolder, UsageError } from '#grading';
+import { CourseError, listFolder, UsageError, withParts } from '#grading';
 import { scoreWords, shortLab } from '#views';
 import type { Platform } from '../../classroom/index.ts';
 import type { Context } from '../context.ts';
@@ -21,7 +21,7 @@ interface Arguments {
 const steps: Record<Platform, { readonly mark?: string; readonly words: string }> = {
   gradescope: {
     words:
-      'Upload it under "Configure Autograder" in a programming assignment worth 100 points. Give it at least 2 ' +
+      'Upload it under "Configure Autograder" in a programming assignment. Give it at least 2 ' +
       'CPUs and 3 GB in the settings. It contains the secret for its seeds, so never share it with students.',
   },
   prairielearn: {
@@ -49,7 +49,8 @@ export async function autograder(
 ): Promise<ExitCode> {
   const { terminal, cwd } = context;
   const [course, classroom] = [await context.course(), await context.classroom()];
-  const lab = await course.lab(args.lab);
+  const whole = await course.lab(args.lab);
+  const lab = withParts(whole, classroom.partsIn(classroom.loadCourseFile(course.root)).parts?.[whole.id]);
   const { mark, words } = steps[args.platform];
   const { out = `.lockstep/${args.platform}-${shortLab(lab.id)}${mark === undefined ? '.zip' : ''}` } = args;
   const path = resolve(cwd, out);
@@ -68,7 +69,8 @@ export async function autograder(
     classroom.writeFiles(path, new Map([[UNFINISHED, ''], ...files]));
     classroom.remove(join(path, UNFINISHED));
   }
-  terminal.out(`The autograder is in ${out}\n${paragraph(terminal, words)}`);
+  const points = lab.parts.flatMap((it) => (it.bonus ? [] : Object.values(it.points))).reduce((a, b) => a + b, 0);
+  terminal.out(`The autograder is in ${out}\n${paragraph(terminal, `It gives up to ${points} points. ${words}`)}`);
   return exit.ok;
 }
 

@@ -48,3 +48,10 @@ test.each([
   }
   expect(await gradeLocally(requestOf(files))).toMatchObject({ kind: 'graded', report });
 });
+
+test('with only some parts assigned, the others are not run and their files are not needed', async () => {
+  const outcome = await judge.grade({ ...requestOf(without('physical-clock.ts')), parts: ['A', 'B'] });
+  const parts = whole.parts.slice(0, 2);
+  const tests = whole.tests.filter(({ part }) => 'AB'.includes(part));
+  expect(outcome).toMatchObject({ report: { of: 70, bonusOf: 0, problems: [], parts, tests } });
+});
