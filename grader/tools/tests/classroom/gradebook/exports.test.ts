@@ -49,6 +49,7 @@ describe('Moodle', () => {
       "Participant 1,Ada O'Dell,100",
       'Participant 4,Zoë Müller, Jr.,70',
     ]);
+    expect(first.read('class.html')).toMatch(/^(?!.*(Müller|example\.invalid)).*students graded/s);
     expect(first.read('review.txt')).toMatch(/Opal.*Dara.*00,s9@example.invalid,submitted,2026-12-23\s+16:06.*Noel/s);
     expect((await graded(root, { ...lab, due: parseTime('2026-12-24T16:06') })).lines[5]).toMatch(/70, 2 days late$/);
     expect((await graded(root, lab)).lines[5]).toMatch(/2 days late$/); // the deadline is remembered
