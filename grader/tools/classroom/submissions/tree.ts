@@ -38,7 +38,8 @@ const NESTED_FACTOR = 3;
 const HEADER = 512;
 
 const isClutter = (part: string): boolean =>
-  /^(node_modules|site-packages|__pycache__|\.git|\.lockstep|__MACOSX|\.DS_Store|\._.*)$/.test(part);
+  /^(node_modules|site-packages|__pycache__|\.git|\.lockstep|__MACOSX|\.DS_Store|\._.*)$/.test(part) ||
+  /^(Thumbs\.db|desktop\.ini)$/i.test(part);
 const partsOf = (name: string): string[] =>
   name
     .normalize('NFC')

@@ -269,7 +269,8 @@ describe('an upload is refused with a reason, and the others are unaffected', as
     mkdirSync(join(folder, 'cy'));
     mkdirSync(join(folder, 'ada/node_modules'));
     symlinkSync('nothing', join(folder, 'ada/node_modules/tool')); // as npm makes them
-    writeFileSync(join(folder, '.DS_Store'), '');
+    for (const name of ['.DS_Store', 'Thumbs.db', 'desktop.ini']) writeFileSync(join(folder, name), '');
+    expect((await read(folder)).strays).toEqual([]);
     expect((await read(folder)).submissions.map(lineOf)).toEqual([
       'ada: a a',
       'bob: one.ts is a link or a special file.',
