@@ -56,7 +56,7 @@ function exportLines({ results, exported }: GradedClass, { sheet, platform }: Op
   ];
   const later =
     changed === undefined
-      ? `the same${isRepeated ? ', because nothing has changed' : ''}. After a regrading, it has only the rows to update`
+      ? `the same${isRepeated ? ', because nothing has changed' : ''}. After a regrade, it has only the rows to update`
       : `only the ${plural(changed, 'row')} to update, if you have uploaded this lab's grades before`;
   return [
     [`${sheet.platform}-all.csv`, sentences.flat().join('. ')],

@@ -48,7 +48,7 @@ export function classroomCommands({ add, context, end }: Commands): void {
     .action(async (lab: string, submissions: string, flags: Omit<ClassArguments, 'lab' | 'submissions'>) =>
       end(await (await import('./commands/class.ts')).gradeClass({ ...flags, lab, submissions }, context)),
     );
-  add('gradebook', 'join the results of the labs into one table for the term')
+  add('gradebook', 'combine the lab results into one table for the term')
     .argument('[folders...]', 'folders with results from `class` (default: the one in course.yaml)')
     .option('--out <file>', 'where to write the table (default: gradebook.csv, with the results)')
     .action(async (folders: string[], { out }: { out?: string }) =>

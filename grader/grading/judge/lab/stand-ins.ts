@@ -77,7 +77,7 @@ function waitOf(test: Test, found: JudgedTest, faults: readonly Fault[], job: La
     if (job.unusable.has(file)) return waiting(part, file, 'cannot run');
     if (error?.verdict === 'todo') return waiting(fault?.part ?? part, file, 'is not finished');
     if (fault !== undefined) return waiting(fault.part, file, 'fails its own tests');
-    if (error !== undefined) return waiting(part, file, `throws in line ${error.where?.line}`);
+    if (error !== undefined) return waiting(part, file, `throws on line ${error.where?.line}`);
     if (isLater && job.part !== undefined && job.test === undefined) return waiting(part, file, 'was not graded');
   }
   return undefined;

@@ -82,7 +82,7 @@ export function termOf(folders: readonly string[], course: CourseFile | undefine
         `${name} has results in both ${shown} and ${shownFrom(cwd, next.out)}. Move one away, or name the folders to use.`,
       );
     if (String(parts) !== String(assignment?.parts))
-      throw new UsageError(`${name} was graded with other parts than those in ${COURSE_FILE}. Run \`class\` again.`);
+      throw new UsageError(`${name} was graded on different parts from those in ${COURSE_FILE}. Run \`class\` again.`);
     if (!hasTermIds && labs.length > 1)
       throw new UsageError(
         `${name} has only Moodle's participant numbers, which differ in every assignment. Run \`class\` again with ` +

@@ -148,7 +148,7 @@ function pointsSection(scores: readonly Score[], ungraded: number): string {
   ];
   return (
     `<section><h2>Points</h2><p>${sentences.join(' ')}</p><figure><ol class="histogram">${bars.join('\n')}</ol>` +
-    '<figcaption>Students by their points from the tests, before any penalty or adjustment</figcaption>' +
+    '<figcaption>Distribution of test scores, before penalties and adjustments</figcaption>' +
     '</figure></section>'
   );
 }
@@ -176,7 +176,7 @@ function rulesSection(programs: readonly Score[], mistakes: readonly Mistake[], 
     const name = `Part ${escaped(id)}${bonus ? ' (bonus)' : ''} · ${escaped(title)}`;
     return `<tbody><tr><th scope="rowgroup" colspan="4">${name}</th></tr>\n${rows.join('')}</tbody>`;
   });
-  const heads = ['rule', 'share that fails', '<i class="violated"></i> violated', '<i class="other"></i> other'];
+  const heads = ['rule', 'failure rate', '<i class="violated"></i> violated', '<i class="other"></i> other'];
   return (
     `<section><h2>Rules</h2><p>Of ${plural(programs.length, 'program')}` +
     `${hasGroups ? ', counting each group once' : ''}. ` +

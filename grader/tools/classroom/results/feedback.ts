@@ -25,7 +25,7 @@ function gradeWords(grade: Grade | undefined, report: GradeReport | undefined): 
   if (status === 'pending') return ['Your work has not received a grade yet. Please talk to your teacher.', ...notes];
   if (status === 'excused' || (notes.length === 0 && report !== undefined)) return [...notes];
   const tests = report === undefined ? [] : ['The report below has the points from the tests alone.'];
-  return [`Your grade is ${points} of 100${bonus === 0 ? '' : `, with a bonus of ${bonus}`}.`, ...notes, ...tests];
+  return [`Your grade is ${points} out of 100${bonus === 0 ? '' : `, with a bonus of ${bonus}`}.`, ...notes, ...tests];
 }
 
 /** `report`: undefined if the tests did not run. */

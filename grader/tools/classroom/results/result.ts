@@ -18,15 +18,15 @@ export interface NoGrade {
 
 /** Kind → its label in a table, and the heading of its section for the teacher. Most urgent first. */
 export const concerns = {
-  stranger: ['not on the roster', 'Not on the roster, and so in no gradebook'],
+  stranger: ['not on the roster', 'Not on the roster, so left out of the gradebooks'],
   refused: ['no grade', 'No grade: the upload cannot be graded'],
   failed: ['grader failed', 'No grade: the grader failed. The next run will retry'],
   slow: ['too slow', 'No grade: the program takes too long, although it may be correct'],
   absent: ['no files', 'No grade: the files are not in the export'],
   draft: ['draft', 'No grade: a draft that was never submitted'],
   untimed: ['time unknown', 'No grade: the late policy needs the time of submission'],
-  byHand: ['graded by hand', 'No grade: somebody gave another grade on the platform, which is left as it is'],
-  missing: ['no upload', "No upload. The exports leave these students out, and the term's total counts 0"],
+  byHand: ['graded by hand', 'No grade: someone entered a different grade on the platform, which is left unchanged'],
+  missing: ['no upload', 'No upload. The exports leave these students out, and the lab counts as 0 in their total'],
   lookalike: ['same student?', 'Graded separately, but perhaps one student. With a roster, the last attempt counts'],
   deadline: ['check the time', 'Graded, but check the time'],
   replaced: ['check the platform', 'An adjustment disagrees with the grade on the platform'],
@@ -68,7 +68,12 @@ export function resultOf(submission: Submission, found: GradeReport | NoGrade, p
   const all: Concern[] = [
     ...grade.doubts,
     ...(grade.status === 'excused' && /\d/.test(entry?.grade ?? '')
-      ? [{ kind: 'replaced' as const, text: `Excused, but it has ${entry?.grade}. In Moodle, remove that by hand.` }]
+      ? [
+          {
+            kind: 'replaced' as const,
+            text: `Excused, but it still shows ${entry?.grade}. In Moodle, remove that by hand.`,
+          },
+        ]
       : []),
     ...(student.isEnrolled ? [] : [{ kind: 'stranger' as const, text: stranger }]),
     ...(lookalikes.length === 0 ? [] : [{ kind: 'lookalike' as const, text: `See ${lookalikes.join(', ')}.` }]),

@@ -52,7 +52,7 @@ export function similarityText({ pairs, published, earlier, median }: Similarity
   ];
   const released =
     scope.released.length === 0
-      ? 'That includes no solution. If students could start from that of an earlier lab, name it with --released.'
+      ? 'No solution counts as handed out. If students had the solution to an earlier lab, name it with --released.'
       : `That includes the solutions to these labs: ${scope.released.map(shortLab).join(', ')}.`;
   const lines = [
     ...paragraph(

@@ -50,7 +50,7 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
     !submissions.some((it) => it.submitted) &&
     platform !== 'canvas'
   )
-    warn('Nothing says when this work was handed in, so late work goes unnoticed. Use a roster that has the times.');
+    warn('There are no submission times, so late work cannot be detected. Use a roster that includes them.');
 
   const graders =
     args.queue === undefined

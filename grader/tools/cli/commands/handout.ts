@@ -44,7 +44,7 @@ export async function handout(args: HandoutArguments, context: Context): Promise
   terminal.status(null);
   const noted = classroom.noteReleases(course.root, selection.solutions, args.date ?? new Date().toJSON().slice(0, 10));
   if (noted.kind === 'refused')
-    say(`The released solutions could not be noted (${noted.why}), so name them to \`class\` with --released.`);
+    say(`The released solutions could not be recorded (${noted.why}), so pass them to \`class\` with --released.`);
 
   const numbers = (labs: readonly string[]) => `${labs.length === 1 ? 'lab' : 'labs'} ${labs.map(shortLab).join(', ')}`;
   const { released, all, answered } = site.chapters;

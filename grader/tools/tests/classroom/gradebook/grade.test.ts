@@ -173,7 +173,7 @@ labs:
   await graded(root, { submissions: '00', out: 'again' });
   expect(() => termIn(root, 'results', 'again')).toThrow('Lab 00 has results in both');
   write(root, { 'course.yaml': course(1, '[A]') });
-  expect(() => termIn(root, 'results')).toThrow('Lab 01 was graded with other parts');
+  expect(() => termIn(root, 'results')).toThrow('Lab 01 was graded on different parts');
   await expect(graded(root, { submissions: '00' }, '03')).rejects.toThrow('Lab 03 is not in course.yaml');
 });
 
