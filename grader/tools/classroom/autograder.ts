@@ -48,6 +48,8 @@ const commitEverything: Files = new Map([
   ['.gitattributes', '* -text -filter\n'],
 ]);
 
+const ourNodes = ({ id, reference = [] }: Manifest): string[] => reference.map((name) => `solutions/${id}/${name}`);
+
 const json = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
 
 /**
@@ -61,8 +63,7 @@ export async function autograderFiles(platform: Platform, lab: Manifest, key: ()
   const { leaks } = scan(gathered, selection, readCourseKey(projectRoot, {}), projectRoot);
   if (leaks.length > 0) throw new CourseError(`The autograder would leak secret material:\n  ${leaks.join('\n  ')}`);
   const open = withRecord(gathered, selection, projectRoot);
-  const ours = (lab.reference ?? []).map((name) => `solutions/${lab.id}/${name}`);
-  const secret = ours.map((path) => [path, readFileSync(join(projectRoot, path))] as const);
+  const secret = ourNodes(lab).map((path) => [path, readFileSync(join(projectRoot, path))] as const);
   const withKey = () => new Map([...open, ...secret]).set(KEY_FILE, `${hashOf(['autograder', key()])}\n`);
   const command = `grader/tools/cli/bin.mjs autograde ${lab.id} ${platform}`;
   switch (platform) {
@@ -208,7 +209,9 @@ function idsIn(folder: string, { file, of }: Identity): string[] {
 
 /** Throws a CourseError if the autograder in `root` lacks a file: without some of them, it would give other points. */
 function checkComplete(platform: Platform, lab: Manifest, root: string, isKeyMissing: boolean): void {
-  const needed = Object.keys(readRecord(root)?.files ?? {}).filter((path) => /^(grader|labs)\//.test(path));
+  const record = readRecord(root);
+  const needed = Object.keys(record?.files ?? {}).filter((path) => /^(grader|labs)\//.test(path));
+  if (record !== undefined && platforms[platform].student !== undefined) needed.push(...ourNodes(lab));
   const missing = [...(isKeyMissing ? [KEY_FILE] : []), ...needed.filter((path) => !existsSync(join(root, path)))];
   if (missing.length === 0) return;
   throw notGraded(
@@ -245,7 +248,7 @@ export async function hostedRequest(
   const choices = found.kind === 'found' ? [...found.choices, ...found.remarks] : [];
   if (key === undefined || ids === undefined) return { request, choices };
   // Gradescope's "Test Autograder" button makes such an upload.
-  if (ids.length === 0) choices.push("This upload belongs to no student, so it was graded with nobody's seeds.");
+  if (ids.length === 0) choices.push("This upload is not linked to a student, so no student's seeds were used.");
   return { request: { ...request, official: officialKeyOf(key, teamOf(ids)) }, choices };
 }
 

@@ -13,10 +13,11 @@
  * - `autograder.ts` grades on hosted platforms, and `new-lab.ts` copies `example/`.
  */
 
-export { type CourseFile, loadCourseFile, partsIn, releasedOn, scheduleOf } from '../course-file/index.ts';
+export { type CourseFile, loadCourseFile, partsIn, scheduleOf, today } from '../course-file/index.ts';
 export { autograderFiles, type Platform } from './autograder.ts';
 export { type GradedClass, runClass } from './class.ts';
 export { remove, writeFiles, writeZip } from './files.ts';
+export { type Released, releasedBy } from './gradebook/released.ts';
 export { cellOf, termOf, writeGradebook } from './gradebook/term.ts';
 export type { ClassProgress } from './grading/grade-class.ts';
 export { defaultJobs, localGraders } from './grading/graders.ts';

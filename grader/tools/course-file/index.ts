@@ -13,5 +13,5 @@ export {
   releasedOn,
 } from './course-file.ts';
 export { scheduleOf } from './schedule.ts';
-export { DAY, formatTime, localTime, MINUTE, parseTime, type Time } from './time.ts';
+export { DAY, formatTime, localTime, MINUTE, parseTime, type Time, today } from './time.ts';
 export { Day, readYaml, Text } from './yaml.ts';

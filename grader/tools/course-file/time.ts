@@ -41,3 +41,9 @@ export function localTime({ clock, offset }: Time, zone: string | number | undef
   const name = parts.find(({ type }) => type === 'timeZoneName')?.value ?? ''; // "GMT+01:00", or just "GMT"
   return clock - offset + (parseTime(`2000-01-01 00:00${name.slice(3)}`)?.offset ?? 0);
 }
+
+/** The date in that time zone, or else in this machine's: "2027-03-01". */
+export function today(zone: string | undefined, now = new Date()): string {
+  const clock = localTime({ clock: now.getTime(), offset: 0 }, zone ?? -now.getTimezoneOffset() * MINUTE);
+  return formatTime(clock ?? 0).slice(0, 10);
+}

@@ -7,7 +7,7 @@ import { didYouMean } from '#engine';
 import type { Manifest } from '#grading';
 import { listLabs, UsageError } from '#grading';
 import { shortLab } from '#views';
-import { COURSE_FILE, readCourseFile, releasedOn } from '../course-file/index.ts';
+import { COURSE_FILE, readCourseFile, releasedOn, today } from '../course-file/index.ts';
 import { assetsOf } from './assets.ts';
 import { type Figures, noFigures, simulateFigures } from './figures.ts';
 import { leaksIn } from './leaks.ts';
@@ -60,6 +60,11 @@ export class Publisher {
   /** `root`: the folder that contains lectures/ and labs/. */
   constructor(root: string) {
     this.root = root;
+  }
+
+  /** In the course's time zone. `build` reports any mistakes in the course file. */
+  today(): string {
+    return today(readCourseFile(this.root, () => {})?.timeZone);
   }
 
   /** Call this when any file other than a note has changed: figures, references, a snippet's source, an image. */

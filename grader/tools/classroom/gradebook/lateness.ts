@@ -94,7 +94,7 @@ export function latenessOf(work: Timing, terms: Terms, own: readonly Adjustment[
 }
 
 /** On the course's clock. Without a deadline, the result is only good for sorting. */
-function clockOf(when: When, { due, zone }: Terms): number {
+export function clockOf(when: When, { due, zone }: Terms): number {
   if ('after' in when) return (due ?? 0) + when.after;
   const clock = localTime(when, zone);
   if (clock !== undefined || due === undefined) return clock ?? when.clock;

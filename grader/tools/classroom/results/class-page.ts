@@ -148,7 +148,7 @@ function pointsSection(scores: readonly Score[], ungraded: number): string {
   ];
   return (
     `<section><h2>Points</h2><p>${sentences.join(' ')}</p><figure><ol class="histogram">${bars.join('\n')}</ol>` +
-    '<figcaption>Distribution of test scores, before penalties and adjustments</figcaption>' +
+    '<figcaption>Distribution of test scores, before scaling, penalties and adjustments</figcaption>' +
     '</figure></section>'
   );
 }

@@ -14,8 +14,8 @@ export function releasesIn(root: string): Map<string, string> {
 /** A solution stays in the note if a later copy omits it, since students may still have it. */
 export function noteReleases(root: string, labs: readonly string[], day: string): Saved {
   const known = releasesIn(root);
-  const fresh = labs.filter((lab) => !known.has(lab)).map((lab) => [lab, day]);
+  const fresh = labs.filter((lab) => day < (known.get(lab) ?? '9999')).map((lab) => [lab, day] as const);
   if (fresh.length === 0) return { kind: 'saved' };
-  const text = [...known, ...fresh].map((line) => `${line.join(' ')}\n`).join('');
+  const text = [...new Map([...known, ...fresh])].map((line) => `${line.join(' ')}\n`).join('');
   return save(join(root, NOTE), text, { makeFolder: true });
 }

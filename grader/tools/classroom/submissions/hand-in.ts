@@ -72,7 +72,7 @@ export function findHandIn(entries: readonly Entry[], lab: Manifest): Found {
   }
   if (chosen.every(({ rank }) => rank === ranks.empty))
     return refused(`There is nothing in ${chosen.map(({ entry }) => shown(entry.path)).join(', ')}.`);
-  const isSkeleton = chosen.every(({ rank }) => rank <= ranks.skeleton);
+  const isSkeleton = chosen.every(({ rank }) => rank <= ranks.unstarted);
   // The student's work may be in there.
   const closed = unread.find((it) => ARCHIVE.test(nameOf(it)) || candidates.some(({ entry }) => entry === it));
   if (isSkeleton && closed) return refused(`${problemOf(closed)} The other files are the untouched skeleton.`);

@@ -37,7 +37,7 @@ const NESTED_FACTOR = 3;
 /** In bytes: what it costs to pass over a member. */
 const HEADER = 512;
 
-const isClutter = (part: string): boolean =>
+const isSkipped = (part: string): boolean =>
   /^(node_modules|site-packages|__pycache__|\.git|\.lockstep|__MACOSX|\.DS_Store|\._.*)$/.test(part) ||
   /^(Thumbs\.db|desktop\.ini)$/i.test(part);
 const partsOf = (name: string): string[] =>
@@ -80,7 +80,7 @@ const needing =
   (wants: Wants): Needs =>
   ({ name, kind, size }) => {
     const parts = partsOf(name);
-    if (parts.some(isClutter)) return false;
+    if (parts.some(isSkipped)) return false;
     return kind === 'folder' || (ARCHIVE.test(name) ? size <= limits.packed : wants(parts.at(-1) ?? '', size));
   };
 
@@ -118,7 +118,7 @@ async function entriesOf(
     const path = [...above, ...parts.slice(0, limits.parts)];
     const isArchive = kind === 'file' && ARCHIVE.test(name);
     const escapes = /^([/\\]|[a-z]:[/\\])/i.test(name) || parts.includes('..');
-    const isListed = escapes || (parts.length > 0 && !parts.some(isClutter));
+    const isListed = escapes || (parts.length > 0 && !parts.some(isSkipped));
     if (nested !== undefined) {
       const cost = {
         unpacked: HEADER + (isStreamed || content !== undefined ? size : 0),

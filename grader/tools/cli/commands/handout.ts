@@ -3,11 +3,11 @@ import { resolve } from 'node:path';
 import type { Selection } from '#grading';
 import { readCourseKey, UsageError } from '#grading';
 import { count, plural, shortLab } from '#views';
-import type { CourseFile } from '../../classroom/index.ts';
+import type { CourseFile, Released } from '../../classroom/index.ts';
 import type { Context, Course } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { listing, paragraph } from '../say.ts';
-import { builtSite, editionOf } from './lectures.ts';
+import { builtSite } from './lectures.ts';
 
 export interface HandoutArguments {
   readonly folder: string;
@@ -23,8 +23,8 @@ export async function handout(args: HandoutArguments, context: Context): Promise
   const [path, shown] = [resolve(context.cwd, args.folder), args.folder];
   const earlier = await classroom.earlierCopy(path, shown);
   const plan = classroom.loadCourseFile(course.root);
-  const { day } = editionOf({ edition: 'students', date: args.date });
-  const planned = plan && { ...plan, ...classroom.partsIn(plan), day, released: classroom.releasedOn(day, plan) };
+  const day = args.date ?? classroom.today(plan?.timeZone);
+  const planned = plan && { ...plan, ...classroom.partsIn(plan), day, released: classroom.releasedBy(day, plan) };
   const selection = await selectionOf(args, course, earlier?.record ?? classroom.attemptsAt(path)?.selection, planned);
   const site = await builtSite({ edition: 'students', date: day, labs: selection.labs }, context);
   if (site === undefined) return exit.course;
@@ -42,7 +42,7 @@ export async function handout(args: HandoutArguments, context: Context): Promise
     onStep,
   });
   terminal.status(null);
-  const noted = classroom.noteReleases(course.root, selection.solutions, args.date ?? new Date().toJSON().slice(0, 10));
+  const noted = classroom.noteReleases(course.root, selection.solutions, day);
   if (noted.kind === 'refused')
     say(`The released solutions could not be recorded (${noted.why}), so pass them to \`class\` with --released.`);
 
@@ -55,6 +55,12 @@ export async function handout(args: HandoutArguments, context: Context): Promise
     `${shown} contains ${numbers(selection.labs)}, ${solutions}, and ${released} of ${plural(all, 'chapter')} of ` +
       `the notes (${answered} with answers${when}).`,
   );
+  for (const [lab, until] of planned?.released.withheld ?? [])
+    if (!selection.solutions.includes(lab))
+      say(
+        `The solution to lab ${shortLab(lab)} is withheld, because an extension lets someone hand in until ${until}. ` +
+          `To release it anyway, add --solutions ${[...selection.solutions, lab].map(shortLab).join(' ')}.`,
+      );
   const left = [...made.leftOut].map(([words, paths]) => [count(paths.length).padStart(5), words] as const);
   terminal.out(`\nLeft out: the Git history, and these files.\n${listing(terminal, left)}\n`);
   say(
@@ -83,8 +89,7 @@ export async function handout(args: HandoutArguments, context: Context): Promise
 }
 
 /** The course file, and what it has released by that day. */
-type Planned = CourseFile &
-  Pick<Selection, 'parts'> & { readonly day: string; readonly released: Pick<Selection, 'labs' | 'solutions'> };
+type Planned = CourseFile & Pick<Selection, 'parts'> & { readonly day: string; readonly released: Released };
 
 /**
  * Omitted flags keep their previous values, so forgetting one cannot release the rest of the term. The course file adds

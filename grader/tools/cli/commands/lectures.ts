@@ -12,15 +12,9 @@ import { assertSiteFolder, writeSite } from '../site-folder.ts';
 
 export interface EditionFlags {
   readonly edition: Edition['readers'];
-  /** Default: today, in this machine's time zone. */
+  /** Default: today. */
   readonly date?: string | undefined;
   readonly labs?: Edition['labs'];
-}
-
-export function editionOf({ edition, date, labs }: EditionFlags): Edition {
-  const now = new Date();
-  const today = new Date(now.getTime() - now.getTimezoneOffset() * 60_000).toJSON().slice(0, 10);
-  return { readers: edition, day: date ?? today, labs };
 }
 
 async function open(context: Context) {
@@ -32,7 +26,13 @@ async function open(context: Context) {
       context.terminal.err(`${shown(site.describeProblem(problem), context.terminal.unicode)}\n`);
     return problems.length === 0;
   };
-  return { site, tell, publisher: new site.Publisher((await context.course()).root) };
+  const publisher = new site.Publisher((await context.course()).root);
+  const editionOf = ({ edition, date = publisher.today(), labs }: EditionFlags): Edition => ({
+    readers: edition,
+    day: date,
+    labs,
+  });
+  return { site, tell, publisher, editionOf };
 }
 
 export async function serveLectures(
@@ -40,7 +40,7 @@ export async function serveLectures(
   context: Context,
 ): Promise<ExitCode> {
   const { terminal, signal } = context;
-  const { site, tell, publisher } = await open(context);
+  const { site, tell, publisher, editionOf } = await open(context);
   let last: Pick<Built, 'problems' | 'remarks'> = { problems: [], remarks: [] };
   const serving = await site.serve(
     publisher,
@@ -63,10 +63,11 @@ export async function serveLectures(
 }
 
 /** If the notes have problems, prints them and returns undefined. */
-export async function builtSite(flags: EditionFlags, context: Context): Promise<Built | undefined> {
-  const { tell, publisher } = await open(context);
-  const built = await publisher.build(editionOf(flags));
-  if (tell(built)) return built;
+export async function builtSite(flags: EditionFlags, context: Context): Promise<(Built & Edition) | undefined> {
+  const { tell, publisher, editionOf } = await open(context);
+  const edition = editionOf(flags);
+  const built = await publisher.build(edition);
+  if (tell(built)) return { ...built, ...edition };
   context.terminal.err(`Nothing was written: the notes have ${plural(built.problems.length, 'problem')}.\n`);
   return undefined;
 }
@@ -86,24 +87,22 @@ export async function buildLectures(
   const { out = flags.edition === 'students' ? '.lockstep/site' : '.lockstep/site-for-instructors' } = flags;
   const folder = resolve(context.cwd, out);
   assertSiteFolder(folder, out);
-  const edition = editionOf(flags);
-  const built = await builtSite({ ...flags, date: edition.day }, context);
+  const built = await builtSite(flags, context);
   if (built === undefined) return exit.course;
   if (context.signal.aborted) return exit.interrupted;
   writeSite(folder, out, built.files);
   const { all, released, answered } = built.chapters;
-  const whose =
-    edition.readers === 'students' ? `The students' edition as of ${edition.day}` : "The instructors' edition";
+  const whose = built.readers === 'students' ? `The students' edition as of ${built.day}` : "The instructors' edition";
   terminal.out(
     `${whose} has ${released} of ${plural(all, 'chapter')}, ${answered} with answers.\n` +
       `Open ${quoted(join(out, 'index.html'))}` +
-      `${edition.readers === 'students' ? ', or copy its folder to any web server' : ', but do not publish it'}.\n`,
+      `${built.readers === 'students' ? ', or copy its folder to any web server' : ', but do not publish it'}.\n`,
   );
   return exit.ok;
 }
 
 export async function checkLectures(typed: string | undefined, context: Context): Promise<ExitCode> {
-  const { tell, publisher } = await open(context);
+  const { tell, publisher, editionOf } = await open(context);
   const chapter = typed === undefined ? undefined : publisher.chapter(typed);
   const built = (edition: Edition['readers']) => publisher.build(editionOf({ edition }), chapter);
   // Only the students' edition reveals links to content that it withholds.

@@ -91,5 +91,7 @@ describe('an autograder gives no grade rather than one from other seeds or tests
     const whole = await ask('classroom50', {}, { [recordPath]: record, [builtTests(lab.id)]: '' });
     expect(whole.request.official).toBeUndefined();
     await expect(ask('classroom50', {}, { [recordPath]: record })).rejects.toThrow(`lacks ${builtTests(lab.id)}.`);
+    const withoutOurs = { [recordPath]: record, [builtTests(lab.id)]: '', [KEY_FILE]: key };
+    await expect(ask('gradescope', known.gradescope, withoutOurs)).rejects.toThrow(`lacks solutions/${lab.id}/`);
   });
 });

@@ -2,8 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { projectRoot } from '#grading';
-import { type CourseFile, loadCourseFile, releasedOn, scheduleOf } from '../../course-file/index.ts';
-import { courseWith } from '../classroom/gradebook/fake-class.ts';
+import { releasedBy } from '../../classroom/gradebook/released.ts';
+import { type CourseFile, loadCourseFile, releasedOn, scheduleOf, today } from '../../course-file/index.ts';
+import { adjustments, courseWith } from '../classroom/gradebook/fake-class.ts';
 
 const load = (text: string) => loadCourseFile(courseWith({ 'course.yaml': text })) as CourseFile;
 const planOf = (hours: number) => readFileSync(join(projectRoot, `grader/docs/plans/${hours}-hours.yaml`), 'utf8');
@@ -49,4 +50,19 @@ test.each([
 
 test('a course file with the wrong extension is not ignored', () => {
   expect(() => loadCourseFile(courseWith({ 'course.yml': planOf(40) }))).toThrow('Rename course.yml');
+});
+
+test("a solution waits for the end of the day in the course's time zone, and for every extension", () => {
+  expect(today('America/New_York', new Date('2027-04-01T03:59Z'))).toBe('2027-03-31');
+  const root = courseWith({
+    'course.yaml': planOf(40).replace('../results', '.'),
+    'adjustments.csv': adjustments(
+      '05,bob,extension,7 days,Ill',
+      '05,cy,extension,1 day,Ill',
+      '06,cy,extension,9 days,Ill',
+    ),
+  });
+  const on = (day: string) => releasedBy(day, loadCourseFile(root) as CourseFile);
+  expect(on('2027-03-10')).toMatchObject({ solutions: [], withheld: new Map([['05-raft-election', '2027-03-10']]) });
+  expect(on('2027-03-11').solutions).toEqual(['05-raft-election']);
 });
