@@ -11,7 +11,7 @@ import { classPage } from './results/class-page.ts';
 import { type Exported, exportOf, gradesByHand } from './results/exports.ts';
 import { type Changed, notePoints, writeResults } from './results/folder.ts';
 import { EDITED, replaceFiles } from './results/own-files.ts';
-import type { Policy, Result } from './results/result.ts';
+import { type Policy, type Result, withGroupsChecked } from './results/result.ts';
 import type { Similarity } from './similarity/compare.ts';
 import { compareClass } from './similarity/compare-class.ts';
 
@@ -34,7 +34,7 @@ export async function runClass(request: Omit<ClassRequest, 'policy'> & OpenClass
     gradeOf({ ...work, byHand: byHand.get(work.id) }, terms, adjustments.get(work.id) ?? []);
   const graded = await gradeClass({ ...request, policy }).finally(() => graders.close());
   if (graded === undefined) return undefined;
-  const { results, similarity, text } = await compareClass(request, graded);
+  const { results, similarity, text } = await compareClass(request, withGroupsChecked(graded));
   if (signal.aborted) return undefined;
   const changed = await writing(() => notePoints(out, results));
   const decisions = new Map([...adjustments].map(([id, own]) => [id, decisionOf(own)]));

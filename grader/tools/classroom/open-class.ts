@@ -7,6 +7,7 @@ import { shortLab } from '#views';
 import { COURSE_FILE, type CourseFile, loadCourseFile, type Time } from '../course-file/index.ts';
 import { ADJUSTMENTS, type Adjustment, adjustmentsFor, readAdjustments } from './gradebook/adjustments.ts';
 import { latenessOf, type Terms, termsOf } from './gradebook/lateness.ts';
+import { hashOf } from './grading/version.ts';
 import { type Remembered, rememberedIn } from './results/folder.ts';
 import { readRoster, worksheetsIn } from './roster/read-roster.ts';
 import type { Roster } from './roster/roster.ts';
@@ -77,11 +78,15 @@ export async function openClass(lab: Manifest, options: ClassOptions, { root, cw
   };
 
   let rosterFile: string | undefined;
+  let seen: string[] = [];
   const rosterFor = (platform: Platform, uploaders: readonly Uploader[]): Roster | undefined => {
     const { typed, earlier } = chosen('roster');
-    const beside = typed || platform !== 'moodle' ? [] : worksheetsIn(dirname(source), shown);
-    const fitting = beside.flatMap(([path, roster]) => (fits(roster, uploaders) ? path : []));
-    const found = [...new Set([...fitting, ...(earlier && existsSync(earlier) ? [earlier] : [])])];
+    const beside = platform === 'moodle' ? worksheetsIn(dirname(source), shown) : [];
+    const fitting = beside.flatMap(([path, it]) => (fits(it, uploaders) ? { path, hash: hashOf(it.members) } : []));
+    seen = fitting.map(({ hash }) => hash);
+    const kept = earlier && existsSync(earlier) ? [earlier] : [];
+    const fresh = fitting.filter(({ hash }) => kept.length === 0 || !before.seen?.includes(hash));
+    const found = [...new Set([...fresh.map(({ path }) => path), ...kept])];
     if (typed === undefined && found.length > 1)
       throw new UsageError(
         `There are several rosters for this export: ${found.map(shown).join(', ')}. Pass the newest with --roster.`,
@@ -109,6 +114,7 @@ export async function openClass(lab: Manifest, options: ClassOptions, { root, cw
   for (const it of collected.submissions) latenessOf(it, terms, adjustments.get(it.id) ?? []); // fail before grading
   const remembered = {
     roster: rosterFile && relative(out, rosterFile),
+    seen,
     adjustments: typed || earlier || all.length > 0 ? relative(out, adjustmentsFile) : undefined,
     due,
   };

@@ -36,7 +36,7 @@ export interface Grade {
   /** Sentences for the student: everything that makes the grade differ from the tests' points, and the comments. */
   readonly notes: readonly string[];
   /** For the teacher only. */
-  readonly doubts: readonly { readonly kind: Doubt; readonly text: string }[];
+  readonly doubts: readonly { readonly kind: Doubt; readonly text: string; readonly line?: string }[];
 }
 
 /** To two decimals. The small term keeps a half, such as 1.005, from rounding down for lack of an exact binary form. */
@@ -56,7 +56,12 @@ export const decisionOf = (own: readonly Adjustment[]): string =>
 export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): Grade {
   const { score, byHand } = work;
   const doubts: Grade['doubts'][number][] = [];
-  const line = (rest: string) => `add this to the adjustments: ${shortLab(terms.lab)},${work.id},${rest},REASON`;
+  const advise = (kind: Doubt, text: string, rest: string) =>
+    doubts.push({
+      kind,
+      text: `${text} add this to the adjustments:`,
+      line: `${shortLab(terms.lab)},${work.id},${rest},REASON`,
+    });
   const comments = own.flatMap((it) => (it.kind === 'comment' ? `Comment: ${sentence(it.text)}` : []));
   const timing = latenessOf(score === 'missing' ? { extension: work.extension } : work, terms, own);
   const tested = typeof score === 'object' ? score : undefined;
@@ -66,10 +71,9 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
   const bonus = rounded(
     (decision?.kind === 'override' ? decision.bonus : undefined) ?? (tested?.bonus ?? 0) * timing.share,
   );
-  const notes = [
-    ...(tested && tested.of !== 100 ? [`${tested.points} of ${tested.of} points are scaled to 100.`] : []),
-    ...timing.notes,
-  ];
+  const scaling =
+    tested && tested.of !== 100 ? [`The ${tested.of} points for the assigned parts are scaled to 100.`] : [];
+  const notes = [...timing.notes, ...(decision === undefined ? [...scaling, ...timing.penalty] : [])];
   const graded = (status: Grade['status'], points?: number): Grade => {
     // The tests' own grade is never a surprise, even if this folder has not exported it.
     const differs =
@@ -86,8 +90,7 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
         ? `override,${byHand.grade.replace(',', '.')} of ${byHand.maximum}`
         : 'excuse,';
       const ours = points === undefined ? 'no grade' : `${points} of 100`;
-      const text = `The platform has ${byHand.grade}, and Lockstep has ${ours}. To keep the platform's, ${line(keep)}`;
-      doubts.push({ kind: 'byHand', text });
+      advise('byHand', `The platform has ${byHand.grade}, and Lockstep has ${ours}. To keep the platform's,`, keep);
     }
     const isFinal = status === 'graded' && !isDisputed;
     return {
@@ -118,20 +121,20 @@ export function gradeOf(work: Work, terms: Terms, own: readonly Adjustment[]): G
   }
   if (score === 'missing') {
     const text = 'The roster has a time of submission, but there are no files. Was the attempt reopened?';
-    doubts.push({ kind: 'absent', text: `${text} Add the files, or ${line('override,POINTS')}` });
+    advise('absent', `${text} Add the files, or`, 'override,POINTS');
   }
   if (earned === undefined) return graded('pending');
   if (work.isDraft && !terms.acceptsDrafts && lastOf(own, 'submitted') === undefined) {
     notes.push('Your work is a draft that was never submitted.');
-    const accept = line(`submitted,${work.submitted ? formatTime(work.submitted.clock) : 'on time'}`);
-    doubts.push({ kind: 'draft', text: `The tests give it ${rounded(scaled ?? 0)}. To accept it, ${accept}` });
+    const accept = `submitted,${work.submitted ? formatTime(work.submitted.clock) : 'on time'}`;
+    advise('draft', `The tests give it ${rounded(scaled ?? 0)}. To accept it,`, accept);
     return graded('pending');
   }
   if (timing.isUnknown) {
-    doubts.push({
-      kind: 'untimed',
-      text: `${work.isUnsubmitted ? 'The roster is older than this upload. Download it again, or' : 'It is late. Look up the time, and'} ${line('submitted,TIME')}`,
-    });
+    const why = work.isUnsubmitted
+      ? 'The roster is older than this upload. Download it again, or'
+      : 'It is late. Look up the time, and';
+    advise('untimed', why, 'submitted,TIME');
     return graded('pending');
   }
   doubts.push(...timing.doubts.map((text) => ({ kind: 'deadline' as const, text })));

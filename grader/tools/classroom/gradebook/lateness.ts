@@ -47,8 +47,9 @@ export interface Lateness {
   readonly late: string;
   /** Whether the late policy needs a time that nobody has given. */
   readonly isUnknown: boolean;
-  /** Sentences for the student. */
+  /** Sentences for the student: about extensions, and about how late the work is. */
   readonly notes: readonly string[];
+  readonly penalty: readonly string[];
   /** Sentences for the teacher. */
   readonly doubts: readonly string[];
 }
@@ -73,13 +74,21 @@ export function latenessOf(work: Timing, terms: Terms, own: readonly Adjustment[
   if (due === undefined || when === undefined) {
     const isLate = work.isLate === true && corrected === undefined;
     const isUnknown = due !== undefined && policy !== undefined && (isLate || work.isUnsubmitted === true);
-    return { share: 1, late: isLate && (isUnknown || !isDecided) ? 'late' : '', isUnknown, notes, doubts: [] };
+    return {
+      share: 1,
+      late: isLate && (isUnknown || !isDecided) ? 'late' : '',
+      isUnknown,
+      notes,
+      penalty: [],
+      doubts: [],
+    };
   }
   const [at, deadline] = [clockOf(when, terms), Math.max(due, extension ? clockOf(extension.when, terms) : due)];
   const days = at - deadline <= (policy?.graceMinutes ?? 0) * MINUTE ? 0 : Math.ceil((at - deadline) / DAY);
   const percent = policy === undefined ? 0 : days > policy.days ? 100 : Math.min(100, days * policy.percentPerDay);
   const [handedIn, late] = [`Handed in at ${formatTime(at)}`, days === 0 ? '' : `${plural(days, 'day')} late`];
-  if (days > 0) notes.push(`${handedIn}, ${late}${percent === 0 ? '' : `, which costs ${+percent.toFixed(2)} %`}.`);
+  const penalty =
+    days === 0 ? [] : [`${handedIn}, ${late}${percent === 0 ? '' : `, which costs ${+percent.toFixed(2)} %`}.`];
   const doubts: string[] = [];
   // The platform counts seconds, and may be right about the deadline's own minute.
   if (!isDecided && !work.isDraft && at !== deadline && work.isLate === at < deadline)
@@ -90,7 +99,7 @@ export function latenessOf(work: Timing, terms: Terms, own: readonly Adjustment[
   if (formatTime(at) < release) doubts.push(`${handedIn}, before the lab was released. Is this the right roster?`);
   if (solution !== undefined && formatTime(at) > solution && percent < 100)
     doubts.push(`${handedIn}, when the solution was already out.`);
-  return { share: (100 - percent) / 100, late, isUnknown: false, notes, doubts };
+  return { share: (100 - percent) / 100, late, isUnknown: false, notes, penalty, doubts };
 }
 
 /** On the course's clock. Without a deadline, the result is only good for sorting. */

@@ -64,6 +64,8 @@ function markOf({ grade, score }: Result, { platform, maximum }: Sheet): Mark | 
   if (grade.status !== 'graded' && grade.status !== 'excused') return undefined;
   const scaled = (points: number) => rounded((points * maximum) / 100);
   const sentences = [score && grade.status === 'graded' ? `${scoreWords(score)}.` : [], grade.notes].flat();
+  if (grade.points !== undefined && (maximum !== 100 || (grade.points !== score?.points && !grade.isOverridden)))
+    sentences.push(`Grade: ${scaled(grade.points)} of ${maximum}.`);
   return {
     ...(grade.points !== undefined && { grade: scaled(grade.points) }),
     bonus: scaled(grade.bonus),
@@ -128,7 +130,10 @@ const commentIn = (entry: Entry): string => entry.comment?.replace(/\s+/g, ' ') 
 
 /** Which of these marks the platform's row may be. It shows no bonus, so there can be several. */
 function placesOf(entry: Entry, sent: readonly Mark[]): number[] {
-  const recorded = sent.filter((it) => isRecorded(it, entry));
+  // Moodle shows an excuse only in the comment.
+  const isExcuse = ({ grade, comment }: Mark) =>
+    grade === undefined && comment !== '' && commentIn(entry).includes(comment);
+  const recorded = sent.filter((it) => isRecorded(it, entry) || isExcuse(it));
   const quoted = recorded.filter(({ comment }) => commentIn(entry).includes(comment));
   const longest = Math.max(...quoted.map(({ comment }) => comment.length));
   const found = quoted.length === 0 ? recorded : quoted.filter(({ comment }) => comment.length === longest);

@@ -89,7 +89,10 @@ export async function writeFeedback(out: string, lab: Manifest, result: Result, 
  * built from the feedback folders.
  */
 export function uploadEntries(out: string, platform: Platform, results: readonly Result[]): ZipEntry[] {
-  const returned = results.flatMap((result) => result.returned ?? []);
+  // Someone who has a grade by hand must not be told that they have none.
+  const isByHand = ({ group, concerns }: Result) =>
+    group === undefined && concerns.some(({ kind }) => kind === 'byHand');
+  const returned = results.flatMap((result) => (isByHand(result) ? [] : (result.returned ?? [])));
   return returned.flatMap(({ folder, name }): ZipEntry[] => {
     const read = (path: string) => readFileSync(join(out, FEEDBACK, folder, path));
     const text = async () => read('feedback.txt');

@@ -22,6 +22,8 @@ import { gradesCsv, type Points, pointsOf, reviewLines } from './tables.ts';
 /** The options of `class` that a later run must not lose by omitting them. Paths are relative to the results. */
 export interface Remembered {
   readonly roster?: string | undefined;
+  /** The hashes of the worksheets that were next to the export. Only a new one can compete with `roster`. */
+  readonly seen?: readonly string[] | undefined;
   readonly adjustments?: string | undefined;
   readonly due?: Time | undefined;
 }

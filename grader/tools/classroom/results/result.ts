@@ -28,6 +28,7 @@ export const concerns = {
   byHand: ['graded by hand', 'No grade: someone entered a different grade on the platform, which is left unchanged'],
   missing: ['no upload', 'No upload. The exports leave these students out, and the lab counts as 0 in their total'],
   lookalike: ['same student?', 'Graded separately, but perhaps one student. With a roster, the last attempt counts'],
+  group: ['check the group', 'Graded, but check the group'],
   deadline: ['check the time', 'Graded, but check the time'],
   replaced: ['check the platform', 'An adjustment disagrees with the grade on the platform'],
   overridden: ['override', 'An override is lower than the points from the tests'],
@@ -44,6 +45,8 @@ export const concerns = {
 export interface Concern {
   readonly kind: keyof typeof concerns;
   readonly text: string;
+  /** A line for the adjustments, which must not be wrapped. */
+  readonly line?: string;
 }
 
 export interface Result extends Omit<Submission, 'found'> {
@@ -59,12 +62,13 @@ export type Policy = (work: Work) => Grade;
 
 export function resultOf(submission: Submission, found: GradeReport | NoGrade, policy: Policy): Result {
   const { found: upload, ...student } = submission;
-  const { entry, platformId, lookalikes, folder, team, returned, ...facts } = student;
+  const { entry, platformId, lookalikes, isDefaultGroup, folder, team, returned, ...facts } = student;
   const report = 'why' in found ? undefined : found;
   const tested = report && { points: report.points, of: report.of, bonus: report.bonus };
   const work: Work = { ...facts, score: upload.kind === 'missing' ? 'missing' : tested };
   const grade = policy(work);
-  const stranger = 'Add the student to the roster, or put their id into the name of the upload.';
+  const stranger = 'Download the roster again, or rename the upload after a student or a group on it.';
+  const ungrouped = `Did the members of "${student.group}" really work together? Moodle cannot give them feedback files.`;
   const all: Concern[] = [
     ...grade.doubts,
     ...(grade.status === 'excused' && /\d/.test(entry?.grade ?? '')
@@ -76,6 +80,7 @@ export function resultOf(submission: Submission, found: GradeReport | NoGrade, p
         ]
       : []),
     ...(student.isEnrolled ? [] : [{ kind: 'stranger' as const, text: stranger }]),
+    ...(isDefaultGroup && student.group ? [{ kind: 'group' as const, text: ungrouped }] : []),
     ...(lookalikes.length === 0 ? [] : [{ kind: 'lookalike' as const, text: `See ${lookalikes.join(', ')}.` }]),
     ...('why' in found
       ? found.kind === 'missing' || grade.status !== 'pending'
@@ -95,9 +100,19 @@ export function resultOf(submission: Submission, found: GradeReport | NoGrade, p
     },
     work,
     grade,
-    concerns: inOrder.map(({ kind, text }) => ({ kind, text: harmless(text) })),
+    concerns: inOrder.map((it) => ({ ...it, text: harmless(it.text) })),
   };
 }
+
+/** Adds a concern where an extension applies to only some members of a group. */
+export const withGroupsChecked = (results: readonly Result[]): Result[] =>
+  results.map((result) => {
+    const { team, grade } = result;
+    const other = results.find((it) => it.team === team && it.grade.status === 'graded' && it.grade.late === '');
+    if (grade.late === '' || grade.isOverridden || result.group === undefined || other === undefined) return result;
+    const text = `The work is ${grade.late}, but on time for ${other.name}. Is that extension meant for the whole group?`;
+    return { ...result, concerns: [...result.concerns, { kind: 'group', text }] };
+  });
 
 function concernsIn({ points, bonus, parts, problems }: GradeReport, upload: Submission['found']): Concern[] {
   // The others have concerns of their own.

@@ -84,17 +84,17 @@ export function reviewLines(results: readonly Result[], style: Style, kinds = Ob
   return Object.entries(concerns).flatMap(([kind, [, heading]]) => {
     const lines = results.flatMap((result) => {
       const own = result.concerns.filter((it) => it.kind === kind && kinds.includes(kind));
-      const texts = own.flatMap(({ text }) => hang('    ', shown(text, style.unicode), style.width));
+      const texts = own.flatMap(({ text, line }) => [
+        ...hang('    ', shown(text, style.unicode), style.width),
+        ...(line === undefined ? [] : [`      ${shown(line, style.unicode)}`]),
+      ]);
       return own.length === 0 ? [] : [`  ${shown(nameOf(result), style.unicode)}`, ...texts];
     });
     return lines.length === 0 ? [] : [...hang('', `${heading}:`, style.width).map(style.ink.bold), ...lines, ''];
   });
 }
 
-/**
- * What `diffLines` compares. `rules`: "B one-holder" → its points, and "other" → the effect of scaling, lateness and
- * overrides; null without a grade.
- */
+/** What `diffLines` compares. `rules`: "B one-holder" → its points, adding up to the grade; null without a grade. */
 export type Points = readonly (Pick<Result, 'name' | 'id'> & { readonly rules: Record<string, number> | null })[];
 
 export const pointsOf = (results: readonly Result[]): Points =>
@@ -105,7 +105,7 @@ export const pointsOf = (results: readonly Result[]): Points =>
       [`${part.id} deductions`, part.properties.reduce((left, it) => left - it.points, part.points)],
     ]);
     const rest = rounded(grade.points + grade.bonus - (score?.points ?? 0) - (score?.bonus ?? 0));
-    return { name, id, rules: Object.fromEntries([...rules, ['other', rest]]) };
+    return { name, id, rules: Object.fromEntries([...rules, ['scaling and adjustments', rest]]) };
   });
 
 /** Who gains and who loses points, including the bonus. The biggest loss comes first. */
@@ -125,15 +125,17 @@ export function diffLines(before: Points, now: Points, style: Style): string[] {
     const text =
       `${nameOf(student)}: ${wordsOf(old)} ${style.arrow} ` +
       `${wordsOf(fresh)}${rules.length === 0 ? '' : ` (${rules.join(', ')})`}`;
-    return [{ change: rounded(sumOf(fresh) - sumOf(old)), isNew: !old || !fresh, text }];
+    return [{ change: fresh === null ? 0 : rounded(sumOf(fresh) - sumOf(old)), isNew: !old || !fresh, text }];
   });
   const [gain, lose] = [1, -1].map((sign) => changes.filter(({ change }) => Math.sign(change) === sign).length);
   const lines = changes
     .filter(({ change, isNew }) => change !== 0 || isNew)
     .sort((a, b) => a.change - b.change)
-    .flatMap(({ change, text }) => hang(`${padStart(signed(change), 7)}  `, shown(text, style.unicode), style.width));
-  return [
-    style.ink.bold(`Gained: ${gain}. Lost: ${lose}. Unchanged: ${everybody.length - (gain ?? 0) - (lose ?? 0)}.`),
-    ...lines,
-  ];
+    .flatMap(({ change, text }) =>
+      hang(`${padStart(change === 0 ? '' : signed(change), 7)}  `, shown(text, style.unicode), style.width),
+    );
+  const others = changes.filter(({ change, isNew }) => change === 0 && isNew).length;
+  const unchanged = everybody.length - (gain ?? 0) - (lose ?? 0) - others;
+  const rest = others === 0 ? '' : ` Other changes: ${others}.`;
+  return [style.ink.bold(`Gained: ${gain}. Lost: ${lose}. Unchanged: ${unchanged}.${rest}`), ...lines];
 }

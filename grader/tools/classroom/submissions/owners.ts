@@ -28,7 +28,9 @@ function ownersBy({ members, sheet }: Roster, platform: Platform, uploaders: rea
   const withGroup = (found: readonly Member[]) =>
     members.filter((it) => found.some((own) => it === own || (it.group !== undefined && it.group === own.group)));
   const groupNamed = (name: string) => {
-    const found = members.filter(({ group }) => group !== undefined && lettersOf(group) === lettersOf(name));
+    // Moodle escapes a group's name for HTML and then drops the &, so "R&D" becomes "Ramp;D".
+    const letters = lettersOf(name.replace(/(amp|lt|gt|quot);/g, ''));
+    const found = members.filter(({ group }) => group !== undefined && lettersOf(group) === letters);
     return new Set(found.map(({ group }) => group)).size === 1 ? found : [];
   };
   const isNamed = (name: string) => (it: Member) => lettersOf(it.name) === lettersOf(name) && lettersOf(name) !== '';

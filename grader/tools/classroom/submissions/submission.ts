@@ -13,6 +13,8 @@ export interface Submission extends Member {
   readonly isEnrolled: boolean;
   /** Without a roster: the other uploads whose names suggest the same student. */
   readonly lookalikes: readonly string[];
+  /** Whether the upload is that of Moodle's default group, which has everyone who is not in exactly one group. */
+  readonly isDefaultGroup?: boolean;
   /** The name of this student's feedback folder: safe on every file system, and unique even if case is ignored. */
   readonly folder: string;
   /** The id from which the seeds are drawn: the same for all members of a group. */
@@ -85,7 +87,7 @@ export function submissionsOf(attempts: readonly Attempt[], options: Options): S
     const { upload, students } = attempt;
     const [name, group] = [upload.feedbackName, students.length > 1 ? member.group : undefined];
     const returned =
-      name && !answered.has(attempt)
+      name && isEnrolled && !answered.has(attempt)
         ? { name, folder: group === undefined ? student.folder : folderOf({ name: 'group', id: group }, taken) }
         : undefined;
     answered.add(attempt);
@@ -97,6 +99,7 @@ export function submissionsOf(attempts: readonly Attempt[], options: Options): S
       submitted: upload.submitted ?? member.submitted ?? students.find((it) => it.submitted)?.submitted,
       isLate: attempt.isLate ?? member.isLate,
       team: teamOf(students.map(({ id }) => id)),
+      isDefaultGroup: name === '',
       returned,
       found,
     };

@@ -50,7 +50,7 @@ describe('Moodle', () => {
       'Participant 4,Zoë Müller, Jr.,70',
     ]);
     expect(first.read('class.html')).toMatch(/^(?!.*(Müller|example\.invalid)).*students graded/s);
-    expect(first.read('review.txt')).toMatch(/Opal.*Dara.*00,s9@example.invalid,submitted,2026-12-23\s+16:06.*Noel/s);
+    expect(first.read('review.txt')).toMatch(/Opal.*Dara.*00,s9@example.invalid,submitted,2026-12-23 16:06.*Noel/s);
     expect((await graded(root, { ...lab, due: parseTime('2026-12-24T16:06') })).lines[5]).toMatch(/70, 2 days late$/);
     expect((await graded(root, lab)).lines[5]).toMatch(/2 days late$/); // the deadline is remembered
     await expect(graded(root, { ...lab, roster: 'other lab.csv' })).rejects.toThrow('its own grading worksheet');
@@ -61,6 +61,8 @@ describe('Moodle', () => {
       ]),
     });
     await expect(graded(root, lab)).rejects.toThrow('several rosters for this export: Grades (1).csv, Grades.csv.');
+    const chosen = await graded(root, { ...lab, roster: 'Grades (1).csv' });
+    expect((await graded(root, lab)).lines).toEqual(chosen.lines);
   });
 
   test('points are scaled to the maximum grade, and every feedback file starts with a letter', async () => {
@@ -75,8 +77,8 @@ describe('Moodle', () => {
       ),
     });
     expect((await graded(root, lab)).rows('moodle.csv')).toEqual([
-      'Participant 1|. Sutarno|15||75 of 100 points, and 0 of 20 bonus points.',
-      'Participant 2|~|20||100 of 100 points, and 20 of 20 bonus points.',
+      'Participant 1|. Sutarno|15||75 of 100 points, and 0 of 20 bonus points. Grade: 15 of 20.',
+      'Participant 2|~|20||100 of 100 points, and 20 of 20 bonus points. Grade: 20 of 20.',
     ]);
     expect((await returnedBy(root)).map(({ path }) => path.join())).toEqual([
       'Sutarno_1_assignsubmission_file_feedback.txt',
@@ -109,6 +111,22 @@ describe('Moodle', () => {
     const [shared] = await returnedBy(root);
     expect(shared?.path).toEqual(['Team A_1_assignsubmission_file_feedback.txt']);
     expect(String(shared?.bytes)).toMatch(/^Feedback on lab 00 for Team A\.(?!.*(Private|Ada))/s);
+  });
+
+  test('the default group, and a group with an extension for one member, are reviewed', async () => {
+    const late = { day: 25, status: 'Submitted for grading - 1 day late', group: 'R&D' };
+    const root = courseWith({
+      ...moodle({ 'Ramp;D_1': 100, 'Default group': 50 }),
+      'Grades.csv': worksheet([
+        ...[ada, bob].map((it) => ({ ...it, ...late })),
+        ...[cy, { id: 4, name: 'Di' }].map((it) => ({ ...it, group: 'Default group' })),
+      ]),
+      'course.yaml': lateCourse.replace('2027-03-01', '2026-12-24'),
+      'adjustments.csv': adjustments('0,Ada,extension,1 day,Ill'),
+    });
+    const { lines, rows } = await graded(root, lab);
+    expect(lines).toEqual(['Ada: 100', 'Bob: 90, 1 day late, group', 'Cy: 50, group', 'Di: 50, group']);
+    expect(rows('moodle.csv')[1]).toMatch(/1 day late, which costs 10 %\. Grade: 90 of 100\.$/);
   });
 
   test("a group's id is not taken for a participant number", async () => {
@@ -177,12 +195,14 @@ describe('Moodle', () => {
     write(root, moodle({ Ada_1: 90, Cy_3: 35 }));
     const regraded = await graded(root, lab);
     expect(regraded.lines).toEqual(['Ada: 90', 'Bob: 80', 'Cy: pending, byHand']);
-    expect(regraded.read('moodle-all.csv')).not.toContain('Cy');
+    expect([regraded.read('moodle-all.csv'), (await returnedBy(root)).map(({ path }) => path)].join()).not.toContain(
+      'Cy',
+    );
     expect(await changed()).toEqual([`Ada,90,,${comment(90)} Elegant!`]);
 
-    const [line = ''] = /00,s3.*REASON/s.exec(regraded.read('review.txt')) ?? [];
+    const [line = ''] = /00,s3.*REASON/.exec(regraded.read('review.txt')) ?? [];
     write(root, {
-      [`${out}/adjustments.csv`]: adjustments(line.replace(/\s+/g, ' ').replace('REASON', 'Only a typo.')),
+      [`${out}/adjustments.csv`]: adjustments(line.replace('REASON', 'Only a typo.')),
     });
     expect((await changed())[1]).toBe(`Cy,95,,${comment(35)} Grade set to 95 of 100: Only a typo.`);
     write(root, { 'Grades.csv': fresh.replace('95.00', '97.00') });
