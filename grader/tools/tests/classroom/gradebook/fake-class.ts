@@ -12,11 +12,15 @@ import { claimFolder, openClass, runClass } from '../../../classroom/index.ts';
 import type { ClassOptions } from '../../../classroom/open-class.ts';
 import { loadCourseFile } from '../../../course-file/index.ts';
 
-// Hashing the grader and the tests would take most of the time.
+// Hashing the grader and comparing with solutions/ would take most of the time. They have tests of their own.
 vi.mock(import('../../../classroom/grading/version.ts'), async (original) => ({
   ...(await original()),
   versionOf: () => 'version',
   testHashesOf: async () => ({}),
+}));
+vi.mock(import('../../../classroom/similarity/compare-class.ts'), async (original) => ({
+  ...(await original()),
+  compareClass: async (_, results) => ({ results, text: 'similarity', similarity: {} as never }),
 }));
 
 const report = sampleReport({});
