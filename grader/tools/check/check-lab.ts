@@ -41,6 +41,8 @@ export interface CheckOptions {
   readonly quickOnly?: boolean;
   /** The alternatives that get a quick run. Default: all. */
   readonly sample?: <T>(all: readonly T[]) => readonly T[];
+  /** The variants that get a quick run. Default: all. */
+  readonly sampleVariants?: <T>(all: readonly T[]) => readonly T[];
   /** The safe and live variants that get a quick run of all tests. Default: all. */
   readonly sampleSafe?: <T>(all: readonly T[]) => readonly T[];
   /** Whether to shrink the runs of the variants that this test should catch. Default: all. */
