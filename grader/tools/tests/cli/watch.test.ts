@@ -130,7 +130,7 @@ test('when the tests change, as after `git pull`, the program is graded with the
   const { pty, shows, exited } = session(['watch', '00', '--part', 'A']);
   await shows('Every rule holds.');
   write(path, manifest.replace('"title": "', '"title": "Updated '));
-  await shows(/Updated.*only part A.*The tests have changed.*Every rule holds/s);
+  await shows(/Updated.*only part A.*The course has changed.*Every rule holds/s);
   pty.write('q');
   expect(await exited).toBe(0);
 });
