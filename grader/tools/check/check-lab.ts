@@ -118,7 +118,8 @@ export async function checkLab(judge: Pick<Judge, 'grade'>, lab: string, options
   const gradeVariant = ({ id }: Variant, asked: Asked) => grade({ kind: 'variant', id }, undefined, asked);
   const { sampleSafe: sample = (all) => all, quickOnly: isQuick = false } = options;
   const manifest = loadManifest(lab);
-  await checkPoints({ manifest, tests, caught: quick.caught, grade: gradeVariant, sample, isQuick, say });
+  const isSample = options.sampleVariants !== undefined;
+  await checkPoints({ manifest, tests, caught: quick.caught, isSample, grade: gradeVariant, sample, isQuick, say });
   if (isQuick) return good;
 
   const solution = await grade({ kind: 'solution' }, options.seeds);

@@ -2,11 +2,11 @@
  * Does what `npx lockstep check` does. The short form uses quick runs only: the solution and every fourth alternative
  * get every point, every third variant is caught, the unsafe ones score low, and a sample of the safe ones score high.
  *
- * The long form gives every program a quick run. In addition, the solution gets every point with 50 seeds and with
- * complete model checks and statistical tests, and the alternatives violate nothing with the same seeds and at the
- * start of each model check and statistical test. Each variant is caught by the test that it names: here if that is a
- * property test or a statistical test, otherwise in `shrink-counterexample.test.ts`. The exhaustive form leaves nothing
- * out.
+ * The long form gives every program a quick run, and checks the median score of the unsafe variants. In addition, the
+ * solution gets every point with 50 seeds and with complete model checks and statistical tests, and the alternatives
+ * violate nothing with the same seeds and at the start of each model check and statistical test. Each variant is caught
+ * by the test that it names: here if that is a property test or a statistical test, otherwise in
+ * `shrink-counterexample.test.ts`. The exhaustive form leaves nothing out.
  */
 import { afterAll, expect, test } from 'vitest';
 import { isExhaustive, isLong, sampled } from '#dev/form';
