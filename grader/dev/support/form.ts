@@ -1,6 +1,6 @@
 /**
- * The three forms of the kit's own tests, chosen with Vitest's `--mode`. `npm test` grades every solution quickly, and
- * takes samples of the other programs. `npm run test:long` does not sample.
+ * The three forms of the kit's own tests, chosen with Vitest's `--mode`. `npm test` grades every solution and variant
+ * quickly, and takes samples in the other tests that iterate over them. `npm run test:long` does not sample.
  * `--mode exhaustive` also runs every test in full on every program, which takes hours.
  */
 import process from 'node:process';

@@ -41,8 +41,6 @@ export interface CheckOptions {
   readonly quickOnly?: boolean;
   /** The alternatives that get a quick run. Default: all. */
   readonly sample?: <T>(all: readonly T[]) => readonly T[];
-  /** The variants that get a quick run. Default: all. */
-  readonly sampleVariants?: <T>(all: readonly T[]) => readonly T[];
   /** The safe and live variants that get a quick run of all tests. Default: all. */
   readonly sampleSafe?: <T>(all: readonly T[]) => readonly T[];
   /** Whether to shrink the runs of the variants that this test should catch. Default: all. */
@@ -118,8 +116,7 @@ export async function checkLab(judge: Pick<Judge, 'grade'>, lab: string, options
   const gradeVariant = ({ id }: Variant, asked: Asked) => grade({ kind: 'variant', id }, undefined, asked);
   const { sampleSafe: sample = (all) => all, quickOnly: isQuick = false } = options;
   const manifest = loadManifest(lab);
-  const isSample = options.sampleVariants !== undefined;
-  await checkPoints({ manifest, tests, caught: quick.caught, isSample, grade: gradeVariant, sample, isQuick, say });
+  await checkPoints({ manifest, tests, caught: quick.caught, grade: gradeVariant, sample, isQuick, say });
   if (isQuick) return good;
 
   const solution = await grade({ kind: 'solution' }, options.seeds);

@@ -44,8 +44,6 @@ export interface PointsCheck {
   readonly manifest: Manifest;
   readonly tests: readonly Test[];
   readonly caught: readonly Caught[];
-  /** Whether `caught` comes from a sample of the variants, whose median says little about the lab's. */
-  readonly isSample?: boolean;
   /** Returns a sentence if the variant could not be graded. */
   readonly grade: (variant: Variant, asked: Asked) => Promise<GradeReport | string>;
   /** Which of the safe and live variants to grade with all tests. */
@@ -71,20 +69,19 @@ export async function checkPoints(check: PointsCheck): Promise<void> {
 }
 
 /** Grades with more tests only where the test that catches a variant does not settle the question. */
-async function checkUnsafe({ caught, isSample, grade, say }: PointsCheck): Promise<void> {
+async function checkUnsafe({ caught, grade, say }: PointsCheck): Promise<void> {
   const unsafe = caught
     .filter(({ report }) => report.parts.some(({ bonus, cap }) => !bonus && cap?.cause === 'safety'))
     .map(({ variant, report }) => ({ variant, points: bestCase(report) }));
   if (unsafe.length === 0) return;
   const middle = () => median(unsafe.map(({ points }) => points));
   for (const one of [...unsafe].sort((a, b) => a.points - b.points)) {
-    if (one.points <= (!isSample && middle() > limits.unsafeMedian ? limits.unsafeMedian : limits.unsafe)) continue;
+    if (one.points <= (middle() > limits.unsafeMedian ? limits.unsafeMedian : limits.unsafe)) continue;
     const report = await grade(one.variant, { quick: true });
     if (typeof report !== 'string') one.points = bestCase(report);
     if (one.points > limits.unsafe)
       say(false, `variant ${one.variant.id}: it is unsafe, but scores ${one.points} (the limit is ${limits.unsafe})`);
   }
-  if (isSample) return;
   say(
     middle() <= limits.unsafeMedian,
     `points: ${unsafe.length} unsafe variants score at most ${Math.max(...unsafe.map(({ points }) => points))}, ` +

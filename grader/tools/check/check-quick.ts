@@ -43,16 +43,15 @@ const isCaught = ({ breaks, caughtBy }: Variant, report: GradeReport): boolean =
 
 interface QuickOptions {
   readonly signal?: AbortSignal;
-  /** The alternatives and the variants to grade. Default: all. */
+  /** The alternatives to grade. Default: all. */
   readonly sample?: (all: readonly Alternative[]) => readonly Alternative[];
-  readonly sampleVariants?: (all: readonly Variant[]) => readonly Variant[];
 }
 
 /** `problems` has a sentence for each problem. `summary` counts what was actually graded. */
 export async function quickProblems(
   judge: Pick<Judge, 'grade'>,
   lab: string,
-  { signal, sample = (all) => all, sampleVariants = (all) => all }: QuickOptions = {},
+  { signal, sample = (all) => all }: QuickOptions = {},
 ): Promise<{ readonly problems: readonly string[]; readonly summary: string; readonly caught: readonly Caught[] }> {
   const { variants, alternatives } = loadVariants(lab);
   const all = allTests(await loadSuite(lab));
@@ -65,7 +64,7 @@ export async function quickProblems(
     summary:
       `quick run: the solution and ${graded.alternative} of ${alternatives.length} alternatives pass, ` +
       `${graded.variant} of ${variants.length} variants are caught` +
-      (graded.alternative < alternatives.length ? ' (the others were not graded)' : ''),
+      (graded.alternative < alternatives.length ? ' (the other alternatives were not graded)' : ''),
   });
   /**
    * Runs the named tests, or else those that use the changed files. In all other tests the program is identical to the
@@ -109,7 +108,7 @@ export async function quickProblems(
       ),
     );
   }
-  for (const variant of sampleVariants(variants)) {
+  for (const variant of variants) {
     const { id, caughtBy, breaks, edits } = variant;
     const changed = edits.map(({ file }) => file);
     let report = await grade({ kind: 'variant', id }, changed, [caughtBy]);

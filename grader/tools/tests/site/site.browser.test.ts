@@ -7,7 +7,6 @@ import type { Browser, BrowserContextOptions } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { barriers } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
-import { sampled } from '#dev/form';
 import { longRun } from '#dev/long-run';
 import { halfWay } from '#dev/sample-endings';
 import { sampleReport } from '#dev/sample-reports';
@@ -112,8 +111,7 @@ describe.each(paths)('%s', (path) => {
       ),
     ]);
     expect(cutOff).toEqual([]);
-    // The audit takes most of the time, and the pages share their templates.
-    if (sampled(paths, 5).includes(path)) expect(await barriers(page)).toEqual([]);
+    expect(await barriers(page)).toEqual([]);
     await page.setViewportSize({ width: 320, height: 600 });
     if (!isSlides) expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(320);
   });

@@ -4,7 +4,7 @@ import { onPath } from '#dev/system-program';
 import { quoted } from '../../reports/commands.ts';
 
 const paths: readonly (readonly [path: string, word: string, read?: string])[] = [
-  ['../work/lab-1', '../work/lab-1'],
+  ['../term/lab-1', '../term/lab-1'],
   ['ada@example.org', 'ada@example.org'],
   ['my work/lab (1)', '"my work/lab (1)"'],
   ['Lovelace,Ada', '"Lovelace,Ada"'],
