@@ -59,14 +59,22 @@ function strike(world: WorldState, fault: Fault, plan: WorldPlan): void {
 
 function crash(world: WorldState, fault: Extract<Fault, { kind: 'crash' }>): void {
   const node = stateOf(world, fault.node);
-  if (!node.up || node.armed !== undefined) return;
-  const { u } = fault;
-  if (u === undefined) return crashes.crash(world, node, fault.restartAfter, false);
+  if (!node.up || (node.armed !== undefined && !node.armed.isAimed)) return;
+  if (node.armed?.deadline !== undefined) world.queue.remove(node.armed.deadline);
+  node.armed = undefined;
+  const { u, beforeWriteAfter } = fault;
+  if (u === undefined && beforeWriteAfter === undefined) return crashes.crash(world, node, fault.restartAfter, false);
   const deadline = controlEntry(world.now + toMicros(fault.waitMs ?? defaults.crashWaitMs), () => {
     node.armed = undefined;
     crashes.crash(world, node, fault.restartAfter, false);
   });
-  node.armed = { keep: (effects) => Math.floor(u * (effects + 1)), restartAfter: fault.restartAfter, deadline };
+  const keep = ({ count, effects }: NodeState['run']) => {
+    if (u !== undefined) return Math.floor(u * (count + 1));
+    const first = effects.findIndex(({ kind }) => kind === beforeWriteAfter);
+    const write = effects.findIndex(({ kind }, i) => kind === 'write' && i > first);
+    return first < 0 || write < 0 ? undefined : effects.slice(0, write).filter(({ kind }) => kind !== 'note').length;
+  };
+  node.armed = { keep, restartAfter: fault.restartAfter, deadline, isAimed: u === undefined };
   world.queue.push(deadline);
 }
 

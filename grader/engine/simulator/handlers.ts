@@ -98,7 +98,8 @@ function handle(world: WorldState, node: NodeState, kind: CallKind, subject: Jso
   }
   world.setup.backend.handle(node, kind, subject, from);
   const { run, armed } = node;
-  if (armed !== undefined) return crashInside(world, node, armed.keep(run.count), armed.restartAfter, armed.torn);
+  const kept = armed?.keep(run);
+  if (kept !== undefined) return crashInside(world, node, kept, armed?.restartAfter, armed?.torn);
   const before = node.status;
   const after = run.nodeError === undefined ? world.setup.backend.status(node) : undefined;
   if (after !== undefined) node.status = after;

@@ -74,10 +74,12 @@ export class NodeState {
   /** A crash that waits for the node's next handler, and strikes inside it. */
   armed:
     | {
-        /** How many of the handler's effects take place. */
-        readonly keep: (effects: number) => number;
+        /** How many of the handler's effects take place; undefined to wait for another handler. */
+        readonly keep: (run: NodeState['run']) => number | undefined;
         readonly restartAfter: number | undefined;
         readonly deadline: Entry | undefined;
+        /** It may wait through many handlers, so a later crash replaces it. */
+        readonly isAimed?: boolean;
         /** What an interrupted put leaves behind: a bad page or the old one. If undefined, the seed decides. */
         readonly torn?: 'bad' | 'old' | undefined;
       }

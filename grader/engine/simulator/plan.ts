@@ -102,6 +102,11 @@ export type Fault =
       readonly node: NodeId;
       readonly at: number;
       readonly u?: number;
+      /**
+       * Instead of `u`: the crash waits for a handler in which a write follows an effect of this kind, and strikes just
+       * before that write. That finds a promise that is sent before it is stored, or state stored in two pieces.
+       */
+      readonly beforeWriteAfter?: 'send' | 'write';
       readonly waitMs?: number;
       readonly restartAfter?: number;
     }

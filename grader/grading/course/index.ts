@@ -42,24 +42,34 @@ export {
   drawFrom,
   eventOf,
   type Facts,
+  type Findings,
   type Fold,
   type Guarantee,
   guarantees,
+  type Handler,
   inherited,
   type KeptRules,
   keptRules,
   keyValue,
   linearizable,
   type Model,
+  type Moment,
+  type Monitor,
+  type MonitoredRule,
+  monitored,
+  NodeMonitor,
+  PerNode,
   type Property,
   type PropertyContext,
   perKey,
   property,
   type Ref,
   type RegisterInput,
+  ROUNDING,
   register,
   sequentiallyConsistent,
   sessionGuarantees,
+  showMs,
   unscored,
   Violation,
 } from '#engine';
@@ -68,6 +78,7 @@ export { domain, type FirstRequests, maybe, sharesOf, textsOf, within } from './
 export { entry, own } from './entry.ts';
 export { type Amount, drawFaults, type FaultProfile, type FaultScope } from './fault-profile.ts';
 export type { Features } from './features.ts';
+export { type Picker, type Player, pickerOf, played, type Strategy, times } from './played.ts';
 export type { Challenge, Playground, PlaygroundWorld, RequestButton } from './playground.ts';
 export { record, tagged } from './schemas.ts';
 export * as steps from './steps.ts';

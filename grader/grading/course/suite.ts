@@ -108,6 +108,11 @@ export interface Scenario extends TestBase {
   readonly ownRule: Rule;
   readonly world: PlannedWorld;
   readonly script: readonly Step[];
+  /**
+   * A property that the protocol does not guarantee. If the test passes and the run violates this, the report draws
+   * the run as a lesson, with the property's `cause` as the explanation. No verdict depends on it.
+   */
+  readonly demonstrates?: AnyProperty;
 }
 
 /** A property of one pure exported function, checked on a table of inputs or on generated ones. */
@@ -141,6 +146,17 @@ export interface StatisticalTest extends TestBase {
   readonly metrics: readonly Metric[];
   /** Every run is much like any other, so even a full run ends as soon as all means are clearly correct. */
   readonly onlyMeansMatter?: boolean;
+  /** A table for the report, from the fold's state after each run. No verdict depends on it. */
+  // biome-ignore lint/suspicious/noExplicitAny: as above
+  readonly table?: (states: readonly any[]) => Table;
+}
+
+export interface Table {
+  readonly title: string;
+  /** What was measured, and in which units. */
+  readonly caption: string;
+  /** The first row has the headings. Each row starts with its label, and a label on its own starts a section. */
+  readonly rows: string[][];
 }
 
 export interface Metric {

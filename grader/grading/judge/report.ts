@@ -172,6 +172,15 @@ export const TestResult = Type.Object(
      * A statistical test's metrics with their reference values; null for other tests, or if a run did not produce one.
      */
     measured: nullable(Type.Array(MetricResult)),
+    /** `Table` from `course/suite.ts`, if a statistical test has one and all of its runs ended. */
+    table: Type.Optional(
+      Type.Object(
+        { title: Type.String(), caption: Type.String(), rows: Type.Array(Type.Array(Type.String())) },
+        closed,
+      ),
+    ),
+    /** For a scenario with `demonstrates` that passed: the run, or null if the program obeyed that property too. */
+    demonstration: Type.Optional(nullable(Counterexample)),
   },
   closed,
 );

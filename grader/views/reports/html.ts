@@ -9,6 +9,7 @@ import { escaped, pageOf, runPage, spaceTimeOf, svgOf } from '../viewer/index.ts
 import { shortLab } from './commands.ts';
 import { drawingLines, type FailedTest, failedTestOf, rerunCommand, runWords } from './counterexample.ts';
 import { cappedPoints, capWords, chargeSentence, isListed, scoreSentences } from './deductions.ts';
+import { DEMONSTRATIONS, NOT_SHOWN } from './experiments.ts';
 import { explanationOf } from './explanation.ts';
 import { plainPage, plural, shown, standingOf, styleOf, verdictWords } from './style.ts';
 import { requestSentences, scoreWords } from './text.ts';
@@ -69,14 +70,14 @@ const FIGURE_ROWS = 16;
  * HTML without a script: an excerpt of the run, its drawing, and its last picture of state. Each figure has its width
  * in pixels in the CSS variable `--width`. The counterexample must have events.
  */
-export function counterexampleFigures(given: Counterexample): string {
+export function counterexampleFigures(given: Counterexample, rows = FIGURE_ROWS): string {
   const counterexample = shown(given, true);
   const { nodes, events, facts, pictures } = counterexample;
   const figure = (svg: string, caption: string) =>
     `<figure tabindex="0" style="--width:${/ width="([\d.]+)"/.exec(svg)?.[1]}">${svg}` +
     `<figcaption>${caption}</figcaption></figure>`;
   const refs = facts.map(({ ref }) => ref);
-  const kept = new Set(excerpt(events, refs, FIGURE_ROWS).flatMap((it) => (it.kind === 'hidden' ? [] : it.n)));
+  const kept = new Set(excerpt(events, refs, rows).flatMap((it) => (it.kind === 'hidden' ? [] : it.n)));
   const marks = [...new Set(facts.map(({ event }) => event))];
   const run = spaceTimeOf({ nodes, events, marks, shown: kept.size < events.length ? kept : undefined });
   const alt = `Space-time diagram. ${run.rows.map(({ lines }) => lines.join(', ')).join('. ')}.`;
@@ -127,7 +128,7 @@ export async function renderHtml(given: GradeReport, folder: string, lead = '', 
   const body =
     `<h1>${escaped(title)}</h1>${lead}<p><b>${scoreWords(report)}${decides}.</b>${explanation}</p>` +
     `${topicsHtml(given, links, notes)}<h2>Points</h2>${report.parts.map((part) => partOf(report, part)).join('')}`;
-  return { page: await pageOf(title, `<main>${body}</main>`), runs };
+  return { page: await pageOf(title, `<main>${body}${experimentsHtml(report)}</main>`), runs };
 }
 
 type Notes = Pick<TopicOptions, 'typeErrors'>;
@@ -152,6 +153,28 @@ function topicsHtml(report: GradeReport, links: ReadonlyMap<string, string>, not
   const link = links.has(first.id) ? `<p>${links.get(first.id)}</p>` : '';
   const also = listOf('Also failing', false) + listOf('If you want the bonus points', true);
   return `<h2>Start here</h2>${link}${preOf(lines.join('\n'))}${also}`;
+}
+
+function experimentsHtml({ tests }: GradeReport): string {
+  const runs = tests.flatMap(({ title, demonstration: run }) => {
+    if (run === undefined) return [];
+    const text = escaped(run ? `${run.because} ${run.cause}` : NOT_SHOWN);
+    const figures = run ? counterexampleFigures(run, run.events.length) : '';
+    return `<details><summary>${escaped(title)}</summary><p>${text}</p>${figures}</details>\n`;
+  });
+  const tables = tests.flatMap(({ table }) => {
+    if (table === undefined) return [];
+    const [[corner, ...heads] = [], ...rows] = table.rows.map((cells) => cells.map(escaped));
+    const body = rows.map(([label, ...cells]) =>
+      cells.length === 0
+        ? `<tr><td colspan="${heads.length + 1}"><i>${label}</i></td></tr>`
+        : `<tr><th scope="row">${label}</th>${cells.map((it) => `<td>${it}</td>`).join('')}</tr>`,
+    );
+    const head = `<tr><td>${corner}</td>${heads.map((it) => `<th scope="col">${it}</th>`).join('')}</tr>`;
+    const caption = `<caption>${escaped(table.caption)}</caption>`;
+    return `<h2>${escaped(table.title)}</h2><table>${caption}${head}${body.join('')}</table>\n`;
+  });
+  return (runs.length === 0 ? '' : `<h2>${DEMONSTRATIONS}</h2>`) + [...runs, ...tables].join('');
 }
 
 function ruleRow(it: PropertyResult, points: string, more = ''): string {

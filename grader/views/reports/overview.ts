@@ -2,6 +2,7 @@
 import type { GradeReport, PartResult, TestResult } from '#grading';
 import { cappedPoints } from './deductions.ts';
 import { distributions } from './distributions.ts';
+import { experimentLines } from './experiments.ts';
 import { ends, hang } from './layout.ts';
 import { metricWords } from './metrics.ts';
 import { count, plural, type Standing, type Style, standingOf } from './style.ts';
@@ -49,7 +50,7 @@ export function overview(report: GradeReport, withMetrics: boolean, style: Style
     '',
     ...parts,
     ...hang('  ', testWords(report), style.width).map(style.ink.dim),
-    ...(withMetrics && isNamed ? metricLines(report, style) : []),
+    ...(withMetrics && isNamed ? [...metricLines(report, style), ...experimentLines(report, report.tests, style)] : []),
   ];
 }
 

@@ -4,6 +4,7 @@ import { widthOf } from '#engine';
 import type { GradeReport, PartResult, PropertyResult, TestResult, Verdict } from '#grading';
 import { cappedPoints, capWords, chargeSentence, isListed } from './deductions.ts';
 import { distributions } from './distributions.ts';
+import { experimentLines } from './experiments.ts';
 import { clip, ends, hang, padEnd, padStart } from './layout.ts';
 import { metricWords } from './metrics.ts';
 import { count, plural, type Standing, type Style, standingOf, verdictWords } from './style.ts';
@@ -79,7 +80,7 @@ function partBlock(
     const isRepeat = tests.slice(0, i).some((before) => before.because === test.because);
     lines.push(...testLines(report, test, isRepeat, columns, style));
   });
-  return [...lines, ...distributions(tests, style)];
+  return [...lines, ...distributions(tests, style), ...experimentLines(report, tests, style)];
 }
 
 /** A part that has not been started is shown as the next step, not as a list of everything that is missing. */

@@ -74,6 +74,7 @@ export function renderText(given: GradeReport, options: ReportTextOptions): stri
 }
 
 function scoreLines(report: GradeReport, style: Style): string[] {
+  if (report.asked.test !== null && report.parts.length === 0) return ['This test earns no points.'];
   const waiting = pointsNotJudged(report);
   const text =
     `${scoreWords(report)}${report.asked.test === null ? '' : ' for this test'}.` +
@@ -206,7 +207,9 @@ export function requestSentences(report: GradeReport): string[] {
   const quick = `Quick run: ${skipped === 0 ? 'a few seeds per storm' : `${plural(skipped, 'long test')} skipped`}.`;
   return [
     ...standInSentences(report),
-    ...(asked.test === null ? [] : [`Only the points that depend on ${asked.test} are counted.`]),
+    ...(asked.test === null || report.parts.length === 0
+      ? []
+      : [`Only the points that depend on ${asked.test} are counted.`]),
     ...(limits.length === 0 ? [] : [`Only ${limits.join(', ')}, as requested.`]),
     ...(seeds.kind === 'official' ? ['This was an official run, with seeds derived from the course key.'] : []),
     ...(seeds.kind === 'quick' && asked.test === null ? [`${quick} Your points come from a full run (--full).`] : []),

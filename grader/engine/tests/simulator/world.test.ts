@@ -47,6 +47,12 @@ const chatter = (Node: NodeConstructor) => {
         this.output({ type: 'word', text: `kept ${a}` });
         this.send(this.peers[0] ?? this.self, { type: 'word', text: `kept-${a}` });
       }
+      if (verb === 'hasty') {
+        this.note('notes do not count as effects');
+        this.send('p2', { type: 'word', text: 'stored' });
+        this.storage.set('kept', Number(a));
+        this.storage.set('kept', Number(b));
+      }
       if (verb === 'now') this.output({ type: 'word', text: `it is ${this.now()}` });
       if (verb === 'random') this.output({ type: 'word', text: `drew ${this.random()}` });
       if (verb === 'wrong') {
@@ -215,6 +221,33 @@ describe('a world', () => {
       #5 15.000 ms p1 restarts (boot 2); outputs word(text="back with 7"); status heard=0, kept=7
       "
     `);
+  });
+  test.for([
+    ['send', 7],
+    ['write', 8],
+  ] as const)('a crash can wait for a write that follows a %s', ([beforeWriteAfter, kept]) => {
+    const trace = traceOf({
+      plan: { faults: [{ kind: 'crash', node: 'p1', at: 4, beforeWriteAfter, restartAfter: 10 }] },
+      say: [
+        [5, 'p1', 'keep 7'],
+        [6, 'p1', 'hasty 8 9'],
+      ],
+    });
+    expect(trace).toContain('p2 receives word(text=stored)');
+    expect(trace).toContain(`16.000 ms p1 restarts (boot 2); outputs word(text="back with ${kept}")`);
+  });
+  test('a crash that is still waiting for a write gives way to a later one', () => {
+    const crash = { kind: 'crash', node: 'p1', restartAfter: 1 } as const;
+    const trace = traceOf({
+      plan: {
+        faults: [
+          { ...crash, at: 4, beforeWriteAfter: 'send', waitMs: 20 },
+          { ...crash, at: 8 },
+        ],
+      },
+      say: [],
+    });
+    expect(trace.match(/\S+ ms p1 crashes/g)).toEqual(['8.000 ms p1 crashes']);
   });
   test('keeps a lazy write only when a durable one followed', () => {
     const crash = [{ kind: 'crash', node: 'p1', at: 20, restartAfter: 5 }] as const;

@@ -8,6 +8,7 @@ import type { ModelCheck, Test, Visibility } from '../../course/suite.ts';
 import type { JudgedTest } from '../lab/score.ts';
 import type { TestResult } from '../report.ts';
 import { type Origin, withoutRun } from '../runs/counterexample.ts';
+import { demonstrate } from '../runs/demonstration.ts';
 import { describeEndless } from '../runs/endless.ts';
 import { judgeRun } from '../runs/judge-run.ts';
 import { median, Tally } from '../runs/tally.ts';
@@ -135,6 +136,7 @@ function simulateRuns(job: TestJob, test: WorldTest, runner: Runner) {
           (it) => !isOwn(job, it.id) || scoring.isRemark(it.id) || tally.property(it).verdict === 'passed',
         ));
   let endless: TestFailure | undefined;
+  let demonstration: TestResult['demonstration'];
   const size = job.share?.size ?? seeds.length;
   do {
     const runs = seeds.slice(tally.tried, tally.tried + size).map((seed): Run => ({ seed, choices: job.choices }));
@@ -144,6 +146,8 @@ function simulateRuns(job: TestJob, test: WorldTest, runner: Runner) {
       tally.add(run, judged);
       metrics?.add(judged.folds.stateOf());
       job.onRun(tally.tried);
+      if (test.kind === 'scenario' && test.demonstrates && judged.ending.kind === 'held')
+        demonstration = demonstrate(test, run, runner.answers().slice(), job.bounds, job.origin);
       if (judged.world.outcome?.kind === 'events-max') {
         const counterexample = describeEndless(test, run, runner.answers().slice(), job.bounds);
         endless = {
@@ -160,11 +164,11 @@ function simulateRuns(job: TestJob, test: WorldTest, runner: Runner) {
     if (endless !== undefined && tally.tried < seeds.length) runner.discard();
     else runner.end();
   } while (job.share !== undefined && endless === undefined && tally.tried < seeds.length && !isClear());
-  return { tally, metrics, endless, endedEarly: job.share !== undefined && tally.tried < seeds.length };
+  return { tally, metrics, endless, demonstration, endedEarly: job.share !== undefined && tally.tried < seeds.length };
 }
 
 function judgeWorldTest(job: TestJob, test: WorldTest, runner: Runner): JudgedTest {
-  const { tally, metrics, endless, endedEarly } = simulateRuns(job, test, runner);
+  const { tally, metrics, endless, demonstration, endedEarly } = simulateRuns(job, test, runner);
   const measured = metrics?.judge(tally);
   const found = byRule(test.kind === 'statistical-test' ? [] : test.properties, (property) => tally.property(property));
   const ruleVerdicts = endedEarly && tally.failed > 0 ? deferred(found, ['never-happened'], notJudgedYet()) : found;
@@ -189,6 +193,8 @@ function judgeWorldTest(job: TestJob, test: WorldTest, runner: Runner): JudgedTe
     runs: { tried: tally.tried, failed: tally.failed },
     intensity: { events: median(tally.events), deliveries: median(tally.deliveries), faults: median(tally.faults) },
     measured: measured?.shown ?? null,
+    ...(measured?.table && { table: measured.table }),
+    ...(demonstration !== undefined && { demonstration }),
   });
   return { ruleVerdicts, result, failures: [...tally.failures, ...wrongMetrics, ...(endless ? [endless] : [])] };
 }

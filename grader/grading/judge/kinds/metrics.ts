@@ -1,5 +1,5 @@
 /** Compares the means of a statistical test's metrics with the reference values. */
-import type { Metric, Rule, StatisticalTest } from '../../course/suite.ts';
+import type { Metric, Rule, StatisticalTest, Table } from '../../course/suite.ts';
 import type { MetricResult } from '../report.ts';
 import type { Tally } from '../runs/tally.ts';
 import { noMetric, passed, type RuleVerdict, violated, worstOf } from '../verdict.ts';
@@ -11,11 +11,13 @@ export interface JudgedMetrics {
   readonly shown: MetricResult[] | null;
   /** The rules whose metrics are wrong. */
   readonly wrong: readonly Rule[];
+  readonly table: Table | undefined;
 }
 
 export class Metrics {
   private readonly test: StatisticalTest;
   private readonly found: readonly number[][];
+  private readonly states: unknown[] = [];
 
   constructor(test: StatisticalTest) {
     this.test = test;
@@ -24,6 +26,7 @@ export class Metrics {
 
   /** `state`: the state of the test's fold after a run. */
   add(state: unknown): void {
+    if (this.test.table) this.states.push(state);
     this.test.metrics.forEach((metric, place) => {
       const value = metric.of(state);
       if (value !== undefined) this.found[place]?.push(value);
@@ -72,7 +75,12 @@ export class Metrics {
       ruleVerdicts.set(rule.id, worstOf([ruleVerdicts.get(rule.id) ?? passed, ruleVerdict]));
     }
     const whole = ran.verdict === 'passed' && all.every(({ missing, values }) => missing === 0 && values.length > 0);
-    return { ruleVerdicts, shown: whole ? all.map(({ shown }) => shown) : null, wrong: [...wrong.values()] };
+    return {
+      ruleVerdicts,
+      shown: whole ? all.map(({ shown }) => shown) : null,
+      wrong: [...wrong.values()],
+      table: whole ? this.test.table?.(this.states) : undefined,
+    };
   }
 }
 

@@ -1,0 +1,151 @@
+/**
+ * The base of a monitor that judges one boot of one node by what it knew. It keeps track of ages and deadlines, and
+ * makes allowances for pauses. The node is expected to act once in every `options.period`. Times are in ms.
+ */
+import type { NodeId } from '#contract';
+import type { Ref } from '../trace/events.ts';
+import type { Facts, ProtocolTypes } from '../trace/facts.ts';
+import type { Findings, Handler, Monitor } from './monitor.ts';
+import { Violation } from './property.ts';
+
+/** The margin for comparing times, because timers and clocks round to microseconds. */
+export const ROUNDING = 0.01;
+const NEVER = Number.NEGATIVE_INFINITY;
+
+export interface Moment {
+  readonly at: number;
+  readonly ref: Ref;
+}
+
+export const showMs = (time: number): string => `${Math.round(time)} ms`;
+
+export abstract class NodeMonitor<
+  T extends ProtocolTypes & { readonly options: { readonly period: number } },
+  Shared,
+  RuleId extends string,
+> {
+  protected readonly self: NodeId;
+  protected readonly options: T['options'];
+  /** What outlives a boot, or concerns several nodes. */
+  protected readonly shared: Shared;
+  private readonly findings: Findings<RuleId>;
+  /** The current handler. */
+  protected now: Moment = { at: 0, ref: 0 };
+  protected boot = this.now;
+  /** The status before and after it. At a boot they are the same. */
+  protected before!: T['status'];
+  protected after!: T['status'];
+  private pausedAt = NEVER;
+  protected resumedAt = NEVER;
+  private readonly duties = new Map<string, Moment>();
+  /** When it last sent its periodic message to each node. */
+  protected readonly told = new Map<NodeId, Moment>();
+
+  constructor(self: NodeId, options: T['options'], shared: Shared, findings: Findings<RuleId>) {
+    this.self = self;
+    this.options = options;
+    this.shared = shared;
+    this.findings = findings;
+  }
+
+  protected abstract judge(handler: Handler<T>): void;
+  /** Notes what a handler may have promised before a crash interrupted it. */
+  protected abstract interrupted(handler: Handler<T>): void;
+
+  handled({ at, ref, before, after }: Facts<T>['handled'], handler: Handler<T>): void {
+    this.now = { at: at / 1000, ref };
+    if (before === null) this.boot = this.now;
+    this.before = before ?? after;
+    this.after = after;
+    this.judge(handler);
+  }
+
+  crashed({ at, ref }: Facts['crash'], handler: Handler<T>): void {
+    this.now = { at: at / 1000, ref };
+    this.interrupted(handler);
+  }
+
+  resumed({ at }: Facts['resume']): void {
+    if (!this.isWaking) this.pausedAt = this.now.at;
+    this.resumedAt = at / 1000;
+    this.duties.clear();
+  }
+
+  protected get isBooting(): boolean {
+    return this.now === this.boot;
+  }
+
+  /** A node that checks the time once in a period may not have noticed its pause yet. */
+  protected get isWaking(): boolean {
+    return this.now.at - this.resumedAt <= this.periods(1);
+  }
+
+  protected periods(count: number): number {
+    return count * this.options.period + ROUNDING;
+  }
+
+  protected age(moment: Moment | undefined): number {
+    return this.now.at - (moment?.at ?? NEVER);
+  }
+
+  /** Whether the node may still rely on what it learned at this moment. */
+  protected isValid(moment: Moment | undefined, validity: number): boolean {
+    return (this.isWaking ? this.pausedAt : this.now.at) - (moment?.at ?? NEVER) <= validity;
+  }
+
+  /** `predicate` follows the node's name. `since`: the event that this handler contradicts. */
+  protected fail(rule: RuleId, predicate: string, since = this.now): void {
+    this.findings.violated(rule, new Violation(`${this.self} ${predicate}.`, since.ref, this.now.ref));
+  }
+
+  protected exercised(rule: RuleId): void {
+    this.findings.exercised(rule);
+  }
+
+  /** Fails if `isDue` stays true for longer than `limit`. `duty` follows "did not", and identifies the deadline. */
+  protected deadline(rule: RuleId, isDue: boolean, limit: number, duty: string): void {
+    if (!isDue && this.duties.size === 0) return;
+    const since = this.duties.get(duty);
+    if (!isDue) this.duties.delete(duty);
+    else if (since === undefined) this.duties.set(duty, this.now);
+    else if (this.age(since) > limit) this.fail(rule, `had ${showMs(this.age(since))}, but did not ${duty}`, since);
+  }
+
+  /** Fails after a gap of 1.5 periods. Call it before adding the handler's messages to `told`. */
+  protected periodic(rule: RuleId, what: string, recipients: readonly NodeId[]): void {
+    for (const to of recipients) {
+      const last = this.told.get(to) ?? this.boot;
+      if (to !== this.self && this.now.at - Math.max(last.at, this.resumedAt) > this.periods(1.5))
+        this.fail(rule, `sent ${to} no ${what} for ${showMs(this.age(last))}`, last);
+    }
+  }
+}
+
+/** Passes each handler to the monitors of its node. `create` makes new ones for each boot. */
+export abstract class PerNode<T extends ProtocolTypes> implements Monitor<T> {
+  /** The nodes that are up. */
+  readonly statuses = new Map<NodeId, T['status']>();
+  private readonly running = new Map<NodeId, readonly Monitor<T>[]>();
+
+  protected abstract create(node: NodeId): readonly Monitor<T>[];
+
+  private monitorsOf(node: NodeId): readonly Monitor<T>[] {
+    if (!this.running.has(node)) this.running.set(node, this.create(node));
+    return this.running.get(node) ?? [];
+  }
+
+  handled(fact: Facts<T>['handled'], handler: Handler<T>): void {
+    if (fact.after !== fact.before) this.statuses.set(fact.node, fact.after);
+    for (const it of this.monitorsOf(fact.node)) it.handled(fact, handler);
+  }
+
+  crashed(fact: Facts['crash'], handler: Handler<T>): void {
+    for (const it of this.monitorsOf(fact.node)) it.crashed(fact, handler);
+    this.running.delete(fact.node);
+    this.statuses.delete(fact.node);
+  }
+
+  resumed(fact: Facts['resume']): void {
+    for (const it of this.monitorsOf(fact.node)) it.resumed(fact);
+  }
+}

@@ -1,0 +1,73 @@
+/** A workload that plays a node's peers: it makes random moves, and reacts to what its scripted nodes report. */
+import type { Json, NodeId } from '#contract';
+import type { AnyWorkload, Draw, DrawKey, WorkloadRequest } from '#engine';
+
+export type Picker = <const T extends readonly unknown[]>(...among: T) => T[number];
+
+/** Returns a function that picks one of its arguments. Its draws need no keys, but depend on their order. */
+export function pickerOf(draw: Draw, ...key: DrawKey[]): Picker {
+  let draws = 0;
+  return (...among) => among[draw.integer(0, among.length - 1, ...key, draws++)];
+}
+
+export const times = <T>(count: number, make: (i: number) => T): T[] =>
+  Array.from({ length: count }, (_, i) => make(i));
+
+export interface Player {
+  /** Each move has its own draws, so the shrinker can remove one without changing the others. */
+  readonly pick: Picker;
+  /** Makes a request after this many ms. The shrinker may leave it out. */
+  readonly ask: (node: NodeId, request: Json, after: number) => void;
+}
+
+export interface Strategy<Output> {
+  /** Each run draws its own weight for each move, often 0 (swarm testing). The first move is in every run. */
+  readonly moves: { readonly [name: string]: () => unknown };
+  readonly react: (node: NodeId, output: Output) => unknown;
+}
+
+/**
+ * `schedule`: when to make a move, in ms; a random one unless it is named. `create` is called at the start of each run,
+ * and may keep state in its variables. That rules out model checks.
+ */
+export function played<Output>(
+  draw: Draw,
+  schedule: readonly { readonly at: number; readonly move?: string }[],
+  create: (player: Player) => Strategy<Output>,
+): AnyWorkload {
+  const start = () => {
+    let pick = pickerOf(draw, 'start');
+    const requests: WorkloadRequest[] = [];
+    const { moves, react } = create({
+      pick: (...among) => pick(...among),
+      ask: (node, request, after) => requests.push({ node, request, after, optional: true }),
+    });
+    const names = Object.keys(moves).flatMap((name, i) => times(i === 0 ? 2 : pick(0, 0, 1, 3), () => name));
+    let lastMove = '';
+    return {
+      requests,
+      move(key: string) {
+        lastMove = key;
+        pick = pickerOf(draw, 'move', key);
+        moves[schedule[Number(key)]?.move ?? pick(...names)]?.();
+      },
+      react(node: NodeId, output: Json) {
+        pick = pickerOf(draw, 'reaction', lastMove, node, JSON.stringify(output));
+        react(node, output as Output); // it has been checked against its schema
+      },
+    };
+  };
+  type State = ReturnType<typeof start>;
+  const step = (state: State) => ({ state, requests: state.requests.splice(0) });
+  return {
+    init: () => ({ ...step(start()), wake: schedule.map(({ at }, i) => ({ after: at, key: String(i) })) }),
+    onTime(state: State, key) {
+      state.move(key);
+      return step(state);
+    },
+    onOutput(state: State, node, output) {
+      state.react(node, output);
+      return step(state);
+    },
+  };
+}
