@@ -1,237 +1,266 @@
-import type { Fault, WorldPlan } from '#course';
+/** The figures of chapter 08: the lab's solution and one known-wrong variant, in small scenarios. */
+import type { AnyProperty, Fault } from '#course';
 import { type Figure, figure, type NodeId, steps } from '#figure';
-import { ClusterNode } from './cluster.ts';
-import { acknowledgedKept, confirmedKept, oneMasterPerEpoch } from './rules.ts';
-import { Sentinel } from './sentinel.ts';
-import { Server } from './server.ts';
+import * as redis from '#lab/08-redis';
+import type { Command, Entry, Message, Reply, ServerStatus } from '../../labs/08-redis/messages.ts';
+import { acknowledgedKept, confirmedKept } from './rules.ts';
 
-const roles = { server: Server, sentinel: Sentinel };
+const { calm, get, sentinels, servers, set } = redis;
+const { ask, crash, discard, hold, pause, restart, resume, wait } = steps;
 
-/** The master is a. `downAfter` has one timeout for each sentinel. */
-function deployment(
-  servers: NodeId[],
-  { downAfter = [25], quorum = 1, votesNeeded = 1, faults = [] as Fault[], until = 60 } = {},
-): WorldPlan {
-  const sentinels = downAfter.map((ms, i) => ({
-    id: `s${i + 1}`,
-    role: 'sentinel',
-    options: { servers, downAfter: ms, quorum, votesNeeded },
-  }));
-  const nodes = [...servers.map((id) => ({ id, role: 'server', options: { servers } })), ...sentinels];
-  return { nodes, network: { delay: 1 }, faults, until };
+type State = NonNullable<Figure['state']>;
+
+/** The first server is the master. */
+const monitored = (ids: NodeId[], count = 1) => [...servers(ids), ...sentinels(count, ids, { quorum: 1 })];
+
+const partition = (at: number, until: number, ...sides: [NodeId[], NodeId[]]): { faults: Fault[] } => ({
+  faults: [{ kind: 'partition', at, for: until - at, sides }],
+});
+
+const keysOf = (data: ServerStatus['data']) => `[${data.map(([key]) => key).join(' ')}]`;
+const entryOf = (it: Entry) => (it.type === 'mark' ? it.state : `${it.type} ${it.key}`);
+
+function label(it: Message | Command | Reply): string {
+  switch (it.type) {
+    case 'set':
+    case 'get':
+      return `${it.type} ${it.key}${it.asking ? ' asking' : ''}`;
+    case 'restore':
+    case 'restored':
+      return `${it.type} ${it.key}`;
+    case 'wait':
+      return `${it.client} wait ${it.replicas}`;
+    case 'waited':
+      return `waited ${it.replicas}`;
+    case 'error':
+      return it.code;
+    case 'stream':
+      return it.entries.map(entryOf).join(', ');
+    case 'ack':
+      return `ack ${it.offset}`;
+    case 'fullResync':
+      return `fullResync ${keysOf(it.data)}`;
+    case 'replicaOf':
+      return `replicaOf ${it.master ?? 'no one'}`;
+    case 'pong':
+      return `pong ${it.master === null ? 'master' : 'replica'}`;
+    case 'downReply':
+      return `isDown=${it.isDown}`;
+    case 'hello':
+      return `hello ${it.master}@${it.configEpoch}`;
+    case 'askVote':
+    case 'askFailover':
+    case 'vote':
+      return `${it.type} ${it.epoch}`;
+    case 'heartbeat':
+    case 'update':
+      return `${it.type} ${it.claim.owner}@${it.claim.epoch}`;
+    case 'fail':
+    case 'ask':
+    case 'moved':
+      return `${it.type} ${it.node}`;
+    default:
+      return it.type;
+  }
 }
 
-const set = (server: NodeId, key: string) => steps.ask(server, { type: 'set', client: 'c1', key });
-const waitForOne = (client: string) => steps.ask('a', { type: 'wait', client, replicas: 1 });
+const serverOrSentinel: State = ({ status: { master, data, sees, configEpoch } }) =>
+  data
+    ? { follows: master ?? 'no one', data: keysOf(data) }
+    : { sees: sees === 'up' ? sees : sees.toUpperCase(), master: `${master}@${configEpoch}` };
 
-const routine = ['… timer tick', '… ping', '… pong', '… hello'];
+/** The tests supply the protocol. The runs stop too early for the rules about how things end. */
+const partB = { lab: '08', test: 'first-failover', properties: redis.judging('B'), state: serverOrSentinel, label };
+const partC = { lab: '08', test: 'first-election', properties: redis.judging('C'), label };
+const partD = { lab: '08', test: 'source-fails-over', properties: redis.judging('D'), label };
 
-const label: NonNullable<Figure['label']> = ({
-  type,
-  key,
-  client,
-  replicas,
-  offset,
-  data,
-  master,
-  owner,
-  flag,
-  epoch,
-  configEpoch,
-}) => {
-  if (type === 'wait' || type === 'waited') return `${client} ${type} ${replicas}`;
-  const fields = [key ?? offset, data && `[${data}]`, master, owner, flag, epoch, configEpoch];
-  return [type, ...fields.filter((field) => field !== undefined)].join(' ');
-};
+/** The run violates this rule, and none of the lab's. */
+const losing = (rule: AnyProperty) => ({
+  ...partB,
+  properties: [...partB.properties, rule],
+  breaks: rule.id,
+  keeps: partB.properties.map(({ id }) => id),
+});
 
-const dataView: Pick<Figure, 'roles' | 'label' | 'state'> = {
-  roles,
-  label,
-  state: ({ status: { master, data } }) => (data ? { master, data } : { master }),
-};
+const routine = [
+  '… timer tick fires',
+  '… timer psync fires',
+  '… timer "give up" fires',
+  '… receives psync',
+  '… receives ping',
+  '… receives pong',
+  '… receives hello',
+  '… receives heartbeat',
+  '… lost',
+];
+
+/** For figures in which the election is not the point. */
+const routineAndElection = [...routine, '… timer stand fires', '… timer promote fires'];
 
 export const lostTail = figure({
-  ...dataView,
-  world: deployment(['a', 'b']),
+  ...losing(acknowledgedKept),
+  world: calm(monitored(['a', 'b']), 7),
   script: [
-    steps.wait(3),
-    set('a', 'x'),
-    steps.wait(3),
-    steps.hold({ type: 'write' }),
-    set('a', 'y'),
-    steps.wait(1),
-    steps.crash('a'),
-    steps.discard({ type: 'write' }),
+    ...[wait(110), ask('a', set(1, 'x')), wait(10)],
+    ...[hold({ type: 'stream' }), ask('a', set(2, 'y')), wait(1), crash('a'), discard({ type: 'stream' })],
   ],
-  properties: [acknowledgedKept],
-  breaks: 'acknowledged-kept',
   from: 'a is asked set',
-  marks: ['b receives write(key=x', 'a is asked … outputs ok(key=y)', 'b receives promote … data=[x], master=b'],
-  never: ['b receives write(key=y'],
-  hide: routine,
+  marks: ['b receives stream … key=x', 'a is asked … key=y … outputs ok', 'b receives replicaOf(master=null)'],
+  never: ['b receives … key=y'],
+  hide: routineAndElection,
 });
 
 export const waitCounts = figure({
-  ...dataView,
-  world: deployment(['a', 'b'], { downAfter: [] }),
+  ...partB,
+  world: calm(servers(['a', 'b']), 1),
   script: [
-    steps.wait(1),
-    set('a', 'x'),
-    steps.wait(0.5),
-    waitForOne('c1'),
-    steps.wait(4),
-    steps.pause('b'),
-    set('a', 'y'),
-    steps.wait(0.5),
-    waitForOne('c1'),
-    steps.wait(12),
-    waitForOne('c2'),
+    ...[wait(10), ask('a', set(1, 'x', 'c1')), wait(1), ask('a', redis.wait(2, 1, 20, 'c1')), wait(9), pause('b')],
+    ...[ask('a', set(3, 'y', 'c1')), wait(1), ask('a', redis.wait(4, 1, 20, 'c1')), wait(29)],
+    ask('a', redis.wait(5, 1, 20, 'c2')),
   ],
+  from: 'a is asked set',
   marks: [
-    'a receives ack(offset=1) … waited(client=c1, keys=[x], replicas=1)',
-    'a: timer timeout … waited(client=c1, keys=[x,y], replicas=0)',
-    'a is asked wait(client=c2 … waited(client=c2, keys=[], replicas=1)',
+    'a receives ack … waited(id=2, replicas=1)',
+    'a: timer … waited(id=4, replicas=0)',
+    'a is asked wait … client=c2 … waited(id=5, replicas=1)',
   ],
-  never: ['b receives write(key=y'],
+  never: ['b receives … key=y'],
 });
 
+/** Three sentinels that time out one after another. */
+const staggered = [210, 250, 500].flatMap((downAfter, i) => sentinels(3, ['a', 'b'], { downAfter })[i] ?? []);
+
 export const failover = figure({
-  roles,
-  label,
-  state: ({ status: { sees, votedFor, master } }) => ({ ...(sees && { sees }), ...(votedFor && { votedFor }), master }),
-  world: deployment(['a', 'b'], { downAfter: [25, 21, 60], quorum: 2, votesNeeded: 2 }),
-  script: [steps.wait(3), steps.crash('a')],
-  properties: [oneMasterPerEpoch],
+  ...partB,
+  world: calm([...servers(['a', 'b']), ...staggered], 7),
+  script: [wait(110), crash('a')],
   from: 'a crashes',
   marks: [
-    's2: timer silence … sees=SDOWN',
-    's1 receives down from s2 … askVote(epoch=1) … sees=ODOWN',
-    's3 receives askVote … sends vote(epoch=1) … sees=up',
-    'b receives promote … master=b',
-    's3 receives hello(configEpoch=1, master=b) … status configEpoch=1',
+    's1: timer silence … sees=sdown',
+    's1 receives isDown … from s2 … isDown=true',
+    's2 receives downReply … from s1 … sees=odown',
+    's3 receives askVote … sends vote(epoch=1) to s2 … sees=up',
+    'b receives replicaOf(master=null) from s2',
+    's2 receives pong(master=null … sends hello(master=b, configEpoch=1',
+    's3 receives hello(master=b … status master=b',
   ],
-  hide: ['… timer tick', '… ping', '… receives pong', '… hello(configEpoch=0'],
+  hide: [...routine, '… receives isDown', '… receives downReply'],
 });
 
 export const noMajority = figure({
-  roles,
-  label,
-  state: ({ status: { master, configEpoch } }) => (configEpoch === undefined ? { master } : { master, configEpoch }),
-  world: deployment(['a', 'b', 'c'], {
-    downAfter: [21, 30],
-    faults: [
-      {
-        kind: 'partition',
-        at: 4,
-        for: 42,
-        sides: [
-          ['b', 's1'],
-          ['c', 's2'],
-        ],
-      },
-    ],
-    until: 55,
-  }),
-  script: [steps.wait(3), steps.crash('a')],
-  properties: [oneMasterPerEpoch],
+  ...partB,
+  variant: 'quorum-is-enough',
   breaks: 'one-master-per-epoch',
+  world: calm(monitored(['a', 'b', 'c'], 2), 9, partition(10, 500, ['b', 's1'], ['c', 's2'])),
+  script: [wait(9), crash('a')],
   from: 'a crashes',
   marks: [
-    's1 receives promoted … status configEpoch=1, epoch=1, master=b',
-    's2 receives promoted … status configEpoch=1, epoch=1, master=c',
-    's1: timer tick … hello(configEpoch=1, master=b) to s2;',
-    's2 receives hello(configEpoch=1, master=b)',
+    's2 receives pong … status master=c, configEpoch=1',
+    's1 receives pong … status master=b, configEpoch=1',
+    's1: timer tick … hello(master=b, configEpoch=1, currentEpoch=1) to s2;',
+    's2 receives hello(master=b, configEpoch=1',
   ],
-  never: ['s2 … status … master=b', 's1 … status … master=c'],
-  hide: [...routine, '… info', '… receives infoReply'],
+  never: ['s2 … status master=b', 's1 … status master=c'],
+  hide: routineAndElection,
 });
 
 export const twoMasters = figure({
-  ...dataView,
-  world: deployment(['a', 'b'], {
-    faults: [{ kind: 'partition', at: 6, for: 39, sides: [['a'], ['b', 's1']] }],
-    until: 80,
-  }),
-  script: [steps.wait(3), set('a', 'x'), steps.wait(34), set('b', 'y'), steps.wait(1), set('a', 'z')],
-  properties: [acknowledgedKept],
-  breaks: 'acknowledged-kept',
+  ...losing(acknowledgedKept),
+  world: calm(monitored(['a', 'b']), 14, partition(120, 700, ['a'], ['b', 's1'])),
+  script: [wait(110), ask('a', set(1, 'x')), wait(540), ask('b', set(2, 'y')), wait(10), ask('a', set(3, 'z'))],
   from: 'a is asked set',
   marks: [
-    'b receives promote … data=[x], master=b',
-    'b is asked … ok(key=y)',
-    'a is asked … ok(key=z) … data=[x,z], master=a',
-    's1 receives pong(master=a) from a … sends replicaOf(master=b)',
-    'a receives snapshot … status data=[x,y], master=b',
+    'b receives replicaOf(master=null)',
+    's1 receives pong … status master=b',
+    'b is asked … key=y … outputs ok',
+    'a is asked … key=z … outputs ok',
+    's1 receives pong(master=null … from a … sends replicaOf(master=b)',
+    'a receives fullResync … status … data=[[x,v1],[y,v2]]',
   ],
-  hide: routine,
+  hide: routineAndElection,
 });
 
 export const confirmedAndLost = figure({
-  ...dataView,
-  world: deployment(['a', 'b', 'c'], { until: 45 }),
+  ...losing(confirmedKept),
+  world: calm(monitored(['a', 'b', 'c']), 8),
   script: [
-    steps.hold({ from: 'a', to: 'c' }),
-    steps.wait(3),
-    set('a', 'x'),
-    steps.wait(0.5),
-    waitForOne('c1'),
-    steps.wait(3),
-    steps.crash('a'),
-    steps.discard({ from: 'a', to: 'c' }),
-    steps.pause('b'),
-    steps.wait(31),
-    steps.resume('b'),
+    ...[wait(110), hold({ from: 'a', to: 'c' }), ask('a', set(1, 'x', 'c1'))],
+    ...[wait(1), ask('a', redis.wait(2, 1, 20, 'c1')), wait(9)],
+    ...[crash('a'), discard({ from: 'a', to: 'c' }), pause('b'), wait(530), resume('b')],
   ],
-  properties: [confirmedKept],
-  breaks: 'confirmed-kept',
   from: 'a is asked set',
   marks: [
-    'a receives ack(offset=1) from b … keys=[x], replicas=1',
+    'a receives ack … from b … waited(id=2, replicas=1)',
     'b pauses',
-    'c receives promote … data=[], master=c',
-    'b receives snapshot … status data=[], master=c',
+    'c receives replicaOf(master=null)',
+    's1 receives pong … sends replicaOf(master=c) to b',
+    'b receives fullResync … status … data=[]',
   ],
-  hide: [...routine, 's1 receives promoted'],
+  hide: routineAndElection,
 });
 
-const cluster: Pick<Figure, 'roles' | 'label' | 'world' | 'script'> = {
-  roles: { node: ClusterNode },
-  label,
-  world: {
-    nodes: Object.entries({ m1: 0, m2: 8, m3: 5, r1: 2 }).map(([id, firstTick]) => ({
-      id,
-      role: 'node',
-      options: { firstTick },
-    })),
-    network: { delay: 1 },
-    until: 45,
-  },
-  script: [steps.wait(2), steps.crash('m1'), steps.wait(36), steps.restart('m1')],
+/** a1 owns slot 0. */
+const ownerOf: State = ({ status: { slots } }) => ({ owner: `${slots[0].owner}@${slots[0].epoch}` });
+
+const masterReturns = {
+  ...partC,
+  world: calm(redis.cluster(redis.shardsOf([2, 1, 1])), 9),
+  script: [wait(110), crash('a1'), wait(350), restart('a1')],
 };
 
 export const gossipFailure = figure({
-  ...cluster,
-  state: ({ status: { flag } }) => ({ flag }),
-  from: 'm1 crashes',
+  ...masterReturns,
+  state: ({ status: { failed } }) => ({ failed }),
+  label: (it) => (it.type === 'heartbeat' ? `suspects [${it.suspects}]` : label(it)),
+  from: 'a1 crashes',
   marks: [
-    'm2: timer silence … flag=PFAIL',
-    'm2: timer tick … gossip(flag=PFAIL)',
-    'm3 receives gossip(flag=PFAIL) from m2 … sends fail … flag=FAIL',
-    'r1 receives fail … sets timer election',
+    'c1: timer tick … suspects=[a1]',
+    'a2 receives heartbeat … suspects=[a1]) from c1',
+    'b1 receives heartbeat … suspects=[a1]) from c1 … sends fail(node=a1)',
+    'a2 receives fail … sets timer stand',
   ],
-  hide: ['… gossip(flag=ok)', '… is lost'],
+  never: ['a2 … sends fail'],
+  to: 'c1 receives fail',
+  hide: ['… suspects=[]', '… psync', '… lost'],
 });
 
 export const staleClaim = figure({
-  ...cluster,
-  state: ({ status: { owner, configEpoch } }) => ({ owner, configEpoch }),
-  from: 'r1: timer election',
+  ...masterReturns,
+  state: ownerOf,
+  from: 'a2: timer stand',
   marks: [
-    'r1: timer election … askVote(epoch=4)',
-    'r1 receives vote(epoch=4) … claim(configEpoch=4) … owner=r1',
-    'm1: timer tick … claim(configEpoch=1)',
-    'm1 receives update(configEpoch=4, owner=r1) … status configEpoch=4',
+    'a2: timer stand … askFailover(epoch=4',
+    'a2 receives vote(epoch=4) … heartbeat(claim={owner:a2,epoch:4',
+    'a1: timer tick … heartbeat(claim={owner:a1,epoch:1',
+    'a1 receives update … status master=a2',
   ],
-  thenNever: ['… owner=m1'],
-  hide: ['… gossip', '… is lost', 'r1: timer tick'],
+  thenNever: ['… status … owner:a1'],
+  hide: ['… timer psync fires', '… heartbeat(claim={owner:b1', '… heartbeat(claim={owner:c1', '… lost'],
+});
+
+const shards = redis.shardsOf([2, 2, 1]);
+const setSlot = (id: number, state: string, shard: number) => ({ type: 'setSlot', id, slot: 0, state, shard });
+
+export const movingSlot = figure({
+  ...partD,
+  // With six slots, y is in slot 0.
+  world: calm(redis.cluster(shards, { slots: redis.slotTable(shards, 6) }), 5),
+  script: [
+    ...[wait(400), ask('a1', set(1, 'y')), ask('b1', setSlot(2, 'importing', 0)), wait(10)],
+    ...[ask('a1', setSlot(3, 'migrating', 1)), wait(7), ask('a1', set(4, 'y')), wait(9.5)],
+    ...[ask('a1', set(5, 'y')), wait(1), ask('b1', { ...set(6, 'y'), asking: true }), wait(5), ask('a1', get(7, 'y'))],
+  ],
+  state: (view) => ({ data: keysOf(view.status.data), ...ownerOf(view) }),
+  from: 'a1 is asked setSlot',
+  marks: [
+    'a1 receives ack … sends restore(key=y',
+    'a1 is asked set … TRYAGAIN',
+    'a1 receives restored … delete(key=y)',
+    'a1 is asked set … outputs ask … node=b1',
+    'b1 is asked set … asking=true … outputs ok',
+    'b1 receives handOver … claim={owner:b1,epoch:4',
+    'a1 receives heartbeat(claim={owner:b1,epoch:4',
+    'a1 is asked get … outputs moved … node=b1',
+  ],
+  hide: routine,
 });

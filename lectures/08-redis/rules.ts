@@ -1,9 +1,10 @@
-import { type NodeId, property, type Ref, Violation } from '#course';
-import type { Reply, ServerStatus } from './server.ts';
+/** Two rules that Redis does not keep. A figure that claims to lose a write must violate one of them. */
+import { type Ref, typed, Violation } from '#course';
+import type { RedisTypes } from '#lab/08-redis';
 
-/** A promised write is lost when a server is promoted without it, or drops it. */
-const kept = (id: string, rule: string, promisedBy: (reply: Reply) => string[]) =>
-  property<{ key: string; ref: Ref }[]>({
+/** For one client that writes each key once. A write is lost when a server drops it, or is promoted without it. */
+const kept = (id: string, rule: string, needsWait: boolean) =>
+  typed<RedisTypes>().property<{ value: string; isPromised: boolean; ref: Ref }[]>({
     id,
     rule,
     class: 'safety',
@@ -12,51 +13,26 @@ const kept = (id: string, rule: string, promisedBy: (reply: Reply) => string[]) 
     lecture: 'which-writes-are-lost',
     kind: 'always',
     goal: 'a client is told that its write is stored',
-    exercised: (promised) => promised.length > 0,
+    exercised: (writes) => writes.some(({ isPromised }) => isPromised),
     initial: () => [],
     on: {
-      // Only servers have outputs.
-      output: (promised, { value, ref }) => [...promised, ...promisedBy(value as Reply).map((key) => ({ key, ref }))],
-      status(promised, fact) {
-        // A sentinel has no `data`, so it is skipped.
-        const [before, after] = [fact.before, fact.after] as (Partial<ServerStatus> | null)[];
-        if (before?.data === undefined || after?.data === undefined) return promised;
-        const isPromoted = before.master !== fact.node && after.master === fact.node;
-        const lost = promised.find(
-          ({ key }) => (isPromoted || before.data?.includes(key)) && !after.data?.includes(key),
+      output(writes, { value: reply, ref }) {
+        // The lab's `set` derives the value from the command's id.
+        if (reply?.type === 'ok') return [...writes, { value: `v${reply.id}`, isPromised: !needsWait, ref }];
+        if (reply?.type === 'waited' && reply.replicas > 0) return writes.map((it) => ({ ...it, isPromised: true }));
+        return writes;
+      },
+      status(writes, { node, before, after, ref }) {
+        if (before?.data === undefined || after?.data === undefined) return writes; // a boot, or a sentinel
+        const [had, has] = [before.data.flat(), after.data.flat()];
+        const isPromoted = before.master !== null && after.master === null;
+        const lost = writes.find(
+          ({ value, isPromised }) => isPromised && (isPromoted || had.includes(value)) && !has.includes(value),
         );
-        return lost ? new Violation(`${fact.node} continues without ${lost.key}.`, lost.ref, fact.ref) : promised;
+        return lost ? new Violation(`${node} continues without ${lost.value}.`, lost.ref, ref) : writes;
       },
     },
   });
 
-export const acknowledgedKept = kept('acknowledged-kept', 'No acknowledged write is lost.', (reply) =>
-  reply.type === 'ok' ? [reply.key] : [],
-);
-
-export const confirmedKept = kept('confirmed-kept', 'No write that WAIT has found on a replica is lost.', (reply) =>
-  reply.type === 'waited' && reply.replicas > 0 ? reply.keys : [],
-);
-
-export const oneMasterPerEpoch = property<{ [configEpoch: number]: { master: NodeId; ref: Ref } }>({
-  id: 'one-master-per-epoch',
-  rule: 'Two configurations with the same epoch name the same master.',
-  class: 'safety',
-  source: 'Redis Sentinel, "Configuration epochs"',
-  cause: 'A sentinel acted without the votes of a majority.',
-  lecture: 'epochs',
-  kind: 'always',
-  goal: 'a failover is completed',
-  exercised: (named) => 1 in named,
-  initial: () => ({}),
-  on: {
-    status(named, { after, ref }) {
-      // A server has no `configEpoch`, so it is skipped.
-      const { master, configEpoch } = after as { master: NodeId; configEpoch?: number };
-      if (configEpoch === undefined) return named;
-      const first = named[configEpoch] ?? { master, ref };
-      if (first.master === master) return { ...named, [configEpoch]: first };
-      return new Violation(`Epoch ${configEpoch} names both ${first.master} and ${master}.`, first.ref, ref);
-    },
-  },
-});
+export const acknowledgedKept = kept('acknowledged-kept', 'No acknowledged write is lost.', false);
+export const confirmedKept = kept('confirmed-kept', 'No write that WAIT has found on a replica is lost.', true);

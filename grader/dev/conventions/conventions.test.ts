@@ -198,7 +198,7 @@ describe('documentation', () => {
     const missing = [...product, ...markdown.filter((file) => /^(grader\/docs|\.github)\//.test(file))].flatMap(
       (file) =>
         [...text(file).matchAll(/`((?:[a-z][\w-]*\/)+[\w.-]+\.ts)`/g)].flatMap(([, name = '']) =>
-          exists(name) || /NN-|08-name/.test(name) ? [] : `${file}: ${name}`,
+          exists(name) || /NN-|20-name/.test(name) ? [] : `${file}: ${name}`,
         ),
     );
     expect(missing).toEqual([]);

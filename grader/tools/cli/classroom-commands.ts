@@ -68,7 +68,7 @@ export function classroomCommands({ add, context, end }: Commands): void {
       end(await (await import('./commands/autograder.ts')).autograder({ lab, platform, out }, context)),
     );
   add('new', 'create your own lab from a small working example')
-    .argument('<name>', 'the folder name, such as 08-ring-election')
+    .argument('<name>', 'the folder name, such as 20-ring-election')
     .action(async (name: string) => end(await (await import('./commands/new.ts')).newLab(name, context)));
 }
 

@@ -43,8 +43,8 @@ let wrong: string;
 const SIZE = 9;
 
 beforeAll(async () => {
-  expect(await run('new 08-ring')).toMatch(/^0 /);
-  right = read('solutions/08-ring/election.ts');
+  expect(await run('new 20-ring')).toMatch(/^0 /);
+  right = read('solutions/20-ring/election.ts');
   wrong = right.replace("if (type === 'elected') this.output(number);", '');
   await writeZip(at('class.zip'), [
     [moodle('=Ada Lovelace', 1), right],
@@ -56,21 +56,21 @@ beforeAll(async () => {
 });
 
 test('a new lab passes the check, in seven files, 150 lines and a specification; nothing is overwritten', async () => {
-  expect(await run('check 08')).toMatch(/^0 .*variant passes-all: caught.*No problems found in the course/);
-  const { 'spec.md': spec = '', ...lab } = contentsOf(at('labs', '08-ring'));
-  const texts = [lab, contentsOf(at('solutions', '08-ring'))].flatMap(Object.values);
+  expect(await run('check 20')).toMatch(/^0 .*variant passes-all: caught.*No problems found in the course/);
+  const { 'spec.md': spec = '', ...lab } = contentsOf(at('labs', '20-ring'));
+  const texts = [lab, contentsOf(at('solutions', '20-ring'))].flatMap(Object.values);
   expect([texts.length, texts.join('').split('\n').length <= 150]).toEqual([7, true]);
   expect(spec.split('\n').length).toBeLessThanOrEqual(50);
-  expect(await run('new 08-other')).toBe(
-    '2 08-ring already exists. Use the next free number: npx lockstep new 09-other ',
+  expect(await run('new 20-other')).toBe(
+    '2 20-ring already exists. Use the next free number: npx lockstep new 21-other ',
   );
 });
 
 describe('a class', () => {
-  const out = 'class-results/08';
+  const out = 'class-results/20';
 
   test('gets points, feedback and files for its platform', async () => {
-    const printed = await run('class 08 class.zip');
+    const printed = await run('class 20 class.zip');
     expect(printed).toMatch(
       /^0 .* =Ada Lovelace 100 100 near-copy Bob Wrong 0 0 no points, .* Cy Broken 0 0 cannot run Di Lost - - no grade/,
     );
@@ -88,26 +88,26 @@ describe('a class', () => {
   test('has the seeds of an official run, and the same results however often it is interrupted', async () => {
     const seedsIn = (json: string) => json.match(/"failingSeed": \d+/g);
     writeFile(at('bob/election.ts'), wrong);
-    expect(seedsIn(await run('grade 08 --path bob --official --student 2 --format json'))).toEqual(
+    expect(seedsIn(await run('grade 20 --path bob --official --student 2 --format json'))).toEqual(
       seedsIn(read(out, 'feedback/Bob-Wrong-2/report.json')),
     );
     const cached = () => (existsSync(at('pieces/.kept')) ? readdirSync(at('pieces/.kept')).length : 0);
     for (const signal of ['SIGINT', 'SIGKILL', 'SIGKILL'] as const) {
-      const [one, before] = [start('class 08 class.zip --out pieces --jobs 1'), Math.max(1, cached())];
+      const [one, before] = [start('class 20 class.zip --out pieces --jobs 1'), Math.max(1, cached())];
       await until(() => cached() > before);
       expect(await one.kill(signal)).toBe(signal === 'SIGINT' ? 130 : null);
       expect(one.printed().includes('Nothing is lost')).toBe(signal === 'SIGINT');
     }
-    expect(await run('class 08 class.zip --out pieces')).toMatch(/Reused from an earlier run: \d results?\./);
+    expect(await run('class 20 class.zip --out pieces')).toMatch(/Reused from an earlier run: \d results?\./);
     expect(contentsOf(at('pieces'))).toEqual(contentsOf(at(out)));
   });
 
   test('is the same from a queue, although a worker is killed and the server forgets everything', async () => {
     let redis = await startRedis();
     try {
-      const teacher = start(`class 08 class.zip --out queued --queue ${redis.url}`);
+      const teacher = start(`class 20 class.zip --out queued --queue ${redis.url}`);
       await until(() => teacher.printed().includes('No worker is listening on the queue'));
-      const graded = (worker: Running) => worker.printed().match(/^Lab 08, /gm)?.length ?? 0;
+      const graded = (worker: Running) => worker.printed().match(/^Lab 20, /gm)?.length ?? 0;
       const first = start(`worker --queue ${redis.url} --jobs 1`);
       await until(() => graded(first) >= 1);
       await first.kill('SIGKILL');
@@ -124,7 +124,7 @@ describe('a class', () => {
     } finally {
       await redis.stop();
     }
-    expect(await run(`class 08 class.zip --out queued --queue ${redis.url}`)).toMatch(
+    expect(await run(`class 20 class.zip --out queued --queue ${redis.url}`)).toMatch(
       /^2 .*cannot be used \(ECONNREFUSED\)/,
     );
   });
@@ -132,35 +132,35 @@ describe('a class', () => {
   test('with --same-seeds, two students with one mistake get the same counterexample', async () => {
     const seedsIn = (folder: string) =>
       ['Bob-Wrong-2', '学生-6-6'].map((it) => read(folder, 'feedback', it, 'report.json').match(/"failingSeed": \d+/g));
-    expect(await run('class 08 class.zip --out same --same-seeds')).toMatch(/^0 /);
+    expect(await run('class 20 class.zip --out same --same-seeds')).toMatch(/^0 /);
     const [[one, other], [own, others]] = [seedsIn('same'), seedsIn(out)];
     expect(one).toEqual(other);
     expect(own).not.toEqual(others);
-    expect(await run('class 08 class.zip --out same')).toContain('were graded with --same-seeds');
+    expect(await run('class 20 class.zip --out same')).toContain('were graded with --same-seeds');
   });
 
   test.runIf(existsSync('/dev/full'))('still gets its table on a full disk', async () => {
     rmSync(at('pieces/grades.csv'));
     symlinkSync('/dev/full', at('pieces/grades.csv'));
-    expect(await run('class 08 class.zip --out pieces')).toMatch(
+    expect(await run('class 20 class.zip --out pieces')).toMatch(
       new RegExp(`^2 (?=.*the disk is full).*Graded: ${SIZE - 1} of ${SIZE}`),
     );
   });
 
   test('shows who gains when a test is changed', async () => {
-    const suite = read('labs/08-ring/tests/public.suite.ts');
-    edit('labs/08-ring/tests/public.suite.ts', 'missing: ([node]) => node &&', 'missing: ([node]) => undefined &&');
-    expect(await run('class 08 class.zip')).toContain('Add --diff');
-    expect(await run('class 08 class.zip --diff')).toContain(
+    const suite = read('labs/20-ring/tests/public.suite.ts');
+    edit('labs/20-ring/tests/public.suite.ts', 'missing: ([node]) => node &&', 'missing: ([node]) => undefined &&');
+    expect(await run('class 20 class.zip')).toContain('Add --diff');
+    expect(await run('class 20 class.zip --diff')).toContain(
       'Gained: 3. Lost: 0. Unchanged: 6. +40 Bob Wrong: 0 → 40 (A everybody-learns +40)',
     );
-    writeFile(at('labs/08-ring/tests/public.suite.ts'), suite);
+    writeFile(at('labs/20-ring/tests/public.suite.ts'), suite);
   });
 
   test("keeps the teacher's remarks: in place while the result stays, and in edited/ when it changes", async () => {
     const [same, other] = ['feedback/Cy-Broken-3/feedback.txt', 'feedback/Bob-Wrong-2/feedback.txt'];
     for (const path of [same, other]) appendFileSync(at(out, path), 'See me.');
-    expect(await run('class 08 class.zip')).toContain('edited/ files you edited');
+    expect(await run('class 20 class.zip')).toContain('edited/ files you edited');
     const remarked = Object.entries(contentsOf(at(out))).flatMap(([path, text]) =>
       text.endsWith('See me.') ? path : [],
     );
@@ -168,14 +168,14 @@ describe('a class', () => {
   });
 
   test('never overwrites other files, and is not regraded with a different key', async () => {
-    const elsewhere = started(root, ['class', '08', 'class.zip'], ['env', 'LOCKSTEP_KEY=the-key-of-another-course']);
+    const elsewhere = started(root, ['class', '20', 'class.zip'], ['env', 'LOCKSTEP_KEY=the-key-of-another-course']);
     expect([await elsewhere.ended, elsewhere.printed()]).toEqual([
       2,
       expect.stringContaining('a different course key'),
     ]);
-    expect(await run('class 08 class.zip --out labs')).toContain('2 labs contains other files.');
+    expect(await run('class 20 class.zip --out labs')).toContain('2 labs contains other files.');
     writeFile(at('other/ada/client.ts'), 'export {};');
-    expect(await run(`class 00 other --out ${out}`)).toContain('contains the results of lab 08-ring.');
+    expect(await run(`class 00 other --out ${out}`)).toContain('contains the results of lab 20-ring.');
   });
 });
 
@@ -197,8 +197,8 @@ describe('an autograder runs as its platform starts it', () => {
     });
 
   test('Gradescope', async () => {
-    expect(await run('autograder 08 gradescope')).toMatch(/^0 /);
-    const entries = await readTree(at('.lockstep/gradescope-08.zip'), '', () => true);
+    expect(await run('autograder 20 gradescope')).toMatch(/^0 /);
+    const entries = await readTree(at('.lockstep/gradescope-20.zip'), '', () => true);
     writeFiles(at('gs/source'), new Map(entries.map(({ path, bytes }) => [path.join('/'), bytes ?? ''])));
     expect(entries.filter(({ path }) => path.includes('solutions'))).toEqual([]);
     writeFile(at('gs/submission/lab.zip'), await zipOf([['lab/election.ts', wrong]]));
@@ -210,7 +210,7 @@ describe('an autograder runs as its platform starts it', () => {
   });
 
   test('PrairieLearn', async () => {
-    expect(await run('autograder 08 prairielearn --out pl')).toMatch(/^0 /);
+    expect(await run('autograder 20 prairielearn --out pl')).toMatch(/^0 /);
     writeFiles(
       at('pl'),
       new Map([
@@ -223,9 +223,9 @@ describe('an autograder runs as its platform starts it', () => {
   });
 
   test('Classroom 50, whose files are public and so contain no key', async () => {
-    expect(await run('autograder 08 classroom50 --out c50')).toMatch(/^0 /);
+    expect(await run('autograder 20 classroom50 --out c50')).toMatch(/^0 /);
     expect((await readTree(at('c50'), '', () => false)).filter(({ path }) => path.includes('.course-key'))).toEqual([]);
-    writeFile(at('checkout/labs/08-ring/election.ts'), right);
+    writeFile(at('checkout/labs/20-ring/election.ts'), right);
     platform('checkout', 'python3 ../c50/autograder.py', { OWNER: 'ada' });
     expect(JSON.parse(read('checkout/result.json'))).toMatchObject({ owner: 'ada', score: 100, 'max-score': 100 });
   });

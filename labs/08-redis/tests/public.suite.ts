@@ -1,0 +1,154 @@
+/** Lab 08's public tests: for each part, short scenarios and a storm. */
+import { propertyTest, steps, type Test, times } from '#course';
+import { cap } from './cap.ts';
+import { failoverTimes } from './failover-times.ts';
+import { losses } from './losses.ts';
+import * as redis from './rules/index.ts';
+
+const { ask, expect, output, wait } = steps;
+const { calm, get, set, judging, rules, PERIOD } = redis;
+
+const replies = (
+  node: string,
+  command: { type: string; id: number },
+  reply: NonNullable<Parameters<typeof output>[1]>,
+  within = 1,
+) => [
+  ask(node, command),
+  expect(
+    output(node, { id: command.id, ...reply }),
+    within,
+    `${node} did not answer ${command.type} ${command.id} with ${JSON.stringify(reply)} within ${within} ms.`,
+  ),
+];
+const ok = { type: 'ok' };
+const three = redis.servers(['a', 'b', 'c']);
+const [x, y] = [`{${redis.keyIn(0, 7)}}1`, `{${redis.keyIn(0, 7)}}2`];
+const shards = redis.shardsOf([2, 2, 1]);
+const cluster = redis.cluster(shards, { slots: redis.slotTable(shards, 7) });
+const setSlot = (id: number, state: string, shard: number) => ({ type: 'setSlot', id, slot: 0, state, shard });
+const asking = (id: number) => ({ ...get(id, y), asking: true });
+
+/** What CLUSTER KEYSLOT says about these keys. */
+const tagged = [
+  '123456789',
+  '',
+  'foo',
+  '{foo}bar',
+  'a{foo}{b}',
+  '{}foo',
+  '{}{foo}',
+  '{{foo}}',
+  '}a{foo}',
+  '{foo',
+  'foo}',
+];
+const slots = [12739, 0, 12182, 12182, 12182, 9500, 2263, 13308, 12182, 13308, 15679];
+
+export const publicTests: readonly Test[] = [
+  redis.partA.scenario({
+    id: 'first-writes',
+    title: 'a master streams two writes to its replicas, and WAIT confirms each',
+    ownRule: {
+      ...redis.about('replication', 'result'),
+      id: 'writes-streamed',
+      rule: 'On a healthy network, a write reaches the replicas and is confirmed within one round trip.',
+      cause: 'The master waits for the next psync instead of streaming, or the replica does not send an ack at once.',
+    },
+    properties: judging('A', 'replies-correct', 'replica-prefix', 'wait-honest'),
+    world: calm(three, 4),
+    script: [
+      wait(2.3 * PERIOD),
+      ...[1, 3].flatMap((id) => [
+        ...replies('a', set(id, 'x'), ok),
+        ...replies('a', redis.wait(id + 1, 2, PERIOD), { replicas: 2 }, PERIOD / 4),
+      ]),
+    ],
+  }),
+  redis.partA.scenario({
+    id: 'catching-up',
+    title: 'one replica misses a whole backlog of 150 writes, and another restarts',
+    ownRule: rules['replicas-converge'],
+    properties: judging('A', 'partial-resync', 'replicas-converge'),
+    world: calm(redis.servers(['a', 'b', 'c'], { backlog: 150 }), 15, {
+      requests: times(150, (i) => ({ at: 310 + i, node: 'a', request: set(i, `key ${i}`) })),
+      faults: [{ kind: 'partition', at: 300, for: 200, sides: [['a'], ['b', 'c']] }],
+    }),
+    script: [wait(400), steps.crash('c'), steps.restart('c')],
+  }),
+  redis.stormOf('A', 'replication', 10),
+
+  redis.partB.scenario({
+    id: 'first-failover',
+    title: 'the master crashes, a single sentinel replaces it, and it returns as a replica',
+    ownRule: rules['one-master'],
+    properties: judging('B', 'one-master', 'quorum-detects', 'best-replica', 'careful-demotion', 'failover-in-time'),
+    world: calm([...three, ...redis.sentinels(1, ['a', 'b', 'c'])], 30),
+    script: [
+      wait(2.5 * PERIOD),
+      ask('a', set(1, 'x')),
+      wait(10),
+      steps.crash('a'),
+      wait(14 * PERIOD),
+      steps.restart('a'),
+    ],
+  }),
+  redis.stormOf('B', 'sentinels', 6),
+
+  propertyTest({
+    ...{ id: 'hash-slots', title: 'keySlot agrees with Redis', part: 'C' },
+    ownRule: {
+      ...redis.about('gossip', 'result'),
+      id: 'key-slot',
+      rule: "A key's hash slot is the CRC-16 of its hash tag, or else of the whole key, modulo 16384.",
+      cause: 'The tag runs from the first { to the first } after it, and counts only if it is not empty.',
+    },
+    call: { file: 'cluster-node.ts', export: 'keySlot' },
+    cases: { table: tagged.map((key) => [key]) },
+    check([key], answer) {
+      const slot = slots[tagged.indexOf(String(key))];
+      return answer === slot ? undefined : `Redis puts this key in slot ${slot}.`;
+    },
+  }),
+  redis.partC.scenario({
+    id: 'first-election',
+    title: 'a master crashes, its replica takes over, and clients are redirected',
+    ownRule: rules['election-in-time'],
+    properties: judging('C', 'owner-serves', 'clients-redirected', 'masters-elect', 'one-owner'),
+    world: calm(cluster, 28),
+    script: [
+      ...[wait(7 * PERIOD), ask('b1', get(1, x)), ask('a1', set(2, x)), wait(PERIOD), steps.crash('a1')],
+      ...[wait(16 * PERIOD), ...replies('a2', get(3, x), { value: 'v2' }), steps.restart('a1')],
+    ],
+  }),
+  redis.stormOf('C', 'clusters', 5),
+
+  ...(['a', 'b'] as const).map((dying) =>
+    redis.partD.scenario({
+      id: dying === 'a' ? 'source-fails-over' : 'target-fails-over',
+      title: `the ${dying === 'a' ? 'source' : 'target'} dies when a slot has keys on both sides`,
+      ownRule: rules['ask-followed'],
+      properties: judging('D', ...redis.idsOf('D')),
+      world: calm(cluster, 43),
+      script: [
+        ...[wait(7 * PERIOD), ask('a1', set(1, x)), steps.hold({ type: 'restore' })],
+        ...replies('b1', setSlot(2, 'importing', 0), ok, 2 * PERIOD),
+        ...replies('a1', setSlot(3, 'migrating', 1), ok, 2 * PERIOD),
+        ...replies('a1', set(4, y), { type: 'ask', node: 'b1' }),
+        ...[ask('b1', { ...set(5, y), asking: true }), wait(PERIOD), steps.crash(`${dying}1`), wait(16 * PERIOD)],
+        ...replies(dying === 'a' ? 'a2' : 'a1', get(6, y), { type: 'ask' }),
+        ...replies(dying === 'a' ? 'b1' : 'b2', asking(7), { value: 'v5' }),
+        steps.hold({ type: 'handOver' }),
+        steps.release({ type: 'restore' }),
+        wait(5 * PERIOD),
+        ...replies(dying === 'a' ? 'a2' : 'a1', get(8, x), { type: 'ask' }),
+        steps.releaseAll,
+      ],
+    }),
+  ),
+  redis.stormOf('D', 'moves', 5),
+
+  ...losses,
+  cap,
+  ...failoverTimes,
+];

@@ -1,0 +1,148 @@
+/** Part A: what a server tells its clients. */
+import { type Handler, type Moment, showMs as ms, type NodeId, NodeMonitor, ROUNDING } from '#course';
+import type { CommandOf, Position, Reply } from '../../messages.ts';
+import { list, showRole, valueIn } from './common.ts';
+import type { ServerTypes } from './protocol.ts';
+import type { RuleId } from './statements.ts';
+
+/** One unbroken stretch as a master. */
+class Reign {
+  readonly replIds = new Set<string | null>();
+  /** The highest offset in those histories that each replica has reported. */
+  readonly highest = new Map<NodeId, number>();
+}
+
+interface Write extends Moment {
+  readonly reign: Reign;
+  readonly offset: number;
+}
+
+type Wait = Moment & CommandOf<'wait'> & { readonly reign: Reign; readonly write: Write | undefined };
+
+export const showReply = (reply: Reply): string => (reply.type === 'error' ? reply.code : reply.type);
+
+export class CommandMonitor extends NodeMonitor<ServerTypes, null, RuleId> {
+  private reign = new Reign();
+  /** Each replica's latest report. `since`: the time from which it has certainly counted, without a gap. */
+  private readonly reports = new Map<NodeId, Moment & Position & { readonly since: Moment }>();
+  private readonly writes = new Map<string, Write>();
+  private readonly waits = new Map<number, Wait>();
+
+  protected interrupted(): void {}
+
+  protected judge({ request, from, message, outputs }: Handler<ServerTypes>): void {
+    if (this.after.master !== this.before.master) this.reign = new Reign();
+    if (this.after.master === null) this.reign.replIds.add(this.after.replId);
+    if (message?.type === 'ack' || message?.type === 'psync') this.noteReport(from, message);
+    if (request?.type === 'wait' && this.after.master === null)
+      this.waits.set(request.id, {
+        ...request,
+        ...this.now,
+        reign: this.reign,
+        write: this.writes.get(request.client),
+      });
+    else if (request !== null && 'client' in request) {
+      const [reply, second] = outputs.filter(({ value }) => value.id === request.id);
+      if (reply && !second) this.judgeReply(request, reply.value);
+      else
+        this.fail('commands-answered', `gave ${second ? 'two replies' : 'no reply'} to ${request.type} ${request.id}`);
+    }
+    for (const wait of this.waits.values()) this.judgeDelay(wait);
+    for (const { value } of outputs) {
+      const wait = this.waits.get(value.id);
+      if (wait !== undefined) this.judgeWait(wait, value);
+      else if (value.type === 'waited' || showReply(value) === 'UNBLOCKED')
+        this.fail('wait-answered', `answered wait ${value.id}, which was not waiting`);
+      this.waits.delete(value.id);
+    }
+  }
+
+  private noteReport(from: NodeId, { replId, offset }: Position): void {
+    const { replIds, highest } = this.reign;
+    const last = this.reports.get(from);
+    const since = last && this.counts(last) ? last.since : this.now;
+    this.reports.set(from, { at: this.now.at, ref: this.now.ref, replId, offset, since });
+    if (replIds.has(replId)) highest.set(from, Math.max(offset, highest.get(from) ?? 0));
+  }
+
+  /** Whether every design must count this report. */
+  private counts(report: Moment & Position): boolean {
+    return this.reign.replIds.has(report.replId) && this.age(report) < this.options.maxLag - ROUNDING;
+  }
+
+  private judgeReply(command: CommandOf<'get' | 'set' | 'wait'>, reply: Reply): void {
+    const { master, data, offset } = this.after;
+    const { minReplicas, maxLag } = this.options;
+    const found = showReply(reply);
+    if ('shards' in this.options && ['moved', 'ask', 'CLUSTERDOWN', 'TRYAGAIN'].includes(found)) return; // part C
+    const expected = command.type === 'get' ? ['value'] : master === null ? ['ok', 'NOREPLICAS'] : ['READONLY'];
+    if (!expected.includes(found)) {
+      const rule = reply.type === 'error' ? 'commands-answered' : 'replies-correct';
+      return this.fail(rule, `is ${showRole(master)}, but answered a ${command.type} with ${found}`);
+    }
+    this.exercised('commands-answered');
+    if (found === 'NOREPLICAS') {
+      const good = [...this.reports].filter(([, it]) => this.counts(it) && this.age(it.since) > this.periods(1));
+      if (good.length >= minReplicas && !this.isWaking)
+        this.fail('commands-answered', `refused a write, although ${good.length} replicas were reporting`);
+      this.exercised('min-replicas');
+    }
+    if (command.type === 'wait' || reply.type === 'error') return;
+    const said = reply.type === 'value' ? reply.value : command.type === 'set' && command.value;
+    const [key, told, held] = [command.key, said, valueIn(data, command.key)].map((it) => JSON.stringify(it));
+    if (told !== held) this.fail('replies-correct', `told a client that ${key} is ${told}, but it holds ${held}`);
+    if (command.type === 'get') return;
+    this.exercised('replies-correct');
+    this.writes.set(command.client, { ...this.now, reign: this.reign, offset });
+    const heard = [...this.reports.values()].filter((it) => this.isValid(it, maxLag + this.periods(2))).length;
+    if (heard < minReplicas)
+      this.fail(
+        'min-replicas',
+        `accepted a write, but had lately heard from ${heard} of the ${minReplicas} replicas that it needs`,
+      );
+  }
+
+  /** How many replicas every design must count. */
+  private leastCount({ reign, write }: Wait): number {
+    if (reign !== this.reign || (write !== undefined && write.reign !== reign)) return 0;
+    return [...this.reports.values()].filter((it) => this.counts(it) && it.offset >= (write?.offset ?? 0)).length;
+  }
+
+  private judgeDelay(wait: Wait): void {
+    const { id, replicas, timeout, reign } = wait;
+    const isOver = reign !== this.reign || this.leastCount(wait) >= replicas;
+    const why = reign === this.reign ? 'which had enough replicas' : 'although it was no longer a master';
+    this.deadline('wait-answered', isOver, this.periods(1), `answer wait ${id}, ${why}`);
+    if (this.age(wait) > timeout + this.periods(1) && !this.isWaking)
+      this.fail(
+        'wait-answered',
+        `let wait ${id} block for ${ms(this.age(wait))}, with a timeout of ${ms(timeout)}`,
+        wait,
+      );
+  }
+
+  private judgeWait(wait: Wait, reply: Reply): void {
+    const { id, reign, write, timeout } = wait;
+    const answered = `answered wait ${id} with ${reply.type === 'waited' ? reply.replicas : showReply(reply)}`;
+    if (reply.type !== 'waited') {
+      if (reign === this.reign || showReply(reply) !== 'UNBLOCKED') this.fail('wait-answered', answered, wait);
+      return;
+    }
+    const having = [...this.reports.keys()].filter(
+      (it) => write?.reign !== reign || (reign.highest.get(it) ?? 0) >= write.offset,
+    );
+    if (reply.replicas > having.length)
+      this.fail(
+        'wait-honest',
+        `${answered}. The replicas that had reported the client's last write: ${list(having)}`,
+        write,
+      );
+    if (write !== undefined && reply.replicas > 0) this.exercised('wait-honest');
+    this.exercised('wait-answered');
+    if (reply.replicas >= wait.replicas || reign !== this.reign) return;
+    if (this.age(wait) < timeout - ROUNDING)
+      this.fail('wait-answered', `${answered} before its timeout, although the client wanted ${wait.replicas}`, wait);
+    if (reply.replicas < this.leastCount(wait))
+      this.fail('wait-answered', `${answered}, although ${this.leastCount(wait)} had reported the write`, wait);
+  }
+}

@@ -1,0 +1,83 @@
+/** What must be true in the end. Each function takes the nodes that are up, and says what is still missing. */
+import type { NodeId } from '#course';
+import type { ClusterStatus, SentinelStatus, ServerStatus } from '../../messages.ts';
+import { isAt, showPosition, showRole } from './common.ts';
+import { slotOf } from './nodes.ts';
+
+type Status = ServerStatus | SentinelStatus | ClusterStatus;
+export type Statuses = ReadonlyMap<NodeId, Status | null>;
+
+const having = <Field extends string>(statuses: Statuses, field: Field) =>
+  new Map(
+    [...statuses].filter(
+      (it): it is [NodeId, Extract<Status, Record<Field, unknown>>] => it[1] !== null && field in it[1],
+    ),
+  );
+
+export function replicaBehind(statuses: Statuses): string | undefined {
+  const servers = having(statuses, 'data');
+  for (const [node, status] of servers) {
+    const master = servers.get(status.master ?? '');
+    if (master?.master === null && !isAt(status, master))
+      return `${node} is at ${showPosition(status)}, but its master ${status.master} is at ${showPosition(master)}.`;
+  }
+  return undefined;
+}
+
+export function masterMissing(statuses: Statuses): string | undefined {
+  const [first, ...others] = having(statuses, 'configEpoch');
+  if (first === undefined) return undefined;
+  const [sentinel, { master }] = first;
+  for (const [other, status] of others)
+    if (status.master !== master)
+      return `${sentinel} names ${master} as the master, but ${other} names ${status.master}.`;
+  if (!statuses.has(master)) return `The sentinels still name ${master}, which is down.`;
+  for (const [node, status] of having(statuses, 'data'))
+    if (status.master !== (node === master ? null : master))
+      return `The sentinels name ${master} as the master, but ${node} is ${showRole(status.master)}.`;
+  return undefined;
+}
+
+export function ownerMissing(statuses: Statuses): string | undefined {
+  const nodes = [...having(statuses, 'slots')];
+  for (const [node, { master, offset, slots }] of nodes) {
+    if (master !== null && offset > 0 && !statuses.has(master))
+      return `${node} has not replaced ${master}, which is down.`;
+    for (const [slot, { owner, epoch }] of slots.entries()) {
+      if (master === null && owner[0] === node[0] && !statuses.has(owner))
+        return `${node} has replaced ${owner}, which is down, but has not claimed slot ${slot}.`;
+      const first = nodes[0]?.[1].slots[slot];
+      // A collision can be resolved only while both masters are running.
+      const isStuck = first?.epoch === epoch && !(statuses.has(owner) && statuses.has(first.owner));
+      if (first?.owner !== owner && !isStuck)
+        return `${nodes[0]?.[0]} gives slot ${slot} to ${first?.owner}, but ${node} gives it to ${owner}.`;
+    }
+  }
+  return undefined;
+}
+
+export function epochShared(statuses: Statuses): string | undefined {
+  const masters = new Map<number, NodeId>();
+  for (const [node, { slots }] of having(statuses, 'slots')) {
+    const epoch = slots.find(({ owner }) => owner === node)?.epoch;
+    if (epoch === undefined) continue;
+    if (masters.has(epoch)) return `${masters.get(epoch)} and ${node} still share the configuration epoch ${epoch}.`;
+    masters.set(epoch, node);
+  }
+  return undefined;
+}
+
+/** `moves`: slots, each with the nodes of the shard that it moves to. */
+export function moveUnfinished(
+  statuses: Statuses,
+  moves: readonly (readonly [number, readonly NodeId[]])[],
+): string | undefined {
+  for (const [node, { slots, data }] of having(statuses, 'slots'))
+    for (const [slot, target] of moves) {
+      const owner = slots[slot]?.owner ?? '';
+      if (!target.includes(owner) || !statuses.has(owner)) return `${node} still gives slot ${slot} to ${owner}.`;
+      const left = target.includes(node) ? undefined : data.find(([key]) => slotOf(key, slots.length) === slot);
+      if (left) return `${node} still has ${left[0]}, although slot ${slot} has moved to ${owner}.`;
+    }
+  return undefined;
+}

@@ -1,0 +1,7 @@
+/** Lab 08's rules and worlds, imported as `#lab/08-redis`. Start reading at `statements.ts` and `monitor.ts`. */
+export { idsOf, judging, rules } from './monitor.ts';
+export * from './nodes.ts';
+export * from './protocol.ts';
+export { about } from './statements.ts';
+export { stormOf } from './storms.ts';
+export * from './worlds.ts';

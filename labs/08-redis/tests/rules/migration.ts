@@ -1,0 +1,182 @@
+/** Part D: what clients see of a slot that moves, and what the replicas have at each step. */
+import { type Handler, type Moment, type NodeId, NodeMonitor } from '#course';
+import type { ClusterStatus, CommandOf, Mark, Reply } from '../../messages.ts';
+import { showReply } from './commands.ts';
+import { valueIn } from './common.ts';
+import { mastersOf } from './failure-detection.ts';
+import { slotOf } from './nodes.ts';
+import type { ClusterTypes } from './protocol.ts';
+import type { RuleId } from './statements.ts';
+
+/** Something that a shard's master has added to its history. */
+interface Added extends Moment {
+  readonly shard: number;
+  readonly offset: number;
+  /** The replica that was promoted did not have it. */
+  isLost?: boolean;
+}
+
+export class Moves {
+  /** By slot: the shard that it moves to. */
+  readonly targets = new Map<number, number>();
+  /** By slot and state. */
+  readonly marks = new Map<string, Added>();
+  readonly writes = new Map<string, (Added & { readonly value: string })[]>();
+  /** When the target first served each key. */
+  readonly arrived = new Map<string, Moment>();
+  /** The shard of each failover. */
+  readonly failovers: number[] = [];
+  /** The nodes that are up. */
+  readonly statuses = new Map<NodeId, ClusterStatus>();
+}
+
+export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
+  private readonly shard = this.options.shards.findIndex((it) => it.includes(this.self));
+  private readonly commands = new Map<number, CommandOf<'setSlot'>>();
+  /** The keys that it has sent to the target. */
+  private readonly copied = new Map<string, Moment>();
+
+  protected interrupted(): void {
+    this.shared.statuses.delete(this.self);
+  }
+
+  protected judge({ request, sends, outputs }: Handler<ClusterTypes>): void {
+    const { before, after, shard } = this;
+    const { statuses, failovers, marks, writes, targets } = this.shared;
+    statuses.set(this.self, after);
+    if (before.master !== null && after.master === null) {
+      failovers.push(shard);
+      for (const it of [...marks.values(), ...[...writes.values()].flat()])
+        it.isLost ||= it.shard === shard && it.offset > before.offset;
+    }
+    if (request?.type === 'setSlot') {
+      const { id, slot, state } = request;
+      this.commands.set(id, request);
+      if (state === 'importing') targets.set(slot, shard);
+      if (after.master === null && !this.markOf(slot, state))
+        marks.set(`${slot} ${state}`, { ...this.now, shard, offset: before.offset + 1 });
+    }
+    // Two replicas can win elections at nearly the same time. The shard then has two masters, and no guarantee.
+    if (failovers.some((it, i) => failovers.indexOf(it) < i)) return;
+    for (const { value } of outputs) {
+      const command = this.commands.get(value.id);
+      if (command && value.type === 'ok') this.needsMark('confirmed setSlot', command.slot, command.state);
+      if ((request?.type === 'get' || request?.type === 'set') && request.id === value.id)
+        this.judgeReply(request, value);
+    }
+    for (const { message } of sends) {
+      if (message.type === 'restore') {
+        this.needsMark(`sent a copy of ${message.key}`, this.slotOf(message.key), 'migrating');
+        this.copied.set(message.key, this.now);
+      } else if (
+        message.type === 'fullResync' &&
+        after.slots.every((it, slot) => it.owner === this.options.slots[slot]?.owner)
+      ) {
+        for (const [name, it] of marks)
+          if (it.shard === shard && !it.isLost && !message.marks.some(({ slot, state }) => `${slot} ${state}` === name))
+            this.fail('steps-replicated', `sent a snapshot without the mark "${name}"`, it);
+      } else if (message.type === 'restored')
+        this.needs(
+          `said that ${message.key} had arrived`,
+          'did not have it',
+          ({ data }) => valueIn(data, message.key) !== null,
+        );
+      else if (message.type === 'handOver')
+        this.needsGone(`handed slot ${message.slot} over`, message.slot, (key) => this.slotOf(key) === message.slot);
+    }
+    if (after !== before) this.judgeData();
+  }
+
+  private slotOf(key: string): number {
+    return slotOf(key, this.options.slots.length);
+  }
+
+  private markOf(slot: number, state: Mark['state']): Added | undefined {
+    const mark = this.shared.marks.get(`${slot} ${state}`);
+    return mark?.shard === this.shard && !mark.isLost ? mark : undefined;
+  }
+
+  /** Every running node of its shard must have the step. */
+  private needs(did: string, lacks: string, has: (status: ClusterStatus) => boolean, since?: Moment): void {
+    this.exercised('steps-replicated');
+    for (const node of this.options.shards[this.shard] ?? []) {
+      const status = this.shared.statuses.get(node);
+      if (status && !has(status)) this.fail('steps-replicated', `${did} while ${node} ${lacks}`, since);
+    }
+  }
+
+  private needsMark(did: string, slot: number, state: Mark['state']): void {
+    const mark = this.markOf(slot, state);
+    this.needs(
+      did,
+      `did not have the mark on slot ${slot} in its history`,
+      (it) => it.offset >= (mark?.offset ?? Infinity),
+      mark,
+    );
+  }
+
+  private needsGone(did: string, slot: number, isGone: (key: string) => boolean): void {
+    this.needsMark(did, slot, 'migrating');
+    this.needs(did, 'still had a copy', ({ data }) => !data.some(([key]) => isGone(key)));
+  }
+
+  private judgeValue(key: string, value: string | null, did: string): void {
+    const writes = this.shared.writes.get(key) ?? [];
+    const last = writes.findLastIndex((it) => !it.isLost);
+    if (value === null ? last >= 0 : !writes.slice(Math.max(0, last)).some((it) => it.value === value))
+      this.fail(
+        'move-keeps-writes',
+        `${did} ${key} = ${value}, but no failover explains the loss of ${writes[last]?.value}`,
+        writes[last],
+      );
+  }
+
+  /** The new owner of a slot has all of its keys. */
+  private judgeData(): void {
+    for (const key of this.shared.writes.keys()) {
+      const slot = this.slotOf(key);
+      if (this.shared.targets.get(slot) !== this.shard || this.after.slots[slot]?.owner !== this.self) continue;
+      this.judgeValue(key, valueIn(this.after.data, key), `owns slot ${slot} and has`);
+      this.exercised('move-keeps-writes');
+    }
+  }
+
+  private judgeReply(command: CommandOf<'get' | 'set'>, reply: Reply): void {
+    const { key, asking, type } = command;
+    const { targets, arrived, writes } = this.shared;
+    const slot = this.slotOf(key);
+    const isOwner = this.after.slots[slot]?.owner === this.self;
+    const isInvited = asking === true && this.after.master === null && this.markOf(slot, 'importing') !== undefined;
+    const answered = `answered a ${type} of ${key} with ${showReply(reply)}`;
+    if (reply.type === 'ok' || reply.type === 'value') {
+      if (!isOwner && !isInvited) this.fail('one-home', `${answered}, although it does not own slot ${slot}`);
+      if (targets.get(slot) === this.shard) arrived.set(key, arrived.get(key) ?? this.now);
+      else if (arrived.has(key))
+        this.fail('one-home', `${answered} after the target had served that key`, arrived.get(key));
+      if (isInvited) this.exercised('one-home');
+      if (reply.type === 'value') this.judgeValue(key, reply.value, 'returned');
+      if (type === 'get') return;
+      writes.set(key, [
+        ...(writes.get(key) ?? []),
+        { ...this.now, shard: this.shard, offset: this.after.offset, value: command.value },
+      ]);
+      if (this.copied.has(key))
+        this.fail('one-home', `${answered} after it had sent a copy to the target`, this.copied.get(key));
+    } else if (reply.type === 'ask') {
+      const target = mastersOf(this.options.shards, this.after.slots)[targets.get(slot) ?? -1];
+      this.needsGone(answered, slot, (it) => it === key);
+      const why = isOwner ? `the target is ${target}` : 'no longer owns the slot';
+      if (reply.node !== target || reply.slot !== slot || !isOwner)
+        this.fail('ask-followed', `${answered} (slot ${reply.slot}, ${reply.node}), but ${why}`);
+      this.exercised('ask-followed');
+    } else if (
+      reply.type === 'moved'
+        ? isInvited
+        : showReply(reply) !== 'CLUSTERDOWN' && !(isOwner && this.markOf(slot, 'migrating'))
+    )
+      this.fail(
+        'ask-followed',
+        `${answered}, although it is ${isInvited ? 'importing' : 'not migrating'} slot ${slot}`,
+      );
+  }
+}

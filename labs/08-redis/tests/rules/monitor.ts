@@ -1,0 +1,88 @@
+/** Gives each node its monitors, and turns the rules' statements into properties. */
+import {
+  type AnyProperty,
+  type Findings,
+  type Monitor,
+  monitored,
+  type NodeId,
+  optionsAt,
+  PerNode,
+  type PropertyContext,
+  unscored,
+} from '#course';
+import type { ClusterOptions, SentinelOptions, ServerOptions } from '../../messages.ts';
+import { CommandMonitor } from './commands.ts';
+import { FailureMonitor } from './failure-detection.ts';
+import { MoveMonitor, Moves } from './migration.ts';
+import { slotOf } from './nodes.ts';
+import type { RedisTypes } from './protocol.ts';
+import { Histories, ReplicationMonitor } from './replication.ts';
+import { SentinelMonitor } from './sentinel.ts';
+import { Epochs } from './sentinel-knowledge.ts';
+import { SlotMonitor, Tables } from './slots.ts';
+import { type Ending, type RuleId, statements } from './statements.ts';
+
+class RedisMonitor extends PerNode<RedisTypes> implements Ending {
+  private readonly shared = {
+    histories: new Histories(),
+    epochs: new Epochs(),
+    tables: new Tables(),
+    moves: new Moves(),
+  };
+  private readonly context: PropertyContext<RedisTypes>;
+  private readonly findings: Findings<RuleId>;
+
+  constructor(context: PropertyContext<RedisTypes>, findings: Findings<RuleId>) {
+    super();
+    this.context = context;
+    this.findings = findings;
+  }
+
+  protected create = (node: NodeId) => this.monitorsFor(node) as Monitor<RedisTypes>[];
+
+  private monitorsFor(node: NodeId) {
+    const { findings } = this;
+    const { histories, epochs, tables, moves } = this.shared;
+    // A node's options tell its role.
+    const options = optionsAt(this.context, node) as ClusterOptions | SentinelOptions | ServerOptions;
+    if ('quorum' in options) return [new SentinelMonitor(node, options, epochs, findings)];
+    if (!('backlog' in options)) return [];
+    const server = [
+      new ReplicationMonitor(node, options, histories, findings),
+      new CommandMonitor(node, options, null, findings),
+    ];
+    if (!('shards' in options)) return server;
+    histories.isMoving = (key) => moves.targets.has(slotOf(key, options.slots.length));
+    const cluster = [
+      new FailureMonitor(node, options, histories, findings),
+      new SlotMonitor(node, options, tables, findings),
+    ];
+    return [new MoveMonitor(node, options, moves, findings), ...server, ...cluster];
+  }
+
+  get moves(): Ending['moves'] {
+    const { shards = [] } = optionsAt(this.context, this.context.nodes[0] ?? '');
+    return [...this.shared.moves.targets].map(([slot, shard]) => [slot, shards[shard] ?? []]);
+  }
+}
+
+export const rules = monitored<RedisTypes, RuleId, RedisMonitor>(
+  (context, findings) => new RedisMonitor(context, findings),
+  {
+    ...statements.A,
+    ...statements.B,
+    ...statements.C,
+    ...statements.D,
+  },
+);
+
+type Part = keyof typeof statements;
+const bases = { A: 'A', B: 'AB', C: 'AC', D: 'ACD' } as const;
+export const idsOf = (part: Part) => Object.keys(statements[part]) as RuleId[];
+
+/** The rules that a test must exercise, and all other invariants of its part and of the parts that it builds on. */
+export function judging(part: Part, ...scored: RuleId[]): AnyProperty[] {
+  return [...bases[part]]
+    .flatMap((it) => idsOf(it as Part))
+    .flatMap((id) => (scored.includes(id) ? rules[id] : rules[id].kind === 'always' ? unscored(rules[id]) : []));
+}

@@ -1,0 +1,74 @@
+/** The nodes of the three kinds of deployment, and the commands that tests send them. Times are in ms. */
+import type { NodeId, NodePlan } from '#course';
+import type { ClusterOptions, Command, Message, SentinelOptions, ServerOptions } from '../../messages.ts';
+
+/** The default period. */
+export const PERIOD = 100;
+
+const serverOptions = ({ period = PERIOD }) => ({
+  period,
+  backlog: 10,
+  minReplicas: 0,
+  maxLag: 3 * period,
+  priority: 100,
+});
+
+/** The first one is the master. */
+export const servers = (ids: readonly NodeId[], options: Partial<ServerOptions> = {}) =>
+  ids.map((id, i) => ({
+    id,
+    role: 'server',
+    options: { ...serverOptions(options), master: i === 0 ? null : (ids[0] ?? null), ...options },
+  }));
+
+/** s1, s2, …, which monitor these servers. The default quorum is a majority. */
+export function sentinels(count: number, ids: readonly NodeId[], options: Partial<SentinelOptions> = {}) {
+  const { period = PERIOD } = options;
+  const all = Array.from({ length: count }, (_, i) => `s${i + 1}`);
+  const times = { period, downAfter: 2 * period, failoverTimeout: 5 * period };
+  const defaults = { master: ids[0] ?? '', servers: ids, sentinels: all, quorum: majorityOf(count), ...times };
+  return all.map((id) => ({ id, role: 'sentinel', options: { ...defaults, ...options } }));
+}
+
+/** `shardsOf([2, 1])` is `[['a1', 'a2'], ['b1']]`. */
+export const shardsOf = (sizes: readonly number[]): NodeId[][] =>
+  sizes.map((size, shard) => Array.from({ length: size }, (_, i) => `${'abcde'[shard]}${i + 1}`));
+
+/** Deals `count` slots to the first node of each shard in turn. By default the shards have the epochs 1, 2, …. */
+export const slotTable = (shards: ClusterOptions['shards'], count: number, epochOf = (shard: number) => shard + 1) =>
+  Array.from({ length: count }, (_, slot) => ({
+    owner: shards[slot % shards.length]?.[0] ?? '',
+    epoch: epochOf(slot % shards.length),
+  }));
+
+/** By default each shard has one slot. */
+export function cluster(shards: ClusterOptions['shards'], options: Partial<ClusterOptions> = {}) {
+  const defaults = { shards, slots: slotTable(shards, shards.length), nodeTimeout: 2 * (options.period ?? PERIOD) };
+  return shards
+    .flatMap((ids) => servers(ids, options))
+    .map((it) => ({ ...it, role: 'node', options: { ...defaults, ...it.options } }));
+}
+
+export const scripted = (id: NodeId, period = PERIOD): NodePlan => ({ id, role: 'scripted', options: { period } });
+
+export const majorityOf = (count: number): number => Math.floor(count / 2) + 1;
+
+export const keys = 'x y z k1 k2 k3 k4 k5 k7 k8 k9 k11'.split(' ');
+/** What CLUSTER KEYSLOT says about them. */
+const hashes = [16287, 12222, 8157, 12706, 449, 4576, 8455, 12582, 4452, 8331, 12458, 15180];
+/** The slot of one of `keys`, or of a key that has one of them as its hash tag, such as `{x}1`. */
+export const slotOf = (key: string, slots: number): number =>
+  (hashes[keys.indexOf(key.startsWith('{') ? key.slice(1, key.indexOf('}')) : key)] ?? Number.NaN) % slots;
+/** A key in this slot, for up to eight slots. */
+export const keyIn = (slot: number, slots: number): string => keys.find((key) => slotOf(key, slots) === slot) ?? '';
+
+/** Each write has a value of its own, so a value identifies its write. */
+export const set = (id: number, key: string, client = 'client') =>
+  ({ type: 'set', id, client, key, value: `v${id}` }) satisfies Command;
+export const get = (id: number, key: string, client = 'client') => ({ type: 'get', id, client, key }) satisfies Command;
+export const wait = (id: number, replicas: number, timeout: number, client = 'client') =>
+  ({ type: 'wait', id, client, replicas, timeout }) satisfies Command;
+
+/** A request to a scripted node. */
+export const send = (to: NodeId, message: Message) => ({ type: 'send', to, message }) as const;
+export const replicaOf = (server: NodeId, master: NodeId | null) => send(server, { type: 'replicaOf', master });

@@ -1,0 +1,219 @@
+/** Part B. Between what a sentinel may do and what it must do there is a margin, so that designs can differ. */
+import { type Handler, type Moment, showMs as ms, type NodeId, ROUNDING } from '#course';
+import { list, replyIn } from './common.ts';
+import type { SentinelTypes } from './protocol.ts';
+import { type Configuration, type Pong, SentinelKnowledge } from './sentinel-knowledge.ts';
+
+export class SentinelMonitor extends SentinelKnowledge {
+  protected judge(handler: Handler<SentinelTypes>): void {
+    this.noteSuspicion();
+    this.noteMessage(handler);
+    this.noteSuspicion();
+    this.periodic('configuration-spreads', 'hello', this.others);
+    this.periodic('failover-in-time', 'ping', this.options.servers);
+    this.judgeAnswer(handler);
+    // A lone sentinel has nobody to ask, so only its status shows that it stands.
+    if (this.others.length === 0 && this.after.currentEpoch > this.before.currentEpoch)
+      this.judgeStanding(this.after.currentEpoch);
+    for (const { to, message } of handler.sends) {
+      if (message.type === 'askVote' && message.epoch !== this.attempt?.epoch) this.judgeStanding(message.epoch);
+      if (message.type === 'replicaOf' && message.master === null) this.judgePromotion(to);
+    }
+    this.judgeConfiguration(handler);
+    for (const { to, message } of handler.sends) {
+      if (message.type === 'replicaOf' && message.master !== null) this.judgeDemotion(to, message.master);
+      if (message.type === (this.others.includes(to) ? 'hello' : 'ping')) this.told.set(to, this.now);
+      const pong = message.type === 'ping' && this.pongs.get(to);
+      if (pong) pong.pinged ??= this.now;
+      if (
+        message.type === 'hello' &&
+        (message.configEpoch < this.before.configEpoch || message.currentEpoch < this.before.currentEpoch)
+      )
+        this.fail('configuration-spreads', 'sent a hello with an older epoch than its status has');
+    }
+    this.notePromises(handler);
+    this.judgeProgress(handler);
+  }
+
+  protected interrupted = this.notePromises;
+
+  private notePromises({ message: received, sends }: Handler<SentinelTypes>): void {
+    const { votes } = this.shared;
+    for (const { to, message } of sends) {
+      if (message.type === 'hello') this.show(message);
+      if (message.type !== 'vote' && message.type !== 'askVote') continue;
+      const candidate = message.type === 'vote' ? to : this.self;
+      if (votes.isFree(this.self, message.epoch)) this.firstVoted = this.now;
+      this.voted = this.now;
+      const first = votes.give(this.self, message.epoch, candidate, this.now);
+      if (first)
+        this.fail('one-vote', `voted for both ${first.candidate} and ${candidate} in epoch ${message.epoch}`, first);
+      if (candidate !== this.self) this.exercised('one-vote');
+    }
+    if (received?.type === 'askVote') votes.use(this.self, received.epoch);
+  }
+
+  private judgeAnswer(handler: Handler<SentinelTypes>): void {
+    const { from, message } = handler;
+    const { master, currentEpoch } = this.before;
+    if (message?.type === 'isDown') {
+      const reply = replyIn(handler, 'downReply');
+      const last = reply?.master === master ? this.replied : this.pongs.get(reply?.master ?? '');
+      const isEntitled =
+        reply?.master === master
+          ? this.isValid(this.sdown, this.periods(1))
+          : this.age(last ?? this.boot) >= this.options.downAfter - ROUNDING;
+      const said = `${ms(this.age(last ?? this.boot))} after ${last ? 'its last reply' : 'booting'}`;
+      if (reply?.isDown && !isEntitled) this.fail('quorum-detects', `said that ${reply.master} is down, ${said}`, last);
+      if (!reply?.isDown && message.master === master && this.now.at > this.certainAt)
+        this.fail('failover-in-time', `did not tell ${from} that ${master} is down`, this.replied);
+    }
+    if (message?.type !== 'askVote' || message.master !== master || message.epoch < currentEpoch) return;
+    if (this.shared.votes.isFree(this.self, message.epoch) && replyIn(handler, 'vote')?.epoch !== message.epoch)
+      this.fail(
+        'failover-in-time',
+        `refused ${from} its vote, although nobody else had asked in epoch ${message.epoch}`,
+      );
+  }
+
+  private judgeStanding(epoch: number): void {
+    const { before, firstVoted, options } = this;
+    const stood = `asked for votes in epoch ${epoch}`;
+    if (!this.isValid(this.odown, this.periods(1))) {
+      const agreeing = list(this.agreeing((it) => this.isValid(it, this.periods(6))));
+      const why = this.isValid(this.sdown, this.periods(1))
+        ? `only ${agreeing} had lately found ${before.master} down, and the quorum is ${options.quorum}`
+        : `${before.master} had been silent for only ${ms(this.age(this.replied ?? this.boot))}`;
+      this.fail('quorum-detects', `${stood}, but ${why}`, this.replied);
+    }
+    const known = Math.max(this.highestEpoch, before.configEpoch);
+    if (epoch <= known) this.fail('failover-in-time', `${stood}, although it knew of epoch ${known}`);
+    if (firstVoted && firstVoted.ref > this.switched.ref && this.age(firstVoted) < options.failoverTimeout - ROUNDING)
+      this.fail('attempts-spaced', `${stood}, only ${ms(this.age(firstVoted))} after its last vote`, firstVoted);
+    this.attempt = { ...this.now, epoch, replaces: before, votes: new Set([this.self]) };
+    this.voted = this.now;
+    this.exercised('quorum-detects');
+    this.exercised('attempts-spaced');
+  }
+
+  private judgePromotion(server: NodeId): void {
+    const { attempt, before } = this;
+    const fail = (why: string) => this.fail('majority-authorises', `promoted ${server} ${why}`, attempt);
+    if (attempt === undefined) return fail('without an election');
+    if (attempt.votes.size < this.votesNeeded)
+      return fail(
+        `with the votes of ${list(attempt.votes)} in epoch ${attempt.epoch}, but it needs ${this.votesNeeded}`,
+      );
+    if (
+      before.configEpoch > attempt.epoch ||
+      ![attempt.replaces.master, attempt.promoted?.server].includes(before.master)
+    )
+      return fail(`after it had learned that ${before.master} is the master of epoch ${before.configEpoch}`);
+    this.name({ master: server, configEpoch: attempt.epoch });
+    if (attempt.promoted !== undefined) return;
+    attempt.promoted = { ...this.now, server };
+    for (const rule of ['majority-authorises', 'best-replica', 'one-master-per-epoch'] as const) this.exercised(rule);
+    const pong = this.pongs.get(server);
+    const unfit = (why: string, since?: Moment) => this.fail('best-replica', `promoted ${server}${why}`, since);
+    if (server === before.master) return unfit(', the master that it had set out to replace', attempt);
+    if (!pong || !this.isValid(pong, this.periods(6)))
+      return unfit(', which had not answered for over six periods', pong);
+    if (pong.says.priority === 0) return unfit(', whose priority is 0', pong);
+    const rank = ({ says }: Pong) => ` (priority ${says.priority}, offset ${says.offset})`;
+    for (const [other, it] of this.candidates())
+      if ((pong.says.priority - it.says.priority || it.says.offset - pong.says.offset) > 0)
+        unfit(`${rank(pong)} instead of ${other}${rank(it)}`, it);
+  }
+
+  private name({ master, configEpoch }: Configuration): void {
+    const first = this.shared.masters.get(configEpoch);
+    if (first === undefined) this.shared.masters.set(configEpoch, { ...this.now, master });
+    else if (first.master !== master)
+      this.fail(
+        'one-master-per-epoch',
+        `made ${master} the master of epoch ${configEpoch}, which already had ${first.master}`,
+        first,
+      );
+  }
+
+  private show(configuration: Configuration): void {
+    this.name(configuration);
+    if (configuration.configEpoch > (this.shared.shown.get(this.self)?.configEpoch ?? 0))
+      this.shared.shown.set(this.self, { ...configuration, ...this.now });
+  }
+
+  private judgeConfiguration({ from, message }: Handler<SentinelTypes>): void {
+    const { before, after, attempt } = this;
+    const { master, configEpoch } = after;
+    if (message?.type === 'hello' && message.configEpoch > configEpoch)
+      this.fail(
+        'configuration-spreads',
+        `stayed with epoch ${configEpoch} after ${from} had told it of epoch ${message.configEpoch}`,
+      );
+    if (!this.isBooting && master === before.master && configEpoch === before.configEpoch) return;
+    const shown = this.shared.shown.get(this.self);
+    if (shown !== undefined && configEpoch < shown.configEpoch)
+      this.fail(
+        'configuration-kept',
+        `went back from ${shown.master} (epoch ${shown.configEpoch}) to ${master} (epoch ${configEpoch})`,
+        shown,
+      );
+    this.show(after);
+    this.switched = this.now;
+    if (this.isBooting) return;
+    if (message?.type === 'hello' && message.master === master && message.configEpoch === configEpoch) {
+      this.exercised('configuration-spreads');
+      this.exercised('configuration-kept');
+    } else if (attempt?.epoch === configEpoch && attempt.promoted) this.exercised('failover-in-time');
+    else
+      this.fail(
+        'majority-authorises',
+        `named ${master} the master of epoch ${configEpoch}, but had promoted nobody in that epoch`,
+        attempt,
+      );
+    if (master !== before.master)
+      [this.replied, this.sdown, this.odown] = [this.pongs.get(master), undefined, undefined];
+  }
+
+  private judgeDemotion(server: NodeId, master: NodeId): void {
+    const { attempt, after } = this;
+    const pong = this.pongs.get(server);
+    const fail = (why: string, since?: Moment) =>
+      this.fail('careful-demotion', `told ${server} to follow ${master}, ${why}`, since);
+    this.exercised('careful-demotion');
+    if (server === master) return fail('that is, itself');
+    if (attempt?.promoted?.server === master && attempt.epoch >= after.configEpoch) return;
+    if (master !== after.master) return fail(`although it regards ${after.master} as the master`, this.switched);
+    if (this.now.at > this.certainAt) return fail('which it should regard as down', this.replied);
+    const since = pong?.wrongSince ?? (pong?.says.master === master ? undefined : pong?.sameSince);
+    if (!pong || !since) return fail('although no pong had shown a need', pong);
+    if (Math.max(this.age(since), this.age(pong.sameSince)) < 3 * this.options.period - ROUNDING)
+      fail(`only ${ms(this.age(since))} after it first saw it disagree`, since);
+  }
+
+  private judgeProgress({ sends }: Handler<SentinelTypes>): void {
+    const { attempt, after, options, certainAt } = this;
+    const due = (isDue: boolean, periods: number, duty: string) =>
+      this.deadline('failover-in-time', isDue, this.periods(periods), duty);
+    const isIdle = this.now.at > certainAt && this.age(this.voted) > 2 * options.failoverTimeout;
+    const hasQuorum =
+      isIdle && this.agreeing((it) => it.at > certainAt && this.age(it) < this.periods(3)).length >= options.quorum;
+    due(
+      isIdle && !hasQuorum && !sends.some((it) => it.message.type === 'isDown'),
+      3,
+      'ask whether the silent master is down',
+    );
+    due(hasQuorum, 3, 'ask for votes, although a quorum found the master down');
+    const leads =
+      attempt !== undefined &&
+      attempt.votes.size >= this.votesNeeded &&
+      attempt.epoch === after.currentEpoch &&
+      this.shared.votes.isFree(this.self, attempt.epoch + 1) &&
+      attempt.at > Math.max(this.switched.at, (this.replied?.at ?? 0) + this.periods(1), this.resumedAt) &&
+      this.age(attempt) < options.failoverTimeout;
+    const pong = leads && attempt.promoted && this.pongs.get(attempt.promoted.server);
+    const isConfirmed = !!pong && pong.says.master === null && pong.ref > (attempt.promoted?.ref ?? 0);
+    due(leads && !attempt.promoted && this.candidates().length > 0, 3, 'promote a replica after it had won');
+    due(isConfirmed, 2, 'name the server that it had promoted');
+  }
+}
