@@ -51,6 +51,7 @@ interface Reader {
 
 class Run implements Findings {
   facts = 0;
+  isViolated = false;
   readonly readers = new Map<string, Reader>();
   readonly monitor: Monitor;
   /** A handler that waits for a write overlaps with those of other nodes. */
@@ -62,7 +63,9 @@ class Run implements Findings {
 
   violated(rule: string, violation: Violation): void {
     const reader = this.readers.get(rule);
-    if (reader !== undefined && !reader.violation) Object.assign(reader, { violation, violatedAt: this.facts });
+    if (reader === undefined || reader.violation) return;
+    Object.assign(reader, { violation, violatedAt: this.facts });
+    this.isViolated = true;
   }
 
   exercised(rule: string): void {
@@ -96,6 +99,13 @@ const once =
     }
     return reader.facts === reader.violatedAt ? (reader.violation ?? reader) : reader;
   };
+
+/** Without a violation, the first rule has been through the whole batch, and there is nothing in it for the others. */
+function skipsBatch(reader: Reader): boolean {
+  if (reader.run.isViolated || reader.facts === reader.run.facts) return false;
+  reader.facts = reader.run.facts;
+  return true;
+}
 
 const on = {
   request: once<'request'>((run, { node, request }) => {
@@ -134,7 +144,7 @@ export function monitored<T extends ProtocolTypes, Id extends string, M extends 
       'goal' in rule
         ? ({ ...rule, kind: 'always', exercised: (it: Reader) => it.isExercised } as const)
         : ({ ...rule, kind: 'eventually', missing: (it: Reader) => rule.missing(it.run.monitor as M) } as const);
-    return [id, { ...ending, id, initial, on }];
+    return [id, { ...ending, id, initial, on, skipsBatch }];
   });
   return Object.fromEntries(properties) as { [id in Id]: AnyProperty };
 }

@@ -26,8 +26,8 @@ test.for([true, false])(
         let count = 0;
         return {
           handled({ ref }) {
-            if (++count >= 10) findings.violated('early', new Violation('', ref, ref));
-            if (count >= 3000) findings.violated('late', new Violation('', ref, ref));
+            if (++count >= 2500) findings.violated('early', new Violation('', ref, ref));
+            if (count >= 4500) findings.violated('late', new Violation('', ref, ref));
             findings.violated('unused', new Violation('', ref, ref));
             findings.exercised('kept');
           },
@@ -42,7 +42,7 @@ test.for([true, false])(
       const folds = new Folds([rules.early, rules.kept, rules.late, rules.idle], contextOf([]), toTheEnd);
       for (let ms = 1; ms <= 5000; ms++) if (folds.fact('handled', handled(ms))) break;
       expect(folds.violated.map((it) => `${it.property.id} ${it.found}`)).toEqual(
-        toTheEnd ? ['early 10', 'late 3000'] : ['early 10'],
+        toTheEnd ? ['early 2500', 'late 4500'] : ['early 2500'],
       );
       expect([folds.reached(rules.kept), folds.reached(rules.idle)]).toEqual([true, false]);
     }

@@ -114,6 +114,7 @@ export function counterexampleOf(
   replayed: ReplayedRun,
   lab: Lab,
   picture?: DrawPicture,
+  picturedEvents?: number,
 ): Counterexample | null {
   const { ending, world } = replayed.judged;
   if (ending.kind !== 'violated' && ending.kind !== 'node-error') return null;
@@ -135,7 +136,7 @@ export function counterexampleOf(
     nodes: [...replayed.judged.world.nodes],
     events: [...replayed.events],
     ...(ending.kind === 'violated' && ending.violation.drawing && { drawing: ending.violation.drawing }),
-    ...picturesOf(plans, replayed.events, picture),
+    ...picturesOf(plans, replayed.events, picture, picturedEvents),
     transcript: null,
   };
 }

@@ -25,8 +25,9 @@ export function demonstrate(
   { manifest, picture }: Origin,
 ): Counterexample | null {
   const stronger = { ...test, properties: test.demonstrates ? [test.demonstrates] : [] };
-  const found = counterexampleOf(stronger, run.seed, replayRecorded(stronger, run, answers, bounds), manifest, picture);
-  return found && { ...found, ...withoutRoutine(found), ...(found.pictures && { pictures: found.pictures.slice(-1) }) };
+  const replayed = replayRecorded(stronger, run, answers, bounds);
+  const found = counterexampleOf(stronger, run.seed, replayed, manifest, picture, 1);
+  return found && { ...found, ...withoutRoutine(found) };
 }
 
 /**

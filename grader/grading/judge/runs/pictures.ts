@@ -11,8 +11,9 @@ export function picturesOf(
   plans: readonly NodePlan[],
   events: readonly TraceEvent[],
   draw?: DrawPicture,
+  eventsMax = EVENTS_MAX,
 ): Pick<Counterexample, 'pictures'> {
-  const all = picturesAfter(new Set(events.slice(-EVENTS_MAX).map(({ n }) => n)), draw, plans, events);
+  const all = picturesAfter(new Set(events.slice(-eventsMax).map(({ n }) => n)), draw, plans, events);
   const texts = all.map(({ picture }) => JSON.stringify(picture));
   const pictures = all.filter((_, i) => texts[i] !== texts[i - 1]);
   const isEmpty = pictures.every(({ picture }) => picture.columns.length === 0);
