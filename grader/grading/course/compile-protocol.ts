@@ -3,7 +3,7 @@
  */
 import type { TSchema } from '@sinclair/typebox';
 import type { ProtocolCodecs, RoleCodecs } from '#engine';
-import { anyJson, compileCodec } from '../codec/index.ts';
+import { anyJson, type Codec, compileCodec } from '../codec/index.ts';
 import type { Protocol } from './suite.ts';
 
 const compiled = new WeakMap<Protocol, ProtocolCodecs>();
@@ -14,16 +14,27 @@ export function compileProtocol(protocol: Protocol): ProtocolCodecs {
   return codecs;
 }
 
-/** Not cached. `sizeMax`: as for `compileCodec`. A real cluster has larger values than a simulated one. */
+const bySchema = new WeakMap<TSchema, Map<string, Codec>>();
+
+/** The protocols of a lab often share schemas. Sharing their codecs too means that V8 optimises each only once. */
+function codecOf(schema: TSchema, name: string, sizeMax?: number): Codec {
+  const known = bySchema.get(schema) ?? new Map<string, Codec>();
+  const key = `${name} ${sizeMax}`;
+  const codec = known.get(key) ?? compileCodec(schema, name, sizeMax);
+  bySchema.set(schema, known.set(key, codec));
+  return codec;
+}
+
+/** `sizeMax`: as for `compileCodec`. A real cluster has larger values than a simulated one. */
 export function codecsOf(protocol: Protocol, sizeMax?: number): ProtocolCodecs {
   const roles: Record<string, RoleCodecs> = {};
   for (const [name, role] of Object.entries(protocol.roles)) {
     roles[name] = {
-      request: compileCodec(role.request, 'request', sizeMax),
-      output: compileCodec(role.output, 'output', sizeMax),
-      status: compileCodec(role.status, 'status', sizeMax),
+      request: codecOf(role.request, 'request', sizeMax),
+      output: codecOf(role.output, 'output', sizeMax),
+      status: codecOf(role.status, 'status', sizeMax),
     };
   }
   const json = sizeMax === undefined ? anyJson : compileCodec({} as TSchema, 'value', sizeMax);
-  return { message: compileCodec(protocol.message, 'message', sizeMax), json, roles };
+  return { message: codecOf(protocol.message, 'message', sizeMax), json, roles };
 }
