@@ -15,7 +15,7 @@ export { checkSessions, type Guarantee, guarantees } from './consistency/session
 export { linearizable, sequentiallyConsistent, sessionGuarantees } from './consistent.ts';
 export { Folds, type Violated } from './folds.ts';
 export { inherited, type KeptRules, keptRules } from './inherited.ts';
-export { type Findings, type Handler, type Monitor, type MonitoredRule, monitored } from './monitor.ts';
+export { type Findings, type Handler, type Monitor, type MonitoredRule, monitored, replyIn } from './monitor.ts';
 export { type Moment, NodeMonitor, PerNode, ROUNDING, showMs } from './node-monitor.ts';
 export {
   type AnyProperty,
@@ -32,3 +32,4 @@ export {
   unscored,
   Violation,
 } from './property.ts';
+export { Votes } from './votes.ts';

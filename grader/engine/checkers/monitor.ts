@@ -17,6 +17,18 @@ export interface Handler<T extends ProtocolTypes = JsonTypes> {
   readonly outputs: readonly Facts<T>['output'][];
 }
 
+/** The first message of this type that the handler sent back. */
+export const replyIn = <Message extends { readonly type: string }, Type extends Message['type']>(
+  {
+    from,
+    sends,
+  }: { readonly from: NodeId; readonly sends: readonly { readonly to: NodeId; readonly message: Message }[] },
+  type: Type,
+) =>
+  sends.find(({ to, message }) => to === from && message.type === type)?.message as
+    | Extract<Message, { readonly type: Type }>
+    | undefined;
+
 export interface Monitor<T extends ProtocolTypes = JsonTypes> {
   handled(fact: Facts<T>['handled'], handler: Handler<T>): void;
   /** `handler`: as much as took effect of the handler that the crash interrupted. It is empty if there was none. */

@@ -6,7 +6,7 @@ import type { NodeId } from '#contract';
 import type { Ref } from '../trace/events.ts';
 import type { Facts, ProtocolTypes } from '../trace/facts.ts';
 import type { Findings, Handler, Monitor } from './monitor.ts';
-import { Violation } from './property.ts';
+import { type PropertyContext, Violation } from './property.ts';
 
 /** The margin for comparing times, because timers and clocks round to microseconds. */
 export const ROUNDING = 0.01;
@@ -50,7 +50,7 @@ export abstract class NodeMonitor<
 
   protected abstract judge(handler: Handler<T>): void;
   /** Notes what a handler may have promised before a crash interrupted it. */
-  protected abstract interrupted(handler: Handler<T>): void;
+  protected interrupted(_handler: Handler<T>): void {}
 
   handled({ at, ref, before, after }: Facts<T>['handled'], handler: Handler<T>): void {
     this.now = { at: at / 1000, ref };
@@ -122,10 +122,17 @@ export abstract class NodeMonitor<
 }
 
 /** Passes each handler to the monitors of its node. `create` makes new ones for each boot. */
-export abstract class PerNode<T extends ProtocolTypes> implements Monitor<T> {
+export abstract class PerNode<T extends ProtocolTypes, RuleId extends string> implements Monitor<T> {
   /** The nodes that are up. */
   readonly statuses = new Map<NodeId, T['status']>();
   private readonly running = new Map<NodeId, readonly Monitor<T>[]>();
+  protected readonly context: PropertyContext<T>;
+  protected readonly findings: Findings<RuleId>;
+
+  constructor(context: PropertyContext<T>, findings: Findings<RuleId>) {
+    this.context = context;
+    this.findings = findings;
+  }
 
   protected abstract create(node: NodeId): readonly Monitor<T>[];
 

@@ -57,25 +57,34 @@ function strike(world: WorldState, fault: Fault, plan: WorldPlan): void {
   }
 }
 
-function crash(world: WorldState, fault: Extract<Fault, { kind: 'crash' }>): void {
+type Crash = Extract<Fault, { kind: 'crash' }>;
+
+function crash(world: WorldState, fault: Crash): void {
   const node = stateOf(world, fault.node);
   if (!node.up || (node.armed !== undefined && !node.armed.isAimed)) return;
   if (node.armed?.deadline !== undefined) world.queue.remove(node.armed.deadline);
   node.armed = undefined;
-  const { u, beforeWriteAfter } = fault;
-  if (u === undefined && beforeWriteAfter === undefined) return crashes.crash(world, node, fault.restartAfter, false);
+  const isAimed = fault.beforeWriteAfter !== undefined || fault.afterSend !== undefined;
+  if (fault.u === undefined && !isAimed) return crashes.crash(world, node, fault.restartAfter, false);
   const deadline = controlEntry(world.now + toMicros(fault.waitMs ?? defaults.crashWaitMs), () => {
     node.armed = undefined;
     crashes.crash(world, node, fault.restartAfter, false);
   });
-  const keep = ({ count, effects }: NodeState['run']) => {
-    if (u !== undefined) return Math.floor(u * (count + 1));
-    const first = effects.findIndex(({ kind }) => kind === beforeWriteAfter);
-    const write = effects.findIndex(({ kind }, i) => kind === 'write' && i > first);
-    return first < 0 || write < 0 ? undefined : effects.slice(0, write).filter(({ kind }) => kind !== 'note').length;
-  };
-  node.armed = { keep, restartAfter: fault.restartAfter, deadline, isAimed: u === undefined };
+  node.armed = { keep: (run) => effectsKept(fault, run), restartAfter: fault.restartAfter, deadline, isAimed };
   world.queue.push(deadline);
+}
+
+/** How many of a handler's effects take place before the crash; undefined if the crash waits for another handler. */
+function effectsKept({ u = 0, beforeWriteAfter, afterSend }: Crash, run: NodeState['run']): number | undefined {
+  if (beforeWriteAfter === undefined && afterSend === undefined) return Math.floor(u * (run.count + 1));
+  const effects = run.effects.filter(({ kind }) => kind !== 'note');
+  if (afterSend !== undefined) {
+    const send = effects.findIndex((it) => it.kind === 'send' && afterSend(it.message));
+    return send < 0 ? undefined : send + 1;
+  }
+  const first = effects.findIndex(({ kind }) => kind === beforeWriteAfter);
+  const writes = effects.flatMap(({ kind }, i) => (kind === 'write' && first >= 0 && i > first ? i : []));
+  return writes[Math.floor(u * writes.length)];
 }
 
 /** `step`: ms. */

@@ -103,10 +103,13 @@ export type Fault =
       readonly at: number;
       readonly u?: number;
       /**
-       * Instead of `u`: the crash waits for a handler in which a write follows an effect of this kind, and strikes just
-       * before that write. That finds a promise that is sent before it is stored, or state stored in two pieces.
+       * The crash waits for a handler in which a write follows an effect of this kind, and strikes just before that
+       * write; `u` then chooses among several. That finds a promise that is sent before it is stored, or state stored
+       * in two pieces.
        */
       readonly beforeWriteAfter?: 'send' | 'write';
+      /** The crash waits until the node has sent such a message. That finds a promise that is never stored. */
+      readonly afterSend?: (message: Json) => boolean;
       readonly waitMs?: number;
       readonly restartAfter?: number;
     }

@@ -67,11 +67,13 @@ export {
   type RegisterInput,
   ROUNDING,
   register,
+  replyIn,
   sequentiallyConsistent,
   sessionGuarantees,
   showMs,
   unscored,
   Violation,
+  Votes,
 } from '#engine';
 export { type Deployment, type KeyValueStore, numbered, type Operator } from './deployment.ts';
 export { domain, type FirstRequests, maybe, sharesOf, textsOf, within } from './domain.ts';

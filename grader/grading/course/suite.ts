@@ -18,6 +18,7 @@ import type {
   WorldModel,
   WorldPlan,
 } from '#engine';
+import { drawFrom, unscored } from '#engine';
 import { referenceName } from './manifest.ts';
 
 export type { Rule, RuleClass } from '#engine';
@@ -246,6 +247,9 @@ export const testsOf = (part: string, protocol: Protocol) => ({
     protocol,
     ...test,
   }),
+  /** A statistical test that earns no points, and only puts a table in the report. */
+  experiment: (test: Omit<StatisticalTest, 'kind' | 'part' | 'protocol' | 'metrics'>): StatisticalTest =>
+    statisticalTest({ part, protocol, metrics: [], ...test }),
   modelCheck: (test: Omit<ModelCheck, 'kind' | 'part' | 'protocol'>): ModelCheck => ({
     kind: 'model-check',
     part,
@@ -253,6 +257,28 @@ export const testsOf = (part: string, protocol: Protocol) => ({
     ...test,
   }),
 });
+
+/**
+ * One of a storm's worlds as the scenario `ID-NUMBER`, which every grading runs, whatever its seeds. Use it for a world
+ * that exposes a rare mistake. It earns no points, and it changes whenever the storm's generator does.
+ */
+export function pinned({ id, title, part, protocol, world, properties: scored }: Storm, number: number): Scenario {
+  const properties = scored.map(unscored);
+  const [ownRule] = properties;
+  if (ownRule === undefined) throw new Error(`The storm ${id} has no rules, so none of its worlds can be pinned.`);
+  const drawn = world(drawFrom(number), () => false);
+  return {
+    kind: 'scenario',
+    id: `${id}-${number}`,
+    title,
+    part,
+    protocol,
+    properties,
+    ownRule,
+    world: drawn,
+    script: [],
+  };
+}
 
 export const propertyTest = (test: Omit<PropertyTest, 'kind'>): PropertyTest => ({ kind: 'property-test', ...test });
 

@@ -1,5 +1,5 @@
 /** CAP as an experiment: the same partitions and operations for the student's Redis and for Raft. Times are in ms. */
-import { type Fault, type NodeId, statisticalTest, times, typed } from '#course';
+import { type Fault, type NodeId, times, typed } from '#course';
 import raft from './cap-raft.json' with { type: 'json' };
 import * as redis from './rules/index.ts';
 
@@ -75,9 +75,10 @@ const requests = operations.flatMap(({ at, node, id, key, isWrite }) =>
 );
 const nodes = [...redis.servers(machines), ...redis.sentinels(5, machines)];
 
-export const cap = statisticalTest({
-  ...{ id: 'cap', title: 'the same partitions for your program and for Raft', part: 'B', runs: 1, metrics: [] },
-  protocol: redis.partB.protocol,
+export const cap = redis.partB.experiment({
+  id: 'cap',
+  title: 'the same partitions for your program and for Raft',
+  runs: 1,
   world: () => ({ plan: { nodes, requests, ...scheduleOf((id) => [id, `s${machines.indexOf(id) + 1}`]) } }),
   fold: typed<redis.ServerTypes>().fold<{ isMaster: Record<NodeId, boolean>; answers: Answers }>({
     initial: () => ({ isMaster: {}, answers: {} }),

@@ -1,5 +1,5 @@
 /** Failover times with the real systems' settings, next to those of Redis 8.8.0 and Valkey 9.1.2 (December 2026). */
-import { type NodePlan, statisticalTest, times, typed } from '#course';
+import { type NodePlan, times, typed } from '#course';
 import * as redis from './rules/index.ts';
 
 /** When each event happened, in µs. The first request marks the fault. */
@@ -28,17 +28,12 @@ function spread(runs: readonly Times[], event: string): string {
 }
 
 /** Each row is an event, its label, and the times of Redis and of Valkey. */
-const measure = (system: string, { part, protocol }: typeof redis.partB, nodes: NodePlan[], rows: string[][]) =>
-  statisticalTest({
-    ...{
-      id: `${system.toLowerCase()}-times`,
-      title: 'how long a failover takes',
-      part,
-      protocol,
-      runs: 12,
-      fold,
-      metrics: [],
-    },
+const measure = (system: string, { part, experiment }: typeof redis.partB, nodes: NodePlan[], rows: string[][]) =>
+  experiment({
+    id: `${system.toLowerCase()}-times`,
+    title: 'how long a failover takes',
+    runs: 12,
+    fold,
     world(draw) {
       const [at, others] = [draw.between(6000, 7000, 'fault'), nodes.slice(1).map(({ id }) => id)];
       const requests = times(part === 'B' ? 1 : 50, (i) => ({

@@ -8,7 +8,7 @@ const { PERIOD } = redis;
 /** Command 1 writes x, and 2 waits for it. Redis does not keep this rule. */
 const durable = (cause: string) =>
   typed<redis.ServerTypes>().property<{ ref: Ref; said: string }>({
-    ...{ ...redis.about('losses', 'result'), id: 'durable', rule: 'No acknowledged write is lost.', cause },
+    ...redis.about('losses', 'result', { id: 'durable', rule: 'No acknowledged write is lost.', cause }),
     ...{ kind: 'sometimes', reached: () => true, initial: () => ({ ref: 0, said: '' }) },
     on: {
       output(state, { node, ref, value }) {

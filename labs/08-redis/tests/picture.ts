@@ -106,7 +106,8 @@ export const picture: DrawPicture<RedisTypes> = (nodes) => {
     return role === 'scripted' ? [] : { node, summary: '', boxes: [] };
   });
   const hasEpochs = nodes.some(({ role }) => role === 'sentinel' || role === 'node');
-  const legend = 'Dashed: the only copy. Lost: a write that this server acknowledged and no longer has.';
-  const epochs = hasEpochs ? ' m@2: master m, with configuration epoch 2.' : '';
-  return { legend: legend + epochs, columns: columns.map(([heading]) => heading), rows };
+  const epochs = hasEpochs ? 'm@2: master m, with configuration epoch 2.' : '';
+  if (servers.length === 0) return { legend: epochs, columns: ['master'], rows };
+  const legend = `Dashed: the only copy. Lost: a write that this server acknowledged and no longer has. ${epochs}`;
+  return { legend: legend.trim(), columns: columns.map(([heading]) => heading), rows };
 };

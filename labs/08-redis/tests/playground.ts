@@ -112,10 +112,11 @@ const worlds: PlaygroundWorld[] = [
 
 /** There is only one write. `holders`: the servers that have it. A `wait` that comes before it confirms nothing. */
 const confirmedKept = property<{ holders: NodeId[]; isAwaited: boolean; confirmed: Ref | null }>({
-  ...redis.about('wait', 'guarantee'),
-  id: 'confirmed-kept',
-  rule: 'Some server always has a write that WAIT has confirmed.',
-  cause: 'Redis does not promise this: a server without the write can become the master.',
+  ...redis.about('wait', 'guarantee', {
+    id: 'confirmed-kept',
+    rule: 'Some server always has a write that WAIT has confirmed.',
+    cause: 'Redis does not promise this: a server without the write can become the master.',
+  }),
   kind: 'always',
   goal: 'WAIT confirms a write',
   exercised: ({ confirmed }) => confirmed !== null,

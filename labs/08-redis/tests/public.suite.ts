@@ -30,31 +30,18 @@ const setSlot = (id: number, state: string, shard: number) => ({ type: 'setSlot'
 const asking = (id: number) => ({ ...get(id, y), asking: true });
 
 /** What CLUSTER KEYSLOT says about these keys. */
-const tagged = [
-  '123456789',
-  '',
-  'foo',
-  '{foo}bar',
-  'a{foo}{b}',
-  '{}foo',
-  '{}{foo}',
-  '{{foo}}',
-  '}a{foo}',
-  '{foo',
-  'foo}',
-];
-const slots = [12739, 0, 12182, 12182, 12182, 9500, 2263, 13308, 12182, 13308, 15679];
+const tagged = ['', ...'123456789 foo {foo}bar a{foo}{b} {}foo {}{foo} {{foo}} }a{foo} {foo foo}'.split(' ')];
+const slots = [0, 12739, 12182, 12182, 12182, 9500, 2263, 13308, 12182, 13308, 15679];
 
 export const publicTests: readonly Test[] = [
   redis.partA.scenario({
     id: 'first-writes',
     title: 'a master streams two writes to its replicas, and WAIT confirms each',
-    ownRule: {
-      ...redis.about('replication', 'result'),
+    ownRule: redis.about('replication', 'result', {
       id: 'writes-streamed',
       rule: 'On a healthy network, a write reaches the replicas and is confirmed within one round trip.',
       cause: 'The master waits for the next psync instead of streaming, or the replica does not send an ack at once.',
-    },
+    }),
     properties: judging('A', 'replies-correct', 'replica-prefix', 'wait-honest'),
     world: calm(three, 4),
     script: [
@@ -97,12 +84,11 @@ export const publicTests: readonly Test[] = [
 
   propertyTest({
     ...{ id: 'hash-slots', title: 'keySlot agrees with Redis', part: 'C' },
-    ownRule: {
-      ...redis.about('gossip', 'result'),
+    ownRule: redis.about('gossip', 'result', {
       id: 'key-slot',
       rule: "A key's hash slot is the CRC-16 of its hash tag, or else of the whole key, modulo 16384.",
       cause: 'The tag runs from the first { to the first } after it, and counts only if it is not empty.',
-    },
+    }),
     call: { file: 'cluster-node.ts', export: 'keySlot' },
     cases: { table: tagged.map((key) => [key]) },
     check([key], answer) {

@@ -65,7 +65,6 @@ test('a handler has only its own effects, even if it overlaps with another or is
 
 test('a pause restarts a deadline, and keeps old information valid for one period', () => {
   class Waiting extends NodeMonitor<JsonTypes & { options: { period: number } }, null, string> {
-    protected interrupted() {}
     protected judge() {
       this.deadline('late', true, this.periods(2), 'answer');
       if (!this.isValid(this.boot, 30)) this.fail('expired', '');

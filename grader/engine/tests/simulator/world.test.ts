@@ -236,6 +236,22 @@ describe('a world', () => {
     expect(trace).toContain('p2 receives word(text=stored)');
     expect(trace).toContain(`16.000 ms p1 restarts (boot 2); outputs word(text="back with ${kept}")`);
   });
+  test('u chooses among the writes that a crash waits for', () => {
+    const crash = { kind: 'crash', node: 'p1', at: 4, beforeWriteAfter: 'send', u: 0.5, restartAfter: 10 } as const;
+    expect(traceOf({ plan: { faults: [crash] }, say: [[6, 'p1', 'hasty 8 9']] })).toContain('back with 8');
+  });
+  test('a crash can wait for a message, which is sent, while the rest of the handler is lost', () => {
+    const afterSend = (message: unknown) => JSON.stringify(message).includes('stored');
+    const trace = traceOf({
+      plan: { faults: [{ kind: 'crash', node: 'p1', at: 4, afterSend, restartAfter: 10 }] },
+      say: [
+        [5, 'p1', 'keep 7'],
+        [6, 'p1', 'hasty 8 9'],
+      ],
+    });
+    expect(trace).toContain('p2 receives word(text=stored)');
+    expect(trace).toContain('16.000 ms p1 restarts (boot 2); outputs word(text="back with 7")');
+  });
   test('a crash that is still waiting for a write gives way to a later one', () => {
     const crash = { kind: 'crash', node: 'p1', restartAfter: 1 } as const;
     const trace = traceOf({

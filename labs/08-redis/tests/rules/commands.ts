@@ -28,19 +28,13 @@ export class CommandMonitor extends NodeMonitor<ServerTypes, null, RuleId> {
   private readonly writes = new Map<string, Write>();
   private readonly waits = new Map<number, Wait>();
 
-  protected interrupted(): void {}
-
   protected judge({ request, from, message, outputs }: Handler<ServerTypes>): void {
     if (this.after.master !== this.before.master) this.reign = new Reign();
-    if (this.after.master === null) this.reign.replIds.add(this.after.replId);
+    const { now, reign } = this;
+    if (this.after.master === null) reign.replIds.add(this.after.replId);
     if (message?.type === 'ack' || message?.type === 'psync') this.noteReport(from, message);
     if (request?.type === 'wait' && this.after.master === null)
-      this.waits.set(request.id, {
-        ...request,
-        ...this.now,
-        reign: this.reign,
-        write: this.writes.get(request.client),
-      });
+      this.waits.set(request.id, { ...request, ...now, reign, write: this.writes.get(request.client) });
     else if (request !== null && 'client' in request) {
       const [reply, second] = outputs.filter(({ value }) => value.id === request.id);
       if (reply && !second) this.judgeReply(request, reply.value);
@@ -96,10 +90,7 @@ export class CommandMonitor extends NodeMonitor<ServerTypes, null, RuleId> {
     this.writes.set(command.client, { ...this.now, reign: this.reign, offset });
     const heard = [...this.reports.values()].filter((it) => this.isValid(it, maxLag + this.periods(2))).length;
     if (heard < minReplicas)
-      this.fail(
-        'min-replicas',
-        `accepted a write, but had lately heard from ${heard} of the ${minReplicas} replicas that it needs`,
-      );
+      this.fail('min-replicas', `accepted a write with recent reports from ${heard} replicas, not ${minReplicas}`);
   }
 
   /** How many replicas every design must count. */
@@ -114,11 +105,7 @@ export class CommandMonitor extends NodeMonitor<ServerTypes, null, RuleId> {
     const why = reign === this.reign ? 'which had enough replicas' : 'although it was no longer a master';
     this.deadline('wait-answered', isOver, this.periods(1), `answer wait ${id}, ${why}`);
     if (this.age(wait) > timeout + this.periods(1) && !this.isWaking)
-      this.fail(
-        'wait-answered',
-        `let wait ${id} block for ${ms(this.age(wait))}, with a timeout of ${ms(timeout)}`,
-        wait,
-      );
+      this.fail('wait-answered', `let wait ${id} block for ${ms(this.age(wait))} instead of ${ms(timeout)}`, wait);
   }
 
   private judgeWait(wait: Wait, reply: Reply): void {

@@ -33,8 +33,10 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
   /** The last moments at which it may have had a majority, and may have thought that the cluster was down. */
   private connected: Moment | undefined;
   private doubted = this.now;
-
-  protected interrupted(): void {}
+  /** When it certainly lost its majority. */
+  private isolated: Moment | undefined;
+  /** When it regained one. `announced`: its first heartbeat since. */
+  private rejoined: (Moment & { announced?: Moment }) | undefined;
 
   protected judge(handler: Handler<ClusterTypes>): void {
     const { from, message, request, sends, outputs } = handler;
@@ -53,6 +55,8 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
     if (after !== before) this.noteDoubt();
     this.judgeFlags(handler);
     const heartbeat = sends.find((it) => it.message.type === 'heartbeat')?.message;
+    this.noteIsolation();
+    if (heartbeat && this.rejoined) this.rejoined.announced ??= this.now;
     if (heartbeat?.type === 'heartbeat')
       for (const node of this.peers) this.judgeSuspicion(node, heartbeat.suspects.includes(node));
     if (request?.type === 'get' || request?.type === 'set')
@@ -69,6 +73,14 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
 
   private reached(): NodeId[] {
     return this.masters.filter((it) => it === this.self || (this.contact.has(it) && !this.mustSuspect(it)));
+  }
+
+  /** A node that checks once in a period may miss a short isolation, or one that it slept through. */
+  private noteIsolation(): void {
+    const since = this.isWaking ? undefined : this.isolated;
+    this.isolated = this.reached().length < this.majority ? (since ?? this.now) : undefined;
+    if (since && !this.isolated && (since === this.boot || this.age(since) > this.periods(1.5)))
+      this.rejoined = { ...this.now };
   }
 
   private noteDoubt(): void {
@@ -94,6 +106,7 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
       if (sent.type === 'fail' && !after.failed.includes(sent.node))
         this.fail('majority-flags', `announced that ${sent.node} has failed, but has not flagged it`);
     for (const node of after.failed) {
+      if (node === this.self) return this.fail('failures-detected', 'flagged itself, and no heartbeat will clear that');
       if (before.failed.includes(node) || node === told) continue;
       const validity = 2 * this.options.nodeTimeout + this.periods(1);
       const reporters = this.reporters(
@@ -112,10 +125,11 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
       this.exercised('majority-flags');
       this.exercised('failures-detected');
     }
-    for (const { message: sent } of sends) if (sent.type === 'fail') this.unannounced.delete(sent.node);
-    const isSilent = after.failed.some((it) => this.unannounced.has(it));
-    if (!isSilent && this.unannounced.size > 0) this.unannounced.clear();
-    this.deadline('failures-detected', isSilent, this.periods(2), 'send fail about the node that it had flagged');
+    for (const node of this.unannounced) {
+      const isSent = sends.some(({ message: it }) => it.type === 'fail' && it.node === node);
+      if (isSent || !after.failed.includes(node)) this.unannounced.delete(node);
+      this.deadline('failures-detected', this.unannounced.has(node), this.periods(2), `send fail about ${node}`);
+    }
     for (const node of this.peers)
       if (this.maySuspect(node) || this.returned.get(node) === this.now) this.judgeDelay(node);
   }
@@ -146,11 +160,7 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
         this.resumedAt,
       );
       if (last.at - since > 2 * this.options.nodeTimeout + this.periods(2))
-        this.fail(
-          'failures-detected',
-          `still flags ${node} FAIL, although its heartbeats have long been arriving`,
-          last,
-        );
+        this.fail('failures-detected', `still flags ${node} FAIL, long after its heartbeats resumed`, last);
     } else if (isReported)
       this.fail('majority-flags', `reported ${node} after only ${ms(this.age(last))} of silence`, last);
   }
@@ -167,6 +177,10 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
           'minority-stops',
           `${answered}, but of ${this.masters.length} masters it was in touch only with ${list(this.reached())}`,
         );
+      const { rejoined, options } = this;
+      const early = `${answered} only ${ms(this.age(rejoined))} after reaching a majority. It may have been replaced`;
+      const hasAsked = rejoined?.announced && this.age(rejoined.announced) >= options.period / 10 - ROUNDING;
+      if (this.age(rejoined) < options.period - ROUNDING && !hasAsked) this.fail('minority-stops', early, rejoined);
       this.exercised('owner-serves');
     } else if (reply.type === 'moved') {
       if (reply.slot !== slot || reply.node !== owner || owner === this.self)

@@ -36,7 +36,7 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
   /** The keys that it has sent to the target. */
   private readonly copied = new Map<string, Moment>();
 
-  protected interrupted(): void {
+  protected override interrupted(): void {
     this.shared.statuses.delete(this.self);
   }
 
@@ -156,10 +156,8 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
       if (isInvited) this.exercised('one-home');
       if (reply.type === 'value') this.judgeValue(key, reply.value, 'returned');
       if (type === 'get') return;
-      writes.set(key, [
-        ...(writes.get(key) ?? []),
-        { ...this.now, shard: this.shard, offset: this.after.offset, value: command.value },
-      ]);
+      const write = { ...this.now, shard: this.shard, offset: this.after.offset, value: command.value };
+      writes.set(key, [...(writes.get(key) ?? []), write]);
       if (this.copied.has(key))
         this.fail('one-home', `${answered} after it had sent a copy to the target`, this.copied.get(key));
     } else if (reply.type === 'ask') {
@@ -174,9 +172,6 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
         ? isInvited
         : showReply(reply) !== 'CLUSTERDOWN' && !(isOwner && this.markOf(slot, 'migrating'))
     )
-      this.fail(
-        'ask-followed',
-        `${answered}, although it is ${isInvited ? 'importing' : 'not migrating'} slot ${slot}`,
-      );
+      this.fail('ask-followed', `${answered}, but is ${isInvited ? 'importing' : 'not migrating'} slot ${slot}`);
   }
 }

@@ -1,15 +1,5 @@
 /** Gives each node its monitors, and turns the rules' statements into properties. */
-import {
-  type AnyProperty,
-  type Findings,
-  type Monitor,
-  monitored,
-  type NodeId,
-  optionsAt,
-  PerNode,
-  type PropertyContext,
-  unscored,
-} from '#course';
+import { type AnyProperty, type Monitor, monitored, type NodeId, optionsAt, PerNode, unscored } from '#course';
 import type { ClusterOptions, SentinelOptions, ServerOptions } from '../../messages.ts';
 import { CommandMonitor } from './commands.ts';
 import { FailureMonitor } from './failure-detection.ts';
@@ -22,21 +12,13 @@ import { Epochs } from './sentinel-knowledge.ts';
 import { SlotMonitor, Tables } from './slots.ts';
 import { type Ending, type RuleId, statements } from './statements.ts';
 
-class RedisMonitor extends PerNode<RedisTypes> implements Ending {
+class RedisMonitor extends PerNode<RedisTypes, RuleId> implements Ending {
   private readonly shared = {
     histories: new Histories(),
     epochs: new Epochs(),
     tables: new Tables(),
     moves: new Moves(),
   };
-  private readonly context: PropertyContext<RedisTypes>;
-  private readonly findings: Findings<RuleId>;
-
-  constructor(context: PropertyContext<RedisTypes>, findings: Findings<RuleId>) {
-    super();
-    this.context = context;
-    this.findings = findings;
-  }
 
   protected create = (node: NodeId) => this.monitorsFor(node) as Monitor<RedisTypes>[];
 
@@ -66,15 +48,8 @@ class RedisMonitor extends PerNode<RedisTypes> implements Ending {
   }
 }
 
-export const rules = monitored<RedisTypes, RuleId, RedisMonitor>(
-  (context, findings) => new RedisMonitor(context, findings),
-  {
-    ...statements.A,
-    ...statements.B,
-    ...statements.C,
-    ...statements.D,
-  },
-);
+const all = { ...statements.A, ...statements.B, ...statements.C, ...statements.D };
+export const rules = monitored<RedisTypes, RuleId, RedisMonitor>((...run) => new RedisMonitor(...run), all);
 
 type Part = keyof typeof statements;
 const bases = { A: 'A', B: 'AB', C: 'AC', D: 'ACD' } as const;

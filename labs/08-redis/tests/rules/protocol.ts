@@ -22,7 +22,7 @@ const cluster = protocolOf('redis-cluster', { node, scripted });
 export const partA = testsOf('A', replication);
 export const partB = testsOf('B', monitored);
 export const partC = testsOf('C', cluster);
-export const partD = testsOf('D', protocolOf('redis-migration', { node: migrating }));
+export const partD = testsOf('D', protocolOf('redis-migration', { node: migrating, scripted }));
 
 export type ServerTypes = TypesOf<typeof replication, messages.ServerOptions, 'server'>;
 export type SentinelTypes = TypesOf<typeof monitored, messages.SentinelOptions, 'sentinel'>;

@@ -1,7 +1,7 @@
 /** Part A: how a server's role, position and data may change. */
-import { type Handler, type Moment, type NodeId, NodeMonitor } from '#course';
+import { type Handler, type Moment, type NodeId, NodeMonitor, replyIn } from '#course';
 import type { MessageOf, Position, ServerStatus } from '../../messages.ts';
-import { isAt, replyIn, showPosition, showRole } from './common.ts';
+import { isAt, showPosition, showRole } from './common.ts';
 import type { ServerTypes } from './protocol.ts';
 import type { RuleId } from './statements.ts';
 
@@ -57,7 +57,7 @@ export class ReplicationMonitor extends NodeMonitor<ServerTypes, Histories, Rule
     this.judgeMessages(handler);
   }
 
-  protected interrupted({ message, sends }: Handler<ServerTypes>): void {
+  protected override interrupted({ message, sends }: Handler<ServerTypes>): void {
     if (message?.type === 'replicaOf')
       this.shared.orders.set(this.self, { ...this.now, masters: [this.after.master, message.master] });
     for (const { message: sent } of sends)

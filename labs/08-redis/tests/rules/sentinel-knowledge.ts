@@ -1,7 +1,6 @@
 /** Part B: what a sentinel knows, worked out from the messages that it has received. */
-import { type Handler, type Moment, type NodeId, NodeMonitor, ROUNDING } from '#course';
+import { type Handler, type Moment, type NodeId, NodeMonitor, ROUNDING, Votes } from '#course';
 import type { MessageOf } from '../../messages.ts';
-import { Votes } from './common.ts';
 import { majorityOf } from './nodes.ts';
 import type { SentinelTypes } from './protocol.ts';
 import type { RuleId } from './statements.ts';
@@ -20,7 +19,9 @@ interface Attempt extends Moment {
   readonly epoch: number;
   readonly replaces: Configuration;
   readonly votes: Set<NodeId>;
-  promoted?: Moment & { readonly server: NodeId };
+  /** The server of its previous attempt, if it repeated that order as it stood. The order may belong to either. */
+  readonly repeated: NodeId | undefined;
+  promoted?: Moment & { readonly server: NodeId; hasObeyed: boolean };
 }
 
 export interface Pong extends Moment {
@@ -59,6 +60,7 @@ export abstract class SentinelKnowledge extends NodeMonitor<SentinelTypes, Epoch
       const wrongSince = isRight ? undefined : (last?.wrongSince ?? now);
       this.pongs.set(from, { at: now.at, ref: now.ref, says: message, sameSince, wrongSince });
       if (from === before.master && isRight) this.replied = now;
+      if (from === this.attempt?.promoted?.server) this.attempt.promoted.hasObeyed ||= message.master === null;
     } else if (message?.type === 'downReply') {
       if (message.isDown) this.agreed.set(`${from} ${message.master}`, now);
       else this.agreed.delete(`${from} ${message.master}`);

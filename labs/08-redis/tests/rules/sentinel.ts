@@ -1,8 +1,10 @@
 /** Part B. Between what a sentinel may do and what it must do there is a margin, so that designs can differ. */
-import { type Handler, type Moment, showMs as ms, type NodeId, ROUNDING } from '#course';
-import { list, replyIn } from './common.ts';
+import { type Handler, type Moment, showMs as ms, type NodeId, ROUNDING, replyIn } from '#course';
+import { list } from './common.ts';
 import type { SentinelTypes } from './protocol.ts';
 import { type Configuration, type Pong, SentinelKnowledge } from './sentinel-knowledge.ts';
+
+type Send = Handler<SentinelTypes>['sends'][number];
 
 export class SentinelMonitor extends SentinelKnowledge {
   protected judge(handler: Handler<SentinelTypes>): void {
@@ -12,30 +14,45 @@ export class SentinelMonitor extends SentinelKnowledge {
     this.periodic('configuration-spreads', 'hello', this.others);
     this.periodic('failover-in-time', 'ping', this.options.servers);
     this.judgeAnswer(handler);
-    // A lone sentinel has nobody to ask, so only its status shows that it stands.
-    if (this.others.length === 0 && this.after.currentEpoch > this.before.currentEpoch)
-      this.judgeStanding(this.after.currentEpoch);
+    const { before, after } = this;
     for (const { to, message } of handler.sends) {
-      if (message.type === 'askVote' && message.epoch !== this.attempt?.epoch) this.judgeStanding(message.epoch);
-      if (message.type === 'replicaOf' && message.master === null) this.judgePromotion(to);
-    }
-    this.judgeConfiguration(handler);
-    for (const { to, message } of handler.sends) {
-      if (message.type === 'replicaOf' && message.master !== null) this.judgeDemotion(to, message.master);
       if (message.type === (this.others.includes(to) ? 'hello' : 'ping')) this.told.set(to, this.now);
       const pong = message.type === 'ping' && this.pongs.get(to);
       if (pong) pong.pinged ??= this.now;
-      if (
-        message.type === 'hello' &&
-        (message.configEpoch < this.before.configEpoch || message.currentEpoch < this.before.currentEpoch)
-      )
+      if (message.type !== 'hello') continue;
+      if (message.configEpoch < before.configEpoch || message.currentEpoch < before.currentEpoch)
         this.fail('configuration-spreads', 'sent a hello with an older epoch than its status has');
     }
+    if (after.currentEpoch < before.currentEpoch) this.fail('configuration-spreads', 'lowered its currentEpoch');
+    let { sends } = handler;
+    // A lone sentinel has nobody to ask, so only its status shows that it stands.
+    if (this.others.length === 0 && after.currentEpoch > before.currentEpoch) {
+      const server = this.attempt?.promoted?.server;
+      sends = sends.filter(({ to, message }) => to !== server || message.type !== 'replicaOf');
+      this.judgeStanding(after.currentEpoch, sends.length < handler.sends.length ? server : undefined);
+    }
+    // One handler may act under the old configuration, change it, and go on to act under the new one.
+    const isUnderNew = ({ message: it }: Send) =>
+      'master' in it && it.master === after.master && (it.type !== 'askVote' || it.epoch > after.configEpoch);
+    this.judgeOrders(sends.filter((it) => !isUnderNew(it)));
+    this.judgeConfiguration(handler);
+    this.before = after; // the rest of the handler is judged under the new configuration
+    this.noteSuspicion();
+    this.judgeOrders(sends.filter(isUnderNew));
     this.notePromises(handler);
     this.judgeProgress(handler);
   }
 
-  protected interrupted = this.notePromises;
+  /** Judges promotions, then demotions, then a new attempt, whatever order they were sent in. */
+  private judgeOrders(sends: readonly Send[]): void {
+    for (const { to, message: it } of sends) if (it.type === 'replicaOf' && !it.master) this.judgePromotion(to);
+    for (const { to, message: it } of sends)
+      if (it.type === 'replicaOf' && it.master) this.judgeDemotion(to, it.master);
+    for (const { message: it } of sends)
+      if (it.type === 'askVote' && it.epoch !== this.attempt?.epoch) this.judgeStanding(it.epoch);
+  }
+
+  protected override interrupted = this.notePromises;
 
   private notePromises({ message: received, sends }: Handler<SentinelTypes>): void {
     const { votes } = this.shared;
@@ -70,13 +87,10 @@ export class SentinelMonitor extends SentinelKnowledge {
     }
     if (message?.type !== 'askVote' || message.master !== master || message.epoch < currentEpoch) return;
     if (this.shared.votes.isFree(this.self, message.epoch) && replyIn(handler, 'vote')?.epoch !== message.epoch)
-      this.fail(
-        'failover-in-time',
-        `refused ${from} its vote, although nobody else had asked in epoch ${message.epoch}`,
-      );
+      this.fail('failover-in-time', `refused to vote for ${from}, the first to ask in epoch ${message.epoch}`);
   }
 
-  private judgeStanding(epoch: number): void {
+  private judgeStanding(epoch: number, repeated?: NodeId): void {
     const { before, firstVoted, options } = this;
     const stood = `asked for votes in epoch ${epoch}`;
     if (!this.isValid(this.odown, this.periods(1))) {
@@ -90,7 +104,7 @@ export class SentinelMonitor extends SentinelKnowledge {
     if (epoch <= known) this.fail('failover-in-time', `${stood}, although it knew of epoch ${known}`);
     if (firstVoted && firstVoted.ref > this.switched.ref && this.age(firstVoted) < options.failoverTimeout - ROUNDING)
       this.fail('attempts-spaced', `${stood}, only ${ms(this.age(firstVoted))} after its last vote`, firstVoted);
-    this.attempt = { ...this.now, epoch, replaces: before, votes: new Set([this.self]) };
+    this.attempt = { ...this.now, epoch, replaces: before, votes: new Set([this.self]), repeated };
     this.voted = this.now;
     this.exercised('quorum-detects');
     this.exercised('attempts-spaced');
@@ -111,9 +125,10 @@ export class SentinelMonitor extends SentinelKnowledge {
       return fail(`after it had learned that ${before.master} is the master of epoch ${before.configEpoch}`);
     this.name({ master: server, configEpoch: attempt.epoch });
     if (attempt.promoted !== undefined) return;
-    attempt.promoted = { ...this.now, server };
-    for (const rule of ['majority-authorises', 'best-replica', 'one-master-per-epoch'] as const) this.exercised(rule);
     const pong = this.pongs.get(server);
+    attempt.promoted = { ...this.now, server, hasObeyed: pong?.says.master === null };
+    for (const rule of ['majority-authorises', 'best-replica', 'one-master-per-epoch'] as const) this.exercised(rule);
+    if (server === attempt.repeated) return;
     const unfit = (why: string, since?: Moment) => this.fail('best-replica', `promoted ${server}${why}`, since);
     if (server === before.master) return unfit(', the master that it had set out to replace', attempt);
     if (!pong || !this.isValid(pong, this.periods(6)))
@@ -146,10 +161,7 @@ export class SentinelMonitor extends SentinelKnowledge {
     const { before, after, attempt } = this;
     const { master, configEpoch } = after;
     if (message?.type === 'hello' && message.configEpoch > configEpoch)
-      this.fail(
-        'configuration-spreads',
-        `stayed with epoch ${configEpoch} after ${from} had told it of epoch ${message.configEpoch}`,
-      );
+      this.fail('configuration-spreads', `ignored the newer configuration (epoch ${message.configEpoch}) from ${from}`);
     if (!this.isBooting && master === before.master && configEpoch === before.configEpoch) return;
     const shown = this.shared.shown.get(this.self);
     if (shown !== undefined && configEpoch < shown.configEpoch)
@@ -164,7 +176,8 @@ export class SentinelMonitor extends SentinelKnowledge {
     if (message?.type === 'hello' && message.master === master && message.configEpoch === configEpoch) {
       this.exercised('configuration-spreads');
       this.exercised('configuration-kept');
-    } else if (attempt?.epoch === configEpoch && attempt.promoted) this.exercised('failover-in-time');
+    } else if (attempt?.epoch === configEpoch && (attempt.promoted || attempt.repeated))
+      this.exercised('failover-in-time');
     else
       this.fail(
         'majority-authorises',
@@ -176,14 +189,15 @@ export class SentinelMonitor extends SentinelKnowledge {
   }
 
   private judgeDemotion(server: NodeId, master: NodeId): void {
-    const { attempt, after } = this;
+    const { attempt, before } = this;
     const pong = this.pongs.get(server);
     const fail = (why: string, since?: Moment) =>
       this.fail('careful-demotion', `told ${server} to follow ${master}, ${why}`, since);
     this.exercised('careful-demotion');
     if (server === master) return fail('that is, itself');
-    if (attempt?.promoted?.server === master && attempt.epoch >= after.configEpoch) return;
-    if (master !== after.master) return fail(`although it regards ${after.master} as the master`, this.switched);
+    if (attempt && (attempt.promoted?.server ?? attempt.repeated) === master && attempt.epoch >= before.configEpoch)
+      return;
+    if (master !== before.master) return fail(`although it regards ${before.master} as the master`, this.switched);
     if (this.now.at > this.certainAt) return fail('which it should regard as down', this.replied);
     const since = pong?.wrongSince ?? (pong?.says.master === master ? undefined : pong?.sameSince);
     if (!pong || !since) return fail('although no pong had shown a need', pong);
@@ -204,16 +218,25 @@ export class SentinelMonitor extends SentinelKnowledge {
       'ask whether the silent master is down',
     );
     due(hasQuorum, 3, 'ask for votes, although a quorum found the master down');
-    const leads =
-      attempt !== undefined &&
-      attempt.votes.size >= this.votesNeeded &&
-      attempt.epoch === after.currentEpoch &&
+    const isOpen =
+      attempt?.epoch === after.currentEpoch &&
+      this.highestEpoch <= attempt.epoch &&
       this.shared.votes.isFree(this.self, attempt.epoch + 1) &&
-      attempt.at > Math.max(this.switched.at, (this.replied?.at ?? 0) + this.periods(1), this.resumedAt) &&
+      attempt.at > this.resumedAt &&
       this.age(attempt) < options.failoverTimeout;
+    const leads =
+      isOpen &&
+      attempt.votes.size >= this.votesNeeded &&
+      attempt.at > Math.max(this.switched.at, (this.replied?.at ?? 0) + this.periods(1));
+    const isIgnored = isOpen && (leads || after.configEpoch === attempt.epoch) && attempt.promoted?.hasObeyed === false;
+    due(isIgnored && !sends.some(({ message: it }) => it.type === 'replicaOf' && !it.master), 3, 'repeat its order');
     const pong = leads && attempt.promoted && this.pongs.get(attempt.promoted.server);
     const isConfirmed = !!pong && pong.says.master === null && pong.ref > (attempt.promoted?.ref ?? 0);
-    due(leads && !attempt.promoted && this.candidates().length > 0, 3, 'promote a replica after it had won');
+    due(
+      leads && !attempt.promoted && !attempt.repeated && this.candidates().length > 0,
+      3,
+      'promote a replica after it had won',
+    );
     due(isConfirmed, 2, 'name the server that it had promoted');
   }
 }

@@ -1,7 +1,7 @@
 /** Part C: the slot table, and the elections that change it. */
-import { type Handler, type Moment, showMs as ms, type NodeId, NodeMonitor, ROUNDING } from '#course';
+import { type Handler, type Moment, showMs as ms, type NodeId, NodeMonitor, ROUNDING, replyIn, Votes } from '#course';
 import type { Claim, MessageOf, Owner } from '../../messages.ts';
-import { list, replyIn, showRole, Votes } from './common.ts';
+import { list, showRole } from './common.ts';
 import { mastersOf } from './failure-detection.ts';
 import { majorityOf } from './nodes.ts';
 import type { ClusterTypes } from './protocol.ts';
@@ -18,9 +18,12 @@ export class Tables {
 }
 
 interface Election extends Moment {
-  readonly master: NodeId | null;
+  readonly master: NodeId;
   readonly votes: Set<NodeId>;
 }
+
+/** Since its master was flagged FAIL, at least `rank` replicas have been ahead of it. */
+type Outage = Moment & { rank: number };
 
 const showRow = (row: Owner | undefined): string => `${row?.owner} (epoch ${row?.epoch})`;
 const isSame = (a: Owner | undefined, b: Owner): boolean => a?.owner === b.owner && a.epoch === b.epoch;
@@ -33,8 +36,8 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
   /** By epoch. */
   private readonly elections = new Map<number, Election>();
   private asked: Moment | undefined;
-  /** Since its master was flagged FAIL, at least `rank` replicas have been ahead of it. */
-  private outage: (Moment & { rank: number }) | undefined;
+  private outage: Outage | undefined;
+  /** When the previous outage of the same master ended. */
   private lastOutage: Moment | undefined;
   private changed = this.now;
   private highestEpoch = 0;
@@ -56,18 +59,20 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     if (message?.type === 'heartbeat' || message?.type === 'update') this.judgeGossip(handler, message);
     if (this.isBooting || after !== before) this.judgeTable(handler);
     if (message?.type === 'askFailover') this.judgeVote(handler, message);
+    const { outage } = this;
     this.noteOutage();
     this.periodic('claims-spread', 'heartbeat', this.nodes);
     for (const { to, message: sent } of sends) {
       if (sent.type === 'heartbeat') this.told.set(to, this.now);
-      if (sent.type === 'askFailover' && !this.elections.has(sent.epoch)) this.judgeStanding(sent.epoch);
+      if (sent.type === 'askFailover' && !this.elections.has(sent.epoch))
+        this.judgeStanding(sent, this.outage ?? outage);
       if (sent.type === 'vote') this.noteVote(to, sent.epoch);
       if ('claim' in sent) this.judgeClaim(sent);
     }
     this.judgeProgress(handler);
   }
 
-  protected interrupted({ from, message, sends }: Handler<ClusterTypes>): void {
+  protected override interrupted({ from, message, sends }: Handler<ClusterTypes>): void {
     for (const { to, message: sent } of sends) {
       if (sent.type === 'vote') this.noteVote(to, sent.epoch);
       if ('claim' in sent) for (const slot of sent.claim.slots) this.show(slot, sent.claim);
@@ -96,10 +101,7 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     if (claim.owner !== this.self) this.takenEpochs.add(claim.epoch);
     for (const slot of claim.slots)
       if ((this.after.slots[slot]?.epoch ?? -1) < claim.epoch)
-        this.fail(
-          'claims-spread',
-          `left slot ${slot} with ${showRow(this.after.slots[slot])}, despite the claim of ${showRow(claim)}`,
-        );
+        this.fail('claims-spread', `ignored the newer claim of ${showRow(claim)} to slot ${slot}`);
     if (message.type === 'update') return;
     this.highestEpoch = Math.max(this.highestEpoch, message.currentEpoch);
     if (this.shard.includes(handler.from)) this.siblings.set(handler.from, { ...this.now, says: message });
@@ -124,10 +126,7 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     )
       this.fail('claims-spread', `did not put the whole claim of its shard's master into its ${type}`);
     if (type === 'heartbeat' && (message.offset !== after.offset || message.currentEpoch < this.highestEpoch))
-      this.fail(
-        'claims-spread',
-        `sent a heartbeat without its offset (${after.offset}) or the highest known epoch (${this.highestEpoch})`,
-      );
+      this.fail('claims-spread', `did not gossip offset ${after.offset} and epoch ${this.highestEpoch}`);
   }
 
   private judgeTable(handler: Handler<ClusterTypes>): void {
@@ -152,6 +151,9 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     const master = mastersOf([this.shard], after.slots)[0];
     if ((after.master ?? this.self) !== master)
       this.fail('owner-serves', `is ${showRole(after.master)}, but its table makes ${master} the master of its shard`);
+    const left = after.slots.findIndex(({ owner }) => owner !== this.self && this.shard.includes(owner));
+    if (this.isBooting && master === this.self && left >= 0)
+      this.fail('election-in-time', `restarted as a master, but left slot ${left} with ${after.slots[left]?.owner}`);
   }
 
   private judgeOwnClaim({ request }: Handler<ClusterTypes>, slot: number, old: Owner, epoch: number): void {
@@ -217,8 +219,8 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
   private noteOutage(): void {
     const { master, failed, offset } = this.after;
     const isOut = master !== null && failed.includes(master);
-    if (this.outage && (!isOut || master !== this.before.master))
-      [this.outage, this.lastOutage] = [undefined, this.now];
+    if (master !== this.before.master) this.outage = this.lastOutage = undefined;
+    else if (this.outage && !isOut) [this.outage, this.lastOutage] = [undefined, this.now];
     if (!isOut) return;
     const ahead = [...this.siblings].filter(
       ([node, it]) =>
@@ -227,18 +229,15 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
         it.says.offset > offset &&
         this.age(it) < this.options.nodeTimeout,
     );
-    // A timer from a recent outage may still be running.
-    this.outage ??= {
-      ...this.now,
-      rank:
-        this.age(this.lastOutage) > 4 * this.options.nodeTimeout + this.periods(this.shard.length + 1) ? Infinity : 0,
-    };
+    // As in Redis, a timer from a recent outage may still be running.
+    const isRecent = this.age(this.lastOutage) <= 4 * this.options.nodeTimeout + this.periods(this.shard.length + 1);
+    this.outage ??= { ...this.now, rank: isRecent || this.before.failed.includes(master) ? 0 : Infinity };
     this.outage.rank = Math.min(this.outage.rank, ahead.length);
   }
 
-  private judgeStanding(epoch: number): void {
-    const { outage } = this;
-    this.elections.set(epoch, { ...this.now, master: this.before.master, votes: new Set() });
+  /** The same handler may have changed its master, before or after it stood. */
+  private judgeStanding({ epoch, claim }: MessageOf<'askFailover'>, outage: Outage | undefined): void {
+    this.elections.set(epoch, { ...this.now, master: claim.owner, votes: new Set() });
     this.asked = this.now;
     this.judgeNewEpoch(epoch);
     this.exercised('best-stands-first');
@@ -247,11 +246,7 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     if (outage === undefined)
       this.fail('best-stands-first', 'asked for votes, although its master is not flagged FAIL');
     else if (this.age(outage) < outage.rank * this.options.period - ROUNDING)
-      this.fail(
-        'best-stands-first',
-        `has rank ${outage.rank}, but asked for votes after only ${ms(this.age(outage))}`,
-        outage,
-      );
+      this.fail('best-stands-first', `has rank ${outage.rank}, but stood after only ${ms(this.age(outage))}`, outage);
   }
 
   private judgeProgress({ request }: Handler<ClusterTypes>): void {

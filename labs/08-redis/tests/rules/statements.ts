@@ -1,17 +1,10 @@
 /** The rules in words. The monitors decide whether they hold, and `spec.md` gives their margins. */
 import type { MonitoredRule, RuleClass } from '#course';
-import {
-  epochShared,
-  masterMissing,
-  moveUnfinished,
-  ownerMissing,
-  replicaBehind,
-  type Statuses,
-} from './convergence.ts';
+import * as end from './convergence.ts';
 
 export interface Ending {
-  readonly statuses: Statuses;
-  readonly moves: Parameters<typeof moveUnfinished>[1];
+  readonly statuses: end.Statuses;
+  readonly moves: Parameters<typeof end.moveUnfinished>[1];
 }
 
 const topics = {
@@ -25,255 +18,221 @@ const topics = {
   moving: { source: 'Valkey, CLUSTER SETSLOT', lecture: 'moving-a-slot' },
 };
 
-export const about = (topic: keyof typeof topics, kind: RuleClass | 'guarantee') => ({
-  ...topics[topic],
-  class: kind === 'guarantee' ? 'safety' : kind,
-  isGuarantee: kind === 'guarantee',
-});
+type Check = { readonly missing?: (ending: Ending) => string | undefined };
+
+export function about<Text extends object>(
+  topic: keyof typeof topics,
+  kind: RuleClass | 'guarantee',
+  text: Text & Check,
+) {
+  const rest = { ...topics[topic], class: kind === 'guarantee' ? 'safety' : kind, isGuarantee: kind === 'guarantee' };
+  return { ...rest, ...text } as typeof rest & NoInfer<Text>;
+}
 
 export const statements = {
   A: {
-    'replies-correct': {
-      ...about('replication', 'guarantee'),
+    'replies-correct': about('replication', 'guarantee', {
       rule: "A reply matches the server's data, and only a master accepts a write.",
       cause: 'A replica executes a set, or an empty value is mistaken for a missing one.',
       goal: 'a master acknowledges a write',
-    },
-    'commands-answered': {
-      ...about('replication', 'liveness'),
+    }),
+    'commands-answered': about('replication', 'liveness', {
       rule: 'A server answers every get, set and ping at once, and refuses a write only when it has to.',
       cause: 'A branch has no reply, or min-replicas-to-write overlooks some reports. A psync is a report too.',
       goal: 'a server answers a command',
-    },
-    'replica-prefix': {
-      ...about('replication', 'guarantee'),
+    }),
+    'replica-prefix': about('replication', 'guarantee', {
       rule: "A replica's data are a prefix of a master's history: the same ID and offset mean the same data.",
       cause:
         'A new master keeps an old ID, continues past the point where two histories diverge, or entries are misplaced.',
       goal: 'a replica copies a write',
-    },
-    'writes-kept': {
-      ...about('losses', 'guarantee'),
+    }),
+    'writes-kept': about('losses', 'guarantee', {
       rule: 'A server loses a write only by crashing, or by copying a master that does not have it.',
       cause: 'A late snapshot is accepted, or a change of role clears the data or the position.',
       goal: 'a replica with data moves to another history',
-    },
-    'role-kept': {
-      ...about('replication', 'guarantee'),
+    }),
+    'role-kept': about('replication', 'guarantee', {
       rule: 'A server has the role that the last replicaOf gave it, even after a crash.',
       cause: 'The role is not stored, or a stored null is mistaken for nothing being stored.',
       goal: 'a server restarts after a replicaOf',
-    },
-    'replicas-report': {
-      ...about('replication', 'liveness'),
+    }),
+    'replicas-report': about('replication', 'liveness', {
       rule: 'A replica reports its position to its master in every period.',
       cause: 'The timer is not set again, or not set at all when a master becomes a replica.',
       goal: 'a replica reports',
-    },
-    'replicas-converge': {
-      ...about('replication', 'liveness'),
+    }),
+    'replicas-converge': about('replication', 'liveness', {
       rule: "In the end, every replica of a running master has that master's data.",
       cause: 'Nothing recovers from a lost message or a restarted master. Send psync in every period.',
-      missing: ({ statuses }) => replicaBehind(statuses),
-    },
-    'partial-resync': {
-      ...about('replication', 'result'),
+      missing: ({ statuses }) => end.replicaBehind(statuses),
+    }),
+    'partial-resync': about('replication', 'result', {
       rule: 'A master sends a snapshot only if the histories have diverged or its backlog is too short.',
       cause: 'A promoted replica has no backlog or has forgotten its previous ID, or a bound is off by one.',
       goal: 'a master sends a partial resynchronisation',
-    },
-    'wait-honest': {
-      ...about('wait', 'guarantee'),
+    }),
+    'wait-honest': about('wait', 'guarantee', {
       rule: "WAIT counts only replicas that have the client's last write.",
       cause: 'It counts a replica twice, or an offset from another history, or one from before a change of role.',
       goal: 'WAIT confirms a write',
-    },
-    'wait-answered': {
-      ...about('wait', 'liveness'),
+    }),
+    'wait-answered': about('wait', 'liveness', {
       rule: 'WAIT returns as soon as it has enough replicas, at its timeout, or when the master is demoted.',
       cause: "Waits share one timer, or wait for other clients' writes, or are checked only when an ack arrives.",
       goal: 'WAIT returns',
-    },
-    'min-replicas': {
-      ...about('losses', 'guarantee'),
+    }),
+    'min-replicas': about('losses', 'guarantee', {
       rule: 'A master that hears from too few replicas stops accepting writes.',
       cause: 'Reports never expire, or a new master assumes that its replicas are there.',
       goal: 'a master refuses a write',
-    },
+    }),
   },
   B: {
-    'quorum-detects': {
-      ...about('sentinel', 'guarantee'),
+    'quorum-detects': about('sentinel', 'guarantee', {
       rule: 'A failover starts only when a quorum of sentinels has found the master down.',
       cause: 'An opinion still counts although it has expired, was withdrawn, or was about another master.',
       goal: 'a sentinel asks for votes',
-    },
-    'one-vote': {
-      ...about('sentinel', 'safety'),
+    }),
+    'one-vote': about('sentinel', 'safety', {
       rule: 'A sentinel votes for at most one sentinel in each epoch, even across crashes.',
       cause: 'The vote is not stored before it is sent, or a candidate forgets that it has voted for itself.',
       goal: 'a sentinel votes for another',
-    },
-    'majority-authorises': {
-      ...about('sentinel', 'guarantee'),
+    }),
+    'majority-authorises': about('sentinel', 'guarantee', {
       rule: 'A sentinel replaces the master only with votes from both a majority and a quorum.',
       cause: 'Old or duplicated votes count, or an attempt goes on after another sentinel has replaced the master.',
       goal: 'a sentinel promotes a replica',
-    },
-    'one-master-per-epoch': {
-      ...about('epochs', 'guarantee'),
+    }),
+    'one-master-per-epoch': about('epochs', 'guarantee', {
       rule: 'Each epoch has at most one configuration.',
       cause: 'Two sentinels win one epoch, or the winner chooses again when it repeats its order.',
       goal: 'a sentinel promotes a replica',
-    },
-    'best-replica': {
-      ...about('sentinel', 'guarantee'),
+    }),
+    'best-replica': about('sentinel', 'guarantee', {
       rule: 'A sentinel promotes the best replica that it knows of: by priority, and then by offset.',
       cause: 'The order is reversed, or the choice includes a silent server or one with priority 0.',
       goal: 'a sentinel promotes a replica',
-    },
-    'configuration-kept': {
-      ...about('epochs', 'guarantee'),
+    }),
+    'configuration-kept': about('epochs', 'guarantee', {
       rule: 'A sentinel never goes back to an older configuration, even after a crash.',
       cause: 'A configuration is announced before it is stored, or is adopted without comparing configEpoch.',
       goal: 'a sentinel adopts a configuration',
-    },
-    'configuration-spreads': {
-      ...about('epochs', 'liveness'),
+    }),
+    'configuration-spreads': about('epochs', 'liveness', {
       rule: 'A sentinel sends its configuration to the others in every period, and adopts any newer one.',
       cause: 'Hello is sent only once, or configEpoch is compared with currentEpoch.',
       goal: 'a sentinel adopts a configuration',
-    },
-    'careful-demotion': {
-      ...about('epochs', 'guarantee'),
+    }),
+    'careful-demotion': about('epochs', 'guarantee', {
       rule: 'A sentinel gives a newer configuration time to arrive before it imposes its own on a server.',
       cause: 'A sentinel that has missed a failover sees a second master, and demotes it at once.',
       goal: 'a sentinel tells a server whom to follow',
-    },
-    'attempts-spaced': {
-      ...about('sentinel', 'cost'),
+    }),
+    'attempts-spaced': about('sentinel', 'cost', {
       rule: 'After a vote, a sentinel does not stand for at least failoverTimeout.',
       cause: 'Only candidates wait. A voter must also give the winner time to finish.',
       goal: 'a sentinel asks for votes',
-    },
-    'failover-in-time': {
-      ...about('sentinel', 'liveness'),
+    }),
+    'failover-in-time': about('sentinel', 'liveness', {
       rule: 'A sentinel takes each step of a failover within a few periods of when it becomes possible.',
       cause: 'A step is tried only once, or a voter insists on seeing the master down itself.',
       goal: 'a sentinel completes a failover',
-    },
-    'one-master': {
-      ...about('epochs', 'liveness'),
+    }),
+    'one-master': about('epochs', 'liveness', {
       rule: 'In the end, all sentinels name one running master, and all other servers follow it.',
       cause: 'Nobody corrects a server that missed the failover, or the sentinels keep splitting the vote.',
-      missing: ({ statuses }) => masterMissing(statuses),
-    },
+      missing: ({ statuses }) => end.masterMissing(statuses),
+    }),
   },
   C: {
-    'owner-serves': {
-      ...about('claims', 'guarantee'),
+    'owner-serves': about('claims', 'guarantee', {
       rule: "A node's slot table decides which keys it serves and which master it follows.",
       cause: 'A replica answers reads, or a node keeps its role after its table has changed.',
       goal: 'a master serves a key',
-    },
-    'clients-redirected': {
-      ...about('claims', 'liveness'),
+    }),
+    'clients-redirected': about('claims', 'liveness', {
       rule: 'A node serves its own slots and answers MOVED for the others, unless the cluster is down.',
       cause: 'The redirection uses the initial slot table, or a master does not count itself towards the majority.',
       goal: 'a node answers MOVED',
-    },
-    'minority-stops': {
-      ...about('claims', 'guarantee'),
-      rule: 'A node that does not hear from a majority of the masters stops serving.',
-      cause: 'Replicas count towards the majority, or a node that has just booted assumes that it has one.',
+    }),
+    'minority-stops': about('claims', 'guarantee', {
+      rule: 'A node without a majority of the masters stops serving, and waits before it serves again.',
+      cause: 'Replicas count towards the majority, or a node serves too soon after a boot or a partition.',
       goal: 'a node answers CLUSTERDOWN',
-    },
-    'majority-flags': {
-      ...about('gossip', 'guarantee'),
+    }),
+    'majority-flags': about('gossip', 'guarantee', {
       rule: 'A node is flagged FAIL only if a majority of the masters have recently found it silent.',
       cause: 'A report still counts although it has expired, was withdrawn, or came from a replica.',
       goal: 'a node collects a majority of reports',
-    },
-    'failures-detected': {
-      ...about('gossip', 'liveness'),
+    }),
+    'failures-detected': about('gossip', 'liveness', {
       rule: 'A silent node is reported and flagged FAIL in time, and a node that returns is cleared.',
       cause: 'A node that has never been heard from is never suspected, or a flag is never removed.',
       goal: 'a node collects a majority of reports',
-    },
-    'newest-claim-wins': {
-      ...about('claims', 'guarantee'),
+    }),
+    'newest-claim-wins': about('claims', 'guarantee', {
       rule: 'A slot changes hands only for a claim with a higher epoch, and a crash never undoes that.',
       cause: 'The table is not stored before it is used, or an equal or older claim is adopted.',
       goal: 'a node adopts a claim',
-    },
-    'claims-spread': {
-      ...about('claims', 'liveness'),
+    }),
+    'claims-spread': about('claims', 'liveness', {
       rule: 'A node sends heartbeats in every period, adopts newer claims and epochs, and corrects older claims.',
       cause: 'Only claims that come from their owner are adopted, or currentEpoch is not raised.',
       goal: 'a node adopts a claim',
-    },
-    'masters-elect': {
-      ...about('claims', 'guarantee'),
+    }),
+    'masters-elect': about('claims', 'guarantee', {
       rule: 'A replica takes over only if it has synchronised and has valid votes from a majority of the masters.',
       cause: 'A voter skips a check or forgets its vote, or the candidate counts old or duplicated votes.',
       goal: 'a replica wins an election',
-    },
-    'best-stands-first': {
-      ...about('claims', 'result'),
+    }),
+    'best-stands-first': about('claims', 'result', {
       rule: 'Once its master has failed, a replica waits one period for each replica that is ahead of it.',
-      cause: 'The rank is ignored, or the timer is still running after the master has returned.',
+      cause: 'The rank is ignored, or a timer from the previous master is still running.',
       goal: 'a replica asks for votes',
-    },
-    'election-in-time': {
-      ...about('claims', 'liveness'),
+    }),
+    'election-in-time': about('claims', 'liveness', {
       rule: 'The replicas of a failed master stand until one wins, and the masters vote when they can.',
-      cause: 'A replica stands only once, or only if it has collected the reports itself.',
+      cause: 'A replica stands only once or only on its own reports, or stores its new claim in pieces.',
       goal: 'a replica wins an election',
-    },
-    'epochs-distinct': {
-      ...about('claims', 'liveness'),
+    }),
+    'epochs-distinct': about('claims', 'liveness', {
       rule: 'In the end, no two masters have the same configuration epoch.',
       cause: 'Neither master takes a new epoch after a collision, or both do.',
-      missing: ({ statuses }) => epochShared(statuses),
-    },
-    'one-owner': {
-      ...about('claims', 'liveness'),
+      missing: ({ statuses }) => end.epochShared(statuses),
+    }),
+    'one-owner': about('claims', 'liveness', {
       rule: 'In the end, all nodes agree on the owner of each slot, and a failed master has been replaced.',
       cause: 'A collision is never resolved, or the replicas keep splitting the vote.',
-      missing: ({ statuses }) => ownerMissing(statuses),
-    },
+      missing: ({ statuses }) => end.ownerMissing(statuses),
+    }),
   },
   D: {
-    'one-home': {
-      ...about('moving', 'guarantee'),
+    'one-home': about('moving', 'guarantee', {
       rule: 'No key has two homes: once the target has served a key, the source never does.',
       cause: 'The source changes a key that it has sent, or a promoted replica does not know of the move.',
       goal: 'the target serves a client that follows an ASK',
-    },
-    'move-keeps-writes': {
-      ...about('moving', 'guarantee'),
+    }),
+    'move-keeps-writes': about('moving', 'guarantee', {
       rule: 'Moving a slot loses no write.',
       cause: "A late copy overwrites a newer value, or the source deletes a key before the target's replicas have it.",
       goal: 'a slot with keys changes hands',
-    },
-    'steps-replicated': {
-      ...about('moving', 'safety'),
+    }),
+    'steps-replicated': about('moving', 'safety', {
       rule: 'A master announces a step of a move only after its replicas have it.',
       cause: 'The step is not in the stream, or a repeated request is confirmed without waiting.',
       goal: 'a master confirms a step',
-    },
-    'ask-followed': {
-      ...about('moving', 'liveness'),
+    }),
+    'ask-followed': about('moving', 'liveness', {
       rule: 'The source answers ASK for a key that it does not have, and the target then serves that key.',
       cause: 'The target is remembered as a node instead of a shard, or a snapshot leaves out the marks.',
       goal: 'the source answers ASK',
-    },
-    'move-ends': {
-      ...about('moving', 'liveness'),
+    }),
+    'move-ends': about('moving', 'liveness', {
       rule: 'In the end, the target owns the slot, and the source has none of its keys.',
       cause: 'A message is sent only once, or a master waits for a replica that is flagged FAIL.',
-      missing: ({ statuses, moves }) => moveUnfinished(statuses, moves),
-    },
+      missing: ({ statuses, moves }) => end.moveUnfinished(statuses, moves),
+    }),
   },
 } satisfies Record<string, Record<string, MonitoredRule<Ending>>>;
 

@@ -37,6 +37,8 @@ export class ClusterNode extends Server<ClusterOptions> {
   protected readonly shard = this.options.shards.find((shard) => shard.includes(this.self))!;
   private readonly others = this.options.shards.flat().filter((node) => node !== this.self);
   private bootedAt = 0;
+  /** How many ticks in a row have found a majority. */
+  private rounds = 0;
   private heartbeats = new Map<NodeId, { at: number; offset: number; suspects: NodeId[] }>();
   /** When we last voted to replace each master. */
   private votedAt = new Map<NodeId, number>();
@@ -58,7 +60,8 @@ export class ClusterNode extends Server<ClusterOptions> {
     if (command.type === 'takeover') {
       if (this.master !== null) this.claimSlots(this.saved.currentEpoch + 1);
     } else if (command.type === 'get' || command.type === 'set') {
-      if (!this.reachesMajority()) this.output({ type: 'error', id: command.id, code: 'CLUSTERDOWN' });
+      const isUp = this.reachesMajority() && this.rounds >= 2;
+      if (!isUp) this.output({ type: 'error', id: command.id, code: 'CLUSTERDOWN' });
       else if (!this.redirect(command, this.slotOf(command.key))) super.onRequest(command);
     } else {
       super.onRequest(command);
@@ -98,6 +101,7 @@ export class ClusterNode extends Server<ClusterOptions> {
 
   protected tick(): void {
     this.setTimer('gossip', this.options.period);
+    this.rounds = this.reachesMajority() ? this.rounds + 1 : 0;
     this.sendHeartbeats();
     this.flagFailures();
   }

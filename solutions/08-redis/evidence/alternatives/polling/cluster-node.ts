@@ -36,6 +36,7 @@ export class ClusterNode extends Server<ClusterOptions> {
   protected readonly shard = this.options.shards.find((shard) => shard.includes(this.self))!;
   private readonly others = this.options.shards.flat().filter((node) => node !== this.self);
   private bootedAt = 0;
+  private servesAfter = this.now() + 2 * this.options.period;
   private heartbeats = new Map<NodeId, { at: number; offset: number; suspects: NodeId[] }>();
   /** When we last voted to replace each master. */
   private votedAt = new Map<NodeId, number>();
@@ -65,6 +66,11 @@ export class ClusterNode extends Server<ClusterOptions> {
   protected override everyPeriod(): void {
     super.everyPeriod();
     this.sendHeartbeats();
+    if (!this.isConnected()) this.servesAfter = this.now() + 2 * this.options.period;
+  }
+
+  private isConnected(): boolean {
+    return this.mostMasters((node) => node === this.self || (this.heartbeats.has(node) && !this.isSilent(node)));
   }
 
   override onRequest(command: Command): void {
@@ -72,7 +78,7 @@ export class ClusterNode extends Server<ClusterOptions> {
       if (this.master !== null) this.claimSlots(this.saved.currentEpoch + 1);
     } else if (command.type !== 'get' && command.type !== 'set') {
       super.onRequest(command);
-    } else if (!this.mostMasters((node) => node === this.self || (this.heartbeats.has(node) && !this.isSilent(node)))) {
+    } else if (!this.isConnected() || this.now() <= this.servesAfter) {
       this.output({ type: 'error', id: command.id, code: 'CLUSTERDOWN' });
     } else {
       const reply = this.redirect(command, this.slotOf(command.key));

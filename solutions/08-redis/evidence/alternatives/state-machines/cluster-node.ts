@@ -45,6 +45,7 @@ export class ClusterNode extends Server<ClusterOptions> {
   };
   /** The nodes that are flagged FAIL. */
   private readonly failed = new Set<NodeId>();
+  private link: 'isolated' | 'rejoining' | 'up' = 'isolated';
   private readonly contacts = new Map<NodeId, Contact>();
   /** Each node's latest suspects, until its `report` timer. */
   private readonly reports = new Map<NodeId, NodeId[]>();
@@ -70,8 +71,7 @@ export class ClusterNode extends Server<ClusterOptions> {
     if (command.type === 'takeover') {
       if (this.role.kind === 'replica') this.claimSlots(this.shardSlots());
     } else if (command.type === 'get' || command.type === 'set') {
-      const isUp = this.mostMasters((node) => node === this.self || this.contacts.get(node)?.kind === 'heard');
-      if (!isUp) return this.output({ type: 'error', id: command.id, code: 'CLUSTERDOWN' });
+      if (this.link !== 'up') return this.output({ type: 'error', id: command.id, code: 'CLUSTERDOWN' });
       const redirection = this.redirection(command, this.slotOf(command.key));
       if (redirection === null) super.onRequest(command);
       else this.output(redirection);
@@ -95,6 +95,7 @@ export class ClusterNode extends Server<ClusterOptions> {
     else if (kind === 'silence') this.contacts.set(subject, { kind: 'silent' });
     else if (kind === 'report') this.reports.delete(subject);
     else if (kind === 'ballot') this.ballots.delete(Number(subject));
+    else if (kind === 'rejoin') this.link = this.link === 'rejoining' ? 'up' : this.link;
     else if (kind === 'election') this.onElectionTimer();
     else super.onTimer(name);
     this.advance();
@@ -112,6 +113,11 @@ export class ClusterNode extends Server<ClusterOptions> {
 
   /** Takes the steps that the latest event has made possible. */
   protected advance(): void {
+    if (!this.mostMasters((it) => it === this.self || this.contacts.get(it)?.kind === 'heard')) this.link = 'isolated';
+    else if (this.link === 'isolated') {
+      this.link = 'rejoining';
+      this.setTimer('rejoin', this.options.period);
+    }
     for (const node of this.suspects()) {
       const agrees = (master: NodeId) => master === this.self || (this.reports.get(master) ?? []).includes(node);
       if (this.failed.has(node) || !this.mostMasters(agrees)) continue;
