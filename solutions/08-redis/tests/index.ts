@@ -29,12 +29,12 @@ const storms = [
 
 /** Worlds that expose rare mistakes. Variants depend on them, so choose them again if a generator changes. */
 const rare: Record<string, number[]> = {
-  'more-replication': [15, 24, 59, 126, 270],
+  'more-replication': [15, 24, 59, 126, 211, 270],
   'more-sentinels': [1],
-  'more-clusters': [7],
+  'more-clusters': [4, 7],
   'more-moves': [7, 10],
   'played-sentinels': [56, 94, 202, 228, 249, 288, 300, 311],
-  'played-cluster': [92, 137, 242, 285, 416, 436],
+  'played-cluster': [9, 25, 44, 134, 252, 275, 350, 436],
 };
 
 /** Some mistakes show only after a counter or a list has had time to grow. */

@@ -37,7 +37,11 @@ const subjects = {
     atCrash: ['switch', 'takeover'],
     promises: ['heartbeat', 'vote'],
   },
-  b1: { openings: ['isolation', 'deposal'], atCrash: ['stand', 'stand', 'switch'], promises: ['vote'] },
+  b1: {
+    openings: ['isolation', 'isolation', 'deposal', 'vacancy', 'vacancy'],
+    atCrash: ['stand', 'stand', 'switch'],
+    promises: ['vote'],
+  },
 };
 
 /** Some runs are busy. In others, a few moves have time to play out. */
@@ -188,10 +192,12 @@ export function playedCluster(draw: Draw): PlannedWorld {
         repeat(master, undefined, 0.8);
         reply(master, 'psync');
         for (const it of peers) if (it !== master && it !== dissenter) beat(it, master);
-        if (pick(0, 0, 1)) send(pick(...peers), { type: 'fail', node: master }, pick(1, 7));
+        if (pick(0, 0, 1)) send(pick(...peers), { type: 'fail', node: pick(master, master, subject) }, pick(1, 7));
       },
       /** All the others report the master of the node's own shard. */
       death: () => moves.outage(claimOf('a1').owner, ''),
+      /** Its replicas stand once every design must suspect it. */
+      vacancy: () => [moves.death(), moves.stand(7)],
       /** The reports have been withdrawn, or have expired, by the time that the master really falls silent. */
       rumour(master = someMaster(), isWithdrawn = pick(0, 0, 1)) {
         for (const it of peers) beat(it, master);
@@ -227,10 +233,10 @@ export function playedCluster(draw: Draw): PlannedWorld {
       calm: () => peers.map((it) => beat(it)),
       beat: () => beat(pick(...peers), pick(undefined, someMaster()), pick(0, 0, 1)),
       update: () => send(pick(...peers), { type: 'update', claim: claimOf(pick(...peers), pick(0, 1)) }),
-      stand() {
+      stand(start = 0) {
         currentEpoch += pick(0, 1, 1, 2);
         const replicas = peers.filter((it) => ![it, subject].includes(claimOf(it).owner));
-        for (const [i, after] of [0, pick(0.1, 0.5), 0.6, 10].entries()) {
+        for (const [i, after] of [0, pick(0.1, 0.5), 0.6, 10].map((it) => start + it).entries()) {
           const node = replicas[i % replicas.length] ?? 'a3';
           const claim = claimOf(node, pick(0, 0, 0, 1));
           if ([node, subject].includes(claim.owner)) continue;

@@ -232,11 +232,7 @@ export class SentinelMonitor extends SentinelKnowledge {
     due(isIgnored && !sends.some(({ message: it }) => it.type === 'replicaOf' && !it.master), 3, 'repeat its order');
     const pong = leads && attempt.promoted && this.pongs.get(attempt.promoted.server);
     const isConfirmed = !!pong && pong.says.master === null && pong.ref > (attempt.promoted?.ref ?? 0);
-    due(
-      leads && !attempt.promoted && !attempt.repeated && this.candidates().length > 0,
-      3,
-      'promote a replica after it had won',
-    );
+    due(leads && !attempt.promoted && !attempt.repeated && this.candidates().length > 0, 3, 'promote a replica');
     due(isConfirmed, 2, 'name the server that it had promoted');
   }
 }
