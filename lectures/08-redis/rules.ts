@@ -24,7 +24,8 @@ const kept = (id: string, rule: string, needsWait: boolean) =>
       },
       status(writes, { node, before, after, ref }) {
         if (before?.data === undefined || after?.data === undefined) return writes; // a boot, or a sentinel
-        const [had, has] = [before.data.flat(), after.data.flat()];
+        const had = before.data.flat();
+        const has = after.data.flat();
         const isPromoted = before.master !== null && after.master === null;
         const lost = writes.find(
           ({ value, isPromised }) => isPromised && (isPromoted || had.includes(value)) && !has.includes(value),

@@ -29,7 +29,11 @@ const routine = ['… starts', '… timer heartbeat fires', '… timer tick fire
 function job(definition: lab.Job, workers: number, reduces: number) {
   const options = lab.jobOptions(definition, workers, { reduces, blockSize: 5, period: 10, timeout: 30 });
   return {
-    ...{ lab: '09', test: 'first-job', properties: lab.jobSafety, label, state: () => ({}) },
+    lab: '09',
+    test: 'first-job',
+    properties: lab.jobSafety,
+    label,
+    state: () => ({}),
     world: {
       plan: { nodes: lab.jobNodes(definition, options), network: { delay: 1, fifo: true }, until: 150 },
       workload: lab.application(definition, options, (_, { index }) => 4 + index),
@@ -77,7 +81,9 @@ export const twoExecutions = figure({
 });
 
 const chunk = (replicas: number, clients: NodeId[], filters: readonly MessageFilter[]) => ({
-  ...{ lab: '09', test: 'first-appends', label },
+  lab: '09',
+  test: 'first-appends',
+  label,
   world: {
     nodes: lab.gfsNodes(lab.gfsOptions(3, replicas, { period: 10, timeout: 30, lease: 60 }), clients),
     network: { delay: 1, filters },
@@ -142,7 +148,10 @@ function tablet(filters: readonly MessageFilter[], timed: readonly Timed[], serv
   // t1 gets the lock first.
   const network = { delay: 1, fifo: true, filters: [lab.stall({ from: 't2' }, 0, 2), ...filters] };
   return {
-    ...{ lab: '09', test: 'first-rows', properties: [lab.deletionsKept, lab.rowsLinearizable], label },
+    lab: '09',
+    test: 'first-rows',
+    properties: [lab.deletionsKept, lab.rowsLinearizable],
+    label,
     world: { nodes: lab.tabletNodes(options), network, requests, until: 150 },
     state: ({ status }) => status ?? {},
     hide: [...routine, 'chubby receives', '… receives denied', '… receives extended'],

@@ -27,7 +27,9 @@ export const wholeClass: Benchmark = {
     const old = makeTempFolder();
     checkOut(old);
     const labs = labFolders();
-    const [all, inClass, oneByOne]: [Timed[], Timed[], Timed[]] = [[], [], []];
+    const all: Timed[] = [];
+    const inClass: Timed[] = [];
+    const oneByOne: Timed[] = [];
     for (const [place, lab] of labs.entries()) {
       const folder = join(root, `class-${lab}`);
       const names = writeClass(folder, lab, Math.floor((SIZE + place) / labs.length), false);

@@ -14,7 +14,9 @@ import { eventually, startCluster } from '../support/real-cluster.ts';
 import { freePort } from '../support/redis.ts';
 import { type Benchmark, fixed, median, wall } from './timing.ts';
 
-const [ROUNDS, WRITES, FAILOVERS] = [3, 50_000, 9];
+const ROUNDS = 3;
+const WRITES = 50_000;
+const FAILOVERS = 9;
 
 type Figures = { readonly [name in 'rate' | 'p50' | 'p99' | 'failed' | 'failover']: number };
 

@@ -93,7 +93,8 @@ export const exploring: Benchmark = {
       states = ours.result.states;
       if (round > 0) rates.push([states / ours.seconds, reference.result / reference.seconds]);
     }
-    const [ours, reference] = [median(rates.map(([rate]) => rate)), median(rates.map(([, rate]) => rate))];
+    const ours = median(rates.map(([rate]) => rate));
+    const reference = median(rates.map(([, rate]) => rate));
     say(
       `two proposers: ${fixed(ours, 0)} per second over all ${states} states, reference search ` +
         `${fixed(reference, 0)} over the first ${REFERENCE_STATES}: ` +

@@ -25,7 +25,8 @@ const cpuTime = (root: string, command: string): number => timed(root, command).
 export const loop: Benchmark = {
   what: `CPU time now / at commit ${BEFORE}`,
   async run(say) {
-    const [old, now] = [mkdtempSync(join(tmpdir(), 'lockstep-bench-')), copyCourse()];
+    const old = mkdtempSync(join(tmpdir(), 'lockstep-bench-'));
+    const now = copyCourse();
     const compare = (what: string, aim: number, after: number, before: number) =>
       say(`${what}: ${fixed(after / before)} (aim: ≤ ${aim}; ${fixed(after)} s / ${fixed(before)} s)`);
     /** Bundles are cached, as they are after first use, but no results are. */

@@ -72,7 +72,8 @@ function sayTotals(name: string, results: readonly Result[], say: Say): void {
 export const correctPrograms: Benchmark = {
   what: `correct programs under the nemesis (aim: all survive, the solutions for ${KILLS} kills)`,
   async run(say) {
-    const [solutions, alternatives]: [Result[], Result[]] = [[], []];
+    const solutions: Result[] = [];
+    const alternatives: Result[] = [];
     function* untilEnough() {
       for (let n = 0; killsIn(solutions) < KILLS; n++) yield [LABS[n % LABS.length] ?? '', '--solution'];
     }

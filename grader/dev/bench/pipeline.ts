@@ -48,7 +48,8 @@ async function channelTraffic(): Promise<Map<string, { bytes: number; events: nu
   const start = loadUnsandboxed(built.program.code, built.program.stateless);
   for (const test of allTests(await loadSuite(LAB))) {
     if (test.kind !== 'storm') continue;
-    let [bytes, events] = [0, 0];
+    let bytes = 0;
+    let events = 0;
     for (let seed = 1; seed <= 20; seed++) {
       const writer = new Writer();
       const backend = new LiveBackend({ start, classes: test.protocol.roles, where: whereIn(built.program) });

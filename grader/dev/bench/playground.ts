@@ -31,7 +31,8 @@ const lastEvent = `Number(/#(\\d+)/.exec(document.querySelector('.list:last-chil
 
 const framesPerSecond = (page: Page) =>
   page.evaluate<number>(`new Promise((resolve) => {
-    let [frames, from] = [0, performance.now()];
+    let frames = 0;
+    let from = performance.now();
     const count = (now) => (now - from < 5000 ? (frames++, requestAnimationFrame(count)) : resolve(frames / 5));
     requestAnimationFrame(count);
   })`);
@@ -39,7 +40,9 @@ const framesPerSecond = (page: Page) =>
 /** Moves the slider, and resolves to the ms until the page shows that step. */
 const seek = (page: Page, step: string) =>
   page.evaluate<number>(`new Promise((resolve) => {
-    const [slider, from, before] = [document.querySelector('[type=range]'), performance.now(), ${lastEvent}];
+    const slider = document.querySelector('[type=range]');
+    const from = performance.now();
+    const before = ${lastEvent};
     slider.value = ${step};
     slider.dispatchEvent(new Event('input'));
     const look = () => (${lastEvent} === before ? requestAnimationFrame(look) : resolve(performance.now() - from));
@@ -55,7 +58,8 @@ async function medianOf(measure: (round: number) => Promise<number>): Promise<st
 export const playground: Benchmark = {
   what: 'lab 06 in the playground (aims: start 2,000 ms, save 500 ms, 50 frames a second, rewind 200 ms)',
   async run(say) {
-    const [root, browser] = [copyCourse(), await launchChromium()];
+    const root = copyCourse();
+    const browser = await launchChromium();
     solve(root, LAB);
     const start = async () => {
       const { ms, close } = await open(root, browser);

@@ -21,7 +21,8 @@ const module = 'github.com/anishathalye/porcupine';
  * Each history is judged this many times, or for this many milliseconds. The shortest time counts, since noise only
  * adds to it.
  */
-const [rounds, enough] = [20, 200];
+const rounds = 20;
+const enough = 200;
 
 interface Judged {
   readonly verdict: string;
@@ -79,12 +80,15 @@ async function compare(porcupine: Porcupine, dir: string, say: Say): Promise<voi
 }
 
 function judged(history: readonly Operation<KeyedInput>[]): Judged {
-  let [verdict, best, spent] = ['', Number.POSITIVE_INFINITY, 0];
+  let verdict = '';
+  let best = Number.POSITIVE_INFINITY;
+  let spent = 0;
   for (let round = 0; round < rounds && spent < enough; round++) {
     const from = performance.now();
     verdict = checkLinearizable(history, keyValue()).kind;
     const ms = performance.now() - from;
-    [best, spent] = [Math.min(best, ms), spent + ms];
+    best = Math.min(best, ms);
+    spent = spent + ms;
   }
   return { verdict, ms: best };
 }

@@ -18,7 +18,8 @@ export const step: Benchmark = {
   async run(say) {
     const program = await builtSolution();
     const start = loadUnsandboxed(program.code, program.stateless);
-    let [events, calls] = [0, 0];
+    let events = 0;
+    let calls = 0;
     const [full = 0, bare = 0] = await inTurn(
       5,
       () => {
@@ -28,7 +29,8 @@ export const step: Benchmark = {
         calls = bareRun(start);
       },
     );
-    const [perEvent, perCall] = [(full * 1e6) / events, (bare * 1e6) / calls];
+    const perEvent = (full * 1e6) / events;
+    const perCall = (bare * 1e6) / calls;
     say(
       `full step ${fixed(perEvent, 0)} ns over ${events} events, bare loop ${fixed(perCall, 0)} ns over ${calls} ` +
         `calls: ${fixed(perEvent / perCall)}×`,
@@ -68,7 +70,9 @@ interface Instance {
 
 function bareRun(start: StartBoot): number {
   const heap = new Heap<Item>();
-  let [now, calls, random] = [0, 0, 1];
+  let now = 0;
+  let calls = 0;
+  let random = 1;
   const put = (delay: number, to: number, from: string | null, subject: unknown) =>
     heap.push({ time: now + delay, tie: 0, order: 0, place: -1, to, from, subject });
   const delay = () => {

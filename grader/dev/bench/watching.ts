@@ -45,7 +45,8 @@ export const watching: Benchmark = {
 
 async function timesOf(lab: Manifest, root: string) {
   const tests = allTests(await loadSuite(lab.id));
-  const [first, whole]: [number[], number[]] = [[], []];
+  const first: number[] = [];
+  const whole: number[] = [];
   let savedAt: number | undefined;
   /** The results of other tests are cached, and arrive immediately. */
   let affected: readonly string[] = [];
@@ -95,7 +96,8 @@ async function timesToCounterexample(lab: Manifest, root: string): Promise<numbe
     isRegraded ||= savedAt !== undefined && isStale(state);
     if (savedAt !== undefined && isRegraded && (hasEnded || (!isStale(state) && topicOf(state)?.kind === 'failure'))) {
       times.push(performance.now() - savedAt);
-      [savedAt, isRegraded] = [undefined, false];
+      savedAt = undefined;
+      isRegraded = false;
     }
     if (hasEnded && times.length < SAVES) setTimeout(save, PAUSE_MS);
     return times.length < SAVES;
@@ -108,7 +110,8 @@ const handedIn = (lab: Manifest, root: string) => readProgram(lab.id, { kind: 'h
 /** Watches until `draw` returns false. `hasEnded`: a quick run has just ended. */
 async function watch(lab: Manifest, root: string, draw: (state: WatchState, hasEnded: boolean) => boolean) {
   const stop = new AbortController();
-  const [quick, longer] = [openJudge({ warm: true, workers: defaultWorkers() }), openJudge()];
+  const quick = openJudge({ warm: true, workers: defaultWorkers() });
+  const longer = openJudge();
   const cached: CachedResults = new Map();
   let wasQuick = false;
   await watchLab({

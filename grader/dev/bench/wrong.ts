@@ -29,7 +29,8 @@ type Compare = (command: string) => Times;
 const sideBySide = (what: string, run: (compare: Compare, old: string, say: Say) => void): Benchmark => ({
   what: `${what}, CPU time now / at commit ${BEFORE}`,
   async run(say) {
-    const [old, now] = [makeTempFolder(), copyCourse()];
+    const old = makeTempFolder();
+    const now = copyCourse();
     const cpuTime = (root: string, command: string) => {
       for (const folder of ['.lockstep', 'results']) rmSync(join(root, folder), { recursive: true, force: true });
       return timed(root, command).cpu;

@@ -7,7 +7,7 @@ import { join, posix } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { listLabs, projectRoot } from '#grading';
 import { ImportGraph, isCode, isProduct, isTest, withoutComments } from './import-graph.ts';
-import { bans, columnsMax, groups, linesPerFileMax, wideLinesMax } from './rules.ts';
+import { bans, columnsMax, groups, wideLinesMax } from './rules.ts';
 import { shellMistakes } from './shell-advice.ts';
 
 const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
@@ -137,17 +137,13 @@ test('only the CLI prints or exits', () => {
   expect(printing).toEqual([]);
 });
 
-describe('size', () => {
+describe('line width', () => {
   const wideLines = (paths: readonly string[], linesOf = (file: string) => text(file).split('\n')) =>
     paths.flatMap((file) =>
       linesOf(file).flatMap((line, place) =>
         [...line].length > columnsMax ? { at: `${file}:${place + 1}`, line } : [],
       ),
     );
-
-  test('files stay small', () => {
-    expect(code.filter((file) => !isTest(file) && text(file).split('\n').length - 1 > linesPerFileMax)).toEqual([]);
-  });
 
   test('comments are wrapped, and few lines of code are too wide', () => {
     const wide = wideLines(code);

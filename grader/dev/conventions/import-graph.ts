@@ -154,7 +154,8 @@ export class ImportGraph {
 
   /** An import from an index reaches only the files that define the imported names. */
   private reachable(roots: readonly string[]): Set<string> {
-    const [found, indexes] = [new Set(roots), new Set<string>()];
+    const found = new Set(roots);
+    const indexes = new Set<string>();
     for (const file of found) {
       for (const { target, names } of this.byFile.get(file) ?? []) {
         const exports = target.endsWith('/index.ts') ? this.exportsOf(target) : undefined;
@@ -188,7 +189,8 @@ function whyForbidden({ file, specifier, target, kind }: Import): string | undef
   if (rankOf(target) > rankOf(file)) return `${groupOf(target)} is above ${groupOf(file)}`;
   if (groupOf(file) === 'views' && groupOf(target) === 'grading' && kind !== 'type' && specifier !== '#bundle-cache')
     return 'views only present results, so they import only types from grading';
-  const [from, to] = [moduleOf(file), moduleOf(target)];
+  const from = moduleOf(file);
+  const to = moduleOf(target);
   if (groupOf(file) !== groupOf(target) || from === to || from.startsWith('index.')) return undefined;
   if (!mayImport[from]?.includes(to)) return `${from} may not import ${to}`;
   return from === 'cli' && kind === 'value' && loadedFromSource.includes(to)

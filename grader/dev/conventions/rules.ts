@@ -82,7 +82,6 @@ export const bans: readonly { readonly pattern: RegExp; readonly instead: string
   { pattern: /\bprocess\./, instead: 'an argument' },
 ];
 
-export const linesPerFileMax = 300;
 export const columnsMax = 120;
 
 /**

@@ -60,7 +60,8 @@ type Call = (...args: unknown[]) => unknown;
 function intercept(root: string, fault: WriteFault, nth: number): () => string | undefined {
   const real = { ...fs };
   const tops = [root, real.realpathSync(root)];
-  let [count, isOn] = [0, true];
+  let count = 0;
+  let isOn = true;
   let struck: string | undefined;
 
   /** Node's functions call each other, and those calls are not writes of their own. */

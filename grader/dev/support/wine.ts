@@ -76,7 +76,8 @@ export function openWindows(): Windows {
   let runs = 0;
   async function lockstep(words: readonly string[], more: NodeJS.ProcessEnv = {}): Promise<Ended> {
     // Node under Wine cannot write to a Unix pipe.
-    const [out, err] = [join(folder, `${++runs}.out`), join(folder, `${runs}.err`)];
+    const out = join(folder, `${++runs}.out`);
+    const err = join(folder, `${runs}.err`);
     const files = [openSync(out, 'w'), openSync(err, 'w')];
     const child = spawn('wine', ['C:\\node.exe', 'grader/tools/cli/bin.mjs', ...words], {
       cwd: root,

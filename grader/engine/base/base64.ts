@@ -6,7 +6,9 @@ const digitOf = new Map([...alphabet].map((digit, value) => [digit, value]));
 export function toBase64(bytes: Uint8Array): string {
   const quads: string[] = [];
   for (let i = 0; i < bytes.length; i += 3) {
-    const [a, b, c] = [bytes[i] ?? 0, bytes[i + 1], bytes[i + 2]];
+    const a = bytes[i] ?? 0;
+    const b = bytes[i + 1];
+    const c = bytes[i + 2];
     const bits = (a << 16) | ((b ?? 0) << 8) | (c ?? 0);
     const last = c === undefined ? '=' : alphabet.charAt(bits & 63);
     const third = b === undefined ? '=' : alphabet.charAt((bits >> 6) & 63);

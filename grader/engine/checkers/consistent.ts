@@ -151,7 +151,8 @@ function refsOf(
   { first, second }: { readonly first: number; readonly second: number },
 ): readonly [number, number] {
   // Indices into this history.
-  const [a, b] = [history[first] as Operation<unknown>, history[second] as Operation<unknown>];
+  const a = history[first] as Operation<unknown>;
+  const b = history[second] as Operation<unknown>;
   const end = answeredAt(b);
   return [first !== second && answeredAt(a) < end ? answeredAt(a) : a.asked, end];
 }

@@ -210,7 +210,8 @@ class ModelChecker {
     }
     const hidden = this.audit(sample(search).map(reach));
     if (hidden !== undefined) {
-      [this.violated.length, this.reached] = [0, 0]; // these states may not exist
+      this.violated.length = 0;
+      this.reached = 0; // these states may not exist
       return { end: notEstablished('hidden-state', hidden) };
     }
     switch (end.kind) {

@@ -35,9 +35,20 @@ export type Action = Move & { readonly at: number; readonly after?: number };
 const messageFields = ['from', 'to', 'type'];
 /** The fields of each kind that must be strings. */
 const stringFields: { readonly [K in Move['kind']]: readonly string[] } = {
-  ...{ crash: ['node'], restart: ['node'], pause: ['node'], resume: ['node'], request: ['node'] },
-  ...{ fire: ['node', 'timer'], cut: ['from', 'to'], heal: ['from', 'to'], 'take-over': [], stop: [] },
-  ...{ deliver: messageFields, drop: messageFields, duplicate: messageFields, delay: messageFields },
+  crash: ['node'],
+  restart: ['node'],
+  pause: ['node'],
+  resume: ['node'],
+  request: ['node'],
+  fire: ['node', 'timer'],
+  cut: ['from', 'to'],
+  heal: ['from', 'to'],
+  'take-over': [],
+  stop: [],
+  deliver: messageFields,
+  drop: messageFields,
+  duplicate: messageFields,
+  delay: messageFields,
 };
 
 /** Checks a value from a file, which may contain anything. */

@@ -198,7 +198,8 @@ const lastOf = (list: readonly { readonly at: number }[]): number =>
 /** The requested delay in microseconds, clamped to the range of the distribution `from`. */
 export function deviated(drawn: number, wanted: MessageDeviation['delay'], from: Distribution): number {
   if (wanted === undefined) return drawn;
-  const [least, most] = [delayMin(from), delayMax(from)];
+  const least = delayMin(from);
+  const most = delayMax(from);
   if (wanted === 'late') return most;
   const micros = wanted === 'whole' ? 1000 * Math.round(drawn / 1000) : toMicros(wanted);
   return Math.min(Math.max(micros, least), most);

@@ -144,7 +144,8 @@ function cutLinks(world: WorldState, fault: Extract<Fault, { kind: 'partition' }
   const [left, right] = fault.sides;
   for (const a of left) {
     for (const b of right) {
-      const [from, to] = [stateOf(world, a).index, stateOf(world, b).index];
+      const from = stateOf(world, a).index;
+      const to = stateOf(world, b).index;
       world.network.cut(from, to, by);
       if (fault.oneWay !== true) world.network.cut(to, from, by);
     }

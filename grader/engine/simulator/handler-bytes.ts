@@ -179,7 +179,8 @@ function readEffect(reader: Reader, place: HandlerPlace, last: Json): Effect {
  * The record is not trusted here: the disk decides the outcome of a put, and whether a page that looked bad really is.
  */
 function readPage(reader: Reader, { protocol, disk, now = 0 }: HandlerPlace, kind: number): Effect {
-  const [copy, page] = [reader.u8(), reader.varint()];
+  const copy = reader.u8();
+  const page = reader.varint();
   if (disk === undefined || copy > 1 || page >= disk.pairs) throw new ReplayMismatch('a page that no disk has');
   const place = { copy: copy as Copy, page }; // 0 or 1
   if (kind === GET) return { kind: 'get', ...place, soft: !disk.isBad(place.copy, page), nth: reader.varint() };

@@ -57,7 +57,8 @@ export class ManualWorld extends World {
   get isActionDue(): boolean {
     const action = this.actions[this.taken];
     if (action === undefined) return false;
-    const [at, next] = [toMicros(action.at), this.queue.peek()?.time ?? Number.POSITIVE_INFINITY];
+    const at = toMicros(action.at);
+    const next = this.queue.peek()?.time ?? Number.POSITIVE_INFINITY;
     return at <= this.end && (at < next || (at === next && this.processedAt(at) >= (action.after ?? Number.NaN)));
   }
 
@@ -86,7 +87,10 @@ export class ManualWorld extends World {
   /** Oldest first. */
   inFlight(): MessageInFlight[] {
     const held = (this.setup.director?.held() ?? []).map(({ sent, ref }) => ({
-      ...{ from: sent.from.index, node: sent.to.index, subject: sent.message, ref },
+      from: sent.from.index,
+      node: sent.to.index,
+      subject: sent.message,
+      ref,
       time: undefined,
     }));
     const counts = new Map<string, number>();
@@ -163,7 +167,8 @@ export class ManualWorld extends World {
   }
 
   private moveLink({ kind, from, to, oneWay = false }: Extract<Move, { kind: 'cut' | 'heal' }>): boolean {
-    const [a, b] = [this.placeOf.get(from), this.placeOf.get(to)];
+    const a = this.placeOf.get(from);
+    const b = this.placeOf.get(to);
     if (a === undefined || b === undefined || a === b) return false;
     const set = (sender: number, receiver: number) => {
       // A test's partitions may overlap, so one link may be cut several times.
@@ -178,7 +183,8 @@ export class ManualWorld extends World {
   }
 
   private moveMessage(move: Extract<Move, MessageName>): boolean {
-    const [from, to] = [this.placeOf.get(move.from), this.placeOf.get(move.to)];
+    const from = this.placeOf.get(move.from);
+    const to = this.placeOf.get(move.to);
     const link = this.queued().filter((it) => it.from === from && it.node === to);
     const entry = link.filter(({ subject }) => typeOf(subject) === move.type)[(move.nth ?? 1) - 1];
     if (entry === undefined || (from === to && move.kind !== 'deliver')) return false;
@@ -192,8 +198,12 @@ export class ManualWorld extends World {
         this.queue.remove(entry);
         this.nextEvent();
         this.record({
-          ...{ kind: 'lost', why: 'dropped', node: move.to, from: move.from },
-          ...{ message: entry.subject, sent: entry.ref },
+          kind: 'lost',
+          why: 'dropped',
+          node: move.to,
+          from: move.from,
+          message: entry.subject,
+          sent: entry.ref,
         });
         return true;
       case 'duplicate': {

@@ -38,12 +38,10 @@ const listed = <T>(want: T | readonly T[] | undefined): ReadonlySet<T> | undefin
 
 /** Compiles a match to a predicate, once per world: lists become sets, and milliseconds become microseconds. */
 export function matcher(match: MessageMatch): Matcher {
-  const [from, to, types, nths] = [
-    listed<NodeId>(match.from),
-    listed<NodeId>(match.to),
-    listed(match.type),
-    listed(match.nth),
-  ];
+  const from = listed<NodeId>(match.from);
+  const to = listed<NodeId>(match.to);
+  const types = listed(match.type);
+  const nths = listed(match.nth);
   const [begin, end] = match.window === undefined ? [0, Number.POSITIVE_INFINITY] : match.window.map(toMicros);
   const { where } = match;
   return (sent, now) =>

@@ -53,7 +53,10 @@ function ask(world: WorldState, asked: WorkloadRequest): void {
   const at = Math.max(world.now, deviations?.moment(drawn, optional) ?? drawn);
   if (optional) observer.choicePoint?.({ kind: 'asked', identity: askedIdentity(node, nth), at });
   const entry = requestEntry(world, node, at, content);
-  if (asked.isWork && state !== undefined) [entry.isWork, state.work] = [true, entry];
+  if (asked.isWork && state !== undefined) {
+    entry.isWork = true;
+    state.work = entry;
+  }
   world.queue.push(entry);
 }
 

@@ -225,7 +225,8 @@ function sameObject(module: Module, shape: ObjectShape): string {
   const lines = [OBJECT_TEST, 'let n = 0; for (const key in v) n++;'];
   lines.push(`let found = ${shape.fields.filter((field) => !field.optional).length};`);
   shape.fields.forEach((field, i) => {
-    const [raw, last] = [read('v', field.name), read('last', field.name)];
+    const raw = read('v', field.name);
+    const last = read('last', field.name);
     if (!field.optional) {
       lines.push(`if (!(${compared(module, field.shape, raw, last)})) return false;`);
       return;

@@ -138,7 +138,8 @@ function shown(entry: Range | Texts, values: ReadonlySet<number | string>): Pick
     return { seen: `${values.size} strings`, missing };
   }
   const numbers = [...values].filter((value) => typeof value === 'number');
-  const [least, most] = [Math.min(...numbers), Math.max(...numbers)];
+  const least = Math.min(...numbers);
+  const most = Math.max(...numbers);
   const outside = [least < entry.from && `${least}, below the range`, most > entry.to && `${most}, above the range`];
   const missing = [least > entry.from && `${entry.from}`, most < entry.to && `${entry.to}`];
   return {

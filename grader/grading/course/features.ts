@@ -51,7 +51,8 @@ export function featureProblems(
       ...Object.entries(features).flatMap(([name, { seen }]) => (seen(world.plan, world) ? [name] : [])),
       ...(restarts(world.plan) ? [RESTART] : []),
     ]);
-    const [seen, declared] = [new Set(runs.flat()), storm.features ?? []];
+    const seen = new Set(runs.flat());
+    const declared = storm.features ?? [];
     for (const name of seen)
       if (name !== RESTART && !declared.includes(name))
         problems.push(`storm ${storm.id}: its worlds have ${name}, but its \`features\` do not list that`);

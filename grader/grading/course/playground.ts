@@ -126,7 +126,12 @@ const testOf = (
   plan: Omit<WorldPlan, 'until'>,
   workload?: AnyWorkload,
 ): Storm => ({
-  ...{ kind: 'storm', id: playTestId(id), title, part: '', protocol, properties },
+  kind: 'storm',
+  id: playTestId(id),
+  title,
+  part: '',
+  protocol,
+  properties,
   world: () => ({ plan: { ...plan, until: FOREVER_MS }, ...(workload && { workload }) }),
 });
 
@@ -157,7 +162,10 @@ export function defaultPlayground(tests: readonly Test[]): Playground {
     const { delay } = network;
     return [
       {
-        ...{ id: `part-${part.toLowerCase()}`, title: `Part ${part}`, parts: part, protocol: test.protocol },
+        id: `part-${part.toLowerCase()}`,
+        title: `Part ${part}`,
+        parts: part,
+        protocol: test.protocol,
         properties: test.properties.filter((it) => it.kind === 'always' && it.class === 'safety'),
         plan: { nodes: plan.nodes, network, requests: plan.requests ?? [] },
         ...(workload && { workload }),

@@ -59,7 +59,8 @@ export function carryOver(
   const edited = files.find((it) => !isSkeleton(it) && !holds(it.name, it.text));
   if (edited === undefined) return files;
   const waiting = files.filter((it) => isSkeleton(it) && !holds(it.name, it.text)).map(({ name }) => name);
-  const [path, number] = [`labs/${id}/${edited.name}`, id.slice(0, 2)];
+  const path = `labs/${id}/${edited.name}`;
+  const number = id.slice(0, 2);
   throw new UsageError(
     `${path} no longer matches the skeleton, so nothing was changed. ` +
       (waiting.length === 0

@@ -62,7 +62,8 @@ export const isDraft = (path: string): boolean => /\.\d+\.tmp$/.test(path);
  * usual in a container. Throws if the folder cannot be read.
  */
 export function removeDrafts(file: string): void {
-  const [folder, start] = [dirname(file), `${basename(file)}.`];
+  const folder = dirname(file);
+  const start = `${basename(file)}.`;
   for (const name of existsSync(folder) ? readdirSync(folder) : []) {
     const pid = name.startsWith(start) ? /^(\d+)\.tmp$/.exec(name.slice(start.length))?.[1] : undefined;
     if (pid !== undefined && !isOtherProcess(Number(pid))) discard(join(folder, name));

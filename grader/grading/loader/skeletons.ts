@@ -41,7 +41,8 @@ export function shippedSkeleton(lab: string, file: string, root = projectRoot): 
 export function staleSkeletons({ id, handIn }: Manifest, root = projectRoot): string[] {
   if (!hasCopies(id, root)) return [];
   return handIn.flatMap((file) => {
-    const [original, copy] = [`labs/${id}/${file}`, skeletonPath(id, file)];
+    const original = `labs/${id}/${file}`;
+    const copy = skeletonPath(id, file);
     const [one, other] = [original, copy].map((path) => JSON.stringify(readText(join(root, path))));
     return one === other
       ? []

@@ -83,7 +83,8 @@ const isUnsafe = ({ bonus, cap }: GradeReport['parts'][number]): boolean => !bon
 async function checkUnsafe({ manifest, caught, grade, say }: PointsCheck): Promise<void> {
   const isSeparate = hasSeparateParts(manifest);
   const scoresOf = (report: GradeReport) => {
-    const [points, capped] = [bestCase(report), report.parts.find(isUnsafe)];
+    const points = bestCase(report);
+    const capped = report.parts.find(isUnsafe);
     return {
       points,
       share: isSeparate && capped ? Math.round((100 * pointsOf(capped, isUnjudged)) / capped.of) : points,

@@ -34,8 +34,10 @@ export async function refreshedSpec(lab: string, written: string): Promise<{ tex
   const problems = sectionProblems(manifest, written);
   let text = written;
   for (const [name, source, table] of tables) {
-    const [begin, end] = [`<!-- ${name}: ${source} -->`, `<!-- end of ${name} -->`];
-    const [from, to] = [text.indexOf(begin), text.indexOf(end)];
+    const begin = `<!-- ${name}: ${source} -->`;
+    const end = `<!-- end of ${name} -->`;
+    const from = text.indexOf(begin);
+    const to = text.indexOf(end);
     if (from < 0 || to < from) problems.push(`has no place for its ${name} table. Add the lines ${begin} and ${end}.`);
     else text = `${text.slice(0, from)}${begin}\n${table}\n${text.slice(to)}`;
   }

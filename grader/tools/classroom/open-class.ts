@@ -73,7 +73,8 @@ export async function openClass(lab: Manifest, options: ClassOptions, { root, cw
     );
   const before = rememberedIn(out);
   const chosen = (name: 'roster' | 'adjustments') => {
-    const [typed, earlier] = [options[name], before[name] && resolve(out, before[name])];
+    const typed = options[name];
+    const earlier = before[name] && resolve(out, before[name]);
     return { typed: typed && resolve(cwd, typed), earlier };
   };
 

@@ -43,7 +43,8 @@ export function log(root: string, entries: readonly LogbookEntry[]): string | un
 /** The lab that was typed, or else the current one, or else the first. */
 export async function labOf(course: Course, typed: string | undefined): Promise<Manifest> {
   if (typed !== undefined) return course.lab(typed);
-  const [labs, current] = [await course.labs(), currentLab(readLogbook(course.root))];
+  const labs = await course.labs();
+  const current = currentLab(readLogbook(course.root));
   const lab = labs.find(({ id }) => id === current) ?? labs[0];
   if (lab === undefined) throw new UsageError('There are no labs here: no folder in labs/ contains a lab.json.');
   return lab;

@@ -3,8 +3,11 @@ import type { Json, NodeId } from '#contract';
 import type { BatchJob } from '#grading';
 import type { Cluster } from './cluster.ts';
 
-/** How long a worker stays down, how long a pause lasts, and how long the job may go without an output. In ms. */
-const [DOWN_MS, PAUSE_MS, SILENCE_MS] = [500, 1500, 15_000];
+/** How long a killed worker stays down. */
+const DOWN_MS = 500;
+const PAUSE_MS = 1500;
+/** How long the job may go without an output. */
+const SILENCE_MS = 15_000;
 /** Even a job that keeps starting tasks is stopped after this long. */
 const TOTAL_MS = 120_000;
 

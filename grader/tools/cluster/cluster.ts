@@ -64,7 +64,8 @@ export class Cluster extends EventEmitter<Events> {
     this.links = new Links(plan, this.credentials).on('problem', (node, text) => this.notice(`${node} ${text}`));
     this.addresses = { ...member?.file.addresses };
     this.local = member === undefined ? this.links.ids : [member.self];
-    const [known, listed] = [this.links.ids, Object.keys(this.addresses)];
+    const known = this.links.ids;
+    const listed = Object.keys(this.addresses);
     const stranger = listed.find((id) => !known.includes(id));
     if (stranger !== undefined)
       throw new UsageError(
@@ -163,7 +164,12 @@ export class Cluster extends EventEmitter<Events> {
     const own = member?.file.addresses[self] ?? { host: '127.0.0.1', port: 0 };
     const setup = {
       ...this.credentials,
-      ...{ self, nodes, program, batch, protocol: deployment.protocol, unsent: deployment.store?.unsent ?? [] },
+      self,
+      nodes,
+      program,
+      batch,
+      protocol: deployment.protocol,
+      unsent: deployment.store?.unsent ?? [],
       listen: { host: member?.listen ?? own.host, port: own.port },
       wal: walOf(data, self),
     };

@@ -53,7 +53,8 @@ function checkAlone(folder: string): void {
 }
 
 function checkOwner(folder: string, owner: string, createLogs: () => void): void {
-  const [file, draft] = [join(folder, OWNER), join(folder, `${OWNER}.new`)];
+  const file = join(folder, OWNER);
+  const draft = join(folder, `${OWNER}.new`);
   if (existsSync(file)) {
     const found = readFileSync(file, 'utf8').trim();
     if (found === owner) return;

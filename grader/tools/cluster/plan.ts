@@ -56,7 +56,8 @@ export async function planCluster(wanted: Wanted, program: Program): Promise<Clu
   const fixed = job?.fixed.find((name) => name in (wanted.options ?? {}));
   if (fixed !== undefined) throw new UsageError(`This job needs its own value of ${fixed}. Leave out that --option.`);
   const batch = job && {
-    ...{ bundle: await bundleOf(lab), parts },
+    bundle: await bundleOf(lab),
+    parts,
     texts: wanted.input ?? readInput(join(projectRoot, 'labs', lab), job.input),
   };
   const nodes = withOptions(deployment.nodes(servers), { ...(underNemesis && store?.stress), ...wanted.options });

@@ -90,7 +90,8 @@ export class Connection {
       const length = bytes.write(json, at + 4);
       at = bytes.writeUInt32BE(length, at) + length;
     }
-    [this.unsent, this.unsentSize] = [[], 0];
+    this.unsent = [];
+    this.unsentSize = 0;
     this.socket.write(bytes);
   }
 
@@ -123,7 +124,8 @@ export class Connection {
       }
       this.onFrame(frame);
     }
-    [this.chunks, this.buffered] = [bytes.length === 0 ? [] : [bytes], bytes.length];
+    this.chunks = bytes.length === 0 ? [] : [bytes];
+    this.buffered = bytes.length;
   }
 }
 

@@ -168,7 +168,8 @@ function assignmentOf(
   if (lab.continues !== undefined && !has(lab.continues.lab))
     refuse(`${name} continues lab ${shortLab(lab.continues.lab)}, so list that first. Its weight may be 0.`);
 
-  const [all, chosen] = [lab.parts.map(({ id }) => id), entry.parts?.map((it) => it.toUpperCase())];
+  const all = lab.parts.map(({ id }) => id);
+  const chosen = entry.parts?.map((it) => it.toUpperCase());
   for (const part of chosen ?? []) {
     const lacking = basesOf(part, lab).filter((it) => !chosen?.includes(it));
     if (!all.includes(part)) refuse(`${name} has no part "${part}". Its parts are ${all.join(', ')}.`);

@@ -98,7 +98,13 @@ export function guided(test: ModelCheck, ...rule: readonly AnyProperty[]): Model
 
 const targetOf = (fold: Pick<AnyProperty, 'initial' | 'on'>): AnyProperty => ({
   ...fold,
-  ...{ id: 'until', rule: '', class: 'safety' as const, source: '', cause: '', lecture: '', goal: '' },
+  id: 'until',
+  rule: '',
+  class: 'safety' as const,
+  source: '',
+  cause: '',
+  lecture: '',
+  goal: '',
   kind: 'always',
   exercised: () => true,
 });

@@ -66,7 +66,12 @@ export class PlaygroundLab {
     return {
       worlds: worlds.map(({ id, title, parts }) => ({ test: playTestId(id), title, parts })),
       challenges: challenges.map(({ id, title, task, hint, moral, variant }) => ({
-        ...{ id, test: playTestId(id), title, task, hint, moral },
+        id,
+        test: playTestId(id),
+        title,
+        task,
+        hint,
+        moral,
         ...(variant !== undefined && { variant }),
       })),
     };

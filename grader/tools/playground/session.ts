@@ -90,7 +90,8 @@ export class Session {
 
   /** To the next event or action. */
   forward(): void {
-    const [events, taken] = [this.events.length, this.world.taken];
+    const events = this.events.length;
+    const taken = this.world.taken;
     this.advanceWhile((world) => this.events.length === events && world.taken === taken && !world.isIdle);
   }
 
@@ -131,7 +132,11 @@ export class Session {
     const buttonsOf = (node: NodeId) => this.buttonsOf(node);
     return {
       ...viewOf(world, this.events, this.stepOf, buttonsOf, marksOf(setup.test.protocol)),
-      ...{ step: this.step, steps: this.furthest, isScripted: this.isScripted, ending: this.ending, refusal },
+      step: this.step,
+      steps: this.furthest,
+      isScripted: this.isScripted,
+      ending: this.ending,
+      refusal,
       msPerSecond: setup.msPerSecond ?? world.network.usualDelay / 1000,
       rules: [...new Set(propertiesOf(setup.test).map(({ id }) => id))],
       picture: this.state.picture(setup.picture),
@@ -192,8 +197,13 @@ export class Session {
     const manual = { ...this.runOf({ ...run, actions }), isManual: true };
     const { world, judged } = watchRun(test, manual, backend(), bounds, { event });
     if (!(world instanceof ManualWorld)) throw new Error('a manual run needs a manual world');
-    [this.world, this.judged, this.state] = [world, judged, new RunState(world.setup.plan.nodes)];
-    [this.events, this.stepOf, this.step, this.ending] = [[], [], 0, undefined];
+    this.world = world;
+    this.judged = judged;
+    this.state = new RunState(world.setup.plan.nodes);
+    this.events = [];
+    this.stepOf = [];
+    this.step = 0;
+    this.ending = undefined;
     world.begin();
   }
 

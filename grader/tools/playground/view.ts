@@ -52,7 +52,11 @@ export function viewOf(
     return { ...rest, key: `${rest.sent} ${copy}`, text: short(message, TEXT_MAX), left, mark };
   };
   return {
-    ...{ at: world.now, nextAt: world.nextAt, actions: world.actions, taken: world.taken, skipped: world.skipped },
+    at: world.now,
+    nextAt: world.nextAt,
+    actions: world.actions,
+    taken: world.taken,
+    skipped: world.skipped,
     isIdle: world.isIdle,
     hasManualTimers: !world.firesTimers,
     nodes: shown.map((node) => ({
@@ -93,7 +97,11 @@ function nodeOf(
 ): Omit<FrameNode, 'outputs'> {
   const timers = [...node.timers].sort(([, a], [, b]) => a.due - b.due).slice(0, TIMERS_MAX);
   return {
-    ...{ id: node.id, isUp: node.up, hasStarted: node.boot > 0, isPaused: node.paused, waiting: node.deferred.length },
+    id: node.id,
+    isUp: node.up,
+    hasStarted: node.boot > 0,
+    isPaused: node.paused,
+    waiting: node.deferred.length,
     status: node.status === null ? '' : status(node.status, TEXT_MAX),
     timers: timers.map(([name, { ms, time }]) => ({ name, ms, due: firesTimers ? time : undefined })),
     buttons: buttons.map(({ label }) => label),

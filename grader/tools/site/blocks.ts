@@ -191,7 +191,8 @@ function snippet(token: Directive, it: Rendering): string {
     );
   const depthOf = (line = '') => line.search(/\S/);
   const depth = depthOf(lines[at]);
-  let [from, to] = [at, at + 1];
+  let from = at;
+  let to = at + 1;
   while (/^\s*(\/\*|\*|\/\/)/.test(lines[from - 1] ?? '')) from--;
   const continues = (line: string) =>
     depthOf(line) < 0 || depthOf(line) > depth || (depthOf(line) === depth && /^\s*[)}\]]/.test(line));

@@ -17,11 +17,9 @@ export const load = <Data>(src: string): Promise<Data> =>
  */
 export function offerSteps({ onOpened, drawState }: { onOpened?: () => void; drawState?: typeof pictureSvg }): void {
   for (const figure of document.querySelectorAll<HTMLElement>('figure.run')) {
-    const [button, svg, stage] = [
-      figure.querySelector('button'),
-      figure.querySelector('svg'),
-      figure.querySelector<HTMLElement>('.stage'),
-    ];
+    const button = figure.querySelector('button');
+    const svg = figure.querySelector('svg');
+    const stage = figure.querySelector<HTMLElement>('.stage');
     if (button === null || svg === null || stage === null || button.onclick !== null) continue;
     button.hidden = false;
     button.onclick = async () => {

@@ -10,12 +10,19 @@ const served = new WeakMap<Element, string>();
 
 /** Only what has changed is replaced: that is quicker, and a figure stays on its current step. */
 function patch(old: Element, fresh: Element): void {
-  const [before, after] = [[...old.children], [...fresh.children]];
+  const before = [...old.children];
+  const after = [...fresh.children];
   for (const block of after) served.set(block, block.outerHTML);
   const isSame = (a?: Element, b?: Element) => a && b && (served.get(a) ?? a.outerHTML) === served.get(b);
   let next: Element | null = null;
-  while (isSame(before.at(-1), after.at(-1))) [next] = [before.pop() ?? null, after.pop()];
-  while (isSame(before[0], after[0])) for (const blocks of [before, after]) blocks.shift();
+  while (isSame(before.at(-1), after.at(-1))) {
+    next = before.pop() ?? null;
+    after.pop();
+  }
+  while (isSame(before[0], after[0])) {
+    before.shift();
+    after.shift();
+  }
   const isOpen = before.some((block) => block.querySelector('details[open]'));
   for (const block of before) block.remove();
   for (const block of after) {

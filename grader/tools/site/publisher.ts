@@ -268,7 +268,8 @@ function mistranslations(note: pages.Page<Note>, { notes }: pages.Site): Problem
   const original = notes.find(({ chapter }) => chapter === note.chapter) ?? note;
   if (note.lagsBehind !== undefined) return [];
   const count = (name: string, { text }: Note) => text.match(new RegExp(`^:::+ ?${name}\\b`, 'gm'))?.length ?? 0;
-  const [wanted, found] = [count('answer', original), count('answer', note)];
+  const wanted = count('answer', original);
+  const found = count('answer', note);
   const texts: string[] = [];
   if (String(original.figures) !== String(note.figures))
     texts.push(`The original has different figures: ${original.figures.join(', ')}.`);

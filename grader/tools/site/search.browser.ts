@@ -50,7 +50,8 @@ function excerptOf(text: string, terms: readonly string[]): string {
   const lower = text.toLowerCase();
   const term = terms.find((it) => lower.includes(it)) ?? '';
   const at = lower.indexOf(term);
-  const [before, after] = [text.slice(Math.max(0, at - 50), at), text.slice(at + term.length, at + 130)];
+  const before = text.slice(Math.max(0, at - 50), at);
+  const after = text.slice(at + term.length, at + 130);
   return (
     `${at > 50 ? '…' : ''}${escaped(before)}<mark>${escaped(text.slice(at, at + term.length))}</mark>` +
     `${escaped(after)}…`
@@ -60,7 +61,8 @@ function excerptOf(text: string, terms: readonly string[]): string {
 export function offerSearch(button: HTMLElement, dialog: HTMLDialogElement): void {
   const { root = '', nothing = '' } = dialog.dataset;
   const part = <T extends Element>(selector: string) => dialog.querySelector(selector) as T; // the frame has it
-  const [input, list] = [part<HTMLInputElement>('input'), part('ul')];
+  const input = part<HTMLInputElement>('input');
+  const list = part('ul');
   let index: Promise<MiniSearch<Section>> | undefined;
   const open = () => {
     index ??= indexOf(root);

@@ -77,8 +77,10 @@ export async function serve(
     const shown = current.readers === 'students' ? { text: 'See the terminal.' } : {};
     problems = told.problems.map((problem) => describeProblem({ ...problem, ...shown }));
     // Keep the last good pages. If there are none, pages with gaps are better than none, where the edition has them.
-    if (!(built instanceof Error) && (problems.length === 0 || files === undefined))
-      [files, version] = [built.files, version + 1];
+    if (!(built instanceof Error) && (problems.length === 0 || files === undefined)) {
+      files = built.files;
+      version = version + 1;
+    }
     pages.send({ version, problems });
     for (const file of built instanceof Error ? [] : built.outside) {
       if (!watched.has(file)) watcher.add(join(root, file));

@@ -3,7 +3,8 @@ import Reveal, { type RevealPlugin } from 'reveal.js';
 import { load, offerSteps } from './figures.browser.ts';
 
 const speakerView = new URL('speaker.js', (document.currentScript as HTMLScriptElement).src).href; // a classic script
-const [width, height] = [1280, 720];
+const width = 1280;
+const height = 720;
 const deck = new Reveal({
   width,
   height,

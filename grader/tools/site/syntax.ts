@@ -80,7 +80,8 @@ export const tokensIn = (token: Token): Token[] => [token, ...childrenOf(token).
  */
 export function linesOf(tokens: readonly Token[], text: string, firstLine = 1): Map<object, number> {
   const lines = new Map<object, number>();
-  let [counted, line] = [0, firstLine];
+  let counted = 0;
+  let line = firstLine;
   const walk = (token: Token, from: number, end: number): number => {
     const start = token.raw.trimStart().split('\n', 1)[0] ?? '';
     const found = text.indexOf(start, from);

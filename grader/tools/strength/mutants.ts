@@ -76,7 +76,8 @@ const inOrder = (changes: readonly Change[]): readonly Change[] =>
 function mutantOf(program: Program, file: string, text: string, change: Change): Mutant {
   const { mutatorName: mutator, replacement, statusReason = null } = change;
   const { start, end } = change.location;
-  const [from, to] = [offsetOf(text, start), offsetOf(text, end)];
+  const from = offsetOf(text, start);
+  const to = offsetOf(text, end);
   const named = JSON.stringify([file, start, end, mutator, replacement]);
   const id = createHash('sha256').update(named).digest('hex').slice(0, 8);
   const mutated = text.slice(0, from) + replacement + text.slice(to);

@@ -57,7 +57,8 @@ function totalOf(trials: readonly Trial[]): string[][] {
 
 /** The text of the summary page with an up-to-date table. */
 export function withTable(text: string, root: string = projectRoot): string {
-  const [from, to] = [text.indexOf(BEGIN), text.indexOf(END)];
+  const from = text.indexOf(BEGIN);
+  const to = text.indexOf(END);
   if (from < 0 || to < from)
     throw new CourseError(`${summaryFile} is missing the markers for the table: ${BEGIN} … ${END}.`);
   const labs = labFolders(root).map((lab) => ({ lab, trial: loadTrial(lab, root) }));

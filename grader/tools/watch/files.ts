@@ -30,7 +30,8 @@ export function watchTests(root: string, currentLab: () => string, onChange: () 
   const look = () => {
     if (existsSync(join(root, pendingUpdatePath))) return;
     const lab = currentLab();
-    const [record, version] = [recordNow(), versionOf(lab, root)];
+    const record = recordNow();
+    const version = versionOf(lab, root);
     if (version !== undefined && !first.has(lab)) first.set(lab, version);
     const hasChanged = record !== firstRecord || (version !== undefined && version !== first.get(lab));
     if (hasChanged && record + version === previous) onChange();

@@ -82,7 +82,8 @@ function askedOf(state: WatchState, depth: Depth): Asked {
 export function showTopic(turn: Turn): Turn {
   const { phase, outcome } = turn.state;
   if (phase.kind !== 'idle' || outcome?.kind !== 'graded') return turn;
-  const [topic, { show }] = [topicOf(turn.state), outcome.asked];
+  const topic = topicOf(turn.state);
+  const { show } = outcome.asked;
   const isAsked = typeof show === 'object' && show.id === topic?.id;
   const isMissing = topic?.kind === 'failure' && topic.failure.counterexample === null && !isAsked;
   return isMissing ? after(turn.effects, start(turn.state, 'show')) : turn;

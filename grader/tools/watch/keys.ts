@@ -85,7 +85,10 @@ function scrollKeys(state: WatchState, { offsetMax, room }: Scrolling): Key[] {
 }
 
 function topicKeys(state: WatchState): Key[] {
-  const [all, topic, report, { lab }] = [topics(state), topicOf(state), reportOf(state), state];
+  const all = topics(state);
+  const topic = topicOf(state);
+  const report = reportOf(state);
+  const { lab } = state;
   if (topic === undefined || report === undefined) return [];
   const keys = hintKeys(state);
   if (all.length > 1) {

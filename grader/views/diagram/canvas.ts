@@ -170,7 +170,8 @@ class Canvas {
   }
 
   arrow(stroke: Extract<Stroke, { readonly kind: 'arrow' }>): void {
-    const [from, to] = [this.x(stroke.from), this.x(stroke.to)];
+    const from = this.x(stroke.from);
+    const to = this.x(stroke.to);
     if (from === undefined || to === undefined) return;
     if (from !== to) {
       const stop = stroke.end === 'cut' ? this.cutAt(from, to) : to;

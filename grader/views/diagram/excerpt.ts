@@ -67,7 +67,8 @@ export function excerpt(events: readonly TraceEvent[], facts: readonly Ref[], ma
 
 /** The indexes of an event and of everything it triggered through messages and timers, in run order. */
 function consequences(events: readonly TraceEvent[], first: number | undefined): number[] {
-  const [numbers, timers] = [new Set([first]), new Set<string>()];
+  const numbers = new Set([first]);
+  const timers = new Set<string>();
   return events.flatMap((event, place) => {
     const sent = sentOf(event);
     const isTimed =

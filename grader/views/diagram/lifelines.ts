@@ -33,7 +33,9 @@ export function layoutOf(
   width: number,
   pen: Pen,
 ): Layout {
-  let [last, labels, n] = [0, 0, 1];
+  let last = 0;
+  let labels = 0;
+  let n = 1;
   for (const event of shown.flatMap((item) => (item.kind === 'hidden' ? [] : [item]))) {
     last = Math.max(last, event.at);
     n = Math.max(n, event.n);

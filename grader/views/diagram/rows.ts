@@ -95,7 +95,8 @@ function arrival(
   event: Pick<Extract<TraceEvent, { kind: 'lost' }>, 'n' | 'from' | 'node' | 'sent'>,
   context: RowContext,
 ): string {
-  const [{ from, node, sent }, { textWidth, flights }] = [event, context];
+  const { from, node, sent } = event;
+  const { textWidth, flights } = context;
   const origin = `←${glue}${from === node ? 'itself' : name(from)}${glue}#${eventOf(sent)}`;
   const lines = flights.isShown(eventOf(sent)) ? 1 : 2;
   const usual = Math.max(16, lines * textWidth - 8 * (lines - 1) - widthOf(origin) - 1);

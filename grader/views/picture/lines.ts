@@ -42,7 +42,8 @@ export function pictureLines(whole: Picture, { width, unicode }: { width: number
   const cellsOf = ({ boxes }: PictureRow, from: number, to: number): string => {
     let line = '';
     for (const box of boxes) {
-      const [start, end] = [Math.max(from, box.column), Math.min(to, box.column + (box.span ?? 1))];
+      const start = Math.max(from, box.column);
+      const end = Math.min(to, box.column + (box.span ?? 1));
       if (start >= end) continue;
       const inside = Math.max(0, extentOf(widths, start, end - start, gap) - 2);
       const text = padEnd(cut(words(box), inside), inside);

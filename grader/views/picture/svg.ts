@@ -99,7 +99,8 @@ export function drawingOf(picture: Picture, layout: Layout): Drawing {
     for (let column = 0; column < columns.length; ) {
       const box = boxes.get(column);
       const span = box?.span ?? 1;
-      const [x, extent] = [xOf(column), extentOf(widths, column, span, GAP)];
+      const x = xOf(column);
+      const extent = extentOf(widths, column, span, GAP);
       cells += box === undefined ? rect('slot', x, y, extent, layout.box, 4) : boxOf(box, x, y, extent, layout.box);
       column += span;
     }

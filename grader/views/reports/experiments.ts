@@ -31,7 +31,9 @@ export function experimentLines(report: GradeReport, tests: readonly TestResult[
 const demonstrationLines = (title: string, run: Counterexample, style: Style): string[] => [
   ...labelled('Scenario', title, style),
   ...labelled('Outcome', run.because, style),
-  ...['', ...runLines(run, style, run.events.length), ''],
+  '',
+  ...runLines(run, style, run.events.length),
+  '',
   ...factLines(run, style),
   ...stateLines(run, style),
   ...labelled('Why', run.cause ?? '', style),

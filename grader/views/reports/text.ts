@@ -112,7 +112,8 @@ function otherLines(report: GradeReport, first: Topic | undefined, most: number,
   ].filter(({ id }, place, all) => all.findIndex((it) => it.id === id) === place);
   if (rows.length === 0) return [];
   const listed = rows.slice(0, most);
-  const [ids, kinds] = [listed.map(({ id }) => widthOf(id)), listed.map(({ kind }) => kind.length)];
+  const ids = listed.map(({ id }) => widthOf(id));
+  const kinds = listed.map(({ kind }) => kind.length);
   const lines = listed.flatMap(({ id, verdict, kind, because }) => {
     const name = `  ${style.mark(verdict)} ${padEnd(id, Math.max(...ids))}`;
     const lead = `${name}  ${padEnd(kind, Math.max(...kinds))}  `;

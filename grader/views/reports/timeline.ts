@@ -18,7 +18,12 @@ export const percentile = (sorted: readonly number[], rank: number): number | un
   sorted[Math.ceil((rank / 100) * sorted.length) - 1];
 
 /** In pixels. */
-const [WIDTH, LEFT, RIGHT, PLOT, LANE, GAP] = [960, 52, 16, 150, 18, 42];
+const WIDTH = 960;
+const LEFT = 52;
+const RIGHT = 16;
+const PLOT = 150;
+const LANE = 18;
+const GAP = 42;
 const POINTS = 240;
 /** Other kinds are an operator's commands. */
 const faultKinds = ['kill', 'poweroff', 'pause', 'partition'];

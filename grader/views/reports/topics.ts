@@ -175,7 +175,8 @@ function failureLines(report: GradeReport, failure: Failure, style: Style, optio
     ...causeLines(counterexample, style),
     '',
   ];
-  const [facts, about] = [factLines(counterexample, style), aboutLines(test, style)];
+  const facts = factLines(counterexample, style);
+  const about = aboutLines(test, style);
   if (counterexample.events.length === 0 || options.diagrams === false) return [...words, ...facts, ...about];
   const drawing = drawingLines(counterexample, style);
   const state = stateLines(counterexample, style);

@@ -22,24 +22,28 @@ const distance = (a: Point, b: Point): number =>
 
 /** `taken` contains points along the labels drawn so far. This label's points are added to it. */
 export function arrowOf({ from, to, crosses, clearance, isLost, label, room }: Arrow, taken: Point[]): string {
-  const [[x1, y1], [x2, y2]] = [from, to];
+  const [x1, y1] = from;
+  const [x2, y2] = to;
   if (x1 === x2) return `<path class="message" d="M${x1} ${y1}C${x1 + 24} ${y1} ${x2 + 24} ${y2} ${x2 + 5} ${y2}"/>`;
   // An arrow that crosses lifelines sags a little. If they were straight, the arrows of a broadcast would look like one
   // forwarded message.
   const control: Point = [(x1 + x2) / 2, (y1 + y2) / 2 + Math.min(crosses * 14, (y2 - y1) / 3)];
   const length = distance(from, to);
   const onCurve = (along: number): Point => {
-    const [t, u] = [along / length, 1 - along / length];
+    const t = along / length;
+    const u = 1 - along / length;
     return [u * u * x1 + 2 * t * u * control[0] + t * t * x2, u * u * y1 + 2 * t * u * control[1] + t * t * y2];
   };
   /** The direction of the curve at that point, from left to right. */
   const slope = (along: number): Point => {
-    const [a, b] = [onCurve(along - 1), onCurve(along + 1)];
+    const a = onCurve(along - 1);
+    const b = onCurve(along + 1);
     const size = distance(a, b) * Math.sign(x2 - x1);
     return [(b[0] - a[0]) / size, (b[1] - a[1]) / size];
   };
   const above = (along: number, by: number): Point => {
-    const [[x, y], [cos, sin]] = [onCurve(along), slope(along)];
+    const [x, y] = onCurve(along);
+    const [cos, sin] = slope(along);
     return [x + sin * by, y - cos * by];
   };
   const end = length - clearance;

@@ -83,7 +83,8 @@ function reveal(svg: SVGSVGElement, share: number, panel: HTMLElement): void {
   const controls = panel.getBoundingClientRect();
   const y = box.top + share * box.height;
   const isBelow = controls.left < box.right && controls.top > box.top;
-  const [top, bottom] = [3 * ROW, Math.min(innerHeight, isBelow ? controls.top : innerHeight) - 2 * ROW];
+  const top = 3 * ROW;
+  const bottom = Math.min(innerHeight, isBelow ? controls.top : innerHeight) - 2 * ROW;
   const by = y < top ? y - top : Math.max(0, y - bottom);
   const isFar = Math.abs(by) > bottom / 2;
   (svg.closest('.scroller') ?? window).scrollBy({ top: isFar ? y - bottom / 2 : by, behavior: 'instant' });

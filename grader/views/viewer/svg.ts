@@ -61,7 +61,8 @@ const yOf = (row: number): number => TOP + ROW * (row + 0.5);
 export function rowsOf(run: SpaceTime, layout: Layout, from: number, to: number, relations?: readonly Relation[]) {
   const [bands, arrows, events] = [[], [], []] as [string[], string[], string[]];
   const labels: Point[] = [];
-  const [top, bottom] = [yOf(from - 0.5), yOf(Math.min(to, run.rows.length) - 0.5)];
+  const top = yOf(from - 0.5);
+  const bottom = yOf(Math.min(to, run.rows.length) - 0.5);
   for (let place = from; place < run.rows.length; place++) {
     const row = run.rows[place] as Row; // place < length
     const relation = relations?.[place];
@@ -92,7 +93,8 @@ function lifelineOf(spans: readonly Span[], lane: number, x: number, top: number
   let y = top;
   let line = '';
   for (const { kind, from, to } of own) {
-    const [start, end] = [Math.max(top, yOf(from)), Math.min(bottom, yOf(to))];
+    const start = Math.max(top, yOf(from));
+    const end = Math.min(bottom, yOf(to));
     parts.push(`<path class="${kind}" d="M${x} ${start}V${end}"/>`);
     if (kind === 'operation') continue;
     if (start > y) line += `M${x} ${y}V${start}`;
@@ -136,7 +138,8 @@ function signOf({ sign }: Row, x: number, y: number, { left, words }: Layout): s
 }
 
 function eventOf(row: Row, place: number, layout: Layout, isLater: boolean): string {
-  const [x, y] = [row.lane < 0 ? layout.left - 14 : xOf(layout, row.lane), yOf(place)];
+  const x = row.lane < 0 ? layout.left - 14 : xOf(layout, row.lane);
+  const y = yOf(place);
   const stubs = row.stubs.map(({ lane, isDropped }) => {
     const end = xOf(layout, lane) + (lane > row.lane ? -16 : 16);
     return (

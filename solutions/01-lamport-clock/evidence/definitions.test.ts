@@ -29,10 +29,12 @@ function randomHistory(seed: number): { steps: string; correct: boolean } {
   const counted = [0, 0, 0];
   let rising = true;
   const sent = new Map<string, { id: string; past: number[] }>();
-  const [wrong, count] = [draw.integer(0, 39, 'wrong'), draw.integer(0, 2, 'count')];
+  const wrong = draw.integer(0, 39, 'wrong');
+  const count = draw.integer(0, 2, 'count');
   const events = Array.from({ length: 40 }, (_, i) => {
     const place = draw.integer(0, 2, 'node', i);
-    const [node, other] = [nodes[place], nodes[(place + draw.integer(1, 2, 'other', i)) % 3]];
+    const node = nodes[place];
+    const other = nodes[(place + draw.integer(1, 2, 'other', i)) % 3];
     const kind = draw.pick(['local', 'send', 'receive'], 'kind', i);
     const message = kind === 'receive' ? sent.get(`${other}>${node}`) : undefined;
     sent.delete(message ? `${other}>${node}` : '');
@@ -117,7 +119,8 @@ function skewOf(arcs: readonly clocks.Arc[], rates: readonly number[], cut: bool
       ahead[to] = (ahead[to] ?? 0) + Math.max(0, time + mu - read(to, t));
     arcs.forEach(([from, to], i) => {
       if (t < (next[i] ?? 0)) return;
-      const [sender, time] = [nodes.indexOf(from), read(nodes.indexOf(from), t)];
+      const sender = nodes.indexOf(from);
+      const time = read(nodes.indexOf(from), t);
       steps.push(`${from} asked read s; ${from} says reading s ${time}; ${from} > ${to} sync ${time}`);
       if (!cut || i !== 0) underWay.push({ at: t + mu + xi - 1, to: nodes.indexOf(to), time });
       // All send at the start, and then never two at a time, so relayed times are as stale as allowed.

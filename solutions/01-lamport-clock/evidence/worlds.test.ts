@@ -70,7 +70,8 @@ test('D: rates within 1 ± κ, and every arc has its μ', () => {
 });
 
 test('D: the diameters of graphs', () => {
-  const [four, five] = [clocks.named(4), clocks.named(5)];
+  const four = clocks.named(4);
+  const five = clocks.named(5);
   expect(clocks.diameter(four, clocks.line(four))).toBe(3);
   expect(clocks.diameter(five, clocks.ring(five))).toBe(4);
   expect(clocks.diameter(five, clocks.star(five))).toBe(2);

@@ -19,7 +19,8 @@ const command = fc.record({
 test('a history implies what the store does, also when both start again from a snapshot', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(command, fc.boolean()), { maxLength: 40 }), (steps) => {
-      let [history, store] = [historyOf(), new Store()];
+      let history = historyOf();
+      let store = new Store();
       for (const [it, restarts] of steps) {
         extend(history, it);
         store.apply(it.client, it.seq, it.op);

@@ -164,7 +164,9 @@ test('a played leader that a reply has deposed does not replicate in the new ter
   const data = { store: [], sessions: [] };
   const start = { lastIncludedIndex: 0, lastIncludedTerm: 0, configuration: raft.configuration('p1 p2 p3'), data };
   const played = (id: string, term: number) => new raft.PlayedServer(id, start, term, false);
-  const [rival, p2, p3] = [new raft.Rival(played('p1', 0), 1), played('p2', 2), played('p3', 2)];
+  const rival = new raft.Rival(played('p1', 0), 1);
+  const p2 = played('p2', 2);
+  const p3 = played('p3', 2);
   rival.append({ type: 'noop' });
   for (const follower of [p2, p3]) rival.replicate(follower);
   expect([rival.server.term, p2.lastIndex, p3.lastIndex]).toEqual([2, 0, 0]);

@@ -42,7 +42,12 @@ test("Raft's column is what lab 06's solution does in the same partitions (-u re
     return { at, node, request: { ...operation, client: `${id}`, seq: 1 } as Json };
   });
   const raft = statisticalTest({
-    ...{ id: 'cap', title: '', part: 'C', protocol, runs: 1, metrics: [] },
+    id: 'cap',
+    title: '',
+    part: 'C',
+    protocol,
+    runs: 1,
+    metrics: [],
     world: () => ({ plan: { nodes, requests, ...scheduleOf((id) => [id]) } }),
     fold: typed<JsonTypes & { output: Output }>().fold<Answers>({
       initial: () => ({}),

@@ -52,7 +52,9 @@ export function blameInTime(
   const lengthTo = (place: number) => answered.indexOf(place) + 1;
   // The shortest illegal prefix has between `low` and `high` answers: usually `low`, otherwise about as many as `guess`
   // says.
-  let [low, high, guess] = [lengthTo(found.until), answered.length, lengthTo(found.guess)];
+  let low = lengthTo(found.until);
+  let high = answered.length;
+  let guess = lengthTo(found.guess);
   let ends = thorough(low);
   if (ends.kind === 'illegal') high = low;
   if (ends.kind === 'ok') low++;
@@ -60,7 +62,8 @@ export function blameInTime(
     const middle = stride > high - low ? (low + high) >> 1 : Math.min(Math.max(guess, low), high - 1);
     const prefix = judge(middle, { ...keeping, hard: ends.kind === 'ran-out' }, budget);
     if (prefix.kind === 'illegal') {
-      [low, high] = [Math.max(low, lengthTo(prefix.until)), middle];
+      low = Math.max(low, lengthTo(prefix.until));
+      high = middle;
       guess = Math.min(lengthTo(prefix.guess), middle - stride);
     } else {
       low = middle + 1;

@@ -139,7 +139,8 @@ export class Demand {
 
   /** The first index in `seers` whose key is `key` or comes after it. */
   private firstOf(key: string): number {
-    let [from, to] = [0, this.seers.length];
+    let from = 0;
+    let to = this.seers.length;
     while (from < to) {
       const middle = (from + to) >> 1;
       if ((this.seers[middle] as Seer).key >= key)
@@ -153,7 +154,8 @@ export class Demand {
    * The first index in `seers` after `from` whose key does not start with `key`. The key at `from` must start with it.
    */
   private afterLastOf(key: string, from: number): number {
-    let [low, high] = [from, this.seers.length];
+    let low = from;
+    let high = this.seers.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((this.seers[middle] as Seer).key.startsWith(key))

@@ -56,7 +56,8 @@ export class Frontier {
       lasts.set(group, node);
     };
     const latest = new Map<string, number>();
-    let [answered, open] = [0, 0];
+    let answered = 0;
+    let open = 0;
     for (const i of requests) {
       // Equal times are concurrent: requests come before answers.
       while (answered < answers.length && (ends[answers[answered] as number] as number) < (asked[i] as number)) {
@@ -134,13 +135,15 @@ export class Frontier {
   }
 
   private unlink(node: number): void {
-    const [before, after] = [this.previous[node] as number, this.next[node] as number];
+    const before = this.previous[node] as number;
+    const after = this.next[node] as number;
     this.next[before] = after;
     if (after !== -1) this.previous[after] = before;
   }
 
   private link(node: number): void {
-    const [before, after] = [this.previous[node] as number, this.next[node] as number];
+    const before = this.previous[node] as number;
+    const after = this.next[node] as number;
     this.next[before] = node;
     if (after !== -1) this.previous[after] = node;
   }

@@ -112,7 +112,8 @@ function judgeKey(
     return { kind: 'ok', orders: [{ order: order.map((it) => writers.get(it) as number), state: last ?? initially }] };
   }
   // The first constraint that closes a cycle: no later constraint breaks it.
-  let [low, high] = [1, constraints.length];
+  let low = 1;
+  let high = constraints.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (ordered([...writers.keys()], constraints.slice(0, middle)) === undefined) high = middle;

@@ -18,13 +18,15 @@ export function differenceIn(expected: Side, found: Side): string {
   function differenceAt(a: unknown, b: unknown, path: string, depth: number): string | undefined {
     const here = `\`${path}\`${valuesText(a, b)}`;
     if (!isObject(a) || !isObject(b)) return Object.is(a, b) ? undefined : here;
-    const [before, after] = [textOf(expected, a), textOf(found, b)];
+    const before = textOf(expected, a);
+    const after = textOf(found, b);
     if (depth > 0 && before !== undefined && before === after) return undefined;
     if (depth > DEPTH_MAX) return here;
     if (expected.fixedName(a) !== undefined || found.fixedName(b) !== undefined) return here;
     const keys = [...new Set([...Reflect.ownKeys(a), ...Reflect.ownKeys(b)])];
     for (const key of keys) {
-      const [x, y] = [valueAt(a, key), valueAt(b, key)];
+      const x = valueAt(a, key);
+      const y = valueAt(b, key);
       const step = path + stepText(key, path === '');
       if (x === undefined || y === undefined) {
         if (x !== y) return `\`${step}\` (${x === undefined ? 'which was not there' : 'which is missing'})`;
@@ -51,7 +53,8 @@ function valueAt(holder: object, key: PropertyKey): { readonly value: unknown } 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
 function valuesText(a: unknown, b: unknown): string {
-  const [before, after] = [shown(a), shown(b)];
+  const before = shown(a);
+  const after = shown(b);
   return before === undefined || after === undefined ? '' : ` (${after} instead of ${before})`;
 }
 

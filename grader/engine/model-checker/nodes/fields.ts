@@ -46,7 +46,8 @@ export const mapEach = Map.prototype.forEach;
 export const setEach = Set.prototype.forEach;
 // Both exist in the course's language.
 const getterOf = (key: string) => Object.getOwnPropertyDescriptor(RegExp.prototype, key)?.get as () => string;
-export const [sourceOf, flagsOf] = [getterOf('source'), getterOf('flags')];
+export const sourceOf = getterOf('source');
+export const flagsOf = getterOf('flags');
 const { apply, ownKeys, getOwnPropertyDescriptor } = Reflect;
 
 export class FieldWriter {

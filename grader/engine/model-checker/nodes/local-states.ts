@@ -90,7 +90,8 @@ export class LocalStates implements NodeRunner {
   /** Equal values count as one state only as long as the program behaves the same in each of their forms. */
   private compare(question: Question, answer: Answer, form: Form): void {
     if (this.tellsApart) return;
-    const [states, contents] = [this.states.length, this.contents.count];
+    const states = this.states.length;
+    const contents = this.contents.count;
     const isSame = JSON.stringify(this.answerFrom(question, form)) === JSON.stringify(answer);
     if (isSame && !this.tellsApart) return;
     this.tellsApart = true;

@@ -88,9 +88,15 @@ export class GraphPlayer implements NodeRunner {
       if (edge === undefined) throw new OutsideGraph();
       const [, effects, status = null, left] = edge.slice(QUESTION_LENGTH).map((it) => this.graph.values[it]);
       return {
-        ...{ state: edge[QUESTION_LENGTH], status, nodeError: undefined, unreadable: undefined },
-        ...{ effects: effects as readonly Effect[], left: left as readonly number[] }, // as the recorder stored them
-        ...{ readsClock: false, lacksOutcome: false, tellsApart: false },
+        state: edge[QUESTION_LENGTH],
+        status,
+        nodeError: undefined,
+        unreadable: undefined,
+        effects: effects as readonly Effect[],
+        left: left as readonly number[], // as the recorder stored them
+        readsClock: false,
+        lacksOutcome: false,
+        tellsApart: false,
       };
     });
   }

@@ -55,7 +55,8 @@ function bootedBy(machine: Machine, before: ReachedState, node: number, row: num
     return machine.observers.isAfterViolation(after)
       ? { violated, reached: undefined }
       : { violated, failure: data[row + FAILURE] as number, steps };
-  const [down, local] = [state[node] as number, data[row + NEXT] as number]; // inside the state
+  const down = state[node] as number;
+  const local = data[row + NEXT] as number; // inside the state
   state[node] = local;
   state[machine.size + node] = machine.transitions.outboxes.after(
     state[machine.size + node] as number, // inside the state

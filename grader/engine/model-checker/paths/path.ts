@@ -82,7 +82,9 @@ export function follow(machine: Machine, root: ReachedState, path: Path, crashes
     const row = ROW * (machine.steps[at + STEP_ROW] as number); // an index of that list
     const { data } = machine.transitions.rows;
     // Inside the row.
-    const [event, keep, facts] = [data[row + EVENT], data[row + KEEP], data[row + FACTS]] as [number, number, number];
+    const event = data[row + EVENT] as number;
+    const keep = data[row + KEEP] as number;
+    const facts = data[row + FACTS] as number;
     steps.push(stepOf(machine, event, keep));
     let next = state[machine.seen] as number; // inside the state
     if (facts !== 0) next = machine.observers.step(next, facts);

@@ -93,7 +93,8 @@ export class StepGraph {
   cycle(states: readonly number[]): readonly number[] {
     const inside = new Set(states);
     const start = least(states);
-    const [taken, possible] = [new Set<number>(), new Set<number>()];
+    const taken = new Set<number>();
+    const possible = new Set<number>();
     const places: number[] = [];
     let at = start;
     const visit = (state: number) => this.each(state, (_, event) => possible.add(event));

@@ -165,7 +165,9 @@ export class Search {
     const crashed = state[machine.seen + 1] as number;
     const ordinal = state[vector + 1] as number;
     const base = machine.nodesSum(state);
-    const [a, b, c] = [base[0] as number, base[1] as number, base[2] as number]; // three lanes
+    const a = base[0] as number;
+    const b = base[1] as number;
+    const c = base[2] as number; // three lanes
     graph?.begin(ordinal);
     for (let place = 0; place < count; place++) {
       const at = place * STEP;

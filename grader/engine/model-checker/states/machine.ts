@@ -122,11 +122,9 @@ export class Machine {
   apply(state: Int32Array, at: number, observers: number): void {
     const { steps, size, seen } = this;
     const { rows, outboxes } = this.transitions;
-    const [node, row, sender] = [steps[at + NODE], steps[at + STEP_ROW], steps[at + SENDER]] as [
-      number,
-      number,
-      number,
-    ]; // a step
+    const node = steps[at + NODE] as number;
+    const row = steps[at + STEP_ROW] as number;
+    const sender = steps[at + SENDER] as number; // a step
     if (node >= 0) {
       state[node] = rows.data[ROW * row + NEXT] as number; // inside the row
       // As above.

@@ -175,7 +175,8 @@ export class Observers {
     const number = this.parts.of(parts);
     if (number < this.flags.length) return number;
     this.hashes.add();
-    let [flags, violated] = [0, 0];
+    let flags = 0;
+    let violated = 0;
     this.folds.forEach((fold, i) => {
       const part = this.partOf(number, i);
       if (part === VIOLATED) violated++;

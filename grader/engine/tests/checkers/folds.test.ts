@@ -38,7 +38,8 @@ test('a run stops at its first violation, or else has the first of each property
 });
 
 test.each([false, true])('only the first inherited violation counts, and names its rule (toTheEnd: %s)', (toTheEnd) => {
-  const [kept, goalOf] = [keptRules('old', 'lab 1', about), atMost(2)];
+  const kept = keptRules('old', 'lab 1', about);
+  const goalOf = atMost(2);
   const properties = inherited({ kept, from: 'lab 1', notes: '', properties: [2400, 9, 3].map(atMost), goalOf });
   const folds = run(properties, toTheEnd);
   expect(violationsIn(folds)).toEqual(['old-safety-kept at 6']);

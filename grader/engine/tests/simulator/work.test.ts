@@ -32,7 +32,9 @@ const workloadOf = (isWork: boolean): Workload<number> => ({
 
 /** Only the result of the last work of the current boot arrives. */
 const onlyCurrent = property<{ count: number; current: string; hasArrived: boolean }>({
-  ...{ ...about('only-current'), kind: 'always', goal: 'a result arrives' },
+  ...about('only-current'),
+  kind: 'always',
+  goal: 'a result arrives',
   exercised: ({ hasArrived }) => hasArrived,
   initial: () => ({ count: 0, current: '', hasArrived: false }),
   on: {
@@ -44,20 +46,31 @@ const onlyCurrent = property<{ count: number; current: string; hasArrived: boole
 });
 
 const modelOf = (isWork: boolean): WorldModel => ({
-  ...{ nodes: nodes('w'), network: 'fifo', crashes: { most: 1 } },
-  ...{ workload: workloadOf(isWork), properties: [onlyCurrent] },
+  nodes: nodes('w'),
+  network: 'fifo',
+  crashes: { most: 1 },
+  workload: workloadOf(isWork),
+  properties: [onlyCurrent],
 });
 
 function resultsWith(faults: readonly Fault[]): string[] {
   const { protocol } = modelCheckOf(worker, modelOf(true));
   const world = { plan: { nodes: nodes('w'), network: { delay: 1 }, faults, until: 100 }, workload: workloadOf(true) };
   const scenario: Scenario = {
-    ...{ kind: 'scenario', id: 'work', title: '', part: 'A', ownRule: onlyCurrent },
-    ...{ protocol, world, properties: [], script: [] },
+    kind: 'scenario',
+    id: 'work',
+    title: '',
+    part: 'A',
+    ownRule: onlyCurrent,
+    protocol,
+    world,
+    properties: [],
+    script: [],
   };
   const live: Parameters<typeof backendOf>[1] = {
     start: ({ Node }) => ({ exports: { 'model.ts': worker.make(Node) }, reset() {}, position: () => -1 }),
-    ...{ classes: protocol.roles, where: () => undefined },
+    classes: protocol.roles,
+    where: () => undefined,
   };
   const results: string[] = [];
   judgeRun(scenario, { seed: 1, choices: [] }, backendOf(scenario, live, bounds), bounds, {
@@ -84,7 +97,11 @@ test('a model check cancels work in the same way', () => {
 
 test('the path of a model check replays with the same results', () => {
   const second = property({
-    ...{ ...about('no-second-result'), kind: 'always', goal: '', exercised: () => true, initial: () => null },
+    ...about('no-second-result'),
+    kind: 'always',
+    goal: '',
+    exercised: () => true,
+    initial: () => null,
     on: { request: (state, { request, ref }) => (request === 'second 2' ? new Violation('it came', ref, ref) : state) },
   });
   const model = { ...modelOf(true), properties: [second] };

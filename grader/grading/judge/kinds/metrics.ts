@@ -160,7 +160,8 @@ function compared(metric: Metric, values: readonly number[], missing: number, sh
   const over = values.length === 1 ? '1 run' : `${values.length} runs`;
   const verdictOn = (found: number, wanted: number, what: string): RuleVerdict => {
     if (found <= wanted + tolerance && (atMost || found >= wanted - tolerance)) return passed;
-    const [least, most] = [rounded(wanted - tolerance), rounded(wanted + tolerance)];
+    const least = rounded(wanted - tolerance);
+    const most = rounded(wanted + tolerance);
     const expected = atMost ? `at most ${most}` : `between ${least} and ${most}`;
     return violated(`${found} ${metric.unit} ${what} ${over}. It should be ${expected}.`);
   };

@@ -68,7 +68,8 @@ export function judgeTests(job: LabJob, suite: Suite, session: GradingSession): 
   const isSkipped = (place: number) =>
     failsFast(job) &&
     wanted.slice(0, place).some((earlier, at) => {
-      const [test, severity] = [wanted[place], queue.severityAt(at)];
+      const test = wanted[place];
+      const severity = queue.severityAt(at);
       return test !== undefined && severity !== undefined && isRedundant(test, earlier, severity, job.manifest);
     });
   for (;;) {

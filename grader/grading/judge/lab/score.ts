@@ -184,7 +184,8 @@ function leavesToOthers(test: Test, rule: string, found: RuleVerdict, hasFailure
 }
 
 export function totals(parts: readonly PartResult[]): Pick<GradeReport, 'points' | 'of' | 'bonus' | 'bonusOf'> {
-  const [regular, bonus] = [parts.filter((part) => !part.bonus), parts.filter((part) => part.bonus)];
+  const regular = parts.filter((part) => !part.bonus);
+  const bonus = parts.filter((part) => part.bonus);
   return {
     points: sumOf(regular, 'points'),
     of: sumOf(regular, 'of'),

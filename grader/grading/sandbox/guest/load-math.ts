@@ -10,7 +10,8 @@ import { mathConstants, mathExact } from '../build/globals.ts';
 /** `**`. Big integers are exact in every engine. */
 export function pow(base: unknown, power: unknown): unknown {
   if (typeof base === 'number' && typeof power === 'number') return stdlibPow(base, power);
-  const [a, b] = [toNumeric(base), toNumeric(power)];
+  const a = toNumeric(base);
+  const b = toNumeric(power);
   if (typeof a === 'bigint' && typeof b === 'bigint') return a ** b;
   if (typeof a === 'bigint' || typeof b === 'bigint') throw new TypeError('Cannot mix BigInt and other types');
   return stdlibPow(a, b);

@@ -69,7 +69,8 @@ export function startGuest(options: GuestOptions): Guest {
   living.set(pid, guard);
 
   // `stdio` in `spawnNode` makes index 2 readable and index 3 a duplex socket.
-  const [stderr, socket] = [child.stdio[2] as Readable, child.stdio[3] as Socket];
+  const stderr = child.stdio[2] as Readable;
+  const socket = child.stdio[3] as Socket;
   const status = new GuestStatus();
   const channel = openMainChannel(socket, status, options.transport);
   const tail = keepTail(stderr);

@@ -3,8 +3,20 @@ import { courseOf, tiny } from '#dev/tiny-course';
 import { listFolder, loadVariants } from '../../loader/index.ts';
 
 const clutter = [
-  ...['.DS_Store', '._one.ts', '__MACOSX/one.ts', 'Thumbs.db', 'desktop.ini', 'Desktop.ini', '.idea/workspace.xml'],
-  ...['one.ts~', '#one.ts#', '.one.ts.swp', 'one.ts.bak', 'one.ts.orig', '~$notes.docx', 'one.ts___jb_tmp___'],
+  '.DS_Store',
+  '._one.ts',
+  '__MACOSX/one.ts',
+  'Thumbs.db',
+  'desktop.ini',
+  'Desktop.ini',
+  '.idea/workspace.xml',
+  'one.ts~',
+  '#one.ts#',
+  '.one.ts.swp',
+  'one.ts.bak',
+  'one.ts.orig',
+  '~$notes.docx',
+  'one.ts___jb_tmp___',
 ];
 const filesIn = (folder: string, names: readonly string[]) =>
   Object.fromEntries(names.map((name) => [`${folder}/${name}`, '']));

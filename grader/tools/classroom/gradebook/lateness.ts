@@ -83,10 +83,12 @@ export function latenessOf(work: Timing, terms: Terms, own: readonly Adjustment[
       doubts: [],
     };
   }
-  const [at, deadline] = [clockOf(when, terms), Math.max(due, extension ? clockOf(extension.when, terms) : due)];
+  const at = clockOf(when, terms);
+  const deadline = Math.max(due, extension ? clockOf(extension.when, terms) : due);
   const days = at - deadline <= (policy?.graceMinutes ?? 0) * MINUTE ? 0 : Math.ceil((at - deadline) / DAY);
   const percent = policy === undefined ? 0 : days > policy.days ? 100 : Math.min(100, days * policy.percentPerDay);
-  const [handedIn, late] = [`Handed in at ${formatTime(at)}`, days === 0 ? '' : `${plural(days, 'day')} late`];
+  const handedIn = `Handed in at ${formatTime(at)}`;
+  const late = days === 0 ? '' : `${plural(days, 'day')} late`;
   const penalty =
     days === 0 ? [] : [`${handedIn}, ${late}${percent === 0 ? '' : `, which costs ${+percent.toFixed(2)} %`}.`];
   const doubts: string[] = [];

@@ -76,7 +76,9 @@ export function termOf(folders: readonly string[], course: CourseFile | undefine
   const people = peopleIn(labs.map(({ students }) => students.filter(({ work }) => work.isEnrolled)));
   const stale = new Set<string>();
   const columns = labs.map(({ lab, out, parts, assignment, hasTermIds, students }, place) => {
-    const [name, shown, next] = [`Lab ${shortLab(lab)}`, shownFrom(cwd, out), labs[place + 1]];
+    const name = `Lab ${shortLab(lab)}`;
+    const shown = shownFrom(cwd, out);
+    const next = labs[place + 1];
     if (next?.lab === lab)
       throw new UsageError(
         `${name} has results in both ${shown} and ${shownFrom(cwd, next.out)}. Move one away, or name the folders to use.`,
@@ -97,7 +99,8 @@ export function termOf(folders: readonly string[], course: CourseFile | undefine
     const adjustments = adjustmentsFor(lab, [...works, ...strangers], all);
     const terms = termsOf(lab, course, assignment?.due === undefined ? remembered.due : undefined);
     return works.map((work, nth) => {
-      const [own, told] = [adjustments.get(work.id) ?? [], people[nth]?.inLabs[place]?.told];
+      const own = adjustments.get(work.id) ?? [];
+      const told = people[nth]?.inLabs[place]?.told;
       const grade = gradeOf(work, terms, own);
       if (told === undefined) return grade.status === 'missing' ? undefined : grade;
       if (toldOf(grade) !== told) stale.add(lab);
@@ -135,7 +138,8 @@ function peopleIn(labs: readonly Saved['students'][]) {
           ({ inLabs }) => !inLabs[place] && inLabs.some((it) => it && keysOf(it.work).some((id) => keys.includes(id))),
         );
         if (person === undefined) continue;
-        [person.latest, person.inLabs[place]] = [student.work, student];
+        person.latest = student.work;
+        person.inLabs[place] = student;
         waiting.delete(student);
       }
     for (const it of waiting)

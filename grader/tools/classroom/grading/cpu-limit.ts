@@ -32,7 +32,8 @@ export function watchCpu(
   const exceeded = new AbortController();
   const interval = Math.min(secondsMax / READINGS, 60);
   let guest: { readonly pid: number; used: number } | undefined;
-  let [total, isReading] = [0, false];
+  let total = 0;
+  let isReading = false;
   const timer = setInterval(async () => {
     const watched = guest;
     if (watched === undefined || isReading) return;

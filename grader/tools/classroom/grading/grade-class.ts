@@ -98,7 +98,8 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
       await conclude(submission, found);
       continue;
     }
-    const [{ handIn }, official] = [found, officialKeyOf(key, request.sameSeeds ? 'everybody' : team)];
+    const { handIn } = found;
+    const official = officialKeyOf(key, request.sameSeeds ? 'everybody' : team);
     const id = hashOf([version, parts, handIn, official]);
     const cached = reusable(readCache<Cached>(out, nameOf(submission)), id, cpuLimit);
     if (cached !== undefined) await conclude(submission, cached);

@@ -89,7 +89,8 @@ async function gradeWith(judge: Judge, task: Task, shared: CachedResults, signal
   const { lab, parts, handIn, official, testHashes } = task;
   // With this label, the commands in a report work in the student's own copy of the course.
   const own = { label: 'handed in', files: new Map(handIn.files), problems: handIn.problems };
-  const [before, now]: [CachedResults, CachedResults] = [new Map(task.results), new Map()];
+  const before: CachedResults = new Map(task.results);
+  const now: CachedResults = new Map();
   const cached = {
     get: (key: string) => before.get(key) ?? shared.get(key),
     set: (key: string, result: CachedResult) => now.set(key, result),

@@ -48,7 +48,8 @@ function rosterIn(students: readonly Pick<Result, 'id' | 'entry'>[], history: Hi
 /** Student id → the grade that somebody gave on the platform. `out`: the folder of results. */
 export function gradesByHand(out: string, { submissions, sheet }: Collected): ReadonlyMap<string, ByHand> {
   const history = historyOf(out);
-  const [rows, { isFresh }] = [new Map(history?.rows), rosterIn(submissions, history)];
+  const rows = new Map(history?.rows);
+  const { isFresh } = rosterIn(submissions, history);
   const found = new Map<string, ByHand>();
   for (const { id, entry } of submissions) {
     const { sent = [], possible = [], decision = decisionOf([]), byHand } = rows.get(id) ?? {};
@@ -93,7 +94,8 @@ export interface ExportRequest extends Pick<Collected, 'sheet'> {
 export function exportOf(out: string, { sheet, results, byHand, decisions }: ExportRequest): Exported {
   if (sheet === undefined) return { files: new Map(), changed: undefined, isRepeated: false };
   const history = historyOf(out);
-  const [rows, { hash, hasGrades, isFresh }] = [new Map(history?.rows), rosterIn(results, history)];
+  const rows = new Map(history?.rows);
+  const { hash, hasGrades, isFresh } = rosterIn(results, history);
   const lines = results.flatMap((result) => {
     const { id, entry } = result;
     if (entry === undefined) return [];

@@ -84,7 +84,8 @@ export interface Changed {
 }
 
 export function notePoints(out: string, results: readonly Result[]): Changed {
-  const [history, last] = [historyOf(out), pointsOf(results)];
+  const history = historyOf(out);
+  const last = pointsOf(results);
   const isNew = !isDeepStrictEqual(history?.last, last);
   const before = isNew ? history?.last : history?.before;
   if (history !== undefined) writeCache(out, 'history', { ...history, last, before });

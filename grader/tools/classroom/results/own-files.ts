@@ -30,7 +30,8 @@ export function replaceFiles(out: string, name: string, files: Files): void {
   const isSame = isDeepStrictEqual(before, after);
   if (!isSame) writeCache(out, record, both);
   for (const path of paths) {
-    const [present, content] = [contentAt(out, path), files.get(path)];
+    const present = contentAt(out, path);
+    const content = files.get(path);
     const hash = hashOfFile(present);
     if (hash === hashOfFile(content)) continue;
     if (present !== undefined && !both[path]?.includes(hash)) {

@@ -20,9 +20,16 @@ export function gradesCsv({ parts }: Parts, results: readonly Result[]): string 
   const rows = results.map((result) => {
     const { name, id, group, score, grade } = result;
     return [
-      ...[name, id, grade.points, grade.points === undefined ? undefined : grade.bonus],
+      name,
+      id,
+      grade.points,
+      grade.points === undefined ? undefined : grade.bonus,
       ...parts.map((part) => pointsIn(result, part.id)),
-      ...[score && openPoints(score), group, grade.late, grade.notes.join(' '), concernWords(result).join(', ')],
+      score && openPoints(score),
+      group,
+      grade.late,
+      grade.notes.join(' '),
+      concernWords(result).join(', '),
     ];
   });
   const head = ['name', 'id', 'points', 'bonus', ...parts.map(({ id }) => `part ${id}`)];

@@ -11,7 +11,8 @@ const KEYS = ['Student', 'ID', 'SIS User ID', 'SIS Login ID', 'Section'];
 export function canvasRoster(table: Table, lab: Manifest): Roster | undefined {
   const { shown, head, rows } = table;
   const [name = -1, id = -1, sis = -1, login = -1, section = -1] = KEYS.map((it) => head.indexOf(it));
-  const [last, first] = [head.indexOf('LastName'), head.indexOf('FirstName')];
+  const last = head.indexOf('LastName');
+  const first = head.indexOf('FirstName');
   if (id < 0 || section < 0 || Math.max(name, last) < 0) return undefined;
   // An assignment's column ends with its id.
   const columnsOf = (isBonus: boolean) =>
@@ -20,7 +21,8 @@ export function canvasRoster(table: Table, lab: Manifest): Roster | undefined {
         new RegExp(`^lab\\W*0*${Number(shortLab(lab.id))}\\b.*\\(\\d+\\)$`, 'i').test(it) &&
         /bonus/i.test(it) === isBonus,
     );
-  const [[title, other], [bonusTitle]] = [columnsOf(false), columnsOf(true)];
+  const [title, other] = columnsOf(false);
+  const [bonusTitle] = columnsOf(true);
   if (other !== undefined)
     throw new UsageError(`In ${shown}, both "${title}" and "${other}" could be this lab. Delete the other column.`);
   const column = head.indexOf(title ?? '\0');
@@ -29,7 +31,8 @@ export function canvasRoster(table: Table, lab: Manifest): Roster | undefined {
   const maximum = rows.filter((it) => !isStudent(it)).flatMap(({ cells }) => numberIn(cells[column]) || []);
   const group = labColumnOf(table, 'group', lab);
   const members = rows.filter(isStudent).flatMap(({ cells }) => {
-    const [own = '', full = `${cells[last]}, ${cells[first]}`] = [cells[id], cells[name]];
+    const own = cells[id] ?? '';
+    const full = cells[name] ?? `${cells[last]}, ${cells[first]}`;
     if (full === 'Student, Test') return []; // the teacher's "Student View"
     const keys = [full, own, ...[sis, login, section].map((it) => cells[it] ?? '')];
     return {

@@ -73,7 +73,8 @@ export function moodleRoster({ shown, head, rows }: Table): Roster | undefined {
   const countOf = (due: string) => dues.filter((it) => it === due).length;
   const usual = dues.toSorted((a, b) => countOf(b) - countOf(a))[0];
   const members = rows.map(({ cells }): Member => {
-    const [identifier = '', name = ''] = [cells[0], cells[status > 1 ? 1 : 0]]; // blind marking hides the names
+    const identifier = cells[0] ?? '';
+    const name = cells[status > 1 ? 1 : 0] ?? ''; // blind marking hides the names
     const platformId = identifier.replace(/^\D+/, '');
     return {
       id: cells[id ?? -1] ?? platformId,

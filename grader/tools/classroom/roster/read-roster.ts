@@ -58,7 +58,8 @@ function plainRoster(table: Table, lab: Manifest): Roster {
   const name = columnOf(table, 'name', 'full name');
   const [group, time] = ['group', 'submitted'].map((it) => labColumnOf(table, it, lab));
   const members = rows.map(({ line, cells }): Member => {
-    const [own, given] = [cells[id], cells[time ?? -1]];
+    const own = cells[id];
+    const given = cells[time ?? -1];
     const submitted = given ? parseTime(given) : undefined;
     if (!own) throw new UsageError(`${shown}:${line}: This student has no ${head[id]}.`);
     if (cells.slice(head.length).some((it) => it !== ''))

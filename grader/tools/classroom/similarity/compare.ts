@@ -43,7 +43,8 @@ export interface Similarity {
 }
 
 /** In fingerprints; a line of code has about three. Less than `SIZE_MIN` is not compared. */
-const [SIZE_MIN, LARGE] = [40, 100];
+const SIZE_MIN = 40;
+const LARGE = 100;
 /** Independent designs in solutions/ share up to 38 % of a large file, and 64 % of a small one. */
 const shares = { program: 0.5, file: 0.7, nearCopy: 0.8, smallNearCopy: 0.95 };
 /** A little code that more students than this have written is the obvious way to write it. */

@@ -4,7 +4,8 @@ import { hang, plural, shortLab } from '#views';
 import type { Match, Similarity } from './compare.ts';
 import type { Program } from './fingerprints.ts';
 
-const [PAIRS_MAX, SENTENCES_MAX] = [50, 3];
+const PAIRS_MAX = 50;
+const SENTENCES_MAX = 3;
 
 const percent = (share: number): string => `${Math.round(100 * share)} %`;
 const sourceOf = ({ source, file }: Match): string => (file === undefined ? source.name : `${source.name} (${file})`);

@@ -33,7 +33,8 @@ const imported = /(?:\bfrom|\bimport|\brequire|\.resolve)\s*\(?\s*['"]((?:@[\w.-
 /** `files`: the rest of the copy. Throws a CourseError if the lock file is out of date. */
 export function packageFiles(files: Files, root: string): Files {
   const read = (name: string) => JSON.parse(readFileSync(join(root, name), 'utf8'));
-  const [own, lock] = [read('package.json'), read('package-lock.json')];
+  const own = read('package.json');
+  const lock = read('package-lock.json');
   const code = [...files].flatMap(([path, content]) => (/\.(ts|m?js|css)$/.test(path) ? String(content) : []));
   const needed = new Set(alwaysNeeded);
   for (const text of code) for (const [, name = ''] of text.matchAll(imported)) needed.add(name);
@@ -60,8 +61,11 @@ type Edge = 'prod' | 'dev' | 'optional' | 'peer';
  */
 function pruned(packages: Packages): Packages {
   const without = (...omitted: Edge[]) => reachable(packages, omitted);
-  const [all, notDev, notOptional] = [without(), without('dev'), without('optional')];
-  const [neither, notPeer] = [without('dev', 'optional'), without('peer')];
+  const all = without();
+  const notDev = without('dev');
+  const notOptional = without('optional');
+  const neither = without('dev', 'optional');
+  const notPeer = without('peer');
   const entries = Object.entries(packages).flatMap(([folder, entry]) => {
     if (!all.has(folder)) return [];
     const [dev, optional, peer] = [notDev, notOptional, notPeer].map((it) => !it.has(folder) || undefined);

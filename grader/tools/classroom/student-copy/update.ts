@@ -106,7 +106,8 @@ export async function planUpdate(root: string, source: string, shown: string, op
     throw new UsageError(`${shown} is missing ${missing}, so nothing was changed. Download it again.`);
   if (copy.isUnfinished)
     throw new UsageError(`${shown} is only partly written, so nothing was changed. Ask your teacher for a new copy.`);
-  const [recorded, originals] = [readRecord(root)?.files ?? {}, readOriginals(root)];
+  const recorded = readRecord(root)?.files ?? {};
+  const originals = readOriginals(root);
   const gone = Object.keys(recorded).filter((path) => !copy.files.has(path) && !path.split(/[/\\]/).includes('..'));
   const versions = [...gone, ...copy.files.keys()].map((path) => {
     const baseHash = path === recordPath ? hashOfFile(contentAt(root, path)) : recorded[path];

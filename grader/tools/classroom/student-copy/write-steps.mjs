@@ -37,7 +37,8 @@ export const digestAt = (file) =>
 export function writeSteps(root, steps) {
   return steps.flatMap(({ path, before, after }) => {
     try {
-      const [now, content] = [digestAt(join(root, path)), after === null ? null : Buffer.from(after, 'base64')];
+      const now = digestAt(join(root, path));
+      const content = after === null ? null : Buffer.from(after, 'base64');
       const isEdited = now !== null && now !== before;
       if (content === null) {
         if (!isEdited) remove(root, path, now !== null);

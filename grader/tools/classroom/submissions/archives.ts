@@ -31,10 +31,8 @@ export type Needs = (member: Member) => boolean;
 /** Paths are bytes here, since an old tool may have unpacked names in an encoding other than UTF-8. */
 export function* inFolder(folder: Buffer, needs: Needs, above = ''): Generator<Member> {
   for (const each of readdirSync(folder, 'buffer').sort(Buffer.compare)) {
-    const [path, name] = [
-      Buffer.concat([folder, Buffer.from(sep), each]),
-      above + each.toString(isUtf8(each) ? 'utf8' : 'latin1'),
-    ];
+    const path = Buffer.concat([folder, Buffer.from(sep), each]);
+    const name = above + each.toString(isUtf8(each) ? 'utf8' : 'latin1');
     try {
       const stats = lstatSync(path);
       const kind = stats.isDirectory() ? 'folder' : stats.isFile() ? 'file' : 'special';
@@ -56,7 +54,8 @@ export function inArchive(archive: Buffer | string, needs: Needs): AsyncIterable
 }
 
 function headOf(path: string): Buffer {
-  const [file, head] = [openSync(path, 'r'), Buffer.alloc(2)];
+  const file = openSync(path, 'r');
+  const head = Buffer.alloc(2);
   readSync(file, head);
   closeSync(file);
   return head;

@@ -90,7 +90,8 @@ export function findHandIn(entries: readonly Entry[], lab: Manifest): Found {
  * files, then the shallower one, and then the later one. Within a folder, the later file comes first.
  */
 function foldersOf(files: readonly Entry[], lab: Manifest): Candidate[][] {
-  const [labs, skeleton] = [labFolders(), skeletonOf(lab)];
+  const labs = labFolders();
+  const skeleton = skeletonOf(lab);
   const copies = files.filter((it) => it.bytes && folderOf(it).endsWith('tests/skeleton'));
   const shipped = new Set([...skeleton.values(), ...copies.map(({ bytes }) => codeOf(String(bytes)))]);
   const folders = new Map<string, { name: string; entry: Entry; code: string | undefined }[]>();

@@ -67,7 +67,8 @@ export function submissionsOf(attempts: readonly Attempt[], options: Options): S
   const keyOf = ({ member }: { member: Student }) => `${member.name.toLowerCase()}\0${member.id}`;
   const sorted = [...byId.values()].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
   const stemOf = (own: readonly Read[]) => (owners ? undefined : own[0]?.upload.students[0]?.stem?.toLowerCase());
-  const [taken, answered] = [new Set<string>(), new Set<Read>()];
+  const taken = new Set<string>();
+  const answered = new Set<Read>();
   return sorted.map(({ member, isEnrolled, own }): Submission => {
     const alike = sorted.filter((it) => it.own !== own && stemOf(own) && stemOf(it.own) === stemOf(own));
     const student = {
@@ -85,7 +86,8 @@ export function submissionsOf(attempts: readonly Attempt[], options: Options): S
     }
     const { attempt, found } = chosen;
     const { upload, students } = attempt;
-    const [name, group] = [upload.feedbackName, students.length > 1 ? member.group : undefined];
+    const name = upload.feedbackName;
+    const group = students.length > 1 ? member.group : undefined;
     const returned =
       name && isEnrolled && !answered.has(attempt)
         ? { name, folder: group === undefined ? student.folder : folderOf({ name: 'group', id: group }, taken) }

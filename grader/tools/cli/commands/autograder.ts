@@ -48,7 +48,8 @@ export async function autograder(
   context: Context,
 ): Promise<ExitCode> {
   const { terminal, cwd } = context;
-  const [course, classroom] = [await context.course(), await context.classroom()];
+  const course = await context.course();
+  const classroom = await context.classroom();
   const whole = await course.lab(args.lab);
   const lab = withParts(whole, classroom.partsIn(classroom.loadCourseFile(course.root)).parts?.[whole.id]);
   const { mark, words } = steps[args.platform];
@@ -80,7 +81,8 @@ export async function autograder(
  */
 export async function autograde(args: Arguments & { readonly folder: string }, context: Context): Promise<ExitCode> {
   const { terminal, env, signal } = context;
-  const [course, classroom] = [await context.course(), await context.forStudents()];
+  const course = await context.course();
+  const classroom = await context.forStudents();
   const folder = resolve(context.cwd, args.folder);
   const lab = await course.lab(args.lab);
   const { request, choices } = await classroom.hostedRequest(args.platform, lab, folder, env, course.root);

@@ -138,7 +138,8 @@ const LOG_MS = 60_000;
 
 function progressOf({ terminal, now }: Context) {
   let last: ClassProgress = { done: 0, all: 0, graded: 0, waitingFor: [] };
-  let [began, logged] = [now(), now()];
+  let began = now();
+  let logged = now();
   const show = (progress: ClassProgress) => {
     const { done, all, graded, waitingFor } = progress;
     // Cached results take no time, so they would skew the estimate.

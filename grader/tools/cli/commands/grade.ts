@@ -116,7 +116,13 @@ function requestOf(args: GradeArguments, lab: Manifest, program: Program, contex
         : args.show === undefined
           ? undefined
           : { id: args.show },
-    ...{ part, test, seed, seeds, states, runs, official },
+    part,
+    test,
+    seed,
+    seeds,
+    states,
+    runs,
+    official,
     ...(args.inspect ? { inspect: true, onGuestStderr: (text: string) => context.terminal.err(text) } : {}),
     ...(onProgress === undefined ? {} : { onProgress }),
   };

@@ -19,8 +19,10 @@ export interface HandoutArguments {
 export async function handout(args: HandoutArguments, context: Context): Promise<ExitCode> {
   const { terminal, signal, env } = context;
   const say = (text: string) => terminal.out(paragraph(terminal, text));
-  const [course, classroom] = [await context.course(), await context.classroom()];
-  const [path, shown] = [resolve(context.cwd, args.folder), args.folder];
+  const course = await context.course();
+  const classroom = await context.classroom();
+  const path = resolve(context.cwd, args.folder);
+  const shown = args.folder;
   const earlier = await classroom.earlierCopy(path, shown);
   const plan = classroom.loadCourseFile(course.root);
   const day = args.date ?? classroom.today(plan?.timeZone);

@@ -7,7 +7,8 @@ import { labOf, readLogbook } from '../logbook-file.ts';
 
 export async function list({ terminal, course }: Context): Promise<ExitCode> {
   const known = await course();
-  const [labs, current] = [await known.labs(), await labOf(known, undefined)];
+  const labs = await known.labs();
+  const current = await labOf(known, undefined);
   const logbook = readLogbook(known.root);
   const style = styleOf(terminal);
   const { ink, width, ellipsis } = style;

@@ -122,7 +122,8 @@ function runIn({ test, seed, property, choices: all }: Transcript): PlayedRun {
 /** Throws a UsageError if the lab has no such part or challenge. */
 function fragmentOf({ manifest, playground }: LoadedLab, { part, challenge }: View): string {
   const { worlds, challenges } = playground.menu;
-  const [ids, parts] = [challenges.map(({ id }) => id), [...new Set(worlds.flatMap((it) => [...it.parts]))].sort()];
+  const ids = challenges.map(({ id }) => id);
+  const parts = [...new Set(worlds.flatMap((it) => [...it.parts]))].sort();
   const lab = `Lab ${shortLab(manifest.id)}`;
   if (challenge !== undefined && !ids.includes(challenge))
     throw new UsageError(

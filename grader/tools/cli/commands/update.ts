@@ -19,7 +19,8 @@ export async function update({ source, undo }: UpdateArguments, context: Context
   const { terminal, signal } = context;
   if ((source === undefined) !== Boolean(undo))
     throw new UsageError('Specify the zip archive or folder from your teacher, or use --undo.');
-  const [course, classroom] = [await context.course(), await context.forStudents()];
+  const course = await context.course();
+  const classroom = await context.forStudents();
   const options = { labs: await course.labs(), signal };
   const plan = await (source === undefined
     ? classroom.planUndo(course.root, options)

@@ -35,7 +35,8 @@ export interface WatchArguments {
 export async function watchLab(args: WatchArguments, context: Context): Promise<ExitCode> {
   const { terminal, signal } = context;
   const course = await context.course();
-  const [labs, lab] = [await course.labs(), await labOf(course, args.lab)];
+  const labs = await course.labs();
+  const lab = await labOf(course, args.lab);
   if (args.part !== undefined) partOf(lab, args.part);
   const { grade, close } = await openJudges(context);
   const isWhole = terminal.interactive && !args.plain;
@@ -109,7 +110,8 @@ export async function watchLab(args: WatchArguments, context: Context): Promise<
  * judge for longer runs has one worker, to keep the machine responsive.
  */
 async function openJudges({ openJudge, cwd }: Context) {
-  const [quick, longer] = [await openJudge({ warm: true }), await openJudge({ workers: 1 })];
+  const quick = await openJudge({ warm: true });
+  const longer = await openJudge({ workers: 1 });
   const caches = new Map<string, CachedResults>();
   const grade: WatchOptions['grade'] = async (request, depth) => {
     if (depth === 'more') return longer.grade(request);

@@ -6,7 +6,9 @@
 /** In bytes. A full batch of such commands, with every byte escaped for JSON, still fits into one frame. */
 export const COMMAND_MAX = 128 << 10;
 /** Redis's own limits, beyond which it assumes that the input is not RESP. */
-const [BULK_MAX, WORDS_MAX, LINE_MAX] = [512 << 20, 1 << 20, 64 << 10];
+const BULK_MAX = 512 << 20;
+const WORDS_MAX = 1 << 20;
+const LINE_MAX = 64 << 10;
 
 /** After a fatal error, the rest of the input cannot be understood. */
 export type Request = readonly string[] | { readonly error: string; readonly isFatal: boolean };
@@ -75,7 +77,8 @@ export class RequestParser {
     if (--this.missing > 0) return true;
     const error = `not executed: commands are limited to ${COMMAND_MAX >> 10} KiB`;
     requests.push(isSkipped ? { error, isFatal: false } : this.words);
-    [this.words, this.size] = [[], 0];
+    this.words = [];
+    this.size = 0;
     return true;
   }
 }

@@ -5,7 +5,8 @@ import type { Cluster } from '../cluster.ts';
 import { operate } from '../operator.ts';
 
 /** In ms. Faults last for up to a few election timeouts, and the gaps between them are often too short to recover. */
-const [FAULT_MS, GAP_MS] = [1200, 1200];
+const FAULT_MS = 1200;
+const GAP_MS = 1200;
 
 /** The caller guarantees that there is a choice. */
 export const pick = <T>(choices: readonly T[]): T => choices[Math.floor(Math.random() * choices.length)] as T;

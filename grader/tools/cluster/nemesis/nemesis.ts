@@ -66,7 +66,8 @@ class Workload {
 
   next(): Input {
     const key = `k${Math.floor(++this.count / OPERATIONS_PER_KEY) + pick([0, 1, 2])}`;
-    const [old, value] = [this.guesses.get(key) ?? '', `${this.count.toString(36)};`];
+    const old = this.guesses.get(key) ?? '';
+    const value = `${this.count.toString(36)};`;
     const kind = pick(['get', 'get', 'get', 'get', 'append', 'append', 'append', 'put', 'cas'] as const);
     this.guesses.set(key, kind === 'get' ? old : kind === 'append' ? old + value : value);
     return kind === 'get' ? { kind, key } : kind === 'cas' ? { kind, key, from: old, to: value } : { kind, key, value };
@@ -108,8 +109,19 @@ async function readAll(sessions: Sessions, keys: readonly string[], isCut: () =>
 }
 
 const blank: Counterexample = {
-  ...{ property: null, rule: null, source: null, because: '', where: null, cause: null, lecture: null },
-  ...{ seed: null, shrunk: null, facts: [], nodes: [], events: [], transcript: null },
+  property: null,
+  rule: null,
+  source: null,
+  because: '',
+  where: null,
+  cause: null,
+  lecture: null,
+  seed: null,
+  shrunk: null,
+  facts: [],
+  nodes: [],
+  events: [],
+  transcript: null,
 };
 
 /** A safety violation comes first, since it may have caused the rest. */

@@ -73,7 +73,10 @@ export class Runtime {
   private flush(): void {
     if (this.hasFailed) return;
     const { writes, free, held, node, environment } = this;
-    [this.writes, this.free, this.held, this.isFlushDue] = [[], [], undefined, false];
+    this.writes = [];
+    this.free = [];
+    this.held = undefined;
+    this.isFlushDue = false;
     if (node.status !== this.status) (held ?? free).push({ kind: 'status', value: node.status });
     this.status = node.status;
     if (held !== undefined) environment.release(free); // these need not wait for the fsync

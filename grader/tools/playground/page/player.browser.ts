@@ -60,7 +60,10 @@ export class Player {
   open(run: PlayedRun): Promise<void> {
     this.opening++;
     return this.enqueue(async () => {
-      [this.run, this.isPlaying, this.message, this.error] = [run, false, undefined, ''];
+      this.run = run;
+      this.isPlaying = false;
+      this.message = undefined;
+      this.error = '';
       this.legend.clear();
       this.wanted = run === this.data.saved ? undefined : START;
       this.say(this.challenge === undefined ? '' : 'Loading the challenge …');
@@ -203,7 +206,8 @@ export class Player {
     const done = this.queue
       .then(task)
       .catch((error: Error) => {
-        [this.error, this.notice] = [`The playground failed: ${error.message}`, ''];
+        this.error = `The playground failed: ${error.message}`;
+        this.notice = '';
         return undefined;
       })
       .finally(() => {

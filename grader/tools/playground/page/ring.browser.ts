@@ -38,7 +38,8 @@ export function ring(player: Player, frame: Frame, selected: FrameNode | FrameMe
   const dotOf = (it: FrameMessage) => {
     const { at, degrees } = pathOf(it.from, it.to);
     const { x, y } = at(progress.get(it) ?? 0);
-    const [label, colour] = [it.mark.label, colourClass(it.mark.colour)];
+    const label = it.mark.label;
+    const colour = colourClass(it.mark.colour);
     return svg`<g class="message ${colour} ${it === selected ? 'selected' : ''} ${it.arrives === undefined ? 'held' : ''}"
       transform="translate(${x} ${y})" @pointerdown=${() => player.select(undefined, it.key)}>
       <title>${it.text}</title><path d="M${DOT - 3} -7L${DOT + 8} 0L${DOT - 3} 7Z" transform="rotate(${degrees})"/>
@@ -86,7 +87,9 @@ function progressOf(messages: readonly FrameMessage[], now: number, lengthOf: (i
 
 /** A dashed line with a cross. If only one direction is cut, it goes only part of the way. */
 function cutOf({ at }: ReturnType<typeof laneOf>, end: number, middle: number) {
-  const [from, to, cross] = [at(-0.05), at(end), at(middle)];
+  const from = at(-0.05);
+  const to = at(end);
+  const cross = at(middle);
   return svg`<path class="cut" d="M${from.x} ${from.y}L${to.x} ${to.y}"/>
     <path class="cross" d="M${cross.x - 6} ${cross.y - 6}l12 12m0 -12l-12 12"/>`;
 }

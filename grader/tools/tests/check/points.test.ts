@@ -76,10 +76,14 @@ describe('the scores', () => {
         { ...capped, of: 40 },
         { properties: [{ points: 55, of: 55 }], charges: [], cap: null },
       ];
-      const [report, lines] = [{ parts } as unknown as GradeReport, [] as string[]];
+      const report = { parts } as unknown as GradeReport;
+      const lines = [] as string[];
       await checkPoints({
-        ...{ manifest: { parts: [{ id: 'A' }, { id: 'B', buildsOn }] } as Manifest, tests, isQuick: true },
-        ...{ caught: [{ variant: variant('vote'), report }], grade: async () => report },
+        manifest: { parts: [{ id: 'A' }, { id: 'B', buildsOn }] } as Manifest,
+        tests,
+        isQuick: true,
+        caught: [{ variant: variant('vote'), report }],
+        grade: async () => report,
         sample: (all) => all,
         say: (ok, text) => void lines.push(`${ok} ${text}`),
       });

@@ -14,12 +14,10 @@ import { parseTime } from '../../course-file/index.ts';
 
 type Files = readonly (readonly [string, string])[];
 
-const [warmUp, election, replication, membership] = [
-  loadManifest('00-warm-up'),
-  loadManifest('05-raft-election'),
-  loadManifest('06-raft-replication'),
-  loadManifest('07-raft-membership'),
-];
+const warmUp = loadManifest('00-warm-up');
+const election = loadManifest('05-raft-election');
+const replication = loadManifest('06-raft-replication');
+const membership = loadManifest('07-raft-membership');
 const design = (lab: Manifest, id: string) => filesOf(lab, { kind: 'alternative', id });
 const solutionOf = (lab: Manifest) => filesOf(lab, { kind: 'solution' });
 const only = (name: string, files: Files) => files.filter(([it]) => it === name);
@@ -73,7 +71,8 @@ test('disguised copies of public programs are near-copies, even in the smallest 
 });
 
 test('a padded copy is a near-copy; independent designs and the members of a group are not listed', async () => {
-  const [deadlines, classes] = [design(election, 'deadlines'), design(election, 'role-classes')];
+  const deadlines = design(election, 'deadlines');
+  const classes = design(election, 'role-classes');
   const found = await compare(election, {
     ada: deadlines,
     copy: [...minified(deadlines), ...solutionOf(warmUp), ...solutionOf(election)],

@@ -14,7 +14,8 @@ async function run(line: string, ...outcomes: GradeOutcome[]) {
   return { code: await main(line.split(' '), context), printed: context.terminal.printed, asked: judge.requests };
 }
 
-const [passing, failing] = [sampleReport({}), sampleReport({ 'grant-cost': { verdict: 'violated' } })];
+const passing = sampleReport({});
+const failing = sampleReport({ 'grant-cost': { verdict: 'violated' } });
 
 test('grades each lab, adds up, and names the first that lacks points', async () => {
   const { code, printed, asked } = await run(

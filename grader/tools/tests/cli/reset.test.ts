@@ -9,7 +9,8 @@ import { main } from '../../cli/main.ts';
 import { FakeTerminal, fakeContext, sampleCourse } from './fakes.ts';
 
 const LAB = '03-tiny';
-const [ONE, TWO] = [`labs/${LAB}/one.ts`, `labs/${LAB}/two.ts`];
+const ONE = `labs/${LAB}/one.ts`;
+const TWO = `labs/${LAB}/two.ts`;
 
 function course(changes: Parameters<typeof tiny>[0] = {}) {
   const skeletons = { [skeletonPath(LAB, 'one.ts')]: 'todo 1\n', [skeletonPath(LAB, 'two.ts')]: 'todo 2\n' };

@@ -20,7 +20,8 @@ import { main } from '../../cli/main.ts';
 import { fakeContext, sampleCourse } from './fakes.ts';
 
 const LAB = '05-raft-election';
-const [OWN, NEXT] = [`labs/${LAB}/server.ts`, 'labs/06-next/server.ts'];
+const OWN = `labs/${LAB}/server.ts`;
+const NEXT = 'labs/06-next/server.ts';
 const shipped = (path: string) => readFileSync(join(projectRoot, path), 'utf8');
 
 const steps = `  // ── New in lab 06
@@ -61,7 +62,8 @@ function course(own: string, more: Files = {}) {
 }
 
 const head = "import { Node } from '#contract';\nimport type { Request } from './messages.ts';\n";
-const [begin, end] = ['export class Server extends Node { // mine\n  mine = 1;\n', '}\n\nfunction helper() {\n}\n'];
+const begin = 'export class Server extends Node { // mine\n  mine = 1;\n';
+const end = '}\n\nfunction helper() {\n}\n';
 
 test('adds the new steps and their imports to the student’s class, and says so', async () => {
   const { start, read } = course(head + begin + end);

@@ -9,7 +9,8 @@ import { withRecord } from '../../classroom/student-copy/record.ts';
 import { main } from '../../cli/main.ts';
 import { fakeContext, sampleCourse } from './fakes.ts';
 
-const [ONE, MESSAGES] = ['labs/03-tiny/one.ts', 'labs/03-tiny/messages.ts'];
+const ONE = 'labs/03-tiny/one.ts';
+const MESSAGES = 'labs/03-tiny/messages.ts';
 const skeleton = (field: string) =>
   `import type { Ask } from './messages.ts';\nconst ${field} = 1;\n\nexport function one(ask: Ask) {\n  // here\n}\n`;
 const withLine = (field: string, line: string) => skeleton(field).replace('// here', line);

@@ -48,7 +48,8 @@ test('unusable input is refused', () => {
 });
 
 test('results are compared by contents, in any order', () => {
-  const [a, b] = [['a', '1'] as const, ['b', '2'] as const];
+  const a = ['a', '1'] as const;
+  const b = ['b', '2'] as const;
   expect(differenceOf([b, a], [a, b])).toBeUndefined();
   expect(differenceOf([a, a], [a, b])).toBe('"a" appears twice.');
   expect(differenceOf([a], [a, b])).toBe('"b" is missing.');

@@ -53,7 +53,8 @@ test('no APPEND is lost or doubled when leaders are killed under load, and data 
       redisCli(cluster.port, 'APPEND', 'k', value).then((reply) => reply === '0' || Promise.reject(reply)),
   ];
   const acknowledged: string[] = [];
-  let [count, isOver] = [0, false];
+  let count = 0;
+  let isOver = false;
   const load = appends.map(async (append) => {
     while (!isOver) {
       const value = `${count++};`;

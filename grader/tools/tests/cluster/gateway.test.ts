@@ -129,7 +129,8 @@ describe.concurrent('the gateway', () => {
   });
 
   test('reuses sessions with growing seq, under names that are new at every start', async (context) => {
-    const [first, second] = [await gatewayTo(context), await gatewayTo(context)];
+    const first = await gatewayTo(context);
+    const second = await gatewayTo(context);
     for (let n = 0; n < 20; n++) await first.raw('SET a 1\r\nGET a\r\n');
     await second.raw('GET a\r\n');
     const names = new Set(first.asked.map(({ client }) => client));

@@ -15,7 +15,8 @@ vi.mock('node:fs', async (original) => {
       calls.push(name);
       return call(...args);
     };
-  const [writeSync, renameSync] = [recorded('write', real.writeSync), recorded('rename', real.renameSync)];
+  const writeSync = recorded('write', real.writeSync);
+  const renameSync = recorded('rename', real.renameSync);
   const [fsyncSync, fdatasyncSync] = [real.fsyncSync, real.fdatasyncSync].map((call) => recorded('sync', call));
   return { ...real, fsyncSync, fdatasyncSync, writeSync, renameSync };
 });

@@ -102,7 +102,8 @@ test.for(labFolders())('%s: every world and challenge opens offline, and is acce
 });
 
 test('a student finds a bug by keyboard, saves the run, and fixes the bug', async () => {
-  const [lab, mine] = ['00-warm-up', join(folder, 'mine')];
+  const lab = '00-warm-up';
+  const mine = join(folder, 'mine');
   cpSync(join(projectRoot, 'solutions', lab), mine, {
     recursive: true,
     filter: (path) => !/tests|evidence/.test(path),

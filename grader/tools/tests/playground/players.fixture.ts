@@ -20,15 +20,24 @@ export function playAtRandom(session: Session, seed: number, moves: number, forb
   for (let made = 0; made < moves; made++) {
     const { nodes, messages, cuts, msPerSecond, ending, at } = session.frame();
     if (ending !== undefined) return;
-    const [node, other, message, cut] = [choose(nodes), choose(nodes), pick(messages), pick(cuts)];
-    const [timer, label] = [pick(node.timers)?.name, pick(node.buttons)];
+    const node = choose(nodes);
+    const other = choose(nodes);
+    const message = pick(messages);
+    const cut = pick(cuts);
+    const timer = pick(node.timers)?.name;
+    const label = pick(node.buttons);
     const named = message && { from: message.from, to: message.to, type: message.type, nth: message.nth };
     const undoing = nodes.flatMap(({ id, isUp, isPaused }): Move[] =>
       isPaused ? [{ kind: 'resume', node: id }] : isUp ? [] : [{ kind: 'restart', node: id }],
     );
     const request = label === undefined ? undefined : session.requestOf(node.id, label);
     const choices: (Move | undefined)[] = [
-      ...[pick(undoing), pick(undoing), pick(undoing), request, request, request],
+      pick(undoing),
+      pick(undoing),
+      pick(undoing),
+      request,
+      request,
+      request,
       { kind: choose(['crash', 'pause'] as const), node: node.id },
       cut && { kind: 'heal', from: cut[0], to: cut[1] },
       cut && { kind: 'heal', from: cut[0], to: cut[1] },

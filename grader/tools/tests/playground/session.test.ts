@@ -166,7 +166,8 @@ describe('a counterexample', async () => {
     if (saved.kind !== 'transcript') throw new Error(saved.kind);
     const { test, seed, choices, property } = saved.transcript;
     const run: PlayedRun = { test, seed, rule: property, ...splitChoices(choices) };
-    const [{ built }, solution] = [await labWith(lab, source, test), await labWith(lab, { kind: 'solution' }, test)];
+    const { built } = await labWith(lab, source, test);
+    const solution = await labWith(lab, { kind: 'solution' }, test);
     const session = solution.playground.open(run, built);
     session.finish();
     expect(session.counterexample()).toMatchObject({ because: original?.because, events: original?.events });

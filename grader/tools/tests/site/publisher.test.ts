@@ -15,7 +15,8 @@ const appended = (text: string) => ({ [notes]: `${given[notes]}\n${text}\n` });
 const edited = (file: keyof typeof given, find: string, put: string) => ({ [file]: given[file].replace(find, put) });
 
 test("the guide's example builds, and gives the same bytes every time", async () => {
-  const [first, second] = [await build({}), await build({})];
+  const first = await build({});
+  const second = await build({});
   expect(first.problems).toEqual([]);
   expect(page(first)).toContain('<a href="#figure-falseAlarm">Figure\u00a011.1</a>');
   expect(second.files).toEqual(first.files);

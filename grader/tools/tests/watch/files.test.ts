@@ -8,7 +8,8 @@ import { watchTests } from '../../watch/files.ts';
 function watched() {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const [root, onChange] = [courseOf(tiny({ [recordPath]: '1' })), vi.fn()];
+  const root = courseOf(tiny({ [recordPath]: '1' }));
+  const onChange = vi.fn();
   onTestFinished(watchTests(root, () => '03-tiny', onChange));
   const isNoticed = () => {
     vi.advanceTimersByTime(3000);

@@ -88,7 +88,8 @@ export function manyNodes(): SampleRun {
   run.start(...nodes);
   let last = run.at(5).ask('site1', { type: 'update', key: 'k' }, [send('site8', { type: 'rumour', key: 'k' })]);
   for (let hop = 1; hop < 16; hop++) {
-    const [here, there] = [`site${1 + hop * 7}`, `site${1 + (hop + 1) * 7}`];
+    const here = `site${1 + hop * 7}`;
+    const there = `site${1 + (hop + 1) * 7}`;
     last = run
       .at(5 + hop * 2)
       .deliver(last, here, [send(there, { type: 'rumour', key: 'k' }), output({ type: 'stored' })]);

@@ -9,7 +9,8 @@ import { layoutOf, rowsOf, svgOf } from '../../viewer/svg.ts';
 
 /** Lamport's →, from its definition. */
 function happenedBefore(events: readonly TraceEvent[], a: number, b: number): boolean {
-  const [earlier, later] = [events[a], events[b]];
+  const earlier = events[a];
+  const later = events[b];
   if (a >= b || earlier?.kind !== 'handler' || later?.kind !== 'handler') return false;
   const sent = sentOf(later);
   if (earlier.node === later.node || (sent !== undefined && eventOf(sent) === a)) return true;

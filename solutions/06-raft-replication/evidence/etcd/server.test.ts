@@ -14,7 +14,8 @@ import { toBytes, toPbEntry } from '../../../../labs/06-raft-replication/tests/e
 
 /** `happened` receives every write, so that a test sees their order among the messages. */
 function fakeStorage(happened: unknown[]): Storage {
-  const [values, entries] = [new Map<string, Json>(), [] as Json[]];
+  const values = new Map<string, Json>();
+  const entries = [] as Json[];
   const log = {
     first: 1,
     get length() {

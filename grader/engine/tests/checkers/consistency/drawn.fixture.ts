@@ -44,7 +44,8 @@ export function drawn(drawing: string): Operation<any>[] {
     .flatMap((line) =>
       [...line.matchAll(/\|-* ?([^|?]*?) ?-*([|?])/g)].map((it) => {
         const [input, output] = parsed(it[1] ?? '');
-        const [asked, end] = [it.index, it.index + it[0].length - 1];
+        const asked = it.index;
+        const end = it.index + it[0].length - 1;
         return {
           client: line.slice(0, line.indexOf(' ')),
           input,

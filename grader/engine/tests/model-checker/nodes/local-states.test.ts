@@ -65,7 +65,8 @@ describe.each([
     const { last } = walk(of, [request('a'), message(1, 'x'), message(0, 'y')]);
     expect(last.effects).toEqual([{ kind: 'output', value: word('x:p2 y:p1') }]);
     expect(last.status).toEqual({ seen: 1 });
-    const [one, two] = [ask(of, last.state, message(1, 'z')), ask(of, last.state, message(1, 'z'))];
+    const one = ask(of, last.state, message(1, 'z'));
+    const two = ask(of, last.state, message(1, 'z'));
     expect(one).toEqual(two);
     expect(one.effects).toEqual([{ kind: 'output', value: word('x:p2 y:p1 z:p2') }]);
     expect(ask(of, last.state, message(1, 'x')).state).toBe(last.state); // p2 has x already

@@ -80,7 +80,9 @@ test('in a full run, a statistical test stops early only if a metric is wrong, o
 });
 
 describe('the sequential test, at the largest spread that a tolerance allows', () => {
-  const [runs, tolerance, trials] = [60, 1, 4000];
+  const runs = 60;
+  const tolerance = 1;
+  const trials = 4000;
   const spread = (tolerance * Math.sqrt(runs)) / 5.5;
   const draw = drawFrom(1);
   let drawn = 0;
@@ -91,7 +93,8 @@ describe('the sequential test, at the largest spread that a tolerance allows', (
       const held = { reference: { mean: 0, tolerance } };
       const metrics = means.map((_, place) => ({ of: (run: number[]) => run[place], unit: '', held }));
       const seen = new Metrics({ runs, metrics } as unknown as StatisticalTest); // the fields that are read
-      let [tried, sums] = [0, means.map(() => 0)];
+      let tried = 0;
+      let sums = means.map(() => 0);
       do {
         const run = means.map((mean) => mean + spread * normal() + (tried === 0 ? firstRun : 0));
         seen.add(run);
@@ -102,7 +105,8 @@ describe('the sequential test, at the largest spread that a tolerance allows', (
   const meanRuns = (all: readonly { tried: number }[]) => all.reduce((sum, { tried }) => sum + tried, 0) / trials;
 
   test('stays within the stated error rates of a quick run', () => {
-    const [correct, off] = [trialsOf([0], 'areClear'), trialsOf([2 * tolerance], 'areClear')];
+    const correct = trialsOf([0], 'areClear');
+    const off = trialsOf([2 * tolerance], 'areClear');
     expect(correct.filter(({ passes }) => passes !== 'true').length).toBe(0);
     expect(off.filter(({ passes }) => passes === 'true').length).toBeLessThanOrEqual(trials / 100);
     expect(meanRuns(correct)).toBeLessThan(runs / 5);

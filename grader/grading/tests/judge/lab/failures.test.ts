@@ -52,10 +52,8 @@ describe('the order of failures', () => {
 
   test('a long wait comes after a lesser rule that the same test breaks in a short run; a safety violation does not', () => {
     const firstOf = (kind: Kind, length: number) => {
-      const [[long], [short]] = [
-        groupsOf([['A', 'long', kind, { length: 900 }]]),
-        groupsOf([['A', 'short', 'cost', { length }]]),
-      ];
+      const [long] = groupsOf([['A', 'long', kind, { length: 900 }]]);
+      const [short] = groupsOf([['A', 'short', 'cost', { length }]]);
       const { test: result, failure } = long!.all[0];
       const judged = { result, ruleVerdicts: new Map(), failures: [failure, short!.all[0].failure] };
       return byImportance([judged], { parts, unstarted: [] })[0]?.all[0].failure.id;
@@ -76,10 +74,8 @@ describe('the order of failures', () => {
     });
     return { shrunk, lengths: failures.map(({ counterexample }) => counterexample?.events.length) };
   }
-  const [x, y]: [Sample, Sample] = [
-    ['A', 'x', 'safety'],
-    ['A', 'y', 'cost'],
-  ];
+  const x: Sample = ['A', 'x', 'safety'];
+  const y: Sample = ['A', 'y', 'cost'];
 
   test('only the failure that is shown is shrunk', () => {
     expect(shown([x, x, y], [5, 4, 3])).toEqual({ shrunk: ['t0'], lengths: [5, undefined] });

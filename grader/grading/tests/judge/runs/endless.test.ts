@@ -25,7 +25,8 @@ async function restless() {
 const options = { width: 100, color: false, unicode: true };
 
 test('a storm ends with its first endless run, and another guest answers in the next test', async () => {
-  const [storm, propertyTest] = ['lossy-storm', 'worked-example'];
+  const storm = 'lossy-storm';
+  const propertyTest = 'worked-example';
   const request = { lab: LAB, program: await restless(), tests: [storm, propertyTest], seeds: 60 };
   const outcome = await judge.grade(request);
   if (outcome.kind !== 'graded') throw new Error(outcome.kind);

@@ -21,7 +21,8 @@ test.each(sampled(labFolders(), 4))(
   `%s: ${isLong ? 'all' : 'a sample of the'} correct programs reach the goals of each storm often`,
   { timeout: 300_000 },
   async (lab) => {
-    const [manifest, programs] = [loadManifest(lab), await correctPrograms(lab)];
+    const manifest = loadManifest(lab);
+    const programs = await correctPrograms(lab);
     const rare: string[] = [];
     let goals = 0;
     for (const storm of allTests(await loadSuite(lab)).filter((it) => it.kind === 'storm')) {

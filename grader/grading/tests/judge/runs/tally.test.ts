@@ -18,8 +18,10 @@ const rule = (id: string, kind: RuleClass): AnyProperty =>
     on: {},
     exercised: () => true,
   });
-const [own, other] = [rule('own', 'safety'), rule('other', 'safety')];
-const [otherConvention, remark] = [rule('other convention', 'convention'), rule('other remark', 'safety')];
+const own = rule('own', 'safety');
+const other = rule('other', 'safety');
+const otherConvention = rule('other convention', 'convention');
+const remark = rule('other remark', 'safety');
 const THROWS = 'throws';
 
 /** Runs in which these rules were violated, in this order, and which then finish or throw. */

@@ -38,7 +38,8 @@ test('a program that is stopped repeatedly gets the same report from four worker
 test('if no failure is shown, the report is the same, without counterexamples', async () => {
   const program = readProgram('01-lamport-clock', { kind: 'variant', id: 'majority-is-enough' });
   const request = { lab: '01-lamport-clock', program, seeds, states: 2000 };
-  const [whole, brief] = [await four.grade(request), await four.grade({ ...request, show: 'none' })];
+  const whole = await four.grade(request);
+  const brief = await four.grade({ ...request, show: 'none' });
   if (whole.kind !== 'graded') throw new Error(whole.kind);
   const [first, ...others] = whole.report.failures;
   expect([first?.counterexample?.events.length, others.map((it) => it.counterexample)]).toEqual([

@@ -20,7 +20,8 @@ class Overrun extends Error {
 
 /** Calls `main` in two boots. Both must have the same outcome. */
 export function tryProgram(start: StartBoot, program: BuiltProgram, steps: number): Outcome {
-  const [first, second] = [tryOnce(start, program, steps), tryOnce(start, program, steps)];
+  const first = tryOnce(start, program, steps);
+  const second = tryOnce(start, program, steps);
   if (JSON.stringify(first) === JSON.stringify(second)) return first;
   throw new Error(`two boots differ: ${JSON.stringify(first)} and ${JSON.stringify(second)}`);
 }

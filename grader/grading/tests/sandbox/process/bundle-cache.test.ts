@@ -20,7 +20,8 @@ import { cachedBundle } from '../../../sandbox/process/bundle-cache.mjs';
 function project() {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'lockstep-test $& cache-')));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const [part, cache] = [join(folder, 'part.ts'), join(folder, 'cache')];
+  const part = join(folder, 'part.ts');
+  const cache = join(folder, 'cache');
   const request = { entry: "import it from './part.ts'; console.log(it);", resolveDir: folder, outFile: 'test.cjs' };
   const write = (value: string, seconds = 1000) => {
     writeFileSync(part, `export default ${value};`);

@@ -11,7 +11,8 @@ import { anonymous, vocabularyOf } from '../../../classroom/results/anonymous.ts
 import { classPage } from '../../../classroom/results/class-page.ts';
 
 const lab = loadManifest('00-warm-up');
-const [perfect, half] = [sampleReport({}), sampleReport(halfWay)];
+const perfect = sampleReport({});
+const half = sampleReport(halfWay);
 const sample = half.failures.find(({ id }) => id === 'one-holder')?.counterexample as Counterexample;
 
 const student = (id: string, score: GradeReport | undefined, team = id, name = 'Sam') => ({ id, name, team, score });
@@ -73,7 +74,8 @@ describe('nothing on the page says whose program it is', () => {
   const vocabulary = vocabularyOf(lab, ['Zebedee Long', '20261234'], projectRoot);
   const handler = { kind: 'handler', at: 0, node: 'p1' } as const;
   const runWith = (text: string | number): Counterexample => {
-    const [name, data] = [String(text), { type: 'ask', [text]: [text] }];
+    const name = String(text);
+    const data = { type: 'ask', [text]: [text] };
     const events: TraceEvent[] = [
       {
         ...handler,

@@ -24,7 +24,8 @@ import {
 import { canvasKeys, canvasSheet } from '../../../classroom/roster/canvas.ts';
 import { moodleKeys, moodleSheet } from '../../../classroom/roster/moodle.ts';
 
-const [perfect, half] = [sampleReport({}), sampleReport(halfWay)];
+const perfect = sampleReport({});
+const half = sampleReport(halfWay);
 const open = sampleReport({
   'late-request': { verdict: 'not-established', why: 'endless', because: 'A run did not end.' },
 });

@@ -35,7 +35,8 @@ test('only the chosen labs and solutions are in it', async () => {
 });
 
 test('a copy with only lab 06 runs a real cluster, and the playground with its challenge', async () => {
-  const [lab, folder] = ['06-raft-replication', makeTempFolder()];
+  const lab = '06-raft-replication';
+  const folder = makeTempFolder();
   writeFiles(folder, await copyOf(only(lab, { solutions: [lab] })));
   linkPackages(folder);
   const running = started(folder, 'cluster 06 --solution --servers 1 --port 0'.split(' '));
@@ -89,7 +90,8 @@ test.each([
 describe('in the copy', () => {
   /** From the copy, and from this course. */
   async function reports(lab: string, own: Files, flags: string, copy: Files): Promise<GradeReport[]> {
-    const [folder, program] = [makeTempFolder(), makeTempFolder()];
+    const folder = makeTempFolder();
+    const program = makeTempFolder();
     writeFiles(folder, copy);
     writeFiles(program, own);
     linkPackages(folder);
@@ -125,7 +127,8 @@ describe('in the copy', () => {
   });
 
   test('an official counterexample with our nodes replays, but a live replay waits for the missing part', async () => {
-    const [lab, folder] = ['04-single-decree-paxos', makeTempFolder()];
+    const lab = '04-single-decree-paxos';
+    const folder = makeTempFolder();
     const program = readProgram(lab, { kind: 'variant', id: 'nothing-on-disk' });
     const outcome = await gradeLocally({
       lab,

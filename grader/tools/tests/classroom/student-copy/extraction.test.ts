@@ -110,7 +110,8 @@ describe('no program in the copy earns points', () => {
   });
 
   test('a packed solution would be found', async () => {
-    const [lab, path] = ['04-single-decree-paxos', 'labs/04-single-decree-paxos/tests/more/a.js'];
+    const lab = '04-single-decree-paxos';
+    const path = 'labs/04-single-decree-paxos/tests/more/a.js';
     const { code } = transformSync(source(`solutions/${lab}/acceptor.ts`), { loader: 'ts', minify: true });
     const programs = await extract(new Map([[`${path}.gz`, gzipSync(code)]]));
     expect(await earnings(lab, handInsOf(lab, programs), 'A')).toEqual([`${path} as Acceptor: 20`]);

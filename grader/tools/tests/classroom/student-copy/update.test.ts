@@ -143,7 +143,8 @@ describe('whichever write fails', () => {
   }
 
   test('the same update finishes, and one undo reverts it', async () => {
-    const [before, after] = [stateOf(fresh()), stateOf(await updated())];
+    const before = stateOf(fresh());
+    const after = stateOf(await updated());
     for await (const { root, where } of failingEveryWrite(fresh, updated)) {
       if (!finish(root)) expect(all(root), where).toEqual(before[0]);
       expect(stateOf(await updated(root)), where).toEqual(after);
@@ -186,7 +187,8 @@ describe('whichever write fails', () => {
 });
 
 test('an incomplete copy changes nothing', async () => {
-  const [root, part] = [copyOf(first), copyOf(second)];
+  const root = copyOf(first);
+  const part = copyOf(second);
   rmSync(join(part, 'labs/2/added'));
   await expect(update(root, part, 'new')).rejects.toThrow('new is missing labs/2/added, so nothing was changed.');
   writeFiles(part, filesOf({ 'labs/2/added': 'old', [attemptsPath]: '' }));

@@ -19,7 +19,8 @@ const zip = (tree: Tree) => zipOf(Object.entries(tree));
 
 function tar(tree: Tree, header: HeaderData = {}): Buffer {
   const blocks = Object.entries(tree).flatMap(([path, content]) => {
-    const [head, bytes] = [Buffer.alloc(512), Buffer.from(content)];
+    const head = Buffer.alloc(512);
+    const bytes = Buffer.from(content);
     new Header({ path, type: 'File', size: bytes.length, mode: 0o644, ...header }).encode(head, 0);
     return [head, bytes, Buffer.alloc(-bytes.length & 511)];
   });

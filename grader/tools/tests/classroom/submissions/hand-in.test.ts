@@ -14,7 +14,8 @@ type Tree = Record<string, Content>;
 const lab = loadManifest('00-warm-up');
 const filesOf = (kind: 'skeleton' | 'solution') =>
   Object.fromEntries([...readProgram(lab.id, { kind }).files].filter(([name]) => lab.handIn.includes(name)));
-const [skeleton, own] = [filesOf('skeleton'), filesOf('solution')];
+const skeleton = filesOf('skeleton');
+const own = filesOf('solution');
 const under = (folder: string, files: Record<string, string>, change = (text: string) => text): Tree =>
   Object.fromEntries(Object.entries(files).map(([name, text]) => [folder + name, change(text)]));
 const zip = (tree: Tree) => zipOf(Object.entries(tree));
@@ -109,7 +110,8 @@ describe("the skeleton never wins over a student's own file", () => {
   });
 
   test('file by file', async () => {
-    const [client = '', server = ''] = [own['client.ts'], own['server.ts']];
+    const client = own['client.ts'] ?? '';
+    const server = own['server.ts'] ?? '';
     expect(await find({ 'client.ts': client, ...under(course, { ...skeleton, 'server.ts': server }) })).toMatchObject({
       files: { ...skeleton, 'client.ts': client, 'server.ts': server },
       choices: [expect.stringContaining(`different folders: client.ts, ${course}server.ts`)],
