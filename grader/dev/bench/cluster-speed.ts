@@ -8,7 +8,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { projectRoot } from '#grading';
+import { courseRoot } from '#grading';
 import { count } from '#views';
 import { eventually, startCluster } from '../support/real-cluster.ts';
 import { freePort } from '../support/redis.ts';
@@ -30,8 +30,8 @@ interface Store {
 
 /** Works in a folder of the project, because the temporary folder may be in memory, where fsync is free. */
 async function inFolder(work: (folder: string, load: (...args: string[]) => Promise<Figures>) => Promise<void>) {
-  mkdirSync(join(projectRoot, '.lockstep'), { recursive: true });
-  const folder = mkdtempSync(join(projectRoot, '.lockstep/bench-'));
+  mkdirSync(join(courseRoot, '.lockstep'), { recursive: true });
+  const folder = mkdtempSync(join(courseRoot, '.lockstep/bench-'));
   const cwd = fileURLToPath(new URL('etcd', import.meta.url));
   try {
     execFileSync('go', ['build', '-o', join(folder, 'load'), '.'], { cwd });

@@ -6,7 +6,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { groupBy } from '#engine';
-import { loadVariants, makeTempFolder, projectRoot, removeTempFolder } from '#grading';
+import { courseRoot, loadVariants, makeTempFolder, removeTempFolder } from '#grading';
 import type { FaultSpan } from '#views';
 import { started } from '../support/commands.ts';
 import { buildPorcupine } from './porcupine.ts';
@@ -32,7 +32,7 @@ async function runAll(programs: Iterator<string[]> & Iterable<string[]>, results
   const work = async () => {
     for (const [lab = '', ...flags] of programs) {
       const cwd = makeTempFolder();
-      const running = started(projectRoot, ['cluster', lab, ...flags, '--nemesis', '60'], [], cwd);
+      const running = started(courseRoot, ['cluster', lab, ...flags, '--nemesis', '60'], [], cwd);
       await running.ended;
       const folder = join(cwd, '.lockstep/cluster');
       if (!existsSync(folder)) throw new Error(`${lab} ${flags.join(' ')} did not start: ${running.printed()}`);

@@ -5,18 +5,18 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { listLabs, projectRoot } from '#grading';
+import { courseRoot, listLabs } from '#grading';
 import { ImportGraph, isCode, isProduct, isTest, withoutComments } from './import-graph.ts';
 import { bans, columnsMax, groups, wideLinesMax } from './rules.ts';
 import { shellMistakes } from './shell-advice.ts';
 
 const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
-  cwd: projectRoot,
+  cwd: courseRoot,
   encoding: 'utf8',
 })
   .split('\n')
-  .filter((file) => file !== '' && existsSync(join(projectRoot, file)));
-const tree = new Map(files.map((file) => [file, readFileSync(join(projectRoot, file), 'utf8')]));
+  .filter((file) => file !== '' && existsSync(join(courseRoot, file)));
+const tree = new Map(files.map((file) => [file, readFileSync(join(courseRoot, file), 'utf8')]));
 const text = (file: string) => tree.get(file) ?? '';
 const code = files.filter(isCode);
 const product = code.filter(isProduct);
@@ -183,7 +183,7 @@ describe('documentation', () => {
             .replace(/^```[\s\S]*?^```$|`[^`\n]*`/gm, '')
             .matchAll(/\]\(([^):#\s]+)[^):]*\)/g),
         ].flatMap(([, link = '']) =>
-          existsSync(join(projectRoot, posix.dirname(file), link)) ? [] : `${file}: ${link}`,
+          existsSync(join(courseRoot, posix.dirname(file), link)) ? [] : `${file}: ${link}`,
         ),
       );
     expect(broken).toEqual([]);
@@ -237,7 +237,7 @@ test('the project names no machine and no registry', () => {
   const home = process.env.HOME ?? '';
   const wrong = files.filter(
     (file) =>
-      text(file).includes(projectRoot) ||
+      text(file).includes(courseRoot) ||
       (home.length > 5 && text(file).includes(`${home}/`)) ||
       /"resolved": "https?:/.test(text(file)),
   );

@@ -6,7 +6,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { projectRoot } from '#grading';
+import { courseRoot } from '#grading';
 
 /** The commit before quick runs and the classroom tools. It has labs 00 to 04. */
 export const BEFORE = '30613a3';
@@ -16,7 +16,7 @@ export const testKey = 'the-course-key-of-a-test';
 
 export function checkOut(folder: string, commit = BEFORE): void {
   const script = `git -C "$0" archive ${commit} | tar x && npm ci --no-audit --no-fund`;
-  const { status, stderr } = spawnSync('sh', ['-c', script, projectRoot], { cwd: folder, encoding: 'utf8' });
+  const { status, stderr } = spawnSync('sh', ['-c', script, courseRoot], { cwd: folder, encoding: 'utf8' });
   if (status !== 0) throw new Error(`Commit ${commit} could not be set up. Is this a shallow clone? ${stderr}`);
 }
 

@@ -4,16 +4,16 @@
 import { cpSync, mkdtempSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { loadManifest, logbookPath, projectRoot } from '#grading';
+import { courseRoot, loadManifest, logbookPath } from '#grading';
 import { linkPackages } from '#tools';
 
 /** Returns its folder, which the caller removes. */
 export function copyCourse(): string {
   const root = mkdtempSync(join(tmpdir(), 'lockstep-copy-'));
-  const filter = (path: string) => path !== join(projectRoot, logbookPath);
+  const filter = (path: string) => path !== join(courseRoot, logbookPath);
   const tops = ['package.json', 'package-lock.json', 'tsconfig.json', '.npmrc', '.gitignore', '.gitattributes'];
   for (const name of [...tops, 'LICENSE', 'README.md', 'grader', 'labs', 'solutions', 'lectures'])
-    cpSync(join(projectRoot, name), join(root, name), { recursive: true, filter });
+    cpSync(join(courseRoot, name), join(root, name), { recursive: true, filter });
   linkPackages(root);
   symlinkSync(join(root, 'grader/tools/cli/bin.mjs'), join(root, 'node_modules/.bin/lockstep'));
   return root;

@@ -1,6 +1,6 @@
 /** Starts `lockstep cluster` or `lockstep node` as a user does, and types commands into it. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { projectRoot } from '#grading';
+import { courseRoot } from '#grading';
 import { type Running, started } from './commands.ts';
 
 export interface RealCluster extends Running {
@@ -25,7 +25,7 @@ export async function eventually<T>(find: () => T | Promise<T>, what = () => Str
 
 /** Resolves once it is ready. `before` is as for `started`. */
 export async function startCluster(cwd: string, words: string, before: readonly string[] = []): Promise<RealCluster> {
-  const running = started(projectRoot, [...words.split(' '), '--port', '0'], before, cwd);
+  const running = started(courseRoot, [...words.split(' '), '--port', '0'], before, cwd);
   let from = 0;
   const since = () => running.printed().slice(from);
   const see = (pattern: RegExp) =>

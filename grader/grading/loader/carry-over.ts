@@ -8,7 +8,7 @@ import { UsageError } from '../course/errors.ts';
 import type { Manifest } from '../course/manifest.ts';
 import { readProgram } from './read-program.ts';
 import { readText } from './read-text.ts';
-import { projectRoot } from './root.ts';
+import { courseRoot } from './root.ts';
 import { readSkeleton } from './skeletons.ts';
 
 export interface CarriedFile {
@@ -35,7 +35,7 @@ export interface CarriedFile {
 export function carryOver(
   { id, continues }: Manifest,
   from: 'handed-in' | 'solution',
-  root = projectRoot,
+  root = courseRoot,
 ): CarriedFile[] {
   if (continues === undefined) return [];
   const earlier = readProgram(continues.lab, { kind: from }, root, root);
@@ -71,7 +71,7 @@ export function carryOver(
 }
 
 /** Describes anything that prevents `carryOver` from working with the shipped skeletons. */
-export function skeletonProblems({ id, continues }: Manifest, root = projectRoot): string[] {
+export function skeletonProblems({ id, continues }: Manifest, root = courseRoot): string[] {
   const paths = continues?.files.map((name) => `labs/${id}/${name}`) ?? [];
   // A missing hand-in file is reported as such.
   const lacksSteps = (path: string) => {

@@ -10,7 +10,7 @@ import { loadManifest } from './load-manifest.ts';
 import { suiteEntries } from './load-suite.ts';
 import type { Program } from './program.ts';
 import { readText } from './read-text.ts';
-import { projectRoot } from './root.ts';
+import { courseRoot } from './root.ts';
 import { readRecord } from './student-copy.ts';
 
 export const sourceHash = (program: Program): string => hashFiles(program.files);
@@ -20,7 +20,7 @@ export const sourceHash = (program: Program): string => hashFiles(program.files)
  * the settings of a quick run do not count, because no full run depends on them. Built tests have the hash of their
  * sources.
  */
-export function suiteHash(lab: string, root: string = projectRoot): string {
+export function suiteHash(lab: string, root: string = courseRoot): string {
   const { quick, longScenarios, parts, ...manifest } = loadManifest(lab, root);
   const judged = { ...manifest, parts: parts.map(({ hints, achievement, ...part }) => part) };
   const modules = modulesOf(suiteEntries(lab, root), manifest, root);
@@ -51,7 +51,7 @@ const judging = ['contract', 'engine', 'grading'];
  * The hash of the grader's sources. Verdicts that are cached on disk are valid only while this hash stays the same. No
  * report contains it.
  */
-export function graderHash(root: string = projectRoot): string {
+export function graderHash(root: string = courseRoot): string {
   const files = new Map<string, string>();
   for (const group of judging) {
     for (const name of listFolder(join(root, 'grader', group), { recursive: true })) {

@@ -29,7 +29,7 @@ export { type Problem, type Program, wholeFile } from './program.ts';
 export { applyEdits } from './program-edits.ts';
 export { handInOf, type ProgramSource, readProgram, withGiven, withStandIns } from './read-program.ts';
 export { decodeText, readText, reasonOf, SIZE_MAX, tooLargeFile } from './read-text.ts';
-export { projectRoot } from './root.ts';
+export { courseRoot, kitRoot } from './root.ts';
 export { describeFileError, discard, draftFor, isDraft, removeBelow, removeDrafts, type Saved, save } from './save.ts';
 export { editedFiles, readSkeleton, shippedSkeleton, skeletonPath, staleSkeletons } from './skeletons.ts';
 export {

@@ -5,12 +5,12 @@ import { nearest } from '#engine';
 import { CourseError, UsageError } from '../course/errors.ts';
 import type { Manifest } from '../course/manifest.ts';
 import { loadManifest } from './load-manifest.ts';
-import { projectRoot } from './root.ts';
+import { courseRoot } from './root.ts';
 
 export const LAB_FOLDER = /^\d\d-[a-z0-9-]+$/;
 
 /** The folder names of all labs, in order. */
-export function labFolders(root: string = projectRoot): string[] {
+export function labFolders(root: string = courseRoot): string[] {
   const labs = join(root, 'labs');
   if (!existsSync(labs)) {
     throw new CourseError('The folder labs/ is missing from this copy of the course. Get a fresh copy, or restore it.');
@@ -21,7 +21,7 @@ export function labFolders(root: string = projectRoot): string[] {
 }
 
 /** All labs, in the order of their folders. */
-export const listLabs = (root: string = projectRoot): Manifest[] =>
+export const listLabs = (root: string = courseRoot): Manifest[] =>
   labFolders(root).map((folder) => loadManifest(folder, root));
 
 /** "01-lamport-clock" → "lamport-clock" */
@@ -31,7 +31,7 @@ const nameOf = (folder: string): string => folder.slice(3);
  * The folder name of the lab that the user typed as "01", "1", "01-lamport-clock", "lamport" or
  * "labs/01-lamport-clock/".
  */
-export function resolveLab(typed: string, root: string = projectRoot): string {
+export function resolveLab(typed: string, root: string = courseRoot): string {
   const folders = labFolders(root);
   // Tab completion in the shell produces a path.
   const word = typed.trim().toLowerCase().replaceAll('\\', '/').replace(/\/+$/, '').replace(/^.*\//, '');

@@ -7,14 +7,14 @@ import { nearest } from '#engine';
 import { CourseError } from '../course/errors.ts';
 import { Manifest } from '../course/manifest.ts';
 import { readText, reasonOf } from './read-text.ts';
-import { projectRoot } from './root.ts';
+import { courseRoot } from './root.ts';
 
 let validate: ReturnType<typeof compile> | undefined;
 // A test checks the schema against the meta-schema. Doing that here would make a short command take a fifth longer.
 const compile = () => new Ajv({ allErrors: true, verbose: true, validateSchema: false }).compile<Manifest>(Manifest);
 
 /** `lab`: the name of a folder in labs/. Throws a CourseError. */
-export function loadManifest(lab: string, root: string = projectRoot): Manifest {
+export function loadManifest(lab: string, root: string = courseRoot): Manifest {
   const shown = `labs/${lab}/lab.json`;
   const value = readJson(join(root, shown), shown);
   validate ??= compile();

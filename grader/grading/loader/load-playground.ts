@@ -6,7 +6,7 @@ import type { WorldTest } from '../course/make-world.ts';
 import { defaultPlayground, isPlayTest, testsIn } from '../course/playground.ts';
 import { withOnly } from '../course/rules-of.ts';
 import { allTests, type Storm, type Suite } from '../course/suite.ts';
-import { projectRoot } from './root.ts';
+import { courseRoot } from './root.ts';
 
 export const playgroundEntry = (lab: string): string => `labs/${lab}/tests/playground.ts`;
 
@@ -18,7 +18,7 @@ export async function loadSavedTest(suite: Suite, id: string, rule: string | nul
 }
 
 async function loadPlaygroundTests(suite: Suite): Promise<readonly Storm[]> {
-  const file = join(projectRoot, playgroundEntry(suite.lab));
+  const file = join(courseRoot, playgroundEntry(suite.lab));
   if (!existsSync(file)) return testsIn(defaultPlayground(suite.public));
   return testsIn((await import(/* @vite-ignore */ pathToFileURL(file).href)).playground);
 }

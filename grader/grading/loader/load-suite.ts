@@ -11,7 +11,7 @@ import { establishes, rulesOf } from '../course/rules-of.ts';
 import { allTests, filesOf, type Rule, type Suite, type Test } from '../course/suite.ts';
 import { importList } from './import-list.ts';
 import { loadManifest } from './load-manifest.ts';
-import { projectRoot } from './root.ts';
+import { courseRoot } from './root.ts';
 import { builtTests } from './student-copy.ts';
 
 /** The entry of the hidden tests: their source, or the built file in a student copy. Undefined if the lab has none. */
@@ -35,7 +35,7 @@ async function loadPicture(lab: string, root: string): Promise<DrawPicture | und
   return picture;
 }
 
-export async function loadSuite(lab: string, root: string = projectRoot): Promise<Suite> {
+export async function loadSuite(lab: string, root: string = courseRoot): Promise<Suite> {
   const manifest = loadManifest(lab, root);
   const hidden = hiddenEntry(lab, root);
   const suite: Suite = {
@@ -57,7 +57,7 @@ export async function loadSuite(lab: string, root: string = projectRoot): Promis
 /** What the lab promises about its worlds; undefined when it has no such file. */
 export async function loadDomain(
   lab: string,
-  root: string = projectRoot,
+  root: string = courseRoot,
 ): Promise<{ readonly promises: Domain; readonly features: Features } | undefined> {
   const shown = `labs/${lab}/tests/rules/domain.ts`;
   const file = join(root, shown);

@@ -8,7 +8,7 @@ import { listFolder } from './clutter.ts';
 import { loadManifest } from './load-manifest.ts';
 import { type Entry, parseEntries } from './program-edits.ts';
 import { readText, reasonOf } from './read-text.ts';
-import { projectRoot } from './root.ts';
+import { courseRoot } from './root.ts';
 import type { Alternative, Equivalent, Variant } from './variants.ts';
 
 export interface Variants {
@@ -16,7 +16,7 @@ export interface Variants {
   readonly alternatives: readonly Alternative[];
 }
 
-export function loadVariants(lab: string, root: string = projectRoot): Variants {
+export function loadVariants(lab: string, root: string = courseRoot): Variants {
   const { parts, handIn } = loadManifest(lab, root);
   const variantHead = /^(\S+)(?: of (\S+))? breaks (\S+) in (\S+) \((.*)\)$/;
   return {
@@ -72,7 +72,7 @@ function notesOf(description: string): Pick<Variant, 'title' | 'alsoCosts' | 'le
 }
 
 /** Explanations of mutants that no test kills. Only `lockstep strength` can say whether each is still needed. */
-export const loadEquivalents = (lab: string, root: string = projectRoot): readonly Equivalent[] =>
+export const loadEquivalents = (lab: string, root: string = courseRoot): readonly Equivalent[] =>
   load(lab, root, 'equivalents', /^(\S+)$/, ([id = ''], { description: why, edits: [edit, ...others] }, problem) => {
     if (!/\S.*\.$/.test(why)) problem('must give a reason, as a sentence that ends in a full stop.');
     if (others.length > 0) problem('must change the solution in exactly one place.');

@@ -10,7 +10,7 @@ import { loadVariants } from './load-variants.ts';
 import { missingFile, type Problem, type Program, wholeFile } from './program.ts';
 import { applyEdits, type Edit } from './program-edits.ts';
 import { readText, reasonOf, type TextFile } from './read-text.ts';
-import { projectRoot } from './root.ts';
+import { courseRoot } from './root.ts';
 import { shippedSkeleton } from './skeletons.ts';
 import { isStudentCopy } from './student-copy.ts';
 import type { Alternative } from './variants.ts';
@@ -30,14 +30,14 @@ export function readProgram(
   lab: string,
   source: ProgramSource,
   cwd: string = process.cwd(),
-  root: string = projectRoot,
+  root: string = courseRoot,
 ): Program {
   const manifest = loadManifest(lab, root);
   return withGiven(readOwn(manifest, source, cwd, root), manifest, root);
 }
 
 /** Adds the files that the lab gives to every program. */
-export function withGiven(program: Program, manifest: Manifest, root: string = projectRoot): Program {
+export function withGiven(program: Program, manifest: Manifest, root: string = courseRoot): Program {
   const given = givenFiles(manifest);
   if (given.length === 0) return program;
   const files = new Map(program.files);

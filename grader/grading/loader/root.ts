@@ -1,5 +1,8 @@
-/** The course's root folder. It is located relative to this file, never to the working directory. */
+/** Where the kit and the course are. */
 import { fileURLToPath } from 'node:url';
 
-/** The folder that contains labs/, solutions/, lectures/ and grader/. */
-export const projectRoot = fileURLToPath(new URL('../../..', import.meta.url));
+/** The folder that contains grader/. */
+export const kitRoot = fileURLToPath(new URL('../../..', import.meta.url));
+
+/** The folder that contains labs/, solutions/ and lectures/. */
+export const courseRoot = kitRoot;

@@ -8,7 +8,7 @@ import { CourseError, UsageError } from '../course/errors.ts';
 import type { Manifest } from '../course/manifest.ts';
 import type { Program } from './program.ts';
 import { readText } from './read-text.ts';
-import { projectRoot } from './root.ts';
+import { courseRoot } from './root.ts';
 import { isStudentCopy } from './student-copy.ts';
 
 const skeletonFolder = (lab: string): string => `labs/${lab}/tests/skeleton`;
@@ -20,7 +20,7 @@ const hasCopies = (lab: string, root: string): boolean =>
   isStudentCopy(root) || existsSync(join(root, skeletonFolder(lab)));
 
 /** Reads the copy. Throws a UsageError if the lab has no copies, and a CourseError if this one is missing. */
-export function readSkeleton(lab: string, file: string, root = projectRoot): string {
+export function readSkeleton(lab: string, file: string, root = courseRoot): string {
   if (!hasCopies(lab, root))
     throw new UsageError(
       `Lab ${lab} has no copy of its skeleton in ${skeletonFolder(lab)}/. ` +
@@ -32,13 +32,13 @@ export function readSkeleton(lab: string, file: string, root = projectRoot): str
 }
 
 /** Like `readSkeleton`, but reads the original if the lab has no copies. */
-export function shippedSkeleton(lab: string, file: string, root = projectRoot): string {
+export function shippedSkeleton(lab: string, file: string, root = courseRoot): string {
   const original = hasCopies(lab, root) ? undefined : readText(join(root, 'labs', lab, file));
   return original?.kind === 'text' ? original.text : readSkeleton(lab, file, root);
 }
 
 /** One sentence for each copy that differs from its original. */
-export function staleSkeletons({ id, handIn }: Manifest, root = projectRoot): string[] {
+export function staleSkeletons({ id, handIn }: Manifest, root = courseRoot): string[] {
   if (!hasCopies(id, root)) return [];
   return handIn.flatMap((file) => {
     const original = `labs/${id}/${file}`;
@@ -53,7 +53,7 @@ export function staleSkeletons({ id, handIn }: Manifest, root = projectRoot): st
 /**
  * The hand-in files of a program that differ from their copies, apart from white space. Empty if there are no copies.
  */
-export function editedFiles({ id, handIn }: Manifest, { files }: Program, root = projectRoot): string[] {
+export function editedFiles({ id, handIn }: Manifest, { files }: Program, root = courseRoot): string[] {
   const squeezed = (text = '') => text.replace(/\s+/g, '');
   return handIn.filter((file) => {
     const copy = readText(join(root, skeletonPath(id, file)));

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Manifest } from '../course/manifest.ts';
 import { readText } from './read-text.ts';
-import { projectRoot } from './root.ts';
+import { courseRoot } from './root.ts';
 
 /** What a teacher hands out. */
 export interface Selection {
@@ -46,7 +46,7 @@ export function readRecord(root: string): StudentCopyRecord | undefined {
 }
 
 /** The lab with only these parts. Default: those that the student copy assigns, or else all of them. */
-export const withParts = (lab: Manifest, parts = readRecord(projectRoot)?.parts?.[lab.id]): Manifest =>
+export const withParts = (lab: Manifest, parts = readRecord(courseRoot)?.parts?.[lab.id]): Manifest =>
   parts === undefined ? lab : { ...lab, parts: lab.parts.filter(({ id }) => parts.includes(id)) };
 
 /** The hidden tests, bundled and minified. */

@@ -6,10 +6,10 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   allTests,
+  courseRoot,
   loadManifest,
   loadSuite,
   loadVariants,
-  projectRoot,
   rulesOf,
   type Scenario,
   skeletonProblems,
@@ -24,7 +24,7 @@ export async function lintLab(lab: string): Promise<string[]> {
   const problems: string[] = [];
   const manifest = loadManifest(lab);
   const read = (...path: string[]): string | undefined => {
-    const file = join(projectRoot, ...path);
+    const file = join(courseRoot, ...path);
     if (existsSync(file)) return readFileSync(file, 'utf8');
     problems.push(`${path.join('/')} is missing.`);
     return undefined;
@@ -40,7 +40,7 @@ export async function lintLab(lab: string): Promise<string[]> {
   const notes = lecture === undefined ? '' : (read('lectures', lecture, 'notes.md') ?? '');
   problems.push(...skeletonProblems(manifest));
   problems.push(...staleSkeletons(manifest));
-  const tests = suiteEntries(lab, projectRoot).map((entry) => read(entry));
+  const tests = suiteEntries(lab, courseRoot).map((entry) => read(entry));
   if (tests.includes(undefined)) return problems; // nothing else can be checked without them
   if (spec !== undefined) problems.push(...(await specProblems(lab, spec)));
   const anchors = new Set([...notes.matchAll(/^#+ +(.+)$/gm)].map((heading) => anchorOf(heading[1] ?? '')));
@@ -64,7 +64,7 @@ export async function lintLab(lab: string): Promise<string[]> {
   problems.push(...variantProblems(variants, await loadSuite(lab)));
   problems.push(...weightProblems(manifest, allTests(await loadSuite(lab)), variants));
   // Hand-written histories also show that a rule can fail.
-  const hasHistories = existsSync(join(projectRoot, 'solutions', lab, 'evidence/rules.txt'));
+  const hasHistories = existsSync(join(courseRoot, 'solutions', lab, 'evidence/rules.txt'));
   for (const rule of hasHistories ? [] : manifest.parts.flatMap(({ points }) => Object.keys(points)))
     if (!variants.some(({ breaks }) => breaks === rule))
       problems.push(`No variant violates "${rule}", so nothing shows that its tests can fail.`);

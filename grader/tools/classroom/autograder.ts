@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import type { GradeRequest, Manifest } from '#grading';
 import {
   CourseError,
+  courseRoot,
   KEY_FILE,
   officialKeyOf,
-  projectRoot,
   readCourseKey,
   readRecord,
   readText,
@@ -59,11 +59,11 @@ const json = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
  */
 export async function autograderFiles(platform: Platform, lab: Manifest, key: () => string): Promise<Files> {
   const selection = { labs: [lab.id], solutions: [], parts: { [lab.id]: lab.parts.map(({ id }) => id) } };
-  const gathered = await courseFiles(selection, projectRoot);
-  const { leaks } = scan(gathered, selection, readCourseKey(projectRoot, {}), projectRoot);
+  const gathered = await courseFiles(selection, courseRoot);
+  const { leaks } = scan(gathered, selection, readCourseKey(courseRoot, {}), courseRoot);
   if (leaks.length > 0) throw new CourseError(`The autograder would leak secret material:\n  ${leaks.join('\n  ')}`);
-  const open = withRecord(gathered, selection, projectRoot);
-  const secret = ourNodes(lab).map((path) => [path, readFileSync(join(projectRoot, path))] as const);
+  const open = withRecord(gathered, selection, courseRoot);
+  const secret = ourNodes(lab).map((path) => [path, readFileSync(join(courseRoot, path))] as const);
   const withKey = () => new Map([...open, ...secret]).set(KEY_FILE, `${hashOf(['autograder', key()])}\n`);
   const command = `grader/tools/cli/bin.mjs autograde ${lab.id} ${platform}`;
   switch (platform) {

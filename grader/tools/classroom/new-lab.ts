@@ -1,11 +1,11 @@
 /** Starts a new lab as a copy of `example/`: Chang and Roberts' election on a ring. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { isDraft, LAB_FOLDER, labFolders, listFolder, projectRoot, UsageError } from '#grading';
+import { courseRoot, isDraft, LAB_FOLDER, labFolders, listFolder, UsageError } from '#grading';
 import { writeFiles } from './files.ts';
 
 /** Returns the paths written. If it throws a UsageError, nothing has been overwritten. */
-export function newLab(id: string, root: string = projectRoot): string[] {
+export function newLab(id: string, root: string = courseRoot): string[] {
   const labs = labFolders(root);
   const free = String(Number(labs.at(-1)?.slice(0, 2) ?? -1) + 1).padStart(2, '0');
   if (!LAB_FOLDER.test(id))
@@ -13,7 +13,7 @@ export function newLab(id: string, root: string = projectRoot): string[] {
       `A lab's name is two digits followed by lower-case words: npx lockstep new ${free}-ring-election`,
     );
   const files = ['labs', 'solutions'].flatMap((top) => {
-    const example = join(projectRoot, 'grader/tools/classroom/example', top, 'ring-election');
+    const example = join(courseRoot, 'grader/tools/classroom/example', top, 'ring-election');
     return listFolder(example, { recursive: true })
       .filter((name) => statSync(join(example, name)).isFile())
       .map((name) => {

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import process from 'node:process';
-import { defaultWorkers, isStudentCopy, openJudge, projectRoot } from '#grading';
+import { courseRoot, defaultWorkers, isStudentCopy, kitRoot, openJudge } from '#grading';
 import { openInBrowser } from './browser.ts';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';
@@ -20,7 +20,7 @@ export async function start(importSource: <Module>(path: string) => Promise<Modu
     terminal: terminalOf(process, process.env, process.platform),
     env: process.env,
     cwd: process.cwd(),
-    isStudentCopy: isStudentCopy(projectRoot),
+    isStudentCopy: isStudentCopy(courseRoot),
     signal: interrupted.signal,
     now: () => performance.now(),
     openInBrowser,
@@ -49,7 +49,7 @@ export async function start(importSource: <Module>(path: string) => Promise<Modu
 
 async function restart(words: readonly string[], { signal }: AbortController): Promise<ExitCode> {
   const env = { ...process.env, LOCKSTEP_RESTARTED: '1' };
-  const child = spawn(process.execPath, [join(projectRoot, 'grader/tools/cli/bin.mjs'), ...words], {
+  const child = spawn(process.execPath, [join(kitRoot, 'grader/tools/cli/bin.mjs'), ...words], {
     stdio: 'inherit',
     env,
   });

@@ -9,10 +9,10 @@ import {
   buildProgram,
   bundleEntry,
   CourseError,
+  courseRoot,
   type Deployment,
   type Problem,
   type Program,
-  projectRoot,
   UsageError,
 } from '#grading';
 import type { BatchInput } from './control.ts';
@@ -58,7 +58,7 @@ export async function planCluster(wanted: Wanted, program: Program): Promise<Clu
   const batch = job && {
     bundle: await bundleOf(lab),
     parts,
-    texts: wanted.input ?? readInput(join(projectRoot, 'labs', lab), job.input),
+    texts: wanted.input ?? readInput(join(courseRoot, 'labs', lab), job.input),
   };
   const nodes = withOptions(deployment.nodes(servers), { ...(underNemesis && store?.stress), ...wanted.options });
   const entries = Object.entries(protocol.roles).flatMap(([name, role]) =>
@@ -72,12 +72,12 @@ export async function planCluster(wanted: Wanted, program: Program): Promise<Clu
 
 async function bundleOf(lab: string): Promise<string> {
   const shown = `labs/${lab}/tests/cluster.ts`;
-  if (!existsSync(join(projectRoot, shown)))
+  if (!existsSync(join(courseRoot, shown)))
     throw new UsageError(`Lab ${lab} cannot run as a real cluster, because it has no ${shown}.`);
   // A cached bundle loads a second faster than the lab's sources.
   const { file } = await bundleEntry({
     entry: `export { deployments } from './${shown}';`,
-    resolveDir: projectRoot,
+    resolveDir: courseRoot,
     outFile: 'deployments.cjs',
   }).catch((error: Error) => {
     throw new CourseError(`${shown} cannot be loaded: ${error.message}`);

@@ -8,12 +8,12 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { SharedNode } from '#engine';
 import type { Failure, GradeRequest, TestResult } from '#grading';
-import { allTests, gradeLocally, labFolders, loadSuite, loadUnsandboxed, projectRoot, UsageError } from '#grading';
+import { allTests, courseRoot, gradeLocally, labFolders, loadSuite, loadUnsandboxed, UsageError } from '#grading';
 
 /** File name → the exports that replace the student's. */
 export type EtcdExports = { readonly [file: string]: object };
 
-const adapterOf = (lab: string): string => join(projectRoot, 'labs', lab, 'tests/etcd/index.ts');
+const adapterOf = (lab: string): string => join(courseRoot, 'labs', lab, 'tests/etcd/index.ts');
 
 /** The first lab that has an adapter. Throws a UsageError if there is none. */
 export function labWithEtcd(): string {

@@ -11,13 +11,13 @@ import {
   builtGraph,
   bundleEntry,
   CourseError,
+  courseRoot,
   hashFiles,
   hiddenEntry,
   isPlayTest,
   loadManifest,
   pictureEntry,
   playgroundEntry,
-  projectRoot,
   publicEntry,
   readProgram,
   save,
@@ -39,12 +39,12 @@ export async function loadLab(manifest: Manifest, test?: string): Promise<Loaded
   // Only what a report needs: a page may be published, and hints are for those who ask.
   const parts = manifest.parts.map(({ points }) => ({ points }));
   const settings = JSON.stringify({ bounds: boundsOf(manifest), manifest: { id, lecture, parts } });
-  const own = existsSync(join(projectRoot, playgroundEntry(id))) ? playgroundEntry(id) : undefined;
+  const own = existsSync(join(courseRoot, playgroundEntry(id))) ? playgroundEntry(id) : undefined;
   const imports = {
     playground: own,
-    picture: pictureEntry(id, projectRoot),
+    picture: pictureEntry(id, courseRoot),
     publicTests: withTests || own === undefined ? publicEntry(id) : undefined,
-    hiddenTests: withTests ? hiddenEntry(id, projectRoot) : undefined,
+    hiddenTests: withTests ? hiddenEntry(id, courseRoot) : undefined,
   };
   const lines = Object.entries(imports).map(([name, path]) =>
     path === undefined ? `const ${name} = undefined;` : `import { ${name} } from './${path}';`,
@@ -55,7 +55,7 @@ const tests = [...(publicTests ?? []), ...(hiddenTests ?? [])];
 export default new PlaygroundLab({ playground, picture, tests, ...${settings} });`;
   try {
     // A cached bundle loads a second faster than the lab's sources.
-    const { file, code } = await bundleEntry({ entry, resolveDir: projectRoot, outFile: 'playground.cjs' });
+    const { file, code } = await bundleEntry({ entry, resolveDir: courseRoot, outFile: 'playground.cjs' });
     const playground: PlaygroundLab = createRequire(import.meta.url)(file).default;
     return { manifest, code, playground, entries: playground.entriesFor(test) };
   } catch (error) {
@@ -80,12 +80,12 @@ export async function buildFor(
  * Throws a CourseError.
  */
 export async function graphFile(lab: LoadedLab, id: string): Promise<Buffer> {
-  const shipped = join(projectRoot, builtGraph(lab.manifest.id, id));
+  const shipped = join(courseRoot, builtGraph(lab.manifest.id, id));
   if (existsSync(shipped)) return readFileSync(shipped);
   const variant = lab.playground.menu.challenges.find((it) => it.id === id)?.variant;
   const program = readProgram(lab.manifest.id, variant ? { kind: 'variant', id: variant } : { kind: 'solution' });
   const key = hashFiles(new Map([...program.files, ['lab', lab.code], ['challenge', id]]));
-  const cached = join(projectRoot, `node_modules/.cache/lockstep/${key.slice(0, 24)}-graph.json.gz`);
+  const cached = join(courseRoot, `node_modules/.cache/lockstep/${key.slice(0, 24)}-graph.json.gz`);
   if (existsSync(cached)) return readFileSync(cached);
   const { built } = await buildFor(lab, program);
   try {
@@ -100,7 +100,7 @@ export async function graphFile(lab: LoadedLab, id: string): Promise<Buffer> {
 /** Path → content, for the student copy: the state graphs of all challenges of these labs. Throws a CourseError. */
 export async function graphFiles(labs: readonly string[]): Promise<Map<string, Buffer>> {
   const files = new Map<string, Buffer>();
-  for (const id of labs.filter((it) => existsSync(join(projectRoot, playgroundEntry(it))))) {
+  for (const id of labs.filter((it) => existsSync(join(courseRoot, playgroundEntry(it))))) {
     const lab = await loadLab(loadManifest(id));
     for (const challenge of lab.playground.menu.challenges)
       files.set(builtGraph(id, challenge.id), await graphFile(lab, challenge.id));

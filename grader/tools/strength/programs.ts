@@ -5,12 +5,12 @@ import {
   allTests,
   applyEdits,
   CourseError,
+  courseRoot,
   isRemark,
   loadEquivalents,
   loadManifest,
   loadSuite,
   loadVariants,
-  projectRoot,
   readProgram,
   suiteHash,
   type Test,
@@ -40,7 +40,7 @@ export interface Programs {
   readonly trial: Trial | undefined;
 }
 
-export async function loadPrograms(lab: string, signal: AbortSignal, root: string = projectRoot): Promise<Programs> {
+export async function loadPrograms(lab: string, signal: AbortSignal, root: string = courseRoot): Promise<Programs> {
   const read = (source: Parameters<typeof readProgram>[1]) => readProgram(lab, source, root, root);
   const suite = await loadSuite(lab, root);
   const known = loadVariants(lab, root);

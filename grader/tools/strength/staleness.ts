@@ -1,6 +1,6 @@
 /** Whether the published numbers of a lab were measured on its current tests and programs. */
 import { join } from 'node:path';
-import { projectRoot, readProgram, readText, sourceHash, suiteHash } from '#grading';
+import { courseRoot, readProgram, readText, sourceHash, suiteHash } from '#grading';
 import { knownProgramsHash } from './known-programs.ts';
 import { shownHash, strengthFile } from './page.ts';
 
@@ -20,7 +20,7 @@ export function changedInputs(page: string, lab: string, root: string): string[]
 }
 
 /** What is wrong, as a sentence. Undefined when the numbers are up to date. */
-export async function staleness(lab: string, root: string = projectRoot): Promise<string | undefined> {
+export async function staleness(lab: string, root: string = courseRoot): Promise<string | undefined> {
   const shown = strengthFile(lab);
   const file = readText(join(root, shown));
   if (file.kind !== 'text') return `${shown} is missing. Run ${commandOf(lab)} to write it.`;
@@ -30,7 +30,7 @@ export async function staleness(lab: string, root: string = projectRoot): Promis
 }
 
 /** The page with a warning below its title if it is stale, and without one if it is not. */
-export function withStaleMark(page: string, lab: string, root: string = projectRoot): string {
+export function withStaleMark(page: string, lab: string, root: string = courseRoot): string {
   const unmarked = page.replace(/^> \*\*Stale\.\*\*.*\n(>.*\n)*\n/m, '');
   if (changedInputs(page, lab, root).length === 0) return unmarked;
   const mark = `> **Stale.** These numbers were measured on an earlier version of this lab's tests or programs.

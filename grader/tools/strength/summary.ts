@@ -2,7 +2,7 @@
  * The table of all labs, between two markers. It is derived from each lab's page and trial report, and grades nothing.
  */
 import { join, posix } from 'node:path';
-import { CourseError, labFolders, projectRoot, readText } from '#grading';
+import { CourseError, courseRoot, labFolders, readText } from '#grading';
 import { strengthFile } from './page.ts';
 import { changedInputs } from './staleness.ts';
 import { loadTrial, type Trial, trialFile } from './trial.ts';
@@ -56,7 +56,7 @@ function totalOf(trials: readonly Trial[]): string[][] {
 }
 
 /** The text of the summary page with an up-to-date table. */
-export function withTable(text: string, root: string = projectRoot): string {
+export function withTable(text: string, root: string = courseRoot): string {
   const from = text.indexOf(BEGIN);
   const to = text.indexOf(END);
   if (from < 0 || to < from)

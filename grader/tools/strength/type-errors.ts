@@ -3,7 +3,7 @@
  * checker covers all mutants.
  */
 import type { Program, TypeProblem } from '#grading';
-import { CourseError, checkTypes, projectRoot } from '#grading';
+import { CourseError, checkTypes, courseRoot } from '#grading';
 import type { Mutant } from './mutants.ts';
 
 const UNCHANGED = 'solution';
@@ -14,7 +14,7 @@ export async function mutantTypeErrors(
   solution: Program,
   mutants: readonly Pick<Mutant, 'id' | 'program'>[],
   signal: AbortSignal,
-  root: string = projectRoot,
+  root: string = courseRoot,
 ): Promise<ReadonlyMap<string, string>> {
   const programs = new Map([
     [UNCHANGED, solution],

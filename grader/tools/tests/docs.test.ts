@@ -3,13 +3,13 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { describe, expect, test } from 'vitest';
-import { gradeLocally, projectRoot, readProgram } from '#grading';
+import { courseRoot, gradeLocally, readProgram } from '#grading';
 import { svgFile } from '#views';
 import { commandsOf } from '../cli/main.ts';
 import { fakeContext } from './cli/fakes.ts';
 
-const read = (path: string) => readFileSync(join(projectRoot, path), 'utf8');
-const docs = (name: string) => join(projectRoot, 'grader/docs', name);
+const read = (path: string) => readFileSync(join(courseRoot, path), 'utf8');
+const docs = (name: string) => join(courseRoot, 'grader/docs', name);
 
 test('the command reference is the help of the CLI', async () => {
   const sectionOf = (command: Command, name = command.name()): string => {

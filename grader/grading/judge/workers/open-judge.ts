@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { availableParallelism } from 'node:os';
-import { editedFiles, graderHash, loadManifest, projectRoot, sourceHash, suiteHash } from '../../loader/index.ts';
+import { courseRoot, editedFiles, graderHash, loadManifest, sourceHash, suiteHash } from '../../loader/index.ts';
 import { hiddenEntry, pictureEntry, publicEntry } from '../../loader/load-suite.ts';
 import { withParts } from '../../loader/student-copy.ts';
 import { type BuildCache, type BuiltProgram, buildProgram } from '../../sandbox/index.ts';
@@ -228,13 +228,13 @@ async function openPool(
 function bundleFor(lab: string, side: 'guest' | 'judge') {
   const [name, file] =
     side === 'guest' ? ['serveGuest', 'sandbox/guest/serve.ts'] : ['serveJudge', 'judge/workers/worker-main.ts'];
-  const hidden = hiddenEntry(lab, projectRoot);
-  const picture = side === 'judge' ? pictureEntry(lab, projectRoot) : undefined;
+  const hidden = hiddenEntry(lab, courseRoot);
+  const picture = side === 'judge' ? pictureEntry(lab, courseRoot) : undefined;
   const entry = `import { ${name} } from './grader/grading/${file}';
 import { publicTests } from './${publicEntry(lab)}';
 ${hidden === undefined ? 'const hiddenTests = [];' : `import { hiddenTests } from './${hidden}';`}
 ${picture === undefined ? 'const picture = undefined;' : `import { picture } from './${picture}';`}
 ${name}({ lab: '${lab}', public: publicTests, hidden: hiddenTests, picture });
 `;
-  return bundleEntry({ entry, resolveDir: projectRoot, outFile: `${side}.cjs` });
+  return bundleEntry({ entry, resolveDir: courseRoot, outFile: `${side}.cjs` });
 }

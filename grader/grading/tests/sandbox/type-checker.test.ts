@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
-import { projectRoot } from '../../loader/index.ts';
+import { courseRoot } from '../../loader/index.ts';
 import { typeErrorsOf } from '../../sandbox/index.ts';
 
 const LAB = '06-raft-replication';
@@ -10,7 +10,7 @@ const { signal } = new AbortController();
 const typo = programOf({ kind: 'solution' }, { 'server.ts': [['this.self', 'this.id']] });
 
 test('the errors are those of the program that was graded, wherever its files are', async () => {
-  expect(await typeErrorsOf(LAB, typo, projectRoot, signal)).toEqual([
+  expect(await typeErrorsOf(LAB, typo, courseRoot, signal)).toEqual([
     {
       file: 'server.ts',
       line: expect.any(Number),
@@ -18,9 +18,9 @@ test('the errors are those of the program that was graded, wherever its files ar
       text: "Property 'id' does not exist on type 'Server'.",
     },
   ]);
-  expect(await typeErrorsOf(LAB, programOf({ kind: 'solution' }), projectRoot, signal)).toEqual([]);
+  expect(await typeErrorsOf(LAB, programOf({ kind: 'solution' }), courseRoot, signal)).toEqual([]);
 });
 
 test('without a type checker there are no errors', async () => {
-  expect(await typeErrorsOf(LAB, typo, join(projectRoot, 'labs'), signal)).toEqual([]);
+  expect(await typeErrorsOf(LAB, typo, join(courseRoot, 'labs'), signal)).toEqual([]);
 });

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Manifest } from '#grading';
 import {
+  courseRoot,
   graderHash,
   hashFiles,
   loadSuite,
   modulesOf,
   pictureEntry,
-  projectRoot,
   sourceHash,
   suiteEntries,
   suiteHash,
@@ -20,10 +20,10 @@ import {
 export const hashOf = (value: unknown): string => createHash('sha256').update(JSON.stringify(value)).digest('hex');
 
 const graderVersion = (): string =>
-  hashOf([graderHash(), JSON.parse(readFileSync(join(projectRoot, 'package.json'), 'utf8')).dependencies]);
+  hashOf([graderHash(), JSON.parse(readFileSync(join(courseRoot, 'package.json'), 'utf8')).dependencies]);
 
 /** Counterexamples contain pictures. */
-const pictureHash = (lab: Manifest, root = projectRoot): string =>
+const pictureHash = (lab: Manifest, root = courseRoot): string =>
   hashFiles(modulesOf([pictureEntry(lab.id, root) ?? []].flat(), lab, root));
 
 /** A hash of everything that the reports of these labs depend on, except the submissions and the seeds. */
@@ -41,7 +41,7 @@ export const versionOf = (...labs: readonly Manifest[]): string =>
  * Test id → a hash of the grader, the module that defines the test, and everything that module imports. A change to one
  * file of a suite therefore does not invalidate the tests in its other files.
  */
-export async function testHashesOf(lab: Manifest, root = projectRoot): Promise<Record<string, string>> {
+export async function testHashesOf(lab: Manifest, root = courseRoot): Promise<Record<string, string>> {
   const { public: open, hidden } = await loadSuite(lab.id, root);
   const grader = [graderVersion(), pictureHash(lab, root)];
   const closures = [...modulesOf(suiteEntries(lab.id, root), lab, root).keys()]

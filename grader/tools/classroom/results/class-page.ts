@@ -1,6 +1,6 @@
 /** class.html: how the class did, and its commonest mistakes. It is for a lecture, so it names nobody. */
 import type { Counterexample, GradeReport, Manifest, PartResult, PropertyResult } from '#grading';
-import { projectRoot } from '#grading';
+import { courseRoot } from '#grading';
 import {
   bundle,
   counterexampleFigures,
@@ -46,7 +46,7 @@ export async function classPage<S extends Student>(
   const programs = authors.map(({ score }) => score);
   const mistakes = mistakesOf(programs);
   const people = students.flatMap(({ name, id, team }) => [name, id, team]);
-  const vocabulary = mistakes.length === 0 ? undefined : vocabularyOf(lab, people, projectRoot);
+  const vocabulary = mistakes.length === 0 ? undefined : vocabularyOf(lab, people, courseRoot);
   for (const author of authors) {
     const own = mistakes.filter(({ rule }) => violatedIn(author.score).has(rule.id));
     const report = own.length === 0 ? undefined : reportOf(author);

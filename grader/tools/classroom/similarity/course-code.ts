@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Manifest, ProgramSource, Variant } from '#grading';
-import { givenPath, listLabs, loadVariants, projectRoot, readProgram, readText } from '#grading';
+import { courseRoot, givenPath, listLabs, loadVariants, readProgram, readText } from '#grading';
 import { shortLab } from '#views';
 import type { Program, Sources } from './fingerprints.ts';
 
@@ -26,14 +26,12 @@ export function handedOut(lab: Manifest, released: readonly string[]): Sources {
   const soFar = [...earlierLabsOf(lab), lab];
   const solved = soFar.filter(({ id }) => released.includes(id));
   const textOf = (path: string) => {
-    const file = readText(join(projectRoot, path));
+    const file = readText(join(courseRoot, path));
     return file.kind === 'text' ? file.text : '';
   };
   const paths = soFar.flatMap(({ id, handIn, given = [] }) => [
     ...given.map((name) => givenPath(id, name)),
-    ...readdirSync(join(projectRoot, 'labs', id)).flatMap((name) =>
-      handIn.includes(name) ? [] : `labs/${id}/${name}`,
-    ),
+    ...readdirSync(join(courseRoot, 'labs', id)).flatMap((name) => (handIn.includes(name) ? [] : `labs/${id}/${name}`)),
   ]);
   const lessons = ['labs/README.md', ...paths.filter((path) => path.endsWith('.md'))];
   return [

@@ -1,7 +1,7 @@
 /** Makes the student copy of the course: gathers the files, scans them, tests them, and only then writes them. */
 import { statSync } from 'node:fs';
 import { relative } from 'node:path';
-import { CourseError, listFolder, projectRoot, UsageError } from '#grading';
+import { CourseError, courseRoot, listFolder, UsageError } from '#grading';
 import { graphFiles } from '../../playground/index.ts';
 import { type Content, type Files, inside } from '../files.ts';
 import { scan } from './canaries.ts';
@@ -12,7 +12,7 @@ import { type TrialOptions, tryCopy } from './trial.ts';
 
 /** The copy that an earlier command made there, if any. Throws a UsageError if anything else would be overwritten. */
 export async function earlierCopy(path: string, shown: string): Promise<Copy | undefined> {
-  if (/^(labs|solutions|grader|lectures|node_modules|$)([/\\]|$)/.test(relative(projectRoot, path)))
+  if (/^(labs|solutions|grader|lectures|node_modules|$)([/\\]|$)/.test(relative(courseRoot, path)))
     throw new UsageError(`${shown} is part of the course itself. Choose a folder outside it, such as ../students.`);
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined || (stats.isDirectory() && listFolder(path).length === 0)) return undefined;
@@ -44,17 +44,17 @@ export interface StudentCopy {
 export async function makeStudentCopy(request: StudentCopyRequest): Promise<StudentCopy> {
   const { selection } = request;
   const gathered = new Map([
-    ...(await courseFiles(selection, projectRoot)),
+    ...(await courseFiles(selection, courseRoot)),
     ...(await graphFiles(selection.labs)),
     ...inside('lectures', withPointers(request.site)),
   ]);
   if (request.schedule) gathered.set('README.md', `${gathered.get('README.md')}\n${request.schedule}`);
-  const { canaries, leaks } = scan(gathered, selection, request.key, projectRoot);
+  const { canaries, leaks } = scan(gathered, selection, request.key, courseRoot);
   if (leaks.length > 0)
     throw new CourseError(
       `The student copy was not written, because it would leak secret material:\n  ${leaks.join('\n  ')}`,
     );
-  const files = withRecord(gathered, selection, projectRoot);
+  const files = withRecord(gathered, selection, courseRoot);
   assertUntouched(request, files);
   await tryCopy(files, selection.labs, request);
   const changed = await writeCopy(request, files);
@@ -62,7 +62,7 @@ export async function makeStudentCopy(request: StudentCopyRequest): Promise<Stud
   return {
     files: files.size,
     canaries,
-    leftOut: leftOut(written, selection.labs, projectRoot),
+    leftOut: leftOut(written, selection.labs, courseRoot),
     changed,
   };
 }

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GradeReport } from '#grading';
-import { CourseError, loadManifest, makeTempFolder, projectRoot, removeTempFolder } from '#grading';
+import { CourseError, courseRoot, loadManifest, makeTempFolder, removeTempFolder } from '#grading';
 import { scoreWords } from '#views';
 import { type Files, writeFiles } from '../files.ts';
 
@@ -16,7 +16,7 @@ export function linkPackages(copy: string): void {
   mkdirSync(join(copy, 'node_modules/.bin'), { recursive: true });
   for (const name of Object.keys({ ...dependencies, ...devDependencies })) {
     mkdirSync(join(copy, 'node_modules', name, '..'), { recursive: true });
-    symlinkSync(join(projectRoot, 'node_modules', name), join(copy, 'node_modules', name), 'junction');
+    symlinkSync(join(courseRoot, 'node_modules', name), join(copy, 'node_modules', name), 'junction');
   }
 }
 
@@ -72,7 +72,7 @@ export async function tryCopy(files: Files, labs: readonly string[], { signal, o
     });
     for (const lab of labs) {
       for (const name of loadManifest(lab).handIn)
-        cpSync(join(projectRoot, 'solutions', lab, name), join(copy, 'labs', lab, name));
+        cpSync(join(courseRoot, 'solutions', lab, name), join(copy, 'labs', lab, name));
       await gradeStep('the solution gets all points', lab, (it) => it.points + it.bonus === it.of + it.bonusOf);
     }
   } finally {

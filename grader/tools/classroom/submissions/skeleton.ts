@@ -1,12 +1,12 @@
 /** Tells a student's own work from the skeleton, even if an editor or a later version of the course has changed it. */
 import { join } from 'node:path';
-import { type Manifest, projectRoot, readText, skeletonPath } from '#grading';
+import { courseRoot, type Manifest, readText, skeletonPath } from '#grading';
 
 /** Hand-in file → the result of `codeOf` for its skeleton. */
 export const skeletonOf = ({ id, handIn }: Manifest): ReadonlyMap<string, string> =>
   new Map(
     handIn.flatMap((name) => {
-      const places = [skeletonPath(id, name), `labs/${id}/${name}`].map((path) => readText(join(projectRoot, path)));
+      const places = [skeletonPath(id, name), `labs/${id}/${name}`].map((path) => readText(join(courseRoot, path)));
       const file = places.find((it) => it.kind === 'text');
       return file === undefined ? [] : [[name, codeOf(file.text)] as const];
     }),

@@ -6,9 +6,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { judgedText } from '#dev/histories/index';
-import { labFolders, loadSuite, projectRoot } from '#grading';
+import { courseRoot, labFolders, loadSuite } from '#grading';
 
-const fileOf = (lab: string) => join(projectRoot, 'solutions', lab, 'evidence/rules.txt');
+const fileOf = (lab: string) => join(courseRoot, 'solutions', lab, 'evidence/rules.txt');
 const written = labFolders().filter((lab) => existsSync(fileOf(lab)));
 
 test.each(written)('%s: every history has the outcome that it expects', async (lab) => {

@@ -5,10 +5,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { labFolders, projectRoot } from '#grading';
+import { courseRoot, labFolders } from '#grading';
 import { refreshedSpec, specProblems } from '../../check/specification.ts';
 
-const fileOf = (lab: string) => join(projectRoot, 'labs', lab, 'spec.md');
+const fileOf = (lab: string) => join(courseRoot, 'labs', lab, 'spec.md');
 
 test.for(labFolders())('%s', async (lab) => {
   const { text, problems } = await refreshedSpec(lab, readFileSync(fileOf(lab), 'utf8'));

@@ -4,13 +4,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { devNull, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { builtTests, CourseError, KEY_FILE, loadManifest, officialKeyOf, projectRoot, recordPath } from '#grading';
+import { builtTests, CourseError, courseRoot, KEY_FILE, loadManifest, officialKeyOf, recordPath } from '#grading';
 import { autograderFiles, hostedRequest, type Platform } from '../../classroom/autograder.ts';
 import { writeFiles } from '../../classroom/files.ts';
 
 const top = mkdtempSync(join(tmpdir(), 'lockstep-autograder-'));
 afterAll(() => rmSync(top, { recursive: true }));
-const lab = loadManifest('00-warm-up', projectRoot);
+const lab = loadManifest('00-warm-up', courseRoot);
 const key = 'f3a91c07be58d264e0b7419c8a6d25f0';
 
 function folderWith(files: Record<string, string>): string {

@@ -3,7 +3,7 @@ import { buildSync, transformSync } from 'esbuild';
 import { describe, expect, test } from 'vitest';
 import { isLong } from '#dev/form';
 import { courseOf } from '#dev/tiny-course';
-import { carryOver, listLabs, loadManifest, loadVariants, type Manifest, projectRoot } from '#grading';
+import { carryOver, courseRoot, listLabs, loadManifest, loadVariants, type Manifest } from '#grading';
 import { zipOf } from '../../classroom/files.ts';
 import { type Background, type Match, similarityOf } from '../../classroom/similarity/compare.ts';
 import { openComparison } from '../../classroom/similarity/compare-class.ts';
@@ -33,7 +33,7 @@ const minified = (files: Files): Files =>
 
 function bundled({ id, handIn }: Manifest): Files {
   const contents = handIn.map((name) => `export * from './${name}';`).join('');
-  const stdin = { contents, resolveDir: join(projectRoot, 'solutions', id) };
+  const stdin = { contents, resolveDir: join(courseRoot, 'solutions', id) };
   const external = ['#contract', './messages.ts'];
   const { outputFiles } = buildSync({ stdin, external, bundle: true, minify: true, format: 'esm', write: false });
   return [['server.ts', outputFiles[0]?.text ?? '']];

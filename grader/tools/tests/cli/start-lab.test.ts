@@ -6,9 +6,9 @@ import { contentsOf } from '#dev/commands';
 import { failingEveryWrite } from '#dev/failing-writes';
 import { courseOf, type Files, manifest } from '#dev/tiny-course';
 import {
+  courseRoot,
   loadManifest,
   loadVariants,
-  projectRoot,
   readProgram,
   resolveLab,
   skeletonPath,
@@ -22,7 +22,7 @@ import { fakeContext, sampleCourse } from './fakes.ts';
 const LAB = '05-raft-election';
 const OWN = `labs/${LAB}/server.ts`;
 const NEXT = 'labs/06-next/server.ts';
-const shipped = (path: string) => readFileSync(join(projectRoot, path), 'utf8');
+const shipped = (path: string) => readFileSync(join(courseRoot, path), 'utf8');
 
 const steps = `  // ── New in lab 06
   override onRequest(_request: Request): void {
@@ -147,9 +147,9 @@ test('without a program of one’s own it offers ours, in which the compiler the
   expect(await start('06')).toMatch(/^2 .*npx lockstep start 06 --from reference/);
   expect(await start('06', '--from', 'reference')).toContain(`0 Copied solutions/${LAB}/server.ts`);
   for (const path of ['package.json', 'tsconfig.json', 'labs/shared/raft/messages.ts'])
-    cpSync(join(projectRoot, path), join(root, path));
+    cpSync(join(courseRoot, path), join(root, path));
   mkdirSync(join(root, 'grader'));
-  for (const path of ['node_modules', 'grader/contract']) symlinkSync(join(projectRoot, path), join(root, path));
+  for (const path of ['node_modules', 'grader/contract']) symlinkSync(join(courseRoot, path), join(root, path));
   const { id } = await lab('06');
   const errors = await typeErrorsOf(
     id,

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { courseOf, manifest } from '#dev/tiny-course';
-import { listLabs, projectRoot } from '#grading';
+import { courseRoot, listLabs } from '#grading';
 import { writeFile } from '../../classroom/files.ts';
 import { withRecord } from '../../classroom/student-copy/record.ts';
 import { main } from '../../cli/main.ts';
@@ -30,7 +30,7 @@ function versionOf(changes: Record<string, string>) {
 
 function student(line: string, hasTypeScript = true) {
   const root = courseOf({ ...versionOf({}), [ONE]: withLine('waiting', line) });
-  if (hasTypeScript) symlinkSync(join(projectRoot, 'node_modules'), join(root, 'node_modules'), 'junction');
+  if (hasTypeScript) symlinkSync(join(courseRoot, 'node_modules'), join(root, 'node_modules'), 'junction');
   const update = async (to: Record<string, string> | '--undo') => {
     const context = fakeContext({
       isStudentCopy: true,

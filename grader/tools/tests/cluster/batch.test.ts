@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { started } from '#dev/commands';
-import { makeTempFolder, projectRoot, UsageError } from '#grading';
+import { courseRoot, makeTempFolder, UsageError } from '#grading';
 import { differenceOf, readInput } from '../../cluster/index.ts';
 
 const cwd = makeTempFolder();
@@ -12,7 +12,7 @@ writeFileSync(join(cwd, 'a.txt'), lines.join('\n'));
 writeFileSync(join(cwd, 'windows.txt'), '\uFEFFthe end\r\nthe end\r\n');
 
 async function run(words: string): Promise<string> {
-  const running = started(projectRoot, words.split(' '), [], cwd);
+  const running = started(courseRoot, words.split(' '), [], cwd);
   return `${await running.ended} ${running.printed().replace(/\s+/g, ' ')}`;
 }
 

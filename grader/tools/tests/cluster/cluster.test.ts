@@ -9,7 +9,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { started } from '#dev/commands';
 import { eventually, type RealCluster, startCluster } from '#dev/real-cluster';
 import { freePort, redisCli } from '#dev/redis';
-import { isAlive, listLabs, makeTempFolder, projectRoot, readProgram } from '#grading';
+import { courseRoot, isAlive, listLabs, makeTempFolder, readProgram } from '#grading';
 import { Cluster, planCluster, Shell } from '../../cluster/index.ts';
 import { loadDeployments } from '../../cluster/plan.ts';
 import { dial } from '../../cluster/wire.ts';
@@ -21,7 +21,7 @@ async function start(...args: Parameters<typeof startCluster>): Promise<RealClus
 }
 
 async function refusal(cwd: string, words: string): Promise<string> {
-  const running = started(projectRoot, words.split(' '), [], cwd);
+  const running = started(courseRoot, words.split(' '), [], cwd);
   return `${await running.ended} ${running.printed().replace(/\s+/g, ' ')}`;
 }
 
@@ -133,7 +133,7 @@ test.skipIf(process.platform === 'win32')(
 
 test('a handler that throws or never returns stops its node, at its line', async () => {
   const cwd = makeTempFolder();
-  cpSync(join(projectRoot, 'solutions/06-raft-replication'), cwd, {
+  cpSync(join(courseRoot, 'solutions/06-raft-replication'), cwd, {
     recursive: true,
     filter: (it) => !/tests$|evidence$/.test(it),
   });

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { projectRoot } from '#grading';
+import { courseRoot } from '#grading';
 import { releasedBy } from '../../classroom/gradebook/released.ts';
 import { type CourseFile, loadCourseFile, releasedOn, scheduleOf, today } from '../../course-file/index.ts';
 import { adjustments, courseWith } from '../classroom/gradebook/fake-class.ts';
 
 const load = (text: string) => loadCourseFile(courseWith({ 'course.yaml': text })) as CourseFile;
-const planOf = (hours: number) => readFileSync(join(projectRoot, `grader/docs/plans/${hours}-hours.yaml`), 'utf8');
+const planOf = (hours: number) => readFileSync(join(courseRoot, `grader/docs/plans/${hours}-hours.yaml`), 'utf8');
 
 test.each([40, 70])('the plan for %i hours is valid, and has about that many', (hours) => {
   const stated = [...planOf(hours).matchAll(/- lab: \d+ +# (\d+) hour/g)].map(([, it]) => Number(it));

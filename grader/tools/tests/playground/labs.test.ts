@@ -5,11 +5,11 @@ import { describe, expect, test } from 'vitest';
 import { isLong } from '#dev/form';
 import { decodeTranscript, encodeTranscript } from '#engine';
 import {
+  courseRoot,
   labFolders,
   loadVariants,
   type ProgramSource,
   playgroundEntry,
-  projectRoot,
   replayTranscript,
   suiteHash,
 } from '#grading';
@@ -18,14 +18,14 @@ import { panelsFile } from '#views';
 import { followPath, labWith, playAtRandom } from './players.fixture.ts';
 
 // A lab need not define a playground: it then gets the default one.
-describe.for(labFolders().filter((id) => existsSync(join(projectRoot, playgroundEntry(id)))))('%s', (id) => {
-  const definition = async (): Promise<Playground> => (await import(join(projectRoot, playgroundEntry(id)))).playground;
+describe.for(labFolders().filter((id) => existsSync(join(courseRoot, playgroundEntry(id)))))('%s', (id) => {
+  const definition = async (): Promise<Playground> => (await import(join(courseRoot, playgroundEntry(id)))).playground;
 
   test('the lesson shows a run of the solution', async () => {
     const { playground, built } = await labWith(id);
     const { panels = [], alt = '' } = playground.example(built) ?? {};
     expect(panels.length).toBeGreaterThan(1);
-    await expect(await panelsFile(panels, alt)).toMatchFileSnapshot(join(projectRoot, 'labs', id, 'run.svg'));
+    await expect(await panelsFile(panels, alt)).toMatchFileSnapshot(join(courseRoot, 'labs', id, 'run.svg'));
   });
 
   const alternatives = isLong ? loadVariants(id).alternatives : [];

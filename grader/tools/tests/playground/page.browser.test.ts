@@ -11,7 +11,7 @@ import { launchChromium } from '#dev/chromium';
 import { started } from '#dev/commands';
 import { copyCourse, solve } from '#dev/course-copy';
 import { isLong } from '#dev/form';
-import { labFolders, loadManifest, makeTempFolder, projectRoot, readProgram } from '#grading';
+import { courseRoot, labFolders, loadManifest, makeTempFolder, readProgram } from '#grading';
 import { figure } from '../../figures/figure.ts';
 import { simulate } from '../../figures/simulate.ts';
 import { loadLab, pageProgram, standalonePage } from '../../playground/index.ts';
@@ -53,12 +53,12 @@ async function visitSolution(id: string, code?: string): Promise<Page> {
 }
 
 async function lockstep(...words: string[]) {
-  const running = started(projectRoot, words, [], folder);
+  const running = started(courseRoot, words, [], folder);
   return { code: await running.ended, printed: running.printed() };
 }
 
 async function served(...words: string[]): Promise<string> {
-  const running = started(projectRoot, ['play', ...words, '--no-open'], [], folder);
+  const running = started(courseRoot, ['play', ...words, '--no-open'], [], folder);
   onTestFinished(async () => void (await running.kill('SIGINT')));
   await expect.poll(running.printed, { timeout: 100_000 }).toContain('Ctrl-C');
   return /http\S+/.exec(running.printed())?.[0] ?? '';
@@ -104,7 +104,7 @@ test.for(labFolders())('%s: every world and challenge opens offline, and is acce
 test('a student finds a bug by keyboard, saves the run, and fixes the bug', async () => {
   const lab = '00-warm-up';
   const mine = join(folder, 'mine');
-  cpSync(join(projectRoot, 'solutions', lab), mine, {
+  cpSync(join(courseRoot, 'solutions', lab), mine, {
     recursive: true,
     filter: (path) => !/tests|evidence/.test(path),
   });
@@ -136,7 +136,7 @@ test('a student finds a bug by keyboard, saves the run, and fixes the bug', asyn
   cpSync(await download(page, 'Scenario'), join(course, 'labs', lab, 'tests/saved.test.ts'));
   const runScenario = () => {
     cpSync(join(mine, 'client.ts'), join(course, 'labs', lab, 'client.ts'));
-    const words = [join(projectRoot, 'node_modules/vitest/vitest.mjs'), 'run', `labs/${lab}/tests/saved`];
+    const words = [join(courseRoot, 'node_modules/vitest/vitest.mjs'), 'run', `labs/${lab}/tests/saved`];
     return spawnSync(process.execPath, words, { cwd: course, encoding: 'utf8' });
   };
   expect(runScenario()).toMatchObject({ status: 1, stderr: expect.stringContaining('reported the answer') });
@@ -195,7 +195,7 @@ test('a program that never returns is stopped, and the page stays usable', async
 
 test('--out names no path of this machine, and mistakes in the command are explained', async () => {
   expect(await lockstep('play', '00', '--solution', '--out', 'page.html')).toMatchObject({ code: 0 });
-  expect(readFileSync(join(folder, 'page.html'), 'utf8')).not.toContain(projectRoot);
+  expect(readFileSync(join(folder, 'page.html'), 'utf8')).not.toContain(courseRoot);
   expect(await lockstep('play', '00', '--challenge', 'x')).toEqual({
     code: 2,
     printed: expect.stringContaining('Its challenges:'),

@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { projectRoot } from '#grading';
+import { courseRoot } from '#grading';
 
-const real = (file: string) => readFileSync(join(projectRoot, file), 'utf8');
+const real = (file: string) => readFileSync(join(courseRoot, file), 'utf8');
 const example = (language: string) =>
   new RegExp(`\`\`\`${language}\\n([^]*?)\`\`\``).exec(real('lectures/README.md'))?.[1] ?? '';
 

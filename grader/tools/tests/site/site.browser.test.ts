@@ -10,7 +10,7 @@ import { launchChromium } from '#dev/chromium';
 import { longRun } from '#dev/long-run';
 import { halfWay } from '#dev/sample-endings';
 import { sampleReport } from '#dev/sample-reports';
-import { listLabs, projectRoot } from '#grading';
+import { courseRoot, listLabs } from '#grading';
 import { renderHtml, runPage, wordsIn } from '#views';
 import { describeProblem, type Edition, Publisher, serve } from '../../site/index.ts';
 import { textOf } from '../../site/rendering.ts';
@@ -18,7 +18,7 @@ import { chaptersIn } from '../../site/sources.ts';
 import { figures, given, notes, smallCourse } from './course.fixture.ts';
 
 const edition: Edition = { readers: 'instructors', day: '2027-01-01' };
-const site = await new Publisher(projectRoot).build(edition);
+const site = await new Publisher(courseRoot).build(edition);
 const paths = [...site.files.keys()].filter((path) => path.endsWith('.html'));
 const folder = mkdtempSync(join(tmpdir(), 'lockstep-site-'));
 let browser: Browser;
@@ -64,7 +64,7 @@ describe('the notes', () => {
   });
 
   // An instructor's own chapters, from 11 on, may be as short as they like.
-  test.each(chaptersIn(projectRoot).slice(0, 11))('%s is a whole chapter', (chapter) => {
+  test.each(chaptersIn(courseRoot).slice(0, 11))('%s is a whole chapter', (chapter) => {
     const html = String(site.files.get(`${chapter}/index.html`));
     const words = textOf(/<main[\s\S]*<h2 id="works-cited"/.exec(html)?.[0] ?? '').split(' ').length;
     expect(words).toBeGreaterThanOrEqual(2500);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { transform } from 'esbuild';
 import { courseOf, type Files, tiny } from '#dev/tiny-course';
 import type { GradeOutcome, GradeRequest, Judge, Verdict } from '#grading';
-import { projectRoot } from '#grading';
+import { courseRoot } from '#grading';
 
 export const LAB = '03-tiny';
 
@@ -40,7 +40,7 @@ const strengthLab = (changes: Files = {}): Files =>
 
 export function strengthCourse(changes: Files = {}): string {
   const root = courseOf(strengthLab(changes));
-  symlinkSync(join(projectRoot, 'node_modules'), join(root, 'node_modules'), 'junction');
+  symlinkSync(join(courseRoot, 'node_modules'), join(root, 'node_modules'), 'junction');
   return root;
 }
 

@@ -5,12 +5,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { labFolders, projectRoot } from '#grading';
+import { courseRoot, labFolders } from '#grading';
 import { strengthFile } from '../../strength/page.ts';
 import { withStaleMark } from '../../strength/staleness.ts';
 import { summaryFile, withTable } from '../../strength/summary.ts';
 
-const pageOf = (lab: string) => join(projectRoot, strengthFile(lab));
+const pageOf = (lab: string) => join(courseRoot, strengthFile(lab));
 const measured = labFolders().filter((lab) => existsSync(pageOf(lab)));
 
 test.each(measured)(
@@ -22,6 +22,6 @@ test.each(measured)(
 
 test('the table agrees with the pages and the blind trials, and marks what is stale (-u refreshes it)', async () => {
   expect(measured, 'labs with a page').not.toEqual([]);
-  const file = join(projectRoot, summaryFile);
+  const file = join(courseRoot, summaryFile);
   await expect(withTable(readFileSync(file, 'utf8'))).toMatchFileSnapshot(file);
 });

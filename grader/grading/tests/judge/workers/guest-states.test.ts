@@ -32,7 +32,7 @@ import type { ModelCheck } from '../../../course/suite.ts';
 import { entriesIn } from '../../../judge/lab/lab-files.ts';
 import { LocalRunner } from '../../../judge/workers/guest-runner.ts';
 import { GuestStates } from '../../../judge/workers/guest-states.ts';
-import { loadSuite, projectRoot, readProgram } from '../../../loader/index.ts';
+import { courseRoot, loadSuite, readProgram } from '../../../loader/index.ts';
 import { Explore } from '../../../sandbox/guest/explore.ts';
 import { loadUnsandboxed } from '../../../sandbox/guest/load.ts';
 import type { Command } from '../../../sandbox/guest/messages.ts';
@@ -169,7 +169,7 @@ test.each([
        parentPort?.postMessage({ answers, audit: answering.audit(history) ?? null });
        channel.close();`,
     ].map((entry, nth) =>
-      bundleEntry({ entry, resolveDir: projectRoot, outFile: nth === 0 ? 'guest.cjs' : 'judge.cjs' }),
+      bundleEntry({ entry, resolveDir: courseRoot, outFile: nth === 0 ? 'guest.cjs' : 'judge.cjs' }),
     ),
   );
   const guest = startGuest({ bundle: guestFile?.file ?? '' });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parse } from 'csv-parse/sync';
 import { vi } from 'vitest';
 import { sampleReport } from '#dev/sample-reports';
-import { loadManifest, makeTempFolder, projectRoot, resolveLab } from '#grading';
+import { courseRoot, loadManifest, makeTempFolder, resolveLab } from '#grading';
 import { type Content, writeFiles } from '../../../classroom/files.ts';
 import { cellOf, termOf } from '../../../classroom/gradebook/term.ts';
 import type { Graders } from '../../../classroom/grading/graders.ts';
@@ -37,7 +37,7 @@ const graders: Graders = {
 /** A course folder with these files. */
 export function courseWith(files: Record<string, Content>): string {
   const root = makeTempFolder();
-  for (const name of ['labs', 'lectures']) symlinkSync(join(projectRoot, name), join(root, name), 'junction');
+  for (const name of ['labs', 'lectures']) symlinkSync(join(courseRoot, name), join(root, name), 'junction');
   write(root, files);
   return root;
 }

@@ -6,7 +6,7 @@ import { isLong } from '#dev/form';
 import { halfWay, skeleton } from '#dev/sample-endings';
 import { sampleReport } from '#dev/sample-reports';
 import { refOf, type TraceEvent } from '#engine';
-import { type Counterexample, type GradeReport, loadManifest, projectRoot } from '#grading';
+import { type Counterexample, courseRoot, type GradeReport, loadManifest } from '#grading';
 import { anonymous, vocabularyOf } from '../../../classroom/results/anonymous.ts';
 import { classPage } from '../../../classroom/results/class-page.ts';
 
@@ -71,7 +71,7 @@ test('a class without grades, without mistakes or without its reports still gets
 });
 
 describe('nothing on the page says whose program it is', () => {
-  const vocabulary = vocabularyOf(lab, ['Zebedee Long', '20261234'], projectRoot);
+  const vocabulary = vocabularyOf(lab, ['Zebedee Long', '20261234'], courseRoot);
   const handler = { kind: 'handler', at: 0, node: 'p1' } as const;
   const runWith = (text: string | number): Counterexample => {
     const name = String(text);

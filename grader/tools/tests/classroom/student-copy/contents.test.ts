@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { started } from '#dev/commands';
 import { courseOf, tiny } from '#dev/tiny-course';
 import type { GradeReport, Selection } from '#grading';
-import { gradeLocally, labFolders, loadManifest, makeTempFolder, projectRoot, readProgram } from '#grading';
+import { courseRoot, gradeLocally, labFolders, loadManifest, makeTempFolder, readProgram } from '#grading';
 import { autograderFiles } from '../../../classroom/autograder.ts';
 import { type Files, writeFiles } from '../../../classroom/files.ts';
 import { scan } from '../../../classroom/student-copy/canaries.ts';
@@ -14,18 +14,18 @@ import { linkPackages, tryCopy } from '../../../classroom/student-copy/trial.ts'
 import { graphFiles } from '../../../playground/index.ts';
 
 const whole: Selection = { labs: labFolders(), solutions: [] };
-const files = await courseFiles(whole, projectRoot);
-const source = (path: string) => readFileSync(join(projectRoot, path), 'utf8');
+const files = await courseFiles(whole, courseRoot);
+const source = (path: string) => readFileSync(join(courseRoot, path), 'utf8');
 const only = (lab: string, more: Partial<Selection> = {}): Selection => ({ ...whole, labs: [lab], ...more });
 const copyOf = async (selection: Selection) =>
-  withRecord(await courseFiles(selection, projectRoot), selection, projectRoot);
+  withRecord(await courseFiles(selection, courseRoot), selection, courseRoot);
 
 test('it contains no solution, no hidden test source, and nothing that gives away most of a lab', () => {
   const secret =
     /^(solutions|lectures|findings|\.git)\/|^grader\/(dev|\w+\/tests|tools\/classroom\/example)\/|STRENGTH|rules\.txt/;
   expect([...files.keys()].filter((path) => secret.test(path))).toEqual([]);
-  expect(scan(files, whole, 'the-course-key', projectRoot).leaks).toEqual([]);
-  expect([...leftOut(files, whole.labs, projectRoot).values()].flat()).toContain('grader/dev/support/models/paxos.ts');
+  expect(scan(files, whole, 'the-course-key', courseRoot).leaks).toEqual([]);
+  expect([...leftOut(files, whole.labs, courseRoot).values()].flat()).toContain('grader/dev/support/models/paxos.ts');
 });
 
 test('only the chosen labs and solutions are in it', async () => {
@@ -82,7 +82,7 @@ test.each([
   ['README.md', 'key: the-course-key', 'contains the course key'],
   ['labs/exam.md', '<!-- NOT-FOR-STUDENTS -->', 'is marked NOT-FOR-STUDENTS'],
 ])('a leak in %s is found', (path, text, words) => {
-  expect(scan(new Map([[path, text]]), whole, 'the-course-key', projectRoot).leaks).toEqual([
+  expect(scan(new Map([[path, text]]), whole, 'the-course-key', courseRoot).leaks).toEqual([
     expect.stringContaining(words),
   ]);
 });
@@ -96,7 +96,7 @@ describe('in the copy', () => {
     writeFiles(program, own);
     linkPackages(folder);
     const found: GradeReport[] = [];
-    for (const root of [folder, projectRoot]) {
+    for (const root of [folder, courseRoot]) {
       const out = join(makeTempFolder(), 'report.json');
       await started(
         root,

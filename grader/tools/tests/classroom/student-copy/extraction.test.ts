@@ -11,13 +11,13 @@ import { started } from '#dev/commands';
 import { type Extracted, programsIn, textsIn } from '#dev/extract-programs';
 import { isLong } from '#dev/form';
 import type { CachedResults } from '#grading';
-import { labFolders, loadManifest, makeTempFolder, openJudge, projectRoot, readProgram } from '#grading';
+import { courseRoot, labFolders, loadManifest, makeTempFolder, openJudge, readProgram } from '#grading';
 import type { Files } from '../../../classroom/files.ts';
 import { courseFiles } from '../../../classroom/student-copy/contents.ts';
 import { graphFiles } from '../../../playground/index.ts';
 
 const labs = labFolders();
-const source = (path: string) => readFileSync(join(projectRoot, path), 'utf8');
+const source = (path: string) => readFileSync(join(courseRoot, path), 'utf8');
 
 /** The classes and functions that the skeletons leave to the student. */
 const slots = labs.flatMap((lab) => {
@@ -35,7 +35,7 @@ type Slot = (typeof slots)[number];
 
 async function siteFiles(): Promise<Files> {
   const out = makeTempFolder();
-  const code = await started(projectRoot, ['lectures', 'build', '--out', out]).ended;
+  const code = await started(courseRoot, ['lectures', 'build', '--out', out]).ended;
   if (code !== 0) throw new Error('The notes cannot be built.');
   const pages = readdirSync(out, { recursive: true, encoding: 'utf8' }).filter((it) => /\.(html|js|json)$/.test(it));
   return new Map(pages.map((it) => [`lectures/${it.replaceAll('\\', '/')}`, readFileSync(join(out, it))]));
@@ -45,7 +45,7 @@ const functions = slots.flatMap(({ name, isClass }) => (isClass ? [] : name));
 const extract = (files: Files) => programsIn(textsIn(files), functions);
 const extracted = await extract(
   new Map([
-    ...(await courseFiles({ labs, solutions: [] }, projectRoot)),
+    ...(await courseFiles({ labs, solutions: [] }, courseRoot)),
     ...(isLong ? [...(await graphFiles(labs)), ...(await siteFiles())] : []),
   ]),
 );

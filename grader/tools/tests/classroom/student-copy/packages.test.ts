@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { isLong } from '#dev/form';
 import { courseOf } from '#dev/tiny-course';
-import { labFolders, projectRoot } from '#grading';
+import { courseRoot, labFolders } from '#grading';
 import { courseFiles } from '../../../classroom/student-copy/contents.ts';
 import { packageFiles } from '../../../classroom/student-copy/packages.ts';
 import { linkPackages } from '../../../classroom/student-copy/trial.ts';
@@ -51,7 +51,7 @@ test('the lock file keeps what is imported and what that needs, and says again w
 });
 
 describe('a copy with every lab', async () => {
-  const files = await courseFiles({ labs: labFolders(), solutions: [] }, projectRoot);
+  const files = await courseFiles({ labs: labFolders(), solutions: [] }, courseRoot);
   const MEGABYTES_MAX = 120;
 
   /** As `du` counts it on a disk with 4 KB blocks, without nested packages. */
@@ -67,7 +67,7 @@ describe('a copy with every lab', async () => {
     packages.reduce((sum, [folder]) => sum + (folder === '' ? 0 : bytesAt(join(root, folder))), 0) / 2 ** 20;
 
   test(`needs at most ${MEGABYTES_MAX} MB of packages, none of them deprecated`, () => {
-    expect(megabytesIn(projectRoot)).toBeLessThanOrEqual(MEGABYTES_MAX);
+    expect(megabytesIn(courseRoot)).toBeLessThanOrEqual(MEGABYTES_MAX);
     expect(packages.filter(([, it]) => it.deprecated)).toEqual([]);
   });
 

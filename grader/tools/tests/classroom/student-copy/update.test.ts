@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { contentsOf, started } from '#dev/commands';
 import { failingEveryWrite } from '#dev/failing-writes';
-import { makeTempFolder, pendingUpdatePath, projectRoot } from '#grading';
+import { courseRoot, makeTempFolder, pendingUpdatePath } from '#grading';
 import { inside, writeFile, writeFiles, writeZip } from '../../../classroom/files.ts';
 import { attemptsPath, withRecord } from '../../../classroom/student-copy/record.ts';
 import { type Change, carryOut, type Plan, planUndo, planUpdate } from '../../../classroom/student-copy/update.ts';
@@ -164,7 +164,7 @@ describe('whichever write fails', () => {
   test('the real command needs no other file to finish it, and keeps what was written in the meantime', async () => {
     const root = fresh();
     const bin = 'grader/tools/cli/bin.mjs';
-    writeFile(join(root, bin), readFileSync(join(projectRoot, bin)));
+    writeFile(join(root, bin), readFileSync(join(courseRoot, bin)));
     writeFile(join(root, 'grader/tools/cli/load.mjs'), 'export const loadStart = async () => console.log("Loaded.");');
     const run = async (...words: string[]) => {
       const running = started(root, words);
