@@ -64,7 +64,10 @@ export const publicTests: readonly Test[] = [
     ],
   }),
 
-  /** s1 has been here before, with the numbers 400, 700 and 1000. a3 is silent. */
+  /**
+   * s1 has been here before, with the numbers 3, 5 and 7. a3 is silent. The numbers are small because refusals are
+   * optional (§2.2): a proposer that ignores them, and just counts up, must get past s1 too.
+   */
   paxos.proposerIn('B').scenario({
     id: 'earlier-proposals',
     title: 'scripted acceptors refuse low numbers, and then report two earlier proposals',
@@ -72,15 +75,15 @@ export const publicTests: readonly Test[] = [
     ownRule: paxos.chosenInTheEnd,
     world: paxos.withReplies({ proposers: 1, scripted: 1 }, 500, (acceptor, message) => {
       if (acceptor === 'a3') return undefined;
-      if (message.n <= 1000) return { type: 'refused', n: message.n, promised: 1000 };
-      return agreement(message, acceptor === 'a1' ? { n: 400, value: 'x' } : { n: 700, value: 'y' });
+      if (message.n <= 7) return { type: 'refused', n: message.n, promised: 7 };
+      return agreement(message, acceptor === 'a1' ? { n: 3, value: 'x' } : { n: 5, value: 'y' });
     }),
     script: [
       ask('p1', paxos.propose('z')),
       expect(
         steps.sends(paxos.anyAcceptor, 'p1', { type: 'accepted' }),
         eventually,
-        'a1 and a2 refuse every number up to 1000 and agree to any higher one, but p1 never got a proposal accepted.',
+        'a1 and a2 refuse every number up to 7 and agree to any higher one, but p1 never got a proposal accepted.',
       ),
     ],
   }),
