@@ -13,19 +13,21 @@ type Timed = Readonly<Record<'wall' | 'cpu', number>>;
 const sum = (all: readonly Timed[], of: keyof Timed) => all.reduce((total, it) => total + it[of], 0);
 
 /** Runs in a copy of the course, so that edits made meanwhile cannot disturb it. */
-const inCopy = (run: (root: string, say: Say) => Promise<void>) => async (say: Say) => {
-  const root = copyCourse();
-  await run(root, say).finally(() => rmSync(root, { recursive: true }));
-};
+const inCopy =
+  (run: (root: string, say: Say, baseline: string) => Promise<void>) => async (say: Say, baseline: string) => {
+    const root = copyCourse();
+    await run(root, say, baseline).finally(() => rmSync(root, { recursive: true }));
+  };
 
 /** Some wrong programs take five times as long as others, so both sides grade the very same submissions. */
 export const wholeClass: Benchmark = {
   what:
-    `${SIZE} submissions over all labs; submissions per hour with \`class\` / one by one at commit ${BEFORE} (the ` +
-    'baseline is 1.88)',
-  run: inCopy(async (root, say) => {
+    `${SIZE} submissions over all labs; submissions per hour with \`class\` / one by one at the baseline (the ` +
+    'ratio to beat is 1.88)',
+  baseline: BEFORE,
+  run: inCopy(async (root, say, baseline) => {
     const old = makeTempFolder();
-    checkOut(old);
+    checkOut(old, baseline);
     const labs = labFolders();
     const all: Timed[] = [];
     const inClass: Timed[] = [];

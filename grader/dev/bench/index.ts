@@ -23,6 +23,8 @@ const benchmarks: { readonly [name: string]: () => Promise<Benchmark> } = {
   'cluster-size': async () => (await import('./cluster-speed.ts')).millionWrites,
   nemesis: async () => (await import('./nemesis.ts')).correctPrograms,
   'nemesis-wrong': async () => (await import('./nemesis.ts')).wrongPrograms,
+  handout: async () => (await import('./incremental.ts')).handout,
+  check: async () => (await import('./incremental.ts')).check,
   play: async () => (await import('./playground.ts')).playground,
   class: async () => (await import('./classes.ts')).wholeClass,
 };
@@ -30,14 +32,18 @@ const benchmarks: { readonly [name: string]: () => Promise<Benchmark> } = {
 export const benchNames: readonly string[] = Object.keys(benchmarks);
 
 /** These take minutes. */
-const onlyByName = /^(rumours|loop|class|wrong|full|cluster|nemesis|play)\b/;
+const onlyByName = /^(rumours|loop|class|wrong|full|cluster|nemesis|play|handout|check)\b/;
 
-/** Runs the benchmarks with these names. Without names it runs all, except those of `onlyByName`. */
-export async function runBench(names: readonly string[], say: Say): Promise<void> {
+/**
+ * Runs the benchmarks with these names. Without names it runs all, except those of `onlyByName`. `commit` replaces each
+ * benchmark's own baseline.
+ */
+export async function runBench(names: readonly string[], say: Say, commit?: string): Promise<void> {
   for (const [name, load] of Object.entries(benchmarks)) {
     if (names.length === 0 ? onlyByName.test(name) : !names.includes(name)) continue;
-    const { what, run } = await load();
+    const { what, baseline, run } = await load();
     say(`${name}: ${what}`);
-    await run((line) => say(`  ${line}`));
+    if (baseline !== undefined) say(`  baseline: commit ${commit ?? baseline}`);
+    await run((line) => say(`  ${line}`), commit ?? baseline ?? 'HEAD');
   }
 }

@@ -23,8 +23,9 @@ const firstCounterexample = 'grade 01 --variant majority-is-enough --test three-
 const cpuTime = (root: string, command: string): number => timed(root, command).cpu;
 
 export const loop: Benchmark = {
-  what: `CPU time now / at commit ${BEFORE}`,
-  async run(say) {
+  what: `CPU time now / at the baseline`,
+  baseline: BEFORE,
+  async run(say, baseline) {
     const old = mkdtempSync(join(tmpdir(), 'lockstep-bench-'));
     const now = copyCourse();
     const compare = (what: string, aim: number, after: number, before: number) =>
@@ -40,7 +41,7 @@ export const loop: Benchmark = {
       return [median(pairs.map(([after]) => after)), median(pairs.map(([, before]) => before))];
     };
     try {
-      checkOut(old);
+      checkOut(old, baseline);
       cpuTime(old, 'list');
       for (const command of ['list', 'hint 01 B']) compare(command, 0.5, ...inTurn(command, 7));
       compare(`first counterexample (${firstCounterexample})`, 0.1, ...inTurn(firstCounterexample, 1));

@@ -1,9 +1,10 @@
-/** The entry point of `npm run bench -- [NAME...]`. */
+/** The entry point of `npm run bench -- [NAME...] [--baseline COMMIT]`. */
+import { parseArgs } from 'node:util';
 import { benchNames, runBench } from './index.ts';
 
-const names = process.argv.slice(2);
+const { positionals: names, values } = parseArgs({ allowPositionals: true, options: { baseline: { type: 'string' } } });
 const unknown = names.filter((name) => !benchNames.includes(name));
 if (unknown.length > 0) {
   console.error(`There is no benchmark "${unknown.join('", "')}". The benchmarks are: ${benchNames.join(', ')}.`);
   process.exitCode = 2;
-} else await runBench(names, console.log);
+} else await runBench(names, console.log, values.baseline);

@@ -5,8 +5,10 @@ export type Say = (line: string) => void;
 export interface Benchmark {
   /** What is compared with what, and the aim. */
   readonly what: string;
-  /** Prints its results, one per line. */
-  readonly run: (say: Say) => Promise<void>;
+  /** The commit for which its aims were set, if it compares this version with an earlier one. */
+  readonly baseline?: string;
+  /** Prints its results, one per line. `baseline`: the commit to compare with. */
+  readonly run: (say: Say, baseline: string) => Promise<void>;
 }
 
 export const median = (values: readonly number[]): number =>
@@ -35,3 +37,12 @@ export async function inTurn(rounds: number, ...works: readonly (() => unknown)[
 }
 
 export const fixed = (value: number, digits = 2): string => value.toFixed(digits);
+
+/** CPU seconds. */
+export interface Times {
+  readonly now: number;
+  readonly before: number;
+}
+
+export const cpuRatio = ({ now, before }: Times, aim: number): string =>
+  `${fixed(now / before)} (aim: ≤ ${aim}; ${fixed(now, 1)} s / ${fixed(before, 1)} s)`;

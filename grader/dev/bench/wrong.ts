@@ -5,30 +5,22 @@ import { labFolders, loadVariants, makeTempFolder, resolveLab } from '#grading';
 import { checkOut, timed } from '../support/commands.ts';
 import { copyCourse } from '../support/course-copy.ts';
 import { writeClass } from './sample-class.ts';
-import { type Benchmark, fixed, type Say } from './timing.ts';
+import { type Benchmark, cpuRatio, fixed, type Say, type Times } from './timing.ts';
 
 const BEFORE = '27aa950';
-
-/** CPU seconds. */
-interface Times {
-  readonly now: number;
-  readonly before: number;
-}
 
 const total = (all: readonly Times[]): Times => ({
   now: all.reduce((sum, it) => sum + it.now, 0),
   before: all.reduce((sum, it) => sum + it.before, 0),
 });
 
-const ratio = ({ now, before }: Times, aim: number): string =>
-  `${fixed(now / before)} (aim: ≤ ${aim}; ${fixed(now, 1)} s / ${fixed(before, 1)} s)`;
-
 /** Runs a command in both versions. Bundles are cached, as they are after first use, but no results are. */
 type Compare = (command: string) => Times;
 
 const sideBySide = (what: string, run: (compare: Compare, old: string, say: Say) => void): Benchmark => ({
-  what: `${what}, CPU time now / at commit ${BEFORE}`,
-  async run(say) {
+  what: `${what}, CPU time now / at the baseline`,
+  baseline: BEFORE,
+  async run(say, baseline) {
     const old = makeTempFolder();
     const now = copyCourse();
     const cpuTime = (root: string, command: string) => {
@@ -37,7 +29,7 @@ const sideBySide = (what: string, run: (compare: Compare, old: string, say: Say)
     };
     const compare: Compare = (command) => ({ now: cpuTime(now, command), before: cpuTime(old, command) });
     try {
-      checkOut(old, BEFORE);
+      checkOut(old, baseline);
       for (const lab of labFolders()) compare(`grade ${lab} --part A --seed 1 --states 1 --runs 1`);
       run(compare, old, say);
     } finally {
@@ -59,15 +51,15 @@ export const wrongPrograms = (every: number): Benchmark =>
           .map((id) => ({ id, ...compare(`grade ${number} --variant ${id}`) }));
         const slowest = times.reduce((a, b) => (b.now > a.now ? b : a));
         say(
-          `lab ${number}, ${times.length} programs: ${ratio(total(times), 0.5)}; the solution: ` +
+          `lab ${number}, ${times.length} programs: ${cpuRatio(total(times), 0.5)}; the solution: ` +
             `${fixed(solution.now / solution.before)}`,
         );
-        say(`  the slowest (${slowest.id}) / the solution: ${ratio({ now: slowest.now, before: solution.now }, 2)}`);
+        say(`  the slowest (${slowest.id}) / the solution: ${cpuRatio({ now: slowest.now, before: solution.now }, 2)}`);
         return times;
       });
-      say(`in total: ${ratio(total(all), 0.5)}`);
+      say(`in total: ${cpuRatio(total(all), 0.5)}`);
       const slowest = all.toSorted((a, b) => b.before - a.before).slice(0, Math.ceil(all.length / 10));
-      say(`the slowest tenth: ${ratio(total(slowest), 0.25)}`);
+      say(`the slowest tenth: ${cpuRatio(total(slowest), 0.25)}`);
     },
   );
 
@@ -91,7 +83,7 @@ export const fullRuns: Benchmark = sideBySide('full runs of the solution', (comp
     ['03', 0.7],
   ] as const) {
     const times = [1, 2].map(() => compare(`grade ${lab} --solution --full`));
-    say(`lab ${lab}, twice: ${ratio(total(times), aim)}`);
+    say(`lab ${lab}, twice: ${cpuRatio(total(times), aim)}`);
   }
 });
 
@@ -104,8 +96,8 @@ export const sampleClass: Benchmark = sideBySide(`a class of ${CLASS_SIZE} for e
     writeClass(folder, lab, CLASS_SIZE, true, inBoth(old, lab));
     const times = compare(`class ${lab} ${folder} --out results`);
     rmSync(folder, { recursive: true });
-    say(`lab ${lab.slice(0, 2)}: ${ratio(times, 0.55)}`);
+    say(`lab ${lab.slice(0, 2)}: ${cpuRatio(times, 0.55)}`);
     return times;
   });
-  say(`in total: ${ratio(total(all), 0.55)}`);
+  say(`in total: ${cpuRatio(total(all), 0.55)}`);
 });

@@ -14,7 +14,7 @@ export const BEFORE = '30613a3';
 /** A course key that is long enough to be accepted. */
 export const testKey = 'the-course-key-of-a-test';
 
-export function checkOut(folder: string, commit = BEFORE): void {
+export function checkOut(folder: string, commit: string): void {
   const script = `git -C "$0" archive ${commit} | tar x && npm ci --no-audit --no-fund`;
   const { status, stderr } = spawnSync('sh', ['-c', script, courseRoot], { cwd: folder, encoding: 'utf8' });
   if (status !== 0) throw new Error(`Commit ${commit} could not be set up. Is this a shallow clone? ${stderr}`);
