@@ -11,15 +11,27 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
           node-version: "20.19"
-      # The runner has Chrome. The tests install Redis themselves only when they run as root.
+      # The runner has Chrome. `test:all` installs Redis itself only when it runs as root.
       - run: sudo apt-get update && sudo apt-get install -y redis-server
       - run: bash .ci/run
+
+  # The README's two commands, on the version of Node that it recommends.
+  readme:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - run: npm ci && npm start
+      - run: npm test
 
   grade:
     strategy:
@@ -35,11 +47,11 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: ${{ matrix.node }}
-      # Exit code 0 means full marks. Windows gets the README's form, in Windows PowerShell 5.1.
+      # Windows gets the README's form, in Windows PowerShell 5.1.
       - if: runner.os == 'Windows'
         shell: powershell
-        run: npm.cmd ci; npx.cmd lockstep grade 01 --solution
+        run: npm.cmd ci; npm.cmd start
       - if: runner.os != 'Windows'
-        run: npm ci && npx lockstep grade 01 --solution
+        run: npm ci && npm start
       # What only the real system can show: its report of CPU time, its shell's quoting, and its file names.
       - run: npx vitest run guest-watch.test quoted.test clutter.test withheld.test

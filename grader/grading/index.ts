@@ -27,7 +27,7 @@ export {
 } from './course/make-world.ts';
 export { givenPath, Manifest, referenceName } from './course/manifest.ts';
 export { isPlayed, isPlayTest } from './course/playground.ts';
-export { basesOf, isRemark, rulesOf, withoutRemarks } from './course/rules-of.ts';
+export { basesOf, isRemark, partOf, rulesOf, withoutRemarks } from './course/rules-of.ts';
 export { record } from './course/schemas.ts';
 export * as steps from './course/steps.ts';
 export {

@@ -5,7 +5,7 @@
  * implement subcommands. `figures/` (`#figure`) runs the figures in the lecture notes, and `editor/` (`#editor`) runs a
  * lab's public tests under Vitest.
  */
-export { catches } from './check/check-lab.ts';
+export { judge } from './check/histories/index.ts';
 export { writeFiles } from './classroom/files.ts';
 export { linkPackages } from './classroom/student-copy/trial.ts';
 export { judgeWithEtcd, labWithEtcd, loadEtcd } from './etcd/index.ts';

@@ -58,7 +58,12 @@ export class ImportGraph {
   deadFiles(): string[] {
     const ofCourse = this.code.filter((file) => /^(labs|lectures)\/|^solutions\/[^/]+\/tests\//.test(file));
     const product = this.reachable([...startedByName, ...ofCourse]);
-    const tests = this.reachable([...this.code.filter(isTest), 'vitest.config.ts', 'grader/dev/bench/main.ts']);
+    const tests = this.reachable([
+      ...this.code.filter(isTest),
+      'vitest.config.ts',
+      'grader/dev/bench/main.ts',
+      'grader/dev/tiers/main.ts',
+    ]);
     const isOfLab = (file: string) => /^(labs|solutions)\/(shared\/)?[^/]+\/tests\//.test(file);
     const labs = this.reachable(
       this.code.filter(

@@ -35,8 +35,9 @@ export const mayImport: { readonly [module: string]: readonly string[] } = {
   viewer: ['picture'],
   reports: ['diagram', 'picture', 'viewer'],
 
-  check: [],
-  classroom: ['course-file', 'playground'],
+  cache: [],
+  check: ['cache', 'playground'],
+  classroom: ['cache', 'course-file', 'playground'],
   cluster: [],
   'course-file': [],
   editor: ['playground'],
@@ -47,7 +48,19 @@ export const mayImport: { readonly [module: string]: readonly string[] } = {
   site: ['course-file', 'figures', 'loopback'],
   strength: ['check'],
   watch: [],
-  cli: ['check', 'classroom', 'cluster', 'course-file', 'etcd', 'figures', 'playground', 'site', 'strength', 'watch'],
+  cli: [
+    'cache',
+    'check',
+    'classroom',
+    'cluster',
+    'course-file',
+    'etcd',
+    'figures',
+    'playground',
+    'site',
+    'strength',
+    'watch',
+  ],
 };
 
 /**

@@ -1,6 +1,6 @@
-/** Starts the system's Chromium, for tests. Where that is safe, it installs one first. */
+/** Starts the system's Chromium, for tests. */
 import type { Browser } from 'playwright-core';
-import { installed, onPath } from './system-program.ts';
+import { notInstalled, onPath } from './system-program.ts';
 
 async function launch(which: { executablePath?: string; channel?: string }): Promise<Browser | undefined> {
   const { chromium } = await import('playwright-core'); // slow to load, and few tests need it
@@ -17,11 +17,7 @@ export const launchExisting = async (): Promise<Browser | undefined> =>
   (await launch({})); // Playwright's own
 
 export async function launchChromium(): Promise<Browser> {
-  const browser = (await launchExisting()) ?? (await at(installed('chromium', 'fonts-liberation')));
-  if (browser !== undefined) return browser;
-  throw new Error(
-    'The tests of the lecture site and the playground need Chromium, Chrome or Edge, and none could be started. Install one (`sudo ' +
-      'apt-get install chromium`, or `npx playwright-core install chromium`), or set the variable ' +
-      'CHROMIUM to its path.',
-  );
+  const browser = await launchExisting();
+  if (browser === undefined) throw notInstalled('Chromium, Chrome or Edge', 'test:all');
+  return browser;
 }

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { promisify } from 'node:util';
-import { installed, onPath } from './system-program.ts';
+import { notInstalled, onPath } from './system-program.ts';
 
 export interface RedisServer {
   readonly url: string;
@@ -23,12 +23,9 @@ export async function freePort(): Promise<number> {
 export const findRedis = (): string | undefined => onPath('valkey-server', 'redis-server');
 
 function needRedis(): string {
-  const program = findRedis() ?? installed('redis-server');
-  if (program !== undefined) return program;
-  throw new Error(
-    'The tests of the queue and the gateway need Valkey or Redis. Install one: ' +
-      '`sudo apt-get install redis-server`, or `brew install valkey`.',
-  );
+  const program = findRedis();
+  if (program === undefined) throw notInstalled('Redis or Valkey', 'test:all');
+  return program;
 }
 
 /** Runs one command, and resolves to the reply or the error. The client is installed next to the server. */

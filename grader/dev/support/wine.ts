@@ -16,9 +16,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { otherNode } from './other-node.ts';
-import { installed, onPath } from './system-program.ts';
-
-export const canRunWine = process.platform === 'linux' && process.arch === 'x64';
+import { notInstalled, onPath } from './system-program.ts';
 
 export interface Ended {
   readonly code: number | null;
@@ -36,16 +34,9 @@ export interface Windows {
   close(): void;
 }
 
-/** Takes a few minutes. Throws if Wine is missing and cannot be installed. */
+/** Takes a few minutes. Throws if Wine is missing. */
 export function openWindows(): Windows {
-  const needed = ['wine', 'as', 'objcopy', 'ld'];
-  if (needed.some((name) => onPath(name) === undefined)) installed('wine', 'wine64', 'binutils');
-  const missing = needed.filter((name) => onPath(name) === undefined);
-  if (missing.length > 0)
-    throw new Error(
-      `These tests run Windows' Node under Wine, but ${missing.join(', ')} is not on the PATH. On Debian or Ubuntu, ` +
-        'run: sudo apt-get install --no-install-recommends wine wine64 binutils',
-    );
+  if (onPath('wine') === undefined) throw notInstalled('Wine', 'test:slow');
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-wine-'));
   const prefix = join(folder, 'prefix');
   const root = join(prefix, 'drive_c/My Courses/lockstep');

@@ -6,8 +6,19 @@ import type { TestFailure } from './kinds/test-failure.ts';
 import type { GradeReport, TestResult } from './report.ts';
 import type { RuleVerdict } from './verdict.ts';
 
-/** What to judge. It contains only data, because it is sent between threads. */
-export interface Asked {
+/** Which tests to judge. Default: all that are assigned. */
+interface TestSelection {
+  /** Only this part, only this test (ids as in the manifest and the suite). */
+  readonly part?: string | undefined;
+  readonly test?: string | undefined;
+  /** Only these parts, unless a part or a test is named. Default: those that the student copy assigns. */
+  readonly parts?: readonly string[] | undefined;
+  /** Only these tests. */
+  readonly tests?: readonly string[] | undefined;
+}
+
+/** How much work to spend on them. Default: a full run. */
+interface Effort {
   /** A quick run, which executes a share of each long test (`kinds/quick.ts`). An official run is never quick. */
   readonly quick?: boolean | undefined;
   /** In a quick run: skip the long tests that cannot find anything more important than a failure before them. */
@@ -19,21 +30,6 @@ export interface Asked {
    * test to completion.
    */
   readonly failedBefore?: readonly FailedBefore[] | undefined;
-  /** Only this part, only this test (ids as in the manifest and the suite). */
-  readonly part?: string | undefined;
-  readonly test?: string | undefined;
-  /** Only these parts, unless a part or a test is named. Default: those that the student copy assigns. */
-  readonly parts?: readonly string[] | undefined;
-  /** Only these tests. */
-  readonly tests?: readonly string[] | undefined;
-  /** Only this seed, in every storm and statistical test. */
-  readonly seed?: number | undefined;
-  /** With `test` and `seed`: where the run deviates from its seed. */
-  readonly choices?: readonly Choice[] | undefined;
-  /** Seeds per storm instead of each storm's own number. */
-  readonly seeds?: number | undefined;
-  /** The first seed of each storm. Default 1. */
-  readonly firstSeed?: number | undefined;
   /** At most this many states per model check. One that needs more is not established. */
   readonly states?: number | undefined;
   /** At most this many runs per statistical test. One that needs more is not established. */
@@ -43,9 +39,24 @@ export interface Asked {
    * not among the failures.
    */
   readonly show?: 'all' | 'none' | { readonly id: string } | undefined;
+}
+
+/** Which runs to simulate. Default: each test's own number of seeds, from 1. */
+interface Seeds {
+  /** Only this seed, in every storm and statistical test. */
+  readonly seed?: number | undefined;
+  /** With `test` and `seed`: where the run deviates from its seed. */
+  readonly choices?: readonly Choice[] | undefined;
+  /** Seeds per storm instead of each storm's own number. */
+  readonly seeds?: number | undefined;
+  /** The first seed of each storm. Default 1. */
+  readonly firstSeed?: number | undefined;
   /** Derives the seeds from a course key, so that no local run reveals them. Pass the result of `officialKeyOf`. */
   readonly official?: { readonly key: string; readonly student: string } | undefined;
 }
+
+/** What to judge. It contains only data, because it is sent between threads. */
+export interface Asked extends TestSelection, Effort, Seeds {}
 
 export interface GradeRequest extends Asked {
   /** Folder name in labs/: "01-lamport-clock". */
@@ -56,11 +67,8 @@ export interface GradeRequest extends Asked {
    * the points count.
    */
   readonly cached?: Pick<CachedResults, 'get' | 'set' | 'delete'>;
-  /**
-   * Test id → a hash of all code that its result depends on, used in the keys of `cached`. Default: the whole suite and
-   * grader.
-   */
-  readonly testHashes?: { readonly [test: string]: string };
+  /** The result of `testKeysOf`, so that fewer results in `cached` expire. Default: `cacheKeyOf` for every test. */
+  readonly testKeys?: { readonly [test: string]: string };
   /** Start the guest with the inspector and without the watchdog. */
   readonly inspect?: boolean;
   /** Receives the guest's stderr. With `inspect`, that includes the debugger's address. */

@@ -35,7 +35,7 @@ export type {
 } from './api.ts';
 export { answersOn } from './kinds/judge-model-check.ts';
 export { severityOf } from './kinds/test-failure.ts';
-export { affectedParts, affectedTests } from './lab/affected.ts';
+export { affectedTests } from './lab/affected.ts';
 export { failuresOf, firstCounterexample } from './lab/failures.ts';
 export { byImportance, unstartedParts } from './lab/importance.ts';
 export { runsOf } from './lab/judge-tests.ts';
@@ -59,4 +59,4 @@ export { type ReplayOutcome, replayTranscript } from './runs/replay.ts';
 export { median } from './runs/tally.ts';
 export { gradeLocally } from './workers/grade-locally.ts';
 export { LocalRunner } from './workers/guest-runner.ts';
-export { defaultWorkers, type JudgeOptions, openJudge } from './workers/open-judge.ts';
+export { defaultJobs, defaultWorkers, type JudgeOptions, openJudge } from './workers/open-judge.ts';

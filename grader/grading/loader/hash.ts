@@ -1,11 +1,10 @@
 /**
- * SHA-256 hashes of everything that a verdict depends on: the program, the tests and the grader. Line endings and the
- * order of the files do not count.
+ * The SHA-256 hashes by which a report identifies its program and its tests. Line endings and the order of the files do
+ * not count. Caches use `cache-key.ts` instead.
  */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { Manifest } from '../course/manifest.ts';
-import { listFolder } from './clutter.ts';
 import { loadManifest } from './load-manifest.ts';
 import { suiteEntries } from './load-suite.ts';
 import type { Program } from './program.ts';
@@ -15,16 +14,19 @@ import { readRecord } from './student-copy.ts';
 
 export const sourceHash = (program: Program): string => hashFiles(program.files);
 
+/** The manifest without hints, achievements and the settings of a quick run, on which no full run depends. */
+export function judgedFields({ quick, longScenarios, parts, ...rest }: Manifest) {
+  return { ...rest, parts: parts.map(({ hints, achievement, ...part }) => part) };
+}
+
 /**
- * The hash of lab.json and of every module that the tests import from the course's own files. Hints, achievements and
- * the settings of a quick run do not count, because no full run depends on them. Built tests have the hash of their
- * sources.
+ * The hash of lab.json's `judgedFields`, and of every module that the tests import from the course's own files. Built
+ * tests have the hash of their sources.
  */
 export function suiteHash(lab: string, root: string = courseRoot): string {
-  const { quick, longScenarios, parts, ...manifest } = loadManifest(lab, root);
-  const judged = { ...manifest, parts: parts.map(({ hints, achievement, ...part }) => part) };
+  const manifest = loadManifest(lab, root);
   const modules = modulesOf(suiteEntries(lab, root), manifest, root);
-  const hash = hashFiles(modules.set(`labs/${lab}/lab.json`, JSON.stringify(judged)));
+  const hash = hashFiles(modules.set(`labs/${lab}/lab.json`, JSON.stringify(judgedFields(manifest))));
   return readRecord(root)?.suites[hash] ?? hash;
 }
 
@@ -42,25 +44,6 @@ export function modulesOf(entries: readonly string[], lab: Pick<Manifest, 'id' |
     waiting.push(...importsOf(file.text).map((path) => pathOf(path, name)));
   }
   return files;
-}
-
-/** The groups that can affect a verdict. */
-const judging = ['contract', 'engine', 'grading'];
-
-/**
- * The hash of the grader's sources. Verdicts that are cached on disk are valid only while this hash stays the same. No
- * report contains it.
- */
-export function graderHash(root: string = courseRoot): string {
-  const files = new Map<string, string>();
-  for (const group of judging) {
-    for (const name of listFolder(join(root, 'grader', group), { recursive: true })) {
-      if (!name.endsWith('.ts') || name.startsWith('tests/')) continue;
-      const file = readText(join(root, 'grader', group, name));
-      if (file.kind === 'text') files.set(`${group}/${name}`, file.text);
-    }
-  }
-  return hashFiles(files);
 }
 
 /**

@@ -3,15 +3,24 @@
  * never run a test or print. They throw a UsageError for a user's mistake and a CourseError for a mistake in the
  * course. The last argument is always the course's root folder, which defaults to the one that contains this file.
  */
+export { cacheKeyOf, codeHash, graderSources, testKeysOf } from './cache-key.ts';
 export { carryOver, skeletonProblems } from './carry-over.ts';
 export { isClutter, listFolder } from './clutter.ts';
 export { checkedKey, KEY_FILE, makeCourseKey, readCourseKey } from './course-key.ts';
 export { isDay } from './day.ts';
-export { graderHash, hashFiles, modulesOf, pathOf, sourceHash, suiteHash } from './hash.ts';
+export { hashFiles, judgedFields, modulesOf, pathOf, sourceHash, suiteHash } from './hash.ts';
 export { LAB_FOLDER, labFolders, listLabs, resolveLab } from './labs.ts';
 export { loadManifest } from './load-manifest.ts';
-export { loadSavedTest, playgroundEntry } from './load-playground.ts';
-export { hiddenEntry, loadDomain, loadSuite, pictureEntry, publicEntry, suiteEntries } from './load-suite.ts';
+export { loadPlayground, loadSavedTest, playgroundEntry } from './load-playground.ts';
+export {
+  domainEntry,
+  hiddenEntry,
+  loadDomain,
+  loadSuite,
+  pictureEntry,
+  publicEntry,
+  suiteEntries,
+} from './load-suite.ts';
 export { loadEquivalents, loadVariants, variantProblems } from './load-variants.ts';
 export {
   brokenRule,
@@ -27,7 +36,7 @@ export {
 } from './logbook.ts';
 export { type Problem, type Program, wholeFile } from './program.ts';
 export { applyEdits } from './program-edits.ts';
-export { handInOf, type ProgramSource, readProgram, withGiven, withStandIns } from './read-program.ts';
+export { handInOf, knownPrograms, type ProgramSource, readProgram, withGiven, withStandIns } from './read-program.ts';
 export { decodeText, readText, reasonOf, SIZE_MAX, tooLargeFile } from './read-text.ts';
 export { courseRoot, kitRoot } from './root.ts';
 export { describeFileError, discard, draftFor, isDraft, removeBelow, removeDrafts, type Saved, save } from './save.ts';

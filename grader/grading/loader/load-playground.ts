@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { WorldTest } from '../course/make-world.ts';
-import { defaultPlayground, isPlayTest, testsIn } from '../course/playground.ts';
+import { defaultPlayground, isPlayTest, type Playground, testsIn } from '../course/playground.ts';
 import { withOnly } from '../course/rules-of.ts';
 import { allTests, type Storm, type Suite } from '../course/suite.ts';
 import { courseRoot } from './root.ts';
@@ -18,7 +18,11 @@ export async function loadSavedTest(suite: Suite, id: string, rule: string | nul
 }
 
 async function loadPlaygroundTests(suite: Suite): Promise<readonly Storm[]> {
-  const file = join(courseRoot, playgroundEntry(suite.lab));
-  if (!existsSync(file)) return testsIn(defaultPlayground(suite.public));
-  return testsIn((await import(/* @vite-ignore */ pathToFileURL(file).href)).playground);
+  return testsIn((await loadPlayground(suite.lab)) ?? defaultPlayground(suite.public));
+}
+
+/** Undefined if the lab does not define its own. */
+export async function loadPlayground(lab: string): Promise<Playground | undefined> {
+  const file = join(courseRoot, playgroundEntry(lab));
+  return existsSync(file) ? (await import(/* @vite-ignore */ pathToFileURL(file).href)).playground : undefined;
 }

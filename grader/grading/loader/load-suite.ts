@@ -54,12 +54,14 @@ export async function loadSuite(lab: string, root: string = courseRoot): Promise
   return suite;
 }
 
+export const domainEntry = (lab: string): string => `labs/${lab}/tests/rules/domain.ts`;
+
 /** What the lab promises about its worlds; undefined when it has no such file. */
 export async function loadDomain(
   lab: string,
   root: string = courseRoot,
 ): Promise<{ readonly promises: Domain; readonly features: Features } | undefined> {
-  const shown = `labs/${lab}/tests/rules/domain.ts`;
+  const shown = domainEntry(lab);
   const file = join(root, shown);
   if (!existsSync(file)) return undefined;
   const { promises, features = {} }: { readonly promises?: Domain; readonly features?: Features } = await import(

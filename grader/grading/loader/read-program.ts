@@ -25,6 +25,16 @@ export type ProgramSource =
   /** A folder, as the user typed it. */
   | { readonly kind: 'folder'; readonly path: string };
 
+/** The solution, the alternatives and the variants. */
+export function knownPrograms(lab: string, root: string = courseRoot): ProgramSource[] {
+  const { alternatives, variants } = loadVariants(lab, root);
+  return [
+    { kind: 'solution' },
+    ...alternatives.map(({ id }) => ({ kind: 'alternative', id }) as const),
+    ...variants.map(({ id }) => ({ kind: 'variant', id }) as const),
+  ];
+}
+
 /** Reads the files as they are now. `cwd`: the folder that relative paths are resolved against. */
 export function readProgram(
   lab: string,

@@ -2,9 +2,9 @@
  * Checks that a lab's points say how serious a mistake is: unsafe programs score low, and programs that are safe and
  * live score high.
  */
-import type { Asked, GradeReport, Manifest, PropertyResult, Rule, Test, Variant } from '#grading';
+import type { GradeReport, Manifest, PropertyResult, Rule, Test, Variant } from '#grading';
 import { basesOf, isRemark, median, pointsOf, rulesOf } from '#grading';
-import type { Caught } from './check-quick.ts';
+import { type Caught, type LabCheck, rulesIn, sourceOf } from './lab-check.ts';
 
 /** All in points. The bounds on scores leave out the bonus. */
 const limits = { unsafe: 85, unsafeMedian: 65, safeAndLive: 90, costsAndConventions: 10 } as const;
@@ -40,27 +40,17 @@ export function weightProblems(manifest: Manifest, tests: readonly Test[], varia
   return problems;
 }
 
-export interface PointsCheck {
-  readonly manifest: Manifest;
-  readonly tests: readonly Test[];
+export interface PointsCheck extends LabCheck {
   readonly caught: readonly Caught[];
-  /** Returns a sentence if the variant could not be graded. */
-  readonly grade: (variant: Variant, asked: Asked) => Promise<GradeReport | string>;
-  /** Which of the safe and live variants to grade with all tests. */
-  readonly sample: <T>(all: readonly T[]) => readonly T[];
-  /** Whether a quick run is enough for a variant that states its score. */
-  readonly isQuick: boolean;
-  readonly say: (ok: boolean, text: string) => void;
 }
 
 const isUnjudged = ({ why }: PropertyResult): boolean => why === 'not-run' || why === 'quick' || why === 'cut-short';
 
 /** The most that a full run of all tests could give. `assumed`: more rules that count as passed. */
-const bestCase = ({ parts }: GradeReport, assumed: (rule: PropertyResult) => boolean = () => false): number =>
+export const bestCase = ({ parts }: GradeReport, assumed: (rule: PropertyResult) => boolean = () => false): number =>
   parts.reduce((sum, part) => sum + (part.bonus ? 0 : pointsOf(part, (it) => isUnjudged(it) || assumed(it))), 0);
 
-const violatedIn = ({ parts }: GradeReport): PropertyResult[] =>
-  parts.flatMap(({ properties, charges }) => [...properties, ...charges]).filter((it) => it.verdict === 'violated');
+const violatedIn = (report: GradeReport): PropertyResult[] => rulesIn(report).filter((it) => it.verdict === 'violated');
 
 export async function checkPoints(check: PointsCheck): Promise<void> {
   await checkUnsafe(check);
@@ -97,7 +87,7 @@ async function checkUnsafe({ manifest, caught, grade, say }: PointsCheck): Promi
   const middle = () => median(unsafe.map(({ share }) => share));
   for (const one of [...unsafe].sort((a, b) => a.points - b.points)) {
     if (one.points <= (middle() > limits.unsafeMedian ? limits.unsafeMedian : limits.unsafe)) continue;
-    const report = await grade(one.variant, { quick: true });
+    const report = await grade(sourceOf(one.variant), { quick: true });
     if (typeof report !== 'string') Object.assign(one, scoresOf(report));
     if (one.points > limits.unsafe)
       say(false, `variant ${one.variant.id}: it is unsafe, but scores ${one.points} (the limit is ${limits.unsafe})`);
@@ -111,15 +101,15 @@ async function checkUnsafe({ manifest, caught, grade, say }: PointsCheck): Promi
 }
 
 /** A variant claims to be safe and live by naming a cost or a convention as the rule that it violates. */
-async function checkSafeAndLive({ manifest, tests, caught, grade, sample, say }: PointsCheck): Promise<void> {
+async function checkSafeAndLive({ manifest, tests, caught, grade, say }: PointsCheck): Promise<void> {
   const rules = rulesById(tests);
   const all = caught.filter(
     ({ variant: { breaks }, report }) =>
       isCostOrConvention(rules.get(breaks)) && (isRemark(breaks, manifest) || violatedIn(report).length > 0),
   );
   const scores: number[] = [];
-  for (const { variant } of sample(all)) {
-    const report = await grade(variant, { quick: true });
+  for (const { variant } of all) {
+    const report = await grade(sourceOf(variant), { quick: true });
     const fail = (text: string) => say(false, `variant ${variant.id}: ${text}`);
     if (typeof report === 'string') {
       fail(report);
@@ -137,21 +127,21 @@ async function checkSafeAndLive({ manifest, tests, caught, grade, sample, say }:
     if (charged.length > 1) fail(`one habit is charged more than once: ${names(charged)}`);
   }
   if (scores.length > 0)
-    say(true, `points: ${scores.length} of ${all.length} safe and live variants score at least ${Math.min(...scores)}`);
+    say(true, `points: ${scores.length} safe and live variants score at least ${Math.min(...scores)}`);
 }
 
 /** Checks the sentences "Leads to: …" and "Scores: …" of each variant. */
-async function checkClaims({ caught, grade, isQuick, say }: PointsCheck): Promise<void> {
+async function checkClaims({ caught, grade, isFull, say }: PointsCheck): Promise<void> {
   for (const { variant } of caught) {
     const { id, breaks, leadsTo, scores } = variant;
     if (leadsTo !== undefined) {
       const { rule, test, seed } = leadsTo;
-      const report = await grade(variant, { test, seed, quick: true });
+      const report = await grade(sourceOf(variant), { test, seed, quick: true });
       const isShown = typeof report !== 'string' && violatedIn(report).some((it) => it.id === rule);
       say(isShown, `variant ${id}: violating ${breaks} ${isShown ? 'breaks' : 'does NOT break'} ${rule} in ${test}`);
     }
     if (scores !== undefined) {
-      const report = await grade(variant, { quick: isQuick });
+      const report = await grade(sourceOf(variant), { quick: !isFull });
       const points = typeof report === 'string' ? Number.NaN : bestCase(report);
       const isWithin = scores.bound === 'least' ? points >= scores.points : points <= scores.points;
       say(isWithin, `variant ${id}: scores ${points} (it should score at ${scores.bound} ${scores.points})`);

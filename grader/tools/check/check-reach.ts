@@ -1,16 +1,14 @@
 /** Checks how far a lab's storms reach: which worlds they can draw, and which unexpected mistakes they find. */
-import type { Test, Variant } from '#grading';
-import { coverageOf, featureProblems, loadDomain, runsOf, worldOf } from '#grading';
-import type { PointsCheck } from './check-points.ts';
-
-type Say = PointsCheck['say'];
+import type { CorrectPrograms, Test, Variant } from '#grading';
+import { coverageOf, featureProblems, loadDomain, partOf, runsOf, withoutRemarks, worldOf } from '#grading';
+import { type LabCheck, sourceOf } from './lab-check.ts';
 
 /** Of the variants that once escaped a blind trial, the percentage that storms must catch without any scenario. */
 const ESCAPES_CAUGHT_MIN = 80;
 
 /** Compares the worlds in which a student's program is graded with the lab's domain and features. */
-export async function checkWorlds(lab: string, tests: readonly Test[], say: Say): Promise<void> {
-  const { promises = {}, features = {} } = (await loadDomain(lab)) ?? {};
+export async function checkWorlds({ manifest, tests, say }: LabCheck): Promise<void> {
+  const { promises = {}, features = {} } = (await loadDomain(manifest.id)) ?? {};
   const drawn = tests.flatMap((test) => {
     if (test.kind === 'property-test' || test.kind === 'model-check') return [];
     return [{ test, worlds: Array.from({ length: runsOf(test) }, (_, place) => worldOf(test, place + 1)) }];
@@ -33,10 +31,43 @@ export async function checkWorlds(lab: string, tests: readonly Test[], say: Say)
   if (problems.length === 0 && names.length > 0) say(true, `features that meet in storms: ${names.join(', ')}`);
 }
 
+/** With seven runs expected to reach a goal, at most one storm in a thousand has none. */
+const REACHING_MIN = 7;
+/** The mean is taken over this many repetitions of the storm. */
+const REPETITIONS = 3;
+/** A goal that each of the first runs reaches is not rare. */
+const IN_A_ROW = 4;
+
+/**
+ * A correct program must not pass by luck. A rule whose goal no run of a storm reaches earns no points, and official
+ * runs use different seeds from ours.
+ */
+export function checkGoals({ manifest, tests, isFull, say }: LabCheck, correct: CorrectPrograms): void {
+  for (const storm of tests.filter((test) => test.kind === 'storm')) {
+    const { properties } = withoutRemarks(storm, manifest);
+    const own = properties.filter(({ id }) => partOf(id, storm, manifest) === storm.part);
+    const seeds = REPETITIONS * runsOf(storm);
+    const needed = REPETITIONS * REACHING_MIN;
+    for (const { label, simulate } of correct(storm).filter((it) => isFull || it.label === 'solution')) {
+      let rare = own.map((rule) => ({ rule, runs: 0 }));
+      for (let seed = 1; seed <= seeds && rare.length > 0; seed++) {
+        const { folds } = simulate({ seed, choices: [] });
+        for (const it of rare) if (folds.reached(it.rule)) it.runs++;
+        rare = rare.filter(({ runs }) => runs < (runs === seed ? IN_A_ROW : needed));
+      }
+      for (const { rule, runs } of rare)
+        say(
+          false,
+          `${label}: only ${runs} of ${seeds} runs of ${storm.id} reach the goal of ${rule.id} (needs ${needed})`,
+        );
+    }
+  }
+}
+
 /** A scenario catches only the mistake that it was written for. A storm that catches it may also catch the next. */
 export async function checkEscapes(
   variants: readonly Variant[],
-  { tests, grade, say }: Pick<PointsCheck, 'tests' | 'grade' | 'say'>,
+  { tests, grade, say }: Pick<LabCheck, 'tests' | 'grade' | 'say'>,
 ): Promise<void> {
   const escaped = variants.filter(({ hasEscaped }) => hasEscaped);
   const missed: string[] = [];
@@ -46,7 +77,7 @@ export async function checkEscapes(
     const storms = tests.filter(({ kind }) => kind === 'storm').sort((a, b) => distance(a) - distance(b));
     let isCaught = false;
     for (const { id } of storms) {
-      const report = await grade(variant, { test: id });
+      const report = await grade(sourceOf(variant), { test: id });
       isCaught = typeof report !== 'string' && report.tests.some(({ runs }) => runs.failed > 0);
       if (isCaught) break;
     }

@@ -1,6 +1,6 @@
 /**
- * Finds the problems in a lab that are visible without running it: missing files, a specification that is incomplete
- * or out of date, and links to lecture headings that do not exist.
+ * Finds the problems in a lab that are visible without running it: missing files, rules that no variant violates, and
+ * links to lecture headings that do not exist.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,7 +18,6 @@ import {
   variantProblems,
 } from '#grading';
 import { weightProblems } from './check-points.ts';
-import { specProblems } from './specification.ts';
 
 export async function lintLab(lab: string): Promise<string[]> {
   const problems: string[] = [];
@@ -30,7 +29,7 @@ export async function lintLab(lab: string): Promise<string[]> {
     return undefined;
   };
   const lesson = read('labs', lab, 'README.md') ?? '';
-  const spec = read('labs', lab, 'spec.md');
+  read('labs', lab, 'spec.md');
   for (const file of manifest.handIn) {
     read('labs', lab, file);
     read('solutions', lab, file);
@@ -42,7 +41,6 @@ export async function lintLab(lab: string): Promise<string[]> {
   problems.push(...staleSkeletons(manifest));
   const tests = suiteEntries(lab, courseRoot).map((entry) => read(entry));
   if (tests.includes(undefined)) return problems; // nothing else can be checked without them
-  if (spec !== undefined) problems.push(...(await specProblems(lab, spec)));
   const anchors = new Set([...notes.matchAll(/^#+ +(.+)$/gm)].map((heading) => anchorOf(heading[1] ?? '')));
   for (const test of allTests(await loadSuite(lab))) {
     for (const rule of rulesOf(test)) {

@@ -48,14 +48,6 @@ export async function refreshedSpec(lab: string, written: string): Promise<{ tex
   return { text: `${text.trimEnd()}\n`, problems: problems.map((problem) => `labs/${lab}/spec.md ${problem}`) };
 }
 
-/** As `refreshedSpec`, but stale text is a problem too. */
-export async function specProblems(lab: string, written: string): Promise<string[]> {
-  const current = written.replaceAll('\r\n', '\n');
-  const { text, problems } = await refreshedSpec(lab, current);
-  if (text === current) return problems;
-  return [...problems, `labs/${lab}/spec.md is out of date. Run: npx vitest run specs.test -u -t ${lab}`];
-}
-
 const partsWith = (id: string, { parts }: Manifest) => parts.filter(({ points }) => Object.hasOwn(points, id));
 
 function sectionProblems(manifest: Manifest, text: string): string[] {

@@ -4,5 +4,4 @@
  */
 export { hostedRequest, hostedResults } from './autograder.ts';
 export { writeFiles } from './files.ts';
-export { defaultJobs } from './grading/graders.ts';
 export { carryOut, planUndo, planUpdate } from './student-copy/update.ts';

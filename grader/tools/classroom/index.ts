@@ -20,7 +20,7 @@ export { remove, writeFiles, writeZip } from './files.ts';
 export { type Released, releasedBy } from './gradebook/released.ts';
 export { cellOf, termOf, writeGradebook } from './gradebook/term.ts';
 export type { ClassProgress } from './grading/grade-class.ts';
-export { defaultJobs, localGraders } from './grading/graders.ts';
+export { localGraders } from './grading/graders.ts';
 export { newLab } from './new-lab.ts';
 export { type ClassOptions, type OpenClass, openClass, shownFrom } from './open-class.ts';
 export { claimFolder } from './results/folder.ts';

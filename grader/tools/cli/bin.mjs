@@ -7,9 +7,7 @@ const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
 
 if (major < 20 || (major === 20 && minor < 19)) {
   console.error(`Lockstep needs Node.js 20.19 or newer; this is ${process.versions.node}.`);
-  console.error(
-    'Install a current version from https://nodejs.org (or `nvm install 20`), then run the same command again.',
-  );
+  console.error('Install Node.js 24 from https://nodejs.org (or `nvm install 24`), then run the same command again.');
   process.exitCode = 2;
 } else if (await finishUpdate()) {
   const { importSource, loadStart } = await import('./load.mjs');

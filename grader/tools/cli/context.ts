@@ -38,7 +38,7 @@ export interface Context {
   readonly course: () => Promise<Course>;
   /** Default: as many workers as suit this machine. */
   readonly openJudge: (options?: JudgeOptions) => Promise<Judge>;
-  readonly checker: () => Promise<Pick<typeof import('../check/check-lab.ts'), 'checkLab'>>;
+  readonly checker: () => Promise<typeof import('../check/index.ts')>;
   readonly replayer: () => Promise<typeof import('./replayer.ts')>;
   readonly lectures: () => Promise<typeof import('../site/index.ts')>;
   readonly finder: () => Promise<Pick<typeof import('../figures/until.ts'), 'runUntil'>>;

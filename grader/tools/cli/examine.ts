@@ -29,7 +29,7 @@ export async function* examine(context: Context): AsyncGenerator<Diagnosis> {
   yield typeChecker();
 }
 
-/** The major versions on which `npm run test:long` checks that grading gives the same report, byte for byte. */
+/** The major versions on which `npm run test:slow` checks that grading gives the same report, byte for byte. */
 export const tested = [20, 22, 24, 26];
 
 export function node(version: string): Diagnosis {

@@ -7,6 +7,7 @@
 import { Command, type CommandOptions, Option } from 'commander';
 import { classroomCommands, studentCommands } from './classroom-commands.ts';
 import { clusterCommands } from './cluster-commands.ts';
+import type { CheckArguments } from './commands/check.ts';
 import type { EtcdArguments } from './commands/etcd.ts';
 import type { ReplayArguments } from './commands/replay.ts';
 import type { StrengthArguments } from './commands/strength.ts';
@@ -97,6 +98,7 @@ class CommandLine {
       lectureCommands(commands);
       this.check();
       this.strength();
+      this.demo();
     }
   }
 
@@ -127,9 +129,9 @@ class CommandLine {
 
   private start() {
     this.command('start', 'start a lab, copying your code from the lab that it continues')
-      .argument('<lab>', 'a number such as 01, or part of a name')
+      .argument('[lab]', 'a number such as 01, or part of a name (default: only show your current lab)')
       .addOption(new Option('--from <whose>', 'whose code to start from').choices(['own', 'reference']).default('own'))
-      .action(async (lab: string, { from }: { from: 'own' | 'reference' }) => {
+      .action(async (lab: string | undefined, { from }: { from: 'own' | 'reference' }) => {
         const { startLab } = await import('./commands/start.ts');
         this.code = await startLab({ lab, from }, this.context);
       });
@@ -242,12 +244,15 @@ class CommandLine {
   }
 
   private check() {
-    this.command('check', 'check the course itself: skeletons, solutions, variants, storms')
+    this.command('check', 'validate the course: every skeleton, solution, alternative and variant')
       .argument('[lab]', 'only this lab')
-      .option('--seeds <n>', 'seeds per storm', positive)
-      .action(async (lab: string | undefined, flags: { seeds?: number }) => {
+      .option('--update', 'rewrite verdicts.txt and the other generated files, but never with a wrong verdict')
+      .option('--full', 'also grade the alternatives in full, and measure the storms on more runs (much slower)')
+      .option('--verbose', 'also list everything that passes')
+      .option('--jobs <n>', 'how many labs to check in parallel (default: one per core)', positive)
+      .action(async (lab: string | undefined, flags: Omit<CheckArguments, 'lab'>) => {
         const { check } = await import('./commands/check.ts');
-        this.code = await check({ lab, seeds: flags.seeds }, this.context);
+        this.code = await check({ ...flags, lab }, this.context);
       });
   }
 
@@ -261,6 +266,16 @@ class CommandLine {
       .action(async (lab: string, flags: Omit<StrengthArguments, 'lab'>) => {
         const { strength } = await import('./commands/strength.ts');
         this.code = await strength({ ...flags, lab }, this.context);
+      });
+  }
+
+  private demo() {
+    this.command('demo', "grade a lab's solution, then add a known bug and show its counterexample")
+      .argument('<lab>', 'a number such as 01, or part of a name')
+      .argument('<variant>', "an id from the lab's variants.diff")
+      .action(async (lab: string, variant: string) => {
+        const { demo } = await import('./commands/demo.ts');
+        this.code = await demo({ lab, variant }, this.context);
       });
   }
 

@@ -28,7 +28,7 @@ export async function start(importSource: <Module>(path: string) => Promise<Modu
     isRestarted: process.env.LOCKSTEP_RESTARTED !== undefined,
     course: async () => (await import('./this-course.ts')).thisCourse(process.cwd()),
     openJudge: async (options) => openJudge({ workers: defaultWorkers(), ...options }),
-    checker: () => importSource('../check/check-lab.ts'),
+    checker: () => importSource('../check/index.ts'),
     replayer: () => importSource('./replayer.ts'),
     lectures: () => importSource('../site/index.ts'),
     finder: () => importSource('../figures/until.ts'),

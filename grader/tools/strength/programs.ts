@@ -12,10 +12,8 @@ import {
   loadSuite,
   loadVariants,
   readProgram,
-  suiteHash,
   type Test,
 } from '#grading';
-import { knownProgramsHash } from './known-programs.ts';
 import { type Mutant, mutantsOf, normalForm } from './mutants.ts';
 import { type PortedVariant, portedVariantsOf } from './ported-variants.ts';
 import { loadTrial, type Trial } from './trial.ts';
@@ -23,8 +21,6 @@ import { mutantTypeErrors } from './type-errors.ts';
 
 export interface Programs {
   readonly lab: string;
-  readonly suiteHash: string;
-  readonly knownProgramsHash: string;
   readonly tests: readonly Test[];
   readonly solution: Program;
   readonly alternatives: readonly { readonly alternative: Alternative; readonly program: Program }[];
@@ -63,8 +59,6 @@ export async function loadPrograms(lab: string, signal: AbortSignal, root: strin
   const explained = await explain(lab, solution, mutants, equivalents);
   return {
     lab,
-    suiteHash: suiteHash(lab, root),
-    knownProgramsHash: knownProgramsHash(lab, root),
     tests: allTests(suite),
     solution,
     alternatives,

@@ -4,8 +4,8 @@
  */
 import { type Static, Type } from '@sinclair/typebox';
 import { Value } from '@sinclair/typebox/value';
-import type { GradeOutcome } from '#grading';
-import { Verdict } from '#grading';
+import type { GradeOutcome, Manifest } from '#grading';
+import { judgedFields, Verdict } from '#grading';
 
 const Result = Type.Union([
   Type.Object({
@@ -97,13 +97,14 @@ export function resultOf(outcome: Exclude<GradeOutcome, { kind: 'interrupted' }>
 
 /** What every result in a cache file depends on. Different tests or a different grader may give different verdicts. */
 interface Header {
-  readonly lab: string;
-  readonly suiteHash: string;
-  readonly graderHash: string;
+  /** The result of `cacheKeyOf`. */
+  readonly key: string;
+  /** It decides the points that a program loses. */
+  readonly manifest: Manifest;
 }
 
-const headLine = ({ lab, suiteHash, graderHash }: Header): string =>
-  JSON.stringify({ format: 2, lab, suiteHash, graderHash });
+const headLine = ({ key, manifest }: Header): string =>
+  JSON.stringify({ format: 3, key, manifest: judgedFields(manifest) });
 
 /** The header, then one line of JSON for each result. */
 export const encodeResults = (header: Header, results: Results): string =>

@@ -24,9 +24,6 @@ export const scoreMin = 95;
 
 export interface Statistics {
   readonly lab: string;
-  readonly suiteHash: string;
-  readonly solutionHash: string;
-  readonly knownProgramsHash: string;
   readonly seeds: Seeds;
   readonly tests: readonly TestStatistics[];
   /** The smallest set of tests that catches every variant and mutant that the whole suite catches. */
@@ -87,9 +84,6 @@ export function statisticsOf(programs: Programs, results: Results, seedsAsked: n
     .map(({ id }) => `The explanation "${id}" is stale: the program it refers to does not survive.`);
   return {
     lab: programs.lab,
-    suiteHash: programs.suiteHash,
-    solutionHash: sourceHash(programs.solution),
-    knownProgramsHash: programs.knownProgramsHash,
     seeds,
     tests: programs.tests.map((test) => testStatistics(test, variants, killed)),
     smallestSet: smallestSet(

@@ -2,13 +2,13 @@
  * The table of all labs, between two markers. It is derived from each lab's page and trial report, and grades nothing.
  */
 import { join, posix } from 'node:path';
-import { CourseError, courseRoot, labFolders, readText } from '#grading';
+import { CourseError, labFolders, readText } from '#grading';
 import { strengthFile } from './page.ts';
-import { changedInputs } from './staleness.ts';
+import { isStale, recordedVerdicts } from './staleness.ts';
 import { loadTrial, type Trial, trialFile } from './trial.ts';
 
 /** Relative to the root of the course. */
-export const summaryFile = 'solutions/README.md';
+const summaryFile = 'solutions/README.md';
 
 const BEGIN = '<!-- strength: npx lockstep strength -->';
 const END = '<!-- end of strength -->';
@@ -19,13 +19,14 @@ const HEADS = [
   'mutants killed',
   'variants caught',
   'false alarms',
+  'measured',
 ];
 
 const link = (text: string, path: string) => `[${text}](${posix.relative(posix.dirname(summaryFile), path)})`;
 
-/** The cells for mutants, variants and false alarms, read back from what `renderPage` wrote. */
+/** The last four cells, read back from what `renderPage` wrote. */
 function measuredCells(page: string, lab: string, root: string): string[] {
-  const mark = changedInputs(page, lab, root).length === 0 ? '' : ' (stale)';
+  const mark = isStale(page, recordedVerdicts(lab, root)) ? ' (stale)' : '';
   const read = (pattern: RegExp) => {
     const found = pattern.exec(page);
     if (found === null) throw new CourseError(`${strengthFile(lab)} has no row that matches ${pattern.source}.`);
@@ -34,7 +35,8 @@ function measuredCells(page: string, lab: string, root: string): string[] {
   const [score, mutants] = read(/\| \*\*([\d.]+ %)\*\*: \d+ of (\d+)/);
   const [variants] = read(/variants caught \| (\d+ of \d+)/);
   const [alarms, programs] = read(/false alarms \| ([\d,]+ in [\d,]+ runs?) of (\d+)/);
-  return [`${score} of ${mutants}`, `${variants}`, `${alarms} of ${programs} programs`].map((cell) => cell + mark);
+  const [when] = read(/^Measured on (\S+(?: at commit \w+)?)/m);
+  return [`${score} of ${mutants}`, `${variants}`, `${alarms} of ${programs} programs`, `${when}${mark}`];
 }
 
 function rowOf(lab: string, trial: Trial | undefined, root: string): string[] {
@@ -43,7 +45,7 @@ function rowOf(lab: string, trial: Trial | undefined, root: string): string[] {
       ? ['no blind trial', '']
       : [link(`${trial.caught} of ${trial.wrong}`, trialFile(lab)), `${trial.accepted} of ${trial.correct}`];
   const page = readText(join(root, strengthFile(lab)));
-  if (page.kind !== 'text') return [lab.slice(0, 2), ...blind, 'not measured', '', ''];
+  if (page.kind !== 'text') return [lab.slice(0, 2), ...blind, 'not measured', '', '', ''];
   return [link(lab.slice(0, 2), strengthFile(lab)), ...blind, ...measuredCells(page.text, lab, root)];
 }
 
@@ -51,16 +53,18 @@ function totalOf(trials: readonly Trial[]): string[][] {
   if (trials.length === 0) return [];
   const sum = (key: 'caught' | 'wrong' | 'accepted' | 'correct') => trials.reduce((total, it) => total + it[key], 0);
   return [
-    ['all', `**${sum('caught')} of ${sum('wrong')}**`, `**${sum('accepted')} of ${sum('correct')}**`, '', '', ''],
+    ['all', `**${sum('caught')} of ${sum('wrong')}**`, `**${sum('accepted')} of ${sum('correct')}**`, '', '', '', ''],
   ];
 }
 
-/** The text of the summary page with an up-to-date table. */
-export function withTable(text: string, root: string = courseRoot): string {
+/** Path → the summary page with an up-to-date table. Empty if the course has no such page, or no table on it. */
+export function summaryPage(root: string): Map<string, string> {
+  const file = readText(join(root, summaryFile));
+  if (file.kind !== 'text' || !file.text.includes(BEGIN)) return new Map();
+  const { text } = file;
   const from = text.indexOf(BEGIN);
   const to = text.indexOf(END);
-  if (from < 0 || to < from)
-    throw new CourseError(`${summaryFile} is missing the markers for the table: ${BEGIN} … ${END}.`);
+  if (to < from) throw new CourseError(`${summaryFile} is missing the line that ends the table: ${END}`);
   const labs = labFolders(root).map((lab) => ({ lab, trial: loadTrial(lab, root) }));
   const rows = [
     HEADS,
@@ -68,5 +72,6 @@ export function withTable(text: string, root: string = courseRoot): string {
     ...labs.map(({ lab, trial }) => rowOf(lab, trial, root)),
     ...totalOf(labs.flatMap(({ trial }) => trial ?? [])),
   ];
-  return `${text.slice(0, from)}${BEGIN}\n${rows.map((cells) => `| ${cells.join(' | ')} |\n`).join('')}${text.slice(to)}`;
+  const table = rows.map((cells) => `| ${cells.join(' | ')} |\n`).join('');
+  return new Map([[summaryFile, `${text.slice(0, from)}${BEGIN}\n${table}${text.slice(to)}`]]);
 }

@@ -47,7 +47,7 @@ export {
 } from './html.ts';
 export { renderJson } from './json.ts';
 export { renderJunit } from './junit.ts';
-export { clip, ends, hang, padEnd, padStart } from './layout.ts';
+export { clip, countRepeats, ends, hang, padEnd, padStart } from './layout.ts';
 export { isLabDone, type Milestone, milestoneLines } from './milestone.ts';
 export { type NemesisReport, renderNemesis, renderNemesisPage } from './nemesis.ts';
 export { standingIn, worstStanding } from './overview.ts';

@@ -1,9 +1,9 @@
 /** Checks the rules against the definitions that they implement, where no single history is enough. */
 import { expect, test } from 'vitest';
 import { drawFrom, type Json } from '#course';
-import { judge } from '#dev/histories/index';
 import { contextOf } from '#engine';
 import * as clocks from '#lab/01-lamport-clock';
+import { judge } from '#tools';
 
 const nodes = clocks.named(3);
 const context = contextOf(clocks.processes(nodes));

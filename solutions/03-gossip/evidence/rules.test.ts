@@ -1,8 +1,8 @@
 /** What `rules.txt` cannot express: a long history, a function's results, and the worlds of the statistical tests. */
 import { expect, test } from 'vitest';
-import { judge } from '#dev/histories/index';
 import { contextOf } from '#engine';
 import * as gossip from '#lab/03-gossip';
+import { judge } from '#tools';
 
 test('checksum-first counts only what an exchange between equal copies sends', () => {
   const nodes = ['n2', 'n10'];

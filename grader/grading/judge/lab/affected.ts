@@ -1,5 +1,5 @@
-/** Finds the tests and parts of a lab that a change to some files can affect. All others keep their verdicts. */
-import { allTests, filesOf, type Suite, type Test } from '../../course/suite.ts';
+/** Finds the tests of a lab that a change to some files can affect. All others keep their verdicts. */
+import { filesOf, type Test } from '../../course/suite.ts';
 
 /** Names of hand-in files that a source imports. A wrong name does no harm: it only adds a test. */
 const importsIn = (source: string): readonly string[] =>
@@ -20,10 +20,3 @@ export const affectedTests = (
   changed: readonly string[],
 ): readonly Test[] =>
   tests.filter((test) => filesOf(test).some((file) => changed.some((one) => closure(files, file).has(one))));
-
-/** Ids of parts, sorted; arguments as above. */
-export const affectedParts = (
-  suite: Suite,
-  files: ReadonlyMap<string, string>,
-  changed: readonly string[],
-): readonly string[] => [...new Set(affectedTests(allTests(suite), files, changed).map(({ part }) => part))].sort();

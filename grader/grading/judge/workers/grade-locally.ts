@@ -4,13 +4,11 @@
  */
 
 import { boundsOf } from '../../course/make-world.ts';
-import { filesOf } from '../../course/suite.ts';
 import { editedFiles, loadManifest, loadSuite, sourceHash, suiteHash } from '../../loader/index.ts';
 import { loadUnsandboxed } from '../../sandbox/guest/load.ts';
 import { type BuildCache, buildProgram } from '../../sandbox/index.ts';
-import type { Asked, CachedResult, CachedResults, GradeOutcome, GradeRequest } from '../api.ts';
-import { cacheResults, keysOf } from '../lab/cached-results.ts';
-import { judgeTests, wantedTests } from '../lab/judge-tests.ts';
+import type { Asked, GradeOutcome, GradeRequest } from '../api.ts';
+import { judgeTests } from '../lab/judge-tests.ts';
 import { entriesIn } from '../lab/lab-files.ts';
 import { type LabJob, usablePart } from '../lab/lab-job.ts';
 import { reportOf } from '../lab/lab-report.ts';
@@ -18,14 +16,12 @@ import { LocalRunner } from './guest-runner.ts';
 
 interface LocalOptions {
   readonly cache?: BuildCache;
-  /** Like `cached` in a request, but its keys leave out the grader, so it must not outlive this process. */
-  readonly results?: CachedResults;
   readonly load?: typeof loadUnsandboxed;
 }
 
 export async function gradeLocally(
   { lab, program: given, ...asked }: Pick<GradeRequest, 'lab' | 'program'> & Asked,
-  { load = loadUnsandboxed, results, ...build }: LocalOptions = {},
+  { load = loadUnsandboxed, ...build }: LocalOptions = {},
 ): Promise<GradeOutcome> {
   const manifest = loadManifest(lab);
   const suite = await loadSuite(lab);
@@ -54,15 +50,7 @@ export async function gradeLocally(
     ...rejected,
   };
   const session = { runner: () => runner, cancelled: () => false, progress: () => {} };
-  const tests = wantedTests(job, suite).map((test) => ({ ...test, files: filesOf(test) }));
-  const keys = results ? keysOf(job, tests, given, program, () => job.suiteHash) : new Map<string, string>();
-  const cached = new Map<string, CachedResult>();
-  for (const [id, key] of keys) {
-    const result = results?.get(key);
-    if (result !== undefined) cached.set(id, result);
-  }
-  const judged = judgeTests({ ...job, cached }, suite, session);
-  if (results) cacheResults(results, keys, judged);
+  const judged = judgeTests(job, suite, session);
   const { report, engineNotes } = reportOf(job, suite, judged, session);
   return { kind: 'graded', report, engineNotes };
 }

@@ -2,9 +2,9 @@
  * The main thread's side of grading. It builds the program, maintains a pool of workers for the lab, and lets them
  * share the tests.
  */
-import { createHash } from 'node:crypto';
-import { availableParallelism } from 'node:os';
-import { courseRoot, editedFiles, graderHash, loadManifest, sourceHash, suiteHash } from '../../loader/index.ts';
+import { randomUUID } from 'node:crypto';
+import { availableParallelism, totalmem } from 'node:os';
+import { cacheKeyOf, courseRoot, editedFiles, loadManifest, sourceHash, suiteHash } from '../../loader/index.ts';
 import { hiddenEntry, pictureEntry, publicEntry } from '../../loader/load-suite.ts';
 import { withParts } from '../../loader/student-copy.ts';
 import { type BuildCache, type BuiltProgram, buildProgram } from '../../sandbox/index.ts';
@@ -24,8 +24,8 @@ interface WorkerPool {
   readonly workers: readonly [JudgeWorker, ...JudgeWorker[]];
   /** See `WorkerData`. */
   readonly cancelled: Int32Array;
-  /** A hash of the code that these workers and their guests run, and of the code that builds programs. */
-  readonly grader: () => string;
+  /** The cache key of the code that these workers and their guests run. */
+  readonly key: string;
   /** The number of jobs so far. */
   jobs: number;
 }
@@ -47,6 +47,19 @@ export interface JudgeOptions {
  * simulator anew. At most 4: only a few tests in a lab are slow, and each worker needs memory for model checking.
  */
 export const defaultWorkers = (): number => Math.min(Math.ceil(availableParallelism() / 2), 4);
+
+/** The bytes that a judge and its guest need for the largest model check. */
+const MEMORY = 1_500_000_000;
+
+/** How many judges to run at once: one per core, as far as memory allows. */
+export const defaultJobs = (): number =>
+  Math.max(
+    1,
+    Math.min(
+      availableParallelism(),
+      Math.floor(Math.min(totalmem(), process.constrainedMemory() || Infinity) / MEMORY),
+    ),
+  );
 
 export function openJudge(options: JudgeOptions = {}): Judge {
   const cache: BuildCache = new Map();
@@ -74,7 +87,7 @@ export function openJudge(options: JudgeOptions = {}): Judge {
         program,
         inspect = false,
         cached: known,
-        testHashes,
+        testKeys,
         onGuest,
         onGuestStderr,
         onProgress,
@@ -101,7 +114,7 @@ export function openJudge(options: JudgeOptions = {}): Judge {
         ...rejected,
       };
       const results = inspect ? undefined : known; // under a debugger the program must run
-      const codeOf = (test: string) => testHashes?.[test] ?? chosen.grader();
+      const codeOf = (test: string) => testKeys?.[test] ?? chosen.key;
       const keys = results ? keysOf(job, tests, program, built, codeOf) : new Map<string, string>();
       const cached = new Map<string, CachedResult>();
       for (const [id, key] of keys) {
@@ -205,11 +218,16 @@ async function openPool(
   { silentSecondsMax }: JudgeOptions,
   warm: boolean,
 ): Promise<WorkerPool> {
+  const manifest = loadManifest(lab);
+  const keyBefore = cacheKeyOf(manifest);
   const [guest, judge] = await Promise.all([bundleFor(lab, 'guest'), bundleFor(lab, 'judge')]);
   const cancelled = new SharedArrayBuffer(4);
   const patience = silentSecondsMax === undefined ? {} : { silentSecondsMax };
   const open = () => openWorker({ guestFile: guest.file, workerFile: judge.file, patience, cancelled }, warm);
-  const opening = await Promise.allSettled(Array.from({ length: size }, open));
+  const starting = Promise.allSettled(Array.from({ length: size }, open));
+  // If a file was saved in the meantime, the bundles may have either version, so their results must not be reused.
+  const key = cacheKeyOf(manifest) === keyBefore ? keyBefore : randomUUID();
+  const opening = await starting;
   const opened = opening.flatMap((it) => (it.status === 'fulfilled' ? [it.value] : []));
   const [first, ...others] = opened;
   if (first === undefined || opened.length < size) {
@@ -217,12 +235,7 @@ async function openPool(
     throw opening.find((it) => it.status === 'rejected')?.reason;
   }
   tuneEngine();
-  let hash: string | undefined;
-  const grader = () => {
-    hash ??= createHash('sha256').update(guest.code).update(judge.code).update(graderHash()).digest('hex');
-    return hash;
-  };
-  return { lab, workers: [first, ...others], grader, cancelled: new Int32Array(cancelled), jobs: 0 };
+  return { lab, workers: [first, ...others], key, cancelled: new Int32Array(cancelled), jobs: 0 };
 }
 
 function bundleFor(lab: string, side: 'guest' | 'judge') {

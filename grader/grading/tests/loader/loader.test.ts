@@ -4,7 +4,6 @@ import { describe, expect, test } from 'vitest';
 import { courseOf, manifest, propertyTest, tiny } from '#dev/tiny-course';
 import { CourseError, UsageError } from '../../course/errors.ts';
 import {
-  graderHash,
   labFolders,
   listLabs,
   loadManifest,
@@ -474,14 +473,5 @@ describe('hashes', () => {
     };
     expect(hashWith({ hints: ['Who?'], achievement: 'It works.' }, { quick: { one: 3 } })).toBe(baseline());
     expect(hashWith({ points: { quick: 11 } })).not.toBe(baseline());
-  });
-
-  test('of the grader, only the groups that take part in a verdict count', () => {
-    const groups = ['contract', 'engine', 'grading'];
-    const files = Object.fromEntries(groups.map((group) => [`grader/${group}/deep/one.ts`, 'x']));
-    const hashOf = (changes: Parameters<typeof courseOf>[0]) => graderHash(courseOf({ ...files, ...changes }));
-    const hash = hashOf({});
-    expect(hashOf({ 'grader/grading/tests/one.ts': 'y', 'grader/tools/one.ts': 'y' })).toBe(hash);
-    for (const path of Object.keys(files)) expect(hashOf({ [path]: 'y' }), path).not.toBe(hash);
   });
 });

@@ -1,7 +1,7 @@
 /** Grades all submissions that have no valid report yet. Only the reports in progress are held in memory. */
 import { setMaxListeners } from 'node:events';
 import type { GradeReport, Manifest } from '#grading';
-import { GAVE_UP, officialKeyOf } from '#grading';
+import { GAVE_UP, officialKeyOf, testKeysOf } from '#grading';
 import { tryWriting, type Unwritten } from '../files.ts';
 import { writeFeedback } from '../results/feedback.ts';
 import { type NoGrade, type Policy, type Result, resultOf } from '../results/result.ts';
@@ -9,7 +9,7 @@ import type { Submission } from '../submissions/submission.ts';
 import { defaultCpuLimit, type Slow } from './cpu-limit.ts';
 import type { Graders, Task, TestResults } from './graders.ts';
 import { readCache, writeCache } from './store.ts';
-import { hashOf, testHashesOf, versionOf } from './version.ts';
+import { hashOf, versionOf } from './version.ts';
 
 export interface ClassProgress {
   /** The number of submissions with a result, and the total. */
@@ -90,7 +90,7 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
     showProgress();
   };
   // The same program with the same seeds is one task.
-  const waiting = new Map<string, { task: Omit<Task, 'testHashes' | 'results' | 'cpuLimit'>; owners: Submission[] }>();
+  const waiting = new Map<string, { task: Omit<Task, 'testKeys' | 'results' | 'cpuLimit'>; owners: Submission[] }>();
   for (const submission of submissions) {
     if (signal.aborted) return undefined;
     const { found, team } = submission;
@@ -109,7 +109,7 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
     }
   }
   showProgress();
-  const testHashes = waiting.size === 0 ? {} : await testHashesOf(lab);
+  const testKeys = waiting.size === 0 ? {} : await testKeysOf(lab);
   const next = waiting.values();
   const lane = async () => {
     for (const { task, owners } of next) {
@@ -117,7 +117,7 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
       const before = readCache<Cached>(out, nameOf(owners[0] as Submission))?.results ?? []; // every task has an owner
       for (const owner of owners) running.add(owner);
       showProgress();
-      const outcome = await graders.grade({ ...task, cpuLimit, testHashes, results: before }, signal);
+      const outcome = await graders.grade({ ...task, cpuLimit, testKeys, results: before }, signal);
       if (outcome.kind === 'interrupted') return;
       for (const owner of owners) {
         graded++;

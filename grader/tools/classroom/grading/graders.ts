@@ -1,5 +1,4 @@
 /** Grades submissions on this machine, several at a time. `queue.ts` does the same on other machines. */
-import { availableParallelism, totalmem } from 'node:os';
 import type { CachedResult, CachedResults, GradeReport, Judge, JudgeOptions, OfficialKey } from '#grading';
 import { loadManifest, UsageError, withGiven } from '#grading';
 import type { HandIn } from '../submissions/hand-in.ts';
@@ -19,7 +18,7 @@ export interface Task {
   readonly version: string;
   readonly handIn: HandIn;
   readonly official: OfficialKey;
-  readonly testHashes: Readonly<Record<string, string>>;
+  readonly testKeys: Readonly<Record<string, string>>;
   /** In seconds of CPU time. */
   readonly cpuLimit: number;
   /** Cached from the last time this student was graded. */
@@ -40,19 +39,6 @@ export interface Graders {
   grade(task: Task, signal: AbortSignal): Promise<Outcome>;
   close(): Promise<void>;
 }
-
-/** The bytes that a judge and its guest need for the largest model check. */
-const MEMORY = 1_500_000_000;
-
-/** One job per core, as far as memory allows. */
-export const defaultJobs = (): number =>
-  Math.max(
-    1,
-    Math.min(
-      availableParallelism(),
-      Math.floor(Math.min(totalmem(), process.constrainedMemory() || Infinity) / MEMORY),
-    ),
-  );
 
 /** How many test results are cached for other students who have the same file and the same seeds for that test. */
 const SHARED_MAX = 5000;
@@ -86,7 +72,7 @@ export function localGraders(openJudge: (options: JudgeOptions) => Promise<Judge
 }
 
 async function gradeWith(judge: Judge, task: Task, shared: CachedResults, signal: AbortSignal): Promise<Outcome> {
-  const { lab, parts, handIn, official, testHashes } = task;
+  const { lab, parts, handIn, official, testKeys } = task;
   // With this label, the commands in a report work in the student's own copy of the course.
   const own = { label: 'handed in', files: new Map(handIn.files), problems: handIn.problems };
   const before: CachedResults = new Map(task.results);
@@ -98,7 +84,7 @@ async function gradeWith(judge: Judge, task: Task, shared: CachedResults, signal
   };
   const program = withGiven(own, loadManifest(lab));
   const { onGuest, ...cpu } = watchCpu(task.cpuLimit);
-  const request = { lab, parts, program, official, testHashes, cached, show: 'all' } as const;
+  const request = { lab, parts, program, official, testKeys, cached, show: 'all' } as const;
   let test: string | undefined;
   const onProgress = (progress: { test: string }) => {
     test = progress.test;

@@ -48,7 +48,7 @@ export function packageFiles(files: Files, root: string): Files {
   const overrides = only(own.overrides, (name) => `node_modules/${name}` in packages);
   const json = (value: object) => `${JSON.stringify(value, null, 2)}\n`;
   return new Map([
-    ['package.json', json({ ...own, scripts: { test: 'vitest run' }, ...top, overrides })],
+    ['package.json', json({ ...own, scripts: { start: 'lockstep start', test: 'vitest run' }, ...top, overrides })],
     ['package-lock.json', json({ ...lock, packages })],
   ]);
 }

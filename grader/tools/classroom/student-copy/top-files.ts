@@ -23,7 +23,7 @@ export function topFiles(labs: readonly Manifest[], root: string): Files {
       'vitest.config.ts',
       "export default { test: { include: ['labs/**/*.test.ts'], testTimeout: 120_000, hookTimeout: 120_000 } };\n",
     ],
-    ['README.md', readme(shortLab(labs[0]?.id ?? ''))],
+    ['README.md', readme],
     ['labs/README.md', guide(read('labs/README.md'), labs)],
   ]);
 }
@@ -40,16 +40,17 @@ function guide(whole: string, labs: readonly Manifest[]): string {
     .replace(/^\| `npx lockstep (start 06|etcd)`.*\n/gm, (row) => (has('06') ? row : ''));
 }
 
-const readme = (firstLab: string): string => `# Lockstep
+const readme = `# Lockstep
 
 You implement distributed protocols as small TypeScript programs. Lockstep simulates their network, disks and clocks,
-finds a schedule that violates a rule, and shows it to you step by step. All you need is Node.js 20.19 or newer.
+finds a schedule that violates a rule, and shows it to you step by step. All you need is Node.js 20.19 or newer. We
+recommend 24.
 
 \`\`\`sh
-npm ci && npx lockstep grade ${firstLab}
+npm ci && npm start
 \`\`\`
 
-In Windows PowerShell, write \`npm.cmd ci; npx.cmd lockstep grade ${firstLab}\`.
+In Windows PowerShell, write \`npm.cmd ci; npm.cmd start\`.
 
 **Read the [students' guide](labs/README.md) next.** It lists the labs and the commands. Each lab's lesson says which
 files to hand in. The lecture notes start at \`lectures/index.html\`.

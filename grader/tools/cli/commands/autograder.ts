@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { CourseError, listFolder, UsageError, withParts } from '#grading';
+import { CourseError, defaultJobs, listFolder, UsageError, withParts } from '#grading';
 import { scoreWords, shortLab } from '#views';
 import type { Platform } from '../../classroom/index.ts';
 import type { Context } from '../context.ts';
@@ -87,7 +87,7 @@ export async function autograde(args: Arguments & { readonly folder: string }, c
   const lab = await course.lab(args.lab);
   const { request, choices } = await classroom.hostedRequest(args.platform, lab, folder, env, course.root);
   // A container sees all of the machine's cores, but has its own memory limit.
-  const judge = await context.openJudge({ workers: Math.min(2, classroom.defaultJobs()) });
+  const judge = await context.openJudge({ workers: Math.min(2, defaultJobs()) });
   const outcome = await judge.grade({ ...request, signal }).finally(() => judge.close());
   if (outcome.kind === 'course-bug') throw new CourseError(outcome.text);
   if (outcome.kind === 'interrupted') return exit.interrupted;

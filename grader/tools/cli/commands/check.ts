@@ -1,53 +1,89 @@
-/** `lockstep check [lab]`: checks the course itself. */
-import { hang, plural, styleOf } from '#views';
+/** `lockstep check [lab]`: validates the course itself, and keeps its generated files up to date. */
+import { shorten } from '#engine';
+import { defaultJobs } from '#grading';
+import { hang, plural, shortLab, styleOf } from '#views';
+import type { Generated } from '../../check/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 
 export interface CheckArguments {
   readonly lab?: string | undefined;
-  readonly seeds?: number | undefined;
+  readonly update?: boolean | undefined;
+  readonly full?: boolean | undefined;
+  readonly verbose?: boolean | undefined;
+  readonly jobs?: number | undefined;
 }
+
+/** How many changed lines of a generated file are shown. */
+const CHANGES_MAX = 10;
 
 export async function check(args: CheckArguments, context: Context): Promise<ExitCode> {
   const { terminal, signal } = context;
   const course = await context.course();
   const labs = args.lab === undefined ? await course.labs() : [await course.lab(args.lab)];
+  const { checkLabs, outdatedIn, rewrite, verdictsFile } = await context.checker();
+  const { staleness, markedPage, summaryPage } = await context.strength();
   const style = styleOf(terminal);
-  const { checkLab } = await context.checker();
-  const { staleness } = await context.strength();
-  const judge = await context.openJudge();
   let problems = 0;
-  try {
-    for (const lab of labs) {
-      terminal.out(`${style.ink.bold(`Lab ${lab.id}`)}\n`);
-      await checkLab(judge, lab.id, {
-        ...(args.seeds === undefined ? {} : { seeds: args.seeds }),
-        signal,
-        onLine({ ok, text }) {
-          if (!ok) problems++;
-          const lead = `  ${style.mark(ok ? 'passed' : 'violated')} `;
-          terminal.out(
-            `${hang(lead, text, style.width)
-              .map((line) => (ok ? line : style.ink.red(line)))
-              .join('\n')}\n`,
-          );
-          terminal.status(`Checking ${lab.id} …`);
-        },
-      });
-      terminal.status(null);
-      if (signal.aborted) break;
-      // Stale statistics are only a warning, because measuring them again after every change to a test takes too long.
-      const stale = await staleness(lab.id, course.root);
-      if (stale !== undefined) terminal.out(`${hang('  ! ', stale, style.width).join('\n')}\n`);
+
+  const print = (mark: string, text: string, ink = (line: string) => line) =>
+    terminal.out(`${hang(`  ${mark} `, text, style.width).map(ink).join('\n')}\n`);
+  const pass = (text: string) => print(style.mark('passed'), text);
+  const fail = (text: string) => {
+    problems++;
+    print(style.mark('violated'), text, (line) => style.ink.red(line));
+  };
+  const compare = (generated: Generated, lab: string | undefined) => {
+    const command = `npx lockstep check ${lab === undefined ? '' : `${shortLab(lab)} `}--update`;
+    for (const file of outdatedIn(generated)) {
+      const { path, changes } = file;
+      if (args.update) {
+        rewrite(file);
+        pass(`Updated ${path}.`);
+      } else if (changes === undefined && path === verdictsFile(lab ?? '')) {
+        print('!', `The results are not recorded yet. To write ${path}, run: ${command}`);
+      } else {
+        fail(`${path} is ${changes ? 'out of date' : 'missing'}. If you meant to change the lab, run: ${command}`);
+        if (changes === undefined || path.endsWith('.svg')) continue;
+        for (const line of changes.slice(0, CHANGES_MAX)) terminal.out(`    ${line.replace(/ {3,}/g, '  ')}\n`);
+        if (changes.length > CHANGES_MAX)
+          terminal.out(`    and ${plural(changes.length - CHANGES_MAX, 'more line')}\n`);
+      }
     }
-  } finally {
+  };
+
+  const checked = checkLabs({
+    labs: labs.map(({ id }) => id),
+    isFull: args.full ?? false,
+    jobs: args.jobs ?? defaultJobs(),
+    openJudge: context.openJudge,
+    signal,
+    onProgram: (lab, label) =>
+      terminal.status(shorten(`Checking lab ${shortLab(lab)}: ${label}`, style.width - 1, style.ellipsis)),
+  });
+  try {
+    for await (const { lab, lines, summary, generated, verdicts } of checked) {
+      terminal.status(null);
+      terminal.out(`${style.ink.bold(`Lab ${lab}`)}\n`);
+      for (const { ok, text } of lines) {
+        if (!ok) fail(text);
+        else if (args.verbose) pass(text);
+      }
+      if (summary !== undefined) pass(summary);
+      else if (args.update) print('!', `${verdictsFile(lab)} was not updated. Fix these problems first.`);
+      compare(generated, lab);
+      compare(markedPage(lab, course.root), lab);
+      // Only a warning, because measuring again after every change to a test would take too long.
+      const stale = verdicts && staleness(lab, verdicts, course.root);
+      if (stale) print('!', stale);
+    }
+  } catch (error) {
     terminal.status(null);
-    await judge.close();
-  }
-  if (signal.aborted) {
-    terminal.err('Interrupted: only part of the course was checked.\n');
+    if (!signal.aborted) throw error;
+    terminal.err('Interrupted. The results so far are saved. Run the same command again to resume.\n');
     return exit.interrupted;
   }
+  compare(summaryPage(course.root), args.lab && labs[0]?.id);
   terminal.out(
     `\n${problems === 0 ? 'No problems found in the course.' : `${plural(problems, 'problem')} in the course.`}\n`,
   );

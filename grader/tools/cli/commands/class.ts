@@ -1,6 +1,6 @@
 /** `lockstep class <lab> <submissions>`: grades a class, prints its table, and says where the results are. */
 import { shorten } from '#engine';
-import { readCourseKey } from '#grading';
+import { defaultJobs, readCourseKey } from '#grading';
 import { plural, shortLab, shown, styleOf } from '#views';
 import type { ClassOptions, ClassProgress } from '../../classroom/index.ts';
 import { contentsOf } from '../class-contents.ts';
@@ -54,7 +54,7 @@ export async function gradeClass(args: ClassArguments, context: Context): Promis
 
   const graders =
     args.queue === undefined
-      ? classroom.localGraders(context.openJudge, args.jobs ?? classroom.defaultJobs())
+      ? classroom.localGraders(context.openJudge, args.jobs ?? defaultJobs())
       : await (await classroom.loadQueue()).queueGraders(args.queue, reportOnce(warn));
   const progress = progressOf(context);
   let unwritten: string | undefined;

@@ -16,8 +16,8 @@ import {
   shortLab,
   styleOf,
 } from '#views';
+import { readCache, writeCache } from '../../cache/index.ts';
 import { achievementsOf } from '../../watch/achievements.ts';
-import { readCache, writeCache } from '../cache-file.ts';
 import type { Context, Course } from '../context.ts';
 import { saveCounterexamples } from '../counterexamples.ts';
 import { type ExitCode, exit } from '../exit.ts';

@@ -1,25 +1,36 @@
 /**
- * `lockstep start <lab>`: makes a lab the current one, and carries over the program that it continues. It replaces only
- * skeletons.
+ * `lockstep start [lab]`: makes a lab the current one, and carries over the program that it continues. It replaces only
+ * skeletons. Without a lab, as `npm start` runs it in the student copy, it only leads to the current one.
  */
 import { join } from 'node:path';
 import { carryOver, save, UsageError } from '#grading';
 import { hang, lessonPath, shortLab, styleOf } from '#views';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
-import { log } from '../logbook-file.ts';
+import { labOf, log } from '../logbook-file.ts';
 
 export interface StartArguments {
-  readonly lab: string;
+  readonly lab: string | undefined;
   readonly from: 'own' | 'reference';
 }
 
 export async function startLab(args: StartArguments, { terminal, course }: Context): Promise<ExitCode> {
   const known = await course();
-  const lab = await known.lab(args.lab);
+  const lab = await labOf(known, args.lab);
   const { ink, width } = styleOf(terminal);
   const say = (text: string) => terminal.out(`${hang('', text, width).join('\n')}\n`);
   const step = (verb: string, text: string) => terminal.out(`  ${verb.padEnd(5)}  ${ink.cyan(text)}\n`);
+  if (args.lab === undefined) {
+    if (args.from !== 'own')
+      throw new UsageError(`With --from, specify the lab: npx lockstep start NN --from ${args.from}`);
+    say(`Your current lab is ${shortLab(lab.id)} (${lab.title}).`);
+    terminal.out('\n');
+    step('Read', lessonPath(lab.id));
+    step('Run', `npx lockstep watch ${shortLab(lab.id)}`);
+    terminal.out('\n');
+    say('To see all labs and your progress, run `npx lockstep list`.');
+    return exit.ok;
+  }
   const files = carryOver(lab, args.from === 'own' ? 'handed-in' : 'solution', known.root);
   for (const { name, text, steps } of files) {
     const path = `labs/${lab.id}/${name}`;

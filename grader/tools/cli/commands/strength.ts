@@ -6,7 +6,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { shorten } from '#engine';
-import { graderHash, save, suiteHash, UsageError } from '#grading';
+import { cacheKeyOf, save, UsageError } from '#grading';
 import { count, hang, plural, type Style, shown, styleOf } from '#views';
 import type { Progress, Statistics } from '../../strength/index.ts';
 import type { Context } from '../context.ts';
@@ -27,13 +27,14 @@ export async function strength(args: StrengthArguments, context: Context): Promi
   const lab = await course.lab(args.lab);
   const tool = await context.strength();
   const style = styleOf(terminal);
+  const measurement = tool.measurementOf(lab.id, course.root);
   terminal.status('Making mutants …');
   const programs = await tool.loadPrograms(lab.id, signal, course.root);
   if (signal.aborted) return interrupted(context);
 
   // Written after each result: an interrupted run resumes from here, and a finished one reprints its statistics.
   const file = resolve(context.cwd, '.lockstep', 'strength', `${lab.id}.json`);
-  const header = { lab: lab.id, suiteHash: suiteHash(lab.id, course.root), graderHash: graderHash() };
+  const header = { key: cacheKeyOf(lab, course.root), manifest: lab };
   if (args.fresh) rmSync(file, { force: true });
   const results = tool.decodeResults(existsSync(file) ? readFileSync(file, 'utf8') : '', header);
   const ending = await tool.gradeAll({
@@ -53,12 +54,13 @@ export async function strength(args: StrengthArguments, context: Context): Promi
   const smallestSet = tool.smallestSetSentences(statistics).flatMap((line) => hang('  ', line, style.width));
   terminal.out(`${[...summary(statistics, tool, style), '', ...smallestSet].join('\n')}\n`);
   const page = args.out === undefined ? join(course.root, tool.strengthFile(lab.id)) : resolve(context.cwd, args.out);
-  write(page, tool.renderPage(statistics));
-  if (args.out === undefined) {
-    const readme = join(course.root, tool.summaryFile);
-    write(readme, tool.withTable(readFileSync(readme, 'utf8'), course.root));
+  write(page, tool.renderPage(statistics, measurement));
+  const written = [args.out ?? tool.strengthFile(lab.id)];
+  for (const [path, text] of args.out === undefined ? tool.summaryPage(course.root) : []) {
+    write(join(course.root, path), text);
+    written.push(`the table in ${path}`);
   }
-  terminal.out(`\nWritten: ${args.out ?? `${tool.strengthFile(lab.id)}, and the table in ${tool.summaryFile}`}\n`);
+  terminal.out(`\nWritten: ${written.join(', and ')}\n`);
   return statistics.problems.length === 0 ? exit.ok : exit.course;
 }
 

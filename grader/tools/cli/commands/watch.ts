@@ -5,6 +5,7 @@
 import { join } from 'node:path';
 import { type CachedResults, typeErrorsOf } from '#grading';
 import { scoreWords, shortLab } from '#views';
+import { readCache, writeCache } from '../../cache/index.ts';
 import {
   isEarly,
   keysIn,
@@ -17,7 +18,6 @@ import {
   watchLab as watchFolder,
   watchTests,
 } from '../../watch/index.ts';
-import { readCache, writeCache } from '../cache-file.ts';
 import type { Context } from '../context.ts';
 import { saveCounterexamples } from '../counterexamples.ts';
 import { type ExitCode, exit } from '../exit.ts';

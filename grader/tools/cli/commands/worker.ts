@@ -1,4 +1,5 @@
 /** `lockstep worker --queue <url>`: grades the submissions that `class --queue` puts there. */
+import { defaultJobs } from '#grading';
 import { plural, scoreWords, shortLab } from '#views';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
@@ -13,7 +14,7 @@ export async function worker(
   const say = (text: string) => terminal.out(paragraph(terminal, text));
   const classroom = await context.classroom();
   const { work } = await classroom.loadQueue();
-  const graders = classroom.localGraders(context.openJudge, args.jobs ?? classroom.defaultJobs());
+  const graders = classroom.localGraders(context.openJudge, args.jobs ?? defaultJobs());
   await work(args.queue, {
     graders,
     signal,

@@ -1,6 +1,6 @@
 /** Points that `check` must refuse, planted in made-up labs and reports. */
 import { describe, expect, test } from 'vitest';
-import type { GradeReport, Manifest, Rule, Test, Variant } from '#grading';
+import type { GradeReport, Manifest, ProgramSource, Rule, Test, Variant } from '#grading';
 import { checkPoints, weightProblems } from '../../check/check-points.ts';
 import { checkEscapes } from '../../check/check-reach.ts';
 
@@ -17,6 +17,7 @@ const tests = [
 ] as unknown as Test[];
 const manifestOf = (...parts: object[]) => ({ parts: parts.map((points) => ({ points })) }) as Manifest;
 const variant = (breaks: string, more: Partial<Variant> = {}) => ({ id: 'v', breaks, ...more }) as Variant;
+const idOf = (source: ProgramSource) => ('id' in source ? source.id : source.kind);
 const leadsTo = (rule: string) => ({ leadsTo: { rule, test: 'storm', seed: 1 } });
 
 describe('the weights', () => {
@@ -51,9 +52,8 @@ async function problemsOf(...caught: (readonly [Variant, GradeReport])[]): Promi
     manifest: manifestOf({ vote: 1, messages: 1, status: 1 }),
     tests,
     caught: caught.map(([it, report]) => ({ variant: it, report })),
-    grade: async (wanted) => new Map(caught).get(wanted) ?? 'unknown',
-    sample: (all) => all,
-    isQuick: true,
+    grade: async (source) => caught.find(([{ id }]) => id === idOf(source))?.[1] ?? 'unknown',
+    isFull: false,
     say: (ok, text) => void (ok || problems.push(text)),
   });
   return problems;
@@ -61,11 +61,11 @@ async function problemsOf(...caught: (readonly [Variant, GradeReport])[]): Promi
 
 describe('the scores', () => {
   const unsafe = (...scores: number[]) =>
-    problemsOf(...scores.map((it) => [variant('vote'), reportOf(it, 'vote')] as const));
+    problemsOf(...scores.map((it) => [variant('vote', { id: `v${it}` }), reportOf(it, 'vote')] as const));
 
   test('unsafe variants score at most 85, and their median at most 65', async () => {
     expect(await unsafe(50, 65, 85)).toEqual([]);
-    expect(await unsafe(50, 65, 86)).toEqual(['variant v: it is unsafe, but scores 86 (the limit is 85)']);
+    expect(await unsafe(50, 65, 86)).toEqual(['variant v86: it is unsafe, but scores 86 (the limit is 85)']);
     expect(await unsafe(50, 66, 85)).toEqual([expect.stringContaining('their median is at most 66')]);
   });
 
@@ -81,10 +81,9 @@ describe('the scores', () => {
       await checkPoints({
         manifest: { parts: [{ id: 'A' }, { id: 'B', buildsOn }] } as Manifest,
         tests,
-        isQuick: true,
+        isFull: false,
         caught: [{ variant: variant('vote'), report }],
         grade: async () => report,
-        sample: (all) => all,
         say: (ok, text) => void lines.push(`${ok} ${text}`),
       });
       return lines.join();
@@ -122,8 +121,8 @@ test.each([
   const lines: unknown[] = [];
   await checkEscapes([...escaped, variant('vote')], {
     tests,
-    grade: async ({ id }, asked) =>
-      ({ tests: [{ runs: { failed: Number(id !== 'v0' || asked.test === 'scenario') } }] }) as GradeReport,
+    grade: async (source, asked) =>
+      ({ tests: [{ runs: { failed: Number(idOf(source) !== 'v0' || asked.test === 'scenario') } }] }) as GradeReport,
     say: (...line) => lines.push(line),
   });
   expect(lines).toEqual([[isEnough, expect.stringMatching(/missed: v0$/)]]);

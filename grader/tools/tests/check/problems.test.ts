@@ -1,34 +1,88 @@
-/** Problems that `check` must find, planted in lab 00. */
+/** Problems that the steps of `check` must find, planted in lab 00. */
 import { expect, test, vi } from 'vitest';
-import type * as catalogue from '#grading';
-import { gradeLocally } from '#grading';
-import { checkLab } from '../../check/check-lab.ts';
+import type * as grading from '#grading';
+import type { Counterexample, ProgramSource } from '#grading';
+import { allTests, correctPrograms, gradeLocally, loadManifest, loadSuite, loadVariants, readProgram } from '#grading';
+import { checkAlternative, checkSkeleton } from '../../check/check-correct.ts';
+import { checkGoals, checkWorlds } from '../../check/check-reach.ts';
+import { checkVariant } from '../../check/check-variant.ts';
+import type { LabCheck } from '../../check/lab-check.ts';
 
-vi.mock('../../check/lint-lab.ts', () => ({ lintLab: async () => [] }));
 // The loader itself, so that the judge sees the changed course too.
-vi.mock('../../../grading/loader/index.ts', async (original) => {
-  const real = await original<typeof catalogue>();
-  const { variants } = real.loadVariants('00-warm-up');
-  const wrong = variants.find(({ caughtBy }) => caughtBy === 'lossy-storm')!;
-  const changed: Partial<typeof catalogue> = {
+vi.mock('../../../grading/loader/index.ts', async (original): Promise<Partial<typeof grading>> => {
+  const real = await original<typeof grading>();
+  const wrong = real.loadVariants('00-warm-up').variants.find(({ caughtBy }) => caughtBy === 'lossy-storm')!;
+  return {
+    ...real,
     loadDomain: async () => ({ promises: { moons: { what: 'moons', from: 1, to: 2, seen: () => [] } }, features: {} }),
     // The variant is also listed as a correct design, so its own run accuses it.
     loadVariants: () => ({ variants: [wrong], alternatives: [{ ...wrong, part: 'B', files: ['client.ts'] }] }),
     readProgram: (lab, source) =>
       real.readProgram(lab, source.kind === 'alternative' ? { ...source, kind: 'variant' } : source),
   };
-  return { ...real, ...changed };
 });
 
-test('a promise that no world keeps, and a shrunk run that accuses a correct design', async () => {
+const lab = '00-warm-up';
+const { variants, alternatives } = loadVariants(lab);
+const correct = await correctPrograms(lab);
+const storm = allTests(await loadSuite(lab))
+  .filter((it) => it.kind === 'storm')
+  .find(({ id }) => id === 'lossy-storm')!;
+
+interface Planted {
+  /** The program that is graded in place of any other. */
+  readonly source?: ProgramSource;
+  readonly counterexample?: Partial<Counterexample>;
+}
+
+async function problemsOf(step: (check: LabCheck) => unknown, planted: Planted = {}): Promise<string> {
   const problems: string[] = [];
-  await checkLab({ grade: gradeLocally }, '00-warm-up', {
-    seeds: 5,
-    limits: { states: 100, runs: 1 },
-    onLine: ({ ok, text }) => void (ok || problems.push(text)),
+  await step({
+    manifest: loadManifest(lab),
+    tests: [storm],
+    isFull: false,
+    say: (ok, text) => void (ok || problems.push(text)),
+    async grade(source, asked) {
+      const program = readProgram(lab, planted.source ?? source);
+      const outcome = await gradeLocally({ lab, program, seeds: 5, tests: [storm.id], ...asked });
+      if (outcome.kind !== 'graded') return outcome.kind;
+      for (const { counterexample } of outcome.report.failures)
+        Object.assign(counterexample ?? {}, planted.counterexample);
+      return outcome.report;
+    },
   });
-  expect(problems).toContain('moons: the handout promises it, but it occurs in no world');
-  expect(problems).toContainEqual(
-    expect.stringContaining('its shrunk counterexample from lossy-storm also accuses the correct'),
-  );
+  return problems.join('\n');
+}
+
+const theVariant = (check: LabCheck) => checkVariant(check, variants[0]!, correct);
+
+test('a promise that no world keeps', async () => {
+  expect(await problemsOf(checkWorlds)).toContain('moons: the handout promises it, but it occurs in no world');
+});
+
+test('a shrunk run that accuses a correct design', async () => {
+  expect(await problemsOf(theVariant)).toContain('its shrunk counterexample from lossy-storm also accuses the correct');
+});
+
+test('a counterexample that does not replay', async () => {
+  expect(await problemsOf(theVariant, { counterexample: { because: 'Another.' } })).toContain('replays differently');
+});
+
+test('a variant that escapes', async () => {
+  expect(await problemsOf(theVariant, { source: { kind: 'solution' } })).toContain('NOT caught by lossy-storm');
+});
+
+test('an alternative that is rejected', async () => {
+  expect(await problemsOf((check) => checkAlternative(check, alternatives[0]!))).toContain('gives no points for');
+});
+
+test('a skeleton that passes a test', async () => {
+  expect(await problemsOf(checkSkeleton, { source: { kind: 'solution' } })).toContain('its verdict is "passed"');
+});
+
+test('a goal that a correct program rarely reaches', async () => {
+  const properties = storm.properties.map((it) => ({ ...it, exercised: () => false }));
+  const tests = [{ ...storm, seeds: 10, properties }];
+  expect(await problemsOf((check) => checkGoals(check, correct))).toBe('');
+  expect(await problemsOf((check) => checkGoals({ ...check, tests }, correct))).toContain('only 0 of 30 runs');
 });

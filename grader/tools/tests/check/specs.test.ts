@@ -1,20 +1,11 @@
-/**
- * Every lab's specification states each of its rules. `npx vitest run specs.test -u -t NN-name` writes a lab's
- * generated text: its tables, and the quote under each rule's heading.
- */
+/** The generated text of a specification. `lockstep check` compares it with each lab's spec.md. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { courseRoot, labFolders } from '#grading';
-import { refreshedSpec, specProblems } from '../../check/specification.ts';
+import { courseRoot } from '#grading';
+import { refreshedSpec } from '../../check/specification.ts';
 
 const fileOf = (lab: string) => join(courseRoot, 'labs', lab, 'spec.md');
-
-test.for(labFolders())('%s', async (lab) => {
-  const { text, problems } = await refreshedSpec(lab, readFileSync(fileOf(lab), 'utf8'));
-  await expect(text).toMatchFileSnapshot(fileOf(lab));
-  expect(problems).toEqual([]);
-});
 
 describe('a specification that is edited by hand', () => {
   const lab = '06-raft-replication';
@@ -27,9 +18,13 @@ describe('a specification that is edited by hand', () => {
     ['an unknown rule', heading, `### \`log-burnt\`\n\n${heading}`, '"log-burnt", but lab.json lists no such rule'],
     ['the wrong part', '\n## Part D', '\n## Part E', '"log-compacted" in the wrong place. Move it to "## Part D"'],
     ['a missing table', '<!-- end of points -->', '', 'has no place for its points table'],
-    ['a stale quote', '> **safety**', '> **cost**', 'is out of date. Run: npx vitest run specs.test -u'],
   ] as const)('%s is a problem', async ([, from, to, problem]) => {
-    expect(await specProblems(lab, changed(from, to))).toContainEqual(expect.stringContaining(problem));
+    expect((await refreshedSpec(lab, changed(from, to))).problems).toContainEqual(expect.stringContaining(problem));
+  });
+
+  test('gets a stale quote corrected', async () => {
+    const { text } = await refreshedSpec(lab, changed('> **safety**', '> **cost**'));
+    expect(text).toBe(readFileSync(fileOf(lab), 'utf8'));
   });
 
   test('gets its quotes back, and keeps what its author wrote', async () => {

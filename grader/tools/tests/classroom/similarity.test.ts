@@ -1,49 +1,20 @@
-import { join } from 'node:path';
-import { buildSync, transformSync } from 'esbuild';
 import { describe, expect, test } from 'vitest';
-import { isLong } from '#dev/form';
 import { courseOf } from '#dev/tiny-course';
-import { carryOver, courseRoot, listLabs, loadManifest, loadVariants, type Manifest } from '#grading';
+import { carryOver, loadManifest, type Manifest } from '#grading';
 import { zipOf } from '../../classroom/files.ts';
-import { type Background, type Match, similarityOf } from '../../classroom/similarity/compare.ts';
+import type { Match } from '../../classroom/similarity/compare.ts';
 import { openComparison } from '../../classroom/similarity/compare-class.ts';
 import { codeIn, filesOf, handedOut, publicPrograms } from '../../classroom/similarity/course-code.ts';
 import { noteReleases } from '../../classroom/similarity/released.ts';
 import { nearCopies, similarityText } from '../../classroom/similarity/report.ts';
 import { parseTime } from '../../course-file/index.ts';
-
-type Files = readonly (readonly [string, string])[];
+import { bundled, compare, design, type Files, minified, solutionOf } from './similarity.fixture.ts';
 
 const warmUp = loadManifest('00-warm-up');
 const election = loadManifest('05-raft-election');
 const replication = loadManifest('06-raft-replication');
 const membership = loadManifest('07-raft-membership');
-const design = (lab: Manifest, id: string) => filesOf(lab, { kind: 'alternative', id });
-const solutionOf = (lab: Manifest) => filesOf(lab, { kind: 'solution' });
 const only = (name: string, files: Files) => files.filter(([it]) => it === name);
-
-/** Other names for everything, other syntax, no types, no comments, no layout, and the files in another order. */
-const minified = (files: Files): Files =>
-  files
-    .map(([name, text]) => {
-      const options = { loader: 'ts', format: 'esm', minify: true, mangleProps: /./ } as const;
-      return [name, transformSync(text, options).code] as const;
-    })
-    .reverse();
-
-function bundled({ id, handIn }: Manifest): Files {
-  const contents = handIn.map((name) => `export * from './${name}';`).join('');
-  const stdin = { contents, resolveDir: join(courseRoot, 'solutions', id) };
-  const external = ['#contract', './messages.ts'];
-  const { outputFiles } = buildSync({ stdin, external, bundle: true, minify: true, format: 'esm', write: false });
-  return [['server.ts', outputFiles[0]?.text ?? '']];
-}
-
-const compare = (lab: Manifest, all: Record<string, Files>, background: Partial<Background> = {}) =>
-  similarityOf(
-    Object.entries(all).map(([name, files]) => ({ name, id: name, team: name.replace(/\d$/, ''), files })),
-    { handedOut: handedOut(lab, []), published: [], earlier: [], ...background },
-  );
 
 const near = (matches: readonly Match[]) =>
   matches
@@ -164,30 +135,5 @@ describe('what a class is compared with', () => {
     expect(near(found.earlier)).toEqual(['eve: old/2025/ada/src, all']);
     await expect(open(election, root, { earlier: ['other'] })).rejects.toThrow('other contains none of the files');
     await expect(open(election, root, { earlier: ['.'] })).rejects.toThrow("contains this term's submissions");
-  });
-});
-
-describe.runIf(isLong).each(listLabs())('$id', (lab) => {
-  const { alternatives, variants } = loadVariants(lab.id);
-
-  test('every program in solutions/ is a near-copy, even after minifying', async () => {
-    const all = Object.fromEntries([
-      ['bundle', bundled(lab)],
-      ...alternatives.map(({ id }) => [`alternative ${id}.`, minified(design(lab, id))]),
-      ...variants.map(({ id }) => [`variant ${id}.`, minified(filesOf(lab, { kind: 'variant', id }))]),
-    ]);
-    const { published } = await compare(lab, all, { published: publicPrograms(lab) });
-    const caught = published.filter(({ isNearCopy }) => isNearCopy).map(({ author }) => author.name);
-    expect(Object.keys(all).filter((name) => !caught.includes(name))).toEqual([]);
-  }, 600_000);
-
-  test('independent designs are not listed', async () => {
-    // Edited files, and those that an alternative takes from the solution, are not independent.
-    const designs = alternatives.map(({ id, files, edits, base }) => {
-      const isOwn = (name: string) => base?.id !== undefined || !(base || edits.some(({ file }) => file === name));
-      return [`${id}.`, design(lab, id).filter(([name]) => files.includes(name) && isOwn(name))];
-    });
-    const { pairs } = await compare(lab, { solution: solutionOf(lab), ...Object.fromEntries(designs) });
-    expect(pairs.map(({ author, source, file, share }) => [author.name, source.name, file, share])).toEqual([]);
   });
 });

@@ -58,11 +58,6 @@ test('a counterexample is replayed in another process', async () => {
   expect(replayed.out).toContain('If it crashed now');
 });
 
-test('check finds its sources too', async () => {
-  const checking = await lockstep('check 00', (child) => child.stdout?.once('data', () => child.kill('SIGINT')));
-  expect(checking.out).toContain('Lab 00-warm-up');
-});
-
 test('before `npm ci`, the command says so', () => {
   const copy = mkdtempSync(join(tmpdir(), 'lockstep-bare-'));
   onTestFinished(() => rmSync(copy, { recursive: true }));

@@ -82,11 +82,17 @@ test('Ctrl-C: exit 130, no page, and the results so far are saved', async () => 
 
 test('`check` says when the statistics are missing or stale, but does not fail', async () => {
   const root = strengthCourse();
-  const check = async () => {
+  const check = async (verdicts = '# none') => {
     const context = fakeContext({
       course: async () => ({ ...sampleCourse, root, lab: async () => loadManifest(LAB, root) }),
       strength: () => import('../../strength/index.ts'),
-      checker: async () => ({ checkLab: async () => true }),
+      checker: async () => ({
+        ...(await import('../../check/index.ts')),
+        outdatedIn: () => [],
+        async *checkLabs() {
+          yield { lab: LAB, lines: [], generated: new Map(), verdicts };
+        },
+      }),
     });
     return [await main(['check', '03'], context), context.terminal.printed];
   };
@@ -98,6 +104,7 @@ test('`check` says when the statistics are missing or stale, but does not fail',
   ]);
   await strength(root);
   expect(await check()).toEqual([0, page('')]);
+  expect(await check('solution   changed')).toEqual([0, expect.stringContaining(`! ${file} is stale.`)]);
 });
 
 test.each([

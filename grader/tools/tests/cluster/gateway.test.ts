@@ -1,64 +1,18 @@
 /** The gateway's rules, with real clients and a scripted cluster behind it. */
-import { EventEmitter, once } from 'node:events';
+
+import { once } from 'node:events';
 import { connect } from 'node:net';
 import { createClient } from '@redis/client';
 import { Redis } from 'ioredis';
-import { describe, type TestContext, test } from 'vitest';
+import { describe, test } from 'vitest';
 import type { NodeId } from '#contract';
 import { eventually } from '#dev/real-cluster';
-import { redisCli } from '#dev/redis';
-import { openGateway, UNKNOWN } from '../../cluster/gateway/gateway.ts';
+import { UNKNOWN } from '../../cluster/gateway/gateway.ts';
 import { COMMAND_MAX, RequestParser } from '../../cluster/gateway/resp.ts';
-import { type Input, Sessions } from '../../cluster/gateway/sessions.ts';
-
-type Asked = { node: NodeId; client: string; seq: number; input: Input };
-type Answer = { result: string } | { retryAt: NodeId | null } | 'dies' | undefined;
-
-const store = {
-  request: (client: string, seq: number, input: Input) => ({ client, seq, input }),
-  reply: (output: unknown) => output,
-  swapped: 'ok',
-};
-
-/** A correct store without sessions. */
-function correct(): (asked: Asked) => Answer {
-  const values = new Map<string, string>();
-  return ({ input }) => {
-    const old = values.get(input.key) ?? '';
-    if (input.kind === 'cas' && input.from !== old) return { result: 'failed' };
-    if (input.kind === 'cas') values.set(input.key, `${input.to}`);
-    if ('value' in input) values.set(input.key, `${input.kind === 'append' ? old : ''}${input.value}`);
-    return { result: input.kind === 'get' ? old : 'ok' };
-  };
-}
-
-async function gatewayTo({ onTestFinished }: TestContext, script: (asked: Asked, nth: number) => Answer = correct()) {
-  const asked: Asked[] = [];
-  const notices: string[] = [];
-  const links = Object.assign(new EventEmitter(), {
-    ids: ['s1', 's2', 's3'],
-    request(node: NodeId, request: Omit<Asked, 'node'>) {
-      const one = { node, ...request };
-      const answer = script(one, asked.push(one));
-      setImmediate(() => {
-        if (answer === 'dies') links.emit('closed', node);
-        else if (answer) links.emit('output', node, { ...one, ...answer });
-      });
-      return true;
-    },
-  });
-  const sessions = new Sessions(links as never, store as never);
-  const { port, close } = await openGateway(sessions, 0, (text) => notices.push(text));
-  onTestFinished(close);
-  /** Sends these bytes, ends its side of the connection, and resolves to all replies. */
-  const raw = async (bytes: string) =>
-    (await connect(port).end(bytes, 'latin1').setEncoding('latin1').toArray()).join('');
-  return { port, close, asked, notices, sessions, links, raw };
-}
+import { type Answer, describeClient, gatewayTo } from './gateway.fixture.ts';
 
 /** Each runs one command with default options, and resolves to the reply or the error. */
 const clients = {
-  'redis-cli': async (port: number, words: string[]) => (await redisCli(port, ...words)) || null,
   async ioredis(port: number, [name = '', ...args]: string[]) {
     const client = new Redis(port);
     return client
@@ -77,30 +31,7 @@ const clients = {
 
 const resp = (...words: string[]) => `*${words.length}\r\n${words.map((it) => `$${it.length}\r\n${it}\r\n`).join('')}`;
 
-describe.concurrent.each(Object.entries(clients))('%s', (_, call) => {
-  test('connects, and gets the replies that it expects', async (context) => {
-    const { port } = await gatewayTo(context);
-    const replies = [];
-    for (const line of ['GET k', 'set k é', 'APPEND k b', 'SET k c IFEQ x', 'GET k', 'SET k c ifeq éb', 'GET k'])
-      replies.push(String(await call(port, line.split(' '))));
-    context.expect(replies).toEqual(['null', 'OK', '0', 'null', 'éb', 'OK', 'c']);
-  });
-
-  test('sends an APPEND once, although the leader dies and others say notLeader', async (context) => {
-    const answers: Answer[] = ['dies', { retryAt: 's1' }, { retryAt: null }, { retryAt: 's3' }, { result: 'ok' }];
-    const { port, asked } = await gatewayTo(context, (_, nth) => answers[nth - 1]);
-    context.expect(String(await call(port, ['APPEND', 'k', 'x']))).toBe('0');
-    context.expect(asked.map(({ node }) => node)).toEqual(['s1', 's2', 's3', 's1', 's2']);
-    context.expect(new Set(asked.map(({ client, seq }) => `${client} ${seq}`)).size).toBe(1);
-  });
-
-  test('is told that the outcome is unknown, and does not resend', async (context) => {
-    const { port, sessions } = await gatewayTo(context, () => undefined);
-    sessions.history = [];
-    context.expect(await call(port, ['APPEND', 'k', 'x'])).toBe(`ERR ${UNKNOWN}`);
-    context.expect(sessions.history.map(({ answer }) => answer)).toEqual([undefined]);
-  });
-});
+for (const [name, call] of Object.entries(clients)) describeClient(name, call);
 
 describe.concurrent('the gateway', () => {
   test('counts the wait behind other commands towards the deadline', async (context) => {

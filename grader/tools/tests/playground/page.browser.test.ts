@@ -10,7 +10,6 @@ import { barriers } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
 import { started } from '#dev/commands';
 import { copyCourse, solve } from '#dev/course-copy';
-import { isLong } from '#dev/form';
 import { courseRoot, labFolders, loadManifest, makeTempFolder, readProgram } from '#grading';
 import { figure } from '../../figures/figure.ts';
 import { simulate } from '../../figures/simulate.ts';
@@ -20,7 +19,7 @@ const folder = makeTempFolder();
 let browser: Browser;
 beforeAll(async () => {
   browser = await launchChromium();
-}, 900_000); // it may have to be installed
+});
 afterAll(async () => {
   await browser?.close();
   rmSync(folder, { recursive: true, force: true });
@@ -98,7 +97,7 @@ test.for(labFolders())('%s: every world and challenge opens offline, and is acce
     expect(await page.locator('.card.failed').allTextContents()).toEqual([]);
   }
   await page.getByRole('heading', { name: 'Challenge:' }).waitFor();
-  if (isLong || id === labFolders()[0]) expect(await barriers(page)).toEqual([]); // only the text of the task differs
+  expect(await barriers(page)).toEqual([]);
 });
 
 test('a student finds a bug by keyboard, saves the run, and fixes the bug', async () => {

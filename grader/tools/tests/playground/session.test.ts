@@ -15,8 +15,9 @@ import {
 import { defaultPlayground } from '#grading/portable';
 import type { PlayedRun } from '../../playground/index.ts';
 import { PlaygroundLab } from '../../playground/lab.ts';
+import { playAtRandom } from '../../playground/players.ts';
 import type { Session } from '../../playground/session.ts';
-import { labWith, playAtRandom } from './players.fixture.ts';
+import { labWith } from './lab.fixture.ts';
 
 const RAFT = '06-raft-replication';
 const raft = await labWith(RAFT);

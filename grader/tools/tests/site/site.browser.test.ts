@@ -10,11 +10,9 @@ import { launchChromium } from '#dev/chromium';
 import { longRun } from '#dev/long-run';
 import { halfWay } from '#dev/sample-endings';
 import { sampleReport } from '#dev/sample-reports';
-import { courseRoot, listLabs } from '#grading';
-import { renderHtml, runPage, wordsIn } from '#views';
-import { describeProblem, type Edition, Publisher, serve } from '../../site/index.ts';
-import { textOf } from '../../site/rendering.ts';
-import { chaptersIn } from '../../site/sources.ts';
+import { courseRoot } from '#grading';
+import { renderHtml, runPage } from '#views';
+import { type Edition, Publisher, serve } from '../../site/index.ts';
 import { figures, given, notes, smallCourse } from './course.fixture.ts';
 
 const edition: Edition = { readers: 'instructors', day: '2027-01-01' };
@@ -35,7 +33,7 @@ const base = write(site.files);
 
 beforeAll(async () => {
   browser = await launchChromium();
-}, 900_000); // it may have to be installed
+});
 afterAll(async () => {
   await browser?.close();
   rmSync(folder, { recursive: true, force: true });
@@ -46,7 +44,8 @@ async function visit(address: string, options: BrowserContextOptions = {}) {
   const context = await browser.newContext({ offline: address.startsWith('file:'), ...options });
   context.setDefaultTimeout(0); // the test's own timeout is enough; Playwright's 30 s fail on a busy machine
   const page = await context.newPage();
-  const [loaded, errors] = [[], []] as [string[], string[]];
+  const loaded: string[] = [];
+  const errors: string[] = [];
   page.on('request', (request) => loaded.push(request.url()));
   page.on('requestfailed', (request) => address.startsWith('file:') && errors.push(request.url()));
   page.on('pageerror', ({ message }) => errors.push(message));
@@ -57,42 +56,6 @@ async function visit(address: string, options: BrowserContextOptions = {}) {
   await page.goto(address);
   return { page, loaded };
 }
-
-describe('the notes', () => {
-  test('have no problems', () => {
-    expect(site.problems.map(describeProblem)).toEqual([]);
-  });
-
-  // An instructor's own chapters, from 11 on, may be as short as they like.
-  test.each(chaptersIn(courseRoot).slice(0, 11))('%s is a whole chapter', (chapter) => {
-    const html = String(site.files.get(`${chapter}/index.html`));
-    const words = textOf(/<main[\s\S]*<h2 id="works-cited"/.exec(html)?.[0] ?? '').split(' ').length;
-    expect(words).toBeGreaterThanOrEqual(2500);
-    expect(words).toBeLessThanOrEqual(5000);
-    const ids = ['what-it-does-not-give', 'in-real-systems', 'exercises', 'further-reading'].map((id) => `id="${id}"`);
-    const parts = [...ids, 'class="run', 'class="box definition"', 'class="facts"', '<details>'];
-    expect(parts.filter((part) => !html.includes(part))).toEqual([]);
-  });
-
-  test.each(listLabs().filter(({ lecture }) => lecture))(
-    'every part of lab $id leads back to them',
-    ({ id, parts }) => {
-      expect(String(site.files.get(`labs/${id}.html`)).match(/In the notes:/g)?.length).toBe(parts.length);
-    },
-  );
-
-  test('Chinese figures have no English words', () => {
-    const { brief, stepper } = wordsIn.en;
-    const phrases = [...Object.values(brief), ...Object.values(stepper), 'receives', 'sends', 'stores'];
-    const english = new RegExp(`(^|[ "])(${phrases.join('|')})[ ",]`);
-    const runs = [...site.files].filter(([path]) => path.endsWith('.zh.js'));
-    const texts = runs.flatMap(
-      ([, script]) => String(script).match(/"(cause|result)":".*?"|"lines":\[".*?"\]|"words":.*/g) ?? [],
-    );
-    expect(texts.map((text) => text.replace(/"\w+":/g, '')).filter((text) => english.test(text))).toEqual([]);
-    expect(runs.length).toBeGreaterThan(12);
-  });
-});
 
 describe.each(paths)('%s', (path) => {
   test('works offline from disk, is light and accessible, and nothing in it is cut off', async () => {

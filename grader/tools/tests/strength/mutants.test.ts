@@ -1,8 +1,6 @@
 import { expect, test } from 'vitest';
-import { sampled } from '#dev/form';
-import { listLabs, loadEquivalents, readProgram } from '#grading';
+import { readProgram } from '#grading';
 import { mutantsOf, normalForm } from '../../strength/mutants.ts';
-import { explain } from '../../strength/programs.ts';
 import { mutantTypeErrors } from '../../strength/type-errors.ts';
 
 const never = new AbortController().signal;
@@ -99,13 +97,3 @@ test('exactly the mutants with type errors are found', async () => {
     /^The solution itself has a type error: client\.ts:33 /,
   );
 });
-
-test.each(sampled(listLabs(), 4))(
-  'each explanation in equivalents.diff is of a mutant that still exists: $id',
-  async ({ id }) => {
-    const solution = readProgram(id, { kind: 'solution' });
-    const equivalents = loadEquivalents(id);
-    const explained = await explain(id, solution, await mutantsOf(solution), equivalents);
-    expect(new Set(explained.values()).size).toBe(equivalents.filter(({ edit }) => edit !== undefined).length);
-  },
-);

@@ -1,24 +1,26 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { GradeRequest, Test, Variant } from '#grading';
-import { openJudge, sourceHash } from '#grading';
+import { loadManifest, openJudge, sourceHash } from '#grading';
+import { verdictsFile } from '../../check/index.ts';
 import {
   decodeResults,
   encodeResults,
   gradeAll,
   loadPrograms,
+  markedPage,
+  measurementOf,
   type Programs,
   type Results,
   renderPage,
+  type Statistics,
   staleness,
   statisticsOf,
   strengthFile,
-  summaryFile,
-  withTable,
+  summaryPage,
 } from '../../strength/index.ts';
 import { keyOf, resultOf } from '../../strength/results.ts';
-import { withStaleMark } from '../../strength/staleness.ts';
 import { trialFile } from '../../strength/trial.ts';
 import {
   collateralProblems,
@@ -27,6 +29,9 @@ import {
   surenessProblems,
 } from '../../strength/variant-statistics.ts';
 import { entry, LAB, LINE, numbersJudge, strengthCourse, variantEntries } from './fixture.ts';
+
+const measured = { day: '2027-01-31', commit: 'c0ffee00', verdictsHash: '0123456789ab' };
+const pageOf = (statistics: Statistics) => renderPage(statistics, measured);
 
 const TRIAL =
   'First blind trial: 9 of 10 wrong programs caught, 2 of 3 correct programs accepted\n\n- One asked about 7.5.\n';
@@ -61,7 +66,7 @@ test('the page of a small lab', async () => {
   const { results } = await run(programs);
   const statistics = statisticsOf(programs, results, 1000);
   expect(statistics.problems).toEqual([]);
-  await expect(renderPage(statistics)).toMatchFileSnapshot('golden/sound.md');
+  await expect(pageOf(statistics)).toMatchFileSnapshot('golden/sound.md');
 });
 
 test('the page of a lab with problems', async () => {
@@ -75,7 +80,7 @@ test('the page of a lab with problems', async () => {
   });
   const programs = await loadPrograms(LAB, never, root);
   const { results } = await run(programs);
-  await expect(renderPage(statisticsOf(programs, results, 1000))).toMatchFileSnapshot('golden/problems.md');
+  await expect(pageOf(statisticsOf(programs, results, 1000))).toMatchFileSnapshot('golden/problems.md');
 });
 
 test('variants are ported to alternatives that have the same lines', async () => {
@@ -196,8 +201,8 @@ test('mutants get few seeds at first; no program is graded twice; the number of 
   expect(survivors.length).toBeGreaterThan(0);
   expect((await run(programs, { results: first.results })).asked).toEqual([]);
   const parallel = await run(programs, { jobs: 3 });
-  expect(renderPage(statisticsOf(programs, parallel.results, 1000))).toBe(
-    renderPage(statisticsOf(programs, first.results, 1000)),
+  expect(pageOf(statisticsOf(programs, parallel.results, 1000))).toBe(
+    pageOf(statisticsOf(programs, first.results, 1000)),
   );
 });
 
@@ -214,12 +219,12 @@ test('an interrupted run resumes where it stopped', async () => {
 });
 
 test('cached results are valid only for the same tests and the same grader', async () => {
-  const header = { lab: LAB, suiteHash: 'a', graderHash: 'b' };
+  const header = { key: 'a', manifest: loadManifest(LAB, strengthCourse()) };
   const { results } = await run(await soundPrograms());
   const text = encodeResults(header, results);
   expect(decodeResults(text, header)).toEqual(results);
-  expect(decodeResults(text, { ...header, suiteHash: 'c' }).size).toBe(0);
-  expect(decodeResults(text, { ...header, graderHash: 'c' }).size).toBe(0);
+  expect(decodeResults(text, { ...header, key: 'b' }).size).toBe(0);
+  expect(decodeResults(text, { ...header, manifest: { ...header.manifest, safetyCap: 1 } }).size).toBe(0);
   expect(decodeResults(text.slice(0, -40), header).size).toBe(results.size - 1); // a line that is no result
   expect(decodeResults('', header).size).toBe(0);
 });
@@ -272,48 +277,47 @@ test('an explanation that matches no mutant, gives no reason, or matches no sour
   await expect(load('=== x\nSo.\n@@ one.ts\n-8\n')).rejects.toThrow('does not occur in solutions/03-tiny/one.ts.');
 });
 
-/** A course with an up-to-date page. */
-async function measuredCourse() {
-  const root = strengthCourse();
+const tableOf = (root: string) => summaryPage(root).get('solutions/README.md');
+
+test('a page and its row are stale if and only if a verdict has changed', async () => {
+  const verdicts = '# About this file\nsolution   10 runs\nvariant a   1 of 10 runs\n';
+  const root = strengthCourse({ [verdictsFile(LAB)]: verdicts });
+  const write = (path: string, text = '') => writeFileSync(join(root, path), text);
+  const marked = () => markedPage(LAB, root).get(strengthFile(LAB));
   const programs = await soundPrograms();
-  const page = renderPage(statisticsOf(programs, (await run(programs)).results, 1000));
-  mkdirSync(dirname(join(root, strengthFile(LAB))), { recursive: true });
-  writeFileSync(join(root, strengthFile(LAB)), page);
-  return { root, page };
-}
-const tableOf = (root: string) => withTable(readFileSync(join(root, summaryFile), 'utf8'), root);
+  const { verdictsHash } = measurementOf(LAB, root);
+  const page = renderPage(statisticsOf(programs, (await run(programs)).results, 1000), { ...measured, verdictsHash });
+  write(strengthFile(LAB), page);
+  write('labs/03-tiny/messages.ts', '// An edit that changes no verdict.');
+  expect(staleness(LAB, verdicts.replace('About', 'More about'), root)).toBeUndefined();
+  expect(marked()).toBe(page);
+  expect(tableOf(root)).toContain(
+    '| 100 % of 9 | 2 of 2 | 0 in 40 runs of 2 programs | 2027-01-31 at commit c0ffee00 |',
+  );
 
-test.each([
-  ['labs/03-tiny/messages.ts', '//', 'suite'],
-  ['solutions/03-tiny/two.ts', '//', 'solution'],
-  ['solutions/03-tiny/evidence/alternatives/other/two.ts', '//', 'known programs'],
-  ['solutions/03-tiny/evidence/variants.diff', entry('new breaks safe in safe-law ()', '< 9', '< 8'), 'known programs'],
-])('a change to %s marks the page and its row as stale', async (file, more, input) => {
-  const { root, page } = await measuredCourse();
-  expect(await staleness(LAB, root)).toBeUndefined();
-  expect(withStaleMark(page, LAB, root)).toBe(page);
-  expect(tableOf(root)).toContain('| no blind trial |  | 100 % of 9 | 2 of 2 | 0 in 40 runs of 2 programs |');
+  const changed = verdicts.replace('1 of 10', '2 of 10');
+  expect(staleness(LAB, changed, root)).toContain('is stale');
+  write(verdictsFile(LAB), changed);
+  expect(tableOf(root)).toContain('| 2027-01-31 at commit c0ffee00 (stale) |');
+  const stale = marked();
+  expect(stale).toMatch(/^# .*\n\n> \*\*Stale\.\*\*/);
+  write(strengthFile(LAB), stale);
+  expect(marked()).toBe(stale);
 
-  const before = readFileSync(join(root, file), 'utf8');
-  writeFileSync(join(root, file), before + more);
-  expect(await staleness(LAB, root)).toContain(`is stale (it does not match the current ${input})`);
-  expect(tableOf(root)).toContain('| 100 % of 9 (stale) | 2 of 2 (stale) | 0 in 40 runs of 2 programs (stale) |');
-  const marked = withStaleMark(page, LAB, root);
-  expect(marked).toMatch(/^# .*\n\n> \*\*Stale\.\*\*/);
-  expect(withStaleMark(marked, LAB, root)).toBe(marked);
-
-  writeFileSync(join(root, file), before);
-  expect(withStaleMark(marked, LAB, root)).toBe(page);
+  write(verdictsFile(LAB), verdicts);
+  expect(marked()).toBe(page);
 });
 
 test('the table starts with the first blind trial, and says what was never measured', async () => {
   const root = strengthCourse({ [trialFile(LAB)]: TRIAL });
-  expect(await staleness(LAB, root)).toBe(
+  expect(staleness(LAB, '', root)).toBe(
     `${strengthFile(LAB)} is missing. Run \`npx lockstep strength 03\` to write it.`,
   );
   expect(tableOf(root)).toMatch(/^\| 03 \| \[9 of 10\]\(.*trial.md\) \| 2 of 3 \| not measured \|/m);
   expect(tableOf(root)).toContain('| all | **9 of 10** | **2 of 3** |');
-  expect(() => withTable('nothing', root)).toThrow('is missing the markers for the table');
+  expect(tableOf(strengthCourse({ 'solutions/README.md': 'No table.' }))).toBeUndefined();
+  const unended = strengthCourse({ 'solutions/README.md': '<!-- strength: npx lockstep strength -->' });
+  expect(() => tableOf(unended)).toThrow('is missing the line that ends the table');
   expect(() => tableOf(strengthCourse({ [trialFile(LAB)]: 'Latest trial: all caught' }))).toThrow(
     'must have the form "First blind trial: N of N wrong',
   );

@@ -1,37 +1,9 @@
 import { expect, test } from 'vitest';
-import { isLong } from '#dev/form';
-import { onPath } from '#dev/system-program';
-import type { TestResult } from '#grading';
-import { readProgram, UsageError } from '#grading';
-import { judgeWithEtcd, labWithEtcd, loadEtcd } from '#tools';
-import { exportsOf } from '../../../../labs/06-raft-replication/tests/etcd/index.ts';
-import { loadLibrary } from '../../../../labs/06-raft-replication/tests/etcd/library.ts';
+import { UsageError } from '#grading';
+import { labWithEtcd, loadEtcd } from '#tools';
 
 test('without Go, the error says what is missing and that no points depend on it', async () => {
   const loading = loadEtcd(labWithEtcd(), { PATH: import.meta.dirname });
   await expect(loading).rejects.toBeInstanceOf(UsageError);
   await expect(loading).rejects.toThrow(/`go` was not found.*needs Go 1\.24.*No points depend on it/);
 });
-
-test.runIf(isLong).for(['one', 'others', 'all'] as const)(
-  'the real library passes the scenarios and storms of lab 06 (--plays %s)',
-  { timeout: 900_000 },
-  async (plays, { skip }) => {
-    skip(onPath('go', 'go.exe') === undefined, 'Go is not installed');
-    const library = await loadLibrary(process.env);
-    const lab = '06-raft-replication';
-    const request = { lab, program: readProgram(lab, { kind: 'solution' }), seeds: 3, part: undefined };
-    let calls = 0;
-    const counted: typeof library = (id, call) => {
-      calls++;
-      return library(id, call);
-    };
-    const results: TestResult[] = [];
-    for await (const result of judgeWithEtcd(exportsOf(counted), plays, request)) results.push(result);
-    expect(results.flatMap(({ id, verdict, because }) => (verdict === 'passed' ? [] : `${id}: ${because}`))).toEqual(
-      [],
-    );
-    expect(results.length).toBeGreaterThan(20);
-    expect(calls).toBeGreaterThan(1000);
-  },
-);

@@ -1,4 +1,5 @@
-import { execFileSync } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
+import { subscribe } from 'node:diagnostics_channel';
 import { afterAll, expect, test } from 'vitest';
 import type { GradeOutcome } from '../../../judge/api.ts';
 import { openJudge } from '../../../judge/workers/open-judge.ts';
@@ -6,6 +7,9 @@ import { readProgram } from '../../../loader/index.ts';
 import type { Program } from '../../../sandbox/build/program.ts';
 import { hostilePrograms } from './programs.ts';
 import { refusedPrograms } from './refused.ts';
+
+const children: ChildProcess[] = [];
+subscribe('child_process', (message) => children.push((message as { process: ChildProcess }).process));
 
 const LAB = '00-warm-up';
 const judge = openJudge({ warm: true, silentSecondsMax: 3 });
@@ -73,8 +77,7 @@ test('one run leaves nothing behind for the next', async () => {
 
 test('no guest is left behind', async () => {
   await judge.close();
-  const processes = execFileSync('ps', ['-eo', 'ppid=,args='], { encoding: 'utf8' }).split('\n');
-  expect(processes.filter((line) => line.trim().startsWith(`${process.pid} `) && line.includes('guest.cjs'))).toEqual(
-    [],
-  );
+  const guests = children.filter(({ spawnargs }) => spawnargs.join().includes('guest.cjs'));
+  expect(guests).not.toEqual([]);
+  expect(guests.filter((it) => it.exitCode === null && it.signalCode === null).map(({ pid }) => pid)).toEqual([]);
 });

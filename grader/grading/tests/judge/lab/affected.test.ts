@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { allTests, type Suite, type Test } from '../../../course/suite.ts';
-import { affectedParts, affectedTests } from '../../../judge/lab/affected.ts';
+import { affectedTests } from '../../../judge/lab/affected.ts';
 
 const of = (part: string, file: string): Test =>
   ({ kind: 'storm', id: part, part, protocol: { roles: { site: { file } } } }) as unknown as Test;
@@ -31,5 +31,9 @@ test.each([
   ['two files', ['mail.ts', 'rumour.ts'], 'AC'],
   ['no file', [], ''],
 ])('%s', (_, changed, parts) => {
-  expect(affectedParts(suite, files, changed).join('')).toBe(parts);
+  expect(
+    affectedTests(allTests(suite), files, changed)
+      .map(({ part }) => part)
+      .join(''),
+  ).toBe(parts);
 });

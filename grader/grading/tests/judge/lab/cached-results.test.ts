@@ -66,7 +66,7 @@ test('official runs share only the results that do not depend on a seed', async 
 });
 
 test('where each test has a hash, only the one whose hash has changed runs again', async () => {
-  const hashes = (relay: string) => ({ part: 'A', testHashes: { relay } });
+  const hashes = (relay: string) => ({ part: 'A', testKeys: { relay } });
   const { tests } = await grade(solution, { ...hashes('new'), cached: await marked(solution, hashes('old')) });
   expect(tests.filter(({ title }) => title !== 'cached').map(({ id }) => id)).toEqual(['relay']);
 });

@@ -1,6 +1,5 @@
 /** A program that never stops sending: its first such run ends the test, and the report says what repeats. */
 import { afterAll, describe, expect, test } from 'vitest';
-import { isLong } from '#dev/form';
 import type { TraceEffect, TraceEvent } from '#engine';
 import { renderText } from '#views';
 import { whatRepeats } from '../../../judge/runs/endless.ts';
@@ -36,7 +35,6 @@ test('a storm ends with its first endless run, and another guest answers in the 
   expect(other).toMatchObject({ verdict: 'passed' });
   const section = /^Part B · endless.*?^ {2}Rerun.*?\n/ms.exec(renderText(outcome.report, options))?.[0];
   await expect(section).toMatchFileSnapshot('golden/endless.txt');
-  if (!isLong) return;
   const here = await gradeLocally({ lab: LAB, program: request.program, test: storm, seeds: 60 });
   expect(here.kind === 'graded' ? here.report.tests : here).toEqual([endless]);
 }, 600_000); // a few seconds of processor time, but a busy machine can take twenty times as long

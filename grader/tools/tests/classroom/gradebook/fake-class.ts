@@ -16,7 +16,10 @@ import { loadCourseFile } from '../../../course-file/index.ts';
 vi.mock(import('../../../classroom/grading/version.ts'), async (original) => ({
   ...(await original()),
   versionOf: () => 'version',
-  testHashesOf: async () => ({}),
+}));
+vi.mock(import('#grading'), async (original) => ({
+  ...(await original()),
+  testKeysOf: async () => ({}),
 }));
 vi.mock(import('../../../classroom/similarity/compare-class.ts'), async (original) => ({
   ...(await original()),

@@ -44,7 +44,7 @@ function gradeSlow(waste: string, cpuLimit: number, silentSecondsMax: number) {
   const task = { id: '', lab: lab.id, version: versionOf(lab), official: officialKeyOf('key', 'ada'), cpuLimit };
   const signal = new AbortController().signal;
   return graders.grade(
-    { ...task, parts: undefined, handIn: { files, problems: [] }, testHashes: {}, results: [] },
+    { ...task, parts: undefined, handIn: { files, problems: [] }, testKeys: {}, results: [] },
     signal,
   );
 }

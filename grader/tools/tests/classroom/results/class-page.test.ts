@@ -1,8 +1,5 @@
-import { describe, expect, onTestFinished, test } from 'vitest';
-import { barriers } from '#dev/axe';
-import { launchChromium } from '#dev/chromium';
+import { describe, expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
-import { isLong } from '#dev/form';
 import { halfWay, skeleton } from '#dev/sample-endings';
 import { sampleReport } from '#dev/sample-reports';
 import { refOf, type TraceEvent } from '#engine';
@@ -153,19 +150,4 @@ describe('nothing on the page says whose program it is', () => {
     expect(page).toMatch(/<svg.*anon1.*data-page/s);
     expect(page).not.toMatch(/zeb|\bLong\b|20261234|client\.ts|\bseed\b|was here/i);
   });
-});
-
-test.runIf(isLong)('in a browser, the page is accessible, fits a phone, and opens the viewer', async () => {
-  const browser = await launchChromium();
-  onTestFinished(() => browser.close());
-  const page = await browser.newPage({ viewport: { width: 375, height: 700 } });
-  await page.setContent(await pageOf([student('a', half), student('b', perfect)]));
-  expect(await barriers(page)).toEqual([]);
-  expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(375);
-  const [viewer] = await Promise.all([
-    page.waitForEvent('popup'),
-    page.locator('section', { hasText: '· one-holder' }).getByText('Step through').click(),
-  ]);
-  await viewer.getByRole('button', { name: 'Previous' }).click();
-  expect(await viewer.locator('.event').textContent()).toMatch(/^#4 /);
 });

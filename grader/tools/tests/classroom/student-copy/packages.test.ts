@@ -1,13 +1,11 @@
-import { spawnSync } from 'node:child_process';
-import { existsSync, lstatSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { isLong } from '#dev/form';
 import { courseOf } from '#dev/tiny-course';
-import { courseRoot, labFolders } from '#grading';
-import { courseFiles } from '../../../classroom/student-copy/contents.ts';
+import { courseRoot } from '#grading';
 import { packageFiles } from '../../../classroom/student-copy/packages.ts';
 import { linkPackages } from '../../../classroom/student-copy/trial.ts';
+import { files, MEGABYTES_MAX, megabytesIn, packages } from './packages.fixture.ts';
 
 test('the lock file keeps what is imported and what that needs, and says again what only development needs', () => {
   const top = {
@@ -45,27 +43,16 @@ test('the lock file keeps what is imported and what that needs, and says again w
     dependencies: { used: '1', 'lockstep-command': 'file:command' },
     devDependencies: { '@dev/tool': '1' },
   };
-  expect(own).toEqual({ ...kept, overrides: { shared: '1' }, scripts: { test: 'vitest run' } });
+  expect(own).toEqual({
+    ...kept,
+    overrides: { shared: '1' },
+    scripts: { start: 'lockstep start', test: 'vitest run' },
+  });
   const { 'node_modules/unused': _, 'node_modules/linter': __, ...staying } = packages;
   expect(lock.packages).toEqual({ ...staying, '': kept, 'node_modules/shared': { dev: true } });
 });
 
-describe('a copy with every lab', async () => {
-  const files = await courseFiles({ labs: labFolders(), solutions: [] }, courseRoot);
-  const MEGABYTES_MAX = 120;
-
-  /** As `du` counts it on a disk with 4 KB blocks, without nested packages. */
-  const bytesAt = (path: string): number => {
-    const stats = lstatSync(path, { throwIfNoEntry: false });
-    if (!stats?.isDirectory()) return Math.ceil((stats?.size ?? 0) / 4096) * 4096;
-    return readdirSync(path).reduce((sum, it) => sum + (it === 'node_modules' ? 0 : bytesAt(join(path, it))), 4096);
-  };
-  const packages: [string, { deprecated?: string }][] = Object.entries(
-    JSON.parse(String(files.get('package-lock.json'))).packages,
-  );
-  const megabytesIn = (root: string) =>
-    packages.reduce((sum, [folder]) => sum + (folder === '' ? 0 : bytesAt(join(root, folder))), 0) / 2 ** 20;
-
+describe('a copy with every lab', () => {
   test(`needs at most ${MEGABYTES_MAX} MB of packages, none of them deprecated`, () => {
     expect(megabytesIn(courseRoot)).toBeLessThanOrEqual(MEGABYTES_MAX);
     expect(packages.filter(([, it]) => it.deprecated)).toEqual([]);
@@ -77,19 +64,4 @@ describe('a copy with every lab', async () => {
     const names = ['vitest', 'typescript', 'bullmq', 'csv-parse', '@dodona/dolos-core', 'marked', '@biomejs/biome'];
     expect(names.filter((name) => existsSync(join(copy, 'node_modules', name)))).toEqual(['vitest', 'typescript']);
   });
-
-  test.runIf(isLong).each(['', '--os=win32 --cpu=x64 --ignore-scripts', '--os=darwin --cpu=arm64 --ignore-scripts'])(
-    'installs without a warning: npm ci %s',
-    { timeout: 600_000 },
-    (flags) => {
-      const cwd = courseOf(Object.fromEntries(files));
-      const { status, stderr } = spawnSync(`npm ci --no-audit --engine-strict ${flags}`, {
-        cwd,
-        shell: true,
-        encoding: 'utf8',
-      });
-      expect([status, stderr.match(/^npm (warn|error).*/gim)]).toEqual([0, null]);
-      expect(megabytesIn(cwd)).toBeLessThanOrEqual(MEGABYTES_MAX);
-    },
-  );
 });

@@ -2,8 +2,7 @@
  * Model checks rely on properties that judge what happened, not when or where in a run it happened. They also give the
  * length of the shortest counterexample, and the one that a storm shows must not be much longer.
  */
-import { describe, expect, test } from 'vitest';
-import { isLong, sampled } from '#dev/form';
+import { expect, test } from 'vitest';
 import type { Facts } from '#engine';
 import { contextOf, explore, Folds, groupBy, LiveBackend } from '#engine';
 import {
@@ -16,7 +15,6 @@ import {
   entriesIn,
   gradeLocally,
   LocalRunner,
-  listLabs,
   loadManifest,
   loadSuite,
   loadUnsandboxed,
@@ -35,9 +33,10 @@ const SEEDS = 60;
 /** States per model check: enough to catch most variants in some world. */
 const STATES = 40_000;
 
-describe.each(listLabs().map((lab) => lab.id))('%s', async (lab) => {
+/** Declares these tests for the solution and the variants with these ids. Default: all variants. */
+export async function modelCheckTests(lab: string, only?: readonly string[]): Promise<void> {
   const suite = await loadSuite(lab);
-  const { variants } = loadVariants(lab);
+  const variants = loadVariants(lab).variants.filter(({ id }) => only?.includes(id) ?? true);
   const bounds = boundsOf(loadManifest(lab));
   const tests = allTests(suite);
   const modelChecks = tests.flatMap((it) => (it.kind === 'model-check' ? [it] : []));
@@ -70,7 +69,7 @@ describe.each(listLabs().map((lab) => lab.id))('%s', async (lab) => {
       const violated = new Set<ModelCheck>();
       for (const source of [
         { kind: 'solution' } as const,
-        ...sampled(variants, 60).map(({ id }) => ({ kind: 'variant', id }) as const),
+        ...variants.map(({ id }) => ({ kind: 'variant', id }) as const),
       ]) {
         const { code, stateless } = await built(source);
         for (const storm of stormsOf(protocol)) {
@@ -84,8 +83,9 @@ describe.each(listLabs().map((lab) => lab.id))('%s', async (lab) => {
           for (const modelCheck of seen.violated) violated.add(modelCheck);
         }
       }
-      expect(facts).toBeGreaterThan(isLong ? 1000 : 100);
-      if (isLong) expect([...violated].map(({ id }) => id).sort()).toEqual(asking.map(({ id }) => id).sort());
+      expect(facts).toBeGreaterThan(only === undefined ? 1000 : 100);
+      if (only === undefined)
+        expect([...violated].map(({ id }) => id).sort()).toEqual(asking.map(({ id }) => id).sort());
     },
   );
 
@@ -122,23 +122,17 @@ describe.each(listLabs().map((lab) => lab.id))('%s', async (lab) => {
     return shortest === undefined ? undefined : { events, shortest };
   };
   // A test for the whole lab, because not every pair can be compared and at least one must be.
-  test.runIf(compared.length > 0)(
-    'the counterexample of a storm is at most three times the shortest ' +
-      `(${isLong ? 'all' : 'a sample of the'} variants)`,
-    { timeout: 1_800_000 },
-    async () => {
-      let count = 0;
-      const sample = sampled(compared, 16);
-      for (const it of new Set([...sample, ...compared])) {
-        if (count > 0 && !sample.includes(it)) break;
-        const lengths = await lengthsOf(it);
-        if (lengths === undefined) continue;
-        count++;
-        expect.soft(lengths.events, `variant ${it.id} in ${it.world}`).toBeLessThanOrEqual(3 * lengths.shortest);
-      }
-      expect(count, 'variants compared').toBeGreaterThan(0);
-    },
-  );
+  if (compared.length === 0) return;
+  test('the counterexample of a storm is at most three times the shortest', { timeout: 1_800_000 }, async () => {
+    let count = 0;
+    for (const it of compared) {
+      const lengths = await lengthsOf(it);
+      if (lengths === undefined) continue;
+      count++;
+      expect.soft(lengths.events, `variant ${it.id} in ${it.world}`).toBeLessThanOrEqual(3 * lengths.shortest);
+    }
+    expect(count, 'variants compared').toBeGreaterThan(0);
+  });
 
   /**
    * The length of the shortest run that violates the rule in that world; undefined where there is none up to its bound.
@@ -165,7 +159,7 @@ describe.each(listLabs().map((lab) => lab.id))('%s', async (lab) => {
     expect(judged.ending).toMatchObject({ kind: 'violated', violation: { property: { id: breaks } } });
     return events.length;
   }
-});
+}
 
 /** Judges the facts of one run twice for each model check: as they are, and without their times and references. */
 function bothWays(

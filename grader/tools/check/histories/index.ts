@@ -2,9 +2,8 @@
  * Hand-written histories for the rules of every lab: `rules.txt` next to its hidden tests. Each case has a name, the
  * steps, and the expected outcome: `=> holds`, `=> holds, not exercised`, `=> violated` or `=> undecided`.
  *
- * The outcome is always written by hand, and a rule that disagrees with it fails the test even with `-u`.
- * `npx vitest run grader/tools/tests/check/rules.test.ts -u` only writes the rule's explanation after `violated` or
- * `undecided`.
+ * The outcome is always written by hand, and a rule that disagrees with it fails `check`. With `--update`,
+ * `check` only writes the rule's explanation after `violated` or `undecided`.
  *
  *     == promise-kept                            the rule; `in TEST` where a test gives it other parameters
  *     nodes a1 a2 s1 s2                          valid from here on, like `heals MS`, `until MS` (default 1000)

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { sampleReport } from '#dev/sample-reports';
 import { courseOf } from '#dev/tiny-course';
 import type { CachedResults } from '#grading';
-import { readCache, writeCache } from '../../cli/cache-file.ts';
+import { readCache, writeCache } from '../cache/index.ts';
 
 const result = { result: { ...sampleReport({}).tests[0]!, because: 'one\ntwo' }, ruleVerdicts: [], failures: [] };
 const resultsOf = (many: number): CachedResults =>

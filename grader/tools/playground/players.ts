@@ -1,14 +1,7 @@
 /** Two ways to steer a session without a person: at random, and along a model check's path. */
 import { canonical, drawFrom, type Move, type PathStep, short } from '#engine';
-import { loadManifest, type ProgramSource, readProgram } from '#grading';
 import { rulesOut } from '#grading/portable';
-import { buildFor, loadLab } from '../../playground/index.ts';
-import type { Session } from '../../playground/session.ts';
-
-export async function labWith(id: string, source: ProgramSource = { kind: 'solution' }, test?: string) {
-  const lab = await loadLab(loadManifest(id), test);
-  return { ...lab, built: (await buildFor(lab, readProgram(id, source))).built };
-}
+import type { Session } from './session.ts';
 
 /** Makes random moves, except those of the `forbidden` kinds, until the run ends. */
 export function playAtRandom(session: Session, seed: number, moves: number, forbidden: readonly string[] = []): void {

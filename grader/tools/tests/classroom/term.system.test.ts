@@ -56,7 +56,7 @@ beforeAll(async () => {
 });
 
 test('a new lab passes the check, and nothing is overwritten', async () => {
-  expect(await run('check 20')).toMatch(/^0 .*variant passes-all: caught.*No problems found in the course/);
+  expect(await run('check 20 --verbose')).toMatch(/^0 .*variant passes-all: caught.*No problems found in the course/);
   expect(await run('new 20-other')).toBe(
     '2 20-ring already exists. Use the next free number: npx lockstep new 21-other ',
   );

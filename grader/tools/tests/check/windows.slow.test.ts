@@ -1,4 +1,4 @@
-/** Runs the CLI on Windows' Node under Wine, and compares what it writes with Linux's. Only in the long form. */
+/** Runs the CLI on Windows' Node under Wine, and compares what it writes with Linux's. */
 import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,13 +6,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { contentsOf, testKey } from '#dev/commands';
 import { copyCourse } from '#dev/course-copy';
-import { isLong } from '#dev/form';
-import { canRunWine, type Ended, openWindows, type Windows } from '#dev/wine';
+import { type Ended, openWindows, type Windows } from '#dev/wine';
 import { listLabs, loadVariants } from '#grading';
 
 const timeout = 900_000;
 
-describe.runIf(isLong && canRunWine)('under Wine', { timeout }, () => {
+describe('under Wine', { timeout }, () => {
   let windows: Windows;
   let linux: string;
   beforeAll(() => {

@@ -1,0 +1,38 @@
+# What is too slow for every commit: Wine, etcd, full runs of every correct program, mutants and thousands of seeds.
+name: Slow tests
+
+on:
+  schedule:
+    - cron: "30 2 * * 6"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  slow:
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: ["kit", "00", "01", "02", "03", "04", "05", "06", "07", "08", "09"]
+    runs-on: ubuntu-latest
+    timeout-minutes: 360
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - if: matrix.stage == 'kit'
+        uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false
+      - if: matrix.stage == 'kit'
+        run: sudo apt-get update && sudo apt-get install -y --no-install-recommends wine wine64 binutils
+      - run: npm ci && npm run test:slow -- ${{ matrix.stage }}
+      - if: always() && matrix.stage != 'kit'
+        uses: actions/upload-artifact@v4
+        with:
+          name: strength-${{ matrix.stage }}
+          path: .lockstep/strength/*.md
+          include-hidden-files: true

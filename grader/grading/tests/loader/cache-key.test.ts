@@ -1,0 +1,70 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { courseOf, tiny } from '#dev/tiny-course';
+import { cacheKeyOf, codeHash, graderSources, loadManifest, testKeysOf } from '../../loader/index.ts';
+
+const LAB = '03-tiny';
+const hashesIn = (root: string) => testKeysOf(loadManifest(LAB, root), root);
+const suite = `solutions/${LAB}/tests`;
+const whole = String(tiny()[`${suite}/index.ts`]);
+const split = tiny({
+  [`${suite}/live.ts`]:
+    `import './helper.ts';\n${whole.replace('hiddenTests', 'all').replace('export ', '')}export ` +
+    'const live = all[0];',
+  [`${suite}/quick.ts`]: `${whole.replace('hiddenTests', 'all').replace('export ', '')}export const quick = [all[1]];`,
+  [`${suite}/helper.ts`]: 'export {};',
+  [`${suite}/index.ts`]:
+    "import { live } from './live.ts';\nimport { quick } from './quick.ts';\n" +
+    'export const hiddenTests = [live, ...quick];',
+});
+
+test.each([
+  [`${suite}/quick.ts`, ['quick-law']],
+  [`${suite}/helper.ts`, ['live-law']],
+  [`labs/${LAB}/messages.ts`, ['safe-law']],
+  [`${suite}/index.ts`, []],
+])('a change to %s affects %j', async (path, tests) => {
+  const before = await hashesIn(courseOf(split));
+  const after = await hashesIn(courseOf({ ...split, [path]: `${split[path]}\nexport const changed = true;` }));
+  expect(Object.keys(before).sort()).toEqual(['live-law', 'quick-law', 'safe-law']);
+  expect(Object.keys(before).filter((id) => before[id] !== after[id])).toEqual(tests);
+});
+
+test("a lab's key follows the code of its tests and its picture, and the course's packages", () => {
+  const keyWith = (path: string, more: string) => {
+    const root = courseOf({ ...split, [path]: `${split[path] ?? ''}\n${more}` });
+    return cacheKeyOf(loadManifest(LAB, root), root);
+  };
+  const key = keyWith(`${suite}/helper.ts`, '');
+  expect(keyWith(`${suite}/helper.ts`, '// A comment.')).toBe(key);
+  expect(keyWith(`labs/${LAB}/one.ts`, 'export const handedIn = 1;')).toBe(key);
+  expect(keyWith(`${suite}/helper.ts`, 'export const more = 1;')).not.toBe(key);
+  expect(keyWith(`labs/${LAB}/tests/picture.ts`, 'export const picture = 1;')).not.toBe(key);
+  const withPackage = courseOf({ ...split, 'package.json': '{ "dependencies": { "a": "1" } }' });
+  expect(cacheKeyOf(loadManifest(LAB, withPackage), withPackage)).not.toBe(key);
+});
+
+const hashOf = (text: string, name = 'a.ts') => codeHash(new Map([[name, text]]));
+
+test('comments and layout never count, wherever they are', () => {
+  const words = 'export const quorum = { of : [ 1 , 2 ] , size : f ( n / 2 , "//" ) } ;'.split(' ');
+  const gap = fc.constantFrom(' ', '\r\n  ', ' /* a */ ', ' // b\n', '\n/** c */\n', ' /*! d */ ');
+  fc.assert(
+    fc.property(fc.array(gap, { minLength: words.length, maxLength: words.length }), (gaps) => {
+      expect(hashOf(words.map((word, place) => word + gaps[place]).join(''))).toBe(hashOf(words.join(' ')));
+    }),
+    { numRuns: 30 },
+  );
+});
+
+test('types do not count, but operators, strings, imports, invalid code and other files do', () => {
+  expect(hashOf('let a: number = 1;')).toBe(hashOf('let a = 1;'));
+  const texts = ['f(a > b)', 'f(a >= b)', 'f("// a")', 'f("// b")', 'import { a } from "a";', '', 'f(', 'f( // a'];
+  expect(new Set(texts.map((text) => hashOf(text))).size).toBe(texts.length);
+  expect(hashOf('// a', 'a.txt')).not.toBe(hashOf('// b', 'a.txt'));
+});
+
+test("the grader's sources leave out its tests and the other groups", () => {
+  const kit = courseOf({ 'grader/engine/deep/a.ts': '', 'grader/engine/tests/a.ts': '', 'grader/tools/a.ts': '' });
+  expect([...graderSources(['engine'], kit).keys()]).toEqual(['grader/engine/deep/a.ts']);
+});

@@ -1,0 +1,98 @@
+/** Checks that the skeleton earns nothing, and that the solution and every alternative earn everything. */
+import type { Alternative, GradeReport, ProgramSource, TestResult } from '#grading';
+import { affectedTests, readProgram } from '#grading';
+import { capSentences, gradeCommand, scoreWords } from '#views';
+import { type LabCheck, rulesIn } from './lab-check.ts';
+import { correctLine, skeletonLine } from './verdicts.ts';
+
+/** The minimum deliveries and faults that make a storm a meaningful test, as medians over this many runs or more. */
+const intensityMin = { deliveries: 200, faults: 2, runs: 100 } as const;
+
+/** A skeleton fails with a Todo or because of one, never with an exception. Returns its line of verdicts.txt. */
+export async function checkSkeleton({ grade, say }: LabCheck): Promise<string[]> {
+  const report = await grade({ kind: 'handed-in' }, { quick: true });
+  if (typeof report === 'string') {
+    say(false, `skeleton: ${report}`);
+    return [];
+  }
+  say(report.points + report.bonus === 0, `skeleton: ${scoreWords(report)} (it should get none)`);
+  for (const { id, verdict, because } of report.tests) {
+    if (['todo', 'violated', 'not-established'].includes(verdict)) continue;
+    say(false, `skeleton: ${id} should name the next step, but its verdict is "${verdict}". ${because ?? ''}`.trim());
+  }
+  return [skeletonLine(report)];
+}
+
+/** Gives it a quick run and a full one. Returns its line of verdicts.txt. */
+export async function checkSolution(check: LabCheck): Promise<string[]> {
+  const quick = await accepted(check, { kind: 'solution' }, undefined, 'quick');
+  if (quick === undefined) return [];
+  const full = await accepted(check, { kind: 'solution' }, undefined, 'full');
+  for (const test of full?.tests ?? []) {
+    if (test.kind === 'storm') await checkIntensity(check, test);
+    if (test.explored === null) continue;
+    const { exhausted, states, transitions, depth } = test.explored;
+    const size = `${states} states, ${transitions} steps, depth ${depth}`;
+    check.say(exhausted, `model check ${test.id}: ${size}${exhausted ? '' : ', and the search did not finish'}`);
+  }
+  return [correctLine(quick)];
+}
+
+/** Returns its line of verdicts.txt. */
+export async function checkAlternative(check: LabCheck, { id, files }: Alternative): Promise<string[]> {
+  const source = { kind: 'alternative', id } as const;
+  // In all other tests it is identical to the solution.
+  const tests = affectedTests(check.tests, readProgram(check.manifest.id, source).files, files).map((it) => it.id);
+  if (tests.length === 0) check.say(false, `alternative ${id}: no test uses the files that it changes`);
+  const quick = await accepted(check, source, tests, 'quick');
+  if (quick === undefined) return [];
+  if (check.isFull) await accepted(check, source, tests, 'full');
+  return [correctLine(quick)];
+}
+
+/** The report, if these tests (default: all) give the program every point that they decide. */
+async function accepted(
+  { grade, say }: LabCheck,
+  source: ProgramSource,
+  tests: readonly string[] | undefined,
+  run: 'quick' | 'full',
+): Promise<GradeReport | undefined> {
+  const report = await grade(source, { tests, quick: run === 'quick' });
+  if (typeof report === 'string') {
+    say(false, `${'id' in source ? `${source.kind} ${source.id}` : source.kind}: ${report}`);
+    return undefined;
+  }
+  const denied = rulesIn(report).filter(({ points, of, why }) => points < of && (why !== 'not-run' || !tests));
+  const problems = [
+    ...capSentences(report.parts),
+    ...denied.map(
+      ({ id, because }) => `a ${run} run gives no points for ${id} (${because}); see ${gradeCommand(report, '')}`,
+    ),
+  ];
+  for (const problem of problems) say(false, `${report.program}: ${problem}`);
+  if (problems.length > 0) return undefined;
+  say(true, `${report.program}: passes a ${run} run`);
+  return report;
+}
+
+const workOf = ({ intensity: { deliveries, events } }: TestResult) =>
+  deliveries === 0 ? { amount: events, unit: 'events' } : { amount: deliveries, unit: 'deliveries' };
+
+const isIntense = (storm: TestResult): boolean =>
+  workOf(storm).amount >= intensityMin.deliveries && storm.intensity.faults >= intensityMin.faults;
+
+async function checkIntensity({ grade, isFull, say }: LabCheck, graded: TestResult): Promise<void> {
+  let storm = graded;
+  // The median of a few runs says more about their seeds than about the storm, so it is never held against it.
+  if (storm.runs.tried < intensityMin.runs && (isFull || !isIntense(storm))) {
+    const more = await grade({ kind: 'solution' }, { test: storm.id, seeds: intensityMin.runs });
+    if (typeof more === 'string') return say(false, `storm ${storm.id}: ${more}`);
+    storm = more.tests[0] ?? storm;
+  }
+  const { amount, unit } = workOf(storm);
+  say(
+    isIntense(storm),
+    `storm ${storm.id}: median over ${storm.runs.tried} runs: ${amount} ${unit} (needs ${intensityMin.deliveries}), ` +
+      `${storm.intensity.faults} disruptive faults (needs ${intensityMin.faults})`,
+  );
+}

@@ -1,0 +1,102 @@
+/**
+ * Checks one known-wrong program: the test that it names catches it, so does a quick run, and its counterexample is fit
+ * to be shown.
+ */
+import { decodeTranscript, fromBase64 } from '#engine';
+import type { CorrectPrograms, Counterexample, GradeReport, Variant } from '#grading';
+import { accused, affectedTests, readProgram, replayTranscript } from '#grading';
+import { countRepeats, gradeCommand, plainPage, shown as printable, renderText } from '#views';
+import { type Caught, type LabCheck, rulesIn, sourceOf } from './lab-check.ts';
+import { variantLine } from './verdicts.ts';
+
+/** In lines: the whole report of one test, and the part of it that must say what went wrong. */
+const reportMax = { lines: 80, untilViolation: 15 } as const;
+
+/** Whether the report blames the program for this rule, or for an exception in a test that judges it. */
+const blames = (report: GradeReport, rule: string): boolean =>
+  rulesIn(report).some(
+    ({ id, verdict, tests }) =>
+      id === rule &&
+      ((verdict !== 'passed' && verdict !== 'not-established') ||
+        report.tests.some((test) => test.verdict === 'threw' && tests.includes(test.id))),
+  );
+
+/** A quick run may stop at an earlier violation of another rule, which leaves the variant's own rule not judged yet. */
+const isCaughtQuickly = ({ breaks, caughtBy }: Variant, report: GradeReport): boolean =>
+  blames(report, breaks) ||
+  (rulesIn(report).some(({ id, why }) => id === breaks && why === 'cut-short') &&
+    report.tests.some(({ id, verdict }) => id === caughtBy && verdict === 'violated'));
+
+/** `line` is its line of verdicts.txt. Returns undefined if the variant escapes. */
+export async function checkVariant(
+  check: LabCheck,
+  variant: Variant,
+  correct: CorrectPrograms,
+): Promise<(Caught & { readonly line: string }) | undefined> {
+  const { manifest, tests, grade, say } = check;
+  const { id, caughtBy, breaks, edits } = variant;
+  const source = sourceOf(variant);
+  const fail = (text: string) => void say(false, `variant ${id}: ${text}`);
+
+  const ownTest = { tests: [caughtBy], show: { id: breaks } };
+  let quick = await grade(source, { ...ownTest, quick: true });
+  if (typeof quick === 'string') return fail(quick);
+  const own = blames(quick, breaks) ? quick : await grade(source, ownTest);
+  if (typeof own === 'string') return fail(own);
+  const [result] = own.tests;
+  if (result === undefined || !blames(own, breaks))
+    return fail(`NOT caught by ${caughtBy} (${breaks}); see ${gradeCommand(own, `--test ${caughtBy}`)}`);
+
+  if (!isCaughtQuickly(variant, quick)) {
+    const changed = edits.map(({ file }) => file);
+    const affected = affectedTests(tests, readProgram(manifest.id, source).files, changed);
+    quick = await grade(source, { tests: affected.map((test) => test.id), quick: true });
+    if (typeof quick === 'string') return fail(quick);
+    if (!isCaughtQuickly(variant, quick))
+      return fail(`NOT caught by a quick run (${breaks}). Give ${caughtBy} a larger share under "quick" in lab.json`);
+  }
+  say(true, `variant ${id}: caught by ${caughtBy} (${breaks})`);
+
+  const failure = own.failures.find(({ counterexample }) => counterexample?.events.length);
+  const shown = failure?.counterexample ?? undefined;
+  if (failure !== undefined && shown !== undefined) {
+    // As `grade --test` prints it, which never takes a failing test for a sign that its part is not started.
+    const asNamed = { ...own, asked: { part: null, test: caughtBy }, unstarted: [] };
+    const text = renderText(asNamed, { ...plainPage, show: failure.id });
+    for (const problem of [...reportProblems(text, shown), ...(await runProblems(shown, check, correct))])
+      fail(problem);
+  }
+  const caught = { variant, report: quick };
+  return { ...caught, line: variantLine(caught, result, shown) };
+}
+
+function reportProblems(text: string, { because }: Counterexample): string[] {
+  const lines = text.trimEnd().split('\n');
+  const squeezed = (words: string) => words.replace(/\s/g, '');
+  const start = countRepeats(printable(because, plainPage.unicode)).slice(0, 60);
+  const problems: string[] = [];
+  if (lines.length > reportMax.lines)
+    problems.push(`its report has ${lines.length} lines (the limit is ${reportMax.lines})`);
+  if (!squeezed(lines.slice(0, reportMax.untilViolation).join('')).includes(squeezed(start)))
+    problems.push(
+      `the first ${reportMax.untilViolation} lines of its report do not say what went wrong. Is the rule too long?`,
+    );
+  return problems;
+}
+
+/** The saved run must replay. If it was shrunk, it must still be a run in which no correct program fails. */
+async function runProblems(shown: Counterexample, { manifest, tests }: LabCheck, correct: CorrectPrograms) {
+  if (shown.transcript === null) return []; // an endless run is not saved
+  const saved = decodeTranscript(fromBase64(shown.transcript.base64) ?? new Uint8Array());
+  if (saved.kind !== 'transcript') return ['its saved counterexample cannot be read'];
+  const { transcript } = saved;
+  const replayed = await replayTranscript(transcript, [manifest.id]);
+  const expected = JSON.stringify({ ...shown, shrunk: null, transcript: null });
+  if (replayed.kind !== 'fails' || JSON.stringify(replayed.counterexample) !== expected)
+    return [`its counterexample from ${transcript.test} replays differently. Does that test keep state between runs?`];
+  const test = tests.find(({ id }) => id === transcript.test);
+  if (shown.shrunk === null || test === undefined || test.kind === 'property-test') return [];
+  return accused(correct, test, transcript).map(
+    (accusation) => `its shrunk counterexample from ${test.id} also accuses the correct ${accusation}`,
+  );
+}

@@ -1,0 +1,29 @@
+/** What the steps of `check` share while they run one lab's programs. */
+import type { Asked, GradeReport, Manifest, ProgramSource, PropertyResult, Test, Variant } from '#grading';
+
+export interface CheckLine {
+  readonly ok: boolean;
+  /** "variant a12-majority: caught by mutex-storm (gc1-one-holder)" */
+  readonly text: string;
+}
+
+export interface LabCheck {
+  readonly manifest: Manifest;
+  readonly tests: readonly Test[];
+  /** Whether this is `check --full`. */
+  readonly isFull: boolean;
+  /** Shows no failure unless asked to. Returns a sentence if the program cannot be graded, and throws after Ctrl-C. */
+  readonly grade: (source: ProgramSource, asked: Asked) => Promise<GradeReport | string>;
+  readonly say: (ok: boolean, text: string) => void;
+}
+
+/** A variant, and a quick run in which it is caught. The report need not cover every test. */
+export interface Caught {
+  readonly variant: Variant;
+  readonly report: GradeReport;
+}
+
+export const sourceOf = ({ id }: Variant): ProgramSource => ({ kind: 'variant', id });
+
+export const rulesIn = ({ parts }: GradeReport): PropertyResult[] =>
+  parts.flatMap(({ properties, charges }) => [...properties, ...charges]);

@@ -1,0 +1,34 @@
+/** Known programs, disguises for them, and a class that hands them in. */
+import { join } from 'node:path';
+import { buildSync, transformSync } from 'esbuild';
+import { courseRoot, type Manifest } from '#grading';
+import { type Background, similarityOf } from '../../classroom/similarity/compare.ts';
+import { filesOf, handedOut } from '../../classroom/similarity/course-code.ts';
+
+export type Files = readonly (readonly [string, string])[];
+
+export const design = (lab: Manifest, id: string) => filesOf(lab, { kind: 'alternative', id });
+export const solutionOf = (lab: Manifest) => filesOf(lab, { kind: 'solution' });
+
+/** Other names for everything, other syntax, no types, no comments, no layout, and the files in another order. */
+export const minified = (files: Files): Files =>
+  files
+    .map(([name, text]) => {
+      const options = { loader: 'ts', format: 'esm', minify: true, mangleProps: /./ } as const;
+      return [name, transformSync(text, options).code] as const;
+    })
+    .reverse();
+
+export function bundled({ id, handIn }: Manifest): Files {
+  const contents = handIn.map((name) => `export * from './${name}';`).join('');
+  const stdin = { contents, resolveDir: join(courseRoot, 'solutions', id) };
+  const external = ['#contract', './messages.ts'];
+  const { outputFiles } = buildSync({ stdin, external, bundle: true, minify: true, format: 'esm', write: false });
+  return [['server.ts', outputFiles[0]?.text ?? '']];
+}
+
+export const compare = (lab: Manifest, all: Record<string, Files>, background: Partial<Background> = {}) =>
+  similarityOf(
+    Object.entries(all).map(([name, files]) => ({ name, id: name, team: name.replace(/\d$/, ''), files })),
+    { handedOut: handedOut(lab, []), published: [], earlier: [], ...background },
+  );

@@ -1,0 +1,44 @@
+import { describe, expect, test } from 'vitest';
+import { courseRoot, listLabs } from '#grading';
+import { wordsIn } from '#views';
+import { describeProblem, Publisher } from '../../site/index.ts';
+import { textOf } from '../../site/rendering.ts';
+import { chaptersIn } from '../../site/sources.ts';
+
+const site = await new Publisher(courseRoot).build({ readers: 'instructors', day: '2027-01-01' });
+
+describe('the notes', () => {
+  test('have no problems', () => {
+    expect(site.problems.map(describeProblem)).toEqual([]);
+  });
+
+  // An instructor's own chapters, from 11 on, may be as short as they like.
+  test.each(chaptersIn(courseRoot).slice(0, 11))('%s is a whole chapter', (chapter) => {
+    const html = String(site.files.get(`${chapter}/index.html`));
+    const words = textOf(/<main[\s\S]*<h2 id="works-cited"/.exec(html)?.[0] ?? '').split(' ').length;
+    expect(words).toBeGreaterThanOrEqual(2500);
+    expect(words).toBeLessThanOrEqual(5000);
+    const ids = ['what-it-does-not-give', 'in-real-systems', 'exercises', 'further-reading'].map((id) => `id="${id}"`);
+    const parts = [...ids, 'class="run', 'class="box definition"', 'class="facts"', '<details>'];
+    expect(parts.filter((part) => !html.includes(part))).toEqual([]);
+  });
+
+  test.each(listLabs().filter(({ lecture }) => lecture))(
+    'every part of lab $id leads back to them',
+    ({ id, parts }) => {
+      expect(String(site.files.get(`labs/${id}.html`)).match(/In the notes:/g)?.length).toBe(parts.length);
+    },
+  );
+
+  test('Chinese figures have no English words', () => {
+    const { brief, stepper } = wordsIn.en;
+    const phrases = [...Object.values(brief), ...Object.values(stepper), 'receives', 'sends', 'stores'];
+    const english = new RegExp(`(^|[ "])(${phrases.join('|')})[ ",]`);
+    const runs = [...site.files].filter(([path]) => path.endsWith('.zh.js'));
+    const texts = runs.flatMap(
+      ([, script]) => String(script).match(/"(cause|result)":".*?"|"lines":\[".*?"\]|"words":.*/g) ?? [],
+    );
+    expect(texts.map((text) => text.replace(/"\w+":/g, '')).filter((text) => english.test(text))).toEqual([]);
+    expect(runs.length).toBeGreaterThan(12);
+  });
+});

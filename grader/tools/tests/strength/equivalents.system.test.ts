@@ -1,0 +1,11 @@
+import { expect, test } from 'vitest';
+import { listLabs, loadEquivalents, readProgram } from '#grading';
+import { mutantsOf } from '../../strength/mutants.ts';
+import { explain } from '../../strength/programs.ts';
+
+test.each(listLabs())('each explanation in equivalents.diff is of a mutant that still exists: $id', async ({ id }) => {
+  const solution = readProgram(id, { kind: 'solution' });
+  const equivalents = loadEquivalents(id);
+  const explained = await explain(id, solution, await mutantsOf(solution), equivalents);
+  expect(new Set(explained.values()).size).toBe(equivalents.filter(({ edit }) => edit !== undefined).length);
+});
