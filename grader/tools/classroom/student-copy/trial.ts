@@ -3,8 +3,23 @@ import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GradeReport } from '#grading';
-import { CourseError, courseRoot, loadManifest, makeTempFolder, removeTempFolder } from '#grading';
+import {
+  CourseError,
+  cacheKeyOf,
+  codeHash,
+  courseRoot,
+  hashFiles,
+  loadManifest,
+  makeTempFolder,
+  modulesOf,
+  readProgram,
+  recordIn,
+  recordPath,
+  removeTempFolder,
+  suiteEntries,
+} from '#grading';
 import { scoreWords } from '#views';
+import { readOutcome, writeOutcome } from '../../cache/index.ts';
 import { type Files, writeFiles } from '../files.ts';
 
 /**
@@ -26,8 +41,39 @@ export interface TrialOptions {
   readonly onStep: (words: string) => void;
 }
 
-/** Throws a CourseError at the first thing that does not work. */
-export async function tryCopy(files: Files, labs: readonly string[], { signal, onStep }: TrialOptions): Promise<void> {
+/** The files of the copy whose paths pass this test, as text. */
+const textsOf = (files: Files, isWanted: (path: string) => boolean): Map<string, string> =>
+  new Map([...files].flatMap(([path, content]) => (isWanted(path) ? [[path, String(content)]] : [])));
+
+const isCode = (path: string): boolean =>
+  /\.(ts|m?js|json)$/.test(path) && !path.startsWith('lectures/') && path !== recordPath;
+
+/** The lab's cache key, extended with its solution, and with the code of the copy that its trial can run. */
+function trialKey(files: Files, lab: string): string {
+  const manifest = loadManifest(lab);
+  const imported = modulesOf(suiteEntries(lab, courseRoot), manifest, courseRoot);
+  const isUsed = (path: string) =>
+    !/^(labs|solutions)\//.test(path) || path.startsWith(`labs/${lab}/`) || imported.has(path);
+  const { parts, solutions } = recordIn(String(files.get(recordPath))) ?? {};
+  return codeHash(
+    new Map([
+      ['key', cacheKeyOf(manifest)],
+      ['selection', JSON.stringify([parts?.[lab], solutions?.includes(lab)])],
+      ...textsOf(files, (path) => isCode(path) && isUsed(path)),
+      ...readProgram(lab, { kind: 'solution' }).files,
+    ]),
+  );
+}
+
+/** Repeats only what has changed since it last passed. Throws a CourseError at the first thing that does not work. */
+export async function tryCopy(files: Files, all: readonly string[], { signal, onStep }: TrialOptions): Promise<void> {
+  const hasPassed = (name: string, key: string) => readOutcome(courseRoot, `handout/${name}`, key) === 'passed';
+  const notePassed = (name: string, key: string) => writeOutcome(courseRoot, `handout/${name}`, key, 'passed');
+  const changed = all.map((lab) => ({ lab, key: trialKey(files, lab) })).filter(({ lab, key }) => !hasPassed(lab, key));
+  const labs = changed.map(({ lab }) => lab);
+  const typesKey = hashFiles(textsOf(files, isCode)); // a cache key ignores types
+  if (labs.length === 0 && hasPassed('types', typesKey)) return;
+
   const copy = makeTempFolder();
   /** `problemIn` returns what is wrong with the output, if anything. It may throw. */
   const step = async (what: string, command: string, problemIn: (output: string) => string | false | undefined) => {
@@ -63,17 +109,21 @@ export async function tryCopy(files: Files, labs: readonly string[], { signal, o
     await step('the labs have no type errors', 'node_modules/typescript/bin/tsc --pretty false', (output) =>
       output.slice(0, 2000),
     );
+    notePassed('types', typesKey);
+    if (labs.length === 0) return;
     for (const lab of labs)
       await gradeStep('the skeleton gets no points', lab, ({ points, bonus }) => points + bonus === 0);
-    await step("the editor's tests run", 'node_modules/vitest/vitest.mjs run --reporter=json', (output) => {
+    const vitest = `node_modules/vitest/vitest.mjs run --reporter=json ${labs.join(' ')}`;
+    await step("the editor's tests run", vitest, (output) => {
       const ran: { name: string; message: string; assertionResults: unknown[] }[] = JSON.parse(output).testResults;
       const silent = labs.find((lab) => !ran.some((it) => it.name.includes(lab) && it.assertionResults.length > 0));
       return silent && `No test of lab ${silent} runs. ${ran.find(({ name }) => name.includes(silent))?.message ?? ''}`;
     });
-    for (const lab of labs) {
+    for (const { lab, key } of changed) {
       for (const name of loadManifest(lab).handIn)
         cpSync(join(courseRoot, 'solutions', lab, name), join(copy, 'labs', lab, name));
       await gradeStep('the solution gets all points', lab, (it) => it.points + it.bonus === it.of + it.bonusOf);
+      notePassed(lab, key);
     }
   } finally {
     removeTempFolder(copy);
