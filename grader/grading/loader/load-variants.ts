@@ -32,19 +32,16 @@ export function loadVariants(lab: string, root: string = courseRoot): Variants {
       lab,
       root,
       'alternatives',
-      /^(\S+)(?: of ([^\s/]+)(?:\/(\S+))?)?, part (\S+)$/,
+      /^(\S+), part (\S+)$/,
       (words, { description: title, edits }, problem) => {
-        const [id = '', baseLab, baseId, part = ''] = words;
-        const base = baseLab === undefined ? undefined : { lab: baseLab, id: baseId };
-        if (baseLab === lab) throw new CourseError(`The alternative "${id}" must be based on a lab other than ${lab}.`);
-        const inherited = base && loadVariants(base.lab, root).alternatives.find((one) => one.id === baseId)?.files;
+        const [id = '', part = ''] = words;
         const folder = join(root, 'solutions', lab, 'evidence/alternatives', id);
         const whole = existsSync(folder) ? listFolder(folder) : [];
-        const files = [...new Set([...whole, ...(inherited ?? []), ...edits.map(({ file }) => file)])].sort();
+        const files = [...new Set([...whole, ...edits.map(({ file }) => file)])].sort();
         if (files.length === 0) problem('changes nothing: it is the solution.');
         for (const file of whole) if (!handIn.includes(file)) problem(`replaces ${file}, which is not handed in.`);
         if (!parts.some((one) => one.id === part)) problem(`is for part ${part}, which the lab does not have.`);
-        return { id, title, part, base, files, edits };
+        return { id, title, part, files, edits };
       },
     ),
   };

@@ -10,9 +10,8 @@
  *
  * Lines are whole lines. Those marked `-` and ` ` (unchanged) must appear consecutively at exactly one place in the
  * solution. A second place in the same file needs a second `@@`. Text before the first entry is a comment. A variant
- * whose head starts with `ID of ALTERNATIVE breaks` changes that alternative instead of the solution. An alternative
- * whose head starts with `ID of LAB` or `ID of LAB/ALTERNATIVE` changes that program of an earlier lab. A file which
- * that program does not have is written as `+` lines only. A blank line is a `+` or `-` on its own.
+ * whose head starts with `ID of ALTERNATIVE breaks` changes that alternative instead of the solution. A blank line is
+ * a `+` or `-` on its own.
  */
 import { CourseError } from '../course/errors.ts';
 
@@ -91,7 +90,6 @@ export function applyEdits(owner: string, edits: readonly Edit[], file: string, 
 
 /** The offsets at which these whole lines start. */
 function placesOf(lines: string, text: string): number[] {
-  if (text === '' && lines === '') return [0]; // a new file
   const places: number[] = [];
   for (let at = text.indexOf(lines); lines !== '' && at >= 0; at = text.indexOf(lines, at + 1))
     if (at === 0 || text[at - 1] === '\n') places.push(at);

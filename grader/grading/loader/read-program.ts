@@ -192,17 +192,12 @@ function readAlternative(manifest: Manifest, id: string, root: string): Map<stri
   // In solutions/, an alternative is three folders below the solution files that it reuses. When it is graded, it is
   // next to them.
   const withLocalImports = (text: string) => text.replaceAll(/(from ')(?:\.\.\/){3}/g, '$1./');
-  const { base, edits } = alternative;
-  const start = base && readBase(base, root);
+  const { edits } = alternative;
   for (const name of alternative.files)
-    if (start !== undefined) files.set(name, start.get(name) ?? '');
-    else if (!edits.some(({ file }) => file === name))
+    if (!edits.some(({ file }) => file === name))
       files.set(name, withLocalImports(courseFile(join(root, folder, name), `${folder}/${name}`)));
   return edited(files, edits, `alternative "${id}"`, manifest.id);
 }
-
-const readBase = ({ lab, id }: NonNullable<Alternative['base']>, root: string): Map<string, string> =>
-  id === undefined ? readSolution(loadManifest(lab, root), root) : readAlternative(loadManifest(lab, root), id, root);
 
 function readVariant(manifest: Manifest, id: string, root: string): Map<string, string> {
   assertSolutions(manifest.id, root);

@@ -39,9 +39,7 @@ export interface Alternative {
   readonly title: string;
   /** The part it applies to: "A". */
   readonly part: string;
-  /** The program of another lab that `files` start from. Without `id`, it is that lab's solution. */
-  readonly base?: { readonly lab: string; readonly id: string | undefined } | undefined;
-  /** The hand-in files that differ from the solution. Unedited ones come from `base` or `alternatives/<id>/`. */
+  /** The hand-in files that differ from the solution. Unedited ones come from `alternatives/<id>/`. */
   readonly files: readonly string[];
   readonly edits: readonly Edit[];
 }

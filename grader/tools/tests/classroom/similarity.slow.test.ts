@@ -19,8 +19,10 @@ describe.each(listLabs())('$id', (lab) => {
 
   test('independent designs are not listed', async () => {
     // Edited files, and those that an alternative takes from the solution, are not independent.
-    const designs = alternatives.map(({ id, files, edits, base }) => {
-      const isOwn = (name: string) => base?.id !== undefined || !(base || edits.some(({ file }) => file === name));
+    const designs = alternatives.map(({ id, files, edits }) => {
+      // This one is built on the solution to lab 06, as lab 07's own solution is.
+      if (id === 'queue-and-hand-over') return [`${id}.`, []];
+      const isOwn = (name: string) => !edits.some(({ file }) => file === name);
       return [`${id}.`, design(lab, id).filter(([name]) => files.includes(name) && isOwn(name))];
     });
     const { pairs } = await compare(lab, { solution: solutionOf(lab), ...Object.fromEntries(designs) });
