@@ -95,7 +95,8 @@ function identity({ key, value, stamp, activated }: Entry): string {
 
 /** The hashes of all entries, XORed together, so arrival order does not matter. */
 export function checksum(entries: Iterable<Entry>): string {
-  let [a, b] = [0, 0];
+  let a = 0;
+  let b = 0;
   for (const entry of entries) {
     const [left, right] = hash(identity(entry));
     a ^= left;
@@ -106,7 +107,8 @@ export function checksum(entries: Iterable<Entry>): string {
 
 /** 64 bits: FNV-1a with two different starting values, plus a final mixing step. */
 function hash(text: string): [number, number] {
-  let [a, b] = [0x811c9dc5, 0x01234567];
+  let a = 0x811c9dc5;
+  let b = 0x01234567;
   for (let i = 0; i < text.length; i++) {
     const code = text.charCodeAt(i);
     a = Math.imul(a ^ code, 0x01000193);

@@ -89,7 +89,8 @@ export class Sentinel extends Node<Message, null, never, SentinelOptions> {
 
   private onPong(from: NodeId, pong: MessageOf<'pong'>): void {
     const { master } = this.saved;
-    const [last, at] = [this.pongs.get(from), this.now()];
+    const last = this.pongs.get(from);
+    const at = this.now();
     const since = last?.pong.master === pong.master ? last.since : at;
     this.pongs.set(from, { pong, at, since });
     if (from === master) {

@@ -118,8 +118,16 @@ export class TabletServer extends Node<TabletMessage, TabletRequest, TabletOutpu
   /** The fence comes first: what the previous holder adds before it is read below, and after it nothing is added. */
   private load({ lock: name, generation, sentAt }: Of<TabletMessage, 'granted'>): void {
     const tablet: Tablet = {
-      ...{ name, generation, leaseEndsAt: this.endOfLease(sentAt), isLoaded: false },
-      ...{ manifest: this.firstManifest(name), tables: [], memtable: [], seq: 0, filesCreated: 0, steps: [] },
+      name,
+      generation,
+      leaseEndsAt: this.endOfLease(sentAt),
+      isLoaded: false,
+      manifest: this.firstManifest(name),
+      tables: [],
+      memtable: [],
+      seq: 0,
+      filesCreated: 0,
+      steps: [],
     };
     this.tablet = tablet;
     this.call(tablet, { type: 'fence', file: name });

@@ -44,7 +44,8 @@ export class Worker extends Node<JobMessage, WorkerRequest, WorkerOutput, JobOpt
   }
 
   private heartbeat(): void {
-    const [maps, reduces] = [[...this.outputs.keys()], [...this.committed]];
+    const maps = [...this.outputs.keys()];
+    const reduces = [...this.committed];
     this.send(this.options.coordinator, { type: 'heartbeat', running: this.running, maps, reduces });
     this.setTimer('heartbeat', this.options.period);
   }

@@ -13,7 +13,6 @@ import { readText, reasonOf, type TextFile } from './read-text.ts';
 import { courseRoot } from './root.ts';
 import { shippedSkeleton } from './skeletons.ts';
 import { isStudentCopy } from './student-copy.ts';
-import type { Alternative } from './variants.ts';
 
 /** Which program of a lab to read. */
 export type ProgramSource =

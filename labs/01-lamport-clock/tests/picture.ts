@@ -56,7 +56,10 @@ function queues(nodes: readonly NodeView<MutexTypes>[]): Picture {
         .toSorted((a, b) => a.time - b.time || ids.indexOf(a.process) - ids.indexOf(b.process))
         .slice(0, places)
         .map(({ process, time }, column) => ({
-          ...{ column, text: process, detail: `T = ${time}`, colour: ids.indexOf(process) + 1 },
+          column,
+          text: process,
+          detail: `T = ${time}`,
+          colour: ids.indexOf(process) + 1,
           isTentative: process === node && !holding,
         }));
       const heard = senders.flatMap((sender, i) => {

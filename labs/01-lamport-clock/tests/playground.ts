@@ -104,7 +104,9 @@ const driftingClocks: PlaygroundWorld = {
       { id: 'p2', from: 'p1', to: 'p3', clock: { offset: 200, rate: 1 } },
       { id: 'p3', from: 'p2', to: 'p1', clock: { offset: 0, rate: 0.96 } },
     ].map(({ id, from, to, clock }) => ({
-      ...{ id, role: 'process', clock },
+      id,
+      role: 'process',
+      clock,
       options: { neighbours: [to], tau: TAU, mu: { [from]: delay[0] }, xi: 5, kappa: 0.05 },
     })),
     network: { delay },

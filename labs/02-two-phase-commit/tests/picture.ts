@@ -80,7 +80,8 @@ function accountsOf({ status }: Process): Box[] {
   const { balances = {}, locks = {} }: Loose<CommitTypes['status']> = status ?? { tx: {} };
   const names = last([...Object.keys(balances).reverse(), ...Object.keys(locks)], ACCOUNTS_MAX).sort();
   return names.map((name, column) => {
-    const [text, holder] = [`${name}: ${own(balances, name) ?? '?'}`, own(locks, name)];
+    const text = `${name}: ${own(balances, name) ?? '?'}`;
+    const holder = own(locks, name);
     return holder === undefined
       ? { column, text, detail: 'free' }
       : { column, text, detail: `lock: ${holder}`, colour: 1 };

@@ -98,7 +98,9 @@ const worlds: PlaygroundWorld[] = [
       // With one entry in each message, s1 discards the configuration's entry before s4 has received it.
       nodes: machines('s1 s2 s3 s4', three, {
         all: { checkQuorum: true, maxEntries: 1, compactAfter: 3 },
-        ...{ s1: longLog, s2: longLog, s3: longLog },
+        s1: longLog,
+        s2: longLog,
+        s3: longLog,
       }),
       network,
       requests: toLeader(),

@@ -35,7 +35,8 @@ const measure = (system: string, { part, experiment }: typeof redis.partB, nodes
     runs: 12,
     fold,
     world(draw) {
-      const [at, others] = [draw.between(6000, 7000, 'fault'), nodes.slice(1).map(({ id }) => id)];
+      const at = draw.between(6000, 7000, 'fault');
+      const others = nodes.slice(1).map(({ id }) => id);
       const requests = times(part === 'B' ? 1 : 50, (i) => ({
         at: at + 100 * i,
         node: 'a1',
@@ -56,7 +57,8 @@ const measure = (system: string, { part, experiment }: typeof redis.partB, nodes
     }),
   });
 
-const [ids, real] = [['a1', 'a2', 'a3'], { period: 1000 }];
+const ids = ['a1', 'a2', 'a3'];
+const real = { period: 1000 };
 
 export const failoverTimes = [
   measure(

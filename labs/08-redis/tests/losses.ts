@@ -9,7 +9,9 @@ const { PERIOD } = redis;
 const durable = (cause: string) =>
   typed<redis.ServerTypes>().property<{ ref: Ref; said: string }>({
     ...redis.about('losses', 'result', { id: 'durable', rule: 'No acknowledged write is lost.', cause }),
-    ...{ kind: 'sometimes', reached: () => true, initial: () => ({ ref: 0, said: '' }) },
+    kind: 'sometimes',
+    reached: () => true,
+    initial: () => ({ ref: 0, said: '' }),
     on: {
       output(state, { node, ref, value }) {
         if (value.type === 'ok' && value.id === 1) return { ref, said: `${node} acknowledged the write of x` };
@@ -28,7 +30,9 @@ const crash = (node: string, at: number, until: number): Fault => ({
   restartAfter: (until - at) * PERIOD,
 });
 const cut = (one: string, others: string, at: number, until: number): Fault => ({
-  ...{ kind: 'partition', at: at * PERIOD, for: (until - at) * PERIOD },
+  kind: 'partition',
+  at: at * PERIOD,
+  for: (until - at) * PERIOD,
   sides: [[one], others.split(' ')],
 });
 const at = (time: number, node: string, request: Command) => ({ at: time * PERIOD, node, request });
@@ -39,7 +43,8 @@ const monitored = (...ids: string[]) => [...redis.servers(ids), ...redis.sentine
 
 function loss(id: string, title: string, why: string, nodes: NodePlan[], events: (Fault | ReturnType<typeof at>)[]) {
   const part = nodes[0]?.role === 'node' ? 'C' : 'B';
-  const [faults, requests] = [events.filter((it) => 'kind' in it), events.filter((it) => 'request' in it)];
+  const faults = events.filter((it) => 'kind' in it);
+  const requests = events.filter((it) => 'request' in it);
   const world = redis.calm(nodes, (requests.at(-1)?.at ?? 0) / PERIOD + 1, { faults, requests });
   const rules = { ownRule: unscored(redis.rules['writes-kept']), properties: redis.judging(part) };
   return (part === 'C' ? redis.partC : redis.partB).scenario({
@@ -94,13 +99,13 @@ export const losses = [
     "A sentinel compares offsets, even from different histories. Raft's voters compare terms first.",
     monitored('a', 'b', 'c'),
     [
-      ...[
-        cut('a', 'b c s1', 6, 27),
-        cut('c', 's1', 0.5, 15),
-        at(7, 'a', redis.set(4, 'y')),
-        at(8, 'a', redis.set(5, 'y')),
-      ],
-      ...[...confirmed('b', 24), crash('b', 27, 99), read('c', 42)],
+      cut('a', 'b c s1', 6, 27),
+      cut('c', 's1', 0.5, 15),
+      at(7, 'a', redis.set(4, 'y')),
+      at(8, 'a', redis.set(5, 'y')),
+      ...confirmed('b', 24),
+      crash('b', 27, 99),
+      read('c', 42),
     ],
   ),
   loss(

@@ -23,7 +23,8 @@ const replies = (
 ];
 const ok = { type: 'ok' };
 const three = redis.servers(['a', 'b', 'c']);
-const [x, y] = [`{${redis.keyIn(0, 7)}}1`, `{${redis.keyIn(0, 7)}}2`];
+const x = `{${redis.keyIn(0, 7)}}1`;
+const y = `{${redis.keyIn(0, 7)}}2`;
 const shards = redis.shardsOf([2, 2, 1]);
 const cluster = redis.cluster(shards, { slots: redis.slotTable(shards, 7) });
 const setSlot = (id: number, state: string, shard: number) => ({ type: 'setSlot', id, slot: 0, state, shard });
@@ -83,7 +84,9 @@ export const publicTests: readonly Test[] = [
   redis.stormOf('B', 'sentinels', 6),
 
   propertyTest({
-    ...{ id: 'hash-slots', title: 'keySlot agrees with Redis', part: 'C' },
+    id: 'hash-slots',
+    title: 'keySlot agrees with Redis',
+    part: 'C',
     ownRule: redis.about('gossip', 'result', {
       id: 'key-slot',
       rule: "A key's hash slot is the CRC-16 of its hash tag, or else of the whole key, modulo 16384.",
@@ -103,8 +106,14 @@ export const publicTests: readonly Test[] = [
     properties: judging('C', 'owner-serves', 'clients-redirected', 'masters-elect', 'one-owner'),
     world: calm(cluster, 28),
     script: [
-      ...[wait(7 * PERIOD), ask('b1', get(1, x)), ask('a1', set(2, x)), wait(PERIOD), steps.crash('a1')],
-      ...[wait(16 * PERIOD), ...replies('a2', get(3, x), { value: 'v2' }), steps.restart('a1')],
+      wait(7 * PERIOD),
+      ask('b1', get(1, x)),
+      ask('a1', set(2, x)),
+      wait(PERIOD),
+      steps.crash('a1'),
+      wait(16 * PERIOD),
+      ...replies('a2', get(3, x), { value: 'v2' }),
+      steps.restart('a1'),
     ],
   }),
   redis.stormOf('C', 'clusters', 5),
@@ -117,11 +126,16 @@ export const publicTests: readonly Test[] = [
       properties: judging('D', ...redis.idsOf('D')),
       world: calm(cluster, 43),
       script: [
-        ...[wait(7 * PERIOD), ask('a1', set(1, x)), steps.hold({ type: 'restore' })],
+        wait(7 * PERIOD),
+        ask('a1', set(1, x)),
+        steps.hold({ type: 'restore' }),
         ...replies('b1', setSlot(2, 'importing', 0), ok, 2 * PERIOD),
         ...replies('a1', setSlot(3, 'migrating', 1), ok, 2 * PERIOD),
         ...replies('a1', set(4, y), { type: 'ask', node: 'b1' }),
-        ...[ask('b1', { ...set(5, y), asking: true }), wait(PERIOD), steps.crash(`${dying}1`), wait(16 * PERIOD)],
+        ask('b1', { ...set(5, y), asking: true }),
+        wait(PERIOD),
+        steps.crash(`${dying}1`),
+        wait(16 * PERIOD),
         ...replies(dying === 'a' ? 'a2' : 'a1', get(6, y), { type: 'ask' }),
         ...replies(dying === 'a' ? 'b1' : 'b2', asking(7), { value: 'v5' }),
         steps.hold({ type: 'handOver' }),

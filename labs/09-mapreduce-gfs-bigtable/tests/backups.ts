@@ -11,8 +11,11 @@ function world(draw: Draw): PlannedWorld {
   const job: lab.Job = { kind: 'word-count', splits: times(2 * WORKERS, () => 'a') };
   const clusters = ['with', 'without'].map((name) =>
     lab.jobOptions(job, WORKERS, {
-      ...{ coordinator: name, workers: numbered(name, WORKERS), fileSystem: `${name}-gfs` },
-      ...{ reduces: WORKERS, backups: name === 'with' },
+      coordinator: name,
+      workers: numbered(name, WORKERS),
+      fileSystem: `${name}-gfs`,
+      reduces: WORKERS,
+      backups: name === 'with',
     }),
   );
   const straggler = draw.integer(1, WORKERS, 'straggler');
@@ -33,8 +36,13 @@ function world(draw: Draw): PlannedWorld {
 type Ends = { with?: number; without?: number };
 
 export const backups = statisticalTest({
-  ...{ id: 'backup-gain', title: 'the same job with and without backup tasks', part: 'A' },
-  ...{ protocol: lab.partA.protocol, runs: RUNS, world, onlyMeansMatter: true },
+  id: 'backup-gain',
+  title: 'the same job with and without backup tasks',
+  part: 'A',
+  protocol: lab.partA.protocol,
+  runs: RUNS,
+  world,
+  onlyMeansMatter: true,
   fold: typed<lab.JobTypes>().fold({
     initial: (): Ends => ({}),
     on: { output: (ends: Ends, { node, value, at }) => (value.type === 'finished' ? { [node]: at, ...ends } : ends) },

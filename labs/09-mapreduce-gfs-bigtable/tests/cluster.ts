@@ -7,7 +7,8 @@ import { jobNodes, jobOptions } from './rules/job-worlds.ts';
 import { execute, wordsOf } from './rules/jobs.ts';
 import { type Job, partA, partB } from './rules/protocols.ts';
 
-const [MAPS, REDUCES] = [12, 4];
+const MAPS = 12;
+const REDUCES = 4;
 
 /** Splits end at the ends of lines, so that no word is cut in two. */
 function splitsOf(texts: readonly string[]): string[] {

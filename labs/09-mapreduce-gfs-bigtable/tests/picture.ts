@@ -5,7 +5,9 @@ import { applyChange, type Files, isChange } from './rules/files.ts';
 import type { GfsTypes, JobTypes, TabletTypes } from './rules/protocols.ts';
 
 /** How many periods, offsets and entries fit. */
-const [PERIODS, OFFSETS, ENTRIES] = [14, 8, 3];
+const PERIODS = 14;
+const OFFSETS = 8;
+const ENTRIES = 3;
 
 const brief = (text: string) => (text.length > 9 ? `${text.slice(0, 8)}…` : text || "''");
 

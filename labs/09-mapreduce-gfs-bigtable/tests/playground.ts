@@ -40,7 +40,10 @@ const rowButtons = ['a', 'z'].flatMap((row) => [
 
 const worlds: PlaygroundWorld[] = [
   {
-    ...{ id: 'word-count', title: 'A word count', parts: 'A', protocol: lab.partA.protocol },
+    id: 'word-count',
+    title: 'A word count',
+    parts: 'A',
+    protocol: lab.partA.protocol,
     properties: lab.jobSafety,
     plan: { nodes: lab.jobNodes(job, jobOptions), network: { delay, fifo: true } },
     workload: lab.application(job, jobOptions, (_, { index }) => (2 + index / 2) * PERIOD),
@@ -49,7 +52,10 @@ const worlds: PlaygroundWorld[] = [
     msPerSecond,
   },
   {
-    ...{ id: 'chunk', title: 'A chunk with two replicas', parts: 'B', protocol: lab.partB.protocol },
+    id: 'chunk',
+    title: 'A chunk with two replicas',
+    parts: 'B',
+    protocol: lab.partB.protocol,
     properties: [lab.appendsReplicated, lab.noStaleReplica, lab.onePrimary],
     plan: {
       nodes: lab.gfsNodes(lab.gfsOptions(3, 2, { period: 2 * PERIOD, timeout: 6 * PERIOD, lease: 12 * PERIOD })),
@@ -64,13 +70,19 @@ const worlds: PlaygroundWorld[] = [
     msPerSecond,
   },
   {
-    ...{ id: 'tablet', title: 'A tablet', parts: 'C', protocol: lab.partC.protocol },
+    id: 'tablet',
+    title: 'A tablet',
+    parts: 'C',
+    protocol: lab.partC.protocol,
     properties: [lab.writesLogged, lab.deletionsKept, lab.rowsLinearizable],
     ...tablets([put('a', 'x'), put('z', 'x'), remove('a')]),
     buttons: [...rowButtons, tabletButton('delete a', remove('a')), tabletButton('compact', { type: 'compact' })],
   },
   {
-    ...{ id: 'split', title: 'A tablet that splits', parts: 'D', protocol: lab.partD.protocol },
+    id: 'split',
+    title: 'A tablet that splits',
+    parts: 'D',
+    protocol: lab.partD.protocol,
     properties: [lab.splitLinearizable],
     ...tablets([put('a', 'x'), put('z', 'x'), { type: 'split', row: 'm' }]),
     buttons: rowButtons,

@@ -29,7 +29,8 @@ function traffic(draw: Draw, nodes: readonly NodeId[], yours: readonly NodeId[],
   const first = draw.integer(0, total - 1, 'first');
   return Array.from({ length: total }, (_, i) => {
     const place = draw.chance('busier', i) < 0.3 ? busy : draw.integer(0, size - 1, 'node', i);
-    const [node = '', id = ''] = [nodes[place], ids[(first + i) % total]];
+    const node = nodes[place] ?? '';
+    const id = ids[(first + i) % total] ?? '';
     const at = Math.ceil(draw.between(1, 500, 'at', i) / moment) * moment;
     const origin = yours.includes(node) ? node : draw.pick(yours, 'origin', i);
     if (i >= local + send) return { at, node: origin, request: { type: 'broadcast', id } };

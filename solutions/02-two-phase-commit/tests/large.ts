@@ -20,7 +20,8 @@ const times = <T>(count: number, make: (i: number) => T): T[] => Array.from({ le
 
 /** Some pages are put. Copy 0 of each decays, and later copy 1, just before a crash. Finally most of them are lost. */
 function largeDisk(): PlannedWorld {
-  const [pairs, every] = [promises.pairs.to, lab.cleanupEvery];
+  const pairs = promises.pairs.to;
+  const every = lab.cleanupEvery;
   const pages = [...times(40, (i) => i), ...times(21, (i) => pairs - 1 - 51 * i)];
   const at = (period: number) => period * every;
   const ask = (period: number, all: readonly lab.StableRequest[]) =>

@@ -71,10 +71,8 @@ const onceEach: Prune = {
   when: ({ crashed }: Crashes) => Object.values(crashed).includes(2),
 };
 
-const [t1, t2] = [
-  { at: 0, node: 'c', request: lab.begin('t1', lab.transfer(30, 'p1.a', 'p2.a')) },
-  { at: 1, node: 'c', request: lab.begin('t2', lab.transfer(80, 'p1.a', 'p2.b')) },
-];
+const t1 = { at: 0, node: 'c', request: lab.begin('t1', lab.transfer(30, 'p1.a', 'p2.a')) };
+const t2 = { at: 1, node: 'c', request: lab.begin('t2', lab.transfer(80, 'p1.a', 'p2.b')) };
 
 const twoConflict = testsOf('B', lab.commitProtocol).modelCheck({
   id: 'two-conflict',

@@ -12,8 +12,17 @@ import { scriptedStorms } from './scripted-storms.ts';
 import { sizes } from './sizes.ts';
 
 export const hiddenTests: readonly Test[] = [
-  ...[...mailTests, scriptedStorms.mail, ...sizes.mail],
-  ...[...antiEntropyTests, scriptedStorms.contents, ...sizes.contents],
-  ...[...rumourTests, scriptedStorms.rumours, ...sizes.rumours, ...metrics],
-  ...[...certificateTests, scriptedStorms.certificates, ...sizes.certificates],
+  ...mailTests,
+  scriptedStorms.mail,
+  ...sizes.mail,
+  ...antiEntropyTests,
+  scriptedStorms.contents,
+  ...sizes.contents,
+  ...rumourTests,
+  scriptedStorms.rumours,
+  ...sizes.rumours,
+  ...metrics,
+  ...certificateTests,
+  scriptedStorms.certificates,
+  ...sizes.certificates,
 ];

@@ -158,7 +158,8 @@ const lateStorm = storm({
   seeds: 14,
   world(draw) {
     const nodes = draw.chance('three') < 0.3 ? [...two, 'n1'] : two;
-    const [tau1, until] = [gossip.promises.tau1.from, 12_000];
+    const tau1 = gossip.promises.tau1.from;
+    const until = 12_000;
     const tau2 = draw.pick([1, 4], 'tau2') * tau1;
     const retention = within(draw, gossip.promises.retention, 'retention');
     const some = <T>(count: number, kind: string, make: (at: number, node: NodeId, i: number) => T): T[] =>

@@ -30,7 +30,8 @@ interface Progress {
 
 /** The keys for which the last outputs of the sites differ. */
 function differences(outputs: Outputs): string[] {
-  const [left, right] = [new Map<string, string>(), new Map<string, string>()];
+  const left = new Map<string, string>();
+  const right = new Map<string, string>();
   for (let link = outputs; link !== null; link = link.before) {
     const copy = link.node === two[0] ? left : right;
     if (!copy.has(link.key)) copy.set(link.key, link.item);

@@ -48,7 +48,8 @@ export function historyOf(
   const entries: gossip.Entry[] = [];
   for (let i = 0; i < count; i++) {
     const site = draw.pick(sites, 'origin', i);
-    const [before, last] = [entries[i - 2], entries[i - 1]];
+    const before = entries[i - 2];
+    const last = entries[i - 1];
     const mayTie = i >= keys.length && last?.stamp.site !== site && before?.stamp.time !== last?.stamp.time;
     const twin = mayTie && draw.chance('tie', i) < 0.3 ? last : undefined;
     const step = i === leap ? 3 * 2 ** 30 : pace * draw.integer(1, 2, 'step', i);

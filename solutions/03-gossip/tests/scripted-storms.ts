@@ -69,7 +69,8 @@ const contents = gossip.scriptedB.storm({
     const times = instants(draw, isLarge(draw) ? 12 : 175, 3);
     const history = historyOf(draw, peers, keys, Math.max(keys.length + 10, times.length / 2));
     const requests = times.flatMap((at, i) => {
-      const [site, kind] = [draw.pick(two, 'site', i), draw.chance('kind', i)];
+      const site = draw.pick(two, 'site', i);
+      const kind = draw.chance('kind', i);
       if (kind < 0.35) return [gossip.cycle(at, site, i + 1)];
       if (kind < 0.5) return requestOf(draw, at, site, draw.pick(keys, 'key', i), i);
       const entries = batchOf(draw, history, (i + 1) / times.length, i);
@@ -175,8 +176,12 @@ const certificates = gossip.scriptedD.storm({
   properties: [
     gossip.ofOwnSites(gossip.certificatesExpire),
     ...gossip.unscoredOfOwnSites(
-      ...[gossip.nothingInvented, gossip.stampsRise, gossip.accurateReports],
-      ...[gossip.certificatesAreKept, gossip.certificatesAreCounted, gossip.certificatesOnTime],
+      gossip.nothingInvented,
+      gossip.stampsRise,
+      gossip.accurateReports,
+      gossip.certificatesAreKept,
+      gossip.certificatesAreCounted,
+      gossip.certificatesOnTime,
     ),
   ],
   features: [...gossip.exchangeForms, 'world cycles', 'retention sites'],
@@ -185,7 +190,8 @@ const certificates = gossip.scriptedD.storm({
     const peers = scriptedIds(draw.integer(1, 5, 'peers'));
     const ids = gossip.shuffled(draw, [own, ...peers]);
     const { promises } = gossip;
-    const [tau1, tau2] = [within(draw, promises.tau1, 'tau1'), within(draw, promises.tau2, 'tau2')];
+    const tau1 = within(draw, promises.tau1, 'tau1');
+    const tau2 = within(draw, promises.tau2, 'tau2');
     const lifetimes = { tau1, tau2, retention: within(draw, promises.retention, 'retention') };
     const keys = textsOf(draw, promises.keys, draw.integer(1, 6, 'keys'), (place) => `k${place}`, 'keys');
     const times = instants(draw, 190, tau1 / draw.pick([3, 10], 'pace'));
@@ -212,7 +218,8 @@ const certificates = gossip.scriptedD.storm({
       return { ...entry, activated: at - draw.integer(0, Math.min(since, tau1), 'awakened at', i) };
     };
     const requests = times.flatMap((at, i) => {
-      const [key, kind] = [draw.pick(keys, 'key', i), draw.chance('kind', i)];
+      const key = draw.pick(keys, 'key', i);
+      const kind = draw.chance('kind', i);
       if (kind < 0.03) return [{ at, node: own, request: { type: 'delete', id: `d${i}`, key } }];
       if (kind < 0.12) return requestOf(draw, at, own, key, i);
       if (kind < 0.16) return [gossip.cycle(at, own, i + 1)];
@@ -232,7 +239,11 @@ const certificates = gossip.scriptedD.storm({
     };
     return {
       plan: {
-        ...{ nodes: gossip.mixedSites(ids, options), network: { delay: [0, 5] }, faults, requests, observe },
+        nodes: gossip.mixedSites(ids, options),
+        network: { delay: [0, 5] },
+        faults,
+        requests,
+        observe,
         healAt: last,
         until: Math.max(...observe) + 1,
       },

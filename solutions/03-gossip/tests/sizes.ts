@@ -95,7 +95,9 @@ function copies(
       plan: {
         nodes: gossip.mixedSites([...two, 'p1'], { cycles: 'world', period: turn, ...options }),
         network: { ...gossip.rumoursLost, delay: 2 },
-        ...{ requests, faults: restart(30), until: 50 + reconciledWithin },
+        requests,
+        faults: restart(30),
+        until: 50 + reconciledWithin,
       },
       workload: reconciled(50, [...updates, betweenEqualCopies], changed),
     },
@@ -106,13 +108,17 @@ function copies(
 const large = (id: string, options: Copies['options'], requests = fed(1, own, items)): Copies => ({
   id: `large-copies-${id}`,
   title: `two sites reconcile ${many} keys, and then single updates: ${id.replaceAll('-', ' ')}`,
-  ...{ options, requests, changed: ends },
+  options,
+  requests,
+  changed: ends,
 });
 
 const long = (id: string, options: Copies['options']): Copies => ({
   id: `long-${id}`,
   title: 'two sites reconcile the longest keys and values',
-  ...{ options, requests: longUpdates, changed: longKeys },
+  options,
+  requests: longUpdates,
+  changed: longKeys,
 });
 
 const inB = [gossip.converges, ...anyCopy, gossip.checksumFirst];
@@ -156,8 +162,10 @@ const manyCertificates = gossip.scriptedD.scenario({
   id: 'many-certificates',
   title: `${many} certificates become dormant at one site, survive a restart, awaken, and are discarded`,
   properties: gossip.unscoredOfOwnSites(
-    ...[gossip.certificatesAreKept, gossip.certificatesAreCounted],
-    ...[gossip.certificatesOnTime, gossip.certificatesExpire],
+    gossip.certificatesAreKept,
+    gossip.certificatesAreCounted,
+    gossip.certificatesOnTime,
+    gossip.certificatesExpire,
   ),
   ownRule: unscored(gossip.certificatesAreKept),
   world: {
@@ -165,7 +173,9 @@ const manyCertificates = gossip.scriptedD.scenario({
       nodes: gossip.mixedSites([own, 'p1'], { exchange: 'push-pull', cycles: 'world', period: 10, ...lifetimes }),
       network: { delay: 2 },
       requests: [...fed(2, own, certificates), asksAt(800), ...fed(1000, own, oldItems), asksAt(1100)],
-      ...{ faults: restart(900), observe, until: Math.max(...observe) + 1 },
+      faults: restart(900),
+      observe,
+      until: Math.max(...observe) + 1,
     },
     workload: gossip.owed(observe.flatMap((at) => gossip.askAll(at - 1, [own], ends))),
   },

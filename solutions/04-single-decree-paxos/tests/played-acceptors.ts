@@ -177,8 +177,18 @@ export function playAcceptors(draw: Draw, setting: Setting) {
   return workload<Play>({
     init: () => ({
       state: {
-        ...{ acceptors: playedAcceptors(draw, ids), said: {}, reaches: {}, owners: {}, highest: 0, turn: 0 },
-        ...{ rivalAttempts: 0, isHealed: false, isChosen: false, recent: 0, attempts: 0, requests: 0 },
+        acceptors: playedAcceptors(draw, ids),
+        said: {},
+        reaches: {},
+        owners: {},
+        highest: 0,
+        turn: 0,
+        rivalAttempts: 0,
+        isHealed: false,
+        isChosen: false,
+        recent: 0,
+        attempts: 0,
+        requests: 0,
       },
       wake: [{ after: healAt, key: 'healed' }, ...(setting.rivalFinishes ? [{ after: healAt - 1, key: 'rival' }] : [])],
     }),

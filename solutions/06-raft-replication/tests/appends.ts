@@ -9,7 +9,8 @@ const { commits, cutOff, leads, mustApply, partA, scriptedLeader, put, reconnect
   raft;
 const { ask, hold, may, wait } = steps;
 
-const [first, second] = [scriptedLeader('p1', 1, [1, 1, 1, 1]), scriptedLeader('p2', 2, [1, 1, 2])];
+const first = scriptedLeader('p1', 1, [1, 1, 1, 1]);
+const second = scriptedLeader('p2', 2, [1, 1, 2]);
 const command = put('ann', 1, 'a');
 
 /**

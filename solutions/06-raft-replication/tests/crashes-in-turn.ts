@@ -20,7 +20,8 @@ const prevailing = (round: number): number => 3 * round - (round % 2 === 0 ? 2 :
  */
 export const crashesInTurn = (round: (current: Leader, deposed: Leader, last: number) => [Step[], Step[]]): Step[] =>
   times(2 * EFFECTS, (nth) => {
-    const [term, last] = [3 * nth, 4 * nth];
+    const term = 3 * nth;
+    const last = 4 * nth;
     const log = Array.from({ length: last }, (_, i) => prevailing(1 + Math.floor(i / 4)));
     const current = scriptedLeader('p1', term, log);
     const stale = [...log].fill(term - 1, -4);

@@ -8,7 +8,8 @@ import * as raft from '#lab/06-raft-replication';
 const { endsWhen, workload } = typed<raft.ReplicationTypes>();
 
 /** Requests arrive in waves. Each wave starts once the latest operations of the previous one have been answered. */
-const [WAVES, WAVE] = [8, 5];
+const WAVES = 8;
+const WAVE_SIZE = 5;
 /** How long the faults last, in ms. No follower times out during this period. */
 const FAULTS = 600;
 
@@ -26,12 +27,13 @@ function crowd(draw: Draw, pace: number): Planned[] {
   const clients = draw.pick([['ann'], ['ann', 'bob', 'cy'], ['1', '11', ''], ['__proto__', 'constructor']], 'clients');
   const keys = draw.pick([['x'], ['x', ''], ['__proto__', 'toString']], 'keys');
   const planned: Planned[] = [];
-  for (let nth = 0; nth < WAVES * WAVE; nth++) {
+  for (let nth = 0; nth < WAVES * WAVE_SIZE; nth++) {
     const client = draw.pick(clients, 'client', nth);
     const earlier = planned.flatMap(({ request }) => (request.client === client ? [request] : []));
     const seq = Math.max(0, ...earlier.map((it) => it.seq)) + draw.pick([1, 1, 1, 1, 9], 'seq', nth);
     const text = (key: string) => draw.pick(['', 'a', 'b'], key, nth);
-    const [key, value] = [draw.pick(keys, 'key', nth), text('value')];
+    const key = draw.pick(keys, 'key', nth);
+    const value = text('value');
     const read = raft.read(client, seq, key);
     const fresh = [raft.put(client, seq, value, key), raft.append(client, seq, value, key), read, read];
     const isOld = earlier.length > 0 && draw.chance('again', nth) < 0.3;
@@ -68,7 +70,7 @@ function clientsOf(planned: readonly Planned[], start: number): Workload<Clients
         state.latest.set(client, seq);
         state.open.add(client);
       }
-      state.isWaiting = state.open.size > 0 && (planned.length - state.left.length) % WAVE === 0;
+      state.isWaiting = state.open.size > 0 && (planned.length - state.left.length) % WAVE_SIZE === 0;
       const requests = [{ node: 's1', after: 0, request, optional: true }];
       return { state, requests, wake: state.isWaiting ? [] : next(state) };
     },
@@ -113,7 +115,8 @@ export function oneLeader(draw: Draw, compactAfter: number | null): PlannedWorld
   const moment = (...key: (string | number)[]) => draw.between(won, won + FAULTS / 4, ...key);
 
   const faults = ids.slice(1).flatMap((node, i): Fault[] => {
-    const [at, lasts] = [moment('fault', i), draw.pick([1, 50, FAULTS], 'lasts', i)];
+    const at = moment('fault', i);
+    const lasts = draw.pick([1, 50, FAULTS], 'lasts', i);
     return draw.pick<Fault[]>(
       [
         [],

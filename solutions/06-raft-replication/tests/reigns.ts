@@ -6,8 +6,11 @@
 import type { Draw, Fault, MessageFilter, MessageMatch, NodeId, PlannedWorld } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
-/** The election timeout of s1, and the range for the others, in ms. */
-const [EAGER, MIN, MAX] = [200, 400, 500];
+/** The election timeout of s1, in ms. */
+const EAGER = 200;
+/** The range of the others' election timeouts, in ms. */
+const MIN = 400;
+const MAX = 500;
 const REQUESTS = ['appendEntries', 'installSnapshot'];
 
 /** With `compactAfter`, servers take snapshots. */
@@ -16,7 +19,8 @@ export function reigns(draw: Draw, compactAfter: number | null): PlannedWorld {
   const patient = { electionTimeoutMin: MIN, electionTimeoutMax: MAX, ...setup };
   const nodes = raft.servers([setup, ...Array(draw.pick([2, 2, 4], 'followers')).fill(patient)]);
   const others = nodes.slice(1).map(({ id }) => id);
-  const [filters, faults]: [MessageFilter[], Fault[]] = [[], []];
+  const filters: MessageFilter[] = [];
+  const faults: Fault[] = [];
   const drop = (match: MessageMatch, from: number, to: number) =>
     filters.push({ ...match, window: [from, to], then: { kind: 'drop' } });
   const half = (...key: (string | number)[]): NodeId[] => {

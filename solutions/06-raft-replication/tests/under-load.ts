@@ -18,8 +18,10 @@ import * as raft from '#lab/06-raft-replication';
 
 const { endsWhen, workload } = typed<raft.ReplicationTypes>();
 
-/** How long the handout lets a server be down, and the election timeout of the followers, in ms. */
-const [OUTAGE, PATIENT] = [60_000, 1200];
+/** How long the handout lets a server be down, in ms. */
+const OUTAGE = 60_000;
+/** The election timeout of the followers, in ms. */
+const PATIENT = 1200;
 /** A stream gives up after this many requests, which is later than the deadline that it tests. */
 const STREAM_MAX = 900;
 

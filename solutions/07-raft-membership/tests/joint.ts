@@ -10,10 +10,8 @@ const { ask, hold, release, releaseAll, wait } = steps;
 const all = { checkQuorum: true };
 const joint = change(1, 's1 s2 s3 + s1 s4 s5');
 const inJoint = machines('s1 s2 s3 s4 s5', configuration('s1 s2 s3', 's4 s5'), { all: { ...all, log: [1, joint] } });
-const [OLD, NEW] = [
-  ['s2', 's3'],
-  ['s4', 's5'],
-];
+const OLD = ['s2', 's3'];
+const NEW = ['s4', 's5'];
 const toOne = [1, change(1, 's2 s3 p1 + s1')];
 const allNew = reconfigure(1, 's3 s4');
 

@@ -8,7 +8,9 @@ import * as raft from '#lab/07-raft-membership';
 const { change, configuration, leaderOf, machines, makes, promises, takesOffice } = raft;
 const { scenario } = raft.partA;
 
-const [ENTRIES, CHANGES, MACHINES] = [promises.entries.to, promises.configurations.to, promises.servers.to];
+const ENTRIES = promises.entries.to;
+const CHANGES = promises.configurations.to;
+const MACHINES = promises.servers.to;
 const IN_A_ROW = promises.changes.to;
 
 /** p3 is added and removed again and again. */

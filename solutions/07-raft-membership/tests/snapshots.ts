@@ -17,7 +17,9 @@ const promoted = [1, change(1, FIVE), 1, 1, 1];
  */
 function crashesWhileInstalling(nth: number): Step[] {
   const before = Array.from({ length: 5 * (nth - 1) }, (_, i) => 2 * Math.floor(i / 5) + 2);
-  const [old, term, base] = [2 * nth - 1, 2 * nth, before.length];
+  const old = 2 * nth - 1;
+  const term = 2 * nth;
+  const base = before.length;
   const log = [...before, term, term, term, term, term];
   const snapshot = raft.says('p2', raft.messagesOf(term, log, FIVE.split(' ')).snapshot(base + 2));
   return [

@@ -48,7 +48,8 @@ const longOutage = (part: typeof redis.partB, nodes: NodePlan[], ending: 'one-ma
     script: [steps.wait(50 * PERIOD), steps.crash('a1'), steps.wait(120 * PERIOD), steps.restart('a1')],
   });
 
-const [three, shards] = [['a1', 'a2', 'a3'], redis.shardsOf([3, 1, 1])];
+const three = ['a1', 'a2', 'a3'];
+const shards = redis.shardsOf([3, 1, 1]);
 const observed = redis.cluster(shards, { slots: redis.slotTable(shards, 7) });
 const claims = (from: string, owner: string, epoch: number, slots: number[]) => {
   const gossip = { claim: { owner, epoch, slots }, currentEpoch: epoch, offset: 0, suspects: [] };
@@ -69,8 +70,10 @@ const scenarios = [
     ),
     // Slots 0 and 6 have moved from a to b.
     script: [
-      ...[...claims('a1', 'a1', 5, [3]), ...claims('a2', 'a1', 1, [0, 3, 6])],
-      ...[...claims('a2', 'a2', 6, [3]), ...claims('b1', 'b1', 4, [0, 1, 4, 6])],
+      ...claims('a1', 'a1', 5, [3]),
+      ...claims('a2', 'a1', 1, [0, 3, 6]),
+      ...claims('a2', 'a2', 6, [3]),
+      ...claims('b1', 'b1', 4, [0, 1, 4, 6]),
     ],
   }),
 ];

@@ -47,7 +47,8 @@ const subjects = {
 /** Some runs are busy. In others, a few moves have time to play out. */
 function world(draw: Draw, all: readonly NodePlan[], node: keyof typeof subjects, play: Play): PlannedWorld {
   const { openings, atCrash, promises } = subjects[node];
-  const [{ period }, pick] = [redis.drawOptions(draw), pickerOf(draw, 'played')];
+  const { period } = redis.drawOptions(draw);
+  const pick = pickerOf(draw, 'played');
   const [count, span, length] = pick([1, 6, 30], [3, 12, 28], [8, 22, 26], [24, 22, 24]);
   const crashes = times(pick(0, 0, 1, 4), (i) => draw.between(1, length - 1, 'crash', i) * period);
   const crash = { kind: 'crash', node, restartAfter: period / 20 } as const;
@@ -81,7 +82,8 @@ export function playedSentinels(draw: Draw): PlannedWorld {
   // Any other sentinels are unreachable.
   const peers = sentinels.slice(1, draw.pick([5, 5, 5, 5, Math.max(2, quorum)], 'peers')).map(({ id }) => id);
   return world(draw, [...redis.servers(servers), ...sentinels], 's1', ({ pick, send, reply, vote, won }) => {
-    let [master, currentEpoch] = ['a', pick<number[]>(0, 0, 7, 5e9)];
+    let master = 'a';
+    let currentEpoch = pick<number[]>(0, 0, 7, 5e9);
     const configurations = [{ master, configEpoch: 0 }];
     const priorities = new Map(servers.map((it) => [it, pick(100, 100, 100, 100, 20, 0)]));
     const pong = (server: NodeId, follows = master, after = 0) => {
@@ -115,9 +117,11 @@ export function playedSentinels(draw: Draw): PlannedWorld {
         send(pick(...peers), { type: 'askVote', epoch: epoch + pick(-1, 0, 1), master }, pick(0.1, 0.7));
       },
       switch(after: number = pick(0, 0, 2), successor = pick(...servers)) {
-        const [old, configEpoch] = [master, someEpoch()];
+        const old = master;
+        const configEpoch = someEpoch();
         if (won.includes(configEpoch) || configurations.some((it) => it.configEpoch >= configEpoch)) return;
-        [master, currentEpoch] = [successor, Math.max(currentEpoch, configEpoch)];
+        master = successor;
+        currentEpoch = Math.max(currentEpoch, configEpoch);
         configurations.push({ master, configEpoch });
         send(pick(...peers), { type: 'hello', master, configEpoch, currentEpoch }, after);
         send(pick(...peers), { type: 'isDown', master }, after + pick(0.1, 1.5));
@@ -137,7 +141,8 @@ export function playedSentinels(draw: Draw): PlannedWorld {
     };
     const lateOrder = (server = pick(...servers.slice(1))) => pong(server, server, 0.1);
     const disturbance = pick(moves.switch, moves.server, moves.stand, moves.hello, lateOrder);
-    const [obeys, rival] = [pick(0, 0, 2.5, 20), pick('', '', '', '', 's2')];
+    const obeys = pick(0, 0, 2.5, 20);
+    const rival = pick('', '', '', '', 's2');
     for (const server of servers) pong(server);
     if (pick(0, 0, 1)) reply(pick('b', 'c'), 'ping', undefined, 1.1);
     const react = (node: NodeId, message: Message) => {
@@ -175,13 +180,15 @@ export function playedCluster(draw: Draw): PlannedWorld {
   });
   const nodes = redis.cluster(shards, { ...redis.drawOptions(draw).cluster, slots });
   return world(draw, nodes, subject, ({ pick, send, reply, repeat, command, vote, won }) => {
-    let [currentEpoch, gets] = [pick<number[]>(shards.length, 8, 5e9), 0];
+    let currentEpoch = pick<number[]>(shards.length, 8, 5e9);
+    let gets = 0;
     const claims = slots.slice(0, shards.length).map((it) => claimBy(it.owner, it.epoch));
     /** The claim of the node's shard, or an older one. */
     const claimOf = (node: NodeId, age = 0) =>
       claims.filter((it) => it.owner[0] === node[0]).slice(-1 - age)[0] ?? claimBy(node, 0);
     const beat = (node: NodeId, suspect = node, age = 0, after: number = pick(0, 0.2, 0.7)) => {
-      const [claim, suspects] = [claimOf(node, age), suspect === node ? [] : [suspect]];
+      const claim = claimOf(node, age);
+      const suspects = suspect === node ? [] : [suspect];
       repeat(node, { type: 'heartbeat', claim, currentEpoch, offset: pick(0, 9, 10, 10), suspects }, after);
     };
     const snapshot = { type: 'fullResync', asked: { replId: null, offset: 0 }, offset: pick(0, 9, 9) } as const;

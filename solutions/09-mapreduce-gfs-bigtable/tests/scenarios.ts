@@ -22,9 +22,18 @@ export const scenarios: readonly Test[] = [
     // The run must outlast the script, even if the job does not.
     world: { ...calm, plan: { nodes: calm.plan.nodes, network: calm.plan.network, until: 200 * PERIOD } },
     script: [
-      ...[may(commits, 30 * PERIOD), hold({ from: 'gfs', to: 'w1' }), crash('w1'), wait(12 * PERIOD), restart('w1')],
-      ...[hold({ from: 'w1', to: 'gfs', type: 'rename' }), may(commits, 15 * PERIOD), release({ to: 'w1' })],
-      ...[wait(2 * PERIOD), crash('w1'), wait(50 * PERIOD), releaseAll],
+      may(commits, 30 * PERIOD),
+      hold({ from: 'gfs', to: 'w1' }),
+      crash('w1'),
+      wait(12 * PERIOD),
+      restart('w1'),
+      hold({ from: 'w1', to: 'gfs', type: 'rename' }),
+      may(commits, 15 * PERIOD),
+      release({ to: 'w1' }),
+      wait(2 * PERIOD),
+      crash('w1'),
+      wait(50 * PERIOD),
+      releaseAll,
     ],
   }),
   lab.partC.scenario({

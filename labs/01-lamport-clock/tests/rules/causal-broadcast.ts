@@ -118,7 +118,8 @@ export const noNeedlessWait = property<Dependencies>({
       const broadcast = own(state.named, message.id);
       if (message.type !== 'broadcast' || broadcast?.origin !== node) return state;
       for (const [i, origin] of state.nodes.entries()) {
-        const [says, delivered] = [message.after[i] ?? 0, broadcast.after[i] ?? 0];
+        const says = message.after[i] ?? 0;
+        const delivered = broadcast.after[i] ?? 0;
         if (origin === node) continue;
         if (delivered > 0) state.exercised = true;
         if (says <= delivered) continue;
@@ -131,7 +132,8 @@ export const noNeedlessWait = property<Dependencies>({
     },
     output(state, { node, value }) {
       if (value.type !== 'deliver') return state;
-      const [here, place] = [deliveredAt(state, node), state.nodes.indexOf(value.origin)];
+      const here = deliveredAt(state, node);
+      const place = state.nodes.indexOf(value.origin);
       if (place >= 0) here[place] = (here[place] ?? 0) + 1;
       return state;
     },

@@ -86,7 +86,8 @@ function noteMost<S extends Running>(state: S, fact: Facts<PhysicalTypes>['deliv
 
 function wrongRate(state: Running, shown: Reading): Violation | undefined {
   const { node, at, time, ref } = shown;
-  const [last, set] = [state.last[node], state.set[node]];
+  const last = state.last[node];
+  const set = state.set[node];
   state.last[node] = shown;
   delete state.set[node];
   if (last === undefined) return undefined;
@@ -184,7 +185,8 @@ export const statusShowsClock = property<Running & Known & { readonly status: { 
   initial: (context) => ({ ...running(context), least: {}, status: {} }),
   on: {
     request(state, { node, ref }) {
-      const [last, status] = [state.last[node], state.status[node]];
+      const last = state.last[node];
+      const status = state.status[node];
       if (last === undefined || status === undefined || Math.abs(last.time - status) <= tick) return state;
       const because = `${node} reads ${round(last.time)}, but its status still shows ${round(status)}.`;
       return new Violation(because, last.ref, ref);

@@ -129,7 +129,8 @@ const notAfter = (a: Stamp, b: Stamp): boolean => countsOf(a).every((count, i) =
 
 /** Between two events, a process's clock shows the stamp of the first, or has advanced towards that of the second. */
 function clockBetween(state: Accounts, event: NamedEvent, next: Stamped): Violation | undefined {
-  const [last, clock] = [state.latest[event.node], state.clock[event.node]];
+  const last = state.latest[event.node];
+  const clock = state.clock[event.node];
   state.latest[event.node] = next;
   if (last === undefined || clock === undefined) return undefined;
   if (notAfter(last.stamp, clock) && notAfter(clock, next.stamp)) return undefined;

@@ -82,7 +82,9 @@ function exact(state: Exactness, event: StampedEvent): Violation | undefined {
     const theirs = state.events[node] ?? [];
     // How many of their events happened before this one. Its own past includes the event itself.
     const count = (state.past[event.node]?.[i] ?? 0) - (node === event.node ? 1 : 0);
-    const [last, next, newest] = [theirs[count - 1], theirs[count], theirs.at(-1)];
+    const last = theirs[count - 1];
+    const next = theirs[count];
+    const newest = theirs.at(-1);
     if (last !== undefined) {
       if (!less(last.stamp, event.stamp)) return wrong(last, 'happened', event, 'is not');
       if (node !== event.node) state.ordered = true;

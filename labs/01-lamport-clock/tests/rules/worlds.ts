@@ -130,11 +130,9 @@ export const holds = (draw: Draw, nodes: readonly NodeId[], count: number, longe
  * together.
  */
 export function drifting(draw: Draw, nodes: readonly NodeId[], arcs: readonly Arc[]): WorldPlan {
-  const [kappa, tau, xi] = [
-    within(draw, promises.kappa, 'kappa'),
-    within(draw, promises.tau, 'tau'),
-    within(draw, promises.xi, 'xi'),
-  ];
+  const kappa = within(draw, promises.kappa, 'kappa');
+  const tau = within(draw, promises.tau, 'tau');
+  const xi = within(draw, promises.xi, 'xi');
   const links = arcs.map(([from, to], i) => ({ from, to, least: within(draw, promises.mu, 'mu', i) }));
   const options = (node: NodeId): PhysicalOptions => ({
     neighbours: arcs.filter(([from]) => from === node).map(([, to]) => to),

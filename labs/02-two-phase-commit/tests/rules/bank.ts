@@ -113,7 +113,8 @@ function shown(state: Ledger, fact: Facts<CommitTypes>['status']): Ledger | Viol
   state.exercised ||= here().length > 0;
   const opening = state.opening[node] ?? {};
   for (const account in expected) {
-    const [balance, sum] = [own(balances, account), expected[account]];
+    const balance = own(balances, account);
+    const sum = expected[account];
     if (balance === undefined || balance === sum) continue;
     const added = here().flatMap((id) =>
       opsOf(state.work, id, node).flatMap((op) =>
@@ -191,7 +192,8 @@ export const moneyConserved = property<Money>({
   },
   missing({ opening, balances, isInDoubt }) {
     if (Object.values(isInDoubt).includes(true)) return undefined;
-    const [now, then] = [sumOf(balances), sumOf(opening)];
+    const now = sumOf(balances);
+    const then = sumOf(opening);
     return now === then ? undefined : `The bank now has ${now} in total, but it started with ${then}.`;
   },
 });

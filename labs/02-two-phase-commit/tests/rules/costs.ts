@@ -92,8 +92,10 @@ const atMost = (
     },
     atEnd({ of }) {
       for (const [tx, cost] of Object.entries(of)) {
-        const [enough, refs] = [most(cost), cost[what]];
-        const [first, tooMany] = [refs[0], refs[enough]];
+        const enough = most(cost);
+        const refs = cost[what];
+        const first = refs[0];
+        const tooMany = refs[enough];
         if (first === undefined || tooMany === undefined) continue;
         const because =
           `${tx}, with ${Object.keys(cost.work).length} participants, ${fateOf(cost)} and takes ${refs.length} ` +
@@ -150,7 +152,10 @@ const { id, rule, source, lecture } = messagesPerTransaction;
 
 /** Holds in any world, with or without faults. */
 export const acknowledgesToCoordinator = property<{ readonly coordinator: NodeId; exercised: boolean }>({
-  ...{ id, rule, source, lecture },
+  id,
+  rule,
+  source,
+  lecture,
   class: 'cost',
   cause: 'The acknowledgement is sent to whichever process reported the commit.',
   kind: 'always',

@@ -59,7 +59,8 @@ interface DiskFaults {
 function drawRequests(draw: Draw, pairs: number, span: number) {
   const texts = textsOf(draw, promises.data, 10, (i) => `v${i}`, 'data');
   const requests = Array.from({ length: 200 }, (_, i) => {
-    const [id, page] = [`r${i + 1}`, draw.integer(0, pairs - 1, 'page', i)];
+    const id = `r${i + 1}`;
+    const page = draw.integer(0, pairs - 1, 'page', i);
     const kind = draw.chance('kind', i);
     const data = draw.chance('plain', i) < 0.5 ? `v${i + 1}` : draw.pick(texts, 'data', i);
     const request = kind < 0.45 ? put(id, page, data) : kind < 0.97 ? get(id, page) : cleanup(id);

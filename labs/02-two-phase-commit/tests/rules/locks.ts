@@ -55,7 +55,8 @@ export const locksUntilDecided = property<Locks>({
       const { tx, vote } = message;
       if (vote === 'yes') state.exercised = true;
       else {
-        const [read, earlier] = [JSON.stringify(Object.entries(message.read).sort()), entry(state.readOnly, node, {})];
+        const read = JSON.stringify(Object.entries(message.read).sort());
+        const earlier = entry(state.readOnly, node, {});
         if (own(earlier, tx) === read) return state;
         entry(earlier, tx, read);
       }

@@ -42,7 +42,8 @@ function wrongStatus(state: Statuses, fact: Facts<CommitTypes>['status']): Viola
   const { node, after, ref } = fact;
   const { tx, locks, balances } = after;
   if (locks === undefined) return undefined; // not a participant's
-  const [open = {}, opening = {}] = [state.open[node], state.opening[node]];
+  const open = state.open[node] ?? {};
+  const opening = state.opening[node] ?? {};
   const wrong = (what: string, first = ref) => new Violation(`The status of ${node} ${what}.`, first, ref);
   for (const account in opening)
     if (own(balances, account) === undefined) return wrong(`does not show the balance of ${account}`);
@@ -174,7 +175,8 @@ export const sameVoteAgain = property<Votes>({
       const { node, ref, message } = fact;
       if (message.type !== 'vote' || message.vote === 'read-only') return state;
       const { tx, vote } = message;
-      const [since, before] = [own(state.open[node], tx), own(state.decided[node], tx)];
+      const since = own(state.open[node], tx);
+      const before = own(state.decided[node], tx);
       if (vote === 'no' && since !== undefined)
         return new Violation(`${node} votes no on ${tx}, which has its yes and is undecided.`, since, ref);
       if (before !== undefined && (vote === 'yes' || before.outcome === 'commit'))

@@ -92,7 +92,8 @@ export const oneCopyAtATime = property<Unsure>({
     put(state, fact) {
       const { copy, page, data, ref, node } = fact;
       const { pages, wrong } = onPut(state, fact);
-      const [own, other] = [`${copy}/${page}`, `${1 - copy}/${page}`];
+      const own = `${copy}/${page}`;
+      const other = `${1 - copy}/${page}`;
       if (wrong[other] !== undefined) {
         const because = `${node} puts copy ${copy} of page ${page} but its put of copy ${1 - copy} did not succeed.`;
         return new Violation(because, wrong[other], ref);

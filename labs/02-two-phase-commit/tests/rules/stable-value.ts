@@ -66,7 +66,12 @@ export const stableValue = property<Values>({
   goal: 'a crash interrupts a put, and the page is read afterwards',
   exercised: ({ exercised }) => exercised,
   initial: (context) => ({
-    ...{ pages: {}, struck: {}, values: {}, open: {}, since: {}, harmed: {} },
+    pages: {},
+    struck: {},
+    values: {},
+    open: {},
+    since: {},
+    harmed: {},
     upSince: 0,
     repairTime: repairTimeIn(context),
     exercised: false,

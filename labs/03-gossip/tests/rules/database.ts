@@ -106,7 +106,8 @@ function advance(state: Outputs, told: Told, { node, ref, value: output }: Outpu
   const held = site[told.key];
   site[told.key] = heldOf(told, ref);
   if (held === undefined || (isSame(told.stamp, held.stamp) && told.value === held.value)) return state;
-  const [old, now] = [show(held.stamp), show(told.stamp)];
+  const old = show(held.stamp);
+  const now = show(told.stamp);
   const violation = (rest: string, before = held.ref) => {
     const has = `${node} ${output.type === 'value' ? 'answers' : 'stores'} ${named(told)} with stamp ${now}`;
     return new Violation(`${has}; it already had ${named(held)} with ${rest}.`, before, ref);

@@ -38,7 +38,11 @@ export const lastWriterWins: Rule = {
 
 /** The rule without its fold, for another property that checks a part of it. */
 export const ruleOf = ({ id, class: kind = 'convention', rule, source, cause, lecture }: Rule): Rule => ({
-  ...{ id, rule, source, cause, lecture },
+  id,
+  rule,
+  source,
+  cause,
+  lecture,
   class: kind,
 });
 

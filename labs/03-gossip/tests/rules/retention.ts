@@ -56,7 +56,8 @@ function sees(
   { node, at, ref }: Facts<CertificateTypes>['send'] | Facts<CertificateTypes>['deliver'],
 ): void {
   const { key, value, stamp, activated = 0, sites = [] } = seen;
-  const [slot, now] = [slotOf(state, node, key), at / 1000];
+  const slot = slotOf(state, node, key);
+  const now = at / 1000;
   if (order(state, stamp, slot) > 0) Object.assign(slot, { stamp, sure: null });
   if (value !== null) return;
   slot.latest = Math.max(slot.latest, activated);
@@ -193,7 +194,8 @@ export const certificatesAreCounted = property<Retention>({
     },
     status(state, { node, after, at, ref }) {
       const { certificates, dormant } = after;
-      let [all, active] = [0, 0];
+      let all = 0;
+      let active = 0;
       for (const [key, slot] of Object.entries(state.slots[node] ?? {})) {
         const sure = required(state, slot, at / 1000);
         if (sure === null) continue;

@@ -88,7 +88,8 @@ export const roundsStorm = ({ exchanges, sites, seeds, ...about }: RoundsStorm):
     seeds,
     world(draw) {
       const nodes = worlds.crowd(draw, ...sites);
-      const [news, all] = [38, 48];
+      const news = 38;
+      const all = 48;
       const each = draw.pick([worlds.period, 150, promises.period.to], 'period');
       const options: RumourOptions = {
         ...worlds.table1(within(draw, promises.k, 'k')),
@@ -163,8 +164,13 @@ export function certificateStorm(id: string, [from, to]: readonly [number, numbe
       'then a long quiet period',
     // A site that has forgotten a deletion may go back to an older item.
     properties: [
-      ...[nothingInvented, stampsRise, ...deletionRules, unscored(reinstatedSurvives)],
-      ...[certificatesOnTime, accurateReports, equalSums],
+      nothingInvented,
+      stampsRise,
+      ...deletionRules,
+      unscored(reinstatedSurvives),
+      certificatesOnTime,
+      accurateReports,
+      equalSums,
     ],
     features: [...exchangeForms, 'timer cycles', 'retention sites'],
     seeds,

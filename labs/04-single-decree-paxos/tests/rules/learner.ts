@@ -6,7 +6,8 @@ import { brief, deltaOf, isLearner, learnedIn, majorityOf, type PaxosTypes, REAC
 const { property } = typed<PaxosTypes>();
 
 /** How long a learner waits before it asks again, in Δ. It may ask as soon as it boots. */
-const [ASKS_FROM, ASKS_TO] = [10, 20];
+const ASKS_FROM = 10;
+const ASKS_TO = 20;
 
 interface Asking {
   /** For each learner that has not learned since it booted: when it last asked, or else when it booted. */

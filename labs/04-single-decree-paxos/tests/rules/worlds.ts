@@ -42,8 +42,10 @@ export const named = (letter: string, count: number): NodeId[] =>
 
 export function agents(cast: Cast): NodePlan[] {
   const ids = (letter: string, who: Who = 0) => (typeof who === 'number' ? named(letter, who) : who);
-  const [acceptors, learners] = [ids('a', cast.acceptors ?? 3), ids('l', cast.learners)];
-  const [proposers, scripted] = [ids('p', cast.proposers), ids('s', cast.scripted)];
+  const acceptors = ids('a', cast.acceptors ?? 3);
+  const learners = ids('l', cast.learners);
+  const proposers = ids('p', cast.proposers);
+  const scripted = ids('s', cast.scripted);
   const options: PaxosOptions = {
     proposers: [...proposers, ...scripted],
     acceptors: [...acceptors],
@@ -161,7 +163,8 @@ interface Rough {
 export function rough(draw: Draw, who: Company, more: Rough): PlannedWorld {
   const { delta } = who;
   const has = mixture(draw);
-  const [span, healAt] = [more.span * delta, (more.span + 10) * delta];
+  const span = more.span * delta;
+  const healAt = (more.span + 10) * delta;
   const nodes = agents(who);
   const cut = has('partition') ? (more.partitions ?? 0) : 0;
   // Otherwise a value is chosen early, and the run never shows whether these agents can still choose one after the

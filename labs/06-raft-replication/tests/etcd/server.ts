@@ -84,7 +84,9 @@ export class EtcdServer extends SharedNode<
 
   private call(call: Call, cause?: Message): void {
     const { state, term, vote, leader, commit, readies = [] } = this.library(this.numberOf(this.self), call);
-    const [before, role, votedFor] = [this.status, roles[state], this.nodes[vote - 1] ?? null];
+    const before = this.status;
+    const role = roles[state];
+    const votedFor = this.nodes[vote - 1] ?? null;
     this.status = { role, term, votedFor, leader: this.nodes[leader - 1] ?? null, commitIndex: commit };
     if (term !== before.term || votedFor !== before.votedFor)
       this.storage.set('hardState', { currentTerm: term, votedFor });

@@ -58,7 +58,8 @@ export const answering = (rule: Rule & { readonly goal: string }, judges: (handl
     judge(handler, server) {
       const { node, from, before, after, ref } = handler;
       const { log, memory, options } = server;
-      const [request, reply] = [requestIn(handler), directReply(handler, memory)];
+      const request = requestIn(handler);
+      const reply = directReply(handler, memory);
       const isLate = ({ since }: Unanswered) => raft.isOverdue(options.heartbeatInterval / 2, since, handler, server);
       if (after.term !== before.term && memory.oldest !== null && !isLate(memory.oldest)) memory.oldest = null;
       // Where candidates are ignored, only a reply can tell a deposed leader about the new term.
@@ -124,7 +125,8 @@ export const interfaceFollowed = logRule({
           `${node} has a snapshot up to ${log.snapshotIndex}@${log.snapshotTerm}. Its log does not contain that ` +
           `entry and has not been discarded: its next entry would have index ${log.first + log.entries.length}.`
         );
-      const [request, reply] = [requestIn(handler), directReply(handler, memory)];
+      const request = requestIn(handler);
+      const reply = directReply(handler, memory);
       if (reply !== undefined && !memory.defers && reply.round !== request?.round)
         return `${node} answers round ${request?.round} with round ${reply.round}.`;
       let hasSent = false;
@@ -132,7 +134,8 @@ export const interfaceFollowed = logRule({
         if (message.type === 'appendReply' && !message.success && message.matchIndex > 0)
           return `${node} refuses with matchIndex ${message.matchIndex} instead of 0.`;
         if (message.type !== 'appendEntries' || message.entries.length === 0) continue;
-        const [count, { maxEntries }] = [message.entries.length, optionsOf(context, node)];
+        const count = message.entries.length;
+        const { maxEntries } = optionsOf(context, node);
         if (count > maxEntries)
           return `${node} sends ${to} ${count} entries in one message, but maxEntries is ${maxEntries}.`;
         hasSent = true;

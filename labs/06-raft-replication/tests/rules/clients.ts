@@ -62,7 +62,8 @@ export function clients(
   const pace = (draw.pick([0.3, 1, 1.5], 'pace') * healAt) / operations;
 
   function operationOf({ guesses }: Clients, { name: client, seq }: Client): ClientRequest {
-    const [key, value] = [draw.pick(keys, 'key', client, seq), `${client[0]}${seq}`];
+    const key = draw.pick(keys, 'key', client, seq);
+    const value = `${client[0]}${seq}`;
     const kinds = ['read', 'read', 'put', 'append', 'append', 'cas'] as const;
     const type = replies && client !== LATECOMER ? draw.pick(kinds, 'kind', client, seq) : 'put';
     if (type === 'read') return { type, client, seq, key };

@@ -197,7 +197,8 @@ export const durableBeforeReply = logRule({
   goal: 'a follower acknowledges an entry',
   on: {
     send({ node, message }, { log, durable }) {
-      const [index, left] = [acknowledged(message), durable ?? log];
+      const index = acknowledged(message);
+      const left = durable ?? log;
       if (index <= left.snapshotIndex) return false;
       const term = termAt(left, index);
       if (term !== undefined && term === (termAt(log, index) ?? term)) return true;

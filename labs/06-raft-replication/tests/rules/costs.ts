@@ -16,7 +16,8 @@ export function commonLength(one: readonly number[], other: readonly number[]): 
 /** The handout's k, for the logs with which these two servers start. */
 export function conflictingTerms(context: PropertyContext<ReplicationTypes>, leader: NodeId, follower: NodeId): number {
   const termsOf = (node: NodeId) => preparedLog(context, node).entries.map(({ term }) => term);
-  const [one, other] = [termsOf(leader), termsOf(follower)];
+  const one = termsOf(leader);
+  const other = termsOf(follower);
   const common = commonLength(one, other);
   return new Set([...one.slice(common), ...other.slice(common)]).size;
 }
@@ -58,7 +59,8 @@ function charge(got: Map<NodeId, number>, follower: NodeId, amount: number): num
   return sum;
 }
 
-const [PER_COMMAND, PER_INTERVAL] = [2, 4];
+const PER_COMMAND = 2;
+const PER_INTERVAL = 4;
 
 export const messagesPerCommand = logRule({
   id: 'messages-per-command',

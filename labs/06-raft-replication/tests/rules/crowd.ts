@@ -142,7 +142,8 @@ export class Crowd {
     const last = this.asked.at(-1);
     if (last === undefined || !this.regulars.includes(last.client)) return undefined;
     const [, head = '', tail = '0'] = /^(\d+?)([1-9]\d*)$/.exec(`${last.seq}`) ?? [];
-    const [client, seq] = [last.client + head, Number(tail)];
+    const client = last.client + head;
+    const seq = Number(tail);
     return seq > (this.latest.get(client)?.seq ?? 0) ? [client, seq] : undefined;
   }
 

@@ -30,8 +30,9 @@ const followServers = {
   },
 };
 
-/** A follower has this many heartbeat intervals to catch up on this many entries. */
-const [INTERVALS, ENTRIES] = [20, 400];
+/** A follower has this many heartbeat intervals to catch up on `ENTRIES` entries. */
+const INTERVALS = 20;
+const ENTRIES = 400;
 
 export const repairedInTime = logRule({
   ...ruleOf(followerRepaired),
@@ -74,7 +75,9 @@ const inTime = (rule: Rule, output: 'applied' | 'reply', intervals: { command: n
       deliver: (fact, { memory }) => memory.add(fact),
       request({ node, at, ref, request }, { log, memory }, deadline) {
         const { context, up } = deadline;
-        const [status, index, allowed] = [up.get(node), lastIndexOf(log), intervals[request.type]];
+        const status = up.get(node);
+        const index = lastIndexOf(log);
+        const allowed = intervals[request.type];
         if (request.client !== LATECOMER || deadline.owed !== undefined || allowed === undefined) return;
         if (status?.role !== 'leader' || status.commitIndex < index) return;
         if (memory.followersWith(index, status.term).length + 1 < up.size) return;

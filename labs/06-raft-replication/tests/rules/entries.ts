@@ -49,7 +49,8 @@ export function describeEntry(index: number, { term, command }: Entry): string {
 
 /** Completes "its log …" with what it has at this index. */
 export function describeAt(log: StoredLog, index: number): string {
-  const [entry, last] = [entryAt(log, index), lastIndexOf(log)];
+  const entry = entryAt(log, index);
+  const last = lastIndexOf(log);
   if (entry !== undefined) return `has ${describeEntry(index, entry)}`;
   if (index > last) return last === 0 ? 'is empty' : `ends at index ${last}`;
   if (index === 0) return 'starts after 0@0, as every log does';

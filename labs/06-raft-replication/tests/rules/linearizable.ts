@@ -33,7 +33,8 @@ export function linearizableStore(judged: 'end' | 'answers' | 'doubling'): AnyPr
       return { client, id: `${seq}`, output: result === 'ok' || (result !== 'failed' && result) };
     },
   };
-  const [recorder, checker] = [linearizable(definition), linearizable({ ...definition, judged })];
+  const recorder = linearizable(definition);
+  const checker = linearizable({ ...definition, judged });
   type State = ReturnType<typeof checker.initial> & {
     readonly latest: Operations;
     readonly answered: Set<Ref>;

@@ -157,7 +157,8 @@ export class PlayedCluster {
   /** Sends s1 up to `count` entries after this index, or the snapshot that has replaced them. */
   private request({ server, term }: Rival, after: number, count: number = LARGE.batch): void {
     const { snapshotIndex } = server.log;
-    const [prev, round] = [Math.min(after, server.lastIndex), ++this.round];
+    const prev = Math.min(after, server.lastIndex);
+    const round = ++this.round;
     const isCompacted = prev < snapshotIndex;
     const message = isCompacted
       ? server.snapshotAt(term, snapshotIndex, round)

@@ -14,7 +14,8 @@ export class Choices {
   }
 
   begin(move: number): void {
-    [this.move, this.drawn] = [move, 0];
+    this.move = move;
+    this.drawn = 0;
   }
 
   happens(chance: number): boolean {

@@ -32,7 +32,10 @@ export class PlayedServer {
   }
 
   sees(term: number): void {
-    if (term > this.term) [this.term, this.votedFor] = [term, null];
+    if (term > this.term) {
+      this.term = term;
+      this.votedFor = null;
+    }
   }
 
   /** Whether its log lets it vote for a candidate whose log ends like this. */
@@ -91,7 +94,8 @@ export class PlayedServer {
     if (raft.holds(this.log, index, lastIncludedTerm)) return;
     // Before lab 07, nobody reads the configuration of a snapshot.
     const { base } = this.log;
-    [this.log, this.data] = [logAfter(base.isFixed ? { ...snapshot, configuration: base } : snapshot), data];
+    this.log = logAfter(base.isFixed ? { ...snapshot, configuration: base } : snapshot);
+    this.data = data;
   }
 
   /**

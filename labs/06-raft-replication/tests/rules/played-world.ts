@@ -86,7 +86,8 @@ class Schedule {
 
   /** With `u`, the crash interrupts the next handler. */
   private crash(u?: number, after = 0): void {
-    const [at, delay] = [this.at + after, this.delay];
+    const at = this.at + after;
+    const delay = this.delay;
     this.faults.push({ kind: 'crash', node: 's1', at, restartAfter: delay / 4, ...(u && { u, waitMs: 2 * delay }) });
     if (u === undefined) this.at += delay / 2;
   }

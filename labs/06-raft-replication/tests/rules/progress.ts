@@ -183,7 +183,9 @@ export const peersRepaired = property<Peers>({
       return state;
     },
     send(state, { node, message }) {
-      const [best, term, index] = [state.up.get(node), message.term, acknowledged(message)];
+      const best = state.up.get(node);
+      const term = message.term;
+      const index = acknowledged(message);
       if (best !== undefined && (term - best.term || index - best.index) > 0) state.up.set(node, { term, index });
       return state;
     },

@@ -111,7 +111,8 @@ function flawOf(snapshot: raft.Snapshot, log: raft.StoredLog, states: States): s
         );
     }
     for (const client of clients.keys()) {
-      const [has, needs] = [found.clients.get(client), expected.clients.get(client)];
+      const has = found.clients.get(client);
+      const needs = expected.clients.get(client);
       if (has?.seq !== needs?.seq || has?.result !== needs?.result)
         return (
           `has ${describeSession(has)} for ${quoted(client)}. ` +

@@ -122,7 +122,8 @@ const answerRule = (rule: Rule & { readonly goal: string }, flawOf: Flaw) =>
       if (asked !== undefined) asked.index = index;
     },
     output(fact, leader) {
-      const [value, { office, memory }] = [fact.value, leader];
+      const value = fact.value;
+      const { office, memory } = leader;
       if (value.type === 'applied' && value.command.type === 'configuration')
         for (const asked of memory.asked.values())
           if (!asked.isAnswered) noteCommitted(asked, value.index, value.command);

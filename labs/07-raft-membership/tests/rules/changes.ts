@@ -99,7 +99,8 @@ const changeRule = ({ checks, reaches, joint, ...rule }: ChangeRule) =>
       const { node, index, entry, configuration } = appending;
       if (configuration === undefined) return false;
       const appends = `${node} appends ${raft.describeEntry(index, entry)}`;
-      const [{ began, at, ref }, { log, office, options }] = [appending, leader];
+      const { began, at, ref } = appending;
+      const { log, office, options } = leader;
       const previous = raft.configurationOf(log);
       const step = { node, began, at, ref, index, entry, configuration, previous, appends, log, office, options };
       if (joint !== undefined && isJoint(step) !== joint) return false;

@@ -27,7 +27,8 @@ const inForce = (judged: Cause, rule: Rule & { readonly goal: string }) =>
         const shown = statusIn(after).configuration;
         const isAsBefore = before !== null && raft.sameConfiguration(statusIn(before).configuration, shown);
         if (isAsBefore && !memory.hasWritten) return false;
-        const [expected, index] = [raft.configurationOf(log), raft.configurationIndexOf(log)];
+        const expected = raft.configurationOf(log);
+        const index = raft.configurationIndexOf(log);
         const hasChanged = !raft.sameConfiguration(memory.expected ?? expected, expected);
         const isInSnapshot = index > 0 && index === log.snapshotIndex;
         const cause: Cause = isInSnapshot ? 'snapshot' : memory.isCut ? 'truncation' : 'append';

@@ -169,7 +169,8 @@ export function leaderRule<M = null>({ memory, request, append, send, output, ha
         const added = raft.appended(fact);
         if (added === undefined || added.entry.term <= office.follows) return false;
         office.enter(added.entry.term);
-        const [{ node, at, ref }, { index, entry }] = [fact, added];
+        const { node, at, ref } = fact;
+        const { index, entry } = added;
         const appending = { node, began: at, at, ref, index, entry, configuration: raft.appendedConfiguration(fact) };
         const found = judge(append, appending, server, options);
         office.own.push(appending);

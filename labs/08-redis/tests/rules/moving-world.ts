@@ -78,7 +78,8 @@ export function movingWorld(draw: Draw): PlannedWorld {
     init() {
       const state = { sent: [], marks: [0, 0] };
       const requests = times(110, (i) => {
-        const [slot, isEarly] = [draw.pick([0, 0, 0, 1], 'slot', i), i < 8];
+        const slot = draw.pick([0, 0, 0, 1], 'slot', i);
+        const isEarly = i < 8;
         const key = `{${redis.keyIn(slot, slots.length)}}${draw.integer(1, slot === 0 ? 4 : 2, 'key', i)}`;
         const node = isEarly ? (slots[slot]?.owner ?? '') : draw.pick(['a1', 'a2', 'b1', 'b2'], 'node', i);
         const set = { ...redis.set(i, key), ...(i % 7 === 6 && { value: '' }) };

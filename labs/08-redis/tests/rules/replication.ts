@@ -29,7 +29,8 @@ export class Histories extends Map<string | null, History> {
 function difference(data: Data, expected: Data, isExempt = (_key: string) => false): string | undefined {
   if (data.length === expected.length && data.every((it, i) => it[0] === expected[i]?.[0] && it[1] === expected[i][1]))
     return undefined;
-  const [found, wanted] = [new Map(data), new Map(expected)];
+  const found = new Map(data);
+  const wanted = new Map(expected);
   const key = [...found.keys(), ...wanted.keys()].find((it) => found.get(it) !== wanted.get(it) && !isExempt(it));
   const [is, was] = [found, wanted].map((it) => JSON.stringify(it.get(key ?? '') ?? null));
   return key === undefined ? undefined : `${JSON.stringify(key)} = ${is} instead of ${was}`;
@@ -90,8 +91,12 @@ export class ReplicationMonitor extends NodeMonitor<ServerTypes, Histories, Rule
   private history(replId: string): History {
     const parent = this.before?.replId === replId ? undefined : this.before;
     const history = this.shared.get(replId) ?? {
-      ...{ creator: this.self, created: this.now, parent: parent ?? { replId: null, offset: 0 } },
-      ...{ holders: new Set([this.self]), versions: new Map(), length: 0 },
+      creator: this.self,
+      created: this.now,
+      parent: parent ?? { replId: null, offset: 0 },
+      holders: new Set([this.self]),
+      versions: new Map(),
+      length: 0,
     };
     this.shared.set(replId, history);
     return history;
@@ -119,7 +124,8 @@ export class ReplicationMonitor extends NodeMonitor<ServerTypes, Histories, Rule
 
   private judgeMove(): void {
     const { before, after } = this;
-    const [from, to] = [this.shared.get(before.replId), this.shared.get(after.replId)];
+    const from = this.shared.get(before.replId);
+    const to = this.shared.get(after.replId);
     const fail = (why: string) =>
       this.fail('writes-kept', `went from ${showPosition(before)} to ${showPosition(after)}, ${why}`, this.changed);
     if (from === to) {

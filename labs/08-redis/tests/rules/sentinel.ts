@@ -184,8 +184,11 @@ export class SentinelMonitor extends SentinelKnowledge {
         `named ${master} the master of epoch ${configEpoch}, but had promoted nobody in that epoch`,
         attempt,
       );
-    if (master !== before.master)
-      [this.replied, this.sdown, this.odown] = [this.pongs.get(master), undefined, undefined];
+    if (master !== before.master) {
+      this.replied = this.pongs.get(master);
+      this.sdown = undefined;
+      this.odown = undefined;
+    }
   }
 
   private judgeDemotion(server: NodeId, master: NodeId): void {

@@ -186,7 +186,8 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
 
   private judgeVote(handler: Handler<ClusterTypes>, { epoch, claim }: MessageOf<'askFailover'>): void {
     const { master, failed, currentEpoch, slots } = this.before;
-    const [vote, newer] = [replyIn(handler, 'vote'), this.newerThan(claim)];
+    const vote = replyIn(handler, 'vote');
+    const newer = this.newerThan(claim);
     const objection =
       (master !== null && 'it is a replica') ||
       (!failed.includes(claim.owner) &&
@@ -220,7 +221,10 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     const { master, failed, offset } = this.after;
     const isOut = master !== null && failed.includes(master);
     if (master !== this.before.master) this.outage = this.lastOutage = undefined;
-    else if (this.outage && !isOut) [this.outage, this.lastOutage] = [undefined, this.now];
+    else if (this.outage && !isOut) {
+      this.outage = undefined;
+      this.lastOutage = this.now;
+    }
     if (!isOut) return;
     const ahead = [...this.siblings].filter(
       ([node, it]) =>

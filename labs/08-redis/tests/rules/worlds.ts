@@ -49,14 +49,16 @@ function stormy(draw: Draw, nodes: readonly NodePlan[], period: number, length: 
   const scope = { nodes: ids, before: (length - 1) * period };
   const { faults, filters } = drawFaults(draw, { ...chaos, timeUnit: period }, scope);
   for (const node of victims) {
-    const [at, ms] = [draw.between(2, 7, 'outage', node) * period, pick(5, 8, 12, 16) * period];
+    const at = draw.between(2, 7, 'outage', node) * period;
+    const ms = pick(5, 8, 12, 16) * period;
     const side = ids.filter((id) => id === node || pick(0, 0, 0, 0, 1));
     const cut: Fault = { kind: 'partition', at, for: ms, sides: [side, ids.filter((id) => !side.includes(id))] };
     faults.push(
       pick<Fault[]>(cut, { kind: 'crash', node, at, restartAfter: ms }, { kind: 'pause', node, at, for: ms }),
     );
   }
-  const [waitMs, beforeWriteAfter] = [10 * period, pick('send', 'write')];
+  const waitMs = 10 * period;
+  const beforeWriteAfter = pick('send', 'write');
   if (pick(0, 1))
     faults.push({ kind: 'crash', node: pick(...ids), at: 4 * period, waitMs, beforeWriteAfter, restartAfter: 1 });
   // From the healing on, only the plan's `up` decides which nodes run.
@@ -72,8 +74,11 @@ function stormy(draw: Draw, nodes: readonly NodePlan[], period: number, length: 
 function burst(draw: Draw, nth: number, keys: readonly string[], period: number) {
   const pick = pickerOf(draw, 'burst', nth);
   return times(pick(1, 2, 3, 4, 5), (i) => {
-    const [id, key, client] = [5 * nth + i, pick(...keys), pick('ann', 'ann', 'bob')];
-    const [set, get] = [redis.set(id, key, client), redis.get(id, key, client)];
+    const id = 5 * nth + i;
+    const key = pick(...keys);
+    const client = pick('ann', 'ann', 'bob');
+    const set = redis.set(id, key, client);
+    const get = redis.get(id, key, client);
     const wait = redis.wait(id, pick(0, 1, 1, 1, 2, 2, 3), period * pick(0.01, 0.5, 3, 8), client);
     return pick(set, set, set, { ...set, value: '' }, pick(get, { ...get, asking: true }), ...times(i, () => wait));
   }).map((request, i) => ({ request, after: (i * period) / 100 }));
@@ -82,7 +87,8 @@ function burst(draw: Draw, nth: number, keys: readonly string[], period: number)
 /** About one burst of commands in each period, to one of `ids`. */
 export const commands = (draw: Draw, ids: NodeId[], keys: string[], period: number, length: number): RequestPlan[] =>
   times(length - 1, (nth) => {
-    const [start, node] = [(nth + draw.between(0.1, 1, 'burst', nth)) * period, draw.pick(ids, 'server', nth)];
+    const start = (nth + draw.between(0.1, 1, 'burst', nth)) * period;
+    const node = draw.pick(ids, 'server', nth);
     return burst(draw, nth, keys, period).map(({ request, after }) => ({ at: start + after, node, request }));
   }).flat();
 
@@ -97,8 +103,11 @@ export function replicationWorld(draw: Draw): PlannedWorld {
   const overflows = failovers.slice(0, 4).map(({ at }) => ({ at: Math.max(1, at - 1.2 * period), move: 'overflow' }));
   const schedule = [...every('commands', 20), ...failovers, ...overflows];
   const workload = played<Received | Reply>(draw, schedule, ({ pick, ask }) => {
-    let [master, bursts] = ['a', 0];
-    const [seen, probes, nowhere] = [[] as Position[], minReplicas === 0, { replId: null, offset: 0 }];
+    let master = 'a';
+    let bursts = 0;
+    const seen = [] as Position[];
+    const probes = minReplicas === 0;
+    const nowhere = { replId: null, offset: 0 };
     const commands = (node = pick(master, master, ...ids), start = 0) => {
       for (const it of burst(draw, bursts++, ['x', 'y', '', '__proto__', 'a b'], period))
         ask(node, it.request, start + it.after);
@@ -147,8 +156,10 @@ export function replicationWorld(draw: Draw): PlannedWorld {
 }
 
 export function sentinelWorld(draw: Draw): PlannedWorld {
-  const [{ period, server, sentinel }, pick] = [drawOptions(draw), pickerOf(draw, 'sentinels')];
-  const [ids, count] = [[...pick('ab', 'abc', 'abc', 'abcd')], pick(1, 2, 3, 3, 3, 4, 5)];
+  const { period, server, sentinel } = drawOptions(draw);
+  const pick = pickerOf(draw, 'sentinels');
+  const ids = [...pick('ab', 'abc', 'abc', 'abcd')];
+  const count = pick(1, 2, 3, 3, 3, 4, 5);
   const quorum = draw.integer(1, count, 'quorum');
   const servers = redis.servers(ids, server);
   for (const { id, options } of servers) options.priority = pick(id === 'd' ? 0 : 100, 100, 20);
@@ -161,9 +172,11 @@ export function sentinelWorld(draw: Draw): PlannedWorld {
 }
 
 export function clusterWorld(draw: Draw): PlannedWorld {
-  const [{ period, cluster }, pick] = [drawOptions(draw), pickerOf(draw, 'cluster')];
+  const { period, cluster } = drawOptions(draw);
+  const pick = pickerOf(draw, 'cluster');
   const shards = redis.shardsOf([...pick('211', '311', '311', '222', '321', '2211', '22111')].map(Number));
-  const [ids, epochs] = [shards.flat(), shards.map((_, i) => pick(0, i + 1, i + 1))];
+  const ids = shards.flat();
+  const epochs = shards.map((_, i) => pick(0, i + 1, i + 1));
   const slots = redis.slotTable(shards, shards.length + pick(0, 1, 2), (i) => epochs[i] ?? 0);
   const takeovers = pick<number[][]>([], [], [1], [17], [6, 15]).flatMap((at) =>
     ids.slice(0, 4).map((node) => ({ at: at * period, node, request: { type: 'takeover' } })),

@@ -61,7 +61,9 @@ const rowModel: Model<readonly Pair[], RowOperation> = {
  */
 function linearizableRows(rule: Rule): AnyProperty {
   const whole = linearizable({
-    ...{ ...rule, model: rowModel, stepsMax: 20_000 },
+    ...rule,
+    model: rowModel,
+    stepsMax: 20_000,
     invoke({ request }) {
       const input = request as TabletRequest;
       return isAboutRow(input) ? { client: input.id, id: input.id, input } : undefined;
@@ -109,7 +111,9 @@ function relevant(operations: readonly Operation<RowOperation>[]): Operation<Row
 }
 
 const rowsRule: Rule = {
-  ...{ id: 'rows-linearizable', ...guarantee, ...serving },
+  id: 'rows-linearizable',
+  ...guarantee,
+  ...serving,
   rule: 'The operations on a row are linearizable, across compactions, crashes and takeovers.',
   cause:
     'Fence before you read, and answer only while your lease is certain to last. Apply a write only once it is in ' +
@@ -117,7 +121,9 @@ const rowsRule: Rule = {
 };
 
 const splitRule: Rule = {
-  ...{ id: 'split-linearizable', ...guarantee, ...splits },
+  id: 'split-linearizable',
+  ...guarantee,
+  ...splits,
   rule: 'The operations on a row stay linearizable while the tablet splits.',
   cause:
     'Stop serving the upper rows first, wait for the writes in flight, and commit the split with one record. After ' +
@@ -128,7 +134,10 @@ export const rowsLinearizable = linearizableRows(rowsRule);
 export const splitLinearizable = linearizableRows(splitRule);
 
 export const writesLogged = property<{ unstored: { [id: string]: string }; isExercised: boolean }>({
-  ...{ id: 'writes-logged', ...guarantee, ...serving, kind: 'always' },
+  id: 'writes-logged',
+  ...guarantee,
+  ...serving,
+  kind: 'always',
   rule: 'A put is acknowledged only once the file system has it.',
   cause: "Wait for the file system's reply, check its error, and make sure that it is not for an earlier call.",
   goal: 'a put is stored',
@@ -173,7 +182,8 @@ const aboutDeletions = <S>(
   onChange: (state: S, change: Parameters<typeof applyChange>[1]) => void = () => {},
 ) =>
   property<Deletions & S>({
-    ...{ ...rule, kind: 'always' },
+    ...rule,
+    kind: 'always',
     exercised: ({ isExercised }) => isExercised,
     initial: () => ({ puts: [], open: {}, deletes: 0, isExercised: false, ...more() }),
     on: {
@@ -209,7 +219,10 @@ interface Answer {
 
 export const deletionsKept = aboutDeletions(
   {
-    ...{ id: 'deletions-kept', ...guarantee, ...compactions, goal: 'a row is read after its values were deleted' },
+    id: 'deletions-kept',
+    ...guarantee,
+    ...compactions,
+    goal: 'a row is read after its values were deleted',
     rule: 'A deleted value never returns.',
     cause:
       'A deletion hides older entries in other tables, so only a compaction of all tables may drop it. Sequence ' +
@@ -228,12 +241,10 @@ export const deletionsKept = aboutDeletions(
 
 export const compactionPurges = aboutDeletions(
   {
-    ...{
-      id: 'compaction-purges',
-      class: 'result',
-      ...compactions,
-      goal: 'a major compaction after a deletion leaves an SSTable',
-    },
+    id: 'compaction-purges',
+    class: 'result',
+    ...compactions,
+    goal: 'a major compaction after a deletion leaves an SSTable',
     rule: 'After a major compaction, no SSTable contains a deletion or a deleted value.',
     cause: 'Merge the memtable and all tables, drop the deletions, and remove the old files before you answer.',
   },

@@ -23,8 +23,14 @@ import { type GfsTypes, partB } from './protocols.ts';
 const { workload, endsWhen } = typed<GfsTypes>();
 
 export const gfsOptions = (servers: number, replicas: number, more: Partial<GfsOptions> = {}): GfsOptions => ({
-  ...{ master: 'm', chunkservers: numbered('s', servers), replicas: numbered('s', replicas) },
-  ...{ period: PERIOD, timeout: 3 * PERIOD, lease: 6 * PERIOD, drift: 0.1, ...more },
+  master: 'm',
+  chunkservers: numbered('s', servers),
+  replicas: numbered('s', replicas),
+  period: PERIOD,
+  timeout: 3 * PERIOD,
+  lease: 6 * PERIOD,
+  drift: 0.1,
+  ...more,
 });
 
 export const gfsNodes = (options: GfsOptions, clients: readonly NodeId[] = ['c1']): NodePlan[] => [
@@ -52,7 +58,8 @@ function clientsOf(draw: Draw, ids: readonly NodeId[], pause: number, healAt: nu
   const next = (state: Clients, node: NodeId) => {
     const count = (state.counts[node] ?? 0) + 1;
     const id = `${node}.${count}`;
-    [state.counts[node], state.open[node]] = [count, id];
+    state.counts[node] = count;
+    state.open[node] = id;
     // The second client may mostly read, so that what it has cached grows old.
     const isRead = count > 1 && draw.chance('reads', id) < (node === 'c2' ? draw.pick([0.35, 1], 'reader') : 0.3);
     const request = isRead ? { type: 'read', id } : append(id, draw.pick(['', 'x', 'x', 'y'], 'data', id));
@@ -150,12 +157,16 @@ function gfsWorld(draw: Draw, focus: Focus): PlannedWorld {
     ];
   }).flat();
   const aimed = aimedCrashes(draw, {
-    ...{ nodes: [...machines, 'm'], count: focus === 'leases' ? 1 : pick(1, 3), before: healAt, waitMs: 2 * lease },
+    nodes: [...machines, 'm'],
+    count: focus === 'leases' ? 1 : pick(1, 3),
+    before: healAt,
+    waitMs: 2 * lease,
     downFor: [period / 20, period / 2],
     after: (['newVersion', 'lease', 'clone', 'write', 'written'] as const).map(sends),
   });
   const torn = times(pick(0, 0, 2), (): Fault => {
-    const [at, beforeWriteAfter] = [healAt * pick(0.1, 0.3, 0.5), pick('send', 'write')];
+    const at = healAt * pick(0.1, 0.3, 0.5);
+    const beforeWriteAfter = pick('send', 'write');
     const crash = { kind: 'crash', node: pick(...machines), restartAfter: period / 20, waitMs: healAt } as const;
     return { ...crash, at, beforeWriteAfter, u: pick(0, 0.99) };
   });
@@ -186,7 +197,8 @@ function gfsWorld(draw: Draw, focus: Focus): PlannedWorld {
   for (let i = 0; focus === 'leases' && i < 24; i++)
     for (const to of servers) probe(((i + draw.chance('probe', i)) * healAt) / 24, to);
   const locates = times(15, (i) => ({
-    ...{ at: draw.between(0, healAt, 'locate', i), node: 'p' },
+    at: draw.between(0, healAt, 'locate', i),
+    node: 'p',
     request: { type: 'send', to: 'm', message: { type: 'locate', id: `locate${i}` } },
   }));
   const dead = someOf(

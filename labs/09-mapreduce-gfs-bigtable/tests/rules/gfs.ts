@@ -35,8 +35,11 @@ const tracking = (after: { status?: On<'status'>; output?: On<'output'>; send?: 
   const { status = unchanged, output = unchanged, send = unchanged } = after;
   return {
     initial: (context: Parameters<typeof optionsAt<GfsTypes['options']>>[0]): Chunk => ({
-      ...{ wanted: optionsAt(context, 's1').replicas.length, isExercised: false },
-      ...{ replicas: {}, acknowledged: [], members: {} },
+      wanted: optionsAt(context, 's1').replicas.length,
+      isExercised: false,
+      replicas: {},
+      acknowledged: [],
+      members: {},
     }),
     on: {
       crash(chunk, { node }) {
@@ -84,7 +87,9 @@ function judgeReplica(chunk: Chunk, node: NodeId, ref: Ref): Violation | undefin
 }
 
 export const appendsReplicated = property<Chunk>({
-  ...{ id: 'appends-replicated', ...guarantee, ...appends },
+  id: 'appends-replicated',
+  ...guarantee,
+  ...appends,
   rule: 'An acknowledged record is on every current replica, at the offset that the client was given, and stays there.',
   cause:
     'Store a record before you confirm it, and wait for every secondary. Ignore writes, confirmations and copies of ' +
@@ -104,7 +109,10 @@ export const appendsReplicated = property<Chunk>({
 });
 
 export const noStaleReplica = property<Chunk>({
-  ...{ id: 'no-stale-replica', ...guarantee, source: 'GFS §4.5', lecture: 'stale-replicas' },
+  id: 'no-stale-replica',
+  ...guarantee,
+  source: 'GFS §4.5',
+  lecture: 'stale-replicas',
   rule: 'The master never hands out a replica that lacks an acknowledged record.',
   cause:
     'Every change of replicas needs a new version, stored before it is announced. Hand out a replica only once it ' +
@@ -130,7 +138,11 @@ export const completeReplicas = (replicas: readonly Replica[], acknowledged: rea
   replicas.filter((replica) => replica.version > 0 && acknowledged.every((it) => holds(replica, it))).length;
 
 export const reReplicated = property<Chunk>({
-  ...{ id: 're-replicated', class: 'liveness', kind: 'eventually', source: 'GFS §4.3', lecture: 'stale-replicas' },
+  id: 're-replicated',
+  class: 'liveness',
+  kind: 'eventually',
+  source: 'GFS §4.3',
+  lecture: 'stale-replicas',
   rule: 'In the end, the chunk has its full number of replicas again, even if no client asks for it.',
   cause:
     'Replace a silent replica, and repeat newVersion and clone until a heartbeat shows that they have worked. The ' +
@@ -155,7 +167,9 @@ interface Leases {
 const SLACK = 5;
 
 export const onePrimary = property<Leases>({
-  ...{ id: 'one-primary', ...guarantee, ...leases },
+  id: 'one-primary',
+  ...guarantee,
+  ...leases,
   rule: 'At most one primary acts at a time: it stops when its lease ends, and the master waits until then.',
   cause:
     'The primary times its lease from when it sent the heartbeat, and checks now() at each append. Both sides allow ' +
@@ -205,7 +219,10 @@ interface Reads {
 }
 
 export const readsComplete = property<Reads>({
-  ...{ id: 'reads-complete', ...guarantee, source: 'GFS §2.7.2', lecture: 'record-append' },
+  id: 'reads-complete',
+  ...guarantee,
+  source: 'GFS §2.7.2',
+  lecture: 'record-append',
   rule: 'A read returns each record that was acknowledged before it began, and no record twice.',
   cause:
     'Skip padding without stopping at it, and remove duplicates by id. Ask the master for each read, and ignore ' +
@@ -242,7 +259,10 @@ export const readsComplete = property<Reads>({
 });
 
 export const clientsAnswered = property<{ node: NodeId; id: string; type: string; ref: Ref }[]>({
-  ...{ id: 'clients-answered', class: 'liveness', kind: 'eventually', ...appends },
+  id: 'clients-answered',
+  class: 'liveness',
+  kind: 'eventually',
+  ...appends,
   rule: 'In the end, every append and every read is answered.',
   cause:
     'Any message may be lost, and any server may be gone for good. A client that hears nothing asks the master ' +
@@ -261,7 +281,9 @@ export const clientsAnswered = property<{ node: NodeId; id: string; type: string
 });
 
 export const leaseExtended: Rule = {
-  ...{ id: 'lease-extended', class: 'result', ...leases },
+  id: 'lease-extended',
+  class: 'result',
+  ...leases,
   rule: 'Without faults, the primary keeps its lease, so every append is answered promptly.',
   cause: "Extend the lease in reply to the primary's heartbeats, without a new version.",
 };

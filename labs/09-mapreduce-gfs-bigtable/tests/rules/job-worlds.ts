@@ -20,8 +20,16 @@ import { jobFinishes, jobSafety, keysSorted } from './mapreduce.ts';
 import { type Job, type JobTypes, partA } from './protocols.ts';
 
 export const jobOptions = (job: Job, workers: number, more: Partial<JobOptions> = {}): JobOptions => ({
-  ...{ coordinator: 'co', workers: numbered('w', workers), fileSystem: 'gfs', output: 'out' },
-  ...{ maps: job.splits.length, reduces: 2, blockSize: 2, backups: false, period: PERIOD, timeout: 4 * PERIOD },
+  coordinator: 'co',
+  workers: numbered('w', workers),
+  fileSystem: 'gfs',
+  output: 'out',
+  maps: job.splits.length,
+  reduces: 2,
+  blockSize: 2,
+  backups: false,
+  period: PERIOD,
+  timeout: 4 * PERIOD,
   ...more,
 });
 
@@ -94,7 +102,10 @@ function jobWorld(draw: Draw, focus: Focus): PlannedWorld {
     { nodes: everybody, before: healAt },
   );
   const crashes = aimedCrashes(draw, {
-    ...{ nodes: workers, count: pick(1, 2, 4), before: healAt, downFor: [period / 20, period, 2 * timeout] },
+    nodes: workers,
+    count: pick(1, 2, 4),
+    before: healAt,
+    downFor: [period / 20, period, 2 * timeout],
     waitMs: 3 * longest + timeout,
     after: [...(['append', 'append', 'rename', 'part', 'fetch'] as const).map(sends), reportsOutput, reportsOutput],
   });

@@ -31,7 +31,9 @@ export const execute = (job: Job, reduces: number, call: WorkerOutput, execution
   call.type === 'map'
     ? { type: 'mapped', index: call.index, execution, parts: mapSplit(job, call.index, execution, reduces) }
     : {
-        ...{ type: 'reduced', index: call.index, execution },
+        type: 'reduced',
+        index: call.index,
+        execution,
         records: call.groups.map(({ key, values }) => [key, reduceKey(job, values)]),
       };
 

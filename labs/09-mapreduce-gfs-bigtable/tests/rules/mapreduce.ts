@@ -69,7 +69,9 @@ const aboutOutput = (rule: Rule, judge: (run: Run, file: OutputFile) => string |
 
 export const outputAtomic = aboutOutput(
   {
-    ...{ id: 'output-atomic', ...guarantee, ...failures },
+    id: 'output-atomic',
+    ...guarantee,
+    ...failures,
     rule: 'From the moment it appears, an output file holds the whole output of one execution of its reduce task.',
     cause:
       'Write to a temporary file, and then rename it. Two executions must never share that file, even if they run ' +
@@ -105,7 +107,9 @@ function sequential(pairs: readonly Pair[], counts: boolean): Pair[] {
 
 export const resultCorrect = aboutOutput(
   {
-    ...{ id: 'result-correct', ...guarantee, ...failures },
+    id: 'result-correct',
+    ...guarantee,
+    ...failures,
     rule: 'Each output file has the contents that a sequential run of the job could have given it.',
     cause:
       'A reduce task needs exactly one part from each map task. A part can arrive twice, or arrive late for a task ' +
@@ -130,7 +134,10 @@ export const resultCorrect = aboutOutput(
 
 export const keysSorted = aboutOutput(
   {
-    ...{ id: 'keys-sorted', class: 'convention', source: 'MapReduce §4.2', lecture: 'mapreduce' },
+    id: 'keys-sorted',
+    class: 'convention',
+    source: 'MapReduce §4.2',
+    lecture: 'mapreduce',
     rule: 'The keys of an output file are in increasing order.',
     cause: 'Sort the groups before you call reduce, and compare keys with <.',
   },
@@ -143,7 +150,10 @@ export const keysSorted = aboutOutput(
 );
 
 export const finishedLast = property<{ missing: string[]; isFinished: boolean }>({
-  ...{ id: 'finished-last', ...guarantee, ...shuffle, kind: 'always' },
+  id: 'finished-last',
+  ...guarantee,
+  ...shuffle,
+  kind: 'always',
   rule: 'The coordinator reports that the job has finished only when every output file exists.',
   cause:
     'A worker may report a reduce task only after the file system has confirmed the rename, and two reports of the ' +
@@ -166,7 +176,10 @@ export const finishedLast = property<{ missing: string[]; isFinished: boolean }>
 });
 
 export const jobFinishes = property<{ last: Ref | null; isFinished: boolean }>({
-  ...{ id: 'job-finishes', class: 'liveness', ...failures, kind: 'eventually' },
+  id: 'job-finishes',
+  class: 'liveness',
+  ...failures,
+  kind: 'eventually',
   rule: 'The job finishes, as long as one worker survives.',
   cause:
     'Map output dies with its worker, even one that restarts before you notice. A worker must not wait for it for ' +
@@ -180,7 +193,10 @@ export const jobFinishes = property<{ last: Ref | null; isFinished: boolean }>({
 });
 
 export const noWastedWork = property<{ [task: string]: Ref }>({
-  ...{ id: 'no-wasted-work', class: 'cost', ...shuffle, kind: 'atMost' },
+  id: 'no-wasted-work',
+  class: 'cost',
+  ...shuffle,
+  kind: 'atMost',
   rule: 'Without faults and without backup tasks, each task runs once.',
   cause:
     'A worker that still sends heartbeats is alive, however long its task takes. A heartbeat can also cross your ' +
@@ -201,13 +217,18 @@ export const noWastedWork = property<{ [task: string]: Ref }>({
 });
 
 export const tasksInParallel: Rule = {
-  ...{ id: 'tasks-in-parallel', class: 'result', ...shuffle },
+  id: 'tasks-in-parallel',
+  class: 'result',
+  ...shuffle,
   rule: 'Without faults, all workers are kept busy.',
   cause: 'Give every idle worker a task of its own, as soon as you hear that it is idle.',
 };
 
 export const backupsHelp: Rule = {
-  ...{ id: 'backups-help', class: 'result', source: 'MapReduce §3.6, §5.4', lecture: 'tasks-that-run-twice' },
+  id: 'backups-help',
+  class: 'result',
+  source: 'MapReduce §3.6, §5.4',
+  lecture: 'tasks-that-run-twice',
   rule: 'With backup tasks, a slow worker does not hold up the job.',
   cause:
     'When no task is waiting, give an idle worker a copy of a running one, in both phases, and accept whichever ' +

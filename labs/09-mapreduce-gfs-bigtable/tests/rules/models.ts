@@ -52,7 +52,8 @@ const append = (id: string): GfsMessage => ({ type: 'append', record: { id, data
  */
 const steps: ScriptedStep[] = [
   {
-    ...{ version: 1, reported: ['s1', 's2'] },
+    version: 1,
+    reported: ['s1', 's2'],
     sends: [to('s1', lease(1, 's2')), to('s1', append('a')), to('s2', { type: 'newVersion', version: 2 })],
   },
   { version: 2, reported: ['s2'], sends: [to('s2', { type: 'clone', version: 2, to: 's3' })] },

@@ -15,7 +15,11 @@ interface Replay {
 }
 
 export const replayBounded = property<Replay>({
-  ...{ id: 'replay-bounded', class: 'result', kind: 'atMost', source: 'Bigtable §5.3, §5.4', lecture: 'compactions' },
+  id: 'replay-bounded',
+  class: 'result',
+  kind: 'atMost',
+  source: 'Bigtable §5.3, §5.4',
+  lecture: 'compactions',
   rule: 'A recovery reads at most three memtables’ worth of log entries.',
   cause:
     'Write out the memtable when it is full, also straight after a recovery, and read the log only from the redo ' +
@@ -23,8 +27,11 @@ export const replayBounded = property<Replay>({
   goal: 'a server recovers a tablet that has a log',
   exercised: ({ isExercised }) => isExercised,
   initial: (context) => ({
-    ...{ most: 3 * optionsAt(context, 't1').memtableSize, logs: [] },
-    ...{ recovery: null, generation: 0, isExercised: false },
+    most: 3 * optionsAt(context, 't1').memtableSize,
+    logs: [],
+    recovery: null,
+    generation: 0,
+    isExercised: false,
   }),
   on: {
     crash: (state, { node }) => (node === state.recovery?.node ? { ...state, recovery: null } : state),
@@ -55,7 +62,11 @@ export const replayBounded = property<Replay>({
 });
 
 export const tablesBounded = property<{ readonly most: number; readonly files: Files; last: Ref }>({
-  ...{ id: 'tables-bounded', class: 'cost', kind: 'atMost', source: 'Bigtable §5.4', lecture: 'compactions' },
+  id: 'tables-bounded',
+  class: 'cost',
+  kind: 'atMost',
+  source: 'Bigtable §5.4',
+  lecture: 'compactions',
   rule: 'Without faults, an idle tablet has at most `tablesMax` SSTables.',
   cause: 'Merge tables when there are too many, and remove the files that you have merged.',
   goal: 'an SSTable is created',
@@ -92,7 +103,8 @@ interface Service {
 
 const lastRound = (rule: Rule, serversWanted: number) =>
   property<Service>({
-    ...{ ...rule, kind: 'eventually' },
+    ...rule,
+    kind: 'eventually',
     initial: () => ({ step: -1, open: null, readers: [] }),
     on: {
       request(state, { request, ref }) {
@@ -115,7 +127,10 @@ const lastRound = (rule: Rule, serversWanted: number) =>
 
 export const tabletAvailable = lastRound(
   {
-    ...{ id: 'tablet-available', class: 'liveness', source: 'Bigtable §5.2', lecture: 'bigtable' },
+    id: 'tablet-available',
+    class: 'liveness',
+    source: 'Bigtable §5.2',
+    lecture: 'bigtable',
     rule: 'In the end, some server has the tablet and executes requests.',
     cause:
       'Keep asking for the lock, and start again whenever you lose it or a call fails. A predecessor may have left ' +
@@ -126,7 +141,10 @@ export const tabletAvailable = lastRound(
 
 export const splitCompletes = lastRound(
   {
-    ...{ id: 'split-completes', class: 'liveness', source: 'Bigtable §5.2', lecture: 'bigtable' },
+    id: 'split-completes',
+    class: 'liveness',
+    source: 'Bigtable §5.2',
+    lecture: 'bigtable',
     rule: 'In the end, the split is acknowledged, and two servers execute requests for its two halves.',
     cause:
       'An idle server must find the new tablet in the file system, because the server that split it may be gone. A ' +

@@ -23,8 +23,15 @@ import { replayBounded, splitCompletes, tabletAvailable } from './recovery.ts';
 import { clientsOf, endsWith, get, type Load, type Operation, put, remove } from './tablet-clients.ts';
 
 export const tabletOptions = (servers: number, more: Partial<TabletOptions> = {}): TabletOptions => ({
-  ...{ servers: numbered('t', servers), chubby: 'chubby', fileSystem: 'gfs' },
-  ...{ period: PERIOD, lease: 6 * PERIOD, drift: 0.1, memtableSize: 2, tablesMax: 2, ...more },
+  servers: numbered('t', servers),
+  chubby: 'chubby',
+  fileSystem: 'gfs',
+  period: PERIOD,
+  lease: 6 * PERIOD,
+  drift: 0.1,
+  memtableSize: 2,
+  tablesMax: 2,
+  ...more,
 });
 
 export const tabletNodes = (options: TabletOptions): NodePlan[] => [
@@ -66,10 +73,13 @@ interface Setting extends TabletOptions {
 
 /** Operations come in bursts, so that some are in flight during each compaction. */
 function randomLoad({ draw, pick, rows, columns, healAt, period, servers }: Setting): Timed[] {
-  const [deletes, compacts, burst] = [pick(0.1, 0.2), pick(0, 0.03, 0.1), pick(1, 3, 9)];
+  const deletes = pick(0.1, 0.2);
+  const compacts = pick(0, 0.03, 0.1);
+  const burst = pick(1, 3, 9);
   return times(pick(30, 60), (i) => {
     const at = draw.between(0, healAt, 'burst', Math.floor(i / burst)) + draw.between(0, 0.4 * period, 'at', i);
-    const [row, kind] = [draw.pick(rows, 'row', i), draw.chance('kind', i)];
+    const row = draw.pick(rows, 'row', i);
+    const kind = draw.chance('kind', i);
     if (kind > 1 - compacts) return { at, operation: { type: 'compact' }, node: draw.pick(servers, 'compacts', i) };
     if (kind < deletes + 0.3) return { at, operation: kind < deletes ? remove(row) : get(row) };
     return { at, operation: put(row, draw.pick(columns, 'column', i)) };
@@ -99,10 +109,8 @@ function takeover(setting: Setting, nth: number, at: number, node: NodeId, load:
       node,
     })),
   ];
-  const [fromChubby, toFiles] = [
-    { from: 'chubby', to: others },
-    { from: others, to: 'gfs' },
-  ];
+  const fromChubby = { from: 'chubby', to: others };
+  const toFiles = { from: others, to: 'gfs' };
   const duringTakeover = lease + period * draw.between(0, 1.5, 'writes arrive', nth);
   const more = pick<MessageFilter[][]>(
     [],

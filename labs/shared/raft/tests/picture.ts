@@ -24,7 +24,8 @@ interface Log {
 }
 
 function logOf(view: NodeView): Log {
-  const [entries, first] = [view.log('log'), view.first('log')];
+  const entries = view.log('log');
+  const first = view.first('log');
   const snapshot = countOf(fieldsOf(view.stored('snapshot')).lastIncludedIndex);
   const commit = countOf(fieldsOf(view.status).commitIndex);
   return { view, entries, first, last: Math.max(snapshot, first + entries.length - 1), snapshot, commit };

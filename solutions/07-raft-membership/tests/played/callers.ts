@@ -33,7 +33,10 @@ export class Callers {
   private isLeaving = false;
 
   constructor(draw: Draw, setting: Setting, cluster: Cluster, outbox: WorkloadRequest[]) {
-    [this.draw, this.setting, this.cluster, this.outbox] = [draw, setting, cluster, outbox];
+    this.draw = draw;
+    this.setting = setting;
+    this.cluster = cluster;
+    this.outbox = outbox;
   }
 
   get areContent(): boolean {

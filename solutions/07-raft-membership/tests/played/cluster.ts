@@ -51,7 +51,9 @@ export class Cluster {
   committed: { readonly index: number; readonly configuration: raft.Configuration };
 
   constructor(draw: Draw, setting: Setting, outbox: WorkloadRequest[]) {
-    [this.draw, this.setting, this.outbox] = [draw, setting, outbox];
+    this.draw = draw;
+    this.setting = setting;
+    this.outbox = outbox;
     this.peers = raft.without(setting.machines, JUDGED).map((id) => peerOf(id, setting));
     const { lastIndex: index, configuration } = peerOf(JUDGED, { ...setting, hasHistory: () => true });
     this.committed = { index, configuration };
@@ -68,7 +70,8 @@ export class Cluster {
   }
 
   heal(): void {
-    [this.tick, this.rival] = [null, undefined];
+    this.tick = null;
+    this.rival = undefined;
   }
 
   private send(from: NodeId, message: raft.RaftMessage, after = 0): void {

@@ -78,7 +78,9 @@ function historyOf(draw: Draw, setting: Pick<Setting, 'machines' | 'demand' | 't
   const most = draw.pick([2, 5, promises.configurations.to, promises.configurations.to], 'configurations');
   const rate = draw.pick([0.5, 0.9], 'rate of changes');
   const history: raft.Entry[] = [];
-  let [present, count, term] = [first, 0, Math.max(1, setting.term - draw.integer(0, 12, 'oldest term'))];
+  let present = first;
+  let count = 0;
+  let term = Math.max(1, setting.term - draw.integer(0, 12, 'oldest term'));
   for (let index = 1; index <= length; index++) {
     const isFirst = index === 1 || (term < setting.term && draw.chance('new term', index) < 0.1);
     if (isFirst && index > 1) term++;
@@ -86,7 +88,10 @@ function historyOf(draw: Draw, setting: Pick<Setting, 'machines' | 'demand' | 't
     const changes = !isFirst && count < most && draw.chance('old change', index) < rate;
     const next = changes && nextConfiguration(draw, setting, present, { leader, focus: 0.1, key: `${index}` });
     history.push(next ? { term, command: { type: 'configuration', ...next } } : raft.oldEntry(index, term));
-    if (next) [present, count] = [next, count + 1];
+    if (next) {
+      present = next;
+      count = count + 1;
+    }
   }
   return history;
 }

@@ -104,7 +104,8 @@ export function staysLeader(handler: Handler, server: Server<Map<NodeId, Moment>
 }
 
 /** The maximum number of requests to one server in `INTERVALS` heartbeat intervals of one term. */
-const [REQUESTS_MAX, INTERVALS] = [12, 3];
+const REQUESTS_MAX = 12;
+const INTERVALS = 3;
 
 /** One rule, because an interval that ignores the options is too long in some worlds and too short in others. */
 const messageRate = {

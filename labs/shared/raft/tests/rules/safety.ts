@@ -67,7 +67,8 @@ interface Votes {
 
 /** Once a term has a leader, only the votes for that leader keep another server from winning it. */
 function changedVote({ latest, leaders }: Votes, { node, ref }: Facts['crash'], now: HardState): Violation | undefined {
-  const [vote, { currentTerm, votedFor }] = [latest[node], now];
+  const vote = latest[node];
+  const { currentTerm, votedFor } = now;
   if (vote?.currentTerm !== currentTerm || vote.votedFor === votedFor) return undefined;
   if ((leaders[currentTerm] ?? vote.votedFor) !== vote.votedFor) return undefined;
   const then = votedFor === null ? 'erases this vote' : votedFor === node ? 'leads' : `votes for ${votedFor}`;

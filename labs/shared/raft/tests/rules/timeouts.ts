@@ -157,7 +157,8 @@ const spread = (rule: Rule, isEnough: (least: number, most: number, options: Ser
       if (memory.last !== null) timeouts.push(Math.round((handler.at - memory.last.at) / 1000));
       memory.last = handler;
       if (timeouts.length !== DRAWS) return false;
-      const [least, most] = [Math.min(...timeouts), Math.max(...timeouts)];
+      const least = Math.min(...timeouts);
+      const most = Math.max(...timeouts);
       return (
         isEnough(least, most, options) ||
         `${DRAWS} timeouts of ${handler.node} all lie between ${least} and ${most} ms. ` +

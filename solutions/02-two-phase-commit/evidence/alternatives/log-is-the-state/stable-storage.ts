@@ -68,7 +68,8 @@ export class StableStorage extends Node<StableMessage, StableRequest, StableOutp
 
   /** First over the copy that is worth less: a bad one, or the older. */
   protected stablePut(page: number, text: string): void {
-    const [zero, one] = [this.carefulGet(0, page), this.carefulGet(1, page)];
+    const zero = this.carefulGet(0, page);
+    const one = this.carefulGet(1, page);
     const version = Math.max(zero?.version ?? 0, one?.version ?? 0) + 1;
     const first = (zero?.version ?? -1) < (one?.version ?? -1) ? 0 : 1;
     this.carefulPut(first, page, { version, text });
@@ -79,7 +80,8 @@ export class StableStorage extends Node<StableMessage, StableRequest, StableOutp
   /** Makes the copies of a page equal; undefined when there is nothing left to make them equal to. */
   protected repair(page: number): Written | undefined {
     this.checked.add(page);
-    const [zero, one] = [this.carefulGet(0, page), this.carefulGet(1, page)];
+    const zero = this.carefulGet(0, page);
+    const one = this.carefulGet(1, page);
     const right = (one?.version ?? -1) >= (zero?.version ?? -1) ? one : zero;
     if (right === undefined) return undefined;
     if (!same(zero, right)) this.carefulPut(0, page, right);

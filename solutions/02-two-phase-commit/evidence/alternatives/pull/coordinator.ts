@@ -64,7 +64,8 @@ export class Coordinator extends Node<CommitMessage, CoordinatorRequest, Coordin
     this.polls.delete(tx);
     this.cancelTimer(tx);
     const said = (vote: Vote) => [...votes.keys()].filter((node) => votes.get(node)?.vote === vote);
-    const [yes, no] = [said('yes'), said('no')];
+    const yes = said('yes');
+    const no = said('no');
     const commit = no.length === 0 && votes.size === Object.keys(work).length;
     if (commit && yes.length > 0) this.storage.log('tx').append({ tx });
     if (commit && yes.length > 0) this.commits.add(tx);

@@ -65,7 +65,8 @@ export class StableStorage extends Node<StableMessage, StableRequest, StableOutp
 
   /** The newest data of the pair; afterwards both copies hold it. */
   private repaired(page: number): Dated | undefined {
-    const [first, second] = [this.read(0, page), this.read(1, page)];
+    const first = this.read(0, page);
+    const second = this.read(1, page);
     if (first === undefined && second === undefined) return undefined;
     const right = (first?.version ?? -1) >= (second?.version ?? -1) ? first : second;
     if (right === undefined) return undefined;

@@ -266,7 +266,10 @@ export class ClusterNode extends Server<ClusterOptions> {
       this.broadcast({ type: 'fail', node });
     }
     if (!this.isConnected()) this.servesAt = Infinity;
-    else if (this.servesAt === Infinity) [this.servesAt, news] = [now + period / 10, true];
+    else if (this.servesAt === Infinity) {
+      this.servesAt = now + period / 10;
+      news = true;
+    }
     if (news) this.heartbeat();
 
     const flaggedAt = this.master === null ? undefined : this.failed.get(this.master);

@@ -188,7 +188,8 @@ export class TabletServer extends Node<TabletMessage, TabletRequest, TabletOutpu
   private flush(tablet: Tablet, isMajor: boolean): void {
     const { name, generation, redo } = tablet;
     const end = redo + tablet.memtable.length;
-    const [id, file] = [this.tag({ generation, step: 'change' }), `${name}/tmp-${generation}`];
+    const id = this.tag({ generation, step: 'change' });
+    const file = `${name}/tmp-${generation}`;
     const to = isMajor ? `${name}/base-0-${end}` : `${name}/delta-${redo}-${end}`;
     const records = isMajor ? tablet.cells : tablet.memtable;
     this.call({ type: 'create', id, file, generation, records });

@@ -98,7 +98,8 @@ export class Worker extends Node<JobMessage, WorkerRequest, WorkerOutput, JobOpt
     }
     const { fileSystem, blockSize, output } = this.options;
     const { records } = result;
-    const [id, to] = [`commit:${index}`, `${output}/${index}`];
+    const id = `commit:${index}`;
+    const to = `${output}/${index}`;
     this.committing.push(index);
     if (records.length <= blockSize) return this.send(fileSystem, { type: 'create', id, file: to, records });
     const file = `tmp-${output}/${index}-${result.execution}`;
