@@ -40,7 +40,23 @@ export interface Draw {
   integer(from: number, to: number, ...key: DrawKey[]): number;
   /** In [from, to), a multiple of 0.001. */
   between(from: number, to: number, ...key: DrawKey[]): number;
-  pick<T>(list: readonly T[], ...key: DrawKey[]): T;
+  pick<const T>(list: readonly T[], ...key: DrawKey[]): T;
+  /** True with this probability, 0 to 1. */
+  happens(probability: number, ...key: DrawKey[]): boolean;
+  /** True with probability 1 / n. */
+  oneIn(n: number, ...key: DrawKey[]): boolean;
+  /** A copy in random order. */
+  shuffle<T>(list: readonly T[], ...key: DrawKey[]): T[];
+  /** Like `shuffle`, with a key for each item. Adding an item then leaves the others in the same order. */
+  shuffleBy<T>(list: readonly T[], keyOf: (item: T, index: number) => DrawKey[]): T[];
+  /** Starts a sequence of draws under this key. */
+  sequence(...key: DrawKey[]): DrawSequence;
+}
+
+/** Its draws are numbered, so they need no keys. In return, adding or moving a draw changes all that follow it. */
+export interface DrawSequence extends Draw {
+  /** Starts again under another key, so that what follows does not depend on how much was drawn before. */
+  restart(...key: DrawKey[]): void;
 }
 
 /** Cached hashes of the few words that occur in keys. */
@@ -57,7 +73,7 @@ function wordHash(word: string): number {
 
 export function drawFrom(seed: number): Draw {
   const root = mixText(mix(0, seed), 'suite');
-  const draw = (key: readonly DrawKey[]): number => {
+  return drawOf((key) => {
     let h = root;
     for (let i = 0; i < key.length; i++) {
       const part = key[i] as DrawKey; // i < length
@@ -65,15 +81,43 @@ export function drawFrom(seed: number): Draw {
       h = typeof part === 'string' ? mix(h, wordHash(part)) : mix(mix(h, part), 0x9e3779b9);
     }
     return unit(finish(h));
-  };
+  });
+}
+
+/** Gives a key its number in [0, 1). */
+type Source = (key: readonly DrawKey[]) => number;
+
+/** No method uses `this`, so callers may destructure them. */
+function drawOf(draw: Source): Draw {
+  const shuffleBy: Draw['shuffleBy'] = (list, keyOf) =>
+    list
+      .map((item, i) => ({ item, rank: draw(keyOf(item, i)) }))
+      .sort((a, b) => a.rank - b.rank)
+      .map(({ item }) => item);
   return {
     chance: (...key) => draw(key),
     integer: (from, to, ...key) => from + Math.floor(draw(key) * (to - from + 1)),
     between: (from, to, ...key) => Math.floor((from + draw(key) * (to - from)) * 1000) / 1000,
     pick: (list, ...key) => {
-      const item = list[Math.floor(draw(key) * list.length)];
-      if (item === undefined) throw new Error(`draw.pick(${key.join(', ')}): the list is empty.`);
-      return item;
+      if (list.length === 0) throw new Error(`draw.pick(${key.join(', ')}): the list is empty.`);
+      return list[Math.floor(draw(key) * list.length)]!; // the index is below the length
+    },
+    happens: (probability, ...key) => draw(key) < probability,
+    oneIn: (n, ...key) => draw(key) < 1 / n,
+    shuffle: (list, ...key) => shuffleBy(list, (_, i) => [...key, i]),
+    shuffleBy,
+    sequence: (...key) => sequenceOf(draw, key),
+  };
+}
+
+function sequenceOf(draw: Source, firstKey: readonly DrawKey[]): DrawSequence {
+  let prefix = firstKey;
+  let count = 0;
+  return {
+    ...drawOf((key) => draw([...prefix, count++, ...key])),
+    restart(...key) {
+      prefix = key;
+      count = 0;
     },
   };
 }

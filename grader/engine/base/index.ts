@@ -8,7 +8,7 @@
 export { fromBase64, toBase64 } from './base64.ts';
 export { Malformed, Reader, Writer } from './bytes.ts';
 export { type Codec, REFUSED } from './codec.ts';
-export { type Draw, type DrawKey, drawFrom, finish, mix, mixText, unit } from './draw.ts';
+export { type Draw, type DrawKey, type DrawSequence, drawFrom, finish, mix, mixText, unit } from './draw.ts';
 export { groupBy } from './groups.ts';
 export { Heap, type HeapItem } from './heap.ts';
 export { didYouMean, nearest } from './nearest.ts';

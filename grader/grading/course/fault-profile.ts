@@ -5,7 +5,7 @@
  * The words in the keys of the draws are hashed into the random numbers. Changing one changes the schedules of every
  * lab that uses a profile.
  */
-import type { NodeId } from '#contract';
+import type { Json, NodeId } from '#contract';
 import type { Draw, DrawKey, Fault, FilterAction, MessageFilter, MessageMatch } from '#engine';
 import { didYouMean } from '#engine';
 import { within } from './domain.ts';
@@ -49,7 +49,7 @@ interface NodeFault extends FaultKind {
 /**
  * A kind of fault that is left out never happens. A message suffers at most one fault: the four message faults are
  * tried in the order below, and the first whose probability comes up applies. A FIFO network allows only
- * `slowMessages`, `crashes` and `pauses`.
+ * `slowMessages`, `crashes`, `aimedCrashes` and `pauses`.
  */
 export interface FaultProfile {
   /** The length of a time unit in ms. Set it to an election timeout, say, to scale all durations. Default 1. */
@@ -73,6 +73,21 @@ export interface FaultProfile {
     readonly insideHandler?: number;
     /** How long such a crash waits for a handler before it happens anyway, in time units. Default: 100 ms. */
     readonly handlerWait?: number;
+  };
+  /**
+   * A random crash rarely falls between the two messages that matter, so these wait for a send. A node that is listed
+   * twice in `among` is hit twice as often.
+   */
+  readonly aimedCrashes?: NodeFault & {
+    /**
+     * Each crash draws one of these, and strikes just after its node has sent a message that matches. With n entries,
+     * one crash in n + 1 interrupts the next handler at a random point instead.
+     */
+    readonly afterSend: readonly ((message: Json) => boolean)[];
+    /** How long the node is down, in time units. */
+    readonly duration: Amount;
+    /** How long a crash waits for its moment, in time units. */
+    readonly wait: number;
   };
   /** A node stops running but keeps its state, as in a long garbage collection. */
   readonly pauses?: NodeFault & {
@@ -110,7 +125,10 @@ export function drawFaults(
   scope: FaultScope,
 ): { readonly faults: Fault[]; readonly filters: MessageFilter[] } {
   validate(profile, scope);
-  return { faults: nodeFaults(draw, profile, scope), filters: messageFaults(draw, profile) };
+  return {
+    faults: [...nodeFaults(draw, profile, scope), ...aimedFaults(draw, profile, scope)],
+    filters: messageFaults(draw, profile),
+  };
 }
 
 function drawAmount(draw: Draw, amount: Amount, ...key: DrawKey[]): number {
@@ -185,6 +203,22 @@ function nodeFaults(draw: Draw, profile: FaultProfile, { nodes, before }: FaultS
   return faults;
 }
 
+function aimedFaults(draw: Draw, { timeUnit = 1, aimedCrashes }: FaultProfile, scope: FaultScope): Fault[] {
+  if (aimedCrashes === undefined || !isInRun(draw, aimedCrashes, 'aimed')) return [];
+  const { count = 1, among = scope.nodes, duration, wait } = aimedCrashes;
+  return Array.from({ length: count }, (_, i) => {
+    const afterSend = draw.pick([...aimedCrashes.afterSend, undefined], 'aim', i);
+    return {
+      kind: 'crash',
+      node: draw.pick(among, 'aimed at', i),
+      at: draw.between(0, scope.before, 'aimed when', i),
+      restartAfter: drawAmount(draw, duration, 'aimed for', i) * timeUnit,
+      waitMs: wait * timeUnit,
+      ...(afterSend ? { afterSend } : { u: draw.chance('aimed u', i) }),
+    };
+  });
+}
+
 function drawSides(draw: Draw, nodes: readonly NodeId[], partial: boolean, i: number): [NodeId[], NodeId[]] {
   const size = partial ? within(draw, { from: 2, to: nodes.length }, 'cut', i) : nodes.length;
   const first = draw.integer(0, nodes.length - 1, 'first', `cut ${i}`);
@@ -250,6 +284,18 @@ const kindChecks: { readonly [kind in Kind]: Checks<NonNullable<FaultProfile[kin
     duration: optional(amountOf(time)),
     insideHandler: optional(probability),
     handlerWait: optional(time),
+  },
+  aimedCrashes: {
+    ...nodeChecks,
+    among: optional([
+      "a non-empty list of the world's node ids",
+      (value, { nodes }) => Array.isArray(value) && value.length > 0 && value.every((id) => nodes.includes(id)),
+    ]),
+    afterSend: [
+      'a list of functions',
+      (value) => Array.isArray(value) && value.every((it) => typeof it === 'function'),
+    ],
+    wait: time,
   },
   pauses: nodeChecks,
   partitions: {

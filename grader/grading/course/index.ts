@@ -39,6 +39,7 @@ export {
   checkSequential,
   checkSessions,
   type Draw,
+  type DrawSequence,
   drawFrom,
   eventOf,
   type Facts,
@@ -80,7 +81,7 @@ export { domain, type FirstRequests, maybe, sharesOf, textsOf, within } from './
 export { entry, own } from './entry.ts';
 export { type Amount, drawFaults, type FaultProfile, type FaultScope } from './fault-profile.ts';
 export type { Features } from './features.ts';
-export { type Picker, type Player, pickerOf, played, type Strategy, times } from './played.ts';
+export { type Player, played, type Strategy, times } from './played.ts';
 export type { Challenge, Playground, PlaygroundWorld, RequestButton } from './playground.ts';
 export { record, tagged } from './schemas.ts';
 export * as steps from './steps.ts';

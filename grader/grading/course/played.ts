@@ -1,21 +1,13 @@
 /** A workload that plays a node's peers: it makes random moves, and reacts to what its scripted nodes report. */
 import type { Json, NodeId } from '#contract';
-import type { AnyWorkload, Draw, DrawKey, WorkloadRequest } from '#engine';
-
-export type Picker = <const T extends readonly unknown[]>(...among: T) => T[number];
-
-/** Returns a function that picks one of its arguments. Its draws need no keys, but depend on their order. */
-export function pickerOf(draw: Draw, ...key: DrawKey[]): Picker {
-  let draws = 0;
-  return (...among) => among[draw.integer(0, among.length - 1, ...key, draws++)];
-}
+import type { AnyWorkload, Draw, WorkloadRequest } from '#engine';
 
 export const times = <T>(count: number, make: (i: number) => T): T[] =>
   Array.from({ length: count }, (_, i) => make(i));
 
 export interface Player {
-  /** Each move has its own draws, so the shrinker can remove one without changing the others. */
-  readonly pick: Picker;
+  /** Needs no keys. Each move has its own sequence, so the shrinker can remove one without changing the others. */
+  readonly draw: Draw;
   /** Makes a request after this many ms. The shrinker may leave it out. */
   readonly ask: (node: NodeId, request: Json, after: number) => void;
 }
@@ -36,23 +28,23 @@ export function played<Output>(
   create: (player: Player) => Strategy<Output>,
 ): AnyWorkload {
   const start = () => {
-    let pick = pickerOf(draw, 'start');
+    const sequence = draw.sequence('start');
     const requests: WorkloadRequest[] = [];
     const { moves, react } = create({
-      pick: (...among) => pick(...among),
+      draw: sequence,
       ask: (node, request, after) => requests.push({ node, request, after, optional: true }),
     });
-    const names = Object.keys(moves).flatMap((name, i) => times(i === 0 ? 2 : pick(0, 0, 1, 3), () => name));
+    const names = Object.keys(moves).flatMap((name, i) => times(i === 0 ? 2 : sequence.pick([0, 0, 1, 3]), () => name));
     let lastMove = '';
     return {
       requests,
       move(key: string) {
         lastMove = key;
-        pick = pickerOf(draw, 'move', key);
-        moves[schedule[Number(key)]?.move ?? pick(...names)]?.();
+        sequence.restart('move', key);
+        moves[schedule[Number(key)]?.move ?? sequence.pick(names)]?.();
       },
       react(node: NodeId, output: Json) {
-        pick = pickerOf(draw, 'reaction', lastMove, node, JSON.stringify(output));
+        sequence.restart('reaction', lastMove, node, JSON.stringify(output));
         react(node, output as Output); // it has been checked against its schema
       },
     };

@@ -11,7 +11,7 @@ import {
   unscored,
 } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
-import { cast, companyWith, majorityIn, played, shuffled, valuePool } from './played.ts';
+import { cast, companyWith, majorityIn, played, valuePool } from './played.ts';
 import { type Play, playAcceptors, type Votes } from './played-acceptors.ts';
 
 const { endsWhen } = typed<paxos.PaxosTypes>();
@@ -105,7 +105,7 @@ const world =
     const outage = { from: proposer, window: [end, healAt], then: { kind: 'drop' } } as const;
     const repeated = [paxos.propose(draw.pick(values, 'repeated')), ...leads];
     const load = ending === 'load' ? { every: draw.between(0.2, 0.6, 'every') * delta, requests: repeated } : undefined;
-    const doomed = shuffled(draw, acceptors, 'doomed').slice(majorityIn(acceptors));
+    const doomed = draw.shuffle(acceptors, 'doomed').slice(majorityIn(acceptors));
     const nodes = cast(who, (id) =>
       id === proposer ? 'proposer' : id === learner ? 'learner' : paxos.isAcceptor(id) ? 'relay' : 'scripted',
     );

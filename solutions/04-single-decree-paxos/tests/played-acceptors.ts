@@ -4,7 +4,7 @@
  */
 import { type Draw, entry, type NodeId, typed, type WorkloadStep } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
-import { attempt, leap, majorityIn, type PlayedAcceptor, playedAcceptors, shuffled, takes } from './played.ts';
+import { attempt, leap, majorityIn, type PlayedAcceptor, playedAcceptors, takes } from './played.ts';
 
 const { workload } = typed<paxos.PaxosTypes>();
 
@@ -110,7 +110,7 @@ export function playAcceptors(draw: Draw, setting: Setting) {
       type === 'accept'
         ? votesFor('proposer', turn)
         : draw.pick([majority - 1, majority, majority, majority, length], 'reach', turn);
-    play.reaches[`${type} ${n}`] = shuffled(draw, ids, 'reaches', turn).slice(0, count);
+    play.reaches[`${type} ${n}`] = draw.shuffle(ids, 'reaches', turn).slice(0, count);
     play.highest = Math.max(play.highest, n);
     if (play.isHealed) {
       if (type === 'prepare') play.attempts += 1;

@@ -23,12 +23,6 @@ export const cast = (who: paxos.Company, roleOf: (id: NodeId) => string): NodePl
 
 export const majorityIn = (acceptors: readonly unknown[]): number => Math.floor(acceptors.length / 2) + 1;
 
-export const shuffled = <T>(draw: Draw, items: readonly T[], ...key: Key): T[] =>
-  items
-    .map((item, place) => ({ item, rank: draw.chance(...key, place) }))
-    .sort((a, b) => a.rank - b.rank)
-    .map(({ item }) => item);
-
 /** In half of the runs there are so few values that proposals with different numbers share them. */
 export const valuePool = (draw: Draw): string[] => paxos.valuesOf(draw, draw.pick([2, 3, 12, 40], 'values'));
 
@@ -91,14 +85,14 @@ export function attempt(draw: Draw, acceptors: PlayedAcceptor[], wanted: Attempt
   const willing = acceptors.filter(({ promised }) => promised < n);
   if (willing.length < majorityIn(acceptors)) return undefined;
   const numberOf = ({ accepted }: PlayedAcceptor) => accepted?.n ?? 0;
-  const asked = shuffled(draw, willing, 'asked', ...key);
+  const asked = draw.shuffle(willing, 'asked', ...key);
   // Taking turns among the acceptors that know least keeps several values in play.
   if (isDivisive) asked.sort((a, b) => numberOf(a) - numberOf(b));
   const majority = asked.slice(0, majorityIn(acceptors));
   for (const acceptor of majority) acceptor.promised = n;
   const [highest] = majority.toSorted((a, b) => numberOf(b) - numberOf(a));
   const value = highest?.accepted?.value ?? wanted.value;
-  const voters = (isDivisive ? asked : shuffled(draw, willing, 'voters', ...key)).slice(0, votes);
+  const voters = (isDivisive ? asked : draw.shuffle(willing, 'voters', ...key)).slice(0, votes);
   for (const voter of voters) takes(voter, { n, value });
   return { value, voters: voters.map(({ id }) => id) };
 }

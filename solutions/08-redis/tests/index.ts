@@ -1,7 +1,8 @@
 /** Lab 08's hidden tests: more of the public storms' worlds, and storms against played peers. */
 import { type NodePlan, pinned, steps, unscored } from '#course';
 import * as redis from '#lab/08-redis';
-import { playedCluster, playedSentinels } from './played-peers.ts';
+import { playedCluster } from './played-cluster.ts';
+import { playedSentinels } from './played-sentinels.ts';
 
 const { judging, idsOf, stormOf, PERIOD } = redis;
 

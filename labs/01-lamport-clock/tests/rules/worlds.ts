@@ -35,8 +35,7 @@ export const sizeOf = (draw: Draw): number =>
 /** Ids of any form, shuffled out of string order. */
 export function anyIds(draw: Draw, count: number): NodeId[] {
   const ids = textsOf(draw, promises.processIds, count, (place) => `n${place + 2}`, 'ids');
-  const order = new Map(ids.map((id, i) => [id, draw.chance('order', i)]));
-  return ids.sort((a, b) => (order.get(a) ?? 0) - (order.get(b) ?? 0));
+  return draw.shuffle(ids, 'order');
 }
 
 /** For scenarios: every message takes 5 ms. */

@@ -41,7 +41,7 @@ export function crowd(draw: Draw, from: number, to: number): NodeId[] {
 
 /** In neither string order nor numeric order. */
 export const shuffled = (draw: Draw, ids: readonly NodeId[], ...key: readonly number[]): NodeId[] =>
-  [...ids].sort((a, b) => draw.chance('place', a, ...key) - draw.chance('place', b, ...key));
+  draw.shuffleBy(ids, (id) => ['place', id, ...key]);
 
 /** A few keys or, in one run in eight, forty. */
 export function someKeys(draw: Draw): string[] {

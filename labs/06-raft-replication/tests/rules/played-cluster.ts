@@ -2,13 +2,13 @@
  * The peers of s1, played by the test. They follow Raft, so whatever they send is legal, even in a shrunk run. But they
  * choose the worst moments.
  */
-import type { Draw, NodeId } from '#course';
+import type { Draw, DrawSequence, NodeId } from '#course';
 import * as raft from '#lab/shared/raft';
 import { Crowd, commandOf, counterStart } from './crowd.ts';
 import { LARGE } from './domain.ts';
 import { dataOf } from './history.ts';
 import { acknowledged } from './log-rule.ts';
-import { Choices, PlayedNetwork } from './played-network.ts';
+import { PlayedNetwork } from './played-network.ts';
 import { Rival } from './played-rival.ts';
 import { PlayedServer } from './played-server.ts';
 
@@ -33,7 +33,7 @@ export class PlayedCluster {
   readonly network: PlayedNetwork;
   /** By server: the last index that it has acknowledged since the network healed, in the last term that s1 led. */
   readonly acknowledged = new Map<NodeId, number>();
-  private readonly choices: Choices;
+  private readonly draw: DrawSequence;
   private readonly setting: ClusterSetting;
   private readonly servers: readonly PlayedServer[];
   private readonly crowd: Crowd;
@@ -49,8 +49,9 @@ export class PlayedCluster {
   private reign = 0;
 
   constructor(draw: Draw, setting: ClusterSetting) {
-    this.choices = new Choices(draw);
-    this.network = new PlayedNetwork(this.choices, setting.delay);
+    this.draw = draw.sequence();
+    this.restartDraws(0);
+    this.network = new PlayedNetwork(this.draw, setting.delay);
     this.setting = setting;
     this.crowd = new Crowd(draw, 'q', !setting.hasUnusualClients);
     this.round = counterStart(draw, 'round');
@@ -69,12 +70,12 @@ export class PlayedCluster {
 
   /** Call this before each move. */
   begin(move: number): void {
-    this.choices.begin(move);
+    this.restartDraws(move);
   }
 
   /** From now on, the requests of s1 reach this many servers. */
   listen(count: number, hearsCandidate: boolean): void {
-    this.reached = this.choices.rotated(this.servers).slice(0, count);
+    this.reached = this.rotated(this.servers).slice(0, count);
     this.hearsCandidate = hearsCandidate;
   }
 
@@ -89,18 +90,18 @@ export class PlayedCluster {
    * overwrites as much as possible. If it does not `ask` s1, its first request as leader brings the news of the term.
    */
   elect(asks: boolean): void {
-    const { choices, network } = this;
+    const { draw, network } = this;
     const up = network.isHealed ? this.reached : this.servers;
     const backersOf = ({ log }: PlayedServer) => up.filter((it) => it.wouldVoteFor(raft.lastEntryOf(log)));
-    const voters = choices.rotated(up).filter(({ id, configuration }) => raft.isVoter(configuration, id));
+    const voters = this.rotated(up).filter(({ id, configuration }) => raft.isVoter(configuration, id));
     const ranked = voters.sort((a, b) => backersOf(a).length - backersOf(b).length);
     const canWin = (it: PlayedServer) =>
       raft.isQuorum(it.configuration, (id) => backersOf(it).some((b) => b.id === id));
     if (ranked.length === 0) return;
     const usual = (network.isHealed ? undefined : ranked.find(canWin)) ?? ranked.at(-1);
-    const server = usual !== undefined && (network.isHealed || choices.happens(0.8)) ? usual : choices.pick(ranked);
-    const backers = choices.rotated(backersOf(server));
-    const term = Math.max(...backers.map((it) => it.term)) + choices.pick([1, 1, 1, 1, 1, 2, 3, 90]);
+    const server = usual !== undefined && (network.isHealed || draw.happens(0.8)) ? usual : draw.pick(ranked);
+    const backers = this.rotated(backersOf(server));
+    const term = Math.max(...backers.map((it) => it.term)) + draw.pick([1, 1, 1, 1, 1, 2, 3, 90]);
     const rival = new Rival(server, term);
     this.rival = rival;
     for (const it of backers) if (!rival.leads) rival.hears(it.id, it.answer(server.id, rival.request));
@@ -113,28 +114,27 @@ export class PlayedCluster {
    */
   lead(spreads: boolean): void {
     if (!this.rival?.leads) this.elect(false);
-    const { choices, rival } = this;
+    const { draw, rival } = this;
     if (!rival?.leads) return;
     const { server } = rival;
     const isFirst = raft.lastEntryOf(server.log).lastLogTerm < rival.term;
-    const count = choices.pick(spreads ? [0, 1, 1, 2] : [0, 1, 2, 4, 6]);
-    if (isFirst && choices.happens(count === 0 ? 0.9 : 0.3)) rival.append({ type: 'noop' });
+    const count = draw.pick(spreads ? [0, 1, 1, 2] : [0, 1, 2, 4, 6]);
+    if (isFirst && draw.happens(count === 0 ? 0.9 : 0.3)) rival.append({ type: 'noop' });
     for (let left = count; left > 0; left--) rival.append(this.nextCommand());
-    if (spreads || choices.happens(0.5))
-      for (; this.bulk > 0; this.bulk--) rival.append(commandOf(this.crowd.newcomer()));
+    if (spreads || draw.happens(0.5)) for (; this.bulk > 0; this.bulk--) rival.append(commandOf(this.crowd.newcomer()));
     // Around this index, the log of s1 begins to differ.
     const settled = Math.min(server.lastIndex, Math.max(...this.servers.map((it) => it.commitIndex)));
-    const others = choices.rotated(this.servers.filter((it) => it !== server));
-    for (const it of spreads ? others : others.slice(0, Number(choices.happens(0.2))))
+    const others = this.rotated(this.servers.filter((it) => it !== server));
+    for (const it of spreads ? others : others.slice(0, Number(draw.happens(0.2))))
       if (server.commitIndex < server.lastIndex) rival.replicate(it);
     const { commitIndex, log } = server;
-    if (this.setting.hasSnapshots && commitIndex > 0 && choices.happens(spreads ? 0.6 : 0.12)) {
-      const wanted = choices.pick([commitIndex, commitIndex, settled + 1, settled + choices.pick([2, 3, 0, -4])]);
+    if (this.setting.hasSnapshots && commitIndex > 0 && draw.happens(spreads ? 0.6 : 0.12)) {
+      const wanted = draw.pick([commitIndex, commitIndex, settled + 1, settled + draw.pick([2, 3, 0, -4])]);
       const index = Math.max(1, log.snapshotIndex, Math.min(wanted, commitIndex));
       this.network.send(server, server.snapshotAt(rival.term, index, ++this.round));
     } else {
-      const prev = choices.pick([rival.agreed, settled]) + choices.pick([0, 0, 0, 0, 0, 1, -1, -2, -9]);
-      const count = choices.happens(spreads ? 0.6 : 0.25) ? choices.pick([0, 0, 1, 2]) : LARGE.batch;
+      const prev = draw.pick([rival.agreed, settled]) + draw.pick([0, 0, 0, 0, 0, 1, -1, -2, -9]);
+      const count = draw.happens(spreads ? 0.6 : 0.25) ? draw.pick([0, 0, 1, 2]) : LARGE.batch;
       this.request(rival, Math.max(log.snapshotIndex, prev), count);
     }
   }
@@ -143,13 +143,13 @@ export class PlayedCluster {
   leadUnseen(): void {
     const { rival } = this;
     if (!rival?.leads) return;
-    const others = this.choices.rotated(this.servers.filter((it) => it !== rival.server));
+    const others = this.rotated(this.servers.filter((it) => it !== rival.server));
     rival.append(this.nextCommand());
     for (const it of others.sort((a, b) => b.lastIndex - a.lastIndex).slice(0, 1)) rival.replicate(it);
   }
 
   private nextCommand(): raft.Command {
-    if (this.overheard.length > 0 && this.choices.happens(0.2)) return this.choices.pick(this.overheard.slice(-8));
+    if (this.overheard.length > 0 && this.draw.happens(0.2)) return this.draw.pick(this.overheard.slice(-8));
     const request = this.crowd.next(0);
     return request.type === 'command' ? commandOf(request) : { type: 'noop' }; // this crowd never reads
   }
@@ -179,8 +179,8 @@ export class PlayedCluster {
       this.reign = message.term;
       this.acknowledged.clear();
       for (let left = 4; left > 0; left--) network.repeat(this.reign);
-    } else if (raft.isFromLeader(message) && this.choices.happens(0.2))
-      network.repeat(this.choices.pick([this.reign, this.reign, Infinity]));
+    } else if (raft.isFromLeader(message) && this.draw.happens(0.2))
+      network.repeat(this.draw.pick([this.reign, this.reign, Infinity]));
     const isVote = message.type === 'requestVote';
     const isCurrent = message.term >= server.term;
     const arrives = this.reached.includes(server) || (isVote && this.hearsCandidate && !network.isHealed);
@@ -203,7 +203,7 @@ export class PlayedCluster {
   private hearReply(server: PlayedServer, reply: raft.VoteReply | raft.AppendReply | raft.SnapshotReply): void {
     const { rival, network } = this;
     server.sees(reply.term);
-    if (this.choices.happens(0.12)) network.repeat();
+    if (this.draw.happens(0.12)) network.repeat();
     if (rival?.server !== server || reply.term !== rival.term) return;
     const hasLed = rival.leads;
     rival.hears('s1', reply);
@@ -219,6 +219,18 @@ export class PlayedCluster {
       rival.agreed = reply.matchIndex;
       if (reply.matchIndex >= server.lastIndex) return;
     }
-    if (network.isHealed || this.choices.happens(isRefusal ? 0.8 : 0.45)) this.request(rival, rival.agreed);
+    if (network.isHealed || this.draw.happens(isRefusal ? 0.8 : 0.45)) this.request(rival, rival.agreed);
+  }
+
+  /** Draws are counted from the start of each move, so that shrinking one move leaves the others alone. */
+  private restartDraws(move: number): void {
+    this.draw.restart('played', move);
+    this.draw.chance(); // The seeds that variants name were found with draws that count from 1.
+  }
+
+  /** The same items, beginning anywhere. */
+  private rotated<T>(list: readonly T[]): T[] {
+    const first = this.draw.integer(0, list.length - 1);
+    return [...list.slice(first), ...list.slice(0, first)];
   }
 }

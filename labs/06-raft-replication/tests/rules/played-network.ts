@@ -3,36 +3,6 @@ import type { Draw, WorkloadRequest } from '#course';
 import type { RaftMessage } from '#lab/shared/raft';
 import type { PlayedServer } from './played-server.ts';
 
-/** Draws that are counted from the start of each move, so that shrinking one move leaves the others alone. */
-export class Choices {
-  private readonly draw: Draw;
-  private move = 0;
-  private drawn = 0;
-
-  constructor(draw: Draw) {
-    this.draw = draw;
-  }
-
-  begin(move: number): void {
-    this.move = move;
-    this.drawn = 0;
-  }
-
-  happens(chance: number): boolean {
-    return this.draw.chance('played', this.move, ++this.drawn) < chance;
-  }
-
-  pick<T>(list: readonly T[]): T {
-    return this.draw.pick(list, 'played', this.move, ++this.drawn);
-  }
-
-  /** The same items, beginning anywhere. */
-  rotated<T>(list: readonly T[]): T[] {
-    const first = this.draw.integer(0, list.length - 1, 'played', this.move, ++this.drawn);
-    return [...list.slice(first), ...list.slice(0, first)];
-  }
-}
-
 interface Copy {
   readonly server: PlayedServer;
   readonly message: RaftMessage;
@@ -45,21 +15,22 @@ export class PlayedNetwork {
   readonly outbox: WorkloadRequest[] = [];
   /** Once it is, no message is lost or late. */
   isHealed = false;
-  private readonly choices: Choices;
+  /** The cluster's sequence of draws, which needs no keys. */
+  private readonly draw: Draw;
   /** The longest delay, in ms. */
   private readonly delay: number;
   /** Every message may arrive again. They are kept by direction and type, so that rare ones do so as often as any. */
   private readonly copies = new Map<string, Copy[]>();
 
-  constructor(choices: Choices, delay: number) {
-    this.choices = choices;
+  constructor(draw: Draw, delay: number) {
+    this.draw = draw;
     this.delay = delay;
   }
 
   /** Sends s1 a message, whose first copy may be lost. */
   send(server: PlayedServer, message: RaftMessage, after = 0): void {
     this.keep({ server, message, isRequest: false });
-    if (this.isHealed || this.choices.happens(0.95)) this.post(server, message, after);
+    if (this.isHealed || this.draw.happens(0.95)) this.post(server, message, after);
   }
 
   /** s1 has sent a played server this request. Returns the reply, if it `arrives` now. */
@@ -75,15 +46,15 @@ export class PlayedNetwork {
    * the most likely.
    */
   repeat(term = Infinity): void {
-    const { choices } = this;
+    const { draw } = this;
     if (this.isHealed) return;
     // Lab 05 has tested old votes.
-    const kinds = [...this.copies].filter(([kind]) => !/vote/i.test(kind) || choices.happens(0.2));
-    const old = kinds.length === 0 ? [] : choices.pick(kinds)[1].filter(({ message }) => message.term < term);
+    const kinds = [...this.copies].filter(([kind]) => !/vote/i.test(kind) || draw.happens(0.2));
+    const old = kinds.length === 0 ? [] : draw.pick(kinds)[1].filter(({ message }) => message.term < term);
     if (old.length === 0) return;
-    const { server, message, isRequest } = choices.pick(old.slice(-choices.pick([1, 1, 3, 8, 100])));
+    const { server, message, isRequest } = draw.pick(old.slice(-draw.pick([1, 1, 3, 8, 100])));
     const sent = isRequest ? server.answer('s1', message) : message;
-    if (sent !== undefined) this.post(server, sent, this.delay * choices.pick([0, 0, 0, 1, 2, 5]));
+    if (sent !== undefined) this.post(server, sent, this.delay * draw.pick([0, 0, 0, 1, 2, 5]));
   }
 
   private keep(copy: Copy): void {

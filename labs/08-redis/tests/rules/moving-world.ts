@@ -1,7 +1,7 @@
 /** Part D's storm: an operator moves slots between the first two shards, while clients work and masters die. */
-import type { Draw, MessageFilter, PlannedWorld, WorkloadRequest } from '#course';
-import { drawFaults, pickerOf, times, typed } from '#course';
-import type { CommandOf } from '../../messages.ts';
+import type { Draw, Fault, MessageFilter, NodeId, PlannedWorld, WorkloadRequest } from '#course';
+import { drawFaults, times, typed } from '#course';
+import type { CommandOf, Mark, Owner } from '../../messages.ts';
 import { moveUnfinished, ownerMissing } from './convergence.ts';
 import * as redis from './nodes.ts';
 import type { ClusterTypes } from './protocol.ts';
@@ -10,106 +10,159 @@ import { drawOptions, endsWithout, networkOf, withClocks } from './worlds.ts';
 const replication = ['stream', 'partialResync', 'fullResync'];
 const moving = ['restore', 'restored', 'handOver'];
 
+const { whereMessage, workload } = typed<ClusterTypes>();
+
+/** How long clients work and faults last once the move has started, in periods. */
+const LENGTH = 13;
+
+/** The number of nodes in each shard, and the nodes that die for good. */
+interface Layout {
+  readonly sizes: readonly number[];
+  readonly dead: readonly NodeId[];
+}
+
+function drawLayout({ pick }: Draw): Layout {
+  const masterOfPair = pick([
+    { sizes: [2, 2, 1], dead: ['a1'] },
+    { sizes: [2, 2, 1], dead: ['b1'] },
+  ]);
+  const unusual = pick([
+    { sizes: [2, 2, 1], dead: [] },
+    { sizes: [2, 2, 1], dead: ['a2'] },
+    { sizes: [2, 2, 1, 1, 1], dead: ['a1', 'b1'] },
+  ]);
+  return pick([{ sizes: [3, 2, 1], dead: ['a1'] }, { sizes: [2, 3, 1], dead: ['b1'] }, masterOfPair, unusual]);
+}
+
+/** Slot 0 moves from shard 0 to shard 1. In some runs, slot 1 moves the other way. */
+const shardsOfMove = (slot: number) => ({ source: slot, target: 1 - slot });
+
+/** Matches snapshots, and messages with an entry of this type. An entry that has a key counts only in slot 0. */
+const carries = (type: 'mark' | 'set' | 'delete', slotCount: number) =>
+  whereMessage(({ entries }) => {
+    if (entries === undefined) return true;
+    return entries.some((entry) => {
+      const isInOtherSlot = 'key' in entry && redis.slotOf(entry.key, slotCount) > 0;
+      return entry.type === type && !isInOtherSlot;
+    });
+  });
+
 export function movingWorld(draw: Draw): PlannedWorld {
   const { period, cluster } = drawOptions(draw);
-  const pick = pickerOf(draw, 'moves');
-  const [sizes = '', ...dead] = pick(
-    '321 a1',
-    '231 b1',
-    pick('221 a1', '221 b1'),
-    pick('221', '221 a2', '22111 a1 b1'),
-  ).split(' ');
-  const shards = redis.shardsOf([...sizes].map(Number));
+  const sequence = draw.sequence('moves');
+  const { pick } = sequence;
+  const { sizes, dead } = drawLayout(sequence);
+  const shards = redis.shardsOf(sizes);
   const slots = redis.slotTable(shards, shards.length + 2);
-  const moves = draw.pick([[0], [0], [0, 1]], 'moves').map((slot) => [slot, shards[1 - slot] ?? []] as const);
+  const movingSlots = draw.pick<number[]>([[0], [0], [0, 1]], 'moves');
   const start = cluster.nodeTimeout / period + 4;
-  const at = (from: number, to: number, ...key: (string | number)[]) =>
-    (start + draw.between(from, to, ...key)) * period;
-  const isStuck = sizes.includes('3');
-  const faults = dead.map((node) => ({ kind: 'crash', node, at: at(isStuck ? 3 : 0, 5, 'crash', node) }) as const);
+  const hasThirdNode = sizes.includes(3);
+  const faults = dead.map((node): Fault => {
+    const delay = draw.between(hasThirdNode ? 3 : 0, 5, 'crash', node);
+    return { kind: 'crash', node, at: (start + delay) * period };
+  });
   const only = { type: [...replication, ...moving, 'ack'], window: [3 * period, Infinity] } as const;
   const profile = {
     timeUnit: period,
     loss: { only, probability: [0.05, 0.3], shareOfRuns: 0.4 },
     duplication: { only: { type: moving }, probability: 0.5, maxDelay: 10 },
-    reordering: { only, probability: [0.2, 0.8], maxDelay: pick(0.3, 2), shareOfRuns: 0.5 },
+    reordering: { only, probability: [0.2, 0.8], maxDelay: pick([0.3, 2]), shareOfRuns: 0.5 },
   } as const;
   // A replica gets stuck before one kind of step, which holds the move there. If it is the third node of its shard, it
   // stays stuck until after the failover.
-  const lags = shards
-    .flat()
-    .filter((id) => id[1] === (isStuck ? '3' : '2'))
-    .map((to): MessageFilter => {
-      const step = pick('mark', ...times(2, () => (to[0] === 'a' ? 'delete' : 'set')));
-      const where = typed<ClusterTypes>().whereMessage(
-        (it) =>
-          it.entries?.some(
-            (entry) => entry.type === step && !('key' in entry && redis.slotOf(entry.key, slots.length)),
-          ) ?? true,
-      );
-      const end = start + (isStuck ? 13 : pick(0, 0, 1.5, 4));
-      return { to, type: replication, where, window: [start * period, end * period], then: { kind: 'drop' } };
-    });
+  const laggards = shards.flatMap((nodes) => nodes[hasThirdNode ? 2 : 1] ?? []);
+  const lags = laggards.map((to): MessageFilter => {
+    // The source deletes a key that moves, and the target sets it.
+    const keyStep = to.startsWith('a') ? 'delete' : 'set';
+    const where = carries(pick(['mark', keyStep, keyStep]), slots.length);
+    const end = start + (hasThirdNode ? LENGTH : pick([0, 0, 1.5, 4]));
+    return { to, type: replication, where, window: [start * period, end * period], then: { kind: 'drop' } };
+  });
   const filters = [...lags, ...drawFaults(draw, profile, { nodes: shards.flat(), before: 1 }).filters];
 
-  // The state is every command so far, by its id, and for each slot the number of marks that are confirmed.
-  type State = { sent: CommandOf<'get' | 'set' | 'setSlot'>[]; marks: number[] };
-  const issue = (
-    { sent }: State,
-    node: string,
-    command: State['sent'][number],
-    after = period / 100,
-  ): WorkloadRequest => {
+  const up = shards.flat().filter((id) => !dead.includes(id));
+  const moves = movingSlots.map((slot) => [slot, shards[shardsOfMove(slot).target] ?? []] as const);
+  return {
+    plan: {
+      nodes: withClocks(draw, redis.cluster(shards, { ...cluster, slots, backlog: pick([1, 20]) })),
+      faults,
+      network: networkOf(period, filters),
+      healAt: (start + LENGTH) * period,
+      up,
+      until: 160 * period,
+      endsWhen: endsWithout(up, period, (it) => moveUnfinished(it, moves) ?? ownerMissing(it)),
+    },
+    workload: operatorAndClients(draw, { period, start, shards, slots, movingSlots }),
+  };
+}
+
+interface Setting {
+  readonly period: number;
+  /** When the operator begins, in periods. */
+  readonly start: number;
+  readonly shards: readonly (readonly NodeId[])[];
+  readonly slots: readonly Owner[];
+  readonly movingSlots: readonly number[];
+}
+
+type Command = CommandOf<'get' | 'set' | 'setSlot'>;
+
+interface State {
+  /** Every command so far, by its id. */
+  readonly sent: Command[];
+  /** By slot: the mark that the operator is trying to set, until both are confirmed. */
+  readonly nextMark: (Mark['state'] | null)[];
+}
+
+function operatorAndClients(draw: Draw, { period, start, shards, slots, movingSlots }: Setting) {
+  /** Gives the command the next id. */
+  function issue({ sent }: State, node: NodeId, command: Command, after = period / 100): WorkloadRequest {
     const request = { ...command, id: sent.length };
     sent.push(request);
     return { node, after, request, optional: command.type !== 'setSlot' };
-  };
-  const operate = (state: State) =>
-    moves.flatMap(([slot]) => {
-      const mark = (['importing', 'migrating'] as const)[state.marks[slot] ?? 0];
-      const shard = mark === 'importing' ? slot : 1 - slot;
-      return (
-        (mark &&
-          shards[1 - shard]?.map((node) => issue(state, node, { type: 'setSlot', id: 0, slot, state: mark, shard }))) ??
-        []
-      );
+  }
+
+  /** The operator does not know which node of a shard is its master, so it asks them all. */
+  const setMarks = (state: State) =>
+    movingSlots.flatMap((slot) => {
+      const mark = state.nextMark[slot];
+      if (!mark) return [];
+      const { source, target } = shardsOfMove(slot);
+      const recipients = shards[mark === 'importing' ? target : source] ?? [];
+      const shard = mark === 'importing' ? source : target;
+      return recipients.map((node) => issue(state, node, { type: 'setSlot', id: 0, slot, state: mark, shard }));
     });
-  const workload = typed<ClusterTypes>().workload<State>({
+
+  function clientRequest(state: State, i: number): WorkloadRequest {
+    const slot = draw.happens(3 / 4, 'slot', i) ? 0 : 1;
+    const key = `{${redis.keyIn(slot, slots.length)}}${draw.integer(1, slot === 0 ? 4 : 2, 'key', i)}`;
+    const set = { ...redis.set(i, key), ...(i % 7 === 6 && { value: '' }) };
+    const timeUpTo = (periods: number) => (start + draw.between(-1, periods, 'at', i)) * period;
+    // The first few writes go to the owner before the move, so that there are keys to move.
+    if (i < 8) return issue(state, slots[slot]?.owner ?? '', set, timeUpTo(0));
+    const node = draw.pick(['a1', 'a2', 'b1', 'b2'], 'node', i);
+    const isNearStart = i % 3 === 0;
+    return issue(state, node, i % 2 === 0 ? set : redis.get(i, key), timeUpTo(isNearStart ? 4 : LENGTH));
+  }
+
+  return workload<State>({
     init() {
-      const state = { sent: [], marks: [0, 0] };
-      const requests = times(110, (i) => {
-        const slot = draw.pick([0, 0, 0, 1], 'slot', i);
-        const isEarly = i < 8;
-        const key = `{${redis.keyIn(slot, slots.length)}}${draw.integer(1, slot === 0 ? 4 : 2, 'key', i)}`;
-        const node = isEarly ? (slots[slot]?.owner ?? '') : draw.pick(['a1', 'a2', 'b1', 'b2'], 'node', i);
-        const set = { ...redis.set(i, key), ...(i % 7 === 6 && { value: '' }) };
-        return issue(
-          state,
-          node,
-          isEarly || i % 2 === 0 ? set : redis.get(i, key),
-          at(-1, isEarly ? 0 : i % 3 ? 13 : 4, 'at', i),
-        );
-      });
+      const state: State = { sent: [], nextMark: ['importing', 'importing'] };
+      const requests = times(110, (i) => clientRequest(state, i));
       return { state, requests, wake: [{ after: start * period, key: '' }] };
     },
-    onTime: (state) => ({ state, requests: operate(state), wake: [{ after: period, key: '' }] }),
+    onTime: (state) => ({ state, requests: setMarks(state), wake: [{ after: period, key: '' }] }),
     onOutput(state, _node, reply) {
       const command = state.sent[reply.id];
       if (command?.type === 'setSlot') {
-        if (reply.type !== 'ok' || state.marks[command.slot] !== Number(command.state === 'migrating'))
-          return { state };
-        state.marks[command.slot] = command.state === 'importing' ? 1 : 2;
-        return { state, requests: operate(state) };
+        if (reply.type !== 'ok' || state.nextMark[command.slot] !== command.state) return { state };
+        state.nextMark[command.slot] = command.state === 'importing' ? 'migrating' : null;
+        return { state, requests: setMarks(state) };
       }
+      const isRedirected = 'node' in reply && shards.flat().includes(reply.node);
       // A client gives up in the end, or two nodes that disagree could send it back and forth forever.
-      if (command === undefined || !('node' in reply) || draw.chance('gives up', reply.id) < 0.1) return { state };
-      if (!shards.flat().includes(reply.node)) return { state };
+      if (command === undefined || !isRedirected || draw.oneIn(10, 'gives up', reply.id)) return { state };
       return { state, requests: [issue(state, reply.node, { ...command, asking: reply.type === 'ask' })] };
     },
   });
-  const up = shards.flat().filter((id) => !dead.includes(id));
-  const endsWhen = endsWithout(up, period, (it) => moveUnfinished(it, moves) ?? ownerMissing(it));
-  const nodes = withClocks(draw, redis.cluster(shards, { ...cluster, slots, backlog: pick(1, 20) }));
-  const ending = { healAt: (start + 13) * period, up, until: 160 * period, endsWhen };
-  return { plan: { nodes, faults, network: networkOf(period, filters), ...ending }, workload };
 }

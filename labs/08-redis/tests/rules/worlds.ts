@@ -1,6 +1,17 @@
 /** The worlds of the storms in which every node is the student's. A `length` is in periods. */
-import type { Draw, Fault, MessageFilter, NodeId, NodePlan, PlannedWorld, RequestPlan, WorldPlan } from '#course';
-import { drawFaults, type FaultProfile, pickerOf, played, times, typed, within } from '#course';
+import type {
+  Draw,
+  Fault,
+  MessageFilter,
+  NodeId,
+  NodePlan,
+  PlannedWorld,
+  Player,
+  RequestPlan,
+  Strategy,
+  WorldPlan,
+} from '#course';
+import { drawFaults, type FaultProfile, played, times, typed, within } from '#course';
 import type { Position, Received, Reply } from '../../messages.ts';
 import { epochShared, masterMissing, ownerMissing, replicaBehind, type Statuses } from './convergence.ts';
 import { promises } from './domain.ts';
@@ -41,47 +52,81 @@ const chaos = {
   partitions: { count: 2, duration: [3, 14], oneWay: 0.3, partial: true },
 } satisfies FaultProfile;
 
+/** The stream drops every write to this key, which lets a test decide how far the replicas fall behind. */
+const DROPPED_KEY = 'dropped';
+
 /** Faults of every kind for `length` periods. Each of `victims` also crashes, pauses or is cut off for a long time. */
-function stormy(draw: Draw, nodes: readonly NodePlan[], period: number, length: number, victims: NodeId[]) {
-  const pick = pickerOf(draw, 'faults');
-  const ids = nodes.flatMap(({ id, role }) => (role === 'scripted' ? [] : id));
-  ids.sort((a, b) => draw.chance('place', a) - draw.chance('place', b));
+function stormy(
+  draw: Draw,
+  nodes: readonly NodePlan[],
+  { period, length, victims }: { period: number; length: number; victims: NodeId[] },
+) {
+  const { pick, oneIn, happens } = draw.sequence('faults');
+  const unscripted = nodes.filter(({ role }) => role !== 'scripted').map(({ id }) => id);
+  const ids = draw.shuffleBy(unscripted, (id) => ['place', id]);
   const scope = { nodes: ids, before: (length - 1) * period };
   const { faults, filters } = drawFaults(draw, { ...chaos, timeUnit: period }, scope);
+
   for (const node of victims) {
     const at = draw.between(2, 7, 'outage', node) * period;
-    const ms = pick(5, 8, 12, 16) * period;
-    const side = ids.filter((id) => id === node || pick(0, 0, 0, 0, 1));
-    const cut: Fault = { kind: 'partition', at, for: ms, sides: [side, ids.filter((id) => !side.includes(id))] };
-    faults.push(
-      pick<Fault[]>(cut, { kind: 'crash', node, at, restartAfter: ms }, { kind: 'pause', node, at, for: ms }),
-    );
+    const ms = pick([5, 8, 12, 16]) * period;
+    const farSide = ids.filter((id) => id !== node && happens(4 / 5));
+    const nearSide = ids.filter((id) => !farSide.includes(id));
+    const outages: Fault[] = [
+      { kind: 'partition', at, for: ms, sides: [nearSide, farSide] },
+      { kind: 'crash', node, at, restartAfter: ms },
+      { kind: 'pause', node, at, for: ms },
+    ];
+    faults.push(pick(outages));
   }
-  const waitMs = 10 * period;
-  const beforeWriteAfter = pick('send', 'write');
-  if (pick(0, 1))
-    faults.push({ kind: 'crash', node: pick(...ids), at: 4 * period, waitMs, beforeWriteAfter, restartAfter: 1 });
-  // From the healing on, only the plan's `up` decides which nodes run.
-  for (const [i, it] of faults.entries())
-    if (it.kind === 'crash') faults[i] = { ...it, restartAfter: Math.min(it.restartAfter ?? 0, scope.before - it.at) };
-    else if (it.kind === 'pause') faults[i] = { ...it, for: Math.min(it.for, scope.before - it.at) };
-  filters.unshift({ type: 'stream', where: (it) => JSON.stringify(it).includes('dropped'), then: { kind: 'drop' } });
-  const late = { kind: 'reorder', by: [0, pick(1, 5) * period] } as const;
-  if (pick(0, 1)) filters.push({ type: pick('stream', ['partialResync', 'fullResync']), chance: 0.6, then: late });
-  return { nodes: withClocks(draw, nodes), faults, network: networkOf(period, filters), healAt: length * period };
+
+  const beforeWriteAfter = pick(['send', 'write']);
+  const sparesWrites = oneIn(2);
+  if (!sparesWrites) {
+    const node = pick(ids);
+    faults.push({ kind: 'crash', node, at: 4 * period, waitMs: 10 * period, beforeWriteAfter, restartAfter: 1 });
+  }
+
+  filters.unshift({ type: 'stream', where: (it) => JSON.stringify(it).includes(DROPPED_KEY), then: { kind: 'drop' } });
+  const late = { kind: 'reorder', by: [0, pick([1, 5]) * period] } as const;
+  const isReplicationPrompt = oneIn(2);
+  if (!isReplicationPrompt)
+    filters.push({ type: pick(['stream', ['partialResync', 'fullResync']]), chance: 0.6, then: late });
+
+  return {
+    nodes: withClocks(draw, nodes),
+    // From the healing on, only the plan's `up` decides which nodes run.
+    faults: faults.map((fault) => endingBy(scope.before, fault)),
+    network: networkOf(period, filters),
+    healAt: length * period,
+  };
 }
 
+/** Cuts a crash or a pause short, so that its node is running again at `end`. */
+function endingBy(end: number, fault: Fault): Fault {
+  if (fault.kind === 'crash') return { ...fault, restartAfter: Math.min(fault.restartAfter ?? 0, end - fault.at) };
+  if (fault.kind === 'pause') return { ...fault, for: Math.min(fault.for, end - fault.at) };
+  return fault;
+}
+
+/** The most commands in a burst. Each burst reserves this many ids. */
+const BURST_MAX = 5;
+
+/** A few commands in quick succession. The later a command comes, the more likely it is a WAIT. */
 function burst(draw: Draw, nth: number, keys: readonly string[], period: number) {
-  const pick = pickerOf(draw, 'burst', nth);
-  return times(pick(1, 2, 3, 4, 5), (i) => {
-    const id = 5 * nth + i;
-    const key = pick(...keys);
-    const client = pick('ann', 'ann', 'bob');
+  const { pick, integer } = draw.sequence('burst', nth);
+  return times(integer(1, BURST_MAX), (i) => {
+    const id = BURST_MAX * nth + i;
+    const key = pick(keys);
+    const client = pick(['ann', 'ann', 'bob']);
+    const replicas = pick([0, 1, 1, 1, 2, 2, 3]);
+    const timeout = period * pick([0.01, 0.5, 3, 8]);
     const set = redis.set(id, key, client);
     const get = redis.get(id, key, client);
-    const wait = redis.wait(id, pick(0, 1, 1, 1, 2, 2, 3), period * pick(0.01, 0.5, 3, 8), client);
-    return pick(set, set, set, { ...set, value: '' }, pick(get, { ...get, asking: true }), ...times(i, () => wait));
-  }).map((request, i) => ({ request, after: (i * period) / 100 }));
+    const read = pick([get, { ...get, asking: true }]);
+    const waits = times(i, () => redis.wait(id, replicas, timeout, client));
+    return { request: pick([set, set, set, { ...set, value: '' }, read, ...waits]), after: (i * period) / 100 };
+  });
 }
 
 /** About one burst of commands in each period, to one of `ids`. */
@@ -92,101 +137,164 @@ export const commands = (draw: Draw, ids: NodeId[], keys: string[], period: numb
     return burst(draw, nth, keys, period).map(({ request, after }) => ({ at: start + after, node, request }));
   }).flat();
 
+const serverIds = (count: number): NodeId[] => ['a', 'b', 'c', 'd', 'e'].slice(0, count);
+
 /** An operator fails over at random, and does not always tell every server. In some runs it also plays a replica. */
 export function replicationWorld(draw: Draw): PlannedWorld {
   const { period, server } = drawOptions(draw);
-  const ids = [...draw.pick(['ab', 'abc', 'abc', 'abcd', 'abcd', 'abcde'], 'servers')];
+  const ids = serverIds(draw.pick([2, 3, 3, 4, 4, 5], 'servers'));
   const minReplicas = Math.min(ids.length - 1, draw.pick([0, 0, 0, 1, 3], 'minReplicas'));
   const every = (move: string, count: number) =>
     times(count, (i) => ({ at: draw.between(0.1, 21, move, i) * period, move }));
   const failovers = every('failover', draw.pick([3, 5, 7, 14], 'failovers'));
   const overflows = failovers.slice(0, 4).map(({ at }) => ({ at: Math.max(1, at - 1.2 * period), move: 'overflow' }));
   const schedule = [...every('commands', 20), ...failovers, ...overflows];
-  const workload = played<Received | Reply>(draw, schedule, ({ pick, ask }) => {
-    let master = 'a';
-    let bursts = 0;
-    const seen = [] as Position[];
-    const probes = minReplicas === 0;
-    const nowhere = { replId: null, offset: 0 };
-    const commands = (node = pick(master, master, ...ids), start = 0) => {
-      for (const it of burst(draw, bursts++, ['x', 'y', '', '__proto__', 'a b'], period))
-        ask(node, it.request, start + it.after);
-    };
-    // The stream drops these writes, so the replicas fall just beyond a short backlog, or just within it.
-    const overflow = () =>
-      times(Math.min(server.backlog, 6) + pick(0, 1, 1, 1), () => ask(master, redis.set(5 * bursts++, 'dropped'), 0));
-    const probe = (after: number) =>
-      probes && ask('op', redis.send(master, { type: 'psync', ...nowhere }), after * period);
-    const failover = () => {
-      commands(master, pick(0, 0.1, 0.1) * period);
-      probe(0);
-      master = pick(...ids);
-      for (const id of ids.filter(() => pick(0, 1, 1, 1, 1, 1)))
-        ask('op', redis.replicaOf(id, id === master ? null : master), id === master ? 0 : pick(0, 0.3, 1, 2) * period);
-      commands(master, pick(0.05, 0.3) * period);
-      probe(0.04);
-      ask('op', redis.send(pick(...ids), { type: 'ping' }), period);
-    };
-    // The played replica learns positions from snapshots, and reports ones that it could have passed on the way.
-    const react = (_: NodeId, output: Received | Reply) => {
-      if (output.type !== 'received' || output.message.type !== 'fullResync' || output.message.asked.replId) return;
-      const { from, message } = output;
-      seen.push(message);
-      const earlier = seen.findLast((it) => it.replId !== message.replId) ?? message;
-      // A new history gets a report from each offset around the point where it may have branched off.
-      const isNew = seen.filter((it) => it.replId === message.replId).length === 1;
-      const { replId } = isNew ? earlier : pick(message, ...seen);
-      const known = seen.flatMap((it) => (it.replId === replId ? it.offset : []));
-      for (const offset of [Math.max(...known), ...times(isNew ? 7 : 3, (i) => message.offset + 1 - i)].reverse())
-        if (offset >= Math.min(...known) && offset <= Math.max(...known))
-          ask(
-            'op',
-            redis.send(from, { type: pick('psync', 'psync', 'psync', 'ack'), replId, offset }),
-            pick(0, 0, period),
-          );
-    };
-    probe(0.01);
-    return { moves: { commands, failover, overflow }, react };
-  });
+  const setting = { ids, period, backlog: server.backlog, playsReplica: minReplicas === 0 };
+  const workload = played(draw, schedule, (player) => operator(draw, player, setting));
   const nodes = [...redis.servers(ids, { ...server, minReplicas, priority: 7 }), redis.scripted('op', period)];
   // A missed deadline shows only when the server next runs.
   const requests = ids.map((id) => ({ at: 33 * period, node: 'op', request: redis.send(id, { type: 'ping' }) }));
   const victims = ids.slice(1, 1 + minReplicas);
-  return { plan: { ...stormy(draw, nodes, period, 24, victims), requests, until: 34 * period }, workload };
+  return { plan: { ...stormy(draw, nodes, { period, length: 24, victims }), requests, until: 34 * period }, workload };
+}
+
+interface OperatorSetting {
+  readonly ids: readonly NodeId[];
+  readonly period: number;
+  readonly backlog: number;
+  readonly playsReplica: boolean;
+}
+
+/** The clients and the scripted node `op` of `replicationWorld`. */
+function operator(draw: Draw, player: Player, setting: OperatorSetting): Strategy<Received | Reply> {
+  const { ids, period, backlog, playsReplica } = setting;
+  const { ask } = player;
+  const { pick, oneIn } = player.draw;
+  let master = 'a';
+  let bursts = 0;
+  const snapshots: Position[] = [];
+
+  function sendBurst(node: NodeId, start: number): void {
+    for (const { request, after } of burst(draw, bursts++, ['x', 'y', '', '__proto__', 'a b'], period))
+      ask(node, request, start + after);
+  }
+
+  /** The replicas fall just beyond a short backlog, or just within it. */
+  function overflow(): void {
+    const fitsBacklog = oneIn(4);
+    const count = Math.min(backlog, 6) + (fitsBacklog ? 0 : 1);
+    for (let i = 0; i < count; i++) ask(master, redis.set(BURST_MAX * bursts++, DROPPED_KEY), 0);
+  }
+
+  function askForSnapshot(after: number): void {
+    if (playsReplica) ask('op', redis.send(master, { type: 'psync', replId: null, offset: 0 }), after);
+  }
+
+  /** Both the old and the new master get commands around the switch, so that their histories diverge. */
+  function failover(): void {
+    sendBurst(master, pick([0, 0.1, 0.1]) * period);
+    askForSnapshot(0);
+    master = pick(ids);
+    const forgotten = ids.filter(() => oneIn(6));
+    for (const id of ids) {
+      if (forgotten.includes(id)) continue;
+      if (id === master) ask('op', redis.replicaOf(id, null), 0);
+      else ask('op', redis.replicaOf(id, master), pick([0, 0.3, 1, 2]) * period);
+    }
+    sendBurst(master, pick([0.05, 0.3]) * period);
+    askForSnapshot(0.04 * period);
+    ask('op', redis.send(pick(ids), { type: 'ping' }), period);
+  }
+
+  /** The played replica learns positions from snapshots, and reports ones that it could have passed on the way. */
+  function react(_: NodeId, output: Received | Reply): void {
+    if (output.type !== 'received' || output.message.type !== 'fullResync' || output.message.asked.replId) return;
+    const { from, message } = output;
+    const isNewHistory = snapshots.every((it) => it.replId !== message.replId);
+    snapshots.push(message);
+    const earlier = snapshots.findLast((it) => it.replId !== message.replId) ?? message;
+    // A new history gets a report from each offset around the point where it may have branched off.
+    const { replId } = isNewHistory ? earlier : pick([message, ...snapshots]);
+    const nearby = times(isNewHistory ? 7 : 3, (i) => message.offset + 1 - i).reverse();
+    const known = snapshots.filter((it) => it.replId === replId).map((it) => it.offset);
+    const lowest = Math.min(...known);
+    const highest = Math.max(...known);
+    for (const offset of [...nearby, highest]) {
+      if (offset < lowest || offset > highest) continue;
+      const type = pick(['psync', 'psync', 'psync', 'ack']);
+      ask('op', redis.send(from, { type, replId, offset }), pick([0, 0, period]));
+    }
+  }
+
+  askForSnapshot(0.01 * period);
+  return { moves: { commands: () => sendBurst(pick([master, master, ...ids]), 0), failover, overflow }, react };
 }
 
 export function sentinelWorld(draw: Draw): PlannedWorld {
   const { period, server, sentinel } = drawOptions(draw);
-  const pick = pickerOf(draw, 'sentinels');
-  const ids = [...pick('ab', 'abc', 'abc', 'abcd')];
-  const count = pick(1, 2, 3, 3, 3, 4, 5);
+  const { pick, oneIn } = draw.sequence('sentinels');
+  const length = 20;
+  const ids = serverIds(pick([2, 3, 3, 4]));
+  const count = pick([1, 2, 3, 3, 3, 4, 5]);
   const quorum = draw.integer(1, count, 'quorum');
   const servers = redis.servers(ids, server);
-  for (const { id, options } of servers) options.priority = pick(id === 'd' ? 0 : 100, 100, 20);
+  // Only a fourth server may be barred from promotion, so there is always a candidate.
+  for (const { id, options } of servers) options.priority = pick([id === 'd' ? 0 : 100, 100, 20]);
   const nodes = [...servers, ...redis.sentinels(count, ids, { ...sentinel, quorum })];
-  const spare = [ids.length > 2 && pick('a', ...ids), count > Math.max(quorum, 2) && 's1'];
-  const up = nodes.map(({ id }) => id).filter((id) => !spare.includes(id) || pick(0, 1));
-  const ending = { up, until: 200 * period, endsWhen: endsWithout(up, period, masterMissing) };
-  const requests = commands(draw, ids, ['x', 'y'], period, 20);
-  return { plan: { ...stormy(draw, nodes, period, 20, ['a', ...ids.slice(2, 3)]), requests, ...ending } };
+
+  // One server and one sentinel may be lost for good, if the rest can fail over without them.
+  const spare: NodeId[] = [];
+  if (ids.length > 2) spare.push(pick(['a', ...ids]));
+  if (count > Math.max(quorum, 2)) spare.push('s1');
+  const lost = spare.filter(() => oneIn(2));
+  const up = nodes.map(({ id }) => id).filter((id) => !lost.includes(id));
+  return {
+    plan: {
+      ...stormy(draw, nodes, { period, length, victims: ids.includes('c') ? ['a', 'c'] : ['a'] }),
+      requests: commands(draw, ids, ['x', 'y'], period, length),
+      up,
+      until: 200 * period,
+      endsWhen: endsWithout(up, period, masterMissing),
+    },
+  };
 }
+
+/** The number of nodes in each shard. */
+const SHARD_SIZES = [
+  [2, 1, 1],
+  [3, 1, 1],
+  [3, 1, 1],
+  [2, 2, 2],
+  [3, 2, 1],
+  [2, 2, 1, 1],
+  [2, 2, 1, 1, 1],
+];
 
 export function clusterWorld(draw: Draw): PlannedWorld {
   const { period, cluster } = drawOptions(draw);
-  const pick = pickerOf(draw, 'cluster');
-  const shards = redis.shardsOf([...pick('211', '311', '311', '222', '321', '2211', '22111')].map(Number));
+  const { pick, oneIn, happens } = draw.sequence('cluster');
+  const length = 18;
+  const shards = redis.shardsOf(pick(SHARD_SIZES));
   const ids = shards.flat();
-  const epochs = shards.map((_, i) => pick(0, i + 1, i + 1));
-  const slots = redis.slotTable(shards, shards.length + pick(0, 1, 2), (i) => epochs[i] ?? 0);
-  const takeovers = pick<number[][]>([], [], [1], [17], [6, 15]).flatMap((at) =>
+  // Shards that share epoch 0 start with a collision to resolve.
+  const epochs = shards.map((_, i) => (oneIn(3) ? 0 : i + 1));
+  const slots = redis.slotTable(shards, shards.length + pick([0, 1, 2]), (i) => epochs[i] ?? 0);
+  const takeoverTimes = pick<number[]>([[], [], [1], [17], [6, 15]]);
+  const takeovers = takeoverTimes.flatMap((at) =>
     ids.slice(0, 4).map((node) => ({ at: at * period, node, request: { type: 'takeover' } })),
   );
-  const lost = takeovers.length > 0 ? '' : pick('', 'a1', 'a1', 'a2', 'b1');
+  const lost = takeovers.length > 0 ? null : pick([null, 'a1', 'a1', 'a2', 'b1']);
   const up = ids.filter((id) => id !== lost);
-  const requests = [...commands(draw, [...ids, 'a1', 'a1', 'a2'], redis.keys.slice(0, 5), period, 18), ...takeovers];
-  const endsWhen = endsWithout(up, period, (it) => ownerMissing(it) ?? epochShared(it));
-  const nodes = redis.cluster(shards, { ...cluster, slots, minReplicas: pick(0, 0, 0, 1) });
-  return { plan: { ...stormy(draw, nodes, period, 18, ['a1']), requests, up, until: 160 * period, endsWhen } };
+  const nodes = redis.cluster(shards, { ...cluster, slots, minReplicas: happens(3 / 4) ? 0 : 1 });
+  return {
+    plan: {
+      ...stormy(draw, nodes, { period, length, victims: ['a1'] }),
+      requests: [...commands(draw, [...ids, 'a1', 'a1', 'a2'], redis.keys.slice(0, 5), period, length), ...takeovers],
+      up,
+      until: 160 * period,
+      endsWhen: endsWithout(up, period, (it) => ownerMissing(it) ?? epochShared(it)),
+    },
+  };
 }
 
 /** For scenarios: no faults, and the default period. */

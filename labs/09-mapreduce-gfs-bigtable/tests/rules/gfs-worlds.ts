@@ -1,6 +1,7 @@
 /** The worlds of part B. */
 import {
   type Draw,
+  type DrawSequence,
   drawFaults,
   type Fault,
   type MessageFilter,
@@ -8,15 +9,14 @@ import {
   type NodePlan,
   numbered,
   type PlannedWorld,
-  pickerOf,
   type RequestPlan,
   times,
   typed,
   within,
 } from '#course';
-import type { GfsOptions } from '../../messages.ts';
+import type { GfsMessage, GfsOptions } from '../../messages.ts';
 import { promises } from './domain.ts';
-import { aimedCrashes, clockOf, healthy, PERIOD, sends, someOf, stall } from './faults.ts';
+import { clockOf, healthy, PERIOD, sends, someOf, stall } from './faults.ts';
 import { type Acknowledged, clientsAnswered, completeReplicas, gfsSafety, reReplicated } from './gfs.ts';
 import { type GfsTypes, partB } from './protocols.ts';
 
@@ -53,15 +53,24 @@ interface Clients {
   phase: 'faults' | 'last round' | 'over';
 }
 
-/** Each client runs one operation at a time. With `lastRound`, one more begins after the faults have stopped. */
-function clientsOf(draw: Draw, ids: readonly NodeId[], pause: number, healAt: number, lastRound: boolean) {
+interface Pace {
+  /** The longest pause between two operations of a client, in ms. */
+  readonly pause: number;
+  readonly healAt: number;
+  /** Whether one more operation begins after the faults have stopped. */
+  readonly lastRound: boolean;
+}
+
+/** Each client runs one operation at a time. */
+function clientsOf(draw: Draw, ids: readonly NodeId[], { pause, healAt, lastRound }: Pace) {
   const next = (state: Clients, node: NodeId) => {
     const count = (state.counts[node] ?? 0) + 1;
     const id = `${node}.${count}`;
     state.counts[node] = count;
     state.open[node] = id;
     // The second client may mostly read, so that what it has cached grows old.
-    const isRead = count > 1 && draw.chance('reads', id) < (node === 'c2' ? draw.pick([0.35, 1], 'reader') : 0.3);
+    const readShare = node === 'c2' ? draw.pick([0.35, 1], 'reader') : 0.3;
+    const isRead = count > 1 && draw.happens(readShare, 'reads', id);
     const request = isRead ? { type: 'read', id } : append(id, draw.pick(['', 'x', 'x', 'y'], 'data', id));
     return { node, request, after: draw.between(0, pause, 'pause', id), optional: true };
   };
@@ -95,11 +104,127 @@ function clientsOf(draw: Draw, ids: readonly NodeId[], pause: number, healAt: nu
  */
 type Focus = 'leases' | 'replicas' | 'repairs';
 
+/** What all the ingredients of one world share. */
+interface Setting extends GfsOptions {
+  readonly draw: Draw;
+  readonly sequence: DrawSequence;
+  readonly focus: Focus;
+  readonly healAt: number;
+}
+
+interface Episode {
+  readonly at: number;
+  readonly faults: readonly Fault[];
+  readonly filters: readonly MessageFilter[];
+}
+
+/** Silences a server for long enough to be replaced. A second fault may strike during the repair. */
+function episode(setting: Setting, nth: number): Episode {
+  const { draw, focus, healAt, chunkservers, replicas, period, timeout, lease } = setting;
+  const { pick, oneIn } = setting.sequence;
+  const node = nth === 0 ? pick([...replicas, ...replicas.slice(0, 1)]) : pick(chunkservers);
+  const at = draw.between(2 * period, healAt - 3 * timeout, 'episode', nth);
+  const length = draw.between(timeout, (focus === 'repairs' ? 1.3 : 2.5) * lease, 'silent for', nth);
+  const silence = (server: NodeId, from: number) =>
+    pick<Fault>([
+      { kind: 'partition', at: from, for: length, sides: [[server], ['m']], oneWay: oneIn(2) },
+      { kind: 'partition', at: from, for: length, sides: [[server], ['m']] },
+      { kind: 'pause', node: server, at: from, for: length },
+      { kind: 'crash', node: server, at: from, restartAfter: length },
+    ]);
+
+  // The rest hear what it has sent only after they have moved on.
+  const isStalled = oneIn(3);
+  if (isStalled) return { at, faults: [], filters: [stall({ from: node }, at, lease + timeout * pick([1, 2]))] };
+
+  const secondary = pick(chunkservers.filter((it) => it !== node));
+  const later = at + draw.between(0, pick([period / 4, 2 * timeout]), 'second fault', nth);
+  const reboot: Fault = { kind: 'crash', node: 'm', at: later, restartAfter: period * pick([0.05, 1]) };
+  const faults = [silence(node, at)];
+  const lastWritesReachAll = oneIn(3);
+  if (!lastWritesReachAll) {
+    const lead = 3 * period;
+    faults.push({ kind: 'partition', at: Math.max(0, at - lead), for: lead + length, sides: [[node], [secondary]] });
+  }
+  const secondFault = pick([null, reboot, silence(pick(chunkservers), later)]);
+  if (secondFault !== null) faults.push(secondFault);
+  return { at, faults, filters: [] };
+}
+
+/** Short crashes just after a message that others rely on, or just before a write to storage. */
+function crashesAtBadMoments(setting: Setting, machines: readonly NodeId[]): Fault[] {
+  const { draw, focus, healAt, period, lease } = setting;
+  const { pick } = setting.sequence;
+  const aimedCrashes = {
+    shareOfRuns: 1,
+    count: focus === 'leases' ? 1 : pick([1, 3]),
+    among: [...machines, 'm'],
+    afterSend: ['newVersion', 'lease', 'clone', 'write', 'written'].map(sends),
+    wait: 2 * lease,
+    duration: { oneOf: [period / 20, period / 2] },
+  };
+  const beforeWrites = times(
+    pick([0, 0, 2]),
+    (): Fault => ({
+      kind: 'crash',
+      at: healAt * pick([0.1, 0.3, 0.5]),
+      beforeWriteAfter: pick(['send', 'write']),
+      node: pick(machines),
+      u: pick([0, 0.99]), // the first or the last such write of the handler
+      restartAfter: period / 20,
+      waitMs: healAt,
+    }),
+  );
+  return [...drawFaults(draw, { aimedCrashes }, { nodes: machines, before: healAt }).faults, ...beforeWrites];
+}
+
+/** Messages of a few types arrive, or arrive again, when the chunk may have moved on to another version. */
+function lateMessages({ sequence: { pick }, focus, period, lease }: Setting): MessageFilter[] {
+  const types = ['newVersion', 'clone', 'clone', 'copy', 'lease', 'write', 'written', 'heartbeat', 'locations', 'data'];
+  const filters = times(pick([0, 1, 2]), (): MessageFilter => {
+    const type = pick(types);
+    const by = [0, period * pick([3, 12, 30])] as const;
+    const then = pick([
+      { kind: 'reorder', by },
+      { kind: 'duplicate', copies: 2, spread: by },
+    ]);
+    return { type, chance: type === 'heartbeat' ? 0.2 : 0.5, then };
+  });
+  if (focus === 'repairs') {
+    const then = pick([
+      { kind: 'reorder', by: [0, 2 * lease] },
+      { kind: 'duplicate', copies: 1, spread: [0, 4 * lease] },
+    ]);
+    filters.unshift({ type: pick(['clone', 'newVersion', ['clone', 'copy', 'newVersion']]), chance: 0.7, then });
+  }
+  return filters;
+}
+
+/** The scripted client `p` finds out which servers act as the primary, and which ones the master hands out. */
+function probes({ draw, focus, healAt, chunkservers, period }: Setting, episodes: readonly Episode[]): RequestPlan[] {
+  const send = (at: number, to: NodeId, message: GfsMessage) => ({
+    at,
+    node: 'p',
+    request: { type: 'send', to, message },
+  });
+  const beforeEpisodes = episodes.map(({ at }) => at - period);
+  const rounds = focus === 'leases' ? 24 : 0;
+  const throughout = times(rounds, (i) => ((i + draw.chance('probe', i)) * healAt) / rounds);
+  const appends = [...beforeEpisodes, ...throughout]
+    .flatMap((at) => chunkservers.map((to) => ({ at, to })))
+    .map(({ at, to }, i) => send(at, to, { type: 'append', record: { id: `p${i + 1}`, data: 'x' } }));
+  const locates = times(15, (i) =>
+    send(draw.between(0, healAt, 'locate', i), 'm', { type: 'locate', id: `locate${i}` }),
+  );
+  return [...appends, ...locates];
+}
+
 function gfsWorld(draw: Draw, focus: Focus): PlannedWorld {
-  const pick = pickerOf(draw, 'gfs');
+  const sequence = draw.sequence('gfs');
+  const { pick, oneIn } = sequence;
   const period = within(draw, promises.period, 'period');
   const isRepairs = focus === 'repairs';
-  const servers = numbered('s', isRepairs ? pick(4, 5) : within(draw, promises.chunkservers, 'servers'));
+  const servers = numbered('s', isRepairs ? pick([4, 5]) : within(draw, promises.chunkservers, 'servers'));
   const replicas = someOf(draw, servers, within(draw, promises.replicas, 'replicas'), 'starts');
   const drift = within(draw, promises.drift, 'drift');
   const timeout = period * (isRepairs ? promises.timeout.from : within(draw, promises.timeout, 'timeout'));
@@ -121,113 +246,32 @@ function gfsWorld(draw: Draw, focus: Focus): PlannedWorld {
     },
     { nodes: someOf(draw, [...machines, ...clients], 9, 'ring'), before: healAt },
   );
-  // Each episode silences a server for long enough to be replaced. A second fault may strike during the repair.
-  const probes: RequestPlan[] = [];
-  const probe = (at: number, to: NodeId) => {
-    const message = { type: 'append', record: { id: `p${probes.length + 1}`, data: 'x' } };
-    probes.push({ at, node: 'p', request: { type: 'send', to, message } });
-  };
-  const stalls: MessageFilter[] = [];
-  const episodes = times(isRepairs ? 4 : pick(1, 2, 3), (i): Fault[] => {
-    const node = i === 0 ? pick(...replicas, replicas[0] as NodeId) : pick(...servers);
-    const at = draw.between(2 * period, healAt - 3 * timeout, 'episode', i);
-    const length = draw.between(timeout, (isRepairs ? 1.3 : 2.5) * lease, 'silent for', i);
-    const cut = (it: NodeId, from: number): Fault =>
-      pick<Fault[]>(
-        { kind: 'partition', at: from, for: length, sides: [[it], ['m']], oneWay: pick(true, false) },
-        { kind: 'partition', at: from, for: length, sides: [[it], ['m']] },
-        { kind: 'pause', node: it, at: from, for: length },
-        { kind: 'crash', node: it, at: from, restartAfter: length },
-      );
-    for (const to of servers) probe(at - period, to);
-    // The rest hear what it has sent only after they have moved on.
-    if (pick(true, false, false)) {
-      stalls.push(stall({ from: node }, at, lease + timeout * pick(1, 2)));
-      return [];
-    }
-    // Its last writes may reach only some of the secondaries.
-    const sides = [[node], [pick(...servers.filter((it) => it !== node))]] as const;
-    const partial: Fault = { kind: 'partition', at: Math.max(0, at - 3 * period), for: 3 * period + length, sides };
-    const later = at + draw.between(0, pick(period / 4, 2 * timeout), 'second fault', i);
-    const reboot: Fault = { kind: 'crash', node: 'm', at: later, restartAfter: period * pick(0.05, 1) };
-    return [
-      cut(node, at),
-      ...pick([], [partial], [partial]),
-      ...pick<Fault[][]>([], [reboot], [cut(pick(...servers), later)]),
-    ];
-  }).flat();
-  const aimed = aimedCrashes(draw, {
-    nodes: [...machines, 'm'],
-    count: focus === 'leases' ? 1 : pick(1, 3),
-    before: healAt,
-    waitMs: 2 * lease,
-    downFor: [period / 20, period / 2],
-    after: (['newVersion', 'lease', 'clone', 'write', 'written'] as const).map(sends),
-  });
-  const torn = times(pick(0, 0, 2), (): Fault => {
-    const at = healAt * pick(0.1, 0.3, 0.5);
-    const beforeWriteAfter = pick('send', 'write');
-    const crash = { kind: 'crash', node: pick(...machines), restartAfter: period / 20, waitMs: healAt } as const;
-    return { ...crash, at, beforeWriteAfter, u: pick(0, 0.99) };
-  });
-  const late = times(pick(0, 1, 2), (): MessageFilter => {
-    const type = pick(
-      'newVersion',
-      'clone',
-      'clone',
-      'copy',
-      'lease',
-      'write',
-      'written',
-      'heartbeat',
-      'locations',
-      'data',
-    );
-    const by = [0, period * pick(3, 12, 30)] as const;
-    const then = pick({ kind: 'reorder', by }, { kind: 'duplicate', copies: 2, spread: by });
-    return { type, chance: type === 'heartbeat' ? 0.2 : 0.5, then };
-  });
-  if (isRepairs) {
-    const then = pick(
-      { kind: 'reorder', by: [0, 2 * lease] },
-      { kind: 'duplicate', copies: 1, spread: [0, 4 * lease] },
-    );
-    late.unshift({ type: pick('clone', 'newVersion', ['clone', 'copy', 'newVersion']), chance: 0.7, then });
-  }
-  for (let i = 0; focus === 'leases' && i < 24; i++)
-    for (const to of servers) probe(((i + draw.chance('probe', i)) * healAt) / 24, to);
-  const locates = times(15, (i) => ({
-    at: draw.between(0, healAt, 'locate', i),
-    node: 'p',
-    request: { type: 'send', to: 'm', message: { type: 'locate', id: `locate${i}` } },
-  }));
-  const dead = someOf(
-    draw,
-    servers,
-    Math.min(pick(0, 1, 2), replicas.length - 1, servers.length - replicas.length),
-    'dies',
-  );
+  const setting = { ...options, draw, sequence, focus, healAt };
+  const episodes = times(isRepairs ? 4 : pick([1, 2, 3]), (i) => episode(setting, i));
+  const crashes = crashesAtBadMoments(setting, machines);
+  const late = lateMessages(setting);
+  const deadMax = Math.min(replicas.length - 1, servers.length - replicas.length);
+  const dead = someOf(draw, servers, Math.min(pick([0, 1, 2]), deadMax), 'dies');
   const nodes = [{ id: 'p', role: 'scripted' }, ...gfsNodes(options, clients)];
   return {
     plan: {
-      nodes: nodes.map((it) => ({ ...it, clock: clockOf(pick, drift, it.id === 'm' ? 'grantor' : 'holder') })),
-      network: { delay: healthy(period), filters: [...stalls, ...late, ...filters] },
-      faults: [...episodes, ...faults, ...aimed, ...torn],
-      requests: [...probes, ...locates],
+      nodes: nodes.map((it) => ({ ...it, clock: clockOf(sequence, drift, it.id === 'm' ? 'grantor' : 'holder') })),
+      network: { delay: healthy(period), filters: [...episodes.flatMap((it) => it.filters), ...late, ...filters] },
+      faults: [...episodes.flatMap((it) => it.faults), ...faults, ...crashes],
+      requests: probes(setting, episodes),
       healAt,
       up: nodes.flatMap(({ id }) => (dead.includes(id) ? [] : id)),
       until: healAt + 4 * lease + 60 * period,
       endsWhen: endsWhen<Clients>({
-        holds: (statuses, { open, acknowledged }) =>
-          Object.values(open).every((it) => it === null) &&
-          completeReplicas(
-            statuses.flatMap((it) => it ?? []),
-            acknowledged,
-          ) >= replicas.length,
+        holds(statuses, { open, acknowledged }) {
+          const areAllAnswered = Object.values(open).every((it) => it === null);
+          const stored = statuses.flatMap((it) => it ?? []);
+          return areAllAnswered && completeReplicas(stored, acknowledged) >= replicas.length;
+        },
         for: period,
       }),
     },
-    workload: clientsOf(draw, clients, period * pick(2, 5), healAt, pick(true, false)),
+    workload: clientsOf(draw, clients, { pause: period * pick([2, 5]), healAt, lastRound: oneIn(2) }),
   };
 }
 

@@ -1,20 +1,20 @@
 /** The worlds of part A. */
 import {
   type Draw,
+  type DrawSequence,
   drawFaults,
   type Fault,
   type Json,
   type NodePlan,
   numbered,
   type PlannedWorld,
-  pickerOf,
   times,
   typed,
   within,
 } from '#course';
 import type { JobOptions } from '../../messages.ts';
 import { promises } from './domain.ts';
-import { aimedCrashes, healthy, PERIOD, sends, slow, someOf, stall } from './faults.ts';
+import { healthy, PERIOD, sends, slow, someOf, stall } from './faults.ts';
 import { type Application, application, type Duration } from './jobs.ts';
 import { jobFinishes, jobSafety, keysSorted } from './mapreduce.ts';
 import { type Job, type JobTypes, partA } from './protocols.ts';
@@ -63,34 +63,17 @@ const reportsOutput = (message: Json) => sends('heartbeat')(message) && Object(m
 /** In `shuffles`, few workers share many reduce tasks, and map output is slow to arrive or lost. */
 type Focus = 'small' | 'large' | 'shuffles';
 
-function jobWorld(draw: Draw, focus: Focus): PlannedWorld {
-  const pick = pickerOf(draw, 'job');
-  const period = within(draw, promises.period, 'period');
-  const [count, maps, reduces] = {
-    small: [pick(1, 2, 3, 4, 4, 5), pick(1, 3, 5, 6), pick(1, 3, 4, 5)],
-    large: (['workers', 'maps', 'reduces'] as const).map((name) => within(draw, promises[name], name)),
-    shuffles: [pick(2, 3, 4), pick(2, 3, 4), pick(4, 6)],
-  }[focus] as [number, number, number];
-  const job: Job = { kind: pick('word-count', 'inverted-index', 'scatter'), splits: textOf(draw, maps, 9) };
-  const options = jobOptions(job, count, {
-    period,
-    reduces,
-    output: pick('out', 'counts'),
-    blockSize: within(draw, promises.blockSize, 'block'),
-    timeout: period * within(draw, promises.timeout, 'timeout'),
-    backups: pick(false, true),
-  });
-  const { workers, timeout } = options;
-  const isSkewed = pick(true, false, false);
-  const longest = period * (focus === 'small' ? pick(2, 6, 12) : pick(1, 3));
-  // If one task of each phase is much longer than the rest, the duplicates of the others finish before it.
-  const share = (index: number) => (isSkewed && index > 0 ? 0.2 : 1);
-  const time: Duration = (_, { phase, index }, execution) =>
-    longest * share(index) * (draw.between(0.1, 0.6, 'task', phase, index) + draw.between(0, 0.4, 'run', execution));
-  const rounds = Math.ceil(maps / workers.length) + Math.ceil(reduces / workers.length);
-  const healAt =
-    rounds * (longest / 2 + period) * pick(0.6, 1, 2) + timeout * (focus === 'shuffles' ? 9 : pick(1, 4, 8));
-  const everybody = [...workers, 'co', 'gfs'];
+interface Setting extends JobOptions {
+  readonly draw: Draw;
+  readonly sequence: DrawSequence;
+  readonly focus: Focus;
+  /** The longest that an execution can take, in ms. */
+  readonly longest: number;
+  readonly healAt: number;
+}
+
+function jobFaults({ draw, sequence: { pick, integer }, focus, longest, healAt, workers, period, timeout }: Setting) {
+  const scope = { nodes: [...workers, 'co', 'gfs'], before: healAt };
   const { faults, filters } = drawFaults(
     draw,
     {
@@ -99,41 +82,75 @@ function jobWorld(draw: Draw, focus: Focus): PlannedWorld {
       pauses: { count: 3, duration: [0.5, 3], among: [...workers, 'co'] },
       crashes: { count: 2, among: workers, duration: { oneOf: [0.01, 0.5, 2] }, handlerWait: 0.3 },
     },
-    { nodes: everybody, before: healAt },
+    scope,
   );
-  const crashes = aimedCrashes(draw, {
-    nodes: workers,
-    count: pick(1, 2, 4),
-    before: healAt,
-    downFor: [period / 20, period, 2 * timeout],
-    waitMs: 3 * longest + timeout,
-    after: [...(['append', 'append', 'rename', 'part', 'fetch'] as const).map(sends), reportsOutput, reportsOutput],
+  const aimedCrashes = {
+    shareOfRuns: 1,
+    count: pick([1, 2, 4]),
+    among: workers,
+    afterSend: [...['append', 'append', 'rename', 'part', 'fetch'].map(sends), reportsOutput, reportsOutput],
+    wait: 3 * longest + timeout,
+    duration: { oneOf: [period / 20, period, 2 * timeout] },
+  };
+  const crashes = drawFaults(draw, { aimedCrashes }, scope).faults;
+
+  const stalls = times(pick([0, 1, 3]), (i) => {
+    const worker = pick(workers);
+    const link = pick([{ from: worker }, { to: worker }, { from: worker, to: workers }, { from: worker, to: 'gfs' }]);
+    return stall(link, draw.between(0, healAt, 'stall', i), timeout * pick([0.8, 1.5, 3]));
   });
-  const stalls = times(pick(0, 1, 3), (i) => {
-    const worker = pick(...workers);
-    const link = pick({ from: worker }, { to: worker }, { from: worker, to: workers }, { from: worker, to: 'gfs' });
-    return stall(link, draw.between(0, healAt, 'stall', i), timeout * pick(0.8, 1.5, 3));
-  });
-  const late = times(pick(0, 1, 2), () =>
-    slow(pick('part', 'part', 'fetch', 'assign', 'rename', 'reply'), timeout * pick(1, 2.5)),
+  const late = times(pick([0, 1, 2]), () =>
+    slow(pick(['part', 'part', 'fetch', 'assign', 'rename', 'reply']), timeout * pick([1, 2.5])),
   );
-  if (focus === 'shuffles') late.push(slow(pick('part', 'part', 'fetch', 'assign'), timeout * pick(1.5, 2.5)));
+  if (focus === 'shuffles') late.push(slow(pick(['part', 'part', 'fetch', 'assign']), timeout * pick([1.5, 2.5])));
+
   // A worker crashes as it commits and is given up on. The reply reaches it during one of its next tasks.
-  const unlucky = someOf(draw, workers, pick(0, 1), 'unlucky');
-  const aim = { afterSend: sends('rename'), waitMs: healAt, restartAfter: timeout * pick(0.1, 1.6, 1.6) };
-  const commits = unlucky.map((node): Fault => ({ kind: 'crash', node, at: healAt * pick(0, 0.3), ...aim }));
+  const unlucky = someOf(draw, workers, integer(0, 1), 'unlucky');
+  const aim = { afterSend: sends('rename'), waitMs: healAt, restartAfter: timeout * pick([0.1, 1.6, 1.6]) };
+  const commits = unlucky.map((node): Fault => ({ kind: 'crash', node, at: healAt * pick([0, 0.3]), ...aim }));
   const delay = [aim.restartAfter, aim.restartAfter + 2 * longest + 3 * period] as const;
   const replies = unlucky.map((to) => ({ from: 'gfs', to, then: { kind: 'deliver', delay } }) as const);
-  const survivors = someOf(draw, workers, pick(1, 1, 2, workers.length), 'survives');
+
+  return { faults: [...faults, ...crashes, ...commits], filters: [...replies, ...stalls, ...late, ...filters] };
+}
+
+function jobWorld(draw: Draw, focus: Focus): PlannedWorld {
+  const sequence = draw.sequence('job');
+  const { pick, oneIn } = sequence;
+  const period = within(draw, promises.period, 'period');
+  const promised = (name: 'workers' | 'maps' | 'reduces') => within(draw, promises[name], name);
+  const sizes = {
+    small: { workerCount: pick([1, 2, 3, 4, 4, 5]), maps: pick([1, 3, 5, 6]), reduces: pick([1, 3, 4, 5]) },
+    large: { workerCount: promised('workers'), maps: promised('maps'), reduces: promised('reduces') },
+    shuffles: { workerCount: pick([2, 3, 4]), maps: pick([2, 3, 4]), reduces: pick([4, 6]) },
+  };
+  const { workerCount, maps, reduces } = sizes[focus];
+  const job: Job = { kind: pick(['word-count', 'inverted-index', 'scatter']), splits: textOf(draw, maps, 9) };
+  const options = jobOptions(job, workerCount, {
+    period,
+    reduces,
+    output: pick(['out', 'counts']),
+    blockSize: within(draw, promises.blockSize, 'block'),
+    timeout: period * within(draw, promises.timeout, 'timeout'),
+    backups: pick([false, true]),
+  });
+  const { workers, timeout } = options;
+  const isSkewed = oneIn(3);
+  const longest = period * (focus === 'small' ? pick([2, 6, 12]) : pick([1, 3]));
+  // If one task of each phase is much longer than the rest, the duplicates of the others finish before it.
+  const share = (index: number) => (isSkewed && index > 0 ? 0.2 : 1);
+  const time: Duration = (_, { phase, index }, execution) =>
+    longest * share(index) * (draw.between(0.1, 0.6, 'task', phase, index) + draw.between(0, 0.4, 'run', execution));
+  const rounds = Math.ceil(maps / workers.length) + Math.ceil(reduces / workers.length);
+  const roughLength = rounds * (longest / 2 + period);
+  const healAt = roughLength * pick([0.6, 1, 2]) + timeout * (focus === 'shuffles' ? 9 : pick([1, 4, 8]));
+  const { faults, filters } = jobFaults({ ...options, draw, sequence, focus, longest, healAt });
+  const survivors = someOf(draw, workers, pick([1, 1, 2, workers.length]), 'survives');
   return {
     plan: {
-      nodes: jobNodes(job, options).map((node) => ({ ...node, clock: { offset: pick(0, 1e6) } })),
-      network: {
-        delay: healthy(period),
-        fifo: true,
-        filters: [...replies, ...stalls, ...late, ...filters],
-      },
-      faults: [...faults, ...crashes, ...commits],
+      nodes: jobNodes(job, options).map((node) => ({ ...node, clock: { offset: pick([0, 1e6]) } })),
+      network: { delay: healthy(period), fifo: true, filters },
+      faults,
       healAt,
       up: ['co', 'gfs', ...survivors],
       until: healAt + (maps + reduces + 5) * (longest + 2 * timeout),

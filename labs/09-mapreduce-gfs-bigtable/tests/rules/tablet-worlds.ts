@@ -1,6 +1,7 @@
 /** The worlds of parts C and D. */
 import {
   type Draw,
+  type DrawSequence,
   drawFaults,
   type Fault,
   type Json,
@@ -8,16 +9,14 @@ import {
   type NodeId,
   type NodePlan,
   numbered,
-  type Picker,
   type PlannedWorld,
-  pickerOf,
   times,
   within,
 } from '#course';
 import type { TabletOptions } from '../../messages.ts';
 import { deletionsKept, rowsLinearizable, splitLinearizable, writesLogged } from './bigtable.ts';
 import { promises } from './domain.ts';
-import { aimedCrashes, clockOf, healthy, PERIOD, sends, slow, someOf, stall } from './faults.ts';
+import { clockOf, healthy, PERIOD, sends, slow, someOf, stall } from './faults.ts';
 import { partC, partD } from './protocols.ts';
 import { replayBounded, splitCompletes, tabletAvailable } from './recovery.ts';
 import { clientsOf, endsWith, get, type Load, type Operation, put, remove } from './tablet-clients.ts';
@@ -64,7 +63,7 @@ type Timed = Load['timed'][number];
 /** What all the ingredients of one world share. */
 interface Setting extends TabletOptions {
   readonly draw: Draw;
-  readonly pick: Picker;
+  readonly sequence: DrawSequence;
   /** In increasing order. */
   readonly rows: readonly string[];
   readonly columns: readonly string[];
@@ -72,16 +71,19 @@ interface Setting extends TabletOptions {
 }
 
 /** Operations come in bursts, so that some are in flight during each compaction. */
-function randomLoad({ draw, pick, rows, columns, healAt, period, servers }: Setting): Timed[] {
-  const deletes = pick(0.1, 0.2);
-  const compacts = pick(0, 0.03, 0.1);
-  const burst = pick(1, 3, 9);
-  return times(pick(30, 60), (i) => {
-    const at = draw.between(0, healAt, 'burst', Math.floor(i / burst)) + draw.between(0, 0.4 * period, 'at', i);
+function randomLoad({ draw, sequence, rows, columns, healAt, period, servers }: Setting): Timed[] {
+  const { pick } = sequence;
+  const getShare = 0.3;
+  const deleteShare = pick([0.1, 0.2]);
+  const compactShare = pick([0, 0.03, 0.1]);
+  const burstSize = pick([1, 3, 9]);
+  return times(pick([30, 60]), (i) => {
+    const at = draw.between(0, healAt, 'burst', Math.floor(i / burstSize)) + draw.between(0, 0.4 * period, 'at', i);
     const row = draw.pick(rows, 'row', i);
     const kind = draw.chance('kind', i);
-    if (kind > 1 - compacts) return { at, operation: { type: 'compact' }, node: draw.pick(servers, 'compacts', i) };
-    if (kind < deletes + 0.3) return { at, operation: kind < deletes ? remove(row) : get(row) };
+    if (kind > 1 - compactShare) return { at, operation: { type: 'compact' }, node: draw.pick(servers, 'compacts', i) };
+    if (kind < deleteShare) return { at, operation: remove(row) };
+    if (kind < deleteShare + getShare) return { at, operation: get(row) };
     return { at, operation: put(row, draw.pick(columns, 'column', i)) };
   });
 }
@@ -94,46 +96,48 @@ const freshRow = (nth: number) => `new${nth}`;
  * is given writes as late as possible, and the successor as early as possible.
  */
 function takeover(setting: Setting, nth: number, at: number, node: NodeId, load: readonly Timed[]) {
-  const { draw, pick, rows, columns, period, lease, servers } = setting;
+  const { draw, rows, columns, period, lease, servers } = setting;
+  const { pick, oneIn } = setting.sequence;
   const others = servers.filter((it) => it !== node);
   const length = lease + period * draw.between(2.5, 8, 'stall for', nth);
-  const written = pick(rows, [freshRow(nth)]);
+  const written = pick([rows, [freshRow(nth)]]);
   // A predecessor that nobody writes to does not run into the fence, and so keeps its stale memory for longer.
-  const isQuiet = pick(true, false);
+  const isQuiet = oneIn(2);
   const timed = [
     ...load.filter((it) => !isQuiet || it.at < at || it.at > at + length),
-    ...[0.1, 0.3].map((delay) => ({ at: at + delay * period, operation: put(pick(...rows), pick(...columns)) })),
+    ...[0.1, 0.3].map((delay) => ({ at: at + delay * period, operation: put(pick(rows), pick(columns)) })),
     ...[0.2, 0.7, 1.2, 1.7, 2.3, 3, 4, 5.5].map((delay, i) => ({
       at: at + lease + delay * period,
-      operation: put(pick(...written), `c${i}`),
+      operation: put(pick(written), `c${i}`),
       node,
     })),
   ];
   const fromChubby = { from: 'chubby', to: others };
   const toFiles = { from: others, to: 'gfs' };
   const duringTakeover = lease + period * draw.between(0, 1.5, 'writes arrive', nth);
-  const more = pick<MessageFilter[][]>(
+  const more = pick<MessageFilter[]>([
     [],
     // The last extension arrives late.
-    [stall(fromChubby, at - 1.5 * period, pick(0.7 * lease, lease + period))],
-    [stall(fromChubby, at - 1.5 * period, pick(0.7 * lease, lease + period))],
+    [stall(fromChubby, at - 1.5 * period, pick([0.7 * lease, lease + period]))],
+    [stall(fromChubby, at - 1.5 * period, pick([0.7 * lease, lease + period]))],
     // A write is stored, but its server hears that it has lost the lock before the reply arrives.
     [stall({ from: 'gfs', to: others }, at, length + period)],
     // The log's last records arrive during the takeover, or after it.
     [stall(toFiles, at, duringTakeover)],
     [stall(toFiles, at, duringTakeover), slow('fence', 2 * period)],
     [stall(toFiles, at - lease * draw.between(0, 0.5, 'earlier', nth), length)],
-  );
+  ]);
   return { timed, filters: [stall({ from: others, to: 'chubby' }, at, length), ...more] };
 }
 
 /** Every server restarts while replies are on their way to it. */
-function reboot({ pick, servers, period }: Setting, at: number) {
+function reboot({ sequence, servers, period }: Setting, at: number) {
+  const { pick } = sequence;
   return {
     faults: servers.map((node): Fault => ({ kind: 'crash', node, at, restartAfter: period / 10 })),
     filters: ['chubby', 'gfs'].map((from) => {
-      const before = period * (from === 'chubby' ? 1.5 : pick(0.1, 0.9));
-      return stall({ from }, at - before, before + period * pick(0.2, 1));
+      const before = period * (from === 'chubby' ? 1.5 : pick([0.1, 0.9]));
+      return stall({ from }, at - before, before + period * pick([0.2, 1]));
     }),
   };
 }
@@ -143,28 +147,31 @@ const appends = (field: 'row' | 'redo') => (it: Json) =>
   sends('append')(it) && Object(it).records.some((record: object) => field in record);
 
 /** Whoever has the tablet crashes after every write that it sends to the log, and is back at once. */
-function crashLoop({ pick, servers, period, rows, columns }: Setting, from: number, until: number) {
+function crashLoop({ sequence, servers, period, rows, columns }: Setting, from: number, until: number) {
+  const { pick } = sequence;
   const moments = times(20, (i) => from + 0.8 * i * period).filter((at) => at < until);
   const aim = { afterSend: appends('row'), waitMs: 0.7 * period, restartAfter: period / 100 };
   return {
     faults: moments.flatMap((at) => servers.map((node): Fault => ({ kind: 'crash', node, at, ...aim }))),
-    timed: moments.map((at) => ({ at: at + 0.4 * period, operation: put(pick(...rows), pick(...columns)) })),
+    timed: moments.map((at) => ({ at: at + 0.4 * period, operation: put(pick(rows), pick(columns)) })),
   };
 }
 
 /** A split in the middle of a burst of writes to an upper row. It is asked for again later, in case it has failed. */
-function splitLoad({ draw, pick, rows, period, healAt }: Setting, split: Operation, at: number): Timed[] {
+function splitLoad({ draw, sequence, rows, period, healAt }: Setting, split: Operation, at: number): Timed[] {
+  const { pick, oneIn } = sequence;
   const upper = rows.at(-1) as string;
-  const write = (i: number) => (i === 1 && pick(true, false) ? remove(upper) : put(upper, `s${i}`));
+  const write = (i: number) => (i === 1 && oneIn(2) ? remove(upper) : put(upper, `s${i}`));
   return [
-    ...[pick(-1, -0.1), -0.04, 0.02, 0.06, 0.15, 0.3].map((delay, i) => ({
+    ...[pick([-1, -0.1]), -0.04, 0.02, 0.06, 0.15, 0.3].map((delay, i) => ({
       at: at + delay * period,
       operation: write(i),
     })),
     // These compete with the entries that the new tablet has inherited.
-    ...[5, 7].flatMap((delay) =>
-      [put(upper, `s${delay % 5}`), get(upper)].map((operation, i) => ({ at: at + (delay + i) * period, operation })),
-    ),
+    { at: at + 5 * period, operation: put(upper, 's0') },
+    { at: at + 6 * period, operation: get(upper) },
+    { at: at + 7 * period, operation: put(upper, 's2') },
+    { at: at + 8 * period, operation: get(upper) },
     ...[0, 1.5, 3].map((delay) => ({ at: at + delay * period, operation: split })),
     ...times(5, (i) => ({ at: draw.between(at, healAt, 'split again', i), operation: split })),
   ];
@@ -175,8 +182,46 @@ const asksForSecondLock = (it: Json) => Object(it).type === 'acquire' && Object(
 
 const crashPoints = [...['create', 'remove', 'read', 'acquire'].map(sends), appends('redo'), appends('row')];
 
+/** The faults that are not timed to meet a split or a takeover. */
+function randomFaults({ draw, sequence, servers, period, lease, healAt }: Setting, focus: Focus) {
+  const { pick, oneIn, happens } = sequence;
+  const scope = { nodes: servers, before: healAt };
+  const { faults, filters } = drawFaults(
+    draw,
+    {
+      timeUnit: lease,
+      slowMessages: { probability: [0, 0.1], maxDelay: { oneOf: [0.03, 0.1, 0.5] } },
+      pauses: { count: 2, duration: [0.5, 2], among: servers, shareOfRuns: 0.5 },
+    },
+    scope,
+  );
+  const crashesPerServer = { takeovers: happens(3 / 4) ? 0 : 1, crashes: pick([1, 2, 4]), splits: pick([0, 0, 1, 3]) };
+  const aimedCrashes = {
+    shareOfRuns: 1,
+    count: crashesPerServer[focus] * servers.length,
+    afterSend: crashPoints,
+    wait: lease,
+    duration: { oneOf: [period / 100, period / 20, period, focus === 'crashes' ? period / 5 : 2 * lease] },
+  };
+  faults.push(...drawFaults(draw, { aimedCrashes }, scope).faults);
+
+  // The first filter that matches a message wins, so the more specific ones are put in front.
+  const isOneTypeSlow = oneIn(2);
+  if (isOneTypeSlow) {
+    const type = pick(['fence', 'read', 'create', 'append', 'granted']);
+    filters.unshift(slow(type, period * pick([1, 3])));
+  }
+  const isFileSystemStalled = oneIn(2);
+  if (isFileSystemStalled) {
+    const link = pick([{ to: 'gfs' }, { from: 'gfs' }]);
+    filters.unshift(stall(link, draw.between(0, healAt, 'backlog'), lease * pick([0.3, 1])));
+  }
+  return { faults, filters };
+}
+
 function tabletWorld(draw: Draw, focus: Focus): PlannedWorld {
-  const pick = pickerOf(draw, 'tablet');
+  const sequence = draw.sequence('tablet');
+  const { pick, oneIn, integer } = sequence;
   const period = within(draw, promises.period, 'period');
   const options = tabletOptions(within(draw, promises.servers, 'servers'), {
     period,
@@ -188,66 +233,54 @@ function tabletWorld(draw: Draw, focus: Focus): PlannedWorld {
   const { servers, lease, drift } = options;
   const isSplit = focus === 'splits';
   const healAt = (focus === 'crashes' ? 3 : 5) * lease;
-  const rows = someOf(draw, ROWS, isSplit ? pick(3, 4) : pick(1, 2, 4), 'rows').sort();
-  const setting = { ...options, draw, pick, rows, healAt, columns: someOf(draw, COLUMNS, pick(1, 2, 4), 'columns') };
-  const { faults, filters } = drawFaults(
-    draw,
-    {
-      timeUnit: lease,
-      slowMessages: { probability: [0, 0.1], maxDelay: { oneOf: [0.03, 0.1, 0.5] } },
-      pauses: { count: 2, duration: [0.5, 2], among: servers, shareOfRuns: 0.5 },
-    },
-    { nodes: servers, before: healAt },
-  );
-  const crashesEach = { takeovers: pick(0, 0, 0, 1), crashes: pick(1, 2, 4), splits: pick(0, 0, 1, 3) }[focus];
-  const downFor = [period / 100, period / 20, period, focus === 'crashes' ? period / 5 : 2 * lease];
-  const count = crashesEach * servers.length;
-  faults.push(
-    ...aimedCrashes(draw, { nodes: servers, count, before: healAt, downFor, waitMs: lease, after: crashPoints }),
-  );
+  const rows = someOf(draw, ROWS, isSplit ? pick([3, 4]) : pick([1, 2, 4]), 'rows').sort();
+  const columns = someOf(draw, COLUMNS, pick([1, 2, 4]), 'columns');
+  const setting = { ...options, draw, sequence, rows, columns, healAt };
+  const { faults, filters } = randomFaults(setting, focus);
 
-  // The first filter that matches a message wins, so the more specific ones are put in front.
-  if (pick(true, false))
-    filters.unshift(slow(pick('fence', 'read', 'create', 'append', 'granted'), period * pick(1, 3)));
-  if (pick(true, false))
-    filters.unshift(
-      stall(pick({ to: 'gfs' }, { from: 'gfs' }), draw.between(0, healAt, 'backlog'), lease * pick(0.3, 1)),
-    );
-  const splitsAt = healAt * pick(0.15, 0.3, 0.6);
-  if (focus !== 'takeovers' && pick(true, false)) {
-    const all = reboot(setting, splitsAt + period * (draw.between(1.5, 3.5, 'reboot') + pick(0, 0, isSplit ? 4 : 0)));
+  const splitsAt = healAt * pick([0.15, 0.3, 0.6]);
+  const hasReboot = focus !== 'takeovers' && oneIn(2);
+  if (hasReboot) {
+    const delay = draw.between(1.5, 3.5, 'reboot') + pick([0, 0, isSplit ? 4 : 0]);
+    const all = reboot(setting, splitsAt + period * delay);
     faults.push(...all.faults);
     filters.unshift(...all.filters);
   } else if (isSplit) {
     const aim = { at: splitsAt, afterSend: asksForSecondLock, waitMs: healAt, restartAfter: period / 100 };
     faults.push(...servers.map((node): Fault => ({ kind: 'crash', node, ...aim })));
   }
+
   let timed = randomLoad(setting);
-  if (focus === 'crashes' && pick(true, false, false)) {
+  const hasCrashLoop = focus === 'crashes' && oneIn(3);
+  if (hasCrashLoop) {
     const loop = crashLoop(setting, 2 * period, healAt);
     faults.push(...loop.faults);
     timed.push(...loop.timed);
   }
-  const successors = someOf(draw, servers, focus === 'takeovers' ? 2 : pick(0, 1), 'successors');
+  const successors = someOf(draw, servers, focus === 'takeovers' ? 2 : integer(0, 1), 'successors');
   for (const [i, node] of successors.entries()) {
-    const start = focus === 'takeovers' ? 0.5 + 2 * i + draw.between(0, 0.5, 'stall', i) : pick(0.5, 1, 1.5);
+    const start = focus === 'takeovers' ? 0.5 + 2 * i + draw.between(0, 0.5, 'stall', i) : pick([0.5, 1, 1.5]);
     const next = takeover(setting, i, start * lease, node, timed);
     timed = next.timed;
     filters.unshift(...next.filters);
   }
+
+  // After the healing, every row is read to find lost writes, and the usual rows must accept writes again.
   const last = [
     ...[...rows, ...successors.map((_, i) => freshRow(i))].map(get),
     ...rows.flatMap((row) => [put(row, 'last'), get(row)]),
   ];
   if (isSplit) {
-    const split: Operation = { type: 'split', row: rows[pick(1, rows.length - 1)] as string };
+    const split: Operation = { type: 'split', row: rows[pick([1, rows.length - 1])] as string };
     timed.push(...splitLoad(setting, split, splitsAt));
     last.unshift(split);
   }
 
   const load = { timed, last, lastAt: healAt };
-  const survivors = someOf(draw, servers, Math.max(isSplit ? 2 : 1, pick(1, servers.length - 1, servers.length)), 'up');
-  const clocked = (it: NodePlan) => (it.role === 'server' ? { ...it, clock: clockOf(pick, drift, 'holder') } : it);
+  const serversNeeded = isSplit ? 2 : 1;
+  const survivorCount = Math.max(serversNeeded, pick([1, servers.length - 1, servers.length]));
+  const survivors = someOf(draw, servers, survivorCount, 'up');
+  const clocked = (it: NodePlan) => (it.role === 'server' ? { ...it, clock: clockOf(sequence, drift, 'holder') } : it);
   return {
     plan: {
       nodes: tabletNodes(options).map(clocked),
