@@ -206,3 +206,31 @@ describe('an invalid profile is rejected', () => {
     expect(() => drawFaults(drawFrom(1), {}, where)).toThrow(message);
   });
 });
+
+describe('aimed crashes', () => {
+  const afterSend = [(message: unknown) => message === 'vote', (message: unknown) => message === 'ack'];
+  const aimedCrashes = { ...always, count: 3, afterSend, duration: [1, 2], wait: 4 } as const;
+
+  test('wait for each kind of send equally often, or else interrupt a handler', () => {
+    const crashes = all('crash', { timeUnit: 10, aimedCrashes });
+    expect(crashes).toHaveLength(3 * 500);
+    for (const aim of [...afterSend, undefined])
+      expect(share(crashes, (it) => it.afterSend === aim)).toBeCloseTo(1 / 3, 1);
+    for (const crash of crashes) expect('u' in crash).toBe(crash.afterSend === undefined);
+    expect(distinct(crashes.map(({ waitMs }) => waitMs))).toEqual([40]);
+    expectToFill(
+      crashes.map(({ restartAfter = 0 }) => restartAfter),
+      10,
+      20,
+    );
+  });
+
+  test('hit a node twice as often if it is listed twice', () => {
+    const crashes = all('crash', { aimedCrashes: { ...aimedCrashes, among: ['a', 'b', 'b'] } });
+    expect(share(crashes, ({ node }) => node === 'b')).toBeCloseTo(2 / 3, 1);
+  });
+
+  test('must name nodes of the world', () => {
+    expect(() => runs({ aimedCrashes: { ...aimedCrashes, among: ['z'] } })).toThrow(/aimedCrashes.among is/);
+  });
+});
