@@ -1,42 +1,65 @@
 /** Lab 08's hidden tests: more of the public storms' worlds, and storms against played peers. */
 import { type NodePlan, pinned, steps, unscored } from '#course';
 import * as redis from '#lab/08-redis';
+import type { Claim } from '../../../labs/08-redis/messages.ts';
 import { playedCluster } from './played-cluster.ts';
 import { playedSentinels } from './played-sentinels.ts';
 
 const { judging, idsOf, stormOf, PERIOD } = redis;
 
-const storms = [
-  stormOf('A', 'more-replication', 80),
-  stormOf('B', 'more-sentinels', 15),
-  stormOf('C', 'more-clusters', 12),
-  stormOf('D', 'more-moves', 20),
-  redis.partB.storm({
-    id: 'played-sentinels',
-    title: 'one sentinel among played servers and sentinels',
-    seeds: 260,
-    world: playedSentinels,
-    properties: judging('B', ...idsOf('B').filter((id) => id !== 'one-master')),
-  }),
-  redis.partC.storm({
-    id: 'played-cluster',
-    title: 'one master or replica among played nodes',
-    seeds: 180,
-    world: playedCluster,
-    // A played master has no history that part A's rules could compare with.
-    properties: idsOf('C').flatMap((id) => (redis.rules[id].kind === 'always' ? redis.rules[id] : [])),
-  }),
-];
+const replication = stormOf('A', 'more-replication', 80);
+const sentinels = stormOf('B', 'more-sentinels', 15);
+const clusters = stormOf('C', 'more-clusters', 12);
+const moves = stormOf('D', 'more-moves', 20);
+const oneSentinel = redis.partB.storm({
+  id: 'played-sentinels',
+  title: 'one sentinel among played servers and sentinels',
+  seeds: 260,
+  world: playedSentinels,
+  properties: judging('B', ...idsOf('B').filter((id) => id !== 'one-master')),
+});
+const oneNode = redis.partC.storm({
+  id: 'played-cluster',
+  title: 'one master or replica among played nodes',
+  seeds: 180,
+  world: playedCluster,
+  // A played master has no history that part A's rules could compare with.
+  properties: idsOf('C').flatMap((id) => (redis.rules[id].kind === 'always' ? redis.rules[id] : [])),
+});
 
-/** Worlds that expose rare mistakes. Variants depend on them, so choose them again if a generator changes. */
-const rare: Record<string, number[]> = {
-  'more-replication': [15, 24, 59, 126, 211, 270],
-  'more-sentinels': [1],
-  'more-clusters': [4, 7],
-  'more-moves': [7, 10],
-  'played-sentinels': [56, 94, 202, 228, 249, 288, 300, 311],
-  'played-cluster': [9, 25, 44, 134, 252, 275, 350, 436],
-};
+/**
+ * Worlds that expose rare mistakes, each with one variant that fails in it. `evidence/variants.diff` names most of them
+ * as the test that must catch a variant, so choose them again if a generator changes.
+ */
+const pinnedWorlds = [
+  pinned(replication, 15), // lag-never-expires: counts every replica that has ever reported
+  pinned(replication, 24), // stream-of-any-history: checks only the offset of a stream
+  pinned(replication, 59), // backlog-survives-snapshot: keeps its backlog after loading a snapshot
+  pinned(replication, 126), // id-counter-lazy: reuses a replication ID after a crash
+  pinned(replication, 211), // reports-outlive-reign: keeps the reports from its last reign
+  pinned(replication, 270), // copies-former-master: accepts an answer from a server that it no longer follows
+  pinned(sentinels, 1), // corrects-only-masters: never corrects a replica that missed the failover
+  pinned(clusters, 4), // sibling-not-followed: keeps following the old master when another replica wins
+  pinned(clusters, 7), // rivals-never-collide: resolves a collision only with another shard
+  pinned(moves, 7), // restore-overwrites: lets a late copy overwrite a newer value
+  pinned(moves, 10), // target-does-not-wait: confirms a key before its replicas have it
+  pinned(oneSentinel, 56), // opinions-outlive-master: keeps the opinions about the previous master
+  pinned(oneSentinel, 94), // old-votes-count: counts votes from an earlier attempt
+  pinned(oneSentinel, 202), // opinions-never-withdrawn: ignores a sentinel that changes its mind
+  pinned(oneSentinel, 228), // silence-outlives-master: lets the timer for the old master's silence run on
+  pinned(oneSentinel, 249), // announces-current-epoch: does not announce the epoch that it won
+  pinned(oneSentinel, 288), // any-master-confirms: takes any new master for the one that it promoted
+  pinned(oneSentinel, 300), // announces-and-forgets: never repeats the order to become the master
+  pinned(oneSentinel, 311), // opinions-never-expire: counts opinions of any age
+  pinned(oneNode, 9), // no-wait-after-rejoining: serves as soon as a partition has healed
+  pinned(oneNode, 25), // claims-current-epoch: does not claim with the epoch that it won
+  pinned(oneNode, 44), // election-outlives-master: wins with late votes after another replica has taken over
+  pinned(oneNode, 134), // flags-itself: believes a fail message about itself
+  pinned(oneNode, 252), // deposed-master-reports: still counts a report whose sender has become a replica
+  pinned(oneNode, 275), // reports-never-expire: counts failure reports of any age
+  pinned(oneNode, 350), // one-election: stands only once
+  pinned(oneNode, 436), // empty-replica-stands: stands after a restart, without any data
+];
 
 /** Some mistakes show only after a counter or a list has had time to grow. */
 const longOutage = (part: typeof redis.partB, nodes: NodePlan[], ending: 'one-master' | 'one-owner') =>
@@ -52,8 +75,8 @@ const longOutage = (part: typeof redis.partB, nodes: NodePlan[], ending: 'one-ma
 const three = ['a1', 'a2', 'a3'];
 const shards = redis.shardsOf([3, 1, 1]);
 const observed = redis.cluster(shards, { slots: redis.slotTable(shards, 7) });
-const claims = (from: string, owner: string, epoch: number, slots: number[]) => {
-  const gossip = { claim: { owner, epoch, slots }, currentEpoch: epoch, offset: 0, suspects: [] };
+const claims = (from: string, claim: Claim) => {
+  const gossip = { claim, currentEpoch: claim.epoch, offset: 0, suspects: [] };
   return [steps.ask(from, redis.send('a3', { type: 'heartbeat', ...gossip })), steps.wait(1)];
 };
 
@@ -71,16 +94,21 @@ const scenarios = [
     ),
     // Slots 0 and 6 have moved from a to b.
     script: [
-      ...claims('a1', 'a1', 5, [3]),
-      ...claims('a2', 'a1', 1, [0, 3, 6]),
-      ...claims('a2', 'a2', 6, [3]),
-      ...claims('b1', 'b1', 4, [0, 1, 4, 6]),
+      ...claims('a1', { owner: 'a1', epoch: 5, slots: [3] }),
+      ...claims('a2', { owner: 'a1', epoch: 1, slots: [0, 3, 6] }),
+      ...claims('a2', { owner: 'a2', epoch: 6, slots: [3] }),
+      ...claims('b1', { owner: 'b1', epoch: 4, slots: [0, 1, 4, 6] }),
     ],
   }),
 ];
 
 export const hiddenTests = [
-  ...storms,
+  replication,
+  sentinels,
+  clusters,
+  moves,
+  oneSentinel,
+  oneNode,
   ...scenarios,
-  ...storms.flatMap((storm) => (rare[storm.id] ?? []).map((number) => pinned(storm, number))),
+  ...pinnedWorlds,
 ];

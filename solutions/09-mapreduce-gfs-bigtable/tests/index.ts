@@ -1,20 +1,44 @@
 /** Lab 09's hidden tests: more seeds of the public storms, storms with another focus, and rare situations. */
-import { pinned, type Storm, type Test } from '#course';
+import { pinned, type Test } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 import { scenarios } from './scenarios.ts';
 
-/** Each of these worlds exposes a rare mistake that a variant makes, so every grading includes it. */
-const withWorlds = (storm: Storm, worlds: readonly number[]) => [storm, ...worlds.map((it) => pinned(storm, it))];
+const shuffles = lab.jobStorm('shuffles', 'shuffles', 80);
+const largeJobs = lab.jobStorm('large-jobs', 'large', 30);
+const leases = lab.gfsStorm('more-leases', 'leases', 60);
+const replicas = lab.gfsStorm('replicas', 'replicas', 80);
+const repairs = lab.gfsStorm('repairs', 'repairs', 80);
+const takeovers = lab.tabletStorm('more-takeovers', 'takeovers', 90);
+const crashes = lab.tabletStorm('crashes', 'crashes', 80);
+const splits = lab.tabletStorm('more-splits', 'splits', 60);
 
+/**
+ * Each pinned world exposes a rare mistake, and is listed with one variant that makes it. `evidence/variants.diff`
+ * depends on them, so choose them again if a generator changes.
+ */
 export const hiddenTests: readonly Test[] = [
   ...scenarios,
   lab.jobStorm('more-jobs', 'small', 100),
-  ...withWorlds(lab.jobStorm('shuffles', 'shuffles', 80), [300]),
-  ...withWorlds(lab.jobStorm('large-jobs', 'large', 30), [327]),
-  ...withWorlds(lab.gfsStorm('more-leases', 'leases', 60), [765]),
-  ...withWorlds(lab.gfsStorm('replicas', 'replicas', 80), [242, 371]),
-  ...withWorlds(lab.gfsStorm('repairs', 'repairs', 80), [318, 395, 458]),
-  ...withWorlds(lab.tabletStorm('more-takeovers', 'takeovers', 90), [171, 197, 415]),
-  ...withWorlds(lab.tabletStorm('crashes', 'crashes', 80), [8, 281]),
-  ...withWorlds(lab.tabletStorm('more-splits', 'splits', 60), [229]),
+  shuffles,
+  pinned(shuffles, 300), // part-of-another-task: accepts a late part that was fetched for another reduce task
+  largeJobs,
+  pinned(largeJobs, 327), // temporary-per-worker: a restarted worker appends to its own leftovers
+  leases,
+  pinned(leases, 765), // copy-of-old-version: copies a replica that the old primary can still write to
+  replicas,
+  pinned(replicas, 242), // only-latest-is-current: after a crash, takes every earlier version for stale
+  pinned(replicas, 371), // restart-wait-too-short: after a restart, the master does not allow for a fast clock
+  repairs,
+  pinned(repairs, 318), // version-reused: changes the members again without another version
+  pinned(repairs, 395), // leased-not-stored: forgets in a crash which versions have had a primary
+  pinned(repairs, 458), // any-version-cloned: a late clone order copies a newer version
+  takeovers,
+  pinned(takeovers, 171), // unlogged-write-read: a get sees a write that is still in flight
+  pinned(takeovers, 197), // no-backpressure: accepts any number of writes while the file system is slow
+  pinned(takeovers, 415), // table-name-reused: gives a table the name of an earlier one
+  crashes,
+  pinned(crashes, 8), // sequence-restarts: starts its sequence numbers again if the log is empty
+  pinned(crashes, 281), // removed-before-manifest: removes the old tables before the manifest that replaces them
+  splits,
+  pinned(splits, 229), // split-waits-for-puts: waits for the puts in flight, but not for the deletions
 ];

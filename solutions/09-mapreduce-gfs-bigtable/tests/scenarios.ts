@@ -22,11 +22,13 @@ export const scenarios: readonly Test[] = [
     // The run must outlast the script, even if the job does not.
     world: { ...calm, plan: { nodes: calm.plan.nodes, network: calm.plan.network, until: 200 * PERIOD } },
     script: [
+      // w1 crashes before the reply to its rename arrives.
       may(commits, 30 * PERIOD),
       hold({ from: 'gfs', to: 'w1' }),
       crash('w1'),
       wait(12 * PERIOD),
       restart('w1'),
+      // Its next rename is held up, and it gets the old reply instead.
       hold({ from: 'w1', to: 'gfs', type: 'rename' }),
       may(commits, 15 * PERIOD),
       release({ to: 'w1' }),
