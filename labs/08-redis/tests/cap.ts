@@ -13,12 +13,18 @@ const partitions = [
 /** In each period, a client on each side writes a new key, and reads the one that the other client has just written. */
 const turns = partitions
   .flatMap(({ at, sides }, partition) =>
-    times(30, (i) => ({ partition, side: i % 2, servers: sides[i % 2] ?? [], at: at + 10 + (i >> 1) * PERIOD })),
+    times(30, (i) => ({
+      partition,
+      side: i % 2,
+      servers: sides[i % 2] ?? [],
+      at: at + 10 + Math.floor(i / 2) * PERIOD,
+    })),
   )
   .map((it, nth) => ({
     ...it,
     key: `k${nth}`,
-    other: `k${nth ^ 1}`,
+    other: `k${it.side === 0 ? nth + 1 : nth - 1}`,
+    // The ids of its commands. Those that end in 1 and 2 are the WAITs for that many replicas.
     write: 10 * nth,
     read: 10 * nth + 3,
     check: 10 * nth + 4,
@@ -57,7 +63,7 @@ export function columnOf(answers: Answers, replicas = 0): Record<string, string>
     const answered = (side: number) =>
       [written, read].map((list) => list.filter((it) => it.side === side).length).join(' + ');
     const stale = read.filter((it) => !answers[it.read]?.isFound && written.some(({ key }) => key === it.other));
-    const median = written.map(latency).sort((a, b) => a - b)[written.length >> 1];
+    const median = written.map(latency).sort((a, b) => a - b)[Math.floor(written.length / 2)];
     return {
       'majority: writes + reads answered': answered(0),
       'minority: writes + reads answered': answered(1),
@@ -68,11 +74,11 @@ export function columnOf(answers: Answers, replicas = 0): Record<string, string>
   });
 }
 
-const requests = operations.flatMap(({ at, node, id, key, isWrite }) =>
-  (isWrite ? [redis.set(id, key), ...[1, 2].map((n) => redis.wait(id + n, n, PERIOD / 2))] : [redis.get(id, key)]).map(
-    (request, i) => ({ at: at + i / 100, node, request }),
-  ),
-);
+const requests = operations.flatMap(({ at, node, id, key, isWrite }) => {
+  const waits = [1, 2].map((replicas) => redis.wait(id + replicas, replicas, PERIOD / 2));
+  const commands = isWrite ? [redis.set(id, key), ...waits] : [redis.get(id, key)];
+  return commands.map((request, i) => ({ at: at + i / 100, node, request }));
+});
 const nodes = [...redis.servers(machines), ...redis.sentinels(5, machines)];
 
 export const cap = redis.partB.experiment({

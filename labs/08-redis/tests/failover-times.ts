@@ -24,7 +24,8 @@ const fold = typed<redis.RedisTypes>().fold<Times>({
 
 function spread(runs: readonly Times[], event: string): string {
   const all = runs.map((it) => ((it[event] ?? Infinity) - (it.fault ?? 0)) / 1e6).sort((a, b) => (a < b ? -1 : 1));
-  return [all[0], all[all.length >> 1], all.at(-1)].map((it = 0) => (it < Infinity ? it.toFixed(1) : '>8')).join(' ');
+  const median = all[Math.floor(all.length / 2)];
+  return [all[0], median, all.at(-1)].map((it = 0) => (it < Infinity ? it.toFixed(1) : '>8')).join(' ');
 }
 
 /** Each row is an event, its label, and the times of Redis and of Valkey. */

@@ -4,13 +4,14 @@ import type { SentinelStatus } from '../messages.ts';
 import type { ClusterTypes, RedisTypes } from './rules/index.ts';
 
 type Server = ReturnType<typeof serverOf>;
-type Column = readonly [heading: string, boxOf: (it: Server) => Omit<Box, 'column'> | false | undefined];
+type BoxOf = (server: Server) => Omit<Box, 'column'> | false | undefined;
+type Column = readonly [heading: string, boxOf: BoxOf];
 
 const KEYS_MAX = 3;
 const brief = (text: string) => (text.length > 9 ? `${text.slice(0, 4)}…${text.slice(-4)}` : text || "''");
 /** A history keeps its colour. The weights tell similar IDs apart, such as a#2 and b#1. */
 const colourOf = (id: string) => [...brief(id)].reduce((sum, it, i) => sum + it.charCodeAt(0) * (i ? i + 2 : 1), 3);
-const alarm = (items: readonly string[], max: number) => {
+const alarm = (items: readonly string[], { max }: { max: number }) => {
   const more = items.length > max ? ` +${items.length - max}` : '';
   return items.length > 0 && ({ text: items.slice(0, max).join(' ') + more, colour: 'bad' } as const);
 };
@@ -45,7 +46,7 @@ function columnsOf(all: readonly Server[]): Column[] {
     all.some((a) => all.some((b) => a.shard === b.shard && a.data.get(key) !== b.data.get(key)));
   const keys = [...new Set(all.flatMap((it) => [...it.data.keys(), ...it.written.keys()]))].sort();
   const shown = [...new Set([...keys.filter(isDisputed), ...keys])].slice(0, KEYS_MAX).sort();
-  const position: Column[1] = ({ replId, offset }) =>
+  const position: BoxOf = ({ replId, offset }) =>
     offset !== undefined && {
       text: `${brief(replId ?? 'none')}:${offset}`,
       ...(replId && { colour: colourOf(replId) }),
@@ -59,19 +60,18 @@ function columnsOf(all: readonly Server[]): Column[] {
     ({ slots }) =>
       slots?.[slot] && { text: `${brief(slots[slot].owner)}@${slots[slot].epoch}`, colour: slots[slot].epoch },
   ];
-  const ifUsed = (...column: Column) => (all.some(column[1]) ? [column] : []);
+  const lost: BoxOf = (server) => {
+    const writes = lostBy(server, all).map((write) => write.map(brief).join('='));
+    return alarm(writes, { max: 1 });
+  };
+  const ifUsed = (heading: string, boxOf: BoxOf): Column[] => (all.some(boxOf) ? [[heading, boxOf]] : []);
   return [
     ['ID:offset', position],
     ...shown.map(value),
     ...ifUsed('keys', ({ data }) => keys.length > KEYS_MAX && { text: `${data.size}` }),
-    ...ifUsed('lost', (it) =>
-      alarm(
-        lostBy(it, all).map((write) => write.map(brief).join('=')),
-        1,
-      ),
-    ),
+    ...ifUsed('lost', lost),
     ...(all.find((it) => it.slots)?.slots ?? []).map((_, slot) => owner(slot)),
-    ...ifUsed('FAIL', ({ failed = [] }) => alarm(failed, 2)),
+    ...ifUsed('FAIL', ({ failed = [] }) => alarm(failed, { max: 2 })),
   ];
 }
 

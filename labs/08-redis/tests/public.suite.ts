@@ -31,8 +31,25 @@ const setSlot = (id: number, state: string, shard: number) => ({ type: 'setSlot'
 const asking = (id: number) => ({ ...get(id, y), asking: true });
 
 /** What CLUSTER KEYSLOT says about these keys. */
-const tagged = ['', ...'123456789 foo {foo}bar a{foo}{b} {}foo {}{foo} {{foo}} }a{foo} {foo foo}'.split(' ')];
-const slots = [0, 12739, 12182, 12182, 12182, 9500, 2263, 13308, 12182, 13308, 15679];
+const keySlots = new Map([
+  ['', 0],
+  ['123456789', 12739],
+  ['foo', 12182],
+  ['{foo}bar', 12182],
+  ['a{foo}{b}', 12182],
+  ['{}foo', 9500],
+  ['{}{foo}', 2263],
+  ['{{foo}}', 13308],
+  ['}a{foo}', 12182],
+  ['{foo', 13308],
+  ['foo}', 15679],
+]);
+
+/** `source` and `target` are the masters of the two shards after the failover. */
+const deathsDuringMove = [
+  { side: 'source', dying: 'a1', source: 'a2', target: 'b1' },
+  { side: 'target', dying: 'b1', source: 'a1', target: 'b2' },
+];
 
 export const publicTests: readonly Test[] = [
   redis.partA.scenario({
@@ -93,9 +110,9 @@ export const publicTests: readonly Test[] = [
       cause: 'The tag runs from the first { to the first } after it, and counts only if it is not empty.',
     }),
     call: { file: 'cluster-node.ts', export: 'keySlot' },
-    cases: { table: tagged.map((key) => [key]) },
+    cases: { table: [...keySlots.keys()].map((key) => [key]) },
     check([key], answer) {
-      const slot = slots[tagged.indexOf(String(key))];
+      const slot = keySlots.get(String(key));
       return answer === slot ? undefined : `Redis puts this key in slot ${slot}.`;
     },
   }),
@@ -118,10 +135,10 @@ export const publicTests: readonly Test[] = [
   }),
   redis.stormOf('C', 'clusters', 5),
 
-  ...(['a', 'b'] as const).map((dying) =>
+  ...deathsDuringMove.map(({ side, dying, source, target }) =>
     redis.partD.scenario({
-      id: dying === 'a' ? 'source-fails-over' : 'target-fails-over',
-      title: `the ${dying === 'a' ? 'source' : 'target'} dies when a slot has keys on both sides`,
+      id: `${side}-fails-over`,
+      title: `the ${side} dies when a slot has keys on both sides`,
       ownRule: rules['ask-followed'],
       properties: judging('D', ...redis.idsOf('D')),
       world: calm(cluster, 43),
@@ -134,14 +151,14 @@ export const publicTests: readonly Test[] = [
         ...replies('a1', set(4, y), { type: 'ask', node: 'b1' }),
         ask('b1', { ...set(5, y), asking: true }),
         wait(PERIOD),
-        steps.crash(`${dying}1`),
+        steps.crash(dying),
         wait(16 * PERIOD),
-        ...replies(dying === 'a' ? 'a2' : 'a1', get(6, y), { type: 'ask' }),
-        ...replies(dying === 'a' ? 'b1' : 'b2', asking(7), { value: 'v5' }),
+        ...replies(source, get(6, y), { type: 'ask' }),
+        ...replies(target, asking(7), { value: 'v5' }),
         steps.hold({ type: 'handOver' }),
         steps.release({ type: 'restore' }),
         wait(5 * PERIOD),
-        ...replies(dying === 'a' ? 'a2' : 'a1', get(8, x), { type: 'ask' }),
+        ...replies(source, get(8, x), { type: 'ask' }),
         steps.releaseAll,
       ],
     }),

@@ -4,7 +4,7 @@ import type { Entry, FileRecord, Manifest } from '../messages.ts';
 import { applyChange, type Files, isChange } from './rules/files.ts';
 import type { GfsTypes, JobTypes, TabletTypes } from './rules/protocols.ts';
 
-/** How many periods, offsets and entries fit. */
+// How many periods, offsets and entries fit.
 const PERIODS = 14;
 const OFFSETS = 8;
 const ENTRIES = 3;
@@ -25,7 +25,8 @@ function executionsOf({ outputs, requests, sent, boot: current, isUp }: NodeView
     const next = calls[i + 1]?.at ?? Infinity;
     const result = requests.find((it) => it.boot === boot && it.at > at && it.at <= next);
     const isRunning = result === undefined && next === Infinity && boot === current && isUp;
-    const end = result?.at ?? (isRunning ? now : (sent.findLast((it) => it.boot === boot && it.at < next)?.at ?? at));
+    const lastSignOfLife = sent.findLast((it) => it.boot === boot && it.at < next)?.at ?? at;
+    const end = result?.at ?? (isRunning ? now : lastSignOfLife);
     return { name: `${type[0]}${index}`, type, at, end, isRunning, isCancelled: !result && !isRunning };
   });
 }
@@ -131,11 +132,7 @@ function layers(nodes: readonly NodeView<TabletTypes>[]): Picture {
 
 export const picture: DrawPicture = (nodes) => {
   const has = (role: string) => nodes.some((it) => it.role === role);
-  return has('worker')
-    ? timeline(nodes)
-    : has('chunkserver')
-      ? replicas(nodes)
-      : has('server')
-        ? layers(nodes)
-        : undefined;
+  if (has('worker')) return timeline(nodes);
+  if (has('chunkserver')) return replicas(nodes);
+  return has('server') ? layers(nodes) : undefined;
 };

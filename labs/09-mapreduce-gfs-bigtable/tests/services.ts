@@ -118,7 +118,7 @@ export class Scripted extends Node<GfsMessage, ScriptedRequest, ClientOutput, { 
     if (message.type !== 'heartbeat' || message.version !== step?.version) return;
     this.reported = step.reported.filter((node) => node === from || this.reported.includes(node));
     if (this.reported.length < step.reported.length) return;
-    this.step = this.step + 1;
+    this.step++;
     this.reported = [];
     for (const { to, message } of step.sends) this.send(to, message);
   }

@@ -69,7 +69,8 @@ export class CommandMonitor extends NodeMonitor<ServerTypes, null, RuleId> {
     const { minReplicas, maxLag } = this.options;
     const found = showReply(reply);
     if ('shards' in this.options && ['moved', 'ask', 'CLUSTERDOWN', 'TRYAGAIN'].includes(found)) return; // part C
-    const expected = command.type === 'get' ? ['value'] : master === null ? ['ok', 'NOREPLICAS'] : ['READONLY'];
+    const writeReplies = master === null ? ['ok', 'NOREPLICAS'] : ['READONLY'];
+    const expected = command.type === 'get' ? ['value'] : writeReplies;
     if (!expected.includes(found)) {
       const rule = reply.type === 'error' ? 'commands-answered' : 'replies-correct';
       return this.fail(rule, `is ${showRole(master)}, but answered a ${command.type} with ${found}`);
@@ -83,7 +84,9 @@ export class CommandMonitor extends NodeMonitor<ServerTypes, null, RuleId> {
     }
     if (command.type === 'wait' || reply.type === 'error') return;
     const said = reply.type === 'value' ? reply.value : command.type === 'set' && command.value;
-    const [key, told, held] = [command.key, said, valueIn(data, command.key)].map((it) => JSON.stringify(it));
+    const key = JSON.stringify(command.key);
+    const told = JSON.stringify(said);
+    const held = JSON.stringify(valueIn(data, command.key));
     if (told !== held) this.fail('replies-correct', `told a client that ${key} is ${told}, but it holds ${held}`);
     if (command.type === 'get') return;
     this.exercised('replies-correct');

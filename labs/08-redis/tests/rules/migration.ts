@@ -57,7 +57,7 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
         marks.set(`${slot} ${state}`, { ...this.now, shard, offset: before.offset + 1 });
     }
     // Two replicas can win elections at nearly the same time. The shard then has two masters, and no guarantee.
-    if (failovers.some((it, i) => failovers.indexOf(it) < i)) return;
+    if (new Set(failovers).size < failovers.length) return;
     for (const { value } of outputs) {
       const command = this.commands.get(value.id);
       if (command && value.type === 'ok') this.needsMark('confirmed setSlot', command.slot, command.state);
@@ -123,7 +123,10 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
   private judgeValue(key: string, value: string | null, did: string): void {
     const writes = this.shared.writes.get(key) ?? [];
     const last = writes.findLastIndex((it) => !it.isLost);
-    if (value === null ? last >= 0 : !writes.slice(Math.max(0, last)).some((it) => it.value === value))
+    // The last write that no failover has lost, and the lost ones after it.
+    const possible = writes.slice(Math.max(0, last));
+    const isExplained = value === null ? last < 0 : possible.some((it) => it.value === value);
+    if (!isExplained)
       this.fail(
         'move-keeps-writes',
         `${did} ${key} = ${value}, but no failover explains the loss of ${writes[last]?.value}`,
@@ -167,11 +170,11 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
       if (reply.node !== target || reply.slot !== slot || !isOwner)
         this.fail('ask-followed', `${answered} (slot ${reply.slot}, ${reply.node}), but ${why}`);
       this.exercised('ask-followed');
-    } else if (
-      reply.type === 'moved'
-        ? isInvited
-        : showReply(reply) !== 'CLUSTERDOWN' && !(isOwner && this.markOf(slot, 'migrating'))
-    )
-      this.fail('ask-followed', `${answered}, but is ${isInvited ? 'importing' : 'not migrating'} slot ${slot}`);
+    } else {
+      const mayRefuse = showReply(reply) === 'CLUSTERDOWN' || (isOwner && this.markOf(slot, 'migrating') !== undefined);
+      const isAllowed = reply.type === 'moved' ? !isInvited : mayRefuse;
+      if (!isAllowed)
+        this.fail('ask-followed', `${answered}, but is ${isInvited ? 'importing' : 'not migrating'} slot ${slot}`);
+    }
   }
 }

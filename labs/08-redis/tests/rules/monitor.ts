@@ -52,12 +52,13 @@ const all = { ...statements.A, ...statements.B, ...statements.C, ...statements.D
 export const rules = monitored<RedisTypes, RuleId, RedisMonitor>((...run) => new RedisMonitor(...run), all);
 
 type Part = keyof typeof statements;
-const bases = { A: 'A', B: 'AB', C: 'AC', D: 'ACD' } as const;
+const bases = { A: ['A'], B: ['A', 'B'], C: ['A', 'C'], D: ['A', 'C', 'D'] } as const;
 export const idsOf = (part: Part) => Object.keys(statements[part]) as RuleId[];
 
 /** The rules that a test must exercise, and all other invariants of its part and of the parts that it builds on. */
 export function judging(part: Part, ...scored: RuleId[]): AnyProperty[] {
-  return [...bases[part]]
-    .flatMap((it) => idsOf(it as Part))
-    .flatMap((id) => (scored.includes(id) ? rules[id] : rules[id].kind === 'always' ? unscored(rules[id]) : []));
+  return bases[part].flatMap(idsOf).flatMap((id) => {
+    if (scored.includes(id)) return rules[id];
+    return rules[id].kind === 'always' ? unscored(rules[id]) : [];
+  });
 }

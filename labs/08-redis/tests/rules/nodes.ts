@@ -53,12 +53,29 @@ export const scripted = (id: NodeId, period = PERIOD): NodePlan => ({ id, role: 
 
 export const majorityOf = (count: number): number => Math.floor(count / 2) + 1;
 
-export const keys = 'x y z k1 k2 k3 k4 k5 k7 k8 k9 k11'.split(' ');
-/** What CLUSTER KEYSLOT says about them. */
-const hashes = [16287, 12222, 8157, 12706, 449, 4576, 8455, 12582, 4452, 8331, 12458, 15180];
+/** What CLUSTER KEYSLOT says about the keys that the tests use. */
+const hashes = new Map([
+  ['x', 16287],
+  ['y', 12222],
+  ['z', 8157],
+  ['k1', 12706],
+  ['k2', 449],
+  ['k3', 4576],
+  ['k4', 8455],
+  ['k5', 12582],
+  ['k7', 4452],
+  ['k8', 8331],
+  ['k9', 12458],
+  ['k11', 15180],
+]);
+export const keys = [...hashes.keys()];
+
 /** The slot of one of `keys`, or of a key that has one of them as its hash tag, such as `{x}1`. */
-export const slotOf = (key: string, slots: number): number =>
-  (hashes[keys.indexOf(key.startsWith('{') ? key.slice(1, key.indexOf('}')) : key)] ?? Number.NaN) % slots;
+export function slotOf(key: string, slots: number): number {
+  const tag = key.startsWith('{') ? key.slice(1, key.indexOf('}')) : key;
+  return (hashes.get(tag) ?? Number.NaN) % slots;
+}
+
 /** A key in this slot, for up to eight slots. */
 export const keyIn = (slot: number, slots: number): string => keys.find((key) => slotOf(key, slots) === slot) ?? '';
 

@@ -32,8 +32,9 @@ function difference(data: Data, expected: Data, isExempt = (_key: string) => fal
   const found = new Map(data);
   const wanted = new Map(expected);
   const key = [...found.keys(), ...wanted.keys()].find((it) => found.get(it) !== wanted.get(it) && !isExempt(it));
-  const [is, was] = [found, wanted].map((it) => JSON.stringify(it.get(key ?? '') ?? null));
-  return key === undefined ? undefined : `${JSON.stringify(key)} = ${is} instead of ${was}`;
+  if (key === undefined) return undefined;
+  const show = (text: string | undefined) => JSON.stringify(text ?? null);
+  return `${show(key)} = ${show(found.get(key))} instead of ${show(wanted.get(key))}`;
 }
 
 export class ReplicationMonitor extends NodeMonitor<ServerTypes, Histories, RuleId> {

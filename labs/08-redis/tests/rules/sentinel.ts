@@ -6,6 +6,10 @@ import { type Configuration, type Pong, SentinelKnowledge } from './sentinel-kno
 
 type Send = Handler<SentinelTypes>['sends'][number];
 
+/** The lower priority number wins, and then the higher offset. */
+const outranks = ({ says: one }: Pong, { says: other }: Pong): boolean =>
+  one.priority === other.priority ? one.offset > other.offset : one.priority < other.priority;
+
 export class SentinelMonitor extends SentinelKnowledge {
   protected judge(handler: Handler<SentinelTypes>): void {
     this.noteSuspicion();
@@ -118,10 +122,8 @@ export class SentinelMonitor extends SentinelKnowledge {
       return fail(
         `with the votes of ${list(attempt.votes)} in epoch ${attempt.epoch}, but it needs ${this.votesNeeded}`,
       );
-    if (
-      before.configEpoch > attempt.epoch ||
-      ![attempt.replaces.master, attempt.promoted?.server].includes(before.master)
-    )
+    const hasOtherMaster = before.master !== attempt.replaces.master && before.master !== attempt.promoted?.server;
+    if (before.configEpoch > attempt.epoch || hasOtherMaster)
       return fail(`after it had learned that ${before.master} is the master of epoch ${before.configEpoch}`);
     this.name({ master: server, configEpoch: attempt.epoch });
     if (attempt.promoted !== undefined) return;
@@ -136,8 +138,7 @@ export class SentinelMonitor extends SentinelKnowledge {
     if (pong.says.priority === 0) return unfit(', whose priority is 0', pong);
     const rank = ({ says }: Pong) => ` (priority ${says.priority}, offset ${says.offset})`;
     for (const [other, it] of this.candidates())
-      if ((pong.says.priority - it.says.priority || it.says.offset - pong.says.offset) > 0)
-        unfit(`${rank(pong)} instead of ${other}${rank(it)}`, it);
+      if (outranks(it, pong)) unfit(`${rank(pong)} instead of ${other}${rank(it)}`, it);
   }
 
   private name({ master, configEpoch }: Configuration): void {
@@ -210,17 +211,16 @@ export class SentinelMonitor extends SentinelKnowledge {
 
   private judgeProgress({ sends }: Handler<SentinelTypes>): void {
     const { attempt, after, options, certainAt } = this;
-    const due = (isDue: boolean, periods: number, duty: string) =>
+    const due = (duty: string, isDue: boolean, { periods = 3 } = {}) =>
       this.deadline('failover-in-time', isDue, this.periods(periods), duty);
     const isIdle = this.now.at > certainAt && this.age(this.voted) > 2 * options.failoverTimeout;
     const hasQuorum =
       isIdle && this.agreeing((it) => it.at > certainAt && this.age(it) < this.periods(3)).length >= options.quorum;
-    due(
-      isIdle && !hasQuorum && !sends.some((it) => it.message.type === 'isDown'),
-      3,
-      'ask whether the silent master is down',
-    );
-    due(hasQuorum, 3, 'ask for votes, although a quorum found the master down');
+    const isAsking = sends.some(({ message }) => message.type === 'isDown');
+    due('ask whether the silent master is down', isIdle && !hasQuorum && !isAsking);
+    due('ask for votes, although a quorum found the master down', hasQuorum);
+
+    // An attempt has duties only while no design could have abandoned it.
     const isOpen =
       attempt?.epoch === after.currentEpoch &&
       this.highestEpoch <= attempt.epoch &&
@@ -232,10 +232,11 @@ export class SentinelMonitor extends SentinelKnowledge {
       attempt.votes.size >= this.votesNeeded &&
       attempt.at > Math.max(this.switched.at, (this.replied?.at ?? 0) + this.periods(1));
     const isIgnored = isOpen && (leads || after.configEpoch === attempt.epoch) && attempt.promoted?.hasObeyed === false;
-    due(isIgnored && !sends.some(({ message: it }) => it.type === 'replicaOf' && !it.master), 3, 'repeat its order');
+    const isPromoting = sends.some(({ message }) => message.type === 'replicaOf' && !message.master);
+    due('repeat its order', isIgnored && !isPromoting);
     const pong = leads && attempt.promoted && this.pongs.get(attempt.promoted.server);
     const isConfirmed = !!pong && pong.says.master === null && pong.ref > (attempt.promoted?.ref ?? 0);
-    due(leads && !attempt.promoted && !attempt.repeated && this.candidates().length > 0, 3, 'promote a replica');
-    due(isConfirmed, 2, 'name the server that it had promoted');
+    due('promote a replica', leads && !attempt.promoted && !attempt.repeated && this.candidates().length > 0);
+    due('name the server that it had promoted', isConfirmed, { periods: 2 });
   }
 }

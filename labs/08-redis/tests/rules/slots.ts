@@ -120,10 +120,8 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
           `said that ${showRow(claim)} has slot ${slot}, but its table names ${showRow(after.slots[slot])}`,
         );
     if (type === 'update' || after !== before) return;
-    if (
-      claim.owner !== (after.master ?? this.self) ||
-      after.slots.some((row, slot) => isSame(row, claim) && !claim.slots.includes(slot))
-    )
+    const omitsSlot = after.slots.some((row, slot) => isSame(row, claim) && !claim.slots.includes(slot));
+    if (claim.owner !== (after.master ?? this.self) || omitsSlot)
       this.fail('claims-spread', `did not put the whole claim of its shard's master into its ${type}`);
     if (type === 'heartbeat' && (message.offset !== after.offset || message.currentEpoch < this.highestEpoch))
       this.fail('claims-spread', `did not gossip offset ${after.offset} and epoch ${this.highestEpoch}`);
@@ -138,8 +136,8 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
       const shown = this.show(slot, row);
       const fail = (why: string) =>
         this.fail('newest-claim-wins', `gave slot ${slot} to ${showRow(row)}, ${why}`, shown);
-      if (row.epoch < shown.epoch || (row.epoch === old.epoch && nodes.indexOf(row.owner) > nodes.indexOf(old.owner)))
-        fail(`although it had known of ${showRow(shown)}`);
+      const losesTie = row.epoch === old.epoch && nodes.indexOf(row.owner) > nodes.indexOf(old.owner);
+      if (row.epoch < shown.epoch || losesTie) fail(`although it had known of ${showRow(shown)}`);
       if (this.isBooting) return;
       if (isSame(claim, row) && claim?.slots.includes(slot)) {
         this.exercised('newest-claim-wins');
@@ -170,7 +168,10 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     else if (election.votes.size < this.majority)
       fail(`with the votes of ${list(election.votes)}, but it needs ${this.majority}`);
     else if (election.master !== master) fail(`from ${master}, but the votes were for replacing ${election.master}`);
-    else for (const rule of ['masters-elect', 'election-in-time'] as const) this.exercised(rule);
+    else {
+      this.exercised('masters-elect');
+      this.exercised('election-in-time');
+    }
   }
 
   private judgeNewEpoch(epoch: number): void {
@@ -184,26 +185,30 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     this.shared.voted.set(`${this.self} ${this.shardOf(to)}`, this.now);
   }
 
-  private judgeVote(handler: Handler<ClusterTypes>, { epoch, claim }: MessageOf<'askFailover'>): void {
-    const { master, failed, currentEpoch, slots } = this.before;
-    const vote = replyIn(handler, 'vote');
+  /** Why it must not vote for the candidate with this claim, if there is a reason. */
+  private objectionTo(claim: Claim): string | undefined {
+    const { before, after } = this;
+    if (before.master !== null) return 'it is a replica';
+    const isFlagged = before.failed.includes(claim.owner) || after.failed.includes(claim.owner);
+    if (!isFlagged) return `it has not flagged ${claim.owner} FAIL`;
     const newer = this.newerThan(claim);
-    const objection =
-      (master !== null && 'it is a replica') ||
-      (!failed.includes(claim.owner) &&
-        !this.after.failed.includes(claim.owner) &&
-        `it has not flagged ${claim.owner} FAIL`) ||
-      (newer !== undefined && `it knows that ${showRow(newer)} has replaced ${showRow(claim)}`) ||
-      (vote !== undefined && vote.epoch !== epoch && `the request was not for epoch ${vote.epoch}`);
-    if (vote && objection) this.fail('masters-elect', `voted for ${handler.from}, although ${objection}`);
-    if (
-      vote ||
-      objection ||
-      epoch < currentEpoch ||
-      !this.shared.votes.isFree(this.self, epoch) ||
-      this.elections.has(epoch)
-    )
+    return newer && `it knows that ${showRow(newer)} has replaced ${showRow(claim)}`;
+  }
+
+  private judgeVote(handler: Handler<ClusterTypes>, { epoch, claim }: MessageOf<'askFailover'>): void {
+    const { failed, currentEpoch, slots } = this.before;
+    const vote = replyIn(handler, 'vote');
+    const objection = this.objectionTo(claim);
+    if (vote !== undefined) {
+      const fail = (why: string) => this.fail('masters-elect', `voted for ${handler.from}, although ${why}`);
+      if (objection !== undefined) fail(objection);
+      else if (vote.epoch !== epoch) fail(`the request was not for epoch ${vote.epoch}`);
       return;
+    }
+    // A refusal is wrong only if no design could have a reason for it.
+    const isEpochUsed =
+      epoch < currentEpoch || !this.shared.votes.isFree(this.self, epoch) || this.elections.has(epoch);
+    if (objection !== undefined || isEpochUsed) return;
     const isRested = !this.isValid(
       this.shared.voted.get(`${this.self} ${this.shardOf(handler.from)}`),
       2 * this.options.nodeTimeout + this.periods(1),
@@ -220,8 +225,10 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
   private noteOutage(): void {
     const { master, failed, offset } = this.after;
     const isOut = master !== null && failed.includes(master);
-    if (master !== this.before.master) this.outage = this.lastOutage = undefined;
-    else if (this.outage && !isOut) {
+    if (master !== this.before.master) {
+      this.outage = undefined;
+      this.lastOutage = undefined;
+    } else if (this.outage && !isOut) {
       this.outage = undefined;
       this.lastOutage = this.now;
     }

@@ -88,7 +88,10 @@ function linearizableRows(rule: Rule): AnyProperty {
         if (state instanceof Violation) return state;
         const { id, type } = fact.value as TabletOutput;
         const answered = type === 'ok' ? undefined : state.operations.findLast(({ client }) => client === id)?.input;
-        if (answered === undefined || (type === 'refused') === (answered.type === 'get')) return state;
+        if (answered === undefined) return state;
+        // Only the cells that a get returns, or the refusal of a write that somebody has read, can be wrong.
+        const mayContradict = answered.type === 'get' ? type !== 'refused' : type === 'refused';
+        if (!mayContradict) return state;
         const row = state.operations.filter(({ input }) => input.row === answered.row);
         const found = judge?.({ ...state, operations: relevant(row) });
         // A design that leaves many writes in flight can exhaust the search. That is not a bug, so other runs decide.
@@ -233,9 +236,9 @@ export const deletionsKept = aboutDeletions(
     if (request.type !== 'get' || output.type !== 'row') return undefined;
     state.isExercised ||= deleted.some(({ row }) => row === request.row);
     const back = deleted.find(({ value }) => output.cells.some(([, it]) => it === value));
-    const what =
-      back && `${node} returns ${quote(back.value)}, which ${back.deleted?.id} deleted from ${quote(back.row)}.`;
-    return what ? new Violation(what, back.deleted?.ref ?? ref, ref) : undefined;
+    if (back === undefined) return undefined;
+    const what = `${node} returns ${quote(back.value)}, which ${back.deleted?.id} deleted from ${quote(back.row)}.`;
+    return new Violation(what, back.deleted?.ref ?? ref, ref);
   },
 );
 
@@ -255,8 +258,9 @@ export const compactionPurges = aboutDeletions(
       deleted.length > 0 && state.files.some((it) => it.isImmutable && entriesIn(it.records).length > 0);
     const isGarbage = (it: Entry) => it.type === 'delete' || deleted.some(({ value }) => value === it.value);
     const table = state.files.find(({ isImmutable, records }) => isImmutable && entriesIn(records).some(isGarbage));
-    const what = table && `After ${request.id}, ${table.name} still has a deletion or a deleted value.`;
-    return what ? new Violation(what, ref, ref) : undefined;
+    if (table === undefined) return undefined;
+    const what = `After ${request.id}, ${table.name} still has a deletion or a deleted value.`;
+    return new Violation(what, ref, ref);
   },
   ({ files }, change) => applyChange(files, change),
 );

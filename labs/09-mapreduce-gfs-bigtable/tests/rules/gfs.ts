@@ -192,8 +192,10 @@ export const onePrimary = property<Leases>({
       const lease = state.granted.find((it) => it.node === holder && it.version === version);
       if (message.type === 'lease') {
         const rival = state.granted.find((it) => it.node !== to && it.endsAt > at + SLACK && !isOutdated(it));
-        const early = rival && `${to} is granted a lease ${showMs(rival.endsAt - at)} before ${rival.node}'s ends.`;
-        if (rival && early) return new Violation(early, rival.ref, ref);
+        if (rival !== undefined) {
+          const early = showMs(rival.endsAt - at);
+          return new Violation(`${to} is granted a lease ${early} before ${rival.node}'s ends.`, rival.ref, ref);
+        }
         if (lease) Object.assign(lease, { endsAt: at + state.length, ref });
         else state.granted.push({ node: to, version, endsAt: at + state.length, ref });
         return state;

@@ -95,7 +95,8 @@ function difference(found: readonly Pair[], expected: readonly Pair[]): string |
     pairs.flatMap(([it, value]) => (it === key ? `[${wordsOf(value).sort().join(' ')}]` : [])).join(' and ');
   const key = [...found, ...expected].find(([it]) => show(found, it) !== show(expected, it))?.[0];
   if (key === undefined) return undefined;
-  const [has, wanted] = [found, expected].map((pairs) => show(pairs, key) || 'nothing');
+  const has = show(found, key) || 'nothing';
+  const wanted = show(expected, key) || 'nothing';
   return `${has} for the key ${JSON.stringify(key)} instead of ${wanted}`;
 }
 

@@ -101,7 +101,7 @@ interface Service {
   readonly readers: NodeId[];
 }
 
-const lastRound = (rule: Rule, serversWanted: number) =>
+const lastRound = (rule: Rule, { serversWanted }: { serversWanted: number }) =>
   property<Service>({
     ...rule,
     kind: 'eventually',
@@ -136,7 +136,7 @@ export const tabletAvailable = lastRound(
       'Keep asking for the lock, and start again whenever you lose it or a call fails. A predecessor may have left ' +
       'a table that no manifest names, or crashed before it wrote any file.',
   },
-  1,
+  { serversWanted: 1 },
 );
 
 export const splitCompletes = lastRound(
@@ -150,5 +150,5 @@ export const splitCompletes = lastRound(
       'An idle server must find the new tablet in the file system, because the server that split it may be gone. A ' +
       'repeated split request still needs its ok.',
   },
-  2,
+  { serversWanted: 2 },
 );

@@ -17,6 +17,7 @@ export const remove = (row: string): Operation => ({ type: 'delete', row });
 export function requestOf(operation: Operation, nth: number, step?: number): TabletRequest {
   const prefix = operation.type === 'compact' || operation.type === 'split' ? operation.type : 'c';
   const id = `${prefix}${nth}${step === undefined ? '' : `-last${step}`}`;
+  // One value is empty, for a program that takes an empty value for a missing one.
   return operation.type === 'put' ? { ...operation, id, value: nth === 9 ? '' : `v${nth}` } : { ...operation, id };
 }
 
@@ -57,7 +58,7 @@ export function clientsOf(draw: Draw | undefined, { servers, period }: TabletOpt
     state.cache.set(rowOf(attempt.operation), node);
     return { state, requests: [send(state, node, attempt)] };
   };
-  const askLast = (state: Clients, isRetry: boolean) => {
+  const askLast = (state: Clients, { isRetry }: { isRetry: boolean }) => {
     const { step } = state;
     const operation = last[step];
     if (operation === undefined) return { state };
@@ -70,11 +71,11 @@ export function clientsOf(draw: Draw | undefined, { servers, period }: TabletOpt
       wake: [...timed.map(({ at }, i) => ({ after: at, key: `${i}` })), { after: lastAt, key: 'last' }],
     }),
     onTime(state, key) {
-      if (key === 'last' || key === `retry ${state.step}`) return askLast(state, key !== 'last');
+      if (key === 'last' || key === `retry ${state.step}`) return askLast(state, { isRetry: key !== 'last' });
       const { operation, node } = timed[Number(key)] ?? {};
       if (operation === undefined) return { state };
       const usual = cached(state, operation);
-      const isImpatient = draw !== undefined && draw.chance('tries another', key) < 0.2;
+      const isImpatient = draw?.oneIn(5, 'tries another', key);
       if (node !== undefined) return { state, requests: [send(state, node, { operation, hops: 0 })] };
       return ask(state, isImpatient ? after(usual) : usual, { operation, hops });
     },
@@ -86,10 +87,10 @@ export function clientsOf(draw: Draw | undefined, { servers, period }: TabletOpt
       if (output.type === 'refused')
         return attempt.hops > 0 ? ask(state, after(node), { ...attempt, hops: attempt.hops - 1 }) : { state };
       state.served.add(node);
-      if (step === state.step) return askLast({ ...state, step: step + 1 }, false);
+      if (step === state.step) return askLast({ ...state, step: step + 1 }, { isRetry: false });
       if (!draw || step !== undefined || (operation.type !== 'put' && operation.type !== 'delete')) return { state };
       const former = [...state.served].filter((it) => it !== node);
-      const isDeleted = attempt.hops >= 0 && draw.chance('deletes', output.id) < 0.4;
+      const isDeleted = attempt.hops >= 0 && draw.happens(0.4, 'deletes', output.id);
       const probe = { operation: (isDeleted ? remove : get)(operation.row), hops: -1 };
       return { state, requests: former.map((it) => send(state, it, probe)) };
     },
