@@ -6,7 +6,9 @@ import type { Server } from './server.ts';
 
 type Transfer = Extract<OperatorRequest, { type: 'transfer' }>;
 
-/** The operator's requests in one term of leadership. Nothing is queued: a request is begun or answered when it arrives. */
+/**
+ * The operator's requests in one term of leadership. Nothing is queued: a request is begun or answered when it arrives.
+ */
 export class Membership {
   private open: OperatorRequest | null = null;
   private readonly server: Server;

@@ -18,12 +18,17 @@ export function isVoter(configuration: Configuration, server: NodeId): boolean {
   return sidesOf(configuration).some((side) => side.includes(server));
 }
 
-/** Whether these servers can elect a leader or commit an entry. The list may name any server, and the same one twice. */
+/**
+ * Whether these servers can elect a leader or commit an entry. The list may name any server, and the same one twice.
+ */
 export function isQuorum(configuration: Configuration, servers: readonly NodeId[]): boolean {
   return sidesOf(configuration).every((side) => 2 * side.filter((id) => servers.includes(id)).length > side.length);
 }
 
-/** What a change makes of a configuration that is not joint. `asAsked`: it is invalid only because nothing is left to do. */
+/**
+ * What a change makes of a configuration that is not joint. `asAsked`: it is invalid only because nothing is left to
+ * do.
+ */
 export function plan(configuration: Configuration, change: Change): Configuration | 'asAsked' | 'invalid' {
   const { voters, learners } = configuration;
   const members = membersOf(configuration);

@@ -224,7 +224,10 @@ export class Leader {
     return (this.progressOf(id)?.heardAt ?? 0) > tick;
   }
 
-  /** Judged against the oldest heartbeat that still counts. A success for that round was sent after it, however late it came. */
+  /**
+   * Judged against the oldest heartbeat that still counts. A success for that round was sent after it, however late it
+   * came.
+   */
   hasCaughtUp(id: NodeId): boolean {
     const p = this.progressOf(id);
     const beat = this.beats.find(({ time }) => this.isRecent(time, MEMORY));
@@ -257,7 +260,9 @@ export class Leader {
     return this.replica.ticks.count;
   }
 
-  /** Whether this server and the followers that pass the test are a quorum. An outsider is named, but does not count. */
+  /**
+   * Whether this server and the followers that pass the test are a quorum. An outsider is named, but does not count.
+   */
   private agrees(configuration: Configuration, test: (p: Progress) => boolean): boolean {
     return isQuorum(configuration, [this.host.self, ...this.followers.filter(test).map(({ id }) => id)]);
   }

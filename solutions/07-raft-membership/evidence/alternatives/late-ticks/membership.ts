@@ -12,7 +12,9 @@ type Ticket = {
   answerAt: number;
 };
 
-/** The operator's one open request, from its arrival to its answer. It goes, unanswered, with the term of leadership. */
+/**
+ * The operator's one open request, from its arrival to its answer. It goes, unanswered, with the term of leadership.
+ */
 export class Desk {
   private readonly host: Host;
   private readonly replica: Replica;

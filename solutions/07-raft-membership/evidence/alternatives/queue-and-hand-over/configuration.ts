@@ -1,7 +1,9 @@
 import type { NodeId } from '#contract';
 import type { Change, Configuration } from '../../../messages.ts';
 
-/** Whether these servers can elect a leader or commit an entry. The list may name any server, and the same one twice. */
+/**
+ * Whether these servers can elect a leader or commit an entry. The list may name any server, and the same one twice.
+ */
 export function isQuorum({ voters, next }: Configuration, servers: readonly NodeId[]): boolean {
   const isMajorityOf = (list: readonly NodeId[]) => list.filter((id) => servers.includes(id)).length > list.length / 2;
   return isMajorityOf(voters) && (next === null || isMajorityOf(next));

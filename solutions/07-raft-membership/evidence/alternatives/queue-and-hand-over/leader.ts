@@ -163,7 +163,9 @@ export class Leader {
     follower.nextIndex = Math.max(follower.matchIndex + 1, Math.min(follower.nextIndex, index));
   }
 
-  /** Does all that has become possible. A new configuration may need no reply to be committed, so count after each step. */
+  /**
+   * Does all that has become possible. A new configuration may need no reply to be committed, so count after each step.
+   */
   private advance(): void {
     do {
       this.appendHeld();

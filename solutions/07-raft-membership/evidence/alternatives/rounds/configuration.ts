@@ -1,7 +1,9 @@
 import type { NodeId } from '#contract';
 import type { Change, Configuration } from '../../../messages.ts';
 
-/** Whether these servers can elect a leader or commit an entry. The list may name any server, and the same one twice. */
+/**
+ * Whether these servers can elect a leader or commit an entry. The list may name any server, and the same one twice.
+ */
 export function isQuorum({ voters, next }: Configuration, servers: readonly NodeId[]): boolean {
   const majorityOf = (group: NodeId[]) => 2 * group.filter((id) => servers.includes(id)).length > group.length;
   return majorityOf(voters) && (next === null || majorityOf(next));

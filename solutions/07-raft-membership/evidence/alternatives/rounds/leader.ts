@@ -209,7 +209,9 @@ export class Leader {
     this.reads = this.reads.filter((read) => read.round > confirmed);
   }
 
-  /** The greatest value that a quorum has reached. `isQuorum` leaves out learners, and this server if it is an outsider. */
+  /**
+   * The greatest value that a quorum has reached. `isQuorum` leaves out learners, and this server if it is an outsider.
+   */
   private reachedByQuorum(own: number, reached: (p: Progress) => number): number {
     const { self, replica } = this.server;
     const { configuration } = replica.log;

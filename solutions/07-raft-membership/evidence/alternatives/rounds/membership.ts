@@ -7,7 +7,10 @@ import type { Server } from './server.ts';
 const FEWEST_ROUNDS = 3;
 const MOST_ROUNDS = 10;
 
-/** A round of catching up (§4.2.1). It is over when the learners hold `index`, and have acknowledged a request of `probe` or later. */
+/**
+ * A round of catching up (§4.2.1). It is over when the learners hold `index`, and have acknowledged a request of
+ * `probe` or later.
+ */
 type Round = { count: number; began: number; index: number; probe: number };
 /** A change that waits for an entry of this term to be committed, and then for its learners. */
 type Waiting = { stage: 'waiting'; id: number; target: Configuration; learners: NodeId[]; round: Round | null };
@@ -120,7 +123,10 @@ export class Membership {
     return round === null || learners.every((id) => this.leader.hasAcknowledged(id, round.index, round.probe));
   }
 
-  /** Appends the configuration, or begins another round. A round is timed up to now, since a pause may have followed its end. */
+  /**
+   * Appends the configuration, or begins another round. A round is timed up to now, since a pause may have followed its
+   * end.
+   */
   private prepare(task: Waiting): void {
     const { server } = this;
     const { electionTimeoutMax } = server.options;
