@@ -64,12 +64,21 @@ export class PathDirector implements Director {
     if (this.again !== undefined) return { kind: 'finished', again: this.again };
     const requests = [...this.pending.values()].flat();
     const resting =
-      requests.length + this.held().length + this.wakes.length === 0 && this.world.states.every(this.rests);
+      requests.length + this.awaited().length + this.wakes.length === 0 && this.world.states.every(this.rests);
     return resting ? undefined : { kind: 'not-given', because: 'The path ends before everything has come to rest.' };
   }
 
   held(): readonly HeldMessage[] {
     return this.messages.filter((message) => !message.arrived && mayArrive(message));
+  }
+
+  /**
+   * The messages that keep the world from being at rest. To the search, equal messages in a `set` are one message, so a
+   * path delivers only one of the copies.
+   */
+  private awaited(): readonly HeldMessage[] {
+    const arrived = new Set(this.messages.filter((message) => message.arrived).map(identityOf));
+    return this.held().filter((message) => !arrived.has(identityOf(message)));
   }
 
   private readonly rests = ({ up, index, timers }: NodeState): boolean =>
@@ -189,6 +198,8 @@ export class PathDirector implements Director {
     return found;
   }
 }
+
+const identityOf = ({ sent }: HeldMessage): string => canonical([sent.from.id, sent.to.id, sent.message]);
 
 /** A node's messages to itself are lost in a crash. */
 const mayArrive = ({ sent, boot }: InFlight): boolean => sent.from !== sent.to || boot === sent.from.boot;

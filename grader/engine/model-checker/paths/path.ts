@@ -73,11 +73,7 @@ export function follow(machine: Machine, root: ReachedState, path: Path, crashes
   const steps = [...root.steps];
   const histories = [...root.histories];
   for (const place of path.steps) {
-    let count = -1;
-    while (count < 0) {
-      count = machine.fill(state, (state[machine.seen + 1] as number) < crashesMax); // inside the state
-      if (count < 0) machine.ask();
-    }
+    fillSteps(machine, state, (state[machine.seen + 1] as number) < crashesMax); // inside the state
     const at = place * STEP;
     const row = ROW * (machine.steps[at + STEP_ROW] as number); // an index of that list
     const { data } = machine.transitions.rows;
@@ -101,7 +97,8 @@ export function follow(machine: Machine, root: ReachedState, path: Path, crashes
 
 /**
  * Steps that can still happen at rest, although they change nothing: messages that have not arrived yet, then armed
- * timers.
+ * timers, then the steps that repeat forever. After these, `PathDirector` must regard the run as finished, or the
+ * replay would lose a violation that the search found at rest.
  */
 export function idleAt(machine: Machine, { state, steps }: ReachedState): readonly PathStep[] {
   const { size, transitions } = machine;
@@ -117,7 +114,31 @@ export function idleAt(machine: Machine, { state, steps }: ReachedState): readon
       .timers.map(({ name }) => machine.events.timer(node, name)),
   );
   const late = messages.map((event) => stepOf(machine, event, -1)).filter((step) => !taken.has(JSON.stringify(step)));
-  return [...late, ...timers.map((event) => stepOf(machine, event, -1))];
+  const idle = [...late.filter((step) => !isUsedUp(step)), ...timers.map((event) => stepOf(machine, event, -1))];
+  // A step that uses up its cause and yet changes nothing must have produced that cause again.
+  const repeating = stepsFrom(machine, state).filter(isUsedUp);
+  return repeating.length === 0 ? idle : [...idle, ...repeating, { kind: 'again', steps: repeating.length }];
+}
+
+/** Whether the step handles something that can be handled only once, on any network. */
+const isUsedUp = (step: PathStep): boolean =>
+  step.kind === 'request' || step.kind === 'wake' || (step.kind === 'deliver' && step.from === step.to);
+
+/** The steps that are possible in a state, except crashes. */
+function stepsFrom(machine: Machine, state: Int32Array): PathStep[] {
+  return Array.from({ length: fillSteps(machine, state, false) }, (_, place) => {
+    const row = ROW * (machine.steps[place * STEP + STEP_ROW] as number); // an index of that list
+    return stepOf(machine, machine.transitions.rows.data[row + EVENT] as number, -1); // inside the row
+  });
+}
+
+/** Fills `machine.steps`, asking the nodes about any step that is not known yet. Returns the number of steps. */
+function fillSteps(machine: Machine, state: Int32Array, mayCrash: boolean): number {
+  for (;;) {
+    const count = machine.fill(state, mayCrash);
+    if (count >= 0) return count;
+    machine.ask();
+  }
 }
 
 function stepOf(machine: Machine, event: number, keep: number): PathStep {

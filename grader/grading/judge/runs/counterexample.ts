@@ -143,7 +143,7 @@ export function counterexampleOf(
 
 const repeating = (outcome: Outcome | undefined): string =>
   outcome?.kind === 'finished' && outcome.again !== undefined
-    ? ` The last ${outcome.again} steps can repeat forever.`
+    ? ` The last ${outcome.again === 1 ? 'step' : `${outcome.again} steps`} can repeat forever.`
     : '';
 
 const ownRuleOf = (test: WorldTest) => {
