@@ -83,7 +83,8 @@ export { type Amount, drawFaults, type FaultProfile, type FaultScope } from './f
 export type { Features } from './features.ts';
 export { type Player, played, type Strategy, times } from './played.ts';
 export type { Challenge, Playground, PlaygroundWorld, RequestButton } from './playground.ts';
-export { record, tagged } from './schemas.ts';
+export { linearizableRegister, type RegisterOperation, registerClients } from './register.ts';
+export { RegisterReply, RegisterRequest, record, tagged } from './schemas.ts';
 export * as steps from './steps.ts';
 export * from './suite.ts';
 export { type Loose, optionsAt, sharedOptions, type TypesOf, typed } from './typed.ts';
