@@ -129,7 +129,7 @@ export class ImportGraph {
         names: namesIn(list) || undefined,
         kind: type === undefined ? ('value' as const) : ('type' as const),
       })),
-      ...[...code.matchAll(/(?<!")\bimport(?:Source)?\(\s*'([^']+)'/g)].map(([, specifier = '']) => ({
+      ...[...code.matchAll(/(?<!")\bimport(?:Source|Bundle)?\(\s*'([^']+)'/g)].map(([, specifier = '']) => ({
         specifier,
         names: undefined,
         kind: 'dynamic' as const,

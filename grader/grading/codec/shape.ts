@@ -151,7 +151,7 @@ function read(schema: Raw, at: Place): Shape {
 function only(schema: Raw, at: Place, ...known: string[]): Raw {
   const unknown = Object.keys(schema).find((keyword) => !known.includes(keyword) && !NOTES.includes(keyword));
   if (unknown !== undefined) {
-    fail(at, `the keyword "${unknown}" is not supported (see grader/grading/codec/shape.ts).`);
+    fail(at, `the keyword "${unknown}" is not supported (see Lockstep's grader/grading/codec/shape.ts).`);
   }
   return schema;
 }

@@ -1,7 +1,7 @@
 /**
  * Loads the course from disk: its labs, manifests, tests, programs and hashes. These functions read and validate, but
  * never run a test or print. They throw a UsageError for a user's mistake and a CourseError for a mistake in the
- * course. The last argument is always the course's root folder, which defaults to the one that contains this file.
+ * course. The last argument is always the course's root folder, which defaults to `courseRoot`.
  */
 export { cacheKeyOf, codeHash, graderSources, testKeysOf } from './cache-key.ts';
 export { carryOver, skeletonProblems } from './carry-over.ts';
@@ -9,7 +9,9 @@ export { isClutter, listFolder } from './clutter.ts';
 export { checkedKey, KEY_FILE, makeCourseKey, readCourseKey } from './course-key.ts';
 export { isDay } from './day.ts';
 export { hashFiles, judgedFields, modulesOf, pathOf, sourceHash, suiteHash } from './hash.ts';
-export { LAB_FOLDER, labFolders, listLabs, resolveLab } from './labs.ts';
+export { INSTALL_RECORD, installRecordText, isInstalledLab, readInstallRecord } from './installed.ts';
+export { dotFiles, kitVersion } from './kit.ts';
+export { LAB_FOLDER, labAmong, labFolders, listLabs, resolveLab } from './labs.ts';
 export { loadManifest } from './load-manifest.ts';
 export { loadPlayground, loadSavedTest, playgroundEntry } from './load-playground.ts';
 export {
@@ -38,7 +40,7 @@ export { type Problem, type Program, wholeFile } from './program.ts';
 export { applyEdits } from './program-edits.ts';
 export { handInOf, knownPrograms, type ProgramSource, readProgram, withGiven, withStandIns } from './read-program.ts';
 export { decodeText, readText, reasonOf, SIZE_MAX, tooLargeFile } from './read-text.ts';
-export { courseRoot, kitRoot } from './root.ts';
+export { courseRoot, foldersAround, isCourseFolder, KIT_PACKAGE, kitOf, kitRoot, rootFor, shownInKit } from './root.ts';
 export { describeFileError, discard, draftFor, isDraft, removeBelow, removeDrafts, type Saved, save } from './save.ts';
 export { editedFiles, readSkeleton, shippedSkeleton, skeletonPath, staleSkeletons } from './skeletons.ts';
 export {

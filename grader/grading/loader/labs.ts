@@ -31,8 +31,10 @@ const nameOf = (folder: string): string => folder.slice(3);
  * The folder name of the lab that the user typed as "01", "1", "01-lamport-clock", "lamport" or
  * "labs/01-lamport-clock/".
  */
-export function resolveLab(typed: string, root: string = courseRoot): string {
-  const folders = labFolders(root);
+export const resolveLab = (typed: string, root: string = courseRoot): string => labAmong(typed, labFolders(root));
+
+/** As `resolveLab`, among these folder names. */
+export function labAmong(typed: string, folders: readonly string[]): string {
   // Tab completion in the shell produces a path.
   const word = typed.trim().toLowerCase().replaceAll('\\', '/').replace(/\/+$/, '').replace(/^.*\//, '');
   const exact = folders.find((folder) => folder === word || nameOf(folder) === word);

@@ -7,7 +7,9 @@ import { nearest } from '#engine';
 import { CourseError } from '../course/errors.ts';
 import { Manifest } from '../course/manifest.ts';
 import { readText, reasonOf } from './read-text.ts';
-import { courseRoot } from './root.ts';
+import { courseRoot, shownInKit } from './root.ts';
+
+const seeFormat = `${shownInKit('grader/grading/course/manifest.ts')} describes the format.`;
 
 let validate: ReturnType<typeof compile> | undefined;
 // A test checks the schema against the meta-schema. Doing that here would make a short command take a fifth longer.
@@ -23,8 +25,7 @@ export function loadManifest(lab: string, root: string = courseRoot): Manifest {
     : [...new Set((validate.errors ?? []).map((error) => problemOf(error)))];
   if (problems.length > 0) {
     throw new CourseError(
-      `${shown} is not a valid manifest:\n${problems.map((problem) => `  ${problem}`).join('\n')}\n` +
-        'grader/grading/course/manifest.ts describes the format.',
+      `${shown} is not a valid manifest:\n${problems.map((problem) => `  ${problem}`).join('\n')}\n${seeFormat}`,
     );
   }
   return value as Manifest; // validated above
@@ -33,10 +34,7 @@ export function loadManifest(lab: string, root: string = courseRoot): Manifest {
 function readJson(path: string, shown: string): unknown {
   const file = readText(path);
   if (file.kind === 'missing') {
-    throw new CourseError(
-      `${shown} is missing: every lab needs one. Copy one from another lab; ` +
-        'grader/grading/course/manifest.ts describes the format.',
-    );
+    throw new CourseError(`${shown} is missing: every lab needs one. Copy one from another lab; ${seeFormat}`);
   }
   if (file.kind === 'unusable') throw new CourseError(`${shown} ${reasonOf(file)}.`);
   const { text } = file;

@@ -1,7 +1,7 @@
 /** Starts a new lab as a copy of `example/`: Chang and Roberts' election on a ring. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { courseRoot, isDraft, LAB_FOLDER, labFolders, listFolder, UsageError } from '#grading';
+import { courseRoot, isDraft, kitRoot, LAB_FOLDER, labFolders, listFolder, UsageError } from '#grading';
 import { writeFiles } from './files.ts';
 
 /** Returns the paths written. If it throws a UsageError, nothing has been overwritten. */
@@ -13,7 +13,7 @@ export function newLab(id: string, root: string = courseRoot): string[] {
       `A lab's name is two digits followed by lower-case words: npx lockstep new ${free}-ring-election`,
     );
   const files = ['labs', 'solutions'].flatMap((top) => {
-    const example = join(courseRoot, 'grader/tools/classroom/example', top, 'ring-election');
+    const example = join(kitRoot, 'grader/tools/classroom/example', top, 'ring-election');
     return listFolder(example, { recursive: true })
       .filter((name) => statSync(join(example, name)).isFile())
       .map((name) => {

@@ -10,7 +10,7 @@ import type { Terminal } from './terminal.ts';
  * course.
  */
 export interface Course {
-  /** The folder that contains labs/, solutions/, lectures/ and grader/. */
+  /** The folder that contains labs/, solutions/ and lectures/. */
   readonly root: string;
   labs(): Promise<readonly Manifest[]>;
   /** The lab that the user typed as "01", "1", "lamport" or "01-lamport-clock". */
@@ -25,6 +25,8 @@ export interface Context {
   readonly cwd: string;
   /** Whether this is the student copy of the course, which lacks the teacher's commands. */
   readonly isStudentCopy: boolean;
+  /** Whether the course has the kit as a dependency. */
+  readonly isCourseFolder: boolean;
   /** Aborted by Ctrl-C. */
   readonly signal: AbortSignal;
   /** In milliseconds. For progress only. */
@@ -46,5 +48,7 @@ export interface Context {
   readonly classroom: () => Promise<typeof import('../classroom/index.ts')>;
   /** The part of `classroom` that the student copy has. */
   readonly forStudents: () => Promise<typeof import('../classroom/for-students.ts')>;
+  readonly courseFolder: () => Promise<typeof import('../course-folder/index.ts')>;
+  readonly specification: () => Promise<typeof import('../check/specification.ts')>;
   readonly etcd: () => Promise<typeof import('../etcd/index.ts')>;
 }

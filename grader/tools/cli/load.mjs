@@ -5,15 +5,18 @@ import { cachedBundle } from '#bundle-cache'; // not `#grading`: nothing can loa
 const require = createRequire(import.meta.url);
 
 /** @returns {Promise<typeof import('./start.ts')>} */
-export async function loadStart() {
-  if (process.env.LOCKSTEP_DEBUG) return importSource('./start.ts'); // for stack traces that name the sources
+export const loadStart = () => importBundle('./start.ts');
+
+/** @param {string} path relative to this folder */
+export async function importBundle(path) {
+  if (process.env.LOCKSTEP_DEBUG) return importSource(path); // for stack traces that name the sources
   const bundle = await cachedBundle({
-    entry: "export { start } from './start.ts';",
+    entry: `export * from '${path}';`,
     resolveDir: import.meta.dirname,
     outFile: 'cli.cjs',
     external: ['esbuild', 'open'], // they look for executables next to their own files
   }).catch(() => undefined); // one missing package stops the build, but `doctor` can still run and name it
-  return bundle?.file === undefined ? importSource('./start.ts') : require(bundle.file);
+  return bundle?.file === undefined ? importSource(path) : require(bundle.file);
 }
 
 /** @type {Promise<void> | undefined} */

@@ -5,6 +5,7 @@
  * such a file and add a method here that loads it.
  */
 import { Command, type CommandOptions, Option } from 'commander';
+import { kitVersion } from '#grading';
 import { classroomCommands, studentCommands } from './classroom-commands.ts';
 import { clusterCommands } from './cluster-commands.ts';
 import type { CheckArguments } from './commands/check.ts';
@@ -12,6 +13,7 @@ import type { EtcdArguments } from './commands/etcd.ts';
 import type { ReplayArguments } from './commands/replay.ts';
 import type { StrengthArguments } from './commands/strength.ts';
 import type { Context } from './context.ts';
+import { courseFolderCommands, prepareCourse } from './course-folder-commands.ts';
 import { type ExitCode, exit } from './exit.ts';
 import { explain } from './explain.ts';
 import {
@@ -52,6 +54,8 @@ class CommandLine {
     const { terminal } = context;
     this.program
       .description('Labs in distributed systems, graded by deterministic fault injection.')
+      .version(kitVersion(), '--version', "show Lockstep's version")
+      .hook('preAction', (_, command) => prepareCourse(command.name(), context))
       .exitOverride()
       .configureOutput({
         writeOut: (text) => terminal.out(text),
@@ -94,6 +98,7 @@ class CommandLine {
     if (context.isStudentCopy) studentCommands(commands);
     else {
       this.program.commandsGroup(teachers);
+      courseFolderCommands(commands);
       classroomCommands(commands);
       lectureCommands(commands);
       this.check();

@@ -3,24 +3,27 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import process from 'node:process';
-import { courseRoot, defaultWorkers, isStudentCopy, kitRoot, openJudge } from '#grading';
+import { courseRoot, defaultWorkers, isCourseFolder, isStudentCopy, kitRoot, openJudge } from '#grading';
 import { openInBrowser } from './browser.ts';
 import type { Context } from './context.ts';
 import { type ExitCode, exit } from './exit.ts';
 import { main } from './main.ts';
 import { terminalOf } from './terminal.ts';
 
+type Import = <Module>(path: string) => Promise<Module>;
+
 /**
  * This file usually runs in a bundle, which contains no suite. Whatever loads a suite into this thread comes from
  * `importSource`, so that both have the same classes (`Violation`).
  */
-export async function start(importSource: <Module>(path: string) => Promise<Module>): Promise<void> {
+export async function start(importSource: Import, importBundle: Import): Promise<void> {
   const interrupted = new AbortController();
   const context: Context = {
     terminal: terminalOf(process, process.env, process.platform),
     env: process.env,
     cwd: process.cwd(),
     isStudentCopy: isStudentCopy(courseRoot),
+    isCourseFolder,
     signal: interrupted.signal,
     now: () => performance.now(),
     openInBrowser,
@@ -35,6 +38,8 @@ export async function start(importSource: <Module>(path: string) => Promise<Modu
     strength: () => importSource('../strength/index.ts'),
     classroom: () => importSource('../classroom/index.ts'),
     forStudents: () => importSource('../classroom/for-students.ts'),
+    courseFolder: () => importBundle('../course-folder/index.ts'),
+    specification: () => importSource('../check/specification.ts'),
     etcd: () => importSource('../etcd/index.ts'),
   };
   onSignals(interrupted, context);

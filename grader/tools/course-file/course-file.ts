@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { type Static, Type } from '@sinclair/typebox';
 import {
   basesOf,
+  isInstalledLab,
   loadManifest,
   type Manifest,
   readText,
@@ -15,17 +16,25 @@ import {
 } from '#grading';
 import { shortLab } from '#views';
 import { DAY, formatTime, localTime, parseTime, type Time } from './time.ts';
-import { Day, readYaml, Text } from './yaml.ts';
+import { Day, lineOf, readYaml, Text } from './yaml.ts';
 
 /** In the course's root folder. */
 export const COURSE_FILE = 'course.yaml';
 
 const Amount = Type.String({ pattern: '^\\d{1,4}(\\.\\d+)?$', description: 'a number such as 10 or 7.5' });
 const Whole = Type.String({ pattern: '^\\d{1,4}$', description: 'a whole number' });
+/** Part → rule → points. `tools/course-folder/` applies them when it installs the lab. */
+const Points = Type.Record(
+  Type.String(),
+  Type.Record(Type.String(), Whole, { description: 'a part with the points of its rules, such as A: { rule-id: 10 }' }),
+  { description: 'parts with the points of their rules, such as A: { rule-id: 10 }' },
+);
+export type Points = Static<typeof Points>;
 const Lab = record({
   lab: Text,
   parts: Type.Optional(Type.Array(Text, { minItems: 1, description: 'a list such as [A, B]' })),
   weight: Amount,
+  points: Type.Optional(Points),
   release: Day,
   due: Type.Optional(Type.String({ format: 'time', description: 'a date and time such as 2027-03-01 23:59' })),
   solution: Day,
@@ -88,28 +97,58 @@ export interface CourseFile {
 /** `line` counts from 1, and `text` is a sentence. */
 type Refuse = (line: number, text: string) => void;
 
-/** Undefined if there is no course file. Throws a UsageError that lists its mistakes. */
-export function loadCourseFile(root: string): CourseFile | undefined {
+/** Calls `read`, and throws a UsageError that lists the mistakes that it reports, if there are any. */
+export function throwingMistakes<T>(read: (refuse: Refuse) => T): T {
   const mistakes: string[] = [];
-  const course = readCourseFile(root, (line, text) => mistakes.push(`${COURSE_FILE}:${line}: ${text}`));
+  const result = read((line, text) => mistakes.push(`${COURSE_FILE}:${line}: ${text}`));
   if (mistakes.length > 0) throw new UsageError(mistakes.join('\n'));
-  return course;
+  return result;
 }
 
-/** Undefined if there is no course file. After a call to `refuse`, the result must not be used. */
-export function readCourseFile(root: string, refuse: Refuse): CourseFile | undefined {
+/** Undefined if there is no course file. Throws a UsageError that lists its mistakes. */
+export const loadCourseFile = (root: string): CourseFile | undefined =>
+  throwingMistakes((refuse) => readCourseFile(root, refuse));
+
+/** The course file as it is written, before any lab or chapter has been looked up. */
+export interface Entries {
+  readonly given: Static<typeof Schema>;
+  /** Reports a mistake at the line of this key or list item: `at('labs', 0)(text)`. */
+  readonly at: (...path: (string | number)[]) => (text: string) => void;
+}
+
+/** Undefined if there is no course file, or if it does not match the schema. */
+export function readEntries(root: string, refuse: Refuse): Entries | undefined {
   const file = readText(join(root, COURSE_FILE));
   // Ignoring it would release every lab and waive every deadline.
   if (file.kind === 'missing' && existsSync(join(root, 'course.yml'))) refuse(1, 'Rename course.yml to course.yaml.');
   if (file.kind === 'unusable') refuse(1, `This file ${reasonOf(file)}.`);
   const given = file.kind === 'text' ? readYaml(file.text, Schema, refuse) : undefined;
   if (file.kind !== 'text' || given === undefined) return undefined;
-  /** Reports a mistake at the nth line that sets this key. */
-  const at = (key: string, nth = 0) => {
-    const sets = new RegExp(`^[^#]*\\b${key}:`);
-    const lines = file.text.split('\n').flatMap((line, place) => (sets.test(line) ? place + 1 : []));
-    return (text: string) => refuse(lines[nth] ?? 1, text);
+  return {
+    given,
+    at:
+      (...path) =>
+      (text) =>
+        refuse(lineOf(file.text, path), text),
   };
+}
+
+/** The folder of the chapter that is written as "5", "05" or "05-raft-election". */
+export function chapterAmong(
+  chapter: string,
+  all: readonly string[],
+  refuse: (text: string) => void,
+): string | undefined {
+  const folder = all.find((it) => it === chapter || Number(it.slice(0, 2)) === Number(chapter));
+  if (folder === undefined) refuse(`There is no chapter "${chapter}". Available: ${all.toSorted().join(', ')}.`);
+  return folder;
+}
+
+/** Undefined if there is no course file. After a call to `refuse`, the result must not be used. */
+export function readCourseFile(root: string, refuse: Refuse): CourseFile | undefined {
+  const entries = readEntries(root, refuse);
+  if (entries === undefined) return undefined;
+  const { given, at } = entries;
   const { timeZone, late: policy } = given;
   try {
     localTime({ clock: 0, offset: 0 }, timeZone);
@@ -124,19 +163,21 @@ export function readCourseFile(root: string, refuse: Refuse): CourseFile | undef
   const labs: Assignment[] = [];
   const chapters = new Map<string, { release?: string; answers?: string }>();
   for (const [nth, entry] of given.labs.entries()) {
-    const assignment = assignmentOf(entry, { root, timeZone, late, labs }, at('lab', nth));
+    const assignment = assignmentOf(entry, { root, timeZone, late, labs }, at('labs', nth));
     if (assignment === undefined) continue;
     const { release, answers } = entry;
-    const { lecture } = assignment.lab;
+    const { id, lecture } = assignment.lab;
+    if (entry.points !== undefined && !isInstalledLab(id, root)) {
+      const refusePoints = at('labs', nth, 'points');
+      refusePoints(`This lab is part of your repository, so its points are in labs/${id}/lab.json. Remove "points".`);
+    }
     if (lecture !== undefined) chapters.set(lecture, { ...(release && { release }), ...(answers && { answers }) });
     labs.push(assignment);
   }
   for (const [nth, { chapter, ...days }] of (given.chapters ?? []).entries()) {
     const all = readdirSync(join(root, 'lectures')).filter((it) => /^\d\d-/.test(it));
-    const folder = all.find((it) => it === chapter || Number(it.slice(0, 2)) === Number(chapter));
-    if (folder === undefined)
-      at('chapter', nth)(`There is no chapter "${chapter}". Available: ${all.sort().join(', ')}.`);
-    else chapters.set(folder, { ...chapters.get(folder), ...days });
+    const folder = chapterAmong(chapter, all, at('chapters', nth));
+    if (folder !== undefined) chapters.set(folder, { ...chapters.get(folder), ...days });
   }
   return {
     results: resolve(root, given.results),

@@ -6,11 +6,16 @@ export {
   type Assignment,
   COURSE_FILE,
   type CourseFile,
+  chapterAmong,
+  type Entries,
   type LatePolicy,
   loadCourseFile,
+  type Points,
   partsIn,
   readCourseFile,
+  readEntries,
   releasedOn,
+  throwingMistakes,
 } from './course-file.ts';
 export { scheduleOf } from './schedule.ts';
 export { DAY, formatTime, localTime, MINUTE, parseTime, type Time, today } from './time.ts';

@@ -47,6 +47,17 @@ export function readYaml<S extends TSchema>(
   return undefined;
 }
 
+/** The line of the key or list item at this path in valid YAML, from 1. */
+export function lineOf(text: string, path: readonly (string | number)[]): number {
+  const lineCounter = new LineCounter();
+  const document = parseDocument(text, { schema: 'failsafe', lineCounter });
+  const parent = document.getIn(path.slice(0, -1), true);
+  const node = isMap(parent)
+    ? parent.items.find(({ key }) => String(key) === path.at(-1))?.key
+    : document.getIn(path, true);
+  return isNode(node) && node.range ? lineCounter.linePos(node.range[0]).line : 1;
+}
+
 function wordsFor({ keyword, params, instancePath, parentSchema }: ErrorObject): string {
   const fields = Object.keys(parentSchema?.properties ?? {});
   if (keyword === 'required') return `The field "${params.missingProperty}" is missing.`;

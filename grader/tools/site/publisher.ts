@@ -5,7 +5,7 @@
 
 import { didYouMean } from '#engine';
 import type { Manifest } from '#grading';
-import { listLabs, UsageError } from '#grading';
+import { kitOf, listLabs, UsageError } from '#grading';
 import { shortLab } from '#views';
 import { COURSE_FILE, readCourseFile, releasedOn, today } from '../course-file/index.ts';
 import { assetsOf } from './assets.ts';
@@ -148,6 +148,7 @@ export class Publisher {
       site.notes.some((it) => it === page && it.isReleased && showsAnswers(it, edition));
     const sources = all.map((it) => ({ ...it, withheld: isAnswered(it) ? ['instructor'] : ['instructor', 'answer'] }));
     const quoted = [referencesFile, ...all.flatMap((it) => it.quoted)].map((file) => readSource(this.root, file) ?? '');
+    quoted.push(readSource(kitOf(this.root), referencesFile) ?? '');
     return leaksIn(files, sources, [...quoted, ...site.notes.map(({ front }) => front.summary ?? '')]);
   }
 

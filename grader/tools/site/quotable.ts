@@ -1,10 +1,15 @@
 /** Decides which file a snippet or an image names, and whether students may see it. */
 import { realpathSync } from 'node:fs';
 import { isAbsolute, join, posix, relative, sep } from 'node:path';
+import { rootFor } from '#grading';
 import type { Rendering } from './rendering.ts';
 
-/** Solutions and hidden tests, sources with answers, results, and dot files such as the course key and Git's data. */
-const secret = /^(solutions|grader\/dev\/support\/models|[^/]*-results)\/|^lectures\/.*\/notes[^/]*\.md|(^|\/)\.[^./]/i;
+/**
+ * Solutions and hidden tests (also those of an installed kit), sources with answers, results, and dot files such as the
+ * course key and Git's data.
+ */
+const secret =
+  /^(node_modules|solutions|grader\/dev\/support\/models|[^/]*-results)\/|^lectures\/.*\/notes[^/]*\.md|(^|\/)\.[^./]/i;
 
 /** Each of these may be a link to a folder elsewhere. */
 const tops = ['solutions', 'lectures', 'labs', ''];
@@ -44,7 +49,7 @@ export interface Quotable {
  */
 export function quotable(folder: string, path: string, token: object, it: Rendering): Quotable | undefined {
   const file = posix.join(folder, path.replaceAll('\\', '/'));
-  const own = canonical(it.root, file);
+  const own = canonical(rootFor(file, it.root), file);
   const shown = it.isPrivate ? undefined : [own, file].find((name) => name !== undefined && secret.test(name));
   if (shown === undefined) return { file, isInCourse: own !== undefined && !file.startsWith('../') };
   it.refuse(token, `Students must not see ${shown}. Put this between ":::instructor" and ":::".`);

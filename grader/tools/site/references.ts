@@ -3,6 +3,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import type { Tokens } from 'marked';
 import { didYouMean } from '#engine';
+import { kitOf, labFolders, rootFor } from '#grading';
 import { escaped, shortLab } from '#views';
 import { quotable } from './quotable.ts';
 import { hrefOf, type Rendering } from './rendering.ts';
@@ -27,7 +28,8 @@ export function link(token: Pick<Tokens.Link, 'href'>, html: string, it: Renderi
   const [path = '', anchor = ''] = token.href.split('#').map(decoded);
   const file = path === '' ? it.source.file : posix.join(posix.dirname(it.source.file), path);
   if (it.pages.has(file)) return linkTo(file, anchor, html, token, it);
-  if (!path.startsWith('/') && existsSync(join(it.root, file))) return html; // it is in the kit, but not in the site
+  // The file is not in the site. It may be one of the kit's chapters that this course leaves out.
+  if (!path.startsWith('/') && [it.root, kitOf(it.root)].some((root) => existsSync(join(root, file)))) return html;
   return it.refuse(
     token,
     `The link "${token.href}" is broken: there is no ${file}.${didYouMean(file, it.pages.keys())}`,
@@ -49,14 +51,15 @@ export function image(token: Tokens.Image, it: Rendering): string {
   const found = quotable(posix.dirname(it.source.file), decoded(href), token, it);
   if (found === undefined) return '';
   const { file, isInCourse } = found;
-  if (isOutside(href) || !isInCourse || !statSync(join(it.root, file)).isFile())
+  const source = join(rootFor(file, it.root), file);
+  if (isOutside(href) || !isInCourse || !statSync(source).isFile())
     return it.refuse(
       token,
       `The image "${href}" is not a file in the course. ` +
         'The site must work offline, so put the image next to the notes.',
     );
   const path = `images/${file}`;
-  it.out.files.set(path, readFileSync(join(it.root, file)));
+  it.out.files.set(path, readFileSync(source));
   return `<img src="${hrefOf(it.source.page, path)}" alt="${escaped(text)}">`;
 }
 
@@ -92,6 +95,10 @@ function citation(token: Mention, it: Rendering): string {
 function lab(token: Mention, it: Rendering): string {
   const [number = '', part] = token.argument.split(' ');
   const found = it.labs.find(({ id }) => shortLab(id) === number);
+  // The kit's pages mention labs that a course may leave out, or whose numbers it may use for labs of its own.
+  const ofKit = labFolders(kitOf(it.root)).find((id) => shortLab(id) === number);
+  const isKitPage = existsSync(join(kitOf(it.root), it.source.file));
+  if (isKitPage && ofKit !== undefined && ofKit !== found?.id) return it.words.lab(number, part);
   if (found === undefined)
     return it.refuse(
       token,

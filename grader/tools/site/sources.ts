@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Static, Type } from '@sinclair/typebox';
-import { isClutter, record } from '#grading';
+import { isClutter, kitOf, record, rootFor } from '#grading';
 import { type Language, languages } from '#views';
 import { Day, readYaml, Text } from '../course-file/index.ts';
 
@@ -63,7 +63,7 @@ export const Facts = Type.Array(
 /** Normalised so that the text is the same on every system. Undefined if there is no such file. */
 export function readSource(root: string, file: string): string | undefined {
   try {
-    return readFileSync(join(root, file), 'utf8')
+    return readFileSync(join(rootFor(file, root), file), 'utf8')
       .replace(/^\ufeff/, '')
       .replace(/\r\n?/g, '\n');
   } catch {
@@ -73,10 +73,14 @@ export function readSource(root: string, file: string): string | undefined {
 
 export const referencesFile = 'lectures/references.yaml';
 
-export const readReferences = (root: string, problems: Problem[]): References =>
-  readYaml(readSource(root, referencesFile) ?? '', References, (line, text) =>
-    problems.push({ file: referencesFile, line, text }),
-  ) ?? {};
+/** The kit's works, and those that a course folder adds. */
+export function readReferences(root: string, problems: Problem[]): References {
+  const refuse = (line: number, text: string) => problems.push({ file: referencesFile, line, text });
+  const references: References = {};
+  for (const folder of new Set([kitOf(root), root]))
+    Object.assign(references, readYaml(readSource(folder, referencesFile) ?? '', References, refuse));
+  return references;
+}
 
 /** The chapters' folders, in order. */
 export function chaptersIn(root: string, problems: Problem[] = []): string[] {

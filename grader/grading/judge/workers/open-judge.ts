@@ -4,7 +4,16 @@
  */
 import { randomUUID } from 'node:crypto';
 import { availableParallelism, totalmem } from 'node:os';
-import { cacheKeyOf, courseRoot, editedFiles, loadManifest, sourceHash, suiteHash } from '../../loader/index.ts';
+import { join } from 'node:path';
+import {
+  cacheKeyOf,
+  courseRoot,
+  editedFiles,
+  kitRoot,
+  loadManifest,
+  sourceHash,
+  suiteHash,
+} from '../../loader/index.ts';
 import { hiddenEntry, pictureEntry, publicEntry } from '../../loader/load-suite.ts';
 import { withParts } from '../../loader/student-copy.ts';
 import { type BuildCache, type BuiltProgram, buildProgram } from '../../sandbox/index.ts';
@@ -243,7 +252,7 @@ function bundleFor(lab: string, side: 'guest' | 'judge') {
     side === 'guest' ? ['serveGuest', 'sandbox/guest/serve.ts'] : ['serveJudge', 'judge/workers/worker-main.ts'];
   const hidden = hiddenEntry(lab, courseRoot);
   const picture = side === 'judge' ? pictureEntry(lab, courseRoot) : undefined;
-  const entry = `import { ${name} } from './grader/grading/${file}';
+  const entry = `import { ${name} } from ${JSON.stringify(join(kitRoot, 'grader/grading', file))};
 import { publicTests } from './${publicEntry(lab)}';
 ${hidden === undefined ? 'const hiddenTests = [];' : `import { hiddenTests } from './${hidden}';`}
 ${picture === undefined ? 'const picture = undefined;' : `import { picture } from './${picture}';`}

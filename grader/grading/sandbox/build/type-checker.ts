@@ -8,6 +8,7 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Program } from '../../loader/program.ts';
+import { kitOf } from '../../loader/root.ts';
 import { makeTempFolder, removeTempFolder } from '../process/temp-folder.ts';
 
 export interface TypeProblem {
@@ -51,13 +52,18 @@ export async function checkTypes(lab: string, programs: ReadonlyMap<string, Prog
     const compilerOptions = {
       // Each program sees the lab's other files as if they were in its folder.
       rootDirs: [...[...programs.keys()].map((id) => `./${id}`), join(root, 'labs', lab)],
-      paths: { '#contract': [join(root, 'grader/contract/index.ts')] },
+      paths: { '#contract': [join(kitOf(root), 'grader/contract/index.ts')] },
       types: [],
     };
     const config = { extends: join(root, 'tsconfig.json'), compilerOptions, include: ['./*/*.ts'] };
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
     writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
-    const output = await runTypeChecker(root, ['--noEmit', '--pretty', 'false', '--project', '.'], folder, limits);
+    const output = await runTypeChecker(
+      kitOf(root),
+      ['--noEmit', '--pretty', 'false', '--project', '.'],
+      folder,
+      limits,
+    );
     return output === undefined ? undefined : { output, errors: parseTypeErrors(output) };
   } finally {
     removeTempFolder(folder);

@@ -23,6 +23,7 @@ const root = fileURLToPath(new URL('../../../..', import.meta.url));
 const settings = [
   fileURLToPath(import.meta.url),
   ...['package.json', 'tsconfig.json', 'node_modules/.package-lock.json'].map((name) => join(root, name)),
+  join(root, '../.package-lock.json'), // if the kit is itself an installed package
 ];
 
 /**

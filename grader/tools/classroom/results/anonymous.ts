@@ -6,6 +6,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describeFact, effectOf, eventOf, type Ref, refOf, type TraceEvent } from '#engine';
 import type { Counterexample, Manifest } from '#grading';
+import { rootFor } from '#grading';
 
 export interface Vocabulary {
   /** The words of the course's own code. */
@@ -24,7 +25,7 @@ const isLabel = (word: string): boolean => /^[a-z]?\d{0,4}$/i.test(word);
 export function vocabularyOf(lab: Manifest, people: readonly string[], root: string): Vocabulary {
   const folders = ['labs', `solutions/${lab.id}/tests`, 'grader/engine', 'grader/grading/course'];
   const course = new Set<string>();
-  for (const folder of folders.map((it) => join(root, it)).filter((it) => existsSync(it)))
+  for (const folder of folders.map((it) => join(rootFor(it, root), it)).filter((it) => existsSync(it)))
     for (const path of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
       // The teacher may have copied a student's file into the lab, to try it.
       if (!/(?<!\.test)\.ts$/.test(path) || lab.handIn.includes(basename(path))) continue;

@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Manifest, ProgramSource, Variant } from '#grading';
-import { courseRoot, givenPath, listLabs, loadVariants, readProgram, readText } from '#grading';
+import { courseRoot, givenPath, listLabs, loadVariants, readProgram, readText, rootFor } from '#grading';
 import { shortLab } from '#views';
 import type { Program, Sources } from './fingerprints.ts';
 
@@ -26,7 +26,7 @@ export function handedOut(lab: Manifest, released: readonly string[]): Sources {
   const soFar = [...earlierLabsOf(lab), lab];
   const solved = soFar.filter(({ id }) => released.includes(id));
   const textOf = (path: string) => {
-    const file = readText(join(courseRoot, path));
+    const file = readText(join(rootFor(path, courseRoot), path));
     return file.kind === 'text' ? file.text : '';
   };
   const paths = soFar.flatMap(({ id, handIn, given = [] }) => [

@@ -16,6 +16,7 @@ import {
   type Manifest,
   pathOf,
   publicEntry,
+  rootFor,
   type Selection,
   shippedSkeleton,
   skeletonPath,
@@ -41,7 +42,8 @@ const entryPoints = [
 ].map((path) => `grader/${path}`);
 
 /** Only the teacher's commands load these modules. */
-const teachers = /^grader\/tools\/((check|figures|site|strength|classroom\/example)\/|classroom\/index\.ts$)/;
+const teachers =
+  /^grader\/tools\/((check|course-folder|figures|site|strength|classroom\/example)\/|classroom\/index\.ts$)/;
 
 /** The copy's `tsc` never reaches the commands, so the files that they take only types from can stay out. */
 const neededOf = (path: string, code: string): string =>
@@ -51,7 +53,7 @@ const neededOf = (path: string, code: string): string =>
 export async function courseFiles(selection: Selection, root: string): Promise<Map<string, Content>> {
   const labs = selection.labs.map((id) => loadManifest(id, root));
   const files = new Map<string, Content>(topFiles(labs, root));
-  const read = (path: string) => readFileSync(join(root, path));
+  const read = (path: string) => readFileSync(join(rootFor(path, root), path));
   /** Adds these files and, transitively, every path that they mention in quotes. */
   const follow = (paths: readonly string[], mayEnter: (path: string) => boolean) => {
     const found = new Set(paths);
@@ -59,7 +61,8 @@ export async function courseFiles(selection: Selection, root: string): Promise<M
       if (!files.has(path)) files.set(path, read(path));
       const named = [...neededOf(path, String(files.get(path))).matchAll(/(['"])(\.\.?\/[^'"\n]+|#lab\/[^'"\n]+)\1/g)];
       for (const target of named.map(([, , name = '']) => pathOf(name, path)))
-        if (mayEnter(target) && statSync(join(root, target), { throwIfNoEntry: false })?.isFile()) found.add(target);
+        if (mayEnter(target) && statSync(join(rootFor(target, root), target), { throwIfNoEntry: false })?.isFile())
+          found.add(target);
     }
   };
   follow(entryPoints, (path) => path.startsWith('grader/') && !teachers.test(path));

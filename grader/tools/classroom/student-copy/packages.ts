@@ -1,10 +1,10 @@
 /**
- * The package.json and lock file of the student copy: the course's own, reduced to the packages that the copy's code
+ * The package.json and lock file of the student copy: the kit's own, reduced to the packages that the copy's code
  * imports. It needs no network, and every version stays the one that the teacher has.
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CourseError } from '#grading';
+import { CourseError, KIT_PACKAGE, kitOf } from '#grading';
 import type { Files } from '../files.ts';
 
 type Versions = Readonly<Record<string, string>>;
@@ -24,33 +24,70 @@ interface Package {
 /** Folder → package. The course itself is ''. */
 type Packages = Readonly<Record<string, Package>>;
 
-/** Needed although nothing imports them: the `lockstep` command, and the types that tsconfig.json names. */
-const alwaysNeeded = ['lockstep-command', '@types/node'];
+/** Needed although nothing imports them: the types that tsconfig.json names. */
+const alwaysNeeded = ['@types/node'];
+
+/** The kit needs these to try out a copy. The copy grades without them, so an autograder does not install them. */
+const developmentTools = ['@types/node', 'typescript', 'vitest'];
+
+/** The copy gets its `lockstep` command from this package, which starts faster than a `bin` of its own. */
+const COMMAND = 'grader/tools/cli/command';
 
 /** Finds the package's name in an import, or in a call such as `require.resolve`. */
 const imported = /(?:\bfrom|\bimport|\brequire|\.resolve)\s*\(?\s*['"]((?:@[\w.-]+\/)?[\w.-]+)['"/]/g;
 
 /** `files`: the rest of the copy. Throws a CourseError if the lock file is out of date. */
 export function packageFiles(files: Files, root: string): Files {
-  const read = (name: string) => JSON.parse(readFileSync(join(root, name), 'utf8'));
-  const own = read('package.json');
-  const lock = read('package-lock.json');
+  const kit = kitOf(root);
+  // Nothing depends on the copy, so it does not need the fields of a library.
+  const { bin, exports, files: packed, ...own } = readJson(kit, 'package.json');
+  const command = readJson(kit, `${COMMAND}/package.json`);
   const code = [...files].flatMap(([path, content]) => (/\.(ts|m?js|css)$/.test(path) ? String(content) : []));
   const needed = new Set(alwaysNeeded);
   for (const text of code) for (const [, name = ''] of text.matchAll(imported)) needed.add(name);
   const only = (versions: Versions | undefined, isKept: (name: string) => boolean) =>
     Object.fromEntries(Object.entries(versions ?? {}).filter(([name]) => isKept(name)));
+  const used = only(own.dependencies, (name) => needed.has(name));
   const top = {
-    dependencies: only(own.dependencies, (name) => needed.has(name)),
-    devDependencies: only(own.devDependencies, (name) => needed.has(name)),
+    dependencies: { ...only(used, (name) => !developmentTools.includes(name)), [command.name]: `file:${COMMAND}` },
+    devDependencies: only(used, (name) => developmentTools.includes(name)),
   };
-  const packages = pruned({ ...lock.packages, '': { ...lock.packages[''], ...top } });
+  const { name, version, license, engines } = own;
+  const entries = {
+    '': { name, version, license, ...top, engines },
+    [COMMAND]: { name: command.name, version: command.version, bin: command.bin },
+    [`node_modules/${command.name}`]: { resolved: COMMAND, link: true },
+  };
+  const packages = pruned({ ...lockedPackages(root, Object.keys(used)), ...entries });
   const overrides = only(own.overrides, (name) => `node_modules/${name}` in packages);
   const json = (value: object) => `${JSON.stringify(value, null, 2)}\n`;
   return new Map([
     ['package.json', json({ ...own, scripts: { start: 'lockstep start', test: 'vitest run' }, ...top, overrides })],
-    ['package-lock.json', json({ ...lock, packages })],
+    ['package-lock.json', json({ name, version, lockfileVersion: 3, requires: true, packages })],
   ]);
+}
+
+const readJson = (folder: string, name: string) => JSON.parse(readFileSync(join(folder, name), 'utf8'));
+
+/**
+ * The packages that the kit runs with. A kit from a tarball or a Git address has no lock file, so they are in the
+ * course's. `names`: those that the copy depends on directly.
+ */
+function lockedPackages(root: string, names: readonly string[]): Packages {
+  const folder = [kitOf(root), root].find((it) => existsSync(join(it, 'package-lock.json')));
+  if (folder === undefined)
+    throw new CourseError('package-lock.json is missing, and students need its versions. Run `npm install`.');
+  const packages: Record<string, Package> = readJson(folder, 'package-lock.json').packages;
+  const shadowed = names.find((name) => `${KIT_PACKAGE}/node_modules/${name}` in packages);
+  if (shadowed !== undefined)
+    throw new CourseError(
+      `This course has a different version of ${shadowed} than Lockstep, whose version students need. If package.json ` +
+        'lists it, remove it there. Then delete package-lock.json and node_modules, and run `npm install`.',
+    );
+  // The address of the teacher's registry may be private, and npm does not need it.
+  for (const [path, { resolved, ...entry }] of Object.entries(packages))
+    if (/^https?:.*\/-\//.test(resolved ?? '')) packages[path] = entry;
+  return packages;
 }
 
 type Edge = 'prod' | 'dev' | 'optional' | 'peer';

@@ -1,19 +1,20 @@
-/** The top-level files of the student copy. They are derived from the course's own, to avoid duplication. */
+/** The top-level files of the student copy. They are derived from the kit's own, to avoid duplication. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Manifest } from '#grading';
-import { builtTests } from '#grading';
+import { builtTests, dotFiles, kitOf, rootFor } from '#grading';
 import { shortLab } from '#views';
 import type { Files } from '../files.ts';
 
 export function topFiles(labs: readonly Manifest[], root: string): Files {
-  const read = (name: string) => readFileSync(join(root, name), 'utf8').replace(/\r\n/g, '\n');
+  const read = (name: string, folder = kitOf(root)) => readFileSync(join(folder, name), 'utf8').replace(/\r\n/g, '\n');
+  const readGuide = (name: string) => read(name, rootFor(name, root));
   const changed = (name: string, change: (json: Record<string, object>) => object) =>
     [name, `${JSON.stringify(change(JSON.parse(read(name))), null, 2)}\n`] as const;
   return new Map([
-    ...['.npmrc', '.gitignore', '.gitattributes', 'LICENSE', 'labs/cluster.md'].map(
-      (name) => [name, read(name)] as const,
-    ),
+    ...Object.entries(dotFiles),
+    ['LICENSE', read('LICENSE')],
+    ['labs/cluster.md', readGuide('labs/cluster.md')],
     changed('tsconfig.json', (it) => ({
       compilerOptions: { ...it.compilerOptions, rootDirs: ['labs', 'solutions'] },
       include: ['labs', 'solutions'],
@@ -24,7 +25,7 @@ export function topFiles(labs: readonly Manifest[], root: string): Files {
       "export default { test: { include: ['labs/**/*.test.ts'], testTimeout: 120_000, hookTimeout: 120_000 } };\n",
     ],
     ['README.md', readme],
-    ['labs/README.md', guide(read('labs/README.md'), labs)],
+    ['labs/README.md', guide(readGuide('labs/README.md'), labs)],
   ]);
 }
 

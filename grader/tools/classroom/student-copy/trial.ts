@@ -1,6 +1,6 @@
 /** Tries out a student copy as a student would, in a temporary folder. */
 import { execFile } from 'node:child_process';
-import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GradeReport } from '#grading';
 import {
@@ -8,7 +8,9 @@ import {
   cacheKeyOf,
   codeHash,
   courseRoot,
+  foldersAround,
   hashFiles,
+  kitRoot,
   loadManifest,
   makeTempFolder,
   modulesOf,
@@ -30,8 +32,12 @@ export function linkPackages(copy: string): void {
   const { dependencies, devDependencies } = JSON.parse(readFileSync(join(copy, 'package.json'), 'utf8'));
   mkdirSync(join(copy, 'node_modules/.bin'), { recursive: true });
   for (const name of Object.keys({ ...dependencies, ...devDependencies })) {
+    const installed = foldersAround(kitRoot)
+      .map((folder) => join(folder, 'node_modules', name))
+      .find((path) => existsSync(path));
+    if (installed === undefined) continue; // such as the copy's own command
     mkdirSync(join(copy, 'node_modules', name, '..'), { recursive: true });
-    symlinkSync(join(courseRoot, 'node_modules', name), join(copy, 'node_modules', name), 'junction');
+    symlinkSync(installed, join(copy, 'node_modules', name), 'junction');
   }
 }
 

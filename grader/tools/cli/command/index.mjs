@@ -1,4 +1,4 @@
 #!/usr/bin/env node
-// This is a separate package because, for a command of the root package, npx first reads every installed package, which
-// doubles its startup time.
+// The student copy's command. It is a separate package because, for a command of the root package, npx first reads
+// every installed package, which doubles its startup time.
 import '../bin.mjs';

@@ -1,7 +1,7 @@
 /** `lockstep handout <folder>`: makes the student copy, and reports what it left out and what it tested. */
 import { resolve } from 'node:path';
 import type { Selection } from '#grading';
-import { readCourseKey, UsageError } from '#grading';
+import { readCourseKey, shownInKit, UsageError } from '#grading';
 import { count, plural, shortLab } from '#views';
 import type { CourseFile, Released } from '../../classroom/index.ts';
 import type { Context, Course } from '../context.ts';
@@ -52,7 +52,7 @@ export async function handout(args: HandoutArguments, context: Context): Promise
   const { released, all, answered } = site.chapters;
   const solutions =
     selection.solutions.length === 0 ? 'no solution' : `the solution to ${numbers(selection.solutions)}`;
-  const when = released === all ? '; lectures/README.md explains how to withhold chapters' : '';
+  const when = released === all ? `; ${shownInKit('lectures/README.md')} explains how to withhold chapters` : '';
   say(
     `${shown} contains ${numbers(selection.labs)}, ${solutions}, and ${released} of ${plural(all, 'chapter')} of ` +
       `the notes (${answered} with answers${when}).`,

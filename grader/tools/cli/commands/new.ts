@@ -1,4 +1,6 @@
 /** `lockstep new <name>`: creates a lab. */
+
+import { shownInKit } from '#grading';
 import { shortLab } from '#views';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
@@ -17,7 +19,10 @@ const contents = [
 
 const wordsOf = (path: string): string => contents.find(([pattern]) => pattern.test(path))?.[1] ?? 'the skeleton';
 
-export async function newLab(name: string, { terminal, course, classroom }: Context): Promise<ExitCode> {
+export async function newLab(
+  name: string,
+  { terminal, course, classroom, isCourseFolder }: Context,
+): Promise<ExitCode> {
   const paths = (await classroom()).newLab(name, (await course()).root);
   terminal.out(`Lab ${shortLab(name)} is a working ring election. Edit these files to make it your own:
 ${listing(
@@ -25,9 +30,10 @@ ${listing(
   paths.map((path) => [path, wordsOf(path)]),
 )}
 ${listing(terminal, [
-  ['Read', 'grader/docs/writing-a-lab.md'],
+  ['Read', shownInKit('grader/docs/writing-a-lab.md')],
   ['Try', `npx lockstep grade ${shortLab(name)} --solution`],
   ['Check', `npx lockstep check ${shortLab(name)}`],
 ])}`);
+  if (isCourseFolder) terminal.out('\nTo hand it out, list it under "labs" in course.yaml.\n');
   return exit.ok;
 }
