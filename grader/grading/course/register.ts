@@ -3,7 +3,14 @@
  * `RegisterRequest` and output a `RegisterReply` (`schemas.ts`). Requests and outputs of other types are ignored.
  */
 import type { Json, NodeId } from '#contract';
-import { type AnyProperty, linearizable, type RegisterInput, register, type Workload, type WorkloadStep } from '#engine';
+import {
+  type AnyProperty,
+  linearizable,
+  type RegisterInput,
+  register,
+  type Workload,
+  type WorkloadStep,
+} from '#engine';
 import type { RegisterReply, RegisterRequest } from './schemas.ts';
 import type { Rule } from './suite.ts';
 
@@ -48,8 +55,10 @@ export function registerClients(clients: readonly (readonly RegisterOperation[])
   };
 }
 
+type RegisterRule = Omit<Rule, 'class' | 'isGuarantee'> & Pick<Parameters<typeof linearizable>[0], 'judged'>;
+
 /** The safety rule that the requests and replies of a run form a linearizable history of one register. */
-export const linearizableRegister = (rule: Omit<Rule, 'class' | 'isGuarantee'>): AnyProperty =>
+export const linearizableRegister = (rule: RegisterRule): AnyProperty =>
   linearizable<Json, RegisterInput>({
     ...rule,
     class: 'safety',

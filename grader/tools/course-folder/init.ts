@@ -107,6 +107,8 @@ const tsconfig = {
     typeRoots: ['node_modules/@types', `${KIT_PACKAGE}/node_modules/@types`],
   },
   include: ['labs', 'solutions', 'lectures'],
+  // TypeScript reads the types of a JavaScript file in a package only if it is listed.
+  files: [`${KIT_PACKAGE}/grader/grading/sandbox/process/bundle-cache.mjs`],
 };
 
 const guide = `${KIT_PACKAGE}/grader/docs/course-folder.md`;

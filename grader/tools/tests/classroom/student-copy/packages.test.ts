@@ -7,22 +7,22 @@ import { packageFiles } from '../../../classroom/student-copy/packages.ts';
 import { linkPackages } from '../../../classroom/student-copy/trial.ts';
 import { files, MEGABYTES_MAX, megabytesIn, packages } from './packages.fixture.ts';
 
-test('the lock file keeps what is imported and what that needs, and says again what only development needs', () => {
+test.each([
+  ['a clone', ''],
+  ['a course folder', 'node_modules/lockstep/'],
+])('in %s, the lock file keeps what is imported, and says again what only development needs', (_name, kit) => {
   const top = {
-    dependencies: { used: '1', unused: '1', 'lockstep-command': 'file:command' },
-    devDependencies: { '@dev/tool': '1', linter: '1' },
+    dependencies: { used: '1', unused: '1', vitest: '1' },
+    devDependencies: { linter: '1' },
   };
   const packages = {
     '': top,
-    command: {},
-    'node_modules/lockstep-command': { link: true, resolved: 'command' },
     'node_modules/used': { dependencies: { shared: '2' }, optionalDependencies: { windows: '1' } },
     'node_modules/used/node_modules/shared': {},
     'node_modules/windows': { optional: true, os: ['win32'] },
     'node_modules/unused': { dependencies: { shared: '1' } },
-    'node_modules/shared': {},
-    'node_modules/@dev/tool': {
-      dev: true,
+    'node_modules/shared': { resolved: 'https://private.example/shared/-/shared-1.tgz' },
+    'node_modules/vitest': {
       dependencies: { shared: '1' },
       peerDependencies: { linter: '1' },
       peerDependenciesMeta: { linter: { optional: true } },
@@ -30,18 +30,19 @@ test('the lock file keeps what is imported and what that needs, and says again w
     'node_modules/linter': { dev: true },
   };
   const root = courseOf({
-    'package.json': JSON.stringify({ ...top, overrides: { unused: '1', shared: '1' } }),
+    [`${kit}grader/tools/cli/command/package.json`]: '{ "name": "lockstep-command" }',
+    [`${kit}package.json`]: JSON.stringify({ ...top, bin: 'slow.mjs', overrides: { unused: '1', shared: '1' } }),
     'package-lock.json': JSON.stringify({ packages }),
   });
   const code = new Map([
     ['a.ts', "import { a } from 'used/part';"],
-    ['b.js', 'await import("@dev/tool")'],
+    ['b.js', 'await import("vitest")'],
     ['c.md', "import 'unused';"],
   ]);
   const [own, lock] = [...packageFiles(code, root).values()].map((it) => JSON.parse(String(it)));
   const kept = {
-    dependencies: { used: '1', 'lockstep-command': 'file:command' },
-    devDependencies: { '@dev/tool': '1' },
+    dependencies: { used: '1', 'lockstep-command': 'file:grader/tools/cli/command' },
+    devDependencies: { vitest: '1' },
   };
   expect(own).toEqual({
     ...kept,
@@ -49,7 +50,14 @@ test('the lock file keeps what is imported and what that needs, and says again w
     scripts: { start: 'lockstep start', test: 'vitest run' },
   });
   const { 'node_modules/unused': _, 'node_modules/linter': __, ...staying } = packages;
-  expect(lock.packages).toEqual({ ...staying, '': kept, 'node_modules/shared': { dev: true } });
+  expect(lock.packages).toEqual({
+    ...staying,
+    '': kept,
+    'node_modules/shared': { dev: true },
+    'node_modules/vitest': { ...packages['node_modules/vitest'], dev: true },
+    'grader/tools/cli/command': { name: 'lockstep-command' },
+    'node_modules/lockstep-command': { link: true, resolved: 'grader/tools/cli/command' },
+  });
 });
 
 describe('a copy with every lab', () => {
