@@ -106,9 +106,13 @@ const tsconfig = {
     // A kit that is linked by its path keeps its packages to itself.
     typeRoots: ['node_modules/@types', `${KIT_PACKAGE}/node_modules/@types`],
   },
-  include: ['labs', 'solutions', 'lectures'],
-  // TypeScript reads the types of a JavaScript file in a package only if it is listed.
-  files: [`${KIT_PACKAGE}/grader/grading/sandbox/process/bundle-cache.mjs`],
+  include: [
+    'labs',
+    'solutions',
+    'lectures',
+    // TypeScript reads the types of a JavaScript file in a package only if it is listed.
+    `${KIT_PACKAGE}/grader/grading/sandbox/process/bundle-cache.mjs`,
+  ],
 };
 
 const guide = `${KIT_PACKAGE}/grader/docs/course-folder.md`;

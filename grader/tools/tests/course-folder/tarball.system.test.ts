@@ -53,7 +53,7 @@ test('lab 00 with other points and the ABD lab are handed out, solved and graded
   const grades = (lab: string) =>
     parse(readFileSync(join(top, 'results', lab, 'grades.csv')), { columns: true, bom: true });
   expect(grades('00')).toMatchObject([
-    { id: 'ada', points: '100', A: '30', B: '40' },
+    { id: 'ada', points: '100', 'part A': '30', 'part B': '40' },
     { id: 'bob', points: '0' },
   ]);
   expect(grades('20')).toMatchObject([
