@@ -98,7 +98,7 @@ function readKitFolder(folder: string): Map<string, Buffer> {
 function labsImportedBy(files: ReadonlyMap<string, Buffer>): Set<string> {
   const labs = new Set<string>();
   for (const content of files.values())
-    for (const [, lab = ''] of String(content).matchAll(/from '#lab\/(\d\d-[a-z0-9-]+)'/g)) labs.add(lab);
+    for (const [, lab = ''] of String(content).matchAll(/from '[^'\n]*\/(\d\d-[a-z0-9-]+)['/]/g)) labs.add(lab);
   return labs;
 }
 
