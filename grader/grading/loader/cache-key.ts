@@ -3,7 +3,7 @@
  * program, but not that code's comments, layout or types. It is the same on every machine, and no report contains it.
  */
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { transformSync, version } from 'esbuild';
@@ -20,7 +20,7 @@ const JUDGING = ['contract', 'engine', 'grading'];
 
 /** A hash of the grader, its packages and the lab's tests. A caller adds the program, and what it asks about it. */
 export const cacheKeyOf = (lab: Manifest, root = courseRoot): string =>
-  keyOf(graderHash(root), suiteEntries(lab.id, root), lab, root);
+  keyOf(graderHash(), suiteEntries(lab.id, root), lab, root);
 
 /**
  * Test id → the same key, narrowed to the module that defines the test and what that module imports. A change to one
@@ -28,7 +28,7 @@ export const cacheKeyOf = (lab: Manifest, root = courseRoot): string =>
  */
 export async function testKeysOf(lab: Manifest, root = courseRoot): Promise<Record<string, string>> {
   const tests = allTests(await loadSuite(lab.id, root));
-  const grader = graderHash(root);
+  const grader = graderHash();
   const modules = [...modulesOf(suiteEntries(lab.id, root), lab, root).keys()]
     .map((path) => ({ path, size: modulesOf([path], lab, root).size }))
     .sort((a, b) => a.size - b.size);
@@ -50,12 +50,9 @@ function keyOf(grader: string, entries: readonly string[], lab: Manifest, root: 
   return codeHash(modulesOf(entries.concat(picture), lab, root).set('grader', grader));
 }
 
-function graderHash(root: string): string {
-  const packages = [kitRoot, root]
-    .map((folder) => join(folder, 'package.json'))
-    .filter((file) => existsSync(file))
-    .map((file) => JSON.parse(readFileSync(file, 'utf8')).dependencies);
-  return codeHash(graderSources(JUDGING).set('packages', JSON.stringify(packages)));
+function graderHash(): string {
+  const { dependencies } = JSON.parse(readFileSync(join(kitRoot, 'package.json'), 'utf8'));
+  return codeHash(graderSources(JUDGING).set('packages', JSON.stringify(dependencies)));
 }
 
 /** Path → text, for the code and style sheets in these folders of `grader/`, without their tests. */

@@ -30,7 +30,7 @@ test.each([
   expect(Object.keys(before).filter((id) => before[id] !== after[id])).toEqual(tests);
 });
 
-test("a lab's key follows the code of its tests and its picture, and the course's packages", () => {
+test("a lab's key follows the code of its tests and its picture", () => {
   const keyWith = (path: string, more: string) => {
     const root = courseOf({ ...split, [path]: `${split[path] ?? ''}\n${more}` });
     return cacheKeyOf(loadManifest(LAB, root), root);
@@ -40,8 +40,6 @@ test("a lab's key follows the code of its tests and its picture, and the course'
   expect(keyWith(`labs/${LAB}/one.ts`, 'export const handedIn = 1;')).toBe(key);
   expect(keyWith(`${suite}/helper.ts`, 'export const more = 1;')).not.toBe(key);
   expect(keyWith(`labs/${LAB}/tests/picture.ts`, 'export const picture = 1;')).not.toBe(key);
-  const withPackage = courseOf({ ...split, 'package.json': '{ "dependencies": { "a": "1" } }' });
-  expect(cacheKeyOf(loadManifest(LAB, withPackage), withPackage)).not.toBe(key);
 });
 
 const hashOf = (text: string, name = 'a.ts') => codeHash(new Map([[name, text]]));

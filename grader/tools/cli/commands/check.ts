@@ -1,6 +1,6 @@
 /** `lockstep check [lab]`: validates the course itself, and keeps its generated files up to date. */
 import { shorten } from '#engine';
-import { defaultJobs } from '#grading';
+import { defaultJobs, isInstalledLab } from '#grading';
 import { hang, plural, shortLab, styleOf } from '#views';
 import type { Generated } from '../../check/index.ts';
 import type { Context } from '../context.ts';
@@ -70,7 +70,10 @@ export async function check(args: CheckArguments, context: Context): Promise<Exi
         else if (args.verbose) pass(text);
       }
       if (summary !== undefined) pass(summary);
-      else if (args.update) print('!', `${verdictsFile(lab)} was not updated. Fix these problems first.`);
+      // Its generated files belong to the kit, and course.yaml may have changed its points.
+      if (isInstalledLab(lab, course.root)) continue;
+      if (summary === undefined && args.update)
+        print('!', `${verdictsFile(lab)} was not updated. Fix these problems first.`);
       compare(generated, lab);
       compare(markedPage(lab, course.root), lab);
       // Only a warning, because measuring again after every change to a test would take too long.

@@ -1,7 +1,7 @@
 /** `lockstep demo <lab> <variant>`, which is what `npm start` runs: grades the solution, and then breaks it. */
 import { diffComm } from 'node-diff3';
 import type { Asked, Program } from '#grading';
-import { CourseError, loadVariants } from '#grading';
+import { CourseError, loadVariants, shownInKit } from '#grading';
 import { count, playCommand, plural, renderFailure, scoreWords, shortLab, styleOf } from '#views';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
@@ -58,6 +58,9 @@ export async function demo(args: DemoArguments, context: Context): Promise<ExitC
     const failure = failed.failures.find(({ counterexample }) => counterexample !== null);
     if (failure === undefined) throw new CourseError(`${variant.caughtBy} finds no counterexample. ${advice}`);
     terminal.out(`${renderFailure(failure, lookOf(terminal))}\n`);
+    // The start of the counterexample has scrolled off most screens by now.
+    const recap = `With ${change}, Lockstep found the run above: ${failure.because}`;
+    terminal.out(`${ink.red(paragraph(terminal, recap, `  ${mark('violated')} `))}\n`);
   } finally {
     terminal.status(null);
     await judge.close();
@@ -69,7 +72,7 @@ export async function demo(args: DemoArguments, context: Context): Promise<ExitC
     listing(terminal, [
       ['Students', 'Read labs/README.md, and start the first lab:'],
       ['', `npx lockstep watch ${shortLab(first.id)}`],
-      ['Teachers', 'Read grader/docs/teaching.md, and create your own course:'],
+      ['Teachers', `Read ${shownInKit('grader/docs/teaching.md')}, and create your own course:`],
       ['', 'npx lockstep init ../my-course'],
       ['Anyone', 'Crash these nodes yourself, in your browser:'],
       ['', `${playCommand(lab.id)} --solution`],
