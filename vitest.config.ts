@@ -1,4 +1,6 @@
-import { configDefaults, defineConfig, type ViteUserConfig } from 'vitest/config';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { defineConfig, type ViteUserConfig } from 'vitest/config';
 
 // labs/*/tests/lab.test.ts are the student's own tests: the skeletons fail them as shipped, so `npm test` leaves them
 // out unless a lab is asked for by name (`npx vitest labs/01`).
@@ -6,23 +8,33 @@ const isLabNamed = process.argv.some((word) => /(^|\/)labs\//.test(word) || /^la
 
 const timeouts = { testTimeout: 120_000, hookTimeout: 120_000 };
 
-/** A file's name says which tier it belongs to. `--mode` only chooses the files; no test can see it. */
-const system = '{grader,solutions}/**/*.{system,browser}.test.ts';
-const slow = '{grader,solutions}/**/*.slow.test.ts';
+const root = import.meta.dirname;
+const testsIn = (folder: string): string[] =>
+  readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.test.ts'))
+    .map((name) => `${folder}/${name.replaceAll('\\', '/')}`);
+
+/** `npm test` runs the kit tier. `--mode` chooses the files of another, but no test can see it. */
+function tierOf(file: string): 'kit' | 'system' | 'slow' {
+  if (file.endsWith('.slow.test.ts')) return 'slow';
+  return /^solutions\/|\.(system|browser)\.test\.ts$/.test(file) ? 'system' : 'kit';
+}
 
 /**
- * These files mock nothing and change no globals, so one process runs many of them and loads the grader only once. Most
- * take less time to run than to load.
+ * A file that mocks or stubs anything, itself or through these two fixtures, gets a process of its own. The others
+ * share one, because most take less time to run than the grader takes to load.
  */
-const sharing = ['grader/{engine,views}/tests/**/*.test.ts', 'grader/grading/tests/{codec,course}/**/*.test.ts'];
+const needsIsolation = (file: string): boolean =>
+  /\bvi\.(mock|doMock|spyOn|stub|useFake)|failing-writes|fake-class/.test(readFileSync(join(root, file), 'utf8'));
 
 function projectsOf(mode: string) {
-  if (mode === 'system') return [{ name: 'system', include: [system] }];
-  if (mode === 'slow') return [{ name: 'slow', include: [slow], testTimeout: 1_800_000 }];
-  const exclude = [...configDefaults.exclude, system, slow];
+  const tier = mode === 'test' ? 'kit' : mode;
+  const files = ['grader', 'solutions'].flatMap(testsIn).filter((file) => tierOf(file) === tier);
+  if (tier === 'system') return [{ name: tier, include: files }];
+  if (tier === 'slow') return [{ name: tier, include: files, testTimeout: 1_800_000 }];
   return [
-    { name: 'isolated', include: ['{grader,solutions}/**/*.test.ts'], exclude: [...exclude, ...sharing] },
-    { name: 'shared', include: sharing, exclude, isolate: false },
+    { name: 'isolated', include: files.filter(needsIsolation) },
+    { name: 'shared', include: files.filter((file) => !needsIsolation(file)), isolate: false },
   ];
 }
 

@@ -162,6 +162,15 @@ describe('line width', () => {
   });
 });
 
+test.each(listLabs().filter(({ id }) => hasPlayground(id)))(
+  '$id has recorded results, a challenge, and a place in the weekly workflow',
+  ({ id }) => {
+    expect(text(`solutions/${id}/evidence/verdicts.txt`)).toMatch(/^solution /m);
+    expect(text(`labs/${id}/tests/playground.ts`)).toMatch(/\bchallenges\b(?!: \[\])/);
+    expect(text('.github/workflows/slow.yml')).toContain(`"${id.slice(0, 2)}"`);
+  },
+);
+
 describe('documentation', () => {
   test.each(listLabs().filter(({ id }) => hasPlayground(id)))(
     'the lesson of $id is short, shows a run, and starts with links to the rest',

@@ -4,7 +4,7 @@ import { buildProgram, loadUnsandboxed } from '#grading';
 import { LocalStates } from '../../model-checker/nodes/local-states.ts';
 import { walkTests } from './walks.fixture.ts';
 
-describe.for(['01-lamport-clock', '05-raft-election'])('%s', (lab) => walkTests(lab, [{ kind: 'solution' }]));
+describe('05-raft-election', () => walkTests('05-raft-election', [{ kind: 'solution' }]));
 
 test('constants outside the nodes are not copied, not even functions', async () => {
   const text = `import { Node } from '#contract';

@@ -203,7 +203,7 @@ describe('schemas that the codec refuses', () => {
   // biome-ignore format: a table
   test.each<[schema: TSchema, words: string]>([
     [Type.Object({ at: Type.Date() }), 'The schema of message.at cannot be used: it has the type "Date"; messages must be JSON.'],
-    [Type.String({ format: 'email' }), 'The schema of message cannot be used: ' + 'the keyword "format" is not supported (see grader/grading/codec/shape.ts).'],
+    [Type.String({ format: 'email' }), 'The schema of message cannot be used: ' + 'the keyword "format" is not supported (see Lockstep\'s grader/grading/codec/shape.ts).'],
     [Type.Union([a, Type.Object({ b: Type.Null() })]), 'The schema of message cannot be used: no field tells the objects of anyOf apart: ' + 'give each a distinct `type`.'],
     [Type.Union([a, Type.Record(Type.String(), Type.Null())]), 'The schema of message cannot be used: ' + 'one alternative is a record and another is an object, and nothing tells them apart.'],
     [Type.Union([Type.Array(a), Type.Tuple([a])]), 'The schema of message cannot be used: two alternatives are arrays, and nothing tells them apart.'],

@@ -1,4 +1,4 @@
-/** What can go wrong between the teacher and a platform. `term.test.ts` runs the autograders. */
+/** What can go wrong between the teacher and a platform. `term.system.test.ts` runs the autograders. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { devNull, tmpdir } from 'node:os';

@@ -95,7 +95,7 @@ describe('an author', () => {
   });
 
   test('strength', async () => {
-    expect(await run('strength 20 --seeds 3 --jobs 1')).toContain('mutation score');
+    expect(await run('strength 20 --seeds 3 --jobs 1')).toMatch(/ mutants: [1-9]\d* killed/);
     expect(read('solutions/20-ring/evidence/STRENGTH.md')).toMatch(/^Measured on \d{4}-\d\d-\d\d /m);
   });
 
@@ -105,7 +105,7 @@ describe('an author', () => {
   });
 
   test('check shows a changed result as a diff, and the strength page as stale', async () => {
-    edit(SUITE, /seeds: \d+/, 'seeds: 50');
+    edit(SUITE, /seeds: \d+/, 'seeds: 40');
     expect(await run('check')).toMatch(/^3 .*verdicts.txt is out of date.* - solution .* \+ solution .* is stale/);
   });
 
@@ -127,6 +127,10 @@ describe('an author', () => {
     expect(read('play.html')).toContain('20-ring');
   });
 
+  test('show', async () => {
+    expect(await run('show 20 --until greatest-wins --test four-nodes')).toMatch(/^0 .*outputs/);
+  });
+
   test('lectures', async () => {
     expect(await run('lectures build --out site')).toMatch(/^0 /);
     expect(read('site/labs/20-ring.html')).toContain('election.ts');
@@ -145,7 +149,7 @@ describe('a student', () => {
   test('npm start, list, hint and doctor', async () => {
     expect(await run(startScriptIn(student.cwd), student)).toMatch(/^0 Your current lab is 20 .*lockstep watch 20/);
     expect(await run('list', student)).toMatch(/^0 20 .*100 points/);
-    expect(await run('hint', student)).toMatch(/^0 .*\?/);
+    expect(await run('hint A', student)).toMatch(/^0 .*Can a number smaller/);
     expect(await run('doctor', student)).toMatch(/^0 /);
   });
 

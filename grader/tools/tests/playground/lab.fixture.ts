@@ -1,8 +1,22 @@
+import type { Move } from '#engine';
 import { loadManifest, type ProgramSource, readProgram } from '#grading';
 import { buildFor, loadLab } from '../../playground/index.ts';
+import type { Session } from '../../playground/session.ts';
 
 /** A lab's playground, with a program built for it. */
 export async function labWith(id: string, source: ProgramSource = { kind: 'solution' }, test?: string) {
   const lab = await loadLab(loadManifest(id), test);
   return { ...lab, built: (await buildFor(lab, readProgram(id, source))).built };
+}
+
+export const act = (session: Session, ...moves: Move[]) => session.act(moves, session.frame().at);
+
+/** Lets this many ms pass, and returns the events so far, oldest first. */
+export function after(session: Session, ms: number): string {
+  session.play(session.frame().at + 1000 * ms);
+  const { events } = session.frame();
+  return events
+    .map(({ text }) => text)
+    .reverse()
+    .join('\n');
 }

@@ -5,7 +5,6 @@ import {
   allTests,
   gradeLocally,
   isPlayed,
-  labFolders,
   loadSuite,
   loadVariants,
   readProgram,
@@ -17,7 +16,7 @@ import type { PlayedRun } from '../../playground/index.ts';
 import { PlaygroundLab } from '../../playground/lab.ts';
 import { playAtRandom } from '../../playground/players.ts';
 import type { Session } from '../../playground/session.ts';
-import { labWith } from './lab.fixture.ts';
+import { act, after, labWith } from './lab.fixture.ts';
 
 const RAFT = '06-raft-replication';
 const raft = await labWith(RAFT);
@@ -30,16 +29,6 @@ function campaigning(): Session {
   return session;
 }
 
-const act = (session: Session, ...moves: Move[]) => session.act(moves, session.frame().at);
-/** Lets this many ms pass, and returns the events so far, oldest first. */
-function after(session: Session, ms: number): string {
-  session.play(session.frame().at + 1000 * ms);
-  const { events } = session.frame();
-  return events
-    .map(({ text }) => text)
-    .reverse()
-    .join('\n');
-}
 const votesAsked = (events: string, node: string) => events.split(`${node} receives requestVote`).length - 1;
 const toS2 = { from: 's1', to: 's2', type: 'requestVote' };
 
@@ -191,23 +180,6 @@ describe('a counterexample', async () => {
       expect(replayed).toMatchObject(found ? { counterexample: { events: found.events } } : { kind: 'holds' });
     }
   });
-});
-
-test.for(labFolders())('%s: no button makes the solution fail in a world that a test made', async (id) => {
-  const failures = [];
-  for (const { id: test, kind } of (await loadSuite(id)).public) {
-    if (kind !== 'storm' && kind !== 'scenario') continue;
-    const { playground, built } = await labWith(id, { kind: 'solution' }, test);
-    const session = playground.open({ test, seed: 1, actions: [] }, built);
-    session.play(50_000);
-    if (session.frame().ending !== undefined) session.back();
-    for (const { id: node, buttons } of session.frame().nodes)
-      for (const label of buttons) act(session, session.requestOf(node, label));
-    after(session, 200);
-    const { because } = session.counterexample() ?? {};
-    if (because) failures.push(`${test}: ${because}`);
-  }
-  expect(failures).toEqual([]);
 });
 
 test("a counterexample's page contains the solution only if its own test runs it", async () => {

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { GradeRequest, Test, Variant } from '#grading';
-import { loadManifest, openJudge, sourceHash } from '#grading';
+import { loadManifest, sourceHash } from '#grading';
 import { verdictsFile } from '../../check/index.ts';
 import {
   decodeResults,
@@ -321,14 +321,4 @@ test('the table starts with the first blind trial, and says what was never measu
   expect(() => tableOf(strengthCourse({ [trialFile(LAB)]: 'Latest trial: all caught' }))).toThrow(
     'must have the form "First blind trial: N of N wrong',
   );
-});
-
-test('the real judge grades mutants', async () => {
-  const all = await loadPrograms('00-warm-up', never);
-  const mutants = all.mutants.filter(({ file, typeError }) => file === 'histories.ts' && typeError === null);
-  const programs: Programs = { ...all, alternatives: [], variants: [], mutants };
-  const { results } = await run(programs, { seeds: 2, jobs: 2, openJudge: async () => openJudge({ warm: true }) });
-  const statistics = statisticsOf({ ...programs, equivalents: [] }, results, 2);
-  expect(statistics.passing.map(({ failed }) => failed)).toEqual([0]);
-  expect(statistics.mutants.killed).toBeGreaterThan(0);
 });

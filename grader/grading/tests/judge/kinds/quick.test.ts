@@ -1,4 +1,4 @@
-/** When a test ends early. `check.test.ts` shows that a quick run is enough for all programs of the course. */
+/** When a test ends early. `lockstep check` shows that a quick run is enough for all programs of the course. */
 import { afterAll, describe, expect, test } from 'vitest';
 import { drawFrom } from '#engine';
 import { renderText } from '#views';

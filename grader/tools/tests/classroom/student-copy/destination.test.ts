@@ -42,7 +42,8 @@ describe.each(['students', 'students.zip'])('%s', (name) => {
       expect(stateOf(await handout(root, again)), where).toEqual(whole);
   });
 
-  test.runIf(name === 'students')('an interruption forgets neither the options nor a manual edit', async () => {
+  if (name.endsWith('.zip')) return; // an archive is written in one step
+  test('an interruption forgets neither the options nor a manual edit', async () => {
     const root = courseOf({ 'students/.git/HEAD': '' });
     const path = join(root, name);
     writeFile(join(path, 'solutions'), 'in the way');
