@@ -81,7 +81,7 @@ export { domain, type FirstRequests, maybe, sharesOf, textsOf, within } from './
 export { entry, own } from './entry.ts';
 export { type Amount, drawFaults, type FaultProfile, type FaultScope } from './fault-profile.ts';
 export type { Features } from './features.ts';
-export { type Player, played, type Strategy, times } from './played.ts';
+export { type Player, played, repeated, type Strategy, times } from './played.ts';
 export type { Challenge, Playground, PlaygroundWorld, RequestButton } from './playground.ts';
 export { linearizableRegister, type RegisterOperation, registerClients } from './register.ts';
 export { RegisterReply, RegisterRequest, record, tagged } from './schemas.ts';

@@ -63,3 +63,6 @@ export function played<Output>(
     },
   };
 }
+
+/** Gives a value more weight in a list to pick from: `[...repeated(1, { times: 9 }), 2]` has 2 once in ten. */
+export const repeated = <T>(value: T, { times }: { readonly times: number }): T[] => Array(times).fill(value);

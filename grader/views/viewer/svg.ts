@@ -59,7 +59,9 @@ const yOf = (row: number): number => TOP + ROW * (row + 0.5);
  * Draws the rows from `from` up to but not including `to`, so a long run can be drawn only where the reader is looking.
  */
 export function rowsOf(run: SpaceTime, layout: Layout, from: number, to: number, relations?: readonly Relation[]) {
-  const [bands, arrows, events] = [[], [], []] as [string[], string[], string[]];
+  const bands: string[] = [];
+  const arrows: string[] = [];
+  const events: string[] = [];
   const labels: Point[] = [];
   const top = yOf(from - 0.5);
   const bottom = yOf(Math.min(to, run.rows.length) - 0.5);

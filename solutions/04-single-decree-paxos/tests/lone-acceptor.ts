@@ -1,5 +1,7 @@
 /** Lab 04 A, played proposers against one acceptor. */
+
 import type { Draw, Fault, Mixture, PlannedWorld, RequestPlan } from '#course';
+import { repeated } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 import { ascending, cast, companyWith, played, valuePool } from './played.ts';
 
@@ -25,7 +27,7 @@ function world(draw: Draw, has: Mixture): PlannedWorld {
   let last = { node: '', message: paxos.prepare(1) };
   for (let i = 0; i < count; i++) {
     const newest = Math.floor((i * numbers.length) / count);
-    const back = draw.pick([0, 0, 0, 0, 1, 1, 2, draw.integer(0, newest, 'very late', i)], 'back', i);
+    const back = draw.pick([...repeated(0, { times: 4 }), 1, 1, 2, draw.integer(0, newest, 'very late', i)], 'back', i);
     const place = Math.max(0, newest - back);
     const n = numbers[place] ?? 1;
     const value = draw.pick(values, 'value', place);

@@ -3,7 +3,9 @@
  * has a fixed log and one vote per term, a played leader has a majority, and a reply answers a request that s1 has
  * really sent. Any message may be lost or arrive again at any later time, so dropping some leaves the rest legal.
  */
+
 import type { Draw, NodeId, Workload, WorkloadStep } from '#course';
+import { repeated } from '#course';
 import * as raft from '#lab/05-raft-election';
 
 export interface Peer {
@@ -148,7 +150,7 @@ export function playedPeers(draw: Draw, cast: Cast): Workload<Play> {
     const nth = play.count++;
     const echoes = draw.chance('echoes', nth) < 0.06;
     const all = echoes ? play.sent.slice(-Math.min(peers.length, 4)) : [move(play) ?? []].flat();
-    const times = echoes ? 8 : draw.pick([1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 2, 8], 'times', nth);
+    const times = echoes ? 8 : draw.pick([...repeated(1, { times: 10 }), 2, 8], 'times', nth);
     const gap = draw.between(echoes ? 0.6 : 0.1, 0.9, 'gap', nth) * min;
     const requests = all.flatMap((sent) => Array.from({ length: times }, (_, i) => send(play, sent, i * gap)));
     const isLong = draw.chance('silence', nth) < 0.04;

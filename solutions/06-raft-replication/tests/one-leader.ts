@@ -2,7 +2,16 @@
  * A world for storms in which s1 leads throughout, and no client retries for lack of a reply. In other storms, a new
  * election or a persistent client hides a request that a leader has dropped, or a follower that it has given up on.
  */
-import { type Draw, type Fault, type MessageFilter, maybe, type PlannedWorld, typed, type Workload } from '#course';
+import {
+  type Draw,
+  type Fault,
+  type MessageFilter,
+  maybe,
+  type PlannedWorld,
+  repeated,
+  typed,
+  type Workload,
+} from '#course';
 import * as raft from '#lab/06-raft-replication';
 
 const { endsWhen, workload } = typed<raft.ReplicationTypes>();
@@ -30,7 +39,7 @@ function crowd(draw: Draw, pace: number): Planned[] {
   for (let nth = 0; nth < WAVES * WAVE_SIZE; nth++) {
     const client = draw.pick(clients, 'client', nth);
     const earlier = planned.flatMap(({ request }) => (request.client === client ? [request] : []));
-    const seq = Math.max(0, ...earlier.map((it) => it.seq)) + draw.pick([1, 1, 1, 1, 9], 'seq', nth);
+    const seq = Math.max(0, ...earlier.map((it) => it.seq)) + draw.pick([...repeated(1, { times: 4 }), 9], 'seq', nth);
     const text = (key: string) => draw.pick(['', 'a', 'b'], key, nth);
     const key = draw.pick(keys, 'key', nth);
     const value = text('value');
@@ -98,7 +107,7 @@ function logsOf(draw: Draw, size: number): number[][] {
 
 /** With `compactAfter`, servers take snapshots. */
 export function oneLeader(draw: Draw, compactAfter: number | null): PlannedWorld {
-  const size = draw.pick([1, 2, 2, 3, 3, 3, 3, 4, 5], 'servers');
+  const size = draw.pick([1, 2, 2, ...repeated(3, { times: 4 }), 4, 5], 'servers');
   const maxEntries = draw.pick([1, 2, raft.promises.maxEntries.to], 'batch');
   // On a slow network, a round trip takes longer than a heartbeat interval. A message still takes at most a 20th of a
   // timeout.

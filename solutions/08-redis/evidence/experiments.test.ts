@@ -87,8 +87,9 @@ test('the report shows the tables and draws a loss', async () => {
 test("the solution's median times, except that of ODOWN, lie within the ranges measured for Redis", async () => {
   const { tests } = await grade({ tests: ['sentinel-times', 'cluster-times'] });
   const rows = tests.flatMap(({ table }) => table?.rows.slice(1) ?? []);
-  const outside = rows.filter((row) => {
-    const [, [, median = 0] = [], [least = 0, , greatest = 0] = []] = row.map((it) => it.split(' ').map(Number));
+  const outside = rows.filter(([, ours = '', redis = '']) => {
+    const [, median = 0] = ours.split(' ').map(Number);
+    const [least = 0, , greatest = 0] = redis.split(' ').map(Number);
     return !(least <= median && median <= greatest);
   });
   expect(rows).toHaveLength(9);

@@ -1,5 +1,7 @@
 /** The storm in which the student's sentinel s1 is among played servers and sentinels. Times are in periods. */
+
 import type { Draw, NodeId, PlannedWorld } from '#course';
+import { repeated } from '#course';
 import * as redis from '#lab/08-redis';
 import type { Message, MessageOf } from '../../../labs/08-redis/messages.ts';
 import { HUGE, type PlayedNetwork, playedWorld, type Subject, type Timing } from './played-peers.ts';
@@ -74,7 +76,7 @@ class PlayedSentinels {
     this.servers = servers;
     this.peers = peers;
     this.currentEpoch = pick([0, 0, 7, HUGE]);
-    this.priorities = new Map(servers.map((server) => [server, pick([100, 100, 100, 100, 20, 0])]));
+    this.priorities = new Map(servers.map((server) => [server, pick([...repeated(100, { times: 4 }), 20, 0])]));
     this.twist = quorum === 1 ? null : pick([null, null, null, 'returns', 'replaced', 'withdrawn']);
     const { failover, changeRole, stand, hello } = this.moves;
     this.disturb = pick([failover, changeRole, stand, hello, () => this.obeyLateOrder()]);

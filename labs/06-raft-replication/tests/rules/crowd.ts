@@ -1,5 +1,7 @@
 /** Sizes, counters and client requests for storms. */
+
 import type { Draw } from '#course';
+import { repeated } from '#course';
 import type { ClientRequest, Command } from '#lab/shared/raft';
 import { LARGE } from './domain.ts';
 import { extend, historyOf, valueIn } from './history.ts';
@@ -113,7 +115,7 @@ export class Crowd {
     const usual = isNew ? `${name}${nth}` : pick(this.regulars, 'client');
     const [client, seq] = (happens(0.15, 'alike') && this.lookAlike()) || [
       usual,
-      (this.latest.get(usual)?.seq ?? this.firstSeq) + pick([1, 1, 1, 1, 2, 9], 'seq'),
+      (this.latest.get(usual)?.seq ?? this.firstSeq) + pick([...repeated(1, { times: 4 }), 2, 9], 'seq'),
     ];
     const earlierKey = earlier?.type === 'command' ? earlier.op.key : earlier?.key;
     const key = earlierKey !== undefined && happens(0.5, 'same key') ? earlierKey : pick(this.keys, 'key');

@@ -2,7 +2,9 @@
  * The peers of s1, played by the test. They follow Raft, so whatever they send is legal, even in a shrunk run. But they
  * choose the worst moments.
  */
+
 import type { Draw, DrawSequence, NodeId } from '#course';
+import { repeated } from '#course';
 import * as raft from '#lab/shared/raft';
 import { Crowd, commandOf, counterStart } from './crowd.ts';
 import { LARGE } from './domain.ts';
@@ -101,7 +103,7 @@ export class PlayedCluster {
     const usual = (network.isHealed ? undefined : ranked.find(canWin)) ?? ranked.at(-1);
     const server = usual !== undefined && (network.isHealed || draw.happens(0.8)) ? usual : draw.pick(ranked);
     const backers = this.rotated(backersOf(server));
-    const term = Math.max(...backers.map((it) => it.term)) + draw.pick([1, 1, 1, 1, 1, 2, 3, 90]);
+    const term = Math.max(...backers.map((it) => it.term)) + draw.pick([...repeated(1, { times: 5 }), 2, 3, 90]);
     const rival = new Rival(server, term);
     this.rival = rival;
     for (const it of backers) if (!rival.leads) rival.hears(it.id, it.answer(server.id, rival.request));
@@ -133,7 +135,7 @@ export class PlayedCluster {
       const index = Math.max(1, log.snapshotIndex, Math.min(wanted, commitIndex));
       this.network.send(server, server.snapshotAt(rival.term, index, ++this.round));
     } else {
-      const prev = draw.pick([rival.agreed, settled]) + draw.pick([0, 0, 0, 0, 0, 1, -1, -2, -9]);
+      const prev = draw.pick([rival.agreed, settled]) + draw.pick([...repeated(0, { times: 5 }), 1, -1, -2, -9]);
       const count = draw.happens(spreads ? 0.6 : 0.25) ? draw.pick([0, 0, 1, 2]) : LARGE.batch;
       this.request(rival, Math.max(log.snapshotIndex, prev), count);
     }

@@ -2,7 +2,7 @@
  * A world for storms in which s1 is the only real server. Its played peers take turns with it as leader. A real cluster
  * needs several elections to produce one conflict, or one reply from an earlier term; here most terms do.
  */
-import { type Draw, drawFaults, type Fault, type PlannedWorld, type RequestPlan, typed } from '#course';
+import { type Draw, drawFaults, type Fault, type PlannedWorld, type RequestPlan, repeated, typed } from '#course';
 import * as raft from '#lab/shared/raft';
 import { Crowd, SNAPSHOT_SIZE, sizeUpTo } from './crowd.ts';
 import { LARGE, ranges } from './domain.ts';
@@ -104,7 +104,7 @@ class Schedule {
   private leaveToRival(turn: number): boolean {
     const { draw, delay, played } = this;
     const isUnseen = this.peers >= 4 && draw.chance('unseen', turn) < 0.25 * played.leads;
-    const requests = isUnseen ? 0 : draw.pick([0, 1, 1, 1, 1, 1, 1, 1, 2, 2, 2, 3, 5], 'requests', turn);
+    const requests = isUnseen ? 0 : draw.pick([0, ...repeated(1, { times: 7 }), 2, 2, 2, 3, 5], 'requests', turn);
     const spreads = draw.chance('spreads', turn) < 0.5;
     this.add((cluster) => cluster.elect(requests === 0 || draw.chance('asks', turn) < 0.2), 3 * delay);
     if (isUnseen) this.add((cluster) => cluster.leadUnseen(), delay);

@@ -2,7 +2,9 @@
  * The played servers as an adversary: which of their legal steps they take, and what becomes of their replies. They
  * keep Raft's rules, so whatever they send is legal, even in a shrunk run.
  */
+
 import type { Draw, NodeId, WorkloadRequest } from '#course';
+import { repeated } from '#course';
 import * as raft from '#lab/07-raft-membership';
 import { conditionOf, type Tick } from './episodes.ts';
 import { JUDGED, nextConfiguration, type Setting } from './setting.ts';
@@ -236,8 +238,8 @@ export class Cluster {
 
   private inform(rival: raft.Rival, tick: Tick): void {
     if (this.sendsSnapshot(rival, tick)) return;
-    const prev = rival.agreed + this.draw.pick([0, 0, 0, 0, 0, -1, -3, 1], 'prev', tick.key);
-    this.request(rival, prev, this.draw.pick([0, 1, Infinity, Infinity, Infinity, Infinity], 'count', tick.key));
+    const prev = rival.agreed + this.draw.pick([...repeated(0, { times: 5 }), -1, -3, 1], 'prev', tick.key);
+    this.request(rival, prev, this.draw.pick([0, 1, ...repeated(Infinity, { times: 4 })], 'count', tick.key));
   }
 
   private sendsSnapshot({ server: leader, term }: raft.Rival, { key, crashes }: Tick): boolean {

@@ -1,5 +1,5 @@
 /** What a run draws before it starts: its machines and their logs, its options, and what will be asked of s1. */
-import { type Draw, type Mixture, type NodeId, within } from '#course';
+import { type Draw, type Mixture, type NodeId, repeated, within } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
 const { promises } = raft;
@@ -98,7 +98,7 @@ function historyOf(draw: Draw, setting: Pick<Setting, 'machines' | 'demand' | 't
 
 function timesOf(draw: Draw, isSteady: boolean) {
   const electionTimeoutMin = 60 * within(draw, { from: 1, to: promises.timeoutMin.to / 60 }, 'timeout');
-  const heartbeats = isSteady ? 2 : draw.pick([2, 2, 2, 2, 3, 5], 'heartbeats');
+  const heartbeats = isSteady ? 2 : draw.pick([...repeated(2, { times: 4 }), 3, 5], 'heartbeats');
   return {
     electionTimeoutMin,
     electionTimeoutMax: electionTimeoutMin * draw.pick(isSteady ? [1.5] : [1.5, 1.5, 1.5, 2], 'range'),
