@@ -14,7 +14,7 @@ const testsIn = (folder: string): string[] =>
     .filter((name) => name.endsWith('.test.ts'))
     .map((name) => `${folder}/${name.replaceAll('\\', '/')}`);
 
-/** `npm test` runs the kit tier. `--mode` chooses the files of another, but no test can see it. */
+/** `npm test` runs the kit tier. `--mode` selects another tier; tests behave the same in every mode. */
 function tierOf(file: string): 'kit' | 'system' | 'slow' {
   if (file.endsWith('.slow.test.ts')) return 'slow';
   return /^solutions\/|\.(system|browser)\.test\.ts$/.test(file) ? 'system' : 'kit';

@@ -18,7 +18,7 @@ import { save } from './save.ts';
 /** The groups that can affect a verdict. */
 const JUDGING = ['contract', 'engine', 'grading'];
 
-/** A hash of the grader, its packages and the lab's tests. A caller adds the program, and what it asks about it. */
+/** A hash of the grader, its packages and the lab's tests. A caller adds the program and the grading options. */
 export const cacheKeyOf = (lab: Manifest, root = courseRoot): string =>
   keyOf(graderHash(), suiteEntries(lab.id, root), lab, root);
 
@@ -73,7 +73,7 @@ const compiledFile = join(courseRoot, `node_modules/.cache/lockstep/code-hashes-
 const COMPILED_MAX = 5000;
 let compiled: Map<string, string> | undefined;
 
-/** Like `hashFiles`, but of a TypeScript or JavaScript file only the code counts, not its comments, layout or types. */
+/** Like `hashFiles`, but ignores comments, layout and types in TypeScript and JavaScript files. */
 export function codeHash(files: ReadonlyMap<string, string>): string {
   compiled ??= readCompiled();
   const sizeBefore = compiled.size;

@@ -41,7 +41,17 @@ export { applyEdits } from './program-edits.ts';
 export { handInOf, knownPrograms, type ProgramSource, readProgram, withGiven, withStandIns } from './read-program.ts';
 export { decodeText, readText, reasonOf, SIZE_MAX, tooLargeFile } from './read-text.ts';
 export { courseRoot, foldersAround, isCourseFolder, KIT_PACKAGE, kitOf, kitRoot, rootFor, shownInKit } from './root.ts';
-export { describeFileError, discard, draftFor, isDraft, removeBelow, removeDrafts, type Saved, save } from './save.ts';
+export {
+  describeFileError,
+  discard,
+  draftFor,
+  isDraft,
+  removeBelow,
+  removeDrafts,
+  type Saved,
+  save,
+  saveOrThrow,
+} from './save.ts';
 export { editedFiles, readSkeleton, shippedSkeleton, skeletonPath, staleSkeletons } from './skeletons.ts';
 export {
   builtGraph,

@@ -1,4 +1,4 @@
-/** What the kit says about itself, and the settings that it passes on to the repositories that it creates. */
+/** The kit's version, and the settings that it passes on to the repositories that it creates. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { kitRoot } from './root.ts';

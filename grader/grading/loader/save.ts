@@ -18,6 +18,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { UsageError } from '../course/errors.ts';
 
 export type Saved = { readonly kind: 'saved' } | { readonly kind: 'refused'; readonly why: string };
 
@@ -46,6 +47,13 @@ export function save(path: string, data: string | Uint8Array, options: SaveOptio
     if (temporary !== undefined && why !== exists) discard(temporary);
     return { kind: 'refused', why };
   }
+}
+
+/** Like `save`, but creates the folder, and throws a UsageError if the file cannot be written. */
+export function saveOrThrow(path: string, data: string | Uint8Array, shown = path): void {
+  const saved = save(path, data, { makeFolder: true });
+  if (saved.kind === 'refused')
+    throw new UsageError(`${shown} cannot be written: ${saved.why}. Fix this and run the command again.`);
 }
 
 /** The temporary file in which this process prepares `file`. Calls `removeDrafts` first. */

@@ -9,8 +9,13 @@ import { correctLine, skeletonLine } from './verdicts.ts';
 const intensityMin = { deliveries: 200, faults: 2, runs: 100 } as const;
 
 /** A skeleton fails with a Todo or because of one, never with an exception. Returns its line of verdicts.txt. */
-export async function checkSkeleton({ grade, say }: LabCheck): Promise<string[]> {
-  const report = await grade({ kind: 'handed-in' }, { quick: true });
+export async function checkSkeleton(check: LabCheck): Promise<string[]> {
+  if (check.isFull) await skeletonRun(check, 'full');
+  return skeletonRun(check, 'quick');
+}
+
+async function skeletonRun({ grade, say }: LabCheck, run: 'quick' | 'full'): Promise<string[]> {
+  const report = await grade({ kind: 'handed-in' }, { quick: run === 'quick' });
   if (typeof report === 'string') {
     say(false, `skeleton: ${report}`);
     return [];
@@ -50,7 +55,7 @@ export async function checkAlternative(check: LabCheck, { id, files }: Alternati
   return [correctLine(quick)];
 }
 
-/** The report, if these tests (default: all) give the program every point that they decide. */
+/** The report, if these tests (default: all) give the program full points for the rules that they test. */
 async function accepted(
   { grade, say }: LabCheck,
   source: ProgramSource,
@@ -83,7 +88,7 @@ const isIntense = (storm: TestResult): boolean =>
 
 async function checkIntensity({ grade, isFull, say }: LabCheck, graded: TestResult): Promise<void> {
   let storm = graded;
-  // The median of a few runs says more about their seeds than about the storm, so it is never held against it.
+  // The median of a few runs says more about their seeds than about the storm, so measure a weak one again.
   if (storm.runs.tried < intensityMin.runs && (isFull || !isIntense(storm))) {
     const more = await grade({ kind: 'solution' }, { test: storm.id, seeds: intensityMin.runs });
     if (typeof more === 'string') return say(false, `storm ${storm.id}: ${more}`);

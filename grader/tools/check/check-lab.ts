@@ -6,7 +6,7 @@ import pLimit from 'p-limit';
 import type { Judge, JudgeOptions } from '#grading';
 import { loadManifest, loadSuite, loadVariants } from '#grading';
 import { plural } from '#views';
-import { checkPrograms, type ProgramsRequest } from './check-programs.ts';
+import { checkPrograms, outcomeKey, type ProgramsRequest } from './check-programs.ts';
 import { courseText, type Generated } from './generated.ts';
 import { judgedText } from './histories/index.ts';
 import type { CheckLine } from './lab-check.ts';
@@ -14,7 +14,7 @@ import { lintLab } from './lint-lab.ts';
 import { refreshedSpec } from './specification.ts';
 import { verdictsFile } from './verdicts.ts';
 
-export interface CheckRequest extends Omit<ProgramsRequest, 'judge'> {
+export interface CheckRequest extends Omit<ProgramsRequest, 'judge' | 'key'> {
   readonly labs: readonly string[];
   /** How many labs are checked at the same time. */
   readonly jobs: number;
@@ -29,6 +29,8 @@ interface CheckedLab {
   readonly generated: Generated;
   /** What verdicts.txt would say, right or wrong. Undefined if no program was run. */
   readonly verdicts?: string;
+  /** One of the lab's files could not be loaded. */
+  readonly isUnreadable?: boolean;
 }
 
 const failed = (problems: readonly string[]): CheckLine[] => problems.map((text) => ({ ok: false, text }));
@@ -37,21 +39,27 @@ const failed = (problems: readonly string[]): CheckLine[] => problems.map((text)
 export async function* checkLabs(request: CheckRequest): AsyncGenerator<CheckedLab & { readonly lab: string }> {
   const ended = new AbortController();
   const signal = AbortSignal.any([request.signal, ended.signal]);
-  const checkOne = async (lab: string) => {
+  const checkOne = async (lab: string, key: string | undefined) => {
     signal.throwIfAborted();
     const judge = await request.openJudge({ warm: true, workers: 1 });
     try {
-      return { lab, ...(await checkLab(lab, { ...request, judge, signal })) };
+      return { lab, ...(await checkLab(lab, { ...request, judge, key, signal })) };
     } finally {
       await judge.close();
     }
   };
   const limit = pLimit(request.jobs);
-  const checks = request.labs.map((lab) => limit(checkOne, lab));
+  // The keys are taken now, because this process keeps running the code that it has loaded, whatever is edited later.
+  const checks = request.labs.map((lab) => limit(checkOne, lab, outcomeKey(lab)));
   // This also keeps a later lab's error from counting as unhandled while an earlier lab is awaited.
   const allSettled = Promise.allSettled(checks);
   try {
-    for (const check of checks) yield await check;
+    for (const check of checks) {
+      const checked = await check;
+      // Read the pages again: they may have been edited in the meantime, and `--update` must not undo that.
+      const pages = checked.isUnreadable ? [] : (await pagesOf(checked.lab)).pages;
+      yield { ...checked, generated: new Map([...pages, ...checked.generated]) };
+    }
   } finally {
     ended.abort();
     await allSettled;
@@ -61,13 +69,16 @@ export async function* checkLabs(request: CheckRequest): AsyncGenerator<CheckedL
 async function checkLab(lab: string, request: ProgramsRequest): Promise<CheckedLab> {
   const generated = new Map<string, string>();
   try {
-    const problems = [...(await lintLab(lab)), ...(await refreshPages(lab, generated))];
+    const problems = [...(await lintLab(lab)), ...(await pagesOf(lab)).problems];
     if (problems.length > 0) return { lines: failed(problems), generated }; // an incomplete lab cannot be graded
 
     const { lines, verdicts, example, isCached } = await checkPrograms(loadManifest(lab), request);
     if (lines.some(({ ok }) => !ok)) return { lines, generated, verdicts };
+    const picture = `labs/${lab}/run.svg`;
+    if (example === undefined && courseText(picture) !== undefined)
+      return { lines: failed([`${picture} cannot be drawn, because the playground has no example.`]), generated };
     generated.set(verdictsFile(lab), verdicts);
-    if (example !== undefined) generated.set(`labs/${lab}/run.svg`, example);
+    if (example !== undefined) generated.set(picture, example);
     const { variants, alternatives } = loadVariants(lab);
     const summary =
       `Accepted: the solution and ${plural(alternatives.length, 'alternative')}. ` +
@@ -75,19 +86,21 @@ async function checkLab(lab: string, request: ProgramsRequest): Promise<CheckedL
     return { lines, summary, generated, verdicts };
   } catch (error) {
     // The other labs can still be checked. A lab's bundle has its own class of this name.
-    if (error instanceof Error && error.name === 'CourseError') return { lines: failed([error.message]), generated };
+    if (error instanceof Error && error.name === 'CourseError')
+      return { lines: failed([error.message]), generated, isUnreadable: true };
     throw error;
   }
 }
 
-/** Adds the pages that are partly written by hand to `generated`. Returns the problems that their author must fix. */
-async function refreshPages(lab: string, generated: Map<string, string>): Promise<string[]> {
+/** The files that are partly written by hand, brought up to date, and the problems that their author must fix. */
+async function pagesOf(lab: string): Promise<{ pages: Generated; problems: string[] }> {
+  const pages = new Map<string, string>();
   const problems: string[] = [];
   const specPath = `labs/${lab}/spec.md`;
   const spec = courseText(specPath);
   if (spec !== undefined) {
     const refreshed = await refreshedSpec(lab, spec);
-    generated.set(specPath, refreshed.text);
+    pages.set(specPath, refreshed.text);
     problems.push(...refreshed.problems);
   }
   const historiesPath = `solutions/${lab}/evidence/rules.txt`;
@@ -95,10 +108,10 @@ async function refreshPages(lab: string, generated: Map<string, string>): Promis
   if (histories !== undefined) {
     const suite = await loadSuite(lab);
     try {
-      generated.set(historiesPath, judgedText(histories, suite));
+      pages.set(historiesPath, judgedText(histories, suite));
     } catch (error) {
       problems.push(`${historiesPath}: ${(error as Error).message}`); // only errors are thrown
     }
   }
-  return problems;
+  return { pages, problems };
 }

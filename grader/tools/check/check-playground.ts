@@ -1,4 +1,4 @@
-/** Checks a lab's playground: no move gets a correct program accused, and every challenge can be won. */
+/** Checks a lab's playground: no move makes a correct program fail, and every challenge can be won. */
 import { isDeepStrictEqual } from 'node:util';
 import { decodeTranscript, encodeTranscript } from '#engine';
 import type { Alternative, BuiltProgram, ProgramSource } from '#grading';
@@ -35,7 +35,7 @@ export async function checkPlayground(
         if (because !== undefined)
           say(
             false,
-            `playground ${world.id}, seed ${seed}: random moves accuse the ${label} (${property}): ${because}`,
+            `playground ${world.id}, seed ${seed}: the ${label} violates ${property} after random moves: ${because}`,
           );
       }
     }
@@ -44,7 +44,7 @@ export async function checkPlayground(
   for (const { id, test, variant } of lab.playground.menu.challenges) {
     const program = variant ? await build({ kind: 'variant', id: variant }) : solution;
     const problem = await challengeProblem(lab, id, test, program);
-    say(problem === undefined, `challenge ${id}: ${problem ?? 'it can be won by hand, but not by waiting'}`);
+    say(problem === undefined, `challenge ${id}: ${problem ?? 'it can be won, and needs at least one move'}`);
   }
 
   const example = lab.playground.example(solution);

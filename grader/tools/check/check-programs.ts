@@ -2,6 +2,7 @@
 import type { Judge, Manifest, ProgramSource } from '#grading';
 import {
   allTests,
+  CourseError,
   cacheKeyOf,
   codeHash,
   correctPrograms,
@@ -9,12 +10,14 @@ import {
   domainEntry,
   graderSources,
   knownPrograms,
+  loadManifest,
   loadSuite,
   loadVariants,
   modulesOf,
   playgroundEntry,
   readProgram,
   testKeysOf,
+  UsageError,
 } from '#grading';
 import { type Capacity, readCache, readOutcome, writeCache, writeOutcome } from '../cache/index.ts';
 import { checkAlternative, checkSkeleton, checkSolution } from './check-correct.ts';
@@ -28,6 +31,8 @@ import { renderVerdicts } from './verdicts.ts';
 export interface ProgramsRequest {
   /** Also grade the alternatives in full, and measure the storms more thoroughly. No generated file depends on it. */
   readonly isFull: boolean;
+  /** The result of `outcomeKey` when the command started. */
+  readonly key: string | undefined;
   readonly judge: Pick<Judge, 'grade'>;
   readonly signal: AbortSignal;
   /** Called with a program's name before it is graded. */
@@ -51,12 +56,11 @@ const ALL_PROGRAMS: Capacity = { results: 20_000, characters: 100_000_000 };
  */
 export async function checkPrograms(
   manifest: Manifest,
-  { isFull, judge, signal, onProgram }: ProgramsRequest,
+  { isFull, key, judge, signal, onProgram }: ProgramsRequest,
 ): Promise<Outcome & { readonly isCached: boolean }> {
   const lab = manifest.id;
   const outcomeName = `check/${lab}${isFull ? '-full' : ''}`;
-  const key = outcomeKey(manifest);
-  const known = readOutcome<Outcome>(courseRoot, outcomeName, key);
+  const known = key === undefined ? undefined : readOutcome<Outcome>(courseRoot, outcomeName, key);
   if (known !== undefined) return { ...known, isCached: true };
 
   const resultsName = `check/${lab}-results`;
@@ -70,19 +74,24 @@ export async function checkPrograms(
     if (outcome.kind === 'course-bug') return outcome.text;
     if (outcome.kind === 'interrupted') return 'the judge exited early, perhaps because it ran out of memory';
     const { report } = outcome;
+    // That depends on the machine, so it must not count as catching a variant.
+    const stopped = report.tests.find(({ verdict }) => verdict === 'stopped');
+    if (stopped !== undefined) return `it had to be stopped in ${stopped.id}. ${stopped.because}`;
     return report.problems.map(({ file, line, text }) => `${file}:${line} ${text}`).join('; ') || report;
   };
   const lines: CheckLine[] = [];
   const say = (ok: boolean, text: string) => void lines.push({ ok, text });
+  let outcome: Outcome | undefined;
   try {
-    const generated = await runSteps({ manifest, tests: allTests(await loadSuite(lab)), isFull, grade, say });
-    const outcome = { lines, ...generated };
-    // A problem is not cached, because it may name a line, which a comment can move.
-    const isReusable = lines.every(({ ok }) => ok) && outcomeKey(manifest) === key;
-    if (isReusable) writeOutcome(courseRoot, outcomeName, key, outcome);
+    outcome = { lines, ...(await runSteps({ manifest, tests: allTests(await loadSuite(lab)), isFull, grade, say })) };
     return { ...outcome, isCached: false };
   } finally {
-    writeCache(courseRoot, resultsName, cached, ALL_PROGRAMS);
+    // After an edit, there is no telling which version of the code gave which result.
+    if (key !== undefined && outcomeKey(lab) === key) {
+      writeCache(courseRoot, resultsName, cached, ALL_PROGRAMS);
+      // A problem is not cached, because it may name a line, which a comment can move.
+      if (outcome?.lines.every(({ ok }) => ok)) writeOutcome(courseRoot, outcomeName, key, outcome);
+    }
   }
 }
 
@@ -111,8 +120,17 @@ async function runSteps(check: LabCheck): Promise<Omit<Outcome, 'lines'>> {
   return { verdicts: renderVerdicts(lab, verdicts), example: await checkPlayground(check, alternatives) };
 }
 
-/** The lab's cache key, extended with everything else that `runSteps` reads. */
-function outcomeKey(manifest: Manifest): string {
+/** The lab's cache key, extended with everything else that `runSteps` reads. Undefined if that cannot be read. */
+export function outcomeKey(lab: string): string | undefined {
+  try {
+    return codeHash(inputsOf(loadManifest(lab)));
+  } catch (error) {
+    if (error instanceof CourseError || error instanceof UsageError) return undefined; // the check will report it
+    throw error;
+  }
+}
+
+function inputsOf(manifest: Manifest): Map<string, string> {
   const lab = manifest.id;
   const { variants, alternatives } = loadVariants(lab);
   const claims = variants.map(({ title, source, alsoCosts, edits, ...claimed }) => claimed);
@@ -127,5 +145,5 @@ function outcomeKey(manifest: Manifest): string {
     const program = readProgram(lab, source);
     for (const [name, text] of program.files) files.set(`${program.label}/${name}`, text);
   }
-  return codeHash(files);
+  return files;
 }

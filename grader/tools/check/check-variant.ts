@@ -4,7 +4,7 @@
  */
 import { decodeTranscript, fromBase64 } from '#engine';
 import type { CorrectPrograms, Counterexample, GradeReport, Variant } from '#grading';
-import { accused, affectedTests, readProgram, replayTranscript } from '#grading';
+import { accused, affectedTests, isRemark, readProgram, replayTranscript } from '#grading';
 import { countRepeats, gradeCommand, plainPage, shown as printable, renderText } from '#views';
 import { type Caught, type LabCheck, rulesIn, sourceOf } from './lab-check.ts';
 import { variantLine } from './verdicts.ts';
@@ -59,8 +59,11 @@ export async function checkVariant(
 
   const failure = own.failures.find(({ counterexample }) => counterexample?.events.length);
   const shown = failure?.counterexample ?? undefined;
+  const isOfOneRun = !['property-test', 'statistical-test'].includes(result.kind);
+  if (shown === undefined && isOfOneRun && !isRemark(breaks, manifest))
+    return fail(`${caughtBy} shows no counterexample`);
   if (failure !== undefined && shown !== undefined) {
-    // As `grade --test` prints it, which never takes a failing test for a sign that its part is not started.
+    // Render it as `grade --test` does, without marking parts as not started.
     const asNamed = { ...own, asked: { part: null, test: caughtBy }, unstarted: [] };
     const text = renderText(asNamed, { ...plainPage, show: failure.id });
     for (const problem of [...reportProblems(text, shown), ...(await runProblems(shown, check, correct))])

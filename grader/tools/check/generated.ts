@@ -1,14 +1,14 @@
-/** Compares the files that `check` generates with those in the course, and rewrites them with `--update`. */
+/** Compares the files that `check` generates with those in the course. */
 import { join } from 'node:path';
-import { courseRoot, readText, save, UsageError } from '#grading';
+import { courseRoot, readText } from '#grading';
 
 /** Path from the root of the course → the text that the file should have. */
 export type Generated = ReadonlyMap<string, string>;
 
-export interface Outdated {
+interface Outdated {
   readonly path: string;
   readonly text: string;
-  /** The lines that go, with a `-`, and those that come, with a `+`. Undefined if the file is missing. */
+  /** The removed (`-`) and added (`+`) lines. Undefined if the file is missing. */
   readonly changes: readonly string[] | undefined;
 }
 
@@ -34,10 +34,4 @@ function changedLines(before: string, after: string): string[] {
   };
   const changes = [...onlyIn(before, after, '-'), ...onlyIn(after, before, '+')];
   return changes.sort((a, b) => a.place - b.place).map(({ line }) => line);
-}
-
-/** Throws a UsageError. */
-export function rewrite({ path, text }: Outdated): void {
-  const saved = save(join(courseRoot, path), text, { makeFolder: true });
-  if (saved.kind === 'refused') throw new UsageError(`${path} cannot be written: ${saved.why}.`);
 }

@@ -4,5 +4,5 @@
  * `lint-lab.ts`.
  */
 export { checkLabs } from './check-lab.ts';
-export { type Generated, outdatedIn, rewrite } from './generated.ts';
+export { type Generated, outdatedIn } from './generated.ts';
 export { verdictsFile } from './verdicts.ts';

@@ -1,6 +1,6 @@
 /**
  * A lab's verdicts.txt, which has one line for each known program. A refactoring leaves the file as it is, and any
- * other change shows in its diff. So a line has only numbers and ids: no sentences of rules, and no line numbers.
+ * other change shows in its diff. So a line has only numbers and ids: no rule texts, and no line numbers.
  */
 import type { Counterexample, GradeReport, TestResult } from '#grading';
 import { count, plural, shortLab } from '#views';
@@ -16,7 +16,7 @@ export const renderVerdicts = (lab: string, lines: readonly string[]): string =>
 # A correct program: the tests that use its own files, and their size in a quick run. The events are those of one
 # median run of each test.
 # A variant: the most that it can still score once it is caught (without the bonus), the rule that it violates, the test
-# that catches it with the runs that failed, and the length of the counterexample.
+# that catches it, how many runs failed, and the length of the counterexample.
 
 ${lines.join('\n')}
 `;
@@ -38,17 +38,20 @@ export function correctLine({ program, tests }: GradeReport): string {
   return lineOf(program, `accepted by ${plural(tests.length, 'test')}`, ...sizes);
 }
 
+function effortOf({ runs, explored }: TestResult): string {
+  if (explored !== null) return plural(explored.states, 'state');
+  // No single run fails when a mean is wrong, or when the rule is only a remark.
+  return `${runs.failed === 0 ? 'judged over' : `${count(runs.failed)} of`} ${plural(runs.tried, 'run')}`;
+}
+
 /** `test`: the result of the test that the variant names. */
 export function variantLine({ variant, report }: Caught, test: TestResult, shown: Counterexample | undefined): string {
-  const { id, runs, explored } = test;
-  const effort =
-    explored === null ? `${count(runs.failed)} of ${plural(runs.tried, 'run')}` : plural(explored.states, 'state');
   const length = shown === undefined ? 'no run to show' : plural(shown.events.length, 'event');
   return lineOf(
     report.program,
     `at most ${plural(bestCase(report), 'point')}`,
     variant.breaks,
-    `${id}: ${effort}`,
+    `${test.id}: ${effortOf(test)}`,
     length,
   );
 }

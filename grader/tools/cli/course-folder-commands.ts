@@ -27,7 +27,7 @@ export function courseFolderCommands({ add, context }: Commands): void {
       const folders = (await context.courseFolder()).adopt(lab, root);
       const text =
         `Adopted ${folders.join(', ')}. Commit these files; new versions of Lockstep no longer change them. ` +
-        'If course.yaml has "points" for an adopted lab, remove them, because its lab.json has them now.';
+        'If course.yaml has "points" for an adopted lab, check that its lab.json has them too, and remove them.';
       terminal.out(paragraph(terminal, text));
     });
 }

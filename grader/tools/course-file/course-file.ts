@@ -169,7 +169,10 @@ export function readCourseFile(root: string, refuse: Refuse): CourseFile | undef
     const { id, lecture } = assignment.lab;
     if (entry.points !== undefined && !isInstalledLab(id, root)) {
       const refusePoints = at('labs', nth, 'points');
-      refusePoints(`This lab is part of your repository, so its points are in labs/${id}/lab.json. Remove "points".`);
+      refusePoints(
+        `This lab is part of your repository, so its points are in labs/${id}/lab.json. ` +
+          'Set them there, then remove "points".',
+      );
     }
     if (lecture !== undefined) chapters.set(lecture, { ...(release && { release }), ...(answers && { answers }) });
     labs.push(assignment);

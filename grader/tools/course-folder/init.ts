@@ -1,10 +1,9 @@
 /** Creates a course folder. It installs no packages, so it needs no network. */
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
-import { dotFiles, KIT_PACKAGE, kitRoot, labFolders, UsageError } from '#grading';
+import { dotFiles, KIT_PACKAGE, kitRoot, labFolders, saveOrThrow, UsageError } from '#grading';
 import { shortLab } from '#views';
 import { COURSE_FILE } from '../course-file/index.ts';
-import { write } from './write.ts';
 
 export interface InitRequest {
   /** As the user typed it. */
@@ -24,11 +23,11 @@ export function initCourse({ folder, cwd, from }: InitRequest, kit = kitRoot): s
     throw new UsageError(`${folder} already contains a course. Choose a new folder: npx lockstep init ../my-course`);
   const dependency = dependencyOn(from === undefined ? originOf(kit) : { address: from, base: cwd }, root);
 
-  write(join(root, 'package.json'), json(packageFor(root, dependency, kit)));
+  saveOrThrow(join(root, 'package.json'), json(packageFor(root, dependency, kit)));
   for (const [name, text] of Object.entries(dotFiles)) {
     const path = join(root, name);
     const before = existsSync(path) ? `${readFileSync(path, 'utf8')}\n` : '';
-    if (!before.includes(text)) write(path, before + text);
+    if (!before.includes(text)) saveOrThrow(path, before + text);
   }
   const files = {
     'tsconfig.json': json(tsconfig),
@@ -36,7 +35,8 @@ export function initCourse({ folder, cwd, from }: InitRequest, kit = kitRoot): s
     'lectures/index.md': '# Lecture notes\n\nPress `/` to search.\n',
     [COURSE_FILE]: courseFile(labFolders(kit)), // last, so that an interrupted attempt can be repeated
   };
-  for (const [name, text] of Object.entries(files)) if (!existsSync(join(root, name))) write(join(root, name), text);
+  for (const [name, text] of Object.entries(files))
+    if (!existsSync(join(root, name))) saveOrThrow(join(root, name), text);
   return dependency;
 }
 
@@ -58,7 +58,7 @@ interface Origin {
   readonly base: string;
 }
 
-/** If npm or npx has installed the kit, the package.json above it says from where. */
+/** If npm or npx has installed the kit, the package.json above it records its source. */
 function originOf(kit: string): Origin {
   if (basename(dirname(kit)) !== 'node_modules') return { address: kit, base: kit };
   const base = resolve(kit, '../..');
@@ -73,7 +73,7 @@ function dependencyOn({ address, base }: Origin, root: string): string {
   if (isTarball || existsSync(join(path, 'grader'))) return `file:${relative(root, path).replaceAll('\\', '/')}`;
   throw new UsageError(
     `"${address}" is not a folder with Lockstep, a tarball or a Git address. Pass one of those to --from. ` +
-      'A name or a version will not do, because the package "lockstep" on npm is not this project.',
+      'You cannot use a package name or version, because the package "lockstep" on npm is not this project.',
   );
 }
 

@@ -13,12 +13,12 @@ import {
   labAmong,
   readInstallRecord,
   removeBelow,
+  saveOrThrow,
   UsageError,
 } from '#grading';
 import { shortLab } from '#views';
 import { COURSE_FILE, loadCourseFile, readEntries, throwingMistakes } from '../course-file/index.ts';
 import { filesIn, namesIn, type PlannedFolder, planFolders } from './plan.ts';
-import { write } from './write.ts';
 
 export interface InstallOptions {
   /** Returns the specification with the points of the lab as it is now installed. This is slow. */
@@ -89,7 +89,8 @@ export function adopt(typed: string, root: string): string[] {
   );
   if (folders.length === 0) throw new UsageError(`${name} is already part of this course. You can edit and commit it.`);
   // The file stays, so that `git pull` replaces the record in a colleague's installed copy.
-  for (const folder of folders) write(join(root, folder, INSTALL_RECORD), `# Adopted from Lockstep ${kitVersion()}.\n`);
+  for (const folder of folders)
+    saveOrThrow(join(root, folder, INSTALL_RECORD), `# Adopted from Lockstep ${kitVersion()}.\n`);
   return folders;
 }
 
@@ -120,8 +121,8 @@ function editedFiles(folder: string): string[] {
 }
 
 /**
- * An edited file that the plan changes too. Keeping it would mean grading with a mixture of two versions, or with other
- * points than course.yaml says. Hand-in files do not count, because they are there to be edited.
+ * An edited file that the plan changes too. Keeping it would mean grading with a mixture of two versions, or with
+ * points that differ from course.yaml. Hand-in files do not count, because they are there to be edited.
  */
 function conflictIn(folder: string, plan: PlannedFolder): string | undefined {
   const record = readInstallRecord(folder);
@@ -146,16 +147,16 @@ function update(
   const hashes = { ...readInstallRecord(target)?.files };
   const edited = editedFiles(target);
   // Without a record, a half-written folder would pass for the course's own.
-  write(join(target, INSTALL_RECORD), installRecordText({ source: '', files: hashes }));
+  saveOrThrow(join(target, INSTALL_RECORD), installRecordText({ source: '', files: hashes }));
   for (const path of Object.keys(hashes).filter((it) => !plan.files.has(it))) {
     if (hashAt(join(target, path)) === hashes[path]) removeBelow(target, path);
     delete hashes[path];
   }
   for (const [path, content] of files) {
     hashes[path] = hashOf(content);
-    if (!edited.includes(path) && hashAt(join(target, path)) !== hashes[path]) write(join(target, path), content);
+    if (!edited.includes(path) && hashAt(join(target, path)) !== hashes[path]) saveOrThrow(join(target, path), content);
   }
-  write(join(target, INSTALL_RECORD), installRecordText({ source, files: hashes }));
+  saveOrThrow(join(target, INSTALL_RECORD), installRecordText({ source, files: hashes }));
 }
 
 function uninstall(root: string, folder: string, onNotice: InstallOptions['onNotice']): void {

@@ -14,7 +14,7 @@ export const strengthFile = (lab: string): string => `solutions/${lab}/evidence/
 export interface Measurement {
   /** In the form 2027-03-01. */
   readonly day: string;
-  /** Undefined if the course is not in Git. */
+  /** It ends in "-dirty" if there were uncommitted changes. Undefined if the course is not in Git. */
   readonly commit: string | undefined;
   readonly verdictsHash: string;
 }

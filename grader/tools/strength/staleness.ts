@@ -24,7 +24,10 @@ export function recordedVerdicts(lab: string, root: string): string {
 
 /** Describes a measurement that starts now. */
 export function measurementOf(lab: string, root: string): Measurement {
-  const git = spawnSync('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: root, encoding: 'utf8' });
+  const git = spawnSync('git', ['describe', '--always', '--dirty', '--exclude=*', '--abbrev=8'], {
+    cwd: root,
+    encoding: 'utf8',
+  });
   return {
     day: new Date().toISOString().slice(0, 10),
     commit: git.status === 0 ? git.stdout.trim() : undefined,

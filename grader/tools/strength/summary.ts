@@ -1,6 +1,7 @@
 /**
  * The table of all labs, between two markers. It is derived from each lab's page and trial report, and grades nothing.
  */
+import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { CourseError, labFolders, readText } from '#grading';
 import { strengthFile } from './page.ts';
@@ -35,7 +36,7 @@ function measuredCells(page: string, lab: string, root: string): string[] {
   const [score, mutants] = read(/\| \*\*([\d.]+ %)\*\*: \d+ of (\d+)/);
   const [variants] = read(/variants caught \| (\d+ of \d+)/);
   const [alarms, programs] = read(/false alarms \| ([\d,]+ in [\d,]+ runs?) of (\d+)/);
-  const [when] = read(/^Measured on (\S+(?: at commit \w+)?)/m);
+  const [when] = read(/^Measured on (\S+(?: at commit \S+)?)/m);
   return [`${score} of ${mutants}`, `${variants}`, `${alarms} of ${programs} programs`, `${when}${mark}`];
 }
 
@@ -65,7 +66,10 @@ export function summaryPage(root: string): Map<string, string> {
   const from = text.indexOf(BEGIN);
   const to = text.indexOf(END);
   if (to < from) throw new CourseError(`${summaryFile} is missing the line that ends the table: ${END}`);
-  const labs = labFolders(root).map((lab) => ({ lab, trial: loadTrial(lab, root) }));
+  // A new lab has no row yet, so creating one does not make the table out of date.
+  const labs = labFolders(root)
+    .map((lab) => ({ lab, trial: loadTrial(lab, root) }))
+    .filter(({ lab, trial }) => trial !== undefined || existsSync(join(root, strengthFile(lab))));
   const rows = [
     HEADS,
     HEADS.map(() => '---'),

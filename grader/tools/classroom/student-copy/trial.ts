@@ -82,17 +82,25 @@ export async function tryCopy(files: Files, all: readonly string[], { signal, on
 
   const copy = makeTempFolder();
   /** `problemIn` returns what is wrong with the output, if anything. It may throw. */
-  const step = async (what: string, command: string, problemIn: (output: string) => string | false | undefined) => {
+  const step = async (
+    what: string,
+    command: string,
+    problemIn: (output: string, error: Error | null) => string | false | undefined,
+  ) => {
     onStep(what);
-    const { stdout, stderr } = await new Promise<{ stdout: string; stderr: string }>((resolve) =>
-      execFile(process.execPath, command.split(' '), { cwd: copy, signal, maxBuffer: 2 ** 30 }, (_, stdout, stderr) =>
-        resolve({ stdout, stderr }),
-      ),
+    const { error, stdout, stderr } = await new Promise<{ error: Error | null; stdout: string; stderr: string }>(
+      (resolve) =>
+        execFile(
+          process.execPath,
+          command.split(' '),
+          { cwd: copy, signal, maxBuffer: 2 ** 30 },
+          (error, stdout, stderr) => resolve({ error, stdout, stderr }),
+        ),
     );
     signal.throwIfAborted();
     let problem: ReturnType<typeof problemIn>;
     try {
-      problem = problemIn(stdout);
+      problem = problemIn(stdout, error);
     } catch {
       problem = (stderr || stdout).slice(0, 2000).trim() || 'It printed nothing.';
     }
@@ -112,8 +120,10 @@ export async function tryCopy(files: Files, all: readonly string[], { signal, on
   try {
     writeFiles(copy, files);
     linkPackages(copy);
-    await step('the labs have no type errors', 'node_modules/typescript/bin/tsc --pretty false', (output) =>
-      output.slice(0, 2000),
+    await step(
+      'the labs have no type errors',
+      'node_modules/typescript/bin/tsc --pretty false',
+      (output, error) => output.slice(0, 2000) || error?.message,
     );
     notePassed('types', typesKey);
     if (labs.length === 0) return;

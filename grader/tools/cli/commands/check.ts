@@ -1,6 +1,7 @@
 /** `lockstep check [lab]`: validates the course itself, and keeps its generated files up to date. */
+import { join } from 'node:path';
 import { shorten } from '#engine';
-import { defaultJobs, isInstalledLab } from '#grading';
+import { defaultJobs, isInstalledLab, saveOrThrow } from '#grading';
 import { hang, plural, shortLab, styleOf } from '#views';
 import type { Generated } from '../../check/index.ts';
 import type { Context } from '../context.ts';
@@ -21,7 +22,7 @@ export async function check(args: CheckArguments, context: Context): Promise<Exi
   const { terminal, signal } = context;
   const course = await context.course();
   const labs = args.lab === undefined ? await course.labs() : [await course.lab(args.lab)];
-  const { checkLabs, outdatedIn, rewrite, verdictsFile } = await context.checker();
+  const { checkLabs, outdatedIn, verdictsFile } = await context.checker();
   const { staleness, markedPage, summaryPage } = await context.strength();
   const style = styleOf(terminal);
   let problems = 0;
@@ -35,10 +36,9 @@ export async function check(args: CheckArguments, context: Context): Promise<Exi
   };
   const compare = (generated: Generated, lab: string | undefined) => {
     const command = `npx lockstep check ${lab === undefined ? '' : `${shortLab(lab)} `}--update`;
-    for (const file of outdatedIn(generated)) {
-      const { path, changes } = file;
+    for (const { path, text, changes } of outdatedIn(generated)) {
       if (args.update) {
-        rewrite(file);
+        saveOrThrow(join(course.root, path), text, path);
         pass(`Updated ${path}.`);
       } else if (changes === undefined && path === verdictsFile(lab ?? '')) {
         print('!', `The results are not recorded yet. To write ${path}, run: ${command}`);

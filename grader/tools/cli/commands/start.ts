@@ -3,7 +3,7 @@
  * skeletons. Without a lab, as `npm start` runs it in the student copy, it only leads to the current one.
  */
 import { join } from 'node:path';
-import { carryOver, save, UsageError } from '#grading';
+import { carryOver, saveOrThrow, UsageError } from '#grading';
 import { hang, lessonPath, shortLab, styleOf } from '#views';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
@@ -34,7 +34,7 @@ export async function startLab(args: StartArguments, { terminal, course }: Conte
   const files = carryOver(lab, args.from === 'own' ? 'handed-in' : 'solution', known.root);
   for (const { name, text, steps } of files) {
     const path = `labs/${lab.id}/${name}`;
-    write(known.root, path, text);
+    saveOrThrow(join(known.root, path), text, path);
     const source = `${args.from === 'own' ? 'labs' : 'solutions'}/${lab.continues?.lab}/${name}`;
     const how = steps?.isInClass ? '' : ', as a comment: move them into your class';
     say(`Copied ${source} to ${path}${steps ? `, and added the new steps at line ${steps.line}${how}` : ''}.`);
@@ -53,10 +53,4 @@ export async function startLab(args: StartArguments, { terminal, course }: Conte
   if (files.length > 0) step('Check', 'npx tsc');
   step('Run', `npx lockstep watch ${shortLab(lab.id)}`);
   return exit.ok;
-}
-
-function write(root: string, path: string, text: string): void {
-  const saved = save(join(root, path), text, { makeFolder: true });
-  if (saved.kind === 'refused')
-    throw new UsageError(`${path} cannot be written: ${saved.why}. Fix this and run the command again.`);
 }

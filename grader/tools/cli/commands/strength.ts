@@ -6,7 +6,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { shorten } from '#engine';
-import { cacheKeyOf, save, UsageError } from '#grading';
+import { cacheKeyOf, saveOrThrow } from '#grading';
 import { count, hang, plural, type Style, shown, styleOf } from '#views';
 import type { Progress, Statistics } from '../../strength/index.ts';
 import type { Context } from '../context.ts';
@@ -43,7 +43,7 @@ export async function strength(args: StrengthArguments, context: Context): Promi
     jobs: args.jobs ?? availableParallelism(),
     openJudge: () => context.openJudge({ warm: true, workers: 1 }),
     results,
-    onResult: () => write(file, tool.encodeResults(header, results)),
+    onResult: () => saveOrThrow(file, tool.encodeResults(header, results)),
     onProgress: (progress) => terminal.status(progressLine(progress, style)),
     signal,
   });
@@ -54,10 +54,10 @@ export async function strength(args: StrengthArguments, context: Context): Promi
   const smallestSet = tool.smallestSetSentences(statistics).flatMap((line) => hang('  ', line, style.width));
   terminal.out(`${[...summary(statistics, tool, style), '', ...smallestSet].join('\n')}\n`);
   const page = args.out === undefined ? join(course.root, tool.strengthFile(lab.id)) : resolve(context.cwd, args.out);
-  write(page, tool.renderPage(statistics, measurement));
+  saveOrThrow(page, tool.renderPage(statistics, measurement));
   const written = [args.out ?? tool.strengthFile(lab.id)];
   for (const [path, text] of args.out === undefined ? tool.summaryPage(course.root) : []) {
-    write(join(course.root, path), text);
+    saveOrThrow(join(course.root, path), text);
     written.push(`the table in ${path}`);
   }
   terminal.out(`\nWritten: ${written.join(', and ')}\n`);
@@ -68,11 +68,6 @@ function interrupted({ terminal }: Context): ExitCode {
   terminal.status(null);
   terminal.err('Interrupted. The results so far are saved. Run the same command again to resume.\n');
   return exit.interrupted;
-}
-
-function write(file: string, text: string): void {
-  const saved = save(file, text, { makeFolder: true });
-  if (saved.kind === 'refused') throw new UsageError(`${file} cannot be written: ${saved.why}.`);
 }
 
 function progressLine({ done, all, label }: Progress, { width, unicode, ellipsis }: Style): string {

@@ -1,4 +1,4 @@
-/** The least that must hold for every lab. `lockstep check` validates the rest. */
+/** A smoke test for every lab. `lockstep check` validates the rest. */
 import { afterAll, describe, expect, test } from 'vitest';
 import { labFolders, openJudge, readProgram } from '#grading';
 

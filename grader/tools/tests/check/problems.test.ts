@@ -68,6 +68,10 @@ test('a counterexample that does not replay', async () => {
   expect(await problemsOf(theVariant, { counterexample: { because: 'Another.' } })).toContain('replays differently');
 });
 
+test('a variant without a counterexample', async () => {
+  expect(await problemsOf(theVariant, { counterexample: { events: [] } })).toContain('shows no counterexample');
+});
+
 test('a variant that escapes', async () => {
   expect(await problemsOf(theVariant, { source: { kind: 'solution' } })).toContain('NOT caught by lossy-storm');
 });

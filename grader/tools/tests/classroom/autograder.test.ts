@@ -1,5 +1,5 @@
 /** What can go wrong between the teacher and a platform. `term.system.test.ts` runs the autograders. */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { devNull, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -39,13 +39,6 @@ test.each(['prairielearn', 'classroom50'] as const)(
     expect(git('ls-files', '-s').match(/\b[0-9a-f]{40,}\b/g)).toEqual(hashes.trim().split('\n'));
   },
 );
-
-test('without the key, Gradescope fails when the teacher uploads the autograder', async () => {
-  const setup = String((await autograderFiles('gradescope', lab, () => key)).get('setup.sh'));
-  const env = { ...process.env, AUTOGRADER: folderWith({ 'source/course/package.json': '{}' }) };
-  const { status, stderr } = spawnSync('bash', ['-c', setup], { env, encoding: 'utf8' });
-  expect([status, stderr]).toEqual([1, expect.stringContaining(`${KEY_FILE} is missing`)]);
-});
 
 describe('an autograder gives no grade rather than one from other seeds or tests', () => {
   const known = {

@@ -4,9 +4,8 @@ import { expect, test } from 'vitest';
 import { started } from '#dev/commands';
 import { followGuide } from '#dev/course-folder';
 import { courseOf } from '#dev/tiny-course';
-import { KIT_PACKAGE, kitRoot, kitVersion, recordPath } from '#grading';
+import { KIT_PACKAGE, kitRoot, kitVersion, recordPath, saveOrThrow } from '#grading';
 import { initCourse } from '../../course-folder/index.ts';
-import { write } from '../../course-folder/write.ts';
 
 const read = (...path: string[]) => readFileSync(join(...path), 'utf8');
 
@@ -69,6 +68,6 @@ test("a new course has our lab with its own points, and grades the teacher's lab
   // The chapter links to labs and chapters that this course lacks.
   expect(await lockstep('lectures build')).toMatch(/^exit 0\n/);
 
-  write(join(root, 'students', recordPath), '{}');
+  saveOrThrow(join(root, 'students', recordPath), '{}');
   expect(await lockstep('list', join(root, 'students'))).toMatch(/^exit 2\n.*is a student copy. Run `npm ci`/);
 });

@@ -3,9 +3,8 @@ import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { courseOf, manifest } from '#dev/tiny-course';
-import { isInstalledLab, KIT_PACKAGE, labFolders, loadManifest } from '#grading';
+import { isInstalledLab, KIT_PACKAGE, labFolders, loadManifest, saveOrThrow } from '#grading';
 import { adopt, installCourse } from '../../course-folder/index.ts';
-import { write } from '../../course-folder/write.ts';
 
 const LAB = 'labs/03-tiny';
 const kit = {
@@ -34,8 +33,8 @@ function course(courseFile = listing('03')) {
     root,
     refreshSpec,
     read: (path: string) => readFileSync(join(root, path), 'utf8'),
-    edit: (path: string, text: string) => write(join(root, path), text),
-    upgrade: (path: string, text: string) => write(join(root, KIT_PACKAGE, path), text),
+    edit: (path: string, text: string) => saveOrThrow(join(root, path), text),
+    upgrade: (path: string, text: string) => saveOrThrow(join(root, KIT_PACKAGE, path), text),
     /** Returns the notices. */
     async install(isAdopting = false) {
       const notices: string[] = [];
