@@ -98,6 +98,20 @@ describe('stages', () => {
     expect(two.states).toBe(44);
   });
 
+  test('what an earlier stage has reached stays reached', () => {
+    const both = {
+      ...inside,
+      id: 'both-asking',
+      reached: (state: object) => Object.values(state).join() === 'asking,asking',
+    };
+    const stages = [{ goal: inside.id, keep: 1, bounds: { depth: 20 } }];
+    const { reached } = exploreModel(
+      { ...wrongLock, bounds: { depth: 1 }, properties: [both, inside, odd.unbroken], stages },
+      lock,
+    );
+    expect([...reached]).toEqual(expect.arrayContaining([both, inside]));
+  });
+
   test('a goal that no state reaches', () => {
     const never = { ...inside, id: 'never', reached: () => false };
     const found = exploreModel(

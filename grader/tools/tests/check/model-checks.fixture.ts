@@ -15,6 +15,7 @@ import {
   entriesIn,
   gradeLocally,
   LocalRunner,
+  labFolders,
   loadManifest,
   loadSuite,
   loadUnsandboxed,
@@ -32,6 +33,11 @@ import {
 const SEEDS = 60;
 /** States per model check: enough to catch most variants in some world. */
 const STATES = 40_000;
+
+const suites = await Promise.all(labFolders().map((lab) => loadSuite(lab)));
+export const labsWithModelChecks = suites
+  .filter((suite) => allTests(suite).some(({ kind }) => kind === 'model-check'))
+  .map(({ lab }) => lab);
 
 /** Declares these tests for the solution and the variants with these ids. Default: all variants. */
 export async function modelCheckTests(lab: string, only?: readonly string[]): Promise<void> {

@@ -1,5 +1,4 @@
 import { describe } from 'vitest';
-import { labFolders } from '#grading';
-import { modelCheckTests } from './model-checks.fixture.ts';
+import { labsWithModelChecks, modelCheckTests } from './model-checks.fixture.ts';
 
-describe.for(labFolders())('%s', (lab) => modelCheckTests(lab));
+describe.for(labsWithModelChecks)('%s', (lab) => modelCheckTests(lab));

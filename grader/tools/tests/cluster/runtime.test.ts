@@ -62,3 +62,16 @@ test('timers fire in order and never early, unless they are replaced or cancelle
   await eventually(() => fired.length === 3);
   expect(fired).toEqual(['0.1', '2.5', '30']);
 });
+
+test('a handler can replace or cancel a timer that has expired together with its own', async () => {
+  const fired: string[] = [];
+  const timers = new Timers((name) => {
+    fired.push(name);
+    if (name !== 'first') return;
+    timers.cancel('cancelled');
+    timers.set('replaced', 1);
+  });
+  for (const name of ['first', 'replaced', 'cancelled', 'last']) timers.set(name, 0);
+  await eventually(() => fired.length >= 3);
+  expect(fired).toEqual(['first', 'last', 'replaced']);
+});

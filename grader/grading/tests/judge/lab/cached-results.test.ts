@@ -1,10 +1,12 @@
+import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import type { CachedResults, GradeRequest } from '../../../judge/api.ts';
-import { cacheResults } from '../../../judge/lab/cached-results.ts';
+import { cacheResults, keysOf } from '../../../judge/lab/cached-results.ts';
+import type { LabJob } from '../../../judge/lab/lab-job.ts';
 import type { GradeReport } from '../../../judge/report.ts';
 import { stopped } from '../../../judge/verdict.ts';
 import { openJudge } from '../../../judge/workers/open-judge.ts';
-import { readProgram } from '../../../loader/index.ts';
+import { loadManifest, readProgram } from '../../../loader/index.ts';
 import type { Program } from '../../../loader/program.ts';
 
 const lab = '01-lamport-clock';
@@ -43,6 +45,25 @@ test('a file that is imported counts, however the import is written', async () =
   const helping = edited(solution, 'vector-clock.ts', (text) => `${text}\nexport const one = 1;\n`);
   const program = edited(helping, 'physical-clock.ts', (text) => `export { one } from './vector-clock';\n${text}`);
   expect(partsRun(await grade(edited(program, 'vector-clock.ts'), { cached: await marked(program) }))).toBe('CD');
+});
+
+test('a key depends on exactly the files that its test can reach, in any graph of imports', () => {
+  const names = ['a', 'b', 'c', 'd', 'e'];
+  const job = { manifest: loadManifest(lab), unusable: new Map() } as unknown as LabJob;
+  const tests = [{ id: 'test', part: 'A', kind: 'storm', files: ['a'] }] as const;
+  const graphs = fc.record(Object.fromEntries(names.map((name) => [name, fc.subarray(names, { maxLength: 2 })])));
+  fc.assert(
+    fc.property(graphs, fc.constantFrom(...names), (imports, changed) => {
+      const keyWith = (text: string) => {
+        const files = new Map(names.map((name) => [name, name === changed ? text : '']));
+        const built = { code: '', positions: [], files: names, imports, stateless: true };
+        return keysOf(job, tests, { label: '', files }, built, () => '').get('test');
+      };
+      const reaches = (from: string, steps: number): boolean =>
+        from === changed || (steps > 0 && imports[from]!.some((next) => reaches(next, steps - 1)));
+      expect(keyWith('old') !== keyWith('new')).toBe(reaches('a', names.length));
+    }),
+  );
 });
 
 test.each<Partial<GradeRequest>>([{ seeds: 3 }, { firstSeed: 9 }, { seed: 1 }, { states: 301 }, { quick: false }])(
