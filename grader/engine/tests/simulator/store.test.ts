@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Store } from '../../simulator/store.ts';
 
@@ -15,4 +16,26 @@ test.each([
   expect(store.length('log')).toBe(Math.max(2, before - 1));
   store.crash();
   expect(store.content()).toEqual(content);
+});
+
+test('a crash leaves exactly the writes up to the last durable one', () => {
+  const key = fc.constantFrom('a', 'b');
+  const op = fc.oneof(
+    fc.record({ kind: fc.constant('set'), key, value: fc.nat() }),
+    fc.record({ kind: fc.constant('delete'), key }),
+  );
+  fc.assert(
+    fc.property(fc.array(fc.record({ op, isLazy: fc.boolean() })), fc.array(op), (settled, open) => {
+      const store = new Store();
+      let durable = structuredClone(store.content());
+      for (const { op, isLazy } of settled) {
+        store.write(op);
+        store.settle(isLazy);
+        if (!isLazy) durable = structuredClone(store.content());
+      }
+      for (const op of open) store.write(op);
+      store.crash();
+      expect(store.content()).toEqual(durable);
+    }),
+  );
 });

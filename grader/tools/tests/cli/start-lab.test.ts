@@ -72,6 +72,16 @@ test('adds the new steps and their imports to the student’s class, and says so
   expect(read(OWN)).toBe(head + begin + end);
 });
 
+test.each(['import { type Request }', 'import type { Other as Request }'])(
+  'adds no second import after %s',
+  async (form) => {
+    const own = head.replace('import type { Request }', form);
+    const { start, read } = course(own + begin + end);
+    await start('06');
+    expect(read(NEXT)).toBe(`import { todo } from '#contract';\n${own}${begin}\n${steps}${end}`);
+  },
+);
+
 test.each(loadVariants(LAB).alternatives)(
   'finds the class of the design $id, with Windows line ends',
   async ({ id }) => {

@@ -143,3 +143,12 @@ describe('no edit is lost', () => {
     expect(read(`${LAB}/README.md`)).toBe('new lesson');
   });
 });
+
+test('an edited file stays when a new version no longer has it', async () => {
+  const { root, install, edit, read } = course();
+  await install();
+  edit(`${LAB}/README.md`, 'mine');
+  rmSync(join(root, KIT_PACKAGE, LAB, 'README.md'));
+  await install();
+  expect(read(`${LAB}/README.md`)).toBe('mine');
+});

@@ -226,3 +226,24 @@ describe('a value that cannot be serialised is named', () => {
     if (path !== '' && result.kind === 'refused') expect(result.path).toBe(path);
   });
 });
+
+test('a copy shares no object with its original, wherever that object is held', () => {
+  const objectsIn = (value: unknown): unknown[] => {
+    if (typeof value !== 'object' || value === null) return [];
+    const items = value instanceof Map || value instanceof Set ? [...value.keys(), ...value.values()] : [];
+    return [value, ...[...items, ...Object.values(value)].flatMap(objectsIn)];
+  };
+  const holders: ((it: object) => object)[] = [
+    (it) => [it],
+    (it) => ({ it }),
+    (it) => new Set([it]),
+    (it) => new Map([[it, 1]]),
+    (it) => new Map([[1, it]]),
+  ];
+  for (const outer of holders) {
+    for (const inner of holders) {
+      const original = of(outer(inner(new Stamp(1))));
+      expect(objectsIn(copyOf(original)).filter((it) => objectsIn(original).includes(it))).toEqual([]);
+    }
+  }
+});

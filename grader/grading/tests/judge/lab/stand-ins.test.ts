@@ -1,7 +1,10 @@
 /** Labs 00 and 04 as a student copy grades them, part by part. */
 import { afterAll, expect, test } from 'vitest';
-import type { CachedResults, GradeReport, GradeRequest } from '#grading';
+import type { CachedResults, GradeReport, GradeRequest, Test } from '#grading';
 import { loadManifest, loadSuite, openJudge, readProgram, referenceName, withStandIns } from '#grading';
+import type { LabJob } from '../../../judge/lab/lab-job.ts';
+import type { JudgedTest } from '../../../judge/lab/score.ts';
+import { withWaiting } from '../../../judge/lab/stand-ins.ts';
 
 const paxos = '04-single-decree-paxos';
 const judge = openJudge({ warm: true });
@@ -71,4 +74,29 @@ test('in lab 00, a correct server is not blamed for a client that never retries'
   const report = await grade(written, { tests: ['lost-ask', 'restarted-server', 'crash-storm'], failFast: false }, lab);
   expect(report.tests.map(({ verdict, why }) => why ?? verdict)).toEqual(['violated', 'passed', 'waiting']);
   expect(because(report, 'crash-storm')).toMatch(/^Waits for part B/);
+});
+
+test.each([
+  ['A', 'waiting'],
+  ['B', 'waiting'],
+  ['C', 'violated'],
+])('a failing test of part B, whose stand-in from part A fails its own test in part %s, is %s', (part, standing) => {
+  const storm = (id: string, part: string, ...files: string[]) =>
+    ({
+      kind: 'storm',
+      id,
+      part,
+      properties: [],
+      protocol: { roles: files.map((file) => ({ file })) },
+    }) as unknown as Test;
+  const tests = [
+    storm('first', 'A', 'a.ts'),
+    storm('own', part, 'a.ts'),
+    storm('both', 'B', 'b.ts', referenceName('a.ts')),
+  ];
+  const job = { manifest: { handIn: ['a.ts', 'b.ts'] }, standIns: ['a.ts'], unusable: new Map() } as unknown as LabJob;
+  const failed = { result: { verdict: 'violated', why: null }, failures: [{}] } as unknown as JudgedTest;
+  const judged = new Map(['own', 'both'].map((id) => [id, failed]));
+  const { result } = withWaiting(judged, job, { lab: '', public: tests, hidden: [] }).get('both')!;
+  expect(result.why ?? result.verdict).toBe(standing);
 });

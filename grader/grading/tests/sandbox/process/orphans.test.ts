@@ -80,7 +80,9 @@ it('lets its parent exit while a worker waits for it', async () => {
 
 it('is not guarded for longer than it lives', async () => {
   const guest = startGuest({ bundle: (await testGuest()).file });
-  if (process.platform === 'linux') expect(guardsOf(guest.pid)).toHaveLength(1);
+  // /proc may not show a new process's command line at once.
+  if (process.platform === 'linux')
+    await vi.waitFor(() => expect(guardsOf(guest.pid)).toHaveLength(1), { timeout: 60_000 });
   guest.kill();
   await guest.exited;
   await unguarded(guest.pid);

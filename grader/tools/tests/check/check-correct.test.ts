@@ -1,8 +1,8 @@
-/** What `check` demands of the tests that a solution passes, in made-up reports. */
+/** What `check` demands of a skeleton, and of the tests that a solution passes, in made-up reports. */
 import { expect, test } from 'vitest';
 import { sampleReport } from '#dev/sample-reports';
 import type { Asked, TestResult } from '#grading';
-import { checkSolution } from '../../check/check-correct.ts';
+import { checkSkeleton, checkSolution } from '../../check/check-correct.ts';
 import { sampleManifest } from '../cli/fakes.ts';
 
 const perfect = sampleReport({});
@@ -47,4 +47,15 @@ test('a model check must finish in the full run', async () => {
     ({ kind: 'model-check', explored: { exhausted, states: 1 } }) as TestResult;
   expect(await problemsOf(({ quick }) => modelCheck(!quick))).toEqual([]);
   expect(await problemsOf(() => modelCheck(false))).toEqual([expect.stringContaining('the search did not finish')]);
+});
+
+test.each([
+  [{ points: 0, bonus: 0 }, true],
+  [{ points: 1, bonus: 0 }, false],
+  [{ points: 0, bonus: 1 }, false],
+])('a skeleton with %j is accepted: %s', async (score, isAccepted) => {
+  const oks: boolean[] = [];
+  const grade = async () => ({ ...perfect, ...score, tests: [] });
+  await checkSkeleton({ manifest: sampleManifest, tests: [], isFull: false, grade, say: (ok) => oks.push(ok) });
+  expect(oks).toEqual([isAccepted]);
 });
