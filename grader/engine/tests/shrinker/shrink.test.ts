@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { faults } from '../../shrinker/candidates.ts';
 import { type Replay, type Shrunk, shrink } from '../../shrinker/shrink.ts';
 import type { Trial } from '../../shrinker/trial.ts';
 import type { ChoicePoint } from '../../simulator/observer.ts';
@@ -144,4 +145,11 @@ test('no replay is spent on late messages where delays are fixed', () => {
   const { replay, trial, asked } = toy({ needs: [] });
   shrink({ plan: { ...plan, network: { delay: 5 } }, trial, scripted: true }, replay, { replays: 400, events: 20_000 });
   expect(asked.join()).not.toContain('late');
+});
+
+test('faults and filters are candidates under the numbers that the simulator gives them, which start at 1', () => {
+  const drop = { then: { kind: 'drop' } } as const;
+  const filtered: WorldPlan = { ...plan, network: { ...plan.network, filters: [drop, drop] } };
+  const candidates = faults(filtered, toy({ needs: [] }).trial, false).map(({ identity }) => identity);
+  expect(candidates).toEqual(['fault 1', 'fault 2', 'fault 3', 'filter 1', 'filter 2']);
 });

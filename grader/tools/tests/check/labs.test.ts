@@ -1,13 +1,11 @@
 /** A smoke test for every lab. `lockstep check` validates the rest. */
-import { afterAll, describe, expect, test } from 'vitest';
-import { labFolders, openJudge, readProgram } from '#grading';
-
-const judge = openJudge({ warm: true });
-afterAll(() => judge.close());
+import { describe, expect, test } from 'vitest';
+import { gradeLocally, labFolders, readProgram } from '#grading';
 
 describe.for(labFolders())('a quick run of %s', (lab) => {
   async function reportOf(kind: 'solution' | 'skeleton') {
-    const outcome = await judge.grade({ lab, program: readProgram(lab, { kind }), quick: true, failFast: true });
+    // Without a guest, each run is simulated once instead of twice. The determinism tests compare the two ways.
+    const outcome = await gradeLocally({ lab, program: readProgram(lab, { kind }), quick: true, failFast: true });
     if (outcome.kind !== 'graded') throw new Error(JSON.stringify(outcome));
     return outcome.report;
   }
