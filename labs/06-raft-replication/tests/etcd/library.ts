@@ -43,7 +43,7 @@ interface PbHardState {
 }
 
 export type Call =
-  | { kind: 'boot'; hardState: PbHardState; snapshot: PbSnapshot; entries: readonly PbEntry[] }
+  | { kind: 'boot'; hardState: PbHardState; snapshot: PbSnapshot; entries: readonly PbEntry[]; maxBytes: number }
   | { kind: 'step'; message: Partial<PbMessage> }
   | { kind: 'campaign' | 'tick' }
   | { kind: 'propose' | 'read'; data: string }

@@ -20,6 +20,12 @@ import {
 type Message = raft.ReplicationMessage;
 const roles = { StateFollower: 'follower', StateCandidate: 'candidate', StateLeader: 'leader' } as const;
 
+/**
+ * The size of a typical entry. The library limits how many of its own messages are in flight, which prevents a flood
+ * only if few of them have to be split to fit `maxEntries`.
+ */
+const BYTES_PER_ENTRY = 128;
+
 export class EtcdServer extends SharedNode<
   Message,
   raft.ClientRequest,
@@ -49,7 +55,8 @@ export class EtcdServer extends SharedNode<
       entries.push(toPbEntry(log.read(index) as raft.Entry, index));
     const hardState = { term, vote: this.numberOf(votedFor), commit: snapshot.lastIncludedIndex };
     this.resetElectionTimer();
-    this.call({ kind: 'boot', hardState, snapshot: toPbSnapshot(snapshot), entries });
+    const maxBytes = this.options.maxEntries * BYTES_PER_ENTRY;
+    this.call({ kind: 'boot', hardState, snapshot: toPbSnapshot(snapshot), entries, maxBytes });
   }
 
   override onTimer(): void {

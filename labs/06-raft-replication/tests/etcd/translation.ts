@@ -26,6 +26,8 @@ export const fromPbSnapshot = (snapshot: PbSnapshot | undefined): Snapshot => fr
 
 /** A round number includes its term, so that a reply to an earlier boot is never mistaken for a new one. */
 const ROUNDS_PER_TERM = 1_000_000;
+/** Only the last nine digits of the term are included, so that the round stays below 2^53. */
+const TERM_MODULUS = 1_000_000_000;
 
 export class Translation {
   /** etcd's replies echo part of their request, whereas ours echo its round. */
@@ -144,7 +146,7 @@ export class Translation {
   }
 
   private roundOf(message: PbMessage): number {
-    const round = message.term * ROUNDS_PER_TERM + this.sent.size;
+    const round = (message.term % TERM_MODULUS) * ROUNDS_PER_TERM + this.sent.size;
     this.sent.set(round, message);
     return round;
   }

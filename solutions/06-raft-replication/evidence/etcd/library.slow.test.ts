@@ -11,7 +11,9 @@ test.for(['one', 'others', 'all'] as const)(
   async (plays) => {
     const library = await loadLibrary(process.env);
     const lab = '06-raft-replication';
-    const request = { lab, program: readProgram(lab, { kind: 'solution' }), seeds: 3, part: undefined };
+    // The default of `lockstep etcd`. With only a few seeds, some storms do not reach their goals.
+    const seeds = 20;
+    const request = { lab, program: readProgram(lab, { kind: 'solution' }), seeds, part: undefined };
     let calls = 0;
     const counted: typeof library = (id, call) => {
       calls++;

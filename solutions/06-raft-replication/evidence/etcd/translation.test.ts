@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Entry, ReplicationMessage, Snapshot } from '#lab/shared/raft';
 import { Msg, type PbMessage } from '../../../../labs/06-raft-replication/tests/etcd/library.ts';
@@ -21,6 +22,20 @@ const zeros = { from: 1, to: 2, term: 3, logTerm: 0, index: 0, commit: 0, reject
 const theirs = (fields: Partial<PbMessage>): PbMessage => ({ type: Msg.app, ...zeros, ...fields });
 const round = 3_000_000;
 const append = { type: 'appendEntries', term: 3, prevLogIndex: 4, prevLogTerm: 2, leaderCommit: 1, round } as const;
+
+test('in any term, a round is a safe integer that differs from the rounds of nearby terms', () => {
+  const firstRoundIn = (term: number) => {
+    const [request] = translation().fromEtcd(theirs({ term }), undefined);
+    return request?.type === 'appendEntries' ? request.round : undefined;
+  };
+  fc.assert(
+    fc.property(fc.integer({ min: 1, max: 2 ** 52 }), fc.integer({ min: 1, max: 1_000_000 }), (term, distance) => {
+      expect(firstRoundIn(term)).toSatisfy(Number.isSafeInteger);
+      expect(firstRoundIn(term)).not.toBe(firstRoundIn(term + distance));
+    }),
+    { examples: [[68_719_476_825, 1]] },
+  );
+});
 
 test('a no-op is an entry without data, and a command survives the round trip', () => {
   expect(toPbEntry(noop(2), 7)).toEqual({ Term: 2, Index: 7 });

@@ -24,6 +24,7 @@ type call struct {
 	HardState pb.HardState
 	Snapshot  pb.Snapshot
 	Entries   []pb.Entry
+	MaxBytes  uint64
 }
 
 type ready struct {
@@ -76,9 +77,12 @@ func boot(c call) server {
 		Storage:         withVoters{storage, c},
 		HeartbeatTick:   1,
 		ElectionTick:    2, // only leaders tick: the library's own timeouts come from crypto/rand, which would make runs irreproducible
-		MaxSizePerMsg:   math.MaxUint64,
+		MaxSizePerMsg:   c.MaxBytes,
 		MaxInflightMsgs: 16,
 		Logger:          &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
+
+		// The default is MaxSizePerMsg, but the adapter answers reads without waiting for later entries to be applied.
+		MaxCommittedSizePerReady: math.MaxUint64,
 	})
 	check(err)
 	return server{node, storage}
