@@ -22,7 +22,7 @@ import {
 } from '#grading';
 import { LocalStates } from '../../model-checker/nodes/local-states.ts';
 import type { LocalHistory, Question } from '../../model-checker/nodes/node-runner.ts';
-import { StateBackend, Unreadable } from '../../model-checker/paths/state-backend.ts';
+import { StateBackend } from '../../model-checker/paths/state-backend.ts';
 import type { NodeBackend, WorldView } from '../../simulator/backend.ts';
 import { type Bounds, type CallKind, START } from '../../simulator/effects.ts';
 import { LiveBackend, type LiveProgram } from '../../simulator/live-backend.ts';
@@ -164,13 +164,7 @@ export async function walkTests(lab: string, sources: readonly ProgramSource[]):
           program,
         );
         const twin = new Twin(states, program);
-        try {
-          makeWorld(storm, { seed: SEED, choices: [] }, twin, () => blind, bounds).run();
-        } catch (error) {
-          // Storms have larger states and more classes than model checks, so a correct program may reach a state that
-          // cannot be saved, which ends the comparison. `lockstep check` shows that no model check reaches one.
-          if (!(error instanceof Unreadable && source.kind === 'alternative')) throw error;
-        }
+        makeWorld(storm, { seed: SEED, choices: [] }, twin, () => blind, bounds).run();
         handlers += twin.handlers;
         for (const history of twin.histories.slice(0, 6)) expect(states.audit(history)).toBe(undefined);
       }
