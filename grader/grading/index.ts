@@ -25,7 +25,7 @@ export {
   type WorldTest,
   worldOf,
 } from './course/make-world.ts';
-export { givenPath, Manifest, referenceName } from './course/manifest.ts';
+export { givenFiles, givenPath, Manifest, referenceName } from './course/manifest.ts';
 export { isPlayed, isPlayTest } from './course/playground.ts';
 export { basesOf, isRemark, partOf, rulesOf, withoutRemarks } from './course/rules-of.ts';
 export { record } from './course/schemas.ts';

@@ -32,7 +32,7 @@ export {
 export type { HandlerPlace } from './handler-bytes.ts';
 export { type BootedProgram, LiveBackend, type LiveProgram, type LoadHooks, type StartBoot } from './live-backend.ts';
 export { FOREVER_MS, ManualWorld, type MessageInFlight } from './manual-world.ts';
-export { checkedNodeError, ReplayMismatch } from './node-error-bytes.ts';
+export { checkedNodeError, isProgramPath, ReplayMismatch } from './node-error-bytes.ts';
 export { blind, type ChoicePoint, type Observer } from './observer.ts';
 export type {
   AnyWorkload,

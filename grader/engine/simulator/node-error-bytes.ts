@@ -5,8 +5,9 @@ import type { NodeError } from '../trace/events.ts';
 
 const NODE_ERRORS = ['threw', 'refused', 'overrun', 'thenable', 'todo', 'missing'] as const;
 
-/** A hand-in file, as in the manifest's schema. */
-const HAND_IN = /^[a-z0-9-]+\.ts$/;
+/** Whether a file of a program can have this path. It stays inside the lab's folder, and is safe to print. */
+export const isProgramPath = (path: string): boolean =>
+  path.length <= 200 && /^([\w-][\w.-]*\/)*[\w-][\w.-]*\.ts$/.test(path);
 
 /** The record is one that no run of a program could have produced. */
 export class ReplayMismatch extends Error {}
@@ -21,7 +22,7 @@ export function writeNodeError(writer: Writer, nodeError: NodeError): void {
   }
 }
 
-/** Validates a node error from a guest, which may be any JSON. It may only point to hand-in files. */
+/** Validates a node error from a guest, which may be any JSON. It may only point into the lab's folder. */
 export function checkedNodeError(sent: Json): NodeError {
   const { kind, text, at } = (sent ?? {}) as { kind?: Json; text?: Json; at?: { file?: Json; line?: Json } };
   const known = NODE_ERRORS.find((name) => name === kind);
@@ -32,7 +33,7 @@ export function checkedNodeError(sent: Json): NodeError {
 }
 
 function checkedPlace(file: Json | undefined, line: Json | undefined): { file: string; line: number } {
-  if (typeof file !== 'string' || !HAND_IN.test(file))
+  if (typeof file !== 'string' || !isProgramPath(file))
     throw new ReplayMismatch('a node error in a file that is not handed in');
   if (typeof line !== 'number' || !Number.isSafeInteger(line) || line < 0)
     throw new ReplayMismatch('a node error with an invalid line number');

@@ -1,11 +1,15 @@
 /**
  * A lab that continues another one starts from the student's earlier program. Its skeleton contains a class whose
  * last members, starting at the line `// ── New in lab NN`, are the new steps. They are added to the student's class
- * of the same name. A file without such steps is copied unchanged. Nothing here writes to disk.
+ * of the same name. A file without such steps is copied unchanged, and so are the student's own files. Nothing here
+ * writes to disk.
  */
 import { join } from 'node:path';
 import { UsageError } from '../course/errors.ts';
 import type { Manifest } from '../course/manifest.ts';
+import { loadManifest } from './load-manifest.ts';
+import { ownPathsOf } from './own-files.ts';
+import type { Program } from './program.ts';
 import { readProgram } from './read-program.ts';
 import { readText } from './read-text.ts';
 import { courseRoot } from './root.ts';
@@ -32,11 +36,8 @@ export interface CarriedFile {
  * The files that the lab starts with; none if it does not continue another lab. Throws a UsageError if the earlier
  * program cannot be read, or if one of the files is neither the skeleton nor what an interrupted attempt has written.
  */
-export function carryOver(
-  { id, continues }: Manifest,
-  from: 'handed-in' | 'solution',
-  root = courseRoot,
-): CarriedFile[] {
+export function carryOver(lab: Manifest, from: 'handed-in' | 'solution', root = courseRoot): CarriedFile[] {
+  const { id, continues } = lab;
   if (continues === undefined) return [];
   const earlier = readProgram(continues.lab, { kind: from }, root, root);
   const files = continues.files.map((name): CarriedFile => {
@@ -57,7 +58,7 @@ export function carryOver(
   };
   const isSkeleton = ({ name }: CarriedFile) => holds(name, readSkeleton(id, name, root));
   const edited = files.find((it) => !isSkeleton(it) && !holds(it.name, it.text));
-  if (edited === undefined) return files;
+  if (edited === undefined) return [...files, ...ownFilesOf(earlier, loadManifest(continues.lab, root), lab, root)];
   const waiting = files.filter((it) => isSkeleton(it) && !holds(it.name, it.text)).map(({ name }) => name);
   const path = `labs/${id}/${edited.name}`;
   const number = id.slice(0, 2);
@@ -68,6 +69,29 @@ export function carryOver(
         : `Not carried over yet: ${waiting.join(', ')}. To back up your work and start over, first run: `) +
       `npx lockstep reset ${number}`,
   );
+}
+
+/** Throws a UsageError if one of them cannot be read, or would replace another file. */
+function ownFilesOf({ files, problems = [] }: Program, earlier: Manifest, lab: Manifest, root: string): CarriedFile[] {
+  const wasOwn = ownPathsOf(earlier, root);
+  const isFree = ownPathsOf(lab, root);
+  const refusal = (what: string, fix: string) =>
+    new UsageError(`${what}, so nothing was changed. ${fix} Then run: npx lockstep start ${lab.id.slice(0, 2)}`);
+  const unread = problems.find(({ file }) => wasOwn(file));
+  if (unread !== undefined) throw refusal(`labs/${earlier.id}/${unread.file}: ${unread.text}`, unread.fix);
+  const own = [...files].filter(([name]) => wasOwn(name));
+  for (const [name, text] of own) {
+    const source = `labs/${earlier.id}/${name}`;
+    if (!isFree(name))
+      throw refusal(
+        `Lab ${lab.id.slice(0, 2)} comes with a file called ${name}`,
+        `Rename ${source}, and update the imports of it.`,
+      );
+    const present = readText(join(root, 'labs', lab.id, name));
+    if (present.kind !== 'missing' && !(present.kind === 'text' && present.text === text))
+      throw refusal(`labs/${lab.id}/${name} exists and differs from ${source}`, 'Rename or delete it.');
+  }
+  return own.map(([name, text]) => ({ name, own: text, text }));
 }
 
 /** Describes anything that prevents `carryOver` from working with the shipped skeletons. */

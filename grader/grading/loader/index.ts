@@ -36,10 +36,19 @@ export {
   partsDone,
   withEntries,
 } from './logbook.ts';
+export { ownPathsOf, programFiles } from './own-files.ts';
 export { type Problem, type Program, wholeFile } from './program.ts';
 export { applyEdits } from './program-edits.ts';
-export { handInOf, knownPrograms, type ProgramSource, readProgram, withGiven, withStandIns } from './read-program.ts';
-export { decodeText, readText, reasonOf, SIZE_MAX, tooLargeFile } from './read-text.ts';
+export {
+  handInOf,
+  knownPrograms,
+  type ProgramSource,
+  programFilesIn,
+  readProgram,
+  withGiven,
+  withStandIns,
+} from './read-program.ts';
+export { decodeText, readText, reasonOf, SIZE_MAX, type TextFile, tooLargeFile } from './read-text.ts';
 export { courseRoot, foldersAround, isCourseFolder, KIT_PACKAGE, kitOf, kitRoot, rootFor, shownInKit } from './root.ts';
 export {
   describeFileError,

@@ -35,7 +35,7 @@ export interface Program {
    * As the report names it: "handed in", "solution", "variant ID", "alternative ID", or a folder as the user typed it.
    */
   readonly label: string;
-  /** Hand-in file name → text. A file that is missing or cannot be read is absent … */
+  /** Path in the lab's folder → text. A file that is missing or cannot be read is absent … */
   readonly files: ReadonlyMap<string, string>;
   /** … and its problem is listed here. */
   readonly problems?: readonly Problem[];

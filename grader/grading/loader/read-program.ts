@@ -1,4 +1,4 @@
-/** Reads the files of a program: exactly the hand-in files, and those that the lab gives to every program. */
+/** Reads the files of a program: the hand-in files, the own files that they import, and those that the lab gives. */
 import { type Dirent, existsSync, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -7,6 +7,7 @@ import { CourseError, UsageError } from '../course/errors.ts';
 import { givenFiles, givenPath, type Manifest, referenceName } from '../course/manifest.ts';
 import { loadManifest } from './load-manifest.ts';
 import { loadVariants } from './load-variants.ts';
+import { ownPathsOf, programFiles } from './own-files.ts';
 import { missingFile, type Problem, type Program, wholeFile } from './program.ts';
 import { applyEdits, type Edit } from './program-edits.ts';
 import { readText, reasonOf, type TextFile } from './read-text.ts';
@@ -80,13 +81,13 @@ function readOwn(manifest: Manifest, source: ProgramSource, cwd: string, root: s
     case 'handed-in':
       return {
         label: 'handed in',
-        ...readHandIn(manifest, join(root, 'labs', lab), `labs/${lab}`),
+        ...readHandIn(manifest, join(root, 'labs', lab), `labs/${lab}`, root),
         folder: folderUrl(join(root, 'labs', lab)),
       };
     case 'folder':
       return {
         label: source.path,
-        ...readHandIn(manifest, resolve(cwd, source.path), source.path),
+        ...readHandIn(manifest, resolve(cwd, source.path), source.path, root),
         folder: folderUrl(resolve(cwd, source.path)),
       };
     case 'skeleton':
@@ -112,31 +113,52 @@ function readOwn(manifest: Manifest, source: ProgramSource, cwd: string, root: s
 const folderUrl = (folder: string): string => `${pathToFileURL(folder).href}/`;
 
 /** Problems with a submission are part of its report. Only a path that does not exist is a usage error. */
-function readHandIn(manifest: Manifest, folder: string, shown: string): Pick<Program, 'files' | 'problems'> {
+function readHandIn(
+  manifest: Manifest,
+  folder: string,
+  shown: string,
+  root: string,
+): Pick<Program, 'files' | 'problems'> {
   if (statSync(folder, { throwIfNoEntry: false }) === undefined)
     throw new UsageError(
       `There is no folder ${shown}. Specify the folder that contains ${manifest.handIn.join(', ')}.`,
     );
-  const textOf = (name: string) => readText(join(folder, name), folder);
-  return handInOf(manifest, textOf, (name) => whereMissing(manifest, folder, shown, name));
+  return handInOf(programFilesIn(folder, manifest, root), (name) => whereMissing(manifest, folder, shown, name));
+}
+
+/** Path → contents, for the hand-in files and own files of the program in this folder. */
+export function programFilesIn(folder: string, manifest: Manifest, root = courseRoot): Map<string, TextFile> {
+  const textOf = (path: string): TextFile =>
+    manifest.handIn.includes(path) || existsExactly(folder, path)
+      ? readText(join(folder, path), folder)
+      : { kind: 'missing' };
+  return programFiles(manifest, textOf, ownPathsOf(manifest, root));
+}
+
+/** Windows and macOS would open util.ts for `./Util.ts`, and the program would then fail only for the teacher. */
+function existsExactly(folder: string, path: string): boolean {
+  const parts = path.split('/');
+  try {
+    return parts.every((part, depth) => readdirSync(join(folder, ...parts.slice(0, depth))).includes(part));
+  } catch {
+    return false;
+  }
 }
 
 /** `fixOf` gives advice for a missing file, if there is anything better to suggest than restoring it. */
 export function handInOf(
-  { handIn }: Manifest,
-  textOf: (name: string) => TextFile,
+  found: ReadonlyMap<string, TextFile>,
   fixOf: (name: string) => string | undefined,
 ): Pick<Program, 'files' | 'problems'> {
   const files = new Map<string, string>();
   const problems: Problem[] = [];
   const missing: Problem[] = [];
-  for (const name of handIn) {
-    const file = textOf(name);
+  for (const [name, file] of found) {
     if (file.kind === 'text') files.set(name, file.text);
     else if (file.kind === 'missing') missing.push(missingFile(name, fixOf(name)));
     else problems.push({ ...wholeFile(name, `the file ${file.why}`, `${file.fix}.`), line: file.line });
   }
-  return files.size === handIn.length ? { files } : { files, problems: [...problems, ...missing] };
+  return files.size === found.size ? { files } : { files, problems: [...problems, ...missing] };
 }
 
 /** The most likely reason why a file is missing: another name, the wrong folder, or one level too high. */

@@ -102,7 +102,8 @@ ${INSTALL}
         [
           'question.html',
           `<pl-question-panel>\n  <p>Upload your files from labs/${lab.id}.</p>\n` +
-            `  <pl-file-upload file-names="${lab.handIn.join(', ')}"></pl-file-upload>\n</pl-question-panel>\n` +
+            `  <pl-file-upload file-names="${lab.handIn.join(', ')}" optional-file-patterns="*.ts">` +
+            '</pl-file-upload>\n</pl-question-panel>\n' +
             '<pl-submission-panel>\n  <pl-external-grader-results></pl-external-grader-results>\n' +
             '  <pl-file-preview></pl-file-preview>\n</pl-submission-panel>\n',
         ],

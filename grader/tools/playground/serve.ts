@@ -46,7 +46,7 @@ export async function serve({ lab, read, folder, saved, port }: Served): Promise
   });
   // The build starts once the caller has opened the browser, so that the two overlap.
   let latest = setImmediate().then(() => pageProgram(lab, first, cache));
-  const watcher = watchFiles(folder, lab.manifest.handIn, () => {
+  const watcher = watchFiles(folder, lab.manifest, () => {
     latest = latest.then(async (previous) => {
       const next = await read()
         .then((it) => pageProgram(lab, it, cache))

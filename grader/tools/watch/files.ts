@@ -1,12 +1,12 @@
 /**
- * Watches the hand-in files of a folder. Editors save in many ways: in place, by renaming a new file over the old one,
+ * Watches the program in a folder. Editors save in many ways: in place, by renaming a new file over the old one,
  * or twice in a row. Some file systems report no changes at all (network drives, shared folders of a container or of
  * WSL), so the files are also polled.
  */
 import { existsSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { watch as chokidar } from 'chokidar';
-import { pendingUpdatePath, readText, recordPath, suiteHash } from '#grading';
+import { type Manifest, pendingUpdatePath, programFilesIn, readText, recordPath, suiteHash } from '#grading';
 
 export interface FileWatch {
   close(): Promise<void>;
@@ -51,9 +51,9 @@ function versionOf(lab: string, root: string): string | undefined {
   }
 }
 
-/** Calls `onChange` when the content of a file changes. */
-export function watchFiles(folder: string, files: readonly string[], onChange: () => void): FileWatch {
-  const contents = () => JSON.stringify(files.map((file) => readText(join(folder, file))));
+/** Calls `onChange` when the content of a file changes, or when the program gains or loses a file. */
+export function watchFiles(folder: string, lab: Manifest, onChange: () => void): FileWatch {
+  const contents = () => JSON.stringify([...programFilesIn(folder, lab)]);
   let known = contents();
   const look = () => {
     const before = known;
@@ -61,10 +61,10 @@ export function watchFiles(folder: string, files: readonly string[], onChange: (
     if (known !== before) onChange();
   };
   const watcher = chokidar(folder, {
-    depth: 0,
+    depth: 0, // polling finds the changes in the student's own folders
     ignoreInitial: true,
     // Ignores the temporary and backup files of editors.
-    ignored: (path) => path !== folder && !files.includes(basename(path)),
+    ignored: (path) => path !== folder && !path.endsWith('.ts'),
   });
   watcher.on('all', look).on('raw', look);
   watcher.on('error', () => {}); // too many watchers on this machine: polling still works

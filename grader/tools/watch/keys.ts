@@ -1,5 +1,5 @@
 /** The keys that are currently active, with their labels and actions. To add a key, add one entry here. */
-import { hintsUsed, partsDone, withEntries } from '#grading';
+import { givenFiles, hintsUsed, partsDone, withEntries } from '#grading';
 import { failedTestOf, isLabDone, pageName, shortLab } from '#views';
 import type { SideEffect } from './events.ts';
 import { nextDepth, open, start } from './grading.ts';
@@ -100,7 +100,7 @@ function topicKeys(state: WatchState): Key[] {
     keys.push(key(['n', ...csi('C')], 'n next', turn(1)), key(csi('D'), undefined, turn(-1)));
   }
   const { where } = topic;
-  if (where && lab.handIn.includes(where.file)) {
+  if (where && !givenFiles(lab).includes(where.file)) {
     const line = Math.max(1, where.line);
     keys.push(key(['e'], 'e edit', () => send(state, { kind: 'edit', lab, file: where.file, line })));
   }

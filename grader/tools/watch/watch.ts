@@ -95,7 +95,7 @@ class Performer {
     switch (effect.kind) {
       case 'watch':
         void this.files?.close();
-        this.files = watchFiles(this.options.folderOf(lab), lab.handIn, () => this.post({ kind: 'saved' }));
+        this.files = watchFiles(this.options.folderOf(lab), lab, () => this.post({ kind: 'saved' }));
         return true;
       case 'settle':
         clearTimeout(this.settling);

@@ -13,7 +13,7 @@ import { isStateless } from './stateless.ts';
 import { wrap } from './wrap.ts';
 
 export interface BuildInput {
-  /** File name, as in the lab's manifest → text. */
+  /** Path in the lab's folder → text. */
   readonly files: ReadonlyMap<string, string>;
   /** Problems found while reading the files. The files that they name are not in `files`. */
   readonly problems?: readonly Problem[] | undefined;
@@ -79,11 +79,11 @@ function unusableFiles(
 ): ReadonlyMap<string, Problem> {
   const unusable = new Map<string, Problem>();
   for (const problem of problems) if (!unusable.has(problem.file)) unusable.set(problem.file, problem);
+  const files = new Set([...sources.keys(), ...unusable.keys()]);
   // The loop also visits the files that it adds.
   for (const [file, problem] of unusable)
     for (const source of sources.values())
-      if (!unusable.has(source.name) && importedFiles(source, new Set([file])).length > 0)
-        unusable.set(source.name, problem);
+      if (!unusable.has(source.name) && importedFiles(source, files).includes(file)) unusable.set(source.name, problem);
   return unusable;
 }
 

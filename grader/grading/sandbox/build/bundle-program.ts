@@ -58,10 +58,10 @@ function virtualFiles(modules: ReadonlyMap<string, string>, wanted: ReadonlyMap<
   return {
     name: 'hand-in files',
     setup(esbuild) {
-      esbuild.onResolve({ filter: /.*/ }, ({ path }) => {
+      esbuild.onResolve({ filter: /.*/ }, ({ path, importer }) => {
         if (path === '#contract') return { path, namespace: 'contract' };
         if (path.startsWith(entryPrefix)) return { path, namespace: 'entry' };
-        return { path: resolveFile(path, files) ?? path, namespace: 'hand-in' };
+        return { path: resolveFile(path, importer, files) ?? path, namespace: 'hand-in' };
       });
       esbuild.onLoad({ filter: /.*/, namespace: 'entry' }, ({ path }) => ({
         contents: entryText(path.slice(entryPrefix.length), wanted),

@@ -1,5 +1,7 @@
-/** Imports and exports of a file. Values can be imported from hand-in files and `#contract` only. */
+/** Imports and exports of a file. Values can be imported from the program's files and `#contract` only. */
 import type { AnyNode } from 'acorn';
+import { isProgramPath } from '#engine';
+import { importTargets, isReservedPath } from '../../loader/own-files.ts';
 import type { Problem } from './program.ts';
 import { boundNames } from './scope.ts';
 import { problemAt, type SourceFile } from './source-file.ts';
@@ -7,15 +9,9 @@ import { problemAt, type SourceFile } from './source-file.ts';
 /** The values that a program can import from `#contract`. Its types are gone before imports are checked. */
 const contractValues: readonly string[] = ['Node', 'todo'];
 
-/**
- * The hand-in file that a relative specifier refers to, in any spelling that TypeScript accepts: `./x.ts`, `./x.js`,
- * `./x`.
- */
-export function resolveFile(specifier: string, files: ReadonlySet<string>): string | undefined {
-  if (!specifier.startsWith('./')) return undefined;
-  const name = specifier.slice(2);
-  return [name, name.replace(/\.js$/, '.ts'), `${name}.ts`].find((each) => files.has(each));
-}
+/** The member of `files` that an import in the file `from` refers to. */
+export const resolveFile = (specifier: string, from: string, files: ReadonlySet<string>): string | undefined =>
+  importTargets(specifier, from).find((path) => files.has(path));
 
 interface Import {
   readonly at: AnyNode;
@@ -46,7 +42,7 @@ function importsOf(source: SourceFile): Import[] {
 
 /** The members of `files` from which `source` imports values. */
 export const importedFiles = (source: SourceFile, files: ReadonlySet<string>): readonly string[] =>
-  importsOf(source).flatMap(({ specifier }) => resolveFile(specifier, files) ?? []);
+  importsOf(source).flatMap(({ specifier }) => resolveFile(specifier, source.name, files) ?? []);
 
 /** Names that a file exports, including those from `export *`. `above` guards against circular `export *`. */
 export function exportsOf(
@@ -69,7 +65,7 @@ export function exportsOf(
   }
   const files = new Set(sources.keys());
   for (const { specifier, star } of importsOf(source)) {
-    const target = star ? resolveFile(specifier, files) : undefined;
+    const target = star ? resolveFile(specifier, source.name, files) : undefined;
     if (target !== undefined)
       for (const each of exportsOf(target, sources, [...above, name])) if (each !== 'default') exported.add(each);
   }
@@ -82,18 +78,9 @@ export function checkImports(
   handedIn: ReadonlySet<string>,
 ): Problem[] {
   return importsOf(source).flatMap(({ at, specifier, names }) => {
-    const target = resolveFile(specifier, handedIn);
+    const target = resolveFile(specifier, source.name, handedIn);
     if (specifier !== '#contract' && target === undefined)
-      return [
-        problemAt(source, at, {
-          text:
-            `\`${specifier}\` cannot be imported: ` +
-            `a program is made of \`#contract\` and the files you hand in${filesInWords(handedIn, source.name)}`,
-          fix: specifier.startsWith('.')
-            ? 'To import only types, write `import type { … }`. Values must come from a file you hand in.'
-            : 'Write what you need yourself; packages and Node modules are not available.',
-        }),
-      ];
+      return [problemAt(source, at, whyNotImported(specifier, source.name, sources))];
     // a file that could not be read has its own problem; its exports are not known
     if (target !== undefined && !sources.has(target)) return [];
     const offered = target === undefined ? new Set(contractValues) : exportsOf(target, sources);
@@ -108,9 +95,35 @@ export function checkImports(
   });
 }
 
-function filesInWords(files: ReadonlySet<string>, except: string): string {
-  const others = [...files].filter((file) => file !== except);
-  return others.length === 0 ? '' : ` (${others.join(', ')})`;
+function whyNotImported(specifier: string, from: string, sources: ReadonlyMap<string, SourceFile>) {
+  const because = (why: string, fix: string) => ({ text: `\`${specifier}\` cannot be imported: ${why}`, fix });
+  const [path] = importTargets(specifier, from);
+  if (path === undefined)
+    return because(
+      'a program is made of `#contract` and the files you hand in',
+      "Packages and Node modules are not available. To import a file of your own, start with a dot: './util.ts'.",
+    );
+  if (path.startsWith('../'))
+    return because(
+      "it is outside this lab's folder, so it would not be handed in",
+      "Copy the file into this lab's folder. To import only types, write `import type { … }`.",
+    );
+  if (isReservedPath(path))
+    return because(
+      'messages.ts and tests/ belong to the lab, and are not part of your program',
+      'To import only types, write `import type { … }`. Put values in a file of your own, such as util.ts.',
+    );
+  if (sources.has(path))
+    return because(`the lab's tests have a file called ${path}`, 'If you mean a file of your own, rename it.');
+  if (!isProgramPath(path))
+    return because(
+      'a file of your own cannot have this name',
+      'Name files and folders with the letters A to Z, digits, `-` and `_`.',
+    );
+  return because(
+    `your program has no file ${path}`,
+    'Check the name, including capitals and the ending .ts. When you hand in, include every file that you import.',
+  );
 }
 
 function nameOf(node: AnyNode): string {

@@ -54,7 +54,7 @@ export function programMap(
   }
   return new SourceMap({
     file: 'program.js',
-    sources: files.map((file) => new URL(encodeURIComponent(file), sourceRoot).href),
+    sources: files.map((file) => new URL(encodeURI(file), sourceRoot).href),
     sourcesContent: files.map((file) => sources.get(file)?.text ?? ''),
     names: [],
     mappings,

@@ -46,8 +46,11 @@ export async function checkTypes(lab: string, programs: ReadonlyMap<string, Prog
   const folder = makeTempFolder();
   try {
     for (const [id, { files, given }] of programs) {
-      mkdirSync(join(folder, id));
-      for (const [name, text] of files) if (!given?.includes(name)) writeFileSync(join(folder, id, name), text);
+      for (const [name, text] of files) {
+        if (given?.includes(name)) continue;
+        mkdirSync(dirname(join(folder, id, name)), { recursive: true });
+        writeFileSync(join(folder, id, name), text);
+      }
     }
     const compilerOptions = {
       // Each program sees the lab's other files as if they were in its folder.

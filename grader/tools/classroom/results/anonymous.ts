@@ -3,10 +3,10 @@
  * and status, and a rule may quote that text, so only words that the course itself uses get through.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { describeFact, effectOf, eventOf, type Ref, refOf, type TraceEvent } from '#engine';
 import type { Counterexample, Manifest } from '#grading';
-import { rootFor } from '#grading';
+import { ownPathsOf, rootFor } from '#grading';
 
 export interface Vocabulary {
   /** The words of the course's own code. */
@@ -25,10 +25,12 @@ const isLabel = (word: string): boolean => /^[a-z]?\d{0,4}$/i.test(word);
 export function vocabularyOf(lab: Manifest, people: readonly string[], root: string): Vocabulary {
   const folders = ['labs', `solutions/${lab.id}/tests`, 'grader/engine', 'grader/grading/course'];
   const course = new Set<string>();
+  const isOwnPath = ownPathsOf(lab, root);
   for (const folder of folders.map((it) => join(rootFor(it, root), it)).filter((it) => existsSync(it)))
     for (const path of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
       // The teacher may have copied a student's file into the lab, to try it.
       if (!/(?<!\.test)\.ts$/.test(path) || lab.handIn.includes(basename(path))) continue;
+      if (isOwnPath(relative(join(root, 'labs', lab.id), join(folder, path)).replaceAll('\\', '/'))) continue;
       const text = readFileSync(join(folder, path), 'utf8');
       for (const word of [...wordsOf(text), ...(text.match(/[a-z]+(-[a-z]+)+/g) ?? [])]) course.add(word);
     }

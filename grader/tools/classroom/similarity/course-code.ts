@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Manifest, ProgramSource, Variant } from '#grading';
-import { courseRoot, givenPath, listLabs, loadVariants, readProgram, readText, rootFor } from '#grading';
+import { courseRoot, givenPath, listLabs, loadVariants, ownPathsOf, readProgram, readText, rootFor } from '#grading';
 import { shortLab } from '#views';
 import type { Program, Sources } from './fingerprints.ts';
 
@@ -29,10 +29,15 @@ export function handedOut(lab: Manifest, released: readonly string[]): Sources {
     const file = readText(join(rootFor(path, courseRoot), path));
     return file.kind === 'text' ? file.text : '';
   };
-  const paths = soFar.flatMap(({ id, handIn, given = [] }) => [
-    ...given.map((name) => givenPath(id, name)),
-    ...readdirSync(join(courseRoot, 'labs', id)).flatMap((name) => (handIn.includes(name) ? [] : `labs/${id}/${name}`)),
-  ]);
+  const paths = soFar.flatMap((it) => {
+    const { id, handIn, given = [] } = it;
+    // The teacher may have copied a student's files into the lab, to try them.
+    const isOwnPath = ownPathsOf(it);
+    const names = readdirSync(join(courseRoot, 'labs', id)).filter(
+      (name) => !handIn.includes(name) && !isOwnPath(name),
+    );
+    return [...given.map((name) => givenPath(id, name)), ...names.map((name) => `labs/${id}/${name}`)];
+  });
   const lessons = ['labs/README.md', ...paths.filter((path) => path.endsWith('.md'))];
   return [
     ...soFar.flatMap((it) => filesOf(it, { kind: 'skeleton' })),

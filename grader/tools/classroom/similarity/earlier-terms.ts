@@ -1,7 +1,8 @@
 /** Reads the programs of earlier terms. Nobody is graded, so every version counts, wherever it is. */
 import { decodeText, labFolders, type Manifest } from '#grading';
 import { isCourseFile, unnumbered, wantsOf } from '../submissions/hand-in.ts';
-import { inNaturalOrder, linked, readTree } from '../submissions/tree.ts';
+import { type Entry, inNaturalOrder, linked, readTree } from '../submissions/tree.ts';
+import { UploadedFiles } from '../submissions/uploaded-files.ts';
 import type { Program } from './fingerprints.ts';
 
 export interface EarlierTerms {
@@ -15,24 +16,40 @@ export async function readEarlier(path: string, shown: string, lab: Manifest): P
   const entries = inNaturalOrder(await readTree(path, shown, wantsOf(lab)));
   const labs = labFolders();
   const longestFirst = lab.handIn.toSorted((a, b) => b.length - a.length);
-  const byOwner = new Map<string, (readonly [string, string])[]>();
-  for (const { path, bytes } of entries) {
+  const uploaded = new UploadedFiles(entries.map(inOwnFolder), lab);
+  const byOwner = new Map<string, { name: string; entry: Entry }[]>();
+  for (const entry of uploaded.withoutOwnFiles()) {
+    const { path, bytes } = entry;
     const given = unnumbered(path.at(-1) ?? '');
     const name = longestFirst.find((it) => given.endsWith(it));
-    const file = bytes && decodeText(bytes);
-    if (name === undefined || file?.kind !== 'text' || isCourseFile(path, lab, labs)) continue;
-    // In a flat export, the student's name precedes the file's. Canvas puts a number for each file between them.
+    if (name === undefined || bytes === undefined || isCourseFile(path, lab, labs)) continue;
+    // In other flat folders too, the student's name may precede the file's.
     const student = path
       .at(-1)
       ?.slice(0, given.length - name.length)
       .replace(/(_\d+)?_$/, '');
     const owner = [shown.replace(/[/\\]+$/, ''), ...path.slice(0, -1), ...(student ? [student] : [])].join('/');
-    byOwner.set(owner, [...(byOwner.get(owner) ?? []), [name, file.text]]);
+    byOwner.set(owner, [...(byOwner.get(owner) ?? []), { name, entry }]);
   }
+  const programs = [...byOwner].map(([owner, versions]) => {
+    const handIn = versions.map(({ name, entry }) => [name, entry.bytes && decodeText(entry.bytes)] as const);
+    const own = [...uploaded.programOf(versions).files].filter(([name]) => !lab.handIn.includes(name));
+    const files = [...handIn, ...own].flatMap(([name, file]) =>
+      file?.kind === 'text' ? [[name, file.text] as const] : [],
+    );
+    return { name: owner, files };
+  });
   return {
-    programs: [...byOwner].map(([name, files]) => ({ name, files })),
+    programs: programs.filter(({ files }) => files.length > 0),
     unread: entries.flatMap(({ path, problem }) =>
       problem === undefined || problem === linked ? [] : `${[shown, ...path].join('/')} ${problem}.`,
     ),
   };
+}
+
+/** In a flat export, the student's name precedes the file's. Canvas puts a number for each file between them. */
+function inOwnFolder(entry: Entry): Entry {
+  const name = entry.path.at(-1) ?? '';
+  const parts = /^(.+?_assignsubmission_file)_(.+)$/.exec(name) ?? /^(.+?_\d+)_\d+_(.+)$/.exec(name);
+  return parts === null ? entry : { ...entry, path: [...entry.path.slice(0, -1), ...parts.slice(1)] };
 }

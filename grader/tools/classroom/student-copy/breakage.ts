@@ -1,7 +1,18 @@
 /** Finds the type errors that an update would cause in a student's programs, before anything is changed. */
 import { existsSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { checkTypes, type Manifest, makeTempFolder, readRecord, removeTempFolder, type TypeProblem } from '#grading';
+import {
+  checkTypes,
+  handInOf,
+  type Manifest,
+  makeTempFolder,
+  ownPathsOf,
+  programFiles,
+  readRecord,
+  removeTempFolder,
+  type TextFile,
+  type TypeProblem,
+} from '#grading';
 import { type Content, contentAt, hashOfFile, writeFile } from '../files.ts';
 
 /** Path → new content. Undefined means that the file is deleted. */
@@ -19,7 +30,7 @@ export interface Breakage {
 }
 
 export interface CheckOptions {
-  readonly labs: readonly Pick<Manifest, 'id' | 'handIn'>[];
+  readonly labs: readonly Manifest[];
   readonly signal: AbortSignal;
 }
 
@@ -69,14 +80,19 @@ export async function breakagesOf(
   }
 }
 
-/** The errors in the hand-in files that `read` gives, against the course in `root`. */
+/** The errors in the program that `read` gives, against the course in `root`. */
 async function errorsOf(
-  { id, handIn }: CheckOptions['labs'][number],
+  lab: Manifest,
   root: string,
   read: (path: string) => Content | undefined,
   signal: AbortSignal,
 ): Promise<TypeProblem[] | undefined> {
-  const files = new Map(handIn.map((name) => [name, String(read(`labs/${id}/${name}`) ?? '')]));
+  const { id } = lab;
+  const textOf = (name: string): TextFile => {
+    const content = read(`labs/${id}/${name}`);
+    return content === undefined ? { kind: 'missing' } : { kind: 'text', text: String(content) };
+  };
+  const { files } = handInOf(programFiles(lab, textOf, ownPathsOf(lab, root)), () => undefined);
   const checked = await checkTypes(id, new Map([[id, { label: id, files }]]), root, { signal, secondsMax: 600 });
   signal.throwIfAborted();
   return checked?.errors.flatMap((it) => (it.file.startsWith(`${id}/`) ? { ...it, file: `labs/${it.file}` } : []));

@@ -7,7 +7,7 @@ import { quoted } from '#views';
 import { canvasSheet } from '../roster/canvas.ts';
 import { moodleSheet } from '../roster/moodle.ts';
 import type { Roster, Sheet } from '../roster/roster.ts';
-import { wantsOf } from './hand-in.ts';
+import { isHandInName, wantsOf } from './hand-in.ts';
 import { layoutOf, METADATA, type Platform, type Uploader } from './layouts.ts';
 import { ownersOn } from './owners.ts';
 import { type Attempt, type Submission, submissionsOf } from './submission.ts';
@@ -36,9 +36,9 @@ export async function collect(path: string, shown: string, { lab, rosterFor }: C
   const all = await readTree(
     path,
     shown,
-    (name, size) => (name === METADATA && size <= limits.packed) || wants(name, size),
+    (name, size, path) => (name === METADATA && size <= limits.packed) || wants(name, size, path),
   );
-  const entries = unwrapped(all);
+  const entries = unwrapped(all, lab);
   const { platform, uploadOf } = layoutOf(entries);
   const strays: string[] = [];
   const byAuthor = new Map<string, Attempt>();
@@ -104,13 +104,15 @@ function byTop(entries: readonly Entry[]): Map<string, Entry[]> {
  * Strips a folder that wraps the whole class. It is not a student's folder if it contains an export or several
  * students' programs.
  */
-function unwrapped(entries: readonly Entry[]): readonly Entry[] {
+function unwrapped(entries: readonly Entry[], lab: Manifest): readonly Entry[] {
   if (new Set(entries.map(({ path }) => path[0])).size !== 1) return entries;
   const inner = entries.flatMap((it) => (it.path[1] ? [{ ...it, path: it.path.slice(1) }] : []));
   if (inner.length === 0 || layoutOf(entries).platform !== 'folders') return entries;
-  const owners = new Set(inner.flatMap(({ path, bytes }) => (bytes ? [path.length > 1 ? path[0] : ''] : [])));
+  const isTelling = (name = '') => name === METADATA || isHandInName(name, lab);
+  const telling = inner.filter(({ path, bytes }) => bytes && isTelling(path.at(-1)));
+  const owners = new Set(telling.map(({ path }) => (path.length > 1 ? path[0] : '')));
   if (layoutOf(inner).platform !== 'folders') return inner;
   if (owners.has('') || owners.has('labs')) return entries;
-  const deeper = owners.size > 1 ? inner : unwrapped(inner);
+  const deeper = owners.size > 1 ? inner : unwrapped(inner, lab);
   return owners.size > 1 || deeper !== inner ? deeper : entries;
 }

@@ -1,10 +1,11 @@
 /** Finds the hand-in files among everything that a student has uploaded. */
 
 import { nearest } from '#engine';
-import type { Manifest, Problem } from '#grading';
-import { decodeText, handInOf, LAB_FOLDER, labFolders, SIZE_MAX, tooLargeFile } from '#grading';
+import type { Manifest, Problem, TextFile } from '#grading';
+import { handInOf, LAB_FOLDER, labFolders, SIZE_MAX } from '#grading';
 import { codeOf, skeletonOf, todosIn } from './skeleton.ts';
 import { ARCHIVE, type Entry, escaping, inNaturalOrder, limits, linked, tooLarge, type Wants } from './tree.ts';
+import { UploadedFiles, withoutNumber } from './uploaded-files.ts';
 
 /** JSON data that can be sent to other machines. */
 export interface HandIn {
@@ -25,15 +26,20 @@ export type Found =
     }
   | { readonly kind: 'refused'; readonly why: string };
 
-/** Browsers and Canvas number a file that they receive twice: "server (1).ts", "server-1.ts", "server 2.ts". */
-export const unnumbered = (name: string): string => name.toLowerCase().replace(/([- ]\d+| ?\(\d+\))(?=\.ts$)/, '');
+export const unnumbered = (name: string): string => withoutNumber(name.toLowerCase());
 
 /** A platform may put the student's name in front. A copy of the course has its skeletons in NAME.ts.txt. */
+export const isHandInName = (name: string, { handIn }: Manifest): boolean =>
+  handIn.some((file) => name === `${file}.txt` || [name, unnumbered(name)].some((it) => it.endsWith(file)));
+
+/** A copy of the course has megabytes of TypeScript in these folders, and a class has hundreds of copies. */
+const COURSE_CODE = /(^|\/)(grader\/(dev|engine|grading|tools|views)|(labs|solutions)\/\d\d-[^/]+\/(tests|evidence))\//;
+
+/** Any TypeScript file may turn out to be one that the program imports. */
 export const wantsOf =
-  ({ handIn }: Manifest): Wants =>
-  (name, size) =>
-    size <= SIZE_MAX &&
-    handIn.some((file) => name === `${file}.txt` || [name, unnumbered(name)].some((it) => it.endsWith(file)));
+  (lab: Manifest): Wants =>
+  (name, size, path) =>
+    size <= SIZE_MAX && (isHandInName(name, lab) || (name.endsWith('.ts') && !COURSE_CODE.test(path)));
 
 /**
  * How likely a file is to be the student's work. `unstarted`: it differs from the skeleton, but its folder still has
@@ -53,7 +59,8 @@ const REMARKS_MAX = 5;
 /** The paths of `entries` are relative to the upload. */
 export function findHandIn(entries: readonly Entry[], lab: Manifest): Found {
   const files = inNaturalOrder(entries).filter(({ path }) => path.at(-1) !== '');
-  const folders = foldersOf(files, lab);
+  const uploaded = new UploadedFiles(files, lab);
+  const folders = foldersOf(uploaded.withoutOwnFiles(), lab);
   const candidates = folders.flat();
   const [best = []] = folders;
   // The sort is stable, so the better folder wins among files of the same rank.
@@ -61,9 +68,10 @@ export function findHandIn(entries: readonly Entry[], lab: Manifest): Found {
   const chosen = lab.handIn.flatMap(
     (name) => usable.filter((it) => it.name === name).sort((a, b) => b.rank - a.rank)[0] ?? [],
   );
+  const program = uploaded.programOf(chosen);
   const unread = files.filter(({ problem }) => problem !== undefined);
   const isHuge = entries.reduce((sum, { size }) => sum + size, 0) > limits.unpacked;
-  const fatal = unread.find((it) => chosen.some(({ entry }) => it === entry || taints(it, entry)));
+  const fatal = unread.find((it) => program.entries.some((entry) => it === entry || taints(it, entry)));
   if (fatal !== undefined) return refused(problemOf(fatal));
   const problems = unread.slice(0, REMARKS_MAX).map(problemOf);
   if (chosen.length === 0) {
@@ -81,8 +89,8 @@ export function findHandIn(entries: readonly Entry[], lab: Manifest): Found {
     ...problems.map((it) => `${it} It was ignored.`),
     ...(unread.length > REMARKS_MAX ? [`${unread.length - REMARKS_MAX} more such files were ignored.`] : []),
   ];
-  const choices = choicesOf(chosen, usable, best);
-  return { kind: 'found', handIn: handInFrom(chosen, files, lab), choices, remarks, isSkeleton };
+  const choices = [...choicesOf(chosen, usable, best), ...program.choices];
+  return { kind: 'found', handIn: handInFrom(program.files, chosen, files, lab), choices, remarks, isSkeleton };
 }
 
 /**
@@ -128,11 +136,12 @@ function taints({ path, problem }: Entry, other: Entry): boolean {
   return problem === escaping && archive.every((part, place) => other.path[place] === part);
 }
 
-function handInFrom(chosen: readonly Candidate[], files: readonly Entry[], lab: Manifest): HandIn {
-  const textOf = (name: string) => {
-    const entry = chosen.find((it) => it.name === name)?.entry;
-    return entry === undefined ? ({ kind: 'missing' } as const) : entry.bytes ? decodeText(entry.bytes) : tooLargeFile;
-  };
+function handInFrom(
+  found: ReadonlyMap<string, TextFile>,
+  chosen: readonly Candidate[],
+  files: readonly Entry[],
+  lab: Manifest,
+): HandIn {
   const fixOf = (name: string) => {
     const folders = chosen.map(({ entry }) => folderOf(entry));
     const others = files.filter((it) => folders.includes(folderOf(it)) && !lab.handIn.includes(nameOf(it)));
@@ -141,7 +150,7 @@ function handInFrom(chosen: readonly Candidate[], files: readonly Entry[], lab: 
       ? `Hand in all of these: ${lab.handIn.join(', ')}.`
       : `Found ${near}: rename it to ${name}.`;
   };
-  const { files: texts, problems = [] } = handInOf(lab, textOf, fixOf);
+  const { files: texts, problems = [] } = handInOf(found, fixOf);
   return { files: [...texts], problems };
 }
 

@@ -14,8 +14,8 @@ export interface Entry {
   readonly problem?: string;
 }
 
-/** Whether to read the file with this name and size. */
-export type Wants = (name: string, size: number) => boolean;
+/** Whether to read the file with this name and size. `path` starts at the innermost archive, if there is one. */
+export type Wants = (name: string, size: number, path: string) => boolean;
 
 export const ARCHIVE = /\.(zip|tar|tar\.gz|tgz)$/i;
 
@@ -81,7 +81,10 @@ const needing =
   ({ name, kind, size }) => {
     const parts = partsOf(name);
     if (parts.some(isSkipped)) return false;
-    return kind === 'folder' || (ARCHIVE.test(name) ? size <= limits.packed : wants(parts.at(-1) ?? '', size));
+    return (
+      kind === 'folder' ||
+      (ARCHIVE.test(name) ? size <= limits.packed : wants(parts.at(-1) ?? '', size, parts.join('/')))
+    );
   };
 
 /** How much of each limit an archive has used. */

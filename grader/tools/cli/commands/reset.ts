@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Manifest } from '#grading';
-import { readSkeleton, readText, save, UsageError } from '#grading';
+import { programFilesIn, readSkeleton, readText, save, UsageError } from '#grading';
 import { hang, shortLab } from '#views';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
@@ -18,6 +18,9 @@ export async function reset(args: ResetArguments, { terminal, course }: Context)
   const known = await course();
   const lab = await labOf(known, args.lab);
   const file = args.file?.replace(/^.*[\\/]/, ''); // tab completion produces a path
+  const typed = `/${args.file}`.replaceAll('\\', '/');
+  const added = addedTo(known.root, lab).find((path) => typed.endsWith(`/${path}`));
+  if (added !== undefined) throw new UsageError(`You added ${added} yourself, so it has no skeleton to restore.`);
   if (file !== undefined && !lab.handIn.includes(file))
     throw new UsageError(`Lab ${shortLab(lab.id)} has no hand-in file ${file}. It has: ${lab.handIn.join(', ')}.`);
   const files = changedOf(known.root, lab, file === undefined ? lab.handIn : [file]);
@@ -42,6 +45,12 @@ export async function reset(args: ResetArguments, { terminal, course }: Context)
   return exit.ok;
 }
 
+/** The student's own files. */
+const addedTo = (root: string, lab: Manifest): string[] =>
+  [...programFilesIn(join(root, 'labs', lab.id), lab, root)].flatMap(([name, { kind }]) =>
+    kind === 'text' && !lab.handIn.includes(name) ? name : [],
+  );
+
 const changedOf = (root: string, { id }: Manifest, files: readonly string[]): readonly string[] =>
   files.filter((name) => {
     const file = readText(join(root, 'labs', id, name));
@@ -63,7 +72,9 @@ export function resetFiles(root: string, lab: Manifest, wanted: readonly string[
       );
   };
   const folderOf = (nth: number) => `.lockstep/before-reset/${shortLab(lab.id)}-${nth}`;
-  const work = files.filter((name) => existsSync(join(root, 'labs', lab.id, name)));
+  // The student's own files stay where they are, but the backup would be of little use without them.
+  const added = addedTo(root, lab);
+  const work = [...files, ...added].filter((name) => existsSync(join(root, 'labs', lab.id, name)));
   const own = (name: string) => readFileSync(join(root, 'labs', lab.id, name));
   let nth = 1;
   while (existsSync(join(root, folderOf(nth + 1)))) nth++;
@@ -73,5 +84,7 @@ export function resetFiles(root: string, lab: Manifest, wanted: readonly string[
   if (work.some((name) => isTaken(name))) nth++;
   for (const name of work) write(`${folderOf(nth)}/${name}`, own(name));
   for (const name of files) write(`labs/${lab.id}/${name}`, readSkeleton(lab.id, name, root));
-  return `Reset ${files.join(', ')}.${work.length === 0 ? '' : ` Your work is in ${folderOf(nth)}/.`}`;
+  const backup = work.length === 0 ? '' : ` Your work is in ${folderOf(nth)}/.`;
+  const kept = added.length === 0 ? '' : ` The files that you added are unchanged: ${added.join(', ')}.`;
+  return `Reset ${files.join(', ')}.${backup}${kept}`;
 }

@@ -16,6 +16,7 @@ import {
   staleSkeletons,
   typeErrorsOf,
 } from '#grading';
+import { resetFiles } from '../../cli/commands/reset.ts';
 import { main } from '../../cli/main.ts';
 import { fakeContext, sampleCourse } from './fakes.ts';
 
@@ -188,4 +189,34 @@ test('`check` tells an author who has changed a skeleton what to do', async () =
     expect.stringContaining(`cp ${NEXT} labs/06-next/tests/skeleton/`),
     expect.stringContaining('New in lab'),
   ]);
+});
+
+describe("the student's own files", () => {
+  const own = `import './lib/votes.ts';\n${head}${begin}${end}`;
+  const added = { [`labs/${LAB}/lib/votes.ts`]: "import '../log.ts';", [`labs/${LAB}/log.ts`]: '// mine' };
+
+  test('are carried over, and backed up by a reset', async () => {
+    const { root, lab, start, read } = course(own, added);
+    expect(await start('06')).toMatch(/^0 .* to labs\/06-next\/lib\/votes.ts\./);
+    expect(resetFiles(root, await lab('06'), ['server.ts'])).toContain('unchanged: lib/votes.ts, log.ts.');
+    for (const folder of ['labs/06-next', '.lockstep/before-reset/06-1'])
+      expect(read(`${folder}/log.ts`)).toBe('// mine');
+    expect(await start('06')).toMatch(/^0 /);
+  });
+
+  const withLog = {
+    ...manifest,
+    id: '06-next',
+    handIn: ['server.ts', 'log.ts'],
+    continues: { lab: LAB, files: ['server.ts'] },
+  };
+  test.each([
+    ['labs/06-next/log.ts exists and differs', { 'labs/06-next/log.ts': '// newer' }],
+    ['Lab 06 comes with a file called log.ts', { 'labs/06-next/lab.json': JSON.stringify(withLog) }],
+  ])('replace nothing: %s', async (why, more) => {
+    const { root, start } = course(own, { ...added, ...more });
+    const before = contentsOf(root);
+    expect(await start('06')).toContain(why);
+    expect(contentsOf(root)).toEqual(before);
+  });
 });

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -106,6 +106,16 @@ test('files that are not handed in, and saves that change nothing, are not grade
     setTimeout(() => write('two'), 500);
   };
   expect(await watched(2, act)).toEqual(['one', 'two']);
+});
+
+test('an own file in a new folder is created, changed and deleted', async () => {
+  const act = (n: number) => {
+    if (n === 1) write("import './lib/util.ts';");
+    if (n === 2) mkdirSync(join(folder, 'lib'));
+    if (n === 2 || n === 3) write(`// ${n}`, 'lib/util.ts');
+    if (n === 4) rmSync(join(folder, 'lib'), { recursive: true });
+  };
+  expect(await watched(5, act)).toHaveLength(5);
 });
 
 test('a save during a run aborts it and starts again', async () => {

@@ -74,8 +74,8 @@ const forbidden: readonly (readonly [program: string, line: number, fix: string]
     'import type',
   ],
   ["import { nodeClass } from '#contract';\nexport const main = () => nodeClass;", 1, 'Node, todo'],
-  ["import './other.ts';", 1, 'import type'],
-  ["export * from './other.ts';", 1, 'import type'],
+  ["import './other.ts';", 1, 'Check the name'],
+  ["export * from './other.ts';", 1, 'Check the name'],
   ['export const main = () => String.raw`a --> b`;', 1, 'ordinary string'],
   // syntax
   ['export const main = () => {\n  const a = ;\n};', 2, 'bracket'],

@@ -6,6 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { courseOf } from '#dev/tiny-course';
 import { loadManifest, readProgram } from '#grading';
 import { type Content, zipOf } from '../../../classroom/files.ts';
+import { readEarlier } from '../../../classroom/similarity/earlier-terms.ts';
 import { findHandIn, wantsOf } from '../../../classroom/submissions/hand-in.ts';
 import { readTree } from '../../../classroom/submissions/tree.ts';
 
@@ -116,5 +117,42 @@ describe("the skeleton never wins over a student's own file", () => {
       files: { ...skeleton, 'client.ts': client, 'server.ts': server },
       choices: [expect.stringContaining(`different folders: client.ts, ${course}server.ts`)],
     });
+  });
+});
+
+describe("a student's own files", () => {
+  const importing = (path: string) => ({ ...own, 'client.ts': `import './${path}';\n${own['client.ts']}` });
+  const util = 'export const one = 1;';
+
+  test.each(['util.ts', 'lib/util.ts', 'lib/server.ts', 'server-2.ts'])(
+    '%s is found, and a draft is not',
+    async (path) => {
+      const files = { ...importing(path), [path]: util };
+      const found = await find({ 'all.zip': await zip(under(`labs/${lab.id}/`, { ...files, 'draft.ts': '(' })) });
+      expect(found).toEqual(expect.objectContaining({ files, choices: [] }));
+    },
+  );
+
+  test.each(['util.ts', 'util-1.ts', 'lib/util (2).ts'])('a platform may turn lib/util.ts into %s', async (path) => {
+    expect(await find({ ...importing('lib/util.ts'), [path]: util })).toMatchObject({
+      files: { 'lib/util.ts': util },
+      choices: [`${path} was graded as lib/util.ts.`],
+    });
+  });
+
+  test('an upload that has its folders is taken as it is', async () => {
+    const files = { ...importing('lib/util'), 'lib/util/index.ts': util };
+    expect(await find({ ...files, 'util.ts': '(' })).toEqual(expect.objectContaining({ files }));
+  });
+
+  test('a link gets no grade instead of a zero', async () => {
+    const why = 'util.ts is a link or a special file.';
+    expect(await find(importing('util.ts'), ['util.ts'])).toEqual({ kind: 'refused', why });
+  });
+
+  test.each(['ada/', 'Ada_12_assignsubmission_file_', 'ada_12_345_'])('count in an earlier term: %s', async (start) => {
+    const files = { ...importing('util.ts'), 'util.ts': util };
+    const { programs } = await readEarlier(courseOf(under(start, { ...files, 'draft.ts': '(' })), 'old', lab);
+    expect(programs.map((it) => Object.fromEntries(it.files))).toEqual([files]);
   });
 });
