@@ -8,7 +8,7 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Program } from '../../loader/program.ts';
-import { kitOf } from '../../loader/root.ts';
+import { kitOf, kitRoot } from '../../loader/root.ts';
 import { makeTempFolder, removeTempFolder } from '../process/temp-folder.ts';
 
 export interface TypeProblem {
@@ -56,7 +56,7 @@ export async function checkTypes(lab: string, programs: ReadonlyMap<string, Prog
       // Each program sees the lab's other files as if they were in its folder.
       rootDirs: [...[...programs.keys()].map((id) => `./${id}`), join(root, 'labs', lab)],
       paths: { '#contract': [join(kitOf(root), 'grader/contract/index.ts')] },
-      types: [],
+      ...nodeTypesFor([...programs.values()]),
     };
     const config = { extends: join(root, 'tsconfig.json'), compilerOptions, include: ['./*/*.ts'] };
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
@@ -71,6 +71,14 @@ export async function checkTypes(lab: string, programs: ReadonlyMap<string, Prog
   } finally {
     removeTempFolder(folder);
   }
+}
+
+/** Node's types take longer to load than a program takes to check, so only a program that may need them gets them. */
+function nodeTypesFor(programs: readonly Program[]) {
+  const texts = programs.flatMap(({ files }) => [...files.values()]);
+  if (!texts.some((text) => /\b(assert|console|structuredClone)\b/.test(text))) return { types: [] };
+  const manifest = createRequire(join(kitRoot, 'package.json')).resolve('@types/node/package.json');
+  return { types: ['node'], typeRoots: [join(manifest, '../..')] };
 }
 
 /** Runs the type checker installed in `root` and returns what it prints; undefined if there is none. */
