@@ -15,6 +15,7 @@
 export { type Action, isAction, type Move } from './actions.ts';
 export { Player, Recorder } from './answers.ts';
 export type { NodeBackend } from './backend.ts';
+export type { CapturedVariable, Closure, Closures } from './closures.ts';
 export { enter, SharedNode } from './current-node.ts';
 export { describeThrown, isStackOverflow, tooDeep, tooLong } from './describe-thrown.ts';
 export { Deviations } from './deviations.ts';

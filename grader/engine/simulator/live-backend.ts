@@ -6,6 +6,7 @@ import type { Json, NodeConstructor, Port } from '#contract';
 import { REFUSED } from '../base/codec.ts';
 import type { NodeError } from '../trace/events.ts';
 import type { NodeBackend, WorldView } from './backend.ts';
+import type { Closures } from './closures.ts';
 import { enter, SharedNode } from './current-node.ts';
 import { describeThrown, isStackOverflow, tooDeep } from './describe-thrown.ts';
 import { type CallKind, MESSAGE, type ProtocolCodecs, REQUEST, START, TIMER } from './effects.ts';
@@ -24,6 +25,10 @@ export interface BootedProgram extends StepCounter {
   position(): number;
   /** Names an object or function that lives outside the nodes and never changes; undefined for any other. */
   readonly constantName?: (value: object) => string | undefined;
+  /** Empty unless the hooks ask for it. */
+  readonly closures?: Closures;
+  /** Where each field is declared: "Client.waiting" → "client.ts:7". */
+  readonly fieldPlaces?: { readonly [field: string]: string };
 }
 
 export interface LoadHooks {
@@ -32,7 +37,9 @@ export interface LoadHooks {
   readonly overrun: (kind: 'steps' | 'depth') => never;
   /** The step budget for module-level code. */
   readonly steps: number;
-  /** Called when that code starts, so that its position is known if it throws. */
+  /** Whether the program must record its `closures`, which takes time. */
+  readonly recordsClosures?: boolean;
+  /** Called when module-level code starts, so that its position is known if it throws. */
   readonly started?: (booted: BootedProgram) => void;
 }
 
@@ -106,6 +113,7 @@ export class LiveBackend implements NodeBackend {
         return this.actions.nodeError('overrun', kind === 'depth' ? tooDeep(name) : this.steps.explain(name));
       },
       steps: stepsMax,
+      recordsClosures: this.modelChecking,
       started: (booted) => {
         this.booted = booted;
       },

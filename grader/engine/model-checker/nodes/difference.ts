@@ -1,4 +1,5 @@
 /** Finds the path to the first difference between the fields of two instances of a class. */
+import type { Closures } from '../../simulator/closures.ts';
 import { stepText } from './field-path.ts';
 import type { FieldWriter, FixedName } from './fields.ts';
 
@@ -7,6 +8,7 @@ export interface Side {
   readonly instance: object;
   readonly writer: FieldWriter;
   readonly fixedName: FixedName;
+  readonly closures: Closures | undefined;
 }
 
 const DEPTH_MAX = 30;
@@ -40,7 +42,7 @@ export function differenceIn(expected: Side, found: Side): string {
 }
 
 const textOf = (side: Side, value: object): string | undefined => {
-  const written = side.writer.value(value, side.instance, side.fixedName);
+  const written = side.writer.value(value, side.instance, side.fixedName, side.closures);
   return written.kind === 'written' ? written.text : undefined;
 };
 
@@ -50,7 +52,7 @@ function valueAt(holder: object, key: PropertyKey): { readonly value: unknown } 
   return found === undefined ? undefined : { value: 'value' in found ? found.value : {} };
 }
 
-const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+const isObject = (value: unknown): value is object => Object(value) === value;
 
 function valuesText(a: unknown, b: unknown): string {
   const before = shown(a);
@@ -60,5 +62,5 @@ function valuesText(a: unknown, b: unknown): string {
 
 function shown(value: unknown): string | undefined {
   if (typeof value === 'string') return JSON.stringify(value.slice(0, 40));
-  return isObject(value) || typeof value === 'function' || typeof value === 'symbol' ? undefined : String(value);
+  return isObject(value) || typeof value === 'symbol' ? undefined : String(value);
 }

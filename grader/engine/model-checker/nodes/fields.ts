@@ -1,10 +1,12 @@
 /**
  * Serialises a node's own fields. Two nodes yield equal strings exactly when no handler can tell their fields apart:
  * the string captures the order of fields and of Maps and Sets, holes, −0, shared objects, classes, and what is frozen.
+ * A function is written as its code and the variables that it has captured.
  *
  * Getters are never run. A value that cannot be serialised is refused, with the path to it. Bounds are counts, so every
  * machine refuses the same values.
  */
+import type { CapturedVariable, Closures } from '../../simulator/closures.ts';
 import { Entry, pathText } from './field-path.ts';
 import { type Kind, type Kinds, Unwritable } from './object-kinds.ts';
 
@@ -15,6 +17,8 @@ export interface Written {
   readonly value: string;
   /** Whether any object is reachable by two paths. */
   readonly shared: boolean;
+  /** False if the fields contain a closure, an accessor or an Error, which only the program itself can make again. */
+  readonly copyable: boolean;
   /**
    * Objects with unusual properties, which `restore` copies by descriptor. Undefined if there are none, as is usual.
    */
@@ -53,6 +57,10 @@ const { apply, ownKeys, getOwnPropertyDescriptor } = Reflect;
 export class FieldWriter {
   readonly kinds: Kinds;
   private fixedName: FixedName = () => undefined;
+  private closures: Closures | undefined;
+  /** The assignable variables that have been written so far. */
+  private variables: CapturedVariable[] = [];
+  private copyable = true;
   private readonly seen = new Map<object, number>();
   private readonly path: unknown[] = [];
   private out = '';
@@ -73,26 +81,31 @@ export class FieldWriter {
   }
 
   /** All fields of `node`, an instance of a node's class. It may refer to itself. */
-  node(node: object, fixedName: FixedName): Written | Refused {
-    return this.whole(fixedName, () => this.body(node, this.kinds.ofNode(node)));
+  node(node: object, fixedName: FixedName, closures?: Closures): Written | Refused {
+    return this.whole(fixedName, closures, () => {
+      this.body(node, this.kinds.ofNode(node));
+      this.depth = 0; // these count as further fields
+      for (const variable of closures?.moduleVariables ?? []) this.variable(variable);
+    });
   }
 
   /** One value that `node` holds. */
-  value(value: unknown, node: object, fixedName: FixedName): Written | Refused {
-    return this.whole(fixedName, () => {
+  value(value: unknown, node: object, fixedName: FixedName, closures?: Closures): Written | Refused {
+    return this.whole(fixedName, closures, () => {
       this.seen.set(node, 0);
       if (this.repeating) this.open.set(node, -1);
       this.any(value);
     });
   }
 
-  private whole(fixedName: FixedName, write: () => void): Written | Refused {
+  private whole(fixedName: FixedName, closures: Closures | undefined, write: () => void): Written | Refused {
     this.fixedName = fixedName;
+    this.closures = closures;
     try {
       this.begin();
       write();
-      const { out: text, shared, odd } = this;
-      return { kind: 'written', text, value: shared ? this.repeated(text, write) : text, shared, odd };
+      const { out: text, shared, copyable, odd } = this;
+      return { kind: 'written', text, value: shared ? this.repeated(text, write) : text, shared, copyable, odd };
     } catch (error) {
       const path = pathText(this.path, this.depth);
       if (error instanceof Unwritable) return { kind: 'refused', path, what: error.what, advice: error.advice };
@@ -124,6 +137,8 @@ export class FieldWriter {
     this.depth = -1;
     this.parts = 0;
     this.shared = false;
+    this.copyable = true;
+    this.variables = [];
     this.odd = undefined;
   }
 
@@ -158,8 +173,35 @@ export class FieldWriter {
 
   private function(value: object): void {
     const name = this.fixedName(value);
-    if (name === undefined) throw new Unwritable('a function', 'make it a method, and store what it needs as data');
-    this.out += `p${name.length}:${name}`;
+    if (name === undefined) this.object(value);
+    else this.out += `p${name.length}:${name}`;
+  }
+
+  private closure(fn: object): void {
+    const closure = this.closures?.of(fn);
+    if (closure === undefined) throw new Unwritable('a function', 'make it a method, and store what it needs as data');
+    this.copyable = false;
+    this.any(closure.code);
+    for (const variable of closure.variables) this.variable(variable);
+    this.out += '|';
+  }
+
+  private variable(variable: CapturedVariable): void {
+    this.path[this.depth] = variable.name;
+    if (++this.parts > this.partsMax) throw new Unwritable(`more than ${PARTS_MAX} values`, 'store less');
+    if (!isInitialised(variable)) {
+      this.out += 'x';
+      return;
+    }
+    if (variable.set !== undefined) {
+      const before = indexOfVariable(this.variables, variable);
+      if (before >= 0) {
+        this.out += `v${before};`;
+        return;
+      }
+      this.variables.push(variable);
+    }
+    this.any(variable.get());
   }
 
   private symbol(symbol: symbol): void {
@@ -215,6 +257,18 @@ export class FieldWriter {
         this.any(apply(flagsOf, value, []));
         this.fields(value, keys, 0);
         break;
+      case 'error':
+        this.copyable = false;
+        this.fields(
+          value,
+          keys.filter((key) => key !== 'stack'),
+          0,
+        ); // the stack depends on the machine
+        break;
+      case 'function':
+        this.closure(value);
+        this.fields(value, keys, 0);
+        break;
       default:
         kind.base satisfies never;
     }
@@ -251,7 +305,6 @@ export class FieldWriter {
     this.path[this.depth] = key;
     if (++this.parts > this.partsMax) throw new Unwritable(`more than ${PARTS_MAX} values`, 'store less');
     const found = getOwnPropertyDescriptor(value, key) as PropertyDescriptor; // one of its own keys
-    if (!('value' in found)) throw new Unwritable('a getter or setter of its own', 'declare it in the class');
     if (key === 'length' && Array.isArray(value)) {
       if (found.writable !== true) this.out += '!';
       return;
@@ -264,7 +317,18 @@ export class FieldWriter {
       this.oddly(value);
       this.symbol(key);
     } else if (named) this.out += `${(key as string).length}:${key as string}`; // a list's indexes are not written
-    this.any(found.value);
+    if ('value' in found) this.any(found.value);
+    else this.accessor(found);
+  }
+
+  private accessor({ get, set }: PropertyDescriptor): void {
+    this.copyable = false;
+    this.out += 'a';
+    for (const part of [get, set]) {
+      if (part !== undefined && this.closures?.of(part) === undefined && this.fixedName(part) === undefined)
+        throw new Unwritable('a getter or setter of its own', 'declare it in the class');
+      this.any(part);
+    }
   }
 
   private oddly(value: object): void {
@@ -281,4 +345,26 @@ export class FieldWriter {
     });
     this.out += '|';
   }
+}
+
+function isInitialised(variable: CapturedVariable): boolean {
+  try {
+    variable.get();
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Two closures that share a variable behave differently from two that have one each, even if the values are equal. The
+ * only way to tell is to assign to it, and see which of the `known` variables changes. Returns −1 if none does.
+ */
+function indexOfVariable(known: readonly CapturedVariable[], { get, set }: CapturedVariable): number {
+  const value = get();
+  const marker = {};
+  set?.(marker);
+  const index = known.findIndex((other) => other.get() === marker);
+  set?.(value);
+  return index;
 }

@@ -1,6 +1,8 @@
 /** Runs individual handlers of a model check's nodes, without a world around them. The question supplies the time. */
 import type { Json, NodeId } from '#contract';
 import type { WorldView } from '../../simulator/backend.ts';
+import type { Closures } from '../../simulator/closures.ts';
+import { SharedNode } from '../../simulator/current-node.ts';
 import { type Bounds, type Effect, type ProtocolCodecs, START } from '../../simulator/effects.ts';
 import { LiveBackend, type LiveProgram } from '../../simulator/live-backend.ts';
 import { NodeState } from '../../simulator/node-state.ts';
@@ -105,6 +107,23 @@ export class HandlerRunner {
     };
   }
 
+  /** The closures of the program that ran there last. */
+  closures(place: number): Closures | undefined {
+    return this.backend.boot(this.node(place)).program?.closures;
+  }
+
+  /** Where the node's class, or a class that it extends, declares this field: "client.ts:7". */
+  placeOfField(place: number, field: string): string | undefined {
+    const { program, instance } = this.backend.boot(this.node(place));
+    for (let at: object | undefined = instance; at; at = Object.getPrototypeOf(at)) {
+      const made: unknown = Object.getOwnPropertyDescriptor(at, 'constructor')?.value;
+      const name: unknown = Object.getOwnPropertyDescriptor(made ?? {}, 'name')?.value;
+      const found = typeof name === 'string' ? program?.fieldPlaces?.[`${name}.${field}`] : undefined;
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  }
+
   private namesOf(place: number): ReadonlyMap<object, string> {
     const node = this.node(place);
     const { port } = this.backend.boot(node);
@@ -113,6 +132,10 @@ export class HandlerRunner {
       [port.nodes, 'nodes'],
       [port.peers, 'peers'],
     ]);
+    // A program may keep our methods too, as in `this.send.bind(this)`.
+    for (const [owner, object] of Object.entries({ Node: SharedNode.prototype, storage: port.storage }))
+      for (const [key, { value }] of Object.entries(Object.getOwnPropertyDescriptors(object)))
+        if (typeof value === 'function') names.set(value, `${owner}.${key}`);
     const add = (value: Json, name: string): void => {
       if (typeof value !== 'object' || value === null) return;
       names.set(value, name);

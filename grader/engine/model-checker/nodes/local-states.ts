@@ -1,14 +1,15 @@
 /**
  * Answers a search's questions by running the program in this process. Each local state is stored as the node instance
- * that reached it, and that instance never runs again: to answer a question, its fields are copied into a new instance,
- * which runs one handler. Some programs are evaluated afresh for every boot, so their classes differ from boot to boot.
- * For those, the node's history is rerun instead.
+ * that reached it. To answer a question, its fields are copied into a new instance, which runs one handler.
+ *
+ * Closures cannot be copied. Neither can the nodes of a program that is evaluated afresh for every boot, because its
+ * classes differ from boot to boot. Such a state is rebuilt by rerunning the handlers that led to it.
  */
 import { mix, mixText } from '../../base/draw.ts';
 import { SharedNode } from '../../simulator/current-node.ts';
 import { type Effect, START } from '../../simulator/effects.ts';
 import { handlerNames, type LiveProgram } from '../../simulator/live-backend.ts';
-import { differenceIn } from './difference.ts';
+import { differenceIn, type Side } from './difference.ts';
 import { FieldWriter, type Refused, type Written } from './fields.ts';
 import { type HandlerRun, HandlerRunner, type Setting } from './handler-runner.ts';
 import type { Answer, LocalHistory, NodeRunner, Question } from './node-runner.ts';
@@ -24,6 +25,8 @@ interface Form {
   readonly writer: FieldWriter;
   /** The question that first led to it. */
   readonly reachedBy: Question;
+  /** The form in which that question was asked; undefined for START. */
+  readonly previous: Form | undefined;
 }
 
 interface LocalState extends Form {
@@ -53,7 +56,10 @@ export class LocalStates implements NodeRunner {
   private readonly setting: Setting;
   private readonly program: LiveProgram;
   private readonly runner: HandlerRunner;
-  private writer: FieldWriter;
+  /** One for each node, because each role has its own copy of the classes in a file that several roles import. */
+  private readonly writers: FieldWriter[];
+  /** In a single run, the state that each node's latest instance is in. Going on from there needs no rerun. */
+  private readonly current: (number | undefined)[] = [];
   private readonly contents: StoreContents;
   private readonly numbers = new Map<string, number>();
   private readonly states: LocalState[] = [];
@@ -67,9 +73,9 @@ export class LocalStates implements NodeRunner {
     this.program = program;
     this.runner = new HandlerRunner(setting, program);
     this.contents = new StoreContents(setting.nodes);
-    this.writer = this.newWriter();
+    this.writers = setting.nodes.map(() => this.newWriter());
     this.beforeHandler = beforeHandler;
-    this.tellsApart = setting.tellsApart ?? program.fresh === undefined; // only states that can be copied are compared
+    this.tellsApart = setting.tellsApart ?? false;
   }
 
   answer(questions: readonly Question[]): readonly Answer[] {
@@ -120,7 +126,11 @@ export class LocalStates implements NodeRunner {
     const { fields, instance } = outcome;
     if (fields === undefined || instance === undefined) return answer(-1);
     if (fields.kind === 'refused') return answer(-1, this.unreadable(question, fields));
-    return answer(this.number(question, instance, fields, after));
+    const previous = question.kind === START ? undefined : (form ?? this.local(question.state));
+    const writer = this.writerOf(question.node);
+    const state = this.number({ instance, written: fields, writer, reachedBy: question, previous }, after);
+    if (this.setting.tellsApart) this.current[question.node] = state;
+    return answer(state);
   }
 
   audit({ node, left, outcomes, events, states }: LocalHistory): string | undefined {
@@ -143,20 +153,19 @@ export class LocalStates implements NodeRunner {
       const instance = runner.instance(node);
       const fields =
         ran.nodeError === undefined && instance !== undefined
-          ? writer.node(instance, runner.fixedName(node))
+          ? writer.node(instance, runner.fixedName(node), runner.closures(node))
           : undefined;
       const again = this.ask(question);
       const local = this.local(state);
-      const fixedName = this.runner.fixedName(node);
       const reruns = [
-        { instance, fields, writer, fixedName: runner.fixedName(node) },
-        { instance: again.instance, fields: again.fields, writer: this.writer, fixedName },
+        { instance, fields, writer, fixedName: runner.fixedName(node), closures: runner.closures(node) },
+        { instance: again.instance, fields: again.fields, ...this.readerOf(node) },
       ];
       for (const { instance, fields, ...reader } of reruns) {
         if (fields?.kind === 'refused') return this.unreadable(question, fields);
         if (fields === undefined || instance === undefined) return this.differs(question, undefined);
         if (this.textOf(fields) !== this.textOf(local.written))
-          return this.differs(question, differenceIn({ ...local, fixedName }, { instance, ...reader }));
+          return this.differs(question, differenceIn(this.sideOf(local), { instance, ...reader }));
       }
       if (effectsText(ran) !== effectsText(again.ran)) return this.differs(question, undefined);
       held = this.contents.follow(node, store, held, ran.effects).after;
@@ -172,8 +181,10 @@ export class LocalStates implements NodeRunner {
   }
 
   private unreadable(question: Question, { path, what, advice }: Refused): string {
+    const place = this.runner.placeOfField(question.node, path.replace(/[.[ ].*/s, ''));
+    const field = place === undefined ? `\`${path}\`` : `\`${path}\` (${place})`;
     return (
-      `After ${this.name(question)}, ${this.id(question)}'s field \`${path}\` contains ${what}. ` +
+      `After ${this.name(question)}, ${this.id(question)}'s field ${field} contains ${what}. ` +
       `The model checker must be able to save a node's state, so ${advice}.`
     );
   }
@@ -201,56 +212,66 @@ export class LocalStates implements NodeRunner {
     const ran = runner.run(question, this.identity(question));
     const instance = runner.instance(node);
     if (ran.nodeError !== undefined || instance === undefined) return { ran, instance: undefined, fields: undefined };
-    return { ran, instance, fields: this.writer.node(instance, runner.fixedName(node)) };
+    return { ran, instance, fields: this.writerOf(node).node(instance, runner.fixedName(node), runner.closures(node)) };
   }
 
   /** Puts the node into the state that the question is about, in the given form. */
   private prepare(question: Question, form?: Form): void {
-    const { node, state } = question;
-    const { runner } = this;
-    const { content, left } = this.heldBefore(question);
-    if (question.kind === START) {
-      if (this.program.fresh === undefined) this.writer = this.newWriter(); // each evaluation makes new classes
-    } else {
-      const { instance, written, writer } = form ?? this.local(state);
-      if (this.program.fresh === undefined) this.rerun(state);
-      else restore(runner.reopen(node, instance), instance, written, writer.kinds, runner.fixedName(node));
+    const { node, kind, state } = question;
+    if (kind !== START) {
+      const wanted = form ?? this.local(state);
+      if (this.canCopy(wanted) || this.current[node] !== state) this.rebuild(wanted);
     }
-    runner.hold(node, content, this.contents.of(left, node));
+    this.current[node] = undefined;
+    this.prepareWorld(question);
   }
 
-  /** Runs the questions that led to a state again. Their answers are known: only the fields matter. */
-  private rerun(state: number): void {
+  /** Prepares everything but the node's fields. */
+  private prepareWorld(question: Question): void {
+    const { node, kind } = question;
+    // Each evaluation makes new classes.
+    if (kind === START && this.program.fresh === undefined) this.writers[node] = this.newWriter();
+    const { content, left } = this.heldBefore(question);
+    this.runner.hold(node, content, this.contents.of(left, node));
+  }
+
+  private canCopy({ written }: Form): boolean {
+    return written.copyable && this.program.fresh !== undefined;
+  }
+
+  /**
+   * Gives the node a new instance in this form. It starts from the last form on the way there that can be copied, or
+   * else from the boot, and runs the remaining questions again. Their answers are known: only the fields matter.
+   */
+  private rebuild(form: Form): void {
+    const { runner } = this;
+    const { node } = form.reachedBy;
     const path: Question[] = [];
-    for (let at = this.local(state).reachedBy; ; at = this.local(at.state).reachedBy) {
-      path.push(at);
-      if (at.kind === START) break;
+    let from: Form | undefined = form;
+    for (; from !== undefined && !this.canCopy(from); from = from.previous) path.push(from.reachedBy);
+    if (from !== undefined) {
+      const { instance, written, writer } = from;
+      restore(runner.reopen(node, instance), instance, written, writer.kinds, runner.fixedName(node));
     }
     for (const question of path.reverse()) {
-      const { node, kind } = question;
-      if (kind === START) this.prepare(question);
-      else {
-        const { content, left } = this.heldBefore(question);
-        this.runner.hold(node, content, this.contents.of(left, node));
-      }
-      this.runner.run(question, this.identity(question));
+      this.prepareWorld(question);
+      runner.run(question, this.identity(question));
     }
   }
 
-  private number(question: Question, instance: object, written: Written, held: Held): number {
-    const { node } = question;
+  private number(form: Form, held: Held): number {
+    const { node } = form.reachedBy;
     const { content, left } = held;
     const lazy = content === this.contents.of(left, node) ? '' : contentText(content);
-    const value = this.textOf(written);
+    const value = this.textOf(form.written);
     const text = `${node} ${left} ${lazy.length} ${lazy}${value}`;
     let number = this.numbers.get(text);
     if (number === undefined) {
       number = this.states.length;
       this.numbers.set(text, number);
       const hash = mixText(mixText(mix(this.contents.hash(left), node), lazy), value);
-      const form: Form = { instance, written, writer: this.writer, reachedBy: question };
       this.states.push({ node, held, hash, others: [], asked: [], ...form });
-    } else if (!this.tellsApart) this.addForm(number, { instance, written, writer: this.writer, reachedBy: question });
+    } else if (!this.tellsApart) this.addForm(number, form);
     return number;
   }
 
@@ -270,6 +291,21 @@ export class LocalStates implements NodeRunner {
     const local = this.states[state];
     if (local === undefined) throw new Error(`no local state has the number ${state}`);
     return local;
+  }
+
+  private writerOf(node: number): FieldWriter {
+    return this.writers[node] as FieldWriter; // there is one for each node
+  }
+
+  /** What it takes to read the node's latest instance. */
+  private readerOf(node: number): Omit<Side, 'instance'> {
+    const { runner } = this;
+    return { writer: this.writerOf(node), fixedName: runner.fixedName(node), closures: runner.closures(node) };
+  }
+
+  private sideOf(local: LocalState): Side {
+    this.rebuild(local);
+    return { instance: this.runner.instance(local.node) ?? local.instance, ...this.readerOf(local.node) };
   }
 
   private newWriter(): FieldWriter {

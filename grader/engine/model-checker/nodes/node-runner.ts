@@ -40,7 +40,7 @@ export interface Answer {
    */
   readonly left: readonly number[];
   /**
-   * Set when the state cannot be serialised, for example because a field holds a function: a sentence that names the
+   * Set when the state cannot be serialised, for example because a field holds an iterator: a sentence that names the
    * node, handler and field. The protocol may still be correct, so the model check is then not established.
    */
   readonly unreadable: string | undefined;

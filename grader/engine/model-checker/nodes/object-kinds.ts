@@ -1,6 +1,6 @@
 /** The kind of an object: its built-in base (a list, a Map …) and its class in the program. */
 
-export type Base = 'object' | 'array' | 'map' | 'set' | 'regexp';
+export type Base = 'object' | 'array' | 'map' | 'set' | 'regexp' | 'error' | 'function';
 
 export interface Kind {
   /** The prefix of the object's string. Different kinds have different tags. */
@@ -30,16 +30,24 @@ const baseOf = new Map<object, Base>([
   [Map.prototype, 'map'],
   [Set.prototype, 'set'],
   [RegExp.prototype, 'regexp'],
+  [Error.prototype, 'error'],
 ]);
 
-const letters: { readonly [base in Base]: string } = { object: '{', array: '[', map: 'M', set: 'S', regexp: 'X' };
+const letters: { readonly [base in Base]: string } = {
+  object: '{',
+  array: '[',
+  map: 'M',
+  set: 'S',
+  regexp: 'X',
+  error: 'E',
+  function: 'F',
+};
 
 /** Built-in kinds whose data cannot be read from outside. */
 const unreadable = new Map<object, string>([
   [WeakMap.prototype, 'a WeakMap'],
   [WeakSet.prototype, 'a WeakSet'],
   [prototypeOf(prototypeOf([].values())), 'an iterator'],
-  [Error.prototype, 'an Error'],
   [Number.prototype, 'a Number object'],
   [String.prototype, 'a String object'],
   [Boolean.prototype, 'a Boolean object'],
@@ -48,6 +56,7 @@ const unreadable = new Map<object, string>([
   [Promise.prototype, 'a promise'],
 ]);
 
+const functions: Kind = { tag: letters.function, base: 'function', prototype: Function.prototype };
 const lists: Kind = { tag: letters.array, base: 'array', prototype: Array.prototype };
 
 /** The classes of one evaluation of a program. Each evaluation creates its own classes. */
@@ -65,6 +74,10 @@ export class Kinds {
 
   of(value: object): Kind {
     const prototype: object | null = Object.getPrototypeOf(value);
+    if (typeof value === 'function') {
+      if (prototype === Function.prototype) return functions;
+      throw new Unwritable('a generator function or a class', 'declare it as a method, or at the top of a file');
+    }
     if (Array.isArray(value)) return prototype === Array.prototype ? lists : this.listKind(prototype);
     if (prototype === null) return bare;
     let kind = this.known.get(prototype);

@@ -8,7 +8,7 @@ const { apply, ownKeys, defineProperty, getOwnPropertyDescriptor } = Reflect;
 
 /**
  * Fills `target`, an instance without fields, with copies of the fields of `from`. `written` describes these, and they
- * have not changed since. Fixed objects are not copied.
+ * are copyable and have not changed since. Fixed objects are not copied.
  */
 export function restore(target: object, from: object, written: Written, kinds: Kinds, fixedName: FixedName): void {
   new Copier(written, kinds, fixedName).fill(target, from);
@@ -94,6 +94,9 @@ class Copier {
         this.fill(copy, value);
         return copy;
       }
+      case 'error':
+      case 'function':
+        throw new Error('these fields are not copyable');
       default:
         return base satisfies never;
     }

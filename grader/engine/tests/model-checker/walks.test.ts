@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { ask, message, request, setting, walk } from '#dev/model-checking/local-nodes';
+import { request, setting, walk } from '#dev/model-checking/local-nodes';
 import { buildProgram, loadUnsandboxed } from '#grading';
 import { LocalStates } from '../../model-checker/nodes/local-states.ts';
 import { walkTests } from './walks.fixture.ts';
@@ -22,7 +22,6 @@ test('constants outside the nodes are not copied, not even functions', async () 
         this.seen = this.step(this.seen);
         if (this.role === leader) this.step = table.down;
       }
-      onMessage() { this.later = () => 1; }
       get status() { return { seen: this.seen }; }
     }`;
   const built = await buildProgram({
@@ -40,6 +39,5 @@ test('constants outside the nodes are not copied, not even functions', async () 
     expect(answers.map(({ status }) => status)).toEqual([0, 1, 2, 3, 2, 1].map((seen) => ({ seen })));
     expect(new Set(history.states).size).toBe(6); // the roles are different objects with equal fields
     expect(of.audit(history)).toBe(undefined);
-    expect(ask(of, 0, message(1, 'x')).unreadable).toContain('`later` contains a function');
   }
 });

@@ -4,6 +4,7 @@ import { bundleProgram } from './bundle-program.ts';
 import { evade } from './evade.ts';
 import { checkImports, exportsOf, importedFiles } from './imports.ts';
 import { instrument, type Positions } from './instrument.ts';
+import { fieldPlaces, memberNames } from './members.ts';
 import type { BuildResult, Problem } from './program.ts';
 import { checkRestrictions } from './restrictions.ts';
 import { namesOf } from './scope.ts';
@@ -91,9 +92,10 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
   const files = [...sources.keys()];
   const positions: (readonly [file: number, line: number])[] = [];
   const modules = new Map<string, string>();
+  const ownMembers = new Set([...sources.values()].flatMap(memberNames));
   files.forEach((name, file) => {
     const source = sources.get(name)!; // `files` are its keys
-    const instrumented = instrument(source, positionsIn(file, positions));
+    const instrumented = instrument(source, positionsIn(file, positions), ownMembers);
     const map = input.sourceRoot === undefined ? undefined : composeMaps(instrumented, source);
     modules.set(name, instrumented.toString() + (map === undefined ? '' : `\n${inlineMap(map)}`));
   });
@@ -104,7 +106,11 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
     wanted.set(file, [...(wanted.get(file) ?? []), ...(exported.has(name) ? [name] : [])]);
   }
   const linked = await bundleProgram(modules, wanted, input.sourceRoot !== undefined);
-  const { code, startLines } = wrap(new Map([...linked].map(([file, each]) => [file, evade(each.code)])));
+  const handedIn = [...sources.values()].filter(({ name }) => !input.given?.includes(name));
+  const { code, startLines } = wrap(
+    new Map([...linked].map(([file, each]) => [file, evade(each.code)])),
+    fieldPlaces(handedIn),
+  );
   const stateless = [...sources.values()].every((source) => isStateless(source.ast));
   const imports = Object.fromEntries(
     [...sources].map(([name, source]) => [name, importedFiles(source, new Set(files))]),

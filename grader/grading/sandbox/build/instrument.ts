@@ -12,9 +12,11 @@
  */
 import type { AnyNode, BlockStatement, CatchClause, ReturnStatement, TryStatement, YieldExpression } from 'acorn';
 import MagicString from 'magic-string';
+import { ClosureInstrumenter } from './closures.ts';
 import { depthMax } from './globals.ts';
 import { visitSized } from './native-work.ts';
 import { rewritePow } from './power-operator.ts';
+import { replaceMethod } from './replaced-methods.ts';
 import { boundNames } from './scope.ts';
 import { isInert, mayRun, mayThrow, movesPosition, throwsFirst } from './side-effects.ts';
 import { placeOf, type SourceFile } from './source-file.ts';
@@ -36,9 +38,10 @@ export interface Positions {
   numberOf(line: number): number;
 }
 
-export function instrument(source: SourceFile, positions: Positions): MagicString {
+/** `ownMembers`: the names of the members that any file of the program declares. */
+export function instrument(source: SourceFile, positions: Positions, ownMembers: ReadonlySet<string>): MagicString {
   const text = new MagicString(source.js, { filename: source.name });
-  new Instrumenter(source, text, positions).module();
+  new Instrumenter(source, text, positions, new ClosureInstrumenter(source, text, ownMembers)).module();
   return text;
 }
 
@@ -46,11 +49,13 @@ class Instrumenter {
   private readonly source: SourceFile;
   private readonly text: MagicString;
   private readonly positions: Positions;
+  private readonly closures: ClosureInstrumenter;
 
-  constructor(source: SourceFile, text: MagicString, positions: Positions) {
+  constructor(source: SourceFile, text: MagicString, positions: Positions, closures: ClosureInstrumenter) {
     this.source = source;
     this.text = text;
     this.positions = positions;
+    this.closures = closures;
   }
 
   module(): void {
@@ -78,6 +83,7 @@ class Instrumenter {
   }
 
   private visit(node: AnyNode, fn: FunctionNode | undefined): void {
+    this.closures.visit(node);
     if (isFunction(node)) return this.function(node);
     switch (node.type) {
       case 'BlockStatement':
@@ -95,6 +101,7 @@ class Instrumenter {
         return this.yield(node, fn);
       default:
         rewritePow(node, this.text);
+        replaceMethod(node, this.text);
         visitSized(node, (part, steps) =>
           this.wrap(part, part.type === 'ObjectExpression' ? '$lockstep_keyed(' : '$lockstep_sized(', `,${steps})`),
         );
@@ -103,6 +110,7 @@ class Instrumenter {
   }
 
   private statements(list: readonly AnyNode[], fn: FunctionNode | undefined): void {
+    this.closures.block(list);
     for (const each of list) this.statement(each, fn, false);
   }
 

@@ -5,7 +5,7 @@
  * `?.` and backtracking are left to the watchdog.
  */
 import type { AnyNode } from 'acorn';
-import { isFunction, keyName } from './syntax.ts';
+import { isFunction, keyName, mayEndEarly } from './syntax.ts';
 
 /**
  * Methods whose work grows with a string or array, and the steps charged per element (or per 8 characters). Methods
@@ -62,10 +62,4 @@ function stepsOf(node: AnyNode): number | undefined {
   if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return undefined;
   const name = keyName(node.callee);
   return name === undefined ? 1 : growing.get(name); // a computed name may be any of them
-}
-
-/** Whether a `?.` in this part of a chain can skip what follows. */
-function mayEndEarly(node: AnyNode): boolean {
-  if (node.type === 'CallExpression') return node.optional || mayEndEarly(node.callee);
-  return node.type === 'MemberExpression' && (node.optional || mayEndEarly(node.object));
 }

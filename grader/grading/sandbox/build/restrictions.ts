@@ -5,6 +5,7 @@
  */
 import type { AnyNode, ClassBody, Identifier } from 'acorn';
 import { cannotEvade } from './evade.ts';
+import { checkFields } from './field-restrictions.ts';
 import { type Advice, adviceForGlobal, adviceForMath, adviceForMethod } from './globals.ts';
 import type { Problem } from './program.ts';
 import type { Names } from './scope.ts';
@@ -27,6 +28,7 @@ export function checkRestrictions(source: SourceFile, names: Names): Problem[] {
   for (const { id } of [...names.declarations, ...names.references])
     if (id.name.startsWith(reservedPrefix)) report(id, reserved(id.name));
   checkState({ source, names, report });
+  checkFields({ source, names, report });
   for (const id of names.free) if (!id.name.startsWith(reservedPrefix)) checkFree(id, report);
   checkTree(source.ast, undefined, { source, names, report });
   return problems.sort((a, b) => a.line - b.line || a.column - b.column);

@@ -1,6 +1,6 @@
 /** Finds the declaration that each name in a module refers to, and the free names, which have none. */
 import type { AnyNode, Identifier, Program } from 'acorn';
-import { childrenOf, type FunctionNode, isFunction } from './syntax.ts';
+import { childrenOf, type FunctionNode, isFunction, nodesIn } from './syntax.ts';
 
 export interface Scope {
   readonly parent: Scope | undefined;
@@ -15,7 +15,7 @@ export interface Declaration {
   readonly kind: 'var' | 'let' | 'const' | 'class' | 'function' | 'parameter' | 'catch' | 'import';
   readonly id: Identifier;
   readonly scope: Scope;
-  /** Initial value of a `let` or `const`; for a pattern, the value that is destructured. */
+  /** Initial value of a variable; for a pattern, the value that is destructured. */
   readonly init: AnyNode | undefined;
 }
 
@@ -180,7 +180,7 @@ export function namesOf(program: Program): Names {
       }
       case 'VariableDeclaration':
         for (const each of node.declarations) {
-          if (node.kind === 'var') declare('var', each.id, scope);
+          if (node.kind === 'var') declare('var', each.id, scope, each.init);
           visitPattern(each.id, scope, true);
           if (each.init) visit(each.init, scope);
         }
@@ -216,6 +216,18 @@ export function namesOf(program: Program): Names {
   }
   const free = references.map(({ id }) => id).filter((id) => !meanings.has(id));
   return { declarations, references, meanings, free: new Set(free) };
+}
+
+/** The variables that the code in `node` uses, and that a function or block around it declares. */
+export function capturedBy(node: AnyNode, { meanings }: Names): Declaration[] {
+  const inside = new Set<AnyNode | undefined>(nodesIn(node));
+  const used = new Set(nodesIn(node).flatMap((each) => meanings.get(each) ?? []));
+  return [...used].filter(({ id, scope }) => {
+    if (scope.parent === undefined) return false;
+    // The name of a function declaration belongs to the block around it.
+    if (node.type === 'FunctionDeclaration' && id === node.id) return true;
+    return !inside.has(id === syntheticArguments ? scope.fn : id);
+  });
 }
 
 const syntheticArguments: Identifier = { type: 'Identifier', name: 'arguments', start: 0, end: 0 };

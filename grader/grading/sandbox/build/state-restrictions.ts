@@ -2,11 +2,11 @@
  * State belongs in the fields of a node, where it can be seen, copied and replayed. These restrictions reject state
  * stored anywhere else: variables and containers outside the classes, static fields, constants that a function changes.
  */
-import type { AnyNode, Identifier, PropertyDefinition } from 'acorn';
+import type { AnyNode, Class, Identifier, PropertyDefinition } from 'acorn';
 import type { Advice } from './globals.ts';
-import type { Declaration, Names } from './scope.ts';
+import { capturedBy, type Declaration, type Names } from './scope.ts';
 import { placeOf, type SourceFile } from './source-file.ts';
-import { bare, childrenOf, isFunction, keyName } from './syntax.ts';
+import { bare, childrenOf, enumBody, isFunction, keyName } from './syntax.ts';
 
 export type Report = (at: AnyNode, what: Advice) => void;
 
@@ -19,12 +19,13 @@ export interface Context {
 export function checkState(context: Context): void {
   for (const declaration of context.names.declarations) checkDeclaration(declaration, context);
   checkCaptured(context);
+  checkAssignments(context);
   checkTree(context.source.ast, false, context);
 }
 
-function checkDeclaration({ kind, id, scope }: Declaration, { source, report }: Context): void {
+function checkDeclaration({ kind, id, scope, init }: Declaration, { source, report }: Context): void {
   if (scope.parent !== undefined || (kind !== 'let' && kind !== 'var')) return;
-  if (kind === 'var' && isEnum(id, source)) return; // `enum` leaves a `var` behind; its values are frozen
+  if (kind === 'var' && enumBody(id.name, init)) return; // `enum` leaves a `var` behind; its values are frozen
   if (/^(export\s+)?(namespace|module)\b/.test(lineOf(id, source)))
     return report(id, {
       text: 'a `namespace` can hide state outside the nodes',
@@ -54,10 +55,40 @@ function checkCaptured({ names, report }: Context): void {
   }
 }
 
+function checkAssignments({ names, report }: Context): void {
+  for (const { id, writes } of names.references) {
+    const declaration = writes ? names.meanings.get(id) : undefined;
+    if (declaration === undefined) continue;
+    const { kind, scope, init } = declaration;
+    const isOutside = scope.parent === undefined;
+    const isVariable = kind === 'let' || (kind === 'var' && !enumBody(id.name, init));
+    if (isOutside ? isVariable : kind !== 'const') continue; // `checkDeclaration` reports variables outside
+    report(id, {
+      text: `\`${id.name}\` is a constant, so it cannot be assigned to`,
+      fix: isOutside ? 'Keep what changes in a field of the node.' : 'Declare it with `let` instead of `const`.',
+    });
+  }
+}
+
+/** An instance is saved as the name of its class and its fields, so the class must not have variables of its own. */
+function checkInnerClass(node: Class, { names, report }: Context): void {
+  // `checkCaptured` reports the variables of blocks outside all functions.
+  const variable = capturedBy(node.body, names).find(
+    ({ id, kind, scope }) => id !== node.id && (scope.fn !== undefined || (kind !== 'let' && kind !== 'var')),
+  );
+  if (variable === undefined) return;
+  const { name } = variable.id;
+  report(node.body, {
+    text: `this class uses \`${name}\` from the code around it, which the model checker cannot save with its instances`,
+    fix: `Declare the class at the top of the file, and pass \`${name}\` to its constructor.`,
+  });
+}
+
 /** `inside`: in a function, or in the value of a field, which is computed for each instance. */
 function checkTree(node: AnyNode, inside: boolean, context: Context): void {
   if (node.type === 'NewExpression' && !inside) checkNew(node, context);
   if (node.type === 'PropertyDefinition' && node.static) checkStatic(node, context);
+  if (node.type === 'ClassDeclaration' || node.type === 'ClassExpression') checkInnerClass(node, context);
   if (inside) checkChange(node, context);
   const within = inside || isFunction(node) || (node.type === 'PropertyDefinition' && !node.static);
   for (const child of childrenOf(node)) checkTree(child, within, context);
@@ -130,8 +161,4 @@ function isReadonly(member: PropertyDefinition, source: SourceFile): boolean {
 
 function lineOf(id: Identifier, source: SourceFile): string {
   return (source.lines[placeOf(source, id.start).line - 1] ?? '').trim();
-}
-
-function isEnum(id: Identifier, source: SourceFile): boolean {
-  return /^(export\s+)?(declare\s+)?(const\s+)?enum\b/.test(lineOf(id, source));
 }

@@ -4,8 +4,8 @@
  * of it can be frozen, and one evaluation serves every boot. Any other program is evaluated again for each boot, which
  * is slower but always correct. Each form rejected below once let a program keep state across a crash.
  */
-import type { AnyNode, Class, Pattern, Program } from 'acorn';
-import { childrenOf } from './syntax.ts';
+import type { AnyNode, Class, Pattern, Program, VariableDeclarator } from 'acorn';
+import { childrenOf, enumBody, keyName } from './syntax.ts';
 
 export function isStateless(program: Program): boolean {
   if (!program.body.every((statement) => isDeclaration(statement))) return false;
@@ -31,6 +31,7 @@ function isDeclaration(node: AnyNode): boolean {
     case 'ExportNamedDeclaration':
       return node.declaration === null || node.declaration === undefined || isDeclaration(node.declaration);
     case 'VariableDeclaration':
+      if (node.kind === 'var') return node.declarations.every(isSimpleEnum);
       return (
         node.kind === 'const' &&
         node.declarations.every(({ id, init }) => id.type === 'Identifier' && isWrittenOut(init))
@@ -40,6 +41,24 @@ function isDeclaration(node: AnyNode): boolean {
     default:
       return false;
   }
+}
+
+/** An enum whose members are all written out: `A[(A.X = 0)] = 'X'; return A;`. */
+function isSimpleEnum({ id, init }: VariableDeclarator): boolean {
+  const body = id.type === 'Identifier' ? enumBody(id.name, init) : undefined;
+  const isMember = (node: AnyNode): boolean =>
+    node.type === 'AssignmentExpression' &&
+    node.operator === '=' &&
+    node.left.type === 'MemberExpression' &&
+    node.left.object.type === 'Identifier' &&
+    node.left.object.name === body?.parameter &&
+    (isPrimitive(node.left.property) || isMember(node.left.property)) &&
+    isPrimitive(node.right);
+  const isSimple = (node: AnyNode): boolean =>
+    node.type === 'ExpressionStatement'
+      ? isMember(node.expression)
+      : node.type === 'ReturnStatement' && node.argument?.type === 'Identifier';
+  return body?.statements.every(isSimple) ?? false;
 }
 
 /**
@@ -118,6 +137,8 @@ function namesDeclared(statement: AnyNode): string[] {
     case 'FunctionDeclaration':
     case 'ClassDeclaration':
       return statement.id === null ? [] : [statement.id.name];
+    case 'VariableDeclaration':
+      return statement.kind === 'var' ? statement.declarations.map(({ id }) => nameOf(id)) : [];
     default:
       return [];
   }
@@ -125,6 +146,9 @@ function namesDeclared(statement: AnyNode): string[] {
 
 function methodNames(node: AnyNode): string[] {
   const own = node.type === 'MethodDefinition' ? [nameOf(node.key)] : [];
+  // `this.f = this.f.bind(this)` may overwrite a method that another file declares.
+  if (node.type === 'MemberExpression' && keyName(node) === 'bind' && node.object.type === 'MemberExpression')
+    own.push(nameOf(node.object.property));
   return [...own, ...childrenOf(node).flatMap(methodNames)];
 }
 

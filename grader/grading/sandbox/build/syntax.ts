@@ -17,6 +17,19 @@ export function childrenOf(node: AnyNode): AnyNode[] {
   return children;
 }
 
+const allNodes = new WeakMap<AnyNode, readonly AnyNode[]>();
+
+/** `root` and everything in it, each parent before its children. */
+export function nodesIn(root: AnyNode): readonly AnyNode[] {
+  const known = allNodes.get(root);
+  if (known !== undefined) return known;
+  const nodes = [root];
+  // The loop also visits the nodes that it adds.
+  for (const node of nodes) for (const child of childrenOf(node)) nodes.push(child);
+  allNodes.set(root, nodes);
+  return nodes;
+}
+
 export function isFunction(node: AnyNode): node is FunctionNode {
   return (
     node.type === 'FunctionDeclaration' || node.type === 'FunctionExpression' || node.type === 'ArrowFunctionExpression'
@@ -40,4 +53,24 @@ export function keyName(node: {
   if (key === undefined) return undefined;
   if (key.type === 'Literal') return String(key.value);
   return key.type === 'Identifier' && !node.computed ? key.name : undefined;
+}
+
+/** Whether a `?.` in this part of a chain can skip what follows. */
+export function mayEndEarly(node: AnyNode): boolean {
+  if (node.type === 'CallExpression') return node.optional || mayEndEarly(node.callee);
+  return node.type === 'MemberExpression' && (node.optional || mayEndEarly(node.object));
+}
+
+/** esbuild turns `enum A { … }` into `var A = ((A2) => { … })(A || {})`. Undefined for any other `init`. */
+export function enumBody(name: string, init: AnyNode | null | undefined) {
+  if (init?.type !== 'CallExpression' || init.arguments.length !== 1) return undefined;
+  const [start] = init.arguments;
+  if (start?.type !== 'LogicalExpression' || start.left.type !== 'Identifier' || start.left.name !== name)
+    return undefined;
+  if (start.right.type !== 'ObjectExpression' || start.right.properties.length > 0) return undefined;
+  const fn = bare(init.callee);
+  if (fn.type !== 'ArrowFunctionExpression' || fn.body.type !== 'BlockStatement') return undefined;
+  const [parameter, ...others] = fn.params;
+  if (parameter?.type !== 'Identifier' || others.length > 0) return undefined;
+  return { parameter: parameter.name, statements: fn.body.body };
 }

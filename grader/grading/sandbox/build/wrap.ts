@@ -3,6 +3,7 @@
  * is called once per boot. A file is evaluated when its exports are first read. The counterpart is
  * `guest/load-boot.ts`.
  */
+import { evade } from './evade.ts';
 import { depthMax, languageGlobals } from './globals.ts';
 
 /** Only included where a program uses them, because each costs time at every boot. */
@@ -50,12 +51,14 @@ export interface Wrapped {
   readonly startLines: ReadonlyMap<string, number>;
 }
 
-export function wrap(linked: ReadonlyMap<string, string>): Wrapped {
+/** `fieldPlaces`: see `BootedProgram`. */
+export function wrap(linked: ReadonlyMap<string, string>, fieldPlaces: object): Wrapped {
   const startLines = new Map<string, number>();
   const texts = [...linked.values()];
   const helpers = Object.keys(optionalHelpers).filter((name) => texts.some((text) => text.includes(name)));
   let code =
     `(function ($lockstep_language) { "use strict"; const { ${languageGlobals.join(', ')} } = $lockstep_language; ` +
+    `const $lockstep_fieldPlaces = ${evade(`(${JSON.stringify(fieldPlaces)})`)}; ` +
     `return function ($lockstep) { ${prelude(helpers.map((name) => optionalHelpers[name]).join(' '))}`;
   for (const [file, text] of linked) {
     code += `\n$lockstep_add(${JSON.stringify(file)}, () => { let $lockstep_found;\n`;
@@ -70,6 +73,7 @@ function prelude(helpers: string): string {
     let $lockstep_s = $lockstep.steps, $lockstep_d = 0, $lockstep_p = -1, $lockstep_o = -1;
     const $lockstep_l = 0, $lockstep_q = -1;
     const $lockstep_harden = $lockstep.harden, $lockstep_pow = $lockstep.pow;
+    const $lockstep_closures = $lockstep.closures;
     const $lockstep_over = (at) => {
       const kind = $lockstep_s < 0 ? 'steps' : 'depth';
       if ($lockstep_o < 0) $lockstep_o = at;
@@ -83,13 +87,18 @@ function prelude(helpers: string): string {
     ${helpers}
     const $lockstep_boot = {
       exports: { __proto__: null },
+      fieldPlaces: $lockstep_fieldPlaces,
       reset(steps) { $lockstep_s = steps; $lockstep_d = 0; $lockstep_p = $lockstep_o = -1; $lockstep.onReset(); },
       stepsLeft() { return $lockstep_s < 0 ? 0 : $lockstep_s; },
       position() { return $lockstep_o < 0 ? $lockstep_p : $lockstep_o; },
     };
     const $lockstep_add = (file, evaluate) => {
       let found;
-      Object.defineProperty($lockstep_boot.exports, file, { enumerable: true, get: () => (found ??= evaluate()) });
+      const load = () => {
+        $lockstep_closures.isEvaluating = true;
+        try { return evaluate(); } finally { $lockstep_closures.isEvaluating = false; }
+      };
+      Object.defineProperty($lockstep_boot.exports, file, { enumerable: true, get: () => (found ??= load()) });
     };
     $lockstep.started($lockstep_boot);`;
   return code.replace(/\s*\n\s*/g, ' ').trim();

@@ -1,5 +1,6 @@
 /** Boots a loaded program and passes it the loader's hooks. `build/wrap.ts` generates the program's side. */
 import type { BootedProgram, LoadHooks, StartBoot } from '#engine';
+import { ClosureRecorder } from './load-closures.ts';
 import { makeErrorMessages } from './load-errors.ts';
 import { makeHarden } from './load-harden.ts';
 import type { Language } from './load-language.ts';
@@ -28,15 +29,18 @@ export function makeStart(
   const errorMessages = makeErrorMessages();
   let latest: LoadHooks | undefined;
   let shared: BootedProgram | undefined;
+  const sharedClosures = stateless ? new ClosureRecorder() : undefined;
   return (hooks) => {
     latest = hooks;
+    const closures = sharedClosures ?? new ClosureRecorder();
+    closures.isOn = hooks.recordsClosures === true;
     if (shared !== undefined) {
       hooks.started?.(shared);
       return shared;
     }
     const currentHooks = stateless ? (): LoadHooks => latest ?? hooks : (): LoadHooks => hooks;
     let early: BootedProgram | undefined;
-    const { harden, onReset, constantName } = makeHarden(language, stateless, () => early?.position() ?? -1);
+    const { harden, onReset, constantName } = makeHarden(language, stateless, () => early?.position() ?? -1, closures);
     const booted = boot({
       Node: hooks.Node,
       todo: guard((what: unknown) => currentHooks().todo(String(what))),
@@ -49,9 +53,10 @@ export function makeStart(
       pow,
       harden,
       onReset,
+      closures,
       ...errorMessages,
     });
-    Object.assign(booted, { constantName });
+    Object.assign(booted, { constantName, closures });
     if (stateless) shared = booted;
     return booted;
   };

@@ -1,4 +1,5 @@
 /** Deeply freezes the values that are declared outside functions, so that a program cannot keep state in them. */
+import type { Closures } from '#engine';
 import type { Language } from './load-language.ts';
 
 export interface Harden {
@@ -6,7 +7,7 @@ export interface Harden {
   readonly harden: (...values: readonly unknown[]) => unknown;
   /** Resets what can still change in a frozen value: the `lastIndex` of a regular expression. */
   readonly onReset: () => void;
-  /** Names a frozen value by its place in the source: the same name in every evaluation. Undefined for other values. */
+  /** Names a frozen value, a method or a built-in function: the same name in every evaluation. Otherwise undefined. */
   readonly constantName: (value: object) => string | undefined;
 }
 
@@ -18,7 +19,7 @@ const standardKeys: ReadonlySet<PropertyKey> = new Set(['length', 'name', 'proto
  * `shared`: the program serves several boots, so methods of its classes are frozen too.
  * `position`: position number of the statement whose values are being frozen.
  */
-export function makeHarden(language: Language, shared: boolean, position: () => number): Harden {
+export function makeHarden(language: Language, shared: boolean, position: () => number, closures: Closures): Harden {
   const patterns: RegExp[] = [];
   const names = new Map<object, string>();
   /** Position → constants seen there so far: a line may contain several. */
@@ -42,11 +43,9 @@ export function makeHarden(language: Language, shared: boolean, position: () => 
     } else Object.freeze(thing);
     refuseUnfreezable(thing, language);
     if (typeof value === 'function') {
-      // a class may have static fields; other functions have nothing to visit
       if (shared) visitMethods(dataOf(thing, 'prototype'));
-      const keys = Reflect.ownKeys(thing);
-      if (keys.length > 3)
-        for (const key of keys) if (!standardKeys.has(key)) visit(dataOf(thing, key), `${name}.${String(key)}`);
+      for (const key of Reflect.ownKeys(thing))
+        if (!standardKeys.has(key)) visit(dataOf(thing, key), `${name}.${String(key)}`);
     } else if (Array.isArray(thing)) for (let i = 0; i < thing.length; i++) visit(thing[i], `${name}.${i}`);
     else for (const key of Reflect.ownKeys(thing)) visit(dataOf(thing, key), `${name}.${String(key)}`);
   }
@@ -61,6 +60,27 @@ export function makeHarden(language: Language, shared: boolean, position: () => 
     }
   }
 
+  /** Names a method of a frozen class, or of a class that it extends. Few programs store one, so it searches. */
+  function methodName(method: object): string | undefined {
+    for (const [owner, name] of names) {
+      let path = name;
+      for (let at = owner; typeof at === 'function' && !language.intrinsics.has(at); at = Object.getPrototypeOf(at)) {
+        const prototype = Object(dataOf(at, 'prototype'));
+        const key = Reflect.ownKeys(prototype).find((it) => dataOf(prototype, it) === method);
+        if (key !== undefined) return `${path}.prototype.${String(key)}`;
+        path += '.super';
+      }
+    }
+    return undefined;
+  }
+
+  function constantName(value: object): string | undefined {
+    const known = names.get(value);
+    if (known !== undefined || typeof value !== 'function') return known;
+    if (closures.of(value) !== undefined) return undefined;
+    return language.intrinsics.get(value) ?? methodName(value);
+  }
+
   return {
     harden: (...values) => {
       const at = position();
@@ -73,12 +93,14 @@ export function makeHarden(language: Language, shared: boolean, position: () => 
     },
     onReset: () => {
       for (const pattern of patterns) pattern.lastIndex = 0;
+      // Each role evaluates the files that it imports. Names must not depend on which role came first.
+      if (counts.size > 0) counts.clear();
     },
-    constantName: (value) => names.get(value),
+    constantName,
   };
 }
 
-function dataOf(thing: Thing, key: PropertyKey): unknown {
+function dataOf(thing: object, key: PropertyKey): unknown {
   return Object.getOwnPropertyDescriptor(thing, key)?.value;
 }
 

@@ -8,8 +8,8 @@ import { courseRegExp, type RegExpLike } from './load-regexp.ts';
 
 export interface Language {
   readonly globals: Readonly<Record<string, unknown>>;
-  /** The language's own objects. All boots share them, so `harden` leaves them alone. */
-  readonly intrinsics: ReadonlySet<object>;
+  /** The language's own objects, with their names. All boots share them, so `harden` leaves them alone. */
+  readonly intrinsics: ReadonlyMap<object, string>;
   /** Prototype → name, for objects that can change even when frozen. */
   readonly unfreezable: ReadonlyMap<object, string>;
 }
@@ -22,18 +22,19 @@ export function languageOf(scope: object, regExp = courseRegExp(RegExp)): Langua
   for (const name of languageGlobals) globals[name] = (scope as Thing)[name];
   globals.Math = courseMath();
   globals.RegExp = regExp;
-  const intrinsics = new Set<object>();
-  for (const value of Object.values(globals)) addIntrinsics(value, intrinsics, 2);
+  const intrinsics = new Map<object, string>();
+  for (const [name, value] of Object.entries(globals)) addIntrinsics(value, name, intrinsics, 2);
   return { globals, intrinsics, unfreezable: new Map(unfreezable()) };
 }
 
-function addIntrinsics(value: unknown, into: Set<object>, levels: number): void {
+function addIntrinsics(value: unknown, name: string, into: Map<object, string>, levels: number): void {
   if ((typeof value !== 'object' && typeof value !== 'function') || value === null || into.has(value)) return;
-  into.add(value);
+  into.set(value, name);
   if (levels === 0) return;
   for (const key of Reflect.ownKeys(value)) {
     const member = Object.getOwnPropertyDescriptor(value, key);
-    for (const each of [member?.value, member?.get, member?.set]) addIntrinsics(each, into, levels - 1);
+    for (const each of [member?.value, member?.get, member?.set])
+      addIntrinsics(each, `${name}.${String(key)}`, into, levels - 1);
   }
 }
 

@@ -206,7 +206,6 @@ describe('a value that cannot be serialised is named', () => {
       is: /^an iterator$/,
     },
     { what: 'a promise', field: Promise.resolve(1), path: 'it', is: /^a promise$/ },
-    { what: 'an error', field: new RangeError('x'), path: 'it', is: /^an Error$/ },
     { what: 'another node', field: new (class Peer extends Base {})(), path: 'it', is: /^another node$/ },
     {
       what: 'a class made at every call',

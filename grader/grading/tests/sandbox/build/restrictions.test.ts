@@ -20,6 +20,17 @@ const forbidden: readonly (readonly [program: string, line: number, fix: string]
   ['const log: string[] = [];\nexport const main = () => log.push(`x`);', 2, 'field of the node'],
   ['const deep = { a: [0] };\nexport const main = () => {\n  (deep.a as number[])[0] = 1;\n};', 3, 'field of the node'],
   ['function count() {\n  (count as any).n += 1;\n}', 2, 'field of the node'],
+  ['enum A { X }; var count = 0;', 1, 'private count'],
+  ['enum A { X }\nexport const main = () => (A = 1);', 2, 'field of the node'],
+  ['function f() {}\nexport const main = () => (f = 1);', 2, 'field of the node'],
+  ['export function main() {\n  const n = 0;\n  n++;\n}', 3, '`let`'],
+  // state that the model checker cannot save
+  ['function* ids() {}\nclass A {\n  ids = ids();\n}', 3, 'Store a counter'],
+  ['class A {\n  *ids() {}\n  f() {\n    const it = this.ids();\n    this.job = { it };\n  }\n}', 5, 'Store a counter'],
+  ['class A {\n  all = new Map();\n  f() {\n    this.all.set(1, this.all.keys());\n  }\n}', 4, 'an index'],
+  ['class A {\n  seen = new WeakSet();\n}', 2, '`Set`'],
+  ['class A {\n  order = new (class {})();\n}', 2, 'top of the file'],
+  ['function make() {\n  let n = 0;\n  return class { next() { return n++; } };\n}', 3, 'pass `n`'],
   // swallows a stack overflow, whose depth differs between machines
   ['export const main = () => {\n  try {\n    main();\n  } finally {\n    return 1;\n  }\n};', 5, 'catch it'],
   [

@@ -15,6 +15,10 @@ const cases: readonly (readonly [stateless: boolean, code: string])[] = [
   ],
   [true, `'use strict'; const a = 1; const b = 2 > 1 ? 3 : null; export { a, b };`],
   [true, `class A { n = 0; set(to) { this.n = to; for (const x of [1]) this.n += x; } }`],
+  // enums, as esbuild writes them
+  [true, `var A = ((B) => { B[B['X'] = -1] = 'X'; B['Y'] = 'y'; return B; })(A || {});`],
+  [false, `var A = ((B) => { B[B['X'] = make()] = 'X'; return B; })(A || {});`],
+  [false, `var A = ((B) => { return () => B.n++; })(A || {});`],
   // a call may close over a variable of its own
   [false, `const next = (() => { let n = 0; return () => n++; })();`],
   [false, `const table = build();`],
@@ -45,6 +49,7 @@ const cases: readonly (readonly [stateless: boolean, code: string])[] = [
   [false, `function* g() {}`],
   // an instance may change its own behaviour: a frozen prototype would forbid it
   [false, `class C extends Node { lead() {} onStart() { this.onMessage = this.lead; } }`],
+  [false, `class C extends Base { onStart() { this.inherited = this.inherited.bind(this); } }`],
 ];
 
 test.each(cases)('%s: %s', (stateless, code) => {

@@ -1,0 +1,130 @@
+/**
+ * Makes a program report what each of its functions captures, so that the model checker can tell two closures apart.
+ * `guest/load-closures.ts` receives the reports. With `c` for `$lockstep_closures`, `() => n++` becomes
+ *
+ *   c.record(() => n++, "client.ts 3", c.isOn && [{ name: "n", get: () => n, set: (value) => { n = value; } }])
+ *
+ * The model checker refuses a function that was not reported, so leaving one out never merges different states.
+ */
+import type { AnyNode, CallExpression, ObjectExpression } from 'acorn';
+import type MagicString from 'magic-string';
+import { capturedBy, type Declaration, type Names, namesOf } from './scope.ts';
+import type { SourceFile } from './source-file.ts';
+import { bare, childrenOf, keyName, nodesIn } from './syntax.ts';
+
+const recorder = '$lockstep_closures';
+
+/** Built-in methods that call their first argument and do not keep it. Most functions are passed to one. */
+const callingAtOnce: ReadonlySet<string> = new Set(
+  'every filter find findIndex findLast findLastIndex flatMap forEach map reduce some sort toSorted'.split(' '),
+);
+
+export class ClosureInstrumenter {
+  private readonly source: SourceFile;
+  private readonly text: MagicString;
+  private readonly ownMembers: ReadonlySet<string>;
+  private readonly names: Names;
+  private readonly assigned: ReadonlySet<Declaration | undefined>;
+  /** Functions that need no report, or that their parent has dealt with. */
+  private readonly skipped = new Set<AnyNode | undefined>();
+  /** The name that an anonymous function gets from its variable or property, and would lose as an argument. */
+  private readonly inferredNames = new Map<AnyNode, string | undefined>();
+  private reports = 0;
+
+  /** `ownMembers`: the names of the program's own methods, which may keep an argument whatever they are called. */
+  constructor(source: SourceFile, text: MagicString, ownMembers: ReadonlySet<string>) {
+    this.source = source;
+    this.text = text;
+    this.ownMembers = ownMembers;
+    this.names = namesOf(source.ast);
+    const { references, meanings } = this.names;
+    this.assigned = new Set(references.filter(({ writes }) => writes).map(({ id }) => meanings.get(id)));
+  }
+
+  /** Call it for each node before its children, and before any other text is put inside the node. */
+  visit(node: AnyNode): void {
+    switch (node.type) {
+      case 'ArrowFunctionExpression':
+      case 'FunctionExpression':
+        return this.function(node);
+      case 'CallExpression':
+        return this.call(node);
+      case 'ObjectExpression':
+        return this.accessors(node);
+      case 'Property':
+        return this.property(node);
+      case 'MethodDefinition':
+        this.skipped.add(node.value); // the methods of a class capture nothing: see `state-restrictions.ts`
+        return;
+      case 'PropertyDefinition':
+        if (node.value) this.inferredNames.set(node.value, keyName(node));
+        return;
+      case 'VariableDeclarator':
+        if (node.init && node.id.type === 'Identifier') this.inferredNames.set(node.init, node.id.name);
+        return;
+      default:
+    }
+  }
+
+  /** Reports the functions that a block declares. They are hoisted, so this comes before its first statement. */
+  block(statements: readonly AnyNode[]): void {
+    const start = statements[0]?.start ?? 0;
+    for (const node of statements)
+      if (node.type === 'FunctionDeclaration' && node.id)
+        this.text.appendRight(start, `${recorder}.record(${node.id.name},${this.describe([node])});`);
+  }
+
+  private function(fn: AnyNode, isMethod = false): void {
+    if (this.skipped.has(fn)) return;
+    const name = this.inferredNames.get(fn);
+    const key = JSON.stringify(name);
+    const [open, close] = name === undefined || name === '__proto__' ? ['', ''] : [`{${key}:`, `}[${key}]`];
+    const [colon, keyword] = isMethod ? [':', 'function'] : ['', ''];
+    this.text.appendRight(fn.start, `${colon}(${recorder}.record(${open}${keyword}`);
+    this.text.prependLeft(fn.end, `${close},${this.describe([fn])}))`);
+  }
+
+  private call({ callee, arguments: [first] }: CallExpression): void {
+    if (bare(callee).type === 'ArrowFunctionExpression') this.skipped.add(bare(callee));
+    const method = callee.type === 'MemberExpression' ? (keyName(callee) ?? '') : '';
+    const isBuiltIn = callingAtOnce.has(method) && !this.ownMembers.has(method);
+    if (isBuiltIn && first?.type === 'ArrowFunctionExpression') this.skipped.add(first);
+  }
+
+  /** A method is not an expression, so `{ f() {} }` becomes `{ f: function () {} }`, where that means the same. */
+  private property(property: AnyNode & { type: 'Property' }): void {
+    const { value, method, kind } = property;
+    this.inferredNames.set(value, keyName(property));
+    if (value.type !== 'FunctionExpression' || (!method && kind === 'init')) return;
+    const usesSuper = nodesIn(value).some(({ type }) => type === 'Super');
+    if (method && !value.generator && !usesSuper && keyName(property) !== '__proto__') this.function(value, true);
+    this.skipped.add(value);
+  }
+
+  private accessors(literal: ObjectExpression): void {
+    const accessors = literal.properties.flatMap((it) =>
+      it.type === 'Property' && it.kind !== 'init' ? it.value : [],
+    );
+    if (accessors.length === 0) return;
+    this.text.appendRight(literal.start, `(${recorder}.recordAccessors(`);
+    this.text.prependLeft(literal.end, `,${this.describe(accessors)}))`);
+  }
+
+  /** The arguments `code` and `variables` of a report. */
+  private describe(functions: readonly AnyNode[]): string {
+    const captured = new Set(functions.flatMap((fn) => capturedBy(fn, this.names)));
+    const variables = [...captured].map((declaration) => {
+      const { name } = declaration.id;
+      const setter = this.assigned.has(declaration) ? `,set:($lockstep_v)=>{${name}=$lockstep_v}` : '';
+      return `{name:"${name}",get:()=>${name}${setter}}`;
+    });
+    if (functions.some(usesOuterThis)) variables.push('{name:"this",get:()=>this}');
+    const code = JSON.stringify(`${this.source.name} ${this.reports++}`);
+    return `${code},${recorder}.isOn&&[${variables.join(',')}]`;
+  }
+}
+
+function usesOuterThis(node: AnyNode): boolean {
+  if (node.type === 'FunctionExpression' || node.type === 'FunctionDeclaration') return false;
+  return node.type === 'ThisExpression' || node.type === 'Super' || childrenOf(node).some(usesOuterThis);
+}

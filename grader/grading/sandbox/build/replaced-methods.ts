@@ -1,0 +1,20 @@
+/**
+ * Built-in methods that the course replaces. An unsandboxed program shares its prototypes with its host, so the call is
+ * rewritten instead: `f.bind(x)` becomes `standIn(f).bind(x)`. A receiver of any other type stands in for itself.
+ */
+import type { AnyNode } from 'acorn';
+import type MagicString from 'magic-string';
+import { keyName, mayEndEarly } from './syntax.ts';
+
+const standIns: ReadonlyMap<string | undefined, string> = new Map([['bind', '$lockstep_closures.bindable']]);
+
+export function replaceMethod(node: AnyNode, text: MagicString): void {
+  if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return;
+  const { object, optional, computed } = node.callee;
+  const standIn = standIns.get(keyName(node.callee));
+  if (standIn === undefined || object.type === 'Super') return;
+  // The parenthesis ends an optional chain, so a new one must start after it.
+  const chain = computed ? '?.' : '?';
+  text.appendRight(object.start, `${standIn}(`);
+  text.prependLeft(object.end, mayEndEarly(object) && !optional ? `)${chain}` : ')');
+}
