@@ -9,6 +9,7 @@ import {
   affectedTests,
   allTests,
   defaultWorkers,
+  diagnose,
   isRemark,
   listLabs,
   loadManifest,
@@ -17,7 +18,6 @@ import {
   type Manifest,
   openJudge,
   readProgram,
-  typeErrorsOf,
 } from '#grading';
 import { isStale, topicOf, type WatchState, watchLab } from '#tools';
 import { copyCourse, solve } from '../support/course-copy.ts';
@@ -122,7 +122,7 @@ async function watch(lab: Manifest, root: string, draw: (state: WatchState, hasE
     folderOf: () => join(root, 'labs', lab.id),
     read: async () => handedIn(lab, root),
     grade: (request, depth) => (depth === 'full' ? longer : quick).grade({ ...request, cached }),
-    typeErrors: (_, program, signal) => typeErrorsOf(lab.id, program, root, signal),
+    diagnose: (_, program, signal) => diagnose(lab.id, program, root, signal),
     run: async () => undefined,
     draw(state) {
       const { phase } = state;

@@ -199,6 +199,17 @@ const Problem = Type.Object(
   closed,
 );
 
+/** `Warning` from `sandbox/build/type-checker.ts`. */
+const Warning = Type.Object(
+  {
+    file: Type.String(),
+    line: Type.Integer({ minimum: 1 }),
+    column: Type.Integer({ minimum: 1 }),
+    message: Type.String(),
+  },
+  closed,
+);
+
 export const GradeReport = Type.Object(
   {
     format: Type.Literal(6),
@@ -232,6 +243,8 @@ export const GradeReport = Type.Object(
      * judged.
      */
     problems: Type.Array(Problem),
+    /** Absent if there are none. `grade` and `watch` add them, except to an official run. They never affect points. */
+    warnings: Type.Optional(Type.Array(Warning)),
     /** Most important first (`lab/importance.ts`). */
     failures: Type.Array(Failure),
     /** The parts that show no sign of work. Views do not present their failures as mistakes. */

@@ -8,6 +8,7 @@
  * - `guest/` runs in the guest process. It loads a program under SES and executes the judge's commands.
  * - `process/` starts, confines and monitors the guest process, and provides the channel between it and the judge's
  *   worker.
+ * - `warnings/` uses the compiler's types to find code that means something else than in Python or Java.
  *
  * Add a restriction in `build/restrictions.ts` or the tables of `build/globals.ts`, a counter in `build/instrument.ts`,
  * a built-in method whose work grows with its input in `build/native-work.ts`, and a guest command in
@@ -17,7 +18,7 @@ export { type BuildCache, buildProgram } from './build/build-program.ts';
 export type { BuiltProgram } from './build/program.ts';
 export { GAVE_UP, placeOf, readSource } from './build/source-file.ts';
 export { childrenOf } from './build/syntax.ts';
-export { checkTypes, type TypeProblem, typeErrorsOf } from './build/type-checker.ts';
+export { type Diagnostics, diagnose, diagnoseAll, type TypeProblem, type Warning } from './build/type-checker.ts';
 export { loadUnsandboxed } from './guest/load-unsandboxed.ts';
 export { whereIn } from './guest/where.ts';
 export { bundleEntry } from './process/bundle.ts';

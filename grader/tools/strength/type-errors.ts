@@ -3,7 +3,7 @@
  * checker covers all mutants.
  */
 import type { Program, TypeProblem } from '#grading';
-import { CourseError, checkTypes, courseRoot } from '#grading';
+import { CourseError, courseRoot, diagnoseAll } from '#grading';
 import type { Mutant } from './mutants.ts';
 
 const UNCHANGED = 'solution';
@@ -20,21 +20,22 @@ export async function mutantTypeErrors(
     [UNCHANGED, solution],
     ...mutants.map(({ id, program }) => [id, { ...solution, files: program.files }] as const),
   ]);
-  const checked = await checkTypes(lab, programs, root, { signal, secondsMax: 600 });
-  if (signal.aborted) return new Map();
-  if (checked === undefined)
-    throw new CourseError('TypeScript is needed to type-check the mutants, but it does not run. Run `npm ci`.');
-  if (checked.errors.length === 0 && checked.output.trim() !== '')
-    throw new CourseError(`Mutants cannot be type-checked: ${checked.output.trim()}`);
-  return problemsIn(checked.errors, new Set(programs.keys()));
+  const checked = await diagnoseAll(lab, programs, root, { signal, secondsMax: 600, warns: false }).catch(
+    (error: Error) => {
+      if (signal.aborted) return undefined;
+      throw new CourseError(
+        `TypeScript is needed to type-check the mutants, but it does not run. Run \`npm ci\`. ${error.message}`,
+      );
+    },
+  );
+  return problemsIn(checked?.typeErrors ?? []);
 }
 
-function problemsIn(errors: readonly TypeProblem[], ids: ReadonlySet<string>): ReadonlyMap<string, string> {
+function problemsIn(errors: readonly TypeProblem[]): ReadonlyMap<string, string> {
   const problems = new Map<string, string>();
   for (const { file, line, text } of errors) {
     const [id = '', name] = file.split('/');
-    if (!ids.has(id) || id === UNCHANGED)
-      throw new CourseError(`The solution itself has a type error: ${id === UNCHANGED ? name : file}:${line} ${text}`);
+    if (id === UNCHANGED) throw new CourseError(`The solution itself has a type error: ${name}:${line} ${text}`);
     if (!problems.has(id)) problems.set(id, `${name}:${line} ${text}`);
   }
   return problems;

@@ -15,6 +15,7 @@ import {
   shortLab,
   shown,
   topicLines,
+  warningSection,
 } from '#views';
 import { hintsFor, isStale, reportOf, resetChoices, topicOf, type WatchState } from './state.ts';
 
@@ -46,7 +47,7 @@ export function topicSection(state: WatchState, style: Style, room: number): str
       return say(outcome.text);
     case 'graded': {
       const topic = topicOf(state);
-      if (topic === undefined) return successLines(state, style);
+      if (topic === undefined) return [...successLines(state, style), ...warningSection(outcome.report, style)];
       const options = {
         ...view,
         room,

@@ -1,6 +1,7 @@
 /** The main loop of `watch`: takes one event at a time and performs the effects that `next` returns. */
-import type { Asked, GradeOutcome, GradeRequest, Logbook, Manifest, Program, Progress, TypeProblem } from '#grading';
-import { mayHaveTypeErrors, topicsOf } from '#views';
+import type { Asked, Diagnostics, GradeOutcome, GradeRequest, Logbook, Manifest, Program, Progress } from '#grading';
+import { hashFiles } from '#grading';
+import { topicsOf, withWarnings } from '#views';
 import { EventQueue } from './event-queue.ts';
 import type { Depth, SideEffect, View, WatchEffect, WatchEvent, WatchOutcome } from './events.ts';
 import { type FileWatch, watchFiles } from './files.ts';
@@ -26,7 +27,7 @@ export interface WatchOptions {
    */
   readonly grade: (request: GradeRequest, depth: Depth) => Promise<GradeOutcome>;
   /** Never rejects. */
-  readonly typeErrors: (lab: Manifest, program: Program, signal: AbortSignal) => Promise<readonly TypeProblem[]>;
+  readonly diagnose: (lab: Manifest, program: Program, signal: AbortSignal) => Promise<Diagnostics>;
   /** Resolves to a message for the student, if there is one. */
   readonly run: (sideEffect: SideEffect) => Promise<string | undefined>;
   readonly draw: (state: WatchState) => void;
@@ -81,6 +82,7 @@ class Performer {
   private readonly post: (event: WatchEvent) => void;
   private files: FileWatch | undefined;
   private settling: NodeJS.Timeout | undefined;
+  private diagnosed: { readonly key: string; readonly diagnostics: Diagnostics } | undefined;
   private abort: AbortController | undefined;
   /** These resolve when the last quick run and the last longer run have ended. */
   private readonly over = { quick: Promise.resolve(), longer: Promise.resolve() };
@@ -140,6 +142,15 @@ class Performer {
     });
   }
 
+  /** One save leads to several gradings, which share the result. */
+  private async diagnose(lab: Manifest, program: Program, signal: AbortSignal): Promise<Diagnostics> {
+    const key = `${lab.id} ${hashFiles(program.files)}`;
+    if (this.diagnosed?.key === key) return this.diagnosed.diagnostics;
+    const diagnostics = await this.options.diagnose(lab, program, signal);
+    if (!signal.aborted) this.diagnosed = { key, diagnostics };
+    return diagnostics;
+  }
+
   private async outcomeOf(
     { grading, depth, asked, failed }: Grade,
     lab: Manifest,
@@ -147,13 +158,13 @@ class Performer {
   ): Promise<WatchOutcome> {
     const program = await this.options.read(lab);
     const onProgress = (progress: Progress) => this.post({ kind: 'progress', grading, progress });
-    const check = () => this.options.typeErrors(lab, program, signal);
-    // After a save, the type checker runs alongside the tests, so that its errors can be shown first.
-    const checked = depth === 'quick' ? check() : undefined;
+    // The type checker runs alongside the tests.
+    const diagnosed = this.diagnose(lab, program, signal);
     const grade = async (more: Asked & Pick<GradeRequest, 'onProgress'>): Promise<WatchOutcome> => {
       const outcome = await this.options.grade({ ...asked, ...more, lab: lab.id, program, signal }, depth);
       if (outcome.kind !== 'graded') return outcome;
-      return { ...outcome, asked, typeErrors: mayHaveTypeErrors(outcome.report) ? await (checked ?? check()) : [] };
+      const { typeErrors, warnings } = await diagnosed;
+      return { ...outcome, report: withWarnings(outcome.report, warnings), asked, typeErrors };
     };
     if (depth === 'quick' && asked.test === undefined) {
       // These results are cached, so the whole quick run does not repeat them.

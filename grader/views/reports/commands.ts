@@ -4,6 +4,9 @@ import type { GradeReport } from '#grading';
 /** "01-lamport-clock" → "01": the short form that the command line accepts. */
 export const shortLab = (id: string): string => /^\d+/.exec(id)?.[0] ?? id;
 
+/** For a heading. The files in the lab's folder are the ones to hand in, but grading them submits nothing. */
+export const programName = (label: string): string => (label === 'handed in' ? 'your program' : label);
+
 /** The flags that name the graded program; none for the files in the lab's folder. */
 export function programFlags(label: string): string {
   if (label === 'handed in') return '';

@@ -6,9 +6,10 @@ import type { Counterexample, Failure, GradeReport, PartResult, PropertyResult, 
 import { excerpt } from '../diagram/excerpt.ts';
 import { pictureSvg } from '../picture/svg.ts';
 import { escaped, pageOf, runPage, spaceTimeOf, svgOf } from '../viewer/index.ts';
-import { shortLab } from './commands.ts';
+import { programName, shortLab } from './commands.ts';
 import { drawingLines, type FailedTest, failedTestOf, rerunCommand, runWords } from './counterexample.ts';
 import { cappedPoints, capWords, chargeSentence, isListed, scoreSentences } from './deductions.ts';
+import { pathTo } from './diagnostics.ts';
 import { DEMONSTRATIONS, NOT_SHOWN } from './experiments.ts';
 import { explanationOf } from './explanation.ts';
 import { plainPage, plural, shown, standingOf, styleOf, verdictWords } from './style.ts';
@@ -122,12 +123,13 @@ export async function renderHtml(given: GradeReport, folder: string, lead = '', 
     const words = `Step through ${plural(test.counterexample.events.length, 'event')}`;
     links.set(failure.id, ` <a href="${encodeURIComponent(folder)}/${pageName(failure)}">${words}</a>`);
   }
-  const title = `Lab ${shortLab(report.lab.id)} · ${report.lab.title} · ${report.program}`;
+  const title = `Lab ${shortLab(report.lab.id)} · ${report.lab.title} · ${programName(report.program)}`;
   const decides = report.asked.test === null ? '' : ` for test ${report.asked.test}`;
   const explanation = [...scoreSentences(report), ...requestSentences(report)].map((it) => ` ${escaped(it)}`).join('');
   const body =
     `<h1>${escaped(title)}</h1>${lead}<p><b>${scoreWords(report)}${decides}.</b>${explanation}</p>` +
-    `${topicsHtml(given, links, notes)}<h2>Points</h2>${report.parts.map((part) => partOf(report, part)).join('')}`;
+    `${topicsHtml(given, links, notes)}${warningsHtml(report)}` +
+    `<h2>Points</h2>${report.parts.map((part) => partOf(report, part)).join('')}`;
   return { page: await pageOf(title, `<main>${body}${experimentsHtml(report)}</main>`), runs };
 }
 
@@ -153,6 +155,14 @@ function topicsHtml(report: GradeReport, links: ReadonlyMap<string, string>, not
   const link = links.has(first.id) ? `<p>${links.get(first.id)}</p>` : '';
   const also = listOf('Also failing', false) + listOf('If you want the bonus points', true);
   return `<h2>Start here</h2>${link}${preOf(lines.join('\n'))}${also}`;
+}
+
+function warningsHtml(report: GradeReport): string {
+  const items = (report.warnings ?? []).map((it) => {
+    const message = escaped(it.message).replace(/`([^`]+)`/g, '<code>$1</code>');
+    return `<li><b>${escaped(pathTo(it, report))}</b>: ${message}</li>\n`;
+  });
+  return items.length === 0 ? '' : `<h2>Warnings, which cost nothing</h2><ul>${items.join('')}</ul>`;
 }
 
 function experimentsHtml({ tests }: GradeReport): string {

@@ -36,6 +36,7 @@ export {
 } from './commands.ts';
 export { drawingLines, type FailedTest, failedTestOf } from './counterexample.ts';
 export { cappedPoints, capSentences, chargeSentence, isListed, scoreSentences } from './deductions.ts';
+export { warningSection, withWarnings } from './diagnostics.ts';
 export { distributions } from './distributions.ts';
 export {
   counterexampleFigures,
@@ -75,4 +76,3 @@ export {
 } from './text.ts';
 export type { FaultSpan } from './timeline.ts';
 export { type Topic, topicLines, topicsOf } from './topics.ts';
-export { mayHaveTypeErrors } from './type-errors.ts';

@@ -2,7 +2,7 @@
 import type { History } from '#engine';
 import type { Counterexample, Verdict } from '#grading';
 import { escaped, pageOf } from '../viewer/index.ts';
-import { programFlags, shortLab, sourceFolder } from './commands.ts';
+import { programFlags, programName, shortLab, sourceFolder } from './commands.ts';
 import { counterexampleLines } from './counterexample.ts';
 import { preOf } from './html.ts';
 import { hang } from './layout.ts';
@@ -24,7 +24,7 @@ export interface NemesisReport {
 }
 
 const titleOf = ({ lab, program, servers, seconds }: NemesisReport): string =>
-  `Lab ${shortLab(lab)} · ${program} · ${plural(servers, 'server')} · ${seconds} s under the nemesis`;
+  `Lab ${shortLab(lab)} · ${programName(program)} · ${plural(servers, 'server')} · ${seconds} s under the nemesis`;
 
 function headlineOf({ verdict, counterexample }: NemesisReport): string {
   if (verdict === 'passed') return 'The history is linearizable, and the cluster recovered.';

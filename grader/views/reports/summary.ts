@@ -2,6 +2,7 @@
 
 import { widthOf } from '#engine';
 import type { GradeReport, PartResult, PropertyResult, TestResult, Verdict } from '#grading';
+import { programName } from './commands.ts';
 import { cappedPoints, capWords, chargeSentence, isListed } from './deductions.ts';
 import { distributions } from './distributions.ts';
 import { experimentLines } from './experiments.ts';
@@ -32,7 +33,7 @@ export function summary(report: GradeReport, style: Style): string[] {
 
 export function heading({ lab, program }: GradeReport, style: Style): string {
   const title = `Lab ${/^\d+/.exec(lab.id)?.[0] ?? ''} ${style.dot} ${lab.title}`;
-  const whose = clip(program, Math.floor(style.width / 2), style.ellipsis);
+  const whose = clip(programName(program), Math.floor(style.width / 2), style.ellipsis);
   return style.ink.bold(ends(title, whose, style.width, style.ellipsis));
 }
 

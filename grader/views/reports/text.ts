@@ -8,6 +8,7 @@ import type { Counterexample, Failure, GradeReport, Verdict } from '#grading';
 import { gradeCommand, hintCommand, quoted, showCommand, transcriptPath } from './commands.ts';
 import { command, counterexampleLines, failedTestOf, header, nodeErrorOf, rerunCommand } from './counterexample.ts';
 import { scoreSentences } from './deductions.ts';
+import { warningSection } from './diagnostics.ts';
 import { firstSteps } from './first-steps.ts';
 import { clip, countRepeats, hang, padEnd } from './layout.ts';
 import { overview } from './overview.ts';
@@ -49,7 +50,7 @@ const OTHERS_FRAME = 4;
 export function renderText(given: GradeReport, options: ReportTextOptions): string {
   const style = styleOf(options);
   const report = shown(given, options.unicode);
-  if (isUntouched(report)) return finish(firstSteps(report, style));
+  if (isUntouched(report)) return finish([...firstSteps(report, style), ...warningSection(given, style)]);
   const topics = topicsOf(given);
   const named = topics.find(({ kind, id }) => kind === 'failure' && id === options.show);
   const topic = named ?? topics[0];
@@ -61,7 +62,10 @@ export function renderText(given: GradeReport, options: ReportTextOptions): stri
   ];
   const replay = topic?.kind === 'failure' ? replayLines(report, topic, options, style) : [];
   const points = options.verbose ? summary(report, style) : overview(report, topic === undefined, style);
-  const bottom = [...points, '', ...closing(report, topic, style)];
+  // A topic has the most relevant warnings among its own lines.
+  const brief = topic === undefined ? warningSection(given, style) : [];
+  const warnings = options.verbose ? warningSection(given, style, Number.POSITIVE_INFINITY) : brief;
+  const bottom = [...warnings, ...points, '', ...closing(report, topic, style)];
   const first = (room: number) =>
     topic ? ['', ...topicLines(given, topic, { ...options, room: room - 1 }), ...replay] : [];
   const room = options.verbose

@@ -25,10 +25,10 @@ import {
   runWords,
   stateLines,
 } from './counterexample.ts';
+import { diagnosticLines, warningSection } from './diagnostics.ts';
 import { hang } from './layout.ts';
 import { problemSection } from './problems.ts';
 import { plural, type Style, shown, standingOf, styleOf, type TextOptions } from './style.ts';
-import { typeErrorSection } from './type-errors.ts';
 import { isUnstarted, isUntouched, testsOfPart, todoPlace, todosOf, todoText } from './unstarted.ts';
 
 /** `id` is stable from one report to the next. `where` is a location in the hand-in files. */
@@ -95,14 +95,11 @@ export function topicLines(given: GradeReport, topic: Topic, options: TopicOptio
   }
   const report = shown(given, options.unicode);
   const part = shown(topic.part, options.unicode);
-  if (topic.kind === 'bonus') return bonusLines(report, part, style);
+  if (topic.kind === 'bonus') return [...bonusLines(report, part, style), ...warningSection(given, style)];
   const failure = topic.kind === 'failure' ? shown(topic.failure, options.unicode) : undefined;
-  const { isCause, lines: types } = typeErrorSection(options.typeErrors ?? [], failure, folder, style);
-  const room = options.room - (types.length === 0 || (options.scrolls && !isCause) ? 0 : types.length + 1);
-  const lines = failure
-    ? failureLines(report, failure, style, { ...options, room })
-    : (topic.kind === 'step' ? stepLines : openLines)(report, part, style);
-  return types.length === 0 ? lines : isCause ? [...types, '', ...lines] : [...lines, '', ...types];
+  const { cause, rows } = diagnosticLines(report, options.typeErrors ?? [], failure, style);
+  if (failure === undefined) return [...(topic.kind === 'step' ? stepLines : openLines)(report, part, style), ...rows];
+  return [...cause, ...failureLines(report, failure, rows, style, { ...options, room: options.room - cause.length })];
 }
 
 /** The maximum number of Todos or open rules to spell out. More would not help. */
@@ -162,16 +159,27 @@ function openLines(report: GradeReport, part: PartResult, style: Style): string[
 }
 
 /** The text comes before the diagram, so the likely cause is always visible without scrolling. */
-function failureLines(report: GradeReport, failure: Failure, style: Style, options: TopicOptions): string[] {
+function failureLines(
+  report: GradeReport,
+  failure: Failure,
+  diagnostics: readonly string[],
+  style: Style,
+  options: TopicOptions,
+): string[] {
   const { id, part, verdict, because } = failure;
   const test = failedTestOf(report, failure);
   if (test === undefined)
-    return [header(`Part ${part} ${style.dot} ${id}`, style), ...labelled('Problem', because, style, verdict)];
+    return [
+      header(`Part ${part} ${style.dot} ${id}`, style),
+      ...labelled('Problem', because, style, verdict),
+      ...diagnostics,
+    ];
   const { counterexample } = test;
   const engineNote = shown(options.engineNotes?.find((note) => note.failure === id)?.text, options.unicode);
   const words = [
     counterexampleHeader(failure, test, style),
     ...claimLines(counterexample, style, { verdict, folder: sourceFolder(report.lab.id, report.program), engineNote }),
+    ...diagnostics,
     ...causeLines(counterexample, style),
     '',
   ];

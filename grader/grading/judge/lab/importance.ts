@@ -2,10 +2,11 @@
  * Merges the failures of all tests, and puts first the one that the student should fix next:
  *
  * 1. A bonus part, or a part that has reached a Todo, waits until the parts before it work.
- * 2. Exceptions come first, then safety violations, the next Todo, and the other classes of rules.
- * 3. Causes come before symptoms: the first violation in a run before later ones, and a step before a guarantee.
+ * 2. While a part's simplest test fails, that comes first (`simplestFailing`).
+ * 3. Otherwise exceptions come first, then safety violations, the next Todo, and the other classes of rules.
+ * 4. Causes come before symptoms: the first violation in a run before later ones, and a step before a guarantee.
  *    A long wait even comes after a lesser rule that its test breaks in a short run (`rankOf`).
- * 4. Then come the earlier part and the shorter run.
+ * 5. Then come the earlier part and the shorter run.
  */
 import { byClarity, EVENTS_SHRINKABLE, severityOf, type TestFailure } from '../kinds/test-failure.ts';
 import type { GradeReport, TestResult, Verdict } from '../report.ts';
@@ -40,9 +41,16 @@ export function byImportance(
   const placeOf = ({ test }: Occurrence) => parts.findIndex(({ id }) => id === test.part);
   const stageOf = (it: Occurrence) => waits.slice(0, placeOf(it) + 1).filter(Boolean).length;
   const flag = (value: boolean | undefined) => Number(value ?? false);
+  const simplest = simplestFailing(
+    judged,
+    found.toSorted((a, b) => placeOf(a) - placeOf(b)),
+  );
+  const isSimplest = (it: Occurrence) => it.test === simplest && it.failure.verdict !== 'todo';
+  const bySimplicity = (a: Occurrence, b: Occurrence) => flag(isSimplest(b)) - flag(isSimplest(a));
   const ordered = all.toSorted(
     (a, b) =>
       stageOf(a) - stageOf(b) ||
+      bySimplicity(a, b) ||
       a.rank.severity - b.rank.severity ||
       flag(a.rank.isConsequence) - flag(b.rank.isConsequence) ||
       flag(a.failure.isGuarantee) - flag(b.failure.isGuarantee) ||
@@ -57,8 +65,21 @@ export function byImportance(
   }
   return [...groups.values()].map((group) => ({
     part: group.reduce((a, b) => (placeOf(b) < placeOf(a) ? b : a)).test.part,
-    all: group.sort((a, b) => stageOf(a) - stageOf(b) || byClarity(a.failure, b.failure)),
+    all: group.sort((a, b) => stageOf(a) - stageOf(b) || bySimplicity(a, b) || byClarity(a.failure, b.failure)),
   }));
+}
+
+/**
+ * The simplest test of the earliest part with a mistake, if it fails: the part's first test, or else its first scenario
+ * without faults. A program that fails there has a basic mistake, and whatever it does in harder tests only distracts
+ * from that. `found`: in the order of the parts.
+ */
+function simplestFailing(judged: readonly JudgedTest[], found: readonly Occurrence[]): TestResult | undefined {
+  const mistakes = found.filter(({ failure }) => failure.verdict !== 'todo');
+  const tests = judged.map(({ result }) => result).filter(({ part }) => part === mistakes[0]?.test.part);
+  const written = tests.filter(({ kind }) => kind === 'scenario' || kind === 'property-test');
+  const faultFree = written.find(({ kind, intensity }) => kind === 'scenario' && intensity.faults === 0);
+  return [written[0], faultFree].find((it) => mistakes.some(({ test }) => test === it));
 }
 
 /**

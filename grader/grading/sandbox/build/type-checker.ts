@@ -1,14 +1,16 @@
 /**
- * Runs TypeScript's own binary, without a second Node. Type errors are shown next to the results, but no verdict
+ * Runs the TypeScript compiler on programs. Type errors and warnings are shown next to the results, but no verdict
  * depends on them.
  */
-import { spawn } from 'node:child_process';
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
 import type { Program } from '../../loader/program.ts';
 import { kitOf, kitRoot } from '../../loader/root.ts';
+import { bundleEntry } from '../process/bundle.ts';
 import { makeTempFolder, removeTempFolder } from '../process/temp-folder.ts';
 
 export interface TypeProblem {
@@ -18,31 +20,57 @@ export interface TypeProblem {
   readonly text: string;
 }
 
-interface Limits {
-  readonly signal: AbortSignal;
-  readonly secondsMax: number;
+/** Code that probably does not do what its author expects. `line` and `column` count from 1. */
+export interface Warning {
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+  /** What the code does, and what to write instead. */
+  readonly message: string;
 }
 
-/**
- * Finds the type errors in a program's own files, in about 0.3 s. Empty if the course in `root` has no type checker, or
- * if it cannot run: that must not cost anyone a report.
- */
-export async function typeErrorsOf(lab: string, program: Program, root: string, signal: AbortSignal) {
-  const checked = await checkTypes(lab, new Map([[OWN, program]]), root, { signal, secondsMax: 20 }).catch(
+/** Both are ordered by file and line. */
+export interface Diagnostics {
+  readonly typeErrors: readonly TypeProblem[];
+  readonly warnings: readonly Warning[];
+}
+
+interface Options {
+  readonly signal: AbortSignal;
+  readonly secondsMax: number;
+  /** Whether to look for warnings too. Default: true. */
+  readonly warns?: boolean;
+}
+
+/** Finds the type errors and warnings in a program's own files. */
+export async function diagnose(lab: string, program: Program, root: string, signal: AbortSignal): Promise<Diagnostics> {
+  // A type checker that is missing or cannot run must not cost anyone a report.
+  const found = await diagnoseAll(lab, new Map([[OWN, program]]), root, { signal, secondsMax: 20 }).catch(
     () => undefined,
   );
-  return (checked?.errors ?? []).flatMap((error): TypeProblem[] =>
-    error.file.startsWith(`${OWN}/`) ? [{ ...error, file: error.file.slice(OWN.length + 1) }] : [],
-  );
+  const own = <T extends { readonly file: string }>(all: readonly T[] = []) =>
+    all.map((it) => ({ ...it, file: it.file.slice(OWN.length + 1) }));
+  return { typeErrors: own(found?.typeErrors), warnings: own(found?.warnings) };
 }
 const OWN = 'program';
 
 /**
- * Checks several programs in one run, with the course's own settings. The `file` of an error in a program starts with
- * that program's key and a slash. Undefined if there is no type checker.
+ * Checks several programs in one run, with the course's own settings. Each `file` starts with its program's key and a
+ * slash. Rejects if the type checker is missing or does not finish.
  */
-export async function checkTypes(lab: string, programs: ReadonlyMap<string, Program>, root: string, limits: Limits) {
-  if (!existsSync(join(root, 'tsconfig.json'))) return undefined;
+export async function diagnoseAll(
+  lab: string,
+  programs: ReadonlyMap<string, Program>,
+  root: string,
+  options: Options,
+): Promise<Diagnostics> {
+  if (!existsSync(join(root, 'tsconfig.json'))) throw new Error('The course has no tsconfig.json.');
+  const binary = await compilerIn(kitOf(root));
+  const script = await bundleEntry({
+    entry,
+    resolveDir: dirname(fileURLToPath(import.meta.url)),
+    outFile: 'diagnose.cjs',
+  });
   const folder = makeTempFolder();
   try {
     for (const [id, { files, given }] of programs) {
@@ -58,16 +86,13 @@ export async function checkTypes(lab: string, programs: ReadonlyMap<string, Prog
       paths: { '#contract': [join(kitOf(root), 'grader/contract/index.ts')] },
       ...nodeTypesFor([...programs.values()]),
     };
-    const config = { extends: join(root, 'tsconfig.json'), compilerOptions, include: ['./*/*.ts'] };
+    const config = { extends: join(root, 'tsconfig.json'), compilerOptions, include: ['./**/*.ts'] };
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
     writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
-    const output = await runTypeChecker(
-      kitOf(root),
-      ['--noEmit', '--pretty', 'false', '--project', '.'],
-      folder,
-      limits,
-    );
-    return output === undefined ? undefined : { output, errors: parseTypeErrors(output) };
+    const result = join(folder, 'diagnostics.json');
+    const args = [script.file, binary, folder, String(options.warns ?? true), result];
+    await promisify(execFile)(process.execPath, args, { signal: options.signal, timeout: options.secondsMax * 1000 });
+    return JSON.parse(readFileSync(result, 'utf8'));
   } finally {
     removeTempFolder(folder);
   }
@@ -81,56 +106,18 @@ function nodeTypesFor(programs: readonly Program[]) {
   return { types: ['node'], typeRoots: [join(manifest, '../..')] };
 }
 
-/** Runs the type checker installed in `root` and returns what it prints; undefined if there is none. */
-async function runTypeChecker(
-  root: string,
-  args: readonly string[],
-  cwd: string,
-  options: Limits,
-): Promise<string | undefined> {
-  try {
-    const home = dirname(createRequire(join(root, 'package.json')).resolve('typescript/package.json'));
-    const { default: getExePath } = (await import(pathToFileURL(join(home, 'lib', 'getExePath.js')).href)) as {
-      default: () => string;
-    }; // TypeScript 7's own way of locating its binary
-    return await outputOf(getExePath(), args, cwd, options);
-  } catch {
-    return undefined;
-  }
-}
+const entry = `
+  import { writeFileSync } from 'node:fs';
+  import { diagnoseFolder } from '../warnings/diagnose-folder.ts';
+  const [binary, folder, warns, result] = process.argv.slice(2);
+  writeFileSync(result, JSON.stringify(diagnoseFolder(binary, folder, warns === 'true')));
+`;
 
-function outputOf(
-  command: string,
-  args: readonly string[],
-  cwd: string,
-  { signal, secondsMax }: Limits,
-): Promise<string> {
-  return new Promise((done, failed) => {
-    const stdio: ['ignore', 'pipe', 'ignore'] = ['ignore', 'pipe', 'ignore'];
-    const child = spawn(command, args, { cwd, signal, stdio, timeout: secondsMax * 1000 });
-    let text = '';
-    child.stdout.setEncoding('utf8');
-    child.stdout.on('data', (chunk: string) => {
-      text += chunk;
-    });
-    child.on('error', failed);
-    child.on('close', () => done(text));
-  });
-}
-
-/** `labs/x/y.ts(12,5): error TS2322: Type …`; indented lines continue the one before and are left out. */
-function parseTypeErrors(output: string): TypeProblem[] {
-  return output.split(/\r?\n/).flatMap((line) => {
-    const match = /^(.+?)\((\d+),(\d+)\): error TS\d+: (.*)$/.exec(line);
-    return match
-      ? [
-          {
-            file: (match[1] ?? '').replaceAll('\\', '/'),
-            line: Number(match[2]),
-            column: Number(match[3]),
-            text: match[4] ?? '',
-          },
-        ]
-      : [];
-  });
+/** The path of the TypeScript binary that is installed in `root`. */
+async function compilerIn(root: string): Promise<string> {
+  const home = dirname(createRequire(join(root, 'package.json')).resolve('typescript/package.json'));
+  const { default: getExePath } = (await import(pathToFileURL(join(home, 'lib', 'getExePath.js')).href)) as {
+    default: () => string;
+  }; // TypeScript 7's own way of locating its binary
+  return getExePath();
 }

@@ -9,12 +9,12 @@ import { courseOf } from '#dev/tiny-course';
 import {
   buildProgram,
   courseRoot,
+  diagnose,
   loadManifest,
   ownPathsOf,
   programFiles,
   readProgram,
   type TextFile,
-  typeErrorsOf,
 } from '#grading';
 
 type Texts = Record<string, string>;
@@ -61,7 +61,7 @@ export function backoff(ms: number, ask?: Ask): number {
   );
   const where = { file: 'lib/time/Back_off.ts', line: 4 };
   expect((await reportOf({ program, test: 'hello' })).failures).toMatchObject([{ where }]);
-  expect(await typeErrorsOf(lab.id, program, courseRoot, new AbortController().signal)).toMatchObject([where]);
+  expect((await diagnose(lab.id, program, courseRoot, new AbortController().signal)).typeErrors).toMatchObject([where]);
 
   const built = await buildProgram({ ...program, entries, sourceRoot: 'file:///lab/' });
   if (built.kind !== 'built') throw new Error(built.kind);

@@ -2,11 +2,12 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
 import { courseRoot } from '../../loader/index.ts';
-import { typeErrorsOf } from '../../sandbox/index.ts';
+import { diagnose } from '../../sandbox/index.ts';
 
 const LAB = '06-raft-replication';
 const { programOf } = gradingOf(LAB);
 const { signal } = new AbortController();
+const typeErrorsOf = async (...args: Parameters<typeof diagnose>) => (await diagnose(...args)).typeErrors;
 const typo = programOf({ kind: 'solution' }, { 'server.ts': [['this.self', 'this.id']] });
 
 test('the errors are those of the program that was graded, wherever its files are', async () => {

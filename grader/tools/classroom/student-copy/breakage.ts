@@ -2,7 +2,7 @@
 import { existsSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import {
-  checkTypes,
+  diagnoseAll,
   handInOf,
   type Manifest,
   makeTempFolder,
@@ -93,9 +93,10 @@ async function errorsOf(
     return content === undefined ? { kind: 'missing' } : { kind: 'text', text: String(content) };
   };
   const { files } = handInOf(programFiles(lab, textOf, ownPathsOf(lab, root)), () => undefined);
-  const checked = await checkTypes(id, new Map([[id, { label: id, files }]]), root, { signal, secondsMax: 600 });
+  const options = { signal, secondsMax: 600, warns: false };
+  const checked = await diagnoseAll(id, new Map([[id, { label: id, files }]]), root, options).catch(() => undefined);
   signal.throwIfAborted();
-  return checked?.errors.flatMap((it) => (it.file.startsWith(`${id}/`) ? { ...it, file: `labs/${it.file}` } : []));
+  return checked?.typeErrors.map((it) => ({ ...it, file: `labs/${it.file}` }));
 }
 
 /** A merge moves lines, so errors are matched by their text, without the folders that it may name. */

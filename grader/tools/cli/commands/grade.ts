@@ -3,10 +3,9 @@ import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join, parse, resolve } from 'node:path';
 import { nearest } from '#engine';
 import type { Asked, GradeOutcome, GradeReport, GradeRequest, Judge, Manifest, Program, ProgramSource } from '#grading';
-import { CourseError, failedBefore, type Saved, save, typeErrorsOf, UsageError } from '#grading';
+import { CourseError, type Diagnostics, diagnose, failedBefore, type Saved, save, UsageError } from '#grading';
 import {
   isPageName,
-  mayHaveTypeErrors,
   milestoneLines,
   playCommand,
   renderHtml,
@@ -15,6 +14,7 @@ import {
   renderText,
   shortLab,
   styleOf,
+  withWarnings,
 } from '#views';
 import { readCache, writeCache } from '../../cache/index.ts';
 import { achievementsOf } from '../../watch/achievements.ts';
@@ -152,21 +152,23 @@ async function conclude(outcome: GradeOutcome, graded: Graded, context: Context)
   }
 }
 
+/** Only a student's work is checked. An official report must not depend on whether TypeScript is installed. */
+async function diagnosticsOf({ args, lab, course, program }: Graded, { signal }: Context): Promise<Diagnostics> {
+  const isChecked = args.official === undefined && ['handed-in', 'folder'].includes(args.source.kind);
+  return isChecked ? diagnose(lab.id, program, course.root, signal) : { typeErrors: [], warnings: [] };
+}
+
 async function showReport(
   outcome: Extract<GradeOutcome, { kind: 'graded' }>,
   graded: Graded,
   context: Context,
 ): Promise<ExitCode> {
-  const { report, engineNotes } = outcome;
-  const { args, course, lab, program } = graded;
+  const { typeErrors, warnings } = await diagnosticsOf(graded, context);
+  const report = withWarnings(outcome.report, warnings);
+  const { args } = graded;
   const { terminal } = context;
   const saving = saveCounterexamples(report, context.cwd);
-  const isChecked =
-    mayHaveTypeErrors(report) && args.official === undefined && (!isData(args) || args.out !== undefined);
-  const notes = {
-    engineNotes,
-    typeErrors: isChecked ? await typeErrorsOf(lab.id, program, course.root, context.signal) : [],
-  };
+  const notes = { engineNotes: outcome.engineNotes, typeErrors };
   const options = { saved: saving.kind === 'saved', show: args.show, verbose: args.verbose, ...notes };
   const achieved = isOwn(args) ? await recordAchievements(report, graded, context) : { lines: [], logError: undefined };
   const text = renderText(report, { ...lookOf(terminal), ...options, linesAdded: achieved.lines.length });

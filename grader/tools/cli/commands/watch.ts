@@ -3,7 +3,7 @@
  * appends whatever is new.
  */
 import { join } from 'node:path';
-import { type CachedResults, typeErrorsOf } from '#grading';
+import { type CachedResults, diagnose } from '#grading';
 import { scoreWords, shortLab } from '#views';
 import { readCache, writeCache } from '../../cache/index.ts';
 import {
@@ -67,7 +67,7 @@ export async function watchLab(args: WatchArguments, context: Context): Promise<
       folderOf: ({ id }) => join(course.root, 'labs', id),
       read: (one) => course.program(one, { kind: 'handed-in' }),
       grade,
-      typeErrors: ({ id }, program, aborted) => typeErrorsOf(id, program, course.root, aborted),
+      diagnose: ({ id }, program, aborted) => diagnose(id, program, course.root, aborted),
       notice: context.isRestarted
         ? 'The course has changed, so your program is being graded with the new version.'
         : undefined,

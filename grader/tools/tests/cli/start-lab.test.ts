@@ -7,6 +7,7 @@ import { failingEveryWrite } from '#dev/failing-writes';
 import { courseOf, type Files, manifest } from '#dev/tiny-course';
 import {
   courseRoot,
+  diagnose,
   loadManifest,
   loadVariants,
   readProgram,
@@ -14,7 +15,6 @@ import {
   skeletonPath,
   skeletonProblems,
   staleSkeletons,
-  typeErrorsOf,
 } from '#grading';
 import { resetFiles } from '../../cli/commands/reset.ts';
 import { main } from '../../cli/main.ts';
@@ -162,7 +162,7 @@ test('without a program of one’s own it offers ours, in which the compiler the
   mkdirSync(join(root, 'grader'));
   for (const path of ['node_modules', 'grader/contract']) symlinkSync(join(courseRoot, path), join(root, path));
   const { id } = await lab('06');
-  const errors = await typeErrorsOf(
+  const { typeErrors: errors } = await diagnose(
     id,
     readProgram(id, { kind: 'handed-in' }, root, root),
     root,

@@ -53,7 +53,7 @@ async function watched(
     run: async () => undefined,
     read: async () => ({ label: 'handed in', files: new Map([[file, readFileSync(join(folder, file), 'utf8')]]) }),
     grade: (request) => (request.longTests ? answerAfter(0, request) : judge.grade(request)),
-    typeErrors: async () => [],
+    diagnose: async () => ({ typeErrors: [], warnings: [] }),
     draw: () => {},
     listen: (give) => {
       post = give;

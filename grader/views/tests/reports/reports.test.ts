@@ -16,6 +16,7 @@ import { type Ending, sampleReport, withDeductions } from '#dev/sample-reports';
 import { widthOf } from '#engine';
 import { GradeReport } from '#grading';
 import { labelled } from '../../reports/counterexample.ts';
+import { renderHtml } from '../../reports/html.ts';
 import { type ReportTextOptions, renderJson, renderProblems, renderText } from '../../reports/index.ts';
 import { styleOf } from '../../reports/style.ts';
 
@@ -144,14 +145,36 @@ test('however much goes wrong, a report has at most 80 lines, and says what went
     .trimEnd()
     .split('\n');
   expect(lines.length).toBeLessThanOrEqual(80);
-  expect(lines.slice(0, 15).join('\n')).toMatch(/Property 'id'.*Wrong:/s);
+  expect(lines.slice(0, 15).join('\n')).toContain('Wrong:');
+  expect(lines.slice(0, 24).join('\n')).toContain("Property 'id'");
 });
 
-test('a type error that is not a typo comes after a violation, but before an exception', () => {
-  const typeErrors = [{ ...typo, text: "Parameter 'x' implicitly has an 'any' type." }];
-  const textOf = (endings: Sample['endings']) => renderText(sampleReport(endings), { ...plainTerminal, typeErrors });
-  expect(textOf(halfWay)).toMatch(/Violation.*Type error/s);
-  expect(textOf(nodeErrors)).toMatch(/Type error.*Exception/s);
+test('a type error comes first only if the program threw at its line, and the commands stay with the failure', () => {
+  const threw = sampleReport(nodeErrors);
+  const there = { ...typo, ...threw.failures[0]!.where! };
+  const elsewhere = { ...there, line: there.line + 20 };
+  const formality = { ...there, text: "Parameter 'x' implicitly has an 'any' type." };
+  const textOf = (report: typeof threw, ...typeErrors: (typeof there)[]) =>
+    renderText(report, { ...plainTerminal, typeErrors });
+  expect(textOf(threw, elsewhere, there)).toMatch(RegExp(`fix this first.*:${there.line}:.*Exception`, 's'));
+  for (const text of [textOf(threw, elsewhere), textOf(threw, formality), textOf(sampleReport(halfWay), there)]) {
+    expect(text).not.toMatch(/^Type error/m);
+    expect(text).toMatch(/counterexample.* {2}Type error.*Rerun/s);
+  }
+});
+
+test('warnings are on the first screen, brief when all passes, and complete in the other formats', async () => {
+  const warnings = [1, 2, 3].map((line) => ({ file: 'a.ts', line, column: 7, message: `trap<${line}>` }));
+  const [failing, passing] = [
+    { ...sampleReport(halfWay), warnings },
+    { ...sampleReport({}), warnings },
+  ];
+  const screen = renderText(failing, plainTerminal).split('\n').slice(0, 24).join(' ');
+  expect(screen).toMatch(/a.ts:1:7 +trap<1>.*trap<2> +1 more warning: a.ts:3/);
+  expect(renderText(passing, plainTerminal)).toMatch(/cost nothing.*trap<1>.*2 more warnings/s);
+  expect(renderText(failing, { ...plainTerminal, verbose: true })).toContain('trap<3>');
+  expect(JSON.parse(renderJson(failing)).warnings).toEqual(warnings);
+  expect((await renderHtml(passing, 'runs')).page).toMatch(/a.ts:3:7<.b>: trap&[^;]+;3/);
 });
 
 test('the name of a program cannot control the terminal', () => {

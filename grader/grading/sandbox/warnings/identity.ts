@@ -1,0 +1,68 @@
+/** Signs that a program means to ask whether two objects are the very same one. */
+import * as ts from 'typescript/unstable/ast';
+import { asBinary, asCall, DEPTH_MAX, descendantsOf } from './syntax.ts';
+import type { Types } from './types.ts';
+
+/** These return elements of their collection, or pass them to a callback. */
+const SELECTING = [
+  'at',
+  'get',
+  'values',
+  'find',
+  'findLast',
+  'findIndex',
+  'filter',
+  'slice',
+  'map',
+  'some',
+  'every',
+  'forEach',
+  'sort',
+  'toSorted',
+];
+
+/** The collection, variable or field that this value was taken from, if the code shows that. */
+function sourceOf(node: ts.Node, types: Types): ts.Node | undefined {
+  if (ts.isElementAccessExpression(node) || ts.isNonNullExpression(node)) return node.expression;
+  if (!ts.isIdentifier(node)) return asCall(node, SELECTING)?.receiver;
+  const declaration = types.declarationOf(node);
+  if (declaration === undefined) return undefined;
+  const around = declaration.parent.parent;
+  if (ts.isParameterDeclaration(declaration)) return asCall(around, SELECTING)?.receiver;
+  if (!ts.isVariableDeclaration(declaration)) return undefined;
+  return ts.isForOfStatement(around) ? around.expression : declaration.initializer;
+}
+
+function originOf(node: ts.Node, types: Types, depth = 0): ts.Node {
+  const source = depth < DEPTH_MAX ? sourceOf(node, types) : undefined;
+  return source === undefined ? node : originOf(source, types, depth + 1);
+}
+
+/** For example, one was found in the list that the other is an element of. */
+export function haveSameOrigin(a: ts.Node, b: ts.Node, types: Types): boolean {
+  const [first, second] = [originOf(a, types), originOf(b, types)];
+  const name = nameOf(first, types);
+  return first === second || (name !== undefined && name === nameOf(second, types));
+}
+
+/** Undefined unless it is a variable or a field. After `const { x } = this`, the name of `x` is `this.x`. */
+function nameOf(node: ts.Node, types: Types): string | undefined {
+  if (ts.isPropertyAccessExpression(node)) return node.getText();
+  if (!ts.isIdentifier(node)) return undefined;
+  const declaration = types.declarationOf(node);
+  const whole = declaration && ts.isBindingElement(declaration) ? declaration.parent.parent : undefined;
+  const owner = whole && ts.isVariableDeclaration(whole) ? whole.initializer : undefined;
+  return owner === undefined ? node.text : `${owner.getText()}.${node.text}`;
+}
+
+/**
+ * Whether the program updates objects of this type in place, like the rows of a table. Their contents change, so only
+ * their identity tells them apart.
+ */
+export function isUpdatedInPlace(node: ts.Node, types: Types): boolean {
+  if (types.kindOf(node) !== 'object' || !types.hasOwnType(node) || ts.isNewExpression(node)) return false;
+  return descendantsOf(node.getSourceFile()).some((it) => {
+    const target = asBinary(it, ['=', '+=', '-='])?.left;
+    return target !== undefined && ts.isPropertyAccessExpression(target) && types.haveSameType(target.expression, node);
+  });
+}

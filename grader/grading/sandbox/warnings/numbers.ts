@@ -1,0 +1,82 @@
+/** JavaScript has no integer type. A fraction is often intended, as in `votes > n / 2`, so it matters where it goes. */
+import * as ts from 'typescript/unstable/ast';
+import { asBinary, asCall, DEPTH_MAX, EQUALITY, isCondition, quote, unwrapped } from './syntax.ts';
+import type { Check, Types } from './types.ts';
+
+/** The operands of a sum or product, with variables replaced by their initial values. */
+function operandsOf(node: ts.Node, types: Types, depth = 0): ts.Node[] {
+  const it = asBinary(node, ['+', '-', '*']);
+  const parts = it ? [it.left, it.right] : [unwrapped(types.initialValueOf(node))];
+  if (depth === DEPTH_MAX || parts[0] === node) return [node];
+  return parts.flatMap((part) => operandsOf(part, types, depth + 1));
+}
+
+/** The operands of this node that make sense only as integers. */
+function integersIn(node: ts.Node): ts.Node[] {
+  if (ts.isElementAccessExpression(node)) return [node.argumentExpression];
+  const equality = asBinary(node, EQUALITY);
+  return equality ? [equality.left, equality.right] : [];
+}
+
+const fractionAsInteger: Check = (node, types) => {
+  const numbers = integersIn(node).filter((it) => types.kindOf(it) === 'number');
+  const operands = numbers.flatMap((it) => operandsOf(it, types));
+  const division = operands.find((it) => asBinary(it, ['/']));
+  if (division)
+    return (
+      `This needs an integer, but \`/\` does not round: 5 / 2 is 2.5. ` +
+      `Write \`Math.floor(${quote(division, 'a / b')})\`.`
+    );
+  if (!ts.isElementAccessExpression(node) || !operands.some((it) => it.getText() === 'this.random()')) return undefined;
+  return 'An index must be an integer. Write `Math.floor(this.random() * n)`.';
+};
+
+function isRounded({ parent }: ts.Node): boolean {
+  if (ts.isParenthesizedExpression(parent)) return isRounded(parent);
+  return (asCall(parent, ['floor', 'ceil', 'round', 'trunc']) ?? asBinary(parent, ['|', '>>'])) !== undefined;
+}
+
+const halfPlusOne: Check = (node, types) => {
+  const sum = asBinary(node, ['+']);
+  if (!sum || isRounded(node)) return undefined;
+  const [one, other] = sum.left.getText() === '1' ? [sum.left, sum.right] : [sum.right, sum.left];
+  if (one.getText() !== '1') return undefined;
+  const half = types.initialValueOf(other);
+  if (asBinary(half, ['/'])?.right.getText() !== '2') return undefined;
+  return `\`/\` does not round: 3 / 2 + 1 is 2.5. Write \`Math.floor(${quote(half, 'n / 2')}) + 1\`.`;
+};
+
+/** Without a semicolon, `const half = n // 2` is valid code. */
+const floorDivision: Check = (node) => {
+  if (
+    !ts.isVariableStatement(node) &&
+    !ts.isExpressionStatement(node) &&
+    !ts.isReturnStatement(node) &&
+    !ts.isPropertyDeclaration(node)
+  )
+    return undefined;
+  const rest = node.getSourceFile().text.slice(node.end);
+  if (node.getText().endsWith(';') || !/^ *\/\/ *\d+( *[+-] *\d+)?;? *\r?\n/.test(rest)) return undefined;
+  return '`//` starts a comment. To divide and round down, write `Math.floor(a / b)`.';
+};
+
+const negativeRemainder: Check = (node) => {
+  const it = ts.isElementAccessExpression(node) ? asBinary(node.argumentExpression, ['%']) : undefined;
+  const difference = it && asBinary(it.left, ['-']);
+  if (!it || !difference || difference.left.getText().includes(it.right.getText())) return undefined;
+  const size = quote(it.right, 'n');
+  return `\`%\` keeps the sign: -1 % 3 is -1, not 2. Write \`(${quote(it.left)} + ${size}) % ${size}\`.`;
+};
+
+const indexAsCondition: Check = (node, types) => {
+  if (!isCondition(node)) return undefined;
+  const value = types.initialValueOf(node);
+  const it = asCall(value, ['indexOf', 'findIndex', 'find', 'shift', 'pop']);
+  if (!it || types.kindOf(it.receiver) !== 'array' || types.kindOf(value) !== 'number') return undefined;
+  return it.method === 'indexOf' || it.method === 'findIndex'
+    ? `\`${it.method}\` gives -1 for "not found", which counts as true, while index 0 counts as false. Compare with -1.`
+    : `If \`${it.method}\` gives the element 0, that counts as false, as if there were none. ` +
+        `Compare with \`undefined\`.`;
+};
+
+export const numberChecks = [fractionAsInteger, halfPlusOne, floorDivision, negativeRemainder, indexAsCondition];

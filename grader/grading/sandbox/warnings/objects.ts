@@ -1,0 +1,94 @@
+/** Python and Java can compare, hash and print an object by its contents. JavaScript does none of these. */
+import * as ts from 'typescript/unstable/ast';
+import { haveSameOrigin, isUpdatedInPlace } from './identity.ts';
+import { asBinary, asCall, EQUALITY, ORDER, quote } from './syntax.ts';
+import { type Check, isObject, type Types } from './types.ts';
+
+/** An example of comparing by contents, for a value like this one. */
+function comparison(node: ts.Node, types: Types): string {
+  if (types.kindOf(node) !== 'object') return 'the number of elements, and each element';
+  const fields = types.propertiesOf(node);
+  if (fields.length === 0) return 'the fields';
+  const tests = fields.slice(0, 2).map((field) => `a.${field} === b.${field}`);
+  return `the fields: \`${tests.join(' && ')}\`${fields.length > tests.length ? ', and so on' : ''}`;
+}
+
+const objectsCompared: Check = (node, types) => {
+  const it = asBinary(node, EQUALITY);
+  if (!it || !isObject(types.kindOf(it.right)) || !isObject(types.kindOf(it.left))) return undefined;
+  if (haveSameOrigin(it.left, it.right, types)) return undefined;
+  if (isUpdatedInPlace(it.left, types) && isUpdatedInPlace(it.right, types)) return undefined;
+  return (
+    `For \`${it.operator}\`, an object is equal only to itself, never to a copy. ` +
+    `Compare ${comparison(it.left, types)}.`
+  );
+};
+
+const objectsOrdered: Check = (node, types) => {
+  const it = asBinary(node, ORDER);
+  if (!it || !isObject(types.kindOf(it.left)) || types.propertiesOf(it.left).includes('valueOf')) return undefined;
+  return (
+    `\`${it.operator}\` turns arrays and objects into strings, so [10] < [9]. ` +
+    'Compare one number at a time: `a.x < b.x || (a.x === b.x && a.y < b.y)`.'
+  );
+};
+
+const objectSearchedFor: Check = (node, types) => {
+  const it = asCall(node, ['includes', 'indexOf', 'lastIndexOf']);
+  if (!it?.argument || types.kindOf(it.receiver) !== 'array' || !isObject(types.kindOf(it.argument))) return undefined;
+  if (haveSameOrigin(it.receiver, it.argument, types) || isUpdatedInPlace(it.argument, types)) return undefined;
+  return (
+    `\`${it.method}\` finds only the very same object, never a copy. ` +
+    `Use \`${it.method === 'includes' ? 'some' : 'findIndex'}\`, and compare ${comparison(it.argument, types)}.`
+  );
+};
+
+const objectAsKey: Check = (node, types) => {
+  const it = asCall(node, ['add', 'has', 'get', 'set', 'delete']);
+  if (!it?.argument || !isObject(types.kindOf(it.argument))) return undefined;
+  const kind = types.kindOf(it.receiver);
+  if (kind !== 'Set' && kind !== 'Map') return undefined;
+  if (haveSameOrigin(it.receiver, it.argument, types) || isUpdatedInPlace(it.argument, types)) return undefined;
+  return (
+    `To a ${kind}, two objects or arrays with equal contents are different ${kind === 'Set' ? 'members' : 'keys'}. ` +
+    "Use a string made from the contents, such as `[a, b].join(':')`."
+  );
+};
+
+const objectAsString: Check = (node, types) => {
+  const { parent } = node;
+  const sum = asBinary(parent, ['+']);
+  const isConverted =
+    (ts.isTemplateSpan(parent) && parent.expression === node) ||
+    (ts.isElementAccessExpression(parent) && parent.argumentExpression === node) ||
+    (ts.isCallExpression(parent) && parent.arguments[0] === node && parent.expression.getText() === 'String') ||
+    (ts.isPropertyAccessExpression(parent) && parent.expression === node && parent.name.text === 'toString') ||
+    sum?.left === node ||
+    sum?.right === node;
+  if (!isConverted) return undefined;
+  const kind = types.kindOf(node);
+  if (kind === 'Set' || kind === 'Map')
+    return `As a string, every ${kind} is "[object ${kind}]". Write \`[...${quote(node)}].join()\`.`;
+  // An Error has a `stack`, and a string form that its type does not mention.
+  if (kind !== 'object' || types.propertiesOf(node).some((it) => it === 'toString' || it === 'stack')) return undefined;
+  return `As a string, \`${quote(node)}\` is "[object Object]", whatever it contains. Use its fields instead.`;
+};
+
+const sharedFill: Check = (node, types) => {
+  const it = asCall(node, ['fill']);
+  if (!it?.argument || types.kindOf(it.receiver) !== 'array' || !isObject(types.kindOf(it.argument))) return undefined;
+  const value = ts.isObjectLiteralExpression(it.argument) ? `(${quote(it.argument)})` : quote(it.argument);
+  return (
+    '`fill` puts the same object in every position, so changing one changes all. ' +
+    `Write \`Array.from({ length: n }, () => ${value})\`.`
+  );
+};
+
+export const objectChecks = [
+  objectsCompared,
+  objectsOrdered,
+  objectSearchedFor,
+  objectAsKey,
+  objectAsString,
+  sharedFill,
+];

@@ -1,0 +1,96 @@
+/** What the checks need to know about types. When in doubt, as with `any`, the answer is one that warns of nothing. */
+import * as ts from 'typescript/unstable/ast';
+import { type Checker, SignatureKind, type Type, TypeFlags } from 'typescript/unstable/sync';
+
+/** `object`: any other object, including an instance of a class. `other`: also a union of different kinds. */
+export type Kind = 'array' | 'Set' | 'Map' | 'object' | 'function' | 'string' | 'number' | 'other';
+
+export const isCollection = (kind: Kind) => kind === 'array' || kind === 'Set' || kind === 'Map';
+export const isObject = (kind: Kind): boolean => kind === 'object' || isCollection(kind);
+
+/** Returns the warning for this node, if there is one: what the code does, and what to write instead. */
+export type Check = (node: ts.Node, types: Types) => string | undefined;
+
+const membersOf = (type: Type | undefined): readonly Type[] =>
+  type === undefined ? [] : type.isUnionType() ? type.getTypes() : [type];
+
+const isNullish = ({ flags }: Type): boolean => (flags & (TypeFlags.Null | TypeFlags.Undefined)) !== 0;
+
+/** Each question is a round trip to the compiler's process, so a check looks at the syntax first. */
+export class Types {
+  private readonly checker: Checker;
+
+  constructor(checker: Checker) {
+    this.checker = checker;
+  }
+
+  /** The kind of the expression's value, when that is neither null nor undefined. */
+  kindOf(node: ts.Node): Kind {
+    return this.kindOfType(this.checker.getTypeAtLocation(node));
+  }
+
+  /** The kind of the elements of an array or a Set, or of the keys of a Map. */
+  elementKindOf(node: ts.Node): Kind {
+    const type = this.definedTypeOf(node);
+    return type?.isTypeReference() ? this.kindOfType(this.checker.getTypeArguments(type)[0]) : 'other';
+  }
+
+  mayBeNullish(node: ts.Node): boolean {
+    return membersOf(this.checker.getTypeAtLocation(node)).some(isNullish);
+  }
+
+  haveSameType(a: ts.Node, b: ts.Node): boolean {
+    return this.definedTypeOf(a) === this.definedTypeOf(b);
+  }
+
+  /** Whether the value's type is declared in the same file. The type of a message, which is always a copy, is not. */
+  hasOwnType(node: ts.Node): boolean {
+    return this.definedTypeOf(node)?.getSymbol()?.declarations[0]?.path === node.getSourceFile().path;
+  }
+
+  /** The names of the value's fields and methods, without those that every object has. */
+  propertiesOf(node: ts.Node): string[] {
+    const type = this.definedTypeOf(node);
+    return type === undefined ? [] : this.checker.getPropertiesOfType(type).map(({ name }) => name);
+  }
+
+  /** Where a variable, field or method is declared. */
+  declarationOf(node: ts.Node): ts.Node | undefined {
+    if (!ts.isIdentifier(node) && !ts.isPropertyAccessExpression(node)) return undefined;
+    return this.checker.getSymbolAtLocation(node)?.valueDeclaration?.resolve();
+  }
+
+  /** The expression that a variable or field starts with. Any other expression stands for itself. */
+  initialValueOf(node: ts.Node): ts.Node {
+    const declaration = this.declarationOf(node);
+    if (declaration === undefined) return node;
+    const hasValue = ts.isVariableDeclaration(declaration) || ts.isPropertyDeclaration(declaration);
+    return (hasValue ? declaration.initializer : undefined) ?? node;
+  }
+
+  private definedTypeOf(node: ts.Node): Type | undefined {
+    return membersOf(this.checker.getTypeAtLocation(node)).find((it) => !isNullish(it));
+  }
+
+  private kindOfType(type: Type | undefined): Kind {
+    const [first = 'other', ...others] = membersOf(type)
+      .filter((it) => !isNullish(it))
+      .map((it) => this.kindOfMember(it));
+    return others.every((kind) => kind === first) ? first : 'other';
+  }
+
+  private kindOfMember(type: Type): Kind {
+    if (type.flags & TypeFlags.StringLike) return 'string';
+    if (type.flags & TypeFlags.NumberLike) return 'number';
+    if (type.isIntersectionType())
+      return type.getTypes().every((it) => this.kindOfMember(it) === 'object') ? 'object' : 'other';
+    if (!type.isObjectType()) return 'other';
+    if (this.checker.isArrayLikeType(type)) return 'array';
+    const name = type.getSymbol()?.name;
+    if (name === 'Set' || name === 'ReadonlySet') return 'Set';
+    if (name === 'Map' || name === 'ReadonlyMap') return 'Map';
+    if (this.checker.getSignaturesOfType(type, SignatureKind.Call).length > 0) return 'function';
+    // Types such as `{}` and `String` also describe strings.
+    return this.checker.isTypeAssignableTo(this.checker.getStringType(), type) ? 'other' : 'object';
+  }
+}

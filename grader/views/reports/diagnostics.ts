@@ -1,0 +1,101 @@
+/** Type errors and warnings. They never affect verdicts, but they often explain a failure. */
+import type { Failure, GradeReport, TypeProblem, Warning } from '#grading';
+import { sourceFolder } from './commands.ts';
+import { command, header, labelled } from './counterexample.ts';
+import { clip } from './layout.ts';
+import { plural, type Style, shown } from './style.ts';
+
+/** How many warnings go with a topic. More would push the failure off the screen. */
+const WARNINGS_MAX = 2;
+/** In columns. TypeScript spells out whole types. */
+const TEXT_MAX = 120;
+
+export const withWarnings = (report: GradeReport, warnings: readonly Warning[]): GradeReport =>
+  warnings.length === 0 ? report : { ...report, warnings: [...warnings] };
+
+type Place = Pick<Warning, 'file' | 'line'>;
+
+const isAt = (it: Place, where: Place | null | undefined): boolean => it.file === where?.file && it.line === where.line;
+
+export const pathTo = ({ file, line, column }: Warning | TypeProblem, { lab, program }: GradeReport): string =>
+  `${sourceFolder(lab.id, program)}/${file}:${line}:${column}`;
+
+/** These ask for an annotation, and say nothing about what the code does. */
+const isFormality = ({ text }: TypeProblem): boolean =>
+  /implicitly has|of type 'unknown'|on type '[^']*\bJson\b/.test(text);
+
+/** A misspelt name is `undefined` at run time, which can break anything. */
+const isTypo = ({ text }: TypeProblem): boolean => /does not exist (on|in) type/.test(text);
+
+/** Lower for an error that is more likely to be a bug. A value that may be missing usually is not. */
+function rankOf(error: TypeProblem): number {
+  if (isFormality(error)) return 3;
+  if (isTypo(error)) return 0;
+  return /is possibly '|\| (undefined|null)' is not assignable|Cannot find name/.test(error.text) ? 2 : 1;
+}
+
+/** Those in the file of `where` come first, and of those, the nearest. */
+function nearestFirst<T extends Place>(all: readonly T[], where: Place | null | undefined): T[] {
+  const distanceOf = ({ file, line }: T) => (file === where?.file ? Math.abs(line - where.line) : Number.MAX_VALUE);
+  return all.toSorted((a, b) => distanceOf(a) - distanceOf(b));
+}
+
+export interface DiagnosticLines {
+  /** A section that goes before the failure, if a type error explains it. */
+  readonly cause: readonly string[];
+  /** Rows for the topic's own section: the warnings, and any other type error. */
+  readonly rows: readonly string[];
+}
+
+/** A type error counts as the cause only if the program threw at its line. Elsewhere, it may never have run. */
+export function diagnosticLines(
+  report: GradeReport,
+  typeErrors: readonly TypeProblem[],
+  failure: Failure | undefined,
+  style: Style,
+): DiagnosticLines {
+  const where = failure?.where;
+  const warnings = nearestFirst(report.warnings ?? [], where);
+  const rows = warningRows(report, warnings, WARNINGS_MAX, style);
+  // A warning says more than a type error on the same line does.
+  const errors = nearestFirst(shown(typeErrors, style.unicode), where)
+    .filter((it) => !warnings.slice(0, WARNINGS_MAX).some((warning) => isAt(it, warning)))
+    .sort((a, b) => rankOf(a) - rankOf(b));
+  const cause = errors.find((it) => failure?.verdict === 'threw' && isAt(it, where) && !isFormality(it));
+  const error = cause ?? errors[0];
+  if (error === undefined) return { cause: [], rows };
+  const more = errors.length === 1 ? '' : ` (and ${plural(errors.length - 1, 'more type error')})`;
+  const text = clip(error.text, TEXT_MAX, style.ellipsis) + more;
+  const path = pathTo(error, report);
+  if (cause === undefined)
+    return { cause: [], rows: [...rows, ...command('Type error', path, style), ...labelled('', text, style)] };
+  const section = [
+    header(`Type error ${style.dot} fix this first`, style),
+    ...labelled('TypeScript', text, style, 'threw'),
+    ...command('Where', path, style),
+    '',
+  ];
+  return { cause: section, rows };
+}
+
+/** Spells out the first `most`, and names the lines of the others. */
+function warningRows(report: GradeReport, warnings: readonly Warning[], most: number, style: Style): string[] {
+  const rows = warnings
+    .slice(0, most)
+    .flatMap((it) => [...command('Warning', pathTo(it, report), style), ...labelled('', it.message, style)]);
+  const others = warnings.slice(most).map(({ file, line }) => `${file}:${line}`);
+  if (others.length === 0) return rows;
+  const text = `${plural(others.length, 'more warning')}: ${others.join(', ')}`;
+  return [...rows, ...labelled('', clip(text, TEXT_MAX, style.ellipsis), style)];
+}
+
+/** The warnings apart from any topic, after a blank line. Empty if there are none. */
+export function warningSection(given: GradeReport, style: Style, most = 1): string[] {
+  if (given.warnings === undefined) return [];
+  const report = shown(given, style.unicode);
+  return [
+    '',
+    header('Warnings, which cost nothing', style),
+    ...warningRows(report, report.warnings ?? [], most, style),
+  ];
+}
