@@ -2,10 +2,6 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defineConfig, type ViteUserConfig } from 'vitest/config';
 
-// labs/*/tests/lab.test.ts are the student's own tests: the skeletons fail them as shipped, so `npm test` leaves them
-// out unless a lab is asked for by name (`npx vitest labs/01`).
-const isLabNamed = process.argv.some((word) => /(^|\/)labs\//.test(word) || /^labs\b/.test(word));
-
 const timeouts = { testTimeout: 120_000, hookTimeout: 120_000 };
 
 const root = import.meta.dirname;
@@ -13,6 +9,14 @@ const testsIn = (folder: string): string[] =>
   readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.test.ts'))
     .map((name) => `${folder}/${name.replaceAll('\\', '/')}`);
+
+// The skeletons fail the tests in labs/, so `npm test` leaves those out. They run if the command names a lab
+// (`npx vitest labs/01`) or a test that a student has added (`npx vitest run mine.test`).
+const addedTests = testsIn('labs').filter((file) => !file.endsWith('/lab.test.ts'));
+const filters = process.argv.slice(2).filter((word) => !/^(-|\d$|(run|watch|system|slow)$)/.test(word));
+const isLabNamed = filters.some(
+  (word) => /(^|\/)labs\/|^labs\b/.test(word) || addedTests.some((file) => file.includes(word)),
+);
 
 /** `npm test` runs the kit tier. `--mode` selects another tier; tests behave the same in every mode. */
 function tierOf(file: string): 'kit' | 'system' | 'slow' {
@@ -53,9 +57,16 @@ const kitTests = (mode: string): ViteUserConfig['test'] => ({
   })),
 });
 
+const labTests: ViteUserConfig['test'] = {
+  ...timeouts,
+  include: ['labs/**/*.test.ts'],
+  // A failure shows the student's line, not the grader's.
+  onStackTrace: (_error, { file }) => file.includes('/labs/'),
+};
+
 export default defineConfig(({ mode }) => ({
   test: {
-    ...(isLabNamed ? { ...timeouts, include: ['labs/**/*.test.ts'] } : kitTests(mode)),
+    ...(isLabNamed ? labTests : kitTests(mode)),
     maxWorkers: '100%', // by default one core of two would stay idle
   },
 }));

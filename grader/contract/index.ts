@@ -228,7 +228,16 @@ function overridable(name: string): PropertyDescriptor {
 /** The port of a node outside any world: every use throws. */
 export const nowhere = new Proxy({} as Port, {
   get() {
-    throw new Error('A node can only run inside a simulation: use `npx lockstep grade`, or `npx vitest labs/NN`.');
+    throw new Error(
+      'A node only runs in a simulation, so you cannot create one with `new`. In a test, import `startNode` ' +
+        "(it is in '#testing'), and write:\n\n" +
+        "  test('my node', async () => {\n" +
+        '    const node = await startNode(YourClass);\n' +
+        '    node.request(…); // calls onRequest; node.receive(from, message) calls onMessage\n' +
+        '    expect(node.status).toEqual(…);\n' +
+        '  });\n\n' +
+        'labs/testing.md has complete examples.',
+    );
   },
 });
 

@@ -3,7 +3,7 @@
  *
  * `cli/` is the only module that prints or exits. `watch/`, `classroom/`, `check/`, `strength/`, `site/` and `etcd/`
  * implement subcommands. `figures/` (`#figure`) runs the figures in the lecture notes, and `editor/` (`#editor`) runs a
- * lab's public tests under Vitest.
+ * lab's public tests under Vitest. `testing/` (`#testing`) is for the tests that students write themselves.
  */
 export { judge } from './check/histories/index.ts';
 export { writeFiles } from './classroom/files.ts';

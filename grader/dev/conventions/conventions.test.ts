@@ -132,6 +132,7 @@ test('only the CLI prints or exits', () => {
   const printing = product.filter(
     (file) =>
       !file.startsWith('grader/tools/cli/') &&
+      file !== 'grader/tools/testing/index.ts' && // passes what a student's program prints on to Vitest
       /\bconsole\.|process\.(exit\(|stdout|exitCode)/.test(withoutComments(text(file))),
   );
   expect(printing).toEqual([]);

@@ -41,13 +41,14 @@ export const mayImport: { readonly [module: string]: readonly string[] } = {
   cluster: [],
   'course-file': [],
   'course-folder': ['course-file'],
-  editor: ['playground'],
+  editor: [],
   etcd: [],
   figures: ['playground'],
   loopback: [],
   playground: ['loopback', 'watch'],
   site: ['course-file', 'figures', 'loopback'],
   strength: ['check'],
+  testing: ['playground'],
   watch: [],
   cli: [
     'cache',
@@ -75,6 +76,7 @@ export const loadedFromSource = ['check', 'classroom', 'etcd', 'figures', 'site'
  * Files that are started or bundled by name. Every other product file must be reachable from one of them or from a lab.
  */
 export const startedByName = [
+  'grader/tools/testing/index.ts',
   'grader/tools/cli/command/index.mjs',
   'grader/grading/judge/workers/worker-main.ts',
   'grader/grading/sandbox/guest/serve.ts',

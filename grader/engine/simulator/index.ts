@@ -12,7 +12,7 @@
  * To add a fault, add a kind of `Fault` to `plan.ts`. The compiler then points to the places that must handle it:
  * `strike` in `faults.ts` (what it does) and `among` in `deviations.ts` (which nodes it affects).
  */
-export { type Action, isAction, type Move } from './actions.ts';
+export { type Action, isAction, type MessageName, type Move } from './actions.ts';
 export { Player, Recorder } from './answers.ts';
 export type { NodeBackend } from './backend.ts';
 export type { CapturedVariable, Closure, Closures } from './closures.ts';

@@ -84,6 +84,11 @@ export class ManualWorld extends World {
     if (!this.make(action)) this.skipped++;
   }
 
+  /** Delivers a message that nobody sent. This is not an action, so the run can no longer be replayed or judged. */
+  inject(from: NodeState, to: NodeState, message: Json): void {
+    if (this.outcome === undefined) this.step(new Entry(this.now, 0, 'message', to.index, message, from.index, 0));
+  }
+
   /** Oldest first. */
   inFlight(): MessageInFlight[] {
     const held = (this.setup.director?.held() ?? []).map(({ sent, ref }) => ({

@@ -4,8 +4,7 @@
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import type { GradeOutcome, Judge } from '#grading';
 import { loadManifest, loadSuite, openJudge, readProgram, withParts } from '#grading';
-import { renderCounterexample, renderFailure, renderProblems } from '#views';
-import { buildFor, loadLab, type PlayedRun } from '../playground/index.ts';
+import { renderFailure, renderProblems } from '#views';
 
 /** Declares one test for each public test of the lab. */
 export async function editorTests(lab: string): Promise<void> {
@@ -29,21 +28,6 @@ export async function editorTests(lab: string): Promise<void> {
         }
       });
     }
-  });
-}
-
-/** Declares a test that repeats a run from the playground with the student's current program, in this process. */
-export function playedTest(lab: string, title: string, run: PlayedRun): void {
-  test(title, async ({ annotate }) => {
-    const loaded = await loadLab(loadManifest(lab), run.test);
-    const { built, problems } = await buildFor(loaded, readProgram(lab, { kind: 'handed-in' }));
-    if (problems.length > 0) fail(renderProblems(problems));
-    const session = loaded.playground.open(run, built);
-    session.finish();
-    const counterexample = session.counterexample();
-    if (counterexample !== null) fail(renderCounterexample(counterexample));
-    const { skipped } = session.frame();
-    if (skipped > 0) await annotate(`${skipped} of the actions found no such message or timer this time.`, 'warning');
   });
 }
 

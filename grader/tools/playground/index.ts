@@ -8,6 +8,7 @@
  * To add an action, start in `engine/simulator/actions.ts`.
  */
 export type { PlayedRun } from './frame.ts';
+export { liveOf } from './lab.ts';
 export { buildFor, graphFiles, type LoadedLab, loadLab } from './load-lab.ts';
 export { pageAssets, pageProgram, standalonePage } from './page.ts';
 export { serve } from './serve.ts';

@@ -175,7 +175,7 @@ function borrowedButtons({ buttons, plan }: PlaygroundWorld, nodes: readonly Nod
   });
 }
 
-const liveOf = (program: BuiltProgram, protocol: Protocol): LiveProgram => ({
+export const liveOf = (program: BuiltProgram, protocol: Protocol): LiveProgram => ({
   start: loadUnsandboxed(program.code, program.stateless),
   ...(program.stateless && { fresh: loadUnsandboxed(program.code) }),
   where: whereIn(program),

@@ -45,6 +45,8 @@ export type Command =
 /** The run so far, in the forms that the page can save. */
 export interface Saved {
   readonly run: PlayedRun;
+  /** The source of a test. */
+  readonly scenario: string;
   readonly transcript: Uint8Array<ArrayBuffer>;
 }
 

@@ -16,6 +16,7 @@ import {
   withOnly,
 } from '#grading/portable';
 import type { Ending, Frame, Moment, PlayedRun } from './frame.ts';
+import { scenarioSource } from './scenario-source.ts';
 import { marksOf, viewOf } from './view.ts';
 
 export type LabManifest = Parameters<typeof counterexampleOf>[3];
@@ -156,6 +157,18 @@ export class Session {
     // A test's own schedule ends by itself. Its `stop` never happens, and only marks the run as played.
     const at = this.isScripted && world.outcome ? 1000 * FOREVER_MS : world.now;
     return { ...this.setup.run, actions: [...this.past, world.actionFor({ kind: 'stop' }, at)] };
+  }
+
+  /** The run up to now, as the source of a test. */
+  scenario(): string {
+    const views = this.state.nodes;
+    const nodes = this.world.states.map(({ id, index, up, status }) => ({
+      id,
+      status: up ? status : null,
+      outputs: views[index]?.outputs.map(({ value }) => value) ?? [],
+    }));
+    const failure = this.ending?.kind === 'failed' ? this.ending.counterexample.because : undefined;
+    return scenarioSource(this.setup.manifest.id, this.played(), { failure, nodes });
   }
 
   /** The run up to now, for `lockstep replay`. */

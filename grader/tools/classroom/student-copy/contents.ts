@@ -39,6 +39,7 @@ const entryPoints = [
   'tools/cli/command/package.json',
   'tools/cluster/node/main.ts',
   'tools/editor/index.ts',
+  'tools/testing/index.ts',
 ].map((path) => `grader/${path}`);
 
 /** Only the teacher's commands load these modules. */

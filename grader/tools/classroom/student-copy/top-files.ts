@@ -14,16 +14,14 @@ export function topFiles(labs: readonly Manifest[], root: string): Files {
   return new Map([
     ...Object.entries(dotFiles),
     ['LICENSE', read('LICENSE')],
+    ['labs/testing.md', readGuide('labs/testing.md')],
     ['labs/cluster.md', readGuide('labs/cluster.md')],
     changed('tsconfig.json', (it) => ({
       compilerOptions: { ...it.compilerOptions, rootDirs: ['labs', 'solutions'] },
       include: ['labs', 'solutions'],
       exclude: [builtTests('*')],
     })),
-    [
-      'vitest.config.ts',
-      "export default { test: { include: ['labs/**/*.test.ts'], testTimeout: 120_000, hookTimeout: 120_000 } };\n",
-    ],
+    ['vitest.config.ts', vitestConfig],
     ['README.md', readme],
     ['labs/README.md', guide(readGuide('labs/README.md'), labs)],
   ]);
@@ -40,6 +38,17 @@ function guide(whole: string, labs: readonly Manifest[]): string {
     .replace(/(?<=lockstep \w+ |labs\/)01\b/g, has('01') ? '01' : shortLab(labs[0]?.id ?? ''))
     .replace(/^\| `npx lockstep (start 06|etcd)`.*\n/gm, (row) => (has('06') ? row : ''));
 }
+
+const vitestConfig = `export default {
+  test: {
+    include: ['labs/**/*.test.ts'],
+    testTimeout: 120_000,
+    hookTimeout: 120_000,
+    // A failure shows your line, not the grader's.
+    onStackTrace: (_error: unknown, { file }: { file: string }) => file.includes('/labs/'),
+  },
+};
+`;
 
 const readme = `# Lockstep
 

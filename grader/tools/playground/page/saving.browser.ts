@@ -1,6 +1,6 @@
 /** Saves the run so far as a download: a replay file, a scenario or a figure. */
 import { html } from 'lit-html';
-import { figureSource, scenarioSource } from '../sources.ts';
+import { figureSource } from '../figure-source.ts';
 import { button } from './controls.browser.ts';
 import type { Player } from './player.browser.ts';
 
@@ -23,11 +23,7 @@ async function save(player: Player, form: Form): Promise<void> {
   const breaks = frame.ending?.kind === 'failed' ? frame.ending.counterexample.property : null;
   const forms: { readonly [F in Form]: readonly [file: string, content: BlobPart, next: string] } = {
     replay: [`${name}.lockstep`, saved.transcript, 'Pass its path to npx lockstep replay, or to npx lockstep play.'],
-    scenario: [
-      `${name}.test.ts`,
-      scenarioSource(lab, saved.run),
-      `Move it to labs/${lab}/tests/, then run: npx vitest labs/${lab.slice(0, 2)}`,
-    ],
+    scenario: [`${name}.test.ts`, saved.scenario, `Move it to labs/${lab}/tests/, then run: npx vitest run ${name}`],
     figure: [
       `${name}.figure.ts`,
       figureSource({ lab, run: saved.run, variant, breaks, last: frame.events[0]?.n ?? 0 }),

@@ -51,7 +51,11 @@ async function execute(command: Command): Promise<Saved | undefined> {
       session.act([session.requestOf(command.node, command.label)], command.at);
       break;
     case 'save':
-      return { run: session.played(), transcript: encodeTranscript(session.transcript(command.origin)).slice() };
+      return {
+        run: session.played(),
+        scenario: session.scenario(),
+        transcript: encodeTranscript(session.transcript(command.origin)).slice(),
+      };
     default:
       command satisfies never;
   }

@@ -1,5 +1,6 @@
-/** Writes a run from the page as TypeScript: a test for the student, or a figure for the notes. */
+/** Writes a run from the page as a figure for the notes. */
 import type { PlayedRun } from './frame.ts';
+import { importOf } from './scenario-source.ts';
 
 /** One line for each action, so that the run is easy to read and edit. */
 function literalOf({ actions, choices, ...rest }: PlayedRun, indent: string): string {
@@ -15,15 +16,6 @@ function literalOf({ actions, choices, ...rest }: PlayedRun, indent: string): st
   ];
   return `{\n${lines.map((line) => `${indent}  ${line}\n`).join('')}${indent}}`;
 }
-
-const importOf = (name: string, alias: string) => `import { ${name} } from '${alias}';`;
-
-export const scenarioSource = (lab: string, run: PlayedRun): string =>
-  `// Saved from the playground. It repeats these actions with your current program, and fails if a rule is violated.
-${importOf('playedTest', '#editor')}
-
-playedTest('${lab}', 'a run from the playground', ${literalOf(run, '')});
-`;
 
 /** A figure starts out with the last few events of the run. */
 const SHOWN = 16;

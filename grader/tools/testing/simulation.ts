@@ -1,0 +1,178 @@
+/** A `ManualWorld` for a student's test: it prints the program's notes, and turns whatever goes wrong into an error. */
+import type { Json, NodeId } from '#contract';
+import type { Choice, LiveProgram, Move, NodeBackend, NodePlan, NodeView, TraceEvent } from '#engine';
+import { LiveBackend, ManualWorld, REFUSED, RunState } from '#engine';
+import { boundsOf, type Manifest, type WorldTest } from '#grading';
+import { backendOf, counterexampleOf, watchRun } from '#grading/portable';
+import { renderCounterexample } from '#views';
+
+export interface SimulationSetup {
+  readonly manifest: Manifest;
+  readonly test: WorldTest;
+  readonly seed: number;
+  readonly choices?: readonly Choice[];
+  readonly program: LiveProgram;
+  readonly print: (line: string) => void;
+  /** The only node that runs the program. The others do nothing. */
+  readonly only?: NodePlan;
+  /** A scenario from the playground: see `openScenario`. */
+  readonly isSaved?: boolean;
+}
+
+export class Simulation {
+  readonly world: ManualWorld;
+  readonly events: TraceEvent[] = [];
+  private readonly setup: SimulationSetup;
+  private readonly backend: NodeBackend;
+  private readonly judged: ReturnType<typeof watchRun>['judged'];
+  private readonly state: RunState;
+  /** How many events have had their notes printed. */
+  private printed = 0;
+  private engineNote: string | undefined;
+
+  constructor(setup: SimulationSetup) {
+    const { test, seed, choices = [], only } = setup;
+    const bounds = boundsOf(setup.manifest);
+    const engineNote = (text: string) => {
+      this.engineNote = text;
+    };
+    const event = (event: TraceEvent) => {
+      this.events.push(event);
+      this.state.add(event);
+    };
+    this.setup = setup;
+    this.backend = backendOf(test, { ...setup.program, engineNote }, bounds);
+    const backend = only === undefined ? this.backend : onlyFor(only.id, this.backend);
+    const { world, judged } = watchRun(test, { seed, choices, isManual: true }, backend, bounds, { event });
+    if (!(world instanceof ManualWorld)) throw new Error('a manual run needs a manual world');
+    this.world = world;
+    this.judged = judged;
+    this.state = new RunState(world.setup.plan.nodes);
+    world.begin();
+  }
+
+  /** In ms. */
+  get now(): number {
+    return this.world.now / 1000;
+  }
+
+  /** What has ended the run, unless it ended well or is still going. */
+  get failure(): string | undefined {
+    const { test, seed, manifest } = this.setup;
+    const { outcome } = this.world;
+    if (outcome === undefined) return undefined;
+    if (outcome.kind === 'events-max')
+      return (
+        `The run was stopped after ${outcome.max} events, at ${this.now} ms. ` +
+        'Look for messages or timers that cause each other for ever, or let less time pass.'
+      );
+    if (outcome.kind === 'node-error') {
+      const { kind, text, at } = outcome.nodeError;
+      const where = at && `Where: labs/${manifest.id}/${at.file}:${at.line}`;
+      return [kind === 'todo' ? `Still to do: ${text}` : text, this.engineNote ?? [], where ?? []].flat().join('\n');
+    }
+    const found = counterexampleOf(test, seed, { judged: this.judged(), events: this.events }, manifest);
+    return found === null ? undefined : `\n${renderCounterexample(found)}`;
+  }
+
+  /** Throws if there is no such node. */
+  stateOf(id: NodeId): ManualWorld['states'][number] {
+    const node = this.world.states.find((it) => it.id === id);
+    if (node === undefined) throw new Error(`There is no node ${id}. The nodes are: ${this.world.nodes.join(', ')}.`);
+    return node;
+  }
+
+  viewOf(id: NodeId): NodeView {
+    return this.state.nodes[this.stateOf(id).index] as NodeView; // both are in the order of the plan
+  }
+
+  classOf(id: NodeId): string | undefined {
+    return this.setup.program.classes[this.stateOf(id).role]?.export;
+  }
+
+  instanceOf(id: NodeId): object | undefined {
+    if (!(this.backend instanceof LiveBackend))
+      throw new Error("A run from a model check does not show a node's fields. Use its status instead.");
+    return this.backend.boot(this.stateOf(id)).instance;
+  }
+
+  /** `after`: as in an `Action`. Stops early as soon as `isDone`. */
+  advanceTo(ms: number, after?: number, isDone = () => false): void {
+    const { world } = this;
+    if (world.outcome === undefined && !(ms >= this.now))
+      throw new Error(`Time cannot advance to ${ms} ms: it is ${this.now} ms now.`);
+    // The world knows when an action is due. This one only marks the moment, and never happens.
+    world.actions.push({ kind: 'stop', at: ms, ...(after !== undefined && { after }) });
+    try {
+      while (world.outcome === undefined && !isDone()) {
+        if (world.isActionDue) {
+          world.now = world.nextAt;
+          break;
+        }
+        world.advance();
+      }
+    } finally {
+      world.actions.pop();
+    }
+    this.report();
+  }
+
+  act(move: Move): void {
+    const { world, setup } = this;
+    if ('from' in move) for (const id of [move.from, move.to]) this.stateOf(id);
+    if (move.kind === 'request') {
+      const codec = this.stateOf(move.node).codecs.request;
+      if (codec.copy(move.request) === REFUSED)
+        throw new Error(`${move.node} cannot be sent that request: ${codec.refusal(move.request)}.`);
+    }
+    if (move.kind === 'restart' && this.stateOf(move.node).up && !setup.isSaved)
+      throw new Error(`${move.node} is still up. Call crash() before restart().`);
+    const { skipped } = world;
+    if (world.outcome === undefined) {
+      world.actions.push(world.actionFor(structuredClone(move), world.now));
+      world.advance();
+    }
+    this.report();
+    if (world.skipped === skipped) return;
+    if (!setup.isSaved) throw new Error(this.whySkipped(move));
+    setup.print(`Skipped an action at ${this.now} ms. ${this.whySkipped(move)}`);
+  }
+
+  inject(from: NodeId, to: NodeId, message: Json): void {
+    const codec = this.world.protocol.message;
+    const copy = codec.copy(message);
+    if (copy === REFUSED) throw new Error(`${to} cannot be sent that message: ${codec.refusal(message)}.`);
+    this.world.inject(this.stateOf(from), this.stateOf(to), copy);
+    this.report();
+  }
+
+  private whySkipped(move: Move): string {
+    if (move.kind === 'fire') {
+      const timers = [...this.stateOf(move.node).timers.keys()].join(', ') || 'none';
+      return `${move.node} has no timer "${move.timer}". Its timers: ${timers}.`;
+    }
+    if (!('type' in move) || (move.from === move.to && move.kind !== 'deliver'))
+      return "A node's messages to itself do not cross the network, so nothing can interfere with them.";
+    const nameOf = ({ type, from, to, nth = 1 }: Omit<typeof move, 'kind'>) =>
+      `${type}${nth === 1 ? '' : ` number ${nth}`} from ${from} to ${to}`;
+    return `There is no ${nameOf(move)} to ${move.kind}. In flight: ${this.world.inFlight().map(nameOf).join(', ') || 'nothing'}.`;
+  }
+
+  private report(): void {
+    for (const event of this.events.slice(this.printed)) for (const line of notesIn(event)) this.setup.print(line);
+    this.printed = this.events.length;
+    const failure = this.setup.isSaved ? undefined : this.failure;
+    if (failure !== undefined) throw new Error(failure);
+  }
+}
+
+function notesIn(event: TraceEvent): string[] {
+  if (event.kind !== 'handler') return [];
+  return event.effects.flatMap((it) => (it.kind === 'note' ? `${event.at / 1000} ms, ${event.node}: ${it.text}` : []));
+}
+
+const onlyFor = (id: NodeId, backend: NodeBackend): NodeBackend => ({
+  begin: (world) => backend.begin(world),
+  handle: (node, ...call) => (node.id === id ? backend.handle(node, ...call) : undefined),
+  status: (node) => (node.id === id ? backend.status(node) : undefined),
+});
