@@ -13,6 +13,7 @@ export { coverageOf, domainTable } from './course/domain.ts';
 export { CourseError, UsageError } from './course/errors.ts';
 export { featureProblems } from './course/features.ts';
 export { type Hints, hintsOf } from './course/hints.ts';
+export { partOfStep, stepsOf, stepTodosIn } from './course/lesson-steps.ts';
 export {
   actionChoices,
   backendOf,
@@ -32,6 +33,7 @@ export { record } from './course/schemas.ts';
 export * as steps from './course/steps.ts';
 export {
   allTests,
+  type LessonStep,
   type ModelCheck,
   type PlannedWorld,
   type Protocol,

@@ -9,21 +9,25 @@ export class Client extends Node<Message, Request, Answered, ClientOptions> {
   override onRequest(request: Request): void {
     this.waiting.add(request.id);
     this.send(this.options.server, { type: 'ask', id: request.id });
-    // Part B: what if that message is lost?
+    // B1: what if that message is lost?
   }
 
   /** Called when a message arrives. */
   override onMessage(_from: NodeId, message: Message): void {
     if (message.type !== 'answer') return;
     this.waiting.delete(message.id);
-    // Part A: replace the next line with one that tells the application.
-    todo("Part A: in client.ts, tell the application: this.output({ type: 'answered', id: …, ticket: … }).");
-    // Part B: what if this answer arrives a second time?
+    // A1: replace the next line with one that tells the application.
+    todo("A1: tell the application: this.output({ type: 'answered', id: …, ticket: … }).");
   }
 
   /** Called when one of this node's timers fires. `name` is the name that was passed to `setTimer`. */
   override onTimer(_name: string): void {
-    // Part B
+    todo('B1: set a timer in onRequest. When it fires here, ask again and set it again.');
+  }
+
+  /** Stops waiting for the answer to a question. Returns false if it has been answered before. */
+  protected stopWaiting(_id: string): boolean {
+    return todo('B2: write this method, and use it in onMessage to ignore a second answer.');
   }
 
   get status(): ClientStatus {

@@ -7,7 +7,8 @@ export function classify(history: string): Model {
   switch (history) {
     default:
       return todo(
-        `Part C: in histories.ts, add case '${history}': return 'linearizable', 'sequential', 'causal' or 'eventual'.`,
+        "C1: add a case for each history, and return 'linearizable', 'sequential', 'causal' or 'eventual'." +
+          ` There is none for '${history}' yet.`,
       );
   }
 }

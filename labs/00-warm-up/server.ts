@@ -1,4 +1,4 @@
-import { Node, type NodeId } from '#contract';
+import { Node, type NodeId, todo } from '#contract';
 import type { Message, ServerStatus } from './messages.ts';
 
 /** Issues numbered tickets. This version works as long as it does not crash. Part D ★ adds crashes. */
@@ -9,6 +9,16 @@ export class Server extends Node<Message, never, never> {
     if (message.type !== 'ask') return;
     this.tickets += 1;
     this.send(from, { type: 'answer', id: message.id, ticket: this.tickets });
+  }
+
+  /** Returns the question's ticket, and issues one if the question is new. */
+  protected ticketFor(_id: string): number {
+    return todo('D1: write this method, and use it in onMessage.');
+  }
+
+  /** Rebuilds the fields from `this.storage`. */
+  protected recover(): void {
+    todo('D2: store each new question, read them all back here, and call this method from onStart.');
   }
 
   get status(): ServerStatus {

@@ -30,7 +30,7 @@ export class Chunkserver extends Node<GfsMessage, null, never, GfsOptions> {
       case 'newVersion':
       case 'clone':
       case 'copy':
-        todo('B5: move to a new version, with your own records or with a copy');
+        todo('B4: move to a new version, with your own records or with a copy');
         break;
     }
   }

@@ -7,8 +7,9 @@ export class Client extends Node<GfsMessage, ClientRequest, ClientOutput, GfsOpt
     todo('B2: ask the master where the chunk is');
   }
 
-  override onMessage(_from: NodeId, _message: GfsMessage): void {
-    todo('B2: send an append to the primary. B3: read from a replica, and remove padding and duplicates');
+  override onMessage(_from: NodeId, message: GfsMessage): void {
+    if (message.type === 'data') todo('B3: send a read to a replica. Here, remove padding and duplicates');
+    else todo('B2: send an append to the primary, and report its answer');
   }
 
   override onTimer(_name: string): void {

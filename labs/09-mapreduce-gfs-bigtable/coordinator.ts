@@ -5,7 +5,9 @@ import type { CoordinatorOutput, JobMessage, JobOptions } from './messages.ts';
 export class Coordinator extends Node<JobMessage, null, CoordinatorOutput, JobOptions> {
   override onMessage(_from: NodeId, message: JobMessage): void {
     if (message.type !== 'heartbeat') return;
-    todo('A2: record what the worker has, and tell it what to run. A5: report the end. A7: start backup tasks');
+    if (message.reduces.length > 0) todo('A5: output `finished` once all reduce tasks are reported');
+    todo('A2: record what the worker has, and tell it what to run');
+    if (this.options.backups) todo('A7: give a backup task to a worker that would be idle');
   }
 
   override onTimer(_name: string): void {

@@ -4,16 +4,26 @@ import type { GfsMessage, GfsOptions } from './messages.ts';
 /** Part B. Chooses the replicas of the chunk and its primary. No record ever passes through it. */
 export class Master extends Node<GfsMessage, null, never, GfsOptions> {
   override onStart(): void {
-    todo('B1: start with options.replicas in version 1. B6: recover after a crash');
+    todo('B1: start with options.replicas in version 1');
   }
 
   override onMessage(_from: NodeId, message: GfsMessage): void {
-    if (message.type === 'heartbeat') todo('B1: grant or extend the lease. B5: bring a new set of replicas up to date');
+    if (message.type === 'heartbeat') todo('B1: grant or extend the lease');
     if (message.type === 'locate') todo('B2: name the primary and the replicas');
   }
 
   override onTimer(_name: string): void {
     todo('B4: notice a silent chunkserver, and the end of a lease');
+  }
+
+  /** Call this at a heartbeat, if a member has fallen silent. */
+  protected replaceMembers(): void {
+    todo('B4: choose a new set of replicas, and bring them up to date');
+  }
+
+  /** Call this from `onStart`, if you find that you have run before. */
+  protected recover(): void {
+    todo('B5: load your two numbers, and wait out a lease');
   }
 
   get status(): null {

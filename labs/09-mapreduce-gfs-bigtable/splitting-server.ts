@@ -7,6 +7,11 @@ import { TabletServer } from './tablet-server.ts';
  */
 export class SplittingServer extends TabletServer {
   override onRequest(_request: TabletRequest): void {
-    todo('D1: refuse the rows of the other tablet. D2: split. D3: let an idle server take the new tablet');
+    todo('D1: split, refuse the rows of the other tablet, and pass the rest to super.onRequest');
+  }
+
+  /** Call this in every period in which the server has no tablet. */
+  protected lookForSplit(): void {
+    todo('D2: read the manifest of `left`, and take the new tablet if there is one');
   }
 }

@@ -14,6 +14,7 @@ export class TabletServer extends Node<TabletMessage, TabletRequest, TabletOutpu
   override onMessage(_from: NodeId, message: TabletMessage): void {
     switch (message.type) {
       case 'granted':
+        todo('C1: remember the generation, and when the lease ends');
         todo('C2: put up a fence, and then read the manifest, its tables and the log');
         break;
       case 'extended':
@@ -21,13 +22,24 @@ export class TabletServer extends Node<TabletMessage, TabletRequest, TabletOutpu
         todo('C1: keep track of your lease');
         break;
       case 'reply':
-        todo('C2: continue the recovery. C3: apply and acknowledge a write. C4: write out a full memtable');
+        todo('C2: continue the recovery');
         break;
     }
   }
 
-  override onRequest(_request: TabletRequest): void {
-    todo('C3: refuse, read a row, or log a write. C6: run a major compaction');
+  override onRequest(request: TabletRequest): void {
+    if (request.type === 'compact') todo('C6: run a major compaction');
+    else todo('C3: refuse, read a row, or log a write. Apply and acknowledge a write when its reply arrives');
+  }
+
+  /** Call this whenever the memtable is full. */
+  protected flush(): void {
+    todo('C4: write the memtable to a table, and append a manifest');
+  }
+
+  /** Call this when there would be more than `tablesMax` tables. */
+  protected mergeTables(): void {
+    todo('C5: replace the newest tables with one');
   }
 
   get status(): TabletStatus {

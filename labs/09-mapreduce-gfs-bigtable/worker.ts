@@ -7,14 +7,16 @@ export class Worker extends Node<JobMessage, WorkerRequest, WorkerOutput, JobOpt
     todo('A1: send the coordinator a heartbeat now, and then in every period');
   }
 
-  override onTimer(_name: string): void {
-    todo('A1: send the next heartbeat. A6: give up on a reduce task whose input does not arrive');
+  override onTimer(name: string): void {
+    if (name === 'shuffle') todo('A6: set this timer when you fetch, and give up on the reduce task if it fires');
+    else todo('A1: send the next heartbeat');
   }
 
   override onMessage(_from: NodeId, message: JobMessage): void {
     switch (message.type) {
       case 'assign':
-        todo('A3: run the map function. A4: fetch the input of a reduce task');
+        if (message.task.phase === 'map') todo('A3: run the map function');
+        else todo('A4: fetch the input of a reduce task');
         break;
       case 'fetch':
       case 'part':
@@ -27,8 +29,9 @@ export class Worker extends Node<JobMessage, WorkerRequest, WorkerOutput, JobOpt
   }
 
   /** The user's function has finished. */
-  override onRequest(_result: WorkerRequest): void {
-    todo('A3: keep the output of a map. A5: write the output of a reduce to a temporary file, and rename it');
+  override onRequest(result: WorkerRequest): void {
+    if (result.type === 'mapped') todo('A3: keep the output of a map');
+    else todo('A5: write the output of a reduce to a temporary file, and rename it');
   }
 
   get status(): null {

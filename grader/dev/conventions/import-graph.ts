@@ -69,7 +69,7 @@ export class ImportGraph {
       this.code.filter(
         (file) =>
           isOfLab(file) &&
-          /\/(tests\/(etcd\/)?index|tests\/(cluster|picture|playground)|public\.suite|domain|lab\.test)\.ts$/.test(
+          /\/(tests\/(etcd\/)?index|tests\/(cluster|picture|playground|steps)|public\.suite|domain|lab\.test)\.ts$/.test(
             file,
           ),
       ),

@@ -53,6 +53,8 @@ export interface LiveProgram {
   readonly where: (position: number) => NodeError['at'];
   /** Receives the JavaScript engine's own message for an exception. For terminal output only, since engines differ. */
   readonly engineNote?: (text: string) => void;
+  /** Whether the todo with this text ends only its handler, and not the run. Default: none does. */
+  readonly skipsTodo?: (text: string) => boolean;
 }
 
 interface Instance {
@@ -143,7 +145,10 @@ export class LiveBackend implements NodeBackend {
         );
       }
     } catch (error) {
-      this.note(node, boot, error);
+      const { nodeError } = node.run;
+      if (nodeError?.kind === 'todo' && boot.instance !== undefined && this.program.skipsTodo?.(nodeError.text))
+        node.run.nodeError = undefined;
+      else this.note(node, boot, error);
     }
     this.steps.takeBack(boot.program);
     boot.actions.mode = 'outside';

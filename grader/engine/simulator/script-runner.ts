@@ -190,6 +190,9 @@ export class ScriptRunner implements Director {
         return changePage(world, action.kind === 'decay' ? { ...action, kind: 'decay', disaster: true } : action);
       case 'disk-outcomes':
         return (node as NodeState).disk?.setNext(action.puts ?? [], action.softGets ?? []);
+      case 'end':
+        world.outcome = { kind: 'finished' };
+        return;
       case 'hold':
         this.holds.push(matcher(action.match));
         return;

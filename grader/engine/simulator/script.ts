@@ -38,6 +38,8 @@ export type ScriptAction =
   | { readonly kind: 'release' | 'discard'; readonly match: MessageMatch }
   /** Ends every hold and releases all held messages. */
   | { readonly kind: 'release-all' }
+  /** Ends the run now, instead of when its plan says. */
+  | { readonly kind: 'end' }
   | { readonly kind: 'wait'; readonly ms: number };
 
 export type Step =

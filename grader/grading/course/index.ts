@@ -81,6 +81,7 @@ export { domain, type FirstRequests, maybe, sharesOf, textsOf, within } from './
 export { entry, own } from './entry.ts';
 export { type Amount, drawFaults, type FaultProfile, type FaultScope } from './fault-profile.ts';
 export type { Features } from './features.ts';
+export { lessonStep, testNamed } from './lesson-steps.ts';
 export { type Player, played, repeated, type Strategy, times } from './played.ts';
 export type { Challenge, Playground, PlaygroundWorld, RequestButton } from './playground.ts';
 export { linearizableRegister, type RegisterOperation, registerClients } from './register.ts';

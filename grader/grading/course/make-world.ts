@@ -25,6 +25,7 @@ import {
 } from '#engine';
 import { compileProtocol } from './compile-protocol.ts';
 import { mixtureOf } from './features.ts';
+import { stepOfTodo } from './lesson-steps.ts';
 import type { Manifest } from './manifest.ts';
 import type { ModelCheck, PlannedWorld, Scenario, StatisticalTest, Storm } from './suite.ts';
 
@@ -108,7 +109,13 @@ function pathSetup({ nodes, requests = [], workload, network }: ModelCheck, choi
 export const backendOf = (test: WorldTest, program: LiveProgram, bounds: Bounds): NodeBackend =>
   test.kind === 'model-check'
     ? new StateBackend(new LocalStates({ ...settingOf(test, bounds), tellsApart: true }, program))
-    : new LiveBackend(program);
+    : new LiveBackend(test.step === undefined ? program : withoutStepsAfter(test.step.id, program));
+
+/** A step's check must be able to pass while the later steps are still to do. */
+const withoutStepsAfter = (step: string, program: LiveProgram): LiveProgram => ({
+  ...program,
+  skipsTodo: (text) => (stepOfTodo(text) ?? step) > step,
+});
 
 /** The nodes of a model check, as `LocalStates` and the guest need them. */
 export const settingOf = (test: ModelCheck, bounds: Bounds): Setting => ({

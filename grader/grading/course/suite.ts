@@ -82,7 +82,19 @@ interface TestBase {
   readonly title: string;
   /** The part it belongs to: "A". */
   readonly part: string;
+  /** Present if it checks a step of the lesson (`lesson-steps.ts`). */
+  readonly step?: LessonStep;
 }
+
+export interface LessonStep {
+  /** Its part and one digit: "A4". */
+  readonly id: string;
+  readonly title: string;
+  /** The hand-in file in which most of the work is done. */
+  readonly file: string;
+}
+
+export type StepCheck = (Scenario | PropertyTest) & { readonly step: LessonStep };
 
 /** Whether a run has a feature. */
 export type Mixture = (feature: string) => boolean;
@@ -226,11 +238,16 @@ export interface Suite {
   readonly lab: string;
   readonly public: readonly Test[];
   readonly hidden: readonly Test[];
+  /** From the lab's `tests/steps.ts`, in the order of the lesson. */
+  readonly stepChecks?: readonly StepCheck[];
   /** From the lab's `tests/picture.ts`. No verdict depends on it, so it is not part of the suite's hash. */
   readonly picture?: DrawPicture | undefined;
 }
 
 export const allTests = (suite: Suite): readonly Test[] => [...suite.public, ...suite.hidden];
+
+/** Everything that can be run by its id: the tests, and the checks of the steps. */
+export const testsAndChecks = (suite: Suite): readonly Test[] => [...allTests(suite), ...(suite.stepChecks ?? [])];
 
 /** The hand-in files that a test uses. A file may appear twice. */
 export const filesOf = (test: Test): readonly string[] =>

@@ -15,6 +15,8 @@ interface TestSelection {
   readonly parts?: readonly string[] | undefined;
   /** Only these tests. */
   readonly tests?: readonly string[] | undefined;
+  /** No tests at all, but the step checks of every part. */
+  readonly onlySteps?: boolean | undefined;
 }
 
 /** How much work to spend on them. Default: a full run. */

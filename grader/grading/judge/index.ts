@@ -47,6 +47,7 @@ export {
   Failure,
   GradeReport,
   MetricResult,
+  type NextStep,
   PartResult,
   PropertyResult,
   TestResult,

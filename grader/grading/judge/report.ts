@@ -186,6 +186,27 @@ export const TestResult = Type.Object(
 );
 export type TestResult = Static<typeof TestResult>;
 
+/** The first step of a part's lesson whose check does not pass. */
+const NextStep = Type.Object(
+  {
+    /** `LessonStep` from `course/suite.ts`. */
+    id: Type.String(),
+    title: Type.String(),
+    file: Type.String(),
+    part: Type.String(),
+    /** The steps of the part before this one, which work. */
+    done: Ids,
+    /** The part still has todos, so this step matters more than the failures of its tests. */
+    comesFirst: Type.Boolean(),
+    /** The todos of this step that are left. */
+    todos: Type.Array(Type.Object({ file: Type.String(), line: Type.Integer(), text: Type.String() }, closed)),
+    check: TestResult,
+    failure: Failure,
+  },
+  closed,
+);
+export type NextStep = Static<typeof NextStep>;
+
 /** `Problem` from `loader/program.ts`. */
 const Problem = Type.Object(
   {
@@ -249,6 +270,8 @@ export const GradeReport = Type.Object(
     failures: Type.Array(Failure),
     /** The parts that show no sign of work. Views do not present their failures as mistakes. */
     unstarted: Ids,
+    /** At most one for each part that fails its tests. Absent if there are none, and in an official run. */
+    nextSteps: Type.Optional(Type.Array(NextStep)),
     parts: Type.Array(PartResult),
     tests: Type.Array(TestResult),
   },

@@ -21,9 +21,10 @@ export {
   loadSuite,
   pictureEntry,
   publicEntry,
+  stepsEntry,
   suiteEntries,
 } from './load-suite.ts';
-export { loadEquivalents, loadVariants, variantProblems } from './load-variants.ts';
+export { loadEquivalents, loadStepEdits, loadVariants, variantProblems } from './load-variants.ts';
 export {
   brokenRule,
   currentLab,

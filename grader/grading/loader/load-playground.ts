@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import type { WorldTest } from '../course/make-world.ts';
 import { defaultPlayground, isPlayTest, type Playground, testsIn } from '../course/playground.ts';
 import { withOnly } from '../course/rules-of.ts';
-import { allTests, type Storm, type Suite } from '../course/suite.ts';
+import { type Storm, type Suite, testsAndChecks } from '../course/suite.ts';
 import { courseRoot } from './root.ts';
 
 export const playgroundEntry = (lab: string): string => `labs/${lab}/tests/playground.ts`;
@@ -13,7 +13,7 @@ export const playgroundEntry = (lab: string): string => `labs/${lab}/tests/playg
 /** The test of a saved run. A test of the suite keeps only `rule`; a world of the playground keeps all its rules. */
 export async function loadSavedTest(suite: Suite, id: string, rule: string | null): Promise<WorldTest | undefined> {
   if (isPlayTest(id)) return (await loadPlaygroundTests(suite)).find((it) => it.id === id);
-  const test = allTests(suite).find((it) => it.id === id);
+  const test = testsAndChecks(suite).find((it) => it.id === id);
   return test === undefined || test.kind === 'property-test' ? undefined : withOnly(test, rule);
 }
 

@@ -8,7 +8,7 @@ import { CourseError } from '../course/errors.ts';
 import type { Features } from '../course/features.ts';
 import { givenFiles, type Manifest } from '../course/manifest.ts';
 import { establishes, rulesOf } from '../course/rules-of.ts';
-import { allTests, filesOf, type Rule, type Suite, type Test } from '../course/suite.ts';
+import { allTests, filesOf, type Rule, type StepCheck, type Suite, type Test } from '../course/suite.ts';
 import { importList } from './import-list.ts';
 import { loadManifest } from './load-manifest.ts';
 import { courseRoot } from './root.ts';
@@ -20,8 +20,12 @@ export const hiddenEntry = (lab: string, root: string): string | undefined =>
 
 export const publicEntry = (lab: string): string => `labs/${lab}/tests/public.suite.ts`;
 
+/** The module with the checks of the lesson's steps. Undefined if the lab has none. */
+export const stepsEntry = (lab: string, root: string): string | undefined =>
+  [`labs/${lab}/tests/steps.ts`].find((path) => existsSync(join(root, path)));
+
 export const suiteEntries = (lab: string, root: string): string[] =>
-  [publicEntry(lab), hiddenEntry(lab, root) ?? []].flat();
+  [publicEntry(lab), hiddenEntry(lab, root) ?? [], stepsEntry(lab, root) ?? []].flat();
 
 /** The module that draws the lab's picture of state. Undefined if the lab has none. */
 export const pictureEntry = (lab: string, root: string): string | undefined =>
@@ -38,13 +42,15 @@ async function loadPicture(lab: string, root: string): Promise<DrawPicture | und
 export async function loadSuite(lab: string, root: string = courseRoot): Promise<Suite> {
   const manifest = loadManifest(lab, root);
   const hidden = hiddenEntry(lab, root);
+  const steps = stepsEntry(lab, root);
   const suite: Suite = {
     lab,
     public: await importList<Test>(join(root, publicEntry(lab)), publicEntry(lab), 'publicTests'),
     hidden: hidden === undefined ? [] : await importList<Test>(join(root, hidden), hidden, 'hiddenTests'),
+    stepChecks: steps === undefined ? [] : await importList<StepCheck>(join(root, steps), steps, 'stepChecks'),
     picture: await loadPicture(lab, root),
   };
-  const problems = suiteProblems(suite, manifest);
+  const problems = [...suiteProblems(suite, manifest), ...stepCheckProblems(suite, manifest)];
   if (problems.length > 0) {
     throw new CourseError(
       `The tests of lab ${lab} (${suiteEntries(lab, root).join(', ')}) do not match labs/${lab}/lab.json:\n` +
@@ -133,4 +139,20 @@ function testProblems(test: Test, manifest: Manifest): string[] {
       problems.push(`test "${test.id}" uses ${file}, which is not in handIn.`);
   }
   return problems;
+}
+
+function stepCheckProblems(suite: Suite, { parts, handIn }: Manifest): string[] {
+  const problems = new Set<string>();
+  const ids = new Set(allTests(suite).map(({ id }) => id));
+  let previous = '';
+  for (const { id, part, step } of suite.stepChecks ?? []) {
+    if (!/^[A-Z]\d$/.test(step.id) || !parts.some((it) => it.id === part))
+      problems.add(`step "${step.id}" must be named after its part, followed by one digit, as in "A1".`);
+    if (step.id < previous) problems.add(`step ${step.id} must come before step ${previous}.`);
+    if (!handIn.includes(step.file)) problems.add(`step ${step.id} names ${step.file}, which is not in handIn.`);
+    if (ids.has(id)) problems.add(`two tests are called "${id}".`);
+    ids.add(id);
+    previous = step.id;
+  }
+  return [...problems];
 }

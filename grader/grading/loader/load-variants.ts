@@ -6,7 +6,7 @@ import { rulesOf } from '../course/rules-of.ts';
 import { allTests, type Suite } from '../course/suite.ts';
 import { listFolder } from './clutter.ts';
 import { loadManifest } from './load-manifest.ts';
-import { type Entry, parseEntries } from './program-edits.ts';
+import { type Edit, type Entry, parseEntries } from './program-edits.ts';
 import { readText, reasonOf } from './read-text.ts';
 import { courseRoot } from './root.ts';
 import type { Alternative, Equivalent, Variant } from './variants.ts';
@@ -76,6 +76,14 @@ export const loadEquivalents = (lab: string, root: string = courseRoot): readonl
     return { id, why, edit };
   });
 
+/** The edits that take each step out of the solution, last step first. Each builds on the ones before it. */
+export const loadStepEdits = (lab: string, root: string = courseRoot): { step: string; edits: readonly Edit[] }[] =>
+  load(lab, root, 'steps', /^([A-Z]\d)$/, ([step = ''], { edits }) => ({
+    id: step.toLowerCase(),
+    step,
+    edits,
+  })).toSorted((a, b) => (a.step < b.step ? 1 : -1));
+
 /**
  * The entries of one file, or none if it does not exist. `problem` completes a sentence that starts with the entry's
  * head.
@@ -83,7 +91,7 @@ export const loadEquivalents = (lab: string, root: string = courseRoot): readonl
 function load<T extends { readonly id: string }>(
   lab: string,
   root: string,
-  name: 'variants' | 'alternatives' | 'equivalents',
+  name: 'variants' | 'alternatives' | 'equivalents' | 'steps',
   form: RegExp,
   read: (words: readonly string[], entry: Entry, problem: (text: string) => void) => T,
 ): readonly T[] {

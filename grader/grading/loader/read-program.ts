@@ -6,7 +6,7 @@ import { nearest } from '#engine';
 import { CourseError, UsageError } from '../course/errors.ts';
 import { givenFiles, givenPath, type Manifest, referenceName } from '../course/manifest.ts';
 import { loadManifest } from './load-manifest.ts';
-import { loadVariants } from './load-variants.ts';
+import { loadStepEdits, loadVariants } from './load-variants.ts';
 import { ownPathsOf, programFiles } from './own-files.ts';
 import { missingFile, type Problem, type Program, wholeFile } from './program.ts';
 import { applyEdits, type Edit } from './program-edits.ts';
@@ -22,6 +22,8 @@ export type ProgramSource =
   | { readonly kind: 'solution' }
   | { readonly kind: 'variant'; readonly id: string }
   | { readonly kind: 'alternative'; readonly id: string }
+  /** The solution without this step of the lesson, or any later one. */
+  | { readonly kind: 'before-step'; readonly id: string }
   /** A folder, as the user typed it. */
   | { readonly kind: 'folder'; readonly path: string };
 
@@ -105,6 +107,8 @@ function readOwn(manifest: Manifest, source: ProgramSource, cwd: string, root: s
       return { label: `variant ${source.id}`, files: readVariant(manifest, source.id, root) };
     case 'alternative':
       return { label: `alternative ${source.id}`, files: readAlternative(manifest, source.id, root) };
+    case 'before-step':
+      return { label: `solution before step ${source.id}`, files: readBeforeStep(manifest, source.id, root) };
     default:
       return source satisfies never;
   }
@@ -227,6 +231,13 @@ function readVariant(manifest: Manifest, id: string, root: string): Map<string, 
   if (variant === undefined) throw unknown('variant', id, manifest.id, known);
   const files = variant.of === undefined ? readSolution(manifest, root) : readAlternative(manifest, variant.of, root);
   return edited(files, variant.edits, `variant "${id}"`, manifest.id);
+}
+
+function readBeforeStep(manifest: Manifest, id: string, root: string): Map<string, string> {
+  let files = readSolution(manifest, root);
+  for (const { step, edits } of loadStepEdits(manifest.id, root))
+    if (step >= id) files = edited(files, edits, `step ${step}`, manifest.id);
+  return files;
 }
 
 /** The solution's files with these changes. */

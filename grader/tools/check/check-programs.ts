@@ -1,4 +1,5 @@
 /** The part of `check` that runs programs, and so takes nearly all of its time. It is cached at two levels. */
+
 import type { Judge, Manifest, ProgramSource } from '#grading';
 import {
   allTests,
@@ -11,6 +12,7 @@ import {
   graderSources,
   knownPrograms,
   loadManifest,
+  loadStepEdits,
   loadSuite,
   loadVariants,
   modulesOf,
@@ -24,6 +26,7 @@ import { checkAlternative, checkSkeleton, checkSolution } from './check-correct.
 import { checkPlayground } from './check-playground.ts';
 import { checkPoints } from './check-points.ts';
 import { checkEscapes, checkGoals, checkWorlds } from './check-reach.ts';
+import { checkSteps } from './check-steps.ts';
 import { checkVariant } from './check-variant.ts';
 import type { Caught, CheckLine, LabCheck } from './lab-check.ts';
 import { renderVerdicts } from './verdicts.ts';
@@ -104,6 +107,7 @@ async function runSteps(check: LabCheck): Promise<Omit<Outcome, 'lines'>> {
   // The other programs are edits of the solution, so they would only repeat its problem.
   if (solution.length === 0) return { verdicts: renderVerdicts(lab, verdicts), example: undefined };
   verdicts.push(...solution);
+  await checkSteps(check);
   for (const alternative of alternatives) verdicts.push(...(await checkAlternative(check, alternative)));
 
   const correct = await correctPrograms(lab);
@@ -135,6 +139,7 @@ function inputsOf(manifest: Manifest): Map<string, string> {
   const { variants, alternatives } = loadVariants(lab);
   const claims = variants.map(({ title, source, alsoCosts, edits, ...claimed }) => claimed);
   const files = new Map([
+    ['steps', JSON.stringify(loadStepEdits(lab))],
     ['key', cacheKeyOf(manifest)],
     ['claims', JSON.stringify([manifest, claims, alternatives.map(({ id, files }) => [id, files])])],
     ...graderSources(['views', 'tools/check', 'tools/playground']),

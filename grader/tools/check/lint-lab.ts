@@ -2,6 +2,7 @@
  * Finds the problems in a lab that are visible without running it: missing files, rules that no variant violates, and
  * links to lecture headings that do not exist.
  */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -18,6 +19,7 @@ import {
   variantProblems,
 } from '#grading';
 import { weightProblems } from './check-points.ts';
+import { stepProblems } from './check-steps.ts';
 
 export async function lintLab(lab: string): Promise<string[]> {
   const problems: string[] = [];
@@ -58,6 +60,7 @@ export async function lintLab(lab: string): Promise<string[]> {
           `Add an \`expect\`, or put a \`given\` before its \`never\`.`,
       );
   }
+  problems.push(...(await stepProblems(lab)));
   const { variants } = loadVariants(lab);
   problems.push(...variantProblems(variants, await loadSuite(lab)));
   problems.push(...weightProblems(manifest, allTests(await loadSuite(lab)), variants));

@@ -21,6 +21,7 @@ import {
   publicEntry,
   readProgram,
   save,
+  stepsEntry,
 } from '#grading';
 import type { PlaygroundLab } from './lab.ts';
 
@@ -44,6 +45,7 @@ export async function loadLab(manifest: Manifest, test?: string): Promise<Loaded
     playground: own,
     picture: pictureEntry(id, courseRoot),
     publicTests: withTests || own === undefined ? publicEntry(id) : undefined,
+    stepChecks: withTests ? stepsEntry(id, courseRoot) : undefined,
     hiddenTests: withTests ? hiddenEntry(id, courseRoot) : undefined,
   };
   const lines = Object.entries(imports).map(([name, path]) =>
@@ -51,7 +53,7 @@ export async function loadLab(manifest: Manifest, test?: string): Promise<Loaded
   );
   const entry = `${lines.join('\n')}
 import { PlaygroundLab } from ${JSON.stringify(fileURLToPath(new URL('./lab.ts', import.meta.url)))};
-const tests = [...(publicTests ?? []), ...(hiddenTests ?? [])];
+const tests = [...(publicTests ?? []), ...(hiddenTests ?? []), ...(stepChecks ?? [])];
 export default new PlaygroundLab({ playground, picture, tests, ...${settings} });`;
   try {
     // A cached bundle loads a second faster than the lab's sources.

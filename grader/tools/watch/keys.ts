@@ -104,7 +104,12 @@ function topicKeys(state: WatchState): Key[] {
     const line = Math.max(1, where.line);
     keys.push(key(['e'], 'e edit', () => send(state, { kind: 'edit', lab, file: where.file, line })));
   }
-  const test = topic.kind === 'failure' ? failedTestOf(report, topic.failure) : undefined;
+  const test =
+    topic.kind === 'failure'
+      ? failedTestOf(report, topic.failure)
+      : topic.kind === 'next-step'
+        ? failedTestOf({ tests: [topic.step.check] }, topic.step.failure)
+        : undefined;
   if (test?.counterexample.events.length) {
     const name = `${shortLab(lab.id)}-${pageName(topic)}`;
     keys.push(key(['v'], 'v view run', () => send(state, { kind: 'page', name, report, test })));
@@ -136,6 +141,7 @@ function gradingKeys(state: WatchState): Key[] {
   const keys: Key[] = [];
   if (state.test === undefined && topic?.kind === 'failure')
     keys.push(key(['t'], 't this test only', again({ test: topic.failure.test })));
+  if (topic?.kind === 'next-step') keys.push(key(['t'], 't this check only', again({ test: topic.step.check.id })));
   if (state.test === undefined && state.part === undefined && topic?.part !== undefined)
     keys.push(key(['o'], `o part ${topic.part.id} only`, again({ part: topic.part.id })));
   if (state.test !== undefined || state.part !== undefined)

@@ -7,6 +7,7 @@ import {
   clip,
   ends,
   hang,
+  isUnfinished,
   plural,
   pointsNotJudged,
   type Style,
@@ -145,8 +146,9 @@ function marksOf(state: WatchState, report: GradeReport, part: string, style: St
   return report.tests
     .filter((test) => test.part === part)
     .map((test) => {
-      // A part that has not been started does not flash red while it is graded again.
-      const fresh = report.unstarted.includes(part) && ended[test.id] !== 'passed' ? undefined : ended[test.id];
+      // A part that is not finished does not flash red while it is graded again.
+      const isToDo = report.unstarted.includes(part) || isUnfinished(report, part);
+      const fresh = isToDo && ended[test.id] !== 'passed' ? undefined : ended[test.id];
       const standing = fresh ?? standingIn(report, test);
       const isOld = isStale(state) && ended[test.id] === undefined;
       return { standing, text: style.paint(isOld ? 'not-yet' : standing, style.mark(standing)) };

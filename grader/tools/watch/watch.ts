@@ -173,7 +173,9 @@ class Performer {
         onProgress: (it) => it.ended?.why === 'skipped' || onProgress(it),
       });
       if (outcome.kind !== 'graded') return outcome;
-      if (topicsOf(outcome.report)[0]?.kind === 'failure') this.post({ kind: 'early', grading, outcome });
+      const [first] = topicsOf(outcome.report);
+      const isWorkedOn = first?.kind === 'next-step' && !outcome.report.unstarted.includes(first.part.id);
+      if (first?.kind === 'failure' || isWorkedOn) this.post({ kind: 'early', grading, outcome });
     }
     return grade({ onProgress });
   }

@@ -17,7 +17,7 @@ import { count, plural, type Style } from './style.ts';
 export type FailedTest = TestResult & { readonly failure: string; readonly counterexample: Counterexample };
 
 /** Undefined if the failure has no counterexample. */
-export function failedTestOf({ tests }: GradeReport, failure: Failure): FailedTest | undefined {
+export function failedTestOf({ tests }: Pick<GradeReport, 'tests'>, failure: Failure): FailedTest | undefined {
   const { verdict, counterexample } = failure;
   const test = tests.find(({ id }) => id === failure.test);
   return test && counterexample ? { ...test, failure: failure.id, verdict, counterexample } : undefined;

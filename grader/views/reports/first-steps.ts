@@ -25,7 +25,8 @@ export function firstSteps(report: GradeReport, style: Style): string[] {
 }
 
 function steps(report: GradeReport, style: Style): string[] {
-  const first = report.failures.find(({ verdict }) => verdict === 'todo');
+  const failures = [...(report.nextSteps ?? []).slice(0, 1).map(({ failure }) => failure), ...report.failures];
+  const first = failures.find(({ verdict }) => verdict === 'todo');
   if (first === undefined) return [];
   const run = `npx lockstep grade ${shortLab(report.lab.id)} --part ${first.part}`;
   const watch = `npx lockstep watch ${shortLab(report.lab.id)}`;

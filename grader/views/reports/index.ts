@@ -51,6 +51,7 @@ export { renderJunit } from './junit.ts';
 export { clip, countRepeats, ends, hang, padEnd, padStart } from './layout.ts';
 export { isLabDone, type Milestone, milestoneLines } from './milestone.ts';
 export { type NemesisReport, renderNemesis, renderNemesisPage } from './nemesis.ts';
+export { isUnfinished } from './next-step.ts';
 export { standingIn, worstStanding } from './overview.ts';
 export { renderProblems } from './problems.ts';
 export { progressWords } from './progress.ts';

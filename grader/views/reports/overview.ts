@@ -5,6 +5,7 @@ import { distributions } from './distributions.ts';
 import { experimentLines } from './experiments.ts';
 import { ends, hang } from './layout.ts';
 import { metricWords } from './metrics.ts';
+import { isUnfinished, nextStepOf } from './next-step.ts';
 import { count, plural, type Standing, type Style, standingOf } from './style.ts';
 import { exploredWords, partName } from './summary.ts';
 import { isUnstarted, testsOfPart, todosOf } from './unstarted.ts';
@@ -16,9 +17,15 @@ const order: readonly Standing[] = ['rejected', 'todo', 'threw', 'stopped', 'vio
 export const worstStanding = (all: readonly Standing[]): Standing =>
   order.find((it) => all.includes(it)) ?? (all.includes('passed') ? 'passed' : 'not-yet');
 
-/** A part that has not been started has made no mistakes. */
-export const standingIn = (report: GradeReport, test: TestResult): Standing =>
-  report.unstarted.includes(test.part) && standingOf(test) !== 'not-yet' ? 'todo' : standingOf(test);
+/** A part that has not been started has made no mistakes, and an unfinished one cannot pass all of its tests yet. */
+export function standingIn(report: GradeReport, test: TestResult): Standing {
+  const standing = standingOf(test);
+  if (report.unstarted.includes(test.part) && standing !== 'not-yet') return 'todo';
+  return isUnfinished(report, test.part) && ['violated', 'not-established'].includes(standing) ? 'todo' : standing;
+}
+
+/** False for the part of a step's check that was asked for by name. */
+export const hasRules = ({ properties, charges }: PartResult): boolean => properties.length + charges.length > 0;
 
 function standingOfPart(report: GradeReport, part: PartResult): Standing {
   const tests = testsOfPart(report, part);
@@ -31,14 +38,16 @@ function standingOfPart(report: GradeReport, part: PartResult): Standing {
 
 /** `withMetrics`: if a part or a test was asked for by name, also shows what was measured. */
 export function overview(report: GradeReport, withMetrics: boolean, style: Style): string[] {
-  const parts = report.parts.map((part) => {
+  const parts = report.parts.filter(hasRules).map((part) => {
     const standing = standingOfPart(report, part);
     const notes = [
       ...(isUnstarted(report, part)
         ? [todosOf(report, part).length > 0 ? 'not started' : 'optional']
-        : cappedPoints(part) > 0
-          ? ['capped']
-          : []),
+        : isUnfinished(report, part.id)
+          ? [`at step ${nextStepOf(report, part.id)?.id}`]
+          : cappedPoints(part) > 0
+            ? ['capped']
+            : []),
       ...(testsOfPart(report, part).some(({ why }) => why === 'skipped') && part.points > 0 ? ['so far'] : []),
     ];
     const points = `${notes.join(', ')}  ${`${part.points} of ${part.of}`.padStart(8)}`;

@@ -11,7 +11,8 @@ import { scoreSentences } from './deductions.ts';
 import { warningSection } from './diagnostics.ts';
 import { firstSteps } from './first-steps.ts';
 import { clip, countRepeats, hang, padEnd } from './layout.ts';
-import { overview } from './overview.ts';
+import { isUnfinished } from './next-step.ts';
+import { hasRules, overview } from './overview.ts';
 import {
   plainPage,
   plural,
@@ -78,7 +79,7 @@ export function renderText(given: GradeReport, options: ReportTextOptions): stri
 }
 
 function scoreLines(report: GradeReport, style: Style): string[] {
-  if (report.asked.test !== null && report.parts.length === 0) return ['This test earns no points.'];
+  if (report.asked.test !== null && !report.parts.some(hasRules)) return ['This test earns no points.'];
   const waiting = pointsNotJudged(report);
   const text =
     `${scoreWords(report)}${report.asked.test === null ? '' : ' for this test'}.` +
@@ -104,7 +105,10 @@ function replayLines(report: GradeReport, { failure }: FailureTopic, options: Re
 function otherLines(report: GradeReport, first: Topic | undefined, most: number, style: Style): string[] {
   const topics = topicsOf(report).filter(({ id }) => id !== first?.id);
   const rules = report.parts.flatMap(({ properties, charges }) => [...properties, ...charges]);
-  const failures = topics.flatMap((topic) => (topic.kind === 'failure' ? topic.failure : []));
+  // An unfinished part violates rules because of the steps that it lacks.
+  const failures = topics
+    .flatMap((topic) => (topic.kind === 'failure' ? topic.failure : []))
+    .filter(({ verdict, part }) => verdict !== 'violated' || !isUnfinished(report, part));
   const kindOf = (id: string, verdict: Verdict) =>
     verdict === 'violated' ? (rules.find((it) => it.id === id)?.class ?? '') : verdict === 'threw' ? 'exception' : '';
   const rows: { id: string; verdict: Standing; kind: string; because: string | null }[] = [
@@ -188,7 +192,7 @@ function closing(report: GradeReport, topic: Topic | undefined, style: Style): s
   const lines = [...scoreSentences(report), ...requestSentences(report)].flatMap((it) => hang('', it, style.width));
   if (isQuick && isDone) lines.push(next('Before you hand in', full));
   if (topic?.part === undefined || topic.kind === 'bonus' || seeds.kind === 'official') return lines;
-  const isRule = topic.kind === 'failure' && topic.failure.verdict === 'violated';
+  const isRule = topic.kind === 'failure' && topic.failure.verdict === 'violated' && hasRules(topic.part);
   return [
     ...lines,
     ...(asked.part === null
@@ -212,7 +216,7 @@ export function requestSentences(report: GradeReport): string[] {
   const quick = `Quick run: ${skipped === 0 ? 'a few seeds per storm' : `${plural(skipped, 'long test')} skipped`}.`;
   return [
     ...standInSentences(report),
-    ...(asked.test === null || report.parts.length === 0
+    ...(asked.test === null || !report.parts.some(hasRules)
       ? []
       : [`Only the points that depend on ${asked.test} are counted.`]),
     ...(limits.length === 0 ? [] : [`Only ${limits.join(', ')}, as requested.`]),

@@ -3,7 +3,7 @@
  * shows one at a time.
  */
 
-import type { EngineNote, Failure, GradeReport, PartResult, TypeProblem } from '#grading';
+import type { EngineNote, Failure, GradeReport, NextStep, PartResult, TypeProblem } from '#grading';
 import { gradeCommand, lessonPath, sourceFolder } from './commands.ts';
 import {
   causeLines,
@@ -27,6 +27,7 @@ import {
 } from './counterexample.ts';
 import { diagnosticLines, warningSection } from './diagnostics.ts';
 import { hang } from './layout.ts';
+import { isUnfinished, nextStepLines, nextStepOf, placeOfStep, stepWords } from './next-step.ts';
 import { problemSection } from './problems.ts';
 import { plural, type Style, shown, standingOf, styleOf, type TextOptions } from './style.ts';
 import { isUnstarted, isUntouched, testsOfPart, todoPlace, todosOf, todoText } from './unstarted.ts';
@@ -38,8 +39,9 @@ export type Topic = {
 } & (
   | { readonly kind: 'problems'; readonly part?: undefined }
   | { readonly kind: 'failure'; readonly part: PartResult; readonly failure: Failure }
-  /** `step`: a Todo was reached. `open`: points are missing, and no run shows why. `bonus`: it has not been started. */
-  | { readonly kind: 'step' | 'open' | 'bonus'; readonly part: PartResult }
+  | { readonly kind: 'next-step'; readonly part: PartResult; readonly step: NextStep }
+  /** `todo`: a Todo was reached. `open`: points are missing, and no run shows why. `bonus`: it has not been started. */
+  | { readonly kind: 'todo' | 'open' | 'bonus'; readonly part: PartResult }
 );
 
 /** The compile problems come first, and then the failures in the report's order. */
@@ -50,16 +52,39 @@ export function topicsOf(report: GradeReport): readonly Topic[] {
     const part = report.parts.find((it) => it.id === failure.part);
     if (part === undefined) return [];
     if (verdict !== 'todo') return isUnstarted(report, part) ? [] : [{ kind: 'failure', id, part, failure, where }];
-    return todosOf(report, part)[0] === failure ? [{ kind: 'step', id: part.id, part, where }] : [];
+    return todosOf(report, part)[0] === failure ? [{ kind: 'todo', id: part.id, part, where }] : [];
   });
-  if (isUntouched(report)) return topics.filter(({ kind }) => kind === 'step'); // a skeleton has made no mistakes
+  // A skeleton has made no mistakes.
+  if (isUntouched(report))
+    return withNextSteps(
+      report,
+      topics.filter(({ kind }) => kind === 'todo'),
+    );
   for (const part of report.parts) {
     const kind = silentKindOf(report, part);
     if (kind === undefined) continue;
-    const later = topics.findIndex((it) => it.part && it.part.id > part.id && (it.kind === 'step' || it.part.bonus));
+    const later = topics.findIndex((it) => it.part && it.part.id > part.id && (it.kind === 'todo' || it.part.bonus));
     topics.splice(later < 0 ? topics.length : later, 0, { kind, id: part.id, part });
   }
-  return problem === undefined ? topics : [{ kind: 'problems', id: 'problems', where: problem }, ...topics];
+  const all = withNextSteps(report, topics);
+  return problem === undefined ? all : [{ kind: 'problems', id: 'problems', where: problem }, ...all];
+}
+
+/**
+ * The next step of an unfinished part comes before that part's failures, and replaces its other topics. In a finished
+ * part, the failures are real, so the step follows them.
+ */
+function withNextSteps(report: GradeReport, others: readonly Topic[]): Topic[] {
+  const topics = others.filter(({ kind, part }) => kind === 'failure' || !isUnfinished(report, part?.id ?? ''));
+  for (const part of report.parts) {
+    const step = nextStepOf(report, part.id);
+    if (step === undefined) continue;
+    const isBefore = ({ part: other }: Topic) =>
+      other !== undefined && (other.id < part.id || (other.id === part.id && !step.comesFirst));
+    const topic = { kind: 'next-step', id: step.id, part, step, where: placeOfStep(step) } as const;
+    topics.splice(topics.findLastIndex(isBefore) + 1, 0, topic);
+  }
+  return topics;
 }
 
 /** The topic for a part that is missing points although none of its tests has a failure to show. */
@@ -96,9 +121,10 @@ export function topicLines(given: GradeReport, topic: Topic, options: TopicOptio
   const report = shown(given, options.unicode);
   const part = shown(topic.part, options.unicode);
   if (topic.kind === 'bonus') return [...bonusLines(report, part, style), ...warningSection(given, style)];
+  if (topic.kind === 'next-step') return stepLines(report, shown(topic.step, options.unicode), style, options);
   const failure = topic.kind === 'failure' ? shown(topic.failure, options.unicode) : undefined;
   const { cause, rows } = diagnosticLines(report, options.typeErrors ?? [], failure, style);
-  if (failure === undefined) return [...(topic.kind === 'step' ? stepLines : openLines)(report, part, style), ...rows];
+  if (failure === undefined) return [...(topic.kind === 'todo' ? todoLines : openLines)(report, part, style), ...rows];
   return [...cause, ...failureLines(report, failure, rows, style, { ...options, room: options.room - cause.length })];
 }
 
@@ -109,8 +135,32 @@ const welcome =
   'You have not written anything yet. Read the lesson, write the first step and save the file. ' +
   'The result will appear here.';
 
+function stepLines(report: GradeReport, step: NextStep, style: Style, options: TopicOptions): string[] {
+  const engineNote = shown(options.engineNotes?.find((it) => it.failure === step.check.id)?.text, options.unicode);
+  // A step that has not been written yet needs no other explanation.
+  const isMistake = step.todos.length === 0 || step.failure.verdict === 'threw';
+  const { cause, rows } = diagnosticLines(
+    report,
+    options.typeErrors ?? [],
+    isMistake ? step.failure : undefined,
+    style,
+  );
+  const room = options.room - cause.length;
+  return [
+    ...cause,
+    ...nextStepLines(report, step, style, { ...options, room, engineNote, diagnostics: rows }),
+    ...(isUntouched(report) ? ['', ...hang('', welcome, style.width)] : []),
+  ];
+}
+
+/** For a part without todos: how far its steps work, which narrows down where the mistake is. */
+function progressLines(report: GradeReport, part: string, style: Style): string[] {
+  const step = nextStepOf(report, part);
+  return step === undefined ? [] : labelled('Steps', `${stepWords(step)} ${step.title}.`, style);
+}
+
 /** Lists the Todos that the tests reached as the next things to write. These are not mistakes. */
-function stepLines(report: GradeReport, part: PartResult, style: Style): string[] {
+function todoLines(report: GradeReport, part: PartResult, style: Style): string[] {
   const waiting = testsOfPart(report, part).filter(({ verdict }) => verdict === 'todo').length;
   return [
     header(`Part ${part.id} ${style.dot} still to do`, style),
@@ -120,6 +170,7 @@ function stepLines(report: GradeReport, part: PartResult, style: Style): string[
         ...command('Write', todoPlace(report, it), style),
         ...labelled('', todoText(it.because), style),
       ]),
+    ...progressLines(report, part.id, style),
     ...labelled('Waiting', `${plural(waiting, 'test')} cannot continue until you write this.`, style),
     ...command('Lesson', lessonPath(report.lab.id), style),
     ...(isUntouched(report) ? ['', ...hang('', welcome, style.width)] : []),
@@ -134,6 +185,7 @@ function bonusLines(report: GradeReport, part: PartResult, style: Style): string
     header(`Part ${part.id} ${style.dot} optional`, style),
     ...labelled('Bonus', `${part.title}: no points yet. You can hand in without it.`, style),
     ...(because ? labelled('So far', because, style) : []),
+    ...progressLines(report, part.id, style),
     ...command('Lesson', lessonPath(report.lab.id), style),
     ...command('Grade it', gradeCommand(report, `--part ${part.id}`), style),
   ];
@@ -154,6 +206,7 @@ function openLines(report: GradeReport, part: PartResult, style: Style): string[
     header(`Part ${part.id} ${style.dot} not established`, style),
     ...lines,
     ...(more.length === 0 ? [] : labelled('Also', more.join(', '), style)),
+    ...progressLines(report, part.id, style),
     ...labelled('Meaning', 'No rule was violated, but the runs never showed that your program obeys these.', style),
   ];
 }
@@ -181,6 +234,7 @@ function failureLines(
     ...claimLines(counterexample, style, { verdict, folder: sourceFolder(report.lab.id, report.program), engineNote }),
     ...diagnostics,
     ...causeLines(counterexample, style),
+    ...progressLines(report, part, style),
     '',
   ];
   const facts = factLines(counterexample, style);

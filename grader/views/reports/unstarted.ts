@@ -11,6 +11,7 @@ export const isUnstarted = (report: GradeReport, part: PartResult): boolean => r
 export function isUntouched(report: GradeReport): boolean {
   const first = report.parts.find((part) => testsOfPart(report, part).length > 0);
   if (first === undefined || report.points + report.bonus > 0 || !isUnstarted(report, first)) return false;
+  if (report.nextSteps?.some(({ done }) => done.length > 0)) return false;
   return report.tests.every(({ verdict }) => ['todo', 'violated', 'not-established'].includes(verdict));
 }
 

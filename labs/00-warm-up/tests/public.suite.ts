@@ -5,7 +5,7 @@ import * as warmUp from './rules/index.ts';
 const { about, answered, anyTicketBut, anyWorld, asks, partA, partB, reports, scriptedD, world } = warmUp;
 const { expect, given, hold, never, releaseAll, sent, wait } = steps;
 
-const hello = partA.scenario({
+export const hello = partA.scenario({
   id: 'hello',
   title: 'one question on a network that loses nothing',
   properties: [warmUp.answerMatches],
@@ -18,7 +18,7 @@ const hello = partA.scenario({
   ],
 });
 
-const threeClients = partA.scenario({
+export const threeClients = partA.scenario({
   id: 'three-clients',
   title: 'three clients ask three questions each, and nothing is lost',
   properties: [warmUp.answerMatches, warmUp.everyQuestionAnswered],
@@ -38,7 +38,7 @@ const threeClients = partA.scenario({
   ],
 });
 
-const lostAsk = partB.scenario({
+export const lostAsk = partB.scenario({
   id: 'lost-ask',
   title: 'the first ask is lost',
   properties: [],
@@ -58,7 +58,7 @@ const lostAsk = partB.scenario({
   ],
 });
 
-const lateAnswers = partB.scenario({
+export const lateAnswers = partB.scenario({
   id: 'late-answers',
   title: 'two answers to one question arrive together, late',
   properties: [],
@@ -106,7 +106,7 @@ const lossyStorm = partB.storm({
     })),
 });
 
-const workedExample = propertyTest({
+export const workedExample = propertyTest({
   id: 'worked-example',
   title: 'the history that the handout explains',
   part: 'C',
@@ -127,7 +127,7 @@ const workedExample = propertyTest({
 const gives = (id: string, ticket?: number) => sent({ from: 's', type: 'answer', where: about(id, ticket) });
 
 /** The client is scripted, so this test does not depend on yours. */
-const restartedServer = scriptedD.scenario({
+export const restartedServer = scriptedD.scenario({
   id: 'restarted-server',
   title: 'the server crashes after answering, and is asked again',
   properties: [],

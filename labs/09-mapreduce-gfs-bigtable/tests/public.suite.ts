@@ -6,7 +6,7 @@ import * as lab from './rules/index.ts';
 const { ask, crash, expect, given, output, restart, wait } = steps;
 const { PERIOD, append, get, put, remove, partA, partB, partC, partD } = lab;
 
-const words: lab.Job = { kind: 'word-count', splits: ['to be or', 'not to be', 'that is it'] };
+export const words: lab.Job = { kind: 'word-count', splits: ['to be or', 'not to be', 'that is it'] };
 const index: lab.Job = { kind: 'inverted-index', splits: times(8, (i) => `page ${i} of many`) };
 const finishes = (periods: number) =>
   expect(output('co', { type: 'finished' }), periods * PERIOD, `The job did not finish within ${periods} periods.`);
@@ -62,7 +62,7 @@ const mapReduce = [
 ];
 
 const appended = (client: string, id: string) => output(client, { type: 'appended', id });
-const appends = (client: string, id: string, periods: number) => [
+export const appends = (client: string, id: string, periods: number) => [
   ask(client, append(id, 'x')),
   expect(
     appended(client, id),
@@ -70,7 +70,7 @@ const appends = (client: string, id: string, periods: number) => [
     `${client} did not answer the append ${id} within ${periods} periods.`,
   ),
 ];
-const reads = (client: string, id: string) => [
+export const reads = (client: string, id: string) => [
   ask(client, { type: 'read', id }),
   expect(output(client, { type: 'records', id }), 20 * PERIOD, `${client} did not answer the read ${id}.`),
 ];
@@ -137,9 +137,9 @@ const gfs = [
   lab.gfsStorm('leases', 'leases', 30),
 ];
 
-const compact = { type: 'compact' } as const;
+export const compact = { type: 'compact' } as const;
 const split = { type: 'split', row: 'm' } as const;
-const fill = (count: number) => times(count, (i) => put(`row${i % 5}`, `c${i % 3}`));
+export const fill = (count: number) => times(count, (i) => put(`row${i % 5}`, `c${i % 3}`));
 
 const bigtable = [
   partC.scenario({

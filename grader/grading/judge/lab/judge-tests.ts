@@ -2,7 +2,7 @@
 
 import { Malformed, ReplayMismatch } from '#engine';
 import { boundsOf } from '../../course/make-world.ts';
-import { allTests, filesOf, type Suite, type Test, type Visibility } from '../../course/suite.ts';
+import { allTests, filesOf, type Suite, type Test, testsAndChecks, type Visibility } from '../../course/suite.ts';
 import { GuestGone } from '../../sandbox/process/frames.ts';
 import type { Progress } from '../api.ts';
 import { judgeTest, stoppedIn, type TestJob, unjudged } from '../kinds/judge-test.ts';
@@ -90,6 +90,11 @@ export function judgeTests(job: LabJob, suite: Suite, session: GradingSession): 
   return judged;
 }
 
+/** Judges the check of a step. It is not among the wanted tests, so it reports no progress. */
+export function judgeCheck(job: LabJob, suite: Suite, check: Test, session: GradingSession): JudgedTest {
+  return resultOf(job, suite, check, { ...session, progress: () => {} }, { place: 0, tests: 1, test: check.id });
+}
+
 function resultOf(job: LabJob, suite: Suite, test: Test, session: GradingSession, progress: TestProgress): JudgedTest {
   const testJob = testJobOf(job, suite, test, session, progress);
   if (isLong(test, job.manifest) && job.longTests?.includes(test.id) === false) return unjudged(testJob, skipped());
@@ -141,7 +146,7 @@ function judgeOne(testJob: TestJob, job: LabJob, session: GradingSession): Judge
 }
 
 export const visibilityOf = (test: Test, suite: Suite): Visibility =>
-  suite.public.includes(test) ? 'public' : 'hidden';
+  suite.hidden.includes(test) ? 'hidden' : 'public';
 
 /** Returns undefined for an error that no program can cause, which is a bug in the grader. */
 function stoppedBy(error: unknown): RuleVerdict | undefined {
@@ -156,7 +161,8 @@ const isEarly = (job: LabJob, test: Test): boolean => failsFast(job) && !isLong(
 /** In the order in which a single worker runs them. The report keeps the suite's order. */
 export function wantedTests(job: LabJob, suite: Suite): readonly Test[] {
   const { test, tests, manifest } = job;
-  const wanted = allTests(suite).filter(
+  if (job.onlySteps) return [];
+  const wanted = (test === undefined ? allTests(suite) : testsAndChecks(suite)).filter(
     (it) =>
       wantsPart(job, it.part) &&
       (test === undefined || it.id === test) &&

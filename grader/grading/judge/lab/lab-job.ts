@@ -2,6 +2,7 @@
  * The job that a worker judges. This file imports neither the simulator nor any tests, because the main thread does not
  * need them and would start more slowly.
  */
+import type { StepTodo } from '../../course/lesson-steps.ts';
 import type { Manifest } from '../../course/manifest.ts';
 import type { Problem } from '../../loader/program.ts';
 import type { BuildResult, BuiltProgram } from '../../sandbox/build/program.ts';
@@ -19,6 +20,8 @@ export interface LabJob extends Asked {
   readonly suiteHash: string;
   /** The hand-in files that differ from their skeletons. */
   readonly edited: readonly string[];
+  /** The todos that are left in the program. */
+  readonly todos: readonly StepTodo[];
   /** See `Program`. */
   readonly standIns?: readonly string[] | undefined;
   /** Cached results by test id. These tests need not run. */

@@ -1,16 +1,18 @@
 /** Builds the report of a lab from the results of its tests. */
+
 import { boundsOf } from '../../course/make-world.ts';
-import { allTests, filesOf, type Suite, type Test } from '../../course/suite.ts';
+import { allTests, filesOf, type Suite, type Test, testsAndChecks } from '../../course/suite.ts';
 import type { EngineNote } from '../api.ts';
 import { unjudged } from '../kinds/judge-test.ts';
-import type { GradeReport } from '../report.ts';
+import type { GradeReport, PartResult } from '../report.ts';
 import { show } from '../runs/shrink-counterexample.ts';
 import { notRunAfter, type RuleVerdict, skipped } from '../verdict.ts';
 import { failsFast, isRedundant, severityIn } from './fail-fast.ts';
 import { failuresOf } from './failures.ts';
 import { byImportance, unstartedParts } from './importance.ts';
-import { checkCancelled, type GradingSession, originOf, visibilityOf, wantedTests } from './judge-tests.ts';
+import { checkCancelled, type GradingSession, judgeCheck, originOf, visibilityOf, wantedTests } from './judge-tests.ts';
 import { isQuick, type LabJob, wantsPart } from './lab-job.ts';
+import { isUnderWay, nextSteps, unfinishedUpTo } from './next-steps.ts';
 import { type JudgedTest, scoreParts, totals } from './score.ts';
 import { standInsOf, withWaiting } from './stand-ins.ts';
 import { STOPS_MAX } from './test-queue.ts';
@@ -28,16 +30,32 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   const all = allTests(suite);
   const wanted = wantedTests(job, suite);
   const byId = withWaiting(countedTests(job, wanted, suite, judged), job, suite);
-  const counted = all.flatMap(({ id }) => byId.get(id) ?? []);
+  const counted = testsAndChecks(suite).flatMap(({ id }) => byId.get(id) ?? []);
   // With --test, only the points that depend on that test count.
   const scored = scoreParts(manifest, job.test === undefined ? all : wanted, counted);
-  const parts = scored.filter(({ id }) => wantsPart(job, id));
+  const check = wanted.find(({ step }) => step !== undefined);
+  const parts = check === undefined ? scored.filter(({ id }) => wantsPart(job, id)) : withoutPoints(job, check.part);
   const tests = counted.map(({ result }) => result);
   const asked = { part: job.part ?? null, test: job.test ?? null };
-  const unstarted = unstartedParts({ parts, tests, asked }, editedParts(all, job.edited));
   const shrinking = { bounds: boundsOf(manifest), origin: originOf(job, suite), alive: () => checkCancelled(session) };
-  const { failures, engineNotes, made } = failuresOf(byImportance(counted, { parts, unstarted }), job.show, (it) => {
-    const test = all.find(({ id }) => id === it.test.id);
+  const stepNotes: EngineNote[] = [];
+  const steps = nextSteps(job, suite, parts, counted, {
+    judge: (test) => judgeCheck(job, suite, test, session),
+    show(test, failure) {
+      const isKnown = failure.shown !== undefined || test.kind === 'property-test';
+      const shown = isKnown ? failure.shown : show({ ...shrinking, test, isNamed: false }, failure, session.runner());
+      if (shown?.engineNote !== undefined) stepNotes.push({ failure: test.id, text: shown.engineNote });
+      return shown;
+    },
+  });
+  const begun = [check?.part, ...steps.filter(isUnderWay).map(({ part }) => part)];
+  const idle = unstartedParts({ parts, tests, asked }, editedParts(all, job.edited));
+  const unstarted = idle.filter((id) => !begun.includes(id));
+  const groups = byImportance(counted, { parts, unstarted }).sort(
+    (a, b) => unfinishedUpTo(a.part, steps) - unfinishedUpTo(b.part, steps),
+  );
+  const { failures, engineNotes, made } = failuresOf(groups, job.show, (it) => {
+    const test = wanted.find(({ id }) => id === it.test.id);
     if (test === undefined || test.kind === 'property-test') return undefined;
     return show({ ...shrinking, test, isNamed: job.test === test.id }, it.failure, session.runner());
   });
@@ -60,14 +78,31 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
     problems: problemsOf(job, all),
     failures,
     unstarted,
+    ...(steps.length > 0 && { nextSteps: steps }),
     parts,
     tests,
   };
   const shown = counted
     .filter((test) => test.failures.some((it) => made.has(it)))
     .map((test) => ({ ...test, failures: test.failures.map((it) => ({ ...it, shown: made.get(it) ?? it.shown })) }));
-  return { report, engineNotes, shown };
+  return { report, engineNotes: [...engineNotes, ...stepNotes], shown };
 }
+
+/** The part of a step's check, which earns nothing. */
+const withoutPoints = ({ manifest }: LabJob, part: string): PartResult[] =>
+  manifest.parts
+    .filter(({ id }) => id === part)
+    .map(({ id, title, bonus = false }) => ({
+      id,
+      title,
+      bonus,
+      buildsOn: [],
+      points: 0,
+      of: 0,
+      properties: [],
+      charges: [],
+      cap: null,
+    }));
 
 /** A file that only unassigned parts need may be missing or unfinished. */
 function problemsOf({ problems, unusable, parts }: LabJob, tests: readonly Test[]): GradeReport['problems'] {

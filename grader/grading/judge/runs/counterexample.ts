@@ -42,7 +42,7 @@ function sectionsOf(rule: Rule | null, lab?: Lab, earlier?: string): Pick<Counte
   // A rule that only sets the scene for a scenario has no points, and so no section.
   const isStated = earlier !== undefined || lab.parts.some(({ points }) => Object.hasOwn(points, rule.id));
   return {
-    lecture: notes === undefined ? null : `${notes}/notes.md#${rule.lecture}`,
+    lecture: notes === undefined || rule.lecture === undefined ? null : `${notes}/notes.md#${rule.lecture}`,
     ...(isStated && { spec: `${earlier ?? lab.id}/spec.md#${rule.id}` }),
   };
 }

@@ -3,6 +3,7 @@
  * benchmarks, by `lockstep etcd`, and by the test that grading with and without a guest gives the same bytes.
  */
 
+import { stepTodosIn } from '../../course/lesson-steps.ts';
 import { boundsOf } from '../../course/make-world.ts';
 import { editedFiles, loadManifest, loadSuite, sourceHash, suiteHash } from '../../loader/index.ts';
 import { loadUnsandboxed } from '../../sandbox/guest/load.ts';
@@ -43,6 +44,7 @@ export async function gradeLocally(
     manifest,
     program: given.label,
     edited: editedFiles(manifest, given),
+    todos: stepTodosIn(given.files),
     standIns: given.standIns,
     sourceHash: sourceHash(given),
     suiteHash: suiteHash(lab),

@@ -2,9 +2,11 @@
  * The main thread's side of grading. It builds the program, maintains a pool of workers for the lab, and lets them
  * share the tests.
  */
+
 import { randomUUID } from 'node:crypto';
 import { availableParallelism, totalmem } from 'node:os';
 import { join } from 'node:path';
+import { stepTodosIn } from '../../course/lesson-steps.ts';
 import {
   cacheKeyOf,
   courseRoot,
@@ -14,7 +16,7 @@ import {
   sourceHash,
   suiteHash,
 } from '../../loader/index.ts';
-import { hiddenEntry, pictureEntry, publicEntry } from '../../loader/load-suite.ts';
+import { hiddenEntry, pictureEntry, publicEntry, stepsEntry } from '../../loader/load-suite.ts';
 import { withParts } from '../../loader/student-copy.ts';
 import { type BuildCache, type BuiltProgram, buildProgram } from '../../sandbox/index.ts';
 import { bundleEntry } from '../../sandbox/process/bundle.ts';
@@ -116,6 +118,7 @@ export function openJudge(options: JudgeOptions = {}): Judge {
         manifest,
         program: program.label,
         edited: editedFiles(manifest, program),
+        todos: stepTodosIn(program.files),
         standIns: program.standIns,
         ...hashes,
         ...asked,
@@ -251,12 +254,14 @@ function bundleFor(lab: string, side: 'guest' | 'judge') {
   const [name, file] =
     side === 'guest' ? ['serveGuest', 'sandbox/guest/serve.ts'] : ['serveJudge', 'judge/workers/worker-main.ts'];
   const hidden = hiddenEntry(lab, courseRoot);
+  const steps = stepsEntry(lab, courseRoot);
   const picture = side === 'judge' ? pictureEntry(lab, courseRoot) : undefined;
   const entry = `import { ${name} } from ${JSON.stringify(join(kitRoot, 'grader/grading', file))};
 import { publicTests } from './${publicEntry(lab)}';
 ${hidden === undefined ? 'const hiddenTests = [];' : `import { hiddenTests } from './${hidden}';`}
+${steps === undefined ? 'const stepChecks = [];' : `import { stepChecks } from './${steps}';`}
 ${picture === undefined ? 'const picture = undefined;' : `import { picture } from './${picture}';`}
-${name}({ lab: '${lab}', public: publicTests, hidden: hiddenTests, picture });
+${name}({ lab: '${lab}', public: publicTests, hidden: hiddenTests, stepChecks, picture });
 `;
   return bundleEntry({ entry, resolveDir: courseRoot, outFile: `${side}.cjs` });
 }

@@ -3,7 +3,7 @@
  */
 import { type MessagePort, parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { boundsOf } from '../../course/make-world.ts';
-import { allTests, filesOf, type Suite } from '../../course/suite.ts';
+import { filesOf, type Suite, testsAndChecks } from '../../course/suite.ts';
 import { openWorkerChannel } from '../../sandbox/process/worker-channel.ts';
 import { Cancelled, type GradingSession, judgeTests } from '../lab/judge-tests.ts';
 import { entriesIn } from '../lab/lab-files.ts';
@@ -67,7 +67,7 @@ export function serveJudge(suite: Suite): void {
   main.on('message', (message: ToWorker) => {
     if (message.kind !== 'begin') return say(answer(message));
     guests = message.guests;
-    const tests = allTests(suite).map((test) => ({
+    const tests = testsAndChecks(suite).map((test) => ({
       id: test.id,
       part: test.part,
       kind: test.kind,

@@ -7,7 +7,7 @@ import type { Bounds, LiveProgram, StartBoot } from '#engine';
 import { blind, Recorder, Writer } from '#engine';
 import { anyJson } from '../../codec/index.ts';
 import { backendOf, makeWorld, type Run, settingOf } from '../../course/make-world.ts';
-import { allTests, type ModelCheck, type Protocol, type Suite, type Test } from '../../course/suite.ts';
+import { type ModelCheck, type Protocol, type Suite, type Test, testsAndChecks } from '../../course/suite.ts';
 import type { BuiltProgram } from '../build/program.ts';
 import { type GuestChannel, openGuestChannel } from '../process/guest-channel.ts';
 import { tuneEngine } from '../process/tune-engine.ts';
@@ -50,7 +50,7 @@ class Server {
 
   constructor(channel: GuestChannel, suite: Suite) {
     this.channel = channel;
-    this.tests = new Map(allTests(suite).map((test) => [test.id, test]));
+    this.tests = new Map(testsAndChecks(suite).map((test) => [test.id, test]));
   }
 
   execute(command: Command): void {

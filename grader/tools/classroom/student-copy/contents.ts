@@ -94,7 +94,7 @@ async function labFiles(lab: Manifest, selection: Selection, root: string): Prom
   for (const path of filesUnder(`labs/${id}`, root)) {
     const name = posix.relative(`labs/${id}`, path);
     if (
-      /^tests\/(rules\/domain\.ts$|(cluster|picture|playground)\.ts$|etcd\/)/.test(name) ||
+      /^tests\/(rules\/domain\.ts$|(cluster|picture|playground|steps)\.ts$|etcd\/)/.test(name) ||
       handout.includes(`](${name})`)
     )
       copy(path);

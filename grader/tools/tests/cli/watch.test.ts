@@ -54,7 +54,9 @@ test('edit, fail, hint, fix, pass, next lab; and after kill -9 it resumes', { ti
     client,
     read(client).replace(/todo\(".*/, "this.output({ type: 'answered', id: message.id, ticket: message.ticket });"),
   );
-  await first.shows(/D★ ○ 0 of 20.*Part A is done.*Part B · [\w-]+ · counterexample.*Likely/s);
+  await first.shows(/D★ ○ 0 of 20.*Part A is done.*Part B · Next: B1\..*did not ask again/s);
+  write(client, read(client).replace(/todo\('B.*/g, 'false;'));
+  await first.shows(/Part B · [\w-]+ · counterexample.*Likely/s);
   first.pty.write('h');
   await first.shows('Hint 1 of');
   await expect.poll(() => read('labs/logbook.txt'), { timeout: 60_000 }).toMatch(/^hints 00-warm-up B\/[\w-]+ 1$/m);
@@ -98,7 +100,7 @@ test('NO_COLOR, on a file system that reports no changes; a reset keeps the work
   write(client, `${read(client)}}`);
   await shows('The program cannot run yet');
   pty.write('xy');
-  await shows(/Your work is in \.lockstep\/before-reset\/00-1.*still to do/s);
+  await shows(/Your work is in \.lockstep\/before-reset\/00-1.*Next: A1/s);
   expect(read('.lockstep/before-reset/00-1/client.ts')).toMatch(/\n\}$/);
   expect(bytes()).not.toMatch(/\[[\d;]*m/);
 });

@@ -1,0 +1,92 @@
+/**
+ * The steps of a lesson (A1, A2, …). Each has a `todo` in the skeleton, and checks that pass without the later steps.
+ * Checks earn no points. They only tell a student how far they have got (`judge/lab/next-steps.ts`).
+ */
+import type { Step } from '#engine';
+import type { LessonStep, PropertyTest, Rule, Scenario, StepCheck, Test } from './suite.ts';
+
+/** A scenario that exists only to check a step. Its run ends when its script does. */
+type OwnScenario = Pick<Scenario, 'protocol' | 'world' | 'script'> & Partial<Pick<Scenario, 'properties'>>;
+type OwnPropertyTest = Pick<PropertyTest, 'call' | 'cases' | 'check'>;
+
+/**
+ * The checks of one step, named `step-a4`, `step-a4-2`, … A check passes if its script finishes and none of its
+ * properties is violated. Any scenario or property test of the lab can serve as one.
+ */
+export function lessonStep(
+  id: string,
+  title: string,
+  file: string,
+  checks: readonly (Scenario | OwnScenario | OwnPropertyTest)[],
+): StepCheck[] {
+  const name = `step-${id.toLowerCase()}`;
+  const ownRule: Rule = {
+    id: name,
+    class: 'result',
+    rule: `Step ${id} works: ${title}.`,
+    source: 'the lesson',
+    cause: `Step ${id} is not finished, or differs from what the lesson describes.`,
+  };
+  return checks.map((check, place) => {
+    const common = {
+      id: place === 0 ? name : `${name}-${place + 1}`,
+      title: 'title' in check ? check.title : `a check of step ${id}`,
+      part: partOfStep(id),
+      step: { id, title, file },
+      ownRule,
+    };
+    if ('call' in check) return { ...check, ...common, kind: 'property-test' };
+    const { protocol, world, properties = [] } = check;
+    // Whatever keeps the script from finishing is a failure, with a run to look at.
+    const script = check.script.map((it): Step => (it.kind === 'given' ? { ...it, kind: 'expect' } : it));
+    if (!('kind' in check)) script.push({ kind: 'end' });
+    return { ...common, kind: 'scenario', protocol, world, properties, script };
+  });
+}
+
+/** Finds a test to use as a check. Throws unless it is a scenario or a property test. */
+export function testNamed(tests: readonly Test[], id: string): Scenario | PropertyTest {
+  const test = tests.find((it) => it.id === id);
+  if (test?.kind === 'scenario' || test?.kind === 'property-test') return test;
+  throw new Error(`A step names "${id}", but there is no such scenario or property test.`);
+}
+
+export const partOfStep = (id: string): string => id.charAt(0);
+
+/** Each step once, in the order of the checks. */
+export const stepsOf = (checks: readonly StepCheck[]): LessonStep[] => [
+  ...new Map(checks.map(({ step }) => [step.id, step])).values(),
+];
+
+/** "A4: fetch the parts" → "A4". A step has a single digit, so ids can be compared as strings. */
+export const stepOfTodo = (text: string): string | undefined => /^([A-Z]\d):/.exec(text)?.[1];
+
+/** A call of `todo` that names its step. */
+export interface StepTodo {
+  readonly step: string;
+  readonly file: string;
+  readonly line: number;
+  /** Without the step's id. */
+  readonly text: string;
+}
+
+/** Comments and strings are matched too, so that nothing inside them is mistaken for a call. */
+const todoOrSkipped = /\btodo\(\s*(['"`])((?:\\.|(?!\1)[^\\\n])*)\1|\/\/.*|\/\*[\s\S]*?(?:\*\/|$)|(['"`]).*?\3/g;
+
+/** The todos that are left in these files (name → text), whether or not a run would reach them. */
+export function stepTodosIn(files: ReadonlyMap<string, string>): StepTodo[] {
+  const todos: StepTodo[] = [];
+  for (const [file, source] of files) {
+    let line = 1;
+    let counted = 0;
+    for (const match of source.matchAll(todoOrSkipped)) {
+      const text = match[2] ?? '';
+      const step = stepOfTodo(text);
+      if (step === undefined) continue;
+      line += source.slice(counted, match.index).split('\n').length - 1;
+      counted = match.index;
+      todos.push({ step, file, line, text: text.slice(`${step}:`.length).trim() });
+    }
+  }
+  return todos;
+}
