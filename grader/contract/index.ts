@@ -24,15 +24,15 @@ export interface WriteOptions {
 }
 
 /** A list that grows at the end and can be trimmed at either end. Indices start at 1, as in the papers. */
-export interface Log {
+export interface Log<Entry = Json> {
   /** The index of the oldest entry: 1, or one past the last discarded entry. */
   readonly first: number;
   /** The index of the newest entry, or `first - 1` if the log is empty (0 for a new log). */
   readonly length: number;
   /** Appends `value` and returns its index. */
-  append(value: Json, options?: WriteOptions): number;
+  append(value: Entry, options?: WriteOptions): number;
   /** Returns a copy of the entry at `index`, or `undefined` if `index` is outside `first … length`. */
-  read(index: number): Json | undefined;
+  read(index: number): Entry | undefined;
   /**
    * Removes the entries `index … length`. Removes nothing if `index` is past the end, and everything if it is before
    * `first`.
@@ -47,13 +47,20 @@ export interface Log {
 
 /** Stable storage: its contents survive a crash of the node. */
 export interface Storage {
-  get(key: string): Json | undefined;
+  /**
+   * Returns a copy of the value, or `undefined` if there is none. Name the type that you stored, as in
+   * `get<number>('round')`; the compiler takes your word for it.
+   */
+  get<Value = Json>(key: string): Value | undefined;
   set(key: string, value: Json, options?: WriteOptions): void;
   delete(key: string, options?: WriteOptions): void;
   /** Returns the keys that start with `prefix`, sorted by UTF-16 code unit. */
   keys(prefix?: string): string[];
-  /** Returns the log with this name. You don't need to create it: every log starts out empty. */
-  log(name: string): Log;
+  /**
+   * Returns the log with this name. You don't need to create it: every log starts out empty. Name the type of its
+   * entries, as in `log<string>('names')`.
+   */
+  log<Entry = Json>(name: string): Log<Entry>;
 }
 
 /**

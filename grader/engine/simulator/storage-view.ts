@@ -60,7 +60,7 @@ export function storageFor(actions: NodeActions, store: Store): Storage {
       }
       return log;
     },
-  });
+  }) as Storage; // only the program knows the types of its values
 }
 
 function logFor(actions: NodeActions, store: Store, log: string): Log {

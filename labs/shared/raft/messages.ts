@@ -15,6 +15,13 @@ const Count = Type.Integer({ minimum: 0 });
 /** Stored under the key `hardState`. It is one record so that a crash cannot separate the term from its vote. */
 export type HardState = { currentTerm: number; votedFor: string | null };
 
+// Tells the compiler what `this.storage.get('hardState')` returns.
+declare module '#contract' {
+  interface Storage {
+    get(key: 'hardState'): HardState | undefined;
+  }
+}
+
 /** A client's operation on the key-value store (lab 06). */
 export const Operation = Type.Union([
   tagged('put', { key: Type.String(), value: Type.String() }),

@@ -2,7 +2,7 @@
  * The nodes of the reference search: every step copies one node's fields into a new instance and runs a handler there.
  * It only supports models whose fields are JSON data, lists, Maps and Sets, and share no object.
  */
-import type { Json, NodeConstructor, NodeId, Port, Storage, WriteOptions } from '#contract';
+import type { Json, Log, NodeConstructor, NodeId, Port, Storage, WriteOptions } from '#contract';
 import type { NodePlan, WriteOp } from '#engine';
 import { type CallKind, canonical, type Effect, enter, MESSAGE, REQUEST, SharedNode, START, valueIn } from '#engine';
 
@@ -161,7 +161,7 @@ export class ReferenceHandlers {
       throw new Error('a model of the reference search only appends to its logs');
     };
     return {
-      get: (key) => {
+      get: (key: string) => {
         const value = this.content.keys[key];
         return value === undefined ? undefined : valueIn(canonical(value));
       },
@@ -176,7 +176,7 @@ export class ReferenceHandlers {
         Object.keys(this.content.keys)
           .filter((key) => key.startsWith(prefix))
           .sort(),
-      log: (log) => ({
+      log: (log): Log => ({
         first: 1,
         get length() {
           return entries(log).values.length;
@@ -191,7 +191,7 @@ export class ReferenceHandlers {
         truncateFrom: none,
         discardBefore: none,
       }),
-    };
+    } as Storage; // only the model knows the types of its values
   }
 }
 

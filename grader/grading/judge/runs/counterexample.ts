@@ -121,6 +121,7 @@ export function counterexampleOf(
   const scored = ending.kind === 'node-error' ? null : (ending.violation.property ?? ownRuleOf(test));
   const earlier = ending.kind === 'violated' ? ending.violation.earlier : undefined;
   const rule = earlier?.rule ?? scored;
+  const hasCrash = replayed.events.some(({ kind }) => kind === 'crash');
   const plans = world.states.map(({ plan }) => plan);
   return {
     property: scored?.id ?? null,
@@ -128,7 +129,7 @@ export function counterexampleOf(
     source: rule?.source ?? null,
     because: ending.kind === 'node-error' ? ending.nodeError.text : ending.violation.because + repeating(world.outcome),
     where: (ending.kind === 'node-error' ? ending.nodeError.at : undefined) ?? null,
-    cause: rule?.cause ?? null,
+    cause: (hasCrash ? undefined : rule?.causeWithoutCrash) ?? rule?.cause ?? null,
     ...sectionsOf(rule, lab, earlier?.notes),
     seed: test.kind === 'model-check' ? null : seed, // a model check uses no randomness
     shrunk: null,

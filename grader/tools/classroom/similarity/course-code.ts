@@ -38,7 +38,7 @@ export function handedOut(lab: Manifest, released: readonly string[]): Sources {
     );
     return [...given.map((name) => givenPath(id, name)), ...names.map((name) => `labs/${id}/${name}`)];
   });
-  const lessons = ['labs/README.md', ...paths.filter((path) => path.endsWith('.md'))];
+  const lessons = ['labs/README.md', 'labs/typescript.md', ...paths.filter((path) => path.endsWith('.md'))];
   return [
     ...soFar.flatMap((it) => filesOf(it, { kind: 'skeleton' })),
     ...solved.flatMap((it) => filesOf(it, { kind: 'solution' })),

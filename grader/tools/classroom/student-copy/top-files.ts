@@ -16,6 +16,7 @@ export function topFiles(labs: readonly Manifest[], root: string): Files {
     ['LICENSE', read('LICENSE')],
     ['labs/testing.md', readGuide('labs/testing.md')],
     ['labs/cluster.md', readGuide('labs/cluster.md')],
+    ['labs/typescript.md', readGuide('labs/typescript.md')],
     changed('tsconfig.json', (it) => ({
       compilerOptions: { ...it.compilerOptions, rootDirs: ['labs', 'solutions'] },
       include: ['labs', 'solutions'],

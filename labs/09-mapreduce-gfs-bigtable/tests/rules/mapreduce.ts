@@ -185,6 +185,9 @@ export const jobFinishes = property<{ last: Ref | null; isFinished: boolean }>({
   cause:
     'Map output dies with its worker, even one that restarts before you notice. A worker must not wait for it for ' +
     'ever, because it may be the only one left to run that map again. A silent worker may also come back.',
+  causeWithoutCrash:
+    'A task is never assigned, finished or reported. Follow the last one that started: is it waiting for map output, ' +
+    'or did the file system reply with an error? Even a task without records must create its file before the rename.',
   initial: () => ({ last: null, isFinished: false }),
   on: {
     output: (state, { value, ref }) => ({ last: ref, isFinished: state.isFinished || value.type === 'finished' }),

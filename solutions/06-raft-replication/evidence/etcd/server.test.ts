@@ -34,15 +34,15 @@ function fakeStorage(happened: unknown[]): Storage {
     },
   } satisfies Log;
   return {
-    get: (key) => values.get(key),
+    get: (key: string) => values.get(key),
     set(key, value) {
       happened.push(['set', key]);
       values.set(key, value);
     },
     delete: (key) => void values.delete(key),
     keys: () => [...values.keys()],
-    log: () => log,
-  };
+    log: (): Log => log,
+  } as Storage;
 }
 
 /** Server b, the second of three. `answer` prepares the library's next answer. */

@@ -50,6 +50,24 @@ describe('the order of failures', () => {
       expect(groupsOf(samples).map(({ all }) => all[0].failure.id)).toEqual(['x', 'y']);
   });
 
+  test('the simplest test comes first, whatever fails in harder tests, unless an earlier part fails', () => {
+    const kinds: Kind[] = ['error', 'safety', 'liveness', 'result', 'cost', 'convention'];
+    const judgedOf = (sample: Sample, kind: TestResult['kind']) => {
+      const { test, failure } = groupsOf([sample])[0]!.all[0];
+      const result = { ...test, kind, intensity: { events: 9, deliveries: 9, faults: 0 } };
+      return { result, ruleVerdicts: new Map(), failures: [failure] };
+    };
+    const firstOf = (simple: Sample, hard: Sample) =>
+      byImportance([judgedOf(hard, 'storm'), judgedOf(simple, 'scenario')], { parts, unstarted: [] })[0]?.all[0].failure
+        .id;
+    for (const own of kinds) {
+      for (const other of kinds)
+        for (const part of 'BC')
+          expect(firstOf(['B', 'simple', own], [part, 'hard', other, { length: 1 }])).toBe('simple');
+      expect(firstOf(['B', 'simple', own], ['A', 'hard', own])).toBe('hard');
+    }
+  });
+
   test('a long wait comes after a lesser rule that the same test breaks in a short run; a safety violation does not', () => {
     const firstOf = (kind: Kind, length: number) => {
       const [long] = groupsOf([['A', 'long', kind, { length: 900 }]]);
