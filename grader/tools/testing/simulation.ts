@@ -3,7 +3,7 @@ import type { Json, NodeId } from '#contract';
 import type { Choice, LiveProgram, Move, NodeBackend, NodePlan, NodeView, TraceEvent } from '#engine';
 import { LiveBackend, ManualWorld, REFUSED, RunState } from '#engine';
 import { boundsOf, type Manifest, type WorldTest } from '#grading';
-import { backendOf, counterexampleOf, watchRun } from '#grading/portable';
+import { backendOf, counterexampleOf, rulesOut, watchRun } from '#grading/portable';
 import { renderCounterexample } from '#views';
 
 export interface SimulationSetup {
@@ -15,6 +15,8 @@ export interface SimulationSetup {
   readonly print: (line: string) => void;
   /** The only node that runs the program. The others do nothing. */
   readonly only?: NodePlan;
+  /** As in a `PlaygroundWorld`. */
+  readonly outsideModel?: readonly string[] | undefined;
   /** A scenario from the playground: see `openScenario`. */
   readonly isSaved?: boolean;
 }
@@ -58,7 +60,7 @@ export class Simulation {
 
   /** What has ended the run, unless it ended well or is still going. */
   get failure(): string | undefined {
-    const { test, seed, manifest } = this.setup;
+    const { test, seed, manifest, outsideModel = [] } = this.setup;
     const { outcome } = this.world;
     if (outcome === undefined) return undefined;
     if (outcome.kind === 'events-max')
@@ -72,7 +74,14 @@ export class Simulation {
       return [kind === 'todo' ? `Still to do: ${text}` : text, this.engineNote ?? [], where ?? []].flat().join('\n');
     }
     const found = counterexampleOf(test, seed, { judged: this.judged(), events: this.events }, manifest);
-    return found === null ? undefined : `\n${renderCounterexample(found)}`;
+    if (found === null) return undefined;
+    const fault = outsideModel.find((entry) => this.world.actions.some((action) => rulesOut(entry, action)));
+    const caveat =
+      fault === undefined
+        ? ''
+        : `This part of the lab rules out "${fault}", so your program may not be to blame. ` +
+          'To check no rules, pass { rules: false } to startCluster.\n';
+    return `${caveat}\n${renderCounterexample(found)}`;
   }
 
   /** Throws if there is no such node. */

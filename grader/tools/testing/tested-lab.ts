@@ -82,7 +82,8 @@ export class TestedLab {
   async startCluster(setup: ClusterSetup = {}): Promise<TestCluster> {
     const [world] = await this.worldsFor(setup.part);
     const nodes = world.plan.nodes.map((it) => withOptions(it, setup.options));
-    const simulation = await this.simulate({ test: testOf(world, nodes, setup), seed: setup.seed ?? 1 });
+    const test = testOf(world, nodes, setup);
+    const simulation = await this.simulate({ test, seed: setup.seed ?? 1, outsideModel: world.outsideModel });
     simulation.advanceTo(0);
     return new TestCluster(simulation);
   }

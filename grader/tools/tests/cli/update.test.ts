@@ -71,3 +71,9 @@ test("says so if a change to the teacher's own file breaks the program", async (
 test('says so if it cannot check', async () => {
   expect(await student('waiting;', false).update(renamed)).toContain('lab 03 may no longer compile');
 });
+
+test('finds what an update breaks in a file that the student has added', async () => {
+  const { root, update } = student("type Id = import('./lib/id.ts').Id;");
+  writeFile(join(root, 'labs/03-tiny/lib/id.ts'), "export type Id = import('../messages.ts').Ask['id'];");
+  expect(await update({ [MESSAGES]: 'export interface Ask { key: number }\n' })).toContain('labs/03-tiny/lib/id.ts:1');
+});

@@ -75,6 +75,13 @@ test.each([true, false])('a violation fails the test of a cluster if rules is %s
   expect(cluster.nodes(Client).map(({ outputs }) => outputs.length)).toEqual([2, 0]);
 });
 
+test('a violation after a fault that the lab rules out says so', async () => {
+  const client = (await labWith().lab.startCluster()).node('c1');
+  client.request(ask);
+  client.crash();
+  expect(() => client.restart()).toThrow('rules out "crash"');
+});
+
 test('a mistake in a test is an error that says what there is', async () => {
   const { lab } = labWith();
   await expect(lab.startNode(classNamed('Mine'))).rejects.toThrow('Its nodes are: c1 (Client)');
