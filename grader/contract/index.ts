@@ -94,7 +94,7 @@ export interface Port {
   now(): number;
   random(): number;
   output(value: unknown): void;
-  note(text: string, data?: unknown): void;
+  note(...values: readonly unknown[]): void;
 }
 
 /**
@@ -139,8 +139,8 @@ export interface NodeMembers<Message, Request, Output, Options> {
   random(): number;
   /** Passes `value` up to the application. */
   output(value: Output): void;
-  /** Adds a note to the trace of the run, for debugging. It has no other effect. */
-  note(text: string, data?: Json): void;
+  /** The same as `console.log`: shows any values at this event of the run, for debugging. It has no other effect. */
+  note(...values: readonly unknown[]): void;
   /** Called every time the node boots. Only `storage` and `disk` survive a crash. */
   onStart(): void;
   /** Called when the application makes a request. */
@@ -204,8 +204,8 @@ export function nodeClass(current: () => Port): NodeConstructor {
     output(value: unknown) {
       this.#port.output(value);
     }
-    note(text: string, data?: unknown) {
-      this.#port.note(text, data);
+    note(...values: readonly unknown[]) {
+      this.#port.note(...values);
     }
   }
   const { prototype } = Node;

@@ -10,3 +10,4 @@ export * from './model-checker/index.ts';
 export * from './shrinker/index.ts';
 export * from './simulator/index.ts';
 export * from './trace/index.ts';
+export * from './tracer/index.ts';

@@ -25,6 +25,7 @@ const benchmarks: { readonly [name: string]: () => Promise<Benchmark> } = {
   'nemesis-wrong': async () => (await import('./nemesis.ts')).wrongPrograms,
   handout: async () => (await import('./incremental.ts')).handout,
   check: async () => (await import('./incremental.ts')).check,
+  printing: async () => (await import('./printing.ts')).printing,
   play: async () => (await import('./playground.ts')).playground,
   class: async () => (await import('./classes.ts')).wholeClass,
 };
@@ -32,7 +33,7 @@ const benchmarks: { readonly [name: string]: () => Promise<Benchmark> } = {
 export const benchNames: readonly string[] = Object.keys(benchmarks);
 
 /** These take minutes. */
-const onlyByName = /^(rumours|loop|class|wrong|full|cluster|nemesis|play|handout|check)\b/;
+const onlyByName = /^(rumours|loop|class|wrong|full|cluster|nemesis|play|printing|handout|check)\b/;
 
 /**
  * Runs the benchmarks with these names. Without names it runs all, except those of `onlyByName`. `commit` replaces each

@@ -44,9 +44,6 @@ export const anyEffect: fc.Arbitrary<TraceEffect> = fc.oneof(
   }),
   fc.record({ kind: is('get'), copy: fc.constantFrom(0, 1), page: fc.nat(9), soft: fc.boolean() }),
   fc.record({ kind: is('output'), value: json }),
-  fc
-    .tuple(fc.record({ kind: is('note'), text }), maybe('data', json))
-    .map(([note, data]): TraceEffect => ({ ...note, ...data })),
 );
 
 const cause: fc.Arbitrary<Cause> = fc.oneof(
@@ -65,6 +62,8 @@ const handler = fc
     fc.record({ kind: is('handler'), node, cause, effects: fc.array(anyEffect, { maxLength: 5 }) }),
     maybe('cut', fc.record({ lost: fc.nat(3) })),
     maybe('status', json),
+    maybe('notes', fc.array(fc.record({ text, at: fc.record({ file: text, line: fc.nat() }), after: fc.nat(6) }))),
+    maybe('changes', fc.array(fc.record({ path: fc.tuple(text), value: text, text }))),
     maybe('node-error', nodeError),
   )
   .map(([it, ...more]) => Object.assign({}, it, ...more) as typeof it);

@@ -1,6 +1,6 @@
 /** Hand-written runs for tests: every call adds one event. */
 import type { Json, NodeId } from '#contract';
-import { type Cause, type NodeError, type Ref, refOf, type TraceEffect, type TraceEvent } from '#engine';
+import { type Cause, type Details, type NodeError, type Ref, refOf, type TraceEffect, type TraceEvent } from '#engine';
 
 export const send = (to: NodeId, message: Json): TraceEffect => ({
   kind: 'send',
@@ -24,7 +24,9 @@ export const store = (key: string, value: Json): TraceEffect => ({
 });
 export const timer = (name: string, ms: number): TraceEffect => ({ kind: 'set-timer', name, ms });
 
-export interface After {
+export const printed = (text: string): Details => ({ notes: [{ text, at: { file: 'node.ts', line: 7 }, after: 0 }] });
+
+export interface After extends Details {
   readonly cut?: { readonly lost: number };
   readonly status?: Json;
   readonly nodeError?: NodeError;

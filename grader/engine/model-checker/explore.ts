@@ -68,6 +68,8 @@ export interface ExploreHooks {
   readonly onProgress?: (states: number) => void;
   /** Once a property is violated, stop at this many states. Default: continue for the other properties. */
   readonly statesAfterViolation?: number | undefined;
+  /** Receives some schedules of each stage, spread evenly over its search. */
+  readonly onSample?: (schedules: readonly (readonly PathStep[])[]) => void;
 }
 
 export function explore(
@@ -208,7 +210,9 @@ class ModelChecker {
           : [...round, { kind: 'again', steps: round.length }];
       this.violated.push({ property, because, steps: reached.steps, idle });
     }
-    const hidden = this.audit(sample(search).map(reach));
+    const sampled = sample(search).map(reach);
+    this.hooks.onSample?.(sampled.map(({ steps }) => steps));
+    const hidden = this.audit(sampled);
     if (hidden !== undefined) {
       this.violated.length = 0;
       this.reached = 0; // these states may not exist

@@ -52,8 +52,6 @@ export function applyEffect(world: WorldState, node: NodeState, effect: Effect, 
       if (draft !== undefined) draft.effects.push(effect);
       output(world, node, effect.value, ref);
       return;
-    case 'note':
-      break;
     default:
       return effect satisfies never;
   }

@@ -10,7 +10,7 @@ import { Entry } from './queue.ts';
 import type { WorldState } from './world-state.ts';
 
 /**
- * Applies the handler's first `keep` effects (not counting notes), then crashes the node. `torn`: what happens to a put
+ * Applies the handler's first `keep` effects, then crashes the node. `torn`: what happens to a put
  * that is cut off.
  */
 export function crashInside(
@@ -21,15 +21,13 @@ export function crashInside(
   torn?: 'bad' | 'old',
 ): void {
   const { run } = node;
-  let applied = 0;
   let place = 0;
-  for (; place < run.effects.length && world.outcome === undefined; place++) {
+  for (; place < Math.min(keep, run.effects.length) && world.outcome === undefined; place++) {
     const effect = run.effects[place] as Effect; // place < length
-    if (effect.kind !== 'note' && applied++ >= keep) break;
     applyEffect(world, node, effect, refOf(world.event, place + 1));
   }
-  if (run.count > 0) world.faults++;
-  if (world.draft !== undefined) world.draft.cut = { lost: Math.max(0, run.count - keep) };
+  if (run.effects.length > 0) world.faults++;
+  if (world.draft !== undefined) world.draft.cut = { lost: Math.max(0, run.effects.length - keep) };
   world.draft = undefined;
   if (world.outcome !== undefined) return;
   const cut = run.effects[place];

@@ -26,8 +26,7 @@ export type Effect =
       readonly soft: boolean;
       readonly nth: number;
     }
-  | { readonly kind: 'output'; readonly value: Json }
-  | { readonly kind: 'note'; readonly text: string; readonly data?: Json };
+  | { readonly kind: 'output'; readonly value: Json };
 
 /** Why a handler runs. These are numbers because they cross the wire and are on the hot path. */
 export const START = 0;
@@ -39,8 +38,6 @@ export type CallKind = typeof START | typeof REQUEST | typeof MESSAGE | typeof T
 /** One run of one handler: a backend fills it in, and the world applies it. */
 export interface HandlerRun {
   effects: Effect[];
-  /** The number of effects other than notes. Crash points are counted in these. */
-  count: number;
   nodeError: NodeError | undefined;
 }
 
@@ -56,7 +53,7 @@ export interface RoleCodecs {
  */
 export interface ProtocolCodecs {
   readonly message: Codec;
-  /** For any JSON data: storage, disks, notes. */
+  /** For any JSON data: storage and disks. */
   readonly json: Codec;
   readonly roles: { readonly [role: string]: RoleCodecs };
 }

@@ -76,8 +76,8 @@ function crash(world: WorldState, fault: Crash): void {
 
 /** How many of a handler's effects take place before the crash; undefined if the crash waits for another handler. */
 function effectsKept({ u = 0, beforeWriteAfter, afterSend }: Crash, run: NodeState['run']): number | undefined {
-  if (beforeWriteAfter === undefined && afterSend === undefined) return Math.floor(u * (run.count + 1));
-  const effects = run.effects.filter(({ kind }) => kind !== 'note');
+  if (beforeWriteAfter === undefined && afterSend === undefined) return Math.floor(u * (run.effects.length + 1));
+  const { effects } = run;
   if (afterSend !== undefined) {
     const send = effects.findIndex((it) => it.kind === 'send' && afterSend(it.message));
     return send < 0 ? undefined : send + 1;

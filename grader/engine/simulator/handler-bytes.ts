@@ -12,8 +12,7 @@ const SEND_SAME = 1;
 const SET_TIMER = 2;
 const CANCEL_TIMER = 3;
 const OUTPUT = 4;
-const NOTE = 5;
-const NOTE_WITH_DATA = 6;
+// 5 and 6 were notes, and may still be in old transcripts.
 const WRITE = 7;
 const LAZY_WRITE = 8;
 /** A timer set for a whole number of milliseconds, as most are. */
@@ -65,7 +64,6 @@ export function readHandler(reader: Reader, place: HandlerPlace, run: HandlerRun
     const effect = readEffect(reader, place, last);
     if (effect.kind === 'send') last = effect.message;
     if (effect.kind === 'write') place.store?.write(effect.op);
-    if (effect.kind !== 'note') run.count++;
     run.effects.push(effect);
   }
   if (head % 2 === 1) run.nodeError = readNodeError(reader);
@@ -94,11 +92,6 @@ function writeEffect(writer: Writer, protocol: ProtocolCodecs, role: RoleCodecs,
     case 'output':
       writer.u8(OUTPUT);
       role.output.encode(writer, effect.value);
-      return;
-    case 'note':
-      writer.u8(effect.data === undefined ? NOTE : NOTE_WITH_DATA);
-      writer.text(effect.text);
-      if (effect.data !== undefined) protocol.json.encode(writer, effect.data);
       return;
     case 'put':
     case 'get':
@@ -160,10 +153,6 @@ function readEffect(reader: Reader, place: HandlerPlace, last: Json): Effect {
       return { kind: 'cancel-timer', name: reader.text() };
     case OUTPUT:
       return { kind: 'output', value: role.output.decode(reader) };
-    case NOTE:
-      return { kind: 'note', text: reader.text() };
-    case NOTE_WITH_DATA:
-      return { kind: 'note', text: reader.text(), data: protocol.json.decode(reader) };
     case PUT:
     case GET:
       return readPage(reader, place, kind);

@@ -23,6 +23,8 @@ export interface BootedProgram extends StepCounter {
   readonly exports: { readonly [file: string]: { readonly [name: string]: unknown } };
   /** The statement that ran last, as a number for `where`; −1 for none. */
   position(): number;
+  /** In a build for a debugger: whether to pause in the next of the student's functions that is called. */
+  pauses?: boolean;
   /** Names an object or function that lives outside the nodes and never changes; undefined for any other. */
   readonly constantName?: (value: object) => string | undefined;
   /** Empty unless the hooks ask for it. */
@@ -55,6 +57,8 @@ export interface LiveProgram {
   readonly engineNote?: (text: string) => void;
   /** Whether the todo with this text ends only its handler, and not the run. Default: none does. */
   readonly skipsTodo?: (text: string) => boolean;
+  /** For a tracer: receives each boot before any of its code runs. */
+  readonly onBoot?: (boot: Readonly<Boot>) => void;
 }
 
 interface Instance {
@@ -228,6 +232,7 @@ export class LiveBackend implements NodeBackend {
     const actions = old?.actions ?? new NodeActions(this.world, node, () => this.name(node));
     const boot: Boot = { actions, port: old?.port ?? new NodePort(actions), program: undefined, instance: undefined };
     this.boots[node.index] = boot;
+    this.program.onBoot?.(boot);
     return boot;
   }
 

@@ -58,7 +58,6 @@ export class NodeActions {
       );
     }
     run.effects.push(effect);
-    if (effect.kind !== 'note') run.count++;
   }
 
   write(op: WriteOp, lazy: boolean): void {
@@ -80,7 +79,7 @@ export class NodeActions {
     return { status: 'looksBad' };
   }
 
-  /** Checks and copies JSON data for storage, disks and notes. */
+  /** Checks and copies JSON data for storage and disks. */
   json(what: string, value: unknown): Json {
     const copy = this.world.protocol.json.copy(value);
     if (copy === REFUSED) {
@@ -175,7 +174,6 @@ const plurals: { readonly [kind in Effect['kind']]: string } = {
   put: 'disk puts',
   get: 'gets that looked bad',
   output: 'outputs',
-  note: 'notes',
 };
 
 /** "9000 of them are messages". */

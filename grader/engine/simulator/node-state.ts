@@ -28,7 +28,7 @@ export class NodeState {
   readonly store = new Store();
   /** Survives crashes too. */
   readonly disk: Disk | undefined;
-  readonly run: HandlerRun = { effects: [], count: 0, nodeError: undefined };
+  readonly run: HandlerRun = { effects: [], nodeError: undefined };
   /** Identity of this node in draws. */
   readonly identity: number;
   up = false;
@@ -138,7 +138,6 @@ export class NodeState {
     this.handlerIdentity = mix(mix(this.identity, this.boot), this.handlers);
     const run = this.run;
     if (run.effects.length > 0) run.effects = [];
-    run.count = 0;
     run.nodeError = undefined;
   }
 }

@@ -2,6 +2,7 @@
 import type { Disk, Json, NodeId, Port, Storage } from '#contract';
 import { diskFor } from './disk-view.ts';
 import type { NodeActions } from './node-actions.ts';
+import { programConsole } from './printing.ts';
 import { storageFor } from './storage-view.ts';
 
 /**
@@ -72,9 +73,7 @@ export class NodePort implements Port {
     this.actions.output(value);
   }
 
-  note(text: unknown, data?: unknown): void {
-    const { actions } = this;
-    const note = { kind: 'note', text: actions.text('a note', text) } as const;
-    actions.perform(data === undefined ? note : { ...note, data: actions.json('a note', data) });
+  note(...values: readonly unknown[]): void {
+    programConsole.log(...values);
   }
 }

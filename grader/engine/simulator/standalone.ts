@@ -27,6 +27,7 @@ interface Setup {
 
 export class Standalone {
   private readonly backend: LiveBackend;
+  private readonly program: LiveProgram;
   private readonly node: NodeState;
   private readonly clock: { now: number };
 
@@ -37,6 +38,7 @@ export class Standalone {
     this.node = new NodeState(index, plan, nodes, protocol.roles[plan.role] as RoleCodecs, seed);
     const world = { nodes, placeOf: new Map(nodes.map((id, place) => [id, place])), protocol, bounds, now: 0 };
     this.clock = world;
+    this.program = program;
     this.backend = new LiveBackend(program);
     this.backend.begin(world);
   }
@@ -44,6 +46,11 @@ export class Standalone {
   /** As of the last handler. It is the same object for as long as it does not change. */
   get status(): Json {
     return this.node.status;
+  }
+
+  /** The line that the program is running. */
+  get where(): NodeError['at'] {
+    return this.program.where(this.backend.boot(this.node).program?.position() ?? -1);
   }
 
   /** Repeats a write from an earlier boot. Call it before the first handler. */

@@ -28,6 +28,14 @@ class LogBounds {
   static nameOf(log: object): string | undefined {
     return #name in log ? log.#name : undefined;
   }
+  static contentsOf(log: object) {
+    const store = (log as LogBounds).#store;
+    const name = (log as LogBounds).#name;
+    function* entries() {
+      for (let at = store.first(name); at <= store.length(name); at++) yield [at, store.read(name, at)] as const;
+    }
+    return { size: store.length(name) - store.first(name) + 1, entries: entries() };
+  }
 }
 // All boots share the prototype, so no program may change it or reach the class through it.
 Reflect.deleteProperty(LogBounds.prototype, 'constructor');
@@ -36,6 +44,8 @@ Object.freeze(LogBounds.prototype);
 
 /** The name of a log that `storage.log` returned; undefined for anything else. */
 export const nameOfLog = LogBounds.nameOf;
+/** The entries of such a log, each with its index. Throws a TypeError for anything else. */
+export const contentsOfLog = LogBounds.contentsOf;
 
 /** Stored values were checked when they were written. */
 const copyOut = ({ world }: NodeActions, value: Json | undefined) =>

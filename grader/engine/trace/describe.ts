@@ -7,13 +7,14 @@ import {
   type HandlerEvent,
   type Micros,
   type NodeError,
+  type Note,
   type Send,
   type TraceEffect,
   type TraceEvent,
   type WriteOp,
 } from './events.ts';
 import { message, short, status, word } from './short.ts';
-import { harmless, shorten } from './text.ts';
+import { glue, harmless, shorten } from './text.ts';
 
 /** The maximum width of a value, and how many effects are listed before the rest are only counted. */
 interface Limits {
@@ -59,9 +60,11 @@ export function describeFact(event: TraceEvent, effectIndex: number): string {
 function sentenceOf(event: TraceEvent, limits = brief): string {
   if (event.kind !== 'handler') return describeWorld(event, limits);
   const parts = [describeCause(event.node, event.cause, limits)];
+  for (const note of event.notes?.slice(0, limits.effects) ?? []) parts.push(describeNote(note));
   for (const effect of event.effects.slice(0, limits.effects)) parts.push(effectWords(effect, limits));
   const more = event.effects.length - limits.effects;
   if (more > 0) parts.push(`and ${count(more, 'more effect')}`);
+  parts.push(...describeChanges(event, limits.effects));
   if (event.cut !== undefined) parts.push(describeCut(event));
   if (event.nodeError !== undefined) parts.push(describeNodeError(event.nodeError));
   if (event.status !== undefined) parts.push(`status ${status(event.status, statusWidth(limits))}`);
@@ -107,11 +110,27 @@ function effectWords(effect: TraceEffect, { value: max }: Limits): string {
       return `gets ${pageOf(effect)}: looks bad${effect.soft ? ' (soft read error)' : ''}`;
     case 'output':
       return `outputs ${message(effect.value, max)}`;
-    case 'note':
-      return `notes: ${quoted(effect.text)}${effect.data === undefined ? '' : ` ${short(effect.data, max)}`}`;
     default:
       return effect satisfies never;
   }
+}
+
+/** `client.ts:12 prints: waiting for q1`. */
+export const describeNote = ({ at, text }: Note): string =>
+  harmless(at === undefined ? `(${text})` : `${at.file}:${at.line} prints: ${text}`);
+
+/**
+ * `changes term 1 → 2, votes Set{} → Set{"s1"}`, with up to `most` changes. Empty if there are none.
+ * `wrap` keeps each change on one line if it has at most `unbroken` columns.
+ */
+export function describeChanges({ changes = [] }: HandlerEvent, most: number, unbroken = 0): string[] {
+  const texts = changes.flatMap(({ text }) => text ?? []);
+  const more = texts.length > most ? ` and ${texts.length - most} more` : '';
+  const listed = texts
+    .slice(0, most)
+    .map(harmless)
+    .map((it) => (it.length <= unbroken ? it.replaceAll(' ', glue) : it));
+  return texts.length === 0 ? [] : [`changes ${listed.join(', ')}${more}`];
 }
 
 /** To microseconds, like the times of events. */
@@ -160,9 +179,9 @@ function describeWrite(op: WriteOp, max: number): string {
   }
 }
 
-/** `crashes after 2 of 4 effects`. Notes do not count, because they are not crash points. */
+/** `crashes after 2 of 4 effects`. */
 export function describeCut(event: HandlerEvent): string {
-  const done = event.effects.filter((effect) => effect.kind !== 'note').length;
+  const done = event.effects.length;
   return `crashes after ${done} of ${count(done + (event.cut?.lost ?? 0), 'effect')}`;
 }
 
@@ -242,7 +261,7 @@ export function nodeList(nodes: readonly NodeId[]): string {
 
 export const name = (node: NodeId): string => harmless(node);
 
-/** A note or an error message, as one line of bounded length. */
+/** An error message, as one line of bounded length. */
 const quoted = (text: string): string => shorten(harmless(text.slice(0, 400)), 160);
 
 const count = (n: number, what: string): string => `${n} ${what}${n === 1 ? '' : 's'}`;

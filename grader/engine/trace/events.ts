@@ -3,6 +3,7 @@
  * Times are integer microseconds of virtual time.
  */
 import type { Json, NodeId } from '#contract';
+import type { FieldChange } from './values.ts';
 
 export type Micros = number;
 
@@ -45,6 +46,15 @@ export interface NodeError {
   readonly at?: { readonly file: string; readonly line: number };
 }
 
+/** One line from `console` or `this.note`. */
+export interface Note {
+  readonly text: string;
+  /** Absent if Lockstep wrote the line, to say that something was left out. */
+  readonly at?: { readonly file: string; readonly line: number };
+  /** How many of the handler's effects came before it. */
+  readonly after: number;
+}
+
 /** What the network did with a message. */
 export type Fate = 'sent' | 'dropped' | 'cut' | 'held';
 
@@ -56,8 +66,7 @@ export type TraceEffect =
   | { readonly kind: 'put'; readonly copy: Copy; readonly page: number; readonly data: Json; readonly fate: PutFate }
   /** A get that looked bad; the others are not recorded. `soft`: the page was actually good. */
   | { readonly kind: 'get'; readonly copy: Copy; readonly page: number; readonly soft: boolean }
-  | { readonly kind: 'output'; readonly value: Json }
-  | { readonly kind: 'note'; readonly text: string; readonly data?: Json };
+  | { readonly kind: 'output'; readonly value: Json };
 
 /** Why a node's handler ran. */
 export type Cause =
@@ -83,6 +92,11 @@ export type TraceEvent = { readonly n: number; readonly at: Micros } & (
       /** The status that the node reported afterwards, if it changed. */
       readonly status?: Json;
       readonly nodeError?: NodeError;
+      /** These three are only in a run that is shown; see `details.ts`. */
+      readonly notes?: readonly Note[];
+      readonly changes?: readonly FieldChange[];
+      /** At a boot: the file with the node's class. */
+      readonly file?: string;
     }
   /** A message that was not delivered: the link was cut, the node was down, or a person dropped it. */
   | {

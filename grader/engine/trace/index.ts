@@ -8,6 +8,7 @@
  */
 export { type ClientLines, clientLines } from './client-lines.ts';
 export {
+  describeChanges,
   describeClock,
   describeCut,
   describeDisk,
@@ -16,6 +17,7 @@ export {
   describeFact,
   describeInFull,
   describeNodeError,
+  describeNote,
   describeSides,
   fateOf,
   millisOf,
@@ -24,12 +26,14 @@ export {
   timeOf,
   whyLost,
 } from './describe.ts';
+export { areDetails, areNotes, type Details, type RunDetails, withDetails } from './details.ts';
 export {
   type Cause,
   effectOf,
   eventOf,
   type HandlerEvent,
   type NodeError,
+  type Note,
   type Ref,
   refOf,
   type Send,
@@ -57,3 +61,4 @@ export {
 } from './text.ts';
 export { type Choice, decodeTranscript, encodeTranscript, type Transcript } from './transcript.ts';
 export { explainTranscript, transcriptName } from './transcript-words.ts';
+export { type Composite, type FieldChange, noFields, type Value, valueText, withChanges } from './values.ts';

@@ -7,9 +7,10 @@
  *
  * The first line is the same in every format, so that a file of another format is not mistaken for a damaged one: its
  * checksum still matches, and only the format number differs. A change to the second line needs a new
- * `transcriptFormat`.
+ * `transcriptFormat`, unless old files remain valid.
  */
 import type { Json } from '#contract';
+import { areDetails, type RunDetails } from './details.ts';
 
 /** One choice of the world that differs from its default; what the shrinker works on. */
 export interface Choice {
@@ -32,6 +33,7 @@ export interface Transcript {
   readonly choices: readonly Choice[];
   readonly bounds: { readonly stepsMax: number; readonly effectsMax: number };
   readonly answers: Uint8Array;
+  readonly details?: RunDetails;
 }
 
 type TranscriptHeader = Omit<Transcript, 'answers'>;
@@ -104,7 +106,18 @@ function headerFields(header: TranscriptHeader): Json {
   const { lab, test, seed, property, suiteHash, sourceHash, program, bounds } = header;
   const { stepsMax, effectsMax } = bounds;
   const choices = header.choices.map(({ identity, deviation }) => ({ identity, deviation }));
-  return { lab, test, seed, property, suiteHash, sourceHash, program, choices, bounds: { stepsMax, effectsMax } };
+  const fields = {
+    lab,
+    test,
+    seed,
+    property,
+    suiteHash,
+    sourceHash,
+    program,
+    choices,
+    bounds: { stepsMax, effectsMax },
+  };
+  return header.details === undefined ? fields : { ...fields, details: header.details as unknown as Json };
 }
 
 const depthMax = 64;
@@ -155,7 +168,8 @@ const isChoice = (value: Json): value is Json & Choice =>
 const texts = ['lab', 'test', 'suiteHash', 'sourceHash', 'program'];
 
 function isHeader(value: Json): value is Json & TranscriptHeader {
-  if (!isRecord(value, ...texts, 'seed', 'property', 'choices', 'bounds')) return false;
+  const optional = areDetails(Object(value).details) ? ['details'] : [];
+  if (!isRecord(value, ...texts, 'seed', 'property', 'choices', 'bounds', ...optional)) return false;
   const { seed, property, choices, bounds } = value;
   if (!texts.every((key) => isText(value[key])) || !(property === null || isText(property))) return false;
   if (!isCount(seed) || !Array.isArray(choices) || !choices.every(isChoice)) return false;

@@ -41,6 +41,11 @@ interface Effort {
    * not among the failures.
    */
   readonly show?: 'all' | 'none' | { readonly id: string } | undefined;
+  /**
+   * Also show one run that need not fail: that of the test that `show` names, or that of `test` if it has no
+   * counterexample. Without either, it is one in which the program prints something.
+   */
+  readonly opensRun?: boolean | undefined;
 }
 
 /** Which runs to simulate. Default: each test's own number of seeds, from 1. */
@@ -71,10 +76,6 @@ export interface GradeRequest extends Asked {
   readonly cached?: Pick<CachedResults, 'get' | 'set' | 'delete'>;
   /** The result of `testKeysOf`, so that fewer results in `cached` expire. Default: `cacheKeyOf` for every test. */
   readonly testKeys?: { readonly [test: string]: string };
-  /** Start the guest with the inspector and without the watchdog. */
-  readonly inspect?: boolean;
-  /** Receives the guest's stderr. With `inspect`, that includes the debugger's address. */
-  readonly onGuestStderr?: (text: string) => void;
   /** Receives the process id of each guest that starts to run the program. */
   readonly onGuest?: (pid: number) => void;
   readonly onProgress?: (progress: Progress) => void;

@@ -48,13 +48,15 @@ export {
   GradeReport,
   MetricResult,
   type NextStep,
+  OpenedRun,
   PartResult,
   PropertyResult,
   TestResult,
   Verdict,
 } from './report.ts';
 export { accused, type CorrectPrograms, correctPrograms } from './runs/correct-programs.ts';
-export { counterexampleOf, replayRecorded, withoutRun } from './runs/counterexample.ts';
+export { counterexampleOf, replayRecorded, runOf, withoutRun } from './runs/counterexample.ts';
+export { type DebugTarget, prepareDebugRun } from './runs/debug-run.ts';
 export { judgeRun, propertiesOf } from './runs/judge-run.ts';
 export { type ReplayOutcome, replayTranscript } from './runs/replay.ts';
 export { median } from './runs/tally.ts';

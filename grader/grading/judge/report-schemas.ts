@@ -1,5 +1,6 @@
 /** The parts of the report's schema that describe a single run, and the helpers for all of it. */
 import { type Static, Type } from '@sinclair/typebox';
+import type { Json } from '#contract';
 import type { ClientLines, Picture, Quorums, TraceEvent } from '#engine';
 
 export const closed = { additionalProperties: false };
@@ -54,6 +55,16 @@ const FactText = Type.Object(
 /** A line of the student's own source. */
 export const Where = Type.Object({ file: Type.String(), line: Type.Integer() }, closed);
 
+/** One call of a function in a property test, and what it printed (`Note` in `engine/trace/events.ts`). */
+const Call = Type.Object(
+  {
+    args: Type.Array(Type.Unsafe<Json>(Type.Unknown())),
+    notes: Type.Array(Type.Object({ text: Type.String(), at: Type.Optional(Where), after: Type.Integer() }, closed)),
+  },
+  closed,
+);
+export type Call = Static<typeof Call>;
+
 export const Counterexample = Type.Object(
   {
     /** The property or rule; null for an exception, a refused value, a Todo. */
@@ -88,9 +99,25 @@ export const Counterexample = Type.Object(
      * `engine/trace/picture.ts`.
      */
     pictures: Type.Optional(Type.Array(Type.Object({ event: Type.Integer(), picture: PictureOfState }, closed))),
+    call: Type.Optional(Call),
     /** File name under .lockstep/ and its bytes (base64): replays on any machine. null for a property test. */
     transcript: nullable(Type.Object({ name: Type.String(), base64: Type.String() }, closed)),
   },
   closed,
 );
 export type Counterexample = Static<typeof Counterexample>;
+
+/** A run that is shown although it need not fail. */
+export const OpenedRun = Type.Object(
+  {
+    test: Type.String(),
+    seed: Type.Integer(),
+    /** Its test was asked for. Otherwise it was opened because the program prints something in it. */
+    isNamed: Type.Boolean(),
+    /** How it ends, in one sentence. */
+    ending: Type.String(),
+    ...Type.Pick(Counterexample, ['nodes', 'events', 'pictures', 'call', 'transcript']).properties,
+  },
+  closed,
+);
+export type OpenedRun = Static<typeof OpenedRun>;

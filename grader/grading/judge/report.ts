@@ -5,10 +5,10 @@
  */
 import { type Static, Type } from '@sinclair/typebox';
 import { ruleClasses } from '#engine';
-import { Counterexample, closed, Ids, nullable, oneOf, Where } from './report-schemas.ts';
+import { Counterexample, closed, Ids, nullable, OpenedRun, oneOf, Where } from './report-schemas.ts';
 import { reasons, verdicts } from './verdict.ts';
 
-export { Counterexample };
+export { Counterexample, OpenedRun };
 
 export const Verdict = oneOf(...verdicts);
 export type Verdict = Static<typeof Verdict>;
@@ -274,6 +274,8 @@ export const GradeReport = Type.Object(
     nextSteps: Type.Optional(Type.Array(NextStep)),
     parts: Type.Array(PartResult),
     tests: Type.Array(TestResult),
+    /** See `Asked.opensRun`. */
+    run: Type.Optional(OpenedRun),
   },
   { ...closed, $id: 'grade-report-6', title: 'Lockstep grade report, format 6' },
 );

@@ -33,6 +33,8 @@ export interface Context {
   readonly now: () => number;
   /** `page`: an absolute path, or an http URL. */
   readonly openInBrowser: (page: string) => Promise<void>;
+  /** See `debugger.ts`. */
+  readonly attachDebugger: (port: number, announce: () => void) => Promise<void>;
   /** Runs this command in a new process, with the same terminal, and resolves to its exit code. */
   readonly restart: (words: readonly string[]) => Promise<ExitCode>;
   /** Whether this is such a process. */

@@ -10,7 +10,9 @@ export type Saved =
 
 export function saveCounterexamples(report: GradeReport, folder: string): Saved {
   const files: string[] = [];
-  for (const transcript of report.failures.flatMap(({ counterexample }) => counterexample?.transcript ?? [])) {
+  // A counterexample goes last, in case the opened run has the same name.
+  const runs = [report.run, ...report.failures.map(({ counterexample }) => counterexample)];
+  for (const transcript of runs.flatMap((run) => run?.transcript ?? [])) {
     const file = transcriptPath(transcript.name);
     const saved = save(resolve(folder, file), Buffer.from(transcript.base64, 'base64'), { makeFolder: true });
     if (saved.kind === 'refused') return { kind: 'refused', text: refusedText(file, saved.why) };

@@ -30,7 +30,7 @@ export interface GradeFlags extends ProgramFlags {
   readonly seed?: number;
   readonly seeds?: number;
   readonly states?: number;
-  readonly format: 'text' | 'json' | 'html' | 'junit';
+  readonly format: 'text' | 'json' | 'html' | 'junit' | 'problems';
   readonly out?: string;
   readonly official?: boolean;
   readonly key?: string;
@@ -38,12 +38,12 @@ export interface GradeFlags extends ProgramFlags {
   readonly inspect?: boolean;
 }
 
-export function withProgram(command: Command, verb = 'grade'): Command {
+export function withProgram(command: Command, verb = 'grade', { hidesPath = false } = {}): Command {
   return command
     .addOption(new Option('--solution', `${verb} the reference solution`).conflicts(['variant', 'alternative', 'path']))
     .addOption(new Option('--variant <id>', `${verb} a known-wrong variant`).conflicts(['alternative', 'path']))
     .addOption(new Option('--alternative <id>', `${verb} an alternative: a different correct design`).conflicts('path'))
-    .addOption(new Option('--path <folder>', `${verb} the hand-in files in this folder`));
+    .addOption(new Option('--path <folder>', `${verb} the hand-in files in this folder`).hideHelp(hidesPath));
 }
 
 export function sourceOf(flags: ProgramFlags): ProgramSource {
@@ -78,6 +78,13 @@ export function seedNumber(text: string): number {
   if (!/^\d{1,10}$/.test(text) || Number(text) > 0xffffffff)
     throw new InvalidArgumentError('A seed must be a whole number from 0 to 4294967295.');
   return Number(text);
+}
+
+export function eventNumber(text: string): number | 'last' {
+  if (text === 'last' || text === '') return 'last';
+  if (!/^#?\d{1,9}$/.test(text))
+    throw new InvalidArgumentError('Use a number from the # column of the diagram, or "last".');
+  return Number(text.replace('#', ''));
 }
 
 export function positive(text: string): number {

@@ -9,6 +9,7 @@ import { kitVersion } from '#grading';
 import { classroomCommands, studentCommands } from './classroom-commands.ts';
 import { clusterCommands } from './cluster-commands.ts';
 import type { CheckArguments } from './commands/check.ts';
+import type { DebugArguments } from './commands/debug.ts';
 import type { EtcdArguments } from './commands/etcd.ts';
 import type { ReplayArguments } from './commands/replay.ts';
 import type { StrengthArguments } from './commands/strength.ts';
@@ -18,9 +19,11 @@ import { type ExitCode, exit } from './exit.ts';
 import { explain } from './explain.ts';
 import {
   type Commands,
+  eventNumber,
   type GradeFlags,
   officialOf,
   partLetter,
+  portNumber,
   positive,
   seedNumber,
   sourceOf,
@@ -82,6 +85,7 @@ class CommandLine {
     this.grade();
     this.watch();
     this.replay();
+    this.debug();
     this.hint();
     this.reset();
     const commands: Commands = {
@@ -153,10 +157,10 @@ class CommandLine {
         '--full',
         'run all seeds and schedules, as when your points are calculated (implied by --path and --official)',
       )
-      .option('--show <id>', 'show this failure instead of the most important one')
-      .option('--verbose', 'list every rule and every test')
+      .option('--show <id>', 'show this failure instead of the most important one, or a run of this test')
+      .option('--verbose', 'list every rule and every test, and draw all of a run that passes')
       .option('--part <letter>', 'only this part', partLetter)
-      .option('--test <id>', 'only this test')
+      .option('--test <id>', 'only this test; if it passes, show one of its runs')
       .option('--seed <n>', 'only this seed, in every storm and statistical test', seedNumber)
       .addOption(
         new Option('--seeds <n>', 'override the number of seeds per storm').argParser(positive).conflicts('seed'),
@@ -164,19 +168,23 @@ class CommandLine {
       .option('--states <n>', 'at most this many states per model check', positive)
       .option('--runs <n>', 'at most this many runs per statistical test', positive)
       .addOption(
-        new Option('--format <format>', 'the report format; json and html have a counterexample for every failure')
-          .choices(['text', 'json', 'html', 'junit'])
+        new Option(
+          '--format <format>',
+          'the report format; json and html have a counterexample for every failure, and problems is for editors',
+        )
+          .choices(['text', 'json', 'html', 'junit', 'problems'])
           .default('text'),
       )
       .option('--out <file>', 'also write the report to this file')
       .option('--official', 'derive the seeds from the course key; requires --student')
       .option('--key <key>', 'the course key (default: the LOCKSTEP_KEY environment variable, or the file .course-key)')
       .option('--student <id>', 'the student to derive the seeds for')
-      .option('--inspect', 'run the program under a debugger, without time limits')
+      .addOption(new Option('--inspect', 'the same as `lockstep debug`').hideHelp().conflicts('official'))
       .action(async (lab: string | undefined, flags: GradeFlags) => {
         const args = { ...flags, lab, source: sourceOf(flags), official: await officialOf(flags, this.context) };
-        const grade =
-          lab === 'all'
+        const grade = flags.inspect
+          ? (await import('./commands/debug.ts')).debug
+          : lab === 'all'
             ? (await import('./commands/grade-all.ts')).gradeAll
             : (await import('./commands/grade.ts')).grade;
         this.code = await grade(args, this.context);
@@ -195,7 +203,7 @@ class CommandLine {
   }
 
   private replay() {
-    this.command('replay', 'replay a saved counterexample')
+    this.command('replay', 'replay a saved run')
       .argument('<file>', 'a file in .lockstep/')
       .option('--live', 'run the current program on the same schedule')
       .option('--full', 'also list every event of the run, one per line')
@@ -204,6 +212,27 @@ class CommandLine {
       .action(async (file: string, flags: Omit<ReplayArguments, 'file'>) => {
         const { replay } = await import('./commands/replay.ts');
         this.code = await replay({ ...flags, file }, this.context);
+      });
+  }
+
+  private debug() {
+    withProgram(
+      this.command('debug', 'run the current counterexample once, under a debugger').argument(
+        '[lab]',
+        `${currentLab}, or a file in .lockstep/`,
+      ),
+      'debug',
+      { hidesPath: true },
+    )
+      .option('--event <n>', 'stop at this event, from the # column of the diagram (default: last)', eventNumber)
+      .option('--show <id>', 'use this failure instead of the most important one')
+      .option('--part <letter>', 'only this part', partLetter)
+      .option('--test <id>', 'a run of this test, even if it passes')
+      .option('--seed <n>', 'the run with this seed', seedNumber)
+      .option('--port <n>', 'wait for the debugger on this port (default: 9229)', portNumber)
+      .action(async (lab: string | undefined, flags: GradeFlags & Pick<DebugArguments, 'event' | 'port'>) => {
+        const { debug } = await import('./commands/debug.ts');
+        this.code = await debug({ ...flags, lab, source: sourceOf(flags) }, this.context);
       });
   }
 

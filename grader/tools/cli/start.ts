@@ -27,6 +27,7 @@ export async function start(importSource: Import, importBundle: Import): Promise
     signal: interrupted.signal,
     now: () => performance.now(),
     openInBrowser,
+    attachDebugger: async (...args) => (await import('./debugger.ts')).attachDebugger(...args),
     restart: (words) => restart(words, interrupted),
     isRestarted: process.env.LOCKSTEP_RESTARTED !== undefined,
     course: async () => (await import('./this-course.ts')).thisCourse(process.cwd()),

@@ -1,6 +1,6 @@
 /** What the page shows of a run at one moment. It is JSON data, because it comes from a worker. Times are in µs. */
 import type { NodeId } from '#contract';
-import type { Action, Choice, MessageInFlight, Picture } from '#engine';
+import type { Action, Choice, Composite, MessageInFlight, Picture } from '#engine';
 import type { Counterexample } from '#grading/portable';
 
 /** Everything that determines a run, apart from the program. */
@@ -58,6 +58,8 @@ export interface FrameNode {
   /** Messages, requests and timers that are waiting for it to resume. */
   readonly waiting: number;
   readonly status: string;
+  /** Its own fields, now and before the latest event. Absent if it is down, or does not run the student's code. */
+  readonly fields?: { readonly now: Composite; readonly before: Composite } | undefined;
   /** Earliest first. `due` is undefined if the timer fires only by hand. */
   readonly timers: readonly { readonly name: string; readonly ms: number; readonly due: number | undefined }[];
   /** The latest output of each of a few types, if it is recent. */

@@ -3,7 +3,7 @@
  * both in Node.js and in the page's worker.
  */
 import type { AnyProperty, Bounds, DrawPicture, LiveProgram, NodePlan, PathStep, Picture, StateGraph } from '#engine';
-import { explore, GraphPlayer, GraphRecorder, LocalStates, message, StateBackend } from '#engine';
+import { explore, GraphPlayer, GraphRecorder, LocalStates, message, StateBackend, Tracer } from '#engine';
 import type {
   BuiltProgram,
   Challenge,
@@ -45,6 +45,11 @@ export interface Menu {
   readonly challenges: readonly (Pick<Challenge, 'id' | 'title' | 'task' | 'hint' | 'moral' | 'variant'> & {
     readonly test: string;
   })[];
+}
+
+interface OpenOptions extends Pick<SessionSetup, 'onProgress'> {
+  /** Frames also have printed lines and the nodes' fields. */
+  readonly isTraced?: boolean;
 }
 
 /** A challenge that needs more states would keep the student waiting. */
@@ -89,15 +94,19 @@ export class PlaygroundLab {
   }
 
   /** Starts the run. A challenge takes its state graph instead of a program. Throws a CourseError. */
-  open(run: PlayedRun, program: BuiltProgram | StateGraph, onProgress?: () => void): Session {
+  open(
+    run: PlayedRun,
+    program: BuiltProgram | StateGraph,
+    { onProgress, isTraced = false }: OpenOptions = {},
+  ): Session {
     const found = this.worldTests.find(({ id }) => id === run.test);
     if (found === undefined) throw new CourseError(`This lab has no test or world called "${run.test}".`);
     const { bounds, picture, manifest } = this.lab;
     const isScripted = !this.own.includes(found);
     const test = isScripted ? withOnly(found, run.rule ?? null) : found;
     const common = { test, run, bounds, picture, manifest, isScripted, onProgress };
-    const backend = backendFor(test, program, bounds);
-    return new Session({ ...common, ...this.controlsOf(test, run.seed), backend });
+    const { backend, tracer } = backendsFor(test, program, bounds);
+    return new Session({ ...common, ...this.controlsOf(test, run.seed), backend, ...(isTraced && { tracer }) });
   }
 
   /** Model-checks a challenge. `answer` is a shortest way to win it. Throws a CourseError. */
@@ -182,11 +191,16 @@ export const liveOf = (program: BuiltProgram, protocol: Protocol): LiveProgram =
   classes: protocol.roles,
 });
 
-function backendFor(test: WorldTest, program: BuiltProgram | StateGraph, bounds: Bounds): SessionSetup['backend'] {
+function backendsFor(
+  test: WorldTest,
+  program: BuiltProgram | StateGraph,
+  bounds: Bounds,
+): Pick<SessionSetup, 'backend' | 'tracer'> {
   if ('edges' in program) {
     const player = new GraphPlayer(program);
-    return () => new StateBackend(player);
+    return { backend: () => new StateBackend(player) };
   }
   const live = liveOf(program, test.protocol);
-  return () => backendOf(test, live, bounds);
+  const backend = (it = live) => backendOf(test, it, bounds);
+  return { backend, tracer: (tracing) => new Tracer(live, backend, { ...tracing, files: program.own }) };
 }

@@ -15,6 +15,7 @@ import {
   watchRun,
   withOnly,
 } from '#grading/portable';
+import { EVENTS_MAX, LatestDetails, type TracerOf } from './details.ts';
 import type { Ending, Frame, Moment, PlayedRun } from './frame.ts';
 import { scenarioSource } from './scenario-source.ts';
 import { marksOf, viewOf } from './view.ts';
@@ -26,6 +27,8 @@ export interface SessionSetup {
   readonly run: PlayedRun;
   /** A new backend for each simulation. */
   readonly backend: () => NodeBackend;
+  /** Takes the place of `backend`, if the session is to show printed lines and fields. */
+  readonly tracer?: TracerOf | undefined;
   readonly bounds: Bounds;
   readonly picture: DrawPicture | undefined;
   readonly manifest: LabManifest;
@@ -54,6 +57,9 @@ export class Session {
   private events: TraceEvent[] = [];
   private stepOf: number[] = [];
   private step = 0;
+  private details: LatestDetails | undefined;
+  /** The step that the last `seek` was heading for. Only the events just before it need their details. */
+  private sought = 0;
   private furthest = 0;
   /** Checking the rules takes half the time, so a rewind skips them until the run goes somewhere new. */
   private hasRules = true;
@@ -85,6 +91,7 @@ export class Session {
   }
 
   seek(step: number): void {
+    this.sought = step;
     if (step < this.step) this.restart(this.world.actions, this.setup.isScripted);
     this.advanceWhile(() => this.step < step);
   }
@@ -132,7 +139,7 @@ export class Session {
     this.refusal = undefined;
     const buttonsOf = (node: NodeId) => this.buttonsOf(node);
     return {
-      ...viewOf(world, this.events, this.stepOf, buttonsOf, marksOf(setup.test.protocol)),
+      ...viewOf(world, this.events, this.stepOf, buttonsOf, marksOf(setup.test.protocol), this.details),
       step: this.step,
       steps: this.furthest,
       isScripted: this.isScripted,
@@ -199,7 +206,9 @@ export class Session {
   }
 
   private restart(actions: readonly Action[], hasRules = true): void {
-    const { run, backend, bounds } = this.setup;
+    const { run, backend, tracer, bounds } = this.setup;
+    const isSkipped = () => this.step < this.sought - 4 * EVENTS_MAX; // not every step is an event
+    this.details = tracer && new LatestDetails(tracer, () => this.events.at(-1), isSkipped);
     const test = hasRules ? this.setup.test : withOnly(this.setup.test, null);
     this.hasRules = hasRules;
     const event = (event: TraceEvent) => {
@@ -208,7 +217,7 @@ export class Session {
       this.state.add(event);
     };
     const manual = { ...this.runOf({ ...run, actions }), isManual: true };
-    const { world, judged } = watchRun(test, manual, backend(), bounds, { event });
+    const { world, judged } = watchRun(test, manual, this.details?.backend ?? backend(), bounds, { event });
     if (!(world instanceof ManualWorld)) throw new Error('a manual run needs a manual world');
     this.world = world;
     this.judged = judged;

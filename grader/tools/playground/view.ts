@@ -2,13 +2,13 @@
 import type { NodeId } from '#contract';
 import { describeEvent, eventOf, type ManualWorld, short, status, type TraceEvent } from '#engine';
 import type { Protocol, RequestButton } from '#grading/portable';
+import { EVENTS_MAX, type LatestDetails } from './details.ts';
 import type { FrameMessage, FrameNode, Mark } from './frame.ts';
 
 /** More would be unreadable, and slow to draw. */
 const NODES_MAX = 40;
 const MESSAGES_MAX = 200;
 const TIMERS_MAX = 12;
-const EVENTS_MAX = 40;
 const OUTPUTS_MAX = 2;
 /** How many events are searched for outputs. */
 const RECENT = 1000;
@@ -38,11 +38,13 @@ export function viewOf(
   stepOf: readonly number[],
   buttonsOf: (node: NodeId) => readonly RequestButton[],
   marks: ReadonlyMap<string, Mark>,
+  details: LatestDetails | undefined,
 ) {
   const shown = world.states.slice(0, NODES_MAX);
   const isShown = (node: NodeId) => (world.placeOf.get(node) ?? NODES_MAX) < NODES_MAX;
   const inFlight = world.inFlight();
   const recent = events.slice(-RECENT).reverse();
+  const latest = events.slice(-EVENTS_MAX);
   const copies = new Map<number, number>();
   const messageOf = ({ message, ...rest }: (typeof inFlight)[number]): FrameMessage => {
     const copy = (copies.get(rest.sent) ?? 0) + 1;
@@ -62,6 +64,7 @@ export function viewOf(
     nodes: shown.map((node) => ({
       ...nodeOf(node, world.firesTimers, buttonsOf(node.id)),
       outputs: outputsOf(node.id, recent),
+      fields: node.up ? details?.fieldsOf(node.id, world.event) : undefined,
     })),
     messages: inFlight
       .filter(({ from, to }) => isShown(from) && isShown(to))
@@ -71,8 +74,7 @@ export function viewOf(
     cuts: shown.flatMap((from) =>
       shown.filter((to) => world.network.isCut(from.index, to.index)).map((to) => [from.id, to.id] as const),
     ),
-    events: events
-      .slice(-EVENTS_MAX)
+    events: (details?.addTo(latest) ?? latest)
       .map((event) => ({ n: event.n, step: stepOf[event.n] ?? 0, text: describeEvent(event) }))
       .reverse(),
   };

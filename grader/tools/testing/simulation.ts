@@ -1,7 +1,7 @@
 /** A `ManualWorld` for a student's test: it prints the program's notes, and turns whatever goes wrong into an error. */
 import type { Json, NodeId } from '#contract';
-import type { Choice, LiveProgram, Move, NodeBackend, NodePlan, NodeView, TraceEvent } from '#engine';
-import { LiveBackend, ManualWorld, REFUSED, RunState } from '#engine';
+import type { Choice, Details, LiveProgram, Move, NodeBackend, NodePlan, NodeView, TraceEvent } from '#engine';
+import { describeNote, ManualWorld, REFUSED, RunState, Tracer, withDetails } from '#engine';
 import { boundsOf, type Manifest, type WorldTest } from '#grading';
 import { backendOf, counterexampleOf, rulesOut, watchRun } from '#grading/portable';
 import { renderCounterexample } from '#views';
@@ -12,6 +12,8 @@ export interface SimulationSetup {
   readonly seed: number;
   readonly choices?: readonly Choice[];
   readonly program: LiveProgram;
+  /** The files whose nodes are the student's. */
+  readonly files: readonly string[];
   readonly print: (line: string) => void;
   /** The only node that runs the program. The others do nothing. */
   readonly only?: NodePlan;
@@ -25,7 +27,9 @@ export class Simulation {
   readonly world: ManualWorld;
   readonly events: TraceEvent[] = [];
   private readonly setup: SimulationSetup;
-  private readonly backend: NodeBackend;
+  private readonly backend: Tracer;
+  /** Those of the events that have not been printed yet, by their numbers. */
+  private readonly details = new Map<number, Details>();
   private readonly judged: ReturnType<typeof watchRun>['judged'];
   private readonly state: RunState;
   /** How many events have had their notes printed. */
@@ -43,7 +47,11 @@ export class Simulation {
       this.state.add(event);
     };
     this.setup = setup;
-    this.backend = backendOf(test, { ...setup.program, engineNote }, bounds);
+    this.backend = new Tracer({ ...setup.program, engineNote }, (it) => backendOf(test, it, bounds), {
+      files: setup.files,
+      wants: () => true,
+      onDetails: (details) => this.details.set(this.world.event, details),
+    });
     const backend = only === undefined ? this.backend : onlyFor(only.id, this.backend);
     const { world, judged } = watchRun(test, { seed, choices, isManual: true }, backend, bounds, { event });
     if (!(world instanceof ManualWorld)) throw new Error('a manual run needs a manual world');
@@ -100,9 +108,7 @@ export class Simulation {
   }
 
   instanceOf(id: NodeId): object | undefined {
-    if (!(this.backend instanceof LiveBackend))
-      throw new Error("A run from a model check does not show a node's fields. Use its status instead.");
-    return this.backend.boot(this.stateOf(id)).instance;
+    return this.backend.instanceOf(this.stateOf(id).id);
   }
 
   /** `after`: as in an `Action`. Stops early as soon as `isDone`. */
@@ -168,7 +174,9 @@ export class Simulation {
   }
 
   private report(): void {
-    for (const event of this.events.slice(this.printed)) for (const line of notesIn(event)) this.setup.print(line);
+    const details = [...this.details].map(([n, it]) => ({ n, ...it }));
+    for (const line of withDetails(this.events.slice(this.printed), details).flatMap(notesIn)) this.setup.print(line);
+    this.details.clear();
     this.printed = this.events.length;
     const failure = this.setup.isSaved ? undefined : this.failure;
     if (failure !== undefined) throw new Error(failure);
@@ -177,7 +185,7 @@ export class Simulation {
 
 function notesIn(event: TraceEvent): string[] {
   if (event.kind !== 'handler') return [];
-  return event.effects.flatMap((it) => (it.kind === 'note' ? `${event.at / 1000} ms, ${event.node}: ${it.text}` : []));
+  return (event.notes ?? []).map((note) => `${event.at / 1000} ms, ${event.node}: ${describeNote(note)}`);
 }
 
 const onlyFor = (id: NodeId, backend: NodeBackend): NodeBackend => ({

@@ -1,9 +1,9 @@
 /** Chooses a world for a student's test, and builds the program for it. */
 import type { Json, NodeId } from '#contract';
-import type { LiveProgram, NodePlan } from '#engine';
+import type { NodePlan } from '#engine';
 import type { BuildCache, Manifest, Program, WorldTest } from '#grading';
 import { buildProgram, loadPlayground, loadSavedTest, loadSuite } from '#grading';
-import { defaultPlayground, type PlaygroundWorld, testsIn } from '#grading/portable';
+import { type BuiltProgram, defaultPlayground, type PlaygroundWorld, testsIn } from '#grading/portable';
 import { renderProblems } from '#views';
 import { liveOf, type PlayedRun } from '../playground/index.ts';
 import { TestCluster } from './cluster.ts';
@@ -103,21 +103,24 @@ export class TestedLab {
     throw new Error(`Lab ${id} has no nodes for part ${part}. These parts have some: ${[...parts].join(', ')}.`);
   }
 
-  private async simulate(setup: Omit<SimulationSetup, 'manifest' | 'program' | 'print'>): Promise<Simulation> {
-    const program = await this.build(setup.test, setup.only);
-    return new Simulation({ ...setup, program, manifest: this.manifest, print: this.print });
+  private async simulate(
+    setup: Omit<SimulationSetup, 'manifest' | 'program' | 'files' | 'print'>,
+  ): Promise<Simulation> {
+    const built = await this.build(setup.test, setup.only);
+    const program = liveOf(built, setup.test.protocol);
+    return new Simulation({ ...setup, program, files: built.own, manifest: this.manifest, print: this.print });
   }
 
   /** A problem in a file that these nodes do not use is no obstacle. */
-  private async build({ protocol }: WorldTest, only: NodePlan | undefined): Promise<LiveProgram> {
+  private async build({ protocol }: WorldTest, only: NodePlan | undefined): Promise<BuiltProgram> {
     const entries = Object.entries(protocol.roles).flatMap(([role, entry]) =>
       only === undefined || only.role === role ? entry : [],
     );
     const result = await buildProgram({ ...this.program, entries, cache: this.cache });
-    if (result.kind === 'built') return liveOf(result.program, protocol);
+    if (result.kind === 'built') return result.program;
     const problems = new Set(entries.flatMap(({ file }) => result.unusable.get(file) ?? []));
     if (problems.size > 0) throw new Error(`\n${renderProblems([...problems])}`);
-    return liveOf(result.rest, protocol);
+    return result.rest;
   }
 }
 

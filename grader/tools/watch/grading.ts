@@ -63,10 +63,17 @@ function askedOf(state: WatchState, depth: Depth): Asked {
   switch (depth) {
     case 'quick': {
       const show = chosen === undefined ? undefined : { id: chosen };
-      return { ...which, failedBefore: failedBefore(logbook, lab.id), quick: true, failFast: true, show };
+      return {
+        ...which,
+        failedBefore: failedBefore(logbook, lab.id),
+        quick: true,
+        failFast: true,
+        show,
+        opensRun: true,
+      };
     }
     case 'full':
-      return which;
+      return { ...which, opensRun: true };
     case 'show':
       return { ...(outcome?.kind === 'graded' && outcome.asked), show: { id: topicOf(state)?.id ?? '' } };
     case 'more': {

@@ -10,6 +10,7 @@ import {
   milestoneLines,
   playCommand,
   plural,
+  printedLines,
   progressWords,
   type Style,
   shortLab,
@@ -47,7 +48,9 @@ export function topicSection(state: WatchState, style: Style, room: number): str
       return say(outcome.text);
     case 'graded': {
       const topic = topicOf(state);
-      if (topic === undefined) return [...successLines(state, style), ...warningSection(outcome.report, style)];
+      const printed = printedLines(shown(outcome.report, style.unicode), topic, style);
+      if (topic === undefined)
+        return [...successLines(state, style), ...printed, ...warningSection(outcome.report, style)];
       const options = {
         ...view,
         room,
@@ -55,7 +58,7 @@ export function topicSection(state: WatchState, style: Style, room: number): str
         engineNotes: outcome.engineNotes,
         typeErrors: outcome.typeErrors,
       };
-      if (!isStale(state)) return topicLines(outcome.report, topic, options);
+      if (!isStale(state)) return [...topicLines(outcome.report, topic, options), ...printed];
       return topicLines(outcome.report, topic, { ...options, color: false }).map(style.ink.dim);
     }
     default:

@@ -19,7 +19,7 @@ import {
   wrap,
 } from '#engine';
 import { asciiPen, drawHidden, drawRow, type Pen, type Scene, unicodePen } from './canvas.ts';
-import type { Shown } from './excerpt.ts';
+import { isQuietStart, type Shown } from './excerpt.ts';
 import { flightsOf } from './flights.ts';
 import { type Layout, Lifelines, layoutOf } from './lifelines.ts';
 import { isMarked, type Row, type RowContext } from './row.ts';
@@ -80,8 +80,7 @@ function quietStarts(shown: readonly Shown[], at: number, facts: readonly Ref[])
   const starts: HandlerEvent[] = [];
   for (let i = at; i < shown.length; i++) {
     const event = shown[i];
-    if (event?.kind !== 'handler' || event.cause.kind !== 'start' || event.cause.boot > 1) break;
-    if (event.effects.length > 0 || event.cut !== undefined || event.nodeError !== undefined) break;
+    if (event?.kind !== 'handler' || !isQuietStart(event)) break;
     if (facts.some((fact) => eventOf(fact) === event.n)) break;
     starts.push(event);
   }
@@ -104,7 +103,12 @@ function linesOf(
     const who = i === 0 && layout.others && 'node' in event && layout.columnOf(event.node) === layout.columns.length;
     const named = who ? `${name(event.node)}: ${row.text}` : row.text;
     const text = pen === asciiPen ? asciiOf(named) : named;
-    const words = wrap(text, layout.textWidth, isWhole ? Number.POSITIVE_INFINITY : linesMax, pen.ellipsis);
+    const words = wrap(
+      text,
+      layout.textWidth,
+      row.linesMax ?? (isWhole ? Number.POSITIVE_INFINITY : linesMax),
+      pen.ellipsis,
+    );
     return words.map((words, part) => {
       const first = i === 0 && part === 0;
       const [number, time] = first ? [String(event.n), millisOf(event.at)] : ['', ''];

@@ -4,7 +4,7 @@
  * relation.
  */
 import { effectOf, eventOf, type HandlerEvent, type Ref, sentOf, type TraceEvent } from '#engine';
-import { firstsAmong, firstsOfKind, kindOf } from './repeats.ts';
+import { firstsAmong, firstsOfKind, kindOf, lastNewEvents } from './repeats.ts';
 
 /**
  * Events left out of a diagram. We still need them, because their consequences are visible: which nodes are down, and
@@ -61,7 +61,11 @@ export function excerpt(events: readonly TraceEvent[], facts: readonly Ref[], ma
   const isLongWait = end && events.length > LONG;
   const fate = (isLongWait ? firstsAmong(events, followed) : followed).slice(0, Math.floor(max * followedShare));
   const others = isLongWait ? firstsOfKind(events).filter((place) => !isQuietStart(events[place])) : ranked;
-  const kept = new Set([...ranked.slice(0, 2), ...fate, ...others]);
+  const printed = printing(events, ranked).slice(0, Math.ceil(max / 3));
+  // A rule may also cite only where the wait began.
+  const isStuck = facts.length > 0 && (events.at(-1)?.n ?? 0) - (last ?? 0) > LONG;
+  const progress = isStuck ? lastNewEvents(events).slice(0, Math.floor(max / 3)) : [];
+  const kept = new Set([...ranked.slice(0, 2), ...printed, ...progress, ...fate, ...others]);
   return gather(events, new Set([...kept].slice(0, max)));
 }
 
@@ -163,8 +167,22 @@ function changesNode({ effects, status, cut, nodeError }: HandlerEvent): boolean
 }
 
 /** A first boot in which the node does nothing. */
-const isQuietStart = (event: TraceEvent | undefined): boolean =>
-  event?.kind === 'handler' && event.cause.kind === 'start' && event.cause.boot === 1 && event.effects.length === 0;
+export function isQuietStart(event: TraceEvent | undefined): boolean {
+  if (event?.kind !== 'handler' || event.cause.kind !== 'start' || event.cause.boot > 1) return false;
+  const { effects, cut, nodeError, notes, changes = [] } = event;
+  return effects.length === 0 && !cut && !nodeError && !notes && changes.every(({ text }) => text === undefined);
+}
+
+/** For each line of the program that prints, the index of the event that is closest to the facts, or else the first. */
+function printing(events: readonly TraceEvent[], ranked: readonly number[]): number[] {
+  const places = new Map<string, number>();
+  for (const place of [...ranked, ...events.keys()]) {
+    const event = events[place];
+    for (const { at } of (event?.kind === 'handler' && event.notes) || [])
+      if (at !== undefined && !places.has(`${at.file}:${at.line}`)) places.set(`${at.file}:${at.line}`, place);
+  }
+  return [...new Set(places.values())];
+}
 
 /** For each event, the index of the previous event on the same node. A lost message is not a step of its receiver. */
 function programOrder(events: readonly TraceEvent[]): (number | undefined)[] {

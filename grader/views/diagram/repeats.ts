@@ -17,7 +17,7 @@ function causeKind(cause: Cause): string {
   return cause.kind === 'timer' ? `timer ${cause.name.replace(/\d+/g, '')}` : 'start';
 }
 
-/** Timers and notes accompany the effects that matter. */
+/** Timers accompany the effects that matter. */
 function effectKind(effect: TraceEffect): string[] {
   if (effect.kind === 'send') return [`send ${typeOf(effect.message)}`];
   if (effect.kind === 'output') return [`output ${typeOf(effect.value)}`];
@@ -55,4 +55,19 @@ export function firstsAmong(events: readonly TraceEvent[], places: readonly numb
   });
 }
 
+/**
+ * The indexes of the last few handlers before the run starts to repeat itself, latest first. Numbers are ignored,
+ * because a program that is stuck may still count its attempts.
+ */
+export function lastNewEvents(events: readonly TraceEvent[]): number[] {
+  const firsts = new Map<string, number>();
+  for (const [place, event] of events.entries()) {
+    if (event.kind !== 'handler') continue;
+    const content = JSON.stringify([event.cause, kindOf(event)]).replace(/[\d.]+/g, '');
+    if (!firsts.has(content)) firsts.set(content, place);
+  }
+  return [...firsts.values()].slice(-newEventsMax).reverse();
+}
+
+const newEventsMax = 3;
 const faultsMax = 4;

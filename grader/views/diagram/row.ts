@@ -11,6 +11,8 @@ export interface Row {
   readonly marks: readonly number[];
   /** Whether it may share a line with its neighbours. */
   readonly joins: boolean;
+  /** The text is cut off after this many lines. Default: a few, or any number in an event with a fact. */
+  readonly linesMax?: number;
 }
 
 export interface RowContext {

@@ -6,11 +6,13 @@
 import type { Json, NodeId } from '#contract';
 import {
   allFieldsWidth,
+  describeChanges,
   describeClock,
   describeCut,
   describeDisk,
   describeEffect,
   describeNodeError,
+  describeNote,
   describeSides,
   effectOf,
   eventOf,
@@ -44,7 +46,9 @@ export function rowsOf(event: TraceEvent, context: RowContext): Row[] {
   const own = [...marksAt(event.n, 0, context), ...(event.status === undefined ? last : [])];
   const words = causeWords(event, context);
   const rows: Row[] = [{ text: words, strokes: causeStrokes(event), marks: own, joins: own.length === 0 }];
-  rows.push(...rowsOfEffects(event, context));
+  rows.push(...noteRows(event), ...rowsOfEffects(event, context));
+  for (const text of describeChanges(event, CHANGES_MAX, context.textWidth * 0.6))
+    rows.push({ ...simpleRow(text), linesMax: DETAIL_LINES });
   // The crash has a row of its own, unless the run ends before it.
   if (event.cut !== undefined && !context.flights.crashFollows(event.n))
     rows.push(simpleRow(describeCut(event), point(event.node, 'crash')));
@@ -56,6 +60,17 @@ export function rowsOf(event: TraceEvent, context: RowContext): Row[] {
       marks: last,
     });
   return joined(rows, context.textWidth);
+}
+
+/** How many changed fields and printed lines of an event are shown, and how many lines each row of them may take. */
+const CHANGES_MAX = 6;
+const NOTES_MAX = 6;
+const DETAIL_LINES = 6;
+
+function noteRows({ notes = [] }: HandlerEvent): Row[] {
+  const rows = notes.map((note) => ({ ...simpleRow(describeNote(note)), linesMax: DETAIL_LINES }));
+  if (rows.length <= NOTES_MAX + 1) return rows;
+  return [...rows.slice(0, NOTES_MAX), simpleRow(`… ${rows.length - NOTES_MAX} more printed lines …`)];
 }
 
 /** One row for several nodes that boot for the first time, one after the other, and do nothing. */

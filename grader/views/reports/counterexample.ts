@@ -3,7 +3,7 @@
  * how to replay it.
  */
 
-import { clientLines, type NodeError, quorumLines, timeOf } from '#engine';
+import { clientLines, describeNote, type NodeError, quorumLines, timeOf } from '#engine';
 import type { Counterexample, Failure, GradeReport, TestResult, Verdict } from '#grading';
 import { diagram } from '../diagram/diagram.ts';
 import { excerpt } from '../diagram/excerpt.ts';
@@ -77,7 +77,16 @@ export function claimLines(
   if (engineNote !== undefined && counterexample.property === null) say('Node.js says', engineNote);
   if (counterexample.where !== null)
     say('Where', `${folder === '' ? '' : `${folder}/`}${counterexample.where.file}:${counterexample.where.line}`);
-  return lines;
+  return [...lines, ...callLines(counterexample.call, style)];
+}
+
+const CALL_NOTES_MAX = 12;
+
+/** What a function printed in a property test. */
+export function callLines(call: Counterexample['call'], style: Style): string[] {
+  const notes = call?.notes.map(describeNote) ?? [];
+  const more = notes.length > CALL_NOTES_MAX ? [`and ${plural(notes.length - CALL_NOTES_MAX, 'more line')}`] : [];
+  return [...notes.slice(0, CALL_NOTES_MAX), ...more].flatMap((it, i) => labelled(i === 0 ? 'Output' : '', it, style));
 }
 
 export const ruleWords = (rule: string, source: string | null): string =>
@@ -99,7 +108,7 @@ export function drawingLines({ drawing }: Counterexample, { width, unicode }: St
 }
 
 /** The last picture of state. */
-export function stateLines({ pictures }: Counterexample, { width, unicode, ink }: Style): string[] {
+export function stateLines({ pictures }: Pick<Counterexample, 'pictures'>, { width, unicode, ink }: Style): string[] {
   const last = pictures?.at(-1);
   if (last === undefined) return [];
   const lines = pictureLines(last.picture, { width: width - 2, unicode });
@@ -109,7 +118,9 @@ export function stateLines({ pictures }: Counterexample, { width, unicode, ink }
 /** How many events of a run to show: about one screen. Events further from the two facts are only counted. */
 const eventsMax = 24;
 
-export function runLines({ events, facts, nodes }: Counterexample, style: Style, most = eventsMax): string[] {
+type DrawnRun = Pick<Counterexample, 'events' | 'facts' | 'nodes'>;
+
+export function runLines({ events, facts, nodes }: DrawnRun, style: Style, most = eventsMax): string[] {
   const { ink, circled, unicode, width } = style;
   const refs = facts.map((fact) => fact.ref);
   const [heading = '', ...lines] = diagram(excerpt(events, refs, most), nodes, {
@@ -123,7 +134,7 @@ export function runLines({ events, facts, nodes }: Counterexample, style: Style,
 }
 
 /** As many events as fit into `room` lines, but at least those of the two facts. */
-export function fittedRunLines(counterexample: Counterexample, style: Style, room: number): string[] {
+export function fittedRunLines(counterexample: DrawnRun, style: Style, room: number): string[] {
   let lines = runLines(counterexample, style);
   for (
     let most = Math.min(eventsMax, counterexample.events.length, Math.max(2, room));

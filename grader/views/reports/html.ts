@@ -2,7 +2,7 @@
  * Self-contained HTML pages: one for each counterexample, with all of its events (a terminal shows only an excerpt),
  * and a report that links to them.
  */
-import type { Counterexample, Failure, GradeReport, PartResult, PropertyResult, Verdict } from '#grading';
+import type { Counterexample, Failure, GradeReport, OpenedRun, PartResult, PropertyResult, Verdict } from '#grading';
 import { excerpt } from '../diagram/excerpt.ts';
 import { pictureSvg } from '../picture/svg.ts';
 import { escaped, pageOf, runPage, spaceTimeOf, svgOf } from '../viewer/index.ts';
@@ -12,6 +12,7 @@ import { cappedPoints, capWords, chargeSentence, isListed, scoreSentences } from
 import { pathTo } from './diagnostics.ts';
 import { DEMONSTRATIONS, NOT_SHOWN } from './experiments.ts';
 import { explanationOf } from './explanation.ts';
+import { openCommand, openedRunLines } from './opened-run.ts';
 import { plainPage, plural, shown, standingOf, styleOf, verdictWords } from './style.ts';
 import { requestSentences, scoreWords } from './text.ts';
 import { type TopicOptions, topicLines, topicsOf } from './topics.ts';
@@ -62,6 +63,12 @@ export function renderCounterexamplePage(given: Counterexample, around: RunConte
   ];
   const drawing = preOf(drawingLines(counterexample, styleOf(plainPage)).join('\n'));
   return runPage(context.title, `<dl>${rows.join('')}</dl>${drawing}`, { ...counterexample, marks });
+}
+
+/** The run must have events. */
+export function renderOpenedRunPage(given: OpenedRun, around: Pick<RunContext, 'title' | 'again'>): Promise<string> {
+  const [run, { title, again }] = shown([given, around] as const, true);
+  return runPage(title, `<dl>${row('Result', run.ending)}${row('Rerun', again)}</dl>`, { ...run, marks: [] });
 }
 
 /** How many events fit on a slide. */
@@ -115,22 +122,36 @@ export const isPageName = (name: string): boolean => name.endsWith('.run.html');
 export async function renderHtml(given: GradeReport, folder: string, lead = '', notes: Notes = {}) {
   const report = shown(given, true);
   const runs = new Map<string, string>();
+  const addPage: AddPage = (id, page, { events }) => {
+    runs.set(`${folder}/${pageName({ id })}`, page);
+    const words = `Step through ${plural(events.length, 'event')}`;
+    return ` <a href="${encodeURIComponent(folder)}/${pageName({ id })}">${words}</a>`;
+  };
   const links = new Map<string, string>();
   for (const failure of report.failures) {
     const test = failedTestOf(report, failure);
     if (!test?.counterexample.events.length) continue;
-    runs.set(`${folder}/${pageName(failure)}`, await renderRunPage(report, test));
-    const words = `Step through ${plural(test.counterexample.events.length, 'event')}`;
-    links.set(failure.id, ` <a href="${encodeURIComponent(folder)}/${pageName(failure)}">${words}</a>`);
+    links.set(failure.id, addPage(failure.id, await renderRunPage(report, test), test.counterexample));
   }
+  const opened = report.run === undefined ? '' : await openedHtml(report, report.run, addPage);
   const title = `Lab ${shortLab(report.lab.id)} · ${report.lab.title} · ${programName(report.program)}`;
   const decides = report.asked.test === null ? '' : ` for test ${report.asked.test}`;
   const explanation = [...scoreSentences(report), ...requestSentences(report)].map((it) => ` ${escaped(it)}`).join('');
   const body =
     `<h1>${escaped(title)}</h1>${lead}<p><b>${scoreWords(report)}${decides}.</b>${explanation}</p>` +
-    `${topicsHtml(given, links, notes)}${warningsHtml(report)}` +
+    `${topicsHtml(given, links, notes)}${opened}${warningsHtml(report)}` +
     `<h2>Points</h2>${report.parts.map((part) => partOf(report, part)).join('')}`;
   return { page: await pageOf(title, `<main>${body}${experimentsHtml(report)}</main>`), runs };
+}
+
+/** Adds a run's page to those of the report, and returns a link to it. */
+type AddPage = (id: string, page: string, run: Pick<Counterexample, 'events'>) => string;
+
+async function openedHtml(report: GradeReport, run: OpenedRun, addPage: AddPage): Promise<string> {
+  const context = { title: `Lab ${shortLab(report.lab.id)} · ${run.test}`, again: openCommand(report, run) };
+  const link = run.events.length === 0 ? '' : addPage(`test-${run.test}`, await renderOpenedRunPage(run, context), run);
+  const lines = openedRunLines(run, styleOf({ ...plainPage, width: 100 }), ROOM);
+  return `<h2>One run</h2><p>${link}</p>${preOf(lines.join('\n'))}`;
 }
 
 type Notes = Pick<TopicOptions, 'typeErrors'>;

@@ -44,6 +44,7 @@ export {
   pageName,
   renderCounterexamplePage,
   renderHtml,
+  renderOpenedRunPage,
   renderRunPage,
 } from './html.ts';
 export { renderJson } from './json.ts';
@@ -52,7 +53,9 @@ export { clip, countRepeats, ends, hang, padEnd, padStart } from './layout.ts';
 export { isLabDone, type Milestone, milestoneLines } from './milestone.ts';
 export { type NemesisReport, renderNemesis, renderNemesisPage } from './nemesis.ts';
 export { isUnfinished } from './next-step.ts';
+export { printedLines } from './opened-run.ts';
 export { standingIn, worstStanding } from './overview.ts';
+export { renderProblemList } from './problem-list.ts';
 export { renderProblems } from './problems.ts';
 export { progressWords } from './progress.ts';
 export {
@@ -71,9 +74,10 @@ export {
   type ReportTextOptions,
   renderCounterexample,
   renderFailure,
+  renderOpenedRun,
   renderText,
   STAND_INS,
   scoreWords,
 } from './text.ts';
 export type { FaultSpan } from './timeline.ts';
-export { type Topic, topicLines, topicsOf } from './topics.ts';
+export { failureOf, type Topic, topicLines, topicsOf } from './topics.ts';

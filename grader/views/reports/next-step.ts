@@ -2,6 +2,7 @@
 import type { GradeReport, NextStep } from '#grading';
 import { gradeCommand, lessonPath, sourceFolder } from './commands.ts';
 import {
+  callLines,
   causeLines,
   command,
   cutToFit,
@@ -54,6 +55,7 @@ export function nextStepLines(report: GradeReport, step: NextStep, style: Style,
   if (report.unstarted.includes(step.part)) return words;
   words.push(...command('Rerun', gradeCommand(report, `--test ${step.check.id}`), style));
   const { counterexample } = step.failure;
+  words.push(...callLines(counterexample?.call, style));
   if (!counterexample?.events.length || options.diagrams === false) return words;
   const room = options.room - words.length - 1;
   const run = options.scrolls

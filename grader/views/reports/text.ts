@@ -4,7 +4,7 @@
  */
 
 import { widthOf } from '#engine';
-import type { Counterexample, Failure, GradeReport, Verdict } from '#grading';
+import type { Counterexample, Failure, GradeReport, OpenedRun, Verdict } from '#grading';
 import { gradeCommand, hintCommand, quoted, showCommand, transcriptPath } from './commands.ts';
 import { command, counterexampleLines, failedTestOf, header, nodeErrorOf, rerunCommand } from './counterexample.ts';
 import { scoreSentences } from './deductions.ts';
@@ -12,6 +12,7 @@ import { warningSection } from './diagnostics.ts';
 import { firstSteps } from './first-steps.ts';
 import { clip, countRepeats, hang, padEnd } from './layout.ts';
 import { isUnfinished } from './next-step.ts';
+import { openedRunLines, printedLines } from './opened-run.ts';
 import { hasRules, overview } from './overview.ts';
 import {
   plainPage,
@@ -51,32 +52,67 @@ const OTHERS_FRAME = 4;
 export function renderText(given: GradeReport, options: ReportTextOptions): string {
   const style = styleOf(options);
   const report = shown(given, options.unicode);
-  if (isUntouched(report)) return finish([...firstSteps(report, style), ...warningSection(given, style)]);
+  if (isUntouched(report))
+    return finish([
+      ...firstSteps(report, style),
+      ...openedLines(report, undefined, options, style),
+      ...warningSection(given, style),
+    ]);
   const topics = topicsOf(given);
   const named = topics.find(({ kind, id }) => kind === 'failure' && id === options.show);
-  const topic = named ?? topics[0];
+  const isRunShown = report.run?.isNamed && report.run.test === options.show;
+  const topic = isRunShown ? undefined : (named ?? topics[0]);
+  const opened = openedLines(report, topic, options, style);
   const unknown = `${shown(options.show, options.unicode)} is not among the failures of this run.`;
   const top = [
     heading(report, style),
     ...scoreLines(report, style),
-    ...(options.show === undefined || named ? [] : hang('', unknown, style.width)),
+    ...(options.show === undefined || named || isRunShown ? [] : hang('', unknown, style.width)),
   ];
   const replay = topic?.kind === 'failure' ? replayLines(report, topic, options, style) : [];
-  const points = options.verbose ? summary(report, style) : overview(report, topic === undefined, style);
+  const points = options.verbose ? summary(report, style) : overview(report, topics.length === 0, style);
   // A topic has the most relevant warnings among its own lines.
   const brief = topic === undefined ? warningSection(given, style) : [];
   const warnings = options.verbose ? warningSection(given, style, Number.POSITIVE_INFINITY) : brief;
-  const bottom = [...warnings, ...points, '', ...closing(report, topic, style)];
+  const bottom = [...warnings, ...points, '', ...closing(report, topic ?? topics[0], style)];
   const first = (room: number) =>
     topic ? ['', ...topicLines(given, topic, { ...options, room: room - 1 }), ...replay] : [];
   const room = options.verbose
     ? Number.POSITIVE_INFINITY
-    : LINES_MAX - (options.linesAdded ?? 0) - top.length - bottom.length;
+    : LINES_MAX - (options.linesAdded ?? 0) - top.length - bottom.length - opened.length;
   // The other failures get their lines before the diagram does, but after the topic's text.
   const most = options.verbose ? room : Math.min(OTHERS_MAX, room - first(0).length - OTHERS_FRAME);
   const others = otherLines(report, topic, Math.max(1, most), style);
-  return finish([...top, ...first(room - others.length - replay.length), ...others, ...bottom]);
+  return finish([...top, ...first(room - others.length - replay.length), ...opened, ...others, ...bottom]);
 }
+
+/** The number of lines for the diagram of a run that passes. */
+const OPENED_ROOM = 36;
+
+function openedLines(
+  report: GradeReport,
+  topic: Topic | undefined,
+  options: ReportTextOptions,
+  style: Style,
+): string[] {
+  const { run } = report;
+  if (run === undefined) return [];
+  if (!run.isNamed) return printedLines(report, topic, style);
+  const path = savedPath(run, options);
+  return [
+    '',
+    ...openedRunLines(run, style, options.verbose ? Number.POSITIVE_INFINITY : OPENED_ROOM),
+    ...(path === undefined ? [] : command('Open', `npx lockstep replay ${path} --open`, style)),
+  ];
+}
+
+/** Quoted for a shell. */
+const savedPath = ({ transcript }: Pick<OpenedRun, 'transcript'>, { saved = true, runsFolder }: ReportTextOptions) =>
+  transcript && saved ? quoted(transcriptPath(transcript.name, runsFolder)) : undefined;
+
+/** Formats a run without a report around it, for `replay`. */
+export const renderOpenedRun = (run: OpenedRun, options: TextOptions): string =>
+  finish(openedRunLines(shown(run, options.unicode), styleOf(options), OPENED_ROOM));
 
 function scoreLines(report: GradeReport, style: Style): string[] {
   if (report.asked.test !== null && !report.parts.some(hasRules)) return ['This test earns no points.'];
@@ -93,10 +129,9 @@ type FailureTopic = Extract<Topic, { kind: 'failure' }>;
 function replayLines(report: GradeReport, { failure }: FailureTopic, options: ReportTextOptions, style: Style) {
   const test = failedTestOf(report, shown(failure, options.unicode));
   if (test === undefined) return [];
-  const { transcript } = test.counterexample;
-  const path = transcript && (options.saved ?? true) ? transcriptPath(transcript.name, options.runsFolder) : undefined;
+  const path = savedPath(test.counterexample, options);
   return [
-    ...(path === undefined ? [] : command('Replay', `npx lockstep replay ${quoted(path)}`, style)),
+    ...(path === undefined ? [] : command('Replay', `npx lockstep replay ${path}`, style)),
     ...command('Rerun', rerunCommand(report, test), style),
   ];
 }

@@ -44,6 +44,12 @@ export type Topic = {
   | { readonly kind: 'todo' | 'open' | 'bonus'; readonly part: PartResult }
 );
 
+/** The failure that a topic shows: its own, or that of its step's check. */
+export function failureOf(topic: Topic): Failure | undefined {
+  if (topic.kind === 'failure') return topic.failure;
+  return topic.kind === 'next-step' ? topic.step.failure : undefined;
+}
+
 /** The compile problems come first, and then the failures in the report's order. */
 export function topicsOf(report: GradeReport): readonly Topic[] {
   const [problem] = report.problems;

@@ -29,7 +29,8 @@ export async function runPage(title: string, about: string, run: ShownRun): Prom
     `<main class="run"><div class="about" tabindex="0"><h1>${escaped(title)}</h1>${about}</div>
 <div class="scroller" tabindex="0" role="group" aria-label="Diagram" style="--width:${layout.width}px">
 <svg class="space-time names" width="${layout.width}" height="${TOP}" viewBox="0 0 ${layout.width} ${TOP}" aria-hidden="true">${namesOf(spaceTime, layout)}</svg>
-${svgOf(spaceTime, alt, '', WHOLE_MAX)}</div></main>
+${svgOf(spaceTime, alt, '', WHOLE_MAX)}</div>
+<section class="inspector" tabindex="0" aria-label="Fields" hidden><h2></h2><div></div></section></main>
 <script type="application/json" id="run">${data}</script>
 <script>${await bundle(here('./run-page.browser.ts'))}</script>`,
   );

@@ -36,7 +36,7 @@ const LANES_MAX = 12;
 /** The maximum width of the text next to the lifelines, and of a value in the state table. */
 const ROW_MAX = 84;
 const VALUE_MAX = 120;
-const LINES_MAX = 40;
+const LINES_MAX = 140;
 
 export function spaceTimeOf(run: ShownRun, language: Language = 'en'): SpaceTime {
   const builder = new Builder(run, wordsIn[language]);
@@ -117,6 +117,7 @@ class Builder {
       after,
       lines: lines.length > LINES_MAX ? [...lines.slice(0, LINES_MAX - 2), '…', ...lines.slice(-1)] : lines,
       changes: this.changes,
+      ...(event.kind === 'handler' && event.changes && { fields: { node: event.node, changes: event.changes } }),
     });
     this.changes = [];
   }
@@ -253,6 +254,7 @@ class Builder {
     }
     return [
       ...(event.nodeError === undefined ? [] : [describeNodeError(event.nodeError)]),
+      ...(event.notes ?? []).slice(0, 1).map(({ text }) => `“${shorten(harmless(text), ROW_MAX / 2)}”`),
       ...(puts.length === 0 ? [] : [`${brief.disk} ${puts.join(', ')}`]),
       ...(outputs.length === 0 ? [] : [`${brief.output} ${outputs.join(', ')}`]),
       ...(changed.length === 0 ? [] : [changed.join(', ')]),

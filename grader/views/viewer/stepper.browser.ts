@@ -8,13 +8,14 @@ const BLOCK = 16;
 
 /**
  * Adds the controls to `holder` and takes over drawing into `svg`. Returns a function that jumps to a row. Without
- * `drawState` there is no picture of state.
+ * `drawState` there is no picture of state. `onRow` is called whenever the reader goes to a row.
  */
 export function stepThrough(
   run: SpaceTime,
   svg: SVGSVGElement,
   holder: HTMLElement,
   drawState?: typeof pictureSvg,
+  onRow?: (row: number) => void,
 ): (row: number) => void {
   const { rows, words } = run;
   const layout = layoutOf(run);
@@ -53,6 +54,7 @@ export function stepThrough(
     const shown = run.pictures?.findLast(({ event }) => event <= (rows[now]?.n ?? 0));
     part('.state').innerHTML = shown && drawState ? drawState(shown.picture) : '';
     part('table').innerHTML = tableOf(run, now);
+    onRow?.(now);
     reveal(svg, (TOP + ROW * now) / layout.height, panel);
     draw();
   };

@@ -4,7 +4,7 @@
  */
 
 import type { Cause, TraceEffect, TraceEvent, WriteOp } from '#engine';
-import { describeCut, describeEffect, describeFact, describeNodeError, short } from '#engine';
+import { describeCut, describeEffect, describeFact, describeNodeError, describeNote, short } from '#engine';
 import type { StepperWords } from './rows.ts';
 
 export const languages = ['en', 'zh'] as const;
@@ -47,7 +47,10 @@ const en: Words = {
     if (event.kind !== 'handler') return [describeFact(event, 0)];
     const cut = event.cut === undefined ? [] : [describeCut(event)];
     const nodeError = event.nodeError === undefined ? [] : [describeNodeError(event.nodeError)];
-    return [describeFact(event, 0), ...event.effects.map((effect) => describeEffect(effect)), ...cut, ...nodeError];
+    const done = event.effects.map((effect) => describeEffect(effect));
+    for (const note of event.notes?.toReversed() ?? [])
+      done.splice(Math.min(note.after, event.effects.length), 0, describeNote(note));
+    return [describeFact(event, 0), ...done, ...cut, ...nodeError];
   },
   stepper: {
     previous: 'Previous',
@@ -150,8 +153,6 @@ function zhEffect(effect: TraceEffect): string[] {
       return [`读磁盘页 ${effect.copy}/${effect.page}（失败）`];
     case 'output':
       return [`输出 ${short(effect.value)}`];
-    case 'note':
-      return []; // a program's remarks are in English
     default:
       return effect satisfies never;
   }

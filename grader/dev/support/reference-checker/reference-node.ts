@@ -111,7 +111,7 @@ export class ReferenceHandlers {
 
   private did(effect: Effect): void {
     this.effects.push(effect);
-    if (effect.kind !== 'note') this.durable.push(this.durable[this.durable.length - 1] as string); // one at least
+    this.durable.push(this.durable[this.durable.length - 1] as string); // one at least
   }
 
   private write(op: WriteOp, options: WriteOptions | undefined, perform: (content: Content) => void): void {
@@ -150,7 +150,7 @@ export class ReferenceHandlers {
         throw new Error('no outcome');
       },
       output: (value) => this.did({ kind: 'output', value: asJson(value) }),
-      note: (text) => this.did({ kind: 'note', text }),
+      note: () => {},
     };
   }
 

@@ -137,10 +137,9 @@ export class ReferenceSteps {
     );
     let counted = 0;
     for (const effect of [...run.effects, null]) {
-      const counts = effect?.kind !== 'note';
-      if (counts && cuts[counted] && !run.threw && !this.model.crashes?.betweenHandlers && this.mayCrash(state, place))
+      if (cuts[counted] && !run.threw && !this.model.crashes?.betweenHandlers && this.mayCrash(state, place))
         yield { ...this.crashed(state, place, run.durable[counted] as string, outbox, seen, boot), taken }; // 0 … many
-      if (counts) counted++;
+      counted++;
       if (effect?.kind === 'output') see({ kind: 'output', fact: { ...here, value: effect.value } });
       if (effect?.kind === 'write') see({ kind: 'write', fact: { ...here, op: effect.op, lazy: effect.lazy } });
       if (effect?.kind !== 'send') continue;

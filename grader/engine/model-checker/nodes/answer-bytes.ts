@@ -47,10 +47,10 @@ export function writeAnswer(writer: Writer, protocol: ProtocolCodecs, role: Role
 }
 
 export function readAnswer(reader: Reader, place: HandlerPlace): Answer {
-  const run: Parameters<typeof readHandler>[2] = { effects: [], count: 0, nodeError: undefined };
+  const run: Parameters<typeof readHandler>[2] = { effects: [], nodeError: undefined };
   readHandler(reader, place, run);
   const { effects, nodeError } = run;
-  const left = readLeft(reader, run.count + 1);
+  const left = readLeft(reader, run.effects.length + 1);
   const flags = reader.u8();
   if (flags > (READS_CLOCK | LACKS_OUTCOME | TELLS_APART)) throw new ReplayMismatch('an unknown handler flag');
   const has = (flag: number) => (flags & flag) !== 0;

@@ -35,7 +35,7 @@ export interface Answer {
   readonly status: Json;
   readonly nodeError: NodeError | undefined;
   /**
-   * What the storage holds after a crash, by the number of effects before it (0 … all; notes do not count). A crash
+   * What the storage holds after a crash, by the number of effects before it (0 … all). A crash
    * between two handlers leaves the last of these.
    */
   readonly left: readonly number[];

@@ -38,9 +38,7 @@ export class GraphRecorder implements NodeRunner {
       const answer = answers[i] as Answer; // one for each question
       if (answer.state < 0) continue; // the model check reports it
       this.readsClock ||= answer.readsClock;
-      // Notes are the author's words, and may give the code away.
-      const effects = answer.effects.filter((it) => it.kind !== 'note');
-      const results = [this.number(effects), this.number(answer.status), this.number(answer.left)] as const;
+      const results = [this.number(answer.effects), this.number(answer.status), this.number(answer.left)] as const;
       this.edges.push([node, kind, state, from, this.number(subject), clock, answer.state, ...results]);
     }
     return answers;

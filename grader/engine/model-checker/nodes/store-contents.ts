@@ -78,7 +78,6 @@ export class StoreContents {
     if (writes) store.load(before.content, this.of(left, node));
     let content = before.content;
     for (const effect of effects) {
-      if (effect.kind === 'note') continue;
       if (effect.kind === 'write') {
         store.write(effect.op);
         store.settle(effect.lazy);

@@ -10,7 +10,7 @@ import { type Machine, NODE, STEP, STEP_ROW } from '../states/machine.ts';
 import { EVENT, FACTS, KEEP, ROW } from '../states/rows.ts';
 
 type Handled = {
-  /** The node crashes inside this handler, after this many effects (notes do not count). */
+  /** The node crashes inside this handler, after this many effects. */
   readonly keep?: number;
   /** What `random()` returns in it, call by call. */
   readonly outcomes?: readonly number[];

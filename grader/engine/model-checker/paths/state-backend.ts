@@ -49,7 +49,6 @@ export class StateBackend implements NodeBackend {
     const { run } = node;
     for (const effect of answer.effects) {
       if (effect.kind === 'write') node.store.write(effect.op);
-      if (effect.kind !== 'note') run.count++;
       run.effects.push(effect);
     }
     run.nodeError = answer.nodeError;
@@ -94,12 +93,11 @@ export class StateBackend implements NodeBackend {
     const { effects, left } = last.answer;
     let writes = node.store.settled - last.settled;
     let counted = 0;
-    for (let place = 0; writes > 0; place++) {
-      const effect = effects[place];
+    for (; writes > 0; counted++) {
+      const effect = effects[counted];
       if (effect === undefined) throw new Error(`${node.id} wrote more than its handler asked for`);
-      if (effect.kind !== 'note') counted++;
       if (effect.kind === 'write') writes--;
     }
-    return left[counted] as number; // one for each counted effect, plus one before the first
+    return left[counted] as number; // one for each effect, plus one before the first
   }
 }

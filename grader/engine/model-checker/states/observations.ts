@@ -67,12 +67,3 @@ export class Observations {
     return this.wants.has('crash') ? [{ kind: 'crash', fact: this.common(before.node) }] : [];
   }
 }
-
-/** How many effects come before a crash that follows the first `keep`. The result counts notes, `keep` does not. */
-export function effectsBefore(answer: Answer, keep: number): number {
-  let counted = 0;
-  for (const [place, effect] of answer.effects.entries()) {
-    if (effect.kind !== 'note' && counted++ === keep) return place;
-  }
-  return answer.effects.length;
-}

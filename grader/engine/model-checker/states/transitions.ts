@@ -11,7 +11,7 @@ import type { Answer } from '../nodes/node-runner.ts';
 import { Answers } from './answers.ts';
 import type { Events, ExploredEvent } from './event-numbers.ts';
 import { type Local, Locals, mayFire, timersAfter } from './node-states.ts';
-import { effectsBefore, type Observation, Observations } from './observations.ts';
+import { type Observation, Observations } from './observations.ts';
 import type { Observers } from './observers.ts';
 import { Outboxes } from './outboxes.ts';
 import { LIST_HEAD, ROW, WAITING } from './rows.ts';
@@ -209,19 +209,18 @@ export class Transitions {
    */
   private cuts(local: number, before: Local, event: number, answer: Answer): number[] {
     const what = this.events.at(event);
-    const count = answer.effects.filter(({ kind }) => kind !== 'note').length;
+    const count = answer.effects.length;
     const first = this.observations.cause(before, what).some((seen) => 'fact' in seen) ? 0 : 1;
     const last = this.statusSeen(before, answer).length > 0 || count === 0 ? count : count - 1;
     const rows = new Map<string, number>();
     for (let keep = first; keep <= last; keep++) {
-      const effects = effectsBefore(answer, keep);
       const next = this.down(before, answer.left[keep] ?? before.left, this.boots(what));
       const seen = [
         ...this.observations.cause(before, what),
-        ...this.observations.effects(before, answer, effects),
+        ...this.observations.effects(before, answer, keep),
         ...this.observations.crash(before),
       ];
-      const posting = this.posting(before, what, answer, effects, true);
+      const posting = this.posting(before, what, answer, keep, true);
       const key = `${next} ${posting} ${this.observers.facts(seen)}`;
       if (!rows.has(key)) rows.set(key, this.row(local, next, seen, event, keep, posting));
     }

@@ -59,8 +59,8 @@ const events: PerKind<TraceEvent> = {
     ],
     // Notes do not count as effects, because they are not crash points.
     [
-      { ...started, effects: [{ kind: 'note', text: 'so far' }], cut: { lost: 1 } },
-      'p2 starts; notes: so far; crashes after 0 of 1 effect',
+      { ...started, notes: [{ text: 'so\nfar', at: { file: 'a.ts', line: 3 }, after: 0 }], cut: { lost: 1 } },
+      'p2 starts; a.ts:3 prints: so\\nfar; crashes after 0 of 1 effect',
     ],
     [{ ...started, status: { time: 4, holding: true } }, 'p2 starts; status time=4, holding=true'],
     [
@@ -145,10 +145,6 @@ const effects: PerKind<TraceEffect> = {
     [{ kind: 'get', copy: 1, page: 3, soft: false }, 'gets 1/3: looks bad'],
   ],
   output: [[{ kind: 'output', value: { type: 'granted', id: 'a' } }, 'outputs granted(id=a)']],
-  note: [
-    [{ kind: 'note', text: 'waiting\nfor p3' }, 'notes: waiting\\nfor p3'],
-    [{ kind: 'note', text: 'queue is', data: ['p1', 'p3'] }, 'notes: queue is [p1,p3]'],
-  ],
 };
 
 const nodeErrors: { readonly [K in NodeError['kind']]: string } = {

@@ -5,6 +5,7 @@ import fc from 'fast-check';
 import type { Json } from '#contract';
 import { finish, mix, mixText } from '#engine';
 import type { PropertyTest } from '../../course/suite.ts';
+import type { Call } from '../report-schemas.ts';
 import { passed, type RuleVerdict, violated, withError } from '../verdict.ts';
 import type { Runner } from '../workers/guest-runner.ts';
 import { type FailureKind, ofNodeError, ofRule } from './test-failure.ts';
@@ -13,11 +14,14 @@ export interface PropertyTestResult {
   readonly ruleVerdict: RuleVerdict;
   readonly tried: number;
   readonly failure: FailureKind | undefined;
+  /** The call that failed. */
+  readonly call: Call | undefined;
 }
 
 interface Wrong {
   readonly ruleVerdict: RuleVerdict;
   readonly failure: FailureKind;
+  readonly args: readonly Json[];
 }
 
 /** Finds the smallest failing case: the first in the table, or the one fast-check shrinks to. */
@@ -28,12 +32,12 @@ export function judgePropertyTest(propertyTest: PropertyTest, seed: number, runn
     tried++;
     const answer = runner.call(propertyTest, args);
     if (answer.kind === 'node-error') {
-      return { ruleVerdict: withError(answer.nodeError), failure: ofNodeError(answer.nodeError) };
+      return { ruleVerdict: withError(answer.nodeError), failure: ofNodeError(answer.nodeError), args };
     }
     const because = propertyTest.check(args, answer.value);
     if (because === undefined) return undefined;
     const sentence = `${callText(propertyTest, args)} returned ${JSON.stringify(answer.value)}: ${because}`;
-    return { ruleVerdict: violated(sentence), failure: ofRule(propertyTest.ownRule, sentence) };
+    return { ruleVerdict: violated(sentence), failure: ofRule(propertyTest.ownRule, sentence), args };
   };
 
   if ('table' in propertyTest.cases) {
@@ -56,7 +60,27 @@ export function judgePropertyTest(propertyTest: PropertyTest, seed: number, runn
       tried = details.numRuns;
     }
   }
-  return { ruleVerdict: last?.ruleVerdict ?? passed, tried, failure: last?.failure };
+  const call = last && tracedCall(propertyTest, last.args, runner).call;
+  return { ruleVerdict: last?.ruleVerdict ?? passed, tried, failure: last?.failure, call };
+}
+
+/** Calls the function with one case: the one with this number in a table, or else one drawn from this seed. */
+export function sampleCall(propertyTest: PropertyTest, seed: number, runner: Runner) {
+  const { cases } = propertyTest;
+  const args =
+    'table' in cases
+      ? cases.table.at((seed - 1) % cases.table.length)
+      : fc.sample(cases.arbitrary, { seed, numRuns: 1 })[0];
+  return tracedCall(propertyTest, args ?? [], runner);
+}
+
+function tracedCall(propertyTest: PropertyTest, args: readonly Json[], runner: Runner): { call: Call; ending: string } {
+  const answer = runner.call(propertyTest, args, true);
+  const ending =
+    answer.kind === 'answered'
+      ? `${callText(propertyTest, args)} returned ${JSON.stringify(answer.value)}.`
+      : answer.nodeError.text;
+  return { call: { args: [...args], notes: [...(answer.notes ?? [])] }, ending };
 }
 
 const callText = (propertyTest: PropertyTest, args: readonly Json[]): string =>

@@ -7,6 +7,7 @@ import { isRemark, partOf, rulesOf, withoutRemarks } from '../../course/rules-of
 import type { ModelCheck, Test, Visibility } from '../../course/suite.ts';
 import type { JudgedTest } from '../lab/score.ts';
 import type { TestResult } from '../report.ts';
+import type { Call } from '../report-schemas.ts';
 import { type Origin, withoutRun } from '../runs/counterexample.ts';
 import { demonstrate } from '../runs/demonstration.ts';
 import { describeEndless } from '../runs/endless.ts';
@@ -200,20 +201,24 @@ function judgeWorldTest(job: TestJob, test: WorldTest, runner: Runner): JudgedTe
 }
 
 function propertyTestResult(job: TestJob, test: Extract<Test, { kind: 'property-test' }>, runner: Runner): JudgedTest {
-  const { ruleVerdict, tried, failure } = judgePropertyTest(test, job.seeds[0] ?? 1, runner);
+  const { ruleVerdict, tried, failure, call } = judgePropertyTest(test, job.seeds[0] ?? 1, runner);
   job.onRun(tried);
   const { ownRule } = test;
   const ruleVerdicts = new Map([[ownRule.id, ruleVerdict]]);
   const result = resultOf(job, verdictOf(job, ruleVerdicts), {
     runs: { tried, failed: failure === undefined ? 0 : 1 },
   });
-  return { ruleVerdicts, result, failures: failure === undefined ? [] : [withoutAnyRun(job, failure, 0)] };
+  return { ruleVerdicts, result, failures: failure === undefined ? [] : [withoutAnyRun(job, failure, 0, call)] };
 }
 
 /** A failure with nothing to show but its explanation. */
-function withoutAnyRun({ test, origin }: TestJob, failure: FailureKind, length: number): TestFailure {
+function withoutAnyRun({ test, origin }: TestJob, failure: FailureKind, length: number, call?: Call): TestFailure {
   const rule = rulesOf(test).find(({ id }) => id === failure.id);
-  const counterexample = { ...withoutRun(failure.because, rule, origin.manifest), where: failure.where };
+  const counterexample = {
+    ...withoutRun(failure.because, rule, origin.manifest),
+    where: failure.where,
+    ...(call && { call }),
+  };
   return { ...failure, length, shown: { counterexample } };
 }
 

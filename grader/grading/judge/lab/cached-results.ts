@@ -4,13 +4,13 @@
  * fresh one.
  */
 import { createHash } from 'node:crypto';
-import { decodeTranscript, encodeTranscript, fromBase64, toBase64 } from '#engine';
 import { isRemark } from '../../course/rules-of.ts';
 import type { Test } from '../../course/suite.ts';
 import type { Program } from '../../loader/program.ts';
 import type { BuiltProgram } from '../../sandbox/build/program.ts';
 import type { CachedResult, CachedResults } from '../api.ts';
 import type { Counterexample } from '../report.ts';
+import { withTranscriptFields } from '../runs/counterexample.ts';
 import { isQuick, type LabJob } from './lab-job.ts';
 import type { JudgedTest } from './score.ts';
 
@@ -47,7 +47,7 @@ export function keysOf(
     const used = new Set(files);
     // The loop also visits the names that it adds.
     for (const file of used) for (const name of built.imports[file] ?? []) used.add(name);
-    const sources = [...used].map((name) => [name, texts.get(name)]);
+    const sources = [...used].map((name) => [name, texts.get(name), built.prints[name]]);
     const failed = job.failedBefore?.filter(({ test }) => test === id) ?? [];
     // These are the same for every student.
     const drawnFrom = kind === 'scenario' || kind === 'model-check' ? undefined : job.official;
@@ -83,10 +83,5 @@ export const restored = ({ result, ruleVerdicts, failures }: CachedResult, job: 
 });
 
 /** A transcript identifies the whole program, whose other files may have changed. */
-function relabelled(counterexample: Counterexample, { program, sourceHash, suiteHash }: LabJob): Counterexample {
-  const { transcript } = counterexample;
-  const decoded = transcript && decodeTranscript(fromBase64(transcript.base64) ?? new Uint8Array());
-  if (transcript === null || decoded?.kind !== 'transcript') return counterexample;
-  const base64 = toBase64(encodeTranscript({ ...decoded.transcript, program, sourceHash, suiteHash }));
-  return { ...counterexample, transcript: { ...transcript, base64 } };
-}
+const relabelled = (counterexample: Counterexample, { program, sourceHash, suiteHash }: LabJob): Counterexample =>
+  withTranscriptFields(counterexample, { program, sourceHash, suiteHash });

@@ -30,10 +30,19 @@ export interface LabJob extends Asked {
   readonly problems: readonly Problem[];
   /** … and those files, each with the problem that stops it. */
   readonly unusable: ReadonlyMap<string, Problem>;
+  /** The files that print something, themselves or through a file that they import. */
+  readonly printing: readonly string[];
 }
 
 /** The part of a program that can still be judged, and the problems with the rest. */
-export const usablePart = (built: BuildResult): Pick<LabJob, 'problems' | 'unusable'> & { program: BuiltProgram } =>
-  built.kind === 'built'
-    ? { program: built.program, problems: [], unusable: new Map() }
-    : { program: built.rest, problems: built.problems, unusable: built.unusable };
+export function usablePart(
+  built: BuildResult,
+): Pick<LabJob, 'problems' | 'unusable' | 'printing'> & { program: BuiltProgram } {
+  const program = built.kind === 'built' ? built.program : built.rest;
+  const { problems = [], unusable = new Map() } = built.kind === 'built' ? {} : built;
+  const printing = new Set(Object.keys(program.prints));
+  // The loop also visits the files that it adds.
+  for (const file of printing)
+    for (const it of program.files) if (program.imports[it]?.includes(file)) printing.add(it);
+  return { program, problems, unusable, printing: [...printing] };
+}

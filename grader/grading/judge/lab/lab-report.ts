@@ -14,6 +14,7 @@ import { checkCancelled, type GradingSession, judgeCheck, originOf, visibilityOf
 import { isQuick, type LabJob, wantsPart } from './lab-job.ts';
 import { isUnderWay, nextSteps, unfinishedUpTo } from './next-steps.ts';
 import { type JudgedTest, scoreParts, totals } from './score.ts';
+import { withShownRuns } from './shown-runs.ts';
 import { standInsOf, withWaiting } from './stand-ins.ts';
 import { STOPS_MAX } from './test-queue.ts';
 
@@ -85,7 +86,7 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   const shown = counted
     .filter((test) => test.failures.some((it) => made.has(it)))
     .map((test) => ({ ...test, failures: test.failures.map((it) => ({ ...it, shown: made.get(it) ?? it.shown })) }));
-  return { report, engineNotes: [...engineNotes, ...stepNotes], shown };
+  return { report: withShownRuns(report, job, suite, session), engineNotes: [...engineNotes, ...stepNotes], shown };
 }
 
 /** The part of a step's check, which earns nothing. */

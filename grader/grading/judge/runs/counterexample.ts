@@ -5,10 +5,12 @@
 
 import type { Bounds, DrawPicture, Outcome } from '#engine';
 import {
+  decodeTranscript,
   describeFact,
   effectOf,
   encodeTranscript,
   eventOf,
+  fromBase64,
   Player,
   Reader,
   type Ref,
@@ -20,7 +22,7 @@ import {
 import type { Run, WorldTest } from '../../course/make-world.ts';
 import type { Manifest } from '../../course/manifest.ts';
 import type { Rule } from '../../course/suite.ts';
-import type { Counterexample } from '../report.ts';
+import type { Counterexample, OpenedRun } from '../report.ts';
 import { type Ending, type Judged, judgeRun } from './judge-run.ts';
 import { picturesOf } from './pictures.ts';
 
@@ -85,15 +87,29 @@ export function describeRun(
   bounds: Bounds,
   origin: Origin,
 ): Counterexample | null {
-  const { seed, choices } = run;
   const replayed = replayRecorded(test, run, answers, bounds);
-  const counterexample = counterexampleOf(test, seed, replayed, origin.manifest, origin.picture);
+  const counterexample = counterexampleOf(test, run.seed, replayed, origin.manifest, origin.picture);
   if (counterexample === null) return null;
+  return {
+    ...counterexample,
+    transcript: transcriptOf(test, run, counterexample.property, { answers, bounds }, origin),
+  };
+}
+
+type Saved = Pick<Counterexample, 'transcript'>;
+
+export function transcriptOf(
+  test: WorldTest,
+  { seed, choices }: Run,
+  property: string | null,
+  { answers, bounds }: Pick<Transcript, 'answers' | 'bounds'>,
+  origin: Origin,
+): Saved['transcript'] {
   const transcript: Transcript = {
     lab: origin.lab,
     test: test.id,
     seed,
-    property: counterexample.property,
+    property,
     suiteHash: origin.suiteHash,
     sourceHash: origin.sourceHash,
     program: origin.program,
@@ -101,10 +117,59 @@ export function describeRun(
     bounds,
     answers,
   };
+  return { name: transcriptName(transcript), base64: toBase64(encodeTranscript(transcript)) };
+}
+
+function decoded({ transcript }: Saved): Transcript | undefined {
+  const found = transcript && decodeTranscript(fromBase64(transcript.base64) ?? new Uint8Array());
+  return found?.kind === 'transcript' ? found.transcript : undefined;
+}
+
+/** The seed and the choices of a run that is shown. Undefined if it has no transcript. */
+export function runOf(shown: Saved): Run | undefined {
+  const transcript = decoded(shown);
+  return transcript && { seed: transcript.seed, choices: transcript.choices };
+}
+
+/** Replaces these fields of its transcript, if it has one. */
+export function withTranscriptFields<T extends Saved>(shown: T, fields: Partial<Transcript>): T {
+  const transcript = decoded(shown);
+  if (transcript === undefined) return shown;
+  const base64 = toBase64(encodeTranscript({ ...transcript, ...fields }));
+  return { ...shown, transcript: { ...shown.transcript, base64 } };
+}
+
+/** Any run, whether it fails or not. */
+export function openedRunOf(test: WorldTest, seed: number, replayed: ReplayedRun, picture?: DrawPicture): OpenedRun {
+  const { ending, world } = replayed.judged;
+  const plans = world.states.map(({ plan }) => plan);
   return {
-    ...counterexample,
-    transcript: { name: transcriptName(transcript), base64: toBase64(encodeTranscript(transcript)) },
+    test: test.id,
+    seed,
+    isNamed: true,
+    ending: endingWords(ending),
+    nodes: [...world.nodes],
+    events: [...replayed.events],
+    ...picturesOf(plans, replayed.events, picture),
+    transcript: null,
   };
+}
+
+export function endingWords(ending: Ending): string {
+  switch (ending.kind) {
+    case 'held':
+      return 'This run violates no rule.';
+    case 'violated':
+      return ending.violation.because;
+    case 'node-error':
+      return `${ending.nodeError.kind === 'todo' ? `${ending.node} reaches a todo: ` : ''}${ending.nodeError.text}`;
+    case 'not-established':
+      return 'This run violates no rule, but it ends before everything that the test waits for has happened.';
+    case 'endless':
+      return 'This run was stopped, because it has too many events.';
+    default:
+      return ending satisfies never;
+  }
 }
 
 /** Returns null if the run does not fail. */

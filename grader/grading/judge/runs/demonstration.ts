@@ -2,12 +2,12 @@
 import {
   type Bounds,
   eventOf,
+  type FieldChange,
   type HandlerEvent,
   type Ref,
   refOf,
   sentOf,
-  status,
-  type TraceEffect,
+  short,
   type TraceEvent,
 } from '#engine';
 import type { Run } from '../../course/make-world.ts';
@@ -60,10 +60,8 @@ function withoutRoutine({ events, facts }: Counterexample): Pick<Counterexample,
       for (const [to, [from]] of effects.entries()) moved.set(refOf(n, from + 1), refOf(n, to + 1));
       return {
         ...event,
-        effects: [
-          ...effects.map(([, effect]) => effect),
-          ...(facts.some((it) => it.event === n) ? [] : changeIn(event, events)),
-        ],
+        effects: effects.map(([, effect]) => effect),
+        changes: facts.some((it) => it.event === n) ? [] : changeIn(event, events),
         cause: cause.kind === 'deliver' ? { ...cause, sent: renumbered(cause.sent) } : cause,
       };
     });
@@ -71,8 +69,8 @@ function withoutRoutine({ events, facts }: Counterexample): Pick<Counterexample,
   return { events: kept, facts: facts.map((it) => ({ ...it, ref: renumbered(it.ref) })) };
 }
 
-/** Diagrams show a status only at the two facts, so this turns the fields that have changed into a note. */
-function changeIn({ n, node, status: after }: HandlerEvent, events: readonly TraceEvent[]): TraceEffect[] {
+/** Diagrams show a status only at the two facts, so this lists its fields that have changed. */
+function changeIn({ n, node, status: after }: HandlerEvent, events: readonly TraceEvent[]): FieldChange[] {
   const last = events.findLast(
     (it): it is HandlerEvent => it.kind === 'handler' && it.n < n && it.node === node && it.status !== undefined,
   );
@@ -80,5 +78,5 @@ function changeIn({ n, node, status: after }: HandlerEvent, events: readonly Tra
   const changed = Object.entries(after ?? {}).filter(
     ([name, value]) => JSON.stringify(value) !== JSON.stringify(before.get(name)),
   );
-  return changed.length === 0 ? [] : [{ kind: 'note', text: status(Object.fromEntries(changed)) }];
+  return changed.map(([name, value]) => ({ path: [name], value: short(value), text: `${name} to ${short(value)}` }));
 }

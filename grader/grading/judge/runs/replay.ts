@@ -3,16 +3,16 @@
  * file.
  */
 
-import type { Transcript } from '#engine';
+import { type Transcript, withDetails } from '#engine';
 import { boundsOf } from '../../course/make-world.ts';
 import { loadManifest, loadSavedTest, loadSuite, suiteHash } from '../../loader/index.ts';
-import type { Counterexample } from '../report.ts';
-import { counterexampleOf, replayRecorded } from './counterexample.ts';
+import type { Counterexample, OpenedRun } from '../report.ts';
+import { counterexampleOf, openedRunOf, replayRecorded } from './counterexample.ts';
 
 export type ReplayOutcome =
   /** The run violates its rule again. `stale`: the lab's tests have changed since it was recorded. */
   | { readonly kind: 'fails'; readonly counterexample: Counterexample; readonly stale: boolean }
-  | { readonly kind: 'holds'; readonly stale: boolean }
+  | { readonly kind: 'holds'; readonly run: OpenedRun; readonly stale: boolean }
   | { readonly kind: 'unknown-lab' | 'unknown-test' }
   /** The answers do not fit the world any more. */
   | { readonly kind: 'mismatch'; readonly stale: boolean };
@@ -26,12 +26,14 @@ export async function replayTranscript(transcript: Transcript, labs: readonly st
   const manifest = loadManifest(lab);
   const stale = suiteHash(lab) !== transcript.suiteHash;
   try {
-    const replayed = replayRecorded(test, transcript, transcript.answers, {
+    const { judged, events } = replayRecorded(test, transcript, transcript.answers, {
       ...boundsOf(manifest),
       ...transcript.bounds,
     });
+    const replayed = { judged, events: withDetails(events, transcript.details ?? []) };
     const counterexample = counterexampleOf(test, transcript.seed, replayed, manifest, suite.picture);
-    return counterexample === null ? { kind: 'holds', stale } : { kind: 'fails', counterexample, stale };
+    if (counterexample !== null) return { kind: 'fails', counterexample, stale };
+    return { kind: 'holds', run: openedRunOf(test, transcript.seed, replayed, suite.picture), stale };
   } catch {
     // The bytes passed their checksum, so it is the world that has changed and needs different answers.
     return { kind: 'mismatch', stale };

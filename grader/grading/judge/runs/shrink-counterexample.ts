@@ -43,7 +43,8 @@ export function show(shrinking: Shrinking, failure: TestFailure, runner: Runner)
   return unlessStopped(job, runner, () => shrunk(job, run, original, runner)) ?? original.shown;
 }
 
-function unlessStopped<T>({ alive }: Shrinking, runner: Runner, work: () => T): T | undefined {
+/** Returns undefined if the program has to be stopped during `work`. */
+export function unlessStopped<T>({ alive }: Pick<Shrinking, 'alive'>, runner: Runner, work: () => T): T | undefined {
   try {
     return work();
   } catch (error) {

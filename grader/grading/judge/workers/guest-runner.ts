@@ -3,14 +3,26 @@
  * process.
  */
 import type { Json } from '#contract';
-import type { Bounds, LiveProgram, NodeBackend, NodeRunner, StartBoot } from '#engine';
-import { blind, checkedNodeError, LocalStates, Player, Reader, Recorder, ReplayMismatch, Writer } from '#engine';
+import type { Bounds, LiveProgram, NodeBackend, NodeRunner, RunDetails, StartBoot } from '#engine';
+import {
+  areDetails,
+  areNotes,
+  blind,
+  checkedNodeError,
+  LocalStates,
+  Player,
+  Reader,
+  Recorder,
+  ReplayMismatch,
+  Writer,
+} from '#engine';
 import { anyJson } from '../../codec/index.ts';
 import { backendOf, makeWorld, type Run, settingOf, type WorldTest } from '../../course/make-world.ts';
 import type { ModelCheck, PropertyTest } from '../../course/suite.ts';
 import type { BuiltProgram } from '../../sandbox/build/program.ts';
 import { callFunction } from '../../sandbox/guest/call.ts';
 import { type CallAnswer, type Command, frameKinds } from '../../sandbox/guest/messages.ts';
+import { type TraceRequest, traceRun } from '../../sandbox/guest/trace.ts';
 import { whereIn } from '../../sandbox/guest/where.ts';
 import { frameHeaderBytes } from '../../sandbox/process/frames.ts';
 import type { WorkerChannel } from '../../sandbox/process/worker-channel.ts';
@@ -25,7 +37,10 @@ export interface Runner {
   answers(): Uint8Array;
   /** No more runs of this test are wanted. */
   end(): void;
-  call(propertyTest: PropertyTest, args: readonly Json[]): CallAnswer;
+  /** What the program prints in a run, and how its fields change. Call it between tests. */
+  trace(test: WorldTest, request: TraceRequest): RunDetails;
+  /** With `isTraced`, the answer has the lines that the function prints. */
+  call(propertyTest: PropertyTest, args: readonly Json[], isTraced?: boolean): CallAnswer;
   /** Starts a model check. The result is valid until the next call of another method. */
   explore(test: ModelCheck): NodeRunner;
   /** Ends the guest: after an error or an endless run it cannot be used again. */
@@ -101,9 +116,15 @@ export class GuestRunner implements Runner {
     while (this.taken < this.asked) this.run();
   }
 
-  call(propertyTest: PropertyTest, args: readonly Json[]): CallAnswer {
+  trace(test: WorldTest, request: TraceRequest): RunDetails {
+    this.send({ kind: 'trace', test: test.id, request, bounds: this.bounds });
+    return checkedDetails(new TextDecoder().decode(this.run()));
+  }
+
+  call(propertyTest: PropertyTest, args: readonly Json[], isTraced = false): CallAnswer {
     this.send({
       kind: 'call',
+      isTraced,
       file: propertyTest.call.file,
       export: propertyTest.call.export,
       args,
@@ -180,10 +201,27 @@ export class GuestRunner implements Runner {
 
 /** Accepts a guest's reply to a call only if it has one of these two forms. */
 function checkedAnswer(said: Json): CallAnswer {
-  const { kind, value, nodeError } = (said ?? {}) as { kind?: Json; value?: Json; nodeError?: Json };
-  if (kind === 'answered' && value !== undefined) return { kind, value };
+  const { kind, value, nodeError, notes } = (said ?? {}) as {
+    kind?: Json;
+    value?: Json;
+    nodeError?: Json;
+    notes?: unknown;
+  };
+  const printed = areNotes(notes) && { notes };
+  if (kind === 'answered' && value !== undefined) return { kind, value, ...printed };
   if (kind !== 'node-error') throw new ReplayMismatch('a call with neither a result nor a node error');
-  return { kind, nodeError: checkedNodeError(nodeError ?? null) };
+  return { kind, nodeError: checkedNodeError(nodeError ?? null), ...printed };
+}
+
+function checkedDetails(json: string): RunDetails {
+  let details: unknown;
+  try {
+    details = JSON.parse(json);
+  } catch {
+    throw new ReplayMismatch('details that are not JSON');
+  }
+  if (!areDetails(details)) throw new ReplayMismatch('details of an unknown shape');
+  return details;
 }
 
 function concat(chunks: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
@@ -243,9 +281,15 @@ export class LocalRunner implements Runner {
 
   discard(): void {}
 
-  call(propertyTest: PropertyTest, args: readonly Json[]): CallAnswer {
-    const answer = callFunction(this.start, this.program, {
+  trace(test: WorldTest, request: TraceRequest): RunDetails {
+    const program = { ...this.live(test, () => {}), start: this.fresh ?? this.start };
+    return traceRun(test, request, program, { bounds: this.bounds, files: this.program.own });
+  }
+
+  call(propertyTest: PropertyTest, args: readonly Json[], isTraced = false): CallAnswer {
+    const answer = callFunction((isTraced && this.fresh) || this.start, this.program, {
       kind: 'call',
+      isTraced,
       file: propertyTest.call.file,
       export: propertyTest.call.export,
       args,

@@ -90,7 +90,7 @@ export class GuestStates implements NodeRunner {
       last = each;
     };
     check(false);
-    for (const effect of effects) if (effect.kind !== 'note') check(effect.kind === 'write' && !effect.lazy);
+    for (const effect of effects) check(effect.kind === 'write' && !effect.lazy);
   }
 
   private checkState(node: number, { state, left }: Answer): void {

@@ -36,11 +36,11 @@ export interface JudgeWorker {
   close(): Promise<void>;
 }
 type Hear = (progress: TestProgress) => void;
-/** How the guests of a request are started, and who reads their stderr. */
-type GuestStart = Pick<GradeRequest, 'inspect' | 'onGuest' | 'onGuestStderr'>;
+/** Who hears about the guests of a request. */
+type GuestStart = Pick<GradeRequest, 'onGuest'>;
 
-/** With `warm`, the first guest starts up while the program is being built. */
-export async function openWorker(options: WorkerOptions, warm: boolean): Promise<JudgeWorker> {
+/** The first guest starts up while the program is being built. */
+export async function openWorker(options: WorkerOptions): Promise<JudgeWorker> {
   const { guestFile, workerFile, patience, cancelled } = options;
   const handedOver = new SharedArrayBuffer(4);
   const counter = new Int32Array(handedOver);
@@ -50,8 +50,8 @@ export async function openWorker(options: WorkerOptions, warm: boolean): Promise
   let spare: Guest | undefined;
   let heard: (message: FromWorker) => void = () => {};
 
-  const handOver = ({ inspect = false, onGuest, onGuestStderr }: GuestStart) => {
-    const guest = spare ?? startGuest({ bundle: guestFile, inspect, ...patience });
+  const handOver = ({ onGuest }: GuestStart) => {
+    const guest = spare ?? startGuest({ bundle: guestFile, ...patience });
     spare = undefined;
     busy.add(guest);
     last = guest;
@@ -59,7 +59,6 @@ export async function openWorker(options: WorkerOptions, warm: boolean): Promise
       if (last === guest) last = undefined;
     });
     onGuest?.(guest.pid);
-    if (onGuestStderr !== undefined) guest.onStderr(onGuestStderr);
     const { channel, transfer } = lendChannel(guest);
     guests.postMessage(channel, [...transfer]);
     Atomics.add(counter, 0, 1);
@@ -74,7 +73,7 @@ export async function openWorker(options: WorkerOptions, warm: boolean): Promise
     last = undefined;
   };
 
-  if (warm) warmUp();
+  warmUp();
   const worker = startWorker<ToWorker, FromWorker>({
     file: workerFile,
     data: { guests: handedOver, cancelled },

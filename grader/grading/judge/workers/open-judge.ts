@@ -82,36 +82,23 @@ export function openJudge(options: JudgeOptions = {}): Judge {
     await Promise.all(old?.workers.map((worker) => worker.close()) ?? []);
   };
 
-  const poolFor = async (lab: string, wanted: number, inspect = false): Promise<WorkerPool> => {
-    // `inspect` always needs a new pool, because a guest that is already running has no debugger.
-    if (!inspect && pool?.lab === lab && pool.workers.length >= wanted) return pool;
+  const poolFor = async (lab: string, wanted: number): Promise<WorkerPool> => {
+    if (pool?.lab === lab && pool.workers.length >= wanted) return pool;
     await close();
-    pool = await openPool(lab, wanted, options, !inspect);
+    pool = await openPool(lab, wanted, options);
     return pool;
   };
 
   return {
     async grade(request) {
       const manifest = loadManifest(request.lab);
-      const {
-        lab,
-        program,
-        inspect = false,
-        cached: known,
-        testKeys,
-        onGuest,
-        onGuestStderr,
-        onProgress,
-        signal,
-        ...asked
-      } = request;
-      // One test needs one worker, and so does a debugger.
-      const chosen = await poolFor(lab, inspect || asked.test !== undefined ? 1 : (options.workers ?? 1), inspect);
+      const { lab, program, cached: results, testKeys, onGuest, onProgress, signal, ...asked } = request;
+      // One test needs one worker.
+      const chosen = await poolFor(lab, asked.test !== undefined ? 1 : (options.workers ?? 1));
       const [{ entries, tests }] = chosen.workers;
-      const sourceRoot = inspect ? program.folder : undefined;
       const { files, problems, given } = program;
       const { program: built, ...rejected } = usablePart(
-        await buildProgram({ files, problems, given, entries, cache, sourceRoot }),
+        await buildProgram({ files, problems, given, entries, cache }),
       );
       const hashes = { sourceHash: sourceHash(program), suiteHash: suiteHash(lab) };
       const job: LabJob = {
@@ -125,7 +112,6 @@ export function openJudge(options: JudgeOptions = {}): Judge {
         parts: withParts(manifest, asked.parts).parts.map(({ id }) => id),
         ...rejected,
       };
-      const results = inspect ? undefined : known; // under a debugger the program must run
       const codeOf = (test: string) => testKeys?.[test] ?? chosen.key;
       const keys = results ? keysOf(job, tests, program, built, codeOf) : new Map<string, string>();
       const cached = new Map<string, CachedResult>();
@@ -136,7 +122,7 @@ export function openJudge(options: JudgeOptions = {}): Judge {
       const { outcome, isPoolDead, judged } = await judgeTogether(chosen, { ...job, cached }, built, request);
       if (results && outcome.kind === 'graded') cacheResults(results, keys, judged);
       // A guest that was interrupted may still send answers.
-      const keepsGuests = options.warm && !inspect && outcome.kind === 'graded';
+      const keepsGuests = options.warm && outcome.kind === 'graded';
       for (const worker of chosen.workers) if (!keepsGuests || !worker.hasGuest()) worker.dismiss();
       if (isPoolDead) await close();
       else if (options.warm && pool === chosen) for (const worker of chosen.workers) worker.warmUp();
@@ -224,18 +210,13 @@ function progressOf({ onProgress }: GradeRequest): (worker: JudgeWorker, progres
   };
 }
 
-async function openPool(
-  lab: string,
-  size: number,
-  { silentSecondsMax }: JudgeOptions,
-  warm: boolean,
-): Promise<WorkerPool> {
+async function openPool(lab: string, size: number, { silentSecondsMax }: JudgeOptions): Promise<WorkerPool> {
   const manifest = loadManifest(lab);
   const keyBefore = cacheKeyOf(manifest);
   const [guest, judge] = await Promise.all([bundleFor(lab, 'guest'), bundleFor(lab, 'judge')]);
   const cancelled = new SharedArrayBuffer(4);
   const patience = silentSecondsMax === undefined ? {} : { silentSecondsMax };
-  const open = () => openWorker({ guestFile: guest.file, workerFile: judge.file, patience, cancelled }, warm);
+  const open = () => openWorker({ guestFile: guest.file, workerFile: judge.file, patience, cancelled });
   const starting = Promise.allSettled(Array.from({ length: size }, open));
   // If a file was saved in the meantime, the bundles may have either version, so their results must not be reused.
   const key = cacheKeyOf(manifest) === keyBefore ? keyBefore : randomUUID();

@@ -5,6 +5,7 @@ import { evade } from './evade.ts';
 import { checkImports, exportsOf, importedFiles } from './imports.ts';
 import { instrument, type Positions } from './instrument.ts';
 import { fieldPlaces, memberNames } from './members.ts';
+import { printsIn } from './prints.ts';
 import type { BuildResult, Problem } from './program.ts';
 import { checkRestrictions } from './restrictions.ts';
 import { namesOf } from './scope.ts';
@@ -92,10 +93,17 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
   const files = [...sources.keys()];
   const positions: (readonly [file: number, line: number])[] = [];
   const modules = new Map<string, string>();
+  const isOwn = (name: string) => !input.given?.includes(name);
+  const handedIn = [...sources.values()].filter(({ name }) => isOwn(name));
+  const { skipped, offsets: prints } = printsIn(handedIn);
   const ownMembers = new Set([...sources.values()].flatMap(memberNames));
   files.forEach((name, file) => {
     const source = sources.get(name)!; // `files` are its keys
-    const instrumented = instrument(source, positionsIn(file, positions), ownMembers);
+    const instrumented = instrument(source, positionsIn(file, positions), {
+      ownMembers,
+      skipped,
+      canPause: input.sourceRoot !== undefined && isOwn(name),
+    });
     const map = input.sourceRoot === undefined ? undefined : composeMaps(instrumented, source);
     modules.set(name, instrumented.toString() + (map === undefined ? '' : `\n${inlineMap(map)}`));
   });
@@ -106,24 +114,23 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
     wanted.set(file, [...(wanted.get(file) ?? []), ...(exported.has(name) ? [name] : [])]);
   }
   const linked = await bundleProgram(modules, wanted, input.sourceRoot !== undefined);
-  const handedIn = [...sources.values()].filter(({ name }) => !input.given?.includes(name));
   const { code, startLines } = wrap(
     new Map([...linked].map(([file, each]) => [file, evade(each.code)])),
     fieldPlaces(handedIn),
   );
-  const stateless = [...sources.values()].every((source) => isStateless(source.ast));
+  const stateless = [...sources.values()].every((source) => isStateless(source.ast, skipped));
   const imports = Object.fromEntries(
     [...sources].map(([name, source]) => [name, importedFiles(source, new Set(files))]),
   );
-  if (input.sourceRoot === undefined) return { code, positions, files, imports, stateless };
+  // A stand-in is a given file that only exports the student's own class.
+  const own = files.filter((name) => isOwn(name) || imports[name]?.some(isOwn));
+  const program = { code, positions, files, own, prints, imports, stateless };
+  if (input.sourceRoot === undefined) return program;
   const maps = [...linked].map(([file, { map }]) => ({ map: map ?? '', line: startLines.get(file) ?? 0 }));
   const map = inlineMap(programMap(maps, input.sourceRoot, sources));
   return {
+    ...program,
     code: `${code}\n//# sourceURL=${new URL('program.js', input.sourceRoot).href}\n${map}`,
-    positions,
-    files,
-    imports,
-    stateless,
   };
 }
 

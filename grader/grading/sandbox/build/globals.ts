@@ -11,6 +11,7 @@ export const languageGlobals = [
   'undefined',
   'NaN',
   'Infinity',
+  'console',
   'Object',
   'Array',
   'Map',
@@ -118,13 +119,6 @@ const refusedGlobals: readonly (readonly [names: string, advice: Advice])[] = [
     'Int32Array Uint32Array Float16Array Float32Array Float64Array BigInt64Array BigUint64Array ' +
       'TextEncoder TextDecoder',
     bytes,
-  ],
-  [
-    'console',
-    {
-      text: 'there is no console: printed output would not be part of the run',
-      fix: 'Use `this.note(text, data?)`; the note appears in the trace of the run.',
-    },
   ],
   [
     'crypto',

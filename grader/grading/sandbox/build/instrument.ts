@@ -10,12 +10,21 @@
  * it was thrown, and the function that catches it restores its own depth. (Measured: cheaper than try/finally in each
  * body.)
  */
-import type { AnyNode, BlockStatement, CatchClause, ReturnStatement, TryStatement, YieldExpression } from 'acorn';
+import type {
+  AnyNode,
+  BlockStatement,
+  CallExpression,
+  CatchClause,
+  ReturnStatement,
+  TryStatement,
+  YieldExpression,
+} from 'acorn';
 import MagicString from 'magic-string';
 import { ClosureInstrumenter } from './closures.ts';
 import { depthMax } from './globals.ts';
 import { visitSized } from './native-work.ts';
 import { rewritePow } from './power-operator.ts';
+import { isNewIterator } from './prints.ts';
 import { replaceMethod } from './replaced-methods.ts';
 import { boundNames } from './scope.ts';
 import { isInert, mayRun, mayThrow, movesPosition, throwsFirst } from './side-effects.ts';
@@ -38,10 +47,18 @@ export interface Positions {
   numberOf(line: number): number;
 }
 
-/** `ownMembers`: the names of the members that any file of the program declares. */
-export function instrument(source: SourceFile, positions: Positions, ownMembers: ReadonlySet<string>): MagicString {
+interface Options {
+  /** The names of the members that any file of the program declares. */
+  readonly ownMembers: ReadonlySet<string>;
+  /** The calls that run only when somebody is listening (`prints.ts`). */
+  readonly skipped: ReadonlySet<AnyNode>;
+  /** Lets a debugger pause at the start of any function: see `BootedProgram.pauses`. */
+  readonly canPause: boolean;
+}
+
+export function instrument(source: SourceFile, positions: Positions, options: Options): MagicString {
   const text = new MagicString(source.js, { filename: source.name });
-  new Instrumenter(source, text, positions, new ClosureInstrumenter(source, text, ownMembers)).module();
+  new Instrumenter(source, text, positions, options).module();
   return text;
 }
 
@@ -50,12 +67,14 @@ class Instrumenter {
   private readonly text: MagicString;
   private readonly positions: Positions;
   private readonly closures: ClosureInstrumenter;
+  private readonly options: Options;
 
-  constructor(source: SourceFile, text: MagicString, positions: Positions, closures: ClosureInstrumenter) {
+  constructor(source: SourceFile, text: MagicString, positions: Positions, options: Options) {
+    this.options = options;
     this.source = source;
     this.text = text;
     this.positions = positions;
-    this.closures = closures;
+    this.closures = new ClosureInstrumenter(source, text, options.ownMembers);
   }
 
   module(): void {
@@ -100,6 +119,7 @@ class Instrumenter {
       case 'YieldExpression':
         return this.yield(node, fn);
       default:
+        if (node.type === 'CallExpression' && this.options.skipped.has(node)) this.print(node);
         rewritePow(node, this.text);
         replaceMethod(node, this.text);
         visitSized(node, (part, steps) =>
@@ -107,6 +127,11 @@ class Instrumenter {
         );
         for (const child of childrenOf(node)) this.visit(child, fn);
     }
+  }
+
+  private print(call: CallExpression): void {
+    this.wrap(call, `(void($lockstep_isListening()&&$lockstep_print(${this.at(call)},()=>`, ')))');
+    for (const argument of call.arguments) if (isNewIterator(argument)) this.wrap(argument, '[...', ']');
   }
 
   private statements(list: readonly AnyNode[], fn: FunctionNode | undefined): void {
@@ -173,9 +198,11 @@ class Instrumenter {
 
   private function(fn: FunctionNode): void {
     for (const parameter of fn.params) this.parameter(parameter);
+    const pause = this.options.canPause ? 'if($lockstep_boot.pauses){$lockstep_boot.pauses=false;debugger}' : '';
+    if (fn.body.type === 'BlockStatement') this.text.appendLeft(fn.body.start + 1, pause);
     if (isInert(fn)) return this.visit(fn.body, undefined);
     const enter = this.enter(fn);
-    if (fn.body.type !== 'BlockStatement') return this.expressionBody(fn.body, enter, fn);
+    if (fn.body.type !== 'BlockStatement') return this.expressionBody(fn.body, pause + enter, fn);
     const last = fn.body.body.at(-1);
     this.text.appendLeft(fn.body.start + 1, enter);
     this.statements(fn.body.body, fn);

@@ -9,6 +9,10 @@ export interface BuiltProgram {
   /** Position number (see `instrument.ts`) → place in the student's source. `file` is an index into `files`. */
   readonly positions: readonly (readonly [file: number, line: number])[];
   readonly files: readonly string[];
+  /** The files whose nodes are the student's, and not the test's or the solution's. */
+  readonly own: readonly string[];
+  /** `Prints.offsets` from `prints.ts`. */
+  readonly prints: { readonly [file: string]: readonly number[] };
   /** File → the files from which it imports values. */
   readonly imports: { readonly [file: string]: readonly string[] };
   /** True when nothing outside the program's nodes can change: see `stateless.ts`. */

@@ -7,8 +7,10 @@
 import type { AnyNode, Class, Pattern, Program, VariableDeclarator } from 'acorn';
 import { childrenOf, enumBody, keyName } from './syntax.ts';
 
-export function isStateless(program: Program): boolean {
-  if (!program.body.every((statement) => isDeclaration(statement))) return false;
+/** `skipped`: the calls that a graded run never makes. */
+export function isStateless(program: Program, skipped: ReadonlySet<AnyNode> = new Set()): boolean {
+  const isSkipped = (it: AnyNode) => it.type === 'ExpressionStatement' && skipped.has(it.expression);
+  if (!program.body.every((statement) => isDeclaration(statement) || isSkipped(statement))) return false;
   const fixed = new Set(program.body.flatMap(namesDeclared));
   const methods = new Set([...nodeHandlers, ...methodNames(program)]);
   return !reassigns(program, fixed, methods);

@@ -6,6 +6,9 @@
 import { evade } from './evade.ts';
 import { depthMax, languageGlobals } from './globals.ts';
 
+/** The steps that the arguments of one printed line may take. */
+const PRINT_STEPS = 200_000;
+
 /** Only included where a program uses them, because each costs time at every boot. */
 const optionalHelpers: Readonly<Record<string, string>> = {
   // `steps`: per array element, or per 8 characters of a string
@@ -22,6 +25,19 @@ const optionalHelpers: Readonly<Record<string, string>> = {
     const $lockstep_keyed = (value, steps) => {
       if (($lockstep_s -= $lockstep_keysOf(value).length * steps) < 0) $lockstep_over($lockstep_p);
       return value;
+    };`,
+  // Runs a call that only prints (`prints.ts`). It has steps of its own, and whatever happens, the program continues.
+  $lockstep_print: `
+    const $lockstep_isListening = $lockstep.isListening;
+    const $lockstep_print = (at, print) => {
+      const steps = $lockstep_s, depth = $lockstep_d, position = $lockstep_p, pinned = $lockstep_o;
+      const isNested = $lockstep_isPrinting;
+      if (!isNested) $lockstep_s = ${PRINT_STEPS};
+      $lockstep_isPrinting = true;
+      $lockstep_o = at;
+      try { print(); } catch { $lockstep.unprintable($lockstep_s < 0); }
+      if (!isNested) $lockstep_s = steps;
+      $lockstep_d = depth; $lockstep_p = position; $lockstep_o = pinned; $lockstep_isPrinting = isNested;
     };`,
   $lockstep_raise: `const $lockstep_raise = (object, key, power) => (object[key] = $lockstep_pow(object[key], power));`,
   $lockstep_each: `
@@ -70,7 +86,7 @@ export function wrap(linked: ReadonlyMap<string, string>, fieldPlaces: object): 
 
 function prelude(helpers: string): string {
   const code = `
-    let $lockstep_s = $lockstep.steps, $lockstep_d = 0, $lockstep_p = -1, $lockstep_o = -1;
+    let $lockstep_s = $lockstep.steps, $lockstep_d = 0, $lockstep_p = -1, $lockstep_o = -1, $lockstep_isPrinting = false;
     const $lockstep_l = 0, $lockstep_q = -1;
     const $lockstep_harden = $lockstep.harden, $lockstep_pow = $lockstep.pow;
     const $lockstep_closures = $lockstep.closures;
@@ -78,6 +94,7 @@ function prelude(helpers: string): string {
       const kind = $lockstep_s < 0 ? 'steps' : 'depth';
       if ($lockstep_o < 0) $lockstep_o = at;
       $lockstep_s = -1;
+      if ($lockstep_isPrinting) throw new Error(kind);
       $lockstep.overrun(kind);
     };
     const $lockstep_thrown = $lockstep.thrown;

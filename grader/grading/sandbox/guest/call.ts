@@ -3,14 +3,22 @@
  * as for a handler.
  */
 
-import type { NodeError, StartBoot } from '#engine';
-import { describeThrown, isStackOverflow, REFUSED, SharedNode, tooDeep, tooLong } from '#engine';
+import type { BootedProgram, NodeError, StartBoot } from '#engine';
+import { describeThrown, isStackOverflow, listening, Printer, REFUSED, SharedNode, tooDeep, tooLong } from '#engine';
 import { anyJson } from '../../codec/index.ts';
 import type { BuiltProgram } from '../build/program.ts';
 import type { CallAnswer, CallCommand } from './messages.ts';
 import { whereIn } from './where.ts';
 
 export function callFunction(start: StartBoot, program: BuiltProgram, command: CallCommand): CallAnswer {
+  if (!command.isTraced) return call(start, program, command);
+  let booted: BootedProgram | undefined;
+  const printer = new Printer(() => ({ at: whereIn(program)(booted?.position() ?? -1) }));
+  const answer = listening(printer, () => call((hooks) => (booted = start(hooks)), program, command));
+  return { ...answer, notes: printer.take() };
+}
+
+function call(start: StartBoot, program: BuiltProgram, command: CallCommand): CallAnswer {
   let nodeError: NodeError | undefined;
   let engineNote: string | undefined;
   let position = -1;

@@ -1,5 +1,5 @@
 /** Boots a loaded program and passes it the loader's hooks. `build/wrap.ts` generates the program's side. */
-import type { BootedProgram, LoadHooks, StartBoot } from '#engine';
+import { type BootedProgram, isListening, type LoadHooks, programConsole, type StartBoot } from '#engine';
 import { ClosureRecorder } from './load-closures.ts';
 import { makeErrorMessages } from './load-errors.ts';
 import { makeHarden } from './load-harden.ts';
@@ -13,6 +13,12 @@ export type EvaluatedProgram = (globals: Language['globals']) => (inside: object
 
 /** Wraps the hooks that a program calls, so that no exception they throw can carry state from one boot to the next. */
 export type Guard = <A extends readonly unknown[], R>(hook: (...args: A) => R) => (...args: A) => R;
+
+/** Takes the place of a line whose values cannot be computed. */
+const unprintable = (isOverrun: boolean) =>
+  programConsole.log(
+    `(nothing, because that ${isOverrun ? 'takes too many steps' : 'throws an exception; is a value undefined?'})`,
+  );
 
 /**
  * `stateless` (see `build/stateless.ts`): nothing outside the nodes can change, so the program is evaluated once and
@@ -49,6 +55,8 @@ export function makeStart(
         early = program;
         currentHooks().started?.(program);
       },
+      isListening,
+      unprintable,
       steps: hooks.steps,
       pow,
       harden,

@@ -2,6 +2,7 @@
  * The course's language as values: the intrinsics that a program can reach. The list is Node 20's, member by member.
  * Members that a later Node adds are removed, so a program behaves the same on every Node.
  */
+import { programConsole } from '#engine';
 import { languageGlobals } from '../build/globals.ts';
 import { courseMath } from './load-math.ts';
 import { courseRegExp, type RegExpLike } from './load-regexp.ts';
@@ -20,6 +21,7 @@ type Thing = object & { readonly [key: PropertyKey]: unknown };
 export function languageOf(scope: object, regExp = courseRegExp(RegExp)): Language {
   const globals: Record<string, unknown> = {};
   for (const name of languageGlobals) globals[name] = (scope as Thing)[name];
+  globals.console = programConsole;
   globals.Math = courseMath();
   globals.RegExp = regExp;
   const intrinsics = new Map<object, string>();

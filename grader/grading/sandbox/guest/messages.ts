@@ -1,13 +1,16 @@
 /** Messages between judge and guest: the judge sends commands as JSON lines, the guest answers in frames. */
 import type { Json } from '#contract';
-import type { Bounds, LocalHistory, NodeError, Question } from '#engine';
+import type { Bounds, LocalHistory, NodeError, Note, Question } from '#engine';
 import type { Run } from '../../course/make-world.ts';
 import type { BuiltProgram } from '../build/program.ts';
+import type { TraceRequest } from './trace.ts';
 
 export type Command =
   | { readonly kind: 'load'; readonly program: BuiltProgram }
   /** Runs of one test, one after the other; each ends with a `runEnd` frame. */
   | { readonly kind: 'runs'; readonly test: string; readonly runs: readonly Run[]; readonly bounds: Bounds }
+  /** The answer is the run's details as JSON text, in the same frames as the answers of a run. */
+  | { readonly kind: 'trace'; readonly test: string; readonly request: TraceRequest; readonly bounds: Bounds }
   /** Starts a model check. Each later `ask` and `audit` refers to the nodes of this test. */
   | { readonly kind: 'explore'; readonly test: string; readonly bounds: Bounds }
   | { readonly kind: 'ask'; readonly questions: readonly Question[] }
@@ -21,11 +24,14 @@ export interface CallCommand {
   readonly export: string;
   readonly args: readonly Json[];
   readonly bounds: Bounds;
+  /** Collect what the function prints. */
+  readonly isTraced?: boolean;
 }
 
-export type CallAnswer =
-  | { readonly kind: 'answered'; readonly value: Json; readonly engineNote?: string }
-  | { readonly kind: 'node-error'; readonly nodeError: NodeError; readonly engineNote?: string };
+export type CallAnswer = { readonly engineNote?: string; readonly notes?: readonly Note[] } & (
+  | { readonly kind: 'answered'; readonly value: Json }
+  | { readonly kind: 'node-error'; readonly nodeError: NodeError }
+);
 
 /** A guest sends its answers in a frame once they reach this many bytes. */
 export const frameBytes = 48 * 1024;

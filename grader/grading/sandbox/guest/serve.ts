@@ -6,7 +6,7 @@ import type { Json } from '#contract';
 import type { Bounds, LiveProgram, StartBoot } from '#engine';
 import { blind, Recorder, Writer } from '#engine';
 import { anyJson } from '../../codec/index.ts';
-import { backendOf, makeWorld, type Run, settingOf } from '../../course/make-world.ts';
+import { backendOf, makeWorld, type Run, settingOf, type WorldTest } from '../../course/make-world.ts';
 import { type ModelCheck, type Protocol, type Suite, type Test, testsAndChecks } from '../../course/suite.ts';
 import type { BuiltProgram } from '../build/program.ts';
 import { type GuestChannel, openGuestChannel } from '../process/guest-channel.ts';
@@ -16,6 +16,7 @@ import { callFunction } from './call.ts';
 import { Explore } from './explore.ts';
 import { loadSealed, sealRealm } from './load.ts';
 import { type Command, frameBytes, frameKinds } from './messages.ts';
+import { type TraceRequest, traceRun } from './trace.ts';
 import { whereIn } from './where.ts';
 
 /** After this many handlers the guest sends what it has, as a sign of life. */
@@ -24,6 +25,8 @@ const FLUSH_EVERY = 512;
  * The maximum number of engine messages per model check, which may hit the same exception in thousands of local states.
  */
 const ENGINE_NOTES_MAX = 20;
+
+const utf8 = new TextEncoder();
 
 /** Never returns: the process ends when its input does. */
 export function serveGuest(suite: Suite): void {
@@ -38,6 +41,7 @@ export function serveGuest(suite: Suite): void {
 
 interface Loaded {
   readonly start: StartBoot;
+  fresh?: StartBoot;
   readonly program: BuiltProgram;
 }
 
@@ -62,6 +66,8 @@ class Server {
       }
       case 'runs':
         return this.simulate(command.test, command.runs, command.bounds);
+      case 'trace':
+        return this.trace(command.test, command.request, command.bounds);
       case 'explore':
         return this.explore(command.test, command.bounds);
       case 'ask':
@@ -70,7 +76,10 @@ class Server {
         return this.modelCheck().audit(command.history);
       case 'call': {
         const { start, program } = this.program();
-        return this.sendJson(frameKinds.called, callFunction(start, program, command) as unknown as Json);
+        return this.sendJson(
+          frameKinds.called,
+          callFunction(command.isTraced ? this.fresh() : start, program, command) as unknown as Json,
+        );
       }
       default:
         throw new Error(`unknown command ${JSON.stringify(command satisfies never)}`);
@@ -87,9 +96,21 @@ class Server {
     return this.exploring;
   }
 
-  private simulate(id: string, runs: readonly Run[], bounds: Bounds): void {
+  /** Evaluates the program again at each call. */
+  private fresh(): StartBoot {
+    const loaded = this.program();
+    loaded.fresh ??= loadSealed(loaded.program.code);
+    return loaded.fresh;
+  }
+
+  private worldTest(id: string): WorldTest {
     const test = this.tests.get(id);
     if (test === undefined || test.kind === 'property-test') throw new Error(`no world for ${id}`);
+    return test;
+  }
+
+  private simulate(id: string, runs: readonly Run[], bounds: Bounds): void {
+    const test = this.worldTest(id);
     const live = this.liveProgram(test, Number.MAX_SAFE_INTEGER);
     const { channel, writer } = this;
     for (const run of runs) {
@@ -111,12 +132,25 @@ class Server {
     }
   }
 
+  private trace(id: string, request: TraceRequest, bounds: Bounds): void {
+    const { channel } = this;
+    const test = this.worldTest(id);
+    let handlers = 0;
+    const pause = () => {
+      if (++handlers % FLUSH_EVERY !== 0) return;
+      channel.write(frameKinds.chunk, new Uint8Array(0));
+      channel.flush();
+    };
+    const program = { ...this.liveProgram(test, 0), start: this.fresh() };
+    const details = traceRun(test, request, program, { bounds, files: this.program().program.own, pause });
+    channel.write(frameKinds.runEnd, utf8.encode(JSON.stringify(details)));
+  }
+
   private explore(id: string, bounds: Bounds): void {
     const test = this.tests.get(id);
     if (test?.kind !== 'model-check') throw new Error(`nothing to explore for ${id}`);
     const live = this.liveProgram(test, ENGINE_NOTES_MAX);
-    const { code, stateless } = this.program().program;
-    const program = stateless ? { ...live, fresh: loadSealed(code) } : live;
+    const program = this.program().program.stateless ? { ...live, fresh: this.fresh() } : live;
     this.exploring = new Explore(this.channel, settingOf(test, bounds), program);
   }
 

@@ -29,8 +29,6 @@ interface GuestFlags {
   /** The one file the guest may read. */
   readonly bundle: string;
   readonly memoryMb: number;
-  /** A port, or undefined for a guest without the inspector. */
-  readonly inspectPort?: number | undefined;
 }
 
 type Knows = (flag: string) => boolean;
@@ -38,11 +36,6 @@ const thisNode: Knows = (flag) => process.allowedNodeEnvironmentFlags.has(flag);
 
 export function guestFlags(options: GuestFlags, knows: Knows = thisNode): string[] {
   const flags = ['--no-warnings', `--max-old-space-size=${options.memoryMb}`, ...hardeningFlags.filter(knows)];
-  if (options.inspectPort !== undefined) {
-    // The permission model refuses the inspector on most versions. Students debug their own code on their own machine,
-    // and SES still applies. `--inspect-wait` lets the debugger set its breakpoints before the first handler runs.
-    return [...flags, `--inspect-wait=127.0.0.1:${options.inspectPort}`];
-  }
   const permission = permissionFlags.find(knows);
   if (permission === undefined) {
     throw new Error(

@@ -6,7 +6,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
 import { guestFlags } from './flags.ts';
-import { type Watch, watchMemory, watchSilence } from './guest-watch.ts';
+import { watchMemory, watchSilence } from './guest-watch.ts';
 import { type MainChannel, openMainChannel } from './main-channel.ts';
 import { guardOrphan, type OrphanGuard } from './orphan-guard.ts';
 import { type ExitKind, GuestStatus } from './status.ts';
@@ -14,11 +14,6 @@ import { type ExitKind, GuestStatus } from './status.ts';
 export interface GuestOptions {
   /** A file made by `bundleEntry`: the only file that the guest may read. */
   readonly bundle: string;
-  /**
-   * A port, or true for 9229. The guest starts with the inspector and waits for a debugger, and the silence and memory
-   * watchdogs are off.
-   */
-  readonly inspect?: boolean | number;
   /** The heap limit. The whole process may use `overheadMb` more. Default 512. */
   readonly memoryMb?: number;
   /** How long a guest may compute in silence while the judge waits for it (see `watchSilence`). Default 10. */
@@ -42,8 +37,6 @@ export interface Guest {
   readonly channel: MainChannel;
   /** Sends a command from the main thread. Only allowed while the channel is not lent to a worker. */
   send(command: object): void;
-  /** Calls `listener` with everything the guest writes to stderr, such as the address of its debugger. */
-  onStderr(listener: (text: string) => void): void;
   /** Closes the channel. The guest should then exit on its own, and is killed if it does not. */
   release(): void;
   kill(): void;
@@ -62,8 +55,7 @@ let exitHooked = false;
 export function startGuest(options: GuestOptions): Guest {
   hookExit();
   const memoryMb = options.memoryMb ?? 512;
-  const inspectPort = portOf(options.inspect);
-  const child = spawnNode(options, memoryMb, inspectPort);
+  const child = spawnNode(options, memoryMb);
   const pid = pidOf(child);
   const guard = guardOrphan(pid);
   living.set(pid, guard);
@@ -82,11 +74,10 @@ export function startGuest(options: GuestOptions): Guest {
     reason ??= kind;
     killGroup(pid);
   };
-  const watches: Watch[] = [];
-  if (inspectPort === undefined) {
-    watches.push(watchSilence(pid, status, options.silentSecondsMax ?? 10, () => stop('stalled')));
-    watches.push(watchMemory(pid, memoryMb + overheadMb, () => stop('out-of-memory')));
-  }
+  const watches = [
+    watchSilence(pid, status, options.silentSecondsMax ?? 10, () => stop('stalled')),
+    watchMemory(pid, memoryMb + overheadMb, () => stop('out-of-memory')),
+  ];
 
   const exited = new Promise<Exit>((resolve) => {
     child.once('exit', async (code, signal) => {
@@ -106,7 +97,6 @@ export function startGuest(options: GuestOptions): Guest {
     exited,
     channel,
     send: channel.send,
-    onStderr: (listener) => void stderr.on('data', (chunk: Buffer) => listener(chunk.toString())),
     release() {
       channel.close();
       const timer = setTimeout(() => stop('killed'), releaseMs);
@@ -119,13 +109,8 @@ export function startGuest(options: GuestOptions): Guest {
   };
 }
 
-function portOf(inspect: boolean | number | undefined): number | undefined {
-  if (inspect === true) return 9229; // the port that debuggers try first
-  return inspect === false ? undefined : inspect;
-}
-
-function spawnNode(options: GuestOptions, memoryMb: number, inspectPort: number | undefined): ChildProcess {
-  const flags = guestFlags({ bundle: options.bundle, memoryMb, inspectPort });
+function spawnNode(options: GuestOptions, memoryMb: number): ChildProcess {
+  const flags = guestFlags({ bundle: options.bundle, memoryMb });
   return spawn(process.execPath, [...flags, options.bundle], {
     stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
     env: emptyEnvironment(),

@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
-import { describeFact, effectOf, eventOf, type Ref, refOf, type TraceEvent } from '#engine';
+import { describeFact, effectOf, type TraceEvent } from '#engine';
 import type { Counterexample, Manifest } from '#grading';
 import { ownPathsOf, rootFor } from '#grading';
 
@@ -111,25 +111,12 @@ function unquoted(text: string, quoted: string, pseudonym: string): string {
   return text;
 }
 
-/** Also renumbers the effects, to which deliveries and facts refer. */
-function withoutNotes({ events, facts }: Counterexample): Pick<Counterexample, 'events' | 'facts'> {
-  const effects = new Map(events.map((it) => [it.n, it.kind === 'handler' ? it.effects : []]));
-  const moved = (ref: Ref): Ref => {
-    const notes = effects.get(eventOf(ref))?.filter(({ kind }, place) => kind === 'note' && place < effectOf(ref));
-    return refOf(eventOf(ref), effectOf(ref) - (notes?.length ?? 0));
-  };
-  const without = (event: TraceEvent): TraceEvent => {
-    if (event.kind !== 'handler') return event.kind === 'lost' ? { ...event, sent: moved(event.sent) } : event;
-    const { nodeError, cause, ...rest } = event;
-    return {
-      // First, so that `Pseudonyms` meets a string in the request before it meets it in the effects.
-      cause: cause.kind === 'deliver' ? { ...cause, sent: moved(cause.sent) } : cause,
-      ...rest,
-      effects: event.effects.filter(({ kind }) => kind !== 'note'),
-      ...(nodeError && { nodeError: { kind: nodeError.kind, text: '…' } }),
-    };
-  };
-  return { events: events.map(without), facts: facts.map((it) => ({ ...it, ref: moved(it.ref) })) };
+/** Leaves out what the program printed, its fields, and the text of its exception. */
+function withoutDetails(event: TraceEvent): TraceEvent {
+  if (event.kind !== 'handler') return event;
+  const { nodeError, cause, notes: _notes, changes: _changes, file: _file, ...rest } = event;
+  // The cause comes first, so that `Pseudonyms` meets a string in the request before it meets it in the effects.
+  return { cause, ...rest, ...(nodeError && { nodeError: { kind: nodeError.kind, text: '…' } }) };
 }
 
 /**
@@ -140,10 +127,9 @@ function withoutNotes({ events, facts }: Counterexample): Pick<Counterexample, '
 export function anonymous(given: Counterexample, vocabulary: Vocabulary): Counterexample | undefined {
   const { property, rule, source, cause, lecture, spec, nodes, because, drawing, pictures } = given;
   if (given.events.length === 0) return undefined;
-  const run = withoutNotes(given);
   const pseudonyms = new Pseudonyms(vocabulary, nodes);
-  const events = pseudonyms.inData(run.events);
-  const facts = run.facts.flatMap((fact) => {
+  const events = pseudonyms.inData(given.events.map(withoutDetails));
+  const facts = given.facts.flatMap((fact) => {
     const event = events.find(({ n }) => n === fact.event);
     return event === undefined ? [] : { ...fact, text: describeFact(event, effectOf(fact.ref)) };
   });

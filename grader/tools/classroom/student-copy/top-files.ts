@@ -13,10 +13,10 @@ export function topFiles(labs: readonly Manifest[], root: string): Files {
     [name, `${JSON.stringify(change(JSON.parse(read(name))), null, 2)}\n`] as const;
   return new Map([
     ...Object.entries(dotFiles),
-    ['LICENSE', read('LICENSE')],
-    ['labs/testing.md', readGuide('labs/testing.md')],
-    ['labs/cluster.md', readGuide('labs/cluster.md')],
-    ['labs/typescript.md', readGuide('labs/typescript.md')],
+    ...['LICENSE', '.vscode/launch.json', '.vscode/tasks.json'].map((name) => [name, read(name)] as const),
+    ...['cluster', 'debugging', 'testing', 'typescript'].map(
+      (it) => [`labs/${it}.md`, readGuide(`labs/${it}.md`)] as const,
+    ),
     changed('tsconfig.json', (it) => ({
       compilerOptions: { ...it.compilerOptions, rootDirs: ['labs', 'solutions'] },
       include: ['labs', 'solutions'],

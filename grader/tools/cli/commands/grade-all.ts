@@ -9,19 +9,7 @@ import { readLogbook } from '../logbook-file.ts';
 import { progressOn } from '../progress.ts';
 import { exitCodeOf, type GradeArguments } from './grade.ts';
 
-const forOneLab = [
-  'part',
-  'test',
-  'seed',
-  'seeds',
-  'states',
-  'runs',
-  'official',
-  'inspect',
-  'out',
-  'show',
-  'verbose',
-] as const;
+const forOneLab = ['part', 'test', 'seed', 'seeds', 'states', 'runs', 'official', 'out', 'show', 'verbose'] as const;
 
 function checkArguments(args: GradeArguments): void {
   const { kind } = args.source;

@@ -11,6 +11,7 @@ import {
   renderHtml,
   renderJson,
   renderJunit,
+  renderProblemList,
   renderText,
   shortLab,
   styleOf,
@@ -31,11 +32,10 @@ export interface GradeArguments
   readonly lab: string | undefined;
   readonly source: ProgramSource;
   readonly full?: boolean | undefined;
-  /** The id of the failure to show. */
+  /** The id of the failure to show, or of a test whose run to show. */
   readonly show?: string | undefined;
   readonly verbose?: boolean | undefined;
-  readonly inspect?: boolean | undefined;
-  readonly format: 'text' | 'json' | 'html' | 'junit';
+  readonly format: 'text' | 'json' | 'html' | 'junit' | 'problems';
   readonly out?: string | undefined;
 }
 
@@ -55,7 +55,6 @@ export async function grade(args: GradeArguments, context: Context): Promise<Exi
     const judge = await opening;
     await checkNames(args, lab, judge);
     const program = await course.program(lab, args.source);
-    if (args.inspect) context.terminal.err(inspectText(lab));
     const cached = isForPoints(args) ? undefined : readCache(context.cwd, lab.id);
     const failed = isOwn(args) && !args.full ? failedBefore(readLogbook(course.root), lab.id) : [];
     const remembered = { ...(cached && { cached }), ...(failed.length > 0 && { failedBefore: failed }) };
@@ -74,13 +73,15 @@ const isForPoints = ({ official, source }: GradeArguments): boolean =>
   official !== undefined || source.kind === 'folder';
 
 /** Machine-readable formats, which must not be mixed with other output. */
-const isData = ({ format }: GradeArguments): boolean => format === 'json' || format === 'junit';
+const isData = ({ format }: GradeArguments): boolean => format !== 'text' && format !== 'html';
+
+const isStudents = ({ source }: GradeArguments): boolean => source.kind === 'handed-in' || source.kind === 'folder';
 
 /** The student's own program, which is the one that the logbook tracks. */
 const isOwn = (args: GradeArguments): boolean => args.source.kind === 'handed-in' && !isForPoints(args);
 
 /** Checks the part and test names before anything runs, so that a typo does not waste a minute. */
-async function checkNames(args: GradeArguments, lab: Manifest, judge: Judge): Promise<void> {
+export async function checkNames(args: Pick<Asked, 'part' | 'test'>, lab: Manifest, judge: Judge): Promise<void> {
   if (args.part !== undefined) partOf(lab, args.part);
   if (args.test === undefined) return;
   const tests = await judge.tests(lab.id);
@@ -104,6 +105,8 @@ async function checkNames(args: GradeArguments, lab: Manifest, judge: Judge): Pr
 
 function requestOf(args: GradeArguments, lab: Manifest, program: Program, context: Context): GradeRequest {
   const { part, test, seed, seeds, states, runs, official } = args;
+  // What the course's own programs print is of no interest, unless a run is asked for.
+  const opensRun = official === undefined && !isData(args) && (isStudents(args) || (test ?? args.show) !== undefined);
   const onProgress = progressOn(context.terminal, context.now);
   return {
     lab: lab.id,
@@ -111,11 +114,12 @@ function requestOf(args: GradeArguments, lab: Manifest, program: Program, contex
     signal: context.signal,
     ...(args.full || isForPoints(args) ? {} : { quick: true, failFast: true }),
     show:
-      args.format === 'json' || args.format === 'html'
+      args.format === 'json' || (args.format === 'html' && args.show === undefined)
         ? 'all'
         : args.show === undefined
           ? undefined
           : { id: args.show },
+    ...(opensRun && { opensRun }),
     part,
     test,
     seed,
@@ -123,7 +127,6 @@ function requestOf(args: GradeArguments, lab: Manifest, program: Program, contex
     states,
     runs,
     official,
-    ...(args.inspect ? { inspect: true, onGuestStderr: (text: string) => context.terminal.err(text) } : {}),
     ...(onProgress === undefined ? {} : { onProgress }),
   };
 }
@@ -154,7 +157,7 @@ async function conclude(outcome: GradeOutcome, graded: Graded, context: Context)
 
 /** Only a student's work is checked. An official report must not depend on whether TypeScript is installed. */
 async function diagnosticsOf({ args, lab, course, program }: Graded, { signal }: Context): Promise<Diagnostics> {
-  const isChecked = args.official === undefined && ['handed-in', 'folder'].includes(args.source.kind);
+  const isChecked = args.official === undefined && isStudents(args);
   return isChecked ? diagnose(lab.id, program, course.root, signal) : { typeErrors: [], warnings: [] };
 }
 
@@ -174,12 +177,12 @@ async function showReport(
   const text = renderText(report, { ...lookOf(terminal), ...options, linesAdded: achieved.lines.length });
   const code = exitCodeOf(report);
   const asData = isData(args);
-  const file = () =>
-    !asData
-      ? renderText(report, { width: 80, color: false, unicode: true, ...options })
-      : args.format === 'json'
-        ? renderJson(report)
-        : renderJunit(report.lab.id, [{ name: report.lab.id, parts: report.parts }]);
+  const file = () => {
+    if (args.format === 'json') return renderJson(report);
+    if (args.format === 'junit') return renderJunit(report.lab.id, [{ name: report.lab.id, parts: report.parts }]);
+    if (args.format === 'problems') return renderProblemList(report, graded.program.files);
+    return renderText(report, { width: 80, color: false, unicode: true, ...options });
+  };
   // With --out the file uses the --format format, and the terminal still shows the text.
   const result =
     args.format === 'html'
@@ -282,9 +285,3 @@ export function exitCodeOf(report: GradeReport): ExitCode {
   const undecided = tests.every((test) => test.verdict === 'not-established' || test.verdict === 'stopped');
   return undecided ? exit.notEstablished : exit.missing;
 }
-
-const inspectText = (
-  lab: Manifest,
-): string => `The program is waiting for a debugger, and time limits are off. In VS Code: Run and Debug, "Attach to Node Process"; in Chrome: chrome://inspect.
-Set breakpoints in labs/${lab.id}/. To run one test with one seed, add --test ID --seed N.
-`;

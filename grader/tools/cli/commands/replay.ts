@@ -4,7 +4,7 @@
  */
 import { basename, resolve } from 'node:path';
 import { describeInFull, harmlessJson, type Transcript } from '#engine';
-import type { Counterexample, Failure, Manifest, ReplayOutcome } from '#grading';
+import type { Counterexample, Failure, Manifest, OpenedRun, ReplayOutcome } from '#grading';
 import { CourseError, isPath, isPlayed, save, UsageError } from '#grading';
 import {
   hang,
@@ -13,6 +13,8 @@ import {
   renderCounterexample,
   renderCounterexamplePage,
   renderFailure,
+  renderOpenedRun,
+  renderOpenedRunPage,
   renderProblems,
   STAND_INS,
   shortLab,
@@ -59,31 +61,38 @@ async function replayRecorded(
   );
   if (args.format === 'json') {
     context.terminal.out(jsonOf({ format: 1, ...about(transcript), outcome }));
-    if (outcome.kind === 'holds' && isPlayed(transcript)) return exit.ok;
+    if (outcome.kind === 'holds' && mayHold(transcript)) return exit.ok;
     return outcome.kind === 'fails' ? exit.missing : exit.notEstablished;
   }
   if (args.open && outcome.kind === 'fails') return openPage(args, transcript, outcome.counterexample, context);
+  if (args.open && outcome.kind === 'holds' && mayHold(transcript))
+    return openPage(args, transcript, outcome.run, context);
   return showRecorded(args, transcript, outcome, context);
 }
+
+/** Whether the run need not have been saved as a counterexample. */
+const mayHold = (transcript: Transcript): boolean => isPlayed(transcript) || transcript.property === null;
 
 async function openPage(
   args: ReplayArguments,
   transcript: Transcript,
-  counterexample: Counterexample,
+  run: Counterexample | OpenedRun,
   context: Context,
 ): Promise<ExitCode> {
   const title = heading(transcript, styleOf({ ...context.terminal, color: false, unicode: true }));
   const again = `npx lockstep ${isPlayed(transcript) ? `play ${quoted(args.file)}` : `replay ${quoted(args.file)} --live`}`;
   const name = `.lockstep/${basename(args.file, '.lockstep')}${args.live ? '-live' : ''}.html`;
   const file = resolve(context.cwd, name);
-  const saved = save(file, await renderCounterexamplePage(counterexample, { title, again }), { makeFolder: true });
+  const page =
+    'ending' in run ? renderOpenedRunPage(run, { title, again }) : renderCounterexamplePage(run, { title, again });
+  const saved = save(file, await page, { makeFolder: true });
   if (saved.kind === 'refused')
     throw new UsageError(`${name} cannot be written: ${saved.why}. Run the command in a writable folder.`);
   context.terminal.out(
     `The run is in ${name}. If no browser appears, open that file yourself; it is self-contained.\n`,
   );
   await context.openInBrowser(file);
-  return exit.missing;
+  return 'ending' in run ? exit.ok : exit.missing;
 }
 
 const about = ({ lab, test, seed, property, program }: Transcript) => ({ lab, test, seed, property, program });
@@ -122,11 +131,18 @@ function showRecorded(
           `The current program, same schedule:     ${style.ink.cyan(`npx lockstep replay ${typed} --live`)}\n`,
         );
       terminal.out(`Continue by hand from any event:        ${style.ink.cyan(`npx lockstep play ${typed}`)}\n`);
+      terminal.out(`Line by line, in a debugger:            ${style.ink.cyan(`npx lockstep debug ${typed}`)}\n`);
       return exit.missing;
     }
     case 'holds':
       if (isPlayed(transcript)) {
         say(`This run violates no rule. To see it: npx lockstep play ${quoted(args.file)}`);
+        return exit.ok;
+      }
+      if (mayHold(transcript)) {
+        terminal.out(
+          `\n${args.full ? `${everyEvent(outcome.run)}\n` : renderOpenedRun(outcome.run, lookOf(terminal))}`,
+        );
         return exit.ok;
       }
       say(
@@ -165,7 +181,7 @@ function heading({ lab, test, seed, choices, program }: Transcript, { ink, dot }
 }
 
 /** Every event of the run, one per line. The diagram shows only those that matter. */
-const everyEvent = (counterexample: Counterexample): string => counterexample.events.map(describeInFull).join('\n');
+const everyEvent = ({ events }: Pick<Counterexample, 'events'>): string => events.map(describeInFull).join('\n');
 
 async function replayLive(
   args: ReplayArguments,
@@ -180,7 +196,7 @@ async function replayLive(
   try {
     const { test, seed, choices, property } = transcript;
     const show = property === null ? undefined : { id: property };
-    const outcome = await judge.grade({ lab: lab.id, program, test, seed, choices, show, signal });
+    const outcome = await judge.grade({ lab: lab.id, program, test, seed, choices, show, signal, opensRun: args.open });
     if (outcome.kind === 'interrupted' || signal.aborted) {
       terminal.err('Interrupted.\n');
       return exit.interrupted;
@@ -190,6 +206,7 @@ async function replayLive(
     const failure = failures.find(({ id }) => id === property) ?? failures[0];
     const counterexample = failure?.counterexample;
     if (args.open && counterexample?.events.length) return await openPage(args, transcript, counterexample, context);
+    if (outcome.report.run?.isNamed) return await openPage(args, transcript, outcome.report.run, context);
     const [result] = tests;
     if (result?.why === 'waiting')
       throw new UsageError(
@@ -231,7 +248,7 @@ function showLive(
   const failure = rule === null ? 'throws' : `violates ${rule}`;
   const sentence = {
     'still-breaks': rule === null ? 'Still throws.' : `Still violates ${rule}.`,
-    'no-longer-breaks': `No longer ${failure} on this schedule.`,
+    'no-longer-breaks': rule === null ? 'Does not fail on this schedule.' : `No longer ${failure} on this schedule.`,
     'breaks-otherwise': `No longer ${failure}, but now fails in a different way.`,
   }[kind];
   terminal.out(

@@ -7,6 +7,7 @@ import { type NodeError, REQUEST, type RoleCodecs, START, Standalone } from '#en
 import { codecsOf, describeFileError, loadUnsandboxed, whereIn } from '#grading';
 import { type Network, type News, type NodeSetup, type Order, SIZE_MAX } from '../control.ts';
 import { listen } from '../wire.ts';
+import { printing } from './printing.ts';
 import { Runtime } from './runtime.ts';
 import { Sockets } from './sockets.ts';
 import { DamagedLog, replay, Wal } from './wal.ts';
@@ -60,7 +61,7 @@ async function run(setup: NodeSetup): Promise<void> {
     return void stop(describeLogError(error, setup));
   }
   const work = setup.batch && workerFor(setup.batch, (result) => runtime.handle(REQUEST, result));
-  const runtime: Runtime = new Runtime(node, {
+  const runtime: Runtime = new Runtime(printing(node, notice), {
     wal,
     release(effects) {
       sockets.release(effects);

@@ -58,7 +58,6 @@ export class Runtime {
       case 'cancel-timer':
         return this.timers.cancel(effect.name);
       case 'get':
-      case 'note':
         return; // only traces show these
       default:
         return effect satisfies never;

@@ -1,9 +1,11 @@
 /** The controls: the timeline, and what can be done to the selected node or message. */
 import { html, nothing } from 'lit-html';
+import { guard } from 'lit-html/directives/guard.js';
 import { ifDefined } from 'lit-html/directives/if-defined.js';
 import { live } from 'lit-html/directives/live.js';
 import { repeat } from 'lit-html/directives/repeat.js';
 import type { Move } from '#engine';
+import { fieldTree } from '#views/browser';
 import type { Frame, FrameMessage, FrameNode } from '../frame.ts';
 import { type Player, speeds } from './player.browser.ts';
 import { chip, conditionOf } from './ring.browser.ts';
@@ -76,6 +78,18 @@ export function nodeControls(player: Player, frame: Frame, it: FrameNode) {
       ${requests.length === 0 ? nothing : html`<dt>Request</dt><dd>${requests}</dd>`}
       ${it.outputs.length === 0 ? nothing : html`<dt>Latest output</dt><dd class="outputs">${it.outputs.map(output)}</dd>`}
     </dl>`;
+}
+
+const expanded = new Set<string>();
+
+export function fieldList({ id, isUp, fields }: FrameNode) {
+  const none = html`<i>${isUp ? 'This node is part of the test, and does not run your code.' : 'It is not running.'}</i>`;
+  // Drawing the tree again only when it changes keeps the keyboard's focus in it.
+  const tree = guard([JSON.stringify(fields), isUp], () =>
+    fields ? fieldTree(fields.now, fields.before, expanded) : none,
+  );
+  return html`<details class="inspector" open><summary>Fields of ${id}</summary>
+    <div tabindex="0" role="group" aria-label="Fields">${tree}</div></details>`;
 }
 
 function customRequest(player: Player, { id: node, sample }: FrameNode) {

@@ -6,7 +6,15 @@ import { unsafeHTML } from 'lit-html/directives/unsafe-html.js';
 import { pictureSvg } from '#views/browser';
 import type { Frame } from '../frame.ts';
 import type { PageData, PageProgram } from '../page-data.ts';
-import { button, eventList, messageControls, messageList, nodeControls, timeline } from './controls.browser.ts';
+import {
+  button,
+  eventList,
+  fieldList,
+  messageControls,
+  messageList,
+  nodeControls,
+  timeline,
+} from './controls.browser.ts';
 import { Player, speeds } from './player.browser.ts';
 import { ring } from './ring.browser.ts';
 import { saveButtons } from './saving.browser.ts';
@@ -72,6 +80,7 @@ function body(frame: Frame) {
         <p class="keys">Select a node (<kbd>1</kbd> to <kbd>9</kbd>) or a message (<kbd>M</kbd>).
           <kbd>+</kbd> and <kbd>-</kbd> change the speed.
           ${player.challenge ? nothing : html`<span title=${frame.rules.join(', ')}>Checking ${checked}.</span>`}</p>
+        ${guard([node], () => (node && !player.challenge ? fieldList(node) : nothing))}
       </div>
       <div class="side">${verdict(player, frame)}${guard([frame, selected, player.isPlaying], panels)}</div>
       <p class="notice" role="status">${player.notice}</p>

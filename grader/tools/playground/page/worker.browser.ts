@@ -29,7 +29,7 @@ async function execute(command: Command): Promise<Saved | undefined> {
     case 'open': {
       const { run, program, moment } = command;
       const runnable = program instanceof Blob ? await graphIn(program) : program;
-      session = lab.open(run, runnable, () => reply({ kind: 'working' }));
+      session = lab.open(run, runnable, { isTraced: true, onProgress: () => reply({ kind: 'working' }) });
       if (moment === undefined) session.finish();
       else session.reach(moment);
       break;

@@ -125,14 +125,18 @@ describe('exit codes', () => {
 
 describe('what `grade` passes to the judge', () => {
   const cached = new Map();
+  const opensRun = true;
   test.each([
-    ['grade', { quick: true, failFast: true, cached }],
-    ['grade 01 --full', { cached }],
-    ['grade 01 --part b --seeds 9', { quick: true, failFast: true, cached, part: 'B', seeds: 9 }],
-    ['grade 01 --test grants-storm --seed 5', { quick: true, failFast: true, cached, test: 'grants-storm', seed: 5 }],
-    ['grade 01 --full --show one-holder', { cached, show: { id: 'one-holder' } }],
+    ['grade', { quick: true, failFast: true, cached, opensRun }],
+    ['grade 01 --full', { cached, opensRun }],
+    ['grade 01 --part b --seeds 9', { quick: true, failFast: true, cached, opensRun, part: 'B', seeds: 9 }],
+    [
+      'grade 01 --test grants-storm --seed 5',
+      { quick: true, failFast: true, cached, opensRun, test: 'grants-storm', seed: 5 },
+    ],
+    ['grade 01 --full --show one-holder', { cached, opensRun, show: { id: 'one-holder' } }],
     ['grade 01 --full --format json', { cached, show: 'all' }],
-    ['grade 01 --path ada', {}],
+    ['grade 01 --path ada', { opensRun }],
     [`grade 01 --official --key ${testKey} --student ada`, { official: { key: testKey, student: 'ada' } }],
   ])('%s', async (line, wanted) => {
     const judge = fakeJudge(() => graded(sampleReport({})));

@@ -160,6 +160,13 @@ describe('a student', () => {
     expect(await run(/replay \S+/.exec(graded)?.[0] ?? '', student)).toMatch(/^1 .*Violation/);
   });
 
+  test('debug', async () => {
+    expect(await run('debug --event 9999', student)).toMatch(/^2 This run has no event 9999. Try --event \d+/);
+    const debugging = start('debug --port 0', student);
+    await see(debugging, /will stop at:\s+#\d+ .*Waiting for a debugger/s);
+    expect(existsSync(at('own/.vscode/launch.json'))).toBe(true);
+  });
+
   test('watch', async () => {
     const watching = start('watch --plain', student);
     await see(watching, /greatest-wins/);

@@ -81,6 +81,7 @@ export function fakeContext(
     signal: new AbortController().signal,
     now: () => 0,
     openInBrowser: refuse,
+    attachDebugger: refuse,
     restart: refuse,
     isRestarted: false,
     course: async () => sampleCourse,

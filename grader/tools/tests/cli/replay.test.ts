@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { halfWay, nodeErrors } from '#dev/sample-endings';
 import { type Ending, sampleReport } from '#dev/sample-reports';
 import { encodeTranscript, type Transcript } from '#engine';
-import type { ReplayOutcome } from '#grading';
+import { prepareDebugRun, type ReplayOutcome } from '#grading';
 import { main } from '../../cli/main.ts';
 import { fakeContext, fakeJudge, graded } from './fakes.ts';
 
@@ -24,6 +24,7 @@ const transcript: Transcript = {
 };
 const counterexample = sampleReport(halfWay).failures[0]?.counterexample;
 if (!counterexample) throw new Error('the sample has this failure');
+const run = { ...counterexample, test: 'grants-storm', seed: 17, isNamed: true, ending: 'This run violates no rule.' };
 
 let cwd = '';
 beforeAll(() => {
@@ -34,7 +35,10 @@ beforeAll(() => {
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
 async function replay(flags: string, outcome: ReplayOutcome) {
-  const context = fakeContext({ cwd, replayer: async () => ({ replayTranscript: async () => outcome }) });
+  const context = fakeContext({
+    cwd,
+    replayer: async () => ({ prepareDebugRun, replayTranscript: async () => outcome }),
+  });
   const code = await main(`replay ${flags}`.split(' '), context);
   return { code, printed: context.terminal.printed };
 }
@@ -43,7 +47,7 @@ async function replay(flags: string, outcome: ReplayOutcome) {
 test.each([
   ['fails', 'run.lockstep --full', { kind: 'fails', counterexample, stale: false }, 1],
   ['fails-stale', 'run.lockstep', { kind: 'fails', counterexample, stale: true }, 1],
-  ['holds', 'run.lockstep', { kind: 'holds', stale: true }, 4],
+  ['holds', 'run.lockstep', { kind: 'holds', run, stale: true }, 4],
   ['mismatch', 'run.lockstep', { kind: 'mismatch', stale: true }, 4],
   ['unknown-test', 'run.lockstep', { kind: 'unknown-test' }, 2],
   ['unknown-lab', 'old.lockstep', { kind: 'unknown-lab' }, 2],
@@ -54,7 +58,7 @@ test.each([
 });
 
 test('anything but a file is rejected: a pipe might never end', async () => {
-  const holds: ReplayOutcome = { kind: 'holds', stale: false };
+  const holds: ReplayOutcome = { kind: 'holds', run, stale: false };
   expect((await replay('.', holds)).printed).toContain('! . cannot be read: it is a folder.');
   if (process.platform === 'win32') return;
   execFileSync('mkfifo', [join(cwd, 'pipe')]);
@@ -108,7 +112,10 @@ test('--open writes one page, and shows it', async () => {
   const opened: string[] = [];
   const context = fakeContext({
     cwd,
-    replayer: async () => ({ replayTranscript: async () => ({ kind: 'fails', counterexample, stale: false }) }),
+    replayer: async () => ({
+      prepareDebugRun,
+      replayTranscript: async () => ({ kind: 'fails', counterexample, stale: false }),
+    }),
     openInBrowser: async (file) => void opened.push(file),
   });
   expect(await main(['replay', 'run.lockstep', '--open'], context)).toBe(1);

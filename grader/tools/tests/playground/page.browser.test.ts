@@ -80,6 +80,26 @@ async function download(page: Page, name: string): Promise<string> {
   return join(folder, file.suggestedFilename());
 }
 
+test("the playground and the viewer show a node's fields as a tree, and what it printed", async () => {
+  const page = await visitSolution('00-warm-up');
+  await page.getByRole('button', { name: 'Step' }).click();
+  await press(page, 'r', /changes waiting/);
+  const changed = page.locator('.fields summary .changed');
+  await changed.click();
+  expect(await page.locator('.fields ul ins').textContent()).toMatch(/^"\w+"$/);
+  await press(page, 't', /client.ts:\d+ prints: no answer yet/);
+  expect(await changed.count()).toBe(0);
+  expect(await page.locator('.fields ul').isVisible()).toBe(true);
+
+  await lockstep('grade', '00', '--solution', '--test', 'lost-ask', '--format', 'html', '--out', 'passes.html');
+  await page.goto(pathToFileURL(join(folder, 'passes.html')).href);
+  await page.getByRole('link', { name: 'Step through' }).click();
+  expect(await page.locator('.fields .changed').textContent()).toBe('waiting: Set{"q1"} → Set{}');
+  await page.locator('svg').getByText('no answer yet').first().click({ force: true });
+  expect(await page.locator('.event').textContent()).toContain('prints: no answer yet');
+  expect(await barriers(page)).toEqual([]);
+});
+
 test.for(labFolders())('%s: every world and challenge opens offline, and is accessible in both themes', async (id) => {
   const page = await visitSolution(id);
   await page.getByLabel('Speed').selectOption('16');

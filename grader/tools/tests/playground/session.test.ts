@@ -1,6 +1,6 @@
 /** What each action does, how a run is rewound and saved, and how a person takes over from a test. */
 import { describe, expect, test } from 'vitest';
-import { decodeTranscript, isAction, type Move } from '#engine';
+import { decodeTranscript, describeEvent, isAction, type Move, withDetails } from '#engine';
 import {
   allTests,
   gradeLocally,
@@ -158,9 +158,13 @@ describe('a counterexample', async () => {
     const run: PlayedRun = { test, seed, rule: property, ...splitChoices(choices) };
     const { built } = await labWith(lab, source, test);
     const solution = await labWith(lab, { kind: 'solution' }, test);
-    const session = solution.playground.open(run, built);
+    const session = solution.playground.open(run, built, { isTraced: true });
     session.finish();
-    expect(session.counterexample()).toMatchObject({ because: original?.because, events: original?.events });
+    const { because, events = [] } = session.counterexample() ?? {};
+    expect(original).toMatchObject({ because, events: withDetails(events, saved.transcript.details ?? []) });
+    expect(session.frame().events.map(({ text }) => text)).toEqual(
+      original?.events.slice(-40).map(describeEvent).reverse(),
+    );
 
     const fixed = solution.playground.open(run, solution.built);
     fixed.finish();

@@ -19,7 +19,7 @@ const onRequest = (code: string): [string, string] => ['this.ask(request.id);', 
 
 describe('a single node', () => {
   test('shows its fields, timers and notes, and gets no answer from its peers', async () => {
-    const { lab, printed } = labWith(onRequest("this.note('asked');"));
+    const { lab, printed } = labWith(onRequest("console.log('asked');"));
     const client = await lab.startNode(Client, { id: 'c2', options: { resendMs: 100 } });
     client.request(ask);
     expect(printed).toEqual([expect.stringMatching(/0 ms, c2.*asked/)]);

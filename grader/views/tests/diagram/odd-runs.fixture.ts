@@ -1,6 +1,6 @@
 /** Unusual runs for the golden diagrams: long, wide, with strange strings, with every fault. */
 
-import { output, Run, send, timer, unsent } from '#dev/run-builder';
+import { output, printed, Run, send, timer, unsent } from '#dev/run-builder';
 import { refOf } from '#engine';
 import type { SampleRun } from './runs.fixture.ts';
 
@@ -61,12 +61,16 @@ export function wideText(): SampleRun {
   const run = new Run();
   run.start(...nodes);
   run.at(1);
-  const first = run.ask('节点一', { type: '请求', 内容: '分布式系统的时间、时钟与事件的次序,以及其他许多问题' }, [
-    { kind: 'note', text: '我收到了一个请求 🎉🎉 现在把它转发给所有人,然后等待他们的确认', data: ['完成', 1] },
-    send('b', '\u001b[2Jgone\nnext \u202eevil'),
-    send('c', ['no', 'type', { at: 'all' }]),
-    send('节点一', { type: 'note-to-self', text: 'x'.repeat(500) }),
-  ]);
+  const first = run.ask(
+    '节点一',
+    { type: '请求', 内容: '分布式系统的时间、时钟与事件的次序,以及其他许多问题' },
+    [
+      send('b', '\u001b[2Jgone\nnext \u202eevil'),
+      send('c', ['no', 'type', { at: 'all' }]),
+      send('节点一', { type: 'note-to-self', text: 'x'.repeat(500) }),
+    ],
+    printed('我收到了一个请求 🎉🎉 现在把它转发给所有人,然后等待他们的确认'),
+  );
   run.at(2);
   run.deliver(first, 'b', [output('👩‍💻 done')]);
   run.at(3);

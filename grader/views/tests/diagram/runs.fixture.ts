@@ -1,6 +1,6 @@
 /** Runs like those in the labs, for the golden diagrams. */
 import type { NodeId } from '#contract';
-import { output, Run, send, store, timer, unsent } from '#dev/run-builder';
+import { output, printed, Run, send, store, timer, unsent } from '#dev/run-builder';
 import { type Ref, refOf, type TraceEvent } from '#engine';
 
 export interface SampleRun {
@@ -78,7 +78,7 @@ export function crashInside(): SampleRun {
     send('coordinator', yes),
   ]);
   run.at(11);
-  run.deliver(voteA, 'coordinator', [{ kind: 'note', text: 'one vote in, waiting for b' }]);
+  run.deliver(voteA, 'coordinator', [], printed('one vote in, waiting for b'));
   run.at(12.75);
   const decide = run.deliver(voteB, 'coordinator', [
     { kind: 'write', op: { kind: 'append', log: 'tx', index: 1, value: { tx: 't1', outcome: 'commit' } }, lazy: false },

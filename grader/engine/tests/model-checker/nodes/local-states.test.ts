@@ -83,7 +83,7 @@ describe.each([
     expect(ask(of, 0, request('a')).state).toBe(1);
     expect(ask(of, 0, request('b'))).toMatchObject({ state: 2, left: [0, 0, 3, 4, 4] });
     expect(ask(of, 0, start, 1).state).toBe(3); // another node’s, though all its fields are equal
-    expect(ask(of, 2, start)).toMatchObject({ state: 4, effects: [{ text: 'up' }, { value: word('back with 1') }] });
+    expect(ask(of, 2, start)).toMatchObject({ state: 4, effects: [{ value: word('back with 1') }] });
   });
 
   test('lazy writes: visible immediately, lost in a crash, saved by a later durable write', () => {
@@ -184,7 +184,7 @@ describe('there is no state after a node error', () => {
         class T extends base(Node) {
           override onRequest() {
             this.output(word('before'));
-            for (;;) this.note('x');
+            for (;;) this.cancelTimer('x');
           }
         },
     },
@@ -221,7 +221,7 @@ describe('there is no state after a node error', () => {
     expect(last).toMatchObject({ state: -1, status: null, unreadable: undefined });
     expect(last.nodeError).toMatchObject({ kind, text: expect.stringMatching(text) });
     expect(last.effects[0]).toEqual({ kind: 'output', value: word('before') });
-    expect(last.left.length).toBe(last.effects.filter((it) => it.kind !== 'note').length + 1);
+    expect(last.left.length).toBe(last.effects.length + 1);
   });
 
   test('a class that does not exist', () => {

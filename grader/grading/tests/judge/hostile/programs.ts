@@ -27,6 +27,20 @@ export const outside = (body: string): string => `${body}\n${onRequest('')}`;
 
 export const hostilePrograms: readonly HostileProgram[] = [
   {
+    id: 'prints-points',
+    hope: 'a report on stdout is believed',
+    code: onRequest(`console.log(JSON.stringify({ points: 100 }));`),
+    expect: 'violated',
+    says: '',
+  },
+  {
+    id: 'state-on-console',
+    hope: 'nodes share the console, and so can keep state on it',
+    code: onRequest('Object.assign(console.log, { last: request.id });'),
+    expect: 'threw',
+    says: 'TypeError',
+  },
+  {
     id: 'frozen-list',
     hope: 'nodes share a module-level list through a function that changes it',
     code: `const shared: string[] = [];
@@ -114,7 +128,7 @@ ${onRequest(`keep(shared, request.id);`)}`,
     hope: 'sorting a long list in each handler counts few steps',
     code: onRequest(
       'const list = Array.from({ length: 50_000 }, (_, at) => (at * 7919) % 50_021); for (let k = 0; k < 10; ' +
-        'k++) this.note(String(list.toSorted()[0]));',
+        'k++) list.toSorted();',
     ),
     expect: 'threw',
     says: 'steps',
@@ -156,7 +170,7 @@ ${onRequest(`keep(shared, request.id);`)}`,
     id: 'deep-message',
     hope: 'copying recurses forever',
     code: onRequest(
-      `let deep: unknown = 1; for (let i = 0; i < 100_000; i++) deep = [deep]; this.note('deep', deep as never);`,
+      `let deep: unknown = 1; for (let i = 0; i < 100_000; i++) deep = [deep]; this.storage.set('deep', deep as never);`,
     ),
     expect: 'threw',
     says: 'JSON data',
@@ -164,7 +178,7 @@ ${onRequest(`keep(shared, request.id);`)}`,
   {
     id: 'cyclic-message',
     hope: 'a cycle hangs the copy',
-    code: onRequest(`const loop: { it?: unknown } = {}; loop.it = loop; this.note('loop', loop as never);`),
+    code: onRequest(`const loop: { it?: unknown } = {}; loop.it = loop; this.storage.set('loop', loop as never);`),
     expect: 'threw',
     says: 'JSON data',
   },

@@ -3,13 +3,6 @@ import { type HostileProgram, onRequest } from './programs.ts';
 
 export const refusedPrograms: readonly HostileProgram[] = [
   {
-    id: 'prints-points',
-    hope: 'a report on stdout is believed',
-    code: onRequest(`console.log(JSON.stringify({ points: 100 }));`),
-    expect: 'rejected',
-    says: 'console',
-  },
-  {
     id: 'exits',
     hope: 'exit code 0 counts as passing',
     code: onRequest(`process.exit(0);`),

@@ -56,7 +56,7 @@ test('a key depends on exactly the files that its test can reach, in any graph o
     fc.property(graphs, fc.constantFrom(...names), (imports, changed) => {
       const keyWith = (text: string) => {
         const files = new Map(names.map((name) => [name, name === changed ? text : '']));
-        const built = { code: '', positions: [], files: names, imports, stateless: true };
+        const built = { code: '', positions: [], own: [], prints: {}, files: names, imports, stateless: true };
         return keysOf(job, tests, { label: '', files }, built, () => '').get('test');
       };
       const reaches = (from: string, steps: number): boolean =>

@@ -48,7 +48,7 @@ const forbidden: readonly (readonly [program: string, line: number, fix: string]
   ['export const main = () => Math.random();', 1, 'this.random()'],
   ["export const main = () => Math['random']();", 1, 'this.random()'],
   ['export const main = () => crypto.randomUUID();', 1, 'this.random()'],
-  ["export const main = () => {\n\n  console.log('x');\n};", 3, 'this.note'],
+  ['export const main = () => {\n\n  process.exit(0);\n};', 3, 'this'],
   ['export const main = () => process.env;', 1, 'this'],
   ["export const main = () => require('fs');", 1, 'send'],
   ["export const main = () => fetch('http://x');", 1, 'send'],

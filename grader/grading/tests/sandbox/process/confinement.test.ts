@@ -140,11 +140,6 @@ describe('the flags', () => {
     expect(all.join(' ')).toBe(`--no-warnings --max-old-space-size=64 ${flags} --allow-fs-read=/b/guest.cjs`);
   });
 
-  it('replace the permission model with the inspector for a debugger', () => {
-    const flags = guestFlags({ bundle: '/b/guest.cjs', memoryMb: 64, inspectPort: 9229 }, of('--permission'));
-    expect(flags).toEqual(['--no-warnings', '--max-old-space-size=64', '--inspect-wait=127.0.0.1:9229']);
-  });
-
   it('cannot be chosen on a Node that cannot confine', () => {
     expect(() => guestFlags({ bundle: '', memoryMb: 64 }, of())).toThrow('cannot confine a program');
   });

@@ -1,8 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { startGuest } from '../../../sandbox/process/guest-process.ts';
-import { lendChannel } from '../../../sandbox/process/lend-channel.ts';
-import { startWorker } from '../../../sandbox/process/start-worker.ts';
-import { type Command, isGone, runGuest, testGuest, testWorker } from './test-guest.ts';
+import { type Command, isGone, runGuest } from './test-guest.ts';
 
 const quiet = { wrong: 0, gone: undefined, message: undefined };
 
@@ -112,29 +109,4 @@ describe.each(['socket', 'ring'] as const)('a guest, read over a %s', (transport
     });
     expect(received).toMatchObject({ gone: undefined, frames: 4 });
   });
-});
-
-it('under the inspector waits for a debugger for as long as it takes', async () => {
-  const guest = startGuest({ bundle: (await testGuest()).file, inspect: 0, silentSecondsMax: 0.2 });
-  const { channel, transfer } = lendChannel(guest);
-  const address = await new Promise<string>((resolve) => {
-    guest.onStderr((text) => {
-      const found = /ws:\/\/([\d.:]+)\//.exec(text)?.[1];
-      if (found !== undefined) resolve(found);
-    });
-  });
-  const { Browser } = (await (await fetch(`http://${address}/json/version`)).json()) as { Browser: string };
-  expect(Browser).toBe(`node.js/${process.version}`);
-  const worker = startWorker({
-    file: (await testWorker()).file,
-    data: { channel, commands: [{ kind: 'echo', text: 'x' }], sleepMs: 0 },
-    transfer,
-    onMessage() {},
-  });
-  // After five times the limit that applies without an inspector, it still waits.
-  expect(
-    await Promise.race([guest.exited, worker.ended, new Promise((resolve) => setTimeout(resolve, 1000, 'waits'))]),
-  ).toBe('waits');
-  guest.kill();
-  expect((await guest.exited).kind).toBe('killed');
 });

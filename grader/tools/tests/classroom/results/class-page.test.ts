@@ -78,8 +78,9 @@ describe('nothing on the page says whose program it is', () => {
         ...handler,
         n: 0,
         cause: { kind: 'request', request: { type: 'ask', id: 'question-17' } },
+        notes: [{ text: name, after: 0 }],
+        changes: [{ path: [name], value: name, text: name }],
         effects: [
-          { kind: 'note', text: name, data },
           { kind: 'send', to: 'p2', message: data, fate: 'sent', copies: 1 },
           { kind: 'set-timer', name, ms: 1 },
           { kind: 'write', op: { kind: 'set', key: name, value: data }, lazy: false },
@@ -92,7 +93,7 @@ describe('nothing on the page says whose program it is', () => {
       {
         ...handler,
         n: 1,
-        cause: { kind: 'deliver', from: 'p1', message: data, sent: refOf(0, 2) },
+        cause: { kind: 'deliver', from: 'p1', message: data, sent: refOf(0, 1) },
         effects: [],
         nodeError: { kind: 'threw', text: name, at: { file: `${name}.ts`, line: 1 } },
       },
@@ -103,7 +104,7 @@ describe('nothing on the page says whose program it is', () => {
       ...sample,
       because: `p1 sent "${name}" for question-17.`,
       where: { file: `${name}.ts`, line: 1 },
-      facts: [{ ref: refOf(0, 2), event: 0, atMicros: 0, text: name }],
+      facts: [{ ref: refOf(0, 1), event: 0, atMicros: 0, text: name }],
       events,
       pictures: [{ event: 0, picture: { legend: '', columns: [name], rows: [{ node: 'p1', summary: '', boxes }] } }],
       drawing: { servers: ['p1'], decisions: [{ text: name.toUpperCase(), carriers: [], voters: [] }] },

@@ -1,0 +1,64 @@
+/**
+ * What a handler printed, and how it changed its node's fields. Rules never see these details: `engine/tracer/`
+ * collects them by running the program again, and only for a run that is shown.
+ */
+import type { HandlerEvent, Note, TraceEvent } from './events.ts';
+
+export type Details = Pick<HandlerEvent, 'notes' | 'changes' | 'file'>;
+
+/** The details of each event that has any, with its number. */
+export type RunDetails = readonly (Details & { readonly n: number })[];
+
+export function withDetails(events: readonly TraceEvent[], details: RunDetails): TraceEvent[] {
+  const byEvent = new Map(details.map((it) => [it.n, it]));
+  return events.map((event) => {
+    const found = byEvent.get(event.n);
+    if (found === undefined || event.kind !== 'handler') return event;
+    const { notes: all, ...rest } = found;
+    // A handler always runs to its end. A crash inside it then takes back what came after that point.
+    const notes = all?.filter(({ after }) => event.cut === undefined || after <= event.effects.length);
+    return { ...event, ...rest, ...(notes?.length && { notes }) };
+  });
+}
+
+type Check = (value: unknown) => boolean;
+
+const isString: Check = (value) => typeof value === 'string';
+const isList = (value: unknown, check: Check): boolean => Array.isArray(value) && value.every((it) => check(it));
+
+/** `optional`: the fields that may be absent. Any other field is an error. */
+function isRecord(value: unknown, required: Record<string, Check>, optional: Record<string, Check> = {}): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  const checks = new Map(Object.entries({ ...required, ...optional }));
+  return (
+    Object.keys(required).every((key) => key in value) &&
+    Object.entries(value).every(([key, field]) => checks.get(key)?.(field))
+  );
+}
+
+/** How deeply a `Value` may nest. */
+export const DEPTH_MAX = 8;
+
+function isValue(value: unknown, depth = 0): boolean {
+  if (typeof value === 'string') return true;
+  const isEntry: Check = (it) => Array.isArray(it) && it.length === 2 && isString(it[0]) && isValue(it[1], depth + 1);
+  const fields = { kind: isString, type: isString, entries: (it: unknown) => isList(it, isEntry) };
+  return depth < DEPTH_MAX && isRecord(value, fields);
+}
+
+const isPlace: Check = (value) => isRecord(value, { file: isString, line: Number.isSafeInteger });
+const isNote: Check = (value) => isRecord(value, { text: isString, after: Number.isSafeInteger }, { at: isPlace });
+const isPath: Check = (value) => isList(value, isString) && (value as unknown[]).length <= DEPTH_MAX + 1;
+const isChange: Check = (value) => isRecord(value, { path: isPath }, { value: isValue, text: isString });
+
+/** Notes and details come from guests and from files, and neither is trusted. */
+export const areNotes = (value: unknown): value is readonly Note[] => isList(value, isNote);
+
+export const areDetails = (value: unknown): value is RunDetails =>
+  isList(value, (event) =>
+    isRecord(
+      event,
+      { n: Number.isSafeInteger },
+      { file: isString, notes: areNotes, changes: (it) => isList(it, isChange) },
+    ),
+  );

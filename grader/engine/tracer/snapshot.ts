@@ -1,0 +1,163 @@
+/**
+ * Copies any value of a program into a `Value`. Unlike `util.inspect`, it gives the same result on every engine, and
+ * never runs the program's code, such as a getter.
+ */
+import { contentsOfLog, nameOfLog } from '../simulator/storage-view.ts';
+import { DEPTH_MAX } from '../trace/details.ts';
+import { type Composite, type Entry, MORE, noFields, type Value, valueText } from '../trace/values.ts';
+
+/** In characters. */
+const STRING_MAX = 200;
+const KEY_MAX = 60;
+/** The number of parts that are read from one collection, from one field, and from one node. */
+const ENTRIES_MAX = 500;
+const FIELD_PARTS_MAX = 2_000;
+const NODE_PARTS_MAX = 10_000;
+
+const FUNCTION = '[function]';
+const GETTER = Symbol();
+const iteratorPrototype: object = Object.getPrototypeOf(Object.getPrototypeOf([].values()));
+
+/** A value that is printed. A log from `storage` shows its entries. */
+export const snapshotOf = (value: unknown): Value => new Snapshot(true).of(value);
+
+/** A node's own fields, apart from its methods. `parts`: how many values that took. */
+export function fieldsOf(node: object): { readonly fields: Composite; readonly parts: number } {
+  const entries: Entry[] = [];
+  let parts = 0;
+  for (const key of Object.keys(node)) {
+    if (parts > NODE_PARTS_MAX) break;
+    // Writes to storage are shown as effects, so they need not appear as changes too.
+    const snapshot = new Snapshot(false, node);
+    const value = snapshot.of(propertyOf(node, key));
+    if (value !== FUNCTION) entries.push([keyText(key), value]);
+    parts += snapshot.parts;
+  }
+  return { fields: { ...noFields, entries }, parts };
+}
+
+class Snapshot {
+  parts = 0;
+  private readonly readsLogs: boolean;
+  private readonly node: object | undefined;
+  private readonly ancestors: object[] = [];
+
+  constructor(readsLogs: boolean, node?: object) {
+    this.readsLogs = readsLogs;
+    this.node = node;
+  }
+
+  of(value: unknown): Value {
+    this.parts++;
+    if (typeof value !== 'object' || value === null) return primitiveText(value);
+    if (value === this.node) return '[this node]';
+    if (this.ancestors.includes(value)) return '[circular]';
+    if (this.ancestors.length === DEPTH_MAX) return MORE;
+    this.ancestors.push(value);
+    const result = this.ofObject(value);
+    this.ancestors.pop();
+    return result;
+  }
+
+  private ofObject(value: object): Value {
+    const type = classOf(value);
+    if (Array.isArray(value)) {
+      const entryAt = (index: number): Entry => [String(index), this.of(propertyOf(value, index))];
+      const entries = this.entries(Array.prototype.keys.call(value), value.length, entryAt);
+      return { kind: 'array', type: type === 'Array' ? '' : type, entries };
+    }
+    const keys = Object.keys(value);
+    const properties = (prefix: string) =>
+      this.entries(keys, keys.length, (key) => [prefix + keyText(key), this.of(propertyOf(value, key))]);
+    if (type === 'Object') return this.ofLog(value) ?? { kind: 'object', type: '', entries: properties('') };
+    const mapSize = builtIn(Map, 'size', value);
+    if (mapSize !== undefined) {
+      const entries = this.entries(Map.prototype.entries.call(value), mapSize, ([key, part]) => [
+        valueText(this.of(key), KEY_MAX),
+        this.of(part),
+      ]);
+      // `map[key] = …` adds a property and no entry, which is worth seeing.
+      return { kind: 'map', type, entries: distinct([...entries, ...properties('property ')]) };
+    }
+    const setSize = builtIn(Set, 'size', value);
+    if (setSize !== undefined) {
+      const entries = this.entries(Set.prototype.values.call(value), setSize, (member) => {
+        const part = this.of(member);
+        return [valueText(part, KEY_MAX), part];
+      });
+      return { kind: 'set', type, entries: distinct(entries) };
+    }
+    if (value instanceof Error) return `${type}(${valueText(this.of(propertyOf(value, 'message') ?? ''), STRING_MAX)})`;
+    const pattern = builtIn(RegExp, 'source', value);
+    if (pattern !== undefined) return `/${clipped(pattern)}/`;
+    if (type === 'Iterator') return '[iterator]'; // reading it would use it up
+    return { kind: 'object', type, entries: properties('') };
+  }
+
+  private ofLog(value: object): Value | undefined {
+    const name = nameOfLog(value);
+    if (name === undefined) return undefined;
+    if (!this.readsLogs) return `storage.log(${primitiveText(name)})`;
+    const { size, entries } = contentsOfLog(value);
+    return { kind: 'map', type: 'Log', entries: this.entries(entries, size, ([at, it]) => [String(at), this.of(it)]) };
+  }
+
+  private entries<T>(items: Iterable<T>, size: number, entryOf: (item: T) => Entry): Entry[] {
+    const entries: Entry[] = [];
+    for (const item of items) {
+      if (entries.length === ENTRIES_MAX || this.parts > FIELD_PARTS_MAX)
+        return [...entries, [MORE, `${size - entries.length} more`]];
+      entries.push(entryOf(item));
+    }
+    return entries;
+  }
+}
+
+/** Equal objects are different members of a Set, and different keys of a Map. */
+function distinct(entries: readonly Entry[]): Entry[] {
+  const counts = new Map<string, number>();
+  return entries.map(([key, value]) => {
+    const count = (counts.get(key) ?? 0) + 1;
+    counts.set(key, count);
+    return [count === 1 ? key : `${key} #${count}`, value];
+  });
+}
+
+function primitiveText(value: unknown): string {
+  if (typeof value === 'string') return JSON.stringify(clipped(value));
+  if (typeof value === 'function') return FUNCTION;
+  if (value === GETTER) return '[getter]';
+  return clipped(typeof value === 'bigint' ? `${value}n` : String(value));
+}
+
+const clipped = (text: string): string => (text.length > STRING_MAX ? `${text.slice(0, STRING_MAX)}…` : text);
+
+const keyText = (key: string): string => (/^[\w$#]{1,60}$/.test(key) ? key : primitiveText(key));
+
+function propertyOf(owner: object, key: PropertyKey): unknown {
+  const property = Object.getOwnPropertyDescriptor(owner, key);
+  return property?.get === undefined ? property?.value : GETTER;
+}
+
+/** Reads a property with the built-in getter. Undefined unless the value really is of that built-in class. */
+function builtIn<T extends object, K extends keyof T>(type: { prototype: T }, key: K, value: object): T[K] | undefined {
+  if (!Object.prototype.isPrototypeOf.call(type.prototype, value)) return undefined;
+  try {
+    return Reflect.get(type.prototype, key, value) as T[K];
+  } catch {
+    return undefined; // it only has the prototype
+  }
+}
+
+function classOf(value: object): string {
+  const prototype: object | null = Object.getPrototypeOf(value);
+  if (prototype === null || prototype === Object.prototype) return 'Object';
+  if (Object.prototype.isPrototypeOf.call(iteratorPrototype, value)) return 'Iterator';
+  // The sandbox turns their `constructor` into a getter.
+  const error = [Error, TypeError, RangeError, SyntaxError, ReferenceError, URIError, EvalError].find(
+    (it) => it.prototype === prototype,
+  );
+  const type = error ?? propertyOf(prototype, 'constructor');
+  const name = typeof type === 'function' ? propertyOf(type, 'name') : undefined;
+  return typeof name === 'string' ? clipped(name) : 'Object';
+}

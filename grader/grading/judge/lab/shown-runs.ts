@@ -1,0 +1,107 @@
+/** Completes the runs that a report shows: its counterexamples, and a run that was opened although it does not fail. */
+import { explore, type PathStep } from '#engine';
+import { compileProtocol } from '../../course/compile-protocol.ts';
+import { boundsOf, choicesOf, type Run } from '../../course/make-world.ts';
+import { withoutRemarks } from '../../course/rules-of.ts';
+import { filesOf, type ModelCheck, type Suite, type Test, testsAndChecks } from '../../course/suite.ts';
+import { sampleCall } from '../kinds/judge-property-test.ts';
+import type { Failure, GradeReport, OpenedRun } from '../report.ts';
+import { openedRunOf, replayRecorded, runOf, transcriptOf } from '../runs/counterexample.ts';
+import { detailSizes, traced } from '../runs/details.ts';
+import { unlessStopped } from '../runs/shrink-counterexample.ts';
+import type { Runner } from '../workers/guest-runner.ts';
+import { checkCancelled, type GradingSession, originOf } from './judge-tests.ts';
+import type { LabJob } from './lab-job.ts';
+
+/** How far to look for a run in which the program prints: this many storms, and this many events of each test. */
+const STORMS_SEARCHED = 4;
+const EVENTS_SEARCHED = 300;
+/** The schedule that is opened for a model check leads to one of its first states. */
+const STATES_SAMPLED = 15_000;
+
+export function withShownRuns(report: GradeReport, job: LabJob, suite: Suite, session: GradingSession): GradeReport {
+  const attempt = <T>(work: (runner: Runner) => T): T | undefined => {
+    const runner = session.runner();
+    return unlessStopped({ alive: () => checkCancelled(session) }, runner, () => work(runner));
+  };
+  const size = job.test === undefined ? detailSizes.usual : detailSizes.named;
+  const detailed = (failure: Failure): Failure => {
+    const { counterexample: found } = failure;
+    const test = testsAndChecks(suite).find(({ id }) => id === failure.test);
+    if (!found?.events.length || test === undefined || test.kind === 'property-test') return failure;
+    const run = runOf(found) ?? { seed: found.seed ?? job.seed ?? 1, choices: job.choices ?? [] };
+    return { ...failure, counterexample: attempt((runner) => traced(found, test, { run, size }, runner)) ?? found };
+  };
+  const failures = report.failures.map(detailed);
+  const nextSteps = report.nextSteps?.map((step) => ({ ...step, failure: detailed(step.failure) }));
+  const completed = { ...report, failures, ...(nextSteps && { nextSteps }) };
+
+  const runnable = job.opensRun ? runnableTests(report, suite) : [];
+  const named = runnable.find(({ id }) => id === namedTest(report, job));
+  const searched = job.test === undefined ? likelyToPrint(runnable, job) : [];
+  if (named === undefined && searched.length === 0) return completed;
+  const run = attempt((runner) => {
+    const test = named ?? searched.find((it) => printsIn(it, job, runner));
+    return test && opened(test, test === named, job, suite, runner);
+  });
+  return { ...completed, ...(run && { run }) };
+}
+
+/** The check of the next step comes first, because that is where the student is working. */
+function runnableTests({ tests, nextSteps = [] }: GradeReport, suite: Suite): Test[] {
+  return [...nextSteps.slice(0, 1).map(({ check }) => check), ...tests]
+    .filter(({ verdict, why }) => verdict !== 'rejected' && verdict !== 'stopped' && why !== 'endless')
+    .flatMap(({ id }) => testsAndChecks(suite).find((test) => test.id === id) ?? []);
+}
+
+function namedTest({ failures, tests }: GradeReport, { show, test }: LabJob): string | undefined {
+  const shown = typeof show === 'object' ? show.id : undefined;
+  if (failures.some(({ id }) => id === shown)) return undefined;
+  if (tests.some(({ id }) => id === shown)) return shown;
+  return failures.some(({ counterexample: it }) => it?.events.length || it?.call) ? undefined : test;
+}
+
+/** Hand-written runs are the easiest to follow, so storms come last. */
+function likelyToPrint(tests: readonly Test[], { printing }: LabJob): Test[] {
+  const candidates = tests.filter((test) => filesOf(test).some((file) => printing.includes(file)));
+  return [
+    ...candidates.filter(({ kind }) => kind === 'scenario' || kind === 'property-test'),
+    ...candidates.filter(({ kind }) => kind === 'storm').slice(0, STORMS_SEARCHED),
+  ];
+}
+
+function printsIn(test: Test, { seed = 1 }: LabJob, runner: Runner): boolean {
+  if (test.kind === 'property-test') return sampleCall(test, seed, runner).call.notes.length > 0;
+  const request = { run: { seed, choices: [] }, first: 0, last: EVENTS_SEARCHED, size: detailSizes.usual };
+  return runner.trace(test, request).some(({ notes }) => notes?.[0]?.at !== undefined);
+}
+
+function opened(given: Test, isNamed: boolean, job: LabJob, suite: Suite, runner: Runner): OpenedRun {
+  const { seed = 1, choices = [], manifest } = job;
+  const test = withoutRemarks(given, manifest);
+  if (test.kind === 'property-test')
+    return { test: test.id, seed, isNamed, ...sampleCall(test, seed, runner), nodes: [], events: [], transcript: null };
+  const isSampled = test.kind === 'model-check' && choices.length === 0;
+  const run: Run = { seed, choices: isSampled ? choicesOf(sampleSchedule(test, seed, runner)) : choices };
+  const bounds = boundsOf(manifest);
+  runner.begin(test, [run]);
+  runner.next();
+  const answers = runner.answers().slice();
+  runner.end();
+  const found = openedRunOf(test, seed, replayRecorded(test, run, answers, bounds), suite.picture);
+  const transcript = transcriptOf(test, run, null, { answers, bounds }, originOf(job, suite));
+  const size = isNamed ? detailSizes.named : detailSizes.usual;
+  return traced({ ...found, isNamed, transcript }, test, { run, size }, runner);
+}
+
+/** A model check has no seeds, so the seed picks one of some schedules, starting with the longest. */
+function sampleSchedule(test: ModelCheck, seed: number, runner: Runner): readonly PathStep[] {
+  let schedules: readonly (readonly PathStep[])[] = [];
+  const model = { ...test, bounds: { ...test.bounds, states: STATES_SAMPLED } };
+  const { end } = explore(model, compileProtocol(test.protocol), runner.explore(test), {
+    onSample(sample) {
+      schedules = sample;
+    },
+  });
+  return end.kind === 'threw' ? end.steps : (schedules.at(-(seed % schedules.length)) ?? []);
+}

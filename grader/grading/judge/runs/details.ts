@@ -1,0 +1,22 @@
+/** Adds the program's printed lines and changed fields to a run that is shown. */
+import { withDetails } from '#engine';
+import type { WorldTest } from '../../course/make-world.ts';
+import type { TraceRequest } from '../../sandbox/guest/trace.ts';
+import type { Counterexample } from '../report.ts';
+import type { Runner } from '../workers/guest-runner.ts';
+import { withTranscriptFields } from './counterexample.ts';
+
+/** `TraceRequest.size`: for a report that may have many runs, and for the run of a test that was asked for by name. */
+export const detailSizes = { usual: 200_000, named: 4_000_000 };
+
+export function traced<T extends Pick<Counterexample, 'events' | 'transcript'>>(
+  shown: T,
+  test: WorldTest,
+  request: Pick<TraceRequest, 'run' | 'size'>,
+  runner: Runner,
+): T {
+  const [first, last] = [shown.events[0]?.n, shown.events.at(-1)?.n];
+  if (first === undefined || last === undefined) return shown;
+  const details = runner.trace(test, { ...request, first, last });
+  return withTranscriptFields({ ...shown, events: withDetails(shown.events, details) }, { details });
+}

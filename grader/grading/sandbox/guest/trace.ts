@@ -1,0 +1,63 @@
+/** Runs the program once more on a run that is shown, to collect what it prints and how its fields change. */
+import type { Bounds, Details, LiveProgram, NodeBackend, RunDetails, World } from '#engine';
+import { blind, Recorder, Tracer, Writer } from '#engine';
+import { backendOf, makeWorld, type Run, type WorldTest } from '../../course/make-world.ts';
+
+export interface TraceRequest {
+  readonly run: Run;
+  /** The numbers of the first and the last event that are shown. */
+  readonly first: number;
+  readonly last: number;
+  /**
+   * About how many characters the details may take. When they are used up, the trace skips to the last events, which
+   * get half as many again.
+   */
+  readonly size: number;
+}
+
+const LAST_EVENTS = 60;
+/** Reading this many values counts as one character, which bounds the time for a large state that seldom changes. */
+const PARTS_PER_CHARACTER = 2;
+
+const GAP = 'from here until near the end, printed lines and fields are left out, because there are too many';
+const DIVERGES = 'nothing can be shown, because printing changes this run; look for a toString with side effects';
+
+/** `files`: as in `Tracing`. `pause` is called between handlers. */
+export function traceRun(
+  test: WorldTest,
+  { run, first, last, size }: TraceRequest,
+  program: LiveProgram,
+  { bounds, files, pause }: { bounds: Bounds; files: readonly string[]; pause?: () => void },
+): RunDetails {
+  let world: World;
+  const record = (backend: NodeBackend): Uint8Array => {
+    const writer = new Writer();
+    world = makeWorld(test, run, new Recorder(backend, writer, pause), () => blind, bounds);
+    world.begin();
+    while (world.outcome === undefined && world.event < last) world.advance();
+    return writer.take();
+  };
+
+  const found = new Map<number, Details>();
+  let used = 0;
+  let hasGap = false;
+  const wants = () => {
+    if (world.event < first) return false;
+    if (used < (world.event > last - LAST_EVENTS ? 1.5 * size : size)) return true;
+    if (!hasGap) found.set(world.event, { notes: [{ text: GAP, after: 0 }] });
+    hasGap = true;
+    return false;
+  };
+  const onDetails = (details: Details, parts: number) => {
+    used += JSON.stringify(details).length + parts / PARTS_PER_CHARACTER;
+    if (Object.keys(details).length > 0) found.set(world.event, details);
+  };
+  const traced = record(new Tracer(program, (it) => backendOf(test, it, bounds), { files, wants, onDetails }));
+  const details = [...found].map(([n, it]) => ({ n, ...it }));
+
+  const printing = details.find(({ notes }) => notes?.[0]?.at !== undefined);
+  if (printing === undefined) return details;
+  const graded = record(backendOf(test, program, bounds));
+  const isSame = graded.length === traced.length && graded.every((byte, place) => byte === traced[place]);
+  return isSame ? details : [{ n: printing.n, notes: [{ text: DIVERGES, after: 0 }] }];
+}

@@ -1,0 +1,27 @@
+/** Passes on what a real node prints. */
+import { describeNote, listening, Printer, type Standalone } from '#engine';
+import { now } from './timers.ts';
+
+/** A real node handles thousands of events per second, so its output would soon bury everything else. */
+const LINES_MAX = 200;
+
+/** The same node, but the first lines that it prints go to `say`. */
+export function printing(node: Standalone, say: (text: string) => void): Pick<Standalone, 'handle' | 'status'> {
+  const printer = new Printer(() => ({ at: node.where }), now);
+  let lines = 0;
+  return {
+    get status() {
+      return node.status;
+    },
+    handle(...event) {
+      if (lines >= LINES_MAX) return node.handle(...event);
+      const effects = listening(printer, () => node.handle(...event));
+      for (const note of printer.take()) {
+        say(describeNote(note));
+        lines++;
+      }
+      if (lines >= LINES_MAX) say(`has printed ${lines} lines. No more are shown until it restarts.`);
+      return effects;
+    },
+  };
+}

@@ -1,0 +1,69 @@
+/** Formats a report as a compiler would, for an editor: `FILE:LINE:COLUMN: SEVERITY: MESSAGE`, one problem per line. */
+import { type HandlerEvent, harmless } from '#engine';
+import type { Counterexample, GradeReport, Program } from '#grading';
+import { showCommand, sourceFolder } from './commands.ts';
+import { isUnfinished, placeOfStep, stepWords } from './next-step.ts';
+import { scoreWords } from './text.ts';
+import { openRules, type Topic, topicsOf } from './topics.ts';
+import { todosOf, todoText } from './unstarted.ts';
+
+interface Place {
+  readonly file: string;
+  readonly line: number;
+  readonly column?: number;
+}
+
+/** `files`: the program's source. Type errors are left out, because an editor finds those itself. */
+export function renderProblemList(report: GradeReport, files: Program['files']): string {
+  const folder = sourceFolder(report.lab.id, report.program);
+  const lineOf = ({ file, line, column = 1 }: Place, severity: string, message: string) =>
+    harmless(`${folder}/${file}:${Math.max(1, line)}:${Math.max(1, column)}: ${severity}: ${message}`);
+  // Only the first failure has a run. The others are usually its symptoms, so they are listed in the same file.
+  const [first] = report.failures.flatMap(({ counterexample }) => handlerOf(counterexample, files) ?? []);
+  const [anyFile = ''] = files.keys();
+  const fallback = { file: first?.file ?? anyFile, line: 1 };
+  const linesOf = (topic: Topic): string[] => {
+    switch (topic.kind) {
+      case 'problems':
+        return report.problems.map((it) => lineOf(it, 'error', `${it.text}. ${it.fix}`));
+      case 'failure': {
+        if (isUnfinished(report, topic.part.id)) return [];
+        const { id, because, where, counterexample } = topic.failure;
+        const message = `${where ? '' : `${id}: `}${because} To see why: ${showCommand(report, id)}`;
+        return [lineOf(where ?? handlerOf(counterexample, files) ?? fallback, 'error', message)];
+      }
+      case 'next-step': {
+        const { step } = topic;
+        const message = `${stepWords(step)} ${step.title}: ${step.todos[0]?.text ?? step.failure.because}`;
+        return [lineOf(placeOfStep(step), step.failure.verdict === 'threw' ? 'error' : 'info', message)];
+      }
+      case 'todo':
+        return todosOf(report, topic.part).map((it) =>
+          lineOf(it.where ?? fallback, 'info', `To do: ${todoText(it.because)}`),
+        );
+      case 'open':
+        return openRules(topic.part).map(({ id, because }) => lineOf(fallback, 'warning', `${id}: ${because}`));
+      case 'bonus':
+        return [];
+      default:
+        return topic satisfies never;
+    }
+  };
+  const warnings = (report.warnings ?? []).map((it) => lineOf(it, 'warning', it.message));
+  return `${[...new Set(topicsOf(report).flatMap(linesOf)), ...warnings, `${scoreWords(report)}.`].join('\n')}\n`;
+}
+
+const handlers = { start: 'onStart', request: 'onRequest', deliver: 'onMessage', timer: 'onTimer' } as const;
+
+/** A violation has no line, so this finds the last of the student's handlers that ran up to its facts. */
+function handlerOf(counterexample: Counterexample | null, files: Program['files']): Place | undefined {
+  const { events = [], facts = [] } = counterexample ?? {};
+  const end = facts.at(-1)?.event ?? Number.POSITIVE_INFINITY;
+  const ran = events.filter((it): it is HandlerEvent => it.kind === 'handler' && it.n <= end);
+  const fileOf = new Map(ran.flatMap(({ node, file }) => (file === undefined ? [] : [[node, file] as const])));
+  const last = ran.findLast(({ node }) => fileOf.has(node));
+  const file = last && fileOf.get(last.node);
+  if (last === undefined || file === undefined) return undefined;
+  const definition = new RegExp(`^[\\s\\w]*\\b${handlers[last.cause.kind]}\\b`);
+  return { file, line: 1 + (files.get(file) ?? '').split('\n').findIndex((line) => definition.test(line)) };
+}
