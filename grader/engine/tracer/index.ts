@@ -3,4 +3,5 @@
  * `snapshot.ts` reads its values, and `tracer.ts` does both for each event. No verdict depends on this module.
  */
 export { Printer } from './printer.ts';
+export { snapshotOf } from './snapshot.ts';
 export { Tracer, type Tracing } from './tracer.ts';

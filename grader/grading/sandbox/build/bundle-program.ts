@@ -1,5 +1,6 @@
 /** Bundles instrumented files with esbuild, in a file system that exists only in memory. */
 import { build, type Plugin } from 'esbuild';
+import { builtInModules } from './built-in-modules.ts';
 import { inTurn } from './compiler.ts';
 import { resolveFile } from './imports.ts';
 
@@ -59,7 +60,7 @@ function virtualFiles(modules: ReadonlyMap<string, string>, wanted: ReadonlyMap<
     name: 'hand-in files',
     setup(esbuild) {
       esbuild.onResolve({ filter: /.*/ }, ({ path, importer }) => {
-        if (path === '#contract') return { path, namespace: 'contract' };
+        if (builtInModules.has(path)) return { path, namespace: 'built-in' };
         if (path.startsWith(entryPrefix)) return { path, namespace: 'entry' };
         return { path: resolveFile(path, importer, files) ?? path, namespace: 'hand-in' };
       });
@@ -67,9 +68,8 @@ function virtualFiles(modules: ReadonlyMap<string, string>, wanted: ReadonlyMap<
         contents: entryText(path.slice(entryPrefix.length), wanted),
         loader: 'js',
       }));
-      esbuild.onLoad({ filter: /.*/, namespace: 'contract' }, () => ({
-        contents:
-          'export const Node = $lockstep.Node; export const todo = Object.freeze((what) => $lockstep.todo(what));',
+      esbuild.onLoad({ filter: /.*/, namespace: 'built-in' }, ({ path }) => ({
+        contents: builtInModules.get(path)?.code ?? '',
         loader: 'js',
       }));
       esbuild.onLoad({ filter: /.*/, namespace: 'hand-in' }, ({ path }) => ({

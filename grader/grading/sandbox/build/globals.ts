@@ -128,13 +128,8 @@ const refusedGlobals: readonly (readonly [names: string, advice: Advice])[] = [
     },
   ],
   [
-    'structuredClone',
-    {
-      text: 'there is no `structuredClone` here',
-      fix:
-        'Messages and stored values are copied for you; ' +
-        'otherwise spread (`{ ...value }`) or use `JSON.parse(JSON.stringify(value))`.',
-    },
+    'assert',
+    { text: 'it has to be imported', fix: "Write `import assert from 'node:assert';` at the top of the file." },
   ],
   [
     'Proxy',
@@ -147,7 +142,7 @@ const refusedGlobals: readonly (readonly [names: string, advice: Advice])[] = [
     'Intl',
     {
       text: 'locales differ between machines, and runs must be deterministic',
-      fix: 'Compare ids by their position in `this.nodes`; build strings with template literals.',
+      fix: 'Compare strings with `a.localeCompare(b)`, which has one fixed order here; build them with templates.',
     },
   ],
   [
@@ -170,7 +165,8 @@ const refusedGlobals: readonly (readonly [names: string, advice: Advice])[] = [
 const adviceByName = new Map(
   refusedGlobals.flatMap(([names, advice]) => names.split(' ').map((name) => [name, advice] as const)),
 );
-const allowedGlobals: ReadonlySet<string> = new Set(languageGlobals);
+/** `wrap.ts` declares `structuredClone`, because it spends the program's steps. */
+const allowedGlobals: ReadonlySet<string> = new Set([...languageGlobals, 'structuredClone']);
 
 /** Why a free name cannot be used; `undefined` if the name is part of the language. */
 export function adviceForGlobal(name: string): Advice | undefined {
@@ -200,11 +196,6 @@ export function adviceForMath(member: string): Advice | undefined {
 
 /** Methods whose result depends on the machine's locale or its Unicode tables. */
 export function adviceForMethod(name: string): Advice | undefined {
-  if (name === 'localeCompare')
-    return {
-      text: 'its result depends on the locale of the machine, and runs must be deterministic',
-      fix: 'Compare ids by their position in `this.nodes`, other strings with `<`.',
-    };
   if (/^toLocale[A-Z]/.test(name))
     return {
       text: 'its result depends on the locale of the machine',

@@ -1,13 +1,11 @@
-/** Imports and exports of a file. Values can be imported from the program's files and `#contract` only. */
+/** Imports and exports of a file. Values can be imported from the program's files and `builtInModules` only. */
 import type { AnyNode } from 'acorn';
 import { isProgramPath } from '#engine';
 import { importTargets, isReservedPath } from '../../loader/own-files.ts';
+import { builtInModules } from './built-in-modules.ts';
 import type { Problem } from './program.ts';
 import { boundNames } from './scope.ts';
 import { problemAt, type SourceFile } from './source-file.ts';
-
-/** The values that a program can import from `#contract`. Its types are gone before imports are checked. */
-const contractValues: readonly string[] = ['Node', 'todo'];
 
 /** The member of `files` that an import in the file `from` refers to. */
 export const resolveFile = (specifier: string, from: string, files: ReadonlySet<string>): string | undefined =>
@@ -79,11 +77,12 @@ export function checkImports(
 ): Problem[] {
   return importsOf(source).flatMap(({ at, specifier, names }) => {
     const target = resolveFile(specifier, source.name, handedIn);
-    if (specifier !== '#contract' && target === undefined)
+    const builtIn = builtInModules.get(specifier);
+    if (builtIn === undefined && target === undefined)
       return [problemAt(source, at, whyNotImported(specifier, source.name, sources))];
     // a file that could not be read has its own problem; its exports are not known
     if (target !== undefined && !sources.has(target)) return [];
-    const offered = target === undefined ? new Set(contractValues) : exportsOf(target, sources);
+    const offered = target === undefined ? new Set(builtIn?.exports) : exportsOf(target, sources);
     return names
       .filter(({ name }) => !offered.has(name))
       .map(({ name, at: place }) =>
@@ -100,8 +99,8 @@ function whyNotImported(specifier: string, from: string, sources: ReadonlyMap<st
   const [path] = importTargets(specifier, from);
   if (path === undefined)
     return because(
-      'a program is made of `#contract` and the files you hand in',
-      "Packages and Node modules are not available. To import a file of your own, start with a dot: './util.ts'.",
+      'a program is made of `#contract`, `node:assert` and the files you hand in',
+      "Packages and other modules are not available. To import a file of your own, start with a dot: './util.ts'.",
     );
   if (path.startsWith('../'))
     return because(

@@ -6,7 +6,10 @@ import type { AnyNode } from 'acorn';
 import type MagicString from 'magic-string';
 import { keyName, mayEndEarly } from './syntax.ts';
 
-const standIns: ReadonlyMap<string | undefined, string> = new Map([['bind', '$lockstep_closures.bindable']]);
+const standIns: ReadonlyMap<string | undefined, string> = new Map([
+  ['bind', '$lockstep_closures.bindable'],
+  ['localeCompare', '$lockstep_comparable'],
+]);
 
 export function replaceMethod(node: AnyNode, text: MagicString): void {
   if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return;

@@ -4,6 +4,7 @@
  * a restriction that guesses would reject innocent programs.
  */
 import type { AnyNode, ClassBody, Identifier } from 'acorn';
+import { assertModules } from './built-in-modules.ts';
 import { cannotEvade } from './evade.ts';
 import { checkFields } from './field-restrictions.ts';
 import { type Advice, adviceForGlobal, adviceForMath, adviceForMethod } from './globals.ts';
@@ -113,8 +114,10 @@ function checkNode(node: AnyNode, fn: AnyNode | undefined, context: Context): vo
         });
       return;
     case 'MemberExpression':
+      checkAssertion(node, context);
       return checkMember(node, context);
     case 'CallExpression': {
+      checkCallOfModule(node.callee, context);
       const name = node.callee.type === 'MemberExpression' ? keyName(node.callee) : undefined;
       const advice = name === undefined ? undefined : adviceForMethod(name);
       if (advice !== undefined && node.callee.type === 'MemberExpression')
@@ -131,6 +134,38 @@ function checkMember(node: AnyNode & { type: 'MemberExpression' }, { names, repo
   if (member === undefined || !names.free.has(node.object)) return;
   const advice = adviceForMath(member);
   if (advice !== undefined) report(node, { text: `\`Math.${member}\`: ${advice.text}`, fix: advice.fix });
+}
+
+/** The import that declares this name, if any. */
+function importOf(name: AnyNode, { names, source }: Context) {
+  const declaration = names.meanings.get(name);
+  if (declaration?.kind !== 'import') return undefined;
+  for (const node of source.ast.body) {
+    if (node.type !== 'ImportDeclaration') continue;
+    const specifier = node.specifiers.find(({ local }) => local === declaration.id);
+    if (specifier !== undefined) return { specifier, from: String(node.source.value) };
+  }
+  return undefined;
+}
+
+function checkAssertion(node: AnyNode & { type: 'MemberExpression' }, context: Context): void {
+  const module = assertModules.get(importOf(node.object, context)?.from ?? '');
+  const name = keyName(node);
+  if (module === undefined || name === undefined || module.exports.includes(name) || name in Function) return;
+  context.report(node, {
+    text: `\`assert.${name}\` is not available in a node`,
+    fix: 'Use `assert(condition)`, `assert.strictEqual` or `assert.deepStrictEqual`; for exceptions, `try` and `catch`.',
+  });
+}
+
+function checkCallOfModule(callee: AnyNode, context: Context): void {
+  const found = importOf(callee, context);
+  if (found?.specifier.type !== 'ImportNamespaceSpecifier') return;
+  const { name } = found.specifier.local;
+  context.report(callee, {
+    text: `\`import * as ${name}\` gives you an object, which cannot be called`,
+    fix: `Write \`import ${name} from '${found.from}'\`.`,
+  });
 }
 
 function checkClass(body: ClassBody, { report }: Context): void {

@@ -9,6 +9,9 @@ import { depthMax, languageGlobals } from './globals.ts';
 /** The steps that the arguments of one printed line may take. */
 const PRINT_STEPS = 200_000;
 
+/** See `library/spend.ts`. */
+const spend = '(steps) => { if (($lockstep_s -= steps) < 0) $lockstep_over($lockstep_p); }';
+
 /** Only included where a program uses them, because each costs time at every boot. */
 const optionalHelpers: Readonly<Record<string, string>> = {
   // `steps`: per array element, or per 8 characters of a string
@@ -40,6 +43,9 @@ const optionalHelpers: Readonly<Record<string, string>> = {
       $lockstep_d = depth; $lockstep_p = position; $lockstep_o = pinned; $lockstep_isPrinting = isNested;
     };`,
   $lockstep_raise: `const $lockstep_raise = (object, key, power) => (object[key] = $lockstep_pow(object[key], power));`,
+  $lockstep_assert: `const $lockstep_assert = $lockstep_harden($lockstep.makeAssert(${spend}));`,
+  $lockstep_comparable: `const $lockstep_comparable = $lockstep.makeComparable(${spend});`,
+  structuredClone: `const structuredClone = $lockstep_harden($lockstep.makeStructuredClone(${spend}));`,
   $lockstep_each: `
     function* $lockstep_each(iterable, at) {
       const mine = () => { outside = $lockstep_d; $lockstep_d += 2; if (--$lockstep_s < 0 || $lockstep_d > ${depthMax}) $lockstep_over(at); };

@@ -1,5 +1,8 @@
 /** Boots a loaded program and passes it the loader's hooks. `build/wrap.ts` generates the program's side. */
 import { type BootedProgram, isListening, type LoadHooks, programConsole, type StartBoot } from '#engine';
+import { makeAssert } from '../library/assert.ts';
+import { makeComparable } from '../library/locale-compare.ts';
+import { makeStructuredClone } from '../library/structured-clone.ts';
 import { ClosureRecorder } from './load-closures.ts';
 import { makeErrorMessages } from './load-errors.ts';
 import { makeHarden } from './load-harden.ts';
@@ -62,6 +65,9 @@ export function makeStart(
       harden,
       onReset,
       closures,
+      makeAssert,
+      makeComparable,
+      makeStructuredClone,
       ...errorMessages,
     });
     Object.assign(booted, { constantName, closures });

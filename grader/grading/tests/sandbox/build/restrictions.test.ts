@@ -53,7 +53,6 @@ const forbidden: readonly (readonly [program: string, line: number, fix: string]
   ["export const main = () => require('fs');", 1, 'send'],
   ["export const main = () => fetch('http://x');", 1, 'send'],
   ['export const main = () => globalThis;', 1, 'fields of the node'],
-  ['export const main = () => structuredClone({});', 1, 'spread'],
   ['export const main = () => new Uint8Array(3);', 1, 'array of numbers'],
   ['export const main = () => new Proxy({}, {});', 1, 'class with getters'],
   // promises
@@ -69,7 +68,7 @@ const forbidden: readonly (readonly [program: string, line: number, fix: string]
   ['export const main = () => import.meta.url;', 1, 'this.options'],
   // not the same on every Node or in every place
   ['export const main = () => Math.sin(1);', 1, 'pow, log'],
-  ["export const main = () => ['b', 'a'].sort((a, b) => a.localeCompare(b));", 1, 'this.nodes'],
+  ['export const main = () => new Intl.Collator();', 1, 'localeCompare'],
   ['export const main = () => (1).toLocaleString();', 1, 'toString()'],
   ['export const main = () => Iterator;', 1, 'array'],
   // names
@@ -77,6 +76,10 @@ const forbidden: readonly (readonly [program: string, line: number, fix: string]
   ['export const main = ($lockstep_d: number) => 1;', 1, 'another name'],
   ['export const main = () => cuonter + 1;', 1, 'spelling'],
   // imports
+  ['export const main = () => assert(true);', 1, "import assert from 'node:assert'"],
+  ["import * as assert from 'assert';\nassert(true);", 2, "import assert from 'assert'"],
+  ["import assert from 'node:assert';\nassert.throws(() => {});", 2, '`try`'],
+  ["import { rejects } from 'node:assert';\nrejects();", 1, 'deepStrictEqual'],
   ["import { readFileSync } from 'node:fs';\nexport const main = () => readFileSync;", 1, 'are not available'],
   [
     "import { Node } from '#contract';\nimport { requestSchema } from './messages.ts';\n" +

@@ -1,0 +1,46 @@
+/** The modules that a program can import besides its own files. */
+
+export interface BuiltInModule {
+  /** The names of its values. Types are gone before imports are checked. */
+  readonly exports: readonly string[];
+  readonly code: string;
+}
+
+export const assertMembers = [
+  'AssertionError',
+  'deepEqual',
+  'deepStrictEqual',
+  'doesNotMatch',
+  'equal',
+  'fail',
+  'ifError',
+  'match',
+  'notDeepEqual',
+  'notDeepStrictEqual',
+  'notEqual',
+  'notStrictEqual',
+  'ok',
+  'strict',
+  'strictEqual',
+] as const;
+
+const contract: BuiltInModule = {
+  exports: ['Node', 'todo'],
+  code: 'export const Node = $lockstep.Node; export const todo = Object.freeze((what) => $lockstep.todo(what));',
+};
+
+/** `value`: an expression for the default export. */
+const assertModule = (value: string): BuiltInModule => ({
+  exports: ['default', ...assertMembers],
+  code: `export default ${value}; export const { ${assertMembers.join(', ')} } = ${value};`,
+});
+
+export const assertModules: ReadonlyMap<string, BuiltInModule> = new Map(
+  ['assert', 'node:assert'].flatMap((name) => [
+    [name, assertModule('$lockstep_assert')],
+    [`${name}/strict`, assertModule('$lockstep_assert.strict')],
+  ]),
+);
+
+/** By the specifier of an import. */
+export const builtInModules: ReadonlyMap<string, BuiltInModule> = new Map([['#contract', contract], ...assertModules]);
