@@ -1,5 +1,5 @@
 import { type NodeId, todo } from '#contract';
-import type { ClusterOptions, ClusterStatus, Command, Message } from './messages.ts';
+import type { Claim, ClusterOptions, ClusterStatus, Command, Message } from './messages.ts';
 import { Server } from './server.ts';
 
 /** CLUSTER KEYSLOT: 0 to 16383. */
@@ -22,26 +22,42 @@ export class ClusterNode extends Server<ClusterOptions> {
     todo('C2: load the table, let it decide configuredMaster(), call super.onStart(), and start your heartbeats');
   }
 
-  override onRequest(_command: Command): void {
-    todo('C3: serve a key, redirect the client, or answer CLUSTERDOWN. C6: takeover');
+  override onRequest(command: Command): void {
+    if (command.type === 'takeover') todo("C6: as a replica, claim your shard's slots with a new epoch");
+    else todo('C3: serve a key, redirect the client, or answer CLUSTERDOWN');
   }
 
   override onMessage(from: NodeId, message: Message): void {
     switch (message.type) {
       case 'heartbeat':
       case 'update':
-        todo('C2: merge the claim into your table. C4: count the failure reports. C6: resolve a collision');
+        todo('C2: merge the claim into your table');
         break;
       case 'fail':
         todo('C4: flag the node');
         break;
       case 'askFailover':
       case 'vote':
-        todo('C5: elect a replica');
+        todo('C5: vote as a master, and count votes as a replica');
         break;
       default:
         super.onMessage(from, message);
     }
+  }
+
+  /** From step C4 on, call this in every period for each node that you suspect. */
+  protected considerFailing(_node: NodeId): void {
+    todo('C4: if a majority of the masters suspect it, flag it and tell everybody');
+  }
+
+  /** From step C5 on, call this when your master is flagged and you have waited your turn. */
+  protected stand(): void {
+    todo('C5: ask for votes in a new epoch');
+  }
+
+  /** From step C6 on, call this when you are a master and another master sends its claim. */
+  protected resolveCollision(_claim: Claim): void {
+    todo('C6: if it has your epoch and you come first in this.nodes, take a new one');
   }
 
   override get status(): ClusterStatus {

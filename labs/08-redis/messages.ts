@@ -97,7 +97,7 @@ export interface SentinelOptions {
 
 export const SentinelStatus = record({
   ...configuration,
-  /** Its opinion of the master. Only pictures and measurements use it. */
+  /** Its opinion of the master. Only pictures, measurements and the checks of steps B1 and B2 use it. */
   sees: Type.Union([Type.Literal('up'), Type.Literal('sdown'), Type.Literal('odown')]),
 });
 export type SentinelStatus = Static<typeof SentinelStatus>;

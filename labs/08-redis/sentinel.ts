@@ -12,26 +12,48 @@ export class Sentinel extends Node<Message, null, never, SentinelOptions> {
   }
 
   override onTimer(_name: string): void {
-    todo('B1: notice a silent master. B2: ask the others about it. B3: stand for election');
+    todo('B1: notice a silent master, and show that in this.sees');
   }
 
   override onMessage(_from: NodeId, message: Message): void {
     switch (message.type) {
       case 'pong':
-        todo('B1: remember what the server says. B5: announce your promotion. B6: correct a misconfigured server');
+        todo('B1: remember what the server says');
         break;
       case 'isDown':
       case 'downReply':
         todo('B2: give your opinion, and count those of the others');
         break;
       case 'askVote':
+        todo('B3: vote once in each epoch');
+        break;
       case 'vote':
-        todo('B3: vote once in each epoch. B4: if you have won, promote the best replica');
+        todo('B4: count the vote. If you have won, promote the best replica');
         break;
       case 'hello':
         todo('B5: adopt a higher epoch, and a newer configuration');
         break;
     }
+  }
+
+  /** From step B2 on, call this in every period while the master is silent. */
+  protected askOthers(): void {
+    todo('B2: ask the other sentinels whether the master is down');
+  }
+
+  /** From step B3 on, call this a random time after you see ODOWN. */
+  protected stand(): void {
+    todo('B3: take the next epoch, vote for yourself, and ask the others');
+  }
+
+  /** From step B5 on, call this when the server that you have promoted says that it is a master. */
+  protected announce(_master: NodeId): void {
+    todo('B5: store the new configuration, and tell the sentinels and the other servers');
+  }
+
+  /** From step B6 on, call this when a `pong` names the wrong master. */
+  protected correct(_server: NodeId): void {
+    todo('B6: if that has gone on for 4 periods, and your master is up, send replicaOf');
   }
 
   get status(): SentinelStatus {

@@ -1,5 +1,5 @@
 import { Node, type NodeId, todo } from '#contract';
-import type { Command, Message, Reply, ServerOptions, ServerStatus } from './messages.ts';
+import type { Command, Entry, Message, Position, Reply, ServerOptions, ServerStatus } from './messages.ts';
 
 /** Part A. A Redis server, which keeps its data only in memory. Part C extends this class. */
 export class Server<Options extends ServerOptions = ServerOptions> extends Node<Message, Command, Reply, Options> {
@@ -21,11 +21,15 @@ export class Server<Options extends ServerOptions = ServerOptions> extends Node<
   override onRequest(command: Command): void {
     switch (command.type) {
       case 'get':
+        todo('A1: reply with the value, using this.output');
+        break;
       case 'set':
-        todo('A1: execute the command, and reply with this.output. A6: refuse a write if too few replicas report');
+        if (this.options.minReplicas > 0) todo('A6: as a master, refuse the write if too few replicas report');
+        todo('A1: a master sets the key, advances its offset and replies. A replica refuses');
         break;
       case 'wait':
-        todo("A3: reply when enough replicas have this client's last write, or when the time is up");
+        if (this.master !== null) todo('A1: a replica refuses');
+        else todo("A3: reply when enough replicas have this client's last write, or when the time is up");
         break;
     }
   }
@@ -33,12 +37,14 @@ export class Server<Options extends ServerOptions = ServerOptions> extends Node<
   override onMessage(_from: NodeId, message: Message): void {
     switch (message.type) {
       case 'psync':
-        todo('A2: send a snapshot, and stream your writes from now on. A5: send only what is missing, if you can');
+        todo('A2: send a snapshot, and stream your writes from now on');
         break;
       case 'fullResync':
-      case 'partialResync':
       case 'stream':
         todo('A2: apply it if it comes from your master and starts at your position, and send an ack');
+        break;
+      case 'partialResync':
+        todo('A5: apply it if it comes from your master and `asked` is your position, and send an ack');
         break;
       case 'ack':
         todo('A3: note how far this replica has got');
@@ -52,6 +58,11 @@ export class Server<Options extends ServerOptions = ServerOptions> extends Node<
 
   override onTimer(_name: string): void {
     todo('A2: a replica sends psync in every period');
+  }
+
+  /** From step A5 on, call this at a `psync`. It returns undefined if the replica needs a snapshot. */
+  protected entriesAfter(_asked: Position): Entry[] | undefined {
+    return todo('A5: find what the replica is missing in your backlog');
   }
 
   get status(): ServerStatus {
