@@ -25,6 +25,8 @@ export class ClosureInstrumenter {
   private readonly ownMembers: ReadonlySet<string>;
   private readonly names: Names;
   private readonly assigned: ReadonlySet<Declaration | undefined>;
+  /** The code that only prints. A model check skips it, so a variable that only it uses is not state. */
+  private readonly printing: ReadonlySet<AnyNode>;
   /** Functions that need no report, or that their parent has dealt with. */
   private readonly skipped = new Set<AnyNode | undefined>();
   /** The name that an anonymous function gets from its variable or property, and would lose as an argument. */
@@ -32,17 +34,20 @@ export class ClosureInstrumenter {
   private reports = 0;
 
   /** `ownMembers`: the names of the program's own methods, which may keep an argument whatever they are called. */
-  constructor(source: SourceFile, text: MagicString, ownMembers: ReadonlySet<string>) {
+  constructor(source: SourceFile, text: MagicString, ownMembers: ReadonlySet<string>, prints: ReadonlySet<AnyNode>) {
     this.source = source;
     this.text = text;
     this.ownMembers = ownMembers;
-    this.names = namesOf(source.ast);
-    const { references, meanings } = this.names;
+    this.printing = new Set([...prints].flatMap(nodesIn));
+    const names = namesOf(source.ast);
+    const { references, meanings } = names;
+    this.names = { ...names, meanings: new Map([...meanings].filter(([id]) => !this.printing.has(id))) };
     this.assigned = new Set(references.filter(({ writes }) => writes).map(({ id }) => meanings.get(id)));
   }
 
   /** Call it for each node before its children, and before any other text is put inside the node. */
   visit(node: AnyNode): void {
+    if (this.printing.has(node)) return;
     switch (node.type) {
       case 'ArrowFunctionExpression':
       case 'FunctionExpression':
@@ -118,13 +123,15 @@ export class ClosureInstrumenter {
       const setter = this.assigned.has(declaration) ? `,set:($lockstep_v)=>{${name}=$lockstep_v}` : '';
       return `{name:"${name}",get:()=>${name}${setter}}`;
     });
-    if (functions.some(usesOuterThis)) variables.push('{name:"this",get:()=>this}');
+    if (functions.some((fn) => this.usesOuterThis(fn))) variables.push('{name:"this",get:()=>this}');
     const code = JSON.stringify(`${this.source.name} ${this.reports++}`);
     return `${code},${recorder}.isOn&&[${variables.join(',')}]`;
   }
-}
 
-function usesOuterThis(node: AnyNode): boolean {
-  if (node.type === 'FunctionExpression' || node.type === 'FunctionDeclaration') return false;
-  return node.type === 'ThisExpression' || node.type === 'Super' || childrenOf(node).some(usesOuterThis);
+  private usesOuterThis(node: AnyNode): boolean {
+    if (node.type === 'FunctionExpression' || node.type === 'FunctionDeclaration' || this.printing.has(node))
+      return false;
+    if (node.type === 'ThisExpression' || node.type === 'Super') return true;
+    return childrenOf(node).some((child) => this.usesOuterThis(child));
+  }
 }

@@ -74,7 +74,7 @@ class Instrumenter {
     this.source = source;
     this.text = text;
     this.positions = positions;
-    this.closures = new ClosureInstrumenter(source, text, options.ownMembers);
+    this.closures = new ClosureInstrumenter(source, text, options.ownMembers, options.skipped);
   }
 
   module(): void {

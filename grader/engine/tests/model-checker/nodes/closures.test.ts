@@ -81,6 +81,9 @@ const counters = {
   "a function that the program's own `map` keeps": counter(
     'map(f) { this.add = f; } onStart() { let n = 0; this.map((k) => (n = (n + k) % 3)); }',
   ),
+  'a callback that prints another variable': counter(`${plus}
+    onStart() { this.add(0); }
+    add(k) { this.later = () => console.log(k); return this.plus(k); }`),
   'an Error': counter(
     "it = new Oops('0'); add(k) { this.it = new Oops((+this.it.message + k) % 3); return this.it.message; }",
     'class Oops extends Error {}',
