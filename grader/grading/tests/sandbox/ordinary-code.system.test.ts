@@ -1,7 +1,7 @@
 /** The habits of newcomers to TypeScript, graded in the sandbox and checked with the students' settings. */
 import { afterAll, expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
-import { courseRoot, openJudge, type Program, typeErrorsOf } from '../../index.ts';
+import { courseRoot, diagnose, openJudge, type Program } from '../../index.ts';
 
 const lab = '00-warm-up';
 const { programOf } = gradingOf(lab);
@@ -62,13 +62,13 @@ const plain = await modelCheck(clientWith([]));
 
 test.for(Object.entries(habits))('%s: no type error, and the states of the solution', async ([, edits], { signal }) => {
   const program = clientWith(edits);
-  expect(await typeErrorsOf(lab, program, courseRoot, signal)).toEqual([]);
+  expect((await diagnose(lab, program, courseRoot, signal)).typeErrors).toEqual([]);
   expect(await modelCheck(program)).toMatchObject({ verdict: 'passed', explored: { states: plain.explored?.states } });
 });
 
 test("Node's types are loaded, so a type error next to them is still found", async ({ signal }) => {
   const program = clientWith([onRequest('structuredClone(request).name;')]);
-  expect(await typeErrorsOf(lab, program, courseRoot, signal)).toMatchObject([
+  expect((await diagnose(lab, program, courseRoot, signal)).typeErrors).toMatchObject([
     { text: expect.stringContaining("'name'") },
   ]);
 });
