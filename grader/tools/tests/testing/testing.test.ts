@@ -31,6 +31,22 @@ describe('a single node', () => {
     expect(client.sent).toEqual(Array(3).fill({ to: 's', message: ask }));
   });
 
+  test('shows what an own file printed before it threw', async () => {
+    const edits: [string, string][] = [
+      onRequest('check(this.waiting);'),
+      ['import', "import { check } from './lib/check';\n$&"],
+    ];
+    const program = gradingOf(LAB).programOf({ kind: 'solution' }, { 'client.ts': edits });
+    program.files.set(
+      'lib/check.ts',
+      "import assert from 'node:assert';\nexport function check(it) { console.log(it);\nassert(false); }",
+    );
+    const printed: string[] = [];
+    const client = await new TestedLab(loadManifest(LAB), program, (line) => printed.push(line)).startNode(Client);
+    expect(() => client.request(ask)).toThrow('lib/check.ts:3');
+    expect(printed).toEqual([expect.stringMatching(/^(?=.*lib\/check.ts:2).*Set.*q1/)]);
+  });
+
   test('keeps only its durable writes through a crash', async () => {
     const { lab } = labWith(onRequest("this.storage.log('l').append(2); this.storage.set('b', 2, { lazy: true });"));
     const client = await lab.startNode(Client, { stored: { a: 1 }, logs: { l: [1] } });
