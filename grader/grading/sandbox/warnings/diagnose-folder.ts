@@ -6,7 +6,7 @@
  * files below, and give it a wrong and a right example in `warnings.test.ts`.
  */
 import { join, relative } from 'node:path';
-import type { SourceFile } from 'typescript/unstable/ast';
+import type { Node, SourceFile } from 'typescript/unstable/ast';
 import { API, type Project } from 'typescript/unstable/sync';
 import type { Diagnostics, TypeProblem, Warning } from '../build/type-checker.ts';
 import { collectionChecks } from './collections.ts';
@@ -14,12 +14,22 @@ import { numberChecks } from './numbers.ts';
 import { objectChecks } from './objects.ts';
 import { statementChecks } from './statements.ts';
 import { descendantsOf, positionOf } from './syntax.ts';
-import { Types } from './types.ts';
+import { type Check, Types } from './types.ts';
 
 const checks = [...collectionChecks, ...objectChecks, ...numberChecks, ...statementChecks];
 
 /** A comment that turns off the warning for its line. */
 const INTENDED = /\/\/ *lockstep-ignore\b/;
+
+/** TypeScript 7.0's API panics on a few types, such as that of `[]` as a tuple. That must cost only this warning. */
+function messageOf(check: Check, node: Node, types: Types): string | undefined {
+  try {
+    return check(node, types);
+  } catch (error) {
+    if (error instanceof Error && error.message.startsWith('panic:')) return undefined;
+    throw error;
+  }
+}
 
 /** At most one for each line. */
 function warningsIn(source: SourceFile, file: string, { checker }: Project): Warning[] {
@@ -28,7 +38,7 @@ function warningsIn(source: SourceFile, file: string, { checker }: Project): War
   const byLine = new Map<number, Warning>();
   for (const node of descendantsOf(source).slice(1)) {
     for (const check of checks) {
-      const message = check(node, types);
+      const message = messageOf(check, node, types);
       if (message === undefined) continue;
       const { line, column } = positionOf(source, node.getStart());
       if (!byLine.has(line) && !INTENDED.test(lines[line - 1] ?? '')) byLine.set(line, { file, line, column, message });

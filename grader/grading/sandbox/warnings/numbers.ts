@@ -69,10 +69,10 @@ const negativeRemainder: Check = (node) => {
 };
 
 const indexAsCondition: Check = (node, types) => {
-  if (!isCondition(node)) return undefined;
+  if (!isCondition(node) || types.kindOf(node) !== 'number') return undefined;
   const value = types.initialValueOf(node);
   const it = asCall(value, ['indexOf', 'findIndex', 'find', 'shift', 'pop']);
-  if (!it || types.kindOf(it.receiver) !== 'array' || types.kindOf(value) !== 'number') return undefined;
+  if (!it || types.kindOf(it.receiver) !== 'array') return undefined;
   return it.method === 'indexOf' || it.method === 'findIndex'
     ? `\`${it.method}\` gives -1 for "not found", which counts as true, while index 0 counts as false. Compare with -1.`
     : `If \`${it.method}\` gives the element 0, that counts as false, as if there were none. ` +

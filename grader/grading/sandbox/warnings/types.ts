@@ -11,14 +11,19 @@ export const isObject = (kind: Kind): boolean => kind === 'object' || isCollecti
 /** Returns the warning for this node, if there is one: what the code does, and what to write instead. */
 export type Check = (node: ts.Node, types: Types) => string | undefined;
 
-const membersOf = (type: Type | undefined): readonly Type[] =>
-  type === undefined ? [] : type.isUnionType() ? type.getTypes() : [type];
+function cached<Key, Value>(cache: Map<Key, Value>, key: Key, compute: () => Value): Value {
+  if (!cache.has(key)) cache.set(key, compute());
+  return cache.get(key) as Value;
+}
 
 const isNullish = ({ flags }: Type): boolean => (flags & (TypeFlags.Null | TypeFlags.Undefined)) !== 0;
 
-/** Each question is a round trip to the compiler's process, so a check looks at the syntax first. */
+/** Each question is a round trip to the compiler's process, so the answers are cached. */
 export class Types {
   private readonly checker: Checker;
+  private readonly types = new Map<ts.Node, Type | undefined>();
+  private readonly members = new Map<Type, readonly Type[]>();
+  private readonly kinds = new Map<Type, Kind>();
 
   constructor(checker: Checker) {
     this.checker = checker;
@@ -26,7 +31,7 @@ export class Types {
 
   /** The kind of the expression's value, when that is neither null nor undefined. */
   kindOf(node: ts.Node): Kind {
-    return this.kindOfType(this.checker.getTypeAtLocation(node));
+    return this.kindOfType(this.typeOf(node));
   }
 
   /** The kind of the elements of an array or a Set, or of the keys of a Map. */
@@ -36,7 +41,7 @@ export class Types {
   }
 
   mayBeNullish(node: ts.Node): boolean {
-    return membersOf(this.checker.getTypeAtLocation(node)).some(isNullish);
+    return this.membersOf(this.typeOf(node)).some(isNullish);
   }
 
   haveSameType(a: ts.Node, b: ts.Node): boolean {
@@ -68,14 +73,23 @@ export class Types {
     return (hasValue ? declaration.initializer : undefined) ?? node;
   }
 
+  private typeOf(node: ts.Node): Type | undefined {
+    return cached(this.types, node, () => this.checker.getTypeAtLocation(node));
+  }
+
+  private membersOf(type: Type | undefined): readonly Type[] {
+    if (type === undefined) return [];
+    return type.isUnionType() ? cached(this.members, type, () => type.getTypes()) : [type];
+  }
+
   private definedTypeOf(node: ts.Node): Type | undefined {
-    return membersOf(this.checker.getTypeAtLocation(node)).find((it) => !isNullish(it));
+    return this.membersOf(this.typeOf(node)).find((it) => !isNullish(it));
   }
 
   private kindOfType(type: Type | undefined): Kind {
-    const [first = 'other', ...others] = membersOf(type)
+    const [first = 'other', ...others] = this.membersOf(type)
       .filter((it) => !isNullish(it))
-      .map((it) => this.kindOfMember(it));
+      .map((it) => cached(this.kinds, it, () => this.kindOfMember(it)));
     return others.every((kind) => kind === first) ? first : 'other';
   }
 
