@@ -25,10 +25,10 @@ export class MutualExclusion extends Node<MutexMessage, MutexRequest, MutexOutpu
         todo('B3: rule 2. Remember the request, and answer it with an acknowledgement.');
         break;
       case 'acknowledge':
-        todo('B4: what does an acknowledgement tell you, and what else tells you the same thing? (Rule 5 needs this.)');
+        todo('B3: what does an acknowledgement tell you, and what else tells you the same thing? (Rule 5 needs this.)');
         break;
       case 'release':
-        todo('B6: rule 4.');
+        todo('B5: rule 4.');
         break;
     }
     this.maybeGrant();
@@ -36,7 +36,7 @@ export class MutualExclusion extends Node<MutexMessage, MutexRequest, MutexOutpu
 
   /** Outputs { type: 'granted', id } if this process has a waiting request and rule 5 allows it. */
   private maybeGrant(): void {
-    todo('B7: rule 5, both conditions. (Which events can make them true?)');
+    todo('B4: rule 5, both conditions. (Which events can make them true?)');
   }
 
   get status(): MutexStatus {

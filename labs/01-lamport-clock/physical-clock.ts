@@ -10,16 +10,16 @@ export class PhysicalClock extends Node<PhysicalMessage, PhysicalRequest, Physic
   }
 
   override onTimer(_name: string): void {
-    todo('D2: the next round. If your clock is the slowest allowed, how many local ms pass in τ of real time?');
+    todo('D1: the next round. If your clock is the slowest allowed, how many local ms pass in τ of real time?');
   }
 
   override onRequest(_request: PhysicalRequest): void {
-    todo('D3: output the current value of C.');
+    todo('D2: output the current value of C.');
   }
 
   override onMessage(_from: NodeId, _message: PhysicalMessage): void {
     todo(
-      'D4: IR2′(b). The message left when its sender’s C was message.time, and took at least this.options.mu[from].',
+      'D3: IR2′(b). The message left when its sender’s C was message.time, and took at least this.options.mu[from].',
     );
   }
 

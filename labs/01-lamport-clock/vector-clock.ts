@@ -12,11 +12,11 @@ export class VectorClock extends Node<VectorMessage, VectorRequest, VectorOutput
       case 'local':
         break;
       case 'send':
-        todo('C2: send a message to request.to, carrying the stamp of the send event.');
+        todo('C1: send a message to request.to, carrying the stamp of the send event.');
         break;
       case 'broadcast':
         todo(
-          'C5: send one message to all others. What must precede it? Deliver it to your own application immediately.',
+          'C3: send one message to all others. What must precede it? Deliver it to your own application immediately.',
         );
         break;
     }
@@ -25,10 +25,10 @@ export class VectorClock extends Node<VectorMessage, VectorRequest, VectorOutput
   override onMessage(_from: NodeId, message: VectorMessage): void {
     switch (message.type) {
       case 'event':
-        todo('C3: a receive event. You now know everything the sender knew, and the event itself counts too.');
+        todo('C1: a receive event. You now know everything the sender knew, and the event itself counts too.');
         break;
       case 'broadcast':
-        todo('C6: a receive event, as in C3. Then deliver whatever you can, and hold back the rest.');
+        todo('C4: a receive event, as in C1. Then deliver whatever you can, and hold back the rest.');
         break;
     }
   }
@@ -40,10 +40,10 @@ export class VectorClock extends Node<VectorMessage, VectorRequest, VectorOutput
 
 /** Whether u → v, given the stamps of two events. */
 export function happenedBefore(_u: Vector, _v: Vector): boolean {
-  return todo('C4: compare the vectors entry by entry. Return true exactly when u’s event happened before v’s.');
+  return todo('C2: compare the vectors entry by entry. Return true exactly when u’s event happened before v’s.');
 }
 
 /** Whether neither u → v nor v → u, given the stamps of two different events. */
 export function concurrent(_u: Vector, _v: Vector): boolean {
-  return todo('C4: express this with happenedBefore.');
+  return todo('C2: express this with happenedBefore.');
 }

@@ -33,11 +33,11 @@ export class Participant extends Node<CommitMessage, ParticipantRequest, Partici
         break;
       case 'inquire':
         todo(
-          'C4: another participant is in doubt. What do you say if you have decided, are in doubt, or have not voted?',
+          'C3: another participant is in doubt. What do you say if you have decided, are in doubt, or have not voted?',
         );
         break;
       case 'answer':
-        todo('B8: an answer to your inquiry. Are you still in doubt? (C5: what does "uncertain" allow you to do?)');
+        todo('B8: an answer to your inquiry. Are you still in doubt? What does "uncertain" allow you to do?');
         break;
       case 'vote':
       case 'acknowledge':
@@ -46,7 +46,12 @@ export class Participant extends Node<CommitMessage, ParticipantRequest, Partici
   }
 
   override onTimer(_name: string): void {
-    todo('B8: in doubt for too long. Ask the coordinator, and keep asking. (C2: who else can you ask?)');
+    todo('B8: in doubt for too long. Ask the coordinator, and keep asking.');
+  }
+
+  /** From part C on, call this whenever you ask the coordinator. */
+  protected askOtherWriters(_tx: string): void {
+    todo('C2: the coordinator may be down. Who else could know the outcome?');
   }
 
   get status(): ParticipantStatus {

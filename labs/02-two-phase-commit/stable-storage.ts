@@ -7,25 +7,25 @@ import type { StableMessage, StableOptions, StableOutput, StableRequest, StableS
  */
 export class StableStorage extends Node<StableMessage, StableRequest, StableOutput, StableOptions> {
   override onStart(): void {
-    todo('A4: what might the last crash have left behind? When will you check again?');
+    todo('A3: what might the last crash have left behind?');
   }
 
   override onRequest(request: StableRequest): void {
     switch (request.type) {
       case 'put':
-        todo('A2: stable put. Write both copies. In which order, and when may you start on the second?');
+        todo('A1: stable put. Write both copies. In which order, and when may you start on the second?');
         break;
       case 'get':
-        todo('A3: stable get. What if neither copy is good?');
+        todo('A2: stable get. What if neither copy is good?');
         break;
       case 'cleanup':
-        todo('A4: cleanup, page by page. Which copy is the correct one?');
+        todo('A3: cleanup, page by page. Which copy is the correct one?');
         break;
     }
   }
 
   override onTimer(_name: string): void {
-    todo('A5: clean up every T_D (this.options.cleanupEvery).');
+    todo('A4: set a timer in onStart, and clean up every T_D (this.options.cleanupEvery).');
   }
 
   /** Reads one copy despite soft read errors. Returns its data, or undefined if the page is bad. */

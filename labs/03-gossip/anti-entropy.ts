@@ -9,7 +9,7 @@ export class AntiEntropy<
 > extends Site<AntiEntropyMessage, AntiEntropyRequest | Request, Options> {
   override onStart(): void {
     super.onStart();
-    if (this.options.cycles === 'timer') todo('B1: start an exchange every this.options.period ms.');
+    if (this.options.cycles === 'timer') todo('B2: start an exchange every this.options.period ms.');
   }
 
   override onRequest(request: AntiEntropyRequest): void {
@@ -27,25 +27,25 @@ export class AntiEntropy<
   }
 
   override onTimer(_name: string): void {
-    todo('B1: start the next exchange.');
+    todo('B2: start the next exchange.');
   }
 
   override onMessage(_from: NodeId, message: AntiEntropyMessage): void {
     switch (message.type) {
       case 'checksum':
-        todo('B4: compare the sums. If they differ, which site sends its contents in push, in pull and in push-pull?');
+        todo('B3: compare the sums. If they differ, which site sends its contents in push, in pull and in push-pull?');
         break;
       case 'contents':
-        todo('B5: merge the entries (ResolveDifference in the paper).');
+        todo('B4: merge the entries (ResolveDifference in the paper).');
         break;
     }
   }
 
   private beginExchange(): void {
-    todo('B3: choose a partner with this.random(), and send it your checksum. What if there is no other site?');
+    todo('B2: choose a partner with this.random(), and send it your checksum. What if there is no other site?');
   }
 
   get status(): AntiEntropyStatus {
-    return todo('B2: return the number of items, and a checksum that is the same for equal copies.');
+    return todo('B1: return the number of items, and a checksum that is the same for equal copies.');
   }
 }

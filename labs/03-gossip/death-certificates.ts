@@ -15,16 +15,26 @@ export class DeathCertificates extends Site<AntiEntropyMessage, CertificateReque
   }
 
   override onMessage(_from: NodeId, _message: AntiEntropyMessage): void {
-    todo('D3: when does a dormant certificate awaken? And which of its two timestamps changes?');
+    todo('D1: handle checksums and contents as in part B.');
   }
 
   override onTimer(_name: string): void {
+    todo('D1: start cycles as in part B.');
+  }
+
+  /** Call this at the start of every handler. */
+  protected expire(): void {
     todo('D2: which certificates have been active for longer than τ₁, and who keeps them now?');
+  }
+
+  /** Call this when an older item meets the certificate for this key. */
+  protected maybeAwaken(_key: string): void {
+    todo('D3: when does a dormant certificate awaken? And which of its two timestamps changes?');
   }
 
   get status(): CertificateStatus {
     return todo(
-      'D2: return items, sum (excluding dormant certificates), and the counts of active and dormant certificates.',
+      'D1: return items, sum (excluding dormant certificates), and the counts of active and dormant certificates.',
     );
   }
 }

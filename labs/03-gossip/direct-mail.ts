@@ -7,7 +7,8 @@ export class DirectMail extends Site<MailMessage, MailRequest> {
   override onRequest(request: MailRequest): void {
     switch (request.type) {
       case 'update':
-        todo('A1: update the local copy (R2 in replica.ts), and mail the entry to every other site, once.');
+        this.update(request.id, request.key, request.value);
+        todo('A5: mail the entry that `update` returned to every other site, once.');
         break;
       case 'get':
         this.get(request.id, request.key);
@@ -16,7 +17,7 @@ export class DirectMail extends Site<MailMessage, MailRequest> {
   }
 
   override onMessage(_from: NodeId, _message: MailMessage): void {
-    todo('A2: what does a site do with an entry from another site (R4 in replica.ts)?');
+    todo('A5: what does a site do with an entry from another site? See `resolve` in replica.ts.');
   }
 
   get status(): MailStatus {

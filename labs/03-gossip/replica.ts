@@ -9,7 +9,7 @@ export abstract class Site<Message, Request, Options = unknown> extends Node<Mes
   // What must a site remember, and where, so that it is still there after a crash?
 
   override onStart(): void {
-    // R1: only this.storage survives a crash. What do you need to read from it?
+    if (this.storage.keys('').length > 0) todo('A3: only this.storage survives a crash. What must you read from it?');
   }
 
   /**
@@ -18,24 +18,24 @@ export abstract class Site<Message, Request, Options = unknown> extends Node<Mes
    * not decide which of two entries wins.
    */
   protected update(_id: string, _key: string, _value: string | null): Entry {
-    return todo('R2: make a stamp, store the entry, then output `stored` and `updated`.');
+    return todo('A1: make a stamp, store the entry, then output `stored` and `updated`.');
   }
 
   protected get(_id: string, _key: string): void {
-    todo('R3: output the value and the stamp of the local copy.');
+    todo('A2: output the value and the stamp of the local copy.');
   }
 
   /** Merges an entry from another site. Returns whether it was news. */
   protected resolve(_entry: Entry): boolean {
-    return todo('R4: the last writer wins. Store the entry if it is newer than yours, and output `stored`.');
+    return todo('A5: the last writer wins. Store the entry if it is newer than yours, and output `stored`.');
   }
 
   protected get items(): number {
-    return 0; // R2: how many items are in the local copy?
+    return 0; // A1: how many items are in the local copy?
   }
 }
 
 /** Whether stamp a comes after stamp b. Ties are broken by the order of sites in `nodes`. */
 export function newer(_a: Stamp, _b: Stamp, _nodes: readonly NodeId[]): boolean {
-  return todo('R4: compare two stamps by time, and break ties by the order of their sites.');
+  return todo('A4: compare two stamps by time, and break ties by the order of their sites.');
 }

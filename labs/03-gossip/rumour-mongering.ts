@@ -6,7 +6,7 @@ import { Site } from './replica.ts';
 export class RumourMongering extends Site<RumourMessage, RumourRequest, RumourOptions> {
   override onStart(): void {
     super.onStart();
-    if (this.options.cycles === 'timer') todo('C6: start a cycle every this.options.period ms.');
+    if (this.options.cycles === 'timer') todo('C2: start a cycle every this.options.period ms.');
   }
 
   override onRequest(request: RumourRequest): void {
@@ -25,7 +25,7 @@ export class RumourMongering extends Site<RumourMessage, RumourRequest, RumourOp
   }
 
   override onTimer(_name: string): void {
-    todo('C6: start the next cycle.');
+    todo('C2: start the next cycle.');
   }
 
   override onMessage(_from: NodeId, message: RumourMessage): void {
@@ -38,7 +38,7 @@ export class RumourMongering extends Site<RumourMessage, RumourRequest, RumourOp
         break;
       case 'checksum':
       case 'contents':
-        todo('C7: back up the rumours with anti-entropy, as in part B.');
+        todo('C5: back up the rumours with anti-entropy, as in part B.');
         break;
     }
   }

@@ -19,7 +19,10 @@ export class Acceptor extends Node<PaxosMessage, Nothing, never, PaxosOptions> {
     }
   }
 
-  // A3: onStart. A crash wipes every field above. What must be in `this.storage`, and by when?
+  /** Call this from `onStart`: a crash wipes every field above. */
+  protected recover(): void {
+    todo('A3: what must be in `this.storage`, and by when? Read it back here.');
+  }
 
   get status(): AcceptorStatus {
     return { promised: this.promised, accepted: this.accepted };

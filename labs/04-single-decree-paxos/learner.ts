@@ -6,8 +6,7 @@ export class Learner extends Node<PaxosMessage, Nothing, LearnerOutput, PaxosOpt
   private learned: string | null = null;
 
   override onStart(): void {
-    // C2: you may miss every message. Set a timer, and keep asking proposers until you know the value, whatever else
-    // you receive.
+    // C2: you may miss every message, so set a timer.
   }
 
   override onMessage(_from: NodeId, message: PaxosMessage): void {
@@ -19,6 +18,10 @@ export class Learner extends Node<PaxosMessage, Nothing, LearnerOutput, PaxosOpt
         todo('C1: another agent knows the value. Report it to the application once.');
         break;
     }
+  }
+
+  override onTimer(_name: string): void {
+    todo('C2: set a timer in onStart. Keep asking proposers until you know the value, whatever else you receive.');
   }
 
   get status(): LearnerStatus {

@@ -13,10 +13,10 @@ export class Proposer extends Node<PaxosMessage, ProposerRequest, never, PaxosOp
   override onRequest(request: ProposerRequest): void {
     switch (request.type) {
       case 'propose':
-        todo('B2: remember the value, and start phase 1(a) with a new number.');
+        todo('B1: remember the value, and start phase 1(a) with a new number.');
         break;
       case 'lead':
-        todo('D2: run phase 1 without a value. What is left to do when it arrives? (Until D2, just remove this todo.)');
+        // Ignore this request until step D2.
         break;
     }
   }
@@ -24,13 +24,13 @@ export class Proposer extends Node<PaxosMessage, ProposerRequest, never, PaxosOp
   override onMessage(_from: NodeId, message: PaxosMessage): void {
     switch (message.type) {
       case 'promise':
-        todo('B3: phase 2(a). Which promises count? When do you have enough, and which value must you then propose?');
+        todo('B2: phase 2(a). Which promises count? When do you have enough, and which value must you then propose?');
         break;
       case 'accepted':
-        todo('B4: when do you know that your value was chosen?');
+        todo('B3: when do you know that your value was chosen?');
         break;
       case 'refused':
-        todo('B5: another proposer is ahead. Which number is high enough, and is it wise to use it immediately? (D1)');
+        todo('B4: another proposer is ahead. Which number is high enough?');
         break;
       case 'query':
         todo('C3: a learner is asking. Answer if you know, and find out if you do not. Never invent a value.');
@@ -39,7 +39,17 @@ export class Proposer extends Node<PaxosMessage, ProposerRequest, never, PaxosOp
   }
 
   override onTimer(_name: string): void {
-    todo('B6: this attempt has failed, and the next one needs a new number. How long should you wait? (D1)');
+    todo('B4: this attempt has failed, and the next one needs a new number.');
+  }
+
+  /** How many ms to wait before a retry. Until part D, use a fixed time instead. */
+  protected backoff(): number {
+    return todo('D1: how long should you wait, so that two proposers stop pre-empting each other?');
+  }
+
+  /** From step D2 on, call this for the request `lead`. */
+  protected lead(): void {
+    todo('D2: run phase 1 without a value. What is left to do when it arrives?');
   }
 
   get status(): ProposerStatus {

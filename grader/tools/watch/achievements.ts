@@ -2,7 +2,7 @@
 
 import type { GradeReport, Manifest, PartResult, PropertyResult, TestResult } from '#grading';
 import { brokenRule, failedBefore, type Logbook, type LogbookEntry, partsDone, withEntries } from '#grading';
-import type { Milestone } from '#views';
+import { isUnfinished, type Milestone } from '#views';
 
 /** The tests in which the program did something wrong, or never became idle. */
 export const failedIn = (report: GradeReport | undefined): readonly TestResult[] =>
@@ -68,7 +68,8 @@ export function achievementsOf(
       : [{ kind: 'done', lab: lab.id, part: part.id, isDone } as const];
   });
   const broken = graded.flatMap(({ id: part }) => {
-    const first = report.unstarted.includes(part) ? undefined : report.failures.find((it) => it.part === part);
+    const isToDo = report.unstarted.includes(part) || isUnfinished(report, part);
+    const first = isToDo ? undefined : report.failures.find((it) => it.part === part);
     const rule = first?.verdict === 'violated' ? first.id : undefined;
     return rule === brokenRule(logbook, lab.id, part) ? [] : [{ kind: 'broken', lab: lab.id, part, rule } as const];
   });

@@ -10,7 +10,7 @@ const { accepted, DELTA, eventually, learns, persuades, says } = paxos;
 const { ask, expect, never } = steps;
 
 /** Says yes, whatever the number. */
-const agreement = (message: paxos.Asking, reported: paxos.Proposal | null): paxos.PaxosMessage =>
+export const agreement = (message: paxos.Asking, reported: paxos.Proposal | null): paxos.PaxosMessage =>
   message.type === 'prepare'
     ? { type: 'promise', n: message.n, accepted: reported }
     : accepted(message.n, message.value);
