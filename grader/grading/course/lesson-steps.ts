@@ -23,7 +23,7 @@ export function lessonStep(
   const ownRule: Rule = {
     id: name,
     class: 'result',
-    rule: `Step ${id} works: ${title}.`,
+    rule: `The program does what step ${id}, "${title}", asks for.`,
     source: 'the lesson',
     cause: `Step ${id} is not finished, or differs from what the lesson describes.`,
   };

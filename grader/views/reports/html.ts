@@ -2,6 +2,7 @@
  * Self-contained HTML pages: one for each counterexample, with all of its events (a terminal shows only an excerpt),
  * and a report that links to them.
  */
+
 import type { Counterexample, Failure, GradeReport, OpenedRun, PartResult, PropertyResult, Verdict } from '#grading';
 import { excerpt } from '../diagram/excerpt.ts';
 import { pictureSvg } from '../picture/svg.ts';
@@ -12,6 +13,7 @@ import { cappedPoints, capWords, chargeSentence, isListed, scoreSentences } from
 import { pathTo } from './diagnostics.ts';
 import { DEMONSTRATIONS, NOT_SHOWN } from './experiments.ts';
 import { explanationOf } from './explanation.ts';
+import { isExpected } from './next-step.ts';
 import { openCommand, openedRunLines } from './opened-run.ts';
 import { plainPage, plural, shown, standingOf, styleOf, verdictWords } from './style.ts';
 import { requestSentences, scoreWords } from './text.ts';
@@ -166,6 +168,7 @@ function topicsHtml(report: GradeReport, links: ReadonlyMap<string, string>, not
   const lines = topicLines(report, first, { ...plainPage, ...notes, width: 100, room: ROOM });
   const listOf = (title: string, isOptional: boolean) => {
     const items = shown(report.failures, true)
+      .filter((failure) => isOptional || !isExpected(report, failure))
       .filter(
         ({ id, part, verdict }) =>
           id !== first.id && verdict !== 'todo' && report.unstarted.includes(part) === isOptional,

@@ -1,5 +1,5 @@
 /** Says how far a program has got in the lesson, and what its next step still lacks. */
-import type { GradeReport, NextStep } from '#grading';
+import type { Failure, GradeReport, NextStep } from '#grading';
 import { gradeCommand, lessonPath, sourceFolder } from './commands.ts';
 import {
   callLines,
@@ -28,6 +28,10 @@ export const nextStepOf = ({ nextSteps }: GradeReport, part: string): NextStep |
 /** Whether the part is still being written. Its tests are then expected to fail. */
 export const isUnfinished = (report: GradeReport, part: string): boolean =>
   nextStepOf(report, part)?.comesFirst ?? false;
+
+/** An unfinished part violates rules because of the steps that it lacks, so those failures are not worth listing. */
+export const isExpected = (report: GradeReport, { verdict, part }: Failure): boolean =>
+  verdict === 'violated' && isUnfinished(report, part);
 
 /** The line to open in an editor. */
 export const placeOfStep = ({ failure, todos, file }: NextStep): { file: string; line: number } =>

@@ -11,7 +11,7 @@ import { scoreSentences } from './deductions.ts';
 import { warningSection } from './diagnostics.ts';
 import { firstSteps } from './first-steps.ts';
 import { clip, countRepeats, hang, padEnd } from './layout.ts';
-import { isUnfinished } from './next-step.ts';
+import { isExpected } from './next-step.ts';
 import { openedRunLines, printedLines } from './opened-run.ts';
 import { hasRules, overview } from './overview.ts';
 import {
@@ -140,10 +140,9 @@ function replayLines(report: GradeReport, { failure }: FailureTopic, options: Re
 function otherLines(report: GradeReport, first: Topic | undefined, most: number, style: Style): string[] {
   const topics = topicsOf(report).filter(({ id }) => id !== first?.id);
   const rules = report.parts.flatMap(({ properties, charges }) => [...properties, ...charges]);
-  // An unfinished part violates rules because of the steps that it lacks.
   const failures = topics
     .flatMap((topic) => (topic.kind === 'failure' ? topic.failure : []))
-    .filter(({ verdict, part }) => verdict !== 'violated' || !isUnfinished(report, part));
+    .filter((failure) => !isExpected(report, failure));
   const kindOf = (id: string, verdict: Verdict) =>
     verdict === 'violated' ? (rules.find((it) => it.id === id)?.class ?? '') : verdict === 'threw' ? 'exception' : '';
   const rows: { id: string; verdict: Standing; kind: string; because: string | null }[] = [

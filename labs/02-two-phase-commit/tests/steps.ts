@@ -2,7 +2,7 @@
 import { type AnyProperty, type Json, lessonStep, type Step, steps, testNamed, times, typed, Violation } from '#course';
 import { publicTests } from './public.suite.ts';
 import * as lab from './rules/index.ts';
-import { holding, holds, onPut, type Pages } from './rules/pages.ts';
+import { holding, onPut, type Pages } from './rules/pages.ts';
 
 const { begins, decides, delay, expectDecided } = lab;
 const { ask, crash, discard, expect, hold, never, output, releaseAll, restart, sends, status, wait } = steps;
@@ -26,7 +26,8 @@ const dataWritten = typed<lab.StableTypes>().property<{ readonly pages: Pages; d
     request: (state, { request }) => (request.type === 'put' ? { ...state, data: request.data } : state),
     put: onPut,
     output(state, { value, ref }) {
-      if (value.type !== 'put' || holds(state.pages, 0, 0, state.data)) return state;
+      // The page may hold more, such as a version number.
+      if (value.type !== 'put' || holding(state.pages, 0).includes(JSON.stringify(state.data))) return state;
       return new Violation(`d1 says that "${state.data}" is stored, but ${holding(state.pages, 0)}.`, ref, ref);
     },
   },
