@@ -24,12 +24,16 @@ export const snapshotOf = (value: unknown): Value => new Snapshot(true).of(value
 /** A node's own fields, apart from its methods. `parts`: how many values that took. */
 export function fieldsOf(node: object): { readonly fields: Composite; readonly parts: number } {
   const entries: Entry[] = [];
+  // Helper objects often point to the node and to each other. Following those would list each change several times.
+  const names = new Map<unknown, string>([[node, '[this]']]);
   let parts = 0;
   for (const key of Object.keys(node)) {
     if (parts > NODE_PARTS_MAX) break;
     // Writes to storage are shown as effects, so they need not appear as changes too.
-    const snapshot = new Snapshot(false, node);
-    const value = snapshot.of(propertyOf(node, key));
+    const snapshot = new Snapshot(false, names);
+    const field = propertyOf(node, key);
+    const value = snapshot.of(field);
+    if (typeof value === 'object' && value.type !== '') names.set(field, `[this.${keyText(key)}]`);
     if (value !== FUNCTION) entries.push([keyText(key), value]);
     parts += snapshot.parts;
   }
@@ -39,18 +43,19 @@ export function fieldsOf(node: object): { readonly fields: Composite; readonly p
 class Snapshot {
   parts = 0;
   private readonly readsLogs: boolean;
-  private readonly node: object | undefined;
+  private readonly names: ReadonlyMap<unknown, string> | undefined;
   private readonly ancestors: object[] = [];
 
-  constructor(readsLogs: boolean, node?: object) {
+  constructor(readsLogs: boolean, names?: ReadonlyMap<unknown, string>) {
     this.readsLogs = readsLogs;
-    this.node = node;
+    this.names = names;
   }
 
   of(value: unknown): Value {
     this.parts++;
     if (typeof value !== 'object' || value === null) return primitiveText(value);
-    if (value === this.node) return '[this node]';
+    const name = this.names?.get(value);
+    if (name !== undefined) return name;
     if (this.ancestors.includes(value)) return '[circular]';
     if (this.ancestors.length === DEPTH_MAX) return MORE;
     this.ancestors.push(value);

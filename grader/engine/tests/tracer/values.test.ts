@@ -92,6 +92,14 @@ test.each<[unknown, unknown, string]>([
   ).toBe(text);
 });
 
+test('an object that two fields share is shown once', () => {
+  const match = new Map();
+  expect(changesOf({}, { match, next: match }).map(({ text }) => text)).toEqual([
+    'match = Map{}',
+    'next = [this.match]',
+  ]);
+});
+
 test('the changes turn any state into any other', () => {
   const key = fc.constantFrom('a', 'b', '__proto__', '…');
   const values = [fc.constantFrom(0, undefined, 'long enough not to be written out whole')];
