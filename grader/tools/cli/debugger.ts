@@ -1,16 +1,24 @@
 /** Connects this process to a debugger. */
 import inspector from 'node:inspector';
 import process from 'node:process';
+import { setTimeout } from 'node:timers/promises';
 import { UsageError } from '#grading';
 
+/** A debugger places breakpoints in the background, and never says when it is done. A run would often end first. */
+const BREAKPOINTS_MS = 1000;
+
 /**
- * Returns at once if a debugger has started this process, as VS Code does. Otherwise it calls `announce`, and waits for
- * one to attach on this port. Throws a UsageError if the port is taken.
+ * Unless a debugger has started this process, as VS Code does, this calls `announce` and waits for one to attach on
+ * this port. Throws a UsageError if the port is taken.
  */
-export function attachDebugger(port: number, announce: () => void): void {
+export async function attachDebugger(port: number, announce: () => void): Promise<void> {
   // No handler can run while the process waits or is paused, so let these signals end it directly.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.removeAllListeners(signal);
-  if (inspector.url() !== undefined) return;
+  if (inspector.url() === undefined) waitOn(port, announce);
+  await setTimeout(BREAKPOINTS_MS);
+}
+
+function waitOn(port: number, announce: () => void): void {
   inspector.open(port, '127.0.0.1');
   if (inspector.url() === undefined)
     throw new UsageError(

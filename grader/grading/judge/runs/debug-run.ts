@@ -52,11 +52,12 @@ export async function prepareDebugRun(target: DebugTarget, program: Program): Pr
   const plain = usablePart(await buildProgram(input));
   if (entries.some(({ file }) => plain.unusable.has(file))) return plain.problems;
   const sourceRoot = program.folder ?? 'lockstep://program/';
-  const mapped = usablePart(await buildProgram({ ...input, sourceRoot })).program;
+  // Loading it now gives the debugger time to read the source map, and to place its breakpoints.
+  const mapped = loaded(usablePart(await buildProgram({ ...input, sourceRoot })).program);
   if (test.kind === 'property-test') return debugCall(target, test, mapped);
 
   // Breakpoints do not fire in this first run, because its code has no source map.
-  const { events, own } = simulate(target, test, plain.program);
+  const { events, own, ending } = simulate(target, test, loaded(plain.program));
   const n = target.event ?? own.at(-1) ?? 0;
   const event = events.find((it) => it.n === n);
   if (event === undefined || !own.includes(n)) {
@@ -66,23 +67,32 @@ export async function prepareDebugRun(target: DebugTarget, program: Program): Pr
         `Try ${nearest.map((it) => `--event ${it}`).join(' or ') || 'another test'}.`,
     );
   }
-  return { stop: describeEvent(event), start: (onNote) => simulate(target, test, mapped, { n, onNote }).ending };
+  return {
+    stop: describeEvent(event),
+    start(onNote) {
+      simulate(target, test, mapped, { n, events: events.length, onNote });
+      return ending;
+    },
+  };
 }
+
+type Loaded = BuiltProgram & { readonly evaluate: StartBoot };
+
+const loaded = (program: BuiltProgram): Loaded => ({ ...program, evaluate: loadUnsandboxed(program.code) });
 
 function simulate(
   { lab, run }: DebugTarget,
   test: WorldTest,
-  program: BuiltProgram,
-  debugging?: { readonly n: number; readonly onNote: (note: Note) => void },
+  program: Loaded,
+  debugging?: { readonly n: number; readonly events: number; readonly onNote: (note: Note) => void },
 ) {
   const bounds = boundsOf(loadManifest(lab));
   const events: TraceEvent[] = [];
   const own: number[] = [];
   const boots: BootedProgram[] = [];
   const printed = new WeakSet<Note>();
-  const evaluate = loadUnsandboxed(program.code);
   const start: StartBoot = (hooks) => {
-    const booted = Object.assign(evaluate(hooks), { pauses: world.event === debugging?.n });
+    const booted = Object.assign(program.evaluate(hooks), { pauses: world.event === debugging?.n });
     boots.push(booted);
     return booted;
   };
@@ -99,17 +109,19 @@ function simulate(
       for (const note of notes) printed.add(note);
     },
   });
-  const { world, judged } = watchRun(test, run, tracer, bounds, { event: (event) => events.push(event) });
+  // The debugger's build counts fewer steps, so it might otherwise run past an error about too many.
+  const bounded = debugging ? { ...run, eventsMax: debugging.events } : run;
+  const { world, judged } = watchRun(test, bounded, tracer, bounds, { event: (event) => events.push(event) });
   world.run();
   return { events, own, ending: endingWords(judged().ending) };
 }
 
-function debugCall({ lab, args = [] }: DebugTarget, test: PropertyTest, program: BuiltProgram): DebugRun {
+function debugCall({ lab, args = [] }: DebugTarget, test: PropertyTest, program: Loaded): DebugRun {
   const bounds = boundsOf(loadManifest(lab));
   return {
     stop: `${test.call.export}(${JSON.stringify(args).slice(1, -1)})`,
     start(onNote) {
-      const start: StartBoot = (hooks) => Object.assign(loadUnsandboxed(program.code)(hooks), { pauses: true });
+      const start: StartBoot = (hooks) => Object.assign(program.evaluate(hooks), { pauses: true });
       const answer = callFunction(start, program, { kind: 'call', ...test.call, args, bounds, isTraced: true });
       for (const note of answer.notes ?? []) onNote(note);
       return answer.kind === 'answered' ? `It returned ${JSON.stringify(answer.value)}.` : answer.nodeError.text;

@@ -102,7 +102,7 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
     const instrumented = instrument(source, positionsIn(file, positions), {
       ownMembers,
       skipped,
-      canPause: input.sourceRoot !== undefined && isOwn(name),
+      isForDebugger: input.sourceRoot !== undefined && isOwn(name),
     });
     const map = input.sourceRoot === undefined ? undefined : composeMaps(instrumented, source);
     modules.set(name, instrumented.toString() + (map === undefined ? '' : `\n${inlineMap(map)}`));

@@ -38,6 +38,7 @@ export async function bundleProgram(
       legalComments: 'none',
       // also drops esbuild's comments, which contain paths on this machine
       minifyWhitespace: !sourceMaps,
+      drop: sourceMaps ? [] : ['debugger'], // it would pause in code that the student does not recognise
       logLevel: 'silent',
       sourcemap: sourceMaps ? 'external' : false,
       sourcesContent: false,

@@ -52,8 +52,11 @@ interface Options {
   readonly ownMembers: ReadonlySet<string>;
   /** The calls that run only when somebody is listening (`prints.ts`). */
   readonly skipped: ReadonlySet<AnyNode>;
-  /** Lets a debugger pause at the start of any function: see `BootedProgram.pauses`. */
-  readonly canPause: boolean;
+  /**
+   * Lets a debugger pause at the start of any function (`BootedProgram.pauses`). Positions and calls are not tracked,
+   * because each of those statements would be one more step for the user.
+   */
+  readonly isForDebugger: boolean;
 }
 
 export function instrument(source: SourceFile, positions: Positions, options: Options): MagicString {
@@ -93,6 +96,12 @@ class Instrumenter {
 
   private at(node: AnyNode): number {
     return this.positions.numberOf(placeOf(this.source, node.start).line);
+  }
+
+  /** The statement that records where the program is. */
+  private moveTo(node: AnyNode): string {
+    const at = this.at(node); // positions have the same numbers in every build
+    return this.options.isForDebugger ? '' : `${position}=${at};`;
   }
 
   /** Puts text around `node`. Outer nodes are wrapped first, so their text ends up outside. */
@@ -144,7 +153,7 @@ class Instrumenter {
     if (node.type === 'BlockStatement') return this.statements(node.body, fn);
     if (node.type === 'ReturnStatement' && fn !== undefined) return this.return(node, fn);
     // esbuild gives the `if` of an `else if` no source position of its own
-    const place = throwsFirst(node) ? `${position}=${this.at(node.type === 'IfStatement' ? node.test : node)};` : '';
+    const place = throwsFirst(node) ? this.moveTo(node.type === 'IfStatement' ? node.test : node) : '';
     if (alone) this.wrap(node, `{${place}`, '}');
     else if (place !== '') this.text.appendRight(node.start, place);
     if (node.type === 'ThrowStatement') this.wrap(node.argument, '$lockstep_thrown(', ')');
@@ -198,7 +207,7 @@ class Instrumenter {
 
   private function(fn: FunctionNode): void {
     for (const parameter of fn.params) this.parameter(parameter);
-    const pause = this.options.canPause ? 'if($lockstep_boot.pauses){$lockstep_boot.pauses=false;debugger}' : '';
+    const pause = this.options.isForDebugger ? 'if($lockstep_boot.pauses){$lockstep_boot.pauses=false;debugger}' : '';
     if (fn.body.type === 'BlockStatement') this.text.appendLeft(fn.body.start + 1, pause);
     if (isInert(fn)) return this.visit(fn.body, undefined);
     const enter = this.enter(fn);
@@ -207,21 +216,32 @@ class Instrumenter {
     this.text.appendLeft(fn.body.start + 1, enter);
     this.statements(fn.body.body, fn);
     if (last?.type !== 'ReturnStatement' && last?.type !== 'ThrowStatement')
-      this.text.prependLeft(fn.body.end - 1, leaving(fn));
+      this.text.prependLeft(fn.body.end - 1, this.leave(fn));
   }
 
   private enter(fn: FunctionNode | AnyNode): string {
+    const at = this.at(fn);
+    if (isFunction(fn) && !this.isCounted(fn)) return '';
     const moves = !isFunction(fn) || movesPosition(fn.body);
     const keep =
       isFunction(fn) && fn.generator
         ? `let ${ownDepth}=++${depth},${callerPosition}=${position},${temporary};`
         : `const ${ownDepth}=++${depth}${moves ? `,${callerPosition}=${position}` : ''};`;
-    return `${keep}if(--${steps}<0||${ownDepth}>${depthMax})${over}(${this.at(fn)});`;
+    return `${keep}if(--${steps}<0||${ownDepth}>${depthMax})${over}(${at});`;
+  }
+
+  private leave(fn: FunctionNode): string {
+    if (!this.isCounted(fn)) return '';
+    return fn.generator || movesPosition(fn.body) ? leave : leaveUnmoved;
+  }
+
+  private isCounted(fn: FunctionNode): boolean {
+    return fn.generator || !this.options.isForDebugger;
   }
 
   private expressionBody(body: AnyNode, enter: string, fn: FunctionNode): void {
-    const place = mayThrow(body) ? `${position}=${this.at(body)};` : '';
-    this.wrap(body, `{${enter}${place}const ${result}=(`, `);${leaving(fn)}return ${result}}`);
+    const place = mayThrow(body) ? this.moveTo(body) : '';
+    this.wrap(body, `{${enter}${place}const ${result}=(`, `);${this.leave(fn)}return ${result}}`);
     this.visit(body, fn);
   }
 
@@ -240,7 +260,7 @@ class Instrumenter {
   /** The value of a field or a default becomes an arrow function, which leaves `this` and `arguments` as they are. */
   private initialiser(value: AnyNode, fn: FunctionNode | undefined): void {
     if (mayRun(value) && bare(value).type !== 'ClassExpression') {
-      const place = mayThrow(value) ? `${position}=${this.at(value)};` : '';
+      const place = mayThrow(value) ? this.moveTo(value) : '';
       this.wrap(value, `(()=>{${this.enter(value)}${place}const ${result}=(`, `);${leave}return ${result}})()`);
     }
     this.visit(value, fn);
@@ -249,13 +269,13 @@ class Instrumenter {
   private return(node: ReturnStatement, fn: FunctionNode): void {
     const { argument } = node;
     if (!argument || !mayRun(argument)) {
-      this.wrap(node, `{${leaving(fn)}`, '}');
+      this.wrap(node, `{${this.leave(fn)}`, '}');
       if (argument) this.visit(argument, fn);
       return;
     }
-    const place = mayThrow(argument) ? `${position}=${this.at(node)};` : '';
+    const place = mayThrow(argument) ? this.moveTo(node) : '';
     this.text.update(node.start, argument.start, `{${place}const ${result}=(`);
-    this.text.prependLeft(argument.end, `);${leaving(fn)}return ${result};}`);
+    this.text.prependLeft(argument.end, `);${this.leave(fn)}return ${result};}`);
     // Its semicolon would be a statement of its own, and an `else` may follow. `remove` would delete the text of outer
     // nodes, too.
     if (argument.end < node.end) this.text.update(argument.end, node.end, ' ');
@@ -311,10 +331,6 @@ class Instrumenter {
     this.text.prependLeft(node.argument.end, `),${pause},${temporary}${close}),${resume},${temporary})`);
     this.visit(node.argument, fn);
   }
-}
-
-function leaving(fn: FunctionNode): string {
-  return fn.generator || movesPosition(fn.body) ? leave : leaveUnmoved;
 }
 
 /** Names of the constants, classes and functions to freeze. A literal needs no freezing. */

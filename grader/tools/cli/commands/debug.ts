@@ -1,5 +1,5 @@
 /** `lockstep debug [lab]`: finds the current counterexample, and runs it once under a debugger. */
-import { describeNote, harmless } from '#engine';
+import { harmless } from '#engine';
 import type { Asked, DebugTarget, GradeReport, Manifest, Program, ProgramSource } from '#grading';
 import { CourseError, failedBefore, runOf, UsageError } from '#grading';
 import { failureOf, hang, programFlags, renderProblems, shortLab, sourceFolder, topicsOf } from '#views';
@@ -48,7 +48,7 @@ export async function debug(args: DebugArguments, context: Context): Promise<Exi
   say(`Lab ${shortLab(lab.id)}, test ${found.test}. The debugger will stop at:`);
   say(run.stop, '  ');
   await context.attachDebugger(args.port ?? 9229, () => terminal.out(HOW_TO_ATTACH));
-  say(run.start((note) => say(describeNote(note))));
+  say(run.start((note) => say(note.text)));
   return exit.ok;
 }
 

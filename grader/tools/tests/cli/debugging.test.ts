@@ -154,10 +154,8 @@ describe('a run that passes', () => {
 });
 
 describe('the debugger', () => {
-  /** Where it pauses, in the student's source. */
-  async function pausesIn(target: Omit<DebugTarget, 'lab'>, program: Program): Promise<string[]> {
-    const prepared = await prepareDebugRun({ lab, ...target }, program);
-    if (!('start' in prepared)) expect.unreachable();
+  /** Where it pauses, in the student's source. `steps`: how often to step over a line. */
+  async function pausesIn(target: Omit<DebugTarget, 'lab'>, program: Program, steps = 0): Promise<string[]> {
     const session = new Session();
     session.connect();
     onTestFinished(() => session.disconnect());
@@ -171,8 +169,10 @@ describe('the debugger', () => {
       const { lineNumber = 0, columnNumber = 0 } = params.callFrames[0]?.location ?? {};
       const { source, line } = originalPositionFor(map, { line: lineNumber + 1, column: columnNumber });
       pauses.push(`${source?.split('/').at(-1)}:${line}`);
-      session.post('Debugger.resume');
+      session.post(pauses.length > steps ? 'Debugger.resume' : 'Debugger.stepOver');
     });
+    const prepared = await prepareDebugRun({ lab, ...target }, program);
+    if (!('start' in prepared)) expect.unreachable();
     prepared.start(() => {});
     return pauses;
   }
@@ -186,8 +186,12 @@ describe('the debugger', () => {
 
   const hello = { test: 'hello', property: null, run: { seed: 1, choices: [] } };
 
-  test('stops at the chosen event', async () => {
-    expect(await pausesIn({ ...hello, event: 2 }, reportsTwice)).toEqual(['client.ts:9']);
+  test('stops at the chosen event, and takes one step for each line', async () => {
+    expect(await pausesIn({ ...hello, event: 2 }, reportsTwice, 2)).toEqual([
+      'client.ts:9',
+      'client.ts:10',
+      'client.ts:11',
+    ]);
     await expect(pausesIn({ ...hello, event: 3 }, reportsTwice)).rejects.toThrow(/None of your code.*2 or --event 4/s);
   });
 
