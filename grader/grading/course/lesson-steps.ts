@@ -90,3 +90,9 @@ export function stepTodosIn(files: ReadonlyMap<string, string>): StepTodo[] {
   }
   return todos;
 }
+
+/** `todo('D1: …')` → `todo('Lab 05, step D1: …')`, so that a later lab does not take it for one of its own steps. */
+export const withTodosOfLab = (number: string, source: string): string =>
+  source.replace(todoOrSkipped, (call, quote: string, text = '') =>
+    stepOfTodo(text) === undefined ? call : call.replace(quote, `${quote}Lab ${number}, step `),
+  );

@@ -1,11 +1,12 @@
 /**
  * A lab that continues another one starts from the student's earlier program. Its skeleton contains a class whose
  * last members, starting at the line `// ── New in lab NN`, are the new steps. They are added to the student's class
- * of the same name. A file without such steps is copied unchanged, and so are the student's own files. Nothing here
- * writes to disk.
+ * of the same name. A file without such steps is just copied, and so are the student's own files. Any todo of an
+ * earlier step is labelled with its lab. Nothing here writes to disk.
  */
 import { join } from 'node:path';
 import { UsageError } from '../course/errors.ts';
+import { withTodosOfLab } from '../course/lesson-steps.ts';
 import type { Manifest } from '../course/manifest.ts';
 import { loadManifest } from './load-manifest.ts';
 import { ownPathsOf } from './own-files.ts';
@@ -49,8 +50,9 @@ export function carryOver(lab: Manifest, from: 'handed-in' | 'solution', root = 
           `Restore it, or start from the reference solution: npx lockstep start ${id.slice(0, 2)} --from reference`,
       );
     const steps = stepsIn(skeleton);
-    if (steps === undefined) return { name, own, text: own };
-    return { name, own, ...withSteps(missingImports(skeleton, own, steps.text) + own, steps) };
+    const text = withTodosOfLab(continues.lab.slice(0, 2), own);
+    if (steps === undefined) return { name, own, text };
+    return { name, own, ...withSteps(missingImports(skeleton, own, steps.text) + text, steps) };
   });
   const holds = (name: string, text: string) => {
     const present = readText(join(root, 'labs', id, name));
@@ -79,8 +81,10 @@ function ownFilesOf({ files, problems = [] }: Program, earlier: Manifest, lab: M
     new UsageError(`${what}, so nothing was changed. ${fix} Then run: npx lockstep start ${lab.id.slice(0, 2)}`);
   const unread = problems.find(({ file }) => wasOwn(file));
   if (unread !== undefined) throw refusal(`labs/${earlier.id}/${unread.file}: ${unread.text}`, unread.fix);
-  const own = [...files].filter(([name]) => wasOwn(name));
-  for (const [name, text] of own) {
+  const carried = [...files]
+    .filter(([name]) => wasOwn(name))
+    .map(([name, own]) => ({ name, own, text: withTodosOfLab(earlier.id.slice(0, 2), own) }));
+  for (const { name, text } of carried) {
     const source = `labs/${earlier.id}/${name}`;
     if (!isFree(name))
       throw refusal(
@@ -91,7 +95,7 @@ function ownFilesOf({ files, problems = [] }: Program, earlier: Manifest, lab: M
     if (present.kind !== 'missing' && !(present.kind === 'text' && present.text === text))
       throw refusal(`labs/${lab.id}/${name} exists and differs from ${source}`, 'Rename or delete it.');
   }
-  return own.map(([name, text]) => ({ name, own: text, text }));
+  return carried;
 }
 
 /** Describes anything that prevents `carryOver` from working with the shipped skeletons. */

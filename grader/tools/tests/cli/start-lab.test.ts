@@ -15,6 +15,7 @@ import {
   skeletonPath,
   skeletonProblems,
   staleSkeletons,
+  stepTodosIn,
 } from '#grading';
 import { resetFiles } from '../../cli/commands/reset.ts';
 import { main } from '../../cli/main.ts';
@@ -71,6 +72,14 @@ test('adds the new steps and their imports to the student’s class, and says so
   expect(await start('06')).toContain(`0 Copied ${OWN} to ${NEXT}, and added the new steps at line 7.`);
   expect(read(NEXT)).toBe(`import { todo } from '#contract';\n${head}${begin}\n${steps}${end}`);
   expect(read(OWN)).toBe(head + begin + end);
+});
+
+test('a todo that is left from the earlier lab is not a step of the new one', async () => {
+  const own = `import './mine.ts';\n${shipped(OWN)}`;
+  const { start, read } = course(own, { [`labs/${LAB}/mine.ts`]: 'todo("D1: ask."); todo("tidy up");' });
+  await start('06');
+  expect(stepTodosIn(new Map([[NEXT, read(NEXT)]]))).toMatchObject([{ step: 'A1', text: 'append the command.' }]);
+  expect(read('labs/06-next/mine.ts')).toBe('todo("Lab 05, step D1: ask."); todo("tidy up");');
 });
 
 test.each(['import { type Request }', 'import type { Other as Request }'])(
