@@ -54,6 +54,7 @@ test('the lab 05 solution, carried over, earns nothing and is told its next step
   const report = await reportOf({ program, part: 'A', seeds: 2, states: 100 });
   expect(report.points).toBe(0);
   expect(report.tests[0]?.because).toContain('commitIndex');
+  expect(report.nextSteps).toMatchObject([{ id: 'A1', comesFirst: true, todos: [{ file: 'server.ts' }] }]);
 });
 
 test('each run of the long storm has five clients and 200 operations, and some are never answered', async () => {
