@@ -2,7 +2,7 @@ import { type NodeId, todo } from '#contract';
 import type { Configuration } from './messages.ts';
 
 /** Whether these servers can elect a leader or commit an entry. The list may name any server. */
-export function isQuorum(_configuration: Configuration, _servers: readonly NodeId[]): boolean {
-  // D1: what if `next` is not null?
-  return todo('A1: which of these servers count, and how many of them are needed?');
+export function isQuorum(configuration: Configuration, _servers: readonly NodeId[]): boolean {
+  if (configuration.next !== null) todo('D1: which majorities do you need now? Who else is a voter, in server.ts too?');
+  return todo('A1: run `npx lockstep start 07` if you have not yet. Which servers count, and how many are needed?');
 }

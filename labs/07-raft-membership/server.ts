@@ -7,6 +7,7 @@ import type {
   Options,
   Output,
   Request,
+  RequestVote,
   TimeoutNow,
 } from './messages.ts';
 
@@ -20,21 +21,23 @@ export class Server extends Node<Message, Request, Output, Options> {
 
   /** Include the result in your status. */
   configurationInForce(): Configuration {
-    // A3: find every use of `peers`, `nodes` and `broadcast` in your program. Which servers should each one mean now?
-    // C2: may a server stand for election if it is not in its own configuration? E1: what goes in a snapshot?
-    return todo('A2: which log entry contains your configuration? What if there is none?');
+    return todo('A2: add `configuration` to your status. Which log entry contains it? What if there is none?');
+  }
+
+  /** Call this instead of `this.peers` wherever a leader sends to its followers. */
+  otherMembers(): NodeId[] {
+    return todo('A3: find every use of `peers`, `nodes` and `broadcast`. Which servers should each one mean now?');
   }
 
   /** Call this from onRequest for any request that is neither a command nor a read. */
   answerOperator(request: OperatorRequest): void {
     if (request.type === 'transfer') todo('B1: what must stop, what must the successor have, and when do you give up?');
     if (request.type === 'reconfigure') todo('D2: append the joint configuration. Who appends the next one, and when?');
-    todo('A4: are you the leader, is the change valid, and may you make it now?');
+    todo('A4: call this from onRequest. Are you the leader, is the change valid, and may you make it now?');
   }
 
   /** Call this for a change that you have accepted. */
   makeChange(change: Change): void {
-    // C1: what if you are the one being removed? C3: a removed server keeps requesting votes. Who listens to it?
     if (change.type === 'promote') todo('A6: how do you know that the learner is running and has caught up?');
     todo('A5: append the new configuration. Who needs heartbeats now, and when may you answer?');
   }
@@ -44,5 +47,25 @@ export class Server extends Node<Message, Request, Output, Options> {
     todo(
       'B2: is the message current, and are you a voter? How will the others know that the leader requested this election?',
     );
+  }
+
+  /** In part C, call this when you are the leader and have committed entries. */
+  stepDownIfRemoved(): void {
+    todo('C1: are you still a voter? If not, until when must you keep leading?');
+  }
+
+  /** In part C, call this when you time out and are not a voter. If it returns true, stand for election anyway. */
+  isRemovalPending(): boolean {
+    return todo('C2: did your latest configuration remove you from the voters, and might it be uncommitted?');
+  }
+
+  /** In part C, call this before you look at a candidate's term. If you did step D3 of lab 05, extend that instead. */
+  ignoresVoteRequest(_request: RequestVote): boolean {
+    return todo('C3: stick with a live leader, except in a transfer. As leader, step down if no quorum replies.');
+  }
+
+  /** In part E, call this when you take a snapshot. */
+  configurationForSnapshot(_lastIncludedIndex: number): Configuration {
+    return todo('E1: which configuration goes into a snapshot, and when does configurationInForce read it back?');
   }
 }

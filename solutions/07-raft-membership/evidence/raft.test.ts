@@ -158,6 +158,7 @@ test('the lab 06 solution, carried over, earns nothing and is told its next step
     expect.stringContaining('configuration'),
     expect.stringContaining('A1'),
   ]);
+  expect(report.nextSteps).toMatchObject([{ id: 'A1', comesFirst: true, todos: [{ file: 'configuration.ts' }] }]);
 });
 
 test('a played leader that a reply has deposed does not replicate in the new term', () => {
