@@ -29,6 +29,7 @@ export {
   lessonPath,
   playCommand,
   programFlags,
+  programName,
   quoted,
   shortLab,
   sourceFolder,

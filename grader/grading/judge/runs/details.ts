@@ -1,5 +1,6 @@
 /** Adds the program's printed lines and changed fields to a run that is shown. */
-import { withDetails } from '#engine';
+import type { Json } from '#contract';
+import { canonical, type RunDetails, withDetails } from '#engine';
 import type { WorldTest } from '../../course/make-world.ts';
 import type { TraceRequest } from '../../sandbox/guest/trace.ts';
 import type { Counterexample } from '../report.ts';
@@ -17,6 +18,8 @@ export function traced<T extends Pick<Counterexample, 'events' | 'transcript'>>(
 ): T {
   const [first, last] = [shown.events[0]?.n, shown.events.at(-1)?.n];
   if (first === undefined || last === undefined) return shown;
-  const details = runner.trace(test, { ...request, first, last });
+  const found = runner.trace(test, { ...request, first, last });
+  // A transcript sorts the keys, and its replay must give the same bytes as the report.
+  const details: RunDetails = JSON.parse(canonical(found as unknown as Json));
   return withTranscriptFields({ ...shown, events: withDetails(shown.events, details) }, { details });
 }

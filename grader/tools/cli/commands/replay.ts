@@ -9,6 +9,7 @@ import { CourseError, isPath, isPlayed, save, UsageError } from '#grading';
 import {
   hang,
   plural,
+  programName,
   quoted,
   renderCounterexample,
   renderCounterexamplePage,
@@ -177,7 +178,7 @@ function showRecorded(
 
 function heading({ lab, test, seed, choices, program }: Transcript, { ink, dot }: ReturnType<typeof styleOf>): string {
   const run = isPath(choices) ? plural(choices.length, 'step') : `seed ${seed}`;
-  return ink.bold(`Lab ${shortLab(lab)} ${dot} ${test} ${dot} ${run} ${dot} ${program}`);
+  return ink.bold(`Lab ${shortLab(lab)} ${dot} ${test} ${dot} ${run} ${dot} ${programName(program)}`);
 }
 
 /** Every event of the run, one per line. The diagram shows only those that matter. */
