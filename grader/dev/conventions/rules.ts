@@ -23,7 +23,7 @@ export const mayImport: { readonly [module: string]: readonly string[] } = {
   checkers: ['base', 'trace'],
   'model-checker': ['base', 'trace', 'simulator', 'checkers'],
   shrinker: ['base', 'trace', 'simulator'],
-  tracer: ['simulator', 'trace'],
+  tracer: ['base', 'simulator', 'trace'],
 
   course: ['codec'],
   codec: ['course'],

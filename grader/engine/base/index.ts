@@ -11,4 +11,5 @@ export { type Codec, REFUSED } from './codec.ts';
 export { type Draw, type DrawKey, type DrawSequence, drawFrom, finish, mix, mixText, unit } from './draw.ts';
 export { groupBy } from './groups.ts';
 export { Heap, type HeapItem } from './heap.ts';
+export { isIterator } from './iterators.ts';
 export { didYouMean, nearest } from './nearest.ts';

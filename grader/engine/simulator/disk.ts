@@ -175,7 +175,7 @@ export class Disk {
     this.next = { puts: [...puts], gets: [...softGets] };
   }
 
-  private at(copy: Copy, page: number): Page {
+  at(copy: Copy, page: number): Page {
     return this.pages[copy][page] as Page; // `diskFor` and `readPage` check the bounds
   }
 

@@ -48,7 +48,7 @@ export type {
   WorkloadStep,
   WorldPlan,
 } from './plan.ts';
-export { isListening, listening, programConsole } from './printing.ts';
+export { isListening, listening, programConsole, runSkippedCode } from './printing.ts';
 export { picturesAfter, RunState } from './run-state.ts';
 export type { Step, Watch } from './script.ts';
 export { ScriptRunner } from './script-runner.ts';

@@ -51,6 +51,21 @@ export function listening<T>(next: Listener | undefined, work: () => T): T {
 
 export const isListening = (): boolean => listener !== undefined && !listener.isFull;
 
+let isSkipped = false;
+
+/** Whether the code that is running only prints. A graded run skips it, so it must leave no mark on this run either. */
+export const isInSkippedCode = (): boolean => isSkipped;
+
+export function runSkippedCode<T>(code: () => T): T {
+  const previous = isSkipped;
+  isSkipped = true;
+  try {
+    return code();
+  } finally {
+    isSkipped = previous;
+  }
+}
+
 const methodOf = (method: ConsoleMethod) =>
   Object.freeze((...values: readonly unknown[]): void => listener?.print(method, values));
 

@@ -2,6 +2,7 @@
  * Copies any value of a program into a `Value`. Unlike `util.inspect`, it gives the same result on every engine, and
  * never runs the program's code, such as a getter.
  */
+import { isIterator } from '../base/iterators.ts';
 import { contentsOfLog, nameOfLog } from '../simulator/storage-view.ts';
 import { DEPTH_MAX } from '../trace/details.ts';
 import { type Composite, type Entry, MORE, noFields, type Value, valueText } from '../trace/values.ts';
@@ -16,7 +17,6 @@ const NODE_PARTS_MAX = 10_000;
 
 const FUNCTION = '[function]';
 const GETTER = Symbol();
-const iteratorPrototype: object = Object.getPrototypeOf(Object.getPrototypeOf([].values()));
 
 /** A value that is printed. A log from `storage` shows its entries. */
 export const snapshotOf = (value: unknown): Value => new Snapshot(true).of(value);
@@ -157,7 +157,7 @@ function builtIn<T extends object, K extends keyof T>(type: { prototype: T }, ke
 function classOf(value: object): string {
   const prototype: object | null = Object.getPrototypeOf(value);
   if (prototype === null || prototype === Object.prototype) return 'Object';
-  if (Object.prototype.isPrototypeOf.call(iteratorPrototype, value)) return 'Iterator';
+  if (isIterator(value)) return 'Iterator';
   // The sandbox turns their `constructor` into a getter.
   const error = [Error, TypeError, RangeError, SyntaxError, ReferenceError, URIError, EvalError].find(
     (it) => it.prototype === prototype,

@@ -1,4 +1,5 @@
 /** The kind of an object: its built-in base (a list, a Map …) and its class in the program. */
+import { iteratorPrototype } from '../../base/iterators.ts';
 
 export type Base = 'object' | 'array' | 'map' | 'set' | 'regexp' | 'error' | 'function';
 
@@ -21,9 +22,7 @@ export class Unwritable extends Error {
   }
 }
 
-const prototypeOf = (value: object): object => Object.getPrototypeOf(value);
 const dataOnly = 'store only JSON data, Maps, Sets or instances of your own classes';
-
 const baseOf = new Map<object, Base>([
   [Object.prototype, 'object'],
   [Array.prototype, 'array'],
@@ -47,7 +46,7 @@ const letters: { readonly [base in Base]: string } = {
 const unreadable = new Map<object, string>([
   [WeakMap.prototype, 'a WeakMap'],
   [WeakSet.prototype, 'a WeakSet'],
-  [prototypeOf(prototypeOf([].values())), 'an iterator'],
+  [iteratorPrototype, 'an iterator'],
   [Number.prototype, 'a Number object'],
   [String.prototype, 'a String object'],
   [Boolean.prototype, 'a Boolean object'],

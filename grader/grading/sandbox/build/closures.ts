@@ -10,14 +10,9 @@ import type { AnyNode, CallExpression, ObjectExpression } from 'acorn';
 import type MagicString from 'magic-string';
 import { capturedBy, type Declaration, type Names, namesOf } from './scope.ts';
 import type { SourceFile } from './source-file.ts';
-import { bare, childrenOf, keyName, nodesIn } from './syntax.ts';
+import { bare, callingAtOnce, childrenOf, keyName, nodesIn } from './syntax.ts';
 
 const recorder = '$lockstep_closures';
-
-/** Built-in methods that call their first argument and do not keep it. Most functions are passed to one. */
-const callingAtOnce: ReadonlySet<string> = new Set(
-  'every filter find findIndex findLast findLastIndex flatMap forEach map reduce some sort toSorted'.split(' '),
-);
 
 export class ClosureInstrumenter {
   private readonly source: SourceFile;

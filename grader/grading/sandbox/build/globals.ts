@@ -121,6 +121,10 @@ const refusedGlobals: readonly (readonly [names: string, advice: Advice])[] = [
     bytes,
   ],
   [
+    'print println printf System',
+    { text: 'TypeScript prints with `console`', fix: 'Call its `log` method; labs/debugging.md has examples.' },
+  ],
+  [
     'crypto',
     {
       text: 'randomness must come from the simulator, so that a run can be replayed',

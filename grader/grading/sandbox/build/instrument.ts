@@ -10,15 +10,7 @@
  * it was thrown, and the function that catches it restores its own depth. (Measured: cheaper than try/finally in each
  * body.)
  */
-import type {
-  AnyNode,
-  BlockStatement,
-  CallExpression,
-  CatchClause,
-  ReturnStatement,
-  TryStatement,
-  YieldExpression,
-} from 'acorn';
+import type { AnyNode, BlockStatement, CatchClause, ReturnStatement, TryStatement, YieldExpression } from 'acorn';
 import MagicString from 'magic-string';
 import { ClosureInstrumenter } from './closures.ts';
 import { depthMax } from './globals.ts';
@@ -50,7 +42,7 @@ export interface Positions {
 interface Options {
   /** The names of the members that any file of the program declares. */
   readonly ownMembers: ReadonlySet<string>;
-  /** The calls that run only when somebody is listening (`prints.ts`). */
+  /** The code that runs only when somebody is listening (`prints.ts`). */
   readonly skipped: ReadonlySet<AnyNode>;
   /**
    * Lets a debugger pause at the start of any function (`BootedProgram.pauses`). Positions and calls are not tracked,
@@ -111,6 +103,7 @@ class Instrumenter {
   }
 
   private visit(node: AnyNode, fn: FunctionNode | undefined): void {
+    if (this.options.skipped.has(node)) this.print(node);
     this.closures.visit(node);
     if (isFunction(node)) return this.function(node);
     switch (node.type) {
@@ -128,7 +121,6 @@ class Instrumenter {
       case 'YieldExpression':
         return this.yield(node, fn);
       default:
-        if (node.type === 'CallExpression' && this.options.skipped.has(node)) this.print(node);
         rewritePow(node, this.text);
         replaceMethod(node, this.text);
         visitSized(node, (part, steps) =>
@@ -138,9 +130,10 @@ class Instrumenter {
     }
   }
 
-  private print(call: CallExpression): void {
-    this.wrap(call, `(void($lockstep_isListening()&&$lockstep_print(${this.at(call)},()=>`, ')))');
-    for (const argument of call.arguments) if (isNewIterator(argument)) this.wrap(argument, '[...', ']');
+  private print(node: AnyNode): void {
+    this.wrap(node, `($lockstep_isListening()?$lockstep_print(${this.at(node)},()=>(`, ')):void 0)');
+    if (node.type !== 'CallExpression') return;
+    for (const argument of node.arguments) if (isNewIterator(argument)) this.wrap(argument, '[...', ']');
   }
 
   private statements(list: readonly AnyNode[], fn: FunctionNode | undefined): void {
@@ -152,8 +145,7 @@ class Instrumenter {
   private statement(node: AnyNode, fn: FunctionNode | undefined, alone: boolean): void {
     if (node.type === 'BlockStatement') return this.statements(node.body, fn);
     if (node.type === 'ReturnStatement' && fn !== undefined) return this.return(node, fn);
-    // esbuild gives the `if` of an `else if` no source position of its own
-    const place = throwsFirst(node) ? this.moveTo(node.type === 'IfStatement' ? node.test : node) : '';
+    const place = throwsFirst(node) ? this.moveTo(placed(node)) : '';
     if (alone) this.wrap(node, `{${place}`, '}');
     else if (place !== '') this.text.appendRight(node.start, place);
     if (node.type === 'ThrowStatement') this.wrap(node.argument, '$lockstep_thrown(', ')');
@@ -161,6 +153,8 @@ class Instrumenter {
   }
 
   private inside(node: AnyNode, fn: FunctionNode | undefined): void {
+    if (this.options.skipped.has(node))
+      this.wrap(node, `{if($lockstep_isListening())$lockstep_print(${this.at(placed(node))},()=>{`, '})}');
     switch (node.type) {
       case 'IfStatement':
         this.visit(node.test, fn);
@@ -332,6 +326,9 @@ class Instrumenter {
     this.visit(node.argument, fn);
   }
 }
+
+/** esbuild gives the `if` of an `else if` no source position of its own. */
+const placed = (statement: AnyNode): AnyNode => (statement.type === 'IfStatement' ? statement.test : statement);
 
 /** Names of the constants, classes and functions to freeze. A literal needs no freezing. */
 function namesToHarden(statement: AnyNode): string[] {

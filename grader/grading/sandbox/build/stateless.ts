@@ -7,9 +7,9 @@
 import type { AnyNode, Class, Pattern, Program, VariableDeclarator } from 'acorn';
 import { childrenOf, enumBody, keyName } from './syntax.ts';
 
-/** `skipped`: the calls that a graded run never makes. */
+/** `skipped`: the code that a graded run skips. */
 export function isStateless(program: Program, skipped: ReadonlySet<AnyNode> = new Set()): boolean {
-  const isSkipped = (it: AnyNode) => it.type === 'ExpressionStatement' && skipped.has(it.expression);
+  const isSkipped = (it: AnyNode) => skipped.has(it.type === 'ExpressionStatement' ? it.expression : it);
   if (!program.body.every((statement) => isDeclaration(statement) || isSkipped(statement))) return false;
   const fixed = new Set(program.body.flatMap(namesDeclared));
   const methods = new Set([...nodeHandlers, ...methodNames(program)]);

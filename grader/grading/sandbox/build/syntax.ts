@@ -74,3 +74,8 @@ export function enumBody(name: string, init: AnyNode | null | undefined) {
   if (parameter?.type !== 'Identifier' || others.length > 0) return undefined;
   return { parameter: parameter.name, statements: fn.body.body };
 }
+
+/** Built-in methods that call their first argument and do not keep it. Most functions are passed to one. */
+export const callingAtOnce: ReadonlySet<string> = new Set(
+  'every filter find findIndex findLast findLastIndex flatMap forEach map reduce some sort toSorted'.split(' '),
+);

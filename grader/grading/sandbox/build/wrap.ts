@@ -29,7 +29,7 @@ const optionalHelpers: Readonly<Record<string, string>> = {
       if (($lockstep_s -= $lockstep_keysOf(value).length * steps) < 0) $lockstep_over($lockstep_p);
       return value;
     };`,
-  // Runs a call that only prints (`prints.ts`). It has steps of its own, and whatever happens, the program continues.
+  // Runs code that only prints (`prints.ts`). It has steps of its own, and whatever happens, the program continues.
   $lockstep_print: `
     const $lockstep_isListening = $lockstep.isListening;
     const $lockstep_print = (at, print) => {
@@ -38,9 +38,11 @@ const optionalHelpers: Readonly<Record<string, string>> = {
       if (!isNested) $lockstep_s = ${PRINT_STEPS};
       $lockstep_isPrinting = true;
       $lockstep_o = at;
-      try { print(); } catch { $lockstep.unprintable($lockstep_s < 0); }
+      let value;
+      try { value = $lockstep.runSkippedCode(print); } catch { $lockstep.unprintable($lockstep_s < 0); }
       if (!isNested) $lockstep_s = steps;
       $lockstep_d = depth; $lockstep_p = position; $lockstep_o = pinned; $lockstep_isPrinting = isNested;
+      return value;
     };`,
   $lockstep_raise: `const $lockstep_raise = (object, key, power) => (object[key] = $lockstep_pow(object[key], power));`,
   $lockstep_assert: `const $lockstep_assert = $lockstep_harden($lockstep.makeAssert(${spend}));`,

@@ -1,5 +1,12 @@
 /** Boots a loaded program and passes it the loader's hooks. `build/wrap.ts` generates the program's side. */
-import { type BootedProgram, isListening, type LoadHooks, programConsole, type StartBoot } from '#engine';
+import {
+  type BootedProgram,
+  isListening,
+  type LoadHooks,
+  programConsole,
+  runSkippedCode,
+  type StartBoot,
+} from '#engine';
 import { makeAssert } from '../library/assert.ts';
 import { makeComparable } from '../library/locale-compare.ts';
 import { makeStructuredClone } from '../library/structured-clone.ts';
@@ -59,6 +66,7 @@ export function makeStart(
         currentHooks().started?.(program);
       },
       isListening,
+      runSkippedCode,
       unprintable,
       steps: hooks.steps,
       pow,

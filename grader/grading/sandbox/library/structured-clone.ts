@@ -1,8 +1,8 @@
 /** `structuredClone` for the course's language. The host's own counts no steps, and its errors are host objects. */
+import { isIterator } from '#engine';
 import type { Spend } from './spend.ts';
 
 const errorClasses = [EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError];
-const iteratorPrototype: object = Object.getPrototypeOf(Object.getPrototypeOf([].values()));
 
 /** As in Node, shared objects and cycles are preserved, and an instance of a class becomes a plain object. */
 export const makeStructuredClone =
@@ -31,7 +31,7 @@ function emptyCopyOf(value: object): object {
   if (value instanceof RegExp) return new (RegExp.prototype.constructor as RegExpConstructor)(value);
   if (value instanceof Error) return new (errorClasses.find(({ name }) => name === value.name) ?? Error)(value.message);
   if (value instanceof WeakMap || value instanceof WeakSet) refuse('a WeakMap or a WeakSet');
-  if (Object.prototype.isPrototypeOf.call(iteratorPrototype, value)) refuse('an iterator');
+  if (isIterator(value)) refuse('an iterator');
   return {};
 }
 

@@ -41,6 +41,7 @@ describe('printing', () => {
     ["console.log(this.storage.log('none'), this.now() >= 0)", 'Log{} true'],
     ['[id].forEach(console.log)', 'q1 0 ["q1"]'],
     ['console.log(message.no.such)', '(nothing, because that throws an exception; is a value undefined?)'],
+    ['console.log(this.storage.get(1))', '(nothing, because that throws an exception; is a value undefined?)'],
     ["console.log('x'.repeat(1e8))", '(nothing, because that takes too many steps)'],
   ] as const;
 
@@ -63,6 +64,47 @@ describe('printing', () => {
         examples: [[statements]],
       });
     }
+  });
+
+  test('may read the clock through helpers, aliases, variables, conditions and loops', async () => {
+    const helpers = `
+      const DEBUG = true;
+      function log(it) { console.log(it); } // the server has a variable of this name
+      const { warn } = console;
+      const bound = console.log.bind(console);
+      const chosen = DEBUG ? console.log : () => {};
+      function loggerOf() { return (it) => console.log(it); }
+      class Logger { static info(it) { log(it); } debug(it) { const parts = []; parts.push(it); log(parts.join()); } }`;
+    const statements = [
+      ...['log', 'warn', 'bound', 'chosen', 'DEBUG && log', 'Logger.info'].map((it) => `${it}(CLOCK)`),
+      'const logger = new Logger(); logger?.debug(CLOCK)',
+      'const made = loggerOf(); made(CLOCK)',
+      'const local = (it) => log(it); local(CLOCK)',
+      'const time = CLOCK; const text = String(time); log(text)',
+      'if (!id) return; else if (CLOCK) log(true); else log(false)',
+      'for (let i = 0; CLOCK; i++) { if (i > 0) break; log(true); }',
+      '[id].forEach(() => log(CLOCK))',
+    ].map((it) => it.replace('CLOCK', 'this.now() >= 0'));
+    const program = programOf(solution, {
+      'client.ts': [
+        ['export class', `${helpers} export class`],
+        [CHECK, `${statements.join(';')}; ${CHECK}`],
+      ],
+    });
+    const { tests } = await inGuest(program, { tests: ['two-questions'] });
+    expect(tests).toEqual((await inGuest(programOf(solution), { tests: ['two-questions'] })).tests);
+    const { run } = await inGuest(program, { test: 'hello' });
+    expect(notesIn(run?.events)).toEqual(statements.map(() => expect.stringMatching(/prints: true$/)));
+  });
+
+  test('shows a page of an unreliable disk, without counting as a read', async () => {
+    const { programOf, reportOf } = gradingOf('02-two-phase-commit');
+    const READ = 'const read = this.disk.get(copy, page);';
+    const program = programOf(solution, {
+      'stable-storage.ts': [[READ, `console.log(this.disk.get(copy, page).status); ${READ}`]],
+    });
+    const { run } = await reportOf({ program, test: 'bad-luck', seed: 1, opensRun: true });
+    expect(notesIn(run?.events).join()).toContain('prints: good');
   });
 
   test('works outside the class, and in a property test', async () => {
