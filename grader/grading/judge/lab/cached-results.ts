@@ -11,7 +11,7 @@ import type { BuiltProgram } from '../../sandbox/build/program.ts';
 import type { CachedResult, CachedResults } from '../api.ts';
 import type { Counterexample } from '../report.ts';
 import { withTranscriptFields } from '../runs/counterexample.ts';
-import { isQuick, type LabJob } from './lab-job.ts';
+import { isQuick, type LabJob, withImported } from './lab-job.ts';
 import type { JudgedTest } from './score.ts';
 
 /** A test, and the files with the classes and functions that it calls. */
@@ -44,10 +44,7 @@ export function keysOf(
   const common = hashOf([lab, built.stateless, seed, choices, seeds, firstSeed, states, runs]);
   const texts = new Map([...program.files].map(([name, text]) => [name, hashOf(text)]));
   const keyOf = ({ id, kind, files }: TestFiles) => {
-    const used = new Set(files);
-    // The loop also visits the names that it adds.
-    for (const file of used) for (const name of built.imports[file] ?? []) used.add(name);
-    const sources = [...used].map((name) => [name, texts.get(name), built.prints[name]]);
+    const sources = withImported(files, built.imports).map((name) => [name, texts.get(name), built.prints[name]]);
     const failed = job.failedBefore?.filter(({ test }) => test === id) ?? [];
     // These are the same for every student.
     const drawnFrom = kind === 'scenario' || kind === 'model-check' ? undefined : job.official;

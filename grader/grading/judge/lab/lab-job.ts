@@ -30,19 +30,24 @@ export interface LabJob extends Asked {
   readonly problems: readonly Problem[];
   /** … and those files, each with the problem that stops it. */
   readonly unusable: ReadonlyMap<string, Problem>;
-  /** The files that print something, themselves or through a file that they import. */
+  /** The files that print something. */
   readonly printing: readonly string[];
+  readonly imports: BuiltProgram['imports'];
+}
+
+/** These files, and those that they import, directly or not. */
+export function withImported(files: readonly string[], imports: BuiltProgram['imports']): string[] {
+  const used = new Set(files);
+  // The loop also visits the names that it adds.
+  for (const file of used) for (const name of imports[file] ?? []) used.add(name);
+  return [...used];
 }
 
 /** The part of a program that can still be judged, and the problems with the rest. */
 export function usablePart(
   built: BuildResult,
-): Pick<LabJob, 'problems' | 'unusable' | 'printing'> & { program: BuiltProgram } {
+): Pick<LabJob, 'problems' | 'unusable' | 'printing' | 'imports'> & { program: BuiltProgram } {
   const program = built.kind === 'built' ? built.program : built.rest;
   const { problems = [], unusable = new Map() } = built.kind === 'built' ? {} : built;
-  const printing = new Set(Object.keys(program.prints));
-  // The loop also visits the files that it adds.
-  for (const file of printing)
-    for (const it of program.files) if (program.imports[it]?.includes(file)) printing.add(it);
-  return { program, problems, unusable, printing: [...printing] };
+  return { program, problems, unusable, printing: Object.keys(program.prints), imports: program.imports };
 }

@@ -11,7 +11,7 @@ import { detailSizes, traced } from '../runs/details.ts';
 import { unlessStopped } from '../runs/shrink-counterexample.ts';
 import type { Runner } from '../workers/guest-runner.ts';
 import { checkCancelled, type GradingSession, originOf } from './judge-tests.ts';
-import type { LabJob } from './lab-job.ts';
+import { type LabJob, withImported } from './lab-job.ts';
 
 /** How far to look for a run in which the program prints: this many storms, and this many events of each test. */
 const STORMS_SEARCHED = 4;
@@ -62,8 +62,10 @@ function namedTest({ failures, tests }: GradeReport, { show, test }: LabJob): st
 }
 
 /** Hand-written runs are the easiest to follow, so storms come last. */
-function likelyToPrint(tests: readonly Test[], { printing }: LabJob): Test[] {
-  const candidates = tests.filter((test) => filesOf(test).some((file) => printing.includes(file)));
+function likelyToPrint(tests: readonly Test[], { printing, imports }: LabJob): Test[] {
+  const candidates = tests.filter((test) =>
+    withImported(filesOf(test), imports).some((file) => printing.includes(file)),
+  );
   return [
     ...candidates.filter(({ kind }) => kind === 'scenario' || kind === 'property-test'),
     ...candidates.filter(({ kind }) => kind === 'storm').slice(0, STORMS_SEARCHED),

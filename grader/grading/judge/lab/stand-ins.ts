@@ -3,12 +3,12 @@
  * while a stand-in is unfinished or wrong, that says nothing about the part being tested. The test then waits for the
  * stand-in's part, and the other tests decide the points.
  */
-import { referenceName } from '../../course/manifest.ts';
+import { givenFiles, referenceName } from '../../course/manifest.ts';
 import { allTests, filesOf, type Suite, type Test } from '../../course/suite.ts';
 import { unjudged } from '../kinds/judge-test.ts';
 import { severityOf } from '../kinds/test-failure.ts';
 import { type Reason, waiting } from '../verdict.ts';
-import type { LabJob } from './lab-job.ts';
+import { type LabJob, withImported } from './lab-job.ts';
 import type { JudgedTest } from './score.ts';
 
 /** The hand-in files whose nodes take the place of the solution's in this test. */
@@ -18,6 +18,10 @@ export const standInsOf = (test: Test, { standIns = [] }: LabJob): string[] =>
 /** The hand-in files that the test is about. */
 const subjectsOf = (test: Test, { manifest }: LabJob): string[] =>
   manifest.handIn.filter((file) => filesOf(test).includes(file));
+
+/** The student's own files that these files import. */
+const ownFilesOf = (files: readonly string[], { manifest, imports }: LabJob): string[] =>
+  withImported(files, imports).filter((it) => !manifest.handIn.includes(it) && !givenFiles(manifest).includes(it));
 
 /** The stand-ins that the test is not about, each with the first part that is about it. */
 function partnersOf(test: Test, job: LabJob, suite: Suite) {
@@ -67,17 +71,19 @@ export function withWaiting(judged: ReadonlyMap<string, JudgedTest>, job: LabJob
 /** Undefined if the result counts. */
 function waitOf(test: Test, found: JudgedTest, faults: readonly Fault[], job: LabJob, suite: Suite) {
   const subjects = subjectsOf(test, job);
-  const errorIn = (file: string) => found.failures.find(({ where }) => where?.file === file);
-  if (subjects.some((file) => job.unusable.has(file) || errorIn(file)?.verdict === 'todo')) return undefined;
+  const used = [...subjects, ...ownFilesOf(subjects, job)];
+  const errorIn = (files: readonly string[]) => found.failures.find(({ where }) => where && files.includes(where.file));
+  if (used.some((file) => job.unusable.has(file) || errorIn([file])?.verdict === 'todo')) return undefined;
   for (const { file, part, isLater } of partnersOf(test, job, suite)) {
-    const error = errorIn(file);
+    // An error in a file that both use may be the subject's, so it counts.
+    const error = errorIn([file, ...ownFilesOf([file], job).filter((it) => !used.includes(it))]);
     // An earlier part's node can cause a safety violation only by being unsafe itself.
     const explains = (it: Fault) => isLater || (it.part <= test.part && (it.isUnsafe || !isUnsafe(found)));
     const fault = faults.find((it) => it.file === file && explains(it));
     if (job.unusable.has(file)) return waiting(part, file, 'cannot run');
     if (error?.verdict === 'todo') return waiting(fault?.part ?? part, file, 'is not finished');
     if (fault !== undefined) return waiting(fault.part, file, 'fails its own tests');
-    if (error !== undefined) return waiting(part, file, `throws on line ${error.where?.line}`);
+    if (error?.where) return waiting(part, error.where.file, `throws on line ${error.where.line}`);
     if (isLater && job.part !== undefined && job.test === undefined) return waiting(part, file, 'was not graded');
   }
   return undefined;

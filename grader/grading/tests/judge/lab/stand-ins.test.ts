@@ -77,6 +77,21 @@ test('in lab 00, a correct server is not blamed for a client that never retries'
 });
 
 test.each([
+  ['', 'waiting'],
+  ["import './fail.ts';", 'threw'],
+])("an exception in an own file is the stand-in's, unless the subject imports it too: %#", async (head, standing) => {
+  const lab = '00-warm-up';
+  const client = solved('client.ts', lab).replace('this.ask(request.id)', 'fail()');
+  const written = {
+    'client.ts': `import { fail } from './fail.ts';${client}`,
+    'server.ts': head + solved('server.ts', lab),
+    'fail.ts': "export function fail() { throw new Error('no'); }",
+  };
+  const { tests } = await grade(written, { tests: ['crash-storm'] }, lab);
+  expect(tests.map(({ verdict, why }) => why ?? verdict)).toEqual([standing]);
+});
+
+test.each([
   ['A', 'waiting'],
   ['B', 'waiting'],
   ['C', 'violated'],
@@ -94,7 +109,12 @@ test.each([
     storm('own', part, 'a.ts'),
     storm('both', 'B', 'b.ts', referenceName('a.ts')),
   ];
-  const job = { manifest: { handIn: ['a.ts', 'b.ts'] }, standIns: ['a.ts'], unusable: new Map() } as unknown as LabJob;
+  const job = {
+    manifest: { handIn: ['a.ts', 'b.ts'] },
+    standIns: ['a.ts'],
+    unusable: new Map(),
+    imports: {},
+  } as unknown as LabJob;
   const failed = { result: { verdict: 'violated', why: null }, failures: [{}] } as unknown as JudgedTest;
   const judged = new Map(['own', 'both'].map((id) => [id, failed]));
   const { result } = withWaiting(judged, job, { lab: '', public: tests, hidden: [] }).get('both')!;
