@@ -110,7 +110,7 @@ const refusedGlobals: readonly (readonly [names: string, advice: Advice])[] = [
     outside,
   ],
   ['eval Function WebAssembly', evaluation],
-  ['globalThis global window self top', noGlobalObject],
+  ['globalThis global window top', noGlobalObject],
   [
     'ArrayBuffer SharedArrayBuffer Atomics DataView Int8Array Uint8Array Uint8ClampedArray Int16Array Uint16Array',
     bytes,
@@ -172,13 +172,16 @@ const adviceByName = new Map(
 /** `wrap.ts` declares `structuredClone`, because it spends the program's steps. */
 const allowedGlobals: ReadonlySet<string> = new Set([...languageGlobals, 'structuredClone']);
 
-/** Why a free name cannot be used; `undefined` if the name is part of the language. */
-export function adviceForGlobal(name: string): Advice | undefined {
+/**
+ * Why a free name cannot be used; `undefined` if the name is part of the language. `likelyFix` replaces the general
+ * advice for an unknown name.
+ */
+export function adviceForGlobal(name: string, likelyFix?: string): Advice | undefined {
   if (allowedGlobals.has(name)) return undefined;
   return (
     adviceByName.get(name) ?? {
       text: "this name is not declared in this file and is not part of the course's language",
-      fix: 'Check the spelling, declare it, or import it from another file you hand in.',
+      fix: likelyFix ?? 'Check the spelling, declare it, or import it from another file you hand in.',
     }
   );
 }

@@ -13,6 +13,7 @@ import type { Names } from './scope.ts';
 import { problemAt, type SourceFile } from './source-file.ts';
 import { type Context, checkState, type Report } from './state-restrictions.ts';
 import { childrenOf, isFunction, keyName } from './syntax.ts';
+import { fixesForUndeclared } from './undeclared.ts';
 
 /** Names with this prefix are reserved for the instrumenter. */
 const reservedPrefix = '$lockstep';
@@ -30,13 +31,14 @@ export function checkRestrictions(source: SourceFile, names: Names): Problem[] {
     if (id.name.startsWith(reservedPrefix)) report(id, reserved(id.name));
   checkState({ source, names, report });
   checkFields({ source, names, report });
-  for (const id of names.free) if (!id.name.startsWith(reservedPrefix)) checkFree(id, report);
+  const fixes = fixesForUndeclared(source.ast, names);
+  for (const id of names.free) if (!id.name.startsWith(reservedPrefix)) checkFree(id, fixes, report);
   checkTree(source.ast, undefined, { source, names, report });
   return problems.sort((a, b) => a.line - b.line || a.column - b.column);
 }
 
-function checkFree(id: Identifier, report: Report): void {
-  const advice = adviceForGlobal(id.name);
+function checkFree(id: Identifier, fixes: ReadonlyMap<string, string>, report: Report): void {
+  const advice = adviceForGlobal(id.name, fixes.get(id.name));
   if (advice !== undefined) report(id, { text: `\`${id.name}\`: ${advice.text}`, fix: advice.fix });
 }
 
