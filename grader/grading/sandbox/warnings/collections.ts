@@ -1,6 +1,6 @@
 /** Arrays, Sets and Maps that are used like Python's lists, sets and dicts. */
 import * as ts from 'typescript/unstable/ast';
-import { asBinary, asCall, isCondition, quote } from './syntax.ts';
+import { asBinary, asCall, assignedBy, isCondition, quote } from './syntax.ts';
 import { type Check, isCollection, isObject } from './types.ts';
 
 const inOperator: Check = (node, types) => {
@@ -49,7 +49,7 @@ const negativeIndex: Check = (node, types) => {
   if (!ts.isPrefixUnaryExpression(index) || index.operator !== ts.SyntaxKind.MinusToken) return undefined;
   if (!['array', 'string'].includes(types.kindOf(node.expression))) return undefined;
   const list = quote(node.expression, 'xs');
-  const isAssigned = asBinary(node.parent, ['=', '+=', '-='])?.left === node;
+  const isAssigned = assignedBy(node.parent) === node;
   const instead = isAssigned ? `${list}[${list}.length - ${quote(index.operand)}]` : `${list}.at(${quote(index)})`;
   return `A negative index does not count from the end. Write \`${instead}\`.`;
 };
@@ -58,6 +58,10 @@ const emptyIsTrue: Check = (node, types) => {
   if (!isCondition(node)) return undefined;
   const kind = types.kindOf(node);
   if (!isCollection(kind) || types.mayBeNullish(node)) return undefined;
+  // `xs && xs.length > 0` is only more careful than it needs to be.
+  const test = ts.isPrefixUnaryExpression(node.parent) ? node.parent : node;
+  const rest = asBinary(test.parent, ['&&', '||'])?.right.getText();
+  if (/^\.(length|size|has|includes|some)\b/.test(rest?.split(node.getText())[1] ?? '')) return undefined;
   // A cast or a `!` can hide that the value may be missing, and then the test makes sense.
   const value = types.initialValueOf(node);
   if (ts.isAsExpression(value) || ts.isNonNullExpression(value) || ts.isElementAccessExpression(value))
@@ -73,9 +77,9 @@ const bracketsOnMap: Check = (node, types) => {
   if (!ts.isElementAccessExpression(node) || types.kindOf(node.expression) !== 'Map') return undefined;
   const [map, key] = [quote(node.expression, 'map'), quote(node.argumentExpression, 'key')];
   if (key === 'Symbol.iterator') return undefined;
-  const isAssigned = asBinary(node.parent, ['=', '+=', '-='])?.left === node;
+  const isAssigned = assignedBy(node.parent) === node;
   const call = isAssigned ? `set(${key}, value)` : `${ts.isDeleteExpression(node.parent) ? 'delete' : 'get'}(${key})`;
-  return `Square brackets do not reach the entries of a Map. Write \`${map}.${call}\`.`;
+  return `Square brackets do not work on a Map. Write \`${map}.${call}\`.`;
 };
 
 const mapAsObject: Check = (node, types) => {
@@ -85,7 +89,7 @@ const mapAsObject: Check = (node, types) => {
   if (kind !== 'Map' && kind !== 'Set') return undefined;
   const name = quote(it.argument);
   const instead = it.method === 'stringify' ? `JSON.stringify([...${name}])` : `[...${name}.${it.method}()]`;
-  return `To \`${it.receiver.getText()}.${it.method}\`, every ${kind} is empty. Write \`${instead}\`.`;
+  return `\`${it.receiver.getText()}.${it.method}\` treats every ${kind} as empty. Write \`${instead}\`.`;
 };
 
 const mapSpread: Check = (node, types) => {
@@ -125,7 +129,7 @@ const wrongSize: Check = (node, types) => {
   const kind = types.kindOf(node.expression);
   const right = kind === 'array' ? 'length' : 'size';
   if (!isCollection(kind) || node.name.text === right) return undefined;
-  return `The \`${node.name.text}\` of any ${kind} is undefined. Write \`${quote(node.expression, 'xs')}.${right}\`.`;
+  return `This ${kind} has no \`${node.name.text}\`. Write \`${quote(node.expression, 'xs')}.${right}\`.`;
 };
 
 const unfilledArray: Check = (node) => {

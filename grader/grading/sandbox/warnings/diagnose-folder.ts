@@ -2,7 +2,7 @@
  * Finds type errors and warnings with one run of the compiler. `diagnoseAll` runs this in a process of its own, because
  * TypeScript's API blocks and cannot be cancelled.
  *
- * A warning is about code that means something else than in Python or Java. To add one, write a `Check` in one of the
+ * A warning is about code that means something different in Python or Java. To add one, write a `Check` in one of the
  * files below, and give it a wrong and a right example in `warnings.test.ts`.
  */
 import { join, relative } from 'node:path';
@@ -32,8 +32,7 @@ function messageOf(check: Check, node: Node, types: Types): string | undefined {
 }
 
 /** At most one for each line. */
-function warningsIn(source: SourceFile, file: string, { checker }: Project): Warning[] {
-  const types = new Types(checker);
+function warningsIn(source: SourceFile, file: string, types: Types): Warning[] {
   const lines = source.text.split('\n');
   const byLine = new Map<number, Warning>();
   for (const node of descendantsOf(source).slice(1)) {
@@ -62,9 +61,10 @@ export function diagnoseFolder(binary: string, folder: string, warns: boolean): 
     if (mistake !== undefined) throw new Error(`tsconfig.json: ${mistake.text}`);
     const sources = project.rootFiles.toSorted().flatMap((path) => project.program.getSourceFile(path) ?? []);
     const nameOf = ({ fileName }: SourceFile) => relative(folder, fileName).replaceAll('\\', '/');
+    const types = new Types(project.checker, sources);
     return {
       typeErrors: sources.flatMap((source) => typeErrorsIn(source, nameOf(source), project)),
-      warnings: warns ? sources.flatMap((source) => warningsIn(source, nameOf(source), project)) : [],
+      warnings: warns ? sources.flatMap((source) => warningsIn(source, nameOf(source), types)) : [],
     };
   } finally {
     api.close();

@@ -1,6 +1,6 @@
 /** Signs that a program means to ask whether two objects are the very same one. */
 import * as ts from 'typescript/unstable/ast';
-import { asBinary, asCall, DEPTH_MAX, descendantsOf } from './syntax.ts';
+import { asCall, assignedBy, DEPTH_MAX, descendantsOf } from './syntax.ts';
 import type { Types } from './types.ts';
 
 /** These return elements of their collection, or pass them to a callback. */
@@ -62,7 +62,7 @@ function nameOf(node: ts.Node, types: Types): string | undefined {
 export function isUpdatedInPlace(node: ts.Node, types: Types): boolean {
   if (types.kindOf(node) !== 'object' || !types.hasOwnType(node) || ts.isNewExpression(node)) return false;
   return descendantsOf(node.getSourceFile()).some((it) => {
-    const target = asBinary(it, ['=', '+=', '-='])?.left;
+    const target = assignedBy(it);
     return target !== undefined && ts.isPropertyAccessExpression(target) && types.haveSameType(target.expression, node);
   });
 }

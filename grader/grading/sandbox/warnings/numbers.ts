@@ -3,11 +3,14 @@ import * as ts from 'typescript/unstable/ast';
 import { asBinary, asCall, DEPTH_MAX, EQUALITY, isCondition, quote, unwrapped } from './syntax.ts';
 import type { Check, Types } from './types.ts';
 
+/** Whether a statement such as `half = Math.floor(half)` rounds this variable. */
+const isRoundedLater = (node: ts.Node): boolean => node.getSourceFile().text.includes(`${node.getText()} = Math.`);
+
 /** The operands of a sum or product, with variables replaced by their initial values. */
 function operandsOf(node: ts.Node, types: Types, depth = 0): ts.Node[] {
   const it = asBinary(node, ['+', '-', '*']);
   const parts = it ? [it.left, it.right] : [unwrapped(types.initialValueOf(node))];
-  if (depth === DEPTH_MAX || parts[0] === node) return [node];
+  if (depth === DEPTH_MAX || parts[0] === node || isRoundedLater(node)) return [node];
   return parts.flatMap((part) => operandsOf(part, types, depth + 1));
 }
 
@@ -42,7 +45,7 @@ const halfPlusOne: Check = (node, types) => {
   const [one, other] = sum.left.getText() === '1' ? [sum.left, sum.right] : [sum.right, sum.left];
   if (one.getText() !== '1') return undefined;
   const half = types.initialValueOf(other);
-  if (asBinary(half, ['/'])?.right.getText() !== '2') return undefined;
+  if (asBinary(half, ['/'])?.right.getText() !== '2' || isRoundedLater(other)) return undefined;
   return `\`/\` does not round: 3 / 2 + 1 is 2.5. Write \`Math.floor(${quote(half, 'n / 2')}) + 1\`.`;
 };
 
@@ -74,8 +77,8 @@ const indexAsCondition: Check = (node, types) => {
   const it = asCall(value, ['indexOf', 'findIndex', 'find', 'shift', 'pop']);
   if (!it || types.kindOf(it.receiver) !== 'array') return undefined;
   return it.method === 'indexOf' || it.method === 'findIndex'
-    ? `\`${it.method}\` gives -1 for "not found", which counts as true, while index 0 counts as false. Compare with -1.`
-    : `If \`${it.method}\` gives the element 0, that counts as false, as if there were none. ` +
+    ? `\`${it.method}\` returns -1 for "not found", which counts as true, but index 0 counts as false. Compare with -1.`
+    : `\`${it.method}\` may return the element 0, which counts as false, just like a missing one. ` +
         `Compare with \`undefined\`.`;
 };
 

@@ -19,7 +19,7 @@ const objectsCompared: Check = (node, types) => {
   if (haveSameOrigin(it.left, it.right, types)) return undefined;
   if (isUpdatedInPlace(it.left, types) && isUpdatedInPlace(it.right, types)) return undefined;
   return (
-    `For \`${it.operator}\`, an object is equal only to itself, never to a copy. ` +
+    `With \`${it.operator}\`, an object is equal only to itself, never to a copy. ` +
     `Compare ${comparison(it.left, types)}.`
   );
 };
@@ -50,7 +50,7 @@ const objectAsKey: Check = (node, types) => {
   if (kind !== 'Set' && kind !== 'Map') return undefined;
   if (haveSameOrigin(it.receiver, it.argument, types) || isUpdatedInPlace(it.argument, types)) return undefined;
   return (
-    `To a ${kind}, two objects or arrays with equal contents are different ${kind === 'Set' ? 'members' : 'keys'}. ` +
+    `A ${kind} treats two objects or arrays with equal contents as different ${kind === 'Set' ? 'members' : 'keys'}. ` +
     "Use a string made from the contents, such as `[a, b].join(':')`."
   );
 };

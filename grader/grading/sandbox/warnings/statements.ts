@@ -53,7 +53,8 @@ const bareAlternative: Check = (node) => {
   const comparison = it && asBinary(it.left, EQUALITY);
   if (!it || !comparison || !ts.isStringLiteral(it.right) || !isCondition(node)) return undefined;
   const instead = `${quote(comparison.left)} ${comparison.operator} ${quote(it.right)}`;
-  return `A string on its own always counts as true. Repeat the comparison: \`|| ${instead}\`.`;
+  const joint = comparison.operator.startsWith('!') ? '&&' : '||';
+  return `A string on its own always counts as true. Repeat the comparison: \`${joint} ${instead}\`.`;
 };
 
 const chainedComparison: Check = (node) => {

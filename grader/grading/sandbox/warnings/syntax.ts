@@ -29,6 +29,10 @@ export function asBinary(node: ts.Node, operators: readonly string[]) {
   return { operator, left: unwrapped(node.left), right: unwrapped(node.right) };
 }
 
+/** What the node assigns to or increments, if it does. */
+export const assignedBy = (node: ts.Node): ts.Node | undefined =>
+  ts.isPostfixUnaryExpression(node) ? node.operand : asBinary(node, ['=', '+=', '-='])?.left;
+
 /** The parts of `receiver.method(argument, …)`, if the node is that, with one of these methods. */
 export function asCall(node: ts.Node, methods: readonly string[]) {
   if (!ts.isCallExpression(node) || !ts.isPropertyAccessExpression(node.expression)) return undefined;

@@ -21,11 +21,14 @@ const isNullish = ({ flags }: Type): boolean => (flags & (TypeFlags.Null | TypeF
 /** Each question is a round trip to the compiler's process, so the answers are cached. */
 export class Types {
   private readonly checker: Checker;
+  private readonly sources: readonly ts.SourceFile[];
   private readonly types = new Map<ts.Node, Type | undefined>();
   private readonly members = new Map<Type, readonly Type[]>();
   private readonly kinds = new Map<Type, Kind>();
 
-  constructor(checker: Checker) {
+  /** `sources`: the student's files. */
+  constructor(checker: Checker, sources: readonly ts.SourceFile[]) {
+    this.sources = sources;
     this.checker = checker;
   }
 
@@ -48,9 +51,10 @@ export class Types {
     return this.definedTypeOf(a) === this.definedTypeOf(b);
   }
 
-  /** Whether the value's type is declared in the same file. The type of a message, which is always a copy, is not. */
+  /** Whether the value's type is the student's own. The type of a message, which is always a copy, is not. */
   hasOwnType(node: ts.Node): boolean {
-    return this.definedTypeOf(node)?.getSymbol()?.declarations[0]?.path === node.getSourceFile().path;
+    const declared = this.definedTypeOf(node)?.getSymbol()?.declarations[0]?.path;
+    return this.sources.some(({ path }) => path === declared);
   }
 
   /** The names of the value's fields and methods, without those that every object has. */

@@ -58,6 +58,11 @@ const traps: readonly (readonly [wrong: string, says: string, right: string])[] 
   ['n == 1;', 'To assign', 'n = 1;'],
   ['if (n = 1) {}', 'To compare', 'while ((maybeTask = tasks.pop())) {}'],
   ["if (id === 'a' || 'b') {}", "id === 'b'", "id = id || 'b';"],
+  ["if (id !== 'a' || 'b') {}", "&& id !== 'b'", "if (id !== 'a' && id !== 'b') {}"],
+  ['if (ids && n > 0) {}', 'ids.length > 0', 'if (ids && ids.length > 0) {} if (!set || set.size === 0) {}'],
+  ['let mid = n / 2; ids[mid];', 'Math.floor', 'let mid = n / 2; mid = Math.floor(mid); ids[mid + 1];'],
+  ['map[id]++;', 'map.set(', 'task.index++; tasks.indexOf(task);'],
+  ['(a: Job, b: Job) => a === b;', 'copy', '(a: Job, b: Job) => { a.tries = 0; return a === b; };'],
   ['if (0 < n < 5) {}', 'do not chain', 'if (0 < n && n < 5) {}'],
   ['if (n > 0)\n  n++;\n  n--;', 'line 4', 'if (n > 0)\n  n++;\nn--;'],
   [`id = 'map-\${n}';`, 'backticks', `id = \`map-\${n}\`;`],
@@ -69,6 +74,7 @@ const traps: readonly (readonly [wrong: string, says: string, right: string])[] 
 
 /** The first line of each file. The example is on the second. */
 const head = [
+  "import type { Job } from './job.ts';",
   'type Task = { phase: string; index: number }; type Row = { isDone: boolean };',
   'class Server { callback?: () => void; isReady() { return !this.callback; } isPure() { return true; } }',
   'export function example(id: string, n: number, ids: readonly string[], numbers: number[], set: Set<string>,',
@@ -79,6 +85,7 @@ const head = [
 let found: Diagnostics;
 beforeAll(async () => {
   const files = new Map<string, string>();
+  for (const name of ['job.ts', 'own/folder/job.ts']) files.set(name, 'export type Job = { tries: number };');
   for (const [i, [wrong, , right]] of traps.entries()) {
     files.set(`own/folder/${i}.ts`, `${head}\n${wrong}\n}`);
     files.set(`${i}.ts`, `${head}\n${right}\n}`);
