@@ -34,6 +34,7 @@ export function lessonStep(
       part: partOfStep(id),
       step: { id, title, file },
       ownRule,
+      ...('ownRule' in check && { testRule: check.ownRule.id }),
     };
     if ('call' in check) return { ...check, ...common, kind: 'property-test' };
     const { protocol, world, properties = [] } = check;

@@ -94,7 +94,11 @@ export interface LessonStep {
   readonly file: string;
 }
 
-export type StepCheck = (Scenario | PropertyTest) & { readonly step: LessonStep };
+export type StepCheck = (Scenario | PropertyTest) & {
+  readonly step: LessonStep;
+  /** If a test of the lab serves as the check: the id of that test's own rule. */
+  readonly testRule?: string;
+};
 
 /** Whether a run has a feature. */
 export type Mixture = (feature: string) => boolean;

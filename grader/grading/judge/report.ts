@@ -200,6 +200,8 @@ const NextStep = Type.Object(
     comesFirst: Type.Boolean(),
     /** The todos of this step that are left. */
     todos: Type.Array(Type.Object({ file: Type.String(), line: Type.Integer(), text: Type.String() }, closed)),
+    /** The rule of the lab whose hints fit the failure, if any. */
+    rule: Type.Optional(Type.String()),
     check: TestResult,
     failure: Failure,
   },

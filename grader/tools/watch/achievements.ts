@@ -2,7 +2,7 @@
 
 import type { GradeReport, Manifest, PartResult, PropertyResult, TestResult } from '#grading';
 import { brokenRule, failedBefore, type Logbook, type LogbookEntry, partsDone, withEntries } from '#grading';
-import { isUnfinished, type Milestone } from '#views';
+import { type Milestone, nextStepOf } from '#views';
 
 /** The tests in which the program did something wrong, or never became idle. */
 export const failedIn = (report: GradeReport | undefined): readonly TestResult[] =>
@@ -68,9 +68,7 @@ export function achievementsOf(
       : [{ kind: 'done', lab: lab.id, part: part.id, isDone } as const];
   });
   const broken = graded.flatMap(({ id: part }) => {
-    const isToDo = report.unstarted.includes(part) || isUnfinished(report, part);
-    const first = isToDo ? undefined : report.failures.find((it) => it.part === part);
-    const rule = first?.verdict === 'violated' ? first.id : undefined;
+    const rule = ruleToFix(report, part);
     return rule === brokenRule(logbook, lab.id, part) ? [] : [{ kind: 'broken', lab: lab.id, part, rule } as const];
   });
   const fixed = failedBefore(logbook, lab.id)
@@ -82,4 +80,13 @@ export function achievementsOf(
   const fresh = parts.filter(({ isDone }) => isDone).map(({ part }) => part);
   const done = partsDone(withEntries(logbook, entries), lab.id);
   return { entries, milestone: { lab, fresh, done, nextLab: labs.find(({ id }) => id > lab.id) } };
+}
+
+/** The rule that the part's hints should be about. */
+function ruleToFix(report: GradeReport, part: string): string | undefined {
+  if (report.unstarted.includes(part)) return undefined;
+  const step = nextStepOf(report, part);
+  if (step?.comesFirst) return step.rule;
+  const first = report.failures.find((it) => it.part === part);
+  return first?.verdict === 'violated' ? first.id : undefined;
 }

@@ -7,6 +7,7 @@ import {
   ends,
   hang,
   isLabDone,
+  lastPrintedLines,
   milestoneLines,
   playCommand,
   plural,
@@ -15,23 +16,32 @@ import {
   type Style,
   shortLab,
   shown,
+  styleOf,
   topicLines,
   warningSection,
 } from '#views';
+import type { Graded, View } from './events.ts';
 import { hintsFor, isStale, reportOf, resetChoices, topicOf, type WatchState } from './state.ts';
 
 /** The milestone, the notice and the hint. */
 export function newsOf(state: WatchState, style: Style): string[][] {
   const { milestone, notice, hint, view } = state;
   const say = (lead: string, text: string) => hang(lead, shown(text, style.unicode), style.width);
-  const hints = hintsFor(state)?.texts ?? [];
+  const { texts: hints = [], rule } = hintsFor(state) ?? {};
+  const topic = topicOf(state);
+  const scope =
+    topic?.kind === 'next-step' && rule === undefined
+      ? ` (This hint is about part ${topic.part.id} as a whole. The lesson explains step ${topic.id}.)`
+      : '';
   const start = (lab: string) => (view.keys ? 'press l' : `npx lockstep watch ${lab}`);
   // Without a topic, `successLines` offers the playground.
-  const play = topicOf(state) && howToPlay(state);
+  const play = topic && howToPlay(state);
   return [
     milestone ? milestoneLines(milestone, style, { start, play }) : [],
     notice ? say('', notice.text).map(style.ink.yellow) : [],
-    hint ? say(`Hint ${hint.level} of ${hints.length}  `, hints[hint.level - 1] ?? '').map(style.ink.cyan) : [],
+    hint
+      ? say(`Hint ${hint.level} of ${hints.length}  `, (hints[hint.level - 1] ?? '') + scope).map(style.ink.cyan)
+      : [],
   ];
 }
 
@@ -46,24 +56,30 @@ export function topicSection(state: WatchState, style: Style, room: number): str
       return say(`This is a mistake in the course, not in your program: ${outcome.text}`);
     case 'failed':
       return say(outcome.text);
-    case 'graded': {
-      const topic = topicOf(state);
-      const printed = printedLines(shown(outcome.report, style.unicode), topic, style);
-      if (topic === undefined)
-        return [...successLines(state, style), ...printed, ...warningSection(outcome.report, style)];
-      const options = {
-        ...view,
-        room,
-        scrolls: true,
-        engineNotes: outcome.engineNotes,
-        typeErrors: outcome.typeErrors,
-      };
-      if (!isStale(state)) return [...topicLines(outcome.report, topic, options), ...printed];
-      return topicLines(outcome.report, topic, { ...options, color: false }).map(style.ink.dim);
-    }
+    case 'graded':
+      if (!isStale(state) || topicOf(state) === undefined) return reportLines(state, outcome, view, room);
+      return reportLines(state, outcome, { ...view, color: false }, room).map(style.ink.dim);
     default:
       return outcome satisfies never;
   }
+}
+
+function reportLines(
+  state: WatchState,
+  { report, engineNotes, typeErrors }: Graded,
+  view: View,
+  room: number,
+): string[] {
+  const style = styleOf(view);
+  const topic = topicOf(state);
+  const printable = shown(report, style.unicode);
+  const printed = printedLines(printable, topic, style);
+  const lines =
+    topic === undefined
+      ? [...successLines(state, style), ...printed, ...warningSection(report, style)]
+      : [...topicLines(report, topic, { ...view, room, scrolls: true, engineNotes, typeErrors }), ...printed];
+  if (topic?.kind === 'problems') return lines;
+  return [...lastPrintedLines(printable, topic, lines.slice(0, room), style), ...lines];
 }
 
 function howToPlay(state: WatchState): string {

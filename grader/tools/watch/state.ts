@@ -69,6 +69,7 @@ export const partToPlay = (state: WatchState): string | undefined =>
 export function hintsFor(state: WatchState): Hints | undefined {
   const topic = topicOf(state);
   const part = state.lab.parts.find(({ id }) => id === topic?.part?.id);
+  if (topic?.kind === 'next-step') return part && hintsOf(state.lab, part, topic.step.rule);
   return part && hintsOf(state.lab, part, topic?.kind === 'failure' ? topic.id : undefined);
 }
 

@@ -145,6 +145,12 @@ export function fittedRunLines(counterexample: DrawnRun, style: Style, room: num
   return lines;
 }
 
+/** A longer diagram for a reader who can scroll, after a blank line. Empty if `fitted` shows as much. */
+export function restOfRunLines(run: DrawnRun, fitted: readonly string[], style: Style): string[] {
+  const usual = runLines(run, style);
+  return fitted.length < usual.length ? ['', header('More of the run', style), ...usual] : [];
+}
+
 /** The heading and the end of a diagram that is still too long; nothing if even that would explain nothing. */
 export function cutToFit(lines: readonly string[], style: Style, room: number): readonly string[] {
   if (lines.length <= room) return lines;

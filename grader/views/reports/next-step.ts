@@ -10,7 +10,7 @@ import {
   header,
   labelled,
   labelOf,
-  runLines,
+  restOfRunLines,
 } from './counterexample.ts';
 import type { Style } from './style.ts';
 
@@ -62,9 +62,10 @@ export function nextStepLines(report: GradeReport, step: NextStep, style: Style,
   words.push(...callLines(counterexample?.call, style));
   if (!counterexample?.events.length || options.diagrams === false) return words;
   const room = options.room - words.length - 1;
+  const fitted = fittedRunLines(counterexample, style, room);
   const run = options.scrolls
-    ? runLines(counterexample, style)
-    : cutToFit(fittedRunLines(counterexample, style, room), style, room);
+    ? [...fitted, ...restOfRunLines(counterexample, fitted, style)]
+    : cutToFit(fitted, style, room);
   return run.length === 0 ? words : [...words, '', ...run];
 }
 

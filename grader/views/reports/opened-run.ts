@@ -20,6 +20,49 @@ export function openedRunLines(run: OpenedRun, style: Style, room: number): stri
   ];
 }
 
+/** Each with a prefix that names its event, if it has one. */
+const notesOf = ({ call, events }: Pick<OpenedRun, 'call' | 'events'>): (readonly [event: string, note: Note])[] => [
+  ...(call?.notes ?? []).map((note) => ['', note] as const),
+  ...events.flatMap((event) =>
+    event.kind === 'handler' ? (event.notes ?? []).map((it) => [`#${event.n} ${name(event.node)}  `, it] as const) : [],
+  ),
+];
+
+/** The counterexample that the topic shows, if any. */
+function runOfTopic({ unstarted }: GradeReport, topic: Topic | undefined) {
+  const found = topic && failureOf(topic)?.counterexample;
+  return (found?.events.length || found?.call) && !unstarted.includes(topic?.part?.id ?? '') ? found : undefined;
+}
+
+/** How many printed lines go above a topic. More would push the failure off the screen. */
+const LAST_MAX = 2;
+
+/**
+ * The last lines that the program printed, and a blank line, to go above a topic. Empty if there are none, or if one is
+ * among the `visible` lines already.
+ */
+export function lastPrintedLines(
+  report: GradeReport,
+  topic: Topic | undefined,
+  visible: readonly string[],
+  style: Style,
+): string[] {
+  const run = runOfTopic(report, topic) ?? report.run;
+  const notes = run === undefined ? [] : notesOf(run).filter(([, { at }]) => at !== undefined);
+  // On the last line, the text itself may be cut off.
+  if (notes.length === 0 || visible.slice(0, -1).some((line) => line.includes(' prints:'))) return [];
+  const last = notes.slice(-LAST_MAX);
+  const title = last.length === notes.length ? 'Printed' : `Printed ${style.dot} the last ${last.length} lines`;
+  return [header(title, style), ...noteLines(last, 2, style), ''];
+}
+
+/** `most`: the number of lines that one note may wrap to. */
+const noteLines = (notes: ReturnType<typeof notesOf>, most: number, style: Style): string[] =>
+  notes.flatMap(([event, note]) => {
+    const lead = `  ${event}`;
+    return hang(lead, clip(describeNote(note), most * (style.width - lead.length), style.ellipsis), style.width);
+  });
+
 const PRINTED_MAX = 8;
 /** The number of lines that one note may wrap to. */
 const WRAPPED_MAX = 3;
@@ -29,24 +72,11 @@ const WRAPPED_MAX = 3;
  * if the topic has a run of its own, with which they could be confused.
  */
 export function printedLines(report: GradeReport, topic: Topic | undefined, style: Style): string[] {
-  const { run, unstarted } = report;
-  const { events, call } = (topic && failureOf(topic)?.counterexample) ?? {};
-  const hasRun = (events?.length || call) && !unstarted.includes(topic?.part?.id ?? '');
-  if (run === undefined || hasRun) return [];
-  const notes: (readonly [lead: string, note: Note])[] = [
-    ...(run.call?.notes ?? []).map((note) => ['  ', note] as const),
-    ...run.events.flatMap((event) =>
-      event.kind === 'handler'
-        ? (event.notes ?? []).map((it) => [`  #${event.n} ${name(event.node)}  `, it] as const)
-        : [],
-    ),
-  ];
+  const { run } = report;
+  if (run === undefined || runOfTopic(report, topic) !== undefined) return [];
+  const notes = notesOf(run);
   if (notes.length === 0) return [];
-  const linesOf = (some: typeof notes) =>
-    some.flatMap(([lead, note]) => {
-      const most = WRAPPED_MAX * (style.width - lead.length);
-      return hang(lead, clip(describeNote(note), most, style.ellipsis), style.width);
-    });
+  const linesOf = (some: typeof notes) => noteLines(some, WRAPPED_MAX, style);
   const hidden = `  ${style.ellipsis} ${plural(notes.length - PRINTED_MAX, 'more line')} ${style.ellipsis}`;
   return [
     '',

@@ -26,7 +26,7 @@ import {
   verdictWords,
 } from './style.ts';
 import { heading, summary } from './summary.ts';
-import { openRules, type Topic, type TopicOptions, topicLines, topicsOf } from './topics.ts';
+import { failureOf, openRules, type Topic, type TopicOptions, topicLines, topicsOf } from './topics.ts';
 import { isUntouched } from './unstarted.ts';
 
 export interface ReportTextOptions extends TextOptions, Pick<TopicOptions, 'engineNotes' | 'typeErrors'> {
@@ -59,7 +59,7 @@ export function renderText(given: GradeReport, options: ReportTextOptions): stri
       ...warningSection(given, style),
     ]);
   const topics = topicsOf(given);
-  const named = topics.find(({ kind, id }) => kind === 'failure' && id === options.show);
+  const named = topics.find((it) => failureOf(it) !== undefined && it.id === options.show);
   const isRunShown = report.run?.isNamed && report.run.test === options.show;
   const topic = isRunShown ? undefined : (named ?? topics[0]);
   const opened = openedLines(report, topic, options, style);

@@ -20,6 +20,7 @@ import {
   labelled,
   publishedLines,
   readLines,
+  restOfRunLines,
   ruleWords,
   runLines,
   runWords,
@@ -259,11 +260,10 @@ function failureLines(
     // The diagram ends with the violation, which is often below the first screen, so the facts come before it.
     return [...words, ...facts, ...fitting, ...run, ...(run.length === 0 ? [] : ['']), ...pictured, ...about];
   }
-  const usual = runLines(counterexample, style);
-  if (drawing.length > 0) return [...words, ...drawing, ...facts, ...state, ...about, '', ...usual];
+  if (drawing.length > 0)
+    return [...words, ...drawing, ...facts, ...state, ...about, '', ...runLines(counterexample, style)];
   const fitted = fittedRunLines(counterexample, style, options.room - words.length);
-  const rest = fitted.length < usual.length ? ['', header('More of the run', style), ...usual] : [];
-  return [...words, ...fitted, '', ...facts, ...state, ...about, ...rest];
+  return [...words, ...fitted, '', ...facts, ...state, ...about, ...restOfRunLines(counterexample, fitted, style)];
 }
 
 const aboutLines = (test: FailedTest, style: Style): string[] => [

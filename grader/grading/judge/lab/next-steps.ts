@@ -47,6 +47,7 @@ function nextStep(
   if (result.verdict === 'rejected') return undefined;
   const [failure] = failures.toSorted((a, b) => a.length - b.length);
   const shown = failure && judge.show(check, failure);
+  const rule = failure?.verdict === 'violated' && failure.id !== check.ownRule.id ? failure.id : check.testRule;
   const ids = stepsOf(checks).map(({ id }) => id);
   return {
     ...check.step,
@@ -54,6 +55,7 @@ function nextStep(
     done: ids.slice(0, ids.indexOf(check.step.id)),
     comesFirst: hasTodos,
     todos: job.todos.flatMap(({ step, ...todo }) => (step === check.step.id ? todo : [])),
+    ...(rule && { rule }),
     check: result,
     failure: {
       id: failure?.id ?? check.ownRule.id,

@@ -7,7 +7,7 @@
 import { nearest } from '#engine';
 import type { Hints, Logbook, Manifest } from '#grading';
 import { brokenRule, hintsOf, hintsUsed, hintsUsedIn, UsageError } from '#grading';
-import { ends, hang, hintCommand, plural, type Style, styleOf } from '#views';
+import { ends, hang, hintCommand, lessonPath, plural, type Style, styleOf } from '#views';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { labOf, log, readLogbook } from '../logbook-file.ts';
@@ -63,6 +63,12 @@ function hintsAbout(about: string, lab: Manifest, logbook: Logbook): Hints {
     const part = partOf(lab, about.toUpperCase());
     return hintsOf(lab, part, brokenRule(logbook, lab.id, part.id));
   }
+  const step = about.replace(/^step-/, '').toUpperCase();
+  if (/^[A-Z]\d$/.test(step))
+    throw new UsageError(
+      `Steps have no hints of their own: ${lessonPath(lab.id)} explains each one. ` +
+        `For a hint about the whole part: ${hintCommand(lab.id, partOf(lab, step.charAt(0)).id)}`,
+    );
   const part = lab.parts.find(({ points }) => Object.hasOwn(points, about));
   if (part !== undefined) return hintsOf(lab, part, about);
   const near = nearest(

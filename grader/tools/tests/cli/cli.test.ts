@@ -80,6 +80,7 @@ const conversations: readonly (readonly [line: string, changes?: Parameters<type
   ['hint 01 A --level 3'],
   ['hint 01 A --all'],
   ['hint 01 X'],
+  ['hint 01 A2'],
   ['hint 01 one-holder'],
   ['hint 01 grant-order'],
   ['hint 01 one-hodler'],
