@@ -89,7 +89,7 @@ function ownFilesOf({ files, problems = [] }: Program, earlier: Manifest, lab: M
     if (!isFree(name))
       throw refusal(
         `Lab ${lab.id.slice(0, 2)} comes with a file called ${name}`,
-        `Rename ${source}, and update the imports of it.`,
+        `Rename ${source}, and update your imports.`,
       );
     const present = readText(join(root, 'labs', lab.id, name));
     if (present.kind !== 'missing' && !(present.kind === 'text' && present.text === text))

@@ -16,7 +16,7 @@ const OWN_FILES_MAX = 100;
 const tooMuch: TextFile = {
   kind: 'unusable',
   line: 0,
-  why: `does not fit: you may add up to ${OWN_FILES_MAX} files to a lab, with ${SIZE_MAX / 1_000_000} MB in all`,
+  why: `exceeds the limit: you may add up to ${OWN_FILES_MAX} files to a lab, with ${SIZE_MAX / 1_000_000} MB in total`,
   fix: 'Merge small files, and remove what the program does not need',
 };
 

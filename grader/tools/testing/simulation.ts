@@ -74,7 +74,7 @@ export class Simulation {
     if (outcome.kind === 'events-max')
       return (
         `The run was stopped after ${outcome.max} events, at ${this.now} ms. ` +
-        'Look for messages or timers that cause each other for ever, or let less time pass.'
+        'Look for messages or timers that trigger each other endlessly, or let less time pass.'
       );
     if (outcome.kind === 'node-error') {
       const { kind, text, at } = outcome.nodeError;
@@ -88,7 +88,7 @@ export class Simulation {
       fault === undefined
         ? ''
         : `This part of the lab rules out "${fault}", so your program may not be to blame. ` +
-          'To check no rules, pass { rules: false } to startCluster.\n';
+          'To turn the rules off, pass { rules: false } to startCluster.\n';
     return `${caveat}\n${renderCounterexample(found)}`;
   }
 

@@ -100,7 +100,7 @@ export class TestedLab {
     const [first, ...others] = worlds.filter(({ parts }) => parts.includes(part.toUpperCase()));
     if (first !== undefined) return [first, ...others];
     const parts = new Set(worlds.flatMap(({ parts }) => [...parts]));
-    throw new Error(`Lab ${id} has no nodes for part ${part}. These parts have some: ${[...parts].join(', ')}.`);
+    throw new Error(`Lab ${id} has no nodes for part ${part}. Choose one of these parts: ${[...parts].join(', ')}.`);
   }
 
   private async simulate(

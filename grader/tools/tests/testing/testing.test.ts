@@ -101,7 +101,7 @@ test('a violation after a fault that the lab rules out says so', async () => {
 test('a mistake in a test is an error that says what there is', async () => {
   const { lab } = labWith();
   await expect(lab.startNode(classNamed('Mine'))).rejects.toThrow('Its nodes are: c1 (Client)');
-  await expect(lab.startCluster({ part: 'C' })).rejects.toThrow('These parts have some: A, B, D.');
+  await expect(lab.startCluster({ part: 'C' })).rejects.toThrow('Choose one of these parts: A, B, D.');
   const client = await lab.startNode(Client);
   const cluster = await lab.startCluster();
   cluster.node('c2').request(ask);
