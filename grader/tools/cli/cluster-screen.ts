@@ -2,7 +2,7 @@
 import { PassThrough } from 'node:stream';
 import type { Json } from '#contract';
 import { short, status as statusWords, widthOf } from '#engine';
-import { clip, count, ends, padEnd, type Style, shortLab, shown, styleOf } from '#views';
+import { clip, count, ends, padEnd, programName, type Style, shortLab, shown, styleOf } from '#views';
 import type { Cluster, Sessions } from '../cluster/index.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -71,7 +71,7 @@ export function openClusterScreen({ cluster, sessions, port, program }: Running,
     const { ink, dot, ellipsis, divider, unicode } = style;
     const { width } = terminal;
     const rate = (totals.at(-1) ?? 0) - (totals[0] ?? 0);
-    const title = shown(`Lab ${shortLab(cluster.plan.lab)} ${dot} ${program}`, unicode);
+    const title = shown(`Lab ${shortLab(cluster.plan.lab)} ${dot} ${programName(program)}`, unicode);
     const gateway = port === undefined ? '' : `${count(rate)} ops/s ${dot} redis-cli -p ${port}`;
     const rule = ink.dim(divider.repeat(width));
     const top = [ink.bold(ends(title, gateway, width, ellipsis)), '', ...tableOf(cluster, { ...style, width }), rule];

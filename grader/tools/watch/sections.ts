@@ -18,6 +18,7 @@ import {
   shown,
   styleOf,
   topicLines,
+  undrawnLines,
   warningSection,
 } from '#views';
 import type { Graded, View } from './events.ts';
@@ -79,7 +80,12 @@ function reportLines(
       ? [...successLines(state, style), ...printed, ...warningSection(report, style)]
       : [...topicLines(report, topic, { ...view, room, scrolls: true, engineNotes, typeErrors }), ...printed];
   if (topic?.kind === 'problems') return lines;
-  return [...lastPrintedLines(printable, topic, lines.slice(0, room), style), ...lines];
+  const visible = lines.slice(0, room);
+  return [
+    ...lastPrintedLines(printable, topic, visible, style),
+    ...lines,
+    ...undrawnLines(printable, topic, visible, style),
+  ];
 }
 
 function howToPlay(state: WatchState): string {

@@ -47,6 +47,8 @@ const followedShare = 2 / 3;
 /** Keeps about `max` events, in order, and collapses the others in place. A short run is shown in full. */
 export function excerpt(events: readonly TraceEvent[], facts: readonly Ref[], max: number): Shown[] {
   if (events.length <= max) return [...events];
+  // The end of an endless run has no causal past to follow, because its messages were sent long before.
+  if (facts.length === 0 && events[0]?.n !== 0) return gather(events, new Set([...events.keys()].slice(-max)));
   const end = isAboutTheEnd(events, facts);
   const distance = distances(events, facts.map(eventOf), end ? lastChanges(events) : []);
   if (end) pushIdleAway(events, distance);

@@ -47,14 +47,16 @@ export function rowsOf(event: TraceEvent, context: RowContext): Row[] {
   const words = causeWords(event, context);
   const rows: Row[] = [{ text: words, strokes: causeStrokes(event), marks: own, joins: own.length === 0 }];
   rows.push(...noteRows(event), ...rowsOfEffects(event, context));
-  for (const text of describeChanges(event, CHANGES_MAX, context.textWidth * 0.6))
-    rows.push({ ...simpleRow(text), linesMax: DETAIL_LINES });
+  const changes = describeChanges(event, CHANGES_MAX, context.textWidth * 0.6);
+  for (const text of changes) rows.push({ ...simpleRow(text), linesMax: DETAIL_LINES });
   // The crash has a row of its own, unless the run ends before it.
   if (event.cut !== undefined && !context.flights.crashFollows(event.n))
     rows.push(simpleRow(describeCut(event), point(event.node, 'crash')));
   if (event.nodeError !== undefined)
     rows.push(simpleRow(describeNodeError(event.nodeError), point(event.node, 'crash')));
-  if (event.status !== undefined && (marked || event.nodeError !== undefined))
+  // The status mostly repeats the changed fields, so it gives way to them unless it is one of the facts.
+  const isRepeated = changes.length > 0 && last.length === 0;
+  if (event.status !== undefined && (marked || event.nodeError !== undefined) && !isRepeated)
     rows.push({
       ...simpleRow(`status ${status(event.status, widthFor(event.status, STATUS_WIDTH, event, context))}`),
       marks: last,

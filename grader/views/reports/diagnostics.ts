@@ -22,7 +22,7 @@ export const pathTo = ({ file, line, column }: Warning | TypeProblem, { lab, pro
 
 /** These ask for an annotation, and say nothing about what the code does. */
 const isFormality = ({ text }: TypeProblem): boolean =>
-  /implicitly has|of type 'unknown'|on type '[^']*\bJson\b/.test(text);
+  /implicitly has|of type 'unknown'|[tT]ype '[^']*\bJson\b/.test(text);
 
 /** A misspelt name is `undefined` at run time, which can break anything. */
 const isTypo = ({ text }: TypeProblem): boolean => /does not exist (on|in) type/.test(text);

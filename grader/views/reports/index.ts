@@ -54,7 +54,7 @@ export { clip, countRepeats, ends, hang, padEnd, padStart } from './layout.ts';
 export { isLabDone, type Milestone, milestoneLines } from './milestone.ts';
 export { type NemesisReport, renderNemesis, renderNemesisPage } from './nemesis.ts';
 export { isUnfinished, nextStepOf } from './next-step.ts';
-export { lastPrintedLines, printedLines } from './opened-run.ts';
+export { lastPrintedLines, printedLines, undrawnLines } from './opened-run.ts';
 export { standingIn, worstStanding } from './overview.ts';
 export { renderProblemList } from './problem-list.ts';
 export { renderProblems } from './problems.ts';

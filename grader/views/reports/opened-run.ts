@@ -63,7 +63,7 @@ const noteLines = (notes: ReturnType<typeof notesOf>, most: number, style: Style
     return hang(lead, clip(describeNote(note), most * (style.width - lead.length), style.ellipsis), style.width);
   });
 
-const PRINTED_MAX = 8;
+const PRINTED_MAX = 12;
 /** The number of lines that one note may wrap to. */
 const WRAPPED_MAX = 3;
 
@@ -76,16 +76,38 @@ export function printedLines(report: GradeReport, topic: Topic | undefined, styl
   if (run === undefined || runOfTopic(report, topic) !== undefined) return [];
   const notes = notesOf(run);
   if (notes.length === 0) return [];
-  const linesOf = (some: typeof notes) => noteLines(some, WRAPPED_MAX, style);
-  const hidden = `  ${style.ellipsis} ${plural(notes.length - PRINTED_MAX, 'more line')} ${style.ellipsis}`;
   return [
     '',
     header(`Printed in the test ${run.test}`, style),
-    ...(notes.length <= PRINTED_MAX
-      ? linesOf(notes)
-      : [...linesOf(notes.slice(0, PRINTED_MAX / 2)), hidden, ...linesOf(notes.slice(-PRINTED_MAX / 2))]),
+    ...firstAndLast(notes, style),
     ...command('Whole run', openCommand(report, run), style),
   ];
+}
+
+/**
+ * A diagram leaves out events, and a missing line would suggest that its code never ran. So this lists what was printed
+ * in the topic's run, unless all of it is among the lines that are `drawn`.
+ */
+export function undrawnLines(
+  report: GradeReport,
+  topic: Topic | undefined,
+  drawn: readonly string[],
+  style: Style,
+): string[] {
+  const run = runOfTopic(report, topic);
+  if (run === undefined) return [];
+  const notes = notesOf(run);
+  if (notes.length === 0 && report.run !== undefined) return ['', 'Your program prints nothing in this run.'];
+  const printed = notes.filter(([, { at }]) => at !== undefined);
+  if (drawn.filter((line) => line.includes(' prints:')).length >= printed.length) return [];
+  return ['', header('Printed in this run', style), ...firstAndLast(notes, style)];
+}
+
+function firstAndLast(notes: ReturnType<typeof notesOf>, style: Style): string[] {
+  const linesOf = (some: typeof notes) => noteLines(some, WRAPPED_MAX, style);
+  if (notes.length <= PRINTED_MAX) return linesOf(notes);
+  const hidden = `  ${style.ellipsis} ${plural(notes.length - PRINTED_MAX, 'more line')} ${style.ellipsis}`;
+  return [...linesOf(notes.slice(0, PRINTED_MAX / 3)), hidden, ...linesOf(notes.slice((-2 * PRINTED_MAX) / 3))];
 }
 
 export const openCommand = (report: GradeReport, { test, seed }: OpenedRun): string =>

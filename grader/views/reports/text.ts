@@ -12,7 +12,7 @@ import { warningSection } from './diagnostics.ts';
 import { firstSteps } from './first-steps.ts';
 import { clip, countRepeats, hang, padEnd } from './layout.ts';
 import { isExpected } from './next-step.ts';
-import { openedRunLines, printedLines } from './opened-run.ts';
+import { openedRunLines, printedLines, undrawnLines } from './opened-run.ts';
 import { hasRules, overview } from './overview.ts';
 import {
   plainPage,
@@ -38,6 +38,8 @@ export interface ReportTextOptions extends TextOptions, Pick<TopicOptions, 'engi
   readonly show?: string | undefined;
   /** How many lines the caller adds, which the report then leaves free. */
   readonly linesAdded?: number;
+  /** Adds the printed lines for which the diagram has no room, even if that makes the report longer than usual. */
+  readonly listsPrinted?: boolean;
   /** Lists every rule and every test, however long that gets. */
   readonly verbose?: boolean | undefined;
 }
@@ -83,7 +85,9 @@ export function renderText(given: GradeReport, options: ReportTextOptions): stri
   // The other failures get their lines before the diagram does, but after the topic's text.
   const most = options.verbose ? room : Math.min(OTHERS_MAX, room - first(0).length - OTHERS_FRAME);
   const others = otherLines(report, topic, Math.max(1, most), style);
-  return finish([...top, ...first(room - others.length - replay.length), ...opened, ...others, ...bottom]);
+  const drawn = first(room - others.length - replay.length);
+  const undrawn = options.listsPrinted ? undrawnLines(report, topic, drawn, style) : [];
+  return finish([...top, ...drawn, ...undrawn, ...opened, ...others, ...bottom]);
 }
 
 /** The number of lines for the diagram of a run that passes. */

@@ -163,7 +163,9 @@ function stepLines(report: GradeReport, step: NextStep, style: Style, options: T
 /** For a part without todos: how far its steps work, which narrows down where the mistake is. */
 function progressLines(report: GradeReport, part: string, style: Style): string[] {
   const step = nextStepOf(report, part);
-  return step === undefined ? [] : labelled('Steps', `${stepWords(step)} ${step.title}.`, style);
+  return step === undefined
+    ? []
+    : labelled('Steps', `${step.done.length > 0 ? 'In simple cases, ' : ''}${stepWords(step)} ${step.title}.`, style);
 }
 
 /** Lists the Todos that the tests reached as the next things to write. These are not mistakes. */

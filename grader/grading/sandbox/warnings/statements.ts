@@ -1,5 +1,6 @@
 /** Code that is valid, but does not run when or how it appears to. */
 import * as ts from 'typescript/unstable/ast';
+import { nearest } from '#engine';
 import { asBinary, asCall, descendantsOf, EQUALITY, isCondition, ORDER, positionOf, quote } from './syntax.ts';
 import type { Check } from './types.ts';
 
@@ -101,6 +102,21 @@ const misspeltHandler: Check = (node) => {
   return meant === undefined || meant === name ? undefined : `Nothing calls \`${name}\`. Name it \`${meant}\`.`;
 };
 
+const misspeltTimer: Check = (node) => {
+  const name = asCall(node, ['setTimer', 'cancelTimer'])?.argument;
+  if (!name || !ts.isStringLiteral(name)) return undefined;
+  const handler = descendantsOf(node.getSourceFile()).find(
+    (it) => ts.isMethodDeclaration(it) && it.name.getText() === 'onTimer',
+  );
+  const handled = (handler ? descendantsOf(handler) : [])
+    .filter(ts.isStringLiteral)
+    .filter(({ parent }) => ts.isCaseClause(parent) || asBinary(parent, EQUALITY))
+    .map(({ text }) => text);
+  // Names that differ in a digit are numbered, and the last of them may be left to an `else`.
+  const meant = handled.includes(name.text) || /\d/.test(name.text) ? undefined : nearest(name.text, handled);
+  return meant && `This timer is called '${name.text}', but \`onTimer\` looks for '${meant}'.`;
+};
+
 export const statementChecks = [
   notCalled,
   unboundMethod,
@@ -112,4 +128,5 @@ export const statementChecks = [
   indentedBlock,
   placeholderInQuotes,
   misspeltHandler,
+  misspeltTimer,
 ];

@@ -6,6 +6,11 @@ import { type Diagnostics, diagnose } from '../../sandbox/index.ts';
 /** A trap, a part of its warning, and similar code that is right. */
 const traps: readonly (readonly [wrong: string, says: string, right: string])[] = [
   ['id in set;', '`set.has(id)`', 'id in record;'],
+  [
+    "class A { onTimer(it: string) { if (it === 'heartbeat') anything.setTimer('hearbeat', 1); } }",
+    "looks for 'heartbeat'",
+    "class A { onTimer(it: string) { if (it === 'heartbeat') anything.setTimer('election', 1); } }",
+  ],
   ['id in map;', '`map.has(id)`', "'index' in task;"],
   ['id in ids;', '`ids.includes(id)`', 'id in anything;'],
   ['for (const x in ids) {}', '`for (const x of ids)`', 'for (const x in record) {}'],

@@ -172,7 +172,13 @@ async function showReport(
   const { terminal } = context;
   const saving = saveCounterexamples(report, context.cwd);
   const notes = { engineNotes: outcome.engineNotes, typeErrors };
-  const options = { saved: saving.kind === 'saved', show: args.show, verbose: args.verbose, ...notes };
+  const options = {
+    saved: saving.kind === 'saved',
+    show: args.show,
+    verbose: args.verbose,
+    listsPrinted: isStudents(args),
+    ...notes,
+  };
   const achieved = isOwn(args) ? await recordAchievements(report, graded, context) : { lines: [], logError: undefined };
   const text = renderText(report, { ...lookOf(terminal), ...options, linesAdded: achieved.lines.length });
   const code = exitCodeOf(report);

@@ -122,6 +122,15 @@ describe('printing', () => {
       expect(textOf(await inGuest(program, { part: 'A', quick: true }))).toMatch(/client.ts:\d+ prints: here/);
   });
 
+  test('never vanishes with the events that a diagram leaves out', async () => {
+    const report = await inGuest(inEveryHandler(reportsTwice, 'console.count()'), { test: 'late-answers' });
+    const notes = notesIn(report.failures[0]?.counterexample?.events);
+    for (let linesAdded = 0; linesAdded < 80; linesAdded++) {
+      const text = renderText(report, { ...plainPage, width: 160, listsPrinted: true, linesAdded });
+      for (const note of notes) expect(text).toContain(note);
+    }
+  });
+
   test('is bounded in a long run, whose end is still shown', async () => {
     const program = onAnswer("for (let i = 0; i < 500; i++) console.log('x'.repeat(5000))");
     const { run } = await inGuest(program, { tests: ['many-questions'], seeds: 1 });

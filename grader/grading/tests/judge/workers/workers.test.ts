@@ -35,7 +35,7 @@ test('a program that is stopped repeatedly gets the same report from four worker
   ]);
 });
 
-test('if no failure is shown, the report is the same, without counterexamples', async () => {
+test('if no failure is shown, the report is the same, without counterexamples and steps', async () => {
   const program = readProgram('01-lamport-clock', { kind: 'variant', id: 'majority-is-enough' });
   const request = { lab: '01-lamport-clock', program, seeds, states: 2000 };
   const whole = await four.grade(request);
@@ -47,7 +47,7 @@ test('if no failure is shown, the report is the same, without counterexamples', 
     others.map(() => null),
   ]);
   const failures = [{ ...first, because: expect.any(String), counterexample: null }, ...others];
-  expect(brief).toEqual({ ...whole, report: { ...whole.report, failures } });
+  expect(brief).toEqual({ ...whole, report: { ...whole.report, failures, nextSteps: undefined } });
 });
 
 test('progress counts the tests that ended, each once, and never goes back', async () => {
