@@ -12,7 +12,7 @@ export function copyCourse(): string {
   const root = mkdtempSync(join(tmpdir(), 'lockstep-copy-'));
   const filter = (path: string) => path !== join(courseRoot, logbookPath);
   const tops = ['package.json', 'package-lock.json', 'tsconfig.json', '.npmrc', '.gitignore', '.gitattributes'];
-  for (const name of [...tops, 'LICENSE', 'README.md', 'grader', 'labs', 'solutions', 'lectures'])
+  for (const name of [...tops, 'LICENSE', '.vscode', 'README.md', 'grader', 'labs', 'solutions', 'lectures'])
     cpSync(join(courseRoot, name), join(root, name), { recursive: true, filter });
   linkPackages(root);
   symlinkSync(join(root, 'grader/tools/cli/bin.mjs'), join(root, 'node_modules/.bin/lockstep'));
