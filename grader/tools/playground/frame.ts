@@ -45,6 +45,8 @@ export interface Frame extends Moment {
   readonly picture: Picture;
   /** The latest events, newest first. */
   readonly events: readonly { readonly n: number; readonly step: number; readonly text: string }[];
+  /** The kinds of actions so far that the lab's model rules out. */
+  readonly outsideModel: readonly string[];
   readonly ending?: Ending | undefined;
   /** Why the last command was not carried out. */
   readonly refusal?: string | undefined;
@@ -85,6 +87,5 @@ export interface Mark {
 }
 
 export type Ending =
-  /** `events` has only the last event. `outsideModel`: the kinds of actions so far that the lab's model rules out. */
-  | { readonly kind: 'failed'; readonly counterexample: Counterexample; readonly outsideModel: readonly string[] }
-  | { readonly kind: 'finished' | 'too-long' };
+  /** `events` has only the last event. */
+  { readonly kind: 'failed'; readonly counterexample: Counterexample } | { readonly kind: 'finished' | 'too-long' };

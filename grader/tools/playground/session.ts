@@ -143,6 +143,7 @@ export class Session {
       step: this.step,
       steps: this.furthest,
       isScripted: this.isScripted,
+      outsideModel: setup.outsideModel.filter((entry) => this.past.some((action) => rulesOut(entry, action))),
       ending: this.ending,
       refusal,
       msPerSecond: setup.msPerSecond ?? world.network.usualDelay / 1000,
@@ -261,7 +262,6 @@ export class Session {
     return {
       kind: 'failed',
       counterexample: { ...found, events: found.events.slice(-1), pictures: [] },
-      outsideModel: this.setup.outsideModel.filter((entry) => this.past.some((action) => rulesOut(entry, action))),
     };
   }
 

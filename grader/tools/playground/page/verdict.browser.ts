@@ -14,6 +14,7 @@ export function verdict(player: Player, frame: Frame | undefined) {
   return html`${challenge && !isWon ? task(challenge) : nothing}
     ${frame?.isScripted ? scripted(player, frame) : nothing}
     <div role="alert">
+      ${frame?.outsideModel.length ? outsideModel(frame) : nothing}
       ${error === '' ? nothing : html`<p class="card failed">${error}</p>`}
       ${hasProblems ? html`<pre class="card failed" tabindex="0">${program.problems}</pre>` : nothing}
       ${
@@ -25,6 +26,10 @@ export function verdict(player: Player, frame: Frame | undefined) {
       }
     </div>`;
 }
+
+const outsideModel = (frame: Frame) =>
+  html`<p class="card"><b>This lab assumes that these faults never happen: ${frame.outsideModel.join(', ')}.</b>
+    From here on, even a correct program may get stuck or fail. Rewind to take them back.</p>`;
 
 const task = ({ title, task, hint }: NonNullable<Player['challenge']>) =>
   html`<div class="card"><h2>Challenge: ${title}</h2><p>${task}</p>
@@ -43,7 +48,7 @@ function ended(player: Player, ending: Ending) {
       ? html`<p class="card won">${finished}</p>`
       : html`<p class="card">The run has reached its event limit. Rewind it, or start again.</p>`;
   }
-  const { counterexample, outsideModel } = ending;
+  const { counterexample } = ending;
   const { menu } = player.data;
   const [last] = counterexample.events;
   const isTodo = last?.kind === 'handler' && last.nodeError?.kind === 'todo';
@@ -55,11 +60,5 @@ function ended(player: Player, ending: Ending) {
     <h2>${counterexample.property === null ? title : html`The run violates <code>${title}</code>`}</h2>
     <dl>${rows.map(({ term, text }) => html`<dt>${term}</dt><dd>${text}</dd>`)}</dl>
     ${isTodo ? html`<p>Write it and save the file, and the run starts again.${challenges}</p>` : nothing}
-    ${
-      outsideModel.length === 0
-        ? nothing
-        : html`<p><b>The program may not be to blame:</b> this lab's model rules out some of your actions
-            (${outsideModel.join(', ')}).</p>`
-    }
   </div>`;
 }

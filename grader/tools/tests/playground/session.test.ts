@@ -32,6 +32,16 @@ function campaigning(): Session {
 const votesAsked = (events: string, node: string) => events.split(`${node} receives requestVote`).length - 1;
 const toS2 = { from: 's1', to: 's2', type: 'requestVote' };
 
+test('a fault that the lab rules out is reported at once, until it is rewound', async () => {
+  const { playground, built } = await labWith('09-mapreduce-gfs-bigtable');
+  const session = playground.open({ test: playground.menu.worlds[0]?.test ?? '', seed: 1, actions: [] }, built);
+  session.play(0);
+  session.act([{ kind: 'drop', from: 'w1', to: 'co', type: 'heartbeat' }], 0);
+  expect(session.frame()).toMatchObject({ outsideModel: ['drop'], ending: undefined });
+  session.seek(0);
+  expect(session.frame().outsideModel).toEqual([]);
+});
+
 describe('an action', () => {
   test.each<[string, Move[], number, number]>([
     ['none', [], 1, 1],
