@@ -46,7 +46,7 @@ export function rowsOf(event: TraceEvent, context: RowContext): Row[] {
   const own = [...marksAt(event.n, 0, context), ...(event.status === undefined ? last : [])];
   const words = causeWords(event, context);
   const rows: Row[] = [{ text: words, strokes: causeStrokes(event), marks: own, joins: own.length === 0 }];
-  rows.push(...noteRows(event), ...rowsOfEffects(event, context));
+  rows.push(...rowsOfEffects(event, context));
   const changes = describeChanges(event, CHANGES_MAX, context.textWidth * 0.6);
   for (const text of changes) rows.push({ ...simpleRow(text), linesMax: DETAIL_LINES });
   // The crash has a row of its own, unless the run ends before it.
@@ -69,10 +69,16 @@ const CHANGES_MAX = 6;
 const NOTES_MAX = 6;
 const DETAIL_LINES = 6;
 
-function noteRows({ notes = [] }: HandlerEvent): Row[] {
-  const rows = notes.map((note) => ({ ...simpleRow(describeNote(note)), linesMax: DETAIL_LINES }));
-  if (rows.length <= NOTES_MAX + 1) return rows;
-  return [...rows.slice(0, NOTES_MAX), simpleRow(`… ${rows.length - NOTES_MAX} more printed lines …`)];
+/** The number of effects → the rows of the lines that were printed after that many. */
+function noteRows({ notes = [], effects }: HandlerEvent): Map<number, Row[]> {
+  const rows = new Map<number, Row[]>();
+  const more = notes.length - NOTES_MAX;
+  for (const [i, note] of notes.slice(0, NOTES_MAX + 1).entries()) {
+    const text = i === NOTES_MAX && more > 1 ? `… ${more} more printed lines …` : describeNote(note);
+    const place = Math.min(note.after, effects.length);
+    rows.set(place, [...(rows.get(place) ?? []), { ...simpleRow(text), linesMax: DETAIL_LINES }]);
+  }
+  return rows;
 }
 
 /** One row for several nodes that boot for the first time, one after the other, and do nothing. */
@@ -216,22 +222,25 @@ const rowsMax = 12;
 /** The first `rowsMax` rows and all marked ones. */
 function rowsOfEffects(event: HandlerEvent, context: RowContext): Row[] {
   const rows = effectRows(event, context);
-  if (rows.length <= rowsMax) return rows;
-  const kept = rows.filter((row, i) => i < rowsMax || row.marks.length > 0);
+  const most = rowsMax + Math.min(NOTES_MAX, event.notes?.length ?? 0);
+  if (rows.length <= most) return rows;
+  const kept = rows.filter((row, i) => i < most || row.marks.length > 0);
   return [...kept, simpleRow(`… ${rows.length - kept.length} more rows of effects …`)];
 }
 
 /** One row per effect, except that consecutive sends of the same message share a row, as do consecutive stores. */
 function effectRows(event: HandlerEvent, context: RowContext): Row[] {
   const rows: Row[] = [];
-  for (let i = 0; i < event.effects.length; ) {
+  const printed = noteRows(event);
+  for (let i = 0; ; ) {
+    rows.push(...(printed.get(i) ?? []));
     const first = event.effects[i];
     if (first === undefined) break;
     const marks = marksAt(event.n, i + 1, context);
     const group = [first];
     while (marks.length === 0 && marksAt(event.n, i + 1 + group.length, context).length === 0) {
       const another = event.effects[i + group.length];
-      if (another === undefined || !alike(first, another)) break;
+      if (another === undefined || !alike(first, another) || printed.has(i + group.length)) break;
       group.push(another);
     }
     rows.push({ marks, ...groupRow(event, group, i + 1, context) });

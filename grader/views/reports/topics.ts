@@ -163,9 +163,9 @@ function stepLines(report: GradeReport, step: NextStep, style: Style, options: T
 /** For a part without todos: how far its steps work, which narrows down where the mistake is. */
 function progressLines(report: GradeReport, part: string, style: Style): string[] {
   const step = nextStepOf(report, part);
-  return step === undefined
-    ? []
-    : labelled('Steps', `${step.done.length > 0 ? 'In simple cases, ' : ''}${stepWords(step)} ${step.title}.`, style);
+  if (step === undefined) return [];
+  const caveat = step.done.length > 0 ? ' The checks are simple, so the mistake may also be in an earlier step.' : '';
+  return labelled('Steps', `${stepWords(step)} ${step.title}.${caveat}`, style);
 }
 
 /** Lists the Todos that the tests reached as the next things to write. These are not mistakes. */

@@ -43,6 +43,12 @@ const unusedComparison: Check = (node) => {
   return `\`${it.operator}\` compares, and nothing uses the result. To assign, write \`=\`.`;
 };
 
+const selfAssignment: Check = (node) => {
+  const it = asBinary(node, ['=']);
+  if (!it || !ts.isIdentifier(it.left) || it.left.getText() !== it.right.getText()) return undefined;
+  return `This assigns a variable to itself. To set the field, write \`this.${quote(it.left)} = ${quote(it.left)}\`.`;
+};
+
 const assignmentAsCondition: Check = (node) => {
   // By convention, an extra pair of parentheses says that the assignment is intended.
   if (!asBinary(node, ['=']) || !isCondition(node) || ts.isParenthesizedExpression(node.parent)) return undefined;
@@ -122,6 +128,7 @@ export const statementChecks = [
   unboundMethod,
   missingReturn,
   unusedComparison,
+  selfAssignment,
   assignmentAsCondition,
   bareAlternative,
   chainedComparison,

@@ -11,6 +11,7 @@ const traps: readonly (readonly [wrong: string, says: string, right: string])[] 
     "looks for 'heartbeat'",
     "class A { onTimer(it: string) { if (it === 'heartbeat') anything.setTimer('election', 1); } }",
   ],
+  ['id = id;', '`this.id = id`', 'anything.id = id;'],
   ['id in map;', '`map.has(id)`', "'index' in task;"],
   ['id in ids;', '`ids.includes(id)`', 'id in anything;'],
   ['for (const x in ids) {}', '`for (const x of ids)`', 'for (const x in record) {}'],

@@ -122,6 +122,11 @@ describe('printing', () => {
       expect(textOf(await inGuest(program, { part: 'A', quick: true }))).toMatch(/client.ts:\d+ prints: here/);
   });
 
+  test('keeps its place among the effects', async () => {
+    const program = onAnswer("console.log('one'); this.setTimer('t', 1e6); console.log('two')");
+    expect(textOf(await inGuest(program, { test: 'hello' }))).toMatch(/: one.*sets timer t .*: two.*cancels timer/s);
+  });
+
   test('never vanishes with the events that a diagram leaves out', async () => {
     const report = await inGuest(inEveryHandler(reportsTwice, 'console.count()'), { test: 'late-answers' });
     const notes = notesIn(report.failures[0]?.counterexample?.events);
