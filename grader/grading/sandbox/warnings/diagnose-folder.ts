@@ -21,7 +21,7 @@ const checks = [...collectionChecks, ...objectChecks, ...numberChecks, ...statem
 /** A comment that turns off the warning for its line. */
 const INTENDED = /\/\/ *lockstep-ignore\b/;
 
-/** TypeScript 7.0's API panics on a few types, such as that of `[]` as a tuple. That must cost only this warning. */
+/** TypeScript 7.0's API reports an internal error for a few types. That must cost only this warning. */
 function messageOf(check: Check, node: Node, types: Types): string | undefined {
   try {
     return check(node, types);
