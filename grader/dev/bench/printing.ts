@@ -8,7 +8,8 @@ import { type Benchmark, cpuRatio } from './timing.ts';
 
 function graded(lab: string, { files, given }: Program) {
   const folder = makeTempFolder();
-  const [source, out] = [join(folder, 'program'), join(folder, 'report.json')];
+  const source = join(folder, 'program');
+  const out = join(folder, 'report.json');
   try {
     mkdirSync(source);
     for (const [name, text] of files) if (!given?.includes(name)) writeFileSync(join(source, name), text);

@@ -76,7 +76,8 @@ function inEntries(before: Composite, after: Composite, parent: readonly string[
 }
 
 function inValue(before: Value, after: Value, path: readonly string[], name: string): FieldChange[] {
-  const [from, to] = [valueText(before, BRIEF), valueText(after, BRIEF)];
+  const from = valueText(before, BRIEF);
+  const to = valueText(after, BRIEF);
   const replaced = [{ path, value: after, text: `${name} ${from} → ${to}` }];
   if (typeof before === 'string' || typeof after === 'string') return replaced;
   if (before.kind !== after.kind || before.type !== after.type || !keepsOrder(before, after)) return replaced;

@@ -106,7 +106,8 @@ test('the changes turn any state into any other', () => {
   const value = fc.anything({ key, values, withMap: true, withSet: true, maxDepth: 4 });
   fc.assert(
     fc.property(value, value, value, (same, from, to) => {
-      const [before, after] = [{ x: { same, other: from } }, { x: { same, other: to } }];
+      const before = { x: { same, other: from } };
+      const after = { x: { same, other: to } };
       const changes = changesOf(before, after);
       expect(withChanges(fieldsOf(before).fields, changes)).toEqual(fieldsOf(after).fields);
       expect(areDetails([{ n: 0, changes }])).toBe(true);

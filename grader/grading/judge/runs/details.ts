@@ -16,7 +16,8 @@ export function traced<T extends Pick<Counterexample, 'events' | 'transcript'>>(
   request: Pick<TraceRequest, 'run' | 'size'>,
   runner: Runner,
 ): T {
-  const [first, last] = [shown.events[0]?.n, shown.events.at(-1)?.n];
+  const first = shown.events[0]?.n;
+  const last = shown.events.at(-1)?.n;
   if (first === undefined || last === undefined) return shown;
   const found = runner.trace(test, { ...request, first, last });
   // A transcript sorts the keys, and its replay must give the same bytes as the report.

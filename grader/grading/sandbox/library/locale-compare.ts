@@ -22,7 +22,8 @@ export const makeComparable =
     if (typeof text !== 'string' && !(text instanceof String)) return text;
     return {
       localeCompare(other: unknown, _locales?: unknown, options: Options = {}): number {
-        const [a, b] = [String(text), String(other)];
+        const a = String(text);
+        const b = String(other);
         spend(1 + ((a.length + b.length) >>> 2));
         return compareTexts(a, b, options);
       },

@@ -75,7 +75,8 @@ const emptyIsTrue: Check = (node, types) => {
 
 const bracketsOnMap: Check = (node, types) => {
   if (!ts.isElementAccessExpression(node) || types.kindOf(node.expression) !== 'Map') return undefined;
-  const [map, key] = [quote(node.expression, 'map'), quote(node.argumentExpression, 'key')];
+  const map = quote(node.expression, 'map');
+  const key = quote(node.argumentExpression, 'key');
   if (key === 'Symbol.iterator') return undefined;
   const isAssigned = assignedBy(node.parent) === node;
   const call = isAssigned ? `set(${key}, value)` : `${ts.isDeleteExpression(node.parent) ? 'delete' : 'get'}(${key})`;

@@ -40,7 +40,8 @@ function originOf(node: ts.Node, types: Types, depth = 0): ts.Node {
 
 /** For example, one was found in the list that the other is an element of. */
 export function haveSameOrigin(a: ts.Node, b: ts.Node, types: Types): boolean {
-  const [first, second] = [originOf(a, types), originOf(b, types)];
+  const first = originOf(a, types);
+  const second = originOf(b, types);
   const name = nameOf(first, types);
   return first === second || (name !== undefined && name === nameOf(second, types));
 }

@@ -58,7 +58,8 @@ export async function grade(args: GradeArguments, context: Context): Promise<Exi
     const cached = isForPoints(args) ? undefined : readCache(context.cwd, lab.id);
     const failed = isOwn(args) && !args.full ? failedBefore(readLogbook(course.root), lab.id) : [];
     const remembered = { ...(cached && { cached }), ...(failed.length > 0 && { failedBefore: failed }) };
-    const outcome = await judge.grade({ ...requestOf(args, lab, program, context), ...remembered });
+    const show = await shownOf(args, lab, judge);
+    const outcome = await judge.grade({ ...requestOf(args, lab, program, context), show, ...remembered });
     if (cached && outcome.kind === 'graded' && !context.signal.aborted) writeCache(context.cwd, lab.id, cached);
     context.terminal.status(null);
     return await conclude(outcome, { args, lab, course, program }, context);
@@ -103,6 +104,14 @@ export async function checkNames(args: Pick<Asked, 'part' | 'test'>, lab: Manife
   }
 }
 
+/** JSON and HTML have a counterexample for every failure, unless the page is to show the run of one test. */
+async function shownOf({ format, show }: GradeArguments, lab: Manifest, judge: Judge): Promise<Asked['show']> {
+  if (format === 'json') return 'all';
+  if (format !== 'html') return show === undefined ? undefined : { id: show };
+  const isTest = show !== undefined && (await judge.tests(lab.id)).some(({ id }) => id === show);
+  return isTest ? { id: show } : 'all';
+}
+
 function requestOf(args: GradeArguments, lab: Manifest, program: Program, context: Context): GradeRequest {
   const { part, test, seed, seeds, states, runs, official } = args;
   // What the course's own programs print is of no interest, unless a run is asked for.
@@ -113,12 +122,6 @@ function requestOf(args: GradeArguments, lab: Manifest, program: Program, contex
     program,
     signal: context.signal,
     ...(args.full || isForPoints(args) ? {} : { quick: true, failFast: true }),
-    show:
-      args.format === 'json' || (args.format === 'html' && args.show === undefined)
-        ? 'all'
-        : args.show === undefined
-          ? undefined
-          : { id: args.show },
     ...(opensRun && { opensRun }),
     part,
     test,

@@ -9,6 +9,7 @@ import { CourseError, isPath, isPlayed, save, UsageError } from '#grading';
 import {
   hang,
   plural,
+  programFlags,
   programName,
   quoted,
   renderCounterexample,
@@ -132,7 +133,9 @@ function showRecorded(
           `The current program, same schedule:     ${style.ink.cyan(`npx lockstep replay ${typed} --live`)}\n`,
         );
       terminal.out(`Continue by hand from any event:        ${style.ink.cyan(`npx lockstep play ${typed}`)}\n`);
-      terminal.out(`Line by line, in a debugger:            ${style.ink.cyan(`npx lockstep debug ${typed}`)}\n`);
+      const debug = `npx lockstep debug ${typed}${programFlags(transcript.program)}`;
+      if (sourceOf(transcript.program).kind !== 'folder')
+        terminal.out(`Line by line, in a debugger:            ${style.ink.cyan(debug)}\n`);
       return exit.missing;
     }
     case 'holds':

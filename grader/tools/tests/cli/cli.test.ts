@@ -137,6 +137,11 @@ describe('what `grade` passes to the judge', () => {
     ],
     ['grade 01 --full --show one-holder', { cached, opensRun, show: { id: 'one-holder' } }],
     ['grade 01 --full --format json', { cached, show: 'all' }],
+    ['grade 01 --full --format html --out shown/a.html --show one-holder', { cached, opensRun, show: 'all' }],
+    [
+      'grade 01 --full --format html --out shown/a.html --show grants-storm',
+      { cached, opensRun, show: { id: 'grants-storm' } },
+    ],
     ['grade 01 --path ada', { opensRun }],
     [`grade 01 --official --key ${testKey} --student ada`, { official: { key: testKey, student: 'ada' } }],
   ])('%s', async (line, wanted) => {

@@ -165,10 +165,8 @@ test('a type error comes first only if the program threw at its line, and the co
 
 test('warnings are on the first screen, brief when all passes, and complete in the other formats', async () => {
   const warnings = [1, 2, 3].map((line) => ({ file: 'a.ts', line, column: 7, message: `trap<${line}>` }));
-  const [failing, passing] = [
-    { ...sampleReport(halfWay), warnings },
-    { ...sampleReport({}), warnings },
-  ];
+  const failing = { ...sampleReport(halfWay), warnings };
+  const passing = { ...sampleReport({}), warnings };
   const screen = renderText(failing, plainTerminal).split('\n').slice(0, 24).join(' ');
   expect(screen).toMatch(/a.ts:1:7 +trap<1>.*trap<2> +1 more warning: a.ts:3/);
   expect(renderText(passing, plainTerminal)).toMatch(/cost nothing.*trap<1>.*2 more warnings/s);
