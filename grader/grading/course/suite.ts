@@ -116,7 +116,7 @@ export interface Storm extends TestBase {
   readonly world: (draw: Draw, has: Mixture) => PlannedWorld;
 }
 
-/** A hand-written schedule. */
+/** One fixed schedule, which is hand-written unless it is `pinnedFrom` a storm. */
 export interface Scenario extends TestBase {
   readonly kind: 'scenario';
   readonly protocol: Protocol;
@@ -130,6 +130,8 @@ export interface Scenario extends TestBase {
    * the run as a lesson, with the property's `cause` as the explanation. No verdict depends on it.
    */
   readonly demonstrates?: AnyProperty;
+  /** The id of the storm that drew its world; see `pinned`. */
+  readonly pinnedFrom?: string;
 }
 
 /** A property of one pure exported function, checked on a table of inputs or on generated ones. */
@@ -298,6 +300,7 @@ export function pinned({ id, title, part, protocol, world, properties: scored }:
     ownRule,
     world: drawn,
     script: [],
+    pinnedFrom: id,
   };
 }
 

@@ -133,6 +133,8 @@ export const TestResult = Type.Object(
     title: Type.String(),
     part: Type.String(),
     kind: oneOf('storm', 'scenario', 'model-check', 'property-test', 'statistical-test'),
+    /** For a scenario that is not hand-written: the id of the storm that drew its world. */
+    pinnedFrom: Type.Optional(Type.String()),
     visibility: oneOf('public', 'hidden'),
     verdict: Verdict,
     why: Why,

@@ -210,7 +210,9 @@ export function runWords(test: FailedTest): string {
       `a shortest failing schedule, ${events}; ` +
       'the ms column counts steps, and now() advances only when a timer fires'
     );
-  if (test.kind === 'scenario') return `a hand-written schedule, ${events} so far`;
+  if (test.pinnedFrom !== undefined)
+    return `a random schedule from the storm ${test.pinnedFrom}, the same in every grading; ${events}`;
+  if (test.kind === 'scenario') return `a hand-written schedule, ${events}`;
   const seed = counterexample.seed === null ? '' : `seed ${counterexample.seed}, `;
   const among = runs.tried === 1 ? 'the only run' : `${count(runs.failed)} of ${count(runs.tried)} runs failed`;
   return `${seed}${events}; ${among}`;

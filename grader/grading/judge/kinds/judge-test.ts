@@ -238,6 +238,7 @@ const resultOf = (
   title: test.title,
   part: test.part,
   kind: test.kind,
+  ...('pinnedFrom' in test && { pinnedFrom: test.pinnedFrom }),
   visibility,
   ...ruleVerdict,
   runs: { tried: 0, failed: 0 },
