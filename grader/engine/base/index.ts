@@ -1,7 +1,7 @@
 /**
  * Small utilities that any module may use: random draws (`draw.ts`), binary encoding (`bytes.ts`, `base64.ts`), the
- * event heap, grouping by key, and the `Codec` interface. They know nothing about worlds, labs or the machine, so they
- * also run in a browser.
+ * event heap, grouping by key, units of time, and the `Codec` interface. They know nothing about worlds, labs or the
+ * machine, so they also run in a browser.
  *
  * Add a utility here, in its own file, once two modules need it.
  */
@@ -13,3 +13,14 @@ export { groupBy } from './groups.ts';
 export { Heap, type HeapItem } from './heap.ts';
 export { isIterator } from './iterators.ts';
 export { didYouMean, nearest } from './nearest.ts';
+export {
+  type Micros,
+  type Millis,
+  micros,
+  millis,
+  millisBetween,
+  type OrPlain,
+  showMs,
+  toMicros,
+  toMillis,
+} from './time.ts';

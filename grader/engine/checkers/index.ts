@@ -16,7 +16,7 @@ export { linearizable, sequentiallyConsistent, sessionGuarantees } from './consi
 export { Folds, type Violated } from './folds.ts';
 export { inherited, type KeptRules, keptRules } from './inherited.ts';
 export { type Findings, type Handler, type Monitor, type MonitoredRule, monitored, replyIn } from './monitor.ts';
-export { type Moment, NodeMonitor, PerNode, ROUNDING, showMs } from './node-monitor.ts';
+export { type Moment, NodeMonitor, PerNode, ROUNDING } from './node-monitor.ts';
 export {
   type AnyProperty,
   contextOf,

@@ -3,6 +3,7 @@
  * makes allowances for pauses. The node is expected to act once in every `options.period`. Times are in ms.
  */
 import type { NodeId } from '#contract';
+import { type Millis, millis, type OrPlain, showMs, toMillis } from '../base/time.ts';
 import type { Ref } from '../trace/events.ts';
 import type { Facts, ProtocolTypes } from '../trace/facts.ts';
 import type { Findings, Handler, Monitor } from './monitor.ts';
@@ -13,11 +14,9 @@ export const ROUNDING = 0.01;
 const NEVER = Number.NEGATIVE_INFINITY;
 
 export interface Moment {
-  readonly at: number;
+  readonly at: Millis;
   readonly ref: Ref;
 }
-
-export const showMs = (time: number): string => `${Math.round(time)} ms`;
 
 export abstract class NodeMonitor<
   T extends ProtocolTypes & { readonly options: { readonly period: number } },
@@ -30,7 +29,7 @@ export abstract class NodeMonitor<
   protected readonly shared: Shared;
   private readonly findings: Findings<RuleId>;
   /** The current handler. */
-  protected now: Moment = { at: 0, ref: 0 };
+  protected now: Moment = { at: millis(0), ref: 0 };
   protected boot = this.now;
   /** The status before and after it. At a boot they are the same. */
   protected before!: T['status'];
@@ -53,7 +52,7 @@ export abstract class NodeMonitor<
   protected interrupted(_handler: Handler<T>): void {}
 
   handled({ at, ref, before, after }: Facts<T>['handled'], handler: Handler<T>): void {
-    this.now = { at: at / 1000, ref };
+    this.now = { at: toMillis(at), ref };
     if (before === null) this.boot = this.now;
     this.before = before ?? after;
     this.after = after;
@@ -61,13 +60,13 @@ export abstract class NodeMonitor<
   }
 
   crashed({ at, ref }: Facts['crash'], handler: Handler<T>): void {
-    this.now = { at: at / 1000, ref };
+    this.now = { at: toMillis(at), ref };
     this.interrupted(handler);
   }
 
   resumed({ at }: Facts['resume']): void {
     if (!this.isWaking) this.pausedAt = this.now.at;
-    this.resumedAt = at / 1000;
+    this.resumedAt = toMillis(at);
     this.duties.clear();
   }
 
@@ -84,12 +83,12 @@ export abstract class NodeMonitor<
     return count * this.options.period + ROUNDING;
   }
 
-  protected age(moment: Moment | undefined): number {
-    return this.now.at - (moment?.at ?? NEVER);
+  protected age(moment: Moment | undefined): Millis {
+    return millis(this.now.at - (moment?.at ?? NEVER));
   }
 
   /** Whether the node may still rely on what it learned at this moment. */
-  protected isValid(moment: Moment | undefined, validity: number): boolean {
+  protected isValid(moment: Moment | undefined, validity: OrPlain<Millis>): boolean {
     return (this.isWaking ? this.pausedAt : this.now.at) - (moment?.at ?? NEVER) <= validity;
   }
 
@@ -103,7 +102,7 @@ export abstract class NodeMonitor<
   }
 
   /** Fails if `isDue` stays true for longer than `limit`. `duty` follows "did not", and identifies the deadline. */
-  protected deadline(rule: RuleId, isDue: boolean, limit: number, duty: string): void {
+  protected deadline(rule: RuleId, isDue: boolean, limit: OrPlain<Millis>, duty: string): void {
     if (!isDue && this.duties.size === 0) return;
     const since = this.duties.get(duty);
     if (!isDue) this.duties.delete(duty);

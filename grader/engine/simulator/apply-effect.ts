@@ -1,8 +1,8 @@
 /** Applies one effect of a handler to the network, a timer, storage or the application. */
 import type { Json, NodeId } from '#contract';
 import { finish, mix } from '../base/draw.ts';
+import { toMicros } from '../base/time.ts';
 import type { Fate, Ref } from '../trace/events.ts';
-import { toMicros } from './delay.ts';
 import { diskIdentity, messageIdentity } from './deviations.ts';
 import type { Effect } from './effects.ts';
 import type { Sent } from './messages.ts';

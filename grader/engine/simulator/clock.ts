@@ -2,7 +2,7 @@
  * A node's own clock: local time is a linear function of virtual time, and each rate change or step starts a new
  * segment.
  */
-import { toMicros } from './delay.ts';
+import { toMicros } from '../base/time.ts';
 
 export class Clock {
   rate: number;

@@ -1,8 +1,8 @@
 /** Crashes and restarts, and the entries that waited while a node was paused or busy. */
 import type { Json } from '#contract';
+import { toMicros } from '../base/time.ts';
 import { type Copy, refOf } from '../trace/events.ts';
 import { applyEffect } from './apply-effect.ts';
-import { toMicros } from './delay.ts';
 import type { Disk } from './disk.ts';
 import type { Effect } from './effects.ts';
 import type { NodeState } from './node-state.ts';

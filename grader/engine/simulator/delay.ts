@@ -3,9 +3,8 @@
  * delay.
  */
 import { unit } from '../base/draw.ts';
+import { toMicros } from '../base/time.ts';
 import type { Distribution } from './plan.ts';
-
-export const toMicros = (ms: number): number => Math.round(ms * 1000);
 
 /** The value at quantile u ∈ [0, 1) of the distribution, in whole microseconds. */
 function delayAt(distribution: Distribution, u: number): number {

@@ -22,9 +22,10 @@
  * the world's promises cover: FIFO links stay ordered and reliable, and healing still ends all faults.
  */
 import type { Json, NodeId } from '#contract';
+import { toMicros } from '../base/time.ts';
 import type { Copy } from '../trace/events.ts';
 import type { Choice } from '../trace/transcript.ts';
-import { delayMax, delayMin, toMicros } from './delay.ts';
+import { delayMax, delayMin } from './delay.ts';
 import type { DiskDeviations } from './disk.ts';
 import type { Sent } from './messages.ts';
 import type { AnyWorkload, Distribution, Fault, MessageFilter, NodePlan, WorldPlan } from './plan.ts';

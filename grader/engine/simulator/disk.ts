@@ -7,8 +7,8 @@
  */
 import type { Json } from '#contract';
 import { finish, mix, unit } from '../base/draw.ts';
+import { toMicros } from '../base/time.ts';
 import type { Copy, PutFate } from '../trace/events.ts';
-import { toMicros } from './delay.ts';
 import type { DiskPlan } from './plan.ts';
 
 const PUT = 0x50555420;

@@ -1,9 +1,9 @@
 /** Schedules and injects the plan's faults, and heals the world. */
 import type { NodeId } from '#contract';
+import { toMicros } from '../base/time.ts';
 import { refOf } from '../trace/events.ts';
 import { rearm } from './apply-effect.ts';
 import * as crashes from './crashes.ts';
-import { toMicros } from './delay.ts';
 import type { NodeState } from './node-state.ts';
 import { defaults, type Fault, type WorldPlan } from './plan.ts';
 import { controlEntry } from './queue.ts';

@@ -3,11 +3,11 @@
  * the same run, so the judge replays it like any other.
  */
 import type { Json, NodeId } from '#contract';
-import type { Micros, Ref } from '../trace/events.ts';
+import { type Micros, micros, type OrPlain, toMicros } from '../base/time.ts';
+import type { Ref } from '../trace/events.ts';
 import type { Action, MessageName, Move } from './actions.ts';
 import { release } from './apply-effect.ts';
 import { crash, restart } from './crashes.ts';
-import { toMicros } from './delay.ts';
 import { changeClock, pause, resume } from './faults.ts';
 import { typeOf } from './messages.ts';
 import type { NodeState } from './node-state.ts';
@@ -24,7 +24,7 @@ export interface MessageInFlight extends Required<MessageName> {
   /** The effect that sent it. */
   readonly sent: Ref;
   /** Undefined while a test's schedule holds it back. */
-  readonly arrives: Micros | undefined;
+  readonly arrives: OrPlain<Micros> | undefined;
 }
 
 export class ManualWorld extends World {
@@ -43,7 +43,7 @@ export class ManualWorld extends World {
   }
 
   /** When the next step happens, even if it only ends the run. */
-  get nextAt(): Micros {
+  get nextAt(): OrPlain<Micros> {
     const action = this.actions[this.taken];
     return Math.min(this.queue.peek()?.time ?? this.end, this.end, action ? toMicros(action.at) : this.end);
   }
@@ -69,7 +69,7 @@ export class ManualWorld extends World {
   }
 
   /** The action that makes this move the very next step. `at` must lie between `now` and `nextAt`. */
-  actionFor(move: Move, at: Micros): Action {
+  actionFor(move: Move, at: OrPlain<Micros>): Action {
     return { at: at / 1000, ...(this.queue.peek()?.time === at && { after: this.processedAt(at) }), ...move };
   }
 
@@ -80,7 +80,7 @@ export class ManualWorld extends World {
       return super.advance();
     }
     const action = this.actions[this.taken++] as Action; // it is due
-    this.now = Math.max(this.now, toMicros(action.at));
+    this.now = micros(Math.max(this.now, toMicros(action.at)));
     if (!this.make(action)) this.skipped++;
   }
 
@@ -111,7 +111,7 @@ export class ManualWorld extends World {
       });
   }
 
-  private processedAt(at: Micros): number {
+  private processedAt(at: OrPlain<Micros>): number {
     return this.processed.at === at ? this.processed.count : 0;
   }
 

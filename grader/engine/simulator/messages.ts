@@ -1,7 +1,7 @@
 /** How the network identifies a message, and how filters and script steps match one. */
 import type { Json, NodeId } from '#contract';
+import { toMicros } from '../base/time.ts';
 import type { Ref } from '../trace/events.ts';
-import { toMicros } from './delay.ts';
 import type { NodeState } from './node-state.ts';
 import type { MessageMatch } from './plan.ts';
 

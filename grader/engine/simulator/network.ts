@@ -4,8 +4,9 @@
  */
 import type { Json } from '#contract';
 import { finish, mix, mixText, unit } from '../base/draw.ts';
+import { toMicros } from '../base/time.ts';
 import type { Fate } from '../trace/events.ts';
-import { delayFrom, delayMax, toMicros } from './delay.ts';
+import { delayFrom, delayMax } from './delay.ts';
 import { type Deviations, deviated, type MessageDeviation } from './deviations.ts';
 import { type Matcher, matcher, type Sent, typeOf } from './messages.ts';
 import type { NodeState } from './node-state.ts';

@@ -1,6 +1,7 @@
 /** What the world knows about one node. */
 import type { Json, NodeId } from '#contract';
 import { mix, mixText } from '../base/draw.ts';
+import { micros } from '../base/time.ts';
 import { Clock } from './clock.ts';
 import { Disk, type DiskDeviations } from './disk.ts';
 import type { HandlerRun, RoleCodecs } from './effects.ts';
@@ -39,7 +40,7 @@ export class NodeState {
   message: Json = null;
   sender = -1;
   /** When that handler started, µs. */
-  began = 0;
+  began = micros(0);
   /** Identity of the current handler, in draws. */
   handlerIdentity = 0;
   /**

@@ -3,11 +3,11 @@
  * of two effects of one handler does not matter.
  */
 import type { Json } from '#contract';
+import { toMicros } from '../base/time.ts';
 import { type Ref, refOf } from '../trace/events.ts';
 import type { Facts } from '../trace/facts.ts';
 import { release } from './apply-effect.ts';
 import { crash, restart } from './crashes.ts';
-import { toMicros } from './delay.ts';
 import { changePage, pause, resume } from './faults.ts';
 import { type HeldMessage, type Matcher, matcher, type Sent } from './messages.ts';
 import type { NodeState } from './node-state.ts';

@@ -2,7 +2,7 @@
 import type { Json, NodeId } from '#contract';
 import { REFUSED } from '../base/codec.ts';
 import { mix, mixText } from '../base/draw.ts';
-import { toMicros } from './delay.ts';
+import { toMicros } from '../base/time.ts';
 import { askedIdentity } from './deviations.ts';
 import type { NodeState } from './node-state.ts';
 import type { RequestPlan, WorkloadRequest, WorkloadStep } from './plan.ts';

@@ -5,10 +5,10 @@
 import type { Json, NodeId } from '#contract';
 import { finish, mix, unit } from '../base/draw.ts';
 import { Heap } from '../base/heap.ts';
+import { micros, toMicros } from '../base/time.ts';
 import type { NodeError, Ref, TraceEffect, TraceEvent } from '../trace/events.ts';
 import type { FactKind, Facts } from '../trace/facts.ts';
 import type { NodeBackend, WorldView } from './backend.ts';
-import { toMicros } from './delay.ts';
 import type { Deviations } from './deviations.ts';
 import type { Bounds, ProtocolCodecs } from './effects.ts';
 import type { HeldMessage, Sent } from './messages.ts';
@@ -95,7 +95,7 @@ export abstract class WorldState implements WorldView {
   readonly bounds: Bounds;
   readonly network: Network;
   readonly queue = new Heap<Entry>();
-  now = 0;
+  now = micros(0);
   /** Number of the current event. */
   event = -1;
   deliveries = 0;

@@ -2,8 +2,9 @@
  * The simulation loop: virtual time and the event queue. It knows nothing about properties, or whether the
  * `NodeBackend` is the student's program or a record, so the same world runs in the guest and in the judge.
  */
+
+import { type Micros, toMicros } from '../base/time.ts';
 import { refOf } from '../trace/events.ts';
-import { toMicros } from './delay.ts';
 import { scheduleFaults } from './faults.ts';
 import { deliverMessage, deliverRequest, fire, start } from './handlers.ts';
 import type { NodeState } from './node-state.ts';
@@ -13,7 +14,7 @@ import { type Outcome, WorldState } from './world-state.ts';
 
 export class World extends WorldState {
   /** When the run ends, in µs, as far as is known now. */
-  protected end = toMicros(this.setup.plan.until);
+  protected end: number = toMicros(this.setup.plan.until);
 
   run(): Outcome {
     this.begin();
@@ -25,12 +26,12 @@ export class World extends WorldState {
   advance(): void {
     const entry = this.queue.peek();
     if (entry === undefined || entry.time > this.end) {
-      this.now = this.end;
+      this.now = this.end as Micros;
       this.outcome = this.setup.director?.unfinished() ?? { kind: 'finished' };
       return;
     }
     this.queue.remove(entry);
-    this.now = entry.time;
+    this.now = entry.time as Micros;
     this.step(entry);
     this.setup.director?.settle();
     if (!this.statusChanged) return;

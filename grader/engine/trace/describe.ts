@@ -1,11 +1,11 @@
 /** One-line descriptions of events and effects, shared by the diagram, the reports and `replay`. */
 import type { NodeId } from '#contract';
+import type { Micros, OrPlain } from '../base/time.ts';
 import {
   type Cause,
   type Copy,
   eventOf,
   type HandlerEvent,
-  type Micros,
   type NodeError,
   type Note,
   type Send,
@@ -30,10 +30,10 @@ const FACT_WIDTH = 360;
 const inFact: Limits = { ...brief, value: FACT_WIDTH };
 
 /** `13.222 ms`. */
-export const timeOf = (at: Micros): string => `${millisOf(at)} ms`;
+export const timeOf = (at: OrPlain<Micros>): string => `${millisOf(at)} ms`;
 
 /** `13.222`: always three decimals, no locale. */
-export function millisOf(at: Micros): string {
+export function millisOf(at: OrPlain<Micros>): string {
   const whole = Math.floor(at / 1000);
   return `${whole}.${String(at - whole * 1000).padStart(3, '0')}`;
 }

@@ -3,9 +3,8 @@
  * Times are integer microseconds of virtual time.
  */
 import type { Json, NodeId } from '#contract';
+import type { Micros, OrPlain } from '../base/time.ts';
 import type { FieldChange } from './values.ts';
-
-export type Micros = number;
 
 /** Identifies a fact in a run: event number × 2²⁰ + position among the effects of that event (0: the event itself). */
 export type Ref = number;
@@ -80,7 +79,7 @@ export type Cause =
  * One event of a run, in order. A handler's event carries its effects, or only a prefix of them if a crash interrupted
  * it.
  */
-export type TraceEvent = { readonly n: number; readonly at: Micros } & (
+export type TraceEvent = { readonly n: number; readonly at: OrPlain<Micros> } & (
   | {
       readonly kind: 'handler';
       readonly node: NodeId;

@@ -1,6 +1,7 @@
 /** The facts of a run that properties fold over. A kind that no property wants is never built. */
 import type { Json, NodeId } from '#contract';
-import type { Copy, Micros, PutFate, Ref, WriteOp } from './events.ts';
+import type { Micros } from '../base/time.ts';
+import type { Copy, PutFate, Ref, WriteOp } from './events.ts';
 
 interface At {
   /** Identifies this fact in the run. */

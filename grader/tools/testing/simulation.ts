@@ -1,7 +1,22 @@
 /** A `ManualWorld` for a student's test: it prints the program's notes, and turns whatever goes wrong into an error. */
 import type { Json, NodeId } from '#contract';
-import type { Choice, Details, LiveProgram, Move, NodeBackend, NodePlan, NodeView, TraceEvent } from '#engine';
-import { describeNote, ManualWorld, REFUSED, RunState, Tracer, withDetails } from '#engine';
+import {
+  type Choice,
+  type Details,
+  describeNote,
+  type LiveProgram,
+  ManualWorld,
+  type Move,
+  micros,
+  type NodeBackend,
+  type NodePlan,
+  type NodeView,
+  REFUSED,
+  RunState,
+  type TraceEvent,
+  Tracer,
+  withDetails,
+} from '#engine';
 import { boundsOf, type Manifest, type WorldTest } from '#grading';
 import { backendOf, counterexampleOf, rulesOut, watchRun } from '#grading/portable';
 import { renderCounterexample } from '#views';
@@ -121,7 +136,7 @@ export class Simulation {
     try {
       while (world.outcome === undefined && !isDone()) {
         if (world.isActionDue) {
-          world.now = world.nextAt;
+          world.now = micros(world.nextAt);
           break;
         }
         world.advance();

@@ -1,5 +1,5 @@
 /** CAP as an experiment: the same partitions and operations for the student's Redis and for Raft. Times are in ms. */
-import { type Fault, type NodeId, times, typed } from '#course';
+import { type Fault, type NodeId, times, toMillis, typed } from '#course';
 import raft from './cap-raft.json' with { type: 'json' };
 import * as redis from './rules/index.ts';
 
@@ -96,7 +96,7 @@ export const cap = redis.partB.experiment({
       output(state, { node, at, value }) {
         const isSuccess = value.type === 'waited' ? value.replicas >= value.id % 10 : value.type !== 'error';
         if (isSuccess && state.isMaster[node])
-          state.answers[value.id] ??= { at: at / 1000, isFound: 'value' in value && value.value !== null };
+          state.answers[value.id] ??= { at: toMillis(at), isFound: 'value' in value && value.value !== null };
         return state;
       },
     },

@@ -2,7 +2,7 @@
  * Figure 16 of the paper (§9.3): how long five servers are without a leader. The leader sends a heartbeat to all peers
  * simultaneously, and crashes within one heartbeat interval. Only two of the four survivors have logs that can win.
  */
-import { type Row, type Rule, statisticalTest, type Test, typed } from '#course';
+import { type Micros, micros, millisBetween, type Row, type Rule, statisticalTest, type Test, typed } from '#course';
 import * as raft from '#lab/05-raft-election';
 
 const { fold } = typed<raft.RaftTypes>();
@@ -26,8 +26,8 @@ const leads = (status: raft.ElectionStatus | null): boolean => status?.role === 
 
 /** µs. */
 interface Downtime {
-  readonly from: number;
-  readonly to: number;
+  readonly from: Micros;
+  readonly to: Micros;
 }
 
 /**
@@ -63,7 +63,7 @@ function row(max: number, runs: number, published: Row['published'], share?: num
       return { plan: { nodes, network, requests, faults: [crash, ...phases], endsWhen, until: crash.at + CUT_OFF } };
     },
     fold: fold({
-      initial: (): Downtime => ({ from: 0, to: Infinity }),
+      initial: (): Downtime => ({ from: micros(0), to: micros(Infinity) }),
       on: {
         crash: (time: Downtime, { at }) => ({ ...time, from: at }),
         status: (time: Downtime, { at, after }) => (leads(after) ? { ...time, to: at } : time),
@@ -71,7 +71,7 @@ function row(max: number, runs: number, published: Row['published'], share?: num
     }),
     metrics: [
       {
-        of: ({ from, to }: Downtime) => Math.min((to - from) / 1000, CUT_OFF),
+        of: ({ from, to }: Downtime) => Math.min(millisBetween(from, to), CUT_OFF),
         unit: 'ms without a leader',
         ...(share !== undefined && { held: { rule: electionTime, reference } }),
         row: {

@@ -1,5 +1,5 @@
 /** Lab 05, part B: timeouts and heartbeats. */
-import { statisticalTest, steps, type Test, typed, unscored } from '#course';
+import { statisticalTest, steps, type Test, toMillis, typed, unscored } from '#course';
 import * as raft from '#lab/05-raft-election';
 
 const { fold } = typed<raft.RaftTypes>();
@@ -33,7 +33,7 @@ const timeoutAfter = (id: string, does: string, messages: readonly raft.RaftMess
     },
     fold: fold({
       initial: (): number | undefined => undefined,
-      on: { status: (ms, { at, after }) => (stands(after) ? at / 1000 - 20 * messages.length : ms) },
+      on: { status: (ms, { at, after }) => (stands(after) ? toMillis(at) - 20 * messages.length : ms) },
     }),
     metrics: [
       { of: (ms) => ms, unit: 'ms until it campaigns', held: held(900, 72) },

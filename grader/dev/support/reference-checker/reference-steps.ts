@@ -1,7 +1,19 @@
 /** The steps of the reference search: what each event does to a whole state. */
 import type { Json } from '#contract';
-import type { FactKind, Observation } from '#engine';
-import { type CallKind, canonical, isCut, MESSAGE, REQUEST, START, TIMER, valueIn, type WorldModel } from '#engine';
+import {
+  type CallKind,
+  canonical,
+  type FactKind,
+  isCut,
+  MESSAGE,
+  micros,
+  type Observation,
+  REQUEST,
+  START,
+  TIMER,
+  valueIn,
+  type WorldModel,
+} from '#engine';
 import {
   fieldsText,
   mayBeNext,
@@ -103,7 +115,7 @@ export class ReferenceSteps {
     outcomes: readonly number[] = [],
   ): Generator<Change> {
     const before = state.nodes[place] as ReferenceNode; // an index of `nodes`
-    const here = { ref: 0, at: 0, node: this.model.nodes[place]?.id ?? '' };
+    const here = { ref: 0, at: micros(0), node: this.model.nodes[place]?.id ?? '' };
     const event = JSON.stringify([kind, place, subject, from]);
     const seen: Observation[] = [];
     const see = (observation: Exclude<Observation, { kind: 'take' | 'wake' }>) => {
@@ -166,7 +178,7 @@ export class ReferenceSteps {
     seen: readonly Observation[],
     boot = state.nodes[place]?.boot ?? 0,
   ): Change {
-    const fact = { ref: 0, at: 0, node: this.model.nodes[place]?.id ?? '' };
+    const fact = { ref: 0, at: micros(0), node: this.model.nodes[place]?.id ?? '' };
     const all: readonly Observation[] = this.wants.has('crash') ? [...seen, { kind: 'crash', fact }] : [...seen];
     return {
       place,

@@ -4,8 +4,8 @@
  * skipped.
  */
 import type { Json, NodeId } from '#contract';
+import { toMicros } from '../../base/time.ts';
 import { crash, restart } from '../../simulator/crashes.ts';
-import { toMicros } from '../../simulator/delay.ts';
 import type { HeldMessage, Sent } from '../../simulator/messages.ts';
 import type { NodeState } from '../../simulator/node-state.ts';
 import type { RequestPlan, WorkloadRequest, WorkloadStep } from '../../simulator/plan.ts';

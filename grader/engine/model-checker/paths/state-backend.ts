@@ -4,8 +4,8 @@
  * only what the search did.
  */
 import type { Json } from '#contract';
+import { toMicros } from '../../base/time.ts';
 import type { NodeBackend, WorldView } from '../../simulator/backend.ts';
-import { toMicros } from '../../simulator/delay.ts';
 import { type CallKind, START, TIMER } from '../../simulator/effects.ts';
 import type { NodeState } from '../../simulator/node-state.ts';
 import type { Answer, NodeRunner } from '../nodes/node-runner.ts';

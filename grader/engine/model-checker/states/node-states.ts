@@ -3,7 +3,7 @@
  * in `outboxes.ts`.
  */
 import type { Json } from '#contract';
-import { toMicros } from '../../simulator/delay.ts';
+import { toMicros } from '../../base/time.ts';
 import type { Effect } from '../../simulator/effects.ts';
 import { Hashes } from './hashes.ts';
 import { Interner } from './tables.ts';

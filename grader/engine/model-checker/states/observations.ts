@@ -1,5 +1,6 @@
 /** What observers see of a step. */
 import type { NodeId } from '#contract';
+import { type Micros, micros } from '../../base/time.ts';
 import { MESSAGE, REQUEST, START } from '../../simulator/effects.ts';
 import type { FactKind, Facts } from '../../trace/facts.ts';
 import type { Answer } from '../nodes/node-runner.ts';
@@ -27,8 +28,8 @@ export class Observations {
   }
 
   /** The fields that all facts have. Spread them last: V8 is slow to add fields after a leading spread. */
-  common(node: number): { ref: 0; at: 0; node: NodeId } {
-    return { ref: 0, at: 0, node: this.ids[node] as NodeId }; // an index of `nodes`
+  common(node: number): { ref: 0; at: Micros; node: NodeId } {
+    return { ref: 0, at: micros(0), node: this.ids[node] as NodeId }; // an index of `nodes`
   }
 
   /** The event that starts a handler. */

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { micros } from '../../base/time.ts';
 import { linearizable, sequentiallyConsistent, sessionGuarantees } from '../../checkers/consistent.ts';
 import { Folds } from '../../checkers/folds.ts';
 import { type AnyProperty, contextOf } from '../../checkers/property.ts';
@@ -15,11 +16,11 @@ function factsOf(drawing: string): Fact[] {
     .flatMap(({ client, input, asked, answer }, i): Fact[] => {
       const request = {
         kind: 'request',
-        fact: { ref: asked, at: asked, node: client, request: { id: `${i}`, input } },
+        fact: { ref: asked, at: micros(asked), node: client, request: { id: `${i}`, input } },
       } as const;
       if (answer === undefined) return [request];
       const value = { id: `${i}`, output: answer.output };
-      return [request, { kind: 'output', fact: { ref: answer.at, at: answer.at, node: client, value } }];
+      return [request, { kind: 'output', fact: { ref: answer.at, at: micros(answer.at), node: client, value } }];
     })
     .sort((a, b) => a.fact.ref - b.fact.ref);
 }
@@ -121,11 +122,11 @@ test('goal: operations that overlap', () => {
 
 const request = (id: string, ref: number): Fact => ({
   kind: 'request',
-  fact: { ref, at: 0, node: 'A', request: { id, input: { kind: 'read', key: 'x' } } },
+  fact: { ref, at: micros(0), node: 'A', request: { id, input: { kind: 'read', key: 'x' } } },
 });
 const output = (value: Facts['output']['value'], ref: number): Fact => ({
   kind: 'output',
-  fact: { ref, at: 0, node: 'A', value },
+  fact: { ref, at: micros(0), node: 'A', value },
 });
 
 test.each([

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { micros } from '../../base/time.ts';
 import { Folds } from '../../checkers/folds.ts';
 import { inherited, keptRules } from '../../checkers/inherited.ts';
 import { type AnyProperty, contextOf, property, Violation } from '../../checkers/property.ts';
@@ -25,7 +26,8 @@ const atMost = (nth: number): AnyProperty =>
 /** s1 and p1 crash in turn, for more facts than fit in a batch. */
 function run(properties: readonly AnyProperty[], toTheEnd: boolean): Folds {
   const folds = new Folds(properties, contextOf([]), toTheEnd);
-  for (let ref = 1; ref <= 5000; ref++) if (folds.fact('crash', { ref, at: 0, node: ref % 2 ? 'p1' : 's1' })) break;
+  for (let ref = 1; ref <= 5000; ref++)
+    if (folds.fact('crash', { ref, at: micros(0), node: ref % 2 ? 'p1' : 's1' })) break;
   return folds;
 }
 

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { toMicros } from '../../base/time.ts';
 import { Folds } from '../../checkers/folds.ts';
 import { type Handler, monitored } from '../../checkers/monitor.ts';
 import { NodeMonitor } from '../../checkers/node-monitor.ts';
@@ -6,11 +7,11 @@ import { contextOf, Violation } from '../../checkers/property.ts';
 import type { JsonTypes } from '../../trace/facts.ts';
 
 const about = { class: 'safety', rule: '', source: '', cause: '', goal: '' } as const;
-const at = (ms: number, node = 'a') => ({ ref: ms, at: 1000 * ms, node });
+const at = (ms: number, node = 'a') => ({ ref: ms, at: toMicros(ms), node });
 const handled = (ms: number, node = 'a') => ({
   ...at(ms, node),
   place: 0,
-  began: 0,
+  began: toMicros(0),
   from: null,
   message: null,
   sends: [],

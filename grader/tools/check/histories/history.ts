@@ -1,7 +1,6 @@
 /** Turns a hand-written history into the facts that a property sees. */
 import type { Json } from '#contract';
-import type { FactKind, Facts } from '#engine';
-import { refOf } from '#engine';
+import { type FactKind, type Facts, micros, refOf, toMicros } from '#engine';
 import type { Protocol } from '#grading';
 import { read, readUntyped, wordsOf } from './values.ts';
 
@@ -23,7 +22,7 @@ export class StepReader {
   private readonly boots = new Map<string, number>();
   /** How many entries each log of a node has had. */
   private readonly entries = new Map<string, number>();
-  private at = 0;
+  private at = micros(0);
   private event = 0;
   private effect = 0;
   /** The node whose handler is running. */
@@ -41,7 +40,7 @@ export class StepReader {
       const [node = '', verb = '', ...words] = wordsOf(text);
       if (node === '') return [];
       if (node.startsWith('@')) {
-        this.at = Math.round(1000 * Number(node.slice(1)));
+        this.at = toMicros(Number(node.slice(1)));
         return [];
       }
       if (node === 'healed') return [{ kind: 'healed', fact: this.begin(''), step: i + 1 }];

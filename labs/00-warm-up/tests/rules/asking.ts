@@ -1,24 +1,34 @@
 /** Rules for retries: a client keeps asking until the answer arrives, but no more often than necessary. */
-import { entry, type NodeId, own, type Ref, typed, Violation } from '#course';
+import {
+  entry,
+  type Micros,
+  millisBetween,
+  type NodeId,
+  own,
+  type Ref,
+  showMs,
+  toMicros,
+  typed,
+  Violation,
+} from '#course';
 import { answerFrom, toldTo, type WarmUpTypes } from './protocols.ts';
 
 const { property } = typed<WarmUpTypes>();
 
 /** The longest that a client may wait before it asks again, in ms. */
 const waitMax = 500;
-const ms = (micros: number): number => Math.round(micros / 1000);
 
 interface Asked {
   readonly node: NodeId;
   /** The latest ask. */
-  at: number;
+  at: Micros;
   ref: Ref;
   answered: boolean;
 }
 
 interface Asking {
   readonly server: NodeId;
-  readonly until: number;
+  readonly until: Micros;
   readonly questions: { [id: string]: Asked };
   again: boolean;
 }
@@ -36,7 +46,12 @@ export const lostAskIsSentAgain = property<Asking>({
   lecture: 'the-message-that-is-lost',
   goal: 'a question is asked a second time',
   exercised: ({ again }) => again,
-  initial: (context) => ({ server: toldTo(context).server, until: 1000 * context.until, questions: {}, again: false }),
+  initial: (context) => ({
+    server: toldTo(context).server,
+    until: toMicros(context.until),
+    questions: {},
+    again: false,
+  }),
   on: {
     deliver(state, fact) {
       const question = own(state.questions, answerFrom(state.server, fact)?.id ?? '');
@@ -48,8 +63,12 @@ export const lostAskIsSentAgain = property<Asking>({
       if (type !== 'ask') return state;
       const question = entry(state.questions, id, { node, at, ref, answered: false });
       if (question.ref === ref || question.answered) return state;
-      if (at - question.at > 1000 * waitMax)
-        return new Violation(`${node} waits ${ms(at - question.at)} ms before asking ${id} again.`, question.ref, ref);
+      if (at - question.at > toMicros(waitMax))
+        return new Violation(
+          `${node} waits ${showMs(millisBetween(question.at, at))} before asking ${id} again.`,
+          question.ref,
+          ref,
+        );
       Object.assign(question, { at, ref });
       state.again = true;
       return state;
@@ -57,9 +76,10 @@ export const lostAskIsSentAgain = property<Asking>({
   },
   atEnd({ questions, until }) {
     for (const [id, { node, at, ref, answered }] of Object.entries(questions)) {
-      if (answered || until - at <= 1000 * waitMax) continue;
+      if (answered || until - at <= toMicros(waitMax)) continue;
       const because =
-        `${node} has no answer to ${id}, but does not ask again ` + `in the last ${ms(until - at)} ms of the run.`;
+        `${node} has no answer to ${id}, but does not ask again ` +
+        `in the last ${showMs(millisBetween(at, until))} of the run.`;
       return new Violation(because, ref, ref);
     }
     return undefined;
@@ -70,7 +90,7 @@ interface Patience {
   readonly server: NodeId;
   readonly resendMs: number;
   readonly questions: {
-    [id: string]: { readonly at: number; readonly ref: Ref; asks: number; answered: Ref | null };
+    [id: string]: { readonly at: Micros; readonly ref: Ref; asks: number; answered: Ref | null };
   };
   again: boolean;
 }
@@ -109,7 +129,7 @@ export const messagesPerAnswer = property<Patience>({
         return new Violation(`${node} asks ${id} again, although its answer has arrived.`, question.answered, ref);
       question.asks++;
       if (question.asks > 1) state.again = true;
-      const waited = ms(at - question.at);
+      const waited = Math.round(millisBetween(question.at, at));
       if (question.asks <= 2 + Math.floor(waited / state.resendMs)) return state;
       const because =
         `${node} has asked ${id} ${question.asks} times in ${waited} ms: ` +

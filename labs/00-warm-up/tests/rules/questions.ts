@@ -1,5 +1,5 @@
 /** The rules for your client. They only observe what happens between the nodes, and never look inside them. */
-import { entry, type NodeId, own, type Ref, type Rule, typed, Violation } from '#course';
+import { entry, type Micros, type NodeId, own, type Ref, type Rule, toMillis, typed, Violation } from '#course';
 import { answerFrom, type ByQuestion, toldTo, type WarmUpTypes } from './protocols.ts';
 
 const { property } = typed<WarmUpTypes>();
@@ -89,7 +89,7 @@ export const answerMatches = property<{ readonly server: NodeId; readonly open: 
 
 interface Waiting {
   readonly node: NodeId;
-  readonly at: number;
+  readonly at: Micros;
   /** The server's answer has reached the client … */
   arrived: boolean;
   /** … and the client has reported an answer. `answer-matches` checks that it is the same one. */
@@ -120,7 +120,7 @@ export const everyQuestionAnswered = property<{ readonly server: NodeId; readonl
     if (first === undefined) return undefined;
     const [id, { node, at }] = first;
     const more = others.length === 0 ? '' : ` (and ${others.length} more)`;
-    return `${id}, which ${node} was asked at ${at / 1000} ms, was never answered${more}.`;
+    return `${id}, which ${node} was asked at ${toMillis(at)} ms, was never answered${more}.`;
   },
 });
 

@@ -2,14 +2,23 @@
  * Part D ★: the values that one physical clock may show. The safety rules judge what the application and the other
  * processes see. The status shows the clock more often, and is held to the same limits by a rule of its own.
  */
-import { type Facts, type NodeId, optionsAt, type PropertyContext, type Ref, typed, Violation } from '#course';
+import {
+  type Facts,
+  type Micros,
+  millisBetween,
+  type NodeId,
+  optionsAt,
+  type PropertyContext,
+  type Ref,
+  typed,
+  Violation,
+} from '#course';
 import type { PhysicalTypes } from './protocols.ts';
 
 const { property } = typed<PhysicalTypes>();
 
 /** Rounds to three decimals, for violation messages. */
 export const round = (value: number): number => Math.round(value * 1000) / 1000;
-export const ms = (micros: number): number => micros / 1000;
 
 /** The local clock is read in whole microseconds, so each end of an interval may be off by one. */
 export const tick = 0.002;
@@ -17,7 +26,7 @@ export const tick = 0.002;
 /** A value that a clock showed. `at` is in µs. */
 export interface Reading {
   readonly node: NodeId;
-  readonly at: number;
+  readonly at: Micros;
   readonly time: number;
   readonly ref: Ref;
 }
@@ -31,8 +40,8 @@ type Options = Pick<PropertyContext<PhysicalTypes>, 'options'>;
 const readingOf = ({ node, at, value, ref }: Facts<PhysicalTypes>['output']) => ({ node, at, time: value.time, ref });
 
 /** What a clock shows at `at` if it runs on from this reading at the slowest (−1) or the fastest (1) rate. */
-const runOn = (state: Options, from: Reading, at: number, pace: -1 | 1): number =>
-  from.time + ms(at - from.at) * (1 + pace * optionsAt(state, from.node).kappa);
+const runOn = (state: Options, from: Reading, at: Micros, pace: -1 | 1): number =>
+  from.time + millisBetween(from.at, at) * (1 + pace * optionsAt(state, from.node).kappa);
 
 /** The later of `before` and T_m + μ. */
 function setForward(
@@ -91,7 +100,7 @@ function wrongRate(state: Running, shown: Reading): Violation | undefined {
   state.last[node] = shown;
   delete state.set[node];
   if (last === undefined) return undefined;
-  const elapsed = ms(at - last.at);
+  const elapsed = millisBetween(last.at, at);
   if (set === undefined && elapsed > 0) state.compared = true;
   const isFast = time > Math.max(runOn(state, last, at, 1), runOn(state, set ?? last, at, 1)) + tick;
   if (!isFast && time >= runOn(state, last, at, -1) - tick) return undefined;

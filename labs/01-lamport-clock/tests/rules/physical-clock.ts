@@ -2,17 +2,18 @@
  * Part D ★: the clocks of a strongly connected graph of processes. All are read at the same instant. The paper's t is
  * virtual time, here in ms.
  */
-import { type NodeId, optionsAt, type PropertyContext, type Ref, typed, Violation } from '#course';
 import {
-  clockRate,
-  ms,
-  neverSetBack,
-  type Reading,
-  round,
-  statusShowsClock,
-  tick,
-  timePassedOn,
-} from './clock-values.ts';
+  type Micros,
+  millisBetween,
+  type NodeId,
+  optionsAt,
+  type PropertyContext,
+  type Ref,
+  toMillis,
+  typed,
+  Violation,
+} from '#course';
+import { clockRate, neverSetBack, type Reading, round, statusShowsClock, tick, timePassedOn } from './clock-values.ts';
 import { diameterOf } from './graphs.ts';
 import type { PhysicalTypes } from './protocols.ts';
 
@@ -79,32 +80,32 @@ export const pc2SkewBound = property<Skew>({
     output(state, { node, value: { time }, at, ref }) {
       const others = state.readings.filter((reading) => reading.at === at && reading.node !== node);
       state.readings = [...others, { node, at, time, ref }];
-      if (others.length === 0 || ms(at) < state.settled) return state;
+      if (others.length === 0 || toMillis(at) < state.settled) return state;
       state.compared = true;
       const far = others.find((other) => Math.abs(other.time - time) >= state.bound);
       if (far === undefined) return state;
       const both = `${far.node} reads ${round(far.time)} and ${node} ${round(time)}`;
       const apart = `${round(Math.abs(far.time - time))} ms apart, but the bound is ${round(state.bound)} ms`;
-      return new Violation(`At t = ${ms(at)} ms ${both}: ${apart}.`, far.ref, ref);
+      return new Violation(`At t = ${toMillis(at)} ms ${both}: ${apart}.`, far.ref, ref);
     },
   },
 });
 
 interface Sent extends Pick<PropertyContext<PhysicalTypes>, 'options'> {
   /** By process and neighbour: when the latest message was sent. */
-  readonly sent: { readonly [node: NodeId]: { [neighbour: NodeId]: { readonly at: number; readonly ref: Ref } } };
+  readonly sent: { readonly [node: NodeId]: { [neighbour: NodeId]: { readonly at: Micros; readonly ref: Ref } } };
   again: boolean;
 }
 
 /** Reports a violation if nothing was sent to a neighbour at the start, or later for longer than τ. */
-function silent({ options, sent }: Sent, node: NodeId, to: NodeId, at: number, ref: Ref): Violation | undefined {
+function silent({ options, sent }: Sent, node: NodeId, to: NodeId, at: Micros, ref: Ref): Violation | undefined {
   const last = sent[node]?.[to];
   const { tau } = optionsAt({ options }, node);
-  if (ms(at) <= (last === undefined ? tick : ms(last.at) + tau + tick)) return undefined;
+  if (toMillis(at) <= (last === undefined ? tick : toMillis(last.at) + tau + tick)) return undefined;
   const because =
     last === undefined
-      ? `${node} has sent nothing to ${to} after ${ms(at)} ms: a message must be sent on every out-arc at the start.`
-      : `${node} sends nothing to ${to} for ${ms(at - last.at)} ms: ` +
+      ? `${node} has sent nothing to ${to} after ${toMillis(at)} ms: a message must be sent on every out-arc at the start.`
+      : `${node} sends nothing to ${to} for ${millisBetween(last.at, at)} ms: ` +
         `a message must be sent on every arc at least once every τ = ${tau} ms.`;
   return new Violation(because, last?.ref ?? ref, ref);
 }
@@ -141,7 +142,7 @@ export const sentEveryTau = property<Sent>({
 interface Read {
   readonly node: NodeId;
   readonly id: string;
-  readonly at: number;
+  readonly at: Micros;
   readonly ref: Ref;
 }
 
@@ -158,7 +159,7 @@ export const everyReadAnswered = property<{ readonly tau: number; open: readonly
     request(state, { node, request, at, ref }) {
       const [first] = state.open;
       state.open = [...state.open, { node, id: request.id, at, ref }];
-      if (first === undefined || ms(at - first.at) <= state.tau) return state;
+      if (first === undefined || millisBetween(first.at, at) <= state.tau) return state;
       return new Violation(`${first.node} has not answered the read request ${first.id} within τ.`, first.ref, ref);
     },
     output(state, { node, value }) {

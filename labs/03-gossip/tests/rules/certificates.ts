@@ -2,10 +2,13 @@
 import {
   entry,
   type Facts,
+  type Millis,
+  millis,
   type NodeId,
   type PropertyContext,
   type Ref,
   sharedOptions,
+  toMillis,
   typed,
   Violation,
 } from '#course';
@@ -45,14 +48,14 @@ interface Lives extends Lifetimes {
   exercised: boolean;
 }
 
-function remember(state: Lives, key: string, at: number): void {
+function remember(state: Lives, key: string, at: Millis): void {
   const before = state.moments[key] ?? [];
   state.activated = Math.max(state.activated, at);
   if (before.some((it) => Math.abs(it - at) < 1)) return;
   state.moments[key] = [...before.filter((it) => it > at - state.tau1 - 3 * grace), at];
 }
 
-function noteDeletion(state: Lives, key: string, at: number, ref: Ref): void {
+function noteDeletion(state: Lives, key: string, at: Millis, ref: Ref): void {
   const deletion = entry(state.deleted, key, { at });
   deletion.at = Math.min(deletion.at, at);
   state.deletions++;
@@ -66,7 +69,7 @@ function noteStamp({ deleted, nodes }: Lives, key: string, stamp: Stamp): void {
 }
 
 /** An item awakens a certificate if it has an earlier stamp and arrives after τ₁. The site need not report this. */
-function maybeAwakened(state: Lives, { key, stamp }: Entry, at: number): void {
+function maybeAwakened(state: Lives, { key, stamp }: Entry, at: Millis): void {
   const { deleted, moments, nodes, retention, tau1 } = state;
   const deletion = deleted[key];
   if (deletion === undefined || at <= deletion.at + tau1 - grace) return;
@@ -102,7 +105,7 @@ const lives = {
     request(state: Lives, { node, request, at, ref }: Fact<'request'>): Lives {
       if (request.type !== 'delete') return state;
       state.deleting[node] = request.key;
-      noteDeletion(state, request.key, at / 1000, ref);
+      noteDeletion(state, request.key, toMillis(at), ref);
       return state;
     },
     output(state: Lives, { node, value: output }: Fact<'output'>): Lives {
@@ -120,9 +123,9 @@ const lives = {
     },
     deliver(state: Lives, { from, message, at, ref }: Fact<'deliver'>): Lives {
       for (const arrived of entriesOf(message)) {
-        if (arrived.value !== null) maybeAwakened(state, arrived, at / 1000);
+        if (arrived.value !== null) maybeAwakened(state, arrived, toMillis(at));
         else if (isScripted(from)) {
-          noteDeletion(state, arrived.key, arrived.activated ?? 0, ref);
+          noteDeletion(state, arrived.key, millis(arrived.activated ?? 0), ref);
           noteStamp(state, arrived.key, arrived.stamp);
         }
       }
@@ -148,7 +151,7 @@ export const certificatesExpire = property<Lives>({
   on: {
     ...lives.on,
     observe(state, { node, status, at, ref }) {
-      const age = Math.floor(at / 1000 - state.activated);
+      const age = Math.floor(toMillis(at) - state.activated);
       if (age < longAfter(state)) return state;
       state.exercised ||= state.wasActive;
       const count = status.certificates + status.dormant;
@@ -173,7 +176,7 @@ export const certificatesOnTime = property<Lives>({
   on: {
     ...lives.on,
     send(state, { node, message, at, ref }) {
-      const now = at / 1000;
+      const now = toMillis(at);
       const { tau1 } = state;
       for (const { key, value, activated = 0 } of entriesOf(message)) {
         if (value !== null) continue;
@@ -194,7 +197,7 @@ export const certificatesOnTime = property<Lives>({
     observe(state, { node, status, at, ref }) {
       const { certificates, dormant } = status;
       const { tau1, tau2, retention } = state;
-      const age = at / 1000 - state.activated - grace;
+      const age = toMillis(at) - state.activated - grace;
       state.dormant = dormant + (state.moment === at ? state.dormant : 0);
       state.moment = at;
       state.exercised ||= state.wasActive && age > tau1;

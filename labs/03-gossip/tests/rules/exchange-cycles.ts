@@ -1,5 +1,15 @@
 /** How often sites start an exchange, and with whom: in part B, and behind the rumours of part C. */
-import { eventOf, type NodeId, type Ref, type Rule, sharedOptions, typed, Violation } from '#course';
+import {
+  eventOf,
+  type Micros,
+  type NodeId,
+  type Ref,
+  type Rule,
+  sharedOptions,
+  toMillis,
+  typed,
+  Violation,
+} from '#course';
 import { ruleOf, table } from './entries.ts';
 import type { CycleTypes } from './protocols.ts';
 
@@ -27,8 +37,8 @@ interface Beginning {
 const many = 50;
 
 /** How many cycles have elapsed. */
-const cyclesAt = ({ period }: Beginnings, { cycles }: Beginning, at: number): number =>
-  period === null ? cycles : at / 1000 / period;
+const cyclesAt = ({ period }: Beginnings, { cycles }: Beginning, at: Micros): number =>
+  period === null ? cycles : toMillis(at) / period;
 
 const often = (every: number) => (every === 1 ? 'in every cycle' : `every ${every} cycles`);
 

@@ -2,7 +2,18 @@
  * Part D: a site keeps a certificate for its full lifetime. Discarding one too early rarely brings its item back in the
  * same run, so this rule tracks the certificate itself. Only for worlds whose clocks all show the true time.
  */
-import { entry, type Facts, type NodeId, type Property, type Ref, sharedOptions, typed, Violation } from '#course';
+import {
+  entry,
+  type Facts,
+  type Millis,
+  type NodeId,
+  type Property,
+  type Ref,
+  sharedOptions,
+  toMillis,
+  typed,
+  Violation,
+} from '#course';
 import type { Entry, Stamp } from '../../messages.ts';
 import { grace, type Lifetimes } from './certificates.ts';
 import { changeOf, compare, entriesOf, named, ruleOf, table } from './entries.ts';
@@ -39,10 +50,10 @@ interface Retention extends Lifetimes {
 const slotOf = ({ slots }: Retention, site: NodeId, key: string): Slot =>
   entry(slots[site] ?? {}, key, { stamp: 'none', latest: 0, sure: null });
 
-const isActive = ({ tau1 }: Retention, activated: number, now: number): boolean => now < activated + tau1 - grace;
+const isActive = ({ tau1 }: Retention, activated: number, now: Millis): boolean => now < activated + tau1 - grace;
 
 /** The certificate that the site must have now, active or dormant. */
-const required = (state: Retention, { sure }: Slot, now: number): Slot['sure'] =>
+const required = (state: Retention, { sure }: Slot, now: Millis): Slot['sure'] =>
   sure !== null && isActive(state, sure.activated + (sure.retains ? state.tau2 : 0), now) ? sure : null;
 
 /** Positive if the stamp is later than the slot's. */
@@ -57,7 +68,7 @@ function sees(
 ): void {
   const { key, value, stamp, activated = 0, sites = [] } = seen;
   const slot = slotOf(state, node, key);
-  const now = at / 1000;
+  const now = toMillis(at);
   if (order(state, stamp, slot) > 0) Object.assign(slot, { stamp, sure: null });
   if (value !== null) return;
   slot.latest = Math.max(slot.latest, activated);
@@ -70,7 +81,7 @@ function noteStored(state: Retention, slot: Slot, stamp: Stamp): void {
 }
 
 /** An item has arrived. If the certificate could be either active or dormant, both activations are acceptable. */
-function maybeAwakens(state: Retention, slot: Slot, now: number, ref: Ref): void {
+function maybeAwakens(state: Retention, slot: Slot, now: Millis, ref: Ref): void {
   const sure = required(state, slot, now);
   if (sure !== null) state.exercised = true;
   if (sure !== null && isActive(state, sure.activated, now)) return;
@@ -80,7 +91,7 @@ function maybeAwakens(state: Retention, slot: Slot, now: number, ref: Ref): void
 }
 
 /** A certificate has arrived. It must not awaken a dormant one, but that mistake is left to `certificates-on-time`. */
-function maybeRoused(state: Retention, slot: Slot, now: number): void {
+function maybeRoused(state: Retention, slot: Slot, now: Millis): void {
   if (slot.sure === null || !isActive(state, slot.sure.activated, now)) slot.latest = now;
 }
 
@@ -121,24 +132,29 @@ const kept: Property<Retention, CertificateTypes> = {
     request(state, fact) {
       const change = changeOf(fact.request, fact);
       if (change !== undefined)
-        Object.assign(slotOf(state, fact.node, change.key), { stamp: 'unknown', latest: fact.at / 1000, sure: null });
+        Object.assign(slotOf(state, fact.node, change.key), {
+          stamp: 'unknown',
+          latest: toMillis(fact.at),
+          sure: null,
+        });
       return state;
     },
     deliver(state, fact) {
       for (const seen of entriesOf(fact.message)) {
-        if (seen.value === null) maybeRoused(state, slotOf(state, fact.node, seen.key), fact.at / 1000);
+        if (seen.value === null) maybeRoused(state, slotOf(state, fact.node, seen.key), toMillis(fact.at));
         sees(state, seen, fact);
-        if (seen.value !== null) maybeAwakens(state, slotOf(state, fact.node, seen.key), fact.at / 1000, fact.ref);
+        if (seen.value !== null) maybeAwakens(state, slotOf(state, fact.node, seen.key), toMillis(fact.at), fact.ref);
       }
       return state;
     },
     crash(state, { node, at }) {
       // The crash may have interrupted the handler that would have stored the certificate.
-      for (const slot of Object.values(state.slots[node] ?? {})) if (slot.sure?.since === at / 1000) slot.sure = null;
+      for (const slot of Object.values(state.slots[node] ?? {}))
+        if (slot.sure?.since === toMillis(at)) slot.sure = null;
       return state;
     },
     send(state, fact) {
-      const now = fact.at / 1000;
+      const now = toMillis(fact.at);
       for (const sent of entriesOf(fact.message)) {
         sees(state, sent, fact);
         const { key, value, activated = 0 } = sent;
@@ -158,7 +174,7 @@ const kept: Property<Retention, CertificateTypes> = {
     output(state, { node, value: output, at, ref }) {
       if (output.type !== 'stored') return state;
       const slot = slotOf(state, node, output.key);
-      const sure = required(state, slot, at / 1000);
+      const sure = required(state, slot, toMillis(at));
       if (sure !== null && order(state, output.stamp, slot) < 0)
         return new Violation(`${had(node, output.key, sure)}, but stores the older ${named(output)}.`, sure.ref, ref);
       noteStored(state, slot, output.stamp);
@@ -197,13 +213,13 @@ export const certificatesAreCounted = property<Retention>({
       let all = 0;
       let active = 0;
       for (const [key, slot] of Object.entries(state.slots[node] ?? {})) {
-        const sure = required(state, slot, at / 1000);
+        const sure = required(state, slot, toMillis(at));
         if (sure === null) continue;
         all++;
-        if (isActive(state, sure.activated, at / 1000)) active++;
+        if (isActive(state, sure.activated, toMillis(at))) active++;
         if (active <= certificates && all <= certificates + dormant) continue;
         const because =
-          `${had(node, key, sure)}. At ${Math.floor(at / 1000)} ms its status counts ${certificates} active and ` +
+          `${had(node, key, sure)}. At ${Math.floor(toMillis(at))} ms its status counts ${certificates} active and ` +
           `${dormant} dormant; there must be at least ${all} in total, ${active} of them active.`;
         return new Violation(because, sure.ref, ref);
       }

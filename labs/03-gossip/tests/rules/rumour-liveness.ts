@@ -2,7 +2,17 @@
  * Part C: a rumour starts to spread, and it stops. These rules leave a site plenty of time, because `rumour-cycles`
  * judges the exact cycle. They count periods of time, so they also hold for sites with their own timers.
  */
-import { entry, type Facts, type NodeId, type Ref, sharedOptions, typed, Violation } from '#course';
+import {
+  entry,
+  type Facts,
+  type Micros,
+  type NodeId,
+  type Ref,
+  sharedOptions,
+  toMillis,
+  typed,
+  Violation,
+} from '#course';
 import type { RumourOptions } from '../../messages.ts';
 import { table } from './entries.ts';
 import type { RumourTypes } from './protocols.ts';
@@ -20,8 +30,8 @@ interface Periods {
 
 const none = (): Periods => ({ count: 0, last: -1 });
 
-function countIn(periods: Periods, { period }: RumourOptions, at: number): number {
-  const current = Math.floor(at / 1000 / period);
+function countIn(periods: Periods, { period }: RumourOptions, at: Micros): number {
+  const current = Math.floor(toMillis(at) / period);
   if (current !== periods.last) periods.count++;
   periods.last = current;
   return periods.count;

@@ -1,5 +1,5 @@
 /** Part C: the metrics of an epidemic (§1.4). A single update is injected before cycle 1 in a world of rounds. */
-import { type Metric, type NodeId, type Rule, type StatisticalTest, statisticalTest, typed } from '#course';
+import { type Metric, type NodeId, type Rule, type StatisticalTest, statisticalTest, toMillis, typed } from '#course';
 import type { RumourOptions } from '../../messages.ts';
 import { type RumourTypes, rumours } from './protocols.ts';
 import { hop, period, rounds, sites, update } from './worlds.ts';
@@ -47,7 +47,7 @@ const fold = typed<RumourTypes>().fold({
   initial: (): Epidemic => ({ reached: {}, sent: 0 }),
   on: {
     output(state, { node, value, at }) {
-      if (value.type === 'stored') state.reached[node] ??= Math.floor(at / 1000 / period);
+      if (value.type === 'stored') state.reached[node] ??= Math.floor(toMillis(at) / period);
       return state;
     },
     send(state, { node, to, message: rumour }) {

@@ -3,7 +3,17 @@
  * on the network or the design. It applies to worlds with fast disks and no message loss (after healing, if the world
  * heals).
  */
-import { type NodeId, type PropertyContext, type Ref, type Rule, Violation } from '#course';
+import {
+  type Micros,
+  micros,
+  millisBetween,
+  type NodeId,
+  type PropertyContext,
+  type Ref,
+  type Rule,
+  toMillis,
+  Violation,
+} from '#course';
 import { lastIndexOf, type ReplicationStatus } from '#lab/shared/raft';
 import { Matches } from './commits.ts';
 import { logRule, optionsOf, type RaftFacts, type ReplicationTypes } from './log-rule.ts';
@@ -27,11 +37,11 @@ class Network {
   private silence = 0;
   private since = 0;
 
-  /** The total time for which no message has been in flight, in µs. */
-  silenceAt(at: number): number {
+  /** The total time for which no message has been in flight. */
+  silenceAt(at: Micros): Micros {
     if (this.underWay.size === 0) this.silence += at - this.since;
     this.since = at;
-    return this.silence;
+    return micros(this.silence);
   }
 
   sent(fact: RaftFacts['send']): void {
@@ -58,7 +68,7 @@ interface Cluster {
    * a leader's entries are acknowledged, and stops when its term ends or a message arrives out of order. Null while
    * nothing is being timed.
    */
-  timed: Map<string, { readonly ref: Ref; readonly silence: number }> | null;
+  timed: Map<string, { readonly ref: Ref; readonly silence: Micros }> | null;
 }
 
 /** Whatever has happened before, a leader must be back to full speed once its followers have caught up. */
@@ -90,7 +100,7 @@ export const commandsNotDeferred = logRule({
       // Allow two heartbeats to recover what was lost before the network healed.
       if (
         cluster.timed === null &&
-        at / 1000 > (context.healAt ?? 0) + 2 * optionsOf(context, node).heartbeatInterval
+        toMillis(at) > (context.healAt ?? 0) + 2 * optionsOf(context, node).heartbeatInterval
       ) {
         const last = lastIndexOf(log);
         const done = [node, ...memory.followersWith(last, status.term)];
@@ -105,7 +115,7 @@ export const commandsNotDeferred = logRule({
       const key = `${about.seq} ${about.client}`;
       const asked = timed.get(key);
       if (asked === undefined || !timed.delete(key)) return false;
-      const deferred = (network.silenceAt(at) - asked.silence) / 1000;
+      const deferred = millisBetween(asked.silence, network.silenceAt(at));
       const { heartbeatInterval } = optionsOf(context, node);
       if (deferred <= heartbeatInterval / 2 + 1) return true;
       const because =

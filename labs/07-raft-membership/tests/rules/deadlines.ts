@@ -2,7 +2,7 @@
  * The handout's deadlines, as properties that a storm can check. Each allows the longest time that applies to any of
  * its cases; the scenarios check the exact limits. Each takes the rule that a violation counts against.
  */
-import { type NodeId, optionsAt, type Ref, type Rule, typed, Violation } from '#course';
+import { type Micros, millisBetween, type NodeId, optionsAt, type Ref, type Rule, typed, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { isLeaving } from './quorums.ts';
 import { describeRequest, leaderRule, type MembershipTypes, statusIn } from './requests.ts';
@@ -81,7 +81,7 @@ interface Serving {
   /** A leader that is a voter. */
   leader: NodeId | null;
   /** The first request of each kind since the last success. */
-  readonly waiting: Map<Sender, { readonly at: number; readonly ref: Ref }>;
+  readonly waiting: Map<Sender, { readonly at: Micros; readonly ref: Ref }>;
   exercised: boolean;
 }
 
@@ -122,7 +122,7 @@ export const leaderServes = (rule: Rule) =>
           'id' in request
             ? `has not carried out ${describeRequest(request)}, which the operator keeps requesting`
             : `has not served a single ${sender}`;
-        const ms = Math.round((at - first.at) / 1000);
+        const ms = Math.round(millisBetween(first.at, at));
         return new Violation(`${node} has led a healthy cluster for ${ms} ms, but ${fails}.`, first.ref, ref);
       },
       send: (state, { message }) => (message.type === 'timeoutNow' ? served(state, 'operator') : state),

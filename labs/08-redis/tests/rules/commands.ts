@@ -1,5 +1,5 @@
 /** Part A: what a server tells its clients. */
-import { type Handler, type Moment, showMs as ms, type NodeId, NodeMonitor, ROUNDING } from '#course';
+import { type Handler, type Moment, millis, showMs as ms, type NodeId, NodeMonitor, ROUNDING } from '#course';
 import type { CommandOf, Position, Reply } from '../../messages.ts';
 import { list, showRole, valueIn } from './common.ts';
 import type { ServerTypes } from './protocol.ts';
@@ -108,7 +108,11 @@ export class CommandMonitor extends NodeMonitor<ServerTypes, null, RuleId> {
     const why = reign === this.reign ? 'which had enough replicas' : 'although it was no longer a master';
     this.deadline('wait-answered', isOver, this.periods(1), `answer wait ${id}, ${why}`);
     if (this.age(wait) > timeout + this.periods(1) && !this.isWaking)
-      this.fail('wait-answered', `let wait ${id} block for ${ms(this.age(wait))} instead of ${ms(timeout)}`, wait);
+      this.fail(
+        'wait-answered',
+        `let wait ${id} block for ${ms(this.age(wait))} instead of ${ms(millis(timeout))}`,
+        wait,
+      );
   }
 
   private judgeWait(wait: Wait, reply: Reply): void {

@@ -1,5 +1,19 @@
 /** The rules of part B. They look at what clients are told, at the leases, and at the contents of the replicas. */
-import { entry, type Facts, type NodeId, optionsAt, own, type Ref, type Rule, showMs, typed, Violation } from '#course';
+import {
+  entry,
+  type Facts,
+  type Micros,
+  micros,
+  millisBetween,
+  type NodeId,
+  optionsAt,
+  own,
+  type Ref,
+  type Rule,
+  showMs,
+  typed,
+  Violation,
+} from '#course';
 import type { Replica } from '../../messages.ts';
 import type { GfsTypes } from './protocols.ts';
 
@@ -157,7 +171,7 @@ export const reReplicated = property<Chunk>({
 interface Leases {
   /** In µs, like `endsAt`. */
   readonly length: number;
-  readonly granted: { node: NodeId; version: number; endsAt: number; ref: Ref }[];
+  readonly granted: { node: NodeId; version: number; endsAt: Micros; ref: Ref }[];
   readonly versions: { [node: NodeId]: number };
   /** The appends that have been given an offset. */
   readonly ordered: { [append: string]: true };
@@ -193,11 +207,12 @@ export const onePrimary = property<Leases>({
       if (message.type === 'lease') {
         const rival = state.granted.find((it) => it.node !== to && it.endsAt > at + SLACK && !isOutdated(it));
         if (rival !== undefined) {
-          const early = showMs(rival.endsAt - at);
+          const early = showMs(millisBetween(at, rival.endsAt));
           return new Violation(`${to} is granted a lease ${early} before ${rival.node}'s ends.`, rival.ref, ref);
         }
-        if (lease) Object.assign(lease, { endsAt: at + state.length, ref });
-        else state.granted.push({ node: to, version, endsAt: at + state.length, ref });
+        const endsAt = micros(at + state.length);
+        if (lease) Object.assign(lease, { endsAt, ref });
+        else state.granted.push({ node: to, version, endsAt, ref });
         return state;
       }
       const append = `${node} ${version} ${message.offset} ${message.record.id}`;
@@ -206,8 +221,9 @@ export const onePrimary = property<Leases>({
       const acts = `${node} gives ${message.record.id} an offset in version ${version}`;
       if (lease === undefined) return new Violation(`${acts}, for which it has no lease.`, ref, ref);
       if (isOutdated(lease)) return new Violation(`${acts}, which is no longer its own version.`, lease.ref, ref);
-      const late = at - lease.endsAt;
-      return late > SLACK ? new Violation(`${acts}, ${showMs(late)} after its lease ended.`, lease.ref, ref) : state;
+      if (at - lease.endsAt <= SLACK) return state;
+      const late = showMs(millisBetween(lease.endsAt, at));
+      return new Violation(`${acts}, ${late} after its lease ended.`, lease.ref, ref);
     },
   },
 });

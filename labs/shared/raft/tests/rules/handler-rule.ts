@@ -5,11 +5,16 @@
  */
 import {
   type Facts,
+  type Micros,
+  type Millis,
+  millisBetween,
   type NodeId,
+  type OrPlain,
   optionsAt,
   type PropertyContext,
   type Ref,
   type Rule,
+  showMs,
   typed,
   Violation,
 } from '#course';
@@ -22,8 +27,8 @@ const { property } = typed<RaftTypes>();
 
 /** A handler starts at `began` and ends at `at`, in µs. The two differ when the disk is slow. */
 export interface Moment {
-  readonly began: number;
-  readonly at: number;
+  readonly began: Micros;
+  readonly at: Micros;
   readonly ref: Ref;
 }
 
@@ -217,14 +222,14 @@ type Timed = Pick<Server, 'options' | 'resumed'>;
 const margin = (ms: number, { options }: Timed): number => options.heartbeatInterval / 2 + 2 * DRIFT * ms;
 
 /** Whether clearly less than `ms` have passed between two moments. */
-export const isWithin = (ms: number, since: Moment, now: Moment, server: Timed): boolean =>
-  (now.at - since.began) / 1000 < ms - margin(ms, server);
+export const isWithin = (ms: OrPlain<Millis>, since: Moment, now: Moment, server: Timed): boolean =>
+  millisBetween(since.began, now.at) < ms - margin(ms, server);
 
 /** Whether clearly more than `ms` have passed. After a pause the wait starts over. */
-export const isOverdue = (ms: number, since: Moment, now: Moment, server: Timed): boolean =>
+export const isOverdue = (ms: OrPlain<Millis>, since: Moment, now: Moment, server: Timed): boolean =>
   (now.at - Math.max(since.at, server.resumed)) / 1000 > ms + margin(ms, server);
 
-export const elapsed = (since: Moment, now: Moment): string => `${Math.round((now.at - since.at) / 1000)} ms`;
+export const elapsed = (since: Moment, now: Moment): string => showMs(millisBetween(since.at, now.at));
 
 /** A server that believes a leader to be alive may ignore candidates, whatever its options say (thesis §4.2.3). */
 export const maySayNo = (handler: Handler, server: Server): boolean =>

@@ -1,5 +1,5 @@
 /** A leader maintains its authority with heartbeats, and a healthy cluster has a leader (§5.2). */
-import { type NodeId, typed, Violation } from '#course';
+import { millisBetween, type NodeId, typed, Violation } from '#course';
 import { isMember, isQuorum } from './configurations.ts';
 import {
   becomesLeader,
@@ -139,7 +139,7 @@ export const fewMessages = handlerRule({
       const sent = memory.get(to) ?? [];
       memory.set(to, sent);
       const first = sent.push(handler) > REQUESTS_MAX ? sent.shift() : undefined;
-      if (first === undefined || (at - first.at) / 1000 >= INTERVALS * options.heartbeatInterval) continue;
+      if (first === undefined || millisBetween(first.at, at) >= INTERVALS * options.heartbeatInterval) continue;
       const because =
         `${node} sends ${to} ${REQUESTS_MAX + 1} requests in ${elapsed(first, handler)}. ` +
         `Its heartbeat interval is ${options.heartbeatInterval} ms.`;

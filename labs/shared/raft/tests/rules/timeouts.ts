@@ -1,5 +1,5 @@
 /** The election timer: what must reset it, what must not, and how long it runs (§5.2). */
-import { type Rule, Violation } from '#course';
+import { millisBetween, type Rule, Violation } from '#course';
 import { isAlone, isVoter } from './configurations.ts';
 import {
   beginsTerm,
@@ -154,7 +154,7 @@ const spread = (rule: Rule, isEnough: (least: number, most: number, options: Ser
     judge(handler, { memory, options }) {
       if (!timesOut(handler)) return false;
       const { timeouts } = memory;
-      if (memory.last !== null) timeouts.push(Math.round((handler.at - memory.last.at) / 1000));
+      if (memory.last !== null) timeouts.push(Math.round(millisBetween(memory.last.at, handler.at)));
       memory.last = handler;
       if (timeouts.length !== DRAWS) return false;
       const least = Math.min(...timeouts);
