@@ -23,6 +23,7 @@ export {
   type Drawing,
   type EarlierRule,
   type Fold,
+  Overdue,
   type Property,
   type PropertyContext,
   property,

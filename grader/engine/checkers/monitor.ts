@@ -5,7 +5,7 @@
  */
 import type { NodeId } from '#contract';
 import type { FactKind, Facts, JsonTypes, ProtocolTypes } from '../trace/facts.ts';
-import type { AnyProperty, PropertyContext, Rule, Violation } from './property.ts';
+import type { AnyProperty, Overdue, PropertyContext, Rule, Violation } from './property.ts';
 
 /** What started a handler, and what it did. A timer or a boot has neither a request nor a message. */
 export interface Handler<T extends ProtocolTypes = JsonTypes> {
@@ -46,7 +46,7 @@ export interface Findings<Id extends string = string> {
 
 /** Either an invariant with its `goal`, or a liveness property that asks the monitor what is `missing` at the end. */
 export type MonitoredRule<M> = Omit<Rule, 'id'> &
-  ({ readonly goal: string } | { readonly missing: (monitor: M) => string | undefined });
+  ({ readonly goal: string } | { readonly missing: (monitor: M) => Overdue | undefined });
 
 const newHandler = () => ({ request: null, from: '', message: null, sends: [], outputs: [] });
 type Draft = { -readonly [K in keyof Handler]: Handler[K] } & { sends: Facts['send'][]; outputs: Facts['output'][] };

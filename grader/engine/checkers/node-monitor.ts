@@ -7,7 +7,7 @@ import { type Millis, millis, type OrPlain, showMs, toMillis } from '../base/tim
 import type { Ref } from '../trace/events.ts';
 import type { Facts, ProtocolTypes } from '../trace/facts.ts';
 import type { Findings, Handler, Monitor } from './monitor.ts';
-import { type PropertyContext, Violation } from './property.ts';
+import { Overdue, type PropertyContext, Violation } from './property.ts';
 
 /** The margin for comparing times, because timers and clocks round to microseconds. */
 export const ROUNDING = 0.01;
@@ -97,6 +97,12 @@ export abstract class NodeMonitor<
     this.findings.violated(rule, new Violation(`${this.self} ${predicate}.`, since.ref, this.now.ref));
   }
 
+  /** Like `fail`, for something that the node has not done. See `Awaited` for `duty`. */
+  protected overdue(rule: RuleId, predicate: string, duty: string, since: Moment): void {
+    const awaited = { nodes: [this.self], duty, since: since.ref };
+    this.findings.violated(rule, new Overdue(`${this.self} ${predicate}.`, awaited));
+  }
+
   protected exercised(rule: RuleId): void {
     this.findings.exercised(rule);
   }
@@ -107,7 +113,8 @@ export abstract class NodeMonitor<
     const since = this.duties.get(duty);
     if (!isDue) this.duties.delete(duty);
     else if (since === undefined) this.duties.set(duty, this.now);
-    else if (this.age(since) > limit) this.fail(rule, `had ${showMs(this.age(since))}, but did not ${duty}`, since);
+    else if (this.age(since) > limit)
+      this.overdue(rule, `had ${showMs(this.age(since))}, but did not ${duty}`, duty, since);
   }
 
   /** Fails after a gap of 1.5 periods. Call it before adding the handler's messages to `told`. */
@@ -115,7 +122,7 @@ export abstract class NodeMonitor<
     for (const to of recipients) {
       const last = this.told.get(to) ?? this.boot;
       if (to !== this.self && this.now.at - Math.max(last.at, this.resumedAt) > this.periods(1.5))
-        this.fail(rule, `sent ${to} no ${what} for ${showMs(this.age(last))}`, last);
+        this.overdue(rule, `sent ${to} no ${what} for ${showMs(this.age(last))}`, `send ${to} its next ${what}`, last);
     }
   }
 }
@@ -124,6 +131,8 @@ export abstract class NodeMonitor<
 export abstract class PerNode<T extends ProtocolTypes, RuleId extends string> implements Monitor<T> {
   /** The nodes that are up. */
   readonly statuses = new Map<NodeId, T['status']>();
+  /** The event in which each node last changed its status or crashed. */
+  readonly changes = new Map<NodeId, Ref>();
   private readonly running = new Map<NodeId, readonly Monitor<T>[]>();
   protected readonly context: PropertyContext<T>;
   protected readonly findings: Findings<RuleId>;
@@ -141,7 +150,10 @@ export abstract class PerNode<T extends ProtocolTypes, RuleId extends string> im
   }
 
   handled(fact: Facts<T>['handled'], handler: Handler<T>): void {
-    if (fact.after !== fact.before) this.statuses.set(fact.node, fact.after);
+    if (fact.after !== fact.before) {
+      this.statuses.set(fact.node, fact.after);
+      this.changes.set(fact.node, fact.ref);
+    }
     for (const it of this.monitorsOf(fact.node)) it.handled(fact, handler);
   }
 
@@ -149,6 +161,7 @@ export abstract class PerNode<T extends ProtocolTypes, RuleId extends string> im
     for (const it of this.monitorsOf(fact.node)) it.crashed(fact, handler);
     this.running.delete(fact.node);
     this.statuses.delete(fact.node);
+    this.changes.set(fact.node, fact.ref);
   }
 
   resumed(fact: Facts['resume']): void {

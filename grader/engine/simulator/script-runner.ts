@@ -4,6 +4,7 @@
  */
 import type { Json } from '#contract';
 import { toMicros } from '../base/time.ts';
+import type { Awaited } from '../trace/awaited.ts';
 import { type Ref, refOf } from '../trace/events.ts';
 import type { Facts } from '../trace/facts.ts';
 import { release } from './apply-effect.ts';
@@ -146,12 +147,8 @@ export class ScriptRunner implements Director {
     this.after(step.within, () => {
       const { world } = this;
       if (step.kind === 'expect') {
-        world.outcome = {
-          kind: 'unexpected',
-          because: step.sentence,
-          first: this.lastRef,
-          second: refOf(Math.max(0, world.event), 0),
-        };
+        const awaited: Awaited = { ...dutyOf(step.what), since: this.lastRef === 0 ? 'start' : this.lastRef };
+        world.outcome = { kind: 'overdue', because: step.sentence, awaited };
       } else if (step.kind === 'given') {
         world.outcome = { kind: 'not-given', because: step.sentence };
       }
@@ -214,6 +211,24 @@ export class ScriptRunner implements Director {
       else if (action.kind !== 'discard') release(this.world, item.sent, item.ref);
     }
     this.heldBack = stillHeld;
+  }
+}
+
+/** A predicate cannot be put into words, so the step's sentence has to say what "the expected" means. */
+function dutyOf(what: Watch): Pick<Awaited, 'nodes' | 'duty'> {
+  switch (what.kind) {
+    case 'sent':
+    case 'delivered': {
+      const { from = [], to, type = 'message' } = what.match;
+      const receivers = to === undefined ? '' : ` to ${[to].flat().join(' or ')}`;
+      return { nodes: [from].flat(), duty: `send the expected ${[type].flat().join(' or ')}${receivers}` };
+    }
+    case 'output':
+      return { nodes: what.node === undefined ? [] : [what.node], duty: 'produce the expected output' };
+    case 'status':
+      return { nodes: [what.node], duty: 'reach the expected status' };
+    default:
+      return what satisfies never;
   }
 }
 

@@ -6,6 +6,7 @@ import type { Json, NodeId } from '#contract';
 import { finish, mix, unit } from '../base/draw.ts';
 import { Heap } from '../base/heap.ts';
 import { micros, toMicros } from '../base/time.ts';
+import type { Awaited } from '../trace/awaited.ts';
 import type { NodeError, Ref, TraceEffect, TraceEvent } from '../trace/events.ts';
 import type { FactKind, Facts } from '../trace/facts.ts';
 import type { NodeBackend, WorldView } from './backend.ts';
@@ -33,12 +34,14 @@ export interface WorldSetup {
 
 /** How a run ended. */
 export type Outcome =
-  /** `again`: this many steps at the end may repeat forever. */
-  | { readonly kind: 'finished'; readonly again?: number }
+  /** `again`: this many steps at the end may repeat forever. `from` is the number of their first event. */
+  | { readonly kind: 'finished'; readonly again?: { readonly steps: number; readonly from: number } }
   /** The observer ended the run. */
   | { readonly kind: 'stopped' }
   | { readonly kind: 'node-error'; readonly node: NodeId; readonly event: number; readonly nodeError: NodeError }
-  /** An `expect` or `never` of the script did not hold. */
+  /** An `expect` of the script timed out. */
+  | { readonly kind: 'overdue'; readonly because: string; readonly awaited: Awaited }
+  /** A `never` of the script did not hold. */
   | { readonly kind: 'unexpected'; readonly because: string; readonly first: Ref; readonly second: Ref }
   /** A `given` of the script never happened. */
   | { readonly kind: 'not-given'; readonly because: string }

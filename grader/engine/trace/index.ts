@@ -6,6 +6,7 @@
  * To add a kind of event, start in `events.ts`: the compiler then points to every place that needs a description or a
  * symbol for it. `views/reports/index.ts` describes how a counterexample reaches the screen.
  */
+export { type Awaited, isFault } from './awaited.ts';
 export { type ClientLines, clientLines } from './client-lines.ts';
 export {
   describeChanges,

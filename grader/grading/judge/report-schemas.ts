@@ -65,6 +65,25 @@ const Call = Type.Object(
 );
 export type Call = Static<typeof Call>;
 
+/** What a run waited for in vain (`Awaited` in `engine/trace/awaited.ts`), and what was pending when it ended. */
+const Wait = Type.Object(
+  {
+    nodes: Type.Array(Type.String()),
+    duty: Type.String(),
+    /** The number of the event with which the wait began; null if it began with the run. */
+    since: nullable(Type.Integer()),
+    /** When the run ended; null if its timers do not follow the clock, as in a model check. */
+    endMicros: nullable(Type.Number()),
+    /** In a model check: the events from this number on can repeat forever. */
+    cycleFrom: Type.Optional(Type.Integer()),
+    timers: Type.Array(Type.Object({ node: Type.String(), name: Type.String(), dueMicros: Type.Number() }, closed)),
+    /** The refs of the sends whose messages are still on their way, or held back by the test. */
+    inFlight: Type.Array(Type.Integer()),
+  },
+  closed,
+);
+export type Wait = Static<typeof Wait>;
+
 export const Counterexample = Type.Object(
   {
     /** The property or rule; null for an exception, a refused value, a Todo. */
@@ -84,6 +103,8 @@ export const Counterexample = Type.Object(
     /** How the run was shrunk; null if it was not. */
     shrunk: nullable(Type.Object({ fromEvents: Type.Integer(), replays: Type.Integer() }, closed)),
     facts: Type.Array(FactText),
+    /** Set if the failure is that something did not happen. `facts` then cites where the wait began. */
+    wait: Type.Optional(Wait),
     nodes: Type.Array(Type.String()),
     /** The run up to the violation; empty for a property test. */
     events: Type.Array(

@@ -8,6 +8,7 @@ import { ruleClasses } from '#engine';
 import { Counterexample, closed, Ids, nullable, OpenedRun, oneOf, Where } from './report-schemas.ts';
 import { reasons, verdicts } from './verdict.ts';
 
+export type { Wait } from './report-schemas.ts';
 export { Counterexample, OpenedRun };
 
 export const Verdict = oneOf(...verdicts);

@@ -1,7 +1,8 @@
 /** Tiny programs with their properties, correct and wrong: small enough for the reference search. */
+
 import type { NodeConstructor, NodeId } from '#contract';
 import type { AnyWorkload } from '#engine';
-import { property, Violation } from '#engine';
+import { Overdue, property, Violation } from '#engine';
 
 type Word = { readonly type: string; readonly n?: number };
 
@@ -67,7 +68,8 @@ export const reportedInTheEnd = property({
   kind: 'eventually',
   initial: () => ({ reports: 0 }),
   on: { output: ({ reports }) => ({ reports: Math.min(1, reports + 1) }) },
-  missing: ({ reports }) => (reports > 0 ? undefined : 'nobody reported'),
+  missing: ({ reports }) =>
+    reports > 0 ? undefined : new Overdue('nobody reported', { nodes: [], duty: 'report', since: 'start' }),
 });
 
 /** A token goes round; each node may use it once. `wrong` passes it on and keeps it. */

@@ -36,10 +36,10 @@ export class PathDirector implements Director {
   private messages: InFlight[] = [];
   private readonly pending = new Map<NodeId, Asked[]>();
   private readonly wakes: string[] = [];
-  /** How many of the latest steps were followed without a gap. */
-  private followed = 0;
-  /** How many steps may repeat forever after the path. */
-  private again: number | undefined;
+  /** The latest steps that were followed without a gap, each as the number of its first event. */
+  private followed: number[] = [];
+  /** The steps that may repeat forever after the path. */
+  private again: { readonly steps: number; readonly from: number } | undefined;
   /** For each node, by index: the timers that have fired since its last non-timer event. */
   private readonly fired: Set<string>[] = [];
 
@@ -113,10 +113,12 @@ export class PathDirector implements Director {
     const { world } = this;
     if (world.outcome !== undefined) return;
     if (step.kind === 'again') {
-      this.again = step.steps <= this.followed ? step.steps : undefined;
+      const from = this.followed.at(-step.steps);
+      this.again = from === undefined ? undefined : { steps: step.steps, from };
       return;
     }
-    this.followed = this.follow(step) ? this.followed + 1 : 0;
+    this.followed.push(world.event + 1);
+    if (!this.follow(step)) this.followed = [];
     for (const { id, up } of world.states) if (!up) this.cancelWork(id);
   }
 

@@ -138,7 +138,7 @@ export class Observers {
     const property = this.properties[place] as AnyProperty; // an index of `properties`
     if (this.partOf(observers, place) === VIOLATED) return undefined;
     return guarded(`The property ${property.id}`, 'the end', () => {
-      if (property.kind === 'eventually') return property.missing(this.foldState(observers, place));
+      if (property.kind === 'eventually') return property.missing(this.foldState(observers, place))?.because;
       const found = 'atEnd' in property ? property.atEnd?.(this.foldState(observers, place)) : undefined;
       return found instanceof Violation ? found.because : found;
     });

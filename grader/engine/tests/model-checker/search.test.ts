@@ -1,4 +1,5 @@
 /** The options of a search and how it ends: stages and bounds. */
+
 import { describe, expect, test } from 'vitest';
 import type { Json } from '#contract';
 import { exploreModel, exploreReference, nodeRunnerOf, saidBy } from '#dev/model-checking/explored';
@@ -6,6 +7,7 @@ import * as odd from '#dev/model-checking/odd-models';
 import { before, nodes, type Part, program } from '#dev/model-checking/parts';
 import * as small from '#dev/model-checking/small-models';
 import { counter, lock, lockers, type SmallProgram, smallWorlds } from '#dev/model-checking/small-worlds';
+import { Overdue } from '#engine';
 import type { ModelCheck } from '../../model-checker/explore.ts';
 import type { WorldModel } from '../../model-checker/model.ts';
 import type { NodeRunner } from '../../model-checker/nodes/node-runner.ts';
@@ -196,7 +198,10 @@ test('a node gets the requests of the workload in the order of `after`', () => {
 
 test('a repeated message that changes nothing does not keep a state from being at rest', () => {
   const { program, model } = world('ping-pong');
-  const never = { ...small.reportedInTheEnd, missing: () => 'everything' } as WorldModel['properties'][number];
+  const never = {
+    ...small.reportedInTheEnd,
+    missing: () => new Overdue('everything', { nodes: [], duty: 'do it', since: 'start' }),
+  } as WorldModel['properties'][number];
   const found = exploreModel({ ...model, network: 'set', properties: [never, odd.unbroken] }, program);
   expect([found.resting, saidBy(found).violated]).toEqual([3, { 'reported-in-the-end': 2 }]);
 });

@@ -598,7 +598,7 @@ describe('a script', () => {
     `);
   });
   test.each([
-    ['expect', 'unexpected'],
+    ['expect', 'overdue'],
     ['given', 'not-given'],
     ['may', undefined],
   ] as const)('a missing %s ends as %s', (kind, outcome) => {
@@ -618,7 +618,7 @@ describe('a script', () => {
       sentence: 'nothing is sent',
     };
     const { world } = play({ plan: {}, script: [...steps, missing] }, live());
-    expect(world.outcome).toMatchObject({ kind: 'unexpected', first: refOf(event, 0) });
+    expect(world.outcome).toMatchObject({ kind: 'overdue', awaited: { since: refOf(event, 0) } });
   });
   test('never: a violation when the fact happens', () => {
     const { world } = play(

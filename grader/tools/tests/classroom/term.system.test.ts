@@ -147,7 +147,7 @@ describe('a class', () => {
 
   test('shows who gains when a test is changed', async () => {
     const suite = read('labs/20-ring/tests/public.suite.ts');
-    edit('labs/20-ring/tests/public.suite.ts', 'missing: ([node]) => node &&', 'missing: ([node]) => undefined &&');
+    edit('labs/20-ring/tests/public.suite.ts', 'nodes.length === 0', 'nodes.length >= 0');
     expect(await run('class 20 class.zip')).toContain('Add --diff');
     expect(await run('class 20 class.zip --diff')).toContain(
       'Gained: 3. Lost: 0. Unchanged: 6. +40 Bob Wrong: 0 → 40 (A everybody-learns +40)',

@@ -4,6 +4,7 @@ import {
   type Micros,
   millisBetween,
   type NodeId,
+  Overdue,
   own,
   type Ref,
   showMs,
@@ -64,11 +65,12 @@ export const lostAskIsSentAgain = property<Asking>({
       const question = entry(state.questions, id, { node, at, ref, answered: false });
       if (question.ref === ref || question.answered) return state;
       if (at - question.at > toMicros(waitMax))
-        return new Violation(
-          `${node} waits ${showMs(millisBetween(question.at, at))} before asking ${id} again.`,
-          question.ref,
-          ref,
-        );
+        return new Overdue(`${node} waits ${showMs(millisBetween(question.at, at))} before asking ${id} again.`, {
+          nodes: [node],
+          duty: `ask ${id} again`,
+          since: question.ref,
+          until: ref,
+        });
       Object.assign(question, { at, ref });
       state.again = true;
       return state;
@@ -80,7 +82,7 @@ export const lostAskIsSentAgain = property<Asking>({
       const because =
         `${node} has no answer to ${id}, but does not ask again ` +
         `in the last ${showMs(millisBetween(at, until))} of the run.`;
-      return new Violation(because, ref, ref);
+      return new Overdue(because, { nodes: [node], duty: `ask ${id} again`, since: ref });
     }
     return undefined;
   },

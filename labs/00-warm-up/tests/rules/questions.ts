@@ -1,5 +1,16 @@
 /** The rules for your client. They only observe what happens between the nodes, and never look inside them. */
-import { entry, type Micros, type NodeId, own, type Ref, type Rule, toMillis, typed, Violation } from '#course';
+import {
+  entry,
+  type Micros,
+  type NodeId,
+  Overdue,
+  own,
+  type Ref,
+  type Rule,
+  toMillis,
+  typed,
+  Violation,
+} from '#course';
 import { answerFrom, type ByQuestion, toldTo, type WarmUpTypes } from './protocols.ts';
 
 const { property } = typed<WarmUpTypes>();
@@ -90,6 +101,7 @@ export const answerMatches = property<{ readonly server: NodeId; readonly open: 
 interface Waiting {
   readonly node: NodeId;
   readonly at: Micros;
+  readonly ref: Ref;
   /** The server's answer has reached the client … */
   arrived: boolean;
   /** … and the client has reported an answer. `answer-matches` checks that it is the same one. */
@@ -108,8 +120,8 @@ export const everyQuestionAnswered = property<{ readonly server: NodeId; readonl
   lecture: 'the-message-that-is-lost',
   initial: (context) => ({ server: toldTo(context).server, open: {} }),
   on: {
-    request: (state, { at, node, request }) => {
-      entry(state.open, request.id, { node, at, arrived: false, told: false });
+    request: (state, { at, ref, node, request }) => {
+      entry(state.open, request.id, { node, at, ref, arrived: false, told: false });
       return state;
     },
     deliver: (state, fact) => without(state, answerFrom(state.server, fact)?.id, 'arrived'),
@@ -118,9 +130,10 @@ export const everyQuestionAnswered = property<{ readonly server: NodeId; readonl
   missing: ({ open }) => {
     const [first, ...others] = Object.entries(open);
     if (first === undefined) return undefined;
-    const [id, { node, at }] = first;
+    const [id, { node, at, ref }] = first;
     const more = others.length === 0 ? '' : ` (and ${others.length} more)`;
-    return `${id}, which ${node} was asked at ${toMillis(at)} ms, was never answered${more}.`;
+    const because = `${id}, which ${node} was asked at ${toMillis(at)} ms, was never answered${more}.`;
+    return new Overdue(because, { nodes: [node], duty: `report the answer to ${id}`, since: ref });
   },
 });
 

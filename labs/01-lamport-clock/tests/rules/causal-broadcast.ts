@@ -3,7 +3,17 @@
  * *delivered*, not on what it had merely received. It may therefore overtake a broadcast that its sender was still
  * holding back.
  */
-import { entry, type Facts, type NodeId, own, type PropertyContext, type Ref, typed, Violation } from '#course';
+import {
+  entry,
+  type Facts,
+  type NodeId,
+  Overdue,
+  own,
+  type PropertyContext,
+  type Ref,
+  typed,
+  Violation,
+} from '#course';
 import { everyEventStamped, oneOutputPerEvent } from './event-outputs.ts';
 import { isPlayed, type VectorTypes } from './protocols.ts';
 import { vectorExactness } from './vector-clock.ts';
@@ -181,9 +191,10 @@ export const deliveredEverywhere = property<Owed>({
     const [late] = Object.entries(owed)
       .filter(([, { nodes }]) => nodes.length > 0)
       .sort(([, a], [, b]) => a.ref - b.ref);
-    return (
-      late && `${late[0]} has had time to arrive, but has still not been delivered at ${late[1].nodes.join(', ')}.`
-    );
+    if (late === undefined) return undefined;
+    const [id, { nodes, ref }] = late;
+    const because = `${id} has had time to arrive, but has still not been delivered at ${nodes.join(', ')}.`;
+    return new Overdue(because, { nodes, duty: `deliver ${id}`, since: ref });
   },
 });
 

@@ -1,5 +1,5 @@
 /** Parts A and C: how a process reports its events. */
-import { eventOf, type Facts, type NodeId, type Ref, typed, Violation } from '#course';
+import { eventOf, type Facts, type NodeId, Overdue, type Ref, typed, Violation } from '#course';
 import type { Vector } from '../../messages.ts';
 import { describe, type NamedEvent, received, requested, type Stamp, show } from './events.ts';
 import type { LogicalTypes } from './protocols.ts';
@@ -46,9 +46,13 @@ export const everyEventStamped = property<{ readonly nodes: readonly NodeId[]; r
     output: (state, { node, value }) =>
       value.type === 'event' ? settle(state, { node, kind: value.kind, id: value.id }) : state,
   },
-  missing: ({ due: [first] }) =>
-    first && `${describe(first)} ${first.to === undefined ? 'was never output' : `sent nothing to ${first.to}`}.`,
-  shownBy: ({ due: [first] }) => first?.ref,
+  missing({ due: [first] }) {
+    if (first === undefined) return undefined;
+    const { node, id, to, ref } = first;
+    const because = `${describe(first)} ${to === undefined ? 'was never output' : `sent nothing to ${to}`}.`;
+    const duty = to === undefined ? `output the event ${id}` : `send ${id} to ${to}`;
+    return new Overdue(because, { nodes: [node], duty, since: ref });
+  },
 });
 
 interface Stamped {

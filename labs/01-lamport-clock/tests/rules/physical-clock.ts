@@ -6,6 +6,7 @@ import {
   type Micros,
   millisBetween,
   type NodeId,
+  Overdue,
   optionsAt,
   type PropertyContext,
   type Ref,
@@ -146,6 +147,9 @@ interface Read {
   readonly ref: Ref;
 }
 
+const unanswered = ({ node, id, ref }: Read, because: string) =>
+  new Overdue(because, { nodes: [node], duty: `answer ${id}`, since: ref });
+
 export const everyReadAnswered = property<{ readonly tau: number; open: readonly Read[] }>({
   id: 'every-read-answered',
   class: 'liveness',
@@ -160,15 +164,15 @@ export const everyReadAnswered = property<{ readonly tau: number; open: readonly
       const [first] = state.open;
       state.open = [...state.open, { node, id: request.id, at, ref }];
       if (first === undefined || millisBetween(first.at, at) <= state.tau) return state;
-      return new Violation(`${first.node} has not answered the read request ${first.id} within τ.`, first.ref, ref);
+      return unanswered(first, `${first.node} has not answered the read request ${first.id} within τ.`);
     },
     output(state, { node, value }) {
       state.open = state.open.filter((it) => it.node !== node || it.id !== value.id);
       return state;
     },
   },
-  missing: ({ open: [first] }) => first && `${first.node} never answered the read request ${first.id}.`,
-  shownBy: ({ open: [first] }) => first?.ref,
+  missing: ({ open: [first] }) =>
+    first && unanswered(first, `${first.node} never answered the read request ${first.id}.`),
 });
 
 export const physicalRules = [

@@ -1,5 +1,5 @@
 /** Part A: each request is answered, and lost pages are reported. */
-import { eventOf, type Fold, own, type Ref, typed, Violation } from '#course';
+import { eventOf, type Fold, type NodeId, Overdue, own, type Ref, typed, Violation } from '#course';
 import type { StableOutput, StableRequest } from '../../messages.ts';
 import { holding, isLost, onDisk, onPut, type Pages, pagesOf } from './pages.ts';
 import type { StableTypes } from './protocols.ts';
@@ -87,28 +87,31 @@ function wrongStatus({ listed, lost, reported }: Disasters, node: string, ref: R
 
 interface Answers {
   /** Id → the request, until it is answered. */
-  open: { [id: string]: { readonly request: StableRequest; readonly ref: Ref } };
+  open: { [id: string]: { readonly node: NodeId; readonly request: StableRequest; readonly ref: Ref } };
   /** Describes the first answer that is late or matches no request. */
-  odd?: string;
+  odd?: { readonly because: string; readonly ref: Ref };
 }
 
 const answers: Fold<Answers, StableTypes> = {
   initial: () => ({ open: {} }),
   on: {
-    request(state, { request, ref }) {
-      state.open[request.id] = { request, ref };
+    request(state, { node, request, ref }) {
+      state.open[request.id] = { node, request, ref };
       return state;
     },
     crash: (state) => Object.assign(state, { open: {} }),
     output(state, { value: output, node, ref }) {
       const asked = own(state.open, output.id);
       if (asked === undefined || !fits(asked.request, output)) {
-        state.odd ??= `${node} outputs ${output.type} with id ${output.id}, which answers no open request.`;
+        state.odd ??= {
+          ref,
+          because: `${node} outputs ${output.type} with id ${output.id}, which answers no open request.`,
+        };
         return state;
       }
       delete state.open[output.id];
       if (eventOf(asked.ref) !== eventOf(ref))
-        state.odd ??= `${node} answers ${output.id} after the request’s handler has returned.`;
+        state.odd ??= { ref, because: `${node} answers ${output.id} after the request’s handler has returned.` };
       return state;
     },
   },
@@ -125,7 +128,10 @@ export const everyRequestAnswered = property<Answers>({
   ...answers,
   missing({ open }) {
     const [left] = Object.values(open);
-    return left && `The request ${left.request.id} (${left.request.type}) was never answered.`;
+    if (left === undefined) return undefined;
+    const { node, request, ref } = left;
+    const because = `The request ${request.id} (${request.type}) was never answered.`;
+    return new Overdue(because, { nodes: [node], duty: `answer ${request.id}`, since: ref });
   },
 });
 
@@ -138,7 +144,7 @@ export const answeredAtOnce = property<Answers>({
   lecture: 'stable-storage',
   kind: 'eventually',
   ...answers,
-  missing: ({ odd }) => odd,
+  missing: ({ odd }) => odd && new Violation(odd.because, odd.ref, odd.ref),
 });
 
 function fits(request: StableRequest, output: StableOutput): boolean {

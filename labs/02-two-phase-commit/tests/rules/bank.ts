@@ -164,6 +164,8 @@ interface Money {
   readonly balances: { [node: NodeId]: Balances };
   /** While a participant is in doubt, a transfer may be half done. */
   readonly isInDoubt: { [node: NodeId]: boolean };
+  /** The last change of a balance. */
+  changed: Ref;
 }
 
 const sumOf = (all: { readonly [node: NodeId]: Balances }): number =>
@@ -181,19 +183,22 @@ export const moneyConserved = property<Money>({
   cause: 'One participant did its part of a transfer and another did not, or did it twice.',
   lecture: 'intentions-and-locks',
   kind: 'eventually',
-  initial: (context) => ({ opening: openingIn(context), balances: openingIn(context), isInDoubt: {} }),
+  initial: (context) => ({ opening: openingIn(context), balances: openingIn(context), isInDoubt: {}, changed: 0 }),
   on: {
     status(state, fact) {
       const { node, after } = fact;
-      Object.assign(state.balances[node] ?? {}, after.balances);
+      const held = state.balances[node] ?? {};
+      for (const account in after.balances) if (held[account] !== after.balances[account]) state.changed = fact.ref;
+      Object.assign(held, after.balances);
       state.isInDoubt[node] = newsIn(fact).some(([, word]) => word === 'prepared');
       return state;
     },
   },
-  missing({ opening, balances, isInDoubt }) {
+  missing({ opening, balances, isInDoubt, changed }) {
     if (Object.values(isInDoubt).includes(true)) return undefined;
     const now = sumOf(balances);
     const then = sumOf(opening);
-    return now === then ? undefined : `The bank now has ${now} in total, but it started with ${then}.`;
+    if (now === then) return undefined;
+    return new Violation(`The bank now has ${now} in total, but it started with ${then}.`, changed, changed);
   },
 });

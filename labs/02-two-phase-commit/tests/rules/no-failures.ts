@@ -1,5 +1,5 @@
 /** AC4: in the absence of faults, a transaction is committed. */
-import { entry, type Fold, type NodeId, own, typed } from '#course';
+import { entry, type Fold, type NodeId, Overdue, own, type Ref, typed } from '#course';
 import { type ByTx, coordinatorIn, delayIn, patience, settle, type Work, writersOf } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
 import { noLongWaits } from './waits.ts';
@@ -8,7 +8,7 @@ const { property } = typed<CommitTypes>();
 
 interface NoFailures {
   /** Transactions that begin long after the last fault, on accounts that no other transaction has touched recently. */
-  readonly late: ByTx<{ readonly work: Work; readonly at: number }>;
+  readonly late: ByTx<{ readonly work: Work; readonly at: number; readonly ref: Ref }>;
   /** Account → when a transaction last touched it, µs. */
   readonly wanted: { [account: string]: number };
   /** When each node first committed it, µs. */
@@ -51,7 +51,8 @@ const noFailures: Fold<NoFailures, CommitTypes> = {
         entry(wanted, account, fact.at);
         wanted[account] = fact.at;
       }
-      if (free && fact.at >= lateFrom && fact.at + patience * delay < until) entry(late, tx, { work, at: fact.at });
+      if (free && fact.at >= lateFrom && fact.at + patience * delay < until)
+        entry(late, tx, { work, at: fact.at, ref: fact.ref });
       return state;
     },
     output(state, fact) {
@@ -63,16 +64,16 @@ const noFailures: Fold<NoFailures, CommitTypes> = {
 };
 
 /** Describes the first of the late transactions at which some node's time to commit, in Δ, is too long. */
-function tooSlow(state: NoFailures, isTooLong: (time: number) => boolean, words: string): string | undefined {
+function tooSlow(state: NoFailures, isTooLong: (time: number) => boolean, words: string): Overdue | undefined {
   const { late, committed, coordinator, delay } = state;
-  for (const [tx, { work, at }] of Object.entries(late)) {
+  for (const [tx, { work, at, ref }] of Object.entries(late)) {
     const timeAt = (node: NodeId) => ((own(committed, tx)?.[node] ?? Infinity) - at) / delay;
     const slow = [coordinator, ...writersOf(work)].filter((node) => isTooLong(timeAt(node)));
-    if (slow.length > 0)
-      return (
-        `${tx} began long after the last fault, on accounts that no other transaction needs, but ` +
-        `${slow.join(', ')} ${words}.`
-      );
+    if (slow.length === 0) continue;
+    const because =
+      `${tx} began long after the last fault, on accounts that no other transaction needs, but ` +
+      `${slow.join(', ')} ${words}.`;
+    return new Overdue(because, { nodes: slow, duty: `commit ${tx}`, since: ref });
   }
   return undefined;
 }

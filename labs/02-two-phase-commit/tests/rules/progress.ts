@@ -1,5 +1,16 @@
 /** AC5, and what participants may and may not do while the coordinator is down. */
-import { entry, type Facts, type NodeId, own, type PropertyContext, type Rule, typed, Violation } from '#course';
+import {
+  entry,
+  type Facts,
+  type NodeId,
+  Overdue,
+  own,
+  type PropertyContext,
+  type Ref,
+  type Rule,
+  typed,
+  Violation,
+} from '#course';
 import type { Outcome } from '../../messages.ts';
 import { type ByTx, coordinatorIn, delayIn, done, newsIn, settle, type Work, writersOf } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
@@ -12,6 +23,8 @@ const book = 'Bernstein, Hadzilacos & Goodman 1987';
 interface Doubts {
   /** Only for transactions that began long enough before the end. */
   readonly work: ByTx<Work>;
+  /** The requests that began those. */
+  readonly requests: ByTx<Ref>;
   readonly voted: ByTx<{ [node: NodeId]: true }>;
   /** Prepared, whether the vote was sent or interrupted by a crash. Such a node can no longer refuse. */
   readonly prepared: ByTx<{ [node: NodeId]: true }>;
@@ -29,6 +42,7 @@ interface Doubts {
 const doubts = {
   initial: (context: PropertyContext<CommitTypes>): Doubts => ({
     work: {},
+    requests: {},
     voted: {},
     prepared: {},
     decided: {},
@@ -44,6 +58,7 @@ const doubts = {
       if (request.type !== 'begin' || fact.at > state.lastBegin) return state;
       entry(state.begun, request.tx, true);
       entry(state.work, request.tx, request.work);
+      entry(state.requests, request.tx, fact.ref);
       return state;
     },
     crash(state: Doubts, { node }: Facts['crash']) {
@@ -86,8 +101,11 @@ const inDoubt = ({ work, voted, decided, lost }: Doubts) =>
       ? `${node} lost its record of the outcome of ${tx} in a crash, is prepared again, and never output ` +
         `"decided" again`
       : `${node} voted yes on ${tx} and never output "decided"`;
-    return [{ tx, writers: writersOf(of), because }];
+    return [{ tx, node, writers: writersOf(of), because }];
   });
+
+const undecided = ({ requests }: Doubts, node: NodeId, tx: string, because: string) =>
+  new Overdue(because, { nodes: [node], duty: `report the outcome of ${tx}`, since: own(requests, tx) ?? 'start' });
 
 /** The coordinator need not report a transaction if it crashed before anything was recorded. */
 export const ac5EverybodyDecides = property<Doubts>({
@@ -108,14 +126,21 @@ export const ac5EverybodyDecides = property<Doubts>({
     const { work, begun, decided, coordinator } = state;
     if (!state.isCoordinatorUp) return undefined; // `cooperative-termination` applies instead
     const [first] = inDoubt(state);
-    if (first !== undefined) return `${first.because}, although all faults have been repaired.`;
+    if (first !== undefined)
+      return undecided(state, first.node, first.tx, `${first.because}, although all faults have been repaired.`);
     for (const tx of Object.keys(begun))
-      if (own(decided, tx)?.[coordinator] === undefined) return `${coordinator} never reported the outcome of ${tx}.`;
+      if (own(decided, tx)?.[coordinator] === undefined)
+        return undecided(state, coordinator, tx, `${coordinator} never reported the outcome of ${tx}.`);
     for (const tx of Object.keys(work)) {
       const by = own(decided, tx) ?? {};
       const node = Object.keys(by).find((node) => by[node] === 'commit');
       if (node !== undefined && by[coordinator] === undefined)
-        return `${node} has committed ${tx}, but ${coordinator} never reported its outcome.`;
+        return undecided(
+          state,
+          coordinator,
+          tx,
+          `${node} has committed ${tx}, but ${coordinator} never reported its outcome.`,
+        );
     }
     return undefined;
   },
@@ -153,12 +178,18 @@ export const cooperativeTermination = property<Doubts>({
   on: { ...doubts.on, send: (state, fact) => unnamedWriter(state, fact) ?? doubts.on.send(state, fact) },
   missing(state) {
     const { voted, decided, prepared } = state;
-    for (const { tx, writers, because } of inDoubt(state)) {
+    for (const { tx, node, writers, because } of inDoubt(state)) {
       for (const other of writers) {
         const outcome = own(decided, tx)?.[other];
-        if (outcome !== undefined) return `${because}; ${other}, which it can reach, has ${done(outcome)} it.`;
+        if (outcome !== undefined)
+          return undecided(state, node, tx, `${because}; ${other}, which it can reach, has ${done(outcome)} it.`);
         if (!own(voted, tx)?.[other] && !own(prepared, tx)?.[other])
-          return `${because}; ${other}, which it can reach, did not vote yes, so it can answer abort.`;
+          return undecided(
+            state,
+            node,
+            tx,
+            `${because}; ${other}, which it can reach, did not vote yes, so it can answer abort.`,
+          );
       }
     }
     return undefined;

@@ -1,5 +1,5 @@
 /** How long a process may wait before it acts. Only for worlds in which no node pauses. */
-import { entry, type NodeId, type Ref, type Rule, typed, Violation } from '#course';
+import { entry, type NodeId, Overdue, type Ref, type Rule, typed } from '#course';
 import {
   type ByTx,
   coordinatorIn,
@@ -55,7 +55,8 @@ export const decidesInTime = property<Collecting>({
       delete state.open[tx];
       state.exercised = true;
       if (at <= begun.at + (patience + 0.5) * state.delay) return state;
-      return new Violation(`${node} takes more than ${patience}Δ to decide ${tx}.`, begun.ref, ref);
+      const because = `${node} takes more than ${patience}Δ to decide ${tx}.`;
+      return new Overdue(because, { nodes: [node], duty: `decide ${tx}`, since: begun.ref, until: ref });
     },
   },
 });
@@ -115,7 +116,7 @@ const asks = (fellowsOf: (work: Work) => NodeId[]) =>
         const late = questions.find((it) => at > it.at + (patience + 0.5) * state.delay);
         if (late !== undefined) {
           const because = `${node} is in doubt about ${tx}, but has not asked ${late.to} for ${patience}Δ.`;
-          return new Violation(because, late.ref, ref);
+          return new Overdue(because, { nodes: [node], duty: `ask ${late.to} about ${tx}`, since: late.ref });
         }
         const asked = questions.find((it) => it.to === to);
         if (type !== 'inquire' || asked === undefined) return state;

@@ -1,5 +1,5 @@
 /** Convergence: whether all copies end up equal. Judged from the answers to the `get`s that end every run. */
-import { entry, type Facts, type NodeId, type Ref, type Rule, typed, Violation } from '#course';
+import { entry, type Facts, type NodeId, Overdue, type Ref, type Rule, typed, Violation } from '#course';
 import { type Change, changeOf, compare, isSame, named, show, type Told, table, toldBy } from './entries.ts';
 import { type GossipTypes, isScripted } from './protocols.ts';
 
@@ -16,6 +16,8 @@ interface Answer {
 interface Latest extends Told {
   /** The sites that have had it. */
   readonly sites: NodeId[];
+  /** The first output that showed it. */
+  readonly since: Ref;
 }
 
 interface Ending {
@@ -83,20 +85,26 @@ const fold = {
         return state;
       }
       delete state.cutOff[`${told.key} ${node}`];
-      noteLatest(state, node, told, output.type === 'updated');
+      noteLatest(state, fact, told, output.type === 'updated');
       return state;
     },
   },
 } as const;
 
 /** `isRequested`: the value is the one that the application gave, which is the correct one for this stamp. */
-function noteLatest({ latest }: Ending, node: NodeId, told: Told, isRequested: boolean): void {
+function noteLatest(
+  { latest }: Ending,
+  { node, ref }: Facts<GossipTypes>['output'],
+  told: Told,
+  isRequested: boolean,
+): void {
   const rivals = entry(latest, told.key, []);
   const time = rivals[0]?.stamp.time ?? -1;
   if (told.stamp.time < time) return;
   if (told.stamp.time > time) rivals.length = 0;
   const same = rivals.find(({ stamp }) => isSame(stamp, told.stamp));
-  if (same === undefined) rivals.push({ key: told.key, value: told.value, stamp: told.stamp, sites: [node] });
+  if (same === undefined)
+    rivals.push({ key: told.key, value: told.value, stamp: told.stamp, sites: [node], since: ref });
   else if (!same.sites.includes(node)) same.sites.push(node);
   if (same !== undefined && isRequested) Object.assign(same, told);
 }
@@ -143,14 +151,29 @@ function explained({ node, told, last }: Outcome): string {
   return `${node} ends up with ${has}; ${was} with stamp ${show(last.stamp)}.`;
 }
 
-const behind = (state: Ending) => outcomesOf(state).find(({ told, last }) => !matches(told, last));
+function behind(state: Ending): Overdue | undefined {
+  const outcome = outcomesOf(state).find(({ told, last }) => !matches(told, last));
+  if (outcome === undefined) return undefined;
+  const { node, last } = outcome;
+  return new Overdue(explained(outcome), {
+    nodes: [node],
+    duty: `learn the latest entry for ${last.key}`,
+    since: last.since,
+  });
+}
 
-function unanswered({ nodes, owed, answers }: Ending): string | undefined {
+function unanswered({ nodes, owed, answers }: Ending): Overdue | undefined {
   for (const node of nodes) {
-    const [id] = Object.keys(owed[node] ?? {});
-    if (id !== undefined) return `${node} received request ${id}, but never output updated.`;
-    const [key] = Object.entries(answers[node] ?? {}).find(([, { told }]) => told === undefined) ?? [];
-    if (key !== undefined) return `${node} never answered the get for ${key}.`;
+    const [change] = Object.values(owed[node] ?? {});
+    if (change !== undefined) {
+      const because = `${node} received request ${change.id}, but never output updated.`;
+      return new Overdue(because, { nodes: [node], duty: `answer ${change.id}`, since: change.ref });
+    }
+    const [key, get] = Object.entries(answers[node] ?? {}).find(([, { told }]) => told === undefined) ?? [];
+    if (get !== undefined) {
+      const because = `${node} never answered the get for ${key}.`;
+      return new Overdue(because, { nodes: [node], duty: `answer ${get.id}`, since: get.ref });
+    }
   }
   return undefined;
 }
@@ -162,11 +185,7 @@ const ending = (about: Omit<Rule, 'class'>) =>
     ...fold,
     class: 'liveness',
     kind: 'eventually',
-    missing(state) {
-      const outcome = behind(state);
-      return unanswered(state) ?? (outcome && explained(outcome));
-    },
-    shownBy: (state) => behind(state)?.ref,
+    missing: (state) => unanswered(state) ?? behind(state),
   });
 
 /** No site that has had the latest deletion, or the latest update, goes back on it for good, or shuts it out. */

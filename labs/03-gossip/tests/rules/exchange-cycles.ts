@@ -3,6 +3,7 @@ import {
   eventOf,
   type Micros,
   type NodeId,
+  Overdue,
   type Ref,
   type Rule,
   sharedOptions,
@@ -72,7 +73,7 @@ const beginnings = (rule: Rule, isExact: boolean) =>
           const because =
             `${node} has not started an exchange for ${Math.floor(idle)} cycles; ` +
             `it should start one ${often(state.every)}.`;
-          return new Violation(because, site.ref, ref);
+          return new Overdue(because, { nodes: [node], duty: 'start an exchange', since: site.ref });
         }
         if (request.type === 'cycle') site.cycles++;
         else site.event = eventOf(ref);

@@ -1,5 +1,5 @@
 /** Part C: the feedback that a site gives. */
-import { type Facts, typed, Violation } from '#course';
+import { type Facts, Overdue, typed, Violation } from '#course';
 import type { Entry } from '../../messages.ts';
 import { entriesOf, isSame } from './entries.ts';
 import type { RumourTypes } from './protocols.ts';
@@ -87,7 +87,8 @@ export const neededBeforeTheCycle = property<Rounds>({
       const unanswered = state.options.lose.feedback && Object.values(site.arrived).find(({ given }) => given === 0);
       if (unanswered) {
         const { from, key, ref } = unanswered;
-        return new Violation(`${fact.node} never told ${from} whether ${key} was needed.`, ref, fact.ref);
+        const because = `${fact.node} never told ${from} whether ${key} was needed.`;
+        return new Overdue(because, { nodes: [fact.node], duty: `send ${from} feedback on ${key}`, since: ref });
       }
       site.arrived = {};
       site.cycle++;

@@ -7,11 +7,12 @@ import {
   type Facts,
   type Micros,
   type NodeId,
+  Overdue,
   type Ref,
   sharedOptions,
   toMillis,
   typed,
-  Violation,
+  type Violation,
 } from '#course';
 import type { RumourOptions } from '../../messages.ts';
 import { table } from './entries.ts';
@@ -64,7 +65,7 @@ function offer(state: Telling, fact: Pick<Facts['request'], 'node' | 'at' | 'ref
   const [key] = Object.keys(site.untold);
   if (key === undefined || state.isAlone || countIn(site.silent, state.options, fact.at) <= silentMax) return state;
   const because = `${fact.node} has never told the new rumour ${key}, and has told nothing for ${silentMax} cycles.`;
-  return new Violation(because, site.untold[key] ?? fact.ref, fact.ref);
+  return new Overdue(because, { nodes: [fact.node], duty: `spread ${key}`, since: site.untold[key] ?? fact.ref });
 }
 
 const pushesOnTimer = ({ exchange, cycles }: RumourOptions): boolean => exchange !== 'pull' && cycles === 'timer';
@@ -163,7 +164,7 @@ export const interestIsLost = property<Interest>({
         if (contacts === undefined || contacts.count <= most) continue;
         const cycles = `${contacts.count} cycles with ${feedback ? 'only unnecessary contacts' : 'contacts'}`;
         const because = `${fact.node} still spreads ${rumour.key} after ${cycles}, although k is ${k}.`;
-        return new Violation(because, contacts.ref, fact.ref);
+        return new Overdue(because, { nodes: [fact.node], duty: `stop spreading ${rumour.key}`, since: contacts.ref });
       }
       return state;
     },

@@ -1,5 +1,5 @@
 /** Part A: which messages an acceptor must answer, how soon, and to whom. */
-import { type Facts, type NodeId, type Ref, type Rule, typed, Violation } from '#course';
+import { type Facts, type NodeId, Overdue, type Ref, type Rule, typed, Violation } from '#course';
 import type { PaxosMessage } from '../../messages.ts';
 import { deltaOf, isAcceptor, isLearner, optionsOf, type PaxosTypes, REACTION_MAX, show } from './protocol.ts';
 
@@ -103,7 +103,7 @@ const answering = (about: Rule, reasons: readonly Reason[], delays: number, chec
     const because =
       `${node} was asked to ${what}, and had seen no higher number. ` +
       `Within ${delays} Δ it did not send ${answer} to ${waiting.join(', ')}.`;
-    return new Violation(because, ref, ref);
+    return new Overdue(because, { nodes: [node], duty: `send ${answer}`, since: ref });
   };
   const nothing = (): Desk => ({ heard: {}, highest: 0, accept: { n: 0, isCutOff: false }, promised: 0, duties: [] });
   return property<Answers>({

@@ -1,5 +1,5 @@
 /** Part B: a proposer that has a value, or a learner to answer, keeps trying, without waiting too long. */
-import { entry, type NodeId, type Ref, typed, Violation } from '#course';
+import { entry, type NodeId, Overdue, type Ref, typed, type Violation } from '#course';
 import { acceptedIn, deltaOf, isProposer, majorityOf, optionsOf, type PaxosTypes, valueIn } from './protocol.ts';
 
 const { property } = typed<PaxosTypes>();
@@ -43,7 +43,7 @@ function silent({ of, delta, silence }: Patience, at: number): Violation | undef
     const task = wants ? 'a value to propose' : 'a learner to answer';
     const tried = n === 0 ? 'It has made no attempt' : `Its attempt with number ${n} has failed`;
     const because = `${node} has ${task}. ${tried}, and it has sent nothing for ${silence} Δ.`;
-    return new Violation(because, since.ref, since.ref);
+    return new Overdue(because, { nodes: [node], duty: 'make an attempt', since: since.ref });
   }
   return undefined;
 }

@@ -1,5 +1,5 @@
 /** Part C: when a learner asks, when it must learn, and what it reports. */
-import { eventOf, type NodeId, type Ref, typed, Violation } from '#course';
+import { eventOf, type NodeId, Overdue, type Ref, typed, Violation } from '#course';
 import { learnedInTheEnd } from './progress.ts';
 import { brief, deltaOf, isLearner, learnedIn, majorityOf, type PaxosTypes, REACTION_MAX } from './protocol.ts';
 
@@ -21,7 +21,7 @@ function overdue({ since, delta }: Asking, at: number): Violation | undefined {
   for (const [node, last] of Object.entries(since)) {
     if (at <= last.at + ASKS_TO * delta + 1000) continue;
     const because = `${node} has not learned the value, and has not asked a proposer for ${ASKS_TO} Δ.`;
-    return new Violation(because, last.ref, last.ref);
+    return new Overdue(because, { nodes: [node], duty: 'ask a proposer', since: last.ref });
   }
   return undefined;
 }
@@ -95,7 +95,7 @@ function deaf({ of, patience }: Listening, node: NodeId, at: number): Violation 
   const told = of[node]?.told ?? null;
   if (told === null || at <= told.at + patience) return undefined;
   const because = `${node} can now tell what was chosen, but ${REACTION_MAX} Δ later it has not learned it.`;
-  return new Violation(because, told.ref, told.ref);
+  return new Overdue(because, { nodes: [node], duty: 'learn the chosen value', since: told.ref });
 }
 
 /** A learner may forget the acceptances of a proposal once it has heard of a higher number. */

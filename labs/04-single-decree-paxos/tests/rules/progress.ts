@@ -1,5 +1,5 @@
 /** Liveness properties: what must eventually happen once the network is healthy (parts B, C and D). */
-import { type Fold, type NodeId, type Ref, typed, Violation } from '#course';
+import { type Fold, type NodeId, Overdue, type Ref, typed } from '#course';
 import { type Choice, count, noChoice } from './choice.ts';
 import { decisionDelays } from './costs.ts';
 import { brief, isLearner, isProposer, type PaxosTypes, valueIn } from './protocol.ts';
@@ -8,7 +8,7 @@ const { property } = typed<PaxosTypes>();
 
 interface Progress extends Choice {
   /** By proposer: the value that the application gave it since it booted. */
-  readonly wanted: { [proposer: NodeId]: string };
+  readonly wanted: { [proposer: NodeId]: { readonly value: string; readonly ref: Ref } };
   /** Learners that are up and have not learned in this boot. */
   readonly waiting: { [learner: NodeId]: true };
   /** The agents that are not scripted. */
@@ -49,7 +49,7 @@ const progress = {
     },
     request(state, fact) {
       const value = valueIn(fact);
-      if (value !== undefined) state.wanted[fact.node] ??= value;
+      if (value !== undefined) state.wanted[fact.node] ??= { value, ref: fact.ref };
       return state;
     },
     healed: (state) => ({ ...state, attempts: {} }),
@@ -66,26 +66,26 @@ const progress = {
   },
 } satisfies Fold<Progress, PaxosTypes>;
 
-function nothingChosen({ chosen, wanted, attempts }: Progress): string | undefined {
+function nothingChosen({ chosen, wanted, attempts }: Progress): Overdue | undefined {
   const [first] = Object.entries(wanted);
   if (chosen !== null || first === undefined) return undefined;
-  const [node, value] = first;
+  const [node, { value, ref }] = first;
   const tried = Object.keys(attempts).length;
   const numbers = tried === 0 ? 'no number was' : tried === 1 ? 'one number was' : `${tried} numbers were`;
-  return (
+  const because =
     `${node} was asked to propose ${brief(value)}, but nothing was ever chosen; ` +
-    `after the network healed, ${numbers} prepared.`
-  );
+    `after the network healed, ${numbers} prepared.`;
+  return new Overdue(because, { nodes: [node], duty: 'get a value chosen', since: ref });
 }
 
-function nothingLearned(state: Progress): string | undefined {
+function nothingLearned(state: Progress): Overdue | undefined {
   const { chosen, waiting, hasStatus } = state;
   const learners = Object.keys(waiting)
     .filter((it) => hasStatus[it])
-    .sort()
-    .join(', ');
-  if (chosen === null || learners === '') return nothingChosen(state);
-  return `${brief(chosen.value)} was chosen, but ${learners} never learned it.`;
+    .sort();
+  if (chosen === null || learners.length === 0) return nothingChosen(state);
+  const because = `${brief(chosen.value)} was chosen, but ${learners.join(', ')} never learned it.`;
+  return new Overdue(because, { nodes: learners, duty: 'learn the chosen value', since: chosen.ref });
 }
 
 export const chosenInTheEnd = property<Progress>({
@@ -137,7 +137,8 @@ const duelling = (limit: number): Fold<Progress, PaxosTypes> => ({
       const because =
         `${out.node} sends proposal ${out.n}, and ${node} prepares ${message.n} before it is chosen. ` +
         `${limit} proposals in a row were pre-empted like this.`;
-      return new Violation(because, out.ref, ref);
+      const since = state.wanted[out.node]?.ref ?? 'start';
+      return new Overdue(because, { nodes: [out.node, node], duty: 'get a value chosen', since });
     },
   },
 });

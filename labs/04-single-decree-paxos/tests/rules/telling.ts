@@ -1,5 +1,5 @@
 /** Part C: who must tell others what was chosen. */
-import { entry, eventOf, type Fold, type NodeId, type Ref, typed, Violation } from '#course';
+import { entry, eventOf, type Fold, type NodeId, Overdue, type Ref, typed, Violation } from '#course';
 import type { ProposerStatus } from '../../messages.ts';
 import { messagesPerDecision } from './costs.ts';
 import { deltaOf, isProposer, majorityOf, optionsOf, type PaxosTypes } from './protocol.ts';
@@ -87,7 +87,7 @@ function untold({ owed }: Telling, at: number): Violation | undefined {
   const [first] = owed;
   if (first === undefined || first.until >= at) return undefined;
   const because = `${first.from} knows what was chosen. ${first.why}, but it did not tell ${first.to} within Δ.`;
-  return new Violation(because, first.ref, first.ref);
+  return new Overdue(because, { nodes: [first.from], duty: `tell ${first.to} what was chosen`, since: first.ref });
 }
 
 export const whoKnowsTells = property<Telling>({

@@ -2,7 +2,7 @@
  * The handout's deadlines in heartbeat intervals, for storms with one leader, short round trips and fast disks. Unlike
  * a rule that is judged at the end, they also hold under a load that never rests.
  */
-import { type NodeId, type PropertyContext, type Ref, type Rule, Violation } from '#course';
+import { type NodeId, Overdue, type PropertyContext, type Ref, type Rule } from '#course';
 import { lastIndexOf, type ReplicationStatus } from '#lab/shared/raft';
 import { Matches } from './commits.ts';
 import { commitLatency } from './latency.ts';
@@ -14,7 +14,13 @@ interface Deadline {
   /** The status of each server that is up. */
   readonly up: Map<NodeId, ReplicationStatus>;
   /** `by` is in µs. Undefined until the clock starts, and null once nothing is owed. */
-  owed?: { readonly index: number; readonly ms: number; readonly by: number; readonly ref: Ref } | null;
+  owed?: {
+    readonly leader: NodeId;
+    readonly index: number;
+    readonly ms: number;
+    readonly by: number;
+    readonly ref: Ref;
+  } | null;
 }
 
 const shared = (context: PropertyContext<ReplicationTypes>): Deadline => ({ context, up: new Map() });
@@ -46,16 +52,16 @@ export const repairedInTime = logRule({
       if (owed === undefined) {
         if (after.role !== 'leader') return false;
         const ms = optionsOf(context, node).heartbeatInterval * INTERVALS * Math.max(1, lastIndexOf(log) / ENTRIES);
-        deadline.owed = { index: after.commitIndex, ms, by: at + 1000 * ms, ref };
+        deadline.owed = { leader: node, index: after.commitIndex, ms, by: at + 1000 * ms, ref };
         return false;
       }
       const [behind, status] = [...up].find(([, { commitIndex }]) => commitIndex < owed.index) ?? [];
       if (status === undefined) deadline.owed = null;
-      if (status === undefined || at <= owed.by) return status === undefined;
+      if (behind === undefined || status === undefined || at <= owed.by) return status === undefined;
       const because =
         `When the network healed, the leader had committed index ${owed.index}. ` +
         `${Math.round(owed.ms)} ms later, ${behind} has commitIndex ${status.commitIndex}.`;
-      return new Violation(because, owed.ref, ref);
+      return new Overdue(because, { nodes: [behind], duty: `commit index ${owed.index}`, since: owed.ref });
     },
   },
 });
@@ -82,7 +88,7 @@ const inTime = (rule: Rule, output: 'applied' | 'reply', intervals: { command: n
         if (status?.role !== 'leader' || status.commitIndex < index) return;
         if (memory.followersWith(index, status.term).length + 1 < up.size) return;
         const ms = allowed * optionsOf(context, node).heartbeatInterval;
-        deadline.owed = { index, ms, by: at + 1000 * ms, ref };
+        deadline.owed = { leader: node, index, ms, by: at + 1000 * ms, ref };
       },
       output({ value }, _, deadline) {
         const about = value.type === 'applied' ? value.command : value;
@@ -90,12 +96,13 @@ const inTime = (rule: Rule, output: 'applied' | 'reply', intervals: { command: n
         deadline.owed = null;
         return true;
       },
-      handled({ at, ref }, _, { owed }) {
+      handled({ at }, _, { owed }) {
         if (!owed || at <= owed.by) return false;
         const because =
           `The leader was idle when the request from ${LATECOMER} arrived. ` +
           `${Math.round(owed.ms)} ms later it has still not ${output === 'reply' ? 'replied' : 'applied the command'}.`;
-        return new Violation(because, owed.ref, ref);
+        const duty = output === 'reply' ? `reply to ${LATECOMER}` : 'apply the command';
+        return new Overdue(because, { nodes: [owed.leader], duty, since: owed.ref });
       },
     },
   });

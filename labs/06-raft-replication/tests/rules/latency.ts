@@ -8,11 +8,11 @@ import {
   micros,
   millisBetween,
   type NodeId,
+  Overdue,
   type PropertyContext,
   type Ref,
   type Rule,
   toMillis,
-  Violation,
 } from '#course';
 import { lastIndexOf, type ReplicationStatus } from '#lab/shared/raft';
 import { Matches } from './commits.ts';
@@ -121,7 +121,7 @@ export const commandsNotDeferred = logRule({
       const because =
         `${node} deferred a command for ${Math.round(deferred)} ms while no message was in flight. ` +
         `Its heartbeat interval is ${heartbeatInterval} ms.`;
-      return new Violation(because, asked.ref, ref);
+      return new Overdue(because, { nodes: [node], duty: 'apply the command', since: asked.ref, until: ref });
     },
   },
 });

@@ -2,7 +2,7 @@
  * The handout's deadlines, as properties that a storm can check. Each allows the longest time that applies to any of
  * its cases; the scenarios check the exact limits. Each takes the rule that a violation counts against.
  */
-import { type Micros, millisBetween, type NodeId, optionsAt, type Ref, type Rule, typed, Violation } from '#course';
+import { type Micros, millisBetween, type NodeId, Overdue, optionsAt, type Ref, type Rule, typed } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { isLeaving } from './quorums.ts';
 import { describeRequest, leaderRule, type MembershipTypes, statusIn } from './requests.ts';
@@ -17,7 +17,7 @@ export const outsiderStandsInTime = (rule: Rule) =>
     /** The last handler that gave it a reason to wait. */
     memory: (boot): raft.Moment => boot,
     judge(handler, server) {
-      const { node, before, after, ref } = handler;
+      const { node, before, after } = handler;
       const { configuration, commitIndex } = statusIn(before);
       const since = server.memory;
       const isOwed =
@@ -30,7 +30,7 @@ export const outsiderStandsInTime = (rule: Rule) =>
       const because =
         `${node} does not know whether its removal is committed, and has heard from no leader for ` +
         `${raft.elapsed(since, handler)}. It does not stand for election.`;
-      return new Violation(because, since.ref, ref);
+      return new Overdue(because, { nodes: [node], duty: 'start an election', since: since.ref });
     },
   });
 
@@ -49,7 +49,7 @@ export const openRequestsAnswered = (rule: Rule) =>
       if (configuration !== undefined) memory.since = null;
     },
     handled(handler, { log, office, options, memory }) {
-      const { node, after, ref } = handler;
+      const { node, after } = handler;
       const { configuration, commitIndex } = statusIn(after);
       const isFree =
         after.role === 'leader' &&
@@ -65,7 +65,7 @@ export const openRequestsAnswered = (rule: Rule) =>
       const because =
         `${node} has committed its configuration and an entry from its term, but has answered no open request for ` +
         `${raft.elapsed(since, handler)}: ${[...office.open.values()].slice(0, 3).map(describeRequest).join(', ')}.`;
-      return new Violation(because, since.ref, ref);
+      return new Overdue(because, { nodes: [node], duty: 'answer the operator', since: since.ref });
     },
   });
 
@@ -123,7 +123,9 @@ export const leaderServes = (rule: Rule) =>
             ? `has not carried out ${describeRequest(request)}, which the operator keeps requesting`
             : `has not served a single ${sender}`;
         const ms = Math.round(millisBetween(first.at, at));
-        return new Violation(`${node} has led a healthy cluster for ${ms} ms, but ${fails}.`, first.ref, ref);
+        const because = `${node} has led a healthy cluster for ${ms} ms, but ${fails}.`;
+        const duty = 'id' in request ? `carry out ${describeRequest(request)}` : `serve a ${sender}`;
+        return new Overdue(because, { nodes: [node], duty, since: first.ref });
       },
       send: (state, { message }) => (message.type === 'timeoutNow' ? served(state, 'operator') : state),
       output(state, { value }) {

@@ -1,5 +1,5 @@
 /** Rules for a leader that is being removed, and for servers that have been removed (thesis §4.2.2, §4.2.3). */
-import { type AnyProperty, type Rule, Violation } from '#course';
+import { type AnyProperty, Overdue, type Rule, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { isLeaving } from './quorums.ts';
 import { leaderRule, statusIn } from './requests.ts';
@@ -44,16 +44,15 @@ export const removedLeaderLeaves = raft.handlerRule({
   readsLog: true,
   memory: (): raft.Moment | null => null,
   judge(handler, server) {
-    const { node, before, ref } = handler;
+    const { node, before } = handler;
     const isRemoved =
       before.role === 'leader' && isOutsider(handler) && (server.memory !== null || isCommitted(handler, server));
     const since = isRemoved ? (server.memory ?? handler) : null;
     server.memory = since;
     if (since === null || !raft.isOverdue(server.options.electionTimeoutMax, since, handler, server)) return isRemoved;
-    return new Violation(
+    return new Overdue(
       `${node} committed its own removal ${raft.elapsed(since, handler)} ago, and has remained leader until now.`,
-      since.ref,
-      ref,
+      { nodes: [node], duty: 'step down', since: since.ref },
     );
   },
 });

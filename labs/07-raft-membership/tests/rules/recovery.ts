@@ -1,5 +1,5 @@
 /** Liveness properties: what must happen when all servers are up and the network is healthy. */
-import { type NodeId, type Ref, type Rule, typed } from '#course';
+import { type NodeId, Overdue, type Ref, type Rule, typed } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { describeRequest, type MembershipTypes } from './requests.ts';
 
@@ -37,6 +37,9 @@ interface Recovery {
   configuration: raft.Configuration | undefined;
   index: number;
   lateIndex: number | null;
+  /** The latecomer's first request. */
+  lateAsked: Ref | null;
+  readonly commits: raft.Commits;
   /** The changes that the operator has retried since that configuration. */
   pending: { readonly change: raft.Change; readonly ref: Ref }[];
   readonly commitIndices: Map<NodeId, number>;
@@ -51,12 +54,15 @@ export const recovers = (rule: Rule) =>
       configuration: context.nodes.map((node) => raft.firstConfiguration(context, node))[0],
       index: 0,
       lateIndex: null,
+      lateAsked: null,
+      commits: new raft.Commits(),
       pending: [],
       commitIndices: new Map(),
     }),
     on: {
       request(state, fact) {
         const change = fact.request;
+        if ('client' in change && change.client === raft.LATECOMER) state.lateAsked ??= fact.ref;
         if ('id' in change && change.id >= INSISTS && change.type !== 'transfer')
           state.pending.push({ change, ref: fact.ref });
         return state;
@@ -71,30 +77,38 @@ export const recovers = (rule: Rule) =>
         state.pending = [];
         return state;
       },
-      status(state, { node, after }) {
+      status(state, { node, after, ref }) {
+        state.commits.add(after.commitIndex, ref);
         state.commitIndices.set(node, after.commitIndex);
         return state;
       },
     },
-    missing({ configuration, index, lateIndex, pending, commitIndices }) {
+    missing({ configuration, index, lateIndex, lateAsked, commits, pending, commitIndices }) {
       if (configuration === undefined) return undefined;
       const stays = `The last committed configuration is ${raft.describeConfiguration(configuration)}.`;
-      if (lateIndex === null)
-        return (
-          `No server has applied the command that ${raft.LATECOMER} has been sending since the network healed. ` +
-          `${stays}`
-        );
-      if (configuration.next !== null) return `The joint configuration is never completed. ${stays}`;
+      if (lateIndex === null) return raft.lateCommandMissing(lateAsked, ` ${stays}`);
+      if (configuration.next !== null) {
+        const because = `The joint configuration is never completed. ${stays}`;
+        return new Overdue(because, {
+          nodes: [],
+          duty: 'commit the new configuration',
+          since: commits.after(index - 1),
+        });
+      }
+      const [first] = pending;
       const last = pending.at(-1);
       // Two rounds of requests may have been in flight when the operator's goal was reached.
-      if (last !== undefined && pending.length > 2 * commitIndices.size)
-        return `The operator keeps requesting ${describeRequest(last.change)} without success. ${stays}`;
+      if (first !== undefined && last !== undefined && pending.length > 2 * commitIndices.size) {
+        const change = describeRequest(last.change);
+        const because = `The operator keeps requesting ${change} without success. ${stays}`;
+        return new Overdue(because, { nodes: [], duty: `carry out ${change}`, since: first.ref });
+      }
       const needed = Math.max(index, lateIndex);
-      const [node, commitIndex] =
-        [...commitIndices].find(([id, it]) => it < needed && raft.isMember(configuration, id)) ?? [];
-      return (
-        node && `Index ${needed} is committed. At the end of the run, member ${node} has commitIndex ${commitIndex}.`
-      );
+      const behind = [...commitIndices].find(([id, it]) => it < needed && raft.isMember(configuration, id));
+      if (behind === undefined) return undefined;
+      const [node, commitIndex] = behind;
+      const because =
+        `Index ${needed} is committed. ` + `At the end of the run, member ${node} has commitIndex ${commitIndex}.`;
+      return new Overdue(because, { nodes: [node], duty: `commit index ${needed}`, since: commits.after(commitIndex) });
     },
-    shownBy: ({ pending }) => pending[0]?.ref,
   });

@@ -108,9 +108,10 @@ export class CommandMonitor extends NodeMonitor<ServerTypes, null, RuleId> {
     const why = reign === this.reign ? 'which had enough replicas' : 'although it was no longer a master';
     this.deadline('wait-answered', isOver, this.periods(1), `answer wait ${id}, ${why}`);
     if (this.age(wait) > timeout + this.periods(1) && !this.isWaking)
-      this.fail(
+      this.overdue(
         'wait-answered',
         `let wait ${id} block for ${ms(this.age(wait))} instead of ${ms(millis(timeout))}`,
+        `answer wait ${id}`,
         wait,
       );
   }

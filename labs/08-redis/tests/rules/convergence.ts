@@ -7,6 +7,15 @@ import { slotOf } from './nodes.ts';
 type Status = ServerStatus | SentinelStatus | ClusterStatus;
 export type Statuses = ReadonlyMap<NodeId, Status | null>;
 
+/** Becomes an `Overdue`. Worlds ask after every change of a status, and know nothing about events. */
+export interface Lack {
+  readonly because: string;
+  readonly nodes: readonly NodeId[];
+  readonly duty: string;
+  /** The wait began when this node crashed or last changed its status. Default: with the last fault. */
+  readonly after?: NodeId;
+}
+
 const having = <Field extends string>(statuses: Statuses, field: Field) =>
   new Map(
     [...statuses].filter(
@@ -14,54 +23,93 @@ const having = <Field extends string>(statuses: Statuses, field: Field) =>
     ),
   );
 
-export function replicaBehind(statuses: Statuses): string | undefined {
+export function replicaBehind(statuses: Statuses): Lack | undefined {
   const servers = having(statuses, 'data');
   for (const [node, status] of servers) {
     const master = servers.get(status.master ?? '');
     if (master?.master === null && !isAt(status, master))
-      return `${node} is at ${showPosition(status)}, but its master ${status.master} is at ${showPosition(master)}.`;
+      return {
+        because:
+          `${node} is at ${showPosition(status)}, ` + `but its master ${status.master} is at ${showPosition(master)}.`,
+        nodes: [node],
+        duty: `catch up with ${status.master}`,
+        after: node,
+      };
   }
   return undefined;
 }
 
-export function masterMissing(statuses: Statuses): string | undefined {
+export function masterMissing(statuses: Statuses): Lack | undefined {
   const [first, ...others] = having(statuses, 'configEpoch');
   if (first === undefined) return undefined;
   const [sentinel, { master }] = first;
   for (const [other, status] of others)
     if (status.master !== master)
-      return `${sentinel} names ${master} as the master, but ${other} names ${status.master}.`;
-  if (!statuses.has(master)) return `The sentinels still name ${master}, which is down.`;
+      return {
+        because: `${sentinel} names ${master} as the master, but ${other} names ${status.master}.`,
+        nodes: [sentinel, other],
+        duty: 'agree on the master',
+      };
+  if (!statuses.has(master))
+    return {
+      because: `The sentinels still name ${master}, which is down.`,
+      nodes: [sentinel, ...others.map(([other]) => other)],
+      duty: `replace ${master}`,
+      after: master,
+    };
   for (const [node, status] of having(statuses, 'data'))
     if (status.master !== (node === master ? null : master))
-      return `The sentinels name ${master} as the master, but ${node} is ${showRole(status.master)}.`;
+      return {
+        because: `The sentinels name ${master} as the master, but ${node} is ${showRole(status.master)}.`,
+        nodes: [node],
+        duty: node === master ? 'become the master' : `follow ${master}`,
+      };
   return undefined;
 }
 
-export function ownerMissing(statuses: Statuses): string | undefined {
+export function ownerMissing(statuses: Statuses): Lack | undefined {
   const nodes = [...having(statuses, 'slots')];
   for (const [node, { master, offset, slots }] of nodes) {
     if (master !== null && offset > 0 && !statuses.has(master))
-      return `${node} has not replaced ${master}, which is down.`;
+      return {
+        because: `${node} has not replaced ${master}, which is down.`,
+        nodes: [node],
+        duty: `replace ${master}`,
+        after: master,
+      };
     for (const [slot, { owner, epoch }] of slots.entries()) {
       if (master === null && owner[0] === node[0] && !statuses.has(owner))
-        return `${node} has replaced ${owner}, which is down, but has not claimed slot ${slot}.`;
+        return {
+          because: `${node} has replaced ${owner}, which is down, but has not claimed slot ${slot}.`,
+          nodes: [node],
+          duty: `claim slot ${slot}`,
+          after: owner,
+        };
       const first = nodes[0]?.[1].slots[slot];
       // A collision can be resolved only while both masters are running.
       const isStuck = first?.epoch === epoch && !(statuses.has(owner) && statuses.has(first.owner));
       if (first?.owner !== owner && !isStuck)
-        return `${nodes[0]?.[0]} gives slot ${slot} to ${first?.owner}, but ${node} gives it to ${owner}.`;
+        return {
+          because: `${nodes[0]?.[0]} gives slot ${slot} to ${first?.owner}, but ${node} gives it to ${owner}.`,
+          nodes: [nodes[0]?.[0] ?? node, node],
+          duty: `agree on the owner of slot ${slot}`,
+        };
     }
   }
   return undefined;
 }
 
-export function epochShared(statuses: Statuses): string | undefined {
+export function epochShared(statuses: Statuses): Lack | undefined {
   const masters = new Map<number, NodeId>();
   for (const [node, { slots }] of having(statuses, 'slots')) {
     const epoch = slots.find(({ owner }) => owner === node)?.epoch;
     if (epoch === undefined) continue;
-    if (masters.has(epoch)) return `${masters.get(epoch)} and ${node} still share the configuration epoch ${epoch}.`;
+    if (masters.has(epoch))
+      return {
+        because: `${masters.get(epoch)} and ${node} still share the configuration epoch ${epoch}.`,
+        nodes: [masters.get(epoch) ?? node, node],
+        duty: 'get different epochs',
+      };
     masters.set(epoch, node);
   }
   return undefined;
@@ -71,13 +119,23 @@ export function epochShared(statuses: Statuses): string | undefined {
 export function moveUnfinished(
   statuses: Statuses,
   moves: readonly (readonly [number, readonly NodeId[]])[],
-): string | undefined {
+): Lack | undefined {
   for (const [node, { slots, data }] of having(statuses, 'slots'))
     for (const [slot, target] of moves) {
       const owner = slots[slot]?.owner ?? '';
-      if (!target.includes(owner) || !statuses.has(owner)) return `${node} still gives slot ${slot} to ${owner}.`;
+      if (!target.includes(owner) || !statuses.has(owner))
+        return {
+          because: `${node} still gives slot ${slot} to ${owner}.`,
+          nodes: [node],
+          duty: `give slot ${slot} to its new owner`,
+        };
       const left = target.includes(node) ? undefined : data.find(([key]) => slotOf(key, slots.length) === slot);
-      if (left) return `${node} still has ${left[0]}, although slot ${slot} has moved to ${owner}.`;
+      if (left)
+        return {
+          because: `${node} still has ${left[0]}, although slot ${slot} has moved to ${owner}.`,
+          nodes: [node],
+          duty: `give up ${left[0]}`,
+        };
     }
   return undefined;
 }

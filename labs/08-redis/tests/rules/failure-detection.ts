@@ -151,7 +151,12 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
   private judgeSuspicion(node: NodeId, isReported: boolean): void {
     const last = this.heartbeats.get(node) ?? this.boot;
     if (!isReported && this.mustSuspect(node))
-      this.fail('failures-detected', `did not report ${node}, which had been silent for ${ms(this.age(last))}`, last);
+      this.overdue(
+        'failures-detected',
+        `did not report ${node}, which had been silent for ${ms(this.age(last))}`,
+        `suspect ${node}`,
+        last,
+      );
     if (this.maySuspect(node) || this.isValid(this.returned.get(node), this.periods(1))) return;
     if (this.before.failed.includes(node) || this.after.failed.includes(node)) {
       const since = Math.max(
@@ -160,7 +165,12 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
         this.resumedAt,
       );
       if (last.at - since > 2 * this.options.nodeTimeout + this.periods(2))
-        this.fail('failures-detected', `still flags ${node} FAIL, long after its heartbeats resumed`, last);
+        this.overdue(
+          'failures-detected',
+          `still flags ${node} FAIL, long after its heartbeats resumed`,
+          `clear the flag of ${node}`,
+          this.returned.get(node) ?? last,
+        );
     } else if (isReported)
       this.fail('majority-flags', `reported ${node} after only ${ms(this.age(last))} of silence`, last);
   }

@@ -1,9 +1,10 @@
 /** The rules in words. The monitors decide whether they hold, and `spec.md` gives their margins. */
-import type { MonitoredRule, RuleClass } from '#course';
+import { type MonitoredRule, type NodeId, Overdue, type Ref, type RuleClass } from '#course';
 import * as end from './convergence.ts';
 
 export interface Ending {
   readonly statuses: end.Statuses;
+  readonly changes: ReadonlyMap<NodeId, Ref>;
   readonly moves: Parameters<typeof end.moveUnfinished>[1];
 }
 
@@ -18,7 +19,14 @@ const topics = {
   moving: { source: 'Valkey, CLUSTER SETSLOT', lecture: 'moving-a-slot' },
 };
 
-type Check = { readonly missing?: (ending: Ending) => string | undefined };
+type Check = { readonly missing?: (ending: Ending) => Overdue | undefined };
+
+const awaiting = (lackOf: (ending: Ending) => end.Lack | undefined) => (ending: Ending) => {
+  const lack = lackOf(ending);
+  if (lack === undefined) return undefined;
+  const { because, nodes, duty, after = '' } = lack;
+  return new Overdue(because, { nodes, duty, since: ending.changes.get(after) ?? 'last-fault' });
+};
 
 export function about<Text extends object>(
   topic: keyof typeof topics,
@@ -65,7 +73,7 @@ export const statements = {
     'replicas-converge': about('replication', 'liveness', {
       rule: "In the end, every replica of a running master has that master's data.",
       cause: 'Nothing recovers from a lost message or a restarted master. Send psync in every period.',
-      missing: ({ statuses }) => end.replicaBehind(statuses),
+      missing: awaiting(({ statuses }) => end.replicaBehind(statuses)),
     }),
     'partial-resync': about('replication', 'result', {
       rule: 'A master sends a snapshot only if the histories have diverged or its backlog is too short.',
@@ -142,7 +150,7 @@ export const statements = {
     'one-master': about('epochs', 'liveness', {
       rule: 'In the end, all sentinels name one running master, and all other servers follow it.',
       cause: 'Nobody corrects a server that missed the failover, or the sentinels keep splitting the vote.',
-      missing: ({ statuses }) => end.masterMissing(statuses),
+      missing: awaiting(({ statuses }) => end.masterMissing(statuses)),
     }),
   },
   C: {
@@ -199,12 +207,12 @@ export const statements = {
     'epochs-distinct': about('claims', 'liveness', {
       rule: 'In the end, no two masters have the same configuration epoch.',
       cause: 'Neither master takes a new epoch after a collision, or both do.',
-      missing: ({ statuses }) => end.epochShared(statuses),
+      missing: awaiting(({ statuses }) => end.epochShared(statuses)),
     }),
     'one-owner': about('claims', 'liveness', {
       rule: 'In the end, all nodes agree on the owner of each slot, and a failed master has been replaced.',
       cause: 'A collision is never resolved, or the replicas keep splitting the vote.',
-      missing: ({ statuses }) => end.ownerMissing(statuses),
+      missing: awaiting(({ statuses }) => end.ownerMissing(statuses)),
     }),
   },
   D: {
@@ -231,7 +239,7 @@ export const statements = {
     'move-ends': about('moving', 'liveness', {
       rule: 'In the end, the target owns the slot, and the source has none of its keys.',
       cause: 'A message is sent only once, or a master waits for a replica that is flagged FAIL.',
-      missing: ({ statuses, moves }) => end.moveUnfinished(statuses, moves),
+      missing: awaiting(({ statuses, moves }) => end.moveUnfinished(statuses, moves)),
     }),
   },
 } satisfies Record<string, Record<string, MonitoredRule<Ending>>>;

@@ -13,7 +13,7 @@ import type {
 } from '#course';
 import { drawFaults, type FaultProfile, played, times, typed, within } from '#course';
 import type { Position, Received, Reply } from '../../messages.ts';
-import { epochShared, masterMissing, ownerMissing, replicaBehind, type Statuses } from './convergence.ts';
+import { epochShared, type Lack, masterMissing, ownerMissing, replicaBehind, type Statuses } from './convergence.ts';
 import { promises } from './domain.ts';
 import * as redis from './nodes.ts';
 import type { RedisTypes } from './protocol.ts';
@@ -34,7 +34,7 @@ export const withClocks = (draw: Draw, nodes: readonly NodePlan[]): NodePlan[] =
   nodes.map((it) => ({ ...it, clock: { offset: draw.pick([0, 0, 7000, 1e6], 'clock', it.id) } }));
 
 /** Ends a run once the nodes in `up` have stayed converged for three periods. */
-export const endsWithout = (up: readonly NodeId[], period: number, missing: (it: Statuses) => string | undefined) =>
+export const endsWithout = (up: readonly NodeId[], period: number, missing: (it: Statuses) => Lack | undefined) =>
   typed<RedisTypes>().endsWhen({
     holds(all) {
       const statuses = new Map(up.map((id, i) => [id, all[i] ?? null]));

@@ -6,6 +6,7 @@ import {
   micros,
   millisBetween,
   type NodeId,
+  Overdue,
   optionsAt,
   own,
   type Ref,
@@ -164,7 +165,9 @@ export const reReplicated = property<Chunk>({
   ...tracking({}),
   missing({ replicas, acknowledged, wanted }) {
     const count = completeReplicas(Object.values(replicas), acknowledged);
-    return count < wanted ? `Only ${count} of the ${wanted} replicas are up and have all records.` : undefined;
+    if (count >= wanted) return undefined;
+    const because = `Only ${count} of the ${wanted} replicas are up and have all records.`;
+    return new Overdue(because, { nodes: ['m'], duty: `restore ${wanted} replicas`, since: 'last-fault' });
   },
 });
 
@@ -294,8 +297,15 @@ export const clientsAnswered = property<{ node: NodeId; id: string; type: string
         (it) => it.node !== node || it.id !== value.id || (it.type === 'read') !== (value.type === 'records'),
       ),
   },
-  missing: ([it]) => it && `${it.node} never answered the ${it.type} ${it.id}.`,
-  shownBy: ([it]) => it?.ref,
+  missing([first]) {
+    if (first === undefined) return undefined;
+    const { node, type, id, ref } = first;
+    return new Overdue(`${node} never answered the ${type} ${id}.`, {
+      nodes: [node],
+      duty: `answer ${id}`,
+      since: ref,
+    });
+  },
 });
 
 export const leaseExtended: Rule = {

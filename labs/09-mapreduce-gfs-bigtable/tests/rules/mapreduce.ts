@@ -1,5 +1,5 @@
 /** The rules of part A. They look only at the user's functions, the output files and the coordinator's `finished`. */
-import { entry, optionsAt, type Ref, type Rule, typed, Violation } from '#course';
+import { entry, type NodeId, Overdue, optionsAt, type Ref, type Rule, typed, Violation } from '#course';
 import type { Pair } from '../../messages.ts';
 import { applyChange, type Files, isChange, pairsIn } from './files.ts';
 import { mapSplit, wordsOf } from './jobs.ts';
@@ -176,7 +176,7 @@ export const finishedLast = property<{ missing: string[]; isFinished: boolean }>
   },
 });
 
-export const jobFinishes = property<{ last: Ref | null; isFinished: boolean }>({
+export const jobFinishes = property<{ readonly coordinator: NodeId; last: Ref | null; isFinished: boolean }>({
   id: 'job-finishes',
   class: 'liveness',
   ...failures,
@@ -188,12 +188,19 @@ export const jobFinishes = property<{ last: Ref | null; isFinished: boolean }>({
   causeWithoutCrash:
     'A task is never assigned, finished or reported. Follow the last one that started: is it waiting for map output, ' +
     'or did the file system reply with an error? Even a task without records must create its file before the rename.',
-  initial: () => ({ last: null, isFinished: false }),
+  initial: (context) => ({ coordinator: optionsAt(context, 'gfs').coordinator, last: null, isFinished: false }),
   on: {
-    output: (state, { value, ref }) => ({ last: ref, isFinished: state.isFinished || value.type === 'finished' }),
+    output: (state, { value, ref }) => ({
+      ...state,
+      last: ref,
+      isFinished: state.isFinished || value.type === 'finished',
+    }),
   },
-  missing: ({ isFinished }) => (isFinished ? undefined : 'The coordinator never reported the end of the job.'),
-  shownBy: ({ last }) => last ?? undefined,
+  missing({ coordinator, isFinished, last }) {
+    if (isFinished) return undefined;
+    const because = 'The coordinator never reported the end of the job.';
+    return new Overdue(because, { nodes: [coordinator], duty: 'finish the job', since: last ?? 'start' });
+  },
 });
 
 export const noWastedWork = property<{ [task: string]: Ref }>({

@@ -1,5 +1,5 @@
 /** The rules of parts C and D about what recovery costs, and that it ends. */
-import { type NodeId, optionsAt, type Ref, type Rule, typed, Violation } from '#course';
+import { type NodeId, Overdue, optionsAt, type Ref, type Rule, typed, Violation } from '#course';
 import { applyChange, type Files, isChange } from './files.ts';
 import type { TabletTypes } from './protocols.ts';
 
@@ -119,10 +119,14 @@ const lastRound = (rule: Rule, { serversWanted }: { serversWanted: number }) =>
       },
     },
     missing({ open, readers }) {
-      if (open !== null) return `After the faults had stopped, no server ever executed ${open.what}.`;
-      return readers.length < serversWanted ? `After the split, ${readers[0]} still serves all rows.` : undefined;
+      if (open !== null) {
+        const because = `After the faults had stopped, no server ever executed ${open.what}.`;
+        return new Overdue(because, { nodes: [], duty: `execute ${open.what}`, since: open.ref });
+      }
+      if (readers.length >= serversWanted) return undefined;
+      const because = `After the split, ${readers[0]} still serves all rows.`;
+      return new Overdue(because, { nodes: [], duty: 'take over the second tablet', since: 'last-fault' });
     },
-    shownBy: ({ open }) => open?.ref,
   });
 
 export const tabletAvailable = lastRound(

@@ -2,13 +2,14 @@
  * From a search to its result: which counterexample is shown, what a corrected program must do, and what does not count
  * as a failure.
  */
+
 import { describe, expect, test } from 'vitest';
 import { exploreModel, nodeRunnerOf } from '#dev/model-checking/explored';
 import { bounds, ending, modelCheckOf } from '#dev/model-checking/explored-run';
 import { about, before, nodes, type Part, program } from '#dev/model-checking/parts';
 import type { SmallProgram } from '#dev/model-checking/small-worlds';
 import type { Answer, NodeRunner, PathStep, WorldModel } from '#engine';
-import { type AnyProperty, property, Violation } from '#engine';
+import { type AnyProperty, Overdue, property, Violation } from '#engine';
 import { judgeModelCheck } from '../../../judge/kinds/judge-model-check.ts';
 import { notEstablished, passed, violated } from '../../../judge/verdict.ts';
 
@@ -19,7 +20,8 @@ const said = (word: string): AnyProperty =>
     kind: 'eventually',
     initial: () => false,
     on: { output: (before, { value }) => before || value === word },
-    missing: (is) => (is ? undefined : `nobody said ${word}`),
+    missing: (is) =>
+      is ? undefined : new Overdue(`nobody said ${word}`, { nodes: [], duty: `say ${word}`, since: 'start' }),
   });
 
 const origin = { lab: '', suiteHash: '', sourceHash: '', program: '', manifest: { id: '', parts: [] } };

@@ -33,6 +33,7 @@ export const candidateAsks = handlerRule({
     if (peer === undefined) return true;
     return {
       because: `${node} goes from term ${before.term} to term ${after.term}, but does not ask ${peer} for its vote.`,
+      duty: `ask ${peer} for its vote`,
       isDone: (later) => sentIn(later, 'requestVote', peer) !== undefined,
     };
   },

@@ -1,5 +1,5 @@
 /** With the option `checkQuorum`, followers stick with their leader, and a leader that has lost them steps down. */
-import { Violation } from '#course';
+import { Overdue, Violation } from '#course';
 import { describeVotes, isQuorum, isVoter, sameConfiguration } from './configurations.ts';
 import {
   configurationIn,
@@ -68,9 +68,10 @@ export const checkQuorum = handlerRule({
     const who = cluster.isFixed
       ? `${heard.length} of its ${memory.size} peers`
       : `only ${describeVotes(new Set(heard.filter((id) => isVoter(cluster, id))), cluster)}`;
-    return (
+    const because =
       `${node} still leads term ${after.term}. ` +
-      `In the last ${patience} ms ${who} answered a heartbeat from this term.`
-    );
+      `In the last ${patience} ms ${who} answered a heartbeat from this term.`;
+    const silent = [...memory].flatMap(([peer, last]) => (heard.includes(peer) ? [] : last.ref));
+    return new Overdue(because, { nodes: [node], duty: 'step down', since: Math.max(0, ...silent) });
   },
 });

@@ -10,6 +10,7 @@ import {
   millisBetween,
   type NodeId,
   type OrPlain,
+  Overdue,
   optionsAt,
   type PropertyContext,
   type Ref,
@@ -63,6 +64,8 @@ export interface Server<M = unknown> extends Stored {
  */
 export interface Owed {
   readonly because: string;
+  /** As in `Overdue`. */
+  readonly duty: string;
   readonly isDone: (later: Handler) => boolean;
 }
 
@@ -143,7 +146,7 @@ function settle<M>(state: State<M>, handler: Handler, server: Server<M>): Violat
   const open = late ? [] : server.owed.filter(({ isDone }) => !isDone(handler));
   state.exercised ||= open.length < server.owed.length;
   server.owed = open.filter(({ since }) => since.after.term === handler.after.term);
-  return late && new Violation(late.because, late.since.ref, late.since.ref);
+  return late && new Overdue(late.because, { nodes: [handler.node], duty: late.duty, since: late.since.ref });
 }
 
 const serverOf = <M>({ cluster, servers }: State<M>, node: NodeId) => servers[cluster.indexOf(node)];

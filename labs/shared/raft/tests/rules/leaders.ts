@@ -1,5 +1,5 @@
 /** A leader maintains its authority with heartbeats, and a healthy cluster has a leader (§5.2). */
-import { millisBetween, type NodeId, typed, Violation } from '#course';
+import { millisBetween, type NodeId, Overdue, typed, Violation } from '#course';
 import { isMember, isQuorum } from './configurations.ts';
 import {
   becomesLeader,
@@ -22,7 +22,7 @@ export const byPeer = () => new Map<NodeId, Moment>();
 const gapsUpTo =
   (limit: 'heartbeatInterval' | 'electionTimeoutMin') =>
   (handler: Handler, server: Server<Map<NodeId, Moment>>): Violation | boolean => {
-    const { node, before, after, sends, ref } = handler;
+    const { node, before, after, sends } = handler;
     const { memory: sent, options } = server;
     if (before.role !== 'leader') {
       if (after.role !== 'leader') return false;
@@ -34,7 +34,7 @@ const gapsUpTo =
       const because =
         `The leader ${node} has sent ${peer} no heartbeat for ${elapsed(last, handler)}. ` +
         `Its ${limit} is ${options[limit]} ms.`;
-      return new Violation(because, last.ref, ref);
+      return new Overdue(because, { nodes: [node], duty: `send ${peer} a heartbeat`, since: last.ref });
     }
     for (const { to, message } of sends) if (isFromLeader(message)) sent.set(to, handler);
     for (const peer of cluster.isFixed && before.role === 'leader' ? [] : server.cluster) {
@@ -184,6 +184,7 @@ export const leaderInTheEnd = property<{ readonly majority: number; readonly up:
   missing({ majority, up }) {
     if (up.size < majority || isSettled([...up.values()])) return undefined;
     const all = [...up].map(([node, it]) => `${node} is ${it?.role} in term ${it?.term}`);
-    return `At the end, ${all.sort().join(', ')}.`;
+    const because = `At the end, ${all.sort().join(', ')}.`;
+    return new Overdue(because, { nodes: [...up.keys()].sort(), duty: 'agree on a leader', since: 'last-fault' });
   },
 });

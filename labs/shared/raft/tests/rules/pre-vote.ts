@@ -59,6 +59,7 @@ export const preVoteFirst = handlerRule({
     if (peer === undefined) return false;
     return {
       because: `${node} times out, but does not ask ${peer} for a pre-vote.`,
+      duty: `ask ${peer} for a pre-vote`,
       isDone: (later) => sentIn(later, 'preVote', peer) !== undefined,
     };
   },
@@ -89,6 +90,7 @@ export const preVoteAnswered = handlerRule({
     if (reply === undefined)
       return {
         because: asks('It gets no answer.'),
+        duty: `answer ${from}`,
         isDone: (later) => sentIn(later, 'preVoteReply', from) !== undefined,
       };
     if (reply.asked !== message.term) return asks(`The reply contains asked: ${reply.asked}.`);

@@ -1,5 +1,5 @@
 /** The election timer: what must reset it, what must not, and how long it runs (§5.2). */
-import { millisBetween, type Rule, Violation } from '#course';
+import { millisBetween, Overdue, type Rule, Violation } from '#course';
 import { isAlone, isVoter } from './configurations.ts';
 import {
   beginsTerm,
@@ -76,14 +76,14 @@ type Reset = ReturnType<typeof reset>;
 
 /** A violation if the server should have timed out by now. `timeouts`: how many of its longest ones it may take. */
 function lateSince({ handler: since, did }: Reset, handler: Handler, server: Server, timeouts = 1) {
-  const { node, before, ref } = handler;
+  const { node, before } = handler;
   const { electionTimeoutMax } = server.options;
   if (before.role === 'leader' || !isOverdue(timeouts * electionTimeoutMax, since, handler, server)) return undefined;
   if (!isVoter(configurationIn(before, server), node)) return undefined;
   const because =
     `${node} ${did}, and then did not start an election for ${elapsed(since, handler)}. ` +
     `Its longest timeout is ${electionTimeoutMax} ms.`;
-  return new Violation(because, since.ref, ref);
+  return new Overdue(because, { nodes: [node], duty: 'start an election', since: since.ref });
 }
 
 export const noLateElection = handlerRule({

@@ -27,7 +27,9 @@ export const describeLogs = ({ node, from }: Handler, theirs: LogEnd, { log }: S
 export function voteOwed(handler: Handler, because: () => string): HandlerFinding {
   const { from, after } = handler;
   if (grantsVote(handler)) return true;
-  return after.votedFor === from ? { because: because(), isDone: (later) => grantsVote(later, from) } : because();
+  return after.votedFor === from
+    ? { because: because(), duty: `send ${from} its vote`, isDone: (later) => grantsVote(later, from) }
+    : because();
 }
 
 export const isAskedAgain = ({ message, before }: Handler): boolean =>
@@ -42,6 +44,7 @@ export function answerOwed(handler: Handler): HandlerFinding {
   if (reply === undefined)
     return {
       because: `${node} does not answer the heartbeat for term ${message.term} from ${from}.`,
+      duty: `answer ${from}`,
       isDone: (later) => sentIn(later, 'appendReply', from) !== undefined,
     };
   if (reply.term < before.term) return `${node} does not tell ${from} of its newer term ${before.term}.`;

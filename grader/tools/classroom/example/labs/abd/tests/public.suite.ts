@@ -1,12 +1,18 @@
 /** The rules and tests of the ABD register, which the author's guide quotes. */
-import type { Draw, FaultProfile, Protocol, RegisterOperation, TypesOf } from '#course';
 import {
+  type Draw,
   drawFaults,
+  type FaultProfile,
   linearizableRegister,
+  Overdue,
+  type Protocol,
+  type Ref,
+  type RegisterOperation,
   RegisterReply,
   RegisterRequest,
   registerClients,
   roleOf,
+  type TypesOf,
   testsOf,
   times,
   typed,
@@ -27,7 +33,7 @@ const atomic = linearizableRegister({
   cause: 'An operation returned before a majority had stored its version.',
 });
 
-const answered = property<{ node: string; id: string }[]>({
+const answered = property<{ node: string; id: string; ref: Ref }[]>({
   id: 'answered',
   class: 'liveness',
   rule: 'Every request is answered, unless its node crashes.',
@@ -36,11 +42,15 @@ const answered = property<{ node: string; id: string }[]>({
   kind: 'eventually',
   initial: () => [],
   on: {
-    request: (open, { node, request }) => [...open, { node, id: request.id }],
+    request: (open, { node, request, ref }) => [...open, { node, id: request.id, ref }],
     output: (open, { value }) => open.filter(({ id }) => id !== value.id),
     crash: (open, fact) => open.filter(({ node }) => node !== fact.node),
   },
-  missing: ([first]) => first && `${first.node} never answered ${first.id}.`,
+  missing([first]) {
+    if (first === undefined) return undefined;
+    const { node, id, ref } = first;
+    return new Overdue(`${node} never answered ${id}.`, { nodes: [node], duty: `answer ${id}`, since: ref });
+  },
 });
 
 const { storm, modelCheck } = testsOf('A', protocol);

@@ -1,5 +1,16 @@
 /** The rules and tests of this lab. */
-import { type Draw, drawFaults, type Protocol, roleOf, Type, type TypesOf, testsOf, typed, Violation } from '#course';
+import {
+  type Draw,
+  drawFaults,
+  Overdue,
+  type Protocol,
+  roleOf,
+  Type,
+  type TypesOf,
+  testsOf,
+  typed,
+  Violation,
+} from '#course';
 import { Message, type Options } from '../messages.ts';
 
 const protocol = {
@@ -42,7 +53,10 @@ const everybodyLearns = property({
   kind: 'eventually',
   initial: ({ nodes }) => nodes,
   on: { output: (waiting, { node }) => waiting.filter((it) => it !== node) },
-  missing: ([node]) => node && `${node} has output nothing.`,
+  missing(nodes) {
+    if (nodes.length === 0) return undefined;
+    return new Overdue(`${nodes[0]} has output nothing.`, { nodes, duty: 'output the winner', since: 'start' });
+  },
 });
 
 const { storm, modelCheck } = testsOf('A', protocol);

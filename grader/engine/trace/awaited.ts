@@ -1,0 +1,21 @@
+/** What a rule or a script waited for in vain. */
+import type { NodeId } from '#contract';
+import type { Ref, TraceEvent } from './events.ts';
+
+/** A report reads it as "Waiting for NODES to DUTY since SINCE". */
+export interface Awaited {
+  /** The nodes that are stuck. Empty if any node could end the wait. */
+  readonly nodes: readonly NodeId[];
+  /** "answer the read r1" */
+  readonly duty: string;
+  /** The fact with which the wait began. `last-fault` is for a state that must be reached once the faults stop. */
+  readonly since: Ref | 'start' | 'last-fault';
+  /** The fact that ended the wait too late, if there is one. */
+  readonly until?: Ref;
+}
+
+/** Whether a fault begins or ends with this event. A lost message does not count. */
+export function isFault(event: TraceEvent): boolean {
+  if (event.kind === 'handler') return event.cause.kind === 'start' && event.cause.boot > 1;
+  return !['lost', 'lost-request', 'observe', 'healed'].includes(event.kind);
+}
