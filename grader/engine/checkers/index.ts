@@ -15,6 +15,7 @@ export { checkSessions, type Guarantee, guarantees } from './consistency/session
 export { linearizable, sequentiallyConsistent, sessionGuarantees } from './consistent.ts';
 export { Folds, type Violated } from './folds.ts';
 export { inherited, type KeptRules, keptRules } from './inherited.ts';
+export { type Circumstance, circumstancesOf, likelyCause, listOfCauses } from './likely-cause.ts';
 export { type Findings, type Handler, type Monitor, type MonitoredRule, monitored, replyIn } from './monitor.ts';
 export { type Moment, NodeMonitor, PerNode, ROUNDING } from './node-monitor.ts';
 export {

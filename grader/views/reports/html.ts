@@ -192,7 +192,7 @@ function warningsHtml(report: GradeReport): string {
 function experimentsHtml({ tests }: GradeReport): string {
   const runs = tests.flatMap(({ title, demonstration: run }) => {
     if (run === undefined) return [];
-    const text = escaped(run ? `${run.because} ${run.cause}` : NOT_SHOWN);
+    const text = escaped(run ? `${run.because} ${run.cause ?? ''}` : NOT_SHOWN);
     const figures = run ? counterexampleFigures(run, run.events.length) : '';
     return `<details><summary>${escaped(title)}</summary><p>${text}</p>${figures}</details>\n`;
   });

@@ -1,7 +1,15 @@
 /** Runs clients and the nemesis against a real cluster, and then checks the history for linearizability. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '#contract';
-import { checkLinearizable, drawingOf, type History, keyValue, type Operation } from '#engine';
+import {
+  type Circumstance,
+  checkLinearizable,
+  drawingOf,
+  type History,
+  keyValue,
+  likelyCause,
+  type Operation,
+} from '#engine';
 import type { Counterexample, KeyValueStore } from '#grading';
 import type { FaultSpan, NemesisReport } from '#views';
 import type { Cluster } from '../cluster.ts';
@@ -51,7 +59,7 @@ export async function runNemesis(
     ...(answer && { answer: { ...answer, at: answer.at - start } }),
   }));
   return {
-    ...judge(history, sessions.store, cluster.firstFailure, hasRecovered),
+    ...judge(history, faults, sessions.store, cluster.firstFailure, hasRecovered),
     seconds: Math.min(seconds, Math.ceil((performance.now() - start) / 1000)),
     faults: faults.map((fault) => ({ ...fault, from: fault.from - start, to: fault.to - start })),
     history,
@@ -124,10 +132,18 @@ const blank: Counterexample = {
   transcript: null,
 };
 
+const circumstances: { readonly [fault: string]: readonly Circumstance[] } = {
+  kill: ['crash', 'restart', 'loss'],
+  poweroff: ['crash', 'restart', 'loss'],
+  pause: ['pause'],
+  partition: ['partition', 'loss'],
+};
+
 /** A safety violation comes first, since it may have caused the rest. */
 function judge(
   history: History<Input>,
-  { rule: { id, rule, source, cause, lecture } }: Pick<KeyValueStore, 'rule'>,
+  faults: readonly FaultSpan[],
+  { rule: { id, rule, source, cause: causes, lecture } }: Pick<KeyValueStore, 'rule'>,
   failure: (Failure & { readonly node: NodeId }) | undefined,
   hasRecovered: boolean,
 ): Pick<NemesisRun, 'verdict' | 'counterexample'> {
@@ -139,6 +155,7 @@ function judge(
       const text = `${client} ${answer ? 'completes' : 'starts'} ${model.describe(input, answer?.output)}`;
       return { ref: n, event: n, atMicros: 1000 * Math.round(answer?.at ?? asked), text };
     });
+    const cause = likelyCause(causes, result.because, new Set(faults.flatMap(({ kind }) => circumstances[kind] ?? [])));
     const about = { property: id, rule, source, cause, lecture: lecture ?? null, because: result.because };
     // The two types differ only in `readonly`.
     const drawing = drawingOf(history, model, result) as NonNullable<Counterexample['drawing']>;

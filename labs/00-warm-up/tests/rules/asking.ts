@@ -106,9 +106,10 @@ export const messagesPerAnswer = property<Patience>({
     'A client sends one ask at a time, the next only after resendMs without an answer, and none once the ' +
     'answer has arrived.',
   source: 'handout, rule 4',
-  cause:
-    'The timer keeps running after the answer: cancel it. ' +
-    'Or several copies of an ask are sent, or the timer is shorter than resendMs.',
+  cause: [
+    { saying: ['although its answer has arrived'], text: 'The timer keeps running after the answer: cancel it.' },
+    'Several copies of an ask are sent, or the timer is shorter than resendMs.',
+  ],
   lecture: 'what-patience-costs',
   goal: 'a question is asked a second time',
   exercised: ({ again }) => again,

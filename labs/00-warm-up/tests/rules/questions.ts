@@ -22,9 +22,7 @@ export const answeredOnce = property<{ readonly server: NodeId; readonly told: B
   isGuarantee: true,
   rule: 'A client reports the answer to a question at most once.',
   source: 'handout, rule 2',
-  cause:
-    'The network may deliver a message twice, and two asks produce two answers. ' +
-    'A client has to track which questions are still open.',
+  cause: 'The client does not track which questions are still open, or does not remove one when it reports the answer.',
   lecture: 'the-answer-that-comes-twice',
   initial: (context) => ({ server: toldTo(context).server, told: {}, again: false }),
   on: {
@@ -63,7 +61,16 @@ export const answerMatches = property<{ readonly server: NodeId; readonly open: 
     'A client reports a ticket for a question only after it has received the server’s answer to that question, ' +
     'with that ticket.',
   source: 'handout, rule 1',
-  cause: 'Answers need not arrive in the same order as the questions. Look up the question by the id in the message.',
+  cause: [
+    { saying: ['never asked'], text: 'The output has the wrong id. Copy it from the answer.' },
+    {
+      saying: ['before receiving'],
+      text:
+        'The output is made without an answer, or for the wrong question. Look up the question by the id in the ' +
+        'message.',
+    },
+    'The ticket comes from another answer, or from a counter of the client’s own. Copy it from the message.',
+  ],
   lecture: 'which-question-was-that',
   initial: (context) => ({ server: toldTo(context).server, open: {}, told: false }),
   on: {
@@ -114,9 +121,20 @@ export const everyQuestionAnswered = property<{ readonly server: NodeId; readonl
   class: 'liveness',
   rule: 'Once the network has healed, every question is eventually answered.',
   source: 'handout, rule 3',
-  cause:
-    'An ask or its answer was lost, and the client stopped asking. ' +
-    'Keep retrying each question until its own answer arrives.',
+  cause: [
+    { unless: ['message ask'], text: 'onRequest does not send the question to the server.' },
+    { when: ['message ask'], unless: ['message answer', 'loss'], text: 'The server does not send its answer.' },
+    {
+      when: ['loss'],
+      text:
+        'An ask or its answer was lost, and the client stopped asking. Keep retrying each question until its own ' +
+        'answer arrives.',
+    },
+    {
+      when: ['message answer'],
+      text: 'An answer arrives, but onMessage does not recognise its question as open, and outputs nothing.',
+    },
+  ],
   lecture: 'the-message-that-is-lost',
   initial: (context) => ({ server: toldTo(context).server, open: {} }),
   on: {
@@ -208,7 +226,10 @@ export const answerIsTold: Rule = {
   class: 'liveness',
   rule: 'When an answer arrives, the client tells the application.',
   source: 'handout, part A',
-  cause: 'onMessage received the answer but did not call this.output(…).',
+  cause: [
+    { saying: ['never asked the server'], text: 'onRequest does not send the question to the server.' },
+    'onMessage does not reach this.output(…). Print the condition that decides whether the question is still open.',
+  ],
   lecture: 'the-first-line',
 };
 
@@ -218,7 +239,10 @@ export const lateAnswersAreToldOnce: Rule = {
   isGuarantee: true,
   rule: 'However many late answers to a question arrive, the client reports only one.',
   source: 'handout, rule 2',
-  cause:
+  cause: [
+    { saying: ['never asked a second time'], text: 'No timer repeats an unanswered question.' },
+    { saying: ['reported neither'], text: 'onMessage does not reach this.output(…).' },
     'The client asked again, so the server answered again. Both answers eventually arrive, with different tickets.',
+  ],
   lecture: 'the-answer-that-comes-twice',
 };

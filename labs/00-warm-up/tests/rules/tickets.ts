@@ -26,9 +26,17 @@ export const executedAtMostOnce = property<Tickets>({
     'Each question has one ticket, each ticket belongs to one question, and no ticket is wasted, no matter ' +
     'when crashes occur.',
   source: 'handout, rule 6',
-  cause:
-    'Only storage survives a crash, and a crash may occur between any two effects. ' +
-    'The execution and its answer must become durable in a single write, before the answer is sent.',
+  cause: [
+    { saying: ['never received'], text: 'The answer has the wrong id. Copy it from the ask.' },
+    {
+      when: ['crash'],
+      text:
+        'The execution and its answer do not become durable in a single write, before the answer is sent. Only ' +
+        'storage survives a crash, which may occur between any two effects.',
+    },
+    { when: ['duplicate ask'], text: 'A repeated question is executed again. Look up its id first.' },
+    'The counter is off by one, or does not advance exactly once for each new question.',
+  ],
   lecture: 'executing-once',
   initial: () => ({ reached: {}, given: {}, owners: {}, questions: 0, crashes: 0, remembered: false }),
   on: {
@@ -80,6 +88,12 @@ export const sameTicketAfterCrash: Rule = {
   isGuarantee: true,
   rule: 'After a crash, the server remembers which ticket it gave to which question, and counts on from there.',
   source: 'handout, rule 6',
-  cause: 'The fields of the class are lost in a crash. Only this.storage is left when onStart runs again.',
+  cause: [
+    {
+      when: ['crash'],
+      text: 'The fields of the class are lost in a crash. Only this.storage is left when onStart runs again.',
+    },
+    { unless: ['crash'], text: 'The server does not answer each new question with the next ticket, starting at 1.' },
+  ],
   lecture: 'executing-once',
 };

@@ -69,9 +69,12 @@ export const causalDelivery = property<Dependencies>({
     'If a process delivered or sent m before it broadcast m′, no process delivers m′ before m. ' +
     'Nothing is delivered twice.',
   source: 'Birman, Schiper & Stephenson 1991; Schwarz & Mattern 1994',
-  cause:
-    'A broadcast is delivered on arrival, or waits only for its sender’s own broadcasts. ' +
-    'It must also wait for the other broadcasts that the sender had delivered.',
+  cause: [
+    { saying: ['never broadcast'], text: 'The output names the wrong origin or id.' },
+    { saying: ['a second time'], text: 'A broadcast is not removed from the waiting ones when it is delivered.' },
+    'A broadcast is delivered on arrival, or waits only for its sender’s own broadcasts. It must also wait for the ' +
+      'other broadcasts that the sender had delivered.',
+  ],
   lecture: 'causal-delivery',
   kind: 'always',
   goal: 'a broadcast arrives before one it depends on, and is delivered after it',
@@ -166,9 +169,11 @@ export const deliveredEverywhere = property<Owed>({
   class: 'liveness',
   rule: 'Every broadcast is delivered at every process, including its sender, even while other messages keep arriving.',
   source: 'Birman, Schiper & Stephenson 1991',
-  cause:
-    'A broadcast waits for something that never arrives, because local events or receive events are counted as ' +
-    'deliveries. Or the waiting broadcasts are not rechecked after a delivery.',
+  cause: [
+    { unless: ['message broadcast'], text: 'The broadcast is never sent to the other processes.' },
+    'The sender does not deliver its own broadcast, or the waiting ones are not rechecked after a delivery.',
+    'A broadcast waits for something that never arrives, because a count is off by one or includes other events.',
+  ],
   lecture: 'causal-delivery',
   kind: 'eventually',
   initial: ({ nodes, options, until }) => ({

@@ -28,7 +28,10 @@ export const everyEventStamped = property<{ readonly nodes: readonly NodeId[]; r
   class: 'liveness',
   rule: 'Every local, send and receive event is output with its stamp, and every send event sends its message.',
   source: 'Lamport 1978, the partial ordering',
-  cause: 'Receiving a message is an event too. Does onMessage count it and output it?',
+  cause: [
+    { saying: ['sent nothing to'], text: 'onRequest does not send the message, or sends it to the wrong process.' },
+    'One kind of event has no call of this.output(…). Receiving a message is an event too.',
+  ],
   lecture: 'happened-before',
   kind: 'eventually',
   initial: ({ nodes }) => ({ nodes, due: [] }),
@@ -87,7 +90,14 @@ export const oneOutputPerEvent = property<Accounts>({
     'An event is output only once, in the handler where it happens, and a message carries the stamp of the event ' +
     'that sent it. The status shows the clock.',
   source: 'Lamport 1978, IR2(a); handout, the interface',
-  cause: 'Is the message stamped after the clock has advanced, with the same value that is output?',
+  cause: [
+    {
+      saying: ['two stamps'],
+      text: 'Is the message stamped after the clock has advanced, with the same value that is output?',
+    },
+    { saying: ['The status of'], text: 'The status does not show the field that the stamps come from.' },
+    { saying: ['The output reports'], text: 'The output has the wrong kind or id, or is made in the wrong handler.' },
+  ],
   lecture: 'happened-before',
   kind: 'always',
   goal: 'local, send and receive events all occur',

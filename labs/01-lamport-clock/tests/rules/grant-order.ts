@@ -28,9 +28,14 @@ export const grantOrder = property<GrantOrder>({
   class: 'safety',
   rule: 'Requests are granted in the order of the T_m in their request messages. Each request has a single T_m.',
   source: 'Lamport 1978, rules 1 and 5',
-  cause:
+  cause: [
+    {
+      saying: ['with two times'],
+      text: 'The clock advances once for each receiver. Stamp the request before the loop.',
+    },
     'A process enters before every other process has sent it a message stamped later than its request (rule 5, ' +
-    'ii); its queue is in arrival order; or a request gets a new stamp for each receiver.',
+      'ii), or its queue is not ordered by time and then by `nodes`.',
+  ],
   lecture: 'mutual-exclusion',
   kind: 'always',
   goal: 'a request is granted while another one, already sent to all processes, is waiting',

@@ -26,9 +26,15 @@ export const clockCondition = property<ClockState>({
   isGuarantee: true,
   rule: 'If a happened before b, then C(a) < C(b).',
   source: 'Lamport 1978, Clock Condition: C1 and C2 by IR1 and IR2',
-  cause:
-    'On receiving a message, the clock must exceed both its own last value and the message’s stamp. ' +
-    'Take the larger of the two and add one, even when they are equal.',
+  cause: [
+    {
+      when: ['message event'],
+      text:
+        'A receive event does not exceed both the clock’s last value and the message’s stamp. Take the larger of the ' +
+        'two and add one, even when they are equal.',
+    },
+    'The clock does not advance before each event is stamped.',
+  ],
   lecture: 'the-clock-condition',
   kind: 'always',
   goal: 'a message arrives at a process whose clock is not ahead of it',

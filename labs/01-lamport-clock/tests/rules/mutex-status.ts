@@ -51,10 +51,14 @@ export const clockAndStatus = property<Accounts>({
     'one. The status shows the clock, the process’s own request and whether it is granted; its queue has only ' +
     'requests that have not been released.',
   source: 'Lamport 1978, IR1 and IR2; handout, part B',
-  cause:
-    '`holding` starts with `granted` and ends with the `release` request; `requested` is the T_m that was sent; ' +
-    'a request leaves the queue when its release arrives. ' +
-    'Or the clock does not advance before a message is sent.',
+  cause: [
+    {
+      saying: ['sends a message with time'],
+      text: 'The clock does not advance when a message arrives, or before one is sent.',
+    },
+    '`holding` starts with `granted` and ends with the `release` request; `requested` is the T_m that was sent; a ' +
+      'request leaves the queue when its release arrives.',
+  ],
   lecture: 'mutual-exclusion',
   kind: 'always',
   goal: 'a process knows about its own request and one other',

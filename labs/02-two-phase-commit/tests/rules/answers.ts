@@ -24,9 +24,13 @@ export const disastersAreLost = property<Disasters>({
   class: 'convention',
   rule: 'A page is reported as lost for as long as both of its copies are bad. The status lists what was reported.',
   source: 'Lampson & Sturgis 1979, §5.1',
-  cause:
-    'A page that cannot be read is answered from memory; ' +
-    'or a get reports a page as lost but the status does not; or a cleanup still reports a page that has revived.',
+  cause: [
+    {
+      saying: ['its status does not list', 'The status of'],
+      text: 'The status is not updated when a page is reported as lost, or when it is written again or revives.',
+    },
+    'A page that cannot be read is answered from memory, or a cleanup still reports a page that has revived.',
+  ],
   lecture: 'stable-storage',
   kind: 'always',
   goal: 'a page is lost and then requested',
@@ -122,7 +126,7 @@ export const everyRequestAnswered = property<Answers>({
   class: 'liveness',
   rule: 'Every request receives an answer of the matching type, unless a crash interrupts it.',
   source: 'the handout',
-  cause: 'No answer is output when a page is lost, or when it had to be repaired first.',
+  cause: 'One branch of onRequest returns without an output, or the output has the wrong id.',
   lecture: 'stable-storage',
   kind: 'eventually',
   ...answers,
@@ -140,7 +144,10 @@ export const answeredAtOnce = property<Answers>({
   class: 'convention',
   rule: 'A request is answered only once, and in the handler that receives it.',
   source: 'the handout',
-  cause: 'The answer is output twice, or from a timer.',
+  cause: [
+    { saying: ['answers no open request'], text: 'The answer is output twice, or has the wrong id or type.' },
+    'The answer is output from a timer.',
+  ],
   lecture: 'stable-storage',
   kind: 'eventually',
   ...answers,

@@ -21,9 +21,16 @@ export const ac1Agreement = property<Agreement>({
   isGuarantee: true,
   rule: 'All processes that reach a decision reach the same one.',
   source: `${book}, AC1`,
-  cause:
-    'A process decided without knowing the outcome: a participant in doubt guessed, an answer was based on a ' +
-    'missing record, or a decision was sent before it was recorded.',
+  cause: [
+    {
+      when: ['message inquire'],
+      text:
+        'An inquiry was answered with "abort" for lack of a record, although the transaction was still open, or ' +
+        'committed and forgotten too soon.',
+    },
+    { when: ['crash'], text: 'A decision was sent before it was recorded, and a crash erased it.' },
+    'A participant in doubt guessed, or the outcome that was sent is not the one that was output.',
+  ],
   lecture: 'atomic-commitment',
   kind: 'always',
   goal: 'a transaction is decided at one process and then at another',
@@ -59,9 +66,11 @@ export const ac2NoReversal = property<Reversal>({
   isGuarantee: true,
   rule: 'A process never reverses its decision, whether in its outputs or in its status.',
   source: `${book}, AC2`,
-  cause:
-    'A late message or a timer decides a transaction again; or a restart forgets the decision and presumes a ' +
-    'different one; or a prepare that arrives after the commit is taken for a new transaction.',
+  cause: [
+    { when: ['restart'], text: 'A restart forgets the decision, and presumes a different one.' },
+    'A message or a timer decides a transaction again, or a prepare that arrives after the decision is taken for a ' +
+      'new transaction.',
+  ],
   lecture: 'atomic-commitment',
   kind: 'always',
   goal: 'a process decides a transaction',
@@ -120,9 +129,11 @@ export const ac3AllVotedYes = property<AllYes>({
     'A transaction is committed only if all its participants voted yes or read-only. ' +
     'A participant that is told to refuse before it has voted votes no.',
   source: `${book}, AC3`,
-  cause:
-    'Votes are counted by message rather than by participant, a missing vote is treated as a yes, or a ' +
-    'participant votes before checking whether it may.',
+  cause: [
+    { saying: ['told to refuse'], text: 'The refusal is not remembered, or is not checked before the vote.' },
+    { when: ['duplicate vote'], text: 'Votes are counted by message rather than by participant.' },
+    'The coordinator decides before it has all votes, or treats a no or a missing vote as a yes.',
+  ],
   lecture: 'atomic-commitment',
   kind: 'always',
   goal: 'a transaction with two or more participants is committed',

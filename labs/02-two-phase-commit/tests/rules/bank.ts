@@ -43,10 +43,21 @@ export const trueBalances = property<Ledger>({
     'An account’s balance, and the result of a read, is the initial balance plus the work of every transaction ' +
     'committed there, and is never below 0.',
   source: 'Lampson & Sturgis 1979, §7: intentions are carried out when the transaction is committed, all of them, once',
-  cause:
-    'The work is applied at the vote rather than at the commit, or twice (after a duplicate decision or a ' +
-    'restart), or is not redone after a restart; ' +
-    'or the participant does not check before each add that there is enough money.',
+  cause: [
+    {
+      saying: ['when its balance is'],
+      text: 'The participant does not check before each add that there is enough money.',
+    },
+    {
+      saying: ['and reports', 'no vote reported'],
+      text:
+        'A read must see the committed balance plus the earlier ops of its own transaction, and the coordinator ' +
+        'passes it on unchanged.',
+    },
+    'The work is applied at the vote rather than at the commit, or is not applied in full.',
+    { when: ['duplicate decision'], text: 'A duplicate decision applies the work again.' },
+    { when: ['restart'], text: 'A restart does not redo the committed work exactly once.' },
+  ],
   lecture: 'intentions-and-locks',
   kind: 'always',
   goal: 'a participant that has committed something reports its balances',

@@ -123,10 +123,14 @@ export const messagesPerTransaction = atMost(
       'In the absence of faults, a commit takes 4 messages per writer. ' +
       'A participant that only reads, or that votes no, takes 2. An abort takes 1 more for each of the others. ' +
       'Acknowledgements go only to the coordinator. Once everything is decided, notifications and inquiries stop.',
-    cause:
-      'The decision is sent to readers, or to participants that voted no; an abort is acknowledged; ' +
-      'or a timer is too short and resends a message that was not lost. ' +
-      'If the messages never stop, a duplicate commit is not acknowledged again.',
+    cause: [
+      'The decision is sent to readers, or to participants that voted no; an abort is acknowledged; or a timer ' +
+        'resends too early.',
+      {
+        when: ['duplicate decision'],
+        text: 'A duplicate commit is not acknowledged again, so the messages never stop.',
+      },
+    ],
   },
 );
 
@@ -143,8 +147,8 @@ export const forcedPerTransaction = atMost(
       'In the absence of faults, a commit with w writers takes 2w + 1 forced writes, an abort takes one per yes ' +
       'vote, and reading takes none.',
     cause:
-      'Balances, end records or aborts are forced. ' +
-      'They can be lazy, because whatever a crash loses can be recomputed or requested again.',
+      'Balances, end records or aborts are forced. They can be lazy, because they can be recomputed or requested ' +
+      'again.',
   },
 );
 

@@ -38,9 +38,11 @@ export const locksUntilDecided = property<Locks>({
     'Until it is decided, a prepared transaction locks every account that it touches. Any other transaction that ' +
     'touches one of them receives a no vote, except that two reads may share a lock.',
   source: 'Lampson & Sturgis 1979, §7: locks are held until the intentions are carried out',
-  cause:
-    'Locks are taken only when the work is applied, or are not retaken after a restart, or are checked only for ' +
-    'writes; or a late decision releases the locks of another transaction.',
+  cause: [
+    'Locks are taken only when the work is applied, or are checked only for writes.',
+    { when: ['restart'], text: 'Locks are not retaken after a restart.' },
+    { when: ['message decision'], text: 'A decision releases the locks of another transaction.' },
+  ],
   lecture: 'intentions-and-locks',
   kind: 'always',
   goal: 'a participant has a prepared transaction and its locks',

@@ -83,7 +83,18 @@ export const ac4NoFailuresCommit = property<NoFailures>({
   class: 'liveness',
   rule: 'If there are no faults and no participant has a reason to vote no, the transaction is committed.',
   source: 'Bernstein, Hadzilacos & Goodman 1987, §7.3, AC4',
-  cause: 'A lock is never released, so a participant votes no; or the coordinator does not wait for a round trip (2Δ).',
+  cause: [
+    { unless: ['message prepare'], text: 'The coordinator sends no prepare.' },
+    { when: ['message prepare'], unless: ['message vote'], text: 'The participants do not send their votes.' },
+    {
+      when: ['message vote'],
+      text: 'A participant votes no without a reason: a lock was never released, or a balance of exactly 0 is refused.',
+    },
+    {
+      when: ['message vote'],
+      text: 'The coordinator miscounts the votes, or does not wait a round trip (2Δ) for them.',
+    },
+  ],
   lecture: 'atomic-commitment',
   kind: 'eventually',
   ...noFailures,

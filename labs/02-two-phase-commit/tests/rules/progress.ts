@@ -115,10 +115,19 @@ export const ac5EverybodyDecides = property<Doubts>({
     'Long enough after the repair, every participant that voted yes has decided, and so has the coordinator if it ' +
     'has not crashed since the transaction began. The coordinator reports a commit regardless.',
   source: `${book}, §7.3, AC5`,
-  cause:
-    'A message was lost, and no process resends it or inquires; ' +
-    'a timer is not set again, or not set after a restart; a restarted coordinator does not finish what is in ' +
-    'its log; or a restarted participant does not output the outcomes in its log again.',
+  cause: [
+    {
+      when: ['loss'],
+      text: 'A message was lost, and no process keeps resending it or inquiring. A timer fires only once.',
+    },
+    {
+      when: ['restart'],
+      text:
+        'A restarted process does not finish what is in its log: it must output the outcomes again, and set its ' +
+        'timers.',
+    },
+    'The decision is not sent to every writer, or is not output where it is made or received.',
+  ],
   lecture: 'recovery',
   kind: 'eventually',
   ...doubts,
@@ -167,11 +176,18 @@ export const cooperativeTermination = property<Doubts>({
     'A participant in doubt decides without the coordinator if it can reach a writer that has decided or has not ' +
     'voted yes. A prepare therefore lists all writers, and a participant in doubt keeps asking each of them.',
   source: `${book}, §7.4, cooperative termination protocol`,
-  cause:
-    'Only the coordinator is asked, or only some of the writers, or new work keeps postponing the inquiry; ' +
-    'or the others say nothing, or "uncertain", although they know the outcome or have not voted (in which case ' +
-    'they may record a refusal); or the outcome in the log is not output again after a restart; ' +
-    'or a prepare omits a writer (even an add of 0 counts as a write).',
+  cause: [
+    { saying: ['among the writers'], text: 'The prepare omits a writer. Even an add of 0 counts as a write.' },
+    {
+      saying: ['so it can answer abort'],
+      text:
+        'That writer is not asked, or answers "uncertain". One that has not voted may record a refusal and answer ' +
+        '"abort".',
+    },
+    'Not all writers are asked, new work keeps postponing the inquiry, or a writer that knows the outcome does not ' +
+      'say so.',
+    { when: ['restart'], text: 'The outcome in the log is not output again after a restart.' },
+  ],
   lecture: 'in-doubt',
   kind: 'eventually',
   ...doubts,
@@ -203,8 +219,8 @@ export const waitsInDoubt: Rule = {
   rule: 'A participant in doubt does not decide while every process it can reach is also in doubt.',
   source: `${book}, §7.4: two-phase commit is blocking`,
   cause:
-    'A timeout is treated as an abort, but a participant that voted yes no longer has a choice, and an ' +
-    'unreachable process may have committed.',
+    'A timeout or an "uncertain" is treated as an abort, but a participant that voted yes no longer has a choice: ' +
+    'another process may have committed.',
   lecture: 'in-doubt',
 };
 

@@ -153,9 +153,7 @@ export const yesIsRecorded = recordFirst(
   {
     id: 'yes-is-recorded',
     rule: 'Before a participant votes yes, a record of the transaction is durable in its log.',
-    cause:
-      'The vote is sent before the record is forced, or the record is lazy. ' +
-      'After a crash in between, the participant does not know what it promised.',
+    cause: 'The vote is sent before the record is forced, or the record is lazy or missing.',
     goal: 'a participant votes yes',
   },
   1,
@@ -172,9 +170,7 @@ export const acknowledgedIsRecorded = recordFirst(
     rule:
       'Before a participant acknowledges a commit, a second record of the transaction, its outcome, is durable in ' +
       'its log.',
-    cause:
-      'The acknowledgement is sent before the outcome is forced. The coordinator may then forget the ' +
-      'transaction. If the participant crashes and inquires, "no record" means abort.',
+    cause: 'The acknowledgement is sent before the outcome is forced, or that record is lazy or missing.',
     goal: 'a participant acknowledges a commit',
   },
   2,
@@ -191,9 +187,7 @@ export const commitIsRecorded = recordFirst(
     rule:
       'Whenever the coordinator announces a commit, its record is durable in the log, unless all ' +
       'participants only read or have acknowledged it.',
-    cause:
-      'The decision is sent or output before its record is forced, or after the record was discarded. ' +
-      'After a crash the coordinator has no record, which means abort, although a participant may have committed.',
+    cause: 'The decision is sent or output before its record is forced, or after the record was discarded.',
     goal: 'the coordinator announces a commit',
   },
   1,

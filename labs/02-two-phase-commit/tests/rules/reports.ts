@@ -26,9 +26,14 @@ const trueReports: Rule = {
     'A participant’s status lists all of its accounts, its prepared transactions and their locks. ' +
     'A coordinator that has lost the results of the reads omits `read`.',
   source: 'the handout',
-  cause:
-    'A prepared transaction is missing from `tx`, or an account that it only reads is missing from `locks`, ' +
-    'most often after a restart; or a lost `read` is reported as {}.',
+  cause: [
+    'The status omits an account, a prepared transaction, or the lock on an account that is only read; or it keeps ' +
+      'a lock after the decision.',
+    {
+      when: ['restart'],
+      text: 'A restart does not rebuild these from the log, or reports a `read` that it no longer knows as {}.',
+    },
+  ],
   lecture: 'intentions-and-locks',
 };
 
@@ -153,9 +158,15 @@ export const sameVoteAgain = property<Votes>({
     'A participant that has voted yes votes yes again until it has decided. ' +
     'After a commit it no longer votes, and after an abort it does not vote yes.',
   source: 'the handout',
-  cause:
-    'A duplicate prepare is treated like a new one, so the transaction’s own locks, or a refusal that came too ' +
-    'late, cause a no; or a prepare that arrives after the decision is still answered.',
+  cause: [
+    {
+      saying: ['has its yes and is undecided'],
+      text:
+        'The prepare is treated like a new one, so the transaction’s own locks, or a refusal since the vote, cause a ' +
+        'no.',
+    },
+    'A prepare that arrives after the decision is still answered.',
+  ],
   lecture: 'atomic-commitment',
   kind: 'always',
   goal: 'a participant votes yes',

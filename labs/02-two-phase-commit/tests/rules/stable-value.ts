@@ -57,10 +57,15 @@ export const stableValue = property<Values>({
     'A get returns what the last put wrote. After a crash during a put, it returns either the old value or the new ' +
     'one, and keeps returning that same value. Only a disaster causes a page to be lost.',
   source: 'Lampson & Sturgis 1979, §5.1',
-  cause:
-    'A put is answered although a null write swallowed it; or both copies are written together, and a crash damages ' +
-    'both; or the copies differ after a crash, and gets sometimes read one and sometimes the other; ' +
-    'or a few soft read errors, or one bad copy, are mistaken for a disaster.',
+  cause: [
+    {
+      saying: ['there was no disaster'],
+      text: 'A get gives up too early. Try both copies, and read each again if it looks bad.',
+    },
+    { when: ['disk fault'], text: 'A put is answered although a null write swallowed it.' },
+    { when: ['crash'], text: 'The copies differ after a crash, and gets sometimes read one and sometimes the other.' },
+    'The wrong page or copy is read or written.',
+  ],
   lecture: 'stable-storage',
   kind: 'always',
   goal: 'a crash interrupts a put, and the page is read afterwards',

@@ -82,9 +82,11 @@ interface Asking {
 const asks = (fellowsOf: (work: Work) => NodeId[]) =>
   property<Asking>({
     ...noLongWaits,
-    cause:
-      'Only one process is asked at a time, or the pauses between inquiries keep growing; ' +
-      'or several transactions in doubt share one timer or one list of writers; or no timer is set after a restart.',
+    cause: [
+      'Only one process is asked at a time, or the gaps between inquiries keep growing; or several transactions in ' +
+        'doubt share one timer or one list of writers.',
+      { when: ['restart'], text: 'No timer is set after a restart.' },
+    ],
     kind: 'always',
     goal: 'a participant in doubt inquires',
     exercised: ({ exercised }) => exercised,

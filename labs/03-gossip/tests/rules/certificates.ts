@@ -168,10 +168,15 @@ export const certificatesOnTime = property<Lives>({
   rule:
     'A certificate is sent only until τ₁ after its activation. ' +
     'After that, at most r sites keep it, dormant, and τ₁ + τ₂ after its activation no site does.',
-  cause:
-    'Dormant certificates are sent like active ones, so other sites pick them up again; ' +
-    'or sites that are not retention sites keep them; ' +
-    'or a certificate awakens when another certificate arrives, although only an item may awaken it.',
+  cause: [
+    {
+      saying: ['no site was asked to delete'],
+      text: 'A certificate awakens when another certificate arrives, although only an item may awaken it.',
+    },
+    { saying: ['but it is now'], text: 'Dormant certificates are sent like active ones.' },
+    { saying: ['retention sites each'], text: 'Sites that are not retention sites keep a certificate after τ₁.' },
+    'Certificates are not expired regularly, or their age is not counted from their activation.',
+  ],
   goal: 'a site has an active certificate, and τ₁ passes',
   on: {
     ...lives.on,

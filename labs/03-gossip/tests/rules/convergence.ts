@@ -217,9 +217,16 @@ export const mailArrives = ending({
     'If no mail is lost, every site ends up with the latest entry for every key, however the mail is reordered. ' +
     'Every request is answered.',
   source: 'Demers et al. 1987, §1.2: on receiving (v, t), a site replaces its own pair if that has a smaller timestamp',
-  cause:
-    'An older message that arrives late overwrites a newer one; ' +
-    'or equal times are decided by the order of arrival, or by comparing ids as strings.',
+  cause: [
+    { saying: ['never output updated', 'never answered the get'], text: 'One branch of onRequest has no output.' },
+    { unless: ['message mail'], text: 'The update is never mailed.' },
+    {
+      when: ['message mail'],
+      text:
+        'The receiver does not keep the entry with the later stamp. Check the order of the arguments of `newer`, and ' +
+        'break ties by position in `nodes`.',
+    },
+  ],
   lecture: 'direct-mail',
 });
 
@@ -229,9 +236,15 @@ export const converges = ending({
     'Once updates stop and the sites can reach each other, every site ends up with the latest entry for every key. ' +
     'Every request is answered, and different copies have different sums.',
   source: 'Demers et al. 1987, §1.3: anti-entropy',
-  cause:
-    'The sites have stopped starting exchanges (the timer is not set again when it fires, or after a crash); or one ' +
-    'direction of the exchange does not work; or the sum or the contents leave some entries out.',
+  cause: [
+    { saying: ['never output updated', 'never answered the get'], text: 'One branch of onRequest has no output.' },
+    {
+      saying: ['has not started an exchange'],
+      text: 'The timer is not set in onStart and again whenever it fires, or other events reset it.',
+    },
+    'One direction of the exchange does not work, some site is never chosen, or the sum or the contents leave some ' +
+      'entries out.',
+  ],
   lecture: 'anti-entropy',
 });
 
@@ -241,9 +254,11 @@ export const everywhereInTheEnd = ending({
     'With an anti-entropy exchange every `antiEntropy` cycles, an update reaches every site even if its rumour did ' +
     'not, and the latest entry for every key wins.',
   source: 'Demers et al. 1987, §1.5: a rumour may die before it has reached all sites; anti-entropy repairs that',
-  cause:
-    'The site does not start an exchange every `antiEntropy` cycles, or stops doing so after a crash; ' +
-    'or entries that arrive by anti-entropy are not stored; or an older entry replaces a newer one.',
+  cause: [
+    'The site does not start an exchange every `antiEntropy` cycles; or entries that arrive by anti-entropy are ' +
+      'not stored; or an older entry replaces a newer one.',
+    { when: ['restart'], text: 'The exchanges do not start again after a restart.' },
+  ],
   lecture: 'rumours-and-anti-entropy',
 });
 

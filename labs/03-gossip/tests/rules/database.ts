@@ -59,10 +59,14 @@ export const nothingRolledBack = property<Outputs>({
     "A site's outputs about a key (`stored`, `updated`, `value`) never go back to an earlier stamp, not even after " +
     'a crash.',
   source: 'Demers et al. 1987, §1.1 and §1.3: a pair with a larger timestamp supersedes one with a smaller',
-  cause:
-    '`stored` or `updated` is output before the entry is in `storage`; or the entries are not reloaded after a ' +
-    'crash; or an older entry overwrites a newer one that arrived first; ' +
-    'or two entries were given the same stamp.',
+  cause: [
+    { saying: ['two entries with one stamp'], text: 'Two updates were given the same stamp.' },
+    {
+      when: ['crash'],
+      text: 'The entry was not in `storage` before it was output, or is not reloaded under the same key after a crash.',
+    },
+    'An older entry overwrites a newer one. Check the order of the arguments of `newer`.',
+  ],
   lecture: 'the-database-and-its-stamps',
   kind: 'always',
   goal: 'a site replaces its entry for a key with a later one',
@@ -136,9 +140,11 @@ export const stampsRise = property<Stamps>({
     'An update replaces the entry that its site had for the key. Its stamp names the site, is later than the stamp ' +
     'of that entry, and has never been issued for another value of the key.',
   source: 'Demers et al. 1987, §1.1: a globally unique timestamp for every update',
-  cause:
-    'The stamp is just `now()`, although the clock may not advance between two updates, or may be behind the ' +
-    'clock of the site whose entry is replaced; or a counter restarts after a crash.',
+  cause: [
+    { saying: ['names another site'], text: 'The stamp is copied from the old entry. Its site must be this.self.' },
+    'The stamp is just `now()`, which need not be later than the stamp of the entry that it replaces.',
+    { when: ['restart'], text: 'A counter starts again after a crash.' },
+  ],
   lecture: 'the-database-and-its-stamps',
   kind: 'always',
   goal: 'a site updates a key whose entry came from another site',

@@ -30,9 +30,15 @@ export const lastWriterWins: Rule = {
     'Stamps are ordered by time, with ties broken by the order of `nodes`, both in `newer` and when a site replaces ' +
     'an entry. No two updates have the same stamp, even if their keys differ.',
   source: 'Demers et al. 1987, §1.1: timestamps are totally ordered',
-  cause:
-    'Ids are compared as strings (`n10` < `n2`); or a stamp counts as newer than itself; or each key has its own ' +
-    'counter; or a stamp is issued again after a crash.',
+  cause: [
+    {
+      saying: ['is assigned twice'],
+      text: 'Each key has its own counter, or the last time that was issued is not kept in `storage`.',
+    },
+    { saying: ['not newer than itself'], text: 'The comparison uses ≥ where it needs >.' },
+    { saying: ['the times differ'], text: 'The comparison is reversed, or does not compare the times as numbers.' },
+    'Ties are broken the wrong way round, or by comparing ids as strings (`n10` < `n2`).',
+  ],
   lecture: 'the-database-and-its-stamps',
 };
 

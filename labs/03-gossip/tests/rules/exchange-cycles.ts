@@ -119,7 +119,10 @@ export const regularExchanges = beginnings(
       'A site starts one exchange in each cycle (in part C, every `antiEntropy` cycles), and keeps returning to ' +
       'every other site.',
     source: 'Demers et al. 1987, §1.3: every site regularly chooses another site at random',
-    cause: 'The timer ignores `period`, or is reset by other events; or some sites are never chosen.',
+    cause: [
+      { saying: ['but none with'], text: 'Some sites are never chosen. Check the range of the random index.' },
+      'The timer ignores `period`, is not set again, or is reset by other events.',
+    ],
     lecture: 'anti-entropy',
   },
   true,

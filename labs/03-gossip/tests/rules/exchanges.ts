@@ -27,7 +27,14 @@ export const mailToAll = typed<MailTypes>().property<Mailings>({
     "The site where an update is made mails the entry from that update's handler, once to each of the n − 1 other " +
     'sites. No site sends anything else.',
   source: 'Demers et al. 1987, §1.2: n messages for an update',
-  cause: 'A receiver forwards or answers mail; or the sender skips a site, mails itself, or mails twice.',
+  cause: [
+    { saying: ['without mailing it'], text: 'The loop skips a site, or the mail is left for a later handler.' },
+    {
+      saying: ['not asked to make that update'],
+      text: 'A receiver forwards or answers mail, or the entry that is mailed is not the one that was requested.',
+    },
+    'The sender mails twice, or loops over this.nodes instead of this.peers.',
+  ],
   lecture: 'direct-mail',
   kind: 'always',
   goal: 'an update is mailed to all other sites',

@@ -135,7 +135,15 @@ export const accurateReports = property<Reports>({
     'A site answers each request from its handler, outputs `stored` for every change, and counts its items (in ' +
     'part D, also its certificates) correctly. A certificate is not an item.',
   source: 'the handout: the interface',
-  cause: '`items` counts updates or certificates; or an output is missing; or `get` answers with a certificate.',
+  cause: [
+    {
+      saying: ['without outputting', 'not the one that it is handling'],
+      text: 'One branch of onRequest has no output, or uses the wrong id.',
+    },
+    { saying: ['never output stored'], text: 'One of the places that change an entry does not output `stored`.' },
+    { saying: ['both must be null'], text: '`get` answers with a certificate.' },
+    '`items` counts updates or certificates instead of the keys that have a value.',
+  ],
   lecture: 'the-database-and-its-stamps',
   on: {
     ...copies.on,

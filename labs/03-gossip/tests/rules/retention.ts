@@ -115,10 +115,15 @@ const kept: Property<Retention, CertificateTypes> = {
     'for its full lifetime, even across crashes.',
   source: 'Demers et al. 1987, §2 and §2.1',
   lecture: 'death-certificates',
-  cause:
-    'A certificate is discarded too early; or the same retention site is drawn twice; ' +
-    'or a new activation timestamp is not written to `storage`; or the certificate does not awaken; ' +
-    'or a site keeps its own activation timestamp when the same certificate arrives with a later one.',
+  cause: [
+    {
+      saying: ['with the retention sites'],
+      text: 'The same retention site is drawn twice, or the count is off by one.',
+    },
+    'A certificate is discarded too early, or does not awaken; or a site keeps its own activation timestamp when ' +
+      'the same certificate arrives with a later one.',
+    { when: ['restart'], text: 'A new activation timestamp is not written to `storage`.' },
+  ],
   kind: 'always',
   goal: 'an obsolete item reaches a site that has its certificate',
   exercised: ({ exercised }) => exercised,

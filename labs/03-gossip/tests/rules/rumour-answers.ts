@@ -38,9 +38,15 @@ export const neededBeforeTheCycle = property<Rounds>({
     'Each rumour that arrives is answered once, before the next cycle. ' +
     'It was needed if the receiver did not have it when this cycle started.',
   source: `${rounds.source}: feedback; all contacts of a cycle count as simultaneous`,
-  cause:
-    'The answer is based on the current copy, but if two sites bring the same news in one cycle, both were ' +
-    'needed. Or an answer is missing or sent twice.',
+  cause: [
+    { saying: ['with no entries'], text: 'A pull request carries no rumours, so it needs no feedback.' },
+    {
+      saying: ['never told', 'no such rumour'],
+      text: 'Each rumour in a message needs exactly one answer, addressed to its sender.',
+    },
+    '`needed` is reversed, or is based on the current copy. If two sites bring the same news in one cycle, both ' +
+      'were needed.',
+  ],
   goal: 'two sites bring the same news to a third in one cycle',
   on: {
     ...restarts,

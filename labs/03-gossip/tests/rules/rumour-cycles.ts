@@ -86,10 +86,21 @@ export const rumourCycles = property<Rounds>({
     'cycle after they arrived until `lose` says that it loses interest. It sends `rumours` with no entries only to ' +
     'ask. Its status lists what is hot. In the blind forms, no site sends `feedback`.',
   source: `${rounds.source}: an infected site chooses another at random, and sends it the update`,
-  cause:
-    'Interest is lost too early or too late (in pull, the answers in one cycle count as one contact); ' +
-    'or a cold rumour becomes hot again when other sites send it; or a new rumour is not made hot, or is passed ' +
-    'on immediately; or a site has more than one partner, or can choose itself.',
+  cause: [
+    {
+      saying: ['with feedback: false', 'only allowed as a pull request'],
+      text: 'The message is sent without checking the options, or whether there is anything to send.',
+    },
+    {
+      saying: ['in the cycle in which it arrived'],
+      text: 'A new rumour is passed on immediately. It becomes hot when the next cycle starts.',
+    },
+    { saying: ['in the same cycle', 'sends rumours to'], text: 'The partner is drawn more than once in a cycle.' },
+    { saying: ['but its status'], text: 'The status is not derived from the rumours that the site spreads.' },
+    'Interest ends after too few or too many contacts (in pull, the answers in one cycle count as one); or a cold ' +
+      'rumour becomes hot again; or a hot one is left out; or a site can choose itself.',
+    { when: ['duplicate feedback'], text: 'A duplicate answer is counted again.' },
+  ],
   goal: 'a site spreads two hot rumours in one cycle',
   on: {
     ...restarts,

@@ -156,9 +156,19 @@ export const acceptorAnswers = answering(
       'An acceptor promises any number greater than all those that it has seen. It accepts the proposal with that ' +
       'number unless it has seen a greater one since, and notifies the learners and the proposer.',
     source: 'Lamport 2001, §2.2, phases 1(b) and 2(b); §2.3',
-    cause:
-      'An accept with exactly the promised number is the normal case, so compare with <, not with ≤. ' +
-      'Send `accepted` to every learner (or to the distinguished one alone), and to the proposer that asked.',
+    cause: [
+      { when: ['message prepare'], unless: ['message promise'], text: 'A prepare is never answered with a promise.' },
+      {
+        when: ['message accept'],
+        text: 'An accept with exactly the promised number is refused: compare with <, not with ≤.',
+      },
+      {
+        when: ['message accept'],
+        text:
+          '`accepted` is not sent to every learner (or to the distinguished one alone), and to the proposer that ' +
+          'asked.',
+      },
+    ],
     lecture: 'acceptors',
   },
   ['needed'],
@@ -173,9 +183,15 @@ export const acceptorConventions: Rule = {
     'An acceptor answers within Δ, and answers a duplicate if a crash cut off its first answer. Its refusals and ' +
     'its status show what it has promised and accepted. If there is a distinguished learner, it notifies no other.',
   source: 'handout, part A',
-  cause:
-    'An accept that is already stored is ignored; or a refusal names the accepted number instead of the promised ' +
-    'one; or the status or `distinguishedLearner` is neglected.',
+  cause: [
+    { saying: ['there is a distinguished learner'], text: '`distinguishedLearner` is ignored.' },
+    {
+      saying: ['has actually promised'],
+      text: 'The refusal names the accepted or the refused number instead of the promised one.',
+    },
+    { saying: ['Its status says'], text: 'The status is not derived from what is stored.' },
+    'A request that changes nothing gets no answer, or the answer waits for a timer.',
+  ],
   lecture: 'acceptors',
 };
 
@@ -187,7 +203,7 @@ export const acceptsUnprepared = answering(
     class: 'cost',
     rule: 'An acceptor also accepts a proposal whose number is greater than the one that it has promised.',
     source: 'Lamport 2001, §2.2, phase 2(b)',
-    cause: 'Only the promised number itself is accepted. That is safe, but a lost prepare can then cost an attempt.',
+    cause: 'Only the promised number itself is accepted. Accept any number that is at least as high.',
     lecture: 'acceptors',
   },
   ['unprepared'],

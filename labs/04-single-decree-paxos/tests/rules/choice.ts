@@ -88,10 +88,12 @@ export const learnedWasChosen = property<Choice & { exercised: boolean }>({
     'A learner reports a value to the application only if it has been chosen, and no agent sends `learned` with ' +
     'any other value.',
   source: 'Lamport 2001, §2.1 and §2.3',
-  cause:
-    'The learner, or the proposer that answers it, counts messages rather than distinct acceptors, treats half ' +
-    'as a majority, or adds up acceptances with different numbers. ' +
-    'Or a proposer answers with the value that it was asked to propose.',
+  cause: [
+    'The learner, or the proposer that answers it, takes half or fewer for a majority, or adds up acceptances with ' +
+      'different numbers.',
+    { when: ['duplicate accepted'], text: 'Messages are counted rather than distinct acceptors.' },
+    { when: ['message learned'], text: 'A proposer answers with the value that it was asked to propose.' },
+  ],
   lecture: 'learners',
   kind: 'always',
   goal: 'an agent says what was chosen',

@@ -37,9 +37,9 @@ export const stableProposer: Rule = {
     'distinguished learner.',
   source: 'Lamport 2001, §3',
   cause:
-    'On `lead`, run phase 1 and keep the majority’s promises. On `propose`, send the accepts immediately. ' +
-    'A new number throws the promises away, so check whether `propose` restarts phase 1, or the phase 1 timer is ' +
-    'still running while you are `ready`.',
+    'On `lead`, run phase 1 and keep the majority’s promises. On `propose`, send the accepts immediately. A new ' +
+    'number throws the promises away, so check whether `propose` repeats phase 1, or the phase 1 timer is still ' +
+    'running while you are `ready`.',
   lecture: 'what-a-decision-costs',
 };
 
@@ -52,7 +52,7 @@ export const messagesPerDecision: Rule = {
   source: 'Lamport 2001, §2.2 and §2.3',
   cause:
     'A message is sent twice, or to agents that do not need it. Or an attempt starts after the value is known, ' +
-    'because of a timer that is still running, a late refusal or another request.',
+    'because of a timer that is still running, a refusal or another request.',
   lecture: 'what-a-decision-costs',
 };
 

@@ -33,9 +33,11 @@ export const learnerAsks = property<Asking>({
     `A learner that has not learned the value asks a proposer every ${ASKS_FROM} to ${ASKS_TO} Δ. ` +
     'A learner that has learned it does not ask.',
   source: 'handout, part C',
-  cause:
-    'The timeout is a fixed number of ms instead of a multiple of Δ; or the timer is not set again; ' +
-    'or every message resets it. A learner that asks too often keeps proposers from finishing an attempt.',
+  cause: [
+    { saying: ['but still asks'], text: 'The timer is not cancelled when the value is learned.' },
+    'The timeout is a fixed number of ms instead of a multiple of Δ; or the timer is not set again; or every ' +
+      'message resets it. A learner that asks too often keeps proposers from finishing an attempt.',
+  ],
   lecture: 'learners',
   kind: 'always',
   goal: 'a learner asks',
@@ -154,7 +156,10 @@ export const learnedOnce = property<Told>({
   class: 'convention',
   rule: 'A learner reports the value to the application once per boot, and its status agrees.',
   source: 'handout, part C',
-  cause: 'More `accepted` and `learned` messages arrive after the value is known, and must not be reported again.',
+  cause: [
+    { saying: ['status says'], text: 'The status and the output are not set in the same place.' },
+    'More `accepted` and `learned` messages arrive after the value is known, and must not be reported again.',
+  ],
   lecture: 'learners',
   kind: 'always',
   goal: 'a learner that already knows the value hears it again',

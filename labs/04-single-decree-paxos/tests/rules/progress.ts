@@ -95,9 +95,24 @@ export const chosenInTheEnd = property<Progress>({
     'If a proposer has a value, a majority of acceptors is up and the network is healthy, some value is ' +
     'eventually chosen.',
   source: 'Lamport 2001, §2.4',
-  cause:
-    'The proposer does not recover from a lost message (with a timer, and a new attempt with a higher number); ' +
-    'or its numbers can never exceed those of another proposer.',
+  cause: [
+    { unless: ['message prepare'], text: 'The proposer never sends a prepare.' },
+    {
+      when: ['message promise'],
+      unless: ['message accept'],
+      text: 'The promises never add up to a majority. Check who is asked, and how the answers are counted.',
+    },
+    {
+      when: ['loss'],
+      text:
+        'The proposer does not recover from a lost message. It needs a timer, ' +
+        'and a new attempt with a higher number.',
+    },
+    {
+      when: ['message refused'],
+      text: 'A refusal does not lead to a new attempt with a number above the promised one.',
+    },
+  ],
   lecture: 'numbers',
   kind: 'eventually',
   ...progress,
@@ -109,9 +124,16 @@ export const learnedInTheEnd = property<Progress>({
   class: 'liveness',
   rule: 'Every learner that is up eventually learns the chosen value, even if it missed every message about it.',
   source: 'Lamport 2001, §2.3',
-  cause:
-    'A learner that hears nothing must keep asking, one proposer after another. A proposer that is asked and ' +
-    'does not know must find out by making an attempt of its own, and then tell the learner.',
+  cause: [
+    { unless: ['message query'], text: 'A learner that hears nothing never asks a proposer.' },
+    {
+      when: ['message query'],
+      text:
+        'The learner does not keep asking, one proposer after another; or a proposer that does not know makes no ' +
+        'attempt to find out.',
+    },
+    { when: ['message learned'], text: 'The learner ignores `learned`.' },
+  ],
   lecture: 'learners',
   kind: 'eventually',
   ...progress,

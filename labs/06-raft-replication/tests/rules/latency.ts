@@ -25,9 +25,11 @@ export const commitLatency: Rule = {
     'A leader whose followers have caught up defers a command by less than half a heartbeat interval, however many ' +
     'requests follow.',
   source: 'Raft §9.3',
-  cause:
-    'New entries are sent or counted only at the next heartbeat, or each command resets the batch timer. ' +
-    'An "in flight" flag must not outlast a lost message or its term.',
+  cause: [
+    'New entries are sent or counted only at the next heartbeat, each command resets the batch timer, or an "in ' +
+      'flight" flag is not cleared.',
+    { when: ['loss'], text: 'That flag outlasts a lost message.' },
+  ],
   lecture: 'costs',
 };
 

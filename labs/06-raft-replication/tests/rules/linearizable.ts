@@ -18,9 +18,14 @@ export function linearizableStore(judged: 'end' | 'answers' | 'doubling'): AnyPr
     isGuarantee: true,
     rule: 'Each operation appears to take effect at a single instant between its request and its reply.',
     source: 'Raft §8; Herlihy & Wing 1990',
-    cause:
-      'A stale value comes from a leader that has been replaced and does not know it, or from a new one that has ' +
-      'not yet committed an entry from its own term.',
+    cause: [
+      'A read is answered before the leader has committed an entry from its own term, and applied everything up to ' +
+        'commitIndex.',
+      {
+        when: ['partition', 'pause', 'loss'],
+        text: 'It is answered by a leader that has been replaced and does not know it.',
+      },
+    ] as const,
     lecture: 'reads',
     model: keyValue(),
     invoke(fact: Facts['request']) {

@@ -175,9 +175,13 @@ export const answersTrue = answerRule(
     isGuarantee: true,
     rule: 'A change that is answered with changed is committed. One that a leader refuses is not in its log.',
     source: 'the handout',
-    cause:
-      'Answer changed only once the entry is committed, and only if it is still your entry. ' +
-      'After appending it, you can no longer refuse.',
+    cause: [
+      {
+        saying: ['has appended that change'],
+        text: 'After appending a change, you can no longer refuse it. Is a timer for it still running?',
+      },
+      'Answer changed only once the entry is committed, and only if it is still your entry.',
+    ],
     lecture: 'what-it-does-not-give',
     goal: 'a leader answers a change',
   },
@@ -192,7 +196,17 @@ export const reasonsAccurate = answerRule(
       'A request is answered at most once, and the reason for a refusal is accurate. ' +
       'A leader keeps trying a transfer for at least electionTimeoutMin.',
     source: 'the handout',
-    cause: 'The timer for an earlier request is still running, or some state from an earlier term is still recorded.',
+    cause: [
+      {
+        saying: ['does not refuse', 'The request is valid'],
+        text:
+          'A check of the request is missing or reversed. Compare yours with the table of requests in the ' +
+          'specification.',
+      },
+      { saying: ['no such request'], text: 'The answer does not carry the id of its request.' },
+      'The request is not closed when it is answered, the timer for an earlier one is still running, or some state ' +
+        'from an earlier term is still recorded.',
+    ],
     lecture: 'what-it-does-not-give',
     goal: 'a leader answers a request',
   },

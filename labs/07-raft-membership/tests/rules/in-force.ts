@@ -52,9 +52,11 @@ export const inForceWhenAppended = inForce('append', {
   class: 'safety',
   rule: 'A server’s configuration is the latest one in its log, committed or not.',
   source: 'thesis §4.1',
-  cause:
-    'Do not wait until the entry is applied, and do not take a configuration from a message whose entries you do ' +
-    'not append. At boot, search your log.',
+  cause: [
+    { saying: ['boots with'], text: 'At boot, search your whole log for the latest configuration.' },
+    'Update the configuration wherever you append, as leader and as follower. Do not wait until the entry is ' +
+      'applied, and do not take one from a message whose entries you do not append.',
+  ],
   lecture: 'in-force-when-appended',
   goal: 'a server appends a configuration',
 });
@@ -64,9 +66,11 @@ export const rolledBack = inForce('truncation', {
   class: 'safety',
   rule: 'When its configuration entry is deleted, a server falls back to the latest remaining configuration.',
   source: 'thesis §4.1',
-  cause:
-    'Search the log for the latest configuration. ' +
-    'A copy of the previous one may be lost in a crash, and the last one that you applied may be too old.',
+  cause: [
+    'The log is not searched again after a truncation, even one that starts exactly at the configuration. The last ' +
+      'one that you applied may be too old.',
+    { when: ['restart'], text: 'A copy of the previous configuration did not survive the restart.' },
+  ],
   lecture: 'in-force-when-appended',
   goal: 'a server deletes its configuration entry',
 });
@@ -76,9 +80,14 @@ const ofSnapshots: Rule = {
   class: 'safety',
   rule: 'A snapshot contains the configuration at its last entry, which is in force unless the log has a later one.',
   source: 'thesis §5.1',
-  cause:
-    'Your latest configuration may come after the snapshot, and may still be deleted. ' +
-    'When you look up a configuration, check the snapshot before falling back to the options.',
+  cause: [
+    {
+      saying: ['The configuration at that index'],
+      text: 'The snapshot takes your latest configuration, which may come after its last entry.',
+    },
+    'When you look up a configuration, check the snapshot before falling back to the options. Look it up again ' +
+      'after you install one.',
+  ],
   lecture: 'in-force-when-appended',
 };
 

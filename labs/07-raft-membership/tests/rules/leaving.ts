@@ -114,7 +114,7 @@ export const removedServersIgnored: AnyProperty = {
     'it has transfer: true.',
   cause:
     'Do this check before you compare terms. ' +
-    'Every heartbeat restarts the period, even one that you refuse, and even on a non-voter.',
+    'Every heartbeat renews the period, even one that you refuse, and even on a non-voter.',
   lecture: 'removed-servers-that-disrupt',
 };
 

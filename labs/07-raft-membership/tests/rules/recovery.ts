@@ -13,9 +13,23 @@ export const changesMade: Rule = {
   class: 'liveness',
   rule: 'A leader makes the valid changes that it is asked for, refuses the others, and keeps serving its clients.',
   source: 'thesis §4.1, §4.2',
-  cause:
-    'Trace one request. Does state from an earlier one still make you busy? Do you recount after each append, ' +
-    'even when no reply is needed? Does a learner have to reach an index that keeps moving?',
+  cause: [
+    {
+      saying: ['does not become leader'],
+      text: 'A voter does not stand, or does not ask and count all voters of its latest configuration.',
+    },
+    {
+      saying: ['has not served a single', 'a reply'],
+      text: 'Client requests are dropped, or are never committed, while a change is open.',
+    },
+    {
+      when: ['request promote'],
+      text: 'The learner is not among your followers, or has to reach an index that keeps moving.',
+    },
+    { when: ['request reconfigure'], text: 'Nothing appends the second entry once the joint one is committed.' },
+    'A request is never answered, or an earlier one still makes you busy. Recount after each append, even when no ' +
+      'reply is needed.',
+  ],
   lecture: 'one-server-at-a-time',
 };
 

@@ -22,9 +22,13 @@ export const successorLevel = leaderRule({
     'A leader sends timeoutNow only to the voter that an open transfer names, and only once that voter ' +
     'has its whole log.',
   source: 'thesis §3.10',
-  cause:
-    'Compare its matchIndex with your last index: neither nextIndex nor commitIndex will do. ' +
-    'Stop once you abandon the transfer.',
+  cause: [
+    {
+      saying: ['The voters are', 'No transfer to'],
+      text: 'Check that the successor is another voter, and forget it once you abandon the transfer.',
+    },
+    'Compare its matchIndex with your last index: neither nextIndex nor commitIndex will do.',
+  ],
   lecture: 'leadership-transfer',
   goal: 'a leader sends timeoutNow',
   send({ node, to, message }, { log, office }) {
@@ -77,9 +81,14 @@ export const successorStands = raft.handlerRule({
     'A voter starts an election immediately on a timeoutNow for its current term, and only that election’s ' +
     'requests carry transfer: true.',
   source: 'thesis §3.10, §4.2.3',
-  cause:
-    'Check the term, because a duplicate timeoutNow may arrive late. ' +
+  cause: [
+    { saying: ['yet starts an election'], text: 'The term of timeoutNow is not checked.' },
+    {
+      saying: ['does not start an election'],
+      text: 'onMessage does not handle timeoutNow, or leaves the election to the timer.',
+    },
     'Pass the flag to that one election instead of keeping it in a field.',
+  ],
   lecture: 'leadership-transfer',
   goal: 'a server starts an election after a timeoutNow',
   /** The term of the election that a timeoutNow started. */
@@ -132,9 +141,18 @@ export const transferCompletes: Rule = {
   class: 'liveness',
   rule: 'A successor that is up becomes leader within 4 heartbeat intervals.',
   source: 'thesis §3.10',
-  cause:
-    'A successor that has already caught up sends no further reply unprompted, and one that is behind only catches ' +
-    'up with a later reply. Stop appending as soon as the transfer starts.',
+  cause: [
+    {
+      unless: ['message timeoutNow'],
+      text:
+        'timeoutNow is never sent. Check whether the successor has caught up when the request arrives, and again ' +
+        'after each of its replies. Stop appending as soon as the transfer starts.',
+    },
+    {
+      when: ['message timeoutNow'],
+      text: 'timeoutNow waits for a heartbeat, or the successor does not stand at once with transfer: true.',
+    },
+  ],
   lecture: 'leadership-transfer',
 };
 

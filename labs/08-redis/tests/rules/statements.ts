@@ -28,7 +28,7 @@ const awaiting = (lackOf: (ending: Ending) => end.Lack | undefined) => (ending: 
   return new Overdue(because, { nodes, duty, since: ending.changes.get(after) ?? 'last-fault' });
 };
 
-export function about<Text extends object>(
+export function about<const Text extends object>(
   topic: keyof typeof topics,
   kind: RuleClass | 'guarantee',
   text: Text & Check,
@@ -41,28 +41,63 @@ export const statements = {
   A: {
     'replies-correct': about('replication', 'guarantee', {
       rule: "A reply matches the server's data, and only a master accepts a write.",
-      cause: 'A replica executes a set, or an empty value is mistaken for a missing one.',
+      cause: [
+        {
+          saying: ['told a client that'],
+          text: 'A get reads the wrong key, or mistakes an empty value for a missing one.',
+        },
+        'A command is executed without checking the role, or gets the wrong kind of reply.',
+      ],
       goal: 'a master acknowledges a write',
     }),
     'commands-answered': about('replication', 'liveness', {
       rule: 'A server answers every get, set and ping at once, and refuses a write only when it has to.',
-      cause: 'A branch has no reply, or min-replicas-to-write overlooks some reports. A psync is a report too.',
+      cause: [
+        {
+          saying: ['refused a write'],
+          text:
+            'The count for min-replicas-to-write is off by one, or overlooks some ' +
+            'reports. A psync is a report too.',
+        },
+        'A branch has no reply, or goes on after it has replied.',
+      ],
       goal: 'a server answers a command',
     }),
     'replica-prefix': about('replication', 'guarantee', {
       rule: "A replica's data are a prefix of a master's history: the same ID and offset mean the same data.",
-      cause:
-        'A new master keeps an old ID, continues past the point where two histories diverge, or entries are misplaced.',
+      cause: [
+        {
+          saying: ['continued from'],
+          text:
+            'The master continues past the point where two histories diverge, or its slice of the backlog is off by ' +
+            'one.',
+        },
+        'An entry is applied at the wrong offset, or the offset does not advance by one for each entry.',
+        { when: ['message fullResync'], text: 'A snapshot is merged into the old data instead of replacing it.' },
+        {
+          when: ['message replicaOf', 'message vote', 'restart'],
+          text: 'A new master keeps or reuses an old replication ID.',
+        },
+      ],
       goal: 'a replica copies a write',
     }),
     'writes-kept': about('losses', 'guarantee', {
       rule: 'A server loses a write only by crashing, or by copying a master that does not have it.',
-      cause: 'A late snapshot is accepted, or a change of role clears the data or the position.',
+      cause: [
+        {
+          when: ['message fullResync'],
+          text: 'A snapshot is loaded although it does not answer the latest psync to the current master.',
+        },
+        'A write is acknowledged but not applied, or a change of role clears the data or the position.',
+      ],
       goal: 'a replica with data moves to another history',
     }),
     'role-kept': about('replication', 'guarantee', {
       rule: 'A server has the role that the last replicaOf gave it, even after a crash.',
-      cause: 'The role is not stored, or a stored null is mistaken for nothing being stored.',
+      cause: [
+        { when: ['restart'], text: 'The role is not stored, or a stored null is mistaken for nothing being stored.' },
+        'replicaOf is ignored in one of the roles.',
+      ],
       goal: 'a server restarts after a replicaOf',
     }),
     'replicas-report': about('replication', 'liveness', {
@@ -72,7 +107,11 @@ export const statements = {
     }),
     'replicas-converge': about('replication', 'liveness', {
       rule: "In the end, every replica of a running master has that master's data.",
-      cause: 'Nothing recovers from a lost message or a restarted master. Send psync in every period.',
+      cause: [
+        'A replica does not send psync in every period, or a psync or its answer is not handled.',
+        { when: ['loss'], text: 'Nothing recovers from a lost message.' },
+        { when: ['restart'], text: 'A replica does not accept the new history of a restarted master.' },
+      ],
       missing: awaiting(({ statuses }) => end.replicaBehind(statuses)),
     }),
     'partial-resync': about('replication', 'result', {
@@ -82,7 +121,9 @@ export const statements = {
     }),
     'wait-honest': about('wait', 'guarantee', {
       rule: "WAIT counts only replicas that have the client's last write.",
-      cause: 'It counts a replica twice, or an offset from another history, or one from before a change of role.',
+      cause:
+        'The offset of the client’s write is off by one; or WAIT counts a replica twice, or an offset from another ' +
+        'history or from before a change of role.',
       goal: 'WAIT confirms a write',
     }),
     'wait-answered': about('wait', 'liveness', {
@@ -99,17 +140,37 @@ export const statements = {
   B: {
     'quorum-detects': about('sentinel', 'guarantee', {
       rule: 'A failover starts only when a quorum of sentinels has found the master down.',
-      cause: 'An opinion still counts although it has expired, was withdrawn, or was about another master.',
+      cause: [
+        {
+          saying: ['said that', 'had been silent for only'],
+          text:
+            'The silence is not measured from the current master’s last reply, or ' +
+            'is compared with the wrong timeout.',
+        },
+        'The count is off by one, or an opinion still counts although it has expired, was withdrawn, or was about ' +
+          'another master.',
+      ],
       goal: 'a sentinel asks for votes',
     }),
     'one-vote': about('sentinel', 'safety', {
       rule: 'A sentinel votes for at most one sentinel in each epoch, even across crashes.',
-      cause: 'The vote is not stored before it is sent, or a candidate forgets that it has voted for itself.',
+      cause: [
+        { when: ['restart'], text: 'The vote is not stored before it is sent, or is not restored after a crash.' },
+        'The epoch of the last vote is not checked, or a candidate forgets that it has voted for itself.',
+      ],
       goal: 'a sentinel votes for another',
     }),
     'majority-authorises': about('sentinel', 'guarantee', {
       rule: 'A sentinel replaces the master only with votes from both a majority and a quorum.',
-      cause: 'Old or duplicated votes count, or an attempt goes on after another sentinel has replaced the master.',
+      cause: [
+        {
+          saying: ['after it had learned'],
+          text: 'An attempt goes on after another sentinel has replaced the master.',
+        },
+        'The threshold is not the larger of the quorum and a majority of all sentinels, or votes from another ' +
+          'epoch count.',
+        { when: ['duplicate vote'], text: 'A duplicate vote counts twice.' },
+      ],
       goal: 'a sentinel promotes a replica',
     }),
     'one-master-per-epoch': about('epochs', 'guarantee', {
@@ -119,22 +180,46 @@ export const statements = {
     }),
     'best-replica': about('sentinel', 'guarantee', {
       rule: 'A sentinel promotes the best replica that it knows of: by priority, and then by offset.',
-      cause: 'The order is reversed, or the choice includes a silent server or one with priority 0.',
+      cause: [
+        {
+          saying: ['had not answered', 'priority is 0', 'set out to replace'],
+          text: 'The choice must leave out the old master, silent servers, and those with priority 0.',
+        },
+        'The order is wrong: the lowest priority wins, and among equals the highest offset.',
+      ],
       goal: 'a sentinel promotes a replica',
     }),
     'configuration-kept': about('epochs', 'guarantee', {
       rule: 'A sentinel never goes back to an older configuration, even after a crash.',
-      cause: 'A configuration is announced before it is stored, or is adopted without comparing configEpoch.',
+      cause: [
+        {
+          when: ['restart'],
+          text: 'A configuration is announced before it is stored, or is not restored after a crash.',
+        },
+        'A configuration is adopted without comparing configEpoch.',
+      ],
       goal: 'a sentinel adopts a configuration',
     }),
     'configuration-spreads': about('epochs', 'liveness', {
       rule: 'A sentinel sends its configuration to the others in every period, and adopts any newer one.',
-      cause: 'Hello is sent only once, or configEpoch is compared with currentEpoch.',
+      cause: [
+        {
+          saying: ['ignored the newer configuration'],
+          text: 'Hello is not handled, or its configEpoch is compared with currentEpoch.',
+        },
+        'Hello is not sent to every other sentinel in every period, or carries an old epoch.',
+      ],
       goal: 'a sentinel adopts a configuration',
     }),
     'careful-demotion': about('epochs', 'guarantee', {
       rule: 'A sentinel gives a newer configuration time to arrive before it imposes its own on a server.',
-      cause: 'A sentinel that has missed a failover sees a second master, and demotes it at once.',
+      cause: [
+        {
+          saying: ['should regard as down'],
+          text: 'Servers are corrected even while the sentinel’s own master is down.',
+        },
+        'A server is corrected as soon as it disagrees, but it may be the sentinel that has missed a failover.',
+      ],
       goal: 'a sentinel tells a server whom to follow',
     }),
     'attempts-spaced': about('sentinel', 'cost', {
@@ -144,12 +229,31 @@ export const statements = {
     }),
     'failover-in-time': about('sentinel', 'liveness', {
       rule: 'A sentinel takes each step of a failover within a few periods of when it becomes possible.',
-      cause: 'A step is tried only once, or a voter insists on seeing the master down itself.',
+      cause: [
+        {
+          saying: ['refused to vote'],
+          text:
+            'askVote gets no reply, the epochs are compared the wrong way, or a voter insists on seeing the master ' +
+            'down itself.',
+        },
+        { saying: ['did not tell'], text: 'isDown gets no reply, or the silence is measured from the wrong moment.' },
+        'The step is missing or is tried only once, its threshold is off by one, or state from an earlier attempt ' +
+          'blocks it.',
+      ],
       goal: 'a sentinel completes a failover',
     }),
     'one-master': about('epochs', 'liveness', {
       rule: 'In the end, all sentinels name one running master, and all other servers follow it.',
-      cause: 'Nobody corrects a server that missed the failover, or the sentinels keep splitting the vote.',
+      cause: [
+        {
+          saying: ['The sentinels still name'],
+          text:
+            'No failover completes: a failed attempt is not repeated, or the sentinels keep splitting the vote ' +
+            'because their waits are not random.',
+        },
+        { saying: ['The sentinels name'], text: 'Nobody corrects a server that missed the failover.' },
+        'A step of the failover is missing, or its result does not reach the other sentinels in a hello.',
+      ],
       missing: awaiting(({ statuses }) => end.masterMissing(statuses)),
     }),
   },
@@ -166,32 +270,76 @@ export const statements = {
     }),
     'minority-stops': about('claims', 'guarantee', {
       rule: 'A node without a majority of the masters stops serving, and waits before it serves again.',
-      cause: 'Replicas count towards the majority, or a node serves too soon after a boot or a partition.',
+      cause: [
+        {
+          saying: ['after reaching a majority'],
+          text: 'A node serves as soon as it is in touch with a majority. It must wait first, even at boot.',
+        },
+        'Replicas or silent masters count towards the majority, or half is taken to be enough.',
+      ],
       goal: 'a node answers CLUSTERDOWN',
     }),
     'majority-flags': about('gossip', 'guarantee', {
       rule: 'A node is flagged FAIL only if a majority of the masters have recently found it silent.',
-      cause: 'A report still counts although it has expired, was withdrawn, or came from a replica.',
+      cause: [
+        {
+          saying: ['of silence'],
+          text: 'The silence is not measured from the node’s last heartbeat, or is compared with the wrong timeout.',
+        },
+        { saying: ['flagged itself'], text: 'A node believes a fail message about itself.' },
+        'The count is off by one, or a report still counts although it has expired, was withdrawn, or came from a ' +
+          'replica.',
+      ],
       goal: 'a node collects a majority of reports',
     }),
     'failures-detected': about('gossip', 'liveness', {
       rule: 'A silent node is reported and flagged FAIL in time, and a node that returns is cleared.',
-      cause: 'A node that has never been heard from is never suspected, or a flag is never removed.',
+      cause: [
+        { saying: ['a fail message named it'], text: 'onMessage does not handle `fail`.' },
+        { saying: ['still flags'], text: 'A flag is never removed.' },
+        {
+          saying: ['did not report'],
+          text: 'Silence is not checked in every period, or a node that has never been heard from is never suspected.',
+        },
+        'The reports are miscounted (a master’s own suspicion counts too), or `fail` is not sent.',
+      ],
       goal: 'a node collects a majority of reports',
     }),
     'newest-claim-wins': about('claims', 'guarantee', {
       rule: 'A slot changes hands only for a claim with a higher epoch, and a crash never undoes that.',
-      cause: 'The table is not stored before it is used, or an equal or older claim is adopted.',
+      cause: [
+        'An equal or older claim is adopted, or a claim is applied to the wrong slots.',
+        { when: ['restart'], text: 'The table is not stored before it is used, or is not restored after a crash.' },
+      ],
       goal: 'a node adopts a claim',
     }),
     'claims-spread': about('claims', 'liveness', {
       rule: 'A node sends heartbeats in every period, adopts newer claims and epochs, and corrects older claims.',
-      cause: 'Only claims that come from their owner are adopted, or currentEpoch is not raised.',
+      cause: [
+        {
+          saying: ['ignored the newer claim'],
+          text: 'Only claims that come from their owner are adopted, or `update` is not handled.',
+        },
+        { saying: ['did not tell'], text: 'An outdated claim is not answered with `update`.' },
+        'Heartbeats do not go to every node in every period, leave something out, or do not raise currentEpoch.',
+      ],
       goal: 'a node adopts a claim',
     }),
     'masters-elect': about('claims', 'guarantee', {
       rule: 'A replica takes over only if it has synchronised and has valid votes from a majority of the masters.',
-      cause: 'A voter skips a check or forgets its vote, or the candidate counts old or duplicated votes.',
+      cause: [
+        {
+          saying: ['voted for both'],
+          text: 'The epoch of the last vote is not checked, or is not stored before the vote is sent.',
+        },
+        {
+          saying: ['with the votes of', 'the votes were for'],
+          text: 'The majority is miscounted, or the votes are not cleared for each election and each new master.',
+        },
+        { saying: ['with the votes of'], when: ['duplicate vote'], text: 'A duplicate vote counts twice.' },
+        { saying: ['without having stood'], text: 'The claim uses currentEpoch instead of the epoch that was won.' },
+        'A voter or a candidate skips the check that the violation names.',
+      ],
       goal: 'a replica wins an election',
     }),
     'best-stands-first': about('claims', 'result', {
@@ -201,7 +349,15 @@ export const statements = {
     }),
     'election-in-time': about('claims', 'liveness', {
       rule: 'The replicas of a failed master stand until one wins, and the masters vote when they can.',
-      cause: 'A replica stands only once or only on its own reports, or stores its new claim in pieces.',
+      cause: [
+        {
+          saying: ['no reason to refuse'],
+          text: 'askFailover gets no reply, or one of the voter’s checks is too strict.',
+        },
+        { saying: ['a majority had voted for it'], text: 'Votes are not counted, or the threshold is off by one.' },
+        'A replica stands only once, or only on its own reports.',
+        { when: ['crash'], text: 'The winner stores its new claim in pieces, and a crash fell between them.' },
+      ],
       goal: 'a replica wins an election',
     }),
     'epochs-distinct': about('claims', 'liveness', {
@@ -211,7 +367,13 @@ export const statements = {
     }),
     'one-owner': about('claims', 'liveness', {
       rule: 'In the end, all nodes agree on the owner of each slot, and a failed master has been replaced.',
-      cause: 'A collision is never resolved, or the replicas keep splitting the vote.',
+      cause: [
+        {
+          saying: ['has not replaced'],
+          text: 'No election succeeds: a failed one is not repeated, or the replicas keep splitting the vote.',
+        },
+        'A claim does not reach every node or cover every slot, or a collision is never resolved.',
+      ],
       missing: awaiting(({ statuses }) => end.ownerMissing(statuses)),
     }),
   },
@@ -223,7 +385,9 @@ export const statements = {
     }),
     'move-keeps-writes': about('moving', 'guarantee', {
       rule: 'Moving a slot loses no write.',
-      cause: "A late copy overwrites a newer value, or the source deletes a key before the target's replicas have it.",
+      cause:
+        "A copy overwrites a newer value at the target, or the source deletes a key before the target's replicas " +
+        'have it.',
       goal: 'a slot with keys changes hands',
     }),
     'steps-replicated': about('moving', 'safety', {
@@ -238,7 +402,11 @@ export const statements = {
     }),
     'move-ends': about('moving', 'liveness', {
       rule: 'In the end, the target owns the slot, and the source has none of its keys.',
-      cause: 'A message is sent only once, or a master waits for a replica that is flagged FAIL.',
+      cause: [
+        'A step of the move is never taken or never confirmed.',
+        { when: ['loss'], text: 'A message is sent only once, and was lost.' },
+        { when: ['crash', 'partition', 'pause'], text: 'A master waits for a replica that is flagged FAIL.' },
+      ],
       missing: awaiting(({ statuses, moves }) => end.moveUnfinished(statuses, moves)),
     }),
   },

@@ -118,9 +118,20 @@ const rowsRule: Rule = {
   ...guarantee,
   ...serving,
   rule: 'The operations on a row are linearizable, across compactions, crashes and takeovers.',
-  cause:
-    'Fence before you read, and answer only while your lease is certain to last. Apply a write only once it is in ' +
-    'the log. The redo point must never pass an entry that is not yet in a table.',
+  cause: [
+    {
+      saying: ['No request explains'],
+      text: 'Rows, columns or values are mixed up. They are arbitrary strings, so do not join them into one key.',
+    },
+    'A get or a compaction does not take the newest entry of each cell from the memtable and all tables, or a ' +
+      'write is applied before it is in the log.',
+    {
+      when: ['second granted'],
+      text:
+        'A takeover goes wrong. Fence before you read, answer only while your lease is certain to last, and never ' +
+        'let the redo point pass an entry that is not yet in a table.',
+    },
+  ],
 };
 
 const splitRule: Rule = {
@@ -128,9 +139,26 @@ const splitRule: Rule = {
   ...guarantee,
   ...splits,
   rule: 'The operations on a row stay linearizable while the tablet splits.',
-  cause:
-    'Stop serving the upper rows first, wait for the writes in flight, and commit the split with one record. After ' +
-    'that, each tablet must refuse the rows of the other, and leave its files alone.',
+  cause: [
+    {
+      saying: ['No request explains'],
+      text: 'Rows, columns or values are mixed up. They are arbitrary strings, so do not join them into one key.',
+    },
+    {
+      unless: ['request split'],
+      text: 'A get or a compaction does not take the newest entry of each cell from the memtable and all tables.',
+    },
+    {
+      when: ['request split'],
+      text:
+        'The split misses a write. Stop serving the upper rows first, wait for the writes in flight, and commit the ' +
+        'split with one record.',
+    },
+    {
+      when: ['request split'],
+      text: 'A tablet serves the other’s rows, removes its files, or starts its sequence numbers again.',
+    },
+  ],
 };
 
 export const rowsLinearizable = linearizableRows(rowsRule);
@@ -227,9 +255,14 @@ export const deletionsKept = aboutDeletions(
     ...compactions,
     goal: 'a row is read after its values were deleted',
     rule: 'A deleted value never returns.',
-    cause:
-      'A deletion hides older entries in other tables, so only a compaction of all tables may drop it. Sequence ' +
-      'numbers must keep growing after a recovery, even if the log is empty.',
+    cause: [
+      'A deletion does not hide the older entries in other tables, or is dropped by a compaction that does not ' +
+        'merge them all.',
+      {
+        when: ['second granted'],
+        text: 'Sequence numbers do not keep growing after a recovery, for example if the log is empty.',
+      },
+    ],
   },
   () => ({}),
   (state, { node, request, output, ref }, deleted) => {

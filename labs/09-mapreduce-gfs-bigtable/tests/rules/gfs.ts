@@ -106,9 +106,20 @@ export const appendsReplicated = property<Chunk>({
   ...guarantee,
   ...appends,
   rule: 'An acknowledged record is on every current replica, at the offset that the client was given, and stays there.',
-  cause:
-    'Store a record before you confirm it, and wait for every secondary. Ignore writes, confirmations and copies of ' +
-    'an older version. Copy only from a replica that already has the new version.',
+  cause: [
+    {
+      saying: ['is acknowledged in version'],
+      text: 'The master grants a lease before the chunk has all of its replicas.',
+    },
+    'The primary does not wait for every secondary, or a replica stores the record at another offset.',
+    { when: ['crash'], text: 'A record is confirmed before it is durable.' },
+    {
+      when: ['message copy'],
+      text:
+        'A write, confirmation or copy of an older version is accepted, or a copy overwrites newer records or comes ' +
+        'from a replica without the new version.',
+    },
+  ],
   goal: 'an append is acknowledged',
   exercised: ({ acknowledged }) => acknowledged.length > 0,
   ...tracking({
@@ -129,9 +140,13 @@ export const noStaleReplica = property<Chunk>({
   source: 'GFS §4.5',
   lecture: 'stale-replicas',
   rule: 'The master never hands out a replica that lacks an acknowledged record.',
-  cause:
-    'Every change of replicas needs a new version, stored before it is announced. Hand out a replica only once it ' +
-    'has that version, and remember across a crash which versions are stale.',
+  cause: [
+    'A replica is handed out before it has the current version, or the replicas change without a new version.',
+    {
+      when: ['restart'],
+      text: 'The master announces a version before it is stored, or forgets in a crash which versions are stale.',
+    },
+  ],
   goal: 'the master hands out replicas after an append was acknowledged',
   exercised: ({ isExercised }) => isExercised,
   ...tracking({
@@ -159,9 +174,23 @@ export const reReplicated = property<Chunk>({
   source: 'GFS §4.3',
   lecture: 'stale-replicas',
   rule: 'In the end, the chunk has its full number of replicas again, even if no client asks for it.',
-  cause:
-    'Replace a silent replica, and repeat newVersion and clone until a heartbeat shows that they have worked. The ' +
-    'source or the target may die too, and a stale replica can be overwritten.',
+  cause: [
+    {
+      unless: ['message clone'],
+      text: 'The master never orders a clone to replace a silent replica. A stale replica can be overwritten.',
+    },
+    {
+      when: ['message clone'],
+      unless: ['message copy'],
+      text: 'The source does not answer `clone` with a `copy` to the target.',
+    },
+    {
+      when: ['message clone'],
+      text:
+        'newVersion and clone are not repeated until a heartbeat shows that they have worked, or a silent source or ' +
+        'target is never replaced.',
+    },
+  ],
   ...tracking({}),
   missing({ replicas, acknowledged, wanted }) {
     const count = completeReplicas(Object.values(replicas), acknowledged);
@@ -188,9 +217,29 @@ export const onePrimary = property<Leases>({
   ...guarantee,
   ...leases,
   rule: 'At most one primary acts at a time: it stops when its lease ends, and the master waits until then.',
-  cause:
-    'The primary times its lease from when it sent the heartbeat, and checks now() at each append. Both sides allow ' +
-    'for drift, and a master that restarts does not know when its last lease ends.',
+  cause: [
+    {
+      saying: ['is granted a lease'],
+      text: 'The master does not wait for the end of the last lease, including its extensions.',
+    },
+    {
+      saying: ['is granted a lease'],
+      when: ['restart'],
+      text: 'A restarted master does not wait, although it cannot know when its last lease ends.',
+    },
+    {
+      saying: ['after its lease ended'],
+      text:
+        'The primary does not time its lease from when it sent the heartbeat, ' +
+        'or does not check now() at each append.',
+    },
+    {
+      saying: ['is granted a lease', 'after its lease ended'],
+      when: ['clock drift'],
+      text: 'It does not allow for clock drift.',
+    },
+    'The primary does not check that it has a lease for its current version.',
+  ],
   goal: 'a primary orders an append',
   exercised: ({ ordered }) => Object.keys(ordered).length > 0,
   initial: (context) => ({ length: 1000 * optionsAt(context, 's1').lease, granted: [], versions: {}, ordered: {} }),
@@ -245,9 +294,14 @@ export const readsComplete = property<Reads>({
   source: 'GFS §2.7.2',
   lecture: 'record-append',
   rule: 'A read returns each record that was acknowledged before it began, and no record twice.',
-  cause:
-    'Skip padding without stopping at it, and remove duplicates by id. Ask the master for each read, and ignore ' +
-    'replies to earlier requests.',
+  cause: [
+    { saying: ['twice'], text: 'A retried append is in the chunk more than once. Return each id only once.' },
+    {
+      saying: ['nobody has appended'],
+      text: 'Padding is returned as a record, or the fields of a record are mixed up.',
+    },
+    'Skip padding without stopping at it. Ask the master for each read, and ignore replies to earlier requests.',
+  ],
   goal: 'a read follows an acknowledged append',
   exercised: ({ isExercised }) => isExercised,
   initial: () => ({ data: {}, acknowledged: [], began: {}, isExercised: false }),
@@ -285,9 +339,17 @@ export const clientsAnswered = property<{ node: NodeId; id: string; type: string
   kind: 'eventually',
   ...appends,
   rule: 'In the end, every append and every read is answered.',
-  cause:
-    'Any message may be lost, and any server may be gone for good. A client that hears nothing asks the master ' +
-    'again, and the master must get back to granting leases after each of its crashes.',
+  cause: [
+    { unless: ['message lease'], text: 'The master never grants a lease.' },
+    { when: ['message locate'], unless: ['message locations'], text: 'The master never answers `locate`.' },
+    { when: ['message write'], unless: ['message written'], text: 'No secondary confirms a write.' },
+    {
+      when: ['restart'],
+      text: 'The master does not get back to granting leases after a restart, its own or a replica’s.',
+    },
+    'A reply is not sent or not recognised, or a client that hears nothing or `failed` does not ask the master ' +
+      'again.',
+  ],
   initial: () => [],
   on: {
     request: (open, { node, request, ref }) =>

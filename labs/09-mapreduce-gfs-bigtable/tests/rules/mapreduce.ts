@@ -73,9 +73,14 @@ export const outputAtomic = aboutOutput(
     ...guarantee,
     ...failures,
     rule: 'From the moment it appears, an output file holds the whole output of one execution of its reduce task.',
-    cause:
-      'Write to a temporary file, and then rename it. Two executions must never share that file, even if they run ' +
-      'on the same worker.',
+    cause: [
+      {
+        saying: ['is in the output directory'],
+        text: 'Temporary files are kept in the output directory, or the output has the wrong name.',
+      },
+      'The file is renamed before all of its blocks are written, or is written in place. Each execution needs a ' +
+        'temporary file of its own, even on the same worker.',
+    ],
   },
   (run, file) => {
     const { name, index, records } = file;
@@ -112,9 +117,12 @@ export const resultCorrect = aboutOutput(
     ...guarantee,
     ...failures,
     rule: 'Each output file has the contents that a sequential run of the job could have given it.',
-    cause:
-      'A reduce task needs exactly one part from each map task. A part can arrive twice, or arrive late for a task ' +
-      'that you have abandoned. Keys are arbitrary strings, so group them in a Map.',
+    cause: [
+      'A reduce task does not use exactly one part from each map task, or uses one that was fetched for another ' +
+        'task.',
+      { when: ['duplicate part'], text: 'A duplicate part is added twice.' },
+      'The pairs are divided or grouped wrongly. Keys are arbitrary strings, so group them in a Map.',
+    ],
   },
   (run, file) => {
     const { name, index, records = [] } = file;
@@ -182,12 +190,23 @@ export const jobFinishes = property<{ readonly coordinator: NodeId; last: Ref | 
   ...failures,
   kind: 'eventually',
   rule: 'The job finishes, as long as one worker survives.',
-  cause:
-    'Map output dies with its worker, even one that restarts before you notice. A worker must not wait for it for ' +
-    'ever, because it may be the only one left to run that map again. A silent worker may also come back.',
-  causeWithoutCrash:
-    'A task is never assigned, finished or reported. Follow the last one that started: is it waiting for map output, ' +
-    'or did the file system reply with an error? Even a task without records must create its file before the rename.',
+  cause: [
+    { unless: ['message assign'], text: 'The coordinator never assigns a task.' },
+    { when: ['message fetch'], unless: ['message part', 'message missing'], text: 'Workers do not answer `fetch`.' },
+    {
+      when: ['crash'],
+      text:
+        'Map output dies with its worker, even one that restarts before you notice. Run that map again, and do not ' +
+        'let a worker wait for it for ever.',
+    },
+    { when: ['pause', 'partition'], text: 'A silent worker that comes back is never used again.' },
+    {
+      when: ['message assign'],
+      text:
+        'A task is never finished or reported. Follow the last one that started: is it waiting for map output, or ' +
+        'did the file system reply with an error? Even a task without records must create its file before the rename.',
+    },
+  ],
   initial: (context) => ({ coordinator: optionsAt(context, 'gfs').coordinator, last: null, isFinished: false }),
   on: {
     output: (state, { value, ref }) => ({
@@ -209,9 +228,12 @@ export const noWastedWork = property<{ [task: string]: Ref }>({
   ...shuffle,
   kind: 'atMost',
   rule: 'Without faults and without backup tasks, each task runs once.',
-  cause:
-    'A worker that still sends heartbeats is alive, however long its task takes. A heartbeat can also cross your ' +
-    'assignment in flight, so a worker that looks idle may not be.',
+  cause: [
+    'The coordinator does not recognise the task as running or done. Compare tasks by phase and index, because == ' +
+      'on objects compares identity.',
+    'It gives up on a worker too soon. A heartbeat can cross your assignment in flight, so a worker that looks ' +
+      'idle may not be.',
+  ],
   goal: 'a reduce task runs',
   exercised: (started) => 'reduce task 0' in started,
   initial: () => ({}),

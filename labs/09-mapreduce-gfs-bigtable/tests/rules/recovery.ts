@@ -136,9 +136,21 @@ export const tabletAvailable = lastRound(
     source: 'Bigtable §5.2',
     lecture: 'bigtable',
     rule: 'In the end, some server has the tablet and executes requests.',
-    cause:
-      'Keep asking for the lock, and start again whenever you lose it or a call fails. A predecessor may have left ' +
-      'a table that no manifest names, or crashed before it wrote any file.',
+    cause: [
+      { unless: ['message granted'], text: 'No server keeps asking for the lock.' },
+      {
+        when: ['message granted'],
+        text:
+          'A request or a reply from the file system is not handled, or the server does not start again when it ' +
+          'loses the lock or a call fails.',
+      },
+      {
+        when: ['second granted'],
+        text:
+          'The recovery does not cope with what a predecessor left: no file at all, or a table that no manifest ' +
+          'names.',
+      },
+    ],
   },
   { serversWanted: 1 },
 );

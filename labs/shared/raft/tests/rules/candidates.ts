@@ -19,7 +19,13 @@ export const candidateAsks = handlerRule({
   class: 'liveness',
   rule: 'To start an election, a server moves to a new term and requests votes from all peers.',
   source: 'Raft §5.2',
-  cause: 'Every election needs both steps, including one after a split vote.',
+  cause: [
+    {
+      saying: ['without starting a new term'],
+      text: 'The term is not increased for every election, including one after a split vote.',
+    },
+    'requestVote is not sent to every server in this.peers.',
+  ],
   lecture: 'elections',
   goal: 'a server starts an election',
   judge(handler, server) {
@@ -72,9 +78,15 @@ export const electedByMajority = handlerRule({
   class: 'safety',
   rule: 'A server becomes leader, or sends heartbeats, only in a term in which a majority has voted for it.',
   source: 'Raft §5.2',
-  cause:
-    'Count servers, not messages: yourself, plus those that granted their vote in this term. ' +
-    'A majority is more than half of all servers. A leader that steps down must stop its heartbeats.',
+  cause: [
+    {
+      saying: ['but sends heartbeats'],
+      text: 'The heartbeat timer does not check the role. A leader that steps down must stop its heartbeats.',
+    },
+    'The count is wrong, so print it. It starts again with only yourself in each election, adds only votes that ' +
+      'were granted in this term, and must exceed half of all servers.',
+    { when: ['duplicate voteReply'], text: 'A duplicate reply counts twice. Count servers, not messages.' },
+  ],
   lecture: 'elections',
   goal: 'a candidate wins',
   memory: noVotes,
@@ -97,7 +109,16 @@ export const majorityWins = handlerRule({
   class: 'liveness',
   rule: 'A candidate for which a majority has voted becomes leader.',
   source: 'Raft §5.2',
-  cause: 'Your own vote counts too, and in a cluster of one no other vote will ever arrive.',
+  cause: [
+    {
+      when: ['message voteReply'],
+      text: 'A vote is not counted, or the threshold is off by one. Your own vote counts too.',
+    },
+    {
+      unless: ['message voteReply'],
+      text: 'The votes are counted only when a reply arrives, but in a cluster of one none ever will.',
+    },
+  ],
   lecture: 'elections',
   goal: 'a candidate wins',
   memory: noVotes,

@@ -20,8 +20,7 @@ export const leaderStickiness = handlerRule({
     'While it leads, and for electionTimeoutMin after a heartbeat, a server grants no vote or pre-vote and ' +
     'keeps its term.',
   source: 'thesis §4.2.3',
-  cause:
-    'Do this check before you compare the terms, and for both kinds of request. Each heartbeat restarts the period.',
+  cause: 'Do this check before you compare the terms, and for both kinds of request. Each heartbeat renews the period.',
   lecture: 'stickiness-and-the-quorum-check',
   goal: 'a server with a live leader is asked to vote in a newer term',
   judge(handler, server) {

@@ -128,7 +128,10 @@ export const heartbeatsOnTime = handlerRule({
 
 export const fewMessages = handlerRule({
   ...messageRate,
-  cause: 'Each reply causes a new request, or the heartbeat interval does not come from this.options.',
+  cause: [
+    'Each reply causes a new request, or the heartbeat interval does not come from this.options.',
+    { when: ['pause'], text: 'After a pause, the leader sends every heartbeat that it has missed.' },
+  ],
   memory: () => new Map<NodeId, Moment[]>(),
   judge(handler, { memory, options }) {
     const { node, before, after, sends, at, ref } = handler;
@@ -165,9 +168,16 @@ export const leaderInTheEnd = property<{ readonly majority: number; readonly up:
     `When a majority is up and the network is healthy, all servers follow one leader within ${TIMEOUTS_MAX} ` +
     'election timeouts.',
   source: 'Raft §5.2, §5.6',
-  cause:
-    'If terms keep increasing, the vote is split every time or leaders do not last. ' +
-    'If terms never change, no election timer is running.',
+  cause: [
+    { unless: ['message requestVote', 'message preVote'], text: 'No election timer is running.' },
+    { when: ['message requestVote'], unless: ['message voteReply'], text: 'No server answers requestVote.' },
+    {
+      when: ['message voteReply', 'message preVote'],
+      text:
+        'If terms keep increasing, the vote is split every time or leaders do not last: check that the timeouts are ' +
+        'random and come from this.options. If terms stop changing, no election timer is running.',
+    },
+  ],
   lecture: 'split-votes',
   kind: 'eventually',
   initial: ({ nodes }) => ({ majority: majorityOf(nodes), up: new Map() }),

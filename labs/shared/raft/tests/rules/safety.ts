@@ -91,9 +91,11 @@ export const oneVotePerTerm = property<Votes>({
   class: 'safety',
   rule: 'A server’s vote counts for at most one candidate per term, including itself, and is kept while it counts.',
   source: 'Raft §5.2',
-  cause:
-    'votedFor is not set, not checked, or cleared too often. Clear it only when the term increases: ' +
-    'not on a heartbeat, not when you step down within a term, and not at boot.',
+  cause: [
+    'votedFor is not set, not checked, or cleared too often. Clear it only when the term increases: not on a ' +
+      'heartbeat, and not when you step down within a term.',
+    { when: ['restart'], text: 'The vote is not restored after a restart.' },
+  ],
   lecture: 'votes',
   kind: 'always',
   initial: () => ({ latest: {}, leaders: {}, exercised: false }),
@@ -152,9 +154,11 @@ export const survivesCrashes = property<Disks>({
   class: 'safety',
   rule: 'A server’s term and vote are in stable storage before it says yes or leads, and it restores both at boot.',
   source: 'Raft, Figure 2: persistent state',
-  cause:
+  cause: [
+    { saying: ['boots with'], text: 'onStart does not restore both currentTerm and votedFor from hardState.' },
     "Call storage.set('hardState', { currentTerm, votedFor }) after every change to either, before you send, and " +
-    'not lazily. Read both in onStart.',
+      'not lazily.',
+  ],
   lecture: 'stable-storage',
   kind: 'always',
   initial: preparedDisks,

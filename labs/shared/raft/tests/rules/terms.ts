@@ -41,7 +41,7 @@ export const staleTermRefused = handlerRule({
   class: 'safety',
   rule: 'A server’s term never decreases, and it never says yes in a term that it has left.',
   source: 'Raft §5.1',
-  cause: 'The sender is out of date, or its message was delayed. Check its term before you act on it.',
+  cause: 'The message’s term is not compared with your own before you act on it, or the comparison is reversed.',
   lecture: 'terms',
   goal: 'a message from an older term arrives',
   judge(handler) {
@@ -64,9 +64,16 @@ export const statusAgrees = handlerRule({
     'A server’s status agrees with its messages: it shows their term, the role that sends them, the vote that it ' +
     'cast, and no leader other than that of its term.',
   source: 'the handout',
-  cause:
-    'A reply carries your own term, not the request’s. Set `leader` when you win or accept a heartbeat. ' +
-    'Clear it in a new term, when you step down, and when you time out.',
+  cause: [
+    {
+      saying: ['Its status has leader'],
+      text:
+        'Set `leader` when you win or accept a heartbeat. Clear it in a new term, when you step down, and when you ' +
+        'time out.',
+    },
+    { saying: ['its status has votedFor'], text: 'votedFor is not set when the vote is granted.' },
+    'Change your term and role before you send. A reply carries your own term, not the request’s.',
+  ],
   lecture: 'terms',
   goal: 'a status names a leader',
   judge(handler) {

@@ -88,7 +88,9 @@ function lateSince({ handler: since, did }: Reset, handler: Handler, server: Ser
 
 export const noLateElection = handlerRule({
   ...electionTimer,
-  cause: 'A refused request or a stale message resets the timer, or the timeout does not come from this.options.',
+  cause:
+    'The timer is not set again; or a refused request, a pre-vote or a message from an older term resets it; or ' +
+    'the timeout does not come from this.options.',
   goal: 'a server times out after it has heard from a leader',
   memory: (boot) => reset(boot, 'booted'),
   judge(handler, server) {

@@ -57,9 +57,16 @@ export const requestsAnswered = handlerRule({
   class: 'liveness',
   rule: 'A server grants its vote if it has not cast it yet. With preVote or checkQuorum, it answers every heartbeat.',
   source: 'Raft, Figure 2: both RPCs',
-  cause:
-    'Answer even if you have just stepped down. ' +
-    'A leader that ignores candidates learns of a newer term only from the answers to its heartbeats.',
+  cause: [
+    {
+      saying: ['does not get the vote'],
+      text:
+        'The reply is not sent to the candidate, or votedFor is not cleared in a new term. Answer even if you have ' +
+        'just stepped down.',
+    },
+    'Answer every heartbeat, with your own term. A leader that ignores candidates learns of a newer term only from ' +
+      'these answers.',
+  ],
   lecture: 'votes',
   goal: 'a server grants a vote',
   readsLog: true,
@@ -103,9 +110,14 @@ export const freshLogAccepted = handlerRule({
     'A candidate reports its whole log, and gets the vote of each server that has not cast it yet and whose log is ' +
     'not more up-to-date.',
   source: 'Raft §5.4.1',
-  cause:
-    'A later last term wins even with a shorter log, and an equal log is good enough. ' +
-    'Compare with the term of your last entry, not with currentTerm.',
+  cause: [
+    {
+      saying: ['says that it'],
+      text: 'lastLogIndex and lastLogTerm are swapped or off by one. The last entry is log.read(log.length).',
+    },
+    'A later last term wins even with a shorter log, and an equal log is good enough. Compare with the term of ' +
+      'your last entry, not with currentTerm.',
+  ],
   lecture: 'the-up-to-date-rule',
   goal: 'a candidate with entries in its log gets a vote',
   readsLog: true,

@@ -1,0 +1,117 @@
+/** Chooses, among the usual causes of a rule's violations, those that fit one violation in one run. */
+import type { Ref, TraceEffect, TraceEvent } from '../trace/events.ts';
+import { typeOf } from '../trace/short.ts';
+
+/**
+ * Something that a run contains.
+ *
+ * - `loss`: a message is dropped, or meets a cut link or a node that is down.
+ * - `reordering`: a message overtakes another on the same link.
+ * - `clock drift`: a clock runs fast or slow, or jumps.
+ * - `disk fault`: a put fails, a get looks bad, or a page changes by itself.
+ * - `request T`, `message T`: a request with the `type` T arrives, or such a message is sent.
+ * - `second T`: at least two messages of that type are sent.
+ * - `duplicate T`: a node receives the same such message twice, whether the network or the sender repeated it.
+ */
+export type Circumstance =
+  | 'crash'
+  | 'restart'
+  | 'pause'
+  | 'partition'
+  | 'loss'
+  | 'reordering'
+  | 'clock drift'
+  | 'disk fault'
+  | `${'request' | 'message' | 'second' | 'duplicate'} ${string}`;
+
+export interface LikelyCause {
+  /** One or two sentences. If another cause can come before it, it must read well after "Or". */
+  readonly text: string;
+  /**
+   * It explains only the violations whose sentence contains one of these phrases. The causes without `saying` explain
+   * all the remaining violations.
+   */
+  readonly saying?: readonly string[];
+  /** The run must contain at least one of these … */
+  readonly when?: readonly Circumstance[];
+  /** … and none of these. */
+  readonly unless?: readonly Circumstance[];
+}
+
+/** The most likely comes first. A string is a cause without conditions. */
+export type LikelyCauses = string | readonly (string | LikelyCause)[];
+
+export const listOfCauses = (causes: LikelyCauses): LikelyCause[] =>
+  [causes].flat().map((it) => (typeof it === 'string' ? { text: it } : it));
+
+/**
+ * The causes that fit, as one paragraph, or null if none does. `because` is the violation's sentence. Without a `run`,
+ * a cause that depends on one does not fit.
+ */
+export function likelyCause(causes: LikelyCauses, because: string, run?: ReadonlySet<Circumstance>): string | null {
+  const all = listOfCauses(causes);
+  const specific = all.filter(({ saying }) => saying?.some((phrase) => because.includes(phrase)));
+  const candidates = specific.length > 0 ? specific : all.filter(({ saying }) => saying === undefined);
+  const [first, ...others] = candidates.filter((it) => fits(it, run)).map(({ text }) => text);
+  return first === undefined ? null : [first, ...others.map(asAlternative)].join(' ');
+}
+
+function fits({ when, unless }: LikelyCause, run: ReadonlySet<Circumstance> | undefined): boolean {
+  if (run === undefined) return when === undefined && unless === undefined;
+  if (unless?.some((it) => run.has(it))) return false;
+  return when === undefined || when.some((it) => run.has(it));
+}
+
+/** A word such as "WAIT" keeps its capitals. */
+const asAlternative = (text: string): string => `Or ${text.replace(/^[A-Z](?=[a-z ])/, (it) => it.toLowerCase())}`;
+
+/** `nodes`: their plans, because a clock may drift from the start. */
+export function circumstancesOf(
+  events: readonly TraceEvent[],
+  nodes: readonly { readonly clock?: { readonly rate?: number } }[],
+): Set<Circumstance> {
+  const found = new Set(ofDeliveries(events));
+  if (nodes.some(({ clock }) => (clock?.rate ?? 1) !== 1)) found.add('clock drift');
+  for (const event of events) {
+    const fault = faults[event.kind];
+    if (fault !== undefined) found.add(fault);
+    if (event.kind !== 'handler') continue;
+    const { cause, effects } = event;
+    if (cause.kind === 'start' && cause.boot > 1) found.add('restart');
+    if (cause.kind === 'request') found.add(`request ${typeOf(cause.request)}`);
+    for (const effect of effects) addEffect(found, effect);
+  }
+  return found;
+}
+
+const faults: { readonly [kind in TraceEvent['kind']]?: Circumstance } = {
+  crash: 'crash',
+  pause: 'pause',
+  partition: 'partition',
+  lost: 'loss',
+  clock: 'clock drift',
+  disk: 'disk fault',
+};
+
+function addEffect(found: Set<Circumstance>, effect: TraceEffect): void {
+  if (effect.kind === 'get' || (effect.kind === 'put' && effect.fate !== 'good')) found.add('disk fault');
+  if (effect.kind !== 'send') return;
+  const type = typeOf(effect.message);
+  found.add(found.has(`message ${type}`) ? `second ${type}` : `message ${type}`);
+  if (effect.fate === 'dropped' || effect.fate === 'cut') found.add('loss');
+}
+
+function* ofDeliveries(events: readonly TraceEvent[]): Iterable<Circumstance> {
+  const received = new Set<string>();
+  const lastOnLink = new Map<string, Ref>();
+  for (const event of events) {
+    if (event.kind !== 'handler' || event.cause.kind !== 'deliver') continue;
+    const { from, message, sent } = event.cause;
+    const link = JSON.stringify([from, event.node]);
+    const delivery = link + JSON.stringify(message);
+    if (received.has(delivery)) yield `duplicate ${typeOf(message)}`;
+    if (sent < (lastOnLink.get(link) ?? sent)) yield 'reordering';
+    received.add(delivery);
+    lastOnLink.set(link, sent);
+  }
+}

@@ -1,0 +1,60 @@
+/** The likely causes of all rules of all labs have the conditions that their words call for. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { listOfCauses } from '#engine';
+import { allTests, courseRoot, loadSuite, rulesOf } from '#grading';
+
+/** The words for a fault, and the circumstances in which a run has it. */
+const faults: readonly (readonly [words: RegExp, circumstance: RegExp])[] = [
+  [/crash|restart|reboot|\b(dies?|dead)\b/i, /^(crash|restart)$/],
+  [/\b(was|were|is|be|a) lost\b(?! in a crash)/i, /^loss$/],
+  [/duplicate|arrives? twice/i, /^duplicate /],
+  [/\b(late|delayed|reordered|overtakes?)\b/i, /^reordering$/],
+  [/partition|cut off/i, /^partition$/],
+  [/\bpause/i, /^pause$/],
+  [/\bclock (drift|jump)|for drift/i, /^clock drift$/],
+  [/soft read error|decay/i, /^disk fault$/],
+];
+
+/** The code of all tests, with split strings joined, and without the phrases that refer to it. */
+const testCode = ['labs', 'solutions']
+  .flatMap((top) => readdirSync(join(courseRoot, top), { recursive: true }).map((path) => join(top, `${path}`)))
+  .filter((path) => /tests.*\.ts$/.test(path))
+  .concat('grader/engine/checkers/consistency/blame.ts')
+  .map((path) => readFileSync(join(courseRoot, path), 'utf8'))
+  .join('\n')
+  .replace(/['"`] \+\s+['"`]/g, '')
+  .replace(/saying: \[.*?\]/gs, '');
+
+describe.each(readdirSync(join(courseRoot, 'labs')).filter((it) => /^\d/.test(it)))('%s', async (lab) => {
+  const suite = await loadSuite(lab);
+  const tests = [...allTests(suite), ...(suite.stepChecks ?? [])];
+  const properties = tests.flatMap((it) => ('properties' in it ? it.properties : []));
+  const rules = [
+    ...tests.flatMap(rulesOf),
+    ...properties,
+    ...properties.flatMap((it) => it.inherits?.properties ?? []),
+  ];
+  const causes = [...new Set(rules.map(({ cause }) => cause))].flatMap(listOfCauses);
+
+  test('a cause that speaks of a fault is shown only in runs that have it', () => {
+    expect(causes).not.toEqual([]);
+    const unconditional = causes.filter(({ text, when }) =>
+      faults.some(([words, circumstance]) => words.test(text) && !when?.every((it) => circumstance.test(it))),
+    );
+    expect(unconditional).toEqual([]);
+  });
+
+  test('the phrases that select a violation have not been reworded', () => {
+    expect(causes.flatMap(({ saying = [] }) => saying).filter((phrase) => !testCode.includes(phrase))).toEqual([]);
+  });
+
+  test('conditions name only types that the lab has', () => {
+    const schemas = JSON.stringify([...new Set(tests.map((it) => 'protocol' in it && it.protocol))]);
+    const types = causes
+      .flatMap(({ when = [], unless = [] }) => [...when, ...unless])
+      .flatMap((it) => /^(?:request|message|second|duplicate) (.*)/.exec(it)?.[1] ?? []);
+    expect(types.filter((type) => !schemas.includes(`"const":"${type}"`))).toEqual([]);
+  });
+});
