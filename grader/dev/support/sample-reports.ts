@@ -184,7 +184,7 @@ export function sampleReport(
   const asked = changes.asked ?? { part: null, test: null };
   const unstarted = unstartedParts({ parts, tests, asked });
   return {
-    format: 6,
+    format: 7,
     lab: { id: '01-lamport-clock', title: 'Lamport clock' },
     program: 'handed in',
     sourceHash: '5f3c'.padEnd(64, '0'),

@@ -42,6 +42,11 @@ interface Effort {
    */
   readonly show?: 'all' | 'none' | { readonly id: string } | undefined;
   /**
+   * For a report that is read later: the first few failures get a counterexample too. In an official run, each of the
+   * others gets its run as it was found, which replays without the course key, the program or the solution's nodes.
+   */
+  readonly showsMore?: boolean | undefined;
+  /**
    * Also show one run that need not fail: that of the test that `show` names, or that of `test` if it has no
    * counterexample. Without either, it is one in which the program prints something.
    */

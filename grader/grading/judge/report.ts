@@ -30,7 +30,11 @@ export const Failure = Type.Object(
     part: Type.String(),
     because: Type.String(),
     where: nullable(Where),
-    /** null unless this failure is shown (`Asked.show`). Shrinking takes longer than judging. */
+    /** With `test`, it reproduces the failure. Absent if no single seed does, as in a model check. */
+    seed: Type.Optional(Type.Integer()),
+    /** The command that shows it. Only in JSON. */
+    command: Type.Optional(Type.String()),
+    /** null unless this failure is shown (`Asked.show`, `Asked.showsMore`). Shrinking takes longer than judging. */
     counterexample: nullable(Counterexample),
   },
   closed,
@@ -238,7 +242,7 @@ const Warning = Type.Object(
 
 export const GradeReport = Type.Object(
   {
-    format: Type.Literal(6),
+    format: Type.Literal(7),
     lab: Type.Object({ id: Type.String(), title: Type.String() }, closed),
     /** "handed in", "solution", "variant ID", "alternative ID", or the folder given. */
     program: Type.String(),
@@ -281,7 +285,9 @@ export const GradeReport = Type.Object(
     tests: Type.Array(TestResult),
     /** See `Asked.opensRun`. */
     run: Type.Optional(OpenedRun),
+    /** Only in JSON: pointers (RFC 6901) to the values that were shortened or left out to stay within 1 MB. */
+    shortened: Type.Optional(Type.Array(Type.String())),
   },
-  { ...closed, $id: 'grade-report-6', title: 'Lockstep grade report, format 6' },
+  { ...closed, $id: 'grade-report-7', title: 'Lockstep grade report, format 7' },
 );
 export type GradeReport = Static<typeof GradeReport>;

@@ -25,5 +25,5 @@ const refusedText = (
   file: string,
   why: string,
 ): string => `The counterexamples could not be saved for \`replay\` (${file}: ${why}). The result above is still valid.
-Run Lockstep in a writable folder, or save everything in one file: --format json --out /elsewhere/report.json
+Run Lockstep in a writable folder, or save the report elsewhere: --format json --out /elsewhere/report.json
 `;

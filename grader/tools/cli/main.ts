@@ -170,7 +170,7 @@ class CommandLine {
       .addOption(
         new Option(
           '--format <format>',
-          'the report format; json and html have a counterexample for every failure, and problems is for editors',
+          'the report format; json and html explain the first three failures, and problems is for editors',
         )
           .choices(['text', 'json', 'html', 'junit', 'problems'])
           .default('text'),

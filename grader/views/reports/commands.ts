@@ -1,5 +1,5 @@
 /** The commands that a report suggests. They are always complete, so they can be pasted. */
-import type { GradeReport } from '#grading';
+import type { Failure, GradeReport } from '#grading';
 
 /** "01-lamport-clock" → "01": the short form that the command line accepts. */
 export const shortLab = (id: string): string => /^\d+/.exec(id)?.[0] ?? id;
@@ -40,6 +40,11 @@ export function showCommand(report: GradeReport, id: string): string {
   };
   const flags = Object.entries({ ...asked, ...limits, show: id }).filter(([, value]) => value !== null);
   return gradeCommand(report, flags.map(([name, value]) => `--${name} ${value}`).join(' '));
+}
+
+/** Shows a failure by running only its test and its seed. It needs no course key, even after an official run. */
+export function failureCommand(report: GradeReport, { id, test, seed }: Failure): string {
+  return gradeCommand(report, `--test ${test}${seed === undefined ? '' : ` --seed ${seed}`} --show ${id}`);
 }
 
 /**

@@ -7,7 +7,7 @@ import type { Counterexample, Failure, GradeReport, OpenedRun, PartResult, Prope
 import { excerpt } from '../diagram/excerpt.ts';
 import { pictureSvg } from '../picture/svg.ts';
 import { escaped, pageOf, runPage, spaceTimeOf, svgOf } from '../viewer/index.ts';
-import { programName, shortLab } from './commands.ts';
+import { failureCommand, programName, quoted, shortLab, transcriptPath } from './commands.ts';
 import { drawingLines, type FailedTest, failedTestOf, rerunCommand, runWords } from './counterexample.ts';
 import { cappedPoints, capWords, chargeSentence, isListed, scoreSentences } from './deductions.ts';
 import { pathTo } from './diagnostics.ts';
@@ -16,7 +16,7 @@ import { explanationOf } from './explanation.ts';
 import { isExpected } from './next-step.ts';
 import { openCommand, openedRunLines } from './opened-run.ts';
 import { plainPage, plural, shown, standingOf, styleOf, verdictWords } from './style.ts';
-import { requestSentences, scoreWords } from './text.ts';
+import { type ReportTextOptions, requestSentences, scoreWords } from './text.ts';
 import { type TopicOptions, topicLines, topicsOf } from './topics.ts';
 import { isUnstarted } from './unstarted.ts';
 
@@ -156,7 +156,16 @@ async function openedHtml(report: GradeReport, run: OpenedRun, addPage: AddPage)
   return `<h2>One run</h2><p>${link}</p>${preOf(lines.join('\n'))}`;
 }
 
-type Notes = Pick<TopicOptions, 'typeErrors'>;
+type Notes = Pick<TopicOptions, 'typeErrors'> & Pick<ReportTextOptions, 'runsFolder'>;
+
+/** For a failure that has no page. */
+function commandHtml(report: GradeReport, failure: Failure, { runsFolder }: Notes): string {
+  const transcript = failure.counterexample?.transcript;
+  const command = transcript
+    ? `npx lockstep replay ${quoted(transcriptPath(transcript.name, runsFolder))} --open`
+    : failureCommand(report, failure);
+  return `<br>To see it: <code>${escaped(shown(command, true))}</code>`;
+}
 
 /** The number of lines for the first topic: about one window. */
 const ROOM = 50;
@@ -173,7 +182,10 @@ function topicsHtml(report: GradeReport, links: ReadonlyMap<string, string>, not
         ({ id, part, verdict }) =>
           id !== first.id && verdict !== 'todo' && report.unstarted.includes(part) === isOptional,
       )
-      .map(({ id, because }) => `<li><b>${escaped(id)}</b>: ${escaped(because)}${links.get(id) ?? ''}</li>\n`);
+      .map((failure) => {
+        const more = links.get(failure.id) ?? commandHtml(report, failure, notes);
+        return `<li><b>${escaped(failure.id)}</b>: ${escaped(failure.because)}${more}</li>\n`;
+      });
     return items.length === 0 ? '' : `<h2>${title}</h2><ul>${items.join('')}</ul>`;
   };
   const link = links.has(first.id) ? `<p>${links.get(first.id)}</p>` : '';

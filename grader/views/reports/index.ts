@@ -24,6 +24,7 @@
  * `describeEndless` (`grading/judge/runs/endless.ts`) keeps its last events.
  */
 export {
+  failureCommand,
   gradeCommand,
   hintCommand,
   lessonPath,

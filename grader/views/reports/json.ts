@@ -5,11 +5,22 @@
 
 import { harmlessJson } from '#engine';
 import type { GradeReport } from '#grading';
+import { failureCommand } from './commands.ts';
 import schema from './grade-report.schema.json' with { type: 'json' };
+import { shortened } from './shortened.ts';
 
-// `Shape` lists the JSON Schema fields that we read
-export const renderJson = (report: GradeReport): string => `${harmlessJson(print(report, schema as Shape, ''))}\n`;
+const BYTES_MAX = 1_000_000;
 
+/** At most 1 MB, whatever the program does. The largest values are shortened first, and points and verdicts never. */
+export function renderJson(given: GradeReport): string {
+  const report = { ...given, failures: given.failures.map((it) => ({ ...it, command: failureCommand(given, it) })) };
+  for (let size = BYTES_MAX; ; size = Math.floor(size / 2)) {
+    const text = `${harmlessJson(print(shortened(report, size), schema as Shape, ''))}\n`;
+    if (size === 0 || new TextEncoder().encode(text).length <= BYTES_MAX) return text;
+  }
+}
+
+/** The fields of a JSON Schema that we read. */
 interface Shape {
   readonly properties?: Readonly<Record<string, Shape>>;
   readonly items?: Shape;

@@ -13,6 +13,8 @@ export interface JunitSuite {
   readonly parts: GradeReport['parts'] | string;
   /** Shown with the suite, unless they are empty. */
   readonly properties?: Readonly<Record<string, string>>;
+  /** The command that shows a rule's violation, by the id of the rule. */
+  readonly commands?: ReadonlyMap<string, string>;
 }
 
 /** A rule that is not established counts as skipped: it has not failed, but must not pass unnoticed. */
@@ -31,18 +33,21 @@ const elements: Record<Verdict, 'failure' | 'error' | 'skipped' | undefined> = {
 const xml = (text: string): string => escaped(shown(text, true)).replace(/[\ufffe\uffff]/g, '?');
 
 /** A cap gets a case of its own, because every rule may have passed despite an exception. */
-const casesOf = (part: PartResult) => [
-  ...[...part.properties, ...part.charges].map((it) => ({ ...it, name: `${part.id} ${it.id}` })),
+const casesOf = (part: PartResult, commands: JunitSuite['commands']) => [
+  ...[...part.properties, ...part.charges].map(({ id, verdict, because }) => {
+    const command = verdict === 'violated' ? commands?.get(id) : undefined;
+    return { name: `${part.id} ${id}`, verdict, because: command ? `${because} To see it: ${command}` : because };
+  }),
   ...(part.cap === null || part.cap.cause === 'safety'
     ? []
     : [{ name: `${part.id} runs to the end`, verdict: 'threw' as const, because: capSentences([part]).join(' ') }]),
 ];
 
-function suiteOf({ name, parts, properties = {} }: JunitSuite): string {
+function suiteOf({ name, parts, properties = {}, commands }: JunitSuite): string {
   const cases =
     typeof parts === 'string'
       ? [{ name: 'submission', verdict: 'rejected' as const, because: parts }]
-      : parts.flatMap(casesOf);
+      : parts.flatMap((part) => casesOf(part, commands));
   const lines = cases.map(({ name: rule, verdict, because }) => {
     const element = elements[verdict];
     const head = `    <testcase classname="${xml(name)}" name="${xml(rule)}"`;

@@ -5,7 +5,7 @@
 
 import { widthOf } from '#engine';
 import type { Counterexample, Failure, GradeReport, OpenedRun, Verdict } from '#grading';
-import { gradeCommand, hintCommand, quoted, showCommand, transcriptPath } from './commands.ts';
+import { failureCommand, gradeCommand, hintCommand, quoted, showCommand, transcriptPath } from './commands.ts';
 import { command, counterexampleLines, failedTestOf, header, nodeErrorOf, rerunCommand } from './counterexample.ts';
 import { scoreSentences } from './deductions.ts';
 import { warningSection } from './diagnostics.ts';
@@ -170,14 +170,16 @@ function otherLines(report: GradeReport, first: Topic | undefined, most: number,
     return style.paint(verdict, name) + style.ink.dim(text.slice(name.length));
   });
   const more = rows.length - listed.length;
-  // Official seeds cannot be repeated.
-  const next = report.seeds.kind === 'official' ? undefined : failures[0];
+  const [next] = failures;
+  // An official run cannot be repeated without the course key, but one of its seeds can.
+  const commandOf = (it: Failure) =>
+    report.seeds.kind === 'official' ? failureCommand(report, it) : showCommand(report, it.id);
   return [
     '',
     header(failures.length > 0 ? 'Also failing' : first === undefined ? 'Remarks, which cost nothing' : 'Also', style),
     ...lines,
     ...(more === 0 ? [] : [`  ${style.ellipsis} and ${more} more, which --verbose lists`]),
-    ...(next === undefined ? [] : command('To see one', showCommand(report, next.id), style)),
+    ...(next === undefined ? [] : command('To see one', commandOf(next), style)),
   ];
 }
 

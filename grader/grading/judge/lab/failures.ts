@@ -2,7 +2,7 @@
 import type { WorldTest } from '../../course/make-world.ts';
 import type { EngineNote } from '../api.ts';
 import { judgeTest, type TestJob } from '../kinds/judge-test.ts';
-import { EVENTS_AIM, type Shown, type TestFailure } from '../kinds/test-failure.ts';
+import { EVENTS_AIM, EVENTS_SHRINKABLE, type Shown, type TestFailure } from '../kinds/test-failure.ts';
 import type { Counterexample, Failure } from '../report.ts';
 import { show } from '../runs/shrink-counterexample.ts';
 import type { Runner } from '../workers/guest-runner.ts';
@@ -11,6 +11,8 @@ import type { LabJob } from './lab-job.ts';
 
 /** How many runs are shrunk for one failure, at most. */
 const ATTEMPTS_MAX = 3;
+/** How many failures `showsMore` explains. The later ones are mostly consequences of these. */
+const FIRST_FAILURES = 3;
 
 export interface Failures {
   readonly failures: Failure[];
@@ -24,15 +26,17 @@ export function failuresOf(
   groups: readonly Occurrences[],
   asked: LabJob['show'],
   shrink: (it: Occurrence) => Shown | undefined,
+  showsMore = false,
 ): Failures {
   const made = new Map<TestFailure, Shown>();
   const engineNotes: EngineNote[] = [];
   const runs = new Set<string>();
   const named = typeof asked === 'object' ? groups.find(({ all }) => all[0].failure.id === asked.id) : undefined;
+  const first = showsMore ? groups.filter((it) => !isTodo(it)).slice(0, FIRST_FAILURES) : [];
+  const wanted = [named ?? groups[0], ...first];
   const failures = groups.map((group): Failure => {
-    const isShown = asked === 'all' || (asked !== 'none' && group === (named ?? groups[0]));
-    // A Todo needs no run, because the next step is known.
-    const attempts = isShown && group.all[0].failure.verdict !== 'todo' ? attemptsOf(group) : [];
+    const isShown = asked === 'all' || (asked !== 'none' && wanted.includes(group));
+    const attempts = isShown && !isTodo(group) ? attemptsOf(group) : [];
     let best: (Occurrence & Shown) | undefined;
     let repeated: typeof best;
     for (const it of attempts) {
@@ -56,10 +60,37 @@ export function failuresOf(
       part: group.part,
       because,
       where,
+      ...(failure.run && test.kind !== 'model-check' && { seed: failure.run.seed }),
       counterexample: best?.counterexample ?? null,
     };
   });
   return { failures, engineNotes, made };
+}
+
+/** A Todo needs no run, because the next step is known. */
+const isTodo = ({ all }: Occurrences): boolean => all[0].failure.verdict === 'todo';
+
+/**
+ * Gives each failure without a counterexample its clearest run, unshrunk. Of a long run, only the transcript is kept.
+ * `groups`: those that `failures` were made from. `record` simulates one run.
+ */
+export function withRecordedRuns(
+  failures: readonly Failure[],
+  groups: readonly Occurrences[],
+  record: (it: Occurrence) => Shown | undefined,
+): Failure[] {
+  return failures.map((failure, place) => {
+    const group = groups[place];
+    if (failure.counterexample !== null || group === undefined || isTodo(group)) return failure;
+    const [clearest] = group.all;
+    const { run, verdict, shown } = clearest.failure;
+    // Where there is a run to shrink, `shown` depends on what the cache holds.
+    const found = (run === undefined || verdict === 'not-established' ? shown : record(clearest))?.counterexample;
+    if (found === undefined) return failure;
+    if (found.events.length <= EVENTS_SHRINKABLE) return { ...failure, counterexample: found };
+    const { pictures: _, ...rest } = found;
+    return { ...failure, counterexample: { ...rest, ...noRun, transcript: found.transcript } };
+  });
 }
 
 /** Judges one test outside any report, and shows its most important failure; null if there is none. */

@@ -5,11 +5,11 @@ import { allTests, filesOf, type Suite, type Test, testsAndChecks } from '../../
 import type { EngineNote } from '../api.ts';
 import { unjudged } from '../kinds/judge-test.ts';
 import type { GradeReport, PartResult } from '../report.ts';
-import { show } from '../runs/shrink-counterexample.ts';
+import { record, show } from '../runs/shrink-counterexample.ts';
 import { notRunAfter, type RuleVerdict, skipped } from '../verdict.ts';
 import { failsFast, isRedundant, severityIn } from './fail-fast.ts';
-import { failuresOf } from './failures.ts';
-import { byImportance, unstartedParts } from './importance.ts';
+import { failuresOf, withRecordedRuns } from './failures.ts';
+import { byImportance, type Occurrence, unstartedParts } from './importance.ts';
 import { checkCancelled, type GradingSession, judgeCheck, originOf, visibilityOf, wantedTests } from './judge-tests.ts';
 import { isQuick, type LabJob, wantsPart } from './lab-job.ts';
 import { isUnderWay, nextSteps, unfinishedUpTo } from './next-steps.ts';
@@ -55,13 +55,14 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
   const groups = byImportance(counted, { parts, unstarted }).sort(
     (a, b) => unfinishedUpTo(a.part, steps) - unfinishedUpTo(b.part, steps),
   );
-  const { failures, engineNotes, made } = failuresOf(groups, job.show, (it) => {
+  const runBy = (describe: typeof show) => (it: Occurrence) => {
     const test = wanted.find(({ id }) => id === it.test.id);
     if (test === undefined || test.kind === 'property-test') return undefined;
-    return show({ ...shrinking, test, isNamed: job.test === test.id }, it.failure, session.runner());
-  });
+    return describe({ ...shrinking, test, isNamed: job.test === test.id }, it.failure, session.runner());
+  };
+  const { failures, engineNotes, made } = failuresOf(groups, job.show, runBy(show), job.showsMore);
   const report: GradeReport = {
-    format: 6,
+    format: 7,
     lab: { id: manifest.id, title: manifest.title },
     program: job.program,
     sourceHash: job.sourceHash,
@@ -77,7 +78,7 @@ export function reportOf(job: LabJob, suite: Suite, judged: readonly JudgedTest[
     ...(wanted.some((test) => standInsOf(test, job).length > 0) && { hasStandIns: true }),
     ...totals(parts),
     problems: problemsOf(job, all),
-    failures,
+    failures: job.showsMore && job.official ? withRecordedRuns(failures, groups, runBy(record)) : failures,
     unstarted,
     ...(steps.length > 0 && { nextSteps: steps }),
     parts,

@@ -43,6 +43,13 @@ export function show(shrinking: Shrinking, failure: TestFailure, runner: Runner)
   return unlessStopped(job, runner, () => shrunk(job, run, original, runner)) ?? original.shown;
 }
 
+/** Like `show`, but without shrinking. */
+export function record(shrinking: Shrinking, failure: TestFailure, runner: Runner): Shown | undefined {
+  const { run, id, verdict, length } = failure;
+  const job = { ...shrinking, test: withOnly(shrinking.test, verdict === 'violated' ? id : null) };
+  return run && unlessStopped(job, runner, () => simulated(job, run, length, runner))?.shown;
+}
+
 /** Returns undefined if the program has to be stopped during `work`. */
 export function unlessStopped<T>({ alive }: Pick<Shrinking, 'alive'>, runner: Runner, work: () => T): T | undefined {
   try {

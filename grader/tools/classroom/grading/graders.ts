@@ -84,7 +84,7 @@ async function gradeWith(judge: Judge, task: Task, shared: CachedResults, signal
   };
   const program = withGiven(own, loadManifest(lab));
   const { onGuest, ...cpu } = watchCpu(task.cpuLimit);
-  const request = { lab, parts, program, official, testKeys, cached, show: 'all' } as const;
+  const request = { lab, parts, program, official, testKeys, cached, showsMore: true };
   let test: string | undefined;
   const onProgress = (progress: { test: string }) => {
     test = progress.test;

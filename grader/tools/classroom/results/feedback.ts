@@ -51,7 +51,7 @@ export async function feedbackOf(lab: Manifest, result: Addressee, report: Grade
   const transcripts = report.failures.flatMap(({ counterexample }) => counterexample?.transcript ?? []);
   if (transcripts.length > 0)
     remarks.push(
-      'feedback.html lets you step through a counterexample for each failure. To replay one, copy the folder ' +
+      'feedback.html has a counterexample for each failure, or the command that opens it. To replay one, copy the folder ' +
         `${RUNS}/ into your copy of the course. With --live, the replay uses your current program.`,
     );
   const { page, runs } = await renderHtml(
@@ -63,6 +63,7 @@ export async function feedbackOf(lab: Manifest, result: Addressee, report: Grade
       ...grade,
       ...result.concerns.filter(({ kind }) => kind === 'choice' || kind === 'ignored').map(({ text }) => text),
     ]),
+    { runsFolder: RUNS },
   );
   const lead = textOf([`${title}.`, ...grade, ...remarks]);
   const text = renderText(report, { ...plainPage, runsFolder: RUNS, linesAdded: lead.split('\n').length });

@@ -5,6 +5,7 @@ import { nearest } from '#engine';
 import type { Asked, GradeOutcome, GradeReport, GradeRequest, Judge, Manifest, Program, ProgramSource } from '#grading';
 import { CourseError, type Diagnostics, diagnose, failedBefore, type Saved, save, UsageError } from '#grading';
 import {
+  failureCommand,
   isPageName,
   milestoneLines,
   playCommand,
@@ -58,8 +59,7 @@ export async function grade(args: GradeArguments, context: Context): Promise<Exi
     const cached = isForPoints(args) ? undefined : readCache(context.cwd, lab.id);
     const failed = isOwn(args) && !args.full ? failedBefore(readLogbook(course.root), lab.id) : [];
     const remembered = { ...(cached && { cached }), ...(failed.length > 0 && { failedBefore: failed }) };
-    const show = await shownOf(args, lab, judge);
-    const outcome = await judge.grade({ ...requestOf(args, lab, program, context), show, ...remembered });
+    const outcome = await judge.grade({ ...requestOf(args, lab, program, context), ...shownOf(args), ...remembered });
     if (cached && outcome.kind === 'graded' && !context.signal.aborted) writeCache(context.cwd, lab.id, cached);
     context.terminal.status(null);
     return await conclude(outcome, { args, lab, course, program }, context);
@@ -104,12 +104,13 @@ export async function checkNames(args: Pick<Asked, 'part' | 'test'>, lab: Manife
   }
 }
 
-/** JSON and HTML have a counterexample for every failure, unless the page is to show the run of one test. */
-async function shownOf({ format, show }: GradeArguments, lab: Manifest, judge: Judge): Promise<Asked['show']> {
-  if (format === 'json') return 'all';
-  if (format !== 'html') return show === undefined ? undefined : { id: show };
-  const isTest = show !== undefined && (await judge.tests(lab.id)).some(({ id }) => id === show);
-  return isTest ? { id: show } : 'all';
+/** JUnit has no counterexamples, but with --out the terminal still shows one. */
+function shownOf({ format, show, out }: GradeArguments): Pick<Asked, 'show' | 'showsMore'> {
+  if (format === 'junit' && out === undefined) return { show: 'none' };
+  return {
+    ...(show !== undefined && { show: { id: show } }),
+    ...((format === 'json' || format === 'html') && { showsMore: true }),
+  };
 }
 
 function requestOf(args: GradeArguments, lab: Manifest, program: Program, context: Context): GradeRequest {
@@ -188,7 +189,7 @@ async function showReport(
   const asData = isData(args);
   const file = () => {
     if (args.format === 'json') return renderJson(report);
-    if (args.format === 'junit') return renderJunit(report.lab.id, [{ name: report.lab.id, parts: report.parts }]);
+    if (args.format === 'junit') return junitOf(report);
     if (args.format === 'problems') return renderProblemList(report, graded.program.files);
     return renderText(report, { width: 80, color: false, unicode: true, ...options });
   };
@@ -207,6 +208,11 @@ async function showReport(
   if (achieved.lines.length > 0 && !isData(args)) terminal.out(`${achieved.lines.join('\n')}\n`);
   if (achieved.logError !== undefined) terminal.err(`${achieved.logError}\n`);
   return result;
+}
+
+function junitOf(report: GradeReport): string {
+  const commands = new Map(report.failures.map((it) => [it.id, failureCommand(report, it)]));
+  return renderJunit(report.lab.id, [{ name: report.lab.id, parts: report.parts, commands }]);
 }
 
 /** Returns the lines that announce a finished part, and the error if the logbook cannot be written. */

@@ -91,7 +91,7 @@ export function otherMachineTests(majors: readonly Major[], effort = LITTLE): vo
       return (await promisify(execFile)(node, args, options).catch((error: { stdout: string }) => error)).stdout;
     };
     const baseline = await reportOn(process.execPath);
-    expect(JSON.parse(baseline)).toMatchObject({ format: 6 });
+    expect(JSON.parse(baseline)).toMatchObject({ format: 7 });
     const abroad = { TZ: 'Pacific/Kiritimati', LANG: 'tr_TR.UTF-8', LC_ALL: 'tr_TR.UTF-8' };
     expect(await reportOn(process.execPath, abroad)).toBe(baseline);
     for (const major of majors) expect(await reportOn(otherNode(major)), `Node ${major}`).toBe(baseline);

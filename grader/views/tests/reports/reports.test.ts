@@ -1,4 +1,5 @@
 import { Ajv } from 'ajv';
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { send } from '#dev/run-builder';
 import {
@@ -18,6 +19,7 @@ import { GradeReport } from '#grading';
 import { labelled } from '../../reports/counterexample.ts';
 import { renderHtml } from '../../reports/html.ts';
 import { type ReportTextOptions, renderJson, renderProblems, renderText } from '../../reports/index.ts';
+import { shortened } from '../../reports/shortened.ts';
 import { styleOf } from '../../reports/style.ts';
 
 // The golden files are what a student reads. After a change, run `npx vitest run grader/views/tests/reports -u` and
@@ -212,7 +214,68 @@ describe('as JSON', () => {
     const validate = new Ajv({ strict: true }).compile(schema.default);
     const text = renderJson(report);
     expect(validate(JSON.parse(text)) ? [] : validate.errors).toEqual([]);
-    expect(JSON.parse(text)).toEqual(report);
+    const failures = report.failures.map((it) => ({ ...it, command: expect.stringContaining(`--test ${it.test} `) }));
+    expect(JSON.parse(text)).toEqual({ ...report, failures });
+  });
+
+  /** A report in which everything that a program controls has this text, and every list this many items. */
+  function inflated(text: string, length: number): GradeReport {
+    const report = sampleReport(halfWay);
+    const many = <T>(item: (n: number) => T) => Array.from({ length }, (_, n) => item(n));
+    const first = report.failures[0]!;
+    const counterexample = {
+      ...first.counterexample!,
+      because: text,
+      facts: [{ ref: 0, event: 1, atMicros: 0, text }],
+      events: many((n) => ({ n, at: n, kind: 'observe' as const, node: 'a', status: text })),
+      pictures: many((event) => ({ event, picture: { legend: text, columns: [], rows: [] } })),
+      call: { args: many(() => text), notes: [] },
+      drawing: { servers: many(() => text), decisions: [] },
+      transcript: { name: 'run.lockstep', base64: 'AAAA'.repeat(text.length * length) },
+    };
+    const failure = { ...first, because: text, counterexample };
+    const check = { ...report.tests[0]!, because: text, demonstration: counterexample };
+    const where = { file: 'a.ts', line: 1 };
+    const step = { id: 'A1', title: '', file: 'a.ts', part: 'A', done: [], comesFirst: true, check, failure };
+    return {
+      ...report,
+      problems: many(() => ({ ...where, column: 1, text, fix: text, source: text })),
+      warnings: many(() => ({ ...where, column: 1, message: text })),
+      failures: many((n) => (n === 0 ? failure : { ...failure, counterexample: null })),
+      nextSteps: [{ ...step, todos: many(() => ({ ...where, text })) }],
+      parts: report.parts.map((it) => ({ ...it, properties: it.properties.map((it) => ({ ...it, because: text })) })),
+      tests: [check],
+    };
+  }
+
+  test.each([
+    ['long lists', '学'.repeat(300), 300],
+    ['long texts', 'x'.repeat(400_000), 2],
+  ])('a report with %s stays within 1 MB, and keeps its points', (_, words, length) => {
+    const report = inflated(words, length);
+    const text = renderJson(report);
+    expect(Buffer.byteLength(text)).toBeLessThanOrEqual(1_000_000);
+    const read: GradeReport = JSON.parse(text);
+    expect(new Ajv().validate(JSON.parse(JSON.stringify(GradeReport)), read)).toBe(true);
+    expect(read.parts).toMatchObject(report.parts.map(({ points }) => ({ points })));
+    expect(read.shortened).toContain('/failures/0/counterexample/events');
+    expect(report.failures[0]?.counterexample?.events).toHaveLength(length);
+  });
+
+  test('at its shortest, a report does not depend on how much the program produced', () => {
+    const shortest = shortened(inflated('x', 1), 0);
+    fc.assert(
+      fc.property(fc.string({ minLength: 1, unit: 'binary' }), fc.integer({ min: 1, max: 20 }), (text, length) => {
+        expect(shortened(inflated(text, length), 0)).toEqual(shortest);
+      }),
+      { numRuns: 10 },
+    );
+  });
+
+  test('a shortened run keeps the events that are cited, then the last ones, and the name of its file', () => {
+    const { events, transcript } = shortened(inflated('x'.repeat(250), 50), 1000).failures[0]!.counterexample!;
+    expect(events.map(({ n }) => n)).toEqual([1, 48, 49]);
+    expect(transcript).toEqual({ name: 'run.lockstep', base64: '' });
   });
 
   test('the report is safe to print in a terminal', () => {

@@ -1,11 +1,13 @@
 /** Which failures a report has, in which order, and what a quick run skips after one. */
 import { afterAll, describe, expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
+import { decodeTranscript } from '#engine';
 import type { CachedResults } from '../../../judge/api.ts';
 import { EVENTS_AIM, severityOf, type TestFailure } from '../../../judge/kinds/test-failure.ts';
 import { failuresOf } from '../../../judge/lab/failures.ts';
 import { byImportance } from '../../../judge/lab/importance.ts';
 import type { Counterexample, GradeReport, PartResult, TestResult } from '../../../judge/report.ts';
+import { replayTranscript } from '../../../judge/runs/replay.ts';
 import { openJudge } from '../../../judge/workers/open-judge.ts';
 import type { Program } from '../../../loader/program.ts';
 
@@ -181,6 +183,23 @@ describe('in lab 05', () => {
     expect(failures[0]?.id).toBe('survives-crashes');
     const leaders = failures.find(({ id }) => id === 'election-safety')?.counterexample;
     expect(leaders).toMatchObject({ property: 'election-safety', because: expect.stringContaining('both leaders') });
+  });
+
+  test('only the first failures are explained, but each of an official run can be seen without the key', async () => {
+    const program = edited(['this.storage.set(', 'void ('], ['this.random()', '0']);
+    const request = { program, parts: ['A', 'B'], seeds: 2, states: 100, runs: 1, showsMore: true };
+    const local = await reportOf(request);
+    expect(local.failures.map((it) => it.counterexample !== null).slice(0, 4)).toEqual([true, true, true, false]);
+    const others = (await reportOf({ ...request, official: { key: 'secret', student: 'ada' } })).failures.slice(3);
+    expect(others).not.toEqual([]);
+    for (const { id, test, seed, counterexample } of others) {
+      expect(counterexample?.shrunk).toBeNull();
+      const saved = decodeTranscript(Buffer.from(counterexample?.transcript?.base64 ?? '', 'base64'));
+      const replayed = saved.kind === 'transcript' && (await replayTranscript(saved.transcript, [LAB]));
+      expect(replayed).toMatchObject({ counterexample: { property: id } });
+      const again = await reportOf({ program, test, seed, show: 'none' });
+      expect(again.failures.map((it) => it.id)).toContain(id);
+    }
   });
 
   test('one exception is one failure, however many tests reach it', async () => {
