@@ -173,7 +173,9 @@ export const answersTrue = answerRule(
     id: 'answers-true',
     class: 'safety',
     isGuarantee: true,
-    rule: 'A change that is answered with changed is committed. One that a leader refuses is not in its log.',
+    rule:
+      'A change that is answered with changed is committed. One that is refused, except with notLeader, has not been ' +
+      'appended.',
     source: 'the handout',
     cause: [
       {

@@ -157,7 +157,7 @@ export const oneChangeAtATime = changeRule({
 export const ownTermFirst = changeRule({
   id: 'own-term-first',
   class: 'safety',
-  rule: 'A leader adds or removes a voter only once it has committed an entry from its own term.',
+  rule: 'A leader starts to add or remove a single voter only once it has committed an entry from its own term.',
   source: 'Ongaro, raft-dev, 2015',
   cause:
     'An earlier leader’s change may be in a log that you have never seen. ' +
@@ -183,7 +183,9 @@ export const everyChangeWaits = changeRule({
 export const learnerCaughtUp = changeRule({
   id: 'learner-caught-up',
   class: 'liveness',
-  rule: 'A learner becomes a voter only if it is running and has caught up.',
+  rule:
+    'A learner becomes a voter only if it has replied with a success within 2 × electionTimeoutMax, and lacks at ' +
+    'most maxEntries of the entries from before then.',
   source: 'thesis §4.2.1',
   cause:
     'matchIndex shows how far the learner once got, not that it is still running. ' +

@@ -12,7 +12,9 @@ const isCommitted = ({ after }: raft.Handler, { log }: raft.Server): boolean =>
 export const leadsUntilCommitted = raft.handlerRule({
   id: 'leads-until-committed',
   class: 'liveness',
-  rule: 'A leader that has removed itself continues to lead until that configuration is committed.',
+  rule:
+    'A leader that has removed itself, and still hears from a quorum, leads until that configuration is committed ' +
+    'or it sees a newer term.',
   source: 'thesis §4.2.2',
   cause:
     'Step down when commitIndex reaches the entry that removes you: ' +
@@ -110,8 +112,8 @@ export const othersLeftAlone = leaderRule({
 export const removedServersIgnored: AnyProperty = {
   ...raft.leaderStickiness,
   rule:
-    'A leader, or a follower within electionTimeoutMin of a heartbeat, ignores a requestVote and its term unless ' +
-    'it has transfer: true.',
+    'A leader, or a follower within electionTimeoutMin of a heartbeat, neither grants a requestVote for a newer ' +
+    'term nor adopts that term, unless it has transfer: true.',
   cause:
     'Do this check before you compare terms. ' +
     'Every heartbeat renews the period, even one that you refuse, and even on a non-voter.',

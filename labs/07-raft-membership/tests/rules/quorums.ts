@@ -65,7 +65,9 @@ export const quorumSuffices: AnyProperty = { ...raft.majorityWins, ...ofSufficin
 export const commitByQuorum = counted('voter', raft.commitByMajority, {
   id: 'commit-by-quorum',
   class: 'safety',
-  rule: 'A leader commits an index only when a quorum of its configuration has acknowledged it.',
+  rule:
+    'A leader commits an index only when a quorum of its configuration has acknowledged it. While its own change is ' +
+    'uncommitted, a quorum of the previous one will do too.',
   source: 'thesis §4.1',
   cause:
     'Learners and removed servers acknowledge too, but do not count. ' +
@@ -77,7 +79,9 @@ export const commitByQuorum = counted('voter', raft.commitByMajority, {
 const ofOutsiders: Rule = {
   id: 'outsider-not-counted',
   class: 'safety',
-  rule: 'A server that is not a voter in its own configuration does not count itself towards a commit or an election.',
+  rule:
+    'A server counts itself towards a commit or an election only if it is a voter in the configuration whose quorum ' +
+    'it uses.',
   source: 'thesis §4.2.2',
   cause: 'Somewhere you add 1 for yourself unconditionally. Let isQuorum decide.',
   lecture: 'a-leader-that-is-removed',
@@ -95,8 +99,8 @@ const ofJoint: Rule = {
   id: 'joint-quorums',
   class: 'safety',
   rule:
-    'Under a joint configuration, an election and a commit each need a majority of the old voters and a ' +
-    'majority of the new.',
+    'Under a joint configuration, an election and a commit each need majorities of the old and of the new voters. ' +
+    'The leader that appended it may use just the old ones until it is committed.',
   source: 'Raft §6',
   cause: 'A single count over all servers is not enough, and neither is counting just one of the two lists.',
   lecture: 'joint-consensus',

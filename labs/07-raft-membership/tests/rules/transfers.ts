@@ -19,8 +19,8 @@ export const successorLevel = leaderRule({
   id: 'successor-level',
   class: 'liveness',
   rule:
-    'A leader sends timeoutNow only to the voter that an open transfer names, and only once that voter ' +
-    'has its whole log.',
+    'A leader sends timeoutNow only to a voter. Unless its own removal is committed, that voter must be the ' +
+    'successor in an open transfer, and have its whole log.',
   source: 'thesis §3.10',
   cause: [
     {

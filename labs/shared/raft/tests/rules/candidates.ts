@@ -17,7 +17,7 @@ import { lastEntryOf } from './stored-log.ts';
 export const candidateAsks = handlerRule({
   id: 'candidate-asks',
   class: 'liveness',
-  rule: 'To start an election, a server moves to a new term and requests votes from all peers.',
+  rule: 'To start an election, a server moves to a new term and requests votes from all peers whose votes count.',
   source: 'Raft §5.2',
   cause: [
     {

@@ -17,8 +17,8 @@ export const leaderStickiness = handlerRule({
   id: 'leader-stickiness',
   class: 'liveness',
   rule:
-    'While it leads, and for electionTimeoutMin after a heartbeat, a server grants no vote or pre-vote and ' +
-    'keeps its term.',
+    'While it leads, and for electionTimeoutMin after a heartbeat, a server neither grants a vote or pre-vote for a ' +
+    'newer term, nor adopts the term of such a request.',
   source: 'thesis §4.2.3',
   cause: 'Do this check before you compare the terms, and for both kinds of request. Each heartbeat renews the period.',
   lecture: 'stickiness-and-the-quorum-check',

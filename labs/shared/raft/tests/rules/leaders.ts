@@ -74,7 +74,9 @@ export function noteAnswer(handler: Handler, { memory, cluster }: Server<Map<Nod
 export const leaderStays = handlerRule({
   id: 'leader-stays',
   class: 'liveness',
-  rule: 'A leader that hears from a majority stays leader until it sees a newer term.',
+  rule:
+    'A leader that has heard from a majority within half of electionTimeoutMin stays leader, unless it sees a newer ' +
+    'term.',
   source: 'Raft §5.2, Figure 4',
   cause: 'The election timer keeps running on the leader; or a message from its own term makes it step down.',
   lecture: 'heartbeats',

@@ -69,8 +69,8 @@ export const preVoteAnswered = handlerRule({
   id: 'pre-vote-answered',
   class: 'liveness',
   rule:
-    'A server grants a pre-vote if its term is newer and its log is at least as up-to-date, and refuses it ' +
-    'otherwise. A pre-vote does not change the voter’s state.',
+    'Unless a leader seems alive, a server grants a pre-vote for a newer term and an up-to-date log. It refuses one ' +
+    'if it could not cast that vote. A pre-vote does not change the voter’s state.',
   source: 'thesis §9.6',
   cause:
     'A pre-vote is a question, not a vote, so do not adopt its term, and do not read or write votedFor. ' +

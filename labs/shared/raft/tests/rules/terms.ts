@@ -7,8 +7,8 @@ export const stepsDown = handlerRule({
   id: 'steps-down',
   class: 'liveness',
   rule:
-    'A server that sees a newer term in a request or in a reply that it awaits, or hears from the leader of its own ' +
-    'term, becomes a follower in that term.',
+    'A server that sees a newer term in a request or an awaited reply, or hears from the leader of its own term, ' +
+    'becomes a follower in that term. It may ignore candidates while a leader seems alive.',
   source: 'Raft §5.1, §5.2',
   cause:
     'Compare the terms in one place, before you look at anything else, and do so for replies too. ' +

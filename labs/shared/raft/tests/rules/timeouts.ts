@@ -35,8 +35,8 @@ export const electionTimer: Rule = {
   id: 'election-timer',
   class: 'convention',
   rule:
-    'After it boots, accepts a heartbeat, grants a vote or starts an election, a server waits for a time drawn ' +
-    'uniformly between electionTimeoutMin and electionTimeoutMax.',
+    'After it boots, accepts a heartbeat, casts a new vote or starts an election, a server with peers waits for a ' +
+    'time drawn uniformly between electionTimeoutMin and electionTimeoutMax.',
   source: 'Raft §5.2, Figure 2: followers',
   cause: 'Draw every timeout from the whole range: min + this.random() · (max − min).',
   lecture: 'timeouts',

@@ -55,7 +55,9 @@ export function answerOwed(handler: Handler): HandlerFinding {
 export const requestsAnswered = handlerRule({
   id: 'requests-answered',
   class: 'liveness',
-  rule: 'A server grants its vote if it has not cast it yet. With preVote or checkQuorum, it answers every heartbeat.',
+  rule:
+    'A server grants its vote if it has not cast it yet, unless the term has a leader or one seems alive. With ' +
+    'preVote or checkQuorum, it answers every heartbeat.',
   source: 'Raft, Figure 2: both RPCs',
   cause: [
     {
@@ -84,7 +86,7 @@ export const requestsAnswered = handlerRule({
 export const staleLogRefused = handlerRule({
   id: 'stale-log-refused',
   class: 'safety',
-  rule: 'A server does not vote for a candidate whose log is less up-to-date than its own.',
+  rule: 'A server casts no new vote for a candidate whose log is less up-to-date than its own.',
   source: 'Raft §5.4.1',
   cause: 'Compare the terms of the last entries first. Length matters only if they are equal.',
   lecture: 'the-up-to-date-rule',
@@ -107,8 +109,8 @@ export const freshLogAccepted = handlerRule({
   id: 'fresh-log-accepted',
   class: 'liveness',
   rule:
-    'A candidate reports its whole log, and gets the vote of each server that has not cast it yet and whose log is ' +
-    'not more up-to-date.',
+    'A candidate reports its whole log. A server that is free to vote does not refuse a log that is at least as ' +
+    'up-to-date as its own.',
   source: 'Raft §5.4.1',
   cause: [
     {
