@@ -30,12 +30,19 @@ export interface Role<Request = TSchema, Output = TSchema, Status = TSchema> {
   readonly request: Request;
   readonly output: Output;
   readonly status: Status;
+  /** Only the test plays it. A report may leave out its events, and shows its messages where they arrive. */
+  readonly isPlayed?: boolean;
 }
 
 /** The class `LamportClock` of `lamport-clock.ts`. A schema that is omitted allows only null. */
 export function roleOf<Request extends TSchema = TNull, Output extends TSchema = TNull, Status extends TSchema = TNull>(
   name: string,
-  schemas: { readonly request?: Request; readonly output?: Output; readonly status?: Status },
+  schemas: {
+    readonly request?: Request;
+    readonly output?: Output;
+    readonly status?: Status;
+    readonly isPlayed?: boolean;
+  },
 ): Role<NoInfer<Request>, NoInfer<Output>, NoInfer<Status>>;
 export function roleOf(name: string, schemas: Partial<Omit<Role, 'file' | 'export'>>): Role {
   return {

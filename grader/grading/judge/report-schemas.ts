@@ -106,6 +106,8 @@ export const Counterexample = Type.Object(
     /** Set if the failure is that something did not happen. `facts` then cites where the wait began. */
     wait: Type.Optional(Wait),
     nodes: Type.Array(Type.String()),
+    /** The nodes that the test plays (`Role.isPlayed`). Absent if there are none. */
+    played: Type.Optional(Ids),
     /** The run up to the violation; empty for a property test. */
     events: Type.Array(
       Type.Unsafe<TraceEvent>(Type.Object({ n: Type.Integer(), at: Type.Integer(), kind: Type.String() })),
@@ -137,7 +139,7 @@ export const OpenedRun = Type.Object(
     isNamed: Type.Boolean(),
     /** How it ends, in one sentence. */
     ending: Type.String(),
-    ...Type.Pick(Counterexample, ['nodes', 'events', 'pictures', 'call', 'transcript']).properties,
+    ...Type.Pick(Counterexample, ['nodes', 'played', 'events', 'pictures', 'call', 'transcript']).properties,
   },
   closed,
 );

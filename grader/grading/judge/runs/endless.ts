@@ -4,7 +4,7 @@ import type { Bounds, HandlerEvent, TraceEffect, TraceEvent } from '#engine';
 import { name, Player, Reader, shorten, timeOf, typeOf, word } from '#engine';
 import type { Run, WorldTest } from '../../course/make-world.ts';
 import type { Counterexample } from '../report.ts';
-import { withoutRun } from './counterexample.ts';
+import { nodesOf, withoutRun } from './counterexample.ts';
 import { judgeRun } from './judge-run.ts';
 
 /** How many of the last events are counted: enough to see what repeats. At most twice as many are kept. */
@@ -26,7 +26,7 @@ export function describeEndless(test: WorldTest, run: Run, answers: Uint8Array, 
   return {
     ...withoutRun(`${drawn ? `Seed ${run.seed}: a` : 'A'} ${what}: ${whatRepeats(last.slice(-COUNTED))}.`),
     seed: drawn ? run.seed : null,
-    nodes: [...world.nodes],
+    ...nodesOf(test, world),
     events: last.slice(-SHOWN),
   };
 }

@@ -32,7 +32,7 @@ export const partB = testsOf('B', clientProtocol);
 export const partD = testsOf('D', serverProtocol);
 export const scriptedD = testsOf('D', {
   ...serverProtocol,
-  roles: { ...serverProtocol.roles, client: roleOf('Scripted', { request: Request }) },
+  roles: { ...serverProtocol.roles, client: roleOf('Scripted', { isPlayed: true, request: Request }) },
 });
 
 /** Written out because `Nothing` has no values, which its inferred type does not show. Only our server has `issued`. */

@@ -57,7 +57,7 @@ export const partD = testsOf('D', physicalProtocol);
 const withPlayed = ({ id, message, roles }: Protocol & { roles: { process: Role } }, name: string): Protocol => ({
   id,
   message,
-  roles: { ...roles, played: { ...roles.process, file: 'played.ts', export: name } },
+  roles: { ...roles, played: { ...roles.process, file: 'played.ts', export: name, isPlayed: true } },
 });
 
 export const playedA = testsOf('A', withPlayed(clockProtocol, 'PlayedClock'));

@@ -41,11 +41,13 @@ export const playedProtocol = {
   roles: {
     ...commitProtocol.roles,
     playedCoordinator: roleOf('PlayedCoordinator', {
+      isPlayed: true,
       request: messages.CoordinatorRequest,
       output: messages.CoordinatorOutput,
       status: messages.CoordinatorStatus,
     }),
     playedParticipant: roleOf('PlayedParticipant', {
+      isPlayed: true,
       output: messages.ParticipantOutput,
       status: messages.CoordinatorStatus,
     }),

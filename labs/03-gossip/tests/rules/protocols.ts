@@ -51,7 +51,7 @@ function withScripted({ id, message, roles }: Protocol): Protocol {
     tagged('send', { to: Type.String(), message }),
     tagged('hot', { entries: Type.Array(gossip.Entry) }),
   ]);
-  return { id, message, roles: { ...roles, scripted: roleOf('Scripted', { request }) } };
+  return { id, message, roles: { ...roles, scripted: roleOf('Scripted', { isPlayed: true, request }) } };
 }
 
 export const scriptedA = testsOf('A', withScripted(mail));

@@ -39,6 +39,7 @@ export const protocol: Protocol = {
       status: raft.ReplicationStatus,
     }),
     played: roleOf('Scripted', {
+      isPlayed: true,
       request: record({ to: Type.String(), message: raft.ReplicationMessage }),
       output: raft.ReplicationMessage,
     }),

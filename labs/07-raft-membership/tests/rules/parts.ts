@@ -38,6 +38,7 @@ export const protocol: Protocol = {
   roles: {
     server,
     played: roleOf('Scripted', {
+      isPlayed: true,
       request: record({ to: Type.String(), message: raft.RaftMessage }),
       output: raft.RaftMessage,
     }),

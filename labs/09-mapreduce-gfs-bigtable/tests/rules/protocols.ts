@@ -19,7 +19,7 @@ const mapReduce = {
 // Servers have no outputs. They share the clients' schema so that no rule has to deal with null.
 const chunkserver = roleOf('Chunkserver', { output: messages.ClientOutput, status: messages.Replica });
 const scripted = {
-  ...roleOf('Scripted', { request: messages.ScriptedRequest, output: messages.ClientOutput }),
+  ...roleOf('Scripted', { isPlayed: true, request: messages.ScriptedRequest, output: messages.ClientOutput }),
   ...service('Scripted'),
 };
 
