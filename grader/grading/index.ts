@@ -28,7 +28,7 @@ export {
 } from './course/make-world.ts';
 export { givenFiles, givenPath, Manifest, referenceName } from './course/manifest.ts';
 export { isPlayed, isPlayTest } from './course/playground.ts';
-export { basesOf, isRemark, partOf, rulesOf, withoutRemarks } from './course/rules-of.ts';
+export { basesOf, isRemark, partOf, rulesOf, withOnly, withoutRemarks } from './course/rules-of.ts';
 export { record } from './course/schemas.ts';
 export * as steps from './course/steps.ts';
 export {

@@ -14,6 +14,8 @@ const benchmarks: { readonly [name: string]: () => Promise<Benchmark> } = {
   'wrong-sample': async () => (await import('./wrong.ts')).wrongPrograms(10),
   full: async () => (await import('./wrong.ts')).fullRuns,
   'class-cpu': async () => (await import('./wrong.ts')).sampleClass,
+  sufficiency: async () => (await import('./sufficiency.ts')).sufficiency(1),
+  'sufficiency-sample': async () => (await import('./sufficiency.ts')).sufficiency(5),
   loop: async () => (await import('./loop.ts')).loop,
   linearizability: async () => (await import('./linearizability.ts')).linearizability,
   porcupine: async () => (await import('./porcupine.ts')).porcupine,
@@ -33,7 +35,7 @@ const benchmarks: { readonly [name: string]: () => Promise<Benchmark> } = {
 export const benchNames: readonly string[] = Object.keys(benchmarks);
 
 /** These take minutes. */
-const onlyByName = /^(rumours|loop|class|wrong|full|cluster|nemesis|play|printing|handout|check)\b/;
+const onlyByName = /^(sufficiency|rumours|loop|class|wrong|full|cluster|nemesis|play|printing|handout|check)\b/;
 
 /**
  * Runs the benchmarks with these names. Without names it runs all, except those of `onlyByName`. `commit` replaces each

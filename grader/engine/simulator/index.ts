@@ -6,6 +6,7 @@
  *   `apply-effect.ts`, `crashes.ts`, `faults.ts`, `workload.ts` and `network.ts` change it.
  * - The node backend (`backend.ts`): the program (`live-backend.ts`) or its record (`answers.ts`).
  * - `manual-world.ts` lets a person steer a world with `actions.ts`, for the playground.
+ * - `partial-replay.ts` repeats some of the events of a run, to find out which of them a failure needs.
  * - `run-state.ts` follows the events of a run, for pictures of state.
  * - `standalone.ts` runs one node without a world, for real clusters.
  *
@@ -35,6 +36,7 @@ export { type BootedProgram, LiveBackend, type LiveProgram, type LoadHooks, type
 export { FOREVER_MS, ManualWorld, type MessageInFlight } from './manual-world.ts';
 export { checkedNodeError, isProgramPath, ReplayMismatch } from './node-error-bytes.ts';
 export { blind, type ChoicePoint, type Observer } from './observer.ts';
+export { PartialReplay, RecordedSchedule } from './partial-replay.ts';
 export type {
   AnyWorkload,
   Fault,

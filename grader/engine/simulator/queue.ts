@@ -25,8 +25,8 @@ export class Entry implements HeapItem {
   due = 0;
   /** The duration that a timer was set for. */
   ms = 0;
-  /** For requests: see `WorkloadRequest`. */
-  isWork = false;
+  /** For the result of work (`WorkloadRequest.isWork`): the number of the event that started it. */
+  workStarted: number | undefined = undefined;
 
   constructor(
     time: number,

@@ -54,7 +54,7 @@ function ask(world: WorldState, asked: WorkloadRequest): void {
   if (optional) observer.choicePoint?.({ kind: 'asked', identity: askedIdentity(node, nth), at });
   const entry = requestEntry(world, node, at, content);
   if (asked.isWork && state !== undefined) {
-    entry.isWork = true;
+    entry.workStarted = world.event;
     state.work = entry;
   }
   world.queue.push(entry);

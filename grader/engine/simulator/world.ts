@@ -75,7 +75,8 @@ export class World extends WorldState {
       case 'start':
         return node.up ? undefined : start(this, node); // two restarts may have waited for the end of a pause
       case 'request':
-        return entry.isWork && entry !== node.work ? undefined : deliverRequest(this, node, entry.subject);
+        if (entry.workStarted !== undefined && entry !== node.work) return;
+        return deliverRequest(this, node, entry.subject);
       case 'message':
         return deliverMessage(this, node, entry);
       case 'timer':

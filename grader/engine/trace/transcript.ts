@@ -32,6 +32,8 @@ export interface Transcript {
   /** Empty: the seed alone determines this run. */
   readonly choices: readonly Choice[];
   readonly bounds: { readonly stepsMax: number; readonly effectsMax: number };
+  /** The numbers of the events that the failure needs. Finding them takes the program, which a replay lacks. */
+  readonly needed?: readonly number[];
   readonly answers: Uint8Array;
   readonly details?: RunDetails;
 }
@@ -114,6 +116,7 @@ function headerFields(header: TranscriptHeader): Json {
     suiteHash,
     sourceHash,
     program,
+    ...(header.needed && { needed: header.needed }),
     choices,
     bounds: { stepsMax, effectsMax },
   };
@@ -169,6 +172,8 @@ const texts = ['lab', 'test', 'suiteHash', 'sourceHash', 'program'];
 
 function isHeader(value: Json): value is Json & TranscriptHeader {
   const optional = areDetails(Object(value).details) ? ['details'] : [];
+  const { needed } = Object(value);
+  if (Array.isArray(needed) && needed.every(isCount)) optional.push('needed');
   if (!isRecord(value, ...texts, 'seed', 'property', 'choices', 'bounds', ...optional)) return false;
   const { seed, property, choices, bounds } = value;
   if (!texts.every((key) => isText(value[key])) || !(property === null || isText(property))) return false;

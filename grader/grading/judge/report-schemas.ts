@@ -113,6 +113,11 @@ export const Counterexample = Type.Object(
       Type.Unsafe<TraceEvent>(Type.Object({ n: Type.Integer(), at: Type.Integer(), kind: Type.String() })),
     ),
     /**
+     * The numbers of the events to draw: the faults, and the events without which the program does not fail in this
+     * way. Absent for a short run, a model check, a wait and a scenario's own rule.
+     */
+    needed: Type.Optional(Type.Array(Type.Integer())),
+    /**
      * A drawing that shows the contradiction better than the run does. See `engine/trace/client-lines.ts` and
      * `engine/trace/quorums.ts`.
      */

@@ -21,6 +21,7 @@ export { GAVE_UP, placeOf, readSource } from './build/source-file.ts';
 export { childrenOf } from './build/syntax.ts';
 export { type Diagnostics, diagnose, diagnoseAll, type TypeProblem, type Warning } from './build/type-checker.ts';
 export { loadUnsandboxed } from './guest/load-unsandboxed.ts';
+export { recordFailure } from './guest/needed.ts';
 export { whereIn } from './guest/where.ts';
 export { bundleEntry } from './process/bundle.ts';
 export { guardOrphan } from './process/orphan-guard.ts';

@@ -9,7 +9,7 @@ import { countRepeats, gradeCommand, plainPage, shown as printable, renderText }
 import { type Caught, type LabCheck, rulesIn, sourceOf } from './lab-check.ts';
 import { variantLine } from './verdicts.ts';
 
-/** In lines: the whole report of one test, and the part of it that must say what went wrong. */
+/** In lines: the report of one test without its diagrams, and the part of it that must say what went wrong. */
 const reportMax = { lines: 80, untilViolation: 15 } as const;
 
 /** Whether the report blames the program for this rule, or for an exception in a test that judges it. */
@@ -65,7 +65,7 @@ export async function checkVariant(
   if (failure !== undefined && shown !== undefined) {
     // Render it as `grade --test` does, without marking parts as not started.
     const asNamed = { ...own, asked: { part: null, test: caughtBy }, unstarted: [] };
-    const text = renderText(asNamed, { ...plainPage, show: failure.id });
+    const text = renderText(asNamed, { ...plainPage, show: failure.id, diagrams: false });
     for (const problem of [...reportProblems(text, shown), ...(await runProblems(shown, check, correct))])
       fail(problem);
   }
@@ -79,7 +79,7 @@ function reportProblems(text: string, { because }: Counterexample): string[] {
   const start = countRepeats(printable(because, plainPage.unicode)).slice(0, 60);
   const problems: string[] = [];
   if (lines.length > reportMax.lines)
-    problems.push(`its report has ${lines.length} lines (the limit is ${reportMax.lines})`);
+    problems.push(`its report has ${lines.length} lines without its diagrams (the limit is ${reportMax.lines})`);
   if (!squeezed(lines.slice(0, reportMax.untilViolation).join('')).includes(squeezed(start)))
     problems.push(
       `the first ${reportMax.untilViolation} lines of its report do not say what went wrong. Is the rule too long?`,

@@ -46,7 +46,7 @@ export function newsOf(state: WatchState, style: Style): string[][] {
   ];
 }
 
-/** Renders the topic, within `room` lines if possible. A stale topic is grey. */
+/** Renders the topic, of which `room` lines are visible at first. A stale topic is grey. */
 export function topicSection(state: WatchState, style: Style, room: number): string[] {
   const { outcome, view } = state;
   const say = (text: string) => hang('', shown(text, style.unicode), style.width);
@@ -78,7 +78,7 @@ function reportLines(
   const lines =
     topic === undefined
       ? [...successLines(state, style), ...printed, ...warningSection(report, style)]
-      : [...topicLines(report, topic, { ...view, room, scrolls: true, engineNotes, typeErrors }), ...printed];
+      : [...topicLines(report, topic, { ...view, engineNotes, typeErrors }), ...printed];
   if (topic?.kind === 'problems') return lines;
   const visible = lines.slice(0, room);
   return [

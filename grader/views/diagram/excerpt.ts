@@ -91,6 +91,22 @@ function consequences(events: readonly TraceEvent[], first: number | undefined):
   });
 }
 
+/** Keeps exactly the events with these numbers, and collapses the others in place. */
+export function only(events: readonly TraceEvent[], numbers: ReadonlySet<number>): Shown[] {
+  const shown: Shown[] = [];
+  let hidden: TraceEvent[] = [];
+  for (const event of events) {
+    if (numbers.has(event.n)) {
+      shown.push(event);
+      hidden = [];
+    } else {
+      if (hidden.length === 0) shown.push({ kind: 'hidden', events: hidden });
+      hidden.push(event);
+    }
+  }
+  return shown;
+}
+
 export function* eachEvent(shown: readonly Shown[]): Generator<TraceEvent> {
   for (const item of shown) {
     if (item.kind === 'hidden') yield* item.events;

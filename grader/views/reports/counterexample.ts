@@ -3,10 +3,11 @@
  * how to replay it.
  */
 
-import { clientLines, describeNote, type NodeError, quorumLines, timeOf } from '#engine';
+import { clientLines, describeNote, isFault, type NodeError, nodeList, quorumLines, timeOf } from '#engine';
 import type { Counterexample, Failure, GradeReport, TestResult, Verdict } from '#grading';
 import { diagram } from '../diagram/diagram.ts';
-import { excerpt } from '../diagram/excerpt.ts';
+import { only, type Shown } from '../diagram/excerpt.ts';
+import { type DrawnRun, type KeyEvents, keyEvents } from '../diagram/key-events.ts';
 import { pictureLines } from '../picture/lines.ts';
 import { gradeCommand } from './commands.ts';
 import { clip, countRepeats, hang, padEnd } from './layout.ts';
@@ -115,15 +116,35 @@ export function stateLines({ pictures }: Pick<Counterexample, 'pictures'>, { wid
   return [...[ink.dim('State when the run stopped'), ...lines].map((it) => `  ${it}`), ''];
 }
 
-/** How many events of a run to show: about one screen. Events further from the two facts are only counted. */
-const eventsMax = 24;
+/** The diagram of a counterexample, below a caption if it leaves out events. However long it is, nothing is cut. */
+export function runLines(run: DrawnRun, style: Style): string[] {
+  const key = keyEvents(run);
+  const caption = captionOf(key, run);
+  return [
+    ...(caption === undefined ? [] : hang('  ', caption, style.width).map((line) => style.ink.dim(line))),
+    ...diagramLines(only(run.events, key.numbers), run, style),
+  ];
+}
 
-type DrawnRun = Pick<Counterexample, 'events' | 'facts' | 'nodes'>;
+function captionOf({ kind, numbers }: KeyEvents, { events, played = [] }: DrawnRun): string | undefined {
+  if (numbers.size === events.length) return undefined;
+  const share = `${count(numbers.size)} of ${plural(events.length, 'event')}`;
+  switch (kind) {
+    case 'all':
+      return `The test plays ${nodeList(played)}, whose messages appear where they arrive.`;
+    case 'needed':
+      return `${share}: those that the failure needs${events.some(isFault) ? ', and the faults' : ''}.`;
+    case 'nearest':
+      return `${share}: those closest to the failure. The cause may be among the others.`;
+    default:
+      return kind satisfies never;
+  }
+}
 
-export function runLines({ events, facts, nodes }: DrawnRun, style: Style, most = eventsMax): string[] {
+export function diagramLines(shown: readonly Shown[], { facts, nodes }: DrawnRun, style: Style): string[] {
   const { ink, circled, unicode, width } = style;
   const refs = facts.map((fact) => fact.ref);
-  const [heading = '', ...lines] = diagram(excerpt(events, refs, most), nodes, {
+  const [heading = '', ...lines] = diagram(shown, nodes, {
     width: width - 2,
     facts: refs,
     unicode,
@@ -132,31 +153,6 @@ export function runLines({ events, facts, nodes }: DrawnRun, style: Style, most 
   const inked = [ink.dim(heading), ...lines.map((line) => (isFact(line) ? ink.bold(line) : line))];
   return inked.map((line) => `  ${line}`.trimEnd());
 }
-
-/** As many events as fit into `room` lines, but at least those of the two facts. */
-export function fittedRunLines(counterexample: DrawnRun, style: Style, room: number): string[] {
-  let lines = runLines(counterexample, style);
-  for (
-    let most = Math.min(eventsMax, counterexample.events.length, Math.max(2, room));
-    lines.length > room && most >= 2;
-    most--
-  )
-    lines = runLines(counterexample, style, most);
-  return lines;
-}
-
-/** A longer diagram for a reader who can scroll, after a blank line. Empty if `fitted` shows as much. */
-export function restOfRunLines(run: DrawnRun, fitted: readonly string[], style: Style): string[] {
-  const usual = runLines(run, style);
-  return fitted.length < usual.length ? ['', header('More of the run', style), ...usual] : [];
-}
-
-/** The heading and the end of a diagram that is still too long; nothing if even that would explain nothing. */
-export function cutToFit(lines: readonly string[], style: Style, room: number): readonly string[] {
-  if (lines.length <= room) return lines;
-  return room < roomMin ? [] : [...lines.slice(0, 1), `  ${style.ellipsis}`, ...lines.slice(2 - room)];
-}
-const roomMin = 5;
 
 export function labelOf(verdict: Verdict, counterexample: Counterexample): string {
   if (verdict === 'stopped') return 'Stopped';

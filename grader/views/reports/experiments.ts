@@ -2,7 +2,7 @@
 import { widthOf } from '#engine';
 import type { Counterexample, GradeReport, TestResult } from '#grading';
 import { gradeCommand } from './commands.ts';
-import { command, factLines, header, labelled, readLines, runLines, stateLines } from './counterexample.ts';
+import { command, diagramLines, factLines, header, labelled, readLines, stateLines } from './counterexample.ts';
 import { hang, padEnd, padStart, wrap } from './layout.ts';
 import type { Style } from './style.ts';
 
@@ -32,7 +32,7 @@ const demonstrationLines = (title: string, run: Counterexample, style: Style): s
   ...labelled('Scenario', title, style),
   ...labelled('Outcome', run.because, style),
   '',
-  ...runLines(run, style, run.events.length),
+  ...diagramLines(run.events, run, style),
   '',
   ...factLines(run, style),
   ...stateLines(run, style),

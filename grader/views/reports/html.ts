@@ -174,7 +174,7 @@ const ROOM = 50;
 function topicsHtml(report: GradeReport, links: ReadonlyMap<string, string>, notes: Notes): string {
   const [first] = topicsOf(report);
   if (first === undefined) return '';
-  const lines = topicLines(report, first, { ...plainPage, ...notes, width: 100, room: ROOM });
+  const lines = topicLines(report, first, { ...plainPage, ...notes, width: 100 });
   const listOf = (title: string, isOptional: boolean) => {
     const items = shown(report.failures, true)
       .filter((failure) => isOptional || !isExpected(report, failure))

@@ -12,9 +12,9 @@
  * 4. `failuresOf` (`grading/judge/lab/failures.ts`) picks those that are shown, and `show`
  *    (`grading/judge/runs/shrink-counterexample.ts`) shrinks their runs.
  * 5. `describeRun` (`grading/judge/runs/counterexample.ts`) replays a run and records its events as a `Counterexample`
- *    (`grading/judge/report.ts`).
- * 6. `topicLines` (`topics.ts`) formats the rule, violation, likely cause and diagram, to fit the lines available.
- * 7. `excerpt` (`views/diagram/excerpt.ts`) picks the events that are relevant to the violation.
+ *    (`grading/judge/report.ts`). `findNeeded` (`grading/sandbox/guest/needed.ts`) finds those that the failure needs.
+ * 6. `topicLines` (`topics.ts`) formats the rule, violation, likely cause and diagram.
+ * 7. `keyEvents` (`views/diagram/key-events.ts`) picks the events to draw.
  * 8. `diagram` (`views/diagram/diagram.ts`) draws them, with text from `rowsOf` (`views/diagram/rows.ts`) and lines
  *    from `drawRow` (`views/diagram/canvas.ts`).
  * 9. `renderText` (`text.ts`) adds the score and the other failures; `watch` and `replay` print their own text.

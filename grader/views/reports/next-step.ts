@@ -1,17 +1,7 @@
 /** Says how far a program has got in the lesson, and what its next step still lacks. */
 import type { Failure, GradeReport, NextStep } from '#grading';
 import { gradeCommand, lessonPath, sourceFolder } from './commands.ts';
-import {
-  callLines,
-  causeLines,
-  command,
-  cutToFit,
-  fittedRunLines,
-  header,
-  labelled,
-  labelOf,
-  restOfRunLines,
-} from './counterexample.ts';
+import { callLines, causeLines, command, header, labelled, labelOf, runLines } from './counterexample.ts';
 import type { Style } from './style.ts';
 
 /** "A1 to A3 work. Next: A4." */
@@ -38,8 +28,6 @@ export const placeOfStep = ({ failure, todos, file }: NextStep): { file: string;
   failure.where ?? todos[0] ?? { file, line: 1 };
 
 interface StepOptions {
-  readonly room: number;
-  readonly scrolls?: boolean;
   readonly diagrams?: boolean;
   readonly engineNote: string | undefined;
   /** The lines about warnings and type errors. */
@@ -61,12 +49,7 @@ export function nextStepLines(report: GradeReport, step: NextStep, style: Style,
   const { counterexample } = step.failure;
   words.push(...callLines(counterexample?.call, style));
   if (!counterexample?.events.length || options.diagrams === false) return words;
-  const room = options.room - words.length - 1;
-  const fitted = fittedRunLines(counterexample, style, room);
-  const run = options.scrolls
-    ? [...fitted, ...restOfRunLines(counterexample, fitted, style)]
-    : cutToFit(fitted, style, room);
-  return run.length === 0 ? words : [...words, '', ...run];
+  return [...words, '', ...runLines(counterexample, style)];
 }
 
 /** Why the check does not pass. A todo is listed with the work that is left. */

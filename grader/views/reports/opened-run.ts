@@ -1,8 +1,9 @@
 /** Formats a run that is not a counterexample: the one that was asked for, or the lines that the program printed. */
 import { describeNote, type Note, name } from '#engine';
 import type { GradeReport, OpenedRun } from '#grading';
+import { excerpt } from '../diagram/excerpt.ts';
 import { gradeCommand } from './commands.ts';
-import { callLines, command, fittedRunLines, header, labelled, runLines, stateLines } from './counterexample.ts';
+import { callLines, command, diagramLines, header, labelled, stateLines } from './counterexample.ts';
 import { clip, hang } from './layout.ts';
 import { plural, type Style } from './style.ts';
 import { failureOf, type Topic } from './topics.ts';
@@ -10,14 +11,20 @@ import { failureOf, type Topic } from './topics.ts';
 /** `room`: the number of lines for the diagram; every event is drawn if it is infinite. */
 export function openedRunLines(run: OpenedRun, style: Style, room: number): string[] {
   const { events, call, ending } = run;
-  const drawn = { ...run, facts: [] };
-  const diagram = () => (Number.isFinite(room) ? fittedRunLines(drawn, style, room) : runLines(drawn, style, room));
   return [
     header(`Test ${run.test} ${style.dot} seed ${run.seed}`, style),
     ...labelled('Result', ending, style),
     ...callLines(call, style),
-    ...(events.length === 0 ? [] : ['', ...diagram(), '', ...stateLines(run, style)]),
+    ...(events.length === 0 ? [] : ['', ...fittedLines(run, style, room), '', ...stateLines(run, style)]),
   ];
+}
+
+/** As many events as fit into `room` lines, but at least two. */
+function fittedLines(run: OpenedRun, style: Style, room: number): string[] {
+  for (let most = Math.min(room, run.events.length); ; most--) {
+    const lines = diagramLines(excerpt(run.events, [], most), { ...run, facts: [] }, style);
+    if (lines.length <= room || most <= 2) return lines;
+  }
 }
 
 /** Each with a prefix that names its event, if it has one. */

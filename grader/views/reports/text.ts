@@ -29,7 +29,7 @@ import { heading, summary } from './summary.ts';
 import { failureOf, openRules, type Topic, type TopicOptions, topicLines, topicsOf } from './topics.ts';
 import { isUntouched } from './unstarted.ts';
 
-export interface ReportTextOptions extends TextOptions, Pick<TopicOptions, 'engineNotes' | 'typeErrors'> {
+export interface ReportTextOptions extends TextOptions, Pick<TopicOptions, 'engineNotes' | 'typeErrors' | 'diagrams'> {
   /** Whether the counterexamples were saved. Default: true. */
   readonly saved?: boolean;
   /** Where they were saved. Default: .lockstep/. */
@@ -38,13 +38,13 @@ export interface ReportTextOptions extends TextOptions, Pick<TopicOptions, 'engi
   readonly show?: string | undefined;
   /** How many lines the caller adds, which the report then leaves free. */
   readonly linesAdded?: number;
-  /** Adds the printed lines for which the diagram has no room, even if that makes the report longer than usual. */
+  /** Adds the printed lines of the events that the diagram leaves out. */
   readonly listsPrinted?: boolean;
   /** Lists every rule and every test, however long that gets. */
   readonly verbose?: boolean | undefined;
 }
 
-/** The length of a report that is not verbose. */
+/** The length of a report that is not verbose, apart from its diagrams, which take what the cause needs. */
 const LINES_MAX = 80;
 /** Failures beyond this number are only counted. */
 const OTHERS_MAX = 14;
@@ -77,15 +77,14 @@ export function renderText(given: GradeReport, options: ReportTextOptions): stri
   const brief = topic === undefined ? warningSection(given, style) : [];
   const warnings = options.verbose ? warningSection(given, style, Number.POSITIVE_INFINITY) : brief;
   const bottom = [...warnings, ...points, '', ...closing(report, topic ?? topics[0], style)];
-  const first = (room: number) =>
-    topic ? ['', ...topicLines(given, topic, { ...options, room: room - 1 }), ...replay] : [];
+  const first = (diagrams: boolean) =>
+    topic ? ['', ...topicLines(given, topic, { ...options, diagrams }), ...replay] : [];
   const room = options.verbose
     ? Number.POSITIVE_INFINITY
     : LINES_MAX - (options.linesAdded ?? 0) - top.length - bottom.length - opened.length;
-  // The other failures get their lines before the diagram does, but after the topic's text.
-  const most = options.verbose ? room : Math.min(OTHERS_MAX, room - first(0).length - OTHERS_FRAME);
+  const most = options.verbose ? room : Math.min(OTHERS_MAX, room - first(false).length - OTHERS_FRAME);
   const others = otherLines(report, topic, Math.max(1, most), style);
-  const drawn = first(room - others.length - replay.length);
+  const drawn = first(options.diagrams !== false);
   const undrawn = options.listsPrinted ? undrawnLines(report, topic, drawn, style) : [];
   return finish([...top, ...drawn, ...undrawn, ...opened, ...others, ...bottom]);
 }

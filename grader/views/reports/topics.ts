@@ -10,17 +10,14 @@ import {
   claimLines,
   command,
   counterexampleHeader,
-  cutToFit,
   drawingLines,
   type FailedTest,
   factLines,
   failedTestOf,
-  fittedRunLines,
   header,
   labelled,
   publishedLines,
   readLines,
-  restOfRunLines,
   ruleWords,
   runLines,
   runWords,
@@ -107,10 +104,6 @@ export const openRules = ({ properties }: PartResult) =>
   properties.filter((rule) => rule.points < rule.of && standingOf(rule) === 'not-established');
 
 export interface TopicOptions extends TextOptions {
-  /** The number of lines that the topic should fit into. */
-  readonly room: number;
-  /** The reader can scroll, so only the essentials have to fit, and more of the run follows below them. */
-  readonly scrolls?: boolean;
   /** Default: true. A screen reader cannot read a diagram, and would spell out a divider character by character. */
   readonly diagrams?: boolean;
   /** Node's messages for exceptions, and TypeScript's for the hand-in files. Neither is part of a report's data. */
@@ -132,7 +125,7 @@ export function topicLines(given: GradeReport, topic: Topic, options: TopicOptio
   const failure = topic.kind === 'failure' ? shown(topic.failure, options.unicode) : undefined;
   const { cause, rows } = diagnosticLines(report, options.typeErrors ?? [], failure, style);
   if (failure === undefined) return [...(topic.kind === 'todo' ? todoLines : openLines)(report, part, style), ...rows];
-  return [...cause, ...failureLines(report, failure, rows, style, { ...options, room: options.room - cause.length })];
+  return [...cause, ...failureLines(report, failure, rows, style, options)];
 }
 
 /** The maximum number of Todos or open rules to spell out. More would not help. */
@@ -152,10 +145,9 @@ function stepLines(report: GradeReport, step: NextStep, style: Style, options: T
     isMistake ? step.failure : undefined,
     style,
   );
-  const room = options.room - cause.length;
   return [
     ...cause,
-    ...nextStepLines(report, step, style, { ...options, room, engineNote, diagnostics: rows }),
+    ...nextStepLines(report, step, style, { ...options, engineNote, diagnostics: rows }),
     ...(isUntouched(report) ? ['', ...hang('', welcome, style.width)] : []),
   ];
 }
@@ -251,21 +243,8 @@ function failureLines(
   if (counterexample.events.length === 0 || options.diagrams === false) return [...words, ...facts, ...about];
   const drawing = drawingLines(counterexample, style);
   const state = stateLines(counterexample, style);
-  if (!options.scrolls) {
-    const room = options.room - words.length - facts.length - about.length;
-    const fitting = drawing.length < room ? drawing : [];
-    const free = room - fitting.length - 1;
-    // The picture of state may displace any events except those of the two facts.
-    const pictured = state.length + runLines(counterexample, style, 2).length <= free ? state : [];
-    const left = free - pictured.length;
-    const run = cutToFit(fittedRunLines(counterexample, style, left), style, left);
-    // The diagram ends with the violation, which is often below the first screen, so the facts come before it.
-    return [...words, ...facts, ...fitting, ...run, ...(run.length === 0 ? [] : ['']), ...pictured, ...about];
-  }
-  if (drawing.length > 0)
-    return [...words, ...drawing, ...facts, ...state, ...about, '', ...runLines(counterexample, style)];
-  const fitted = fittedRunLines(counterexample, style, options.room - words.length);
-  return [...words, ...fitted, '', ...facts, ...state, ...about, ...restOfRunLines(counterexample, fitted, style)];
+  // The diagram ends with the violation, which is often below the first screen, so the facts come before it.
+  return [...words, ...facts, ...drawing, ...runLines(counterexample, style), '', ...state, ...about];
 }
 
 const aboutLines = (test: FailedTest, style: Style): string[] => [

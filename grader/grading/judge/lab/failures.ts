@@ -114,7 +114,8 @@ function attemptsOf({ all: [clearest, ...others] }: Occurrences): Occurrence[] {
   return [clearest, ...others.sort((a, b) => Number(isScripted(a)) - Number(isScripted(b)))].slice(0, ATTEMPTS_MAX);
 }
 
-const lengthOf = ({ counterexample }: Shown): number => counterexample.events.length;
+/** The number of events that the reader has to follow. */
+const lengthOf = ({ counterexample: { needed, events } }: Shown): number => (needed ?? events).length;
 
 /** One run may violate several rules at the same event, but nobody needs to read it twice. */
 const runOf = ({ counterexample }: Shown): string => JSON.stringify(counterexample.events);

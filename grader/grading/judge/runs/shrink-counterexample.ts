@@ -12,6 +12,7 @@ import type { Shown, TestFailure } from '../kinds/test-failure.ts';
 import type { Runner } from '../workers/guest-runner.ts';
 import { describeRun, type Origin } from './counterexample.ts';
 import { type Ending, judgeRun } from './judge-run.ts';
+import { withNeeded } from './needed.ts';
 
 /** The maximum number of replays for one failing run. */
 export const REPLAYS_MAX = 400;
@@ -40,7 +41,12 @@ export function show(shrinking: Shrinking, failure: TestFailure, runner: Runner)
   const job = { ...shrinking, test: withOnly(shrinking.test, verdict === 'violated' ? id : null) };
   const original = unlessStopped(job, runner, () => simulated(job, run, length, runner));
   if (original === undefined) return undefined;
-  return unlessStopped(job, runner, () => shrunk(job, run, original, runner)) ?? original.shown;
+  let best: Shown = original.shown;
+  unlessStopped(job, runner, () => {
+    best = shrunk(job, run, original, runner) ?? best;
+    best = { ...best, counterexample: withNeeded(best.counterexample, job.test, job.isNamed, runner) };
+  });
+  return best;
 }
 
 /** Like `show`, but without shrinking. */

@@ -22,6 +22,7 @@ import type { ModelCheck, PropertyTest } from '../../course/suite.ts';
 import type { BuiltProgram } from '../../sandbox/build/program.ts';
 import { callFunction } from '../../sandbox/guest/call.ts';
 import { type CallAnswer, type Command, frameKinds } from '../../sandbox/guest/messages.ts';
+import { findNeeded, type NeededRequest } from '../../sandbox/guest/needed.ts';
 import { type TraceRequest, traceRun } from '../../sandbox/guest/trace.ts';
 import { whereIn } from '../../sandbox/guest/where.ts';
 import { frameHeaderBytes } from '../../sandbox/process/frames.ts';
@@ -39,6 +40,8 @@ export interface Runner {
   end(): void;
   /** What the program prints in a run, and how its fields change. Call it between tests. */
   trace(test: WorldTest, request: TraceRequest): RunDetails;
+  /** The numbers of the events that a run's failure needs; see `findNeeded`. Call it between tests. */
+  needed(test: WorldTest, request: NeededRequest): number[] | null;
   /** With `isTraced`, the answer has the lines that the function prints. */
   call(propertyTest: PropertyTest, args: readonly Json[], isTraced?: boolean): CallAnswer;
   /** Starts a model check. The result is valid until the next call of another method. */
@@ -118,7 +121,16 @@ export class GuestRunner implements Runner {
 
   trace(test: WorldTest, request: TraceRequest): RunDetails {
     this.send({ kind: 'trace', test: test.id, request, bounds: this.bounds });
-    return checkedDetails(new TextDecoder().decode(this.run()));
+    const details = parsed(this.run());
+    if (!areDetails(details)) throw new ReplayMismatch('details of an unknown shape');
+    return details;
+  }
+
+  needed(test: WorldTest, request: NeededRequest): number[] | null {
+    this.send({ kind: 'needed', test: test.id, request, bounds: this.bounds });
+    const numbers = parsed(this.run());
+    if (numbers === null || (Array.isArray(numbers) && numbers.every(Number.isSafeInteger))) return numbers;
+    throw new ReplayMismatch('needed events that are not numbers');
   }
 
   call(propertyTest: PropertyTest, args: readonly Json[], isTraced = false): CallAnswer {
@@ -213,15 +225,12 @@ function checkedAnswer(said: Json): CallAnswer {
   return { kind, nodeError: checkedNodeError(nodeError ?? null), ...printed };
 }
 
-function checkedDetails(json: string): RunDetails {
-  let details: unknown;
+function parsed(json: Uint8Array): unknown {
   try {
-    details = JSON.parse(json);
+    return JSON.parse(new TextDecoder().decode(json));
   } catch {
-    throw new ReplayMismatch('details that are not JSON');
+    throw new ReplayMismatch('an answer that is not JSON');
   }
-  if (!areDetails(details)) throw new ReplayMismatch('details of an unknown shape');
-  return details;
 }
 
 function concat(chunks: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
@@ -284,6 +293,11 @@ export class LocalRunner implements Runner {
   trace(test: WorldTest, request: TraceRequest): RunDetails {
     const program = { ...this.live(test, () => {}), start: this.fresh ?? this.start };
     return traceRun(test, request, program, { bounds: this.bounds, files: this.program.own });
+  }
+
+  needed(test: WorldTest, request: NeededRequest): number[] | null {
+    const program = this.live(test, () => {});
+    return findNeeded(test, request, () => backendOf(test, program, this.bounds), this.bounds);
   }
 
   call(propertyTest: PropertyTest, args: readonly Json[], isTraced = false): CallAnswer {

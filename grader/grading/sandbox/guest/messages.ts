@@ -3,6 +3,7 @@ import type { Json } from '#contract';
 import type { Bounds, LocalHistory, NodeError, Note, Question } from '#engine';
 import type { Run } from '../../course/make-world.ts';
 import type { BuiltProgram } from '../build/program.ts';
+import type { NeededRequest } from './needed.ts';
 import type { TraceRequest } from './trace.ts';
 
 export type Command =
@@ -11,6 +12,8 @@ export type Command =
   | { readonly kind: 'runs'; readonly test: string; readonly runs: readonly Run[]; readonly bounds: Bounds }
   /** The answer is the run's details as JSON text, in the same frames as the answers of a run. */
   | { readonly kind: 'trace'; readonly test: string; readonly request: TraceRequest; readonly bounds: Bounds }
+  /** The answer is the numbers of the events that a failure needs, or null, in the same form. */
+  | { readonly kind: 'needed'; readonly test: string; readonly request: NeededRequest; readonly bounds: Bounds }
   /** Starts a model check. Each later `ask` and `audit` refers to the nodes of this test. */
   | { readonly kind: 'explore'; readonly test: string; readonly bounds: Bounds }
   | { readonly kind: 'ask'; readonly questions: readonly Question[] }

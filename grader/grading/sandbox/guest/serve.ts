@@ -3,7 +3,7 @@
  * never judges: the judge derives every verdict itself, whatever a guest sends.
  */
 import type { Json } from '#contract';
-import type { Bounds, LiveProgram, StartBoot } from '#engine';
+import type { Bounds, LiveProgram, NodeBackend, StartBoot } from '#engine';
 import { blind, Recorder, Writer } from '#engine';
 import { anyJson } from '../../codec/index.ts';
 import { backendOf, makeWorld, type Run, settingOf, type WorldTest } from '../../course/make-world.ts';
@@ -16,6 +16,7 @@ import { callFunction } from './call.ts';
 import { Explore } from './explore.ts';
 import { loadSealed, sealRealm } from './load.ts';
 import { type Command, frameBytes, frameKinds } from './messages.ts';
+import { findNeeded, type NeededRequest } from './needed.ts';
 import { type TraceRequest, traceRun } from './trace.ts';
 import { whereIn } from './where.ts';
 
@@ -68,6 +69,8 @@ class Server {
         return this.simulate(command.test, command.runs, command.bounds);
       case 'trace':
         return this.trace(command.test, command.request, command.bounds);
+      case 'needed':
+        return this.needed(command.test, command.request, command.bounds);
       case 'explore':
         return this.explore(command.test, command.bounds);
       case 'ask':
@@ -135,15 +138,38 @@ class Server {
   private trace(id: string, request: TraceRequest, bounds: Bounds): void {
     const { channel } = this;
     const test = this.worldTest(id);
-    let handlers = 0;
-    const pause = () => {
-      if (++handlers % FLUSH_EVERY !== 0) return;
-      channel.write(frameKinds.chunk, new Uint8Array(0));
-      channel.flush();
-    };
+    const pause = this.signsOfLife();
     const program = { ...this.liveProgram(test, 0), start: this.fresh() };
     const details = traceRun(test, request, program, { bounds, files: this.program().program.own, pause });
     channel.write(frameKinds.runEnd, utf8.encode(JSON.stringify(details)));
+  }
+
+  private needed(id: string, request: NeededRequest, bounds: Bounds): void {
+    const test = this.worldTest(id);
+    const program = this.liveProgram(test, 0);
+    const pause = this.signsOfLife();
+    const newBackend = (): NodeBackend => {
+      const live = backendOf(test, program, bounds);
+      return {
+        begin: (world) => live.begin(world),
+        status: (node) => live.status(node),
+        handle(node, kind, subject, from) {
+          pause();
+          live.handle(node, kind, subject, from);
+        },
+      };
+    };
+    this.channel.write(frameKinds.runEnd, utf8.encode(JSON.stringify(findNeeded(test, request, newBackend, bounds))));
+  }
+
+  /** For a command that answers only at its end: a function to call between handlers. */
+  private signsOfLife(): () => void {
+    let handlers = 0;
+    return () => {
+      if (++handlers % FLUSH_EVERY !== 0) return;
+      this.channel.write(frameKinds.chunk, new Uint8Array(0));
+      this.channel.flush();
+    };
   }
 
   private explore(id: string, bounds: Bounds): void {

@@ -124,7 +124,7 @@ describe('as terminal text', () => {
   });
 });
 
-test('however much goes wrong, a report has at most 80 lines, and says what went wrong in the first 15', () => {
+test('however much goes wrong, a report has at most 80 lines of text, and says what went wrong in the first 15', () => {
   const report = sampleReport(halfWay);
   const [first] = report.failures;
   const { counterexample } = first ?? {};
@@ -143,7 +143,7 @@ test('however much goes wrong, a report has at most 80 lines, and says what went
   };
   const failures = [huge, ...Array.from({ length: 40 }, (_, i) => ({ ...first, id: `rule-${i}`, because: text }))];
   const typeErrors = Array(40).fill({ ...typo, text: typo.text + text });
-  const lines = renderText({ ...report, failures }, { ...plainTerminal, typeErrors })
+  const lines = renderText({ ...report, failures }, { ...plainTerminal, typeErrors, diagrams: false })
     .trimEnd()
     .split('\n');
   expect(lines.length).toBeLessThanOrEqual(80);

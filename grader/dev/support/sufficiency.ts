@@ -1,0 +1,81 @@
+/**
+ * The drawn events of a counterexample are sufficient if replaying only those, along with the first boots and the
+ * played nodes, makes the wrong program break the rule, but not the correct one.
+ */
+import type { TraceEvent } from '#engine';
+import type { BuildCache, Counterexample, ProgramSource, Variant, WorldTest } from '#grading';
+import {
+  allTests,
+  backendOf,
+  boundsOf,
+  buildProgram,
+  entriesIn,
+  gradeLocally,
+  judgeRun,
+  loadManifest,
+  loadSuite,
+  loadUnsandboxed,
+  readProgram,
+  recordFailure,
+  rulesOf,
+  runOf,
+  whereIn,
+  withOnly,
+} from '#grading';
+
+export interface VariantFailure {
+  readonly counterexample: Counterexample;
+  /** It violates a safety rule, or it is an exception. */
+  readonly isSafety: boolean;
+  readonly isSufficient: (drawn: ReadonlySet<number>) => Promise<boolean>;
+}
+
+/** The counterexample from the test that is meant to catch the variant. Undefined if it has no saved run. */
+export async function failureOfVariant(
+  lab: string,
+  { id, of, caughtBy, breaks }: Variant,
+  cache: BuildCache = new Map(),
+): Promise<VariantFailure | undefined> {
+  const test = allTests(await loadSuite(lab)).find((it) => it.id === caughtBy);
+  if (test === undefined || test.kind === 'property-test' || test.kind === 'statistical-test') return undefined;
+  const request = { lab, program: readProgram(lab, { kind: 'variant', id }), tests: [caughtBy], show: { id: breaks } };
+  const shown = async (quick: boolean) => {
+    const outcome = await gradeLocally({ ...request, quick }, { cache });
+    return outcome.kind === 'graded' ? outcome.report.failures.find((it) => it.counterexample)?.counterexample : null;
+  };
+  const counterexample = (await shown(true)) ?? (await shown(false));
+  const run = counterexample && runOf(counterexample);
+  if (!counterexample || !run) return undefined;
+  const { property, events, played = [] } = counterexample;
+  const bounds = boundsOf(loadManifest(lab));
+  const isFree = (event: TraceEvent) =>
+    event.kind === 'handler' &&
+    (played.includes(event.node) || (event.cause.kind === 'start' && event.cause.boot === 1));
+  return {
+    counterexample,
+    isSafety: property === null || rulesOf(test).some((rule) => rule.id === property && rule.class === 'safety'),
+    async isSufficient(drawn) {
+      const wrong = await backendsOf(lab, { kind: 'variant', id }, test, cache);
+      const correct = await backendsOf(lab, of ? { kind: 'alternative', id: of } : { kind: 'solution' }, test, cache);
+      const numbers = events.filter((event) => drawn.has(event.n) || isFree(event)).map(({ n }) => n);
+      // Nothing is left out, so this is the run itself, with its script or its path.
+      if (numbers.length === events.length) {
+        const { kind } = judgeRun(withOnly(test, property), run, correct(), bounds).ending;
+        return kind !== 'violated' && kind !== 'node-error';
+      }
+      const { replay } = recordFailure(test, { run, property }, wrong(), bounds);
+      return replay(numbers, wrong()).failure !== undefined && replay(numbers, correct()).failure === undefined;
+    },
+  };
+}
+
+/** Returns a function that makes a backend for one run of the program. */
+export async function backendsOf(lab: string, source: ProgramSource, test: WorldTest, cache: BuildCache) {
+  const { label, files } = readProgram(lab, source);
+  const built = await buildProgram({ files, entries: entriesIn(await loadSuite(lab)), cache });
+  if (built.kind === 'rejected') throw new Error(`The ${label} of ${lab} does not compile.`);
+  const { program } = built;
+  const start = loadUnsandboxed(program.code, program.stateless);
+  const live = { start, where: whereIn(program), classes: test.protocol.roles };
+  return () => backendOf(test, live, boundsOf(loadManifest(lab)));
+}

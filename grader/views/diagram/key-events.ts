@@ -1,0 +1,30 @@
+/** Chooses the events of a counterexample that its diagram draws. */
+import { isFault } from '#engine';
+import type { Counterexample } from '#grading';
+import { excerpt } from './excerpt.ts';
+
+export type DrawnRun = Pick<Counterexample, 'events' | 'facts' | 'nodes' | 'played' | 'needed'>;
+
+export interface KeyEvents {
+  readonly numbers: ReadonlySet<number>;
+  /** `all`: all but those of played nodes. `nearest`: there were too many, so only those closest to the failure. */
+  readonly kind: 'all' | 'needed' | 'nearest';
+}
+
+/** The most events to draw if the failure needs every one of them, and otherwise. */
+const eventsMax = { needed: 80, others: 40 };
+
+export function keyEvents({ events, facts, played = [], needed }: DrawnRun): KeyEvents {
+  const cited = facts.map(({ event }) => event);
+  const candidates = events.filter((event) => {
+    if (cited.includes(event.n) || isFault(event)) return true;
+    if (needed !== undefined) return needed.includes(event.n);
+    return event.kind !== 'handler' || !played.includes(event.node);
+  });
+  if (candidates.length <= (needed === undefined ? eventsMax.others : eventsMax.needed))
+    return { numbers: new Set(candidates.map(({ n }) => n)), kind: needed === undefined ? 'all' : 'needed' };
+  const refs = facts.map(({ ref }) => ref);
+  const nearest = excerpt(candidates, refs, eventsMax.others).flatMap((it) => (it.kind === 'hidden' ? [] : it));
+  const faults = candidates.filter(isFault).slice(-eventsMax.others);
+  return { numbers: new Set([...nearest, ...faults].map(({ n }) => n)), kind: 'nearest' };
+}
