@@ -107,14 +107,17 @@ export abstract class NodeMonitor<
     this.findings.exercised(rule);
   }
 
-  /** Fails if `isDue` stays true for longer than `limit`. `duty` follows "did not", and identifies the deadline. */
+  /**
+   * Fails if `isDue` stays true for longer than `limit`. `duty` follows "did not", and identifies the deadline. It may
+   * give a reason after a comma.
+   */
   protected deadline(rule: RuleId, isDue: boolean, limit: OrPlain<Millis>, duty: string): void {
     if (!isDue && this.duties.size === 0) return;
     const since = this.duties.get(duty);
     if (!isDue) this.duties.delete(duty);
     else if (since === undefined) this.duties.set(duty, this.now);
     else if (this.age(since) > limit)
-      this.overdue(rule, `had ${showMs(this.age(since))}, but did not ${duty}`, duty, since);
+      this.overdue(rule, `had ${showMs(this.age(since))}, but did not ${duty}`, duty.replace(/, .*/, ''), since);
   }
 
   /** Fails after a gap of 1.5 periods. Call it before adding the handler's messages to `told`. */

@@ -53,6 +53,7 @@ export {
   PropertyResult,
   TestResult,
   Verdict,
+  type Wait,
 } from './report.ts';
 export { accused, type CorrectPrograms, correctPrograms } from './runs/correct-programs.ts';
 export { counterexampleOf, replayRecorded, runOf, withoutRun } from './runs/counterexample.ts';

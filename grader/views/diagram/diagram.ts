@@ -54,9 +54,7 @@ export function diagram(shown: readonly Shown[], nodes: readonly NodeId[], optio
         lifelines.leave(event);
       }
       const { length } = item.events;
-      const words = item.repeats
-        ? `these go on for ${length} more events`
-        : `${pen.ellipsis} ${length} events not shown ${pen.ellipsis}`;
+      const words = `${pen.ellipsis} ${length} events not shown ${pen.ellipsis}`;
       const picture = drawHidden(lifelines.scene(), pen);
       lines.push(
         ...wrap(words, layout.textWidth, linesMax).map((text) => line(layout, pen, '', '', [], picture, text)),

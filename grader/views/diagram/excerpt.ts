@@ -3,8 +3,7 @@
  * The search goes backwards from both facts along program order and messages, following Lamport's happened-before
  * relation.
  */
-import { effectOf, eventOf, type HandlerEvent, type Ref, sentOf, type TraceEvent } from '#engine';
-import { firstsAmong, firstsOfKind, kindOf, lastNewEvents } from './repeats.ts';
+import { eventOf, type Ref, sentOf, type TraceEvent } from '#engine';
 
 /**
  * Events left out of a diagram. We still need them, because their consequences are visible: which nodes are down, and
@@ -13,8 +12,6 @@ import { firstsAmong, firstsOfKind, kindOf, lastNewEvents } from './repeats.ts';
 export interface Hidden {
   readonly kind: 'hidden';
   readonly events: readonly TraceEvent[];
-  /** Each of them is of the same kind as an event that is shown above. */
-  readonly repeats?: boolean;
 }
 export type Shown = TraceEvent | Hidden;
 
@@ -29,66 +26,20 @@ const faultDistance = 4;
  * far behind its send.
  */
 const lostDistance = 2;
-/**
- * When a liveness property is violated, the last events are mostly cycles in which nothing changes, so they rank this
- * many steps further away. Each node's last change is at most `changeDistance` away.
- */
-const idleDistance = 8;
-const changeDistance = 3;
-/** The maximum number of nodes whose last changes are promoted. There may be hundreds of nodes. */
-const changesMax = 6;
-
-/** If a run is longer than this and ends with something missing, only one event of each kind is shown. */
-const LONG = 40;
-
-/** The share of the events shown that may go to the consequences of a request. */
-const followedShare = 2 / 3;
 
 /** Keeps about `max` events, in order, and collapses the others in place. A short run is shown in full. */
 export function excerpt(events: readonly TraceEvent[], facts: readonly Ref[], max: number): Shown[] {
   if (events.length <= max) return [...events];
   // The end of an endless run has no causal past to follow, because its messages were sent long before.
   if (facts.length === 0 && events[0]?.n !== 0) return gather(events, new Set([...events.keys()].slice(-max)));
-  const end = isAboutTheEnd(events, facts);
-  const distance = distances(events, facts.map(eventOf), end ? lastChanges(events) : []);
-  if (end) pushIdleAway(events, distance);
+  const distance = distances(events, facts.map(eventOf));
   const ranked = [...distance.entries()]
     .filter(([place]) => !isQuietStart(events[place]))
     .sort((a, b) => a[1] - b[1] || b[0] - a[0])
     .map(([place]) => place);
-  // When an answer is missing at the end, the fate of the request says more than the last events do.
-  const [asked, last] = [Math.min(...facts), Math.max(...facts)].map(eventOf);
-  const followed = end && asked !== last ? consequences(events, asked) : [];
-  // A long wait consists of a few kinds of events that repeat. One of each says as much as all of them.
-  const isLongWait = end && events.length > LONG;
-  const fate = (isLongWait ? firstsAmong(events, followed) : followed).slice(0, Math.floor(max * followedShare));
-  const others = isLongWait ? firstsOfKind(events).filter((place) => !isQuietStart(events[place])) : ranked;
   const printed = printing(events, ranked).slice(0, Math.ceil(max / 3));
-  // A rule may also cite only where the wait began.
-  const isStuck = facts.length > 0 && (events.at(-1)?.n ?? 0) - (last ?? 0) > LONG;
-  const progress = isStuck ? lastNewEvents(events).slice(0, Math.floor(max / 3)) : [];
-  const kept = new Set([...ranked.slice(0, 2), ...printed, ...progress, ...fate, ...others]);
+  const kept = new Set([...ranked.slice(0, 2), ...printed, ...ranked]);
   return gather(events, new Set([...kept].slice(0, max)));
-}
-
-/** The indexes of an event and of everything it triggered through messages and timers, in run order. */
-function consequences(events: readonly TraceEvent[], first: number | undefined): number[] {
-  const numbers = new Set([first]);
-  const timers = new Set<string>();
-  return events.flatMap((event, place) => {
-    const sent = sentOf(event);
-    const isTimed =
-      event.kind === 'handler' && event.cause.kind === 'timer' && timers.has(`${event.node} ${event.cause.name}`);
-    const follows = event.n === first || isTimed || (sent !== undefined && numbers.has(eventOf(sent)));
-    if (event.kind === 'handler')
-      for (const effect of event.effects) {
-        if (effect.kind !== 'set-timer') continue;
-        if (follows) timers.add(`${event.node} ${effect.name}`);
-        else timers.delete(`${event.node} ${effect.name}`);
-      }
-    if (follows) numbers.add(event.n);
-    return follows ? [place] : [];
-  });
 }
 
 /** Keeps exactly the events with these numbers, and collapses the others in place. */
@@ -114,21 +65,17 @@ export function* eachEvent(shown: readonly Shown[]): Generator<TraceEvent> {
   }
 }
 
-/** Maps an index in `events` to the number of steps back from the nearest fact or change. */
-function distances(
-  events: readonly TraceEvent[],
-  facts: readonly number[],
-  changes: readonly number[],
-): Map<number, number> {
+/** Maps an index in `events` to the number of steps back from the nearest fact. */
+function distances(events: readonly TraceEvent[], facts: readonly number[]): Map<number, number> {
   const placeOf = new Map(events.map((event, place) => [event.n, place]));
   const before = programOrder(events);
   const known = facts.flatMap((n) => placeOf.get(n) ?? []);
   const roots = known.length > 0 ? known : [events.length - 1];
   const distance = new Map<number, number>();
   let front = roots;
-  for (let steps = 0; front.length > 0 || steps <= changeDistance; steps++) {
+  for (let steps = 0; front.length > 0; steps++) {
     const next: number[] = [];
-    for (const place of steps === changeDistance ? [...front, ...changes] : front) {
+    for (const place of front) {
       const event = events[place];
       if (event === undefined || distance.has(place)) continue;
       distance.set(place, steps);
@@ -151,39 +98,6 @@ function distances(
   return distance;
 }
 
-/**
- * Whether the later fact is the run's last event itself rather than one of its effects, which means that something is
- * missing at the end.
- */
-function isAboutTheEnd(events: readonly TraceEvent[], facts: readonly Ref[]): boolean {
-  const last = Math.max(...facts);
-  return eventOf(last) === events.at(-1)?.n && effectOf(last) === 0;
-}
-
-/** The index of each node's last change, limited to the most recent ones. */
-function lastChanges(events: readonly TraceEvent[]): readonly number[] {
-  const places = new Map<string, number>();
-  for (const [place, event] of events.entries())
-    if (event.kind === 'handler' && changesNode(event)) places.set(event.node, place);
-  return [...places.values()].sort((a, b) => b - a).slice(0, changesMax);
-}
-
-function pushIdleAway(events: readonly TraceEvent[], distance: Map<number, number>): void {
-  for (const [place, event] of events.entries()) {
-    const away = distance.get(place) ?? 0;
-    if (away > 0 && isIdle(event)) distance.set(place, away + idleDistance);
-  }
-}
-
-/** A lost message, or a handler that left its node unchanged; it may have sent messages and set timers. */
-const isIdle = (event: TraceEvent): boolean =>
-  event.kind === 'lost' || (event.kind === 'handler' && event.cause.kind !== 'start' && !changesNode(event));
-
-function changesNode({ effects, status, cut, nodeError }: HandlerEvent): boolean {
-  const changes = effects.some(({ kind }) => kind === 'write' || kind === 'put' || kind === 'output');
-  return changes || status !== undefined || cut !== undefined || nodeError !== undefined;
-}
-
 /** A first boot in which the node does nothing. */
 export function isQuietStart(event: TraceEvent | undefined): boolean {
   if (event?.kind !== 'handler' || event.cause.kind !== 'start' || event.cause.boot > 1) return false;
@@ -192,7 +106,7 @@ export function isQuietStart(event: TraceEvent | undefined): boolean {
 }
 
 /** For each line of the program that prints, the index of the event that is closest to the facts, or else the first. */
-function printing(events: readonly TraceEvent[], ranked: readonly number[]): number[] {
+export function printing(events: readonly TraceEvent[], ranked: readonly number[]): number[] {
   const places = new Map<string, number>();
   for (const place of [...ranked, ...events.keys()]) {
     const event = events[place];
@@ -229,16 +143,12 @@ const nodeOf = (event: TraceEvent): string | undefined => ('node' in event ? eve
 
 function gather(events: readonly TraceEvent[], kept: ReadonlySet<number>): Shown[] {
   const shown: Shown[] = [];
-  const kinds = new Set<string>();
   let left: TraceEvent[] = [];
   const flush = () => {
     const [only] = left;
     // "… 1 event not shown …" would take as much space as the event itself.
     if (left.length === 1 && only !== undefined) shown.push(only);
-    else if (left.length > 1) {
-      const repeats = left.every((event) => kinds.has(kindOf(event)));
-      shown.push({ kind: 'hidden', events: left, ...(repeats && { repeats }) } satisfies Hidden);
-    }
+    else if (left.length > 1) shown.push({ kind: 'hidden', events: left });
     left = [];
   };
   for (const [place, event] of events.entries()) {
@@ -248,7 +158,6 @@ function gather(events: readonly TraceEvent[], kept: ReadonlySet<number>): Shown
     }
     flush();
     shown.push(event);
-    kinds.add(kindOf(event));
   }
   flush();
   return shown;

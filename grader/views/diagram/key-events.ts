@@ -3,7 +3,7 @@ import { isFault } from '#engine';
 import type { Counterexample } from '#grading';
 import { excerpt } from './excerpt.ts';
 
-export type DrawnRun = Pick<Counterexample, 'events' | 'facts' | 'nodes' | 'played' | 'needed'>;
+export type DrawnRun = Pick<Counterexample, 'events' | 'facts' | 'nodes' | 'played' | 'needed' | 'wait'>;
 
 export interface KeyEvents {
   readonly numbers: ReadonlySet<number>;

@@ -1,73 +1,63 @@
-/** Sorts events into kinds, to find out which events of a long run only repeat earlier ones. */
-import { type Cause, type TraceEffect, type TraceEvent, typeOf } from '#engine';
+/** Finds what a run keeps doing until its end, and one round of it. */
+import type { NodeId } from '#contract';
+import { groupBy } from '#engine';
+import { distinct, type Step, senderOf } from './kinds.ts';
 
-/**
- * What happens in an event, without its node and its values: "deliver appendEntries: send appendReply". Five followers
- * that answer the same heartbeat do the same thing.
- */
-export function kindOf(event: TraceEvent): string {
-  if (event.kind === 'lost') return `lost ${typeOf(event.message)}`;
-  if (event.kind !== 'handler') return event.kind;
-  return `${causeKind(event.cause)}: ${[...new Set(event.effects.flatMap(effectKind))].sort().join(', ')}`;
-}
+/** Something has to happen this often to count as repeating. */
+const TIMES_MIN = 3;
+/** It has stopped if the run goes on without it for this many of its longest gaps, which allows for backoff. */
+const GAPS_MAX = 2.5;
 
-function causeKind(cause: Cause): string {
-  if (cause.kind === 'deliver') return `deliver ${typeOf(cause.message)}`;
-  if (cause.kind === 'request') return `request ${typeOf(cause.request)}`;
-  return cause.kind === 'timer' ? `timer ${cause.name.replace(/\d+/g, '')}` : 'start';
-}
-
-/** Timers accompany the effects that matter. */
-function effectKind(effect: TraceEffect): string[] {
-  if (effect.kind === 'send') return [`send ${typeOf(effect.message)}`];
-  if (effect.kind === 'output') return [`output ${typeOf(effect.value)}`];
-  return effect.kind === 'write' || effect.kind === 'put' ? [effect.kind] : [];
-}
-
-/** After one of these, the same kind of event may mean something new. */
-const isTurningPoint = (event: TraceEvent | undefined): boolean =>
-  ['crash', 'partition', 'heal', 'healed', 'pause', 'resume'].includes(event?.kind ?? '');
-
-/**
- * The indexes of the first event of each kind, counted afresh after the last fault. Those come first,
- * because they show where the program is stuck. Then come the faults, and what was new before them.
- */
-export function firstsOfKind(events: readonly TraceEvent[]): number[] {
-  const places = [...events.keys()];
-  const faults = places.filter((place) => isTurningPoint(events[place]));
-  const start = faults.at(-1) ?? -1;
-  const others = places.filter((place) => !isTurningPoint(events[place]));
-  const firsts = firstsAmong(events, [...others.filter((it) => it > start), ...others.filter((it) => it < start)]);
-  const latestFirst = firsts.sort((a, b) => b - a);
-  return [
-    ...latestFirst.filter((it) => it > start),
-    ...faults.slice(-faultsMax).reverse(),
-    ...latestFirst.filter((it) => it < start),
-  ];
-}
-
-/** Keeps only the index of the first event of each kind in the list. */
-export function firstsAmong(events: readonly TraceEvent[], places: readonly number[]): number[] {
-  const seen = new Set<string>();
-  return places.filter((place) => {
-    const event = events[place];
-    return event !== undefined && !seen.has(kindOf(event)) && seen.add(kindOf(event));
+/** The steps whose kind keeps occurring at their node until the time `end`, in µs. */
+export function repeating(steps: readonly Step[], end: number): Step[] {
+  const groups = [...groupBy(steps, ({ localKind }) => localKind).values()].filter((group) => {
+    const times = group.slice(-2 * TIMES_MIN).map(({ event }) => event.at);
+    const gaps = times.map((time, i) => time - (times[i - 1] ?? time));
+    return times.length >= TIMES_MIN && end - Math.max(...times) <= GAPS_MAX * Math.max(...gaps);
   });
+  return groups.flat().sort((a, b) => a.n - b.n);
+}
+
+/** The step, the one that sent its message, and so on back to a timer or a request, or until they repeat. */
+function chainOf(last: Step, among: ReadonlySet<Step>): Step[] {
+  const chain = new Map<string, Step>();
+  for (let step: Step | undefined = last; step && among.has(step) && !chain.has(step.localKind); step = step.parent)
+    chain.set(step.localKind, step);
+  return [...chain.values()];
 }
 
 /**
- * The indexes of the last few handlers before the run starts to repeat itself, latest first. Numbers are ignored,
- * because a program that is stuck may still count its attempts.
+ * One late step of each kind among `repeats`, with the steps that led to it: about `max`. What involves more of the
+ * `stuck` groups of nodes comes first, and then whatever began last, because heartbeats were there all along.
  */
-export function lastNewEvents(events: readonly TraceEvent[]): number[] {
-  const firsts = new Map<string, number>();
-  for (const [place, event] of events.entries()) {
-    if (event.kind !== 'handler') continue;
-    const content = JSON.stringify([event.cause, kindOf(event)]).replace(/[\d.]+/g, '');
-    if (!firsts.has(content)) firsts.set(content, place);
-  }
-  return [...firsts.values()].slice(-newEventsMax).reverse();
-}
+export function roundOf(
+  repeats: readonly Step[],
+  all: readonly Step[],
+  stuck: readonly (readonly NodeId[])[],
+  max: number,
+): Step[] {
+  const among = new Set(repeats);
+  const began = new Map(distinct(all, ({ kind }) => kind).map(({ kind, n }) => [kind, n]));
+  const nearnessOf = (chain: readonly Step[]) =>
+    stuck.filter((nodes) => chain.some(({ node, event }) => nodes.some((it) => it === node || it === senderOf(event))))
+      .length;
+  const options = [...groupBy(repeats, ({ localKind }) => localKind).values()].map((group) => {
+    const chains = group
+      .slice(-TIMES_MIN)
+      .reverse()
+      .map((step) => chainOf(step, among));
+    const [latest = []] = chains;
+    const newest = Math.max(...latest.map(({ kind }) => began.get(kind) ?? 0));
+    return { chains, kind: latest[0]?.kind, nearness: nearnessOf(latest), newest, length: latest.length };
+  });
+  options.sort((a, b) => b.nearness - a.nearness || b.newest - a.newest || b.length - a.length);
 
-const newEventsMax = 3;
-const faultsMax = 4;
+  const round: Step[] = [];
+  for (const { chains, kind } of options) {
+    if (round.some((step) => step.kind === kind)) continue;
+    const additions = chains.map((chain) => chain.filter((step) => !round.includes(step)));
+    const [fewest = []] = additions.sort((a, b) => a.length - b.length);
+    if (round.length === 0 || round.length + fewest.length <= max) round.push(...fewest.slice(0, 2 * max));
+  }
+  return round.sort((a, b) => a.n - b.n);
+}

@@ -4,15 +4,17 @@
  */
 
 import { clientLines, describeNote, isFault, type NodeError, nodeList, quorumLines, timeOf } from '#engine';
-import type { Counterexample, Failure, GradeReport, TestResult, Verdict } from '#grading';
+import type { Counterexample, Failure, GradeReport, TestResult, Verdict, Wait } from '#grading';
 import { diagram } from '../diagram/diagram.ts';
 import { only, type Shown } from '../diagram/excerpt.ts';
 import { type DrawnRun, type KeyEvents, keyEvents } from '../diagram/key-events.ts';
+import { waitEvents } from '../diagram/wait-events.ts';
 import { pictureLines } from '../picture/lines.ts';
 import { gradeCommand } from './commands.ts';
 import { clip, countRepeats, hang, padEnd } from './layout.ts';
 import { metricWords } from './metrics.ts';
-import { count, plural, type Style } from './style.ts';
+import { count, plural, type Style, shown } from './style.ts';
+import { endRows, waitCaptions, waitWords } from './wait-words.ts';
 
 /** A view of a test that takes its verdict from one of its failures. */
 export type FailedTest = TestResult & { readonly failure: string; readonly counterexample: Counterexample };
@@ -75,6 +77,7 @@ export function claimLines(
   const say = (label: string, text: string) => lines.push(...labelled(label, text, style));
   if (counterexample.rule !== null) say('Rule', ruleWords(counterexample.rule, counterexample.source));
   lines.push(...labelled(labelOf(verdict, counterexample), counterexample.because, style, verdict));
+  if (counterexample.wait !== undefined) say('Waiting', waitWords(counterexample, counterexample.wait));
   if (engineNote !== undefined && counterexample.property === null) say('Node.js says', engineNote);
   if (counterexample.where !== null)
     say('Where', `${folder === '' ? '' : `${folder}/`}${counterexample.where.file}:${counterexample.where.line}`);
@@ -118,11 +121,36 @@ export function stateLines({ pictures }: Pick<Counterexample, 'pictures'>, { wid
 
 /** The diagram of a counterexample, below a caption if it leaves out events. However long it is, nothing is cut. */
 export function runLines(run: DrawnRun, style: Style): string[] {
+  if (run.wait !== undefined) return waitLines(run, run.wait, style);
   const key = keyEvents(run);
   const caption = captionOf(key, run);
   return [
-    ...(caption === undefined ? [] : hang('  ', caption, style.width).map((line) => style.ink.dim(line))),
+    ...(caption === undefined ? [] : captionLines(caption, style)),
     ...diagramLines(only(run.events, key.numbers), run, style),
+  ];
+}
+
+const captionLines = (caption: string, { width, ink }: Style): string[] =>
+  hang('  ', caption, width).map((line) => ink.dim(line));
+
+/** How the run got stuck, one round of what it does from then on, and its final state. */
+function waitLines(run: DrawnRun, wait: Wait, style: Style): string[] {
+  const { history, round } = waitEvents(run, wait);
+  const share = `${count(history.size)} of ${plural(run.events.length, 'event')}`;
+  const undrawn = run.events.filter((event) => isFault(event) && !history.has(event.n) && !round.has(event.n));
+  const more = undrawn.length === 0 ? '' : `; the faults up to #${undrawn.at(-1)?.n} are left out`;
+  const drawn = (caption: string, numbers: ReadonlySet<number>) =>
+    numbers.size === 0
+      ? []
+      : [...captionLines(caption, style), ...diagramLines(only(run.events, numbers), run, style), ''];
+  const end = shown(endRows(run, wait), style.unicode).flatMap(({ term, sentences }) =>
+    sentences.flatMap((text, i) => labelled(i === 0 ? term : '', text, style)),
+  );
+  return [
+    ...drawn(`${waitCaptions.history} (${share}${more}):`, history),
+    ...drawn(`${waitCaptions.round}:`, round),
+    ...captionLines(`${waitCaptions.end}:`, style),
+    ...end,
   ];
 }
 

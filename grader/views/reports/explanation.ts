@@ -2,6 +2,7 @@
 import type { Counterexample, Verdict } from '#grading';
 import { labelOf, ruleWords } from './counterexample.ts';
 import { verdictOf } from './text.ts';
+import { waitWords } from './wait-words.ts';
 
 export interface ExplanationRow {
   readonly term: string;
@@ -15,12 +16,13 @@ export function explanationOf(
   counterexample: Counterexample,
   { verdict, folder }: { readonly verdict?: Verdict | undefined; readonly folder?: string },
 ): ExplanationRow[] {
-  const { rule, source, because, where, facts, cause, spec, lecture } = counterexample;
+  const { rule, source, because, where, facts, cause, spec, lecture, wait } = counterexample;
   const marks = [...new Set(facts.map(({ event }) => event))];
   const row = (term: string, text: string | null | undefined) => (text ? [{ term, text }] : []);
   return [
     ...row('Rule', rule && ruleWords(rule, source)),
     ...row(labelOf(verdict ?? verdictOf(counterexample), counterexample), because),
+    ...row('Waiting', wait && waitWords(counterexample, wait)),
     ...row('Where', where && `${folder ? `${folder}/` : ''}${where.file}:${where.line}`),
     ...facts.map(({ event, text }) => ({ term: '①②'.charAt(marks.indexOf(event)), text, event })),
     ...row('Likely cause', cause),

@@ -5,6 +5,7 @@
 
 import type { Counterexample, Failure, GradeReport, OpenedRun, PartResult, PropertyResult, Verdict } from '#grading';
 import { excerpt } from '../diagram/excerpt.ts';
+import { waitEvents } from '../diagram/wait-events.ts';
 import { pictureSvg } from '../picture/svg.ts';
 import { escaped, pageOf, runPage, spaceTimeOf, svgOf } from '../viewer/index.ts';
 import { failureCommand, programName, quoted, shortLab, transcriptPath } from './commands.ts';
@@ -19,6 +20,7 @@ import { plainPage, plural, shown, standingOf, styleOf, verdictWords } from './s
 import { type ReportTextOptions, requestSentences, scoreWords } from './text.ts';
 import { type TopicOptions, topicLines, topicsOf } from './topics.ts';
 import { isUnstarted } from './unstarted.ts';
+import { endRows, waitCaptions } from './wait-words.ts';
 
 /** The context of a counterexample, taken from a report or from the header of a transcript. */
 export interface RunContext {
@@ -33,6 +35,9 @@ export interface RunContext {
 const row = (term: string, text: string | false | null | undefined): string =>
   text ? `<dt>${term}</dt><dd>${escaped(text)}</dd>\n` : '';
 
+const eventButton = (event: number, label: string): string =>
+  `<button type="button" data-event="${event}" title="Go to this event">${label}</button>`;
+
 /** Few monospaced fonts have circled digits, and a wider one would shift its line of a diagram. */
 export const preOf = (text: string): string =>
   text === '' ? '' : `<pre tabindex="0">${escaped(text).replace(/[①②]/g, '<span class="narrow">$&</span>')}</pre>`;
@@ -42,18 +47,18 @@ export function renderCounterexamplePage(given: Counterexample, around: RunConte
   const [counterexample, context] = shown([given, around] as const, true);
   const marks = [...new Set(counterexample.facts.map(({ event }) => event))];
   const explanation = explanationOf(counterexample, context).map(({ term, text, event }) =>
-    row(
-      event === undefined
-        ? term
-        : `<button type="button" data-event="${event}" title="Go to this event">${term}</button>`,
-      text,
-    ),
+    row(event === undefined ? term : eventButton(event, term), text),
   );
   const last = counterexample.events.at(-1);
-  const isCutShort = last?.kind === 'handler' && last.status === undefined && marks.includes(last.n);
+  const isCutShort =
+    counterexample.wait === undefined &&
+    last?.kind === 'handler' &&
+    last.status === undefined &&
+    marks.includes(last.n);
   const rows = [
     row('Test', context.test),
     ...explanation,
+    ...waitRows(counterexample),
     row('Run', context.run),
     row(
       'End',
@@ -65,6 +70,23 @@ export function renderCounterexamplePage(given: Counterexample, around: RunConte
   ];
   const drawing = preOf(drawingLines(counterexample, styleOf(plainPage)).join('\n'));
   return runPage(context.title, `<dl>${rows.join('')}</dl>${drawing}`, { ...counterexample, marks });
+}
+
+/** A button for each event that a terminal would draw, and the final state. */
+function waitRows(counterexample: Counterexample): string[] {
+  const { wait } = counterexample;
+  if (wait === undefined) return [];
+  const { history, round } = waitEvents(counterexample, wait);
+  const buttonsRow = (term: string, numbers: ReadonlySet<number>) => {
+    const buttons = [...numbers].sort((a, b) => a - b).map((n) => eventButton(n, `#${n}`));
+    return buttons.length === 0 ? '' : `<dt>${term}</dt><dd>${buttons.join(' ')}</dd>\n`;
+  };
+  const end = endRows(counterexample, wait).map(({ term, sentences }) => escaped(`${term}: ${sentences.join(' ')}`));
+  return [
+    buttonsRow('Key events', history),
+    buttonsRow('Repeats', round),
+    `<dt>At the end</dt><dd>${end.join('<br>')}</dd>\n`,
+  ];
 }
 
 /** The run must have events. */
@@ -82,17 +104,23 @@ const FIGURE_ROWS = 16;
  */
 export function counterexampleFigures(given: Counterexample, rows = FIGURE_ROWS): string {
   const counterexample = shown(given, true);
-  const { nodes, events, facts, pictures } = counterexample;
+  const { nodes, events, facts, pictures, wait } = counterexample;
   const figure = (svg: string, caption: string) =>
     `<figure tabindex="0" style="--width:${/ width="([\d.]+)"/.exec(svg)?.[1]}">${svg}` +
     `<figcaption>${caption}</figcaption></figure>`;
   const refs = facts.map(({ ref }) => ref);
-  const kept = new Set(excerpt(events, refs, rows).flatMap((it) => (it.kind === 'hidden' ? [] : it.n)));
+  const waiting = wait && waitEvents(counterexample, wait);
+  const kept = new Set(
+    waiting
+      ? [...waiting.history, ...waiting.round]
+      : excerpt(events, refs, rows).flatMap((it) => (it.kind === 'hidden' ? [] : it.n)),
+  );
   const marks = [...new Set(facts.map(({ event }) => event))];
   const run = spaceTimeOf({ nodes, events, marks, shown: kept.size < events.length ? kept : undefined });
   const alt = `Space-time diagram. ${run.rows.map(({ lines }) => lines.join(', ')).join('. ')}.`;
   const captions = [
     ...facts.map(({ event, text }) => `${'①②'.charAt(marks.indexOf(event))} ${escaped(text)}`),
+    ...(waiting?.round.size ? [`${waitCaptions.round}: #${[...waiting.round].join(', #')}.`] : []),
     ...(kept.size < events.length ? [`The diagram shows ${kept.size} of ${events.length} events.`] : []),
   ];
   const last = pictures?.at(-1);

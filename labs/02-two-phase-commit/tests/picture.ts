@@ -45,9 +45,10 @@ const looks: { readonly [state: string]: Pick<Box, 'colour' | 'isTentative'> } =
 
 function bank(nodes: readonly Process[]): Picture {
   const begun = nodes.flatMap(({ requests }) => requests.filter(({ request }) => request.type === 'begin'));
-  const open = nodes.flatMap(inDoubt);
+  const holders = nodes.flatMap(({ status }) => Object.values(status?.locks ?? {}));
+  const open = [...nodes.flatMap(inDoubt), ...holders];
   const all = begun.map(({ request }) => request.tx);
-  // A transaction that is still in doubt matters more than the ones that began after it.
+  // A transaction that is still in doubt, or holds a lock, matters more than the ones that began after it.
   const chosen = last([...all, ...open], TRANSACTIONS_MAX);
   const shown = all.filter((tx) => chosen.includes(tx));
   const accounts = nodes.map(accountsOf);
@@ -82,9 +83,10 @@ function accountsOf({ status }: Process): Box[] {
   return names.map((name, column) => {
     const text = `${name}: ${own(balances, name) ?? '?'}`;
     const holder = own(locks, name);
+    // A narrow picture leaves out details, and a lock that was never released must stay visible.
     return holder === undefined
       ? { column, text, detail: 'free' }
-      : { column, text, detail: `lock: ${holder}`, colour: 1 };
+      : { column, text: `${text}, locked by ${holder}`, colour: 1 };
   });
 }
 

@@ -1,5 +1,5 @@
 /** The pictures of state: a timeline of tasks, the replicas of a chunk, and the layers of a tablet. */
-import { type Box, type DrawPicture, type NodeView, type Picture, type PictureRow, times } from '#course';
+import { type Box, type DrawPicture, type NodeView, type Picture, type PictureRow, times, toMicros } from '#course';
 import type { Entry, FileRecord, Manifest } from '../messages.ts';
 import { applyChange, type Files, isChange } from './rules/files.ts';
 import type { GfsTypes, JobTypes, TabletTypes } from './rules/protocols.ts';
@@ -31,9 +31,13 @@ function executionsOf({ outputs, requests, sent, boot: current, isUp }: NodeView
   });
 }
 
+/** When the last message was sent or received, in µs. */
+const nowIn = (nodes: readonly (NodeView<JobTypes> | NodeView<GfsTypes>)[]): number =>
+  Math.max(...nodes.map(({ sent, received }) => Math.max(sent.at(-1)?.at ?? 0, received.at(-1)?.at ?? 0)));
+
 function timeline(nodes: readonly NodeView<JobTypes>[]): Picture {
   const { period = 1, output = '' } = nodes.find(({ role }) => role === 'worker')?.options ?? {};
-  const now = Math.max(...nodes.map(({ sent, received }) => Math.max(sent.at(-1)?.at ?? 0, received.at(-1)?.at ?? 0)));
+  const now = nowIn(nodes);
   const periodOf = (at: number) => Math.floor(at / 1000 / period);
   const lastWork = Math.max(0, ...nodes.flatMap((it) => executionsOf(it, now).map(({ end }) => periodOf(end))));
   const first = Math.max(0, lastWork - PERIODS + 1);
@@ -64,17 +68,20 @@ function timeline(nodes: readonly NodeView<JobTypes>[]): Picture {
 
 function replicas(nodes: readonly NodeView<GfsTypes>[]): Picture {
   const leases = nodes.flatMap(({ sent }) =>
-    sent.flatMap(({ to, message }) => ('secondaries' in message ? { to, ...message } : [])),
+    sent.flatMap(({ to, at, message }) => ('secondaries' in message ? { to, at, ...message } : [])),
   );
   const lease = leases.at(-1);
+  const now = nowIn(nodes);
   const acknowledged = nodes.flatMap(({ outputs }) => outputs.flatMap(({ value }) => ('offset' in value ? value : [])));
   const length = Math.max(1, ...nodes.map(({ status }) => status?.records.length ?? 0));
   const first = Math.max(0, length - OFFSETS);
-  const rows = nodes.map(({ node, status }): PictureRow => {
+  const rows = nodes.map(({ node, status, options, isUp }): PictureRow => {
     if (status === null) return { node, summary: '', boxes: [] };
     const { version, records } = status;
-    const isPrimary = lease?.to === node && lease.version === version;
-    const state = isPrimary ? ', primary' : version < (lease?.version ?? 0) ? ', stale' : '';
+    const wasLeased = lease?.to === node && lease.version === version;
+    const isPrimary = wasLeased && isUp && now - lease.at <= toMicros(options.lease);
+    const role = isPrimary ? ', primary' : ', former primary';
+    const state = wasLeased ? role : version < (lease?.version ?? 0) ? ', stale' : '';
     const boxes = records.slice(first).map((record, column): Box => {
       const isAcknowledged = acknowledged.some((it) => it.id === record?.id && it.offset === first + column);
       const look = isAcknowledged ? ({ colour: 'good' } as const) : { isTentative: true };

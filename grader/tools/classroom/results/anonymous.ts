@@ -133,10 +133,26 @@ export function anonymous(given: Counterexample, vocabulary: Vocabulary): Counte
     const event = events.find(({ n }) => n === fact.event);
     return event === undefined ? [] : { ...fact, text: describeFact(event, effectOf(fact.ref)) };
   });
+  const wait = given.wait && {
+    ...given.wait,
+    timers: given.wait.timers.map((timer) => ({ ...timer, name: pseudonyms.inData(timer.name) })),
+    duty: pseudonyms.inTexts(given.wait.duty),
+  };
   const texts = pseudonyms.inTexts({ because, ...(drawing && { drawing }), ...(pictures && { pictures }) });
   // Times and the positions of effects are large numbers too, but the simulator chooses them.
   const data = JSON.stringify([events, texts], (key, it) => (key === 'at' || key === 'sent' ? undefined : it));
   if (data.match(/\d{5,}/g)?.some((number) => vocabulary.people.has(number))) return undefined;
   const lesson = { property, rule, source, cause, lecture, ...(spec && { spec }) };
-  return { ...lesson, ...texts, nodes, events, facts, where: null, seed: null, shrunk: null, transcript: null };
+  return {
+    ...lesson,
+    ...texts,
+    ...(wait && { wait }),
+    nodes,
+    events,
+    facts,
+    where: null,
+    seed: null,
+    shrunk: null,
+    transcript: null,
+  };
 }

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { anyRun } from '#dev/arbitrary-run';
-import { Run, send, store } from '#dev/run-builder';
+import { Run, send } from '#dev/run-builder';
 import { describeFact, refOf } from '#engine';
 import { diagram } from '../../diagram/diagram.ts';
 import { eachEvent, excerpt, type Shown } from '../../diagram/excerpt.ts';
@@ -78,47 +78,6 @@ test('the last crash and restart of every node are shown, because no causal path
   expect(sketch(excerpt(run.events, [refOf(last, 0)], 7))).toBe('(6) 6 7 (16) 24 25 26 27 28');
 });
 
-/**
- * 0, 1 start; 2 a stores; 3, 4 a and b in turn, eight times; with `change` b stores at 7; at the end a is asked: 19.
- */
-function idleCycles(change: boolean) {
-  const run = new Run();
-  run.start('a', 'b');
-  run.ask('a', 'set', [store('x', 1)]);
-  for (let i = 0; i < 8; i++) {
-    const asked = run.ask('a', 'cycle', [send('b', 'sum')]);
-    run.deliver(asked, 'b', change && i === 2 ? [store('x', 1)] : []);
-  }
-  const last = run.ask('a', 'get', [store('seen', 1)]);
-  return { run, last };
-}
-
-test('when something is missing at the end, events that changed something come before idle cycles', () => {
-  const { run, last } = idleCycles(false);
-  expect(sketch(excerpt(run.events, [refOf(last, 0)], 4))).toBe('(2) 2 (12) 15 16 17 18 19');
-  expect(sketch(excerpt(run.events, [refOf(last, 1)], 4))).toBe('(13) 13 14 15 16 17 18 19');
-});
-
-test('and so does the last change of every other node, with what led to it', () => {
-  const { run, last } = idleCycles(true);
-  expect(sketch(excerpt(run.events, [refOf(last, 0)], 3))).toBe('(2) 2 (5) 8 (10) 19');
-});
-
-test('when an answer never came, what became of the request is shown, not what happened last', () => {
-  const run = new Run();
-  run.start('a', 'b');
-  const chat = () => {
-    for (let i = 0; i < 10; i++) run.deliver(run.ask('a', 'other', [send('b', 'chat')]), 'b', [store('x', i)]);
-  };
-  const asked = run.ask('a', 'go', [send('b', 'question')]); // 2
-  chat();
-  run.deliver(asked, 'b', [{ kind: 'set-timer', name: 'later', ms: 5 }]); // 23
-  chat();
-  run.handler('b', { kind: 'timer', name: 'later' }, []); // 44
-  chat();
-  expect(sketch(excerpt(run.events, [refOf(asked, 0), refOf(64, 0)], 5))).toBe('(2) 2 3 4 (18) 23 (20) 44 (19) 64');
-});
-
 test('one event is shown rather than counted', () => {
   const run = new Run();
   run.start('a', 'b');
@@ -137,22 +96,6 @@ test('nothing is lost, nothing moves, and not many more than `max` events are sh
       expect(visible.length).toBeLessThanOrEqual(2 * max + 1); // single events fill the holes between
     }),
   );
-});
-
-test('a long wait is shown as the first event of each kind since the last fault, and a count', () => {
-  const run = new Run();
-  run.start('a', 'b', 'c');
-  const beat = () => {
-    const sent = run.handler('a', { kind: 'timer', name: 'beat' }, [send('b', { type: 'ping' })]);
-    return run.deliver(run.deliver(sent, 'b', [send('a', { type: 'pong' })]), 'a');
-  };
-  for (let i = 0; i < 20; i++) beat();
-  run.add({ kind: 'crash', node: 'c', inHandler: false });
-  const asked = run.ask('a', { type: 'put' }, [store('x', 1)]);
-  for (let i = 0; i < 1000; i++) beat();
-  const shown = excerpt(run.events, [refOf(asked, 0), refOf(beat(), 0)], 24);
-  expect(sketch(shown)).toBe('(63) 63 64 65 66 67 (2999) 3067');
-  expect(diagram(shown, ['a', 'b', 'c']).join('\n')).toMatch(/63 events not shown.*these go on for 2999 more events/s);
 });
 
 test('no field is cut from the events of a violation', () => {

@@ -126,8 +126,8 @@ export function moveUnfinished(
       if (!target.includes(owner) || !statuses.has(owner))
         return {
           because: `${node} still gives slot ${slot} to ${owner}.`,
-          nodes: [node],
-          duty: `give slot ${slot} to its new owner`,
+          nodes: [owner, ...target].filter((it) => statuses.has(it)),
+          duty: `finish moving slot ${slot}`,
         };
       const left = target.includes(node) ? undefined : data.find(([key]) => slotOf(key, slots.length) === slot);
       if (left)

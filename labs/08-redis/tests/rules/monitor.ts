@@ -42,6 +42,10 @@ class RedisMonitor extends PerNode<RedisTypes, RuleId> implements Ending {
     return [new MoveMonitor(node, options, moves, findings), ...server, ...cluster];
   }
 
+  get lastMark(): Ending['lastMark'] {
+    return [...this.shared.moves.marks.values()].at(-1)?.ref;
+  }
+
   get moves(): Ending['moves'] {
     const { shards = [] } = optionsAt(this.context, this.context.nodes[0] ?? '');
     return [...this.shared.moves.targets].map(([slot, shard]) => [slot, shards[shard] ?? []]);

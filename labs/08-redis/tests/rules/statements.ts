@@ -5,6 +5,8 @@ import * as end from './convergence.ts';
 export interface Ending {
   readonly statuses: end.Statuses;
   readonly changes: ReadonlyMap<NodeId, Ref>;
+  /** The setSlot request that last marked a slot. */
+  readonly lastMark: Ref | undefined;
   readonly moves: Parameters<typeof end.moveUnfinished>[1];
 }
 
@@ -21,12 +23,14 @@ const topics = {
 
 type Check = { readonly missing?: (ending: Ending) => Overdue | undefined };
 
-const awaiting = (lackOf: (ending: Ending) => end.Lack | undefined) => (ending: Ending) => {
-  const lack = lackOf(ending);
-  if (lack === undefined) return undefined;
-  const { because, nodes, duty, after = '' } = lack;
-  return new Overdue(because, { nodes, duty, since: ending.changes.get(after) ?? 'last-fault' });
-};
+const awaiting =
+  (lackOf: (ending: Ending) => end.Lack | undefined, sinceOf?: (ending: Ending) => Ref | undefined) =>
+  (ending: Ending) => {
+    const lack = lackOf(ending);
+    if (lack === undefined) return undefined;
+    const { because, nodes, duty, after = '' } = lack;
+    return new Overdue(because, { nodes, duty, since: sinceOf?.(ending) ?? ending.changes.get(after) ?? 'last-fault' });
+  };
 
 export function about<const Text extends object>(
   topic: keyof typeof topics,
@@ -407,7 +411,10 @@ export const statements = {
         { when: ['loss'], text: 'A message is sent only once, and was lost.' },
         { when: ['crash', 'partition', 'pause'], text: 'A master waits for a replica that is flagged FAIL.' },
       ],
-      missing: awaiting(({ statuses, moves }) => end.moveUnfinished(statuses, moves)),
+      missing: awaiting(
+        ({ statuses, moves }) => end.moveUnfinished(statuses, moves),
+        ({ lastMark }) => lastMark,
+      ),
     }),
   },
 } satisfies Record<string, Record<string, MonitoredRule<Ending>>>;

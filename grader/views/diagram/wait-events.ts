@@ -1,0 +1,248 @@
+/**
+ * Chooses the events to draw when something did not happen. Delta debugging cannot do that, because a correct program
+ * hangs too once events are left out. So each function here answers one question that a person would ask of the run.
+ */
+import type { NodeId } from '#contract';
+import { eventOf, groupBy, isFault, refOf, sentOf, type TraceEffect, type TraceEvent } from '#engine';
+import type { Counterexample, Wait } from '#grading';
+import { printing } from './excerpt.ts';
+import { distinct, effectsOf, type Step, shapeOf, stepsOf, timerKind } from './kinds.ts';
+import { repeating, roundOf } from './repeats.ts';
+
+export type WaitingRun = Pick<Counterexample, 'events' | 'facts' | 'nodes' | 'played'>;
+
+/** Numbers of events. No event is in both sets. */
+export interface WaitEvents {
+  /** How the run got stuck. */
+  readonly history: ReadonlySet<number>;
+  /** One round of what it does from then on. Empty if nothing repeats, or if the whole run is drawn. */
+  readonly round: ReadonlySet<number>;
+}
+
+const eventsMax = {
+  /** A run with no more events than this is drawn whole. */
+  whole: 30,
+  /** For each question, for the round, and for all of those together. */
+  answer: 7,
+  round: 10,
+  chosen: 28,
+  /** These come on top. */
+  faults: 40,
+  printing: 8,
+  /** If shrinking has left so few dropped or duplicated messages, each of them probably matters. */
+  disturbed: 5,
+};
+
+export function waitEvents(run: WaitingRun, wait: Wait): WaitEvents {
+  const { events, facts, played = [] } = run;
+  const steps = stepsOf(events, played);
+  const faults = events.filter(isFault).slice(-eventsMax.faults);
+  const history = new Set([...facts.map(({ event }) => event), ...numbersOf(faults)]);
+  const { cycleFrom } = wait;
+  // A model check finds a shortest path, and knows exactly what repeats.
+  if (steps.length <= eventsMax.whole || cycleFrom !== undefined) {
+    const all = [...history, ...numbersOf(steps), ...numbersOf(events.filter(({ kind }) => kind !== 'handler'))];
+    const repeats = (n: number) => cycleFrom !== undefined && n >= cycleFrom;
+    return { history: new Set(all.filter((n) => !repeats(n))), round: new Set(all.filter(repeats)) };
+  }
+
+  const stuck = stuckNodes(run, wait);
+  const since = wait.since ?? -1;
+  const calmFrom = Math.max(since, faults.at(-1)?.n ?? -1);
+  const repeats = repeating(
+    steps.filter(({ n }) => n > calmFrom),
+    wait.endMicros ?? events.at(-1)?.at ?? 0,
+  );
+  const round = roundOf(repeats, steps, [wait.nodes, stuck], eventsMax.round);
+  const news = newsAmong(steps, repeats);
+  // A node that stays down has taken its memory and its timers with it.
+  const down = downAtTheEnd(events);
+  const isUp = ({ node }: Step) => !down.has(node);
+  const answers = [
+    consequences(steps, since),
+    news.filter(isUp),
+    lastOfEachNode(news.filter(isUp), stuck),
+    lastProgress(news, stuck),
+    beforeCrashes(steps, faults),
+    lastLosses(steps),
+    stoppedTimers(steps.filter(isUp), wait),
+    lastAssignments(steps.filter(isUp), stuck, repeats),
+    rarest(steps, news.filter(isUp)),
+    beginningOf(round, steps, news),
+  ].map((list) =>
+    distinct(
+      list.filter((step) => !isBoot(step)),
+      ({ kind }) => kind,
+    ).slice(0, eventsMax.answer),
+  );
+  const disturbed = steps.filter((step) => effectsOf(step).some(isDisturbed));
+  if (disturbed.length <= eventsMax.disturbed) for (const { n } of disturbed) history.add(n);
+  const chosen = inTurns(answers).filter((step) => !history.has(step.n) && !round.includes(step));
+  for (const { n } of chosen.slice(0, eventsMax.chosen - Math.min(round.length, eventsMax.round))) history.add(n);
+  for (const n of printingEvents(events, [...history, ...numbersOf(round)], news)) history.add(n);
+  return { history, round: new Set(numbersOf(round).filter((n) => !history.has(n))) };
+}
+
+/** The nodes that the rule names, and the one at which the wait began. */
+export function stuckNodes({ events }: WaitingRun, { nodes, since }: Wait): NodeId[] {
+  const first = events.find(({ n }) => n === since);
+  return [...new Set([...nodes, ...(first?.kind === 'handler' ? [first.node] : [])])];
+}
+
+const numbersOf = (events: readonly { readonly n: number }[]): number[] => events.map(({ n }) => n);
+
+const isDisturbed = (effect: TraceEffect): boolean =>
+  effect.kind === 'send' && (effect.fate === 'dropped' || effect.copies > 1);
+
+function downAtTheEnd(events: readonly TraceEvent[]): Set<NodeId> {
+  const down = new Set<NodeId>();
+  for (const event of events) {
+    if (event.kind === 'crash') down.add(event.node);
+    if (event.kind === 'handler') down.delete(event.node);
+  }
+  return down;
+}
+
+const isBoot = ({ event }: Step): boolean => event.kind === 'handler' && event.cause.kind === 'start';
+
+/** The first step of each list, then the second of each, and so on, without duplicates. */
+function inTurns(lists: readonly (readonly Step[])[]): Step[] {
+  const ranked = lists.flatMap((list) => list.map((step, rank) => ({ step, rank })));
+  return [...new Set(ranked.sort((a, b) => a.rank - b.rank).map(({ step }) => step))];
+}
+
+/** What became of the request? The steps that event `first` led to, through messages and timers. */
+function consequences(steps: readonly Step[], first: number): Step[] {
+  const followed = new Set([first]);
+  const timers = new Set<string>();
+  for (const step of steps) {
+    const { n, node, event } = step;
+    const isTimed =
+      event.kind === 'handler' && event.cause.kind === 'timer' && timers.has(`${node} ${event.cause.name}`);
+    const sent = sentOf(event);
+    if (n === first || isTimed || (sent !== undefined && followed.has(eventOf(sent)))) followed.add(n);
+    for (const effect of effectsOf(step)) {
+      if (effect.kind !== 'set-timer') continue;
+      if (followed.has(n)) timers.add(`${node} ${effect.name}`);
+      else timers.delete(`${node} ${effect.name}`);
+    }
+  }
+  return steps.filter(({ n }) => n !== first && followed.has(n));
+}
+
+const stores = (step: Step): boolean => effectsOf(step).some(({ kind }) => kind === 'write' || kind === 'put');
+
+const isProgress = (step: Step): boolean =>
+  step.changed.length > 0 || stores(step) || effectsOf(step).some(({ kind }) => kind === 'output');
+
+const stuckFirst = (steps: readonly Step[], stuck: readonly NodeId[]): Step[] =>
+  steps.toSorted((a, b) => Number(stuck.includes(b.node)) - Number(stuck.includes(a.node)));
+
+/** A step that leaves no trace is routine if its node takes it this often, even if it stops before the end. */
+const ROUTINE_TIMES = 3;
+
+/** What happened last, apart from routine? Latest first. */
+function newsAmong(steps: readonly Step[], repeats: readonly Step[]): Step[] {
+  const repeated = new Set(repeats.map(({ kind }) => kind));
+  const alike = groupBy(steps, ({ localKind }) => localKind);
+  const isRoutine = (step: Step) =>
+    repeated.has(step.kind) || (!isProgress(step) && (alike.get(step.localKind)?.length ?? 0) >= ROUTINE_TIMES);
+  return steps.filter((step) => step.event.kind === 'handler' && !isRoutine(step)).reverse();
+}
+
+/** Where did each node stop? Its last two pieces of news, which are often a call and the reply that it ignored. */
+function lastOfEachNode(news: readonly Step[], stuck: readonly NodeId[]): Step[] {
+  const byNode = groupBy(stuckFirst(news, stuck), ({ node }) => node);
+  return inTurns([...byNode.values()].map((own) => own.slice(0, 2)));
+}
+
+/** How far did each node get, and what did it store last? */
+function lastProgress(news: readonly Step[], stuck: readonly NodeId[]): Step[] {
+  const lasts = [isProgress, stores].flatMap((test) => distinct(news.filter(test), ({ node }) => node));
+  return stuckFirst(lasts, stuck);
+}
+
+/** What was a node doing when it crashed? The handler that the crash cut short, or else its last progress. */
+function beforeCrashes(steps: readonly Step[], faults: readonly TraceEvent[]): Step[] {
+  return faults.toReversed().flatMap((fault) => {
+    if (fault.kind !== 'crash') return [];
+    const own = steps.filter(({ n, node, event }) => n < fault.n && node === fault.node && event.kind === 'handler');
+    return (fault.inHandler ? own.at(-1) : own.findLast(isProgress)) ?? [];
+  });
+}
+
+/** Which messages were lost for good? The first of those after which none of the same shape got through their link. */
+function lastLosses(steps: readonly Step[]): Step[] {
+  const lost = new Set(steps.flatMap(({ event }) => (event.kind === 'lost' ? event.sent : [])));
+  const losses = new Map<string, Step>();
+  for (const step of steps)
+    for (const [place, effect] of effectsOf(step).entries()) {
+      if (effect.kind !== 'send') continue;
+      const link = `${step.node} ${effect.to} ${shapeOf(effect.message)}`;
+      const isLost = effect.fate === 'dropped' || effect.fate === 'cut' || lost.has(refOf(step.n, place + 1));
+      if (!isLost) losses.delete(link);
+      else if (!losses.has(link)) losses.set(link, step);
+    }
+  return [...losses.values()].sort((a, b) => b.n - a.n);
+}
+
+/** Which timers are no longer set? The step in which each fired for the last time, or was cancelled. */
+function stoppedTimers(steps: readonly Step[], { timers }: Wait): Step[] {
+  const ends = new Map<string, Step>();
+  const running = new Set<string>();
+  for (const step of steps) {
+    const { node, event } = step;
+    const keyOf = (name: string) => `${node} ${timerKind(name)}`;
+    const stop = (name: string) => running.delete(`${node} ${name}`) && ends.set(keyOf(name), step);
+    if (event.kind === 'handler' && event.cause.kind === 'timer') stop(event.cause.name);
+    for (const effect of effectsOf(step)) {
+      if (effect.kind === 'cancel-timer') stop(effect.name);
+      if (effect.kind !== 'set-timer') continue;
+      running.add(`${node} ${effect.name}`);
+      ends.delete(keyOf(effect.name));
+    }
+  }
+  for (const { node, name } of timers) ends.delete(`${node} ${timerKind(name)}`);
+  return [...ends.values()].sort((a, b) => b.n - a.n);
+}
+
+/** Where did the program's fields get their final values? Counters and clocks, which change all the time, have none. */
+function lastAssignments(steps: readonly Step[], stuck: readonly NodeId[], repeats: readonly Step[]): Step[] {
+  // The first of a series may still set a field once and for all.
+  const routine = new Set([...groupBy(repeats, ({ localKind }) => localKind).values()].flatMap((it) => it.slice(1)));
+  const assignments = steps.flatMap((step) => {
+    const changes = (step.event.kind === 'handler' && step.event.changes) || [];
+    return changes.flatMap(({ path, text }) => (text === undefined ? [] : { step, field: `${step.node} ${path}` }));
+  });
+  const lasts = [...groupBy(assignments, ({ field }) => field).values()].flatMap((group) => {
+    const last = group.at(-1)?.step;
+    return last === undefined || routine.has(last) ? [] : last;
+  });
+  return stuckFirst(
+    lasts.sort((a, b) => b.n - a.n),
+    stuck,
+  );
+}
+
+/** What was unusual? The news whose kind is rarest in the run, such as the one reply with an error. */
+function rarest(steps: readonly Step[], news: readonly Step[]): Step[] {
+  const alike = groupBy(steps, ({ kind }) => kind);
+  const timesOf = ({ kind }: Step) => alike.get(kind)?.length ?? 0;
+  return news.toSorted((a, b) => timesOf(a) - timesOf(b));
+}
+
+/** When did the loop begin? The first step of the round's newest kind, and the news just before it. */
+function beginningOf(round: readonly Step[], steps: readonly Step[], news: readonly Step[]): Step[] {
+  const first = distinct(steps, ({ kind }) => kind).findLast(
+    ({ kind, event }) => event.kind === 'handler' && round.some((it) => it.kind === kind),
+  );
+  return first === undefined ? [] : [first, ...news.filter(({ n }) => n < first.n).slice(0, 2)];
+}
+
+/** One event for each line of the program that prints: one that is `drawn` anyway, or else the last of the `news`. */
+function printingEvents(events: readonly TraceEvent[], drawn: readonly number[], news: readonly Step[]): number[] {
+  const places = new Map(events.map(({ n }, place) => [n, place]));
+  const ranked = [...drawn, ...numbersOf(news)].flatMap((n) => places.get(n) ?? []);
+  const numbers = printing(events, ranked).flatMap((place) => events[place]?.n ?? []);
+  return numbers.filter((n) => !drawn.includes(n)).slice(0, eventsMax.printing);
+}
