@@ -14,7 +14,7 @@ import {
   type WriteOp,
 } from './events.ts';
 import { message, short, status, word } from './short.ts';
-import { glue, harmless, shorten } from './text.ts';
+import { harmless, shorten } from './text.ts';
 
 /** The maximum width of a value, and how many effects are listed before the rest are only counted. */
 interface Limits {
@@ -119,17 +119,11 @@ function effectWords(effect: TraceEffect, { value: max }: Limits): string {
 export const describeNote = ({ at, text }: Note): string =>
   harmless(at === undefined ? `(${text})` : `${at.file}:${at.line} prints: ${text}`);
 
-/**
- * `changes term 1 → 2, votes Set{} → Set{"s1"}`, with up to `most` changes. Empty if there are none.
- * `wrap` keeps each change on one line if it has at most `unbroken` columns.
- */
-export function describeChanges({ changes = [] }: HandlerEvent, most: number, unbroken = 0): string[] {
+/** `changes term 1 → 2, votes Set{} → Set{"s1"}`, with up to `most` changes. Empty if there are none. */
+function describeChanges({ changes = [] }: HandlerEvent, most: number): string[] {
   const texts = changes.flatMap(({ text }) => text ?? []);
   const more = texts.length > most ? ` and ${texts.length - most} more` : '';
-  const listed = texts
-    .slice(0, most)
-    .map(harmless)
-    .map((it) => (it.length <= unbroken ? it.replaceAll(' ', glue) : it));
+  const listed = texts.slice(0, most).map(harmless);
   return texts.length === 0 ? [] : [`changes ${listed.join(', ')}${more}`];
 }
 

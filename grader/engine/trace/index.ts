@@ -9,7 +9,6 @@
 export { type Awaited, isFault } from './awaited.ts';
 export { type ClientLines, clientLines } from './client-lines.ts';
 export {
-  describeChanges,
   describeClock,
   describeCut,
   describeDisk,
@@ -21,7 +20,6 @@ export {
   describeNote,
   describeSides,
   fateOf,
-  millisOf,
   name,
   nodeList,
   timeOf,
@@ -46,7 +44,7 @@ export {
 export type { FactKind, Facts, JsonTypes, ProtocolTypes } from './facts.ts';
 export type { Box, Colour, DrawPicture, NodeView, Picture, PictureRow } from './picture.ts';
 export { type Quorums, quorumLines } from './quorums.ts';
-export { allFieldsWidth, message, short, status, typeOf, word } from './short.ts';
+export { allFieldsWidth, isRecord, message, short, status, typeOf, word } from './short.ts';
 export {
   asciiOf,
   glue,

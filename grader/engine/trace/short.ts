@@ -187,7 +187,7 @@ function listed<T>(items: readonly T[], max: number, write: (item: T, space: num
   return out;
 }
 
-const isRecord = (value: Json): value is { readonly [key: string]: Json } =>
+export const isRecord = (value: Json): value is { readonly [key: string]: Json } =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Unquoted when it cannot be mistaken for another value. */

@@ -251,6 +251,7 @@ export function wrap(text: string, max: number, linesMax: number, ellipsis = 'â€
 
 /**
  * Up to `max` columns of `text`, cut after a space (or else a comma, bracket or colon) if that keeps 2/5 of the line.
+ * Failing that, it is cut after the last whole word, if there is one.
  */
 function headOf(text: string, max: number): string {
   if (widthOf(text) <= max) return text;
@@ -260,6 +261,8 @@ function headOf(text: string, max: number): string {
     const at = head.lastIndexOf(stop);
     if (at * 5 >= head.length * 2) return head.slice(0, at + 1);
   }
+  const words = /^.*([\s,(:=[{|]|\D\.)/.exec(head)?.[0];
+  if (words !== undefined) return words;
   return head === '' ? ([...text][0] ?? '') : head; // a wide character in a one-column line; the last line clips it
 }
 

@@ -158,7 +158,7 @@ class CommandLine {
         'run all seeds and schedules, as when your points are calculated (implied by --path and --official)',
       )
       .option('--show <id>', 'show this failure instead of the most important one, or a run of this test')
-      .option('--verbose', 'list every rule and every test, and draw all of a run that passes')
+      .option('--verbose', 'list every rule and test; draw every field, and all of a run that passes')
       .option('--part <letter>', 'only this part', partLetter)
       .option('--test <id>', 'only this test; if it passes, show one of its runs')
       .option('--seed <n>', 'only this seed, in every storm and statistical test', seedNumber)

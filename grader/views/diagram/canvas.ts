@@ -33,7 +33,7 @@ export type Stroke =
   | {
       readonly kind: 'stub';
       readonly from: NodeId;
-      readonly to: readonly NodeId[];
+      readonly to: NodeId;
       readonly label: string;
       readonly fate: Send['fate'];
     }
@@ -45,7 +45,6 @@ export type Life = 'up' | 'down' | 'paused';
 export interface Pen {
   readonly life: { readonly [K in Life]: string };
   readonly sign: { readonly [K in Sign]: string };
-  readonly hidden: string;
   readonly line: string;
   readonly cross: string;
   /** Where a line leaves a lifeline: to the right, to the left. */
@@ -78,7 +77,6 @@ export const unicodePen: Pen = {
     disk: '▣',
     lost: '✗',
   },
-  hidden: '⋮',
   line: '─',
   cross: '┼',
   leave: { right: '├', left: '┤' },
@@ -109,7 +107,6 @@ export const asciiPen: Pen = {
     disk: 'd',
     lost: 'x',
   },
-  hidden: '.',
   line: '-',
   cross: '+',
   leave: { right: '|', left: '|' },
@@ -138,14 +135,10 @@ export function drawRow(strokes: readonly Stroke[], scene: Scene, pen: Pen): str
   const canvas = new Canvas(scene, pen);
   for (const stroke of strokes) if (stroke.kind === 'divider') canvas.divider();
   for (const stroke of strokes) if (stroke.kind === 'arrow') canvas.arrow(stroke);
-  for (const stroke of strokes) if (stroke.kind === 'stub') canvas.stubs(stroke);
+  canvas.stubs(strokes.filter((stroke) => stroke.kind === 'stub'));
   for (const stroke of strokes) if (stroke.kind === 'point') canvas.point(stroke);
   return canvas.text();
 }
-
-/** The lifelines where events were left out. */
-export const drawHidden = (scene: Scene, pen: Pen): string =>
-  scene.lives.map((life) => (life === 'down' ? ' ' : pen.hidden)).join(' '.repeat(scene.gap - 1));
 
 class Canvas {
   private readonly cells: string[];
@@ -170,8 +163,8 @@ class Canvas {
   }
 
   arrow(stroke: Extract<Stroke, { readonly kind: 'arrow' }>): void {
-    const from = this.x(stroke.from);
     const to = this.x(stroke.to);
+    const from = this.x(stroke.from) ?? to;
     if (from === undefined || to === undefined) return;
     if (from !== to) {
       const stop = stroke.end === 'cut' ? this.cutAt(from, to) : to;
@@ -183,24 +176,25 @@ class Canvas {
       this.cells[to] = stroke.end === 'arrives' ? this.pen.sign.deliver : this.pen.lost;
   }
 
-  stubs(stroke: Extract<Stroke, { readonly kind: 'stub' }>): void {
-    const from = this.x(stroke.from);
+  /** They all leave the same node. On each side, a message that meets a fault is drawn in preference to the others. */
+  stubs(strokes: readonly Extract<Stroke, { readonly kind: 'stub' }>[]): void {
+    const from = strokes[0] && this.x(strokes[0].from);
     if (from === undefined) return;
     const atLine = this.cells[from];
-    const targets = stroke.to.flatMap((node) => this.x(node) ?? []);
-    const left = Math.max(...targets.filter((x) => x < from));
-    const right = Math.min(...targets.filter((x) => x > from));
-    const sides = [left, right].filter(Number.isFinite);
-    for (const to of sides) this.stub(from, to, stroke);
-    const leaves = sides.length === 2 ? this.pen.cross : this.pen.leave[(sides[0] ?? 0) > from ? 'right' : 'left'];
+    const sides: number[] = [];
+    for (const side of [-1, 1]) {
+      const towards = strokes.filter(({ to }) => Math.sign((this.x(to) ?? from) - from) === side);
+      const stroke = towards.find(({ fate }) => fate !== 'sent') ?? towards[0];
+      if (stroke === undefined) continue;
+      this.stub(from, this.x(stroke.to) ?? from, stroke);
+      sides.push(side);
+    }
+    const leaves = sides.length === 2 ? this.pen.cross : this.pen.leave[sides[0] === 1 ? 'right' : 'left'];
     if (sides.length > 0 && atLine === this.pen.life.up) this.cells[from] = leaves;
     else if (atLine !== undefined) this.cells[from] = atLine;
   }
 
-  /**
-   * Draws towards the nearest receiver on one side: a tick for a message in flight, otherwise a line as far as the
-   * message got.
-   */
+  /** Draws a tick for a message in flight, and otherwise a line as far as the message got. */
   private stub(from: number, to: number, { fate, label }: Extract<Stroke, { readonly kind: 'stub' }>): void {
     const side = Math.sign(to - from);
     if (fate === 'sent') {

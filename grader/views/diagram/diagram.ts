@@ -1,7 +1,6 @@
 /**
  * The space-time diagram of a run in a terminal. Time flows down and every node has a lifeline. An arrow is drawn where
- * its message arrives, and names the event that sent it. The text goes next to the lifelines, where there is space for
- * it.
+ * its message arrives. The text goes next to the lifelines: `rows.ts` words it, and `phrases.ts` fits it into lines.
  */
 
 import type { NodeId } from '#contract';
@@ -9,21 +8,21 @@ import {
   asciiOf,
   eventOf,
   type HandlerEvent,
-  millisOf,
   name,
   type Ref,
   shortenMiddle,
   type TraceEvent,
   takeColumns,
   widthOf,
-  wrap,
 } from '#engine';
-import { asciiPen, drawHidden, drawRow, type Pen, type Scene, unicodePen } from './canvas.ts';
+import { asciiPen, drawRow, type Pen, type Scene, unicodePen } from './canvas.ts';
 import { isQuietStart, type Shown } from './excerpt.ts';
 import { flightsOf } from './flights.ts';
-import { type Layout, Lifelines, layoutOf } from './lifelines.ts';
-import { isMarked, type Row, type RowContext } from './row.ts';
-import { rowsOf, startsRow } from './rows.ts';
+import { type Layout, Lifelines, layoutOf, timeText } from './lifelines.ts';
+import { Past } from './past.ts';
+import { fit, type Phrase } from './phrases.ts';
+import { isCited, type RowContext } from './row.ts';
+import { phrasesOf, startsPhrase } from './rows.ts';
 
 export interface DiagramOptions {
   /** The maximum width of a line, in terminal columns. Default: 80. */
@@ -32,42 +31,55 @@ export interface DiagramOptions {
   readonly facts?: readonly Ref[];
   /** false: only ASCII. Default true. */
   readonly unicode?: boolean;
+  /** The nodes that the test plays. */
+  readonly played?: readonly NodeId[] | undefined;
+  /** The sentence that says what went wrong. The fields that it names are shown in preference to others. */
+  readonly because?: string | undefined;
+  /** Every effect on a line of its own, with all its fields, and exact times. Default false. */
+  readonly verbose?: boolean | undefined;
 }
 
-/** The maximum number of lines for the text of one row. The rest is cut off, unless the event is marked. */
-const linesMax = 4;
+/** The lines that an event may fill with optional details. */
+const linesMax = { usual: 2, cited: 5 };
 
 /** `shown` is a run, or an `excerpt` of it. `nodes` lists all nodes in order. */
 export function diagram(shown: readonly Shown[], nodes: readonly NodeId[], options: DiagramOptions = {}): string[] {
-  const { width = 80, facts = [], unicode = true } = options;
+  const { width = 80, facts = [], unicode = true, played = [], because = '', verbose = false } = options;
   const pen = unicode ? unicodePen : asciiPen;
-  const layout = layoutOf(shown, nodes, facts, width, pen);
-  const context: RowContext = { nodes, facts, flights: flightsOf(shown), textWidth: layout.textWidth };
+  const layout = layoutOf(shown, nodes, { facts, width, verbose }, pen);
+  // "commits" also names the field `commitIndex`.
+  const named = new Set(
+    because
+      .toLowerCase()
+      .split(/\W+/)
+      .flatMap((word) => [word, word.replace(/s$/, '')]),
+  );
+  const past = new Past();
+  const context: RowContext = { nodes, played, facts, named, verbose, flights: flightsOf(shown), past };
   const lifelines = new Lifelines(shown, layout);
   const lines = [header(layout, pen)];
   for (let i = 0; i < shown.length; ) {
     const item = shown[i];
     if (item === undefined) break;
     if (item.kind === 'hidden') {
+      // A gap needs no line, because it shows in the numbers of the events.
       for (const event of item.events) {
         lifelines.enter(event);
         lifelines.leave(event);
+        past.add(event, false);
       }
-      const { length } = item.events;
-      const words = `${pen.ellipsis} ${length} events not shown ${pen.ellipsis}`;
-      const picture = drawHidden(lifelines.scene(), pen);
-      lines.push(
-        ...wrap(words, layout.textWidth, linesMax).map((text) => line(layout, pen, '', '', [], picture, text)),
-      );
       i++;
       continue;
     }
     const starts = quietStarts(shown, i, facts);
     const events = starts.length > 0 ? starts : [item];
-    const rows = starts.length > 0 ? [startsRow(starts, nodes)] : rowsOf(item, context);
+    const phrases = starts.length > 0 ? [startsPhrase(starts, nodes)] : phrasesOf(item, context);
     for (const event of events) lifelines.enter(event);
-    lines.push(...linesOf(rows, item, lifelines.scene(), layout, pen, isMarked(item, context)));
-    for (const event of events) lifelines.leave(event);
+    lines.push(...linesOf(phrases, item, lifelines.scene(), layout, pen, context));
+    for (const event of events) {
+      lifelines.leave(event);
+      past.add(event, true);
+    }
     i += events.length;
   }
   return lines.map((text) => takeColumns(text, width).trimEnd());
@@ -87,31 +99,30 @@ function quietStarts(shown: readonly Shown[], at: number, facts: readonly Ref[])
 
 /** The lines of one event. The first has its number and time. */
 function linesOf(
-  rows: readonly Row[],
+  phrases: readonly Phrase[],
   event: TraceEvent,
   scene: Scene,
   layout: Layout,
   pen: Pen,
-  isWhole: boolean,
+  context: RowContext,
 ): string[] {
-  const quiet = drawRow([], scene, pen);
-  return rows.flatMap((row, i) => {
-    const picture = drawRow(row.strokes, scene, pen);
-    // When nodes share a lifeline, the text names the node.
-    const who = i === 0 && layout.others && 'node' in event && layout.columnOf(event.node) === layout.columns.length;
-    const named = who ? `${name(event.node)}: ${row.text}` : row.text;
-    const text = pen === asciiPen ? asciiOf(named) : named;
-    const words = wrap(
-      text,
-      layout.textWidth,
-      row.linesMax ?? (isWhole ? Number.POSITIVE_INFINITY : linesMax),
-      pen.ellipsis,
-    );
-    return words.map((words, part) => {
-      const first = i === 0 && part === 0;
-      const [number, time] = first ? [String(event.n), millisOf(event.at)] : ['', ''];
-      return line(layout, pen, number, time, part === 0 ? row.marks : [], part === 0 ? picture : quiet, words);
-    });
+  // When nodes share a lifeline, the text names the node.
+  const isShared = layout.others && 'node' in event && layout.columnOf(event.node) === layout.columns.length;
+  const spelled = phrases.map((phrase, i) => {
+    const wordings = phrase.wordings.map((text) => (i === 0 && isShared ? `${name(event.node)}: ${text}` : text));
+    return {
+      ...phrase,
+      wordings: pen === asciiPen ? wordings.map(asciiOf) : wordings,
+      isAlone: phrase.isAlone || context.verbose,
+    };
+  });
+  // A print statement should not push other details out.
+  const printed = event.kind === 'handler' ? (event.notes?.length ?? 0) : 0;
+  const isTight = !isCited(event, context);
+  const lines = printed + (isTight ? linesMax.usual : linesMax.cited);
+  return fit(spelled, { width: layout.textWidth, lines, isTight, ellipsis: pen.ellipsis }).map((row, i) => {
+    const [number, time] = i === 0 ? [String(event.n), timeText(event.at, layout.decimals)] : ['', ''];
+    return line(layout, pen, number, time, row.marks, drawRow(row.strokes, scene, pen), row.text);
   });
 }
 

@@ -19,7 +19,7 @@ export interface Flights {
   lostBy(crash: number): readonly string[];
   /** The handler that this crash cut short. */
   cutBy(crash: number): HandlerEvent | undefined;
-  /** Whether the crash that cut this handler short is part of the run. */
+  /** Whether the crash that cut this handler short is in the diagram. */
   crashFollows(handler: number): boolean;
 }
 
@@ -47,7 +47,7 @@ export function flightsOf(shown: readonly Shown[]): Flights {
     else known.push(landing);
   }
   const numbers = new Set(shown.flatMap((item) => (item.kind === 'hidden' ? [] : [item.n])));
-  const followed = new Set([...cuts.values()].map((handler) => handler.n));
+  const followed = new Set([...cuts].flatMap(([crash, handler]) => (numbers.has(crash) ? handler.n : [])));
   return {
     landings: (sent) => landings.get(sent) ?? [],
     lostBy: (crash) => lost.get(crash) ?? [],

@@ -3,7 +3,8 @@ import { isFault } from '#engine';
 import type { Counterexample } from '#grading';
 import { excerpt } from './excerpt.ts';
 
-export type DrawnRun = Pick<Counterexample, 'events' | 'facts' | 'nodes' | 'played' | 'needed' | 'wait'>;
+export type DrawnRun = Pick<Counterexample, 'events' | 'facts' | 'nodes' | 'played' | 'needed' | 'wait'> &
+  Partial<Pick<Counterexample, 'because'>>;
 
 export interface KeyEvents {
   readonly numbers: ReadonlySet<number>;

@@ -3,13 +3,17 @@
  * row.
  */
 import type { NodeId } from '#contract';
-import { eventOf, millisOf, name, type Ref, type TraceEvent, typeOf, widthOf } from '#engine';
+import { eventOf, name, type Ref, type TraceEvent, typeOf, widthOf } from '#engine';
 import type { Life, Pen, Scene } from './canvas.ts';
-import { eachEvent, type Shown } from './excerpt.ts';
+import { eachEvent, isQuietStart, type Shown } from './excerpt.ts';
 
 /** The narrowest gap between two lifelines, in columns: a narrower one has no room for the head of an arrow. */
-const gapMin = 4;
+const gapMin = 3;
 const gapMax = 18;
+/** The lifelines move apart, to make room for labels on the arrows, only if the text keeps this many columns. */
+const textEnough = 72;
+/** Up to this many lifelines cost so little that a node gets one even if it is only the sender of a drawn message. */
+const fewColumns = 4;
 
 /** Widths are in terminal columns. */
 export interface Layout {
@@ -23,38 +27,44 @@ export interface Layout {
   readonly markWidth: number;
   readonly numberWidth: number;
   readonly timeWidth: number;
+  /** Of the times, in ms. */
+  readonly decimals: number;
   readonly textWidth: number;
 }
 
 export function layoutOf(
   shown: readonly Shown[],
   nodes: readonly NodeId[],
-  facts: readonly Ref[],
-  width: number,
+  { facts, width, verbose }: { readonly facts: readonly Ref[]; readonly width: number; readonly verbose: boolean },
   pen: Pen,
 ): Layout {
   let last = 0;
   let labels = 0;
   let n = 1;
-  for (const event of shown.flatMap((item) => (item.kind === 'hidden' ? [] : [item]))) {
+  const drawn = shown.filter((item) => item.kind !== 'hidden');
+  for (const event of drawn) {
     last = Math.max(last, event.at);
     n = Math.max(n, event.n);
     labels = Math.max(labels, labelWidth(event));
   }
   const markWidth = facts.length === 0 ? 0 : widthOf(pen.marks[0] ?? '') + 1;
   const numberWidth = String(n).length;
-  const timeWidth = Math.max(millisOf(last).length, 2);
+  const decimals = verbose ? 3 : decimalsOf(drawn.map(({ at }) => at));
+  const timeWidth = Math.max(timeText(last, decimals).length, 2);
   const free = width - markWidth - numberWidth - timeWidth - 5;
-  const textMin = Math.max(12, Math.floor(width * 0.43));
+  const textMin = Math.max(12, Math.floor(width * 0.5));
   // A few lifelines with legible names are better than many with illegible ones.
-  const nameGap = Math.max(gapMin, ...nodes.map((node) => Math.min(widthOf(name(node)), 8) + 1));
+  const nameGap = Math.max(gapMin, ...nodes.slice(0, -1).map((node) => Math.min(widthOf(name(node)), 8) + 1));
   const columnsMax = Math.max(2, Math.floor((free - 1 - textMin) / nameGap) + 1);
   const columns = choose(shown, nodes, facts, columnsMax);
-  const others = columns.length < involved(shown, nodes).length;
-  const names = Math.max(...columns.map((node) => widthOf(name(node))));
-  const wanted = Math.max(6, Math.min(gapMax, labels + 4), Math.min(gapMax, names + 2));
+  const others = columns.length < involved(shown, nodes, facts).length;
   const spread = columns.length + (others ? 1 : 0) - 1;
-  const gap = spread === 0 ? wanted : Math.max(gapMin, Math.min(wanted, Math.floor((free - 1 - textMin) / spread)));
+  const gapLeaving = (text: number) => Math.floor((free - 1 - text) / Math.max(1, spread));
+  // The last name has the text's space to itself.
+  const names = Math.max(0, ...columns.slice(0, spread).map((node) => widthOf(name(node))));
+  const forNames = Math.min(names + 1, gapLeaving(textMin));
+  const forLabels = Math.min(labels + 4, gapLeaving(textEnough));
+  const gap = Math.min(gapMax, Math.max(gapMin, forNames, forLabels));
   const index = new Map(columns.map((node, i) => [node, i]));
   const columnOf = (node: NodeId) => index.get(node) ?? (others ? columns.length : undefined);
   return {
@@ -65,8 +75,20 @@ export function layoutOf(
     markWidth,
     numberWidth,
     timeWidth,
+    decimals,
     textWidth: Math.max(8, free - spread * gap - 1),
   };
+}
+
+/** `at` is in µs, and the result in ms. */
+export const timeText = (at: number, decimals: number): string => (at / 1000).toFixed(decimals);
+
+/** Enough for three digits of the time from the first event to the last, but none that is 0 in every row. */
+function decimalsOf(times: readonly number[]): number {
+  const span = (times.at(-1) ?? 0) - (times[0] ?? 0);
+  let decimals = [1000, 10_000, 100_000].filter((limit) => span < limit).length;
+  while (decimals > 0 && times.every((at) => timeText(at, decimals).endsWith('0'))) decimals--;
+  return decimals;
 }
 
 function labelWidth(event: TraceEvent): number {
@@ -76,18 +98,14 @@ function labelWidth(event: TraceEvent): number {
   return Math.max(0, event.cause.kind === 'deliver' ? typeOf(event.cause.message).length : 0, ...outputs);
 }
 
-/**
- * Chooses all nodes if they fit, otherwise those involved, otherwise as many of those as fit, starting with the nodes
- * of the two facts.
- */
+/** As many of the nodes involved as fit, starting with the nodes of the two facts. */
 function choose(
   shown: readonly Shown[],
   nodes: readonly NodeId[],
   facts: readonly Ref[],
   max: number,
 ): readonly NodeId[] {
-  if (nodes.length <= max) return nodes;
-  const some = involved(shown, nodes);
+  const some = involved(shown, nodes, facts);
   if (some.length <= max) return some;
   const weight = new Map<NodeId, number>();
   const add = (node: NodeId, by: number) => weight.set(node, (weight.get(node) ?? 0) + by);
@@ -100,17 +118,21 @@ function choose(
   return some.filter((node) => heavy.includes(node));
 }
 
-/** The nodes where something visible happens, and those whose messages arrive there. */
-function involved(shown: readonly Shown[], nodes: readonly NodeId[]): readonly NodeId[] {
-  const seen = new Set<NodeId>();
+/** The nodes where something visible happens and, if they are few, those whose messages arrive there. */
+function involved(shown: readonly Shown[], nodes: readonly NodeId[], facts: readonly Ref[]): readonly NodeId[] {
+  if (nodes.length <= 2) return nodes;
+  const active = new Set<NodeId>();
+  const senders = new Set<NodeId>();
   for (const item of shown) {
     if (item.kind === 'hidden' || !('node' in item)) continue;
-    if (item.kind === 'handler' && item.cause.kind === 'start' && item.effects.length === 0) continue;
-    seen.add(item.node);
-    if (item.kind === 'lost') seen.add(item.from);
-    if (item.kind === 'handler' && item.cause.kind === 'deliver') seen.add(item.cause.from);
+    if (isQuietStart(item) && !facts.some((fact) => eventOf(fact) === item.n)) continue;
+    active.add(item.node);
+    if (item.kind === 'lost') senders.add(item.from);
+    if (item.kind === 'handler' && item.cause.kind === 'deliver') senders.add(item.cause.from);
   }
-  return seen.size === 0 ? nodes.slice(0, 1) : nodes.filter((node) => seen.has(node));
+  if (active.size === 0) return nodes.slice(0, fewColumns);
+  const both = nodes.filter((node) => active.has(node) || senders.has(node));
+  return both.length <= fewColumns ? both : both.filter((node) => active.has(node));
 }
 
 type Cut = Extract<TraceEvent, { readonly kind: 'partition' | 'heal' }>;

@@ -169,12 +169,16 @@ function captionOf({ kind, numbers }: KeyEvents, { events, played = [] }: DrawnR
   }
 }
 
-export function diagramLines(shown: readonly Shown[], { facts, nodes }: DrawnRun, style: Style): string[] {
-  const { ink, circled, unicode, width } = style;
+export function diagramLines(shown: readonly Shown[], run: DrawnRun, style: Style): string[] {
+  const { facts, nodes, played, because } = run;
+  const { ink, circled, unicode, width, verbose } = style;
   const refs = facts.map((fact) => fact.ref);
   const [heading = '', ...lines] = diagram(shown, nodes, {
     width: width - 2,
     facts: refs,
+    played,
+    because,
+    verbose,
     unicode,
   });
   const isFact = (line: string) => line.startsWith(circled(1)) || line.startsWith(circled(2));

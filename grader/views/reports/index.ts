@@ -16,8 +16,8 @@
  * 6. `topicLines` (`topics.ts`) formats the rule, violation, likely cause and diagram.
  * 7. `keyEvents` (`views/diagram/key-events.ts`) picks the events to draw. If something did not happen, `waitEvents`
  *    (`views/diagram/wait-events.ts`) does, and `endRows` (`wait-words.ts`) describes the final state.
- * 8. `diagram` (`views/diagram/diagram.ts`) draws them, with text from `rowsOf` (`views/diagram/rows.ts`) and lines
- *    from `drawRow` (`views/diagram/canvas.ts`).
+ * 8. `diagram` (`views/diagram/diagram.ts`) draws them, with text from `phrasesOf` (`views/diagram/rows.ts`) and
+ *    lines from `drawRow` (`views/diagram/canvas.ts`).
  * 9. `renderText` (`text.ts`) adds the score and the other failures; `watch` and `replay` print their own text.
  *    `html.ts` passes the whole run to `views/viewer/`.
  *

@@ -9,6 +9,8 @@ export interface TextOptions {
   readonly color: boolean;
   /** false: ASCII only. */
   readonly unicode: boolean;
+  /** Diagrams show every detail of an event. */
+  readonly verbose?: boolean | undefined;
 }
 
 /** For callers that do not know the terminal. */
@@ -23,6 +25,7 @@ export const standingOf = ({ verdict, why }: Pick<TestResult, 'verdict' | 'why'>
 export interface Style {
   readonly width: number;
   readonly unicode: boolean;
+  readonly verbose: boolean;
   readonly ink: ReturnType<typeof pc.createColors>;
   readonly mark: (verdict: Standing) => string;
   readonly ellipsis: string;
@@ -65,6 +68,7 @@ export function styleOf(options: TextOptions): Style {
   return {
     width: Math.max(60, options.width),
     unicode,
+    verbose: options.verbose ?? false,
     ink,
     mark: (verdict) => marks[verdict],
     ellipsis: unicode ? '…' : '...',

@@ -22,6 +22,7 @@ const goldens: readonly Golden[] = [
   { file: 'mutual-exclusion-120', run: runs.mutualExclusion, width: 120 },
   { file: 'mutual-exclusion-50', run: runs.mutualExclusion, width: 50 },
   { file: 'crash-inside', run: runs.crashInside },
+  { file: 'crash-inside-verbose', run: runs.crashInside, verbose: true },
   { file: 'partition', run: runs.partition },
   { file: 'partition-ascii', run: runs.partition, unicode: false },
   { file: 'seven-nodes', run: runs.sevenNodes },
@@ -82,19 +83,19 @@ describe('for any run', () => {
 });
 
 test('an empty run has only a heading', () => {
-  expect(diagram([], ['p1', 'p2'])).toEqual(['#    ms  p1    p2']);
+  expect(diagram([], ['p1', 'p2'])).toEqual(['# ms  p1 p2']);
 });
 
-test('a handler with very many effects shows a few, and the marked one', () => {
+test('a handler with very many effects folds all but the marked ones', () => {
   const effects = Array.from({ length: 10_000 }, (_, i) => ({ kind: 'output', value: i }) as const);
   const cause = { kind: 'start', boot: 1 } as const;
   const lines = diagram([{ n: 0, at: 0, kind: 'handler', node: 'p1', cause, effects }], ['p1'], {
     facts: [refOf(0, 2), refOf(0, 5001)],
   });
   expect(lines.slice(-3).map((line) => line.trimEnd())).toEqual([
-    '           ★  outputs 11',
-    '②          ★  outputs 5000',
-    '           │  … 9987 more rows of effects …',
+    '        ★  outputs 2 to 4999',
+    '②       ★  outputs 5000',
+    '        ★  outputs 5001 to 9999',
   ]);
 });
 
@@ -114,8 +115,8 @@ test('a message whose send is not shown has two lines where it arrives', () => {
   const arrived = { n: 1, at: 0, kind: 'handler', node: 'b', cause, effects: [] } as const;
   const text = diagram([arrived], ['a', 'b', 'c'])
     .join(' ')
-    .replace(/[\s│]+/g, ' ');
-  expect(text).toContain('contents(entries=[{key:k1,value:null, stamp:{…},activated:1500}])');
+    .replace(/[\s│]+/g, '');
+  expect(text).toContain('contents(entries=[{key:k1,value:null,stamp:{time:1053,site:n11},activated:1500}])');
 });
 
 describe('a crash says what it loses', () => {

@@ -105,6 +105,6 @@ test('no field is cut from the events of a violation', () => {
   const sent = run.ask('a', 'go', [send('b', { type: 'appendEntries', ...fields })]);
   const got = run.deliver(sent, 'b', [send('a', { type: 'appendReply', ...fields })]);
   const text = (facts: number[]) => diagram(run.events, ['a', 'b', 'c', 'd', 'e'], { facts }).join('\n');
-  expect([text([]), text([refOf(got, 1)])].map((it) => it.match(/last=decides/g)?.length ?? 0)).toEqual([0, 2]);
+  expect([text([]), text([refOf(got, 1)])].map((it) => it.match(/last=decides/g)?.length ?? 0)).toEqual([1, 2]);
   expect(describeFact(run.events[got]!, 1)).toContain('last=decides');
 });

@@ -1,0 +1,81 @@
+/** The phrase for the fields of its node that a handler changed. */
+import type { Json } from '#contract';
+import { type FieldChange, glue, type HandlerEvent, harmless, valueText } from '#engine';
+import { fieldOf, isScalar, someOf, widths } from './fields.ts';
+import type { Phrase } from './phrases.ts';
+import { isCited, type RowContext } from './row.ts';
+
+const CHANGES_MAX = 6;
+/** How many are always shown in a cited event, and in a restart, where they say what the node has forgotten. */
+const CHANGES_MIN = 4;
+/** A change of up to this many columns stays on one line. */
+const UNBROKEN = 36;
+
+/** Empty if the event's stores say it all. */
+export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[] {
+  const { changes = [], cause } = event;
+  const listed = changes.filter((it) => it.text !== undefined && (context.verbose || !isStored(it, event)));
+  if (listed.length === 0) return [];
+  listed.sort((a, b) => rankOf(a, context) - rankOf(b, context));
+  const wording = (most: number, write: (change: FieldChange) => string) =>
+    `changes ${someOf(listed.map(write).map(withoutSameParent).map(unbroken), most)}`;
+  if (context.verbose) return [{ topic: 'changes', wordings: [wording(listed.length, wholeText)] }];
+  const isDetailed = isCited(event, context) || (cause.kind === 'start' && cause.boot > 1);
+  const wordings: string[] = [];
+  for (let most = isDetailed ? CHANGES_MIN : 1; most <= CHANGES_MAX; most++) {
+    if (!isDetailed && most <= listed.length) wordings.push(wording(most, newValueText));
+    wordings.push(wording(most, wholeText));
+  }
+  return [{ topic: 'changes', wordings }];
+}
+
+const unbroken = (text: string): string => harmless(text.length <= UNBROKEN ? text.replaceAll(' ', glue) : text);
+
+/** After `peers[0].next 1 → 2`, `peers[0].match 0 → 1` becomes `.match 0 → 1`. */
+function withoutSameParent(text: string, place: number, texts: readonly string[]): string {
+  const parentOf = (change = '') => /^\S+(?=\.\w+ )/.exec(change)?.[0] ?? '';
+  return parentOf(text) === parentOf(texts[place - 1]) ? text.slice(parentOf(text).length) : text;
+}
+
+const wholeText = ({ text = '' }: FieldChange): string => text;
+
+/** `role → "leader"`: without the old value, the parts of a large new one, or the start of a long path. */
+function newValueText({ text = '', value }: FieldChange): string {
+  const [, path, rest = ''] = /^((?:"[^"]*"|[^\s"])+) (.*)$/.exec(text) ?? [];
+  if (path === undefined) return text;
+  const name = path.replace(/^(\w+\.)+(?=\w+[.[])/, '');
+  if (value === undefined || rest.startsWith('gains ')) return `${name} ${rest}`;
+  const now = valueText(value, widths.narrow);
+  return `${name} → ${now.includes('…') ? valueText(value, 0) : now}`;
+}
+
+/** Lower is earlier: a likely slip, a field that the violation names, and then simple fields before nested ones. */
+function rankOf({ path, value }: FieldChange, { named }: RowContext): number {
+  if (value === 'NaN') return 0;
+  const words = (path.at(-1) ?? '').split(/(?=[A-Z])/).map((it) => it.toLowerCase());
+  const isNamed = words.some((it) => /^[a-z]{3}/.test(it) && named.has(it));
+  const depth = isNamed ? 1 : Math.min(path.length, 2);
+  // A fraction is most likely the time, which the diagram already shows.
+  const isSimple = typeof value !== 'object' && !/^\d+\.\d+$/.test(value ?? '');
+  return isSimple ? depth : depth + 2;
+}
+
+/** Whether the event stores the new value under the same name. */
+function isStored({ path, value }: FieldChange, { effects }: HandlerEvent): boolean {
+  return effects.some((effect) => {
+    if (effect.kind !== 'write' || effect.op.kind !== 'set') return false;
+    const roots = [effect.op.value, { [effect.op.key]: effect.op.value }];
+    return roots.some((root) => path.some((_, start) => equals(value, path.slice(start).reduce(partOf, root))));
+  });
+}
+
+const partOf = (value: Json | undefined, key: string): Json | undefined =>
+  Array.isArray(value) ? value[Number(key)] : fieldOf(value, key);
+
+function equals(value: FieldChange['value'], stored: Json | undefined): boolean {
+  if (value === undefined || stored === undefined) return false;
+  if (typeof value === 'string') return isScalar(stored) && value === JSON.stringify(stored);
+  if (typeof stored !== 'object' || stored === null || value.kind === 'map' || value.kind === 'set') return false;
+  const { entries } = value;
+  return entries.length === Object.keys(stored).length && entries.every(([key, it]) => equals(it, partOf(stored, key)));
+}
