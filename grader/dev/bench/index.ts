@@ -27,6 +27,8 @@ const benchmarks: { readonly [name: string]: () => Promise<Benchmark> } = {
   'nemesis-wrong': async () => (await import('./nemesis.ts')).wrongPrograms,
   handout: async () => (await import('./incremental.ts')).handout,
   check: async () => (await import('./incremental.ts')).check,
+  suspects: async () => (await import('./suspects.ts')).suspects(1),
+  'suspects-sample': async () => (await import('./suspects.ts')).suspects(17),
   printing: async () => (await import('./printing.ts')).printing,
   play: async () => (await import('./playground.ts')).playground,
   class: async () => (await import('./classes.ts')).wholeClass,
@@ -35,7 +37,8 @@ const benchmarks: { readonly [name: string]: () => Promise<Benchmark> } = {
 export const benchNames: readonly string[] = Object.keys(benchmarks);
 
 /** These take minutes. */
-const onlyByName = /^(sufficiency|rumours|loop|class|wrong|full|cluster|nemesis|play|printing|handout|check)\b/;
+const onlyByName =
+  /^(sufficiency|suspects|rumours|loop|class|wrong|full|cluster|nemesis|play|printing|handout|check)\b/;
 
 /**
  * Runs the benchmarks with these names. Without names it runs all, except those of `onlyByName`. `commit` replaces each

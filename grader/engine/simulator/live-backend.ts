@@ -41,6 +41,8 @@ export interface LoadHooks {
   readonly steps: number;
   /** Whether the program must record its `closures`, which takes time. */
   readonly recordsClosures?: boolean;
+  /** Called at each probe, in a build that measures coverage. */
+  readonly reach?: (probe: number) => void;
   /** Called when module-level code starts, so that its position is known if it throws. */
   readonly started?: (booted: BootedProgram) => void;
 }

@@ -3,7 +3,8 @@
 import type { Choice } from '#engine';
 import type { Program } from '../sandbox/build/program.ts';
 import type { TestFailure } from './kinds/test-failure.ts';
-import type { GradeReport, TestResult } from './report.ts';
+import type { Spectrum } from './lab/suspects.ts';
+import type { Failure, GradeReport, TestResult } from './report.ts';
 import type { RuleVerdict } from './verdict.ts';
 
 /** Which tests to judge. Default: all that are assigned. */
@@ -134,6 +135,11 @@ export type GradeOutcome =
 
 export interface Judge {
   grade(request: GradeRequest): Promise<GradeOutcome>;
+  /**
+   * Compares what the program executes in runs with this failure, which is from its report, and in runs that pass.
+   * Undefined if the failure has no saved run. Throws a `CourseError` for a bug in the course.
+   */
+  spectrum(lab: string, program: Program, failure: Failure): Promise<Spectrum | undefined>;
   /**
    * The tests of a lab. They come from a worker, because loading the suite in the main thread too would take a second.
    */

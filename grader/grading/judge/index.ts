@@ -42,6 +42,7 @@ export { runsOf } from './lab/judge-tests.ts';
 export { entriesIn } from './lab/lab-files.ts';
 export { type OfficialKey, officialKeyOf } from './lab/official.ts';
 export { pointsOf } from './lab/score.ts';
+export { type Spectrum, type Suspect, suspectsIn } from './lab/suspects.ts';
 export {
   Counterexample,
   Failure,

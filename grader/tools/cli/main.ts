@@ -11,6 +11,7 @@ import { clusterCommands } from './cluster-commands.ts';
 import type { CheckArguments } from './commands/check.ts';
 import type { DebugArguments } from './commands/debug.ts';
 import type { EtcdArguments } from './commands/etcd.ts';
+import type { HintArguments } from './commands/hint.ts';
 import type { ReplayArguments } from './commands/replay.ts';
 import type { StrengthArguments } from './commands/strength.ts';
 import type { Context } from './context.ts';
@@ -237,19 +238,29 @@ class CommandLine {
   }
 
   private hint() {
-    this.command('hint', 'show the next hint, about the rule that your program breaks')
+    const command = this.command('hint', 'show the next hint, or where to look in your code')
       .argument('[lab]', currentLab)
       .argument('[about]', 'a part (A, B, …) or a rule')
       .option('--level <n>', 'show the nth hint; later hints reveal more', positive)
       .option('--all', 'show all hints for the part')
-      .action(
-        async (first: string | undefined, second: string | undefined, flags: { level?: number; all?: boolean }) => {
-          const isPart = second === undefined && /^[a-z]$/i.test(first ?? ''); // `hint B`
-          const [lab, about] = isPart ? [undefined, first] : [first, second];
-          const { hint } = await import('./commands/hint.ts');
-          this.code = await hint({ lab, about, ...flags }, this.context);
-        },
+      .addOption(
+        new Option('--where', 'name three functions to read first, by comparing failing and passing runs').conflicts([
+          'level',
+          'all',
+        ]),
       );
+    withProgram(command, 'with --where: look in').action(
+      async (
+        first: string | undefined,
+        second: string | undefined,
+        flags: GradeFlags & Pick<HintArguments, 'level' | 'all' | 'where'>,
+      ) => {
+        const isPart = second === undefined && /^[a-z]$/i.test(first ?? ''); // `hint B`
+        const [lab, about] = isPart ? [undefined, first] : [first, second];
+        const { hint } = await import('./commands/hint.ts');
+        this.code = await hint({ lab, about, ...flags, source: sourceOf(flags) }, this.context);
+      },
+    );
   }
 
   private reset() {

@@ -36,6 +36,7 @@ export {
   shortLab,
   sourceFolder,
   transcriptPath,
+  whereCommand,
 } from './commands.ts';
 export { drawingLines, type FailedTest, failedTestOf } from './counterexample.ts';
 export { cappedPoints, capSentences, chargeSentence, isListed, scoreSentences } from './deductions.ts';
@@ -72,6 +73,7 @@ export {
   styleOf,
   verdictWords,
 } from './style.ts';
+export { noFailureLines, suspectLines } from './suspects.ts';
 export {
   pointsNotJudged,
   type ReportTextOptions,

@@ -21,7 +21,7 @@ import { backendOf, makeWorld, type Run, settingOf, type WorldTest } from '../..
 import type { ModelCheck, PropertyTest } from '../../course/suite.ts';
 import type { BuiltProgram } from '../../sandbox/build/program.ts';
 import { callFunction } from '../../sandbox/guest/call.ts';
-import { type CallAnswer, type Command, frameKinds } from '../../sandbox/guest/messages.ts';
+import { type CallAnswer, type Command, type Coverage, frameKinds } from '../../sandbox/guest/messages.ts';
 import { findNeeded, type NeededRequest } from '../../sandbox/guest/needed.ts';
 import { type TraceRequest, traceRun } from '../../sandbox/guest/trace.ts';
 import { whereIn } from '../../sandbox/guest/where.ts';
@@ -133,6 +133,13 @@ export class GuestRunner implements Runner {
     throw new ReplayMismatch('needed events that are not numbers');
   }
 
+  /** The node backend for one run, and the probes that the run reaches. Call it between tests. */
+  cover(test: WorldTest, run: Run): { readonly backend: NodeBackend; readonly coverage: Coverage } {
+    this.send({ kind: 'cover', test: test.id, run, bounds: this.bounds });
+    const backend = new Player(new Reader(this.run()));
+    return { backend, coverage: checkedCoverage(this.decode(this.frame(frameKinds.covered))) };
+  }
+
   call(propertyTest: PropertyTest, args: readonly Json[], isTraced = false): CallAnswer {
     this.send({
       kind: 'call',
@@ -231,6 +238,12 @@ function parsed(json: Uint8Array): unknown {
   } catch {
     throw new ReplayMismatch('an answer that is not JSON');
   }
+}
+
+function checkedCoverage(said: Json): Coverage {
+  const isPair = (it: Json) => Array.isArray(it) && it.length === 2 && it.every(Number.isInteger);
+  if (!Array.isArray(said) || !said.every(isPair)) throw new ReplayMismatch('coverage of an unknown shape');
+  return said;
 }
 
 function concat(chunks: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {

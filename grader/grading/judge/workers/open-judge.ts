@@ -6,6 +6,7 @@
 import { randomUUID } from 'node:crypto';
 import { availableParallelism, totalmem } from 'node:os';
 import { join } from 'node:path';
+import { CourseError } from '../../course/errors.ts';
 import { stepTodosIn } from '../../course/lesson-steps.ts';
 import {
   cacheKeyOf,
@@ -127,6 +128,19 @@ export function openJudge(options: JudgeOptions = {}): Judge {
       if (isPoolDead) await close();
       else if (options.warm && pool === chosen) for (const worker of chosen.workers) worker.warmUp();
       return outcome;
+    },
+    async spectrum(lab, { files, problems, given }, failure) {
+      const [worker] = (await poolFor(lab, 1)).workers;
+      const { entries } = worker;
+      const built = await buildProgram({ files, problems, given, entries, cache, measuresCoverage: true });
+      const job = { manifest: loadManifest(lab), program: usablePart(built).program, failure };
+      const answer = await worker.ask({ kind: 'cover', job, hasGuest: worker.hasGuest() }, {}, () => {});
+      if (!options.warm) worker.dismiss();
+      if (answer.kind === 'covered') return answer.spectrum;
+      await close();
+      const outcome = outcomeOf([answer]);
+      if (outcome.kind === 'course-bug') throw new CourseError(outcome.text);
+      return undefined;
     },
     tests: async (lab) => (await poolFor(lab, 1)).workers[0].tests,
     close,

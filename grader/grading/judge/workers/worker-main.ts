@@ -3,11 +3,14 @@
  */
 import { type MessagePort, parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { boundsOf } from '../../course/make-world.ts';
+import type { Manifest } from '../../course/manifest.ts';
 import { filesOf, type Suite, testsAndChecks } from '../../course/suite.ts';
+import type { BuiltProgram } from '../../sandbox/build/program.ts';
 import { openWorkerChannel } from '../../sandbox/process/worker-channel.ts';
 import { Cancelled, type GradingSession, judgeTests } from '../lab/judge-tests.ts';
 import { entriesIn } from '../lab/lab-files.ts';
 import { reportOf } from '../lab/lab-report.ts';
+import { spectrumOf } from '../lab/spectrum.ts';
 import { GuestRunner } from './guest-runner.ts';
 import type { Answer, FromWorker, GuestDelivery, ToWorker, WorkerData } from './worker-messages.ts';
 
@@ -34,17 +37,21 @@ export function serveJudge(suite: Suite): void {
 
   let runner: GuestRunner | undefined;
   let session: GradingSession | undefined;
-  const open = ({ number, job, program, sharing, hasGuest }: Grade): GradingSession => {
-    if (hasGuest && runner?.discarded === false) runner.load(program, boundsOf(job.manifest));
+  /** Returns a function that gives a runner with this program, and replaces it after it has been discarded. */
+  const load = (program: BuiltProgram, manifest: Manifest, hasGuest: boolean) => {
+    if (hasGuest && runner?.discarded === false) runner.load(program, boundsOf(manifest));
     else runner = undefined;
+    return () => {
+      if (runner === undefined || runner.discarded) {
+        runner = new GuestRunner(openWorkerChannel(newGuest()), program, boundsOf(manifest));
+      }
+      return runner;
+    };
+  };
+  const open = ({ number, job, program, sharing, hasGuest }: Grade): GradingSession => {
     return {
       sharing,
-      runner() {
-        if (runner === undefined || runner.discarded) {
-          runner = new GuestRunner(openWorkerChannel(newGuest()), program, boundsOf(job.manifest));
-        }
-        return runner;
-      },
+      runner: load(program, job.manifest, hasGuest),
       cancelled: () => Atomics.load(cancelled, 0) >= number,
       progress: (progress) => say({ kind: 'progress', progress }),
     };
@@ -55,6 +62,11 @@ export function serveJudge(suite: Suite): void {
       if (message.kind === 'grade') {
         session = open(message);
         return { kind: 'judged', judged: judgeTests(message.job, suite, session) };
+      }
+      if (message.kind === 'cover') {
+        const { job, hasGuest } = message;
+        const currentRunner = load(job.program, job.manifest, hasGuest);
+        return { kind: 'covered', spectrum: spectrumOf(job, suite, currentRunner()) };
       }
       if (session === undefined) throw new Error('a report was requested before any job');
       return { kind: 'graded', ...reportOf(message.job, suite, message.judged, session) };

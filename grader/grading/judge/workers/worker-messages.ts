@@ -8,6 +8,8 @@ import type { Entry } from '../lab/lab-files.ts';
 import type { LabJob } from '../lab/lab-job.ts';
 import type { Reported } from '../lab/lab-report.ts';
 import type { JudgedTest } from '../lab/score.ts';
+import type { SpectrumJob } from '../lab/spectrum.ts';
+import type { Spectrum } from '../lab/suspects.ts';
 import type { Sharing } from '../lab/test-queue.ts';
 
 /** Shared memory for a thread that blocks: 32-bit counters. */
@@ -31,6 +33,7 @@ export type ToWorker =
       /** The previous job's guest is still running, and may be reused for this program. */
       readonly hasGuest: boolean;
     }
+  | { readonly kind: 'cover'; readonly job: SpectrumJob; readonly hasGuest: boolean }
   /** All tests of the last job have been judged; build the report. */
   | { readonly kind: 'report'; readonly job: LabJob; readonly judged: readonly JudgedTest[] };
 
@@ -41,10 +44,11 @@ export type FromWorker =
   | { readonly kind: 'progress'; readonly progress: TestProgress }
   | Answer;
 
-/** The last message about a `grade` or a `report`. */
+/** The last message about a `grade`, a `cover` or a `report`. */
 export type Answer =
   | { readonly kind: 'judged'; readonly judged: readonly JudgedTest[] }
   | ({ readonly kind: 'graded' } & Reported)
+  | { readonly kind: 'covered'; readonly spectrum: Spectrum | undefined }
   | { readonly kind: 'cancelled' }
   | { readonly kind: 'course-bug'; readonly text: string };
 

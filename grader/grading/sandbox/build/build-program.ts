@@ -6,6 +6,7 @@ import { checkImports, exportsOf, importedFiles } from './imports.ts';
 import { instrument, type Positions } from './instrument.ts';
 import { fieldPlaces, memberNames } from './members.ts';
 import { printsIn } from './prints.ts';
+import { probesIn } from './probes.ts';
 import type { BuildResult, Problem } from './program.ts';
 import { checkRestrictions } from './restrictions.ts';
 import { namesOf } from './scope.ts';
@@ -27,6 +28,8 @@ export interface BuildInput {
   readonly cache?: BuildCache | undefined;
   /** URL of the folder the files come from (`file:///…/labs/01-lamport-clock/`): adds a source map for a debugger. */
   readonly sourceRoot?: string | undefined;
+  /** Adds probes to the files that are handed in. */
+  readonly measuresCoverage?: boolean;
 }
 
 interface CheckedFile {
@@ -97,11 +100,14 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
   const handedIn = [...sources.values()].filter(({ name }) => isOwn(name));
   const { skipped, offsets: prints } = printsIn(handedIn);
   const ownMembers = new Set([...sources.values()].flatMap(memberNames));
+  const probed = input.measuresCoverage ? handedIn.flatMap((source) => [...probesIn(source, skipped)]) : [];
+  const probes = new Map(probed.map(([node], number) => [node, number]));
   files.forEach((name, file) => {
     const source = sources.get(name)!; // `files` are its keys
     const instrumented = instrument(source, positionsIn(file, positions), {
       ownMembers,
       skipped,
+      probes,
       isForDebugger: input.sourceRoot !== undefined && isOwn(name),
     });
     const map = input.sourceRoot === undefined ? undefined : composeMaps(instrumented, source);
@@ -124,7 +130,7 @@ async function link(input: BuildInput, sources: ReadonlyMap<string, SourceFile>)
   );
   // A stand-in is a given file that only exports the student's own class.
   const own = files.filter((name) => isOwn(name) || imports[name]?.some(isOwn));
-  const program = { code, positions, files, own, prints, imports, stateless };
+  const program = { code, positions, files, own, prints, imports, stateless, probes: probed.map(([, it]) => it) };
   if (input.sourceRoot === undefined) return program;
   const maps = [...linked].map(([file, { map }]) => ({ map: map ?? '', line: startLines.get(file) ?? 0 }));
   const map = inlineMap(programMap(maps, input.sourceRoot, sources));

@@ -31,6 +31,7 @@ const callerPosition = '$lockstep_q';
 const result = '$lockstep_r';
 const temporary = '$lockstep_t';
 const over = '$lockstep_over';
+const reach = '$lockstep_reach';
 const leave = `${depth}=${ownDepth}-1;${position}=${callerPosition};`;
 const leaveUnmoved = `${depth}=${ownDepth}-1;`;
 
@@ -44,6 +45,8 @@ interface Options {
   readonly ownMembers: ReadonlySet<string>;
   /** The code that runs only when somebody is listening (`prints.ts`). */
   readonly skipped: ReadonlySet<AnyNode>;
+  /** The statements and expressions that report when they are reached, each with its number (`probes.ts`). */
+  readonly probes: ReadonlyMap<AnyNode, number>;
   /**
    * Lets a debugger pause at the start of any function (`BootedProgram.pauses`). Positions and calls are not tracked,
    * because each of those statements would be one more step for the user.
@@ -103,6 +106,8 @@ class Instrumenter {
   }
 
   private visit(node: AnyNode, fn: FunctionNode | undefined): void {
+    const probe = this.options.probes.get(node);
+    if (probe !== undefined && !isStatement(node)) this.wrap(node, `(${reach}(${probe}),`, ')');
     if (this.options.skipped.has(node)) this.print(node);
     this.closures.visit(node);
     if (isFunction(node)) return this.function(node);
@@ -144,6 +149,8 @@ class Instrumenter {
   /** `alone`: the statement takes the place of a block, as in `if (x) return;`, and may need braces. */
   private statement(node: AnyNode, fn: FunctionNode | undefined, alone: boolean): void {
     if (node.type === 'BlockStatement') return this.statements(node.body, fn);
+    const probe = this.options.probes.get(node);
+    if (probe !== undefined) this.wrap(node, `${alone ? '{' : ''}${reach}(${probe});`, alone ? '}' : '');
     if (node.type === 'ReturnStatement' && fn !== undefined) return this.return(node, fn);
     const place = throwsFirst(node) ? this.moveTo(placed(node)) : '';
     if (alone) this.wrap(node, `{${place}`, '}');
@@ -326,6 +333,8 @@ class Instrumenter {
     this.visit(node.argument, fn);
   }
 }
+
+const isStatement = ({ type }: AnyNode): boolean => type.endsWith('Statement') || type.endsWith('Declaration');
 
 /** esbuild gives the `if` of an `else if` no source position of its own. */
 const placed = (statement: AnyNode): AnyNode => (statement.type === 'IfStatement' ? statement.test : statement);

@@ -3,6 +3,14 @@ import type { Problem } from '../../loader/program.ts';
 
 export type { Problem, Program } from '../../loader/program.ts';
 
+/** A place in the student's source at which coverage is measured. */
+export interface Probe {
+  readonly file: string;
+  readonly line: number;
+  /** The outermost function around it, such as "Server.onTimer", with its first and last line. */
+  readonly function: { readonly name: string; readonly from: number; readonly to: number };
+}
+
 export interface BuiltProgram {
   /** A function expression: see `wrap.ts` for what it takes and returns. */
   readonly code: string;
@@ -17,6 +25,8 @@ export interface BuiltProgram {
   readonly imports: { readonly [file: string]: readonly string[] };
   /** True when nothing outside the program's nodes can change: see `stateless.ts`. */
   readonly stateless: boolean;
+  /** By number. Empty unless the build measures coverage. */
+  readonly probes?: readonly Probe[];
 }
 
 export type BuildResult =

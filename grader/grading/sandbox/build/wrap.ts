@@ -44,6 +44,7 @@ const optionalHelpers: Readonly<Record<string, string>> = {
       $lockstep_d = depth; $lockstep_p = position; $lockstep_o = pinned; $lockstep_isPrinting = isNested;
       return value;
     };`,
+  $lockstep_reach: 'const $lockstep_reach = $lockstep.reach;',
   $lockstep_raise: `const $lockstep_raise = (object, key, power) => (object[key] = $lockstep_pow(object[key], power));`,
   $lockstep_assert: `const $lockstep_assert = $lockstep_harden($lockstep.makeAssert(${spend}));`,
   $lockstep_comparable: `const $lockstep_comparable = $lockstep.makeComparable(${spend});`,

@@ -65,6 +65,7 @@ export function makeStart(
         early = program;
         currentHooks().started?.(program);
       },
+      reach: guard((probe: number) => currentHooks().reach?.(probe)),
       isListening,
       runSkippedCode,
       unprintable,

@@ -14,6 +14,8 @@ export type Command =
   | { readonly kind: 'trace'; readonly test: string; readonly request: TraceRequest; readonly bounds: Bounds }
   /** The answer is the numbers of the events that a failure needs, or null, in the same form. */
   | { readonly kind: 'needed'; readonly test: string; readonly request: NeededRequest; readonly bounds: Bounds }
+  /** One run, as with `runs`. Its `Coverage` follows in a `covered` frame. */
+  | { readonly kind: 'cover'; readonly test: string; readonly run: Run; readonly bounds: Bounds }
   /** Starts a model check. Each later `ask` and `audit` refers to the nodes of this test. */
   | { readonly kind: 'explore'; readonly test: string; readonly bounds: Bounds }
   | { readonly kind: 'ask'; readonly questions: readonly Question[] }
@@ -36,6 +38,9 @@ export type CallAnswer = { readonly engineNote?: string; readonly notes?: readon
   | { readonly kind: 'node-error'; readonly nodeError: NodeError }
 );
 
+/** The probes (`build/probes.ts`) that a run reaches, in that order, each with the first event that does so. */
+export type Coverage = readonly (readonly [probe: number, event: number])[];
+
 /** A guest sends its answers in a frame once they reach this many bytes. */
 export const frameBytes = 48 * 1024;
 
@@ -55,4 +60,6 @@ export const frameKinds = {
   answers: 5,
   /** The result of an audit: a sentence or null, encoded as `anyJson`. */
   audited: 6,
+  /** A `Coverage`, encoded as `anyJson`. */
+  covered: 7,
 } as const;

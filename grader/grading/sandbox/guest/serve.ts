@@ -3,7 +3,7 @@
  * never judges: the judge derives every verdict itself, whatever a guest sends.
  */
 import type { Json } from '#contract';
-import type { Bounds, LiveProgram, NodeBackend, StartBoot } from '#engine';
+import type { Bounds, LiveProgram, NodeBackend, StartBoot, World } from '#engine';
 import { blind, Recorder, Writer } from '#engine';
 import { anyJson } from '../../codec/index.ts';
 import { backendOf, makeWorld, type Run, settingOf, type WorldTest } from '../../course/make-world.ts';
@@ -71,6 +71,8 @@ class Server {
         return this.trace(command.test, command.request, command.bounds);
       case 'needed':
         return this.needed(command.test, command.request, command.bounds);
+      case 'cover':
+        return this.cover(command.test, command.run, command.bounds);
       case 'explore':
         return this.explore(command.test, command.bounds);
       case 'ask':
@@ -112,9 +114,28 @@ class Server {
     return test;
   }
 
-  private simulate(id: string, runs: readonly Run[], bounds: Bounds): void {
+  private cover(id: string, run: Run, bounds: Bounds): void {
+    const firstEvents = new Map<number, number>();
+    this.simulate(id, [run], bounds, (probe, { event, outcome }) => {
+      // The handler of the event that exceeds a run's bound is not part of the run.
+      if (outcome === undefined && !firstEvents.has(probe)) firstEvents.set(probe, event);
+    });
+    this.sendJson(frameKinds.covered, [...firstEvents]);
+  }
+
+  private simulate(
+    id: string,
+    runs: readonly Run[],
+    bounds: Bounds,
+    onProbe?: (probe: number, world: World) => void,
+  ): void {
     const test = this.worldTest(id);
-    const live = this.liveProgram(test, Number.MAX_SAFE_INTEGER);
+    let world: World;
+    let live = this.liveProgram(test, onProbe === undefined ? Number.MAX_SAFE_INTEGER : 0);
+    if (onProbe !== undefined) {
+      const { start } = live;
+      live = { ...live, start: (hooks) => start({ ...hooks, reach: (probe) => onProbe(probe, world) }) };
+    }
     const { channel, writer } = this;
     for (const run of runs) {
       writer.forget();
@@ -128,7 +149,8 @@ class Server {
           if (due) channel.flush();
         }
       });
-      makeWorld(test, run, recorder, () => blind, bounds).run();
+      world = makeWorld(test, run, recorder, () => blind, bounds);
+      world.run();
       channel.write(frameKinds.runEnd, writer.view());
       writer.reset();
       channel.flush(); // every run counts as a sign of life

@@ -5,9 +5,9 @@
  */
 
 import { nearest } from '#engine';
-import type { Hints, Logbook, Manifest } from '#grading';
+import type { Hints, Logbook, Manifest, ProgramSource } from '#grading';
 import { brokenRule, hintsOf, hintsUsed, hintsUsedIn, UsageError } from '#grading';
-import { ends, hang, hintCommand, lessonPath, plural, type Style, styleOf } from '#views';
+import { ends, hang, hintCommand, lessonPath, plural, type Style, styleOf, whereCommand } from '#views';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { labOf, log, readLogbook } from '../logbook-file.ts';
@@ -19,11 +19,20 @@ export interface HintArguments {
   readonly about?: string | undefined;
   readonly level?: number | undefined;
   readonly all?: boolean | undefined;
+  readonly where?: boolean | undefined;
+  readonly source: ProgramSource;
 }
 
-export async function hint(args: HintArguments, { terminal, course }: Context): Promise<ExitCode> {
+export async function hint(args: HintArguments, context: Context): Promise<ExitCode> {
+  const { terminal, course } = context;
   const known = await course();
   const lab = await labOf(known, args.lab);
+  if (args.where) {
+    const { hintWhere } = await import('./hint-where.ts');
+    return hintWhere(lab, subjectOf(args.about, lab), args.source, context);
+  }
+  if (args.source.kind !== 'handed-in')
+    throw new UsageError('The written hints are the same for every program. To look into this one, add --where.');
   const style = styleOf(terminal);
   const logbook = readLogbook(known.root);
   if (args.about === undefined) {
@@ -54,8 +63,15 @@ export async function hint(args: HintArguments, { terminal, course }: Context): 
   const further =
     rule === undefined ? notes : ` For the whole part: ${style.ink.cyan(`${hintCommand(lab.id, part.id)} --all`)}`;
   lines.push('', last < count ? `Still stuck? ${style.ink.cyan(next)}` : `That was the last hint.${further}`);
+  lines.push(`Where to look in your code: ${style.ink.cyan(whereCommand(lab.id, args.about, 'handed in'))}`);
   terminal.out(`${lines.join('\n')}\n`);
   return exit.ok;
+}
+
+function subjectOf(about: string | undefined, lab: Manifest) {
+  if (about === undefined) return {};
+  const { part } = hintsAbout(about, lab, ''); // refuses a name that the lab does not have
+  return about.length === 1 ? { part: part.id } : { part: part.id, rule: about };
 }
 
 function hintsAbout(about: string, lab: Manifest, logbook: Logbook): Hints {

@@ -160,6 +160,12 @@ describe('a student', () => {
     expect(await run(/replay \S+/.exec(graded)?.[0] ?? '', student)).toMatch(/^1 .*Violation/);
   });
 
+  test('hint --where', async () => {
+    const [command = ''] =
+      /hint .*--where/.exec((await run('hint A', student)).split('Where to look').at(-1) ?? '') ?? [];
+    expect(await run(command, student)).toMatch(/^0 Where to look: .*onMessage +labs\/20-ring\/election.ts:\d+/s);
+  });
+
   test('debug', async () => {
     expect(await run('debug --event 9999', student)).toMatch(/^2 This run has no event 9999. Try --event \d+/);
     const debugging = start('debug --port 0', student);
