@@ -44,6 +44,7 @@ export {
 export type { FactKind, Facts, JsonTypes, ProtocolTypes } from './facts.ts';
 export type { Box, Colour, DrawPicture, NodeView, Picture, PictureRow } from './picture.ts';
 export { type Quorums, quorumLines } from './quorums.ts';
+export { showName, showValue } from './quote.ts';
 export { allFieldsWidth, isRecord, message, short, status, typeOf, word } from './short.ts';
 export {
   asciiOf,

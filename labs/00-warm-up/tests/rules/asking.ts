@@ -8,6 +8,7 @@ import {
   own,
   type Ref,
   showMs,
+  showName,
   toMicros,
   typed,
   Violation,
@@ -65,12 +66,15 @@ export const lostAskIsSentAgain = property<Asking>({
       const question = entry(state.questions, id, { node, at, ref, answered: false });
       if (question.ref === ref || question.answered) return state;
       if (at - question.at > toMicros(waitMax))
-        return new Overdue(`${node} waits ${showMs(millisBetween(question.at, at))} before asking ${id} again.`, {
-          nodes: [node],
-          duty: `ask ${id} again`,
-          since: question.ref,
-          until: ref,
-        });
+        return new Overdue(
+          `${node} waits ${showMs(millisBetween(question.at, at))} before asking ${showName(id)} again.`,
+          {
+            nodes: [node],
+            duty: `ask ${showName(id)} again`,
+            since: question.ref,
+            until: ref,
+          },
+        );
       Object.assign(question, { at, ref });
       state.again = true;
       return state;
@@ -80,9 +84,9 @@ export const lostAskIsSentAgain = property<Asking>({
     for (const [id, { node, at, ref, answered }] of Object.entries(questions)) {
       if (answered || until - at <= toMicros(waitMax)) continue;
       const because =
-        `${node} has no answer to ${id}, but does not ask again ` +
+        `${node} has no answer to ${showName(id)}, but does not ask again ` +
         `in the last ${showMs(millisBetween(at, until))} of the run.`;
-      return new Overdue(because, { nodes: [node], duty: `ask ${id} again`, since: ref });
+      return new Overdue(because, { nodes: [node], duty: `ask ${showName(id)} again`, since: ref });
     }
     return undefined;
   },
@@ -129,13 +133,17 @@ export const messagesPerAnswer = property<Patience>({
       const question = type === 'ask' ? own(state.questions, id) : undefined;
       if (question === undefined) return state;
       if (question.answered !== null)
-        return new Violation(`${node} asks ${id} again, although its answer has arrived.`, question.answered, ref);
+        return new Violation(
+          `${node} asks ${showName(id)} again, although its answer has arrived.`,
+          question.answered,
+          ref,
+        );
       question.asks++;
       if (question.asks > 1) state.again = true;
       const waited = Math.round(millisBetween(question.at, at));
       if (question.asks <= 2 + Math.floor(waited / state.resendMs)) return state;
       const because =
-        `${node} has asked ${id} ${question.asks} times in ${waited} ms: ` +
+        `${node} has asked ${showName(id)} ${question.asks} times in ${waited} ms: ` +
         `once every resendMs = ${state.resendMs} ms is enough.`;
       return new Violation(because, question.ref, ref);
     },

@@ -7,6 +7,7 @@ import {
   own,
   type Ref,
   type Rule,
+  showName,
   toMillis,
   typed,
   Violation,
@@ -33,7 +34,8 @@ export const answeredOnce = property<{ readonly server: NodeId; readonly told: B
     output: (state, { ref, node, value }) => {
       const { id } = value;
       const first = own(state.told, id);
-      if (first !== undefined) return new Violation(`${node} reported the answer to ${id} twice.`, first, ref);
+      if (first !== undefined)
+        return new Violation(`${node} reported the answer to ${showName(id)} twice.`, first, ref);
       entry(state.told, id, ref);
       return state;
     },
@@ -90,11 +92,15 @@ export const answerMatches = property<{ readonly server: NodeId; readonly open: 
       const { id, ticket } = value;
       const question = own(state.open, id);
       if (question?.node !== node)
-        return new Violation(`${node} reported an answer to ${id}, which it was never asked.`, ref, ref);
+        return new Violation(`${node} reported an answer to ${showName(id)}, which it was never asked.`, ref, ref);
       const last = question.arrived.at(-1);
-      const reported = `${node} reported ticket ${ticket} for ${id}`;
+      const reported = `${node} reported ticket ${ticket} for ${showName(id)}`;
       if (last === undefined)
-        return new Violation(`${reported} before receiving any answer to ${id} from the server.`, question.ref, ref);
+        return new Violation(
+          `${reported} before receiving any answer to ${showName(id)} from the server.`,
+          question.ref,
+          ref,
+        );
       if (!question.tickets[ticket])
         return new Violation(`${reported}, but the answer that it received says ${last.ticket}.`, last.ref, ref);
       state.told = true;
@@ -150,8 +156,8 @@ export const everyQuestionAnswered = property<{ readonly server: NodeId; readonl
     if (first === undefined) return undefined;
     const [id, { node, at, ref }] = first;
     const more = others.length === 0 ? '' : ` (and ${others.length} more)`;
-    const because = `${id}, which ${node} was asked at ${toMillis(at)} ms, was never answered${more}.`;
-    return new Overdue(because, { nodes: [node], duty: `report the answer to ${id}`, since: ref });
+    const because = `${showName(id)}, which ${node} was asked at ${toMillis(at)} ms, was never answered${more}.`;
+    return new Overdue(because, { nodes: [node], duty: `report the answer to ${showName(id)}`, since: ref });
   },
 });
 

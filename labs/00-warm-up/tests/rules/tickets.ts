@@ -1,5 +1,5 @@
 /** Part D: the rules for the server. */
-import { entry, own, type Ref, type Rule, typed, Violation } from '#course';
+import { entry, own, type Ref, type Rule, showName, typed, Violation } from '#course';
 import type { ByQuestion, WarmUpTypes } from './protocols.ts';
 
 const { property } = typed<WarmUpTypes>();
@@ -56,15 +56,15 @@ export const executedAtMostOnce = property<Tickets>({
       if (it.type !== 'answer') return state;
       const { id, ticket } = it;
       if (own(state.reached, id) === undefined)
-        return new Violation(`${node} answers ${id}, which it never received.`, ref, ref);
+        return new Violation(`${node} answers ${showName(id)}, which it never received.`, ref, ref);
       const before = own(state.given, id);
       if (before !== undefined && before.ticket !== ticket) {
-        const because = `${node} executed ${id} twice: it gave ticket ${before.ticket}, then ticket ${ticket}.`;
+        const because = `${node} executed ${showName(id)} twice: it gave ticket ${before.ticket}, then ticket ${ticket}.`;
         return new Violation(because, before.ref, ref);
       }
       const owner = entry(state.owners, ticket, id);
       if (owner !== id) {
-        const because = `${node} gave ticket ${ticket} to ${owner} and again to ${id}.`;
+        const because = `${node} gave ticket ${ticket} to ${showName(owner)} and again to ${showName(id)}.`;
         return new Violation(because, own(state.given, owner)?.ref ?? ref, ref);
       }
       if (before === undefined && ticket > state.questions) {

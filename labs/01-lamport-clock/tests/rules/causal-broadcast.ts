@@ -11,6 +11,7 @@ import {
   own,
   type PropertyContext,
   type Ref,
+  showName,
   typed,
   Violation,
 } from '#course';
@@ -93,7 +94,7 @@ export const causalDelivery = property<Dependencies>({
       const { id, origin } = value;
       const broadcast = own(state.named, id);
       const wrong = (how: string, first: Ref) =>
-        new Violation(`${node} delivers ${id} from ${origin}${how}.`, first, ref);
+        new Violation(`${node} delivers ${showName(id)} from ${origin}${how}.`, first, ref);
       if (broadcast?.origin !== origin) return wrong(`, which ${origin} never broadcast`, ref);
       const place = state.nodes.indexOf(origin);
       const here = deliveredAt(state, node);
@@ -103,8 +104,8 @@ export const causalDelivery = property<Dependencies>({
         const count = here[i] ?? 0;
         const missing = count < (broadcast.after[i] ?? 0) ? state.made[i]?.[count] : undefined;
         if (missing === undefined) continue;
-        const why = `which ${origin} had ${i === place ? 'sent' : 'delivered'} before it broadcast ${id}`;
-        return wrong(` before ${missing.id} from ${other}, ${why}`, missing.ref);
+        const why = `which ${origin} had ${i === place ? 'sent' : 'delivered'} before it broadcast ${showName(id)}`;
+        return wrong(` before ${showName(missing.id)} from ${other}, ${why}`, missing.ref);
       }
       here[place] = earlier + 1;
       if (broadcast.early.includes(node)) state.exercised = true;
@@ -137,8 +138,8 @@ export const noNeedlessWait = property<Dependencies>({
         if (delivered > 0) state.exercised = true;
         if (says <= delivered) continue;
         const because =
-          `${node}'s ${message.id} says that ${says} of ${origin}'s broadcasts come before it (\`after\`), but ` +
-          `${node} had delivered ${delivered}.`;
+          `${node}'s ${showName(message.id)} says that ${says} of ${origin}'s broadcasts come before it ` +
+          `(\`after\`), but ${node} had delivered ${delivered}.`;
         return new Violation(because, broadcast.ref, ref);
       }
       return state;
@@ -198,8 +199,8 @@ export const deliveredEverywhere = property<Owed>({
       .sort(([, a], [, b]) => a.ref - b.ref);
     if (late === undefined) return undefined;
     const [id, { nodes, ref }] = late;
-    const because = `${id} has had time to arrive, but has still not been delivered at ${nodes.join(', ')}.`;
-    return new Overdue(because, { nodes, duty: `deliver ${id}`, since: ref });
+    const because = `${showName(id)} has had time to arrive, but has still not been delivered at ${nodes.join(', ')}.`;
+    return new Overdue(because, { nodes, duty: `deliver ${showName(id)}`, since: ref });
   },
 });
 

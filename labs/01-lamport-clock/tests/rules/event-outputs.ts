@@ -1,5 +1,5 @@
 /** Parts A and C: how a process reports its events. */
-import { eventOf, type Facts, type NodeId, Overdue, type Ref, typed, Violation } from '#course';
+import { eventOf, type Facts, type NodeId, Overdue, type Ref, showName, typed, Violation } from '#course';
 import type { Vector } from '../../messages.ts';
 import { describe, type NamedEvent, received, requested, type Stamp, show } from './events.ts';
 import type { LogicalTypes } from './protocols.ts';
@@ -53,7 +53,7 @@ export const everyEventStamped = property<{ readonly nodes: readonly NodeId[]; r
     if (first === undefined) return undefined;
     const { node, id, to, ref } = first;
     const because = `${describe(first)} ${to === undefined ? 'was never output' : `sent nothing to ${to}`}.`;
-    const duty = to === undefined ? `output the event ${id}` : `send ${id} to ${to}`;
+    const duty = to === undefined ? `output the event ${showName(id)}` : `send ${showName(id)} to ${to}`;
     return new Overdue(because, { nodes: [node], duty, since: ref });
   },
 });
@@ -111,7 +111,7 @@ export const oneOutputPerEvent = property<Accounts>({
       const event = during(state, ref);
       const place = event?.id === id ? event.owed.indexOf(to) : -1;
       if (event === undefined || place < 0) {
-        const because = `${node} sends ${id} to ${to} without being asked to: every send is a separate event.`;
+        const because = `${node} sends ${showName(id)} to ${to} without being asked to: every send is a separate event.`;
         return new Violation(because, event?.ref ?? ref, ref);
       }
       event.owed.splice(place, 1);

@@ -2,7 +2,7 @@
  * The events of a run, as the judge sees them: each request and each received message is one event. Every message and
  * output has been checked against its schema before a rule sees it.
  */
-import { eventOf, type Facts, type NodeId, type Ref } from '#course';
+import { eventOf, type Facts, type NodeId, type Ref, showName } from '#course';
 import type { ClockOutput, Vector } from '../../messages.ts';
 import type { LogicalTypes } from './protocols.ts';
 
@@ -53,7 +53,8 @@ export interface NamedEvent {
 const words = { local: 'local event', send: 'sending of', receive: 'receipt of' } as const;
 
 /** "p2's receipt of m1". Call this only to report a violation, because a run has hundreds of events. */
-export const describe = ({ node, kind, id }: Omit<NamedEvent, 'ref'>): string => `${node}'s ${words[kind]} ${id}`;
+export const describe = ({ node, kind, id }: Omit<NamedEvent, 'ref'>): string =>
+  `${node}'s ${words[kind]} ${showName(id)}`;
 
 export type Stamp = number | Vector;
 

@@ -1,5 +1,5 @@
 /** Part B: the order of the requests, and the cost of acquiring the resource. */
-import { type NodeId, type Ref, typed, Violation } from '#course';
+import { type NodeId, type Ref, showName, typed, Violation } from '#course';
 import type { Stamped } from '../../messages.ts';
 import type { MutexTypes } from './protocols.ts';
 
@@ -58,7 +58,7 @@ export const grantOrder = property<GrantOrder>({
       }
       if (own.time === time) return state;
       const because =
-        `${node}'s request ${own.id} is sent with two times, ${own.time} and ${time}, but it is one ` +
+        `${node}'s request ${showName(own.id)} is sent with two times, ${own.time} and ${time}, but it is one ` +
         'event with one T_m.';
       return new Violation(because, own.ref, ref);
     },

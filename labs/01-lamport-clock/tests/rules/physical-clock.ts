@@ -10,6 +10,7 @@ import {
   optionsAt,
   type PropertyContext,
   type Ref,
+  showName,
   toMillis,
   typed,
   Violation,
@@ -105,7 +106,8 @@ function silent({ options, sent }: Sent, node: NodeId, to: NodeId, at: Micros, r
   if (toMillis(at) <= (last === undefined ? tick : toMillis(last.at) + tau + tick)) return undefined;
   const because =
     last === undefined
-      ? `${node} has sent nothing to ${to} after ${toMillis(at)} ms: a message must be sent on every out-arc at the start.`
+      ? `${node} has sent nothing to ${to} after ${toMillis(at)} ms: ` +
+        'a message must be sent on every out-arc at the start.'
       : `${node} sends nothing to ${to} for ${millisBetween(last.at, at)} ms: ` +
         `a message must be sent on every arc at least once every τ = ${tau} ms.`;
   return new Violation(because, last?.ref ?? ref, ref);
@@ -148,7 +150,7 @@ interface Read {
 }
 
 const unanswered = ({ node, id, ref }: Read, because: string) =>
-  new Overdue(because, { nodes: [node], duty: `answer ${id}`, since: ref });
+  new Overdue(because, { nodes: [node], duty: `answer ${showName(id)}`, since: ref });
 
 export const everyReadAnswered = property<{ readonly tau: number; open: readonly Read[] }>({
   id: 'every-read-answered',
@@ -164,7 +166,7 @@ export const everyReadAnswered = property<{ readonly tau: number; open: readonly
       const [first] = state.open;
       state.open = [...state.open, { node, id: request.id, at, ref }];
       if (first === undefined || millisBetween(first.at, at) <= state.tau) return state;
-      return unanswered(first, `${first.node} has not answered the read request ${first.id} within τ.`);
+      return unanswered(first, `${first.node} has not answered the read request ${showName(first.id)} within τ.`);
     },
     output(state, { node, value }) {
       state.open = state.open.filter((it) => it.node !== node || it.id !== value.id);
@@ -172,7 +174,7 @@ export const everyReadAnswered = property<{ readonly tau: number; open: readonly
     },
   },
   missing: ({ open: [first] }) =>
-    first && unanswered(first, `${first.node} never answered the read request ${first.id}.`),
+    first && unanswered(first, `${first.node} never answered the read request ${showName(first.id)}.`),
 });
 
 export const physicalRules = [

@@ -1,5 +1,16 @@
 /** Part A: each request is answered, and lost pages are reported. */
-import { eventOf, type Fold, type NodeId, Overdue, own, type Ref, typed, Violation } from '#course';
+import {
+  eventOf,
+  type Fold,
+  type NodeId,
+  Overdue,
+  own,
+  type Ref,
+  showName,
+  showValue,
+  typed,
+  Violation,
+} from '#course';
 import type { StableOutput, StableRequest } from '../../messages.ts';
 import { holding, isLost, onDisk, onPut, type Pages, pagesOf } from './pages.ts';
 import type { StableTypes } from './protocols.ts';
@@ -68,7 +79,7 @@ export const disastersAreLost = property<Disasters>({
       if (wrong === undefined) return state;
       const verdict =
         output.type === 'value'
-          ? `returns ${JSON.stringify(output.data)} for page ${wrong}`
+          ? `returns ${showValue(output.data)} for page ${wrong}`
           : `says that page ${wrong} is ${says.includes(wrong) ? 'lost' : 'not lost'}`;
       return new Violation(`${node} ${verdict}: ${holding(pages, wrong)}.`, lost[wrong] ?? ref, ref);
     },
@@ -109,13 +120,16 @@ const answers: Fold<Answers, StableTypes> = {
       if (asked === undefined || !fits(asked.request, output)) {
         state.odd ??= {
           ref,
-          because: `${node} outputs ${output.type} with id ${output.id}, which answers no open request.`,
+          because: `${node} outputs ${output.type} with id ${showName(output.id)}, which answers no open request.`,
         };
         return state;
       }
       delete state.open[output.id];
       if (eventOf(asked.ref) !== eventOf(ref))
-        state.odd ??= { ref, because: `${node} answers ${output.id} after the request’s handler has returned.` };
+        state.odd ??= {
+          ref,
+          because: `${node} answers ${showName(output.id)} after the request’s handler has returned.`,
+        };
       return state;
     },
   },
@@ -134,8 +148,8 @@ export const everyRequestAnswered = property<Answers>({
     const [left] = Object.values(open);
     if (left === undefined) return undefined;
     const { node, request, ref } = left;
-    const because = `The request ${request.id} (${request.type}) was never answered.`;
-    return new Overdue(because, { nodes: [node], duty: `answer ${request.id}`, since: ref });
+    const because = `The request ${showName(request.id)} (${request.type}) was never answered.`;
+    return new Overdue(because, { nodes: [node], duty: `answer ${showName(request.id)}`, since: ref });
   },
 });
 

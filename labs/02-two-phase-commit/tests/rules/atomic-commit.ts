@@ -1,5 +1,5 @@
 /** AC1 to AC3 (Bernstein, Hadzilacos & Goodman 1987, §7.3): which decisions are correct. */
-import { entry, type NodeId, own, type Ref, typed, Violation } from '#course';
+import { entry, type NodeId, own, type Ref, showName, typed, Violation } from '#course';
 import type { Outcome } from '../../messages.ts';
 import { type ByNode, type ByTx, commitIn, done, newsIn, type Tx, type Work } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
@@ -44,7 +44,7 @@ export const ac1Agreement = property<Agreement>({
       if (first.node === node) return state;
       state.exercised = true;
       if (first.outcome === outcome) return state;
-      const because = `${first.node} has ${done(first.outcome)} ${tx}, but ${node} has ${done(outcome)} it.`;
+      const because = `${first.node} has ${done(first.outcome)} ${showName(tx)}, but ${node} has ${done(outcome)} it.`;
       return new Violation(because, first.ref, ref);
     },
   },
@@ -100,7 +100,7 @@ function reported(state: Reversal, node: NodeId, tx: Tx, word: string, ref: Ref)
   const before = own(state.decided[node], tx);
   const decides = word === 'committed' || word === 'aborted';
   if (before !== undefined && before.word !== word && (decides || before.sure)) {
-    const because = `${node} says that ${tx} is ${word}, after reporting it as ${before.word}`;
+    const because = `${node} says that ${showName(tx)} is ${word}, after reporting it as ${before.word}`;
     const excuse = decides ? '' : '; no crash could have made it forget that';
     return new Violation(`${because}${excuse}.`, before.ref, ref);
   }
@@ -162,7 +162,7 @@ export const ac3AllVotedYes = property<AllYes>({
       if (vote === 'no') return state;
       const refused = own(state.refused[node], tx);
       if (refused !== undefined && !own(state.voted, tx)?.[node])
-        return new Violation(`${node} votes ${vote} on ${tx}, which it was told to refuse.`, refused, ref);
+        return new Violation(`${node} votes ${vote} on ${showName(tx)}, which it was told to refuse.`, refused, ref);
       entry(state.voted, tx, {})[node] = true;
       return state;
     },
@@ -177,11 +177,15 @@ function commits(state: AllYes, node: NodeId, tx: Tx | undefined, ref: Ref): All
   if (tx === undefined) return state;
   const begun = own(state.begun, tx);
   if (begun === undefined)
-    return new Violation(`${node} says that ${tx} is committed, but it was never begun.`, ref, ref);
+    return new Violation(`${node} says that ${showName(tx)} is committed, but it was never begun.`, ref, ref);
   const participants = Object.keys(begun.work);
   const missing = participants.filter((participant) => !own(state.voted, tx)?.[participant]).join(' and ');
   if (missing !== '')
-    return new Violation(`${node} says that ${tx} is committed, but ${missing} never voted yes.`, begun.ref, ref);
+    return new Violation(
+      `${node} says that ${showName(tx)} is committed, but ${missing} never voted yes.`,
+      begun.ref,
+      ref,
+    );
   if (participants.length > 1) state.exercised = true;
   return state;
 }

@@ -2,7 +2,7 @@
  * The bank: intentions and money. A participant's balances are always the initial ones plus the work of every
  * transaction committed there.
  */
-import { entry, type Facts, type Loose, type NodeId, own, type Ref, typed, Violation } from '#course';
+import { entry, type Facts, type Loose, type NodeId, own, type Ref, showName, typed, Violation } from '#course';
 import type { Balances, CommitMessage, Op } from '../../messages.ts';
 import {
   type ByNode,
@@ -88,7 +88,7 @@ export const trueBalances = property<Ledger>({
       for (const [account, found] of Object.entries(reads)) {
         if (!own(own(state.voted, tx), account)?.includes(found))
           return new Violation(
-            `${node} reports that ${tx} read ${found} in ${account}, but no vote reported that.`,
+            `${node} reports that ${showName(tx)} read ${found} in ${showName(account)}, but no vote reported that.`,
             ref,
             ref,
           );
@@ -132,10 +132,11 @@ function shown(state: Ledger, fact: Facts<CommitTypes>['status']): Ledger | Viol
         op.type === 'add' && op.account === account && op.amount !== 0 ? [{ id, amount: op.amount }] : [],
       ),
     );
-    const parts = added.map(({ id, amount }) => `${amount} by ${id}`).join(', ');
+    const parts = added.map(({ id, amount }) => `${amount} by ${showName(id)}`).join(', ');
     const work = parts === '' ? 'nothing has been committed here since' : `the work committed here is ${parts}`;
     const because =
-      `The balance of ${account} is ${balance}, not ${sum}: ` + `it started at ${own(opening, account)}, and ${work}.`;
+      `The balance of ${showName(account)} is ${balance}, not ${sum}: ` +
+      `it started at ${own(opening, account)}, and ${work}.`;
     return new Violation(because, own(committed, added.at(-1)?.id ?? '') ?? ref, ref);
   }
   state.balances[node] = expected;
@@ -153,7 +154,8 @@ function voted(state: Ledger, node: NodeId, { tx, vote, read }: VoteMessage, ref
     else balances[op.account] = balance + op.amount;
     if (vote === 'no' || op.type === 'read' || balance + op.amount >= 0) continue;
     const because =
-      `${node} votes ${vote} on ${tx}, which adds ${op.amount} to ${op.account} ` + `when its balance is ${balance}.`;
+      `${node} votes ${vote} on ${showName(tx)}, which adds ${op.amount} to ${showName(op.account)} ` +
+      `when its balance is ${balance}.`;
     return new Violation(because, ref, ref);
   }
   for (const [account, value] of Object.entries(read)) {
@@ -161,8 +163,9 @@ function voted(state: Ledger, node: NodeId, { tx, vote, read }: VoteMessage, ref
     if (values.includes(value)) continue;
     if (value !== now.get(account) && !isPlayed(node)) {
       const because =
-        `${node} votes on ${tx} and reports ${value} for ${account}, but the committed work and the earlier ops of ` +
-        `${tx} give ${now.get(account) ?? 'no read of that account'}.`;
+        `${node} votes on ${showName(tx)} and reports ${value} for ${showName(account)}, ` +
+        'but the committed work and the earlier ops of ' +
+        `${showName(tx)} give ${now.get(account) ?? 'no read of that account'}.`;
       return new Violation(because, ref, ref);
     }
     values.push(value);

@@ -2,7 +2,7 @@
  * The cost of a transaction in the absence of faults. The worlds for these rules run one transaction at a time and
  * delay no message, so nothing needs to be sent twice.
  */
-import { entry, type NodeId, own, type Property, type Ref, typed, Violation } from '#course';
+import { entry, type NodeId, own, type Property, type Ref, showName, typed, Violation } from '#course';
 import type { Vote } from '../../messages.ts';
 import { type ByTx, coordinatorIn, type Tx, type Work, writersOf } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
@@ -98,7 +98,8 @@ const atMost = (
         const tooMany = refs[enough];
         if (first === undefined || tooMany === undefined) continue;
         const because =
-          `${tx}, with ${Object.keys(cost.work).length} participants, ${fateOf(cost)} and takes ${refs.length} ` +
+          `${showName(tx)}, with ${Object.keys(cost.work).length} participants, ` +
+          `${fateOf(cost)} and takes ${refs.length} ` +
           `${what}; the limit is ${enough}.`;
         return new Violation(because, first, tooMany);
       }
@@ -170,7 +171,11 @@ export const acknowledgesToCoordinator = property<{ readonly coordinator: NodeId
     send(state, { node, to, message, ref }) {
       if (message.type !== 'acknowledge') return state;
       if (to === state.coordinator) return Object.assign(state, { exercised: true });
-      return new Violation(`${node} acknowledges ${message.tx} to ${to}, which is not the coordinator.`, ref, ref);
+      return new Violation(
+        `${node} acknowledges ${showName(message.tx)} to ${to}, which is not the coordinator.`,
+        ref,
+        ref,
+      );
     },
   },
 });

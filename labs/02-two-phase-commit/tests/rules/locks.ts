@@ -1,5 +1,5 @@
 /** A participant holds its locks until it knows the decision. */
-import { entry, type NodeId, own, typed, Violation } from '#course';
+import { entry, type NodeId, own, showName, typed, Violation } from '#course';
 import {
   type ByNode,
   type ByTx,
@@ -66,8 +66,8 @@ export const locksUntilDecided = property<Locks>({
         const common = other === tx ? undefined : conflictOf(state, node, tx, other);
         if (common === undefined) continue;
         const because =
-          `${node} votes ${vote} on ${tx}, which touches ${common}, but ${other} touches it too and is prepared ` +
-          'here and undecided.';
+          `${node} votes ${vote} on ${showName(tx)}, which touches ${showName(common)}, ` +
+          `but ${showName(other)} touches it too and is prepared here and undecided.`;
         return new Violation(because, since, ref);
       }
       return yesVotes.send(state, fact);

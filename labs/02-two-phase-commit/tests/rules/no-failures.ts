@@ -1,5 +1,5 @@
 /** AC4: in the absence of faults, a transaction is committed. */
-import { entry, type Fold, type NodeId, Overdue, own, type Ref, typed } from '#course';
+import { entry, type Fold, type NodeId, Overdue, own, type Ref, showName, typed } from '#course';
 import { type ByTx, coordinatorIn, delayIn, patience, settle, type Work, writersOf } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
 import { noLongWaits } from './waits.ts';
@@ -71,9 +71,9 @@ function tooSlow(state: NoFailures, isTooLong: (time: number) => boolean, words:
     const slow = [coordinator, ...writersOf(work)].filter((node) => isTooLong(timeAt(node)));
     if (slow.length === 0) continue;
     const because =
-      `${tx} began long after the last fault, on accounts that no other transaction needs, but ` +
+      `${showName(tx)} began long after the last fault, on accounts that no other transaction needs, but ` +
       `${slow.join(', ')} ${words}.`;
-    return new Overdue(because, { nodes: slow, duty: `commit ${tx}`, since: ref });
+    return new Overdue(because, { nodes: slow, duty: `commit ${showName(tx)}`, since: ref });
   }
   return undefined;
 }

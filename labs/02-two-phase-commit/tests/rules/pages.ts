@@ -1,5 +1,5 @@
 /** The actual contents of the disks in part A, derived from the puts and from the faults of individual pages. */
-import { type Facts, type Json, type PropertyContext, sharedOptions } from '#course';
+import { type Facts, type Json, type PropertyContext, sharedOptions, showValue } from '#course';
 import type { StableTypes } from './protocols.ts';
 
 interface Copy {
@@ -50,7 +50,7 @@ export const dirtyPage = (pages: Pages): number | undefined =>
 /** `copy 0 holds "b", copy 1 is bad`. */
 export const holding = (pages: Pages, page: number): string =>
   copiesOf(pages, page)
-    .map(({ data, bad }, copy) => `copy ${copy} ${bad ? 'is bad' : `holds ${JSON.stringify(data)}`}`)
+    .map(({ data, bad }, copy) => `copy ${copy} ${bad ? 'is bad' : `holds ${showValue(data)}`}`)
     .join(', ');
 
 /** T_D in µs. The extra millisecond allows for programs that divide T_D and round. */

@@ -8,6 +8,7 @@ import {
   type PropertyContext,
   type Ref,
   type Rule,
+  showName,
   typed,
   Violation,
 } from '#course';
@@ -98,14 +99,18 @@ const inDoubt = ({ work, voted, decided, lost }: Doubts) =>
     const node = Object.keys(own(voted, tx) ?? {}).find((voter) => own(decided, tx)?.[voter] === undefined);
     if (node === undefined) return [];
     const because = own(lost, tx)?.[node]
-      ? `${node} lost its record of the outcome of ${tx} in a crash, is prepared again, and never output ` +
-        `"decided" again`
-      : `${node} voted yes on ${tx} and never output "decided"`;
+      ? `${node} lost its record of the outcome of ${showName(tx)} in a crash, is prepared again, and never output ` +
+        '"decided" again'
+      : `${node} voted yes on ${showName(tx)} and never output "decided"`;
     return [{ tx, node, writers: writersOf(of), because }];
   });
 
 const undecided = ({ requests }: Doubts, node: NodeId, tx: string, because: string) =>
-  new Overdue(because, { nodes: [node], duty: `report the outcome of ${tx}`, since: own(requests, tx) ?? 'start' });
+  new Overdue(because, {
+    nodes: [node],
+    duty: `report the outcome of ${showName(tx)}`,
+    since: own(requests, tx) ?? 'start',
+  });
 
 /** The coordinator need not report a transaction if it crashed before anything was recorded. */
 export const ac5EverybodyDecides = property<Doubts>({
@@ -139,7 +144,7 @@ export const ac5EverybodyDecides = property<Doubts>({
       return undecided(state, first.node, first.tx, `${first.because}, although all faults have been repaired.`);
     for (const tx of Object.keys(begun))
       if (own(decided, tx)?.[coordinator] === undefined)
-        return undecided(state, coordinator, tx, `${coordinator} never reported the outcome of ${tx}.`);
+        return undecided(state, coordinator, tx, `${coordinator} never reported the outcome of ${showName(tx)}.`);
     for (const tx of Object.keys(work)) {
       const by = own(decided, tx) ?? {};
       const node = Object.keys(by).find((node) => by[node] === 'commit');
@@ -148,7 +153,7 @@ export const ac5EverybodyDecides = property<Doubts>({
           state,
           coordinator,
           tx,
-          `${node} has committed ${tx}, but ${coordinator} never reported its outcome.`,
+          `${node} has committed ${showName(tx)}, but ${coordinator} never reported its outcome.`,
         );
     }
     return undefined;
@@ -163,8 +168,8 @@ function unnamedWriter({ work }: Doubts, fact: Facts<CommitTypes>['send']): Viol
   const unnamed = writers.find((writer) => writer !== to && !message.writers.includes(writer));
   if (unnamed === undefined || !writers.includes(to)) return undefined;
   const because =
-    `${unnamed} has an add in ${message.tx}, but the prepare does not list it among the writers, so ${to} cannot ` +
-    'ask it when in doubt.';
+    `${unnamed} has an add in ${showName(message.tx)}, ` +
+    `but the prepare does not list it among the writers, so ${to} cannot ask it when in doubt.`;
   return new Violation(because, ref, ref);
 }
 

@@ -2,7 +2,18 @@
  * Which records must be on disk before a message is sent, since a crash may occur between the two. A lazy write becomes
  * durable with the same node's next forced write. Records are the entries of log('tx'): objects with a field `tx`.
  */
-import { entry, type Facts, type Json, type NodeId, own, type Property, type Ref, typed, Violation } from '#course';
+import {
+  entry,
+  type Facts,
+  type Json,
+  type NodeId,
+  own,
+  type Property,
+  type Ref,
+  showName,
+  typed,
+  Violation,
+} from '#course';
 import type { CommitMessage } from '../../messages.ts';
 import { type ByTx, commitIn, coordinatorIn, isPlayed, type Tx, writersOf } from './ledger.ts';
 import type { CommitTypes } from './protocols.ts';
@@ -159,7 +170,7 @@ export const yesIsRecorded = recordFirst(
   1,
   ({ message }) => (message?.type === 'vote' && message.vote === 'yes' ? message.tx : undefined),
   (node, tx) =>
-    `${node} votes yes on ${tx}, but its log has no durable record of ${tx}: ` +
+    `${node} votes yes on ${showName(tx)}, but its log has no durable record of ${showName(tx)}: ` +
     'if it crashed now, it would know nothing about it.',
 );
 
@@ -177,7 +188,7 @@ export const acknowledgedIsRecorded = recordFirst(
   ({ state, message }) =>
     message?.type === 'acknowledge' && own(state.told, message.tx) === 'commit' ? message.tx : undefined,
   (node, tx) =>
-    `${node} acknowledges ${tx}, but the outcome is not durable in its log: ` +
+    `${node} acknowledges ${showName(tx)}, but the outcome is not durable in its log: ` +
     'if it crashed now, it would have to ask, and the others may have forgotten.',
 );
 
@@ -194,7 +205,7 @@ export const commitIsRecorded = recordFirst(
   ({ state, node, commit }) =>
     commit !== undefined && node === state.coordinator && own(state.waiting, commit)?.length !== 0 ? commit : undefined,
   (node, tx) =>
-    `${node} announces the commit of ${tx}, but its log has no durable record of ${tx}: ` +
+    `${node} announces the commit of ${showName(tx)}, but its log has no durable record of ${showName(tx)}: ` +
     'if it crashed now, it would not know about the commit.',
 );
 
@@ -217,6 +228,6 @@ export const refusalIsRecorded = recordFirst(
       ? message.tx
       : undefined,
   (node, tx) =>
-    `${node} answers that ${tx} is aborted, but its log has no durable record of ${tx}: ` +
+    `${node} answers that ${showName(tx)} is aborted, but its log has no durable record of ${showName(tx)}: ` +
     'if it crashed now, it could still vote yes.',
 );

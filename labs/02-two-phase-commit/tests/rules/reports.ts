@@ -1,5 +1,16 @@
 /** What the nodes must report: their status, the results of reads, and the same vote for the same prepare. */
-import { entry, type Facts, type Loose, type NodeId, own, type Ref, type Rule, typed, Violation } from '#course';
+import {
+  entry,
+  type Facts,
+  type Loose,
+  type NodeId,
+  own,
+  type Ref,
+  type Rule,
+  showName,
+  typed,
+  Violation,
+} from '#course';
 import type { Balances, Outcome } from '../../messages.ts';
 import {
   type ByNode,
@@ -51,20 +62,25 @@ function wrongStatus(state: Statuses, fact: Facts<CommitTypes>['status']): Viola
   const opening = state.opening[node] ?? {};
   const wrong = (what: string, first = ref) => new Violation(`The status of ${node} ${what}.`, first, ref);
   for (const account in opening)
-    if (own(balances, account) === undefined) return wrong(`does not show the balance of ${account}`);
+    if (own(balances, account) === undefined) return wrong(`does not show the balance of ${showName(account)}`);
   for (const account in balances)
-    if (own(opening, account) === undefined) return wrong(`lists ${account}, which is not one of its accounts`);
+    if (own(opening, account) === undefined)
+      return wrong(`lists ${showName(account)}, which is not one of its accounts`);
   for (const id in open)
-    if (own(tx, id) !== 'prepared') return wrong(`does not list ${id}, which has its yes and is undecided`, open[id]);
+    if (own(tx, id) !== 'prepared')
+      return wrong(`does not list ${showName(id)}, which has its yes and is undecided`, open[id]);
   for (const [id, word] of newsIn(fact)) {
     if (word !== 'prepared') continue;
     state.exercised = true;
     const free = opsOf(state.work, id, node).find(({ account }) => own(locks, account) === undefined);
-    if (free !== undefined) return wrong(`lists ${id} as prepared, but no lock on ${free.account}`, own(open, id));
+    if (free !== undefined)
+      return wrong(`lists ${showName(id)} as prepared, but no lock on ${showName(free.account)}`, own(open, id));
   }
   for (const [account, id] of Object.entries(locks))
     if (own(tx, id) !== 'prepared' || !opsOf(state.work, id, node).some((op) => op.account === account))
-      return wrong(`says that ${id} locks ${account}, but no prepared transaction with that id touches it`);
+      return wrong(
+        `says that ${showName(id)} locks ${showName(account)}, but no prepared transaction with that id touches it`,
+      );
   return undefined;
 }
 
@@ -113,7 +129,11 @@ const reads = (rule: Rule, isFirst: boolean) =>
         const { tx, vote, read } = message;
         const left = unreported(state, tx, [node], read);
         if (left === undefined) return state;
-        return new Violation(`${node} votes ${vote} on ${tx}, but omits the result of its read of ${left}.`, ref, ref);
+        return new Violation(
+          `${node} votes ${vote} on ${showName(tx)}, but omits the result of its read of ${showName(left)}.`,
+          ref,
+          ref,
+        );
       },
       output(state, { node, value, ref }) {
         const { tx, outcome, read }: Loose<CommitTypes['output']> = value;
@@ -124,7 +144,7 @@ const reads = (rule: Rule, isFirst: boolean) =>
         const isJudged = isFirst ? begun !== undefined : begun === undefined && read !== undefined;
         const left = isJudged ? unreported(state, tx, Object.keys(own(state.work, tx) ?? {}), read) : undefined;
         if (left === undefined) return state;
-        const because = `${node} reports the commit of ${tx}, but not the result of its read of ${left}.`;
+        const because = `${node} reports the commit of ${showName(tx)}, but not the result of its read of ${showName(left)}.`;
         return new Violation(because, begun ?? ref, ref);
       },
     },
@@ -189,9 +209,13 @@ export const sameVoteAgain = property<Votes>({
       const since = own(state.open[node], tx);
       const before = own(state.decided[node], tx);
       if (vote === 'no' && since !== undefined)
-        return new Violation(`${node} votes no on ${tx}, which has its yes and is undecided.`, since, ref);
+        return new Violation(`${node} votes no on ${showName(tx)}, which has its yes and is undecided.`, since, ref);
       if (before !== undefined && (vote === 'yes' || before.outcome === 'commit'))
-        return new Violation(`${node} votes ${vote} on ${tx}, which it has ${done(before.outcome)}.`, before.ref, ref);
+        return new Violation(
+          `${node} votes ${vote} on ${showName(tx)}, which it has ${done(before.outcome)}.`,
+          before.ref,
+          ref,
+        );
       state.exercised ||= vote === 'yes';
       return yesVotes.send(state, fact);
     },

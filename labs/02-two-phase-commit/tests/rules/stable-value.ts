@@ -1,5 +1,5 @@
 /** Part A: what stable storage promises. */
-import { type Facts, type Json, own, type Ref, typed, Violation } from '#course';
+import { type Facts, type Json, own, type Ref, showValue, typed, Violation } from '#course';
 import { holding, isLost, onDisk, onPut, type Pages, repairTimeIn } from './pages.ts';
 import type { StableTypes } from './protocols.ts';
 
@@ -37,8 +37,8 @@ function onValue(state: Values, page: number, data: Json, { node, ref }: Facts['
   const pending = Object.values(open).flatMap((put) => (put.page === page ? [put.data] : []));
   const allowed = [...(values[page] ?? [null]), ...pending];
   if (!allowed.includes(data)) {
-    const words = allowed.map((it) => JSON.stringify(it)).join(' or ');
-    const because = `${node} returns ${JSON.stringify(data)} for page ${page}, which holds ${words}.`;
+    const words = allowed.map(showValue).join(' or ');
+    const because = `${node} returns ${showValue(data)} for page ${page}, which holds ${words}.`;
     return new Violation(because, since[page] ?? ref, ref);
   }
   if (allowed.length > 1) {

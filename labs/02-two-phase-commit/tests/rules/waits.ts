@@ -1,5 +1,5 @@
 /** How long a process may wait before it acts. Only for worlds in which no node pauses. */
-import { entry, type NodeId, Overdue, type Ref, type Rule, typed } from '#course';
+import { entry, type NodeId, Overdue, type Ref, type Rule, showName, typed } from '#course';
 import {
   type ByTx,
   coordinatorIn,
@@ -55,8 +55,8 @@ export const decidesInTime = property<Collecting>({
       delete state.open[tx];
       state.exercised = true;
       if (at <= begun.at + (patience + 0.5) * state.delay) return state;
-      const because = `${node} takes more than ${patience}Δ to decide ${tx}.`;
-      return new Overdue(because, { nodes: [node], duty: `decide ${tx}`, since: begun.ref, until: ref });
+      const because = `${node} takes more than ${patience}Δ to decide ${showName(tx)}.`;
+      return new Overdue(because, { nodes: [node], duty: `decide ${showName(tx)}`, since: begun.ref, until: ref });
     },
   },
 });
@@ -117,8 +117,8 @@ const asks = (fellowsOf: (work: Work) => NodeId[]) =>
         const questions = state.owed[node]?.[tx] ?? [];
         const late = questions.find((it) => at > it.at + (patience + 0.5) * state.delay);
         if (late !== undefined) {
-          const because = `${node} is in doubt about ${tx}, but has not asked ${late.to} for ${patience}Δ.`;
-          return new Overdue(because, { nodes: [node], duty: `ask ${late.to} about ${tx}`, since: late.ref });
+          const because = `${node} is in doubt about ${showName(tx)}, but has not asked ${late.to} for ${patience}Δ.`;
+          return new Overdue(because, { nodes: [node], duty: `ask ${late.to} about ${showName(tx)}`, since: late.ref });
         }
         const asked = questions.find((it) => it.to === to);
         if (type !== 'inquire' || asked === undefined) return state;

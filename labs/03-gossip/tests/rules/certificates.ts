@@ -8,6 +8,7 @@ import {
   type PropertyContext,
   type Ref,
   sharedOptions,
+  showName,
   toMillis,
   typed,
   Violation,
@@ -185,7 +186,7 @@ export const certificatesOnTime = property<Lives>({
       const { tau1 } = state;
       for (const { key, value, activated = 0 } of entriesOf(message)) {
         if (value !== null) continue;
-        const because = `${node} sends a death certificate for ${key} that was activated at ${activated} ms`;
+        const because = `${node} sends a death certificate for ${showName(key)} that was activated at ${activated} ms`;
         if (now > activated + tau1 + grace)
           return new Violation(
             `${because}, but it is now ${Math.floor(now)} ms, and τ₁ is ${tau1} ms.`,
@@ -194,7 +195,8 @@ export const certificatesOnTime = property<Lives>({
           );
         if ((state.moments[key] ?? []).some((it) => Math.abs(it - activated) <= grace)) continue;
         const nothing =
-          `at that time no site was asked to delete ${key}, ` + `and no older item ${key} reached a site after τ₁`;
+          `at that time no site was asked to delete ${showName(key)}, ` +
+          `and no older item ${showName(key)} reached a site after τ₁`;
         return new Violation(`${because}: ${nothing}.`, state.ref, ref);
       }
       return state;

@@ -1,5 +1,5 @@
 /** Convergence: whether all copies end up equal. Judged from the answers to the `get`s that end every run. */
-import { entry, type Facts, type NodeId, Overdue, type Ref, type Rule, typed, Violation } from '#course';
+import { entry, type Facts, type NodeId, Overdue, type Ref, type Rule, showName, typed, Violation } from '#course';
 import { type Change, changeOf, compare, isSame, named, show, type Told, table, toldBy } from './entries.ts';
 import { type GossipTypes, isScripted } from './protocols.ts';
 
@@ -147,7 +147,7 @@ function outcomesOf({ nodes, latest, answers, cutOff }: Ending): Outcome[] {
 
 function explained({ node, told, last }: Outcome): string {
   const has = told === null ? named({ key: last.key, value: null }) : `${named(told)} with stamp ${show(told.stamp)}`;
-  const was = last.value === null ? `${last.key} was deleted` : `the latest is ${named(last)}`;
+  const was = last.value === null ? `${showName(last.key)} was deleted` : `the latest is ${named(last)}`;
   return `${node} ends up with ${has}; ${was} with stamp ${show(last.stamp)}.`;
 }
 
@@ -157,7 +157,7 @@ function behind(state: Ending): Overdue | undefined {
   const { node, last } = outcome;
   return new Overdue(explained(outcome), {
     nodes: [node],
-    duty: `learn the latest entry for ${last.key}`,
+    duty: `learn the latest entry for ${showName(last.key)}`,
     since: last.since,
   });
 }
@@ -166,13 +166,13 @@ function unanswered({ nodes, owed, answers }: Ending): Overdue | undefined {
   for (const node of nodes) {
     const [change] = Object.values(owed[node] ?? {});
     if (change !== undefined) {
-      const because = `${node} received request ${change.id}, but never output updated.`;
-      return new Overdue(because, { nodes: [node], duty: `answer ${change.id}`, since: change.ref });
+      const because = `${node} received request ${showName(change.id)}, but never output updated.`;
+      return new Overdue(because, { nodes: [node], duty: `answer ${showName(change.id)}`, since: change.ref });
     }
     const [key, get] = Object.entries(answers[node] ?? {}).find(([, { told }]) => told === undefined) ?? [];
     if (get !== undefined) {
-      const because = `${node} never answered the get for ${key}.`;
-      return new Overdue(because, { nodes: [node], duty: `answer ${get.id}`, since: get.ref });
+      const because = `${node} never answered the get for ${showName(key ?? '')}.`;
+      return new Overdue(because, { nodes: [node], duty: `answer ${showName(get.id)}`, since: get.ref });
     }
   }
   return undefined;

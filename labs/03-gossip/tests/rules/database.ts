@@ -2,7 +2,7 @@
  * Invariants of every site's copy, however entries travel. The safety rules accept any way to order equal times, as
  * long as all sites use the same one.
  */
-import { entry, type Facts, type NodeId, type Ref, typed, Violation } from '#course';
+import { entry, type Facts, type NodeId, type Ref, showName, typed, Violation } from '#course';
 import {
   type Change,
   changeOf,
@@ -161,7 +161,7 @@ export const stampsRise = property<Stamps>({
         if (change?.id !== id) return state;
         delete state.owed[node];
         if (stamp.site !== node) {
-          const because = `${node} gives its update ${id} the stamp ${show(stamp)}, which names another site.`;
+          const because = `${node} gives its update ${showName(id)} the stamp ${show(stamp)}, which names another site.`;
           return new Violation(because, change.ref, ref);
         }
         const told = { key: change.key, value: change.value, stamp };
@@ -225,7 +225,7 @@ export const stampsInOrder = property<Order>({
       if (output.type === 'updated') {
         const other = entry(state.given, show(stamp), { id: output.id, ref });
         if (other.id === output.id) return state;
-        const because = `The stamp ${show(stamp)} is assigned twice: to updates ${other.id} and ${output.id}.`;
+        const because = `The stamp ${show(stamp)} is assigned twice: to updates ${showName(other.id)} and ${showName(output.id)}.`;
         return new Violation(because, other.ref, ref);
       }
       const site = state.held[node] ?? {};

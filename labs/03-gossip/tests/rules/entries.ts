@@ -2,7 +2,7 @@
  * Helpers shared by this lab's rules. The schemas check every message, request and output before a rule sees it, so the
  * casts in the rules are safe.
  */
-import type { Facts, Json, Loose, NodeId, Ref, Rule, Violation } from '#course';
+import { type Facts, type Json, type Loose, type NodeId, type Ref, type Rule, showName, type Violation } from '#course';
 import type { CertificateRequest, Entry, Stamp } from '../../messages.ts';
 import type { GossipTypes } from './protocols.ts';
 
@@ -11,11 +11,9 @@ export type Told = Pick<Entry, 'key' | 'value' | 'stamp'>;
 
 export const show = (stamp: Stamp): string => `(${stamp.time}, ${stamp.site})`;
 
-const brief = (text: string): string => (text.length > 80 ? `${text.slice(0, 20)}… (${text.length} characters)` : text);
-
 /** "x = v3", or "no x" for a death certificate. */
 export const named = ({ key, value }: Pick<Entry, 'key' | 'value'>): string =>
-  value === null ? `no ${brief(key)}` : `${brief(key)} = ${brief(value)}`;
+  value === null ? `no ${showName(key)}` : `${showName(key)} = ${showName(value)}`;
 
 export const isSame = (a: Stamp, b: Stamp): boolean => a.time === b.time && a.site === b.site;
 

@@ -1,5 +1,5 @@
 /** What a site says about itself: its outputs and its status. A mistake here does no harm to the database. */
-import { type Facts, type NodeId, type Ref, typed, Violation } from '#course';
+import { type Facts, type NodeId, type Ref, showName, typed, Violation } from '#course';
 import type { CertificateStatus } from '../../messages.ts';
 import { entriesOf, handlers, named, ruleOf, show, table } from './entries.ts';
 import { checksumFirst } from './exchanges.ts';
@@ -92,7 +92,8 @@ const answers = handlers<Asked, Reports>(
       ? undefined
       : { id: request.id, answer: request.type === 'get' ? 'value' : 'updated', ref },
   ({ id, answer, ref }, fact) => {
-    const because = `${fact.node} received request ${id}, but its handler returned without outputting ${answer}.`;
+    const because =
+      `${fact.node} received request ${showName(id)}, ` + `but its handler returned without outputting ${answer}.`;
     return new Violation(because, ref, fact.ref);
   },
 );
@@ -103,11 +104,11 @@ function wrongOutput(state: Reports, fact: Fact<'output'>): string | undefined {
   const asked = state.owed[node];
   delete state.owed[node];
   if (asked?.id !== output.id)
-    return `${node} answers request ${output.id}, but that is not the one that it is handling.`;
+    return `${node} answers request ${showName(output.id)}, but that is not the one that it is handling.`;
   if (output.type === 'updated' || output.stamp === null) return undefined;
   if (output.value === null)
     return (
-      `${node} answers that ${output.key} has the value null and the stamp ${show(output.stamp)}; ` +
+      `${node} answers that ${showName(output.key)} has the value null and the stamp ${show(output.stamp)}; ` +
       'if there is no such item, both must be null.'
     );
   const site = siteOf(state, fact);

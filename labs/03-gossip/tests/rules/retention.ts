@@ -10,6 +10,7 @@ import {
   type Property,
   type Ref,
   sharedOptions,
+  showName,
   toMillis,
   typed,
   Violation,
@@ -96,13 +97,13 @@ function maybeRoused(state: Retention, slot: Slot, now: Millis): void {
 }
 
 const had = (node: NodeId, key: string, { activated }: NonNullable<Slot['sure']>): string =>
-  `${node} should have a death certificate for ${key}, activated at ${Math.floor(activated)} ms`;
+  `${node} should have a death certificate for ${showName(key)}, activated at ${Math.floor(activated)} ms`;
 
 function tooFewSites({ nodes, retention }: Retention, node: NodeId, { key, sites = [] }: Entry): string | undefined {
   const wanted = Math.min(retention, nodes.length);
   if (nodes.filter((it) => sites.includes(it)).length >= wanted) return undefined;
   return (
-    `${node} sends a death certificate for ${key} with the retention sites [${sites.join(', ')}]; ` +
+    `${node} sends a death certificate for ${showName(key)} with the retention sites [${sites.join(', ')}]; ` +
     `r is ${retention}, so it needs ${wanted} of the ${nodes.length} sites.`
   );
 }

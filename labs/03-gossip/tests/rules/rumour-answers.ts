@@ -1,5 +1,5 @@
 /** Part C: the feedback that a site gives. */
-import { type Facts, Overdue, typed, Violation } from '#course';
+import { type Facts, Overdue, showName, typed, Violation } from '#course';
 import type { Entry } from '../../messages.ts';
 import { entriesOf, isSame } from './entries.ts';
 import type { RumourTypes } from './protocols.ts';
@@ -76,7 +76,7 @@ export const neededBeforeTheCycle = property<Rounds>({
         return new Violation(`${node} sends ${to} a feedback message with no entries.`, ref, ref);
       for (const answer of message.entries) {
         const rumour = siteOf(state, fact).arrived[`${to} ${nameOf(answer)}`];
-        const said = `${node} tells ${to} that ${answer.key} was ${answer.needed ? 'needed' : 'not needed'}`;
+        const said = `${node} tells ${to} that ${showName(answer.key)} was ${answer.needed ? 'needed' : 'not needed'}`;
         if (rumour === undefined || rumour.given === rumour.times)
           return new Violation(`${said}, but it had no such rumour from ${to} to answer.`, ref, ref);
         const had = rumour.needed ? 'did not have it' : 'had it';
@@ -93,8 +93,12 @@ export const neededBeforeTheCycle = property<Rounds>({
       const unanswered = state.options.lose.feedback && Object.values(site.arrived).find(({ given }) => given === 0);
       if (unanswered) {
         const { from, key, ref } = unanswered;
-        const because = `${fact.node} never told ${from} whether ${key} was needed.`;
-        return new Overdue(because, { nodes: [fact.node], duty: `send ${from} feedback on ${key}`, since: ref });
+        const because = `${fact.node} never told ${from} whether ${showName(key)} was needed.`;
+        return new Overdue(because, {
+          nodes: [fact.node],
+          duty: `send ${from} feedback on ${showName(key)}`,
+          since: ref,
+        });
       }
       site.arrived = {};
       site.cycle++;

@@ -1,5 +1,5 @@
 /** Part C: what a site tells in each cycle, and when exactly it loses interest. Judges only worlds of rounds. */
-import { type NodeId, typed, Violation } from '#course';
+import { type NodeId, showName, typed, Violation } from '#course';
 import type { RumourOptions } from '../../messages.ts';
 import type { RumourTypes } from './protocols.ts';
 import {
@@ -28,17 +28,17 @@ function pushed(node: NodeId, known: Known, { hot }: SiteState, options: RumourO
   if (known.owed && !isTold) {
     const contacts = options.lose.feedback ? 'unnecessary contacts in a row' : 'contacts';
     return (
-      `${node} did not spread ${key} in the last cycle, though it was hot; ${contacts}: ` +
+      `${node} did not spread ${showName(key)} in the last cycle, though it was hot; ${contacts}: ` +
       `${unnecessary}, and interest is lost after ${may}.`
     );
   }
   if (hot?.includes(key) === false && isTold && unnecessary < may)
     return (
-      `${node} spread ${key} in the last cycle and has not lost interest in it, but its status does not ` +
+      `${node} spread ${showName(key)} in the last cycle and has not lost interest in it, but its status does not ` +
       'list it as hot.'
     );
   if (hot?.includes(key) === true && !isTold && unnecessary >= must)
-    return `${node} has lost interest in ${key} and no longer spreads it, but its status lists it as hot.`;
+    return `${node} has lost interest in ${showName(key)} and no longer spreads it, but its status lists it as hot.`;
   return undefined;
 }
 
@@ -58,17 +58,18 @@ function pulled(node: NodeId, known: Known, { cycle, hot, askers }: SiteState, o
   known.cooling ||= known.uselessCycles >= may;
   if (known.owed && !known.cooling) {
     const left = askers.find((asker) => !known.told.includes(asker));
-    if (left !== undefined) return `${left} asked ${node} for rumours, but was not told ${key}, though it was hot.`;
+    if (left !== undefined)
+      return `${left} asked ${node} for rumours, but was not told ${showName(key)}, though it was hot.`;
     if (options.exchange === 'push-pull' && known.told.length === 0)
-      return `${node} did not spread ${key} in the last cycle, though it was hot.`;
+      return `${node} did not spread ${showName(key)} in the last cycle, though it was hot.`;
   }
   // A design need not list a rumour as hot in the cycle in which it arrived.
   const listed = known.cycle < cycle ? hot?.includes(key) : undefined;
   const wrong =
     listed === false && !known.cooling
-      ? `does not list ${key} as hot`
+      ? `does not list ${showName(key)} as hot`
       : listed === true && lost
-        ? `lists ${key} as hot a cycle after it lost interest`
+        ? `lists ${showName(key)} as hot a cycle after it lost interest`
         : undefined;
   if (wrong === undefined) return undefined;
   const contacts = feedback ? 'only unnecessary contacts' : 'contacts';
@@ -140,14 +141,18 @@ export const rumourCycles = property<Rounds>({
         const violation = (because: string) => new Violation(because, known.ref, ref);
         // The site that made an update may send it to a site that pulls in the same cycle.
         if (known.cycle === site.cycle && (push || entry.stamp.site !== node))
-          return violation(`${node} spreads ${key} in the cycle in which it arrived.`);
+          return violation(`${node} spreads ${showName(key)} in the cycle in which it arrived.`);
         if (push && told !== undefined)
-          return violation(`${node} sends ${key} to ${to}, but has already sent it to ${told} in the same cycle.`);
+          return violation(
+            `${node} sends ${showName(key)} to ${to}, but has already sent it to ${told} in the same cycle.`,
+          );
         if (push && site.partner !== null && site.partner !== to)
           return violation(`${node} sends rumours to ${site.partner} and to ${to} in one cycle.`);
         if (push && unnecessary >= must) {
           const were = lose.feedback ? 'were unnecessary' : 'used up its limit';
-          return violation(`${node} spreads ${key} again; its last ${unnecessary} contacts ${were}, and k is ${must}.`);
+          return violation(
+            `${node} spreads ${showName(key)} again; its last ${unnecessary} contacts ${were}, and k is ${must}.`,
+          );
         }
         if (!lose.feedback) known.unnecessary++;
         known.told.push(to);

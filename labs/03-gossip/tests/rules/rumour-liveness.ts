@@ -10,6 +10,7 @@ import {
   Overdue,
   type Ref,
   sharedOptions,
+  showName,
   toMillis,
   typed,
   type Violation,
@@ -64,8 +65,12 @@ function offer(state: Telling, fact: Pick<Facts['request'], 'node' | 'at' | 'ref
   const site = tellerOf(state, fact);
   const [key] = Object.keys(site.untold);
   if (key === undefined || state.isAlone || countIn(site.silent, state.options, fact.at) <= silentMax) return state;
-  const because = `${fact.node} has never told the new rumour ${key}, and has told nothing for ${silentMax} cycles.`;
-  return new Overdue(because, { nodes: [fact.node], duty: `spread ${key}`, since: site.untold[key] ?? fact.ref });
+  const because = `${fact.node} has never told the new rumour ${showName(key)}, and has told nothing for ${silentMax} cycles.`;
+  return new Overdue(because, {
+    nodes: [fact.node],
+    duty: `spread ${showName(key)}`,
+    since: site.untold[key] ?? fact.ref,
+  });
 }
 
 const pushesOnTimer = ({ exchange, cycles }: RumourOptions): boolean => exchange !== 'pull' && cycles === 'timer';
@@ -163,8 +168,12 @@ export const interestIsLost = property<Interest>({
         const contacts = contactsOf(state, fact.node)[nameOf(rumour)];
         if (contacts === undefined || contacts.count <= most) continue;
         const cycles = `${contacts.count} cycles with ${feedback ? 'only unnecessary contacts' : 'contacts'}`;
-        const because = `${fact.node} still spreads ${rumour.key} after ${cycles}, although k is ${k}.`;
-        return new Overdue(because, { nodes: [fact.node], duty: `stop spreading ${rumour.key}`, since: contacts.ref });
+        const because = `${fact.node} still spreads ${showName(rumour.key)} after ${cycles}, although k is ${k}.`;
+        return new Overdue(because, {
+          nodes: [fact.node],
+          duty: `stop spreading ${showName(rumour.key)}`,
+          since: contacts.ref,
+        });
       }
       return state;
     },

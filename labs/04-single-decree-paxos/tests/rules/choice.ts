@@ -1,8 +1,7 @@
 /** Parts B and C: the safety properties about which value is chosen. */
-import { entry, type Facts, type NodeId, own, type Ref, typed, Violation } from '#course';
+import { entry, type Facts, type NodeId, own, type Ref, showName, typed, Violation } from '#course';
 import {
   acceptedIn,
-  brief,
   isAcceptor,
   isLearner,
   isProposer,
@@ -73,8 +72,8 @@ export const oneValueChosen = property<Choice>({
       const first = state.chosen;
       if (found === null || first === null || found.value === first.value) return state;
       const because =
-        `${brief(first.value)} was chosen with number ${first.n}, ` +
-        `and now ${brief(found.value)} is chosen with number ${found.n}.`;
+        `${showName(first.value)} was chosen with number ${first.n}, ` +
+        `and now ${showName(found.value)} is chosen with number ${found.n}.`;
       return new Violation(because, first.ref, found.ref);
     },
   },
@@ -108,14 +107,14 @@ export const learnedWasChosen = property<Choice & { exercised: boolean }>({
       if (isScriptedProposer(node)) entry(state.values, message.value, true);
       if (!isLearner(node) && !isProposer(node)) return state;
       state.exercised = true;
-      const says = `${node} tells ${to} that ${brief(message.value)} was chosen`;
+      const says = `${node} tells ${to} that ${showName(message.value)} was chosen`;
       return unchosen(state, message.value, ref, says) ?? state;
     },
     output(state, fact) {
       const learned = learnedIn(fact);
       if (learned === undefined) return state;
       state.exercised = true;
-      return unchosen(state, learned, fact.ref, `${fact.node} learns ${brief(learned)}`) ?? state;
+      return unchosen(state, learned, fact.ref, `${fact.node} learns ${showName(learned)}`) ?? state;
     },
   },
 });
@@ -124,7 +123,7 @@ function unchosen(state: Choice, value: string, ref: Ref, says: string): Violati
   const { chosen, votes, majority, values } = state;
   if (own(values, value)) return undefined;
   if (chosen !== null)
-    return new Violation(`${says}, but ${brief(chosen.value)} was chosen with number ${chosen.n}.`, chosen.ref, ref);
+    return new Violation(`${says}, but ${showName(chosen.value)} was chosen with number ${chosen.n}.`, chosen.ref, ref);
   const accepted = Object.entries(votes).flatMap(([proposal, acceptors]) => {
     const [n] = proposal.split(' ', 1);
     return proposal === `${n} ${value}` ? [`with number ${n} by ${Object.keys(acceptors).sort().join(', ')}`] : [];

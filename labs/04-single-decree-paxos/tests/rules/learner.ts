@@ -1,7 +1,7 @@
 /** Part C: when a learner asks, when it must learn, and what it reports. */
-import { eventOf, type NodeId, Overdue, type Ref, typed, Violation } from '#course';
+import { eventOf, type NodeId, Overdue, type Ref, showName, typed, Violation } from '#course';
 import { learnedInTheEnd } from './progress.ts';
-import { brief, deltaOf, isLearner, learnedIn, majorityOf, type PaxosTypes, REACTION_MAX } from './protocol.ts';
+import { deltaOf, isLearner, learnedIn, majorityOf, type PaxosTypes, REACTION_MAX } from './protocol.ts';
 
 const { property } = typed<PaxosTypes>();
 
@@ -177,7 +177,11 @@ export const learnedOnce = property<Told>({
       const before = state.told[node];
       state.told[node] = { value, ref };
       if (before === undefined) return state;
-      return new Violation(`${node} reports for a second time that it has learned ${brief(value)}.`, before.ref, ref);
+      return new Violation(
+        `${node} reports for a second time that it has learned ${showName(value)}.`,
+        before.ref,
+        ref,
+      );
     },
     deliver(state, fact) {
       const { type } = fact.message;
@@ -190,8 +194,8 @@ export const learnedOnce = property<Told>({
       const told = state.told[node];
       if (learned === (told?.value ?? null)) return state;
       const because =
-        `${node}'s status says that it has learned ${brief(learned ?? 'nothing')}, but it told the application ` +
-        `${brief(told?.value ?? 'nothing')}.`;
+        `${node}'s status says that it has learned ${showName(learned ?? 'nothing')}, but it told the application ` +
+        `${showName(told?.value ?? 'nothing')}.`;
       return new Violation(because, told?.ref ?? ref, ref);
     },
   },

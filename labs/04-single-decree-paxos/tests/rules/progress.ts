@@ -1,8 +1,8 @@
 /** Liveness properties: what must eventually happen once the network is healthy (parts B, C and D). */
-import { type Fold, type NodeId, Overdue, type Ref, typed } from '#course';
+import { type Fold, type NodeId, Overdue, type Ref, showName, typed } from '#course';
 import { type Choice, count, noChoice } from './choice.ts';
 import { decisionDelays } from './costs.ts';
-import { brief, isLearner, isProposer, type PaxosTypes, valueIn } from './protocol.ts';
+import { isLearner, isProposer, type PaxosTypes, valueIn } from './protocol.ts';
 
 const { property } = typed<PaxosTypes>();
 
@@ -73,7 +73,7 @@ function nothingChosen({ chosen, wanted, attempts }: Progress): Overdue | undefi
   const tried = Object.keys(attempts).length;
   const numbers = tried === 0 ? 'no number was' : tried === 1 ? 'one number was' : `${tried} numbers were`;
   const because =
-    `${node} was asked to propose ${brief(value)}, but nothing was ever chosen; ` +
+    `${node} was asked to propose ${showName(value)}, but nothing was ever chosen; ` +
     `after the network healed, ${numbers} prepared.`;
   return new Overdue(because, { nodes: [node], duty: 'get a value chosen', since: ref });
 }
@@ -84,7 +84,7 @@ function nothingLearned(state: Progress): Overdue | undefined {
     .filter((it) => hasStatus[it])
     .sort();
   if (chosen === null || learners.length === 0) return nothingChosen(state);
-  const because = `${brief(chosen.value)} was chosen, but ${learners.join(', ')} never learned it.`;
+  const because = `${showName(chosen.value)} was chosen, but ${learners.join(', ')} never learned it.`;
   return new Overdue(because, { nodes: learners, duty: 'learn the chosen value', since: chosen.ref });
 }
 

@@ -1,5 +1,14 @@
 /** Part A: what a server tells its clients. */
-import { type Handler, type Moment, millis, showMs as ms, type NodeId, NodeMonitor, ROUNDING } from '#course';
+import {
+  type Handler,
+  type Moment,
+  millis,
+  showMs as ms,
+  type NodeId,
+  NodeMonitor,
+  ROUNDING,
+  showValue,
+} from '#course';
 import type { CommandOf, Position, Reply } from '../../messages.ts';
 import { list, showRole, valueIn } from './common.ts';
 import type { ServerTypes } from './protocol.ts';
@@ -46,7 +55,7 @@ export class CommandMonitor extends NodeMonitor<ServerTypes, null, RuleId> {
       const wait = this.waits.get(value.id);
       if (wait !== undefined) this.judgeWait(wait, value);
       else if (value.type === 'waited' || showReply(value) === 'UNBLOCKED')
-        this.fail('wait-answered', `answered wait ${value.id}, which was not waiting`);
+        this.fail('wait-answered', `answered wait ${showValue(value.id)}, which was not waiting`);
       this.waits.delete(value.id);
     }
   }
@@ -84,10 +93,11 @@ export class CommandMonitor extends NodeMonitor<ServerTypes, null, RuleId> {
     }
     if (command.type === 'wait' || reply.type === 'error') return;
     const said = reply.type === 'value' ? reply.value : command.type === 'set' && command.value;
-    const key = JSON.stringify(command.key);
-    const told = JSON.stringify(said);
-    const held = JSON.stringify(valueIn(data, command.key));
-    if (told !== held) this.fail('replies-correct', `told a client that ${key} is ${told}, but it holds ${held}`);
+    const held = valueIn(data, command.key);
+    if (said !== held) {
+      const told = `told a client that ${showValue(command.key)} is ${showValue(said)}`;
+      this.fail('replies-correct', `${told}, but it holds ${showValue(held)}`);
+    }
     if (command.type === 'get') return;
     this.exercised('replies-correct');
     this.writes.set(command.client, { ...this.now, reign: this.reign, offset });

@@ -1,8 +1,9 @@
 /** What the monitors of several roles need. */
-import type { NodeId } from '#course';
+import { type NodeId, showName } from '#course';
 import type { Position, ServerStatus } from '../../messages.ts';
 
-export const showPosition = ({ replId, offset }: Position): string => `offset ${offset} of ${replId ?? 'no history'}`;
+export const showPosition = ({ replId, offset }: Position): string =>
+  `offset ${offset} of ${replId === null ? 'no history' : showName(replId)}`;
 export const isAt = (a: Position, b: Position): boolean => a.replId === b.replId && a.offset === b.offset;
 export const valueIn = (data: ServerStatus['data'], key: string): string | null =>
   data.find((it) => it[0] === key)?.[1] ?? null;

@@ -1,5 +1,5 @@
 /** What must be true in the end. Each function takes the nodes that are up, and says what is still missing. */
-import type { NodeId } from '#course';
+import { type NodeId, showName } from '#course';
 import type { ClusterStatus, SentinelStatus, ServerStatus } from '../../messages.ts';
 import { isAt, showPosition, showRole } from './common.ts';
 import { slotOf } from './nodes.ts';
@@ -132,9 +132,9 @@ export function moveUnfinished(
       const left = target.includes(node) ? undefined : data.find(([key]) => slotOf(key, slots.length) === slot);
       if (left)
         return {
-          because: `${node} still has ${left[0]}, although slot ${slot} has moved to ${owner}.`,
+          because: `${node} still has ${showName(left[0])}, although slot ${slot} has moved to ${owner}.`,
           nodes: [node],
-          duty: `give up ${left[0]}`,
+          duty: `give up ${showName(left[0])}`,
         };
     }
   return undefined;

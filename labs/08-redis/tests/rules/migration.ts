@@ -1,5 +1,5 @@
 /** Part D: what clients see of a slot that moves, and what the replicas have at each step. */
-import { type Handler, type Moment, type NodeId, NodeMonitor } from '#course';
+import { type Handler, type Moment, type NodeId, NodeMonitor, showName, showValue } from '#course';
 import type { ClusterStatus, CommandOf, Mark, Reply } from '../../messages.ts';
 import { showReply } from './commands.ts';
 import { valueIn } from './common.ts';
@@ -66,7 +66,7 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
     }
     for (const { message } of sends) {
       if (message.type === 'restore') {
-        this.needsMark(`sent a copy of ${message.key}`, this.slotOf(message.key), 'migrating');
+        this.needsMark(`sent a copy of ${showName(message.key)}`, this.slotOf(message.key), 'migrating');
         this.copied.set(message.key, this.now);
       } else if (
         message.type === 'fullResync' &&
@@ -77,7 +77,7 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
             this.fail('steps-replicated', `sent a snapshot without the mark "${name}"`, it);
       } else if (message.type === 'restored')
         this.needs(
-          `said that ${message.key} had arrived`,
+          `said that ${showName(message.key)} had arrived`,
           'did not have it',
           ({ data }) => valueIn(data, message.key) !== null,
         );
@@ -129,7 +129,8 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
     if (!isExplained)
       this.fail(
         'move-keeps-writes',
-        `${did} ${key} = ${value}, but no failover explains the loss of ${writes[last]?.value}`,
+        `${did} ${showName(key)} = ${showValue(value)}, ` +
+          `but no failover explains the loss of ${showValue(writes[last]?.value ?? null)}`,
         writes[last],
       );
   }
@@ -150,7 +151,7 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
     const slot = this.slotOf(key);
     const isOwner = this.after.slots[slot]?.owner === this.self;
     const isInvited = asking === true && this.after.master === null && this.markOf(slot, 'importing') !== undefined;
-    const answered = `answered a ${type} of ${key} with ${showReply(reply)}`;
+    const answered = `answered a ${type} of ${showName(key)} with ${showReply(reply)}`;
     if (reply.type === 'ok' || reply.type === 'value') {
       if (!isOwner && !isInvited) this.fail('one-home', `${answered}, although it does not own slot ${slot}`);
       if (targets.get(slot) === this.shard) arrived.set(key, arrived.get(key) ?? this.now);

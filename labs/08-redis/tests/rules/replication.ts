@@ -1,5 +1,5 @@
 /** Part A: how a server's role, position and data may change. */
-import { type Handler, type Moment, type NodeId, NodeMonitor, replyIn } from '#course';
+import { type Handler, type Moment, type NodeId, NodeMonitor, replyIn, showValue } from '#course';
 import type { MessageOf, Position, ServerStatus } from '../../messages.ts';
 import { isAt, showPosition, showRole } from './common.ts';
 import type { ServerTypes } from './protocol.ts';
@@ -33,7 +33,7 @@ function difference(data: Data, expected: Data, isExempt = (_key: string) => fal
   const wanted = new Map(expected);
   const key = [...found.keys(), ...wanted.keys()].find((it) => found.get(it) !== wanted.get(it) && !isExempt(it));
   if (key === undefined) return undefined;
-  const show = (text: string | undefined) => JSON.stringify(text ?? null);
+  const show = (text: string | undefined) => showValue(text ?? null);
   return `${show(key)} = ${show(found.get(key))} instead of ${show(wanted.get(key))}`;
 }
 
@@ -105,7 +105,7 @@ export class ReplicationMonitor extends NodeMonitor<ServerTypes, Histories, Rule
 
   private judgePosition(): void {
     const { master, replId, offset, data } = this.after;
-    const where = showPosition(this.after);
+    const where = () => showPosition(this.after);
     if (replId === null) {
       if (master === null || offset > 0 || data.length > 0)
         this.fail('replica-prefix', `${master === null ? 'is a master' : 'has data'}, but has no replication ID`);
@@ -114,12 +114,12 @@ export class ReplicationMonitor extends NodeMonitor<ServerTypes, Histories, Rule
     let history = this.history(replId);
     history.holders.add(this.self);
     if (master === null || history.created === this.boot) history.length = Math.max(history.length, offset);
-    if (offset > history.length) return this.fail('replica-prefix', `is at ${where}, which no master has reached`);
+    if (offset > history.length) return this.fail('replica-prefix', `is at ${where()}, which no master has reached`);
     if (offset < history.parent.offset) history = this.shared.get(history.parent.replId) ?? history;
     const version = history.versions.get(offset) ?? { ...this.now, node: this.self, data };
     history.versions.set(offset, version);
     const change = difference(data, version.data);
-    if (change) this.fail('replica-prefix', `is at ${where}, as ${version.node} was, but has ${change}`, version);
+    if (change) this.fail('replica-prefix', `is at ${where()}, as ${version.node} was, but has ${change}`, version);
     if (master !== null && offset > 0) this.exercised('replica-prefix');
   }
 

@@ -10,6 +10,7 @@ import {
   own,
   type Ref,
   type Rule,
+  showName,
   typed,
   Violation,
 } from '#course';
@@ -31,9 +32,8 @@ const isAboutRow = (request: TabletRequest): request is RowOperation =>
 
 const entriesIn = (records: readonly FileRecord[]): Entry[] => records.filter((it) => 'row' in it);
 
-const quote = (text: string): string => (/^\w+$/.test(text) ? text : JSON.stringify(text));
 const sorted = (cells: readonly Pair[]): Pair[] => [...cells].sort(([a], [b]) => (a < b ? -1 : 1));
-const showCells = (cells: readonly Pair[]) => `{${cells.map((cell) => cell.map(quote).join('=')).join(' ')}}`;
+const showCells = (cells: readonly Pair[]) => `{${cells.map((cell) => cell.map(showName).join('=')).join(' ')}}`;
 
 /** One row. An operation's output is `ok`, `refused`, or the cells that a `get` returned. */
 const rowModel: Model<readonly Pair[], RowOperation> = {
@@ -48,9 +48,9 @@ const rowModel: Model<readonly Pair[], RowOperation> = {
   reads: (input, output) => input.type === 'get' || output === 'refused',
   partition: ({ row }) => row,
   describe(input, output) {
-    const what = input.type === 'put' ? ` ${quote(input.column)}=${quote(input.value)}` : '';
+    const what = input.type === 'put' ? ` ${showName(input.column)}=${showName(input.value)}` : '';
     const answer = Array.isArray(output) ? ` ${showCells(output)}` : output === 'refused' ? ' refused' : '';
-    return `${input.type} ${quote(input.row)}${what}${answer}`;
+    return `${input.type} ${showName(input.row)}${what}${answer}`;
   },
   describeState: showCells,
 };
@@ -181,7 +181,11 @@ export const writesLogged = property<{ unstored: { [id: string]: string }; isExe
     },
     output(state, { node, value, ref }) {
       if (value.type === 'ok' && own(state.unstored, value.id) !== undefined)
-        return new Violation(`${node} acknowledges the put ${value.id}, but no file contains its value.`, ref, ref);
+        return new Violation(
+          `${node} acknowledges the put ${showName(value.id)}, but no file contains its value.`,
+          ref,
+          ref,
+        );
       if (value.type === 'refused') delete state.unstored[value.id];
       if (value.type !== 'appended' && value.type !== 'created') return state;
       for (const [id, put] of Object.entries(state.unstored)) {
@@ -270,7 +274,7 @@ export const deletionsKept = aboutDeletions(
     state.isExercised ||= deleted.some(({ row }) => row === request.row);
     const back = deleted.find(({ value }) => output.cells.some(([, it]) => it === value));
     if (back === undefined) return undefined;
-    const what = `${node} returns ${quote(back.value)}, which ${back.deleted?.id} deleted from ${quote(back.row)}.`;
+    const what = `${node} returns ${showName(back.value)}, which ${back.deleted?.id} deleted from ${showName(back.row)}.`;
     return new Violation(what, back.deleted?.ref ?? ref, ref);
   },
 );
@@ -292,7 +296,7 @@ export const compactionPurges = aboutDeletions(
     const isGarbage = (it: Entry) => it.type === 'delete' || deleted.some(({ value }) => value === it.value);
     const table = state.files.find(({ isImmutable, records }) => isImmutable && entriesIn(records).some(isGarbage));
     if (table === undefined) return undefined;
-    const what = `After ${request.id}, ${table.name} still has a deletion or a deleted value.`;
+    const what = `After ${request.id}, ${showName(table.name)} still has a deletion or a deleted value.`;
     return new Violation(what, ref, ref);
   },
   ({ files }, change) => applyChange(files, change),

@@ -12,6 +12,7 @@ import {
   type Ref,
   type Rule,
   showMs,
+  showName,
   typed,
   Violation,
 } from '#course';
@@ -86,7 +87,8 @@ const tracking = (after: { status?: On<'status'>; output?: On<'output'>; send?: 
 };
 
 const lacking = (node: NodeId, { records }: Replica, { id, offset }: Acknowledged): string =>
-  `${node} has ${records[offset]?.id ?? 'nothing'} at offset ${offset}, where ${id} was acknowledged`;
+  `${node} has ${showName(records[offset]?.id ?? 'nothing')} at offset ${offset}, ` +
+  `where ${showName(id)} was acknowledged`;
 
 function judgeReplica(chunk: Chunk, node: NodeId, ref: Ref): Violation | undefined {
   const replica = chunk.replicas[node];
@@ -127,7 +129,9 @@ export const appendsReplicated = property<Chunk>({
     output(chunk, { ref }) {
       const { id, version } = chunk.acknowledged.at(-1) as Acknowledged;
       const { length } = chunk.members[version] ?? [];
-      const few = `${id} is acknowledged in version ${version}, which has ${length} of the ${chunk.wanted} replicas.`;
+      const few =
+        `${showName(id)} is acknowledged in version ${version}, ` +
+        `which has ${length} of the ${chunk.wanted} replicas.`;
       if (length < chunk.wanted) return new Violation(few, ref, ref);
       return Object.keys(chunk.replicas).flatMap((node) => judgeReplica(chunk, node, ref) ?? [])[0] ?? chunk;
     },
@@ -270,7 +274,7 @@ export const onePrimary = property<Leases>({
       const append = `${node} ${version} ${message.offset} ${message.record.id}`;
       if (state.ordered[append]) return state;
       state.ordered[append] = true;
-      const acts = `${node} gives ${message.record.id} an offset in version ${version}`;
+      const acts = `${node} gives ${showName(message.record.id)} an offset in version ${version}`;
       if (lease === undefined) return new Violation(`${acts}, for which it has no lease.`, ref, ref);
       if (isOutdated(lease)) return new Violation(`${acts}, which is no longer its own version.`, lease.ref, ref);
       if (at - lease.endsAt <= SLACK) return state;
@@ -318,17 +322,18 @@ export const readsComplete = property<Reads>({
         state.acknowledged.push({ id: value.id, ref });
         return state;
       }
-      const wrong = (what: string, first = ref) => new Violation(`${node}'s read ${value.id} ${what}.`, first, ref);
+      const wrong = (what: string, first = ref) =>
+        new Violation(`${node}'s read ${showName(value.id)} ${what}.`, first, ref);
       const seen = new Set<string>();
       for (const { id, data } of value.records) {
-        if (own(state.data, id) !== data) return wrong(`returns ${id} with data that nobody has appended`);
-        if (seen.has(id)) return wrong(`returns ${id} twice`);
+        if (own(state.data, id) !== data) return wrong(`returns ${showName(id)} with data that nobody has appended`);
+        if (seen.has(id)) return wrong(`returns ${showName(id)} twice`);
         seen.add(id);
       }
       const due = state.acknowledged.slice(0, own(state.began, value.id) ?? 0);
       state.isExercised ||= due.length > 0;
       const lost = due.find(({ id }) => !seen.has(id));
-      return lost ? wrong(`lacks ${lost.id}, which was acknowledged before the read began`, lost.ref) : state;
+      return lost ? wrong(`lacks ${showName(lost.id)}, which was acknowledged before the read began`, lost.ref) : state;
     },
   },
 });
@@ -362,9 +367,9 @@ export const clientsAnswered = property<{ node: NodeId; id: string; type: string
   missing([first]) {
     if (first === undefined) return undefined;
     const { node, type, id, ref } = first;
-    return new Overdue(`${node} never answered the ${type} ${id}.`, {
+    return new Overdue(`${node} never answered the ${type} ${showName(id)}.`, {
       nodes: [node],
-      duty: `answer ${id}`,
+      duty: `answer ${showName(id)}`,
       since: ref,
     });
   },

@@ -1,5 +1,16 @@
 /** The rules of part A. They look only at the user's functions, the output files and the coordinator's `finished`. */
-import { entry, type NodeId, Overdue, optionsAt, type Ref, type Rule, typed, Violation } from '#course';
+import {
+  entry,
+  type NodeId,
+  Overdue,
+  optionsAt,
+  type Ref,
+  type Rule,
+  showName,
+  showValue,
+  typed,
+  Violation,
+} from '#course';
 import type { Pair } from '../../messages.ts';
 import { applyChange, type Files, isChange, pairsIn } from './files.ts';
 import { mapSplit, wordsOf } from './jobs.ts';
@@ -84,13 +95,13 @@ export const outputAtomic = aboutOutput(
   },
   (run, file) => {
     const { name, index, records } = file;
-    if (index < 0) return `${name} is in the output directory, but is not the output of any reduce task.`;
-    if (records === undefined) return `${name} was visible, and is now gone.`;
+    if (index < 0) return `${showName(name)} is in the output directory, but is not the output of any reduce task.`;
+    if (records === undefined) return `${showName(name)} was visible, and is now gone.`;
     if (isWhole(run, file)) return undefined;
     const keys = records.map(([key]) => key);
     const twice = keys.find((key, place) => keys.indexOf(key) < place);
-    const what = twice === undefined ? `the keys ${JSON.stringify(keys)}` : `the key ${JSON.stringify(twice)} twice`;
-    return `${name} holds ${what}, which is not what any execution of reduce task ${index} produced.`;
+    const what = twice === undefined ? `the keys ${showValue(keys)}` : `the key ${showValue(twice)} twice`;
+    return `${showName(name)} holds ${what}, which is not what any execution of reduce task ${index} produced.`;
   },
 );
 
@@ -102,7 +113,7 @@ function difference(found: readonly Pair[], expected: readonly Pair[]): string |
   if (key === undefined) return undefined;
   const has = show(found, key) || 'nothing';
   const wanted = show(expected, key) || 'nothing';
-  return `${has} for the key ${JSON.stringify(key)} instead of ${wanted}`;
+  return `${has} for the key ${showValue(key)} instead of ${wanted}`;
 }
 
 function sequential(pairs: readonly Pair[], counts: boolean): Pair[] {
@@ -137,7 +148,7 @@ export const resultCorrect = aboutOutput(
       return partOf(executions.find((it) => canonical(partOf(it)) === own) ?? executions[0] ?? 0);
     });
     const wrong = difference(records, sequential(pairs, job.kind === 'word-count'));
-    return wrong && `${name} has ${wrong}.`;
+    return wrong && `${showName(name)} has ${wrong}.`;
   },
 );
 
@@ -154,7 +165,10 @@ export const keysSorted = aboutOutput(
     const keys = file.records?.map(([key]) => key) ?? [];
     const place = keys.findIndex((key, i) => key < (keys[i - 1] ?? key));
     if (place < 0 || !isWhole(run, file)) return undefined;
-    return `In ${file.name}, ${JSON.stringify(keys[place - 1])} comes before ${JSON.stringify(keys[place])}.`;
+    return (
+      `In ${showName(file.name)}, ` +
+      `${showValue(keys[place - 1] ?? '')} comes before ${showValue(keys[place] ?? '')}.`
+    );
   },
 );
 

@@ -1,5 +1,5 @@
 /** The rules of parts C and D about what recovery costs, and that it ends. */
-import { type NodeId, Overdue, optionsAt, type Ref, type Rule, typed, Violation } from '#course';
+import { type NodeId, Overdue, optionsAt, type Ref, type Rule, showValue, typed, Violation } from '#course';
 import { applyChange, type Files, isChange } from './files.ts';
 import type { TabletTypes } from './protocols.ts';
 
@@ -109,7 +109,7 @@ const lastRound = (rule: Rule, { serversWanted }: { serversWanted: number }) =>
     on: {
       request(state, { request, ref }) {
         const step = lastStepOf(request.id) ?? -1;
-        const what = 'row' in request ? `${request.type} ${JSON.stringify(request.row)}` : request.type;
+        const what = 'row' in request ? `${request.type} ${showValue(request.row)}` : request.type;
         return step > state.step ? { ...state, step, open: { what, ref } } : state;
       },
       output(state, { node, value }) {

@@ -1,0 +1,24 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { showName, showValue } from '../../trace/quote.ts';
+import { harmless, widthOf } from '../../trace/text.ts';
+
+test('only a plain name goes without quotes', () => {
+  expect(['t1', 'rent of May', '9', ''].map(showName)).toEqual(['t1', '"rent of May"', '"9"', '""']);
+  expect(['t1', null, 9].map(showValue)).toEqual(['"t1"', 'null', '9']);
+});
+
+test('a long string keeps both ends', () => {
+  expect(showName(`a${'x'.repeat(58)}z`)).toBe('"axxxxxxxxxxx…xxxxxxxxxxz"');
+  expect(showName(`a${'x'.repeat(998)}z`)).toBe('"axxxxxxxxxxx…xxxxxxxxxxz" (1000 characters)');
+});
+
+test('any string fits on a line, and is safe to print', () => {
+  fc.assert(
+    fc.property(fc.string({ unit: 'binary', maxLength: 300, size: 'max' }), (text) => {
+      const shown = showName(text);
+      expect(widthOf(shown)).toBeLessThan(70);
+      expect(harmless(shown)).toBe(shown);
+    }),
+  );
+});
