@@ -8,7 +8,8 @@
  * The first is an operation without which the second would fit: for a stale read, the intervening write; for two reads
  * that go back in time, the earlier read; for two successful cas operations on one value, the other cas. If there are
  * several, it is the latest. If no single operation is to blame, it is the last change that completed before the second
- * started, or else the last change. If there is no change at all, it is the second itself.
+ * started, provided that the second contradicts it, or else the last change. If there is no change at all, it is the
+ * second itself.
  */
 import type { DeadEnd } from './dead-ends.ts';
 import { answeredAt, type CheckResult, type History, type LegalOrder, type Operation } from './history.ts';
@@ -31,7 +32,7 @@ const thoroughMax = 5_000;
  */
 const prefixesMax = 600_000;
 
-type Illegal = Extract<CheckResult, { kind: 'illegal' }>;
+export type Illegal = Extract<CheckResult, { kind: 'illegal' }>;
 
 /** `found`: the search's result for the whole history. */
 export function blameInTime(
@@ -41,8 +42,7 @@ export function blameInTime(
   keeping: Keeping,
   found: Extract<Found, { kind: 'illegal' }>,
 ): Illegal {
-  const at = (place: number) => answeredAt(history[place] as Operation<unknown>); // indices into this history
-  const answered = places.filter((it) => Number.isFinite(at(it))).sort((a, b) => at(a) - at(b) || a - b);
+  const answered = inOrderOfAnswers(history, places);
   const budget = { left: prefixesMax };
   const judge = (length: number, how: Keeping, steps: Budget) => {
     const cut = cutAfter(history, places, answered, length);
@@ -73,17 +73,45 @@ export function blameInTime(
   }
   const second = answered[high - 1] as number; // an illegal history contains an answer
   const cut = cutAfter(history, places, answered, high);
-  const deadEnds = ends.kind === 'illegal' ? ends.deadEnds : [withoutIt()];
-  return blame(history, cut.history, model, keeping, deadEnds, [second]);
+  // An order can also end at an earlier answer, and then it says nothing about the second.
+  const earlier = new Set(answered.slice(0, high - 1));
+  const deadEnds = (ends.kind === 'illegal' ? ends.deadEnds : []).filter(
+    ({ order }) => order.filter((it) => earlier.has(it)).length === earlier.size,
+  );
+  if (deadEnds.length > 0) return blame(history, cut.history, model, keeping, deadEnds, [second]);
 
-  /** One legal order up to `second`, for when the thorough search takes too long. */
-  function withoutIt(): DeadEnd {
-    const before = cutAfter(history, places, answered, high - 1);
-    const others = cut.places.filter((it) => it !== second);
-    const found = search(before.history, others, model, keeping, { left: prefixesMax });
-    const order = found.kind === 'ok' ? found.order : [];
-    return { order, state: stateAfter(before.history, model, order), blocked: [second] };
+  const before = cutAfter(history, places, answered, high - 1).history;
+  const others = cut.places.filter((it) => it !== second);
+  const withoutIt = search(before, others, model, keeping, { left: prefixesMax });
+  if (withoutIt.kind === 'illegal') {
+    const withIt = search(before, cut.places, model, keeping, { left: prefixesMax });
+    if (withIt.kind === 'ok') return blameWitness(cut.history, model, withIt.order, second);
   }
+  const order = withoutIt.kind === 'ok' ? withoutIt.order : [];
+  const deadEnd = { order, state: stateAfter(before, model, order), blocked: [second] };
+  return blame(history, cut.history, model, keeping, [deadEnd], [second]);
+}
+
+/**
+ * For an operation whose answer denies an effect that has been seen, such as a refused write that somebody has read.
+ * `legal`: an order in which it has that effect. The first is the operation that then fails without it.
+ */
+function blameWitness(history: History<unknown>, model: AnyModel, legal: readonly number[], second: number): Illegal {
+  const order: number[] = [];
+  let state: unknown = model.init;
+  for (const first of legal.filter((it) => it !== second)) {
+    const { input, answer } = history[first] as Operation<unknown>; // indices into this history
+    const next = model.step(state, input, answer?.output);
+    if (next === undefined) {
+      const because =
+        `No order explains ${named(history, model, second)}: ` +
+        `${named(history, model, first)} has already seen it take effect.`;
+      return { kind: 'illegal', because, first, second, prefixes: [{ order, state: model.describeState(state) }] };
+    }
+    order.push(first);
+    state = next;
+  }
+  throw new Error('a history is illegal without an operation, but no other operation depends on it');
 }
 
 export function blameOrder(
@@ -95,8 +123,14 @@ export function blameOrder(
   return blame(history, history, model, keeping, deadEnds, deadEnds[0]?.blocked ?? []);
 }
 
+/** Leaves out the operations without an answer. */
+export function inOrderOfAnswers(history: History<unknown>, places: readonly number[]): number[] {
+  const at = (place: number) => answeredAt(history[place] as Operation<unknown>); // indices into this history
+  return places.filter((it) => Number.isFinite(at(it))).sort((a, b) => at(a) - at(b) || a - b);
+}
+
 /** The history as it was when the first `length` of the `answered` operations had been answered. */
-function cutAfter(
+export function cutAfter(
   history: History<unknown>,
   places: readonly number[],
   answered: readonly number[],
@@ -129,25 +163,39 @@ function blame(
   for (const second of seconds) {
     const first = partner(known, model, keeping, order, second);
     if (first === undefined) continue;
-    const because = `No order explains both ${named(history, model, first)} and ${named(history, model, second)}.`;
+    const both = `No order explains both ${named(history, model, first)} and ${named(history, model, second)}.`;
+    // A value that was cut short may hide the difference.
+    const because = both.includes('…') ? both + difference(known, model, order, second) : both;
     return { kind: 'illegal', because, first, second, prefixes };
   }
   const wrong = named(history, model, earliest);
-  const { asked } = history[earliest] as Operation<unknown>; // an index into this history
-  const changes = order.filter((place) => mayChange(history, model, place));
+  const { asked, input, answer } = history[earliest] as Operation<unknown>; // an index into this history
+  const changes = order.filter((place) => mayChange(known, model, place));
   const over = changes.findLast((place) => answeredAt(history[place] as Operation<unknown>) < asked); // as above
-  const first = over ?? changes.at(-1);
+  const afterOver = stateAfter(known, model, order.slice(0, order.indexOf(over ?? -1) + 1));
+  const contradictsOver = over !== undefined && model.step(afterOver, input, answer?.output) === undefined;
+  const first = contradictsOver ? over : changes.at(-1);
+  if (first === undefined)
+    return { kind: 'illegal', because: `No request explains ${wrong}.`, first: earliest, second: earliest, prefixes };
+  const how = contradictsOver ? 'completed before it started' : 'is the last change in the longest legal order';
   const because =
-    first === undefined
-      ? `No request explains ${wrong}.`
-      : `No order explains ${wrong}: ${named(history, model, first)} ` +
-        `${over === undefined ? 'is the last operation that could explain it' : 'completed before it started'}.`;
-  return { kind: 'illegal', because, first: first ?? earliest, second: earliest, prefixes };
+    `No order explains ${wrong}: ` +
+    `${named(history, model, first)} ${how}.${difference(known, model, order, earliest)}`;
+  return { kind: 'illegal', because, first, second: earliest, prefixes };
+}
+
+/** A further sentence, if `second` is a read that does not fit after `order`; otherwise ''. */
+function difference(history: History<unknown>, model: AnyModel, order: readonly number[], second: number): string {
+  const { input, answer } = history[second] as Operation<unknown>; // an index into this history
+  const state = stateAfter(history, model, order);
+  if (answer === undefined || model.step(state, input, answer.output) !== undefined) return '';
+  const [returned, held] = model.contrast?.(state, input, answer.output) ?? [];
+  return returned === held ? '' : ` The read returns ${returned} where the longest legal order has ${held}.`;
 }
 
 function named(history: History<unknown>, model: AnyModel, place: number): string {
   const { client, input, answer } = history[place] as Operation<unknown>; // indices into this history
-  return `${client}'s "${model.describe(input, answer?.output)}"`;
+  return `${client}'s \`${model.describe(input, answer?.output)}\``;
 }
 
 /**

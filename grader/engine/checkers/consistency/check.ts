@@ -1,6 +1,7 @@
 /** Linearizability (Herlihy and Wing 1990) and sequential consistency (Lamport 1979) of a history. */
 import { addTo } from '../../base/groups.ts';
 import { blameInTime, blameOrder } from './blame.ts';
+import { blameParts } from './blame-parts.ts';
 import { answeredAt, type CheckResult, type History, type LegalOrder, type Limits, type Operation } from './history.ts';
 import type { Budget } from './memory.ts';
 import type { AnyModel, Model } from './model.ts';
@@ -19,8 +20,10 @@ export function checkLinearizable<S, I>(history: History<I>, model: Model<S, I>,
   const keeping = { groupOf: () => '' };
   return judge(history, objects ?? [all(history)], limits, (places, budget) => {
     const found = search(history, places, alone, keeping, budget);
-    if (found.kind === 'illegal')
-      return { until: found.until, explain: () => blameInTime(history, places, alone, keeping, found) };
+    if (found.kind === 'illegal') {
+      const blameWhole = () => blameInTime(history, places, alone, keeping, found);
+      return { until: found.until, explain: () => blameParts(history, places, alone, keeping, blameWhole()) };
+    }
     return found.kind === 'ok' ? { order: found.order, state: alone.describeState(found.state) } : undefined;
   });
 }

@@ -10,9 +10,10 @@ const namedMax = 4;
 
 export function drawingOf(
   history: History<unknown>,
-  model: AnyModel,
-  { first, second, prefixes }: Extract<CheckResult, { kind: 'illegal' }>,
+  whole: AnyModel,
+  { first, second, prefixes, parts }: Extract<CheckResult, { kind: 'illegal' }>,
 ): ClientLines {
+  const model = (parts && whole.parts?.only(parts)) ?? whole;
   const order = prefixes[0]?.order ?? [];
   const drawn = [...new Set([...order.slice(-drawnMax), first, second])];
   const textOf = (place: number) => {

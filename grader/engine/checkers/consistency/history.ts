@@ -38,6 +38,8 @@ export type CheckResult =
       readonly second: number;
       /** The longest legal orders after which `second` does not fit; they end in different states. */
       readonly prefixes: readonly LegalOrder[];
+      /** If the model has `parts`: those in which the two conflict. The orders are about these parts alone. */
+      readonly parts?: readonly string[];
     }
   | { readonly kind: 'not-established'; readonly because: string };
 

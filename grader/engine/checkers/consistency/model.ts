@@ -34,6 +34,15 @@ export interface Model<S, I> {
   /** A compact description of an operation: "w x=1". `output` is undefined when there was no answer. */
   readonly describe: (input: I, output: Json | undefined) => string;
   readonly describeState: (state: S) => string;
+  /** If this is a read: what it returned and what `state` has, each cut down to the place where they differ. */
+  readonly contrast?: (state: S, input: I, output: Json) => readonly [returned: string, held: string] | undefined;
+  /** If the state has named parts, such as the cells of a row. A report then names only the parts that are wrong. */
+  readonly parts?: {
+    /** The parts that the operation writes or returns. None if it writes all of them. */
+    readonly of: (input: I, output: Json | undefined) => readonly string[];
+    /** The same object, with all other parts ignored in its steps and left out of its descriptions. */
+    readonly only: (parts: readonly string[]) => Model<S, I>;
+  };
   /** For session guarantees: what a simple read returned or a simple write wrote; undefined when it is neither. */
   readonly access?: (input: I, output: Json | undefined) => Access | undefined;
 }

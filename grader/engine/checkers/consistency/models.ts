@@ -1,5 +1,6 @@
 /** The shared objects of the labs. An input has a `kind`; drawings name the object by its optional `key`. */
 import type { Json } from '#contract';
+import { showValue } from '../../trace/quote.ts';
 import { short } from '../../trace/short.ts';
 import { type Model, perKey, same } from './model.ts';
 
@@ -79,6 +80,7 @@ export const register = (initial: Json = null): Model<Json, RegisterInput> => ({
     }
   },
   describeState: brief,
+  contrast: (state, input, output) => (isRead(input) ? contrast(output, state) : undefined),
   access: (input, output) => {
     const key = input.key ?? '';
     if (isRead(input)) return { kind: 'read', key, value: output };
@@ -95,6 +97,28 @@ const isRead = (input: RegisterInput): boolean => input.kind === 'read' || input
 
 function brief(value: Json): string {
   return short(value, 16);
+}
+
+/** How many characters or items are shown before the first difference, and in all. */
+const CONTEXT = 4;
+const EXCERPT = 16;
+
+function contrast(one: Json, other: Json): readonly [string, string] {
+  if (!isSequence(one) || !isSequence(other)) return [showValue(one), showValue(other)];
+  let common = 0;
+  while (common < one.length && same(one[common], other[common])) common++;
+  return [excerpt(one, common), excerpt(other, common)];
+}
+
+type Sequence = string | readonly Json[];
+const isSequence = (value: Json): value is Sequence => typeof value === 'string' || Array.isArray(value);
+
+/** `common`: the index of the first difference. */
+function excerpt(value: Sequence, common: number): string {
+  if (typeof value !== 'string') return `${common > 0 ? '…' : ''}${showValue(value.slice(common))}`;
+  const from = common < EXCERPT - CONTEXT ? 0 : common - CONTEXT;
+  const to = from + EXCERPT;
+  return showValue(`${from > 0 ? '…' : ''}${value.slice(from, to)}${to < value.length ? '…' : ''}`);
 }
 
 function appended(state: Json, value: Json): Json {

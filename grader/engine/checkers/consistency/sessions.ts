@@ -122,14 +122,14 @@ function judgeKey(
   const { guarantee, first, second } = constraints[high - 1] as Constraint; // with no constraints there is no cycle
   const { input, answer } = history[first] as Operation<unknown>; // an index into it
   const because =
-    `${textOf(history, model, second)} is ordered before its earlier "${model.describe(input, answer?.output)}" ` +
+    `${textOf(history, model, second)} is ordered before its earlier \`${model.describe(input, answer?.output)}\` ` +
     `(${guarantee.replaceAll('-', ' ')}).`;
   return { kind: 'illegal', because, first, second, prefixes: [] };
 }
 
 function textOf(history: History<unknown>, model: AnyModel, place: number): string {
   const { client, input, answer } = history[place] as Operation<unknown>; // indices into this history
-  return `${client}'s "${model.describe(input, answer?.output)}"`;
+  return `${client}'s \`${model.describe(input, answer?.output)}\``;
 }
 
 /** Which kinds of operations each guarantee constrains: `first` comes before `second` in a session. */

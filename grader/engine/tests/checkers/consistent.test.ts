@@ -76,7 +76,7 @@ describe.each([
 test('the two facts are the two answers, and the drawing marks them', () => {
   const violation = run(linearizable(operations), factsOf(stale)).atEnd(99).violated[0]!.violation;
   expect(violation).toMatchObject({
-    because: `No order explains both A's "w x=1" and B's "r x=0".`,
+    because: "No order explains both A's `w x=1` and B's `r x=0`.",
     first: 9,
     second: 19,
   });

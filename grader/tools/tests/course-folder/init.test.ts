@@ -62,7 +62,7 @@ test("a new course has our lab with its own points, and grades the teacher's lab
   expect(read(root, 'labs/00-warm-up/spec.md')).toContain('18 points in part A');
   // The replay used to lose this violation, and the report blamed hidden state.
   expect(await lockstep('grade 20 --variant acknowledges-first --test one-crash --full')).toMatch(
-    /^exit 1\n.*No order explains both c1's "w 1" and c2's "r null"/s,
+    /^exit 1\n.*No order explains both c1's `w 1` and c2's `r null`/s,
   );
   expect(await lockstep('grade 20 --solution --test faults --seeds 5')).toMatch(/^exit 0\n/);
   // The chapter links to labs and chapters that this course lacks.

@@ -25,7 +25,7 @@ const serving = { source: 'Bigtable §5.2, §5.3', lecture: 'bigtable' };
 const compactions = { source: 'Bigtable §5.4', lecture: 'compactions' };
 const splits = { source: 'Bigtable §5.2', lecture: 'bigtable' };
 
-type RowOperation = Extract<TabletRequest, { type: 'put' | 'delete' | 'get' }>;
+export type RowOperation = Extract<TabletRequest, { type: 'put' | 'delete' | 'get' }>;
 
 const isAboutRow = (request: TabletRequest): request is RowOperation =>
   request.type !== 'compact' && request.type !== 'split';
@@ -33,27 +33,44 @@ const isAboutRow = (request: TabletRequest): request is RowOperation =>
 const entriesIn = (records: readonly FileRecord[]): Entry[] => records.filter((it) => 'row' in it);
 
 const sorted = (cells: readonly Pair[]): Pair[] => [...cells].sort(([a], [b]) => (a < b ? -1 : 1));
-const showCells = (cells: readonly Pair[]) => `{${cells.map((cell) => cell.map(showName).join('=')).join(' ')}}`;
+const showCell = (cell: Pair): string => cell.map(showName).join('=');
 
-/** One row. An operation's output is `ok`, `refused`, or the cells that a `get` returned. */
-const rowModel: Model<readonly Pair[], RowOperation> = {
-  init: [],
-  step(cells, input, output) {
-    if (output === 'refused') return cells;
-    if (input.type === 'get')
-      return output === undefined || JSON.stringify(output) === JSON.stringify(cells) ? cells : undefined;
-    if (input.type === 'delete') return [];
-    return sorted([...cells.filter(([column]) => column !== input.column), [input.column, input.value]]);
-  },
-  reads: (input, output) => input.type === 'get' || output === 'refused',
-  partition: ({ row }) => row,
-  describe(input, output) {
-    const what = input.type === 'put' ? ` ${showName(input.column)}=${showName(input.value)}` : '';
-    const answer = Array.isArray(output) ? ` ${showCells(output)}` : output === 'refused' ? ' refused' : '';
-    return `${input.type} ${showName(input.row)}${what}${answer}`;
-  },
-  describeState: showCells,
-};
+/**
+ * One row, or only these columns of it. An operation's output is `ok`, `refused`, or the sorted cells that a `get`
+ * returned.
+ */
+export function rowModel(columns?: readonly string[]): Model<readonly Pair[], RowOperation> {
+  const visible = (cells: readonly Pair[]) => (columns ? cells.filter(([it]) => columns.includes(it)) : cells);
+  function showCells(cells: readonly Pair[]): string {
+    const absent = (columns ?? []).filter((column) => !cells.some(([it]) => it === column));
+    const rest = visible(cells).length < cells.length ? ['…'] : [];
+    return `{${[...visible(cells).map(showCell), ...absent.map((it) => `no ${showName(it)}`), ...rest].join(', ')}}`;
+  }
+  return {
+    init: [],
+    step(cells, input, output) {
+      if (output === 'refused') return cells;
+      if (input.type === 'get') {
+        const returned = Array.isArray(output) ? visible(output) : output;
+        return returned === undefined || JSON.stringify(returned) === JSON.stringify(cells) ? cells : undefined;
+      }
+      if (input.type === 'delete') return [];
+      return visible(sorted([...cells.filter(([column]) => column !== input.column), [input.column, input.value]]));
+    },
+    reads: (input, output) => input.type === 'get' || output === 'refused',
+    partition: ({ row }) => row,
+    parts: {
+      of: (input, output) => (input.type === 'put' ? [input.column] : cellsIn(output).map(([column]) => column)),
+      only: rowModel,
+    },
+    describe(input, output) {
+      const what = input.type === 'put' ? ` ${showCell([input.column, input.value])}` : '';
+      const answer = Array.isArray(output) ? ` ${showCells(output)}` : output === 'refused' ? ' refused' : '';
+      return `${input.type} ${showName(input.row)}${what}${answer}`;
+    },
+    describeState: showCells,
+  };
+}
 
 /**
  * Judges a row whenever an answer could contradict its history, so that a run ends at the first wrong answer, and so
@@ -62,7 +79,7 @@ const rowModel: Model<readonly Pair[], RowOperation> = {
 function linearizableRows(rule: Rule): AnyProperty {
   const whole = linearizable({
     ...rule,
-    model: rowModel,
+    model: rowModel(),
     stepsMax: 20_000,
     invoke({ request }) {
       const input = request as TabletRequest;
@@ -123,6 +140,7 @@ const rowsRule: Rule = {
       saying: ['No request explains'],
       text: 'Rows, columns or values are mixed up. They are arbitrary strings, so do not join them into one key.',
     },
+    { saying: ['has already seen it take effect'], text: 'A write is refused although it may be in the log.' },
     'A get or a compaction does not take the newest entry of each cell from the memtable and all tables, or a ' +
       'write is applied before it is in the log.',
     {

@@ -2,11 +2,12 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Json } from '#contract';
+import { expectConflict } from '#dev/expect-conflict';
 import { referenceSearch } from '#dev/reference-wing-gong';
 import { checkLinearizable, checkSequential } from '../../../checkers/consistency/check.ts';
 import { answeredAt, type History, type Operation } from '../../../checkers/consistency/history.ts';
 import { type AnyModel, perKey } from '../../../checkers/consistency/model.ts';
-import { keyValue, register } from '../../../checkers/consistency/models.ts';
+import { keyValue, type RegisterInput, register } from '../../../checkers/consistency/models.ts';
 
 type Draft = readonly [input: { readonly kind: string; readonly [field: string]: Json }, output: Json];
 const value = fc.constantFrom(1, 2, 3);
@@ -71,6 +72,7 @@ describe.each(objects)('%s', (_, model, drafts) => {
         if (verdict.kind !== 'not-established') seen[verdict.kind]++;
         if (verdict.kind === 'ok') for (const { order } of verdict.orders) expectLegal(history, model, order);
         if (verdict.kind === 'illegal') expectTold(history, model, verdict);
+        if (verdict.kind === 'illegal') expectConflict(history, model, verdict);
       }),
       runs,
     );
@@ -90,6 +92,22 @@ describe.each(objects)('%s', (_, model, drafts) => {
       runs,
     );
   });
+});
+
+test('long values are shown where they differ', () => {
+  const letters = fc.string({ unit: fc.constantFrom('a', 'b'), minLength: 20, maxLength: 200, size: 'max' });
+  fc.assert(
+    fc.property(letters, letters, (start, end) => {
+      const history: History<RegisterInput> = [
+        { client: 'A', input: { kind: 'put', value: `${start}X${end}` }, asked: 0, answer: { at: 1, output: null } },
+        { client: 'B', input: { kind: 'get' }, asked: 2, answer: { at: 3, output: `${start}Y${end}` } },
+      ];
+      const around = (letter: string) => `"…${start.slice(-4)}${letter}${end.slice(0, 11)}…"`;
+      expect(checkLinearizable(history, register(''))).toMatchObject({
+        because: expect.stringContaining(`returns ${around('Y')} where the longest legal order has ${around('X')}.`),
+      });
+    }),
+  );
 });
 
 function expectLegal(history: History<unknown>, model: AnyModel, order: readonly number[]): void {

@@ -92,8 +92,8 @@ test('a search that runs out gives neither verdict', () => {
 });
 
 test.each([
-  ['written twice', [1, 1], `Sessions cannot be judged: the value of A's "w x=1" was written twice.`],
-  ['equal to the initial one', [0], `Sessions cannot be judged: the value of A's "w x=0" was also the initial value.`],
+  ['written twice', [1, 1], "Sessions cannot be judged: the value of A's `w x=1` was written twice."],
+  ['equal to the initial one', [0], "Sessions cannot be judged: the value of A's `w x=0` was also the initial value."],
 ])('sessions: a value %s does not say which write was read', (_, values, because) => {
   const history = values.map((value, i) => ({
     client: 'A',

@@ -1,0 +1,47 @@
+/** Checks, by brute force, what the sentence about a history that is not linearizable claims. */
+import { expect } from 'vitest';
+import { type AnyModel, answeredAt, type CheckResult, type History, type Operation } from '#engine';
+import { referenceSearch } from './reference-wing-gong.ts';
+
+export function expectConflict(
+  history: History<unknown>,
+  whole: AnyModel,
+  { because, first, second, prefixes, parts }: Extract<CheckResult, { kind: 'illegal' }>,
+): void {
+  const model = (parts && whole.parts?.only(parts)) ?? whole;
+  const at = (place: number) => history[place] as Operation<unknown>; // indices into this history
+  const now = answeredAt(at(second));
+  /** The operation as it was when the second was answered. Ties go by position. */
+  function known(place: number): Operation<unknown> {
+    const { answer, ...open } = at(place);
+    return answer && (answer.at < now || (answer.at === now && place <= second)) ? at(place) : open;
+  }
+  const isLegal = (places: readonly number[]) => referenceSearch(places.map(known), model).legal;
+  const nameOf = ({ client, input, answer }: Operation<unknown>) =>
+    `${client}'s \`${model.describe(input, answer?.output)}\``;
+  expect(because).toContain(nameOf(at(second)));
+  expect([at(first), known(first)].some((it) => because.includes(nameOf(it)))).toBe(true);
+
+  const order = prefixes[0]?.order ?? [];
+  expect(order).not.toContain(second);
+  expect(isLegal(order)).toBe(true);
+  if (because.includes('has already seen it take effect')) {
+    const { answer: _, ...unanswered } = at(second);
+    expect(referenceSearch([...order.map(known), known(first), unanswered], model).legal).toBe(true);
+    expect(isLegal([...history.keys()].filter((it) => it !== second && at(it).asked <= now))).toBe(false);
+    return;
+  }
+  // The second does not fit anywhere among operations that are legal without it …
+  expect(isLegal([...order, second])).toBe(false);
+  if (because.startsWith('No order explains both')) {
+    // … but it does without the first,
+    expect(isLegal([...order.filter((it) => it !== first), second])).toBe(true);
+    return;
+  }
+  // … or it contradicts the state just after the first, which is the initial state if there is no first.
+  let state: unknown = model.init;
+  for (const { input, answer } of order.slice(0, order.indexOf(first) + 1).map(known))
+    state = model.step(state, input, answer?.output);
+  expect(model.step(state, at(second).input, at(second).answer?.output)).toBeUndefined();
+  if (because.includes('completed before it started')) expect(answeredAt(at(first))).toBeLessThan(at(second).asked);
+}
