@@ -36,6 +36,7 @@ export const executedAtMostOnce = property<Tickets>({
     },
     { when: ['duplicate ask'], text: 'A repeated question is executed again. Look up its id first.' },
     'The counter is off by one, or does not advance exactly once for each new question.',
+    'The tickets are kept in a plain object, which already has keys such as `constructor`. Use a Map.',
   ],
   lecture: 'executing-once',
   initial: () => ({ reached: {}, given: {}, owners: {}, questions: 0, crashes: 0, remembered: false }),
@@ -59,7 +60,8 @@ export const executedAtMostOnce = property<Tickets>({
         return new Violation(`${node} answers ${showName(id)}, which it never received.`, ref, ref);
       const before = own(state.given, id);
       if (before !== undefined && before.ticket !== ticket) {
-        const because = `${node} executed ${showName(id)} twice: it gave ticket ${before.ticket}, then ticket ${ticket}.`;
+        const gave = `it gave ticket ${before.ticket}, then ticket ${ticket}`;
+        const because = `${node} executed ${showName(id)} twice: ${gave}.`;
         return new Violation(because, before.ref, ref);
       }
       const owner = entry(state.owners, ticket, id);

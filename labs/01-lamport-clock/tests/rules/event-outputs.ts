@@ -111,7 +111,8 @@ export const oneOutputPerEvent = property<Accounts>({
       const event = during(state, ref);
       const place = event?.id === id ? event.owed.indexOf(to) : -1;
       if (event === undefined || place < 0) {
-        const because = `${node} sends ${showName(id)} to ${to} without being asked to: every send is a separate event.`;
+        const name = showName(id);
+        const because = `${node} sends ${name} to ${to} without being asked to: every send is a separate event.`;
         return new Violation(because, event?.ref ?? ref, ref);
       }
       event.owed.splice(place, 1);

@@ -144,7 +144,8 @@ const reads = (rule: Rule, isFirst: boolean) =>
         const isJudged = isFirst ? begun !== undefined : begun === undefined && read !== undefined;
         const left = isJudged ? unreported(state, tx, Object.keys(own(state.work, tx) ?? {}), read) : undefined;
         if (left === undefined) return state;
-        const because = `${node} reports the commit of ${showName(tx)}, but not the result of its read of ${showName(left)}.`;
+        const omitted = `its read of ${showName(left)}`;
+        const because = `${node} reports the commit of ${showName(tx)}, but not the result of ${omitted}.`;
         return new Violation(because, begun ?? ref, ref);
       },
     },

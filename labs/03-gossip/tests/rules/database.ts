@@ -161,7 +161,8 @@ export const stampsRise = property<Stamps>({
         if (change?.id !== id) return state;
         delete state.owed[node];
         if (stamp.site !== node) {
-          const because = `${node} gives its update ${showName(id)} the stamp ${show(stamp)}, which names another site.`;
+          const name = showName(id);
+          const because = `${node} gives its update ${name} the stamp ${show(stamp)}, which names another site.`;
           return new Violation(because, change.ref, ref);
         }
         const told = { key: change.key, value: change.value, stamp };
@@ -225,7 +226,8 @@ export const stampsInOrder = property<Order>({
       if (output.type === 'updated') {
         const other = entry(state.given, show(stamp), { id: output.id, ref });
         if (other.id === output.id) return state;
-        const because = `The stamp ${show(stamp)} is assigned twice: to updates ${showName(other.id)} and ${showName(output.id)}.`;
+        const updates = `updates ${showName(other.id)} and ${showName(output.id)}`;
+        const because = `The stamp ${show(stamp)} is assigned twice: to ${updates}.`;
         return new Violation(because, other.ref, ref);
       }
       const site = state.held[node] ?? {};

@@ -26,7 +26,12 @@ export const changesMade: Rule = {
       when: ['request promote'],
       text: 'The learner is not among your followers, or has to reach an index that keeps moving.',
     },
-    { when: ['request reconfigure'], text: 'Nothing appends the second entry once the joint one is committed.' },
+    {
+      saying: ['reconfigure', 'The joint configuration is never completed'],
+      text:
+        'The joint entry is never appended or committed, or the second entry does not follow as soon as it is. ' +
+        'A leader that inherits a joint configuration must complete it too.',
+    },
     'A request is never answered, or an earlier one still makes you busy. Recount after each append, even when no ' +
       'reply is needed.',
   ],

@@ -141,14 +141,14 @@ const rowsRule: Rule = {
       text: 'Rows, columns or values are mixed up. They are arbitrary strings, so do not join them into one key.',
     },
     { saying: ['has already seen it take effect'], text: 'A write is refused although it may be in the log.' },
-    'A get or a compaction does not take the newest entry of each cell from the memtable and all tables, or a ' +
-      'write is applied before it is in the log.',
     {
       when: ['second granted'],
       text:
         'A takeover goes wrong. Fence before you read, answer only while your lease is certain to last, and never ' +
         'let the redo point pass an entry that is not yet in a table.',
     },
+    'A get or a compaction does not take the newest entry of each cell from the memtable and all tables, or a ' +
+      'write is applied before it is in the log.',
   ],
 };
 
@@ -292,7 +292,8 @@ export const deletionsKept = aboutDeletions(
     state.isExercised ||= deleted.some(({ row }) => row === request.row);
     const back = deleted.find(({ value }) => output.cells.some(([, it]) => it === value));
     if (back === undefined) return undefined;
-    const what = `${node} returns ${showName(back.value)}, which ${back.deleted?.id} deleted from ${showName(back.row)}.`;
+    const deletion = `${back.deleted?.id} deleted from ${showName(back.row)}`;
+    const what = `${node} returns ${showName(back.value)}, which ${deletion}.`;
     return new Violation(what, back.deleted?.ref ?? ref, ref);
   },
 );
