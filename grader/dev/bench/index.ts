@@ -5,13 +5,14 @@
  */
 import type { Benchmark, Say } from './timing.ts';
 
-const benchmarks: { readonly [name: string]: () => Promise<Benchmark> } = {
+const benchmarks: { readonly [name: string]: (every?: number) => Promise<Benchmark> } = {
   step: async () => (await import('./step.ts')).step,
   pipeline: async () => (await import('./pipeline.ts')).pipeline,
   watch: async () => (await import('./watching.ts')).watching,
   breaking: async () => (await import('./watching.ts')).breaking,
   wrong: async () => (await import('./wrong.ts')).wrongPrograms(1),
-  'wrong-sample': async () => (await import('./wrong.ts')).wrongPrograms(10),
+  'wrong-sample': async (every = 10) => (await import('./wrong.ts')).wrongPrograms(every),
+  'wrong-json': async (every) => (await import('./wrong.ts')).jsonGradings(every),
   full: async () => (await import('./wrong.ts')).fullRuns,
   'class-cpu': async () => (await import('./wrong.ts')).sampleClass,
   sufficiency: async () => (await import('./sufficiency.ts')).sufficiency(1),
@@ -42,12 +43,12 @@ const onlyByName =
 
 /**
  * Runs the benchmarks with these names. Without names it runs all, except those of `onlyByName`. `commit` replaces each
- * benchmark's own baseline.
+ * benchmark's own baseline. `every`: a benchmark that samples the variants takes one in this many.
  */
-export async function runBench(names: readonly string[], say: Say, commit?: string): Promise<void> {
+export async function runBench(names: readonly string[], say: Say, commit?: string, every?: number): Promise<void> {
   for (const [name, load] of Object.entries(benchmarks)) {
     if (names.length === 0 ? onlyByName.test(name) : !names.includes(name)) continue;
-    const { what, baseline, run } = await load();
+    const { what, baseline, run } = await load(every);
     say(`${name}: ${what}`);
     if (baseline !== undefined) say(`  baseline: commit ${commit ?? baseline}`);
     await run((line) => say(`  ${line}`), commit ?? baseline ?? 'HEAD');

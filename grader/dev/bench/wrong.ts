@@ -1,7 +1,7 @@
 /** The CPU time for wrong programs, full runs and a class, compared with the commit that shrank every failing test. */
-import { readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { labFolders, loadVariants, makeTempFolder, resolveLab } from '#grading';
+import { type GradeReport, labFolders, loadVariants, makeTempFolder, resolveLab } from '#grading';
 import { checkOut, timed } from '../support/commands.ts';
 import { copyCourse } from '../support/course-copy.ts';
 import { writeClass } from './sample-class.ts';
@@ -17,7 +17,10 @@ const total = (all: readonly Times[]): Times => ({
 /** Runs a command in both versions. Bundles are cached, as they are after first use, but no results are. */
 type Compare = (command: string) => Times;
 
-const sideBySide = (what: string, run: (compare: Compare, old: string, say: Say) => void): Benchmark => ({
+/** `old`, `now`: the folders of the two versions. */
+type Measure = (compare: Compare, old: string, say: Say, now: string) => void;
+
+const sideBySide = (what: string, run: Measure, labs = labFolders()): Benchmark => ({
   what: `${what}, CPU time now / at the baseline`,
   baseline: BEFORE,
   async run(say, baseline) {
@@ -30,8 +33,8 @@ const sideBySide = (what: string, run: (compare: Compare, old: string, say: Say)
     const compare: Compare = (command) => ({ now: cpuTime(now, command), before: cpuTime(old, command) });
     try {
       checkOut(old, baseline);
-      for (const lab of labFolders()) compare(`grade ${lab} --part A --seed 1 --states 1 --runs 1`);
-      run(compare, old, say);
+      for (const lab of labs) compare(`grade ${lab} --part A --seed 1 --states 1 --runs 1`);
+      run(compare, old, say, now);
     } finally {
       for (const folder of [old, now]) rmSync(folder, { recursive: true });
     }
@@ -63,11 +66,50 @@ export const wrongPrograms = (every: number): Benchmark =>
     },
   );
 
+/** The commit whose JSON reports explained every failure. */
+const EXPLAINED_ALL = '89d04d6e';
+const REPORT = 'report.json';
+
+function reportIn(root: string) {
+  const bytes = readFileSync(join(root, REPORT));
+  const { points, bonus }: GradeReport = JSON.parse(bytes.toString());
+  return { points: `${points} + ${bonus}`, megabytes: bytes.length / 1e6 };
+}
+
+/** With every tenth variant, it takes about 45 minutes. */
+export function jsonGradings(every = 10): Benchmark {
+  const labs = ['06', '07', '08', '09'].map((it) => resolveLab(it));
+  const measure: Measure = (compare, old, say, now) => {
+    const sample = labs.flatMap((lab) =>
+      inBoth(old, lab).variants.flatMap(({ id }, place) => (place % every === 0 ? { lab, id } : [])),
+    );
+    const all = sample.map(({ lab, id }, place) => {
+      const times = compare(`grade ${lab} --variant ${id} --full --format json --out ${REPORT}`);
+      const [after, before] = [reportIn(now), reportIn(old)];
+      say(
+        `${place + 1} of ${sample.length}, lab ${lab.slice(0, 2)}, ${id}: ${fixed(times.now / times.before)} ` +
+          `(${fixed(times.now, 1)} s / ${fixed(times.before, 1)} s), ` +
+          `${fixed(after.megabytes)} MB / ${fixed(before.megabytes)} MB, ${after.points} / ${before.points} points`,
+      );
+      return { id, ...times, megabytes: after.megabytes, isSame: after.points === before.points };
+    });
+    const slowest = all.toSorted((a, b) => b.before - a.before).slice(0, Math.ceil(all.length / 5));
+    const changed = all.flatMap(({ id, isSame }) => (isSame ? [] : id));
+    say(`in total: ${cpuRatio(total(all), 0.8)}`);
+    say(`the slowest fifth at the baseline: ${cpuRatio(total(slowest), 0.55)}`);
+    say(`the same points: ${all.length - changed.length} of ${all.length} (changed: ${changed.join(', ') || 'none'})`);
+    say(`the largest report: ${fixed(Math.max(...all.map(({ megabytes }) => megabytes)))} MB (aim: ≤ 1)`);
+  };
+  const what = `full JSON gradings of one in ${every} variants of labs 06 to 09`;
+  return { ...sideBySide(what, measure, labs), baseline: EXPLAINED_ALL };
+}
+
 /** The programs that both versions have. The old tests may misjudge a newer program, or even throw on it. */
 function inBoth(old: string, lab: string) {
   const { variants, alternatives } = loadVariants(lab);
   const isIn = (file: string) => {
-    const text = readFileSync(join(old, 'solutions', lab, file), 'utf8');
+    const evidence = join(old, 'solutions', lab, 'evidence', file);
+    const text = readFileSync(existsSync(evidence) ? evidence : join(old, 'solutions', lab, file), 'utf8');
     return ({ id }: { readonly id: string }) => new RegExp(`^=== ${id}(?![\\w-])`, 'm').test(text);
   };
   return {
