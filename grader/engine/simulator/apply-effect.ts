@@ -9,6 +9,7 @@ import type { Sent } from './messages.ts';
 import type { NodeState } from './node-state.ts';
 import type { ChoicePoint } from './observer.ts';
 import { Entry } from './queue.ts';
+import { emptyChain } from './reply-chain.ts';
 import { applyStep } from './workload.ts';
 import type { WorldState } from './world-state.ts';
 
@@ -90,7 +91,7 @@ function send(
   const { arrivals, copies } = network;
   if (world.setup.observer.choicePoint !== undefined && sent.from !== sent.to)
     world.setup.observer.choicePoint(choicePoint(world, sent));
-  for (let copy = 0; copy < copies; copy++) enqueue(world, sent, arrivals[copy] as number, copy, ref); // copy < copies
+  for (let copy = 0; copy < copies; copy++) enqueue(world, sent, arrivals[copy] as number, copy, ref, node.chain);
   return { fate, copies };
 }
 
@@ -116,9 +117,11 @@ export function release(world: WorldState, sent: Sent, ref: Ref): void {
   enqueue(world, sent, world.network.arrivalOfHeld(sent, world.now), 0, ref);
 }
 
-function enqueue(world: WorldState, sent: Sent, at: number, copy: number, ref: Ref): void {
+function enqueue(world: WorldState, sent: Sent, at: number, copy: number, ref: Ref, chain = emptyChain): void {
   const tie = copy === 0 ? sent.tie : finish(mix(sent.tie, copy));
-  world.queue.push(new Entry(at, tie, 'message', sent.to.index, sent.message, sent.from.index, ref));
+  const entry = new Entry(at, tie, 'message', sent.to.index, sent.message, sent.from.index, ref);
+  entry.chain = chain;
+  world.queue.push(entry);
 }
 
 function output(world: WorldState, node: NodeState, value: Json, ref: Ref): void {

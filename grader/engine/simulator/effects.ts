@@ -63,4 +63,6 @@ export interface Bounds {
   readonly stepsMax: number;
   /** The maximum number of effects in one handler. */
   readonly effectsMax: number;
+  /** How often a chain of replies may repeat before the run is stopped (`reply-chain.ts`). Default: no limit. */
+  readonly repeatsMax?: number | undefined;
 }

@@ -8,6 +8,7 @@ import { delayFrom } from './delay.ts';
 import { type CallKind, type Effect, MESSAGE, REQUEST, START, TIMER } from './effects.ts';
 import type { NodeState } from './node-state.ts';
 import { Entry } from './queue.ts';
+import { emptyChain, extended, type ReplyChain } from './reply-chain.ts';
 import type { WorldState } from './world-state.ts';
 
 const WRITE = 0x57524954;
@@ -69,7 +70,7 @@ export function deliverMessage(world: WorldState, node: NodeState, entry: Entry)
       });
     }
   }
-  handle(world, node, MESSAGE, entry.subject, entry.from, entry.ref);
+  handle(world, node, MESSAGE, entry.subject, entry.from, entry.ref, entry.chain);
 }
 
 export function fire(world: WorldState, node: NodeState, entry: Entry): void {
@@ -80,7 +81,15 @@ export function fire(world: WorldState, node: NodeState, entry: Entry): void {
   handle(world, node, TIMER, name, -1, 0);
 }
 
-function handle(world: WorldState, node: NodeState, kind: CallKind, subject: Json, from: number, sent: Ref): void {
+function handle(
+  world: WorldState,
+  node: NodeState,
+  kind: CallKind,
+  subject: Json,
+  from: number,
+  sent: Ref,
+  chain?: ReplyChain,
+): void {
   node.beginHandler();
   node.message = kind === MESSAGE ? subject : null;
   node.sender = from;
@@ -98,12 +107,16 @@ function handle(world: WorldState, node: NodeState, kind: CallKind, subject: Jso
   }
   world.setup.backend.handle(node, kind, subject, from);
   const { run, armed } = node;
+  const { repeatsMax } = world.bounds;
+  if (repeatsMax !== undefined) node.chain = chain ? extended(chain, node.index, subject, run.effects) : emptyChain;
   const kept = armed?.keep(run);
   if (kept !== undefined) return crashInside(world, node, kept, armed?.restartAfter, armed?.torn);
   const before = node.status;
   const after = run.nodeError === undefined ? world.setup.backend.status(node) : undefined;
   if (after !== undefined) node.status = after;
   carryOut(world, node, run.effects, 0, before);
+  if (repeatsMax !== undefined && node.chain.repeats > repeatsMax)
+    world.outcome ??= { kind: 'events-max', max: repeatsMax, of: 'repeats of the same exchange of messages' };
 }
 
 /** Applies the effects from index `from` onwards, stopping at the end or at a durable write that takes time. */

@@ -1,4 +1,5 @@
 /** What the world knows about one node. */
+
 import type { Json, NodeId } from '#contract';
 import { mix, mixText } from '../base/draw.ts';
 import { micros } from '../base/time.ts';
@@ -7,6 +8,7 @@ import { Disk, type DiskDeviations } from './disk.ts';
 import type { HandlerRun, RoleCodecs } from './effects.ts';
 import type { NodePlan } from './plan.ts';
 import type { Entry } from './queue.ts';
+import { emptyChain } from './reply-chain.ts';
 import { Store } from './store.ts';
 
 /**
@@ -39,6 +41,8 @@ export class NodeState {
   /** The message that the current handler received, and the index of its sender; null and −1 for other handlers. */
   message: Json = null;
   sender = -1;
+  /** The replies that led to that handler, if the lab limits their repeats. */
+  chain = emptyChain;
   /** When that handler started, µs. */
   began = micros(0);
   /** Identity of the current handler, in draws. */

@@ -2,6 +2,7 @@
 import type { Json } from '#contract';
 import type { HeapItem } from '../base/heap.ts';
 import type { Ref } from '../trace/events.ts';
+import { emptyChain } from './reply-chain.ts';
 
 export type EntryKind = 'start' | 'request' | 'message' | 'timer' | 'continue' | 'control';
 
@@ -27,6 +28,8 @@ export class Entry implements HeapItem {
   ms = 0;
   /** For the result of work (`WorkloadRequest.isWork`): the number of the event that started it. */
   workStarted: number | undefined = undefined;
+  /** For messages: the replies that led to it. */
+  chain = emptyChain;
 
   constructor(
     time: number,

@@ -32,6 +32,9 @@ export interface WorldSetup {
   readonly deviations?: Deviations | undefined;
 }
 
+/** A run with the default limit could not even process this many entries of the queue. */
+const PENDING_MAX = defaults.eventsMax;
+
 /** How a run ended. */
 export type Outcome =
   /** `again`: this many steps at the end may repeat forever. `from` is the number of their first event. */
@@ -45,7 +48,8 @@ export type Outcome =
   | { readonly kind: 'unexpected'; readonly because: string; readonly first: Ref; readonly second: Ref }
   /** A `given` of the script never happened. */
   | { readonly kind: 'not-given'; readonly because: string }
-  | { readonly kind: 'events-max'; readonly max: number };
+  /** The run had more than `max` events, or more than `max` of something that leads to ever more events. */
+  | { readonly kind: 'events-max'; readonly max: number; readonly of?: string };
 
 /** Directs a run from outside the nodes: a scenario's script, or a path that a model check found. */
 export interface Director {
@@ -160,6 +164,9 @@ export abstract class WorldState implements WorldView {
     this.event++;
     if (this.event >= this.eventsMax && this.outcome === undefined)
       this.outcome = { kind: 'events-max', max: this.eventsMax };
+    // Nodes that answer with a broadcast would fill the memory before the run had too many events.
+    if (this.queue.size > PENDING_MAX)
+      this.outcome ??= { kind: 'events-max', max: PENDING_MAX, of: 'messages and timers pending' };
   }
 
   /** Passes a fact to the observer; returns true if the run ends there. */

@@ -94,6 +94,11 @@ export const Manifest = Type.Object(
           stepsMax: Type.Optional(Type.Integer({ minimum: 1 })),
           /** The maximum number of effects in one handler. Default 10,000. */
           effectsMax: Type.Optional(Type.Integer({ minimum: 1 })),
+          /**
+           * A run counts as endless once nodes have repeated an exchange of messages more often than this, with no
+           * timer or request in between. Default: no limit, because a correct program may poll or retry at once.
+           */
+          repeatsMax: Type.Optional(Type.Integer({ minimum: 1 })),
         },
         closed,
       ),

@@ -88,7 +88,7 @@ export class Simulation {
     if (outcome === undefined) return undefined;
     if (outcome.kind === 'events-max')
       return (
-        `The run was stopped after ${outcome.max} events, at ${this.now} ms. ` +
+        `The run was stopped after ${outcome.max} ${outcome.of ?? 'events'}, at ${this.now} ms. ` +
         'Look for messages or timers that trigger each other endlessly, or let less time pass.'
       );
     if (outcome.kind === 'node-error') {

@@ -1,28 +1,28 @@
 /** Describes a run that was stopped because it had too many events, by counting what repeats in its last events. */
 
 import type { Bounds, HandlerEvent, TraceEffect, TraceEvent } from '#engine';
-import { name, Player, Reader, shorten, timeOf, typeOf, word } from '#engine';
-import type { Run, WorldTest } from '../../course/make-world.ts';
+import { blind, name, Player, Reader, shorten, timeOf, typeOf, word } from '#engine';
+import { makeWorld, type Run, type WorldTest } from '../../course/make-world.ts';
 import type { Counterexample } from '../report.ts';
 import { nodesOf, withoutRun } from './counterexample.ts';
-import { judgeRun } from './judge-run.ts';
 
 /** How many of the last events are counted: enough to see what repeats. At most twice as many are kept. */
 const COUNTED = 2000;
 /** How many of the last events the report shows: enough to see how they repeat. */
 const SHOWN = 20;
 
-/** Replays the run from its answers, this time keeping its last events. */
+/** Replays the run from its answers, this time keeping its last events and judging no rule. */
 export function describeEndless(test: WorldTest, run: Run, answers: Uint8Array, bounds: Bounds): Counterexample {
   const last: TraceEvent[] = [];
-  const { world } = judgeRun(test, run, new Player(new Reader(answers)), bounds, {
-    event(event) {
-      last.push(event);
-      if (last.length === 2 * COUNTED) last.splice(0, COUNTED);
-    },
-  });
+  const event = (it: TraceEvent) => {
+    last.push(it);
+    if (last.length === 2 * COUNTED) last.splice(0, COUNTED);
+  };
+  const world = makeWorld(test, run, new Player(new Reader(answers)), () => ({ ...blind, event }), bounds);
+  const outcome = world.run();
+  if (outcome.kind !== 'events-max') throw new Error('an endless run ended when it was replayed');
   const drawn = test.kind === 'storm' || test.kind === 'statistical-test';
-  const what = `run had more than ${world.eventsMax} events (by ${timeOf(world.now)})`;
+  const what = `run had more than ${outcome.max} ${outcome.of ?? 'events'} (by ${timeOf(world.now)})`;
   return {
     ...withoutRun(`${drawn ? `Seed ${run.seed}: a` : 'A'} ${what}: ${whatRepeats(last.slice(-COUNTED))}.`),
     seed: drawn ? run.seed : null,

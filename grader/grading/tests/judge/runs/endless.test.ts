@@ -1,5 +1,6 @@
 /** A program that never stops sending: its first such run ends the test, and the report says what repeats. */
 import { afterAll, describe, expect, test } from 'vitest';
+import { gradingOf } from '#dev/edited-solution';
 import type { TraceEffect, TraceEvent } from '#engine';
 import { renderText } from '#views';
 import { whatRepeats } from '../../../judge/runs/endless.ts';
@@ -38,6 +39,23 @@ test('a storm ends with its first endless run, and another guest answers in the 
   const here = await gradeLocally({ lab: LAB, program: request.program, test: storm, seeds: 60 });
   expect(here.kind === 'graded' ? here.report.tests : here).toEqual([endless]);
 }, 600_000); // a few seconds of processor time, but a busy machine can take twenty times as long
+
+test('sites that answer each other forever are stopped after a few rounds, however costly each one is', async () => {
+  const { programOf, reportOf } = gradingOf('03-gossip');
+  const edit: [string, string] = ['this.sendContents(from, false)', 'this.sendContents(from, true)'];
+  const program = programOf({ kind: 'solution' }, { 'rumour-mongering.ts': [edit] });
+  const { tests } = await reportOf({ program, test: 'long-backup', show: 'none' });
+  expect(tests[0]?.because).toMatch(/more than 20 repeats .* keeps sending contents/);
+  expect(tests[0]?.intensity.events).toBeLessThan(500);
+});
+
+test('nodes that answer with many messages are stopped before those fill the memory', async () => {
+  const { programOf, reportOf } = gradingOf(LAB);
+  const flood = "for (let i = 0; i < 2000; i++) this.ask(id);\n    if (id !== '') return;";
+  const program = programOf({ kind: 'solution' }, { 'client.ts': [['if (!this.waiting.delete(id)) return;', flood]] });
+  const { tests } = await reportOf({ program, test: 'lossy-storm', show: 'none' });
+  expect(tests[0]?.because).toContain('more than 200000 messages and timers pending');
+});
 
 const at = (n: number, node: string, cause: object, ...effects: TraceEffect[]) =>
   ({ n, at: n, kind: 'handler', node, cause, effects }) as unknown as TraceEvent; // only the fields that are read
