@@ -68,7 +68,7 @@ class Shortener {
   private counterexample(whole: Counterexample, path: string): Counterexample {
     const cited = whole.facts.map(({ event }) => event);
     const facts = whole.facts.map((it, i) => ({ ...it, text: this.sentence(it.text, `${path}/facts/${i}/text`) }));
-    return this.run({ ...this.reason(whole, path), facts }, path, cited);
+    return this.run({ ...this.reason(whole, path), facts }, path, [...cited, ...(whole.needed ?? []).toReversed()]);
   }
 
   /** `important`: the numbers of the events to keep if any can be kept. The last events come next. */
@@ -117,4 +117,4 @@ class Shortener {
 }
 
 /** The optional fields of a run that are kept whole or not at all. */
-const indivisible = ['drawing', 'call', 'wait'] as const;
+const indivisible = ['drawing', 'call', 'wait', 'needed'] as const;

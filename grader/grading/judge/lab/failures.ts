@@ -33,18 +33,18 @@ export function failuresOf(
   const runs = new Set<string>();
   const named = typeof asked === 'object' ? groups.find(({ all }) => all[0].failure.id === asked.id) : undefined;
   const first = showsMore ? groups.filter((it) => !isTodo(it)).slice(0, FIRST_FAILURES) : [];
-  const wanted = [named ?? groups[0], ...first];
   const failures = groups.map((group): Failure => {
-    const isShown = asked === 'all' || (asked !== 'none' && wanted.includes(group));
-    const attempts = isShown && !isTodo(group) ? attemptsOf(group) : [];
+    const isAsked = asked === 'all' || (asked !== 'none' && group === (named ?? groups[0]));
+    const attempts = (isAsked || first.includes(group)) && !isTodo(group) ? attemptsOf(group) : [];
     let best: (Occurrence & Shown) | undefined;
     let repeated: typeof best;
     for (const it of attempts) {
-      if (best !== undefined && lengthOf(best) <= EVENTS_AIM) break;
+      // Only the failure that the reader starts with is worth a search for a shorter run.
+      if (best !== undefined && (!isAsked || lengthOf(best) <= EVENTS_AIM)) break;
       const shown = it.failure.shown ?? shrink(it);
       if (shown === undefined) continue;
       made.set(it.failure, shown);
-      if (runs.has(runOf(shown))) repeated ??= { ...it, counterexample: { ...shown.counterexample, ...noRun } };
+      if (runs.has(runOf(shown))) repeated ??= { ...it, counterexample: withoutEvents(shown.counterexample) };
       else if (best === undefined || lengthOf(shown) < lengthOf(best)) best = { ...it, ...shown };
     }
     best ??= repeated;
@@ -88,8 +88,7 @@ export function withRecordedRuns(
     const found = (run === undefined || verdict === 'not-established' ? shown : record(clearest))?.counterexample;
     if (found === undefined) return failure;
     if (found.events.length <= EVENTS_SHRINKABLE) return { ...failure, counterexample: found };
-    const { pictures: _, ...rest } = found;
-    return { ...failure, counterexample: { ...rest, ...noRun, transcript: found.transcript } };
+    return { ...failure, counterexample: { ...withoutEvents(found), transcript: found.transcript } };
   });
 }
 
@@ -105,8 +104,10 @@ export function firstCounterexample(
   );
 }
 
-/** What is left of a counterexample whose run has already been shown: the rule, the violation and the cause. */
-const noRun = { events: [], facts: [], shrunk: null, transcript: null };
+/** What is left of a counterexample without its run: the rule, the violation and the cause. */
+function withoutEvents({ needed, wait, pictures, ...rest }: Counterexample): Counterexample {
+  return { ...rest, events: [], facts: [], shrunk: null, transcript: null };
+}
 
 /** After the clearest run come those of storms, which shrink much further than a hand-written schedule does. */
 function attemptsOf({ all: [clearest, ...others] }: Occurrences): Occurrence[] {

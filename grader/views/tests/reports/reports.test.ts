@@ -229,6 +229,8 @@ describe('as JSON', () => {
       facts: [{ ref: 0, event: 1, atMicros: 0, text }],
       events: many((n) => ({ n, at: n, kind: 'observe' as const, node: 'a', status: text })),
       pictures: many((event) => ({ event, picture: { legend: text, columns: [], rows: [] } })),
+      needed: [7],
+      wait: { nodes: [], duty: text, since: null, endMicros: null, timers: [], inFlight: many((n) => n) },
       call: { args: many(() => text), notes: [] },
       drawing: { servers: many(() => text), decisions: [] },
       transcript: { name: 'run.lockstep', base64: 'AAAA'.repeat(text.length * length) },
@@ -272,9 +274,9 @@ describe('as JSON', () => {
     );
   });
 
-  test('a shortened run keeps the events that are cited, then the last ones, and the name of its file', () => {
+  test('a shortened run keeps the events that are cited or needed, then the last ones, and the name of its file', () => {
     const { events, transcript } = shortened(inflated('x'.repeat(250), 50), 1000).failures[0]!.counterexample!;
-    expect(events.map(({ n }) => n)).toEqual([1, 48, 49]);
+    expect(events.map(({ n }) => n)).toEqual([1, 7, 49]);
     expect(transcript).toEqual({ name: 'run.lockstep', base64: '' });
   });
 
