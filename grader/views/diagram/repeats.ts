@@ -28,19 +28,14 @@ function chainOf(last: Step, among: ReadonlySet<Step>): Step[] {
 
 /**
  * One late step of each kind among `repeats`, with the steps that led to it: about `max`. What involves more of the
- * `stuck` groups of nodes comes first, and then whatever began last, because heartbeats were there all along.
+ * `stuck` nodes comes first, and a node that is listed twice counts twice. Then comes whatever began last, because
+ * heartbeats were there all along.
  */
-export function roundOf(
-  repeats: readonly Step[],
-  all: readonly Step[],
-  stuck: readonly (readonly NodeId[])[],
-  max: number,
-): Step[] {
+export function roundOf(repeats: readonly Step[], all: readonly Step[], stuck: readonly NodeId[], max: number): Step[] {
   const among = new Set(repeats);
   const began = new Map(distinct(all, ({ kind }) => kind).map(({ kind, n }) => [kind, n]));
   const nearnessOf = (chain: readonly Step[]) =>
-    stuck.filter((nodes) => chain.some(({ node, event }) => nodes.some((it) => it === node || it === senderOf(event))))
-      .length;
+    stuck.filter((it) => chain.some(({ node, event }) => it === node || it === senderOf(event))).length;
   const options = [...groupBy(repeats, ({ localKind }) => localKind).values()].map((group) => {
     const chains = group
       .slice(-TIMES_MIN)

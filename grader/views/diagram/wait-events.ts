@@ -53,34 +53,59 @@ export function waitEvents(run: WaitingRun, wait: Wait): WaitEvents {
     steps.filter(({ n }) => n > calmFrom),
     wait.endMicros ?? events.at(-1)?.at ?? 0,
   );
-  const round = roundOf(repeats, steps, [wait.nodes, stuck], eventsMax.round);
+  const round = roundOf(repeats, steps, [...wait.nodes, ...stuck], eventsMax.round);
   const news = newsAmong(steps, repeats);
+  const answers = answersAbout(run, wait, { steps, faults, news, repeats, round });
+  const disturbed = steps.filter((step) => effectsOf(step).some(isDisturbed));
+  if (disturbed.length <= eventsMax.disturbed) for (const { n } of disturbed) history.add(n);
+  const best = inTurns(answers);
+  // If there is room left, a step between two others completes their story.
+  const links = best.flatMap(({ parent }) => (parent?.parent && best.includes(parent.parent) ? parent : []));
+  const chosen = [...new Set([...best, ...links])].filter((step) => !history.has(step.n) && !round.includes(step));
+  for (const { n } of chosen.slice(0, eventsMax.chosen - Math.min(round.length, eventsMax.round))) history.add(n);
+  for (const n of printingEvents(events, [...history, ...numbersOf(round)], news)) history.add(n);
+  return { history, round: new Set(numbersOf(round).filter((n) => !history.has(n))) };
+}
+
+interface Parts {
+  readonly steps: readonly Step[];
+  readonly faults: readonly TraceEvent[];
+  /** The steps that are not routine, latest first. */
+  readonly news: readonly Step[];
+  readonly repeats: readonly Step[];
+  readonly round: readonly Step[];
+}
+
+/** For each question, a few steps that answer it, the best first. */
+function answersAbout(run: WaitingRun, wait: Wait, { steps, faults, news, repeats, round }: Parts): Step[][] {
+  const stuck = stuckNodes(run, wait);
   // A node that stays down has taken its memory and its timers with it.
-  const down = downAtTheEnd(events);
+  const down = downAtTheEnd(run.events);
   const isUp = ({ node }: Step) => !down.has(node);
+  const faulty = faults.toReversed().flatMap((fault) => ('node' in fault ? fault.node : []));
   const answers = [
-    consequences(steps, since),
+    consequences(steps, wait.since ?? -1),
     news.filter(isUp),
-    lastOfEachNode(news.filter(isUp), stuck),
-    lastProgress(news, stuck),
+    whereNodesStopped(news.filter(isUp), stuck),
+    lastAtEachNode(news.filter(isProgress), stuck),
+    lastAtEachNode(news.filter(stores), stuck),
     beforeCrashes(steps, faults),
+    lastMentions(steps.filter(isUp), repeats, [...wait.nodes, ...faulty.filter((node) => !down.has(node)), ...down]),
     lastLosses(steps),
     stoppedTimers(steps.filter(isUp), wait),
     lastAssignments(steps.filter(isUp), stuck, repeats),
     rarest(steps, news.filter(isUp)),
     beginningOf(round, steps, news),
-  ].map((list) =>
-    distinct(
-      list.filter((step) => !isBoot(step)),
-      ({ kind }) => kind,
-    ).slice(0, eventsMax.answer),
+  ];
+  // One step stands for all of its kind, except that no node stands for one that the rule names.
+  const keyOf = ({ kind, node }: Step) => (wait.nodes.includes(node) ? `${node} ${kind}` : kind);
+  // A boot says little, unless it should have set a timer.
+  const lacksTimer = ({ node }: Step) => stuck.includes(node) && !wait.timers.some((timer) => timer.node === node);
+  return answers.map((list) =>
+    distinct(list, keyOf)
+      .filter((step) => !isBoot(step) || lacksTimer(step))
+      .slice(0, eventsMax.answer),
   );
-  const disturbed = steps.filter((step) => effectsOf(step).some(isDisturbed));
-  if (disturbed.length <= eventsMax.disturbed) for (const { n } of disturbed) history.add(n);
-  const chosen = inTurns(answers).filter((step) => !history.has(step.n) && !round.includes(step));
-  for (const { n } of chosen.slice(0, eventsMax.chosen - Math.min(round.length, eventsMax.round))) history.add(n);
-  for (const n of printingEvents(events, [...history, ...numbersOf(round)], news)) history.add(n);
-  return { history, round: new Set(numbersOf(round).filter((n) => !history.has(n))) };
 }
 
 /** The nodes that the rule names, and the one at which the wait began. */
@@ -151,16 +176,17 @@ function newsAmong(steps: readonly Step[], repeats: readonly Step[]): Step[] {
 }
 
 /** Where did each node stop? Its last two pieces of news, which are often a call and the reply that it ignored. */
-function lastOfEachNode(news: readonly Step[], stuck: readonly NodeId[]): Step[] {
+function whereNodesStopped(news: readonly Step[], stuck: readonly NodeId[]): Step[] {
   const byNode = groupBy(stuckFirst(news, stuck), ({ node }) => node);
   return inTurns([...byNode.values()].map((own) => own.slice(0, 2)));
 }
 
-/** How far did each node get, and what did it store last? */
-function lastProgress(news: readonly Step[], stuck: readonly NodeId[]): Step[] {
-  const lasts = [isProgress, stores].flatMap((test) => distinct(news.filter(test), ({ node }) => node));
-  return stuckFirst(lasts, stuck);
-}
+/** How far did each node get, or what did it store last? */
+const lastAtEachNode = (news: readonly Step[], stuck: readonly NodeId[]): Step[] =>
+  stuckFirst(
+    distinct(news, ({ node }) => node),
+    stuck,
+  );
 
 /** What was a node doing when it crashed? The handler that the crash cut short, or else its last progress. */
 function beforeCrashes(steps: readonly Step[], faults: readonly TraceEvent[]): Step[] {
@@ -169,6 +195,19 @@ function beforeCrashes(steps: readonly Step[], faults: readonly TraceEvent[]): S
     const own = steps.filter(({ n, node, event }) => n < fault.n && node === fault.node && event.kind === 'handler');
     return (fault.inHandler ? own.at(-1) : own.findLast(isProgress)) ?? [];
   });
+}
+
+/** What do the others think of these nodes? The last step about each: its timeout, or a change to its entry. */
+function lastMentions(steps: readonly Step[], repeats: readonly Step[], nodes: readonly NodeId[]): Step[] {
+  const repeated = new Set(repeats.map(({ kind }) => kind));
+  const mentions = ({ event, kind }: Step, node: NodeId) => {
+    if (event.kind !== 'handler' || event.node === node || repeated.has(kind)) return false;
+    if (event.cause.kind === 'timer' && event.cause.name.split(/\W/).includes(node)) return true;
+    return event.changes?.some(({ path, text }) => text !== undefined && path.includes(JSON.stringify(node)));
+  };
+  return [...new Set(nodes)]
+    .slice(0, eventsMax.answer)
+    .flatMap((node) => steps.findLast((it) => mentions(it, node)) ?? []);
 }
 
 /** Which messages were lost for good? The first of those after which none of the same shape got through their link. */

@@ -137,6 +137,7 @@ const captionLines = (caption: string, { width, ink }: Style): string[] =>
 function waitLines(run: DrawnRun, wait: Wait, style: Style): string[] {
   const { history, round } = waitEvents(run, wait);
   const share = `${count(history.size)} of ${plural(run.events.length, 'event')}`;
+  const mark = wait.since === null ? '' : `; the wait begins at ${style.circled(1)}`;
   const undrawn = run.events.filter((event) => isFault(event) && !history.has(event.n) && !round.has(event.n));
   const more = undrawn.length === 0 ? '' : `; the faults up to #${undrawn.at(-1)?.n} are left out`;
   const drawn = (caption: string, numbers: ReadonlySet<number>) =>
@@ -147,7 +148,7 @@ function waitLines(run: DrawnRun, wait: Wait, style: Style): string[] {
     sentences.flatMap((text, i) => labelled(i === 0 ? term : '', text, style)),
   );
   return [
-    ...drawn(`${waitCaptions.history} (${share}${more}):`, history),
+    ...drawn(`${waitCaptions.history} (${share}${mark}${more}):`, history),
     ...drawn(`${waitCaptions.round}:`, round),
     ...captionLines(`${waitCaptions.end}:`, style),
     ...end,

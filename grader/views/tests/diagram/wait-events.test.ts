@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { anyRun } from '#dev/arbitrary-run';
 import { printed, Run, send, store, timer, unsent } from '#dev/run-builder';
 import { isFault, refOf } from '#engine';
 import type { Wait } from '#grading';
 import { waitEvents } from '../../diagram/wait-events.ts';
 import { endRows } from '../../reports/wait-words.ts';
-import { anyRun } from '#dev/arbitrary-run';
 
 const waiting: Wait = { nodes: ['a'], duty: 'answer', since: null, endMicros: null, timers: [], inFlight: [] };
 const drawn = ({ events }: Pick<Run, 'events'>) => ({ events, facts: [], nodes: ['a', 'b', 'c'] });
@@ -36,7 +36,11 @@ test('however many heartbeats surround them, the steps to a hang are drawn, and 
       then(run.handler('b', { kind: 'timer', name: 'later' }, [unsent('a', { type: 'answer' }, 'dropped')]));
       const beat = [send('b', { type: 'ping', i: 0 }), timer('beat', 3)];
       then(run.handler('a', { kind: 'timer', name: 'beat' }, beat, printed('still waiting')));
-      const { history, round } = waitEvents(drawn(run), { ...waiting, since });
+      const { history, round } = waitEvents(drawn(run), {
+        ...waiting,
+        since,
+        timers: [{ node: 'a', name: 'beat', dueMicros: 0 }],
+      });
       expect([...history]).toEqual(expect.arrayContaining(story));
       expect(history.size).toBeLessThanOrEqual(story.length + 1);
       expect([...round]).toEqual(run.events.slice(-3).map(({ n }) => n));
@@ -52,6 +56,24 @@ test('what has stopped is not said to repeat, and the timer that was not set aga
   const { history, round } = waitEvents(drawn(run), { ...waiting, endMicros: 1_000_000 });
   expect([[...history], [...round]]).toEqual([[last], []]);
   expect(endRows(drawn(run), waiting)[0]?.sentences).toEqual(['Nothing is in flight, and no node has a timer.']);
+});
+
+test('of several timeouts, the one about the node that has come back is drawn', () => {
+  const run = new Run();
+  const [first] = ['w1', 'w2', 'w3', 'w4'].map((node) => {
+    run.add({ kind: 'crash', node, inHandler: false });
+    return run.handler('a', { kind: 'timer', name: node }, []);
+  });
+  run.handler('w1', { kind: 'start', boot: 2 }, []);
+  heartbeats(run, 20);
+  expect(waitEvents(drawn(run), waiting).history).toContain(first);
+});
+
+test('the boot of a stuck node that never set a timer is drawn', () => {
+  const run = new Run();
+  run.start('a', 'b', 'c');
+  heartbeats(run, 20);
+  expect(waitEvents(drawn(run), { ...waiting, nodes: ['c'] }).history).toContain(2);
 });
 
 test('a short run is drawn whole, except for played nodes, and the cycle of a model check is its round', () => {
