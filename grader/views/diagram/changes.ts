@@ -17,6 +17,9 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
   const listed = changes.filter((it) => it.text !== undefined && (context.verbose || !isStored(it, event)));
   if (listed.length === 0) return [];
   listed.sort((a, b) => rankOf(a, context) - rankOf(b, context));
+  // Such an event is often the one that forgets what the run waits for.
+  if (context.detailed.has(event.n))
+    listed.sort((a, b) => Number(a.value !== undefined) - Number(b.value !== undefined));
   const wording = (most: number, write: (change: FieldChange) => string) =>
     `changes ${someOf(listed.map(write).map(withoutSameParent).map(unbroken), most)}`;
   if (context.verbose) return [{ topic: 'changes', wordings: [wording(listed.length, wholeText)] }];

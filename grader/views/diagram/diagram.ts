@@ -35,6 +35,8 @@ export interface DiagramOptions {
   readonly played?: readonly NodeId[] | undefined;
   /** The sentence that says what went wrong. The fields that it names are shown in preference to others. */
   readonly because?: string | undefined;
+  /** The numbers of further events that get as much detail as those of the facts. */
+  readonly detailed?: ReadonlySet<number> | undefined;
   /** Every effect on a line of its own, with all its fields, and exact times. Default false. */
   readonly verbose?: boolean | undefined;
 }
@@ -55,7 +57,8 @@ export function diagram(shown: readonly Shown[], nodes: readonly NodeId[], optio
       .flatMap((word) => [word, word.replace(/s$/, '')]),
   );
   const past = new Past();
-  const context: RowContext = { nodes, played, facts, named, verbose, flights: flightsOf(shown), past };
+  const { detailed = new Set<number>() } = options;
+  const context: RowContext = { nodes, played, facts, detailed, named, verbose, flights: flightsOf(shown), past };
   const lifelines = new Lifelines(shown, layout);
   const lines = [header(layout, pen)];
   for (let i = 0; i < shown.length; ) {

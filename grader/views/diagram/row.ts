@@ -18,6 +18,7 @@ export interface RowContext {
   readonly facts: readonly Ref[];
   /** The words of the sentence that says what went wrong. Fields with these names are preferred. */
   readonly named: ReadonlySet<string>;
+  readonly detailed: ReadonlySet<number>;
   readonly verbose: boolean;
   readonly flights: Flights;
   readonly past: Past;
@@ -25,9 +26,11 @@ export interface RowContext {
 
 export const point = (node: NodeId, sign: Sign, label = ''): Stroke => ({ kind: 'point', node, sign, label });
 
-/** Whether this event has a fact or an exception. All its fields are then shown, since any may be the wrong one. */
-export const isCited = (event: { readonly n: number; readonly nodeError?: unknown }, { facts }: RowContext): boolean =>
-  event.nodeError !== undefined || facts.some((fact) => eventOf(fact) === event.n);
+/** Whether this event has a fact or an exception, or is `detailed`. All its fields are shown, as any may be wrong. */
+export const isCited = (
+  event: { readonly n: number; readonly nodeError?: unknown },
+  { facts, detailed }: RowContext,
+): boolean => event.nodeError !== undefined || detailed.has(event.n) || facts.some((fact) => eventOf(fact) === event.n);
 
 export const marksAt = (n: number, effect: number, context: RowContext): number[] =>
   context.facts.flatMap((fact, i) => (eventOf(fact) === n && effectOf(fact) === effect ? [i + 1] : []));

@@ -3,7 +3,17 @@
  * hangs too once events are left out. So each function here answers one question that a person would ask of the run.
  */
 import type { NodeId } from '#contract';
-import { eventOf, groupBy, isFault, refOf, sentOf, type TraceEffect, type TraceEvent } from '#engine';
+import {
+  eventOf,
+  type FieldChange,
+  groupBy,
+  isFault,
+  refOf,
+  sentOf,
+  type TraceEffect,
+  type TraceEvent,
+  type Value,
+} from '#engine';
 import type { Counterexample, Wait } from '#grading';
 import { printing } from './excerpt.ts';
 import { distinct, effectsOf, type Step, shapeOf, stepsOf, timerKind } from './kinds.ts';
@@ -11,12 +21,14 @@ import { repeating, roundOf } from './repeats.ts';
 
 export type WaitingRun = Pick<Counterexample, 'events' | 'facts' | 'nodes' | 'played'>;
 
-/** Numbers of events. No event is in both sets. */
+/** Numbers of events. No event is in both `history` and `round`. */
 export interface WaitEvents {
   /** How the run got stuck. */
   readonly history: ReadonlySet<number>;
   /** One round of what it does from then on. Empty if nothing repeats, or if the whole run is drawn. */
   readonly round: ReadonlySet<number>;
+  /** The few that are most likely to show the mistake, and so are drawn with their details. */
+  readonly detailed: ReadonlySet<number>;
 }
 
 const eventsMax = {
@@ -26,6 +38,8 @@ const eventsMax = {
   answer: 7,
   round: 10,
   chosen: 28,
+  /** How many unusual steps are drawn in detail. */
+  rarest: 2,
   /** These come on top. */
   faults: 40,
   printing: 8,
@@ -39,11 +53,16 @@ export function waitEvents(run: WaitingRun, wait: Wait): WaitEvents {
   const faults = events.filter(isFault).slice(-eventsMax.faults);
   const history = new Set([...facts.map(({ event }) => event), ...numbersOf(faults)]);
   const { cycleFrom } = wait;
+  const forgetting = removals(steps, wait.since);
   // A model check finds a shortest path, and knows exactly what repeats.
   if (steps.length <= eventsMax.whole || cycleFrom !== undefined) {
     const all = [...history, ...numbersOf(steps), ...numbersOf(events.filter(({ kind }) => kind !== 'handler'))];
     const repeats = (n: number) => cycleFrom !== undefined && n >= cycleFrom;
-    return { history: new Set(all.filter((n) => !repeats(n))), round: new Set(all.filter(repeats)) };
+    return {
+      history: new Set(all.filter((n) => !repeats(n))),
+      round: new Set(all.filter(repeats)),
+      detailed: new Set(numbersOf(forgetting)),
+    };
   }
 
   const stuck = stuckNodes(run, wait);
@@ -58,13 +77,18 @@ export function waitEvents(run: WaitingRun, wait: Wait): WaitEvents {
   const answers = answersAbout(run, wait, { steps, faults, news, repeats, round });
   const disturbed = steps.filter((step) => effectsOf(step).some(isDisturbed));
   if (disturbed.length <= eventsMax.disturbed) for (const { n } of disturbed) history.add(n);
-  const best = inTurns(answers);
+  const suspects = [...forgetting, ...rarest(steps, news).slice(0, eventsMax.rarest)];
+  const best = inTurns([forgetting, ...answers]);
   // If there is room left, a step between two others completes their story.
   const links = best.flatMap(({ parent }) => (parent?.parent && best.includes(parent.parent) ? parent : []));
   const chosen = [...new Set([...best, ...links])].filter((step) => !history.has(step.n) && !round.includes(step));
   for (const { n } of chosen.slice(0, eventsMax.chosen - Math.min(round.length, eventsMax.round))) history.add(n);
   for (const n of printingEvents(events, [...history, ...numbersOf(round)], news)) history.add(n);
-  return { history, round: new Set(numbersOf(round).filter((n) => !history.has(n))) };
+  return {
+    history,
+    round: new Set(numbersOf(round).filter((n) => !history.has(n))),
+    detailed: new Set(numbersOf(suspects)),
+  };
 }
 
 interface Parts {
@@ -154,6 +178,25 @@ function consequences(steps: readonly Step[], first: number): Step[] {
   }
   return steps.filter(({ n }) => n !== first && followed.has(n));
 }
+
+/** Where did the node forget the request? The first step that removed or emptied something that event `first` set. */
+function removals(steps: readonly Step[], first: number | null): Step[] {
+  const asked = steps.find(({ n }) => n === first);
+  if (asked === undefined) return [];
+  const undoes = ({ path, value }: FieldChange) =>
+    isNothing(value) &&
+    changesOf(asked).some((set) => !isNothing(set.value) && path.every((key, i) => key === set.path[i]));
+  return steps
+    .filter((step) => step.n > asked.n && step.node === asked.node && changesOf(step).some(undoes))
+    .slice(0, 1);
+}
+
+const isNothing = (value: Value = 'undefined'): boolean =>
+  typeof value === 'string' ? value === 'undefined' || value === 'null' : value.entries.length === 0;
+
+/** A change without a text was made by some earlier step, which was not traced. */
+const changesOf = ({ event }: Step): FieldChange[] =>
+  (event.kind === 'handler' && event.changes?.filter(({ text }) => text !== undefined)) || [];
 
 const stores = (step: Step): boolean => effectsOf(step).some(({ kind }) => kind === 'write' || kind === 'put');
 
@@ -249,10 +292,9 @@ function stoppedTimers(steps: readonly Step[], { timers }: Wait): Step[] {
 function lastAssignments(steps: readonly Step[], stuck: readonly NodeId[], repeats: readonly Step[]): Step[] {
   // The first of a series may still set a field once and for all.
   const routine = new Set([...groupBy(repeats, ({ localKind }) => localKind).values()].flatMap((it) => it.slice(1)));
-  const assignments = steps.flatMap((step) => {
-    const changes = (step.event.kind === 'handler' && step.event.changes) || [];
-    return changes.flatMap(({ path, text }) => (text === undefined ? [] : { step, field: `${step.node} ${path}` }));
-  });
+  const assignments = steps.flatMap((step) =>
+    changesOf(step).map(({ path }) => ({ step, field: `${step.node} ${path}` })),
+  );
   const lasts = [...groupBy(assignments, ({ field }) => field).values()].flatMap((group) => {
     const last = group.at(-1)?.step;
     return last === undefined || routine.has(last) ? [] : last;

@@ -135,7 +135,7 @@ const captionLines = (caption: string, { width, ink }: Style): string[] =>
 
 /** How the run got stuck, one round of what it does from then on, and its final state. */
 function waitLines(run: DrawnRun, wait: Wait, style: Style): string[] {
-  const { history, round } = waitEvents(run, wait);
+  const { history, round, detailed } = waitEvents(run, wait);
   const share = `${count(history.size)} of ${plural(run.events.length, 'event')}`;
   const mark = wait.since === null ? '' : `; the wait begins at ${style.circled(1)}`;
   const undrawn = run.events.filter((event) => isFault(event) && !history.has(event.n) && !round.has(event.n));
@@ -143,7 +143,7 @@ function waitLines(run: DrawnRun, wait: Wait, style: Style): string[] {
   const drawn = (caption: string, numbers: ReadonlySet<number>) =>
     numbers.size === 0
       ? []
-      : [...captionLines(caption, style), ...diagramLines(only(run.events, numbers), run, style), ''];
+      : [...captionLines(caption, style), ...diagramLines(only(run.events, numbers), run, style, detailed), ''];
   const end = shown(endRows(run, wait), style.unicode).flatMap(({ term, sentences }) =>
     sentences.flatMap((text, i) => labelled(i === 0 ? term : '', text, style)),
   );
@@ -170,7 +170,12 @@ function captionOf({ kind, numbers }: KeyEvents, { events, played = [] }: DrawnR
   }
 }
 
-export function diagramLines(shown: readonly Shown[], run: DrawnRun, style: Style): string[] {
+export function diagramLines(
+  shown: readonly Shown[],
+  run: DrawnRun,
+  style: Style,
+  detailed?: ReadonlySet<number>,
+): string[] {
   const { facts, nodes, played, because } = run;
   const { ink, circled, unicode, width, verbose } = style;
   const refs = facts.map((fact) => fact.ref);
@@ -179,6 +184,7 @@ export function diagramLines(shown: readonly Shown[], run: DrawnRun, style: Styl
     facts: refs,
     played,
     because,
+    detailed,
     verbose,
     unicode,
   });

@@ -76,6 +76,14 @@ test('the boot of a stuck node that never set a timer is drawn', () => {
   expect(waitEvents(drawn(run), { ...waiting, nodes: ['c'] }).history).toContain(2);
 });
 
+test('the event that forgets the request is drawn in detail', () => {
+  const run = new Run();
+  const since = run.ask('a', 'go', [], { changes: [{ path: ['open', '1'], value: 'true', text: 'open[1] = true' }] });
+  run.ask('a', 'other', [], { changes: [{ path: ['open', '2'], text: 'open[2] removed' }] });
+  const forgets = run.ask('a', 'other', [], { changes: [{ path: ['open', '1'], text: 'open[1] removed' }] });
+  expect([...waitEvents(drawn(run), { ...waiting, since }).detailed]).toEqual([forgets]);
+});
+
 test('a short run is drawn whole, except for played nodes, and the cycle of a model check is its round', () => {
   const run = new Run();
   heartbeats(run, 2);

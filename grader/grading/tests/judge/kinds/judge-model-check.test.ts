@@ -112,6 +112,7 @@ describe('schedules that repeat forever', () => {
     const { ruleVerdicts, counterexample } = judged(model, program({ a, b }));
     expect(ruleVerdicts.get('done-said')).toEqual(violated('nobody said done'));
     expect(counterexample?.because).toBe('nobody said done The last 2 steps can repeat forever.');
+    expect(counterexample).toMatchObject({ facts: [], wait: { cycleFrom: 3, inFlight: [expect.any(Number)] } });
     // Two boots, the request, and the cycle.
     expect(counterexample?.events.filter(({ kind }) => kind === 'handler')).toHaveLength(5);
   });
