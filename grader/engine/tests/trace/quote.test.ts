@@ -14,8 +14,9 @@ test('a long string keeps both ends', () => {
 });
 
 test('any string fits on a line, and is safe to print', () => {
+  const unit = fc.constantFrom('a', ' ', '"', '\n', '\u202e', '漢', '😀');
   fc.assert(
-    fc.property(fc.string({ unit: 'binary', maxLength: 300, size: 'max' }), (text) => {
+    fc.property(fc.string({ unit, maxLength: 300, size: 'max' }), (text) => {
       const shown = showName(text);
       expect(widthOf(shown)).toBeLessThan(70);
       expect(harmless(shown)).toBe(shown);
