@@ -2,6 +2,7 @@
  * Stateless random draws. Each draw is a hash of (seed, purpose, identity), so adding a draw in one place does not
  * change any other. Uses only 32-bit arithmetic, which is identical on every JavaScript engine.
  */
+import { noSubstitutes, type Substitutes } from './substitutes.ts';
 
 /** Folds one integer (taken modulo 2³²) into a hash. Murmur3's mixing step. */
 export function mix(hash: number, value: number): number {
@@ -33,7 +34,7 @@ export const unit = (hash: number): number => hash / 0x1_0000_0000;
 export type DrawKey = string | number;
 
 /** The random draws that generate a suite's worlds. A draw's key names its purpose and, within a list, its index. */
-export interface Draw {
+export interface Draw extends Substitutes {
   /** In [0, 1). */
   chance(...key: DrawKey[]): number;
   /** An integer in [from, to]. */
@@ -71,9 +72,9 @@ function wordHash(word: string): number {
   return hash;
 }
 
-export function drawFrom(seed: number): Draw {
+export function drawFrom(seed: number, substitutes = noSubstitutes): Draw {
   const root = mixText(mix(0, seed), 'suite');
-  return drawOf((key) => {
+  return drawOf(substitutes, (key) => {
     let h = root;
     for (let i = 0; i < key.length; i++) {
       const part = key[i] as DrawKey; // i < length
@@ -88,13 +89,15 @@ export function drawFrom(seed: number): Draw {
 type Source = (key: readonly DrawKey[]) => number;
 
 /** No method uses `this`, so callers may destructure them. */
-function drawOf(draw: Source): Draw {
+function drawOf(substitutes: Substitutes, draw: Source): Draw {
   const shuffleBy: Draw['shuffleBy'] = (list, keyOf) =>
     list
       .map((item, i) => ({ item, rank: draw(keyOf(item, i)) }))
       .sort((a, b) => a.rank - b.rank)
       .map(({ item }) => item);
   return {
+    unusual: substitutes.unusual,
+    reducible: substitutes.reducible,
     chance: (...key) => draw(key),
     integer: (from, to, ...key) => from + Math.floor(draw(key) * (to - from + 1)),
     between: (from, to, ...key) => Math.floor((from + draw(key) * (to - from)) * 1000) / 1000,
@@ -106,15 +109,15 @@ function drawOf(draw: Source): Draw {
     oneIn: (n, ...key) => draw(key) < 1 / n,
     shuffle: (list, ...key) => shuffleBy(list, (_, i) => [...key, i]),
     shuffleBy,
-    sequence: (...key) => sequenceOf(draw, key),
+    sequence: (...key) => sequenceOf(substitutes, draw, key),
   };
 }
 
-function sequenceOf(draw: Source, firstKey: readonly DrawKey[]): DrawSequence {
+function sequenceOf(substitutes: Substitutes, draw: Source, firstKey: readonly DrawKey[]): DrawSequence {
   let prefix = firstKey;
   let count = 0;
   return {
-    ...drawOf((key) => draw([...prefix, count++, ...key])),
+    ...drawOf(substitutes, (key) => draw([...prefix, count++, ...key])),
     restart(...key) {
       prefix = key;
       count = 0;

@@ -13,6 +13,7 @@ export { groupBy } from './groups.ts';
 export { Heap, type HeapItem } from './heap.ts';
 export { isIterator } from './iterators.ts';
 export { didYouMean, nearest } from './nearest.ts';
+export { noSubstitutes, type Offer, type Substitutes, substitutesOf, type UnusualValue } from './substitutes.ts';
 export {
   type Micros,
   type Millis,

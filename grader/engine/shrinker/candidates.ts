@@ -122,6 +122,16 @@ const linkOf = (identity: string): string => identity.slice(0, identity.lastInde
 /** Whole milliseconds: the shrinker may have rounded requests down to them. */
 const whole = (micros: number): number => Math.floor(micros / 1000);
 
+/** Each unusual value replaced by the test's ordinary one. */
+export const ordinaryValues = ({ offers = [] }: Trial): readonly Choice[] =>
+  offers.flatMap(({ kind, identity }) => (kind === 'unusual' ? [{ identity, deviation: 'ordinary' }] : []));
+
+/** For each size of the world, such as the number of its servers: the smaller ones, smallest first. */
+export const smallerSizes = ({ offers = [] }: Trial): readonly (readonly (readonly Choice[])[])[] =>
+  offers.flatMap((offer) =>
+    offer.kind === 'size' ? [offer.smaller.map((size) => [{ identity: offer.identity, deviation: size }])] : [],
+  );
+
 export const nodes = (plan: WorldPlan): readonly Choice[] => unnamed(plan.nodes).map(({ id }) => out(`node ${id}`));
 
 export const healing = ({ healAt = 0 }: WorldPlan): readonly (readonly Choice[])[] =>

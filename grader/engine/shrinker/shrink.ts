@@ -1,9 +1,9 @@
 /**
  * Makes a failing run simpler: it leaves out what the failure does not need, and gives the rest rounder times. It
  * expresses both as choices (`engine/simulator/deviations.ts`). A run counts as simpler if it fails in the same way and
- * has no more events. Faults go first, then requests, nodes, messages and times, in chunks and then one by one, until
- * nothing more can be removed or the budget is spent. The shrinker uses no randomness and leaves the
- * running to its caller, so it always shrinks the same run in the same way.
+ * has no more events. Unusual values and large sizes go first, then faults, requests, nodes, messages and times, in
+ * chunks and then one by one, until nothing more can be removed or the budget is spent. The shrinker uses no randomness
+ * and leaves the running to its caller, so it always shrinks the same run in the same way.
  */
 import type { Json } from '#contract';
 import type { WorldPlan } from '../simulator/plan.ts';
@@ -22,11 +22,13 @@ export type Replay = (
 ) => { readonly place: number; readonly trial: Trial } | undefined;
 
 export interface Shrinkable {
-  /** The run as generated from the seed. */
-  readonly plan: WorldPlan;
+  /** The plan that the test generates from the seed, with the substitutes that these choices ask for. */
+  readonly planOf: (choices: readonly Choice[]) => WorldPlan;
   readonly trial: Trial;
   /** The run has a script. A script names nodes and waits for specific times, so neither may change. */
   readonly scripted: boolean;
+  /** Nothing may be left out or moved, so only the test's own substitutes are tried. */
+  readonly isFixed?: boolean;
 }
 
 /** The maximum number of replays, and of events in all of them. Each replay costs the length of the run it shrinks. */
@@ -45,11 +47,16 @@ export interface Shrunk {
 const BATCH = 6;
 /** Only a run with more events than this is worth a `jump`. */
 const LONG = 20;
+/** How much of the budget may go to substitutes before anything is left out. */
+const SUBSTITUTES_SHARE = 0.5;
 
-export function shrink({ plan, trial, scripted }: Shrinkable, replay: Replay, budget: Budget): Shrunk {
+export function shrink({ planOf, trial, scripted, isFixed }: Shrinkable, replay: Replay, budget: Budget): Shrunk {
   const shrinker = new Shrinker(trial, replay, budget);
-  const chances = simplify.filterDecisions(trial);
-  if (chances.length > 0) shrinker.step([shrinker.with(chances)], trial.events);
+  shrinker.withShare(isFixed ? 1 : SUBSTITUTES_SHARE, () => substitute(shrinker));
+  const plan = planOf(asList(shrinker.choices));
+  if (isFixed) return shrinker.ended(plan);
+  const chances = simplify.filterDecisions(shrinker.trial);
+  if (chances.length > 0) shrinker.step([shrinker.with(chances)], shrinker.trial.events);
   const mayBeLate = simplify.delaysVary(plan);
   const passes: readonly (() => boolean)[] = [
     () => shrinker.leaveOut(() => simplify.faults(plan, shrinker.trial, scripted)),
@@ -59,6 +66,7 @@ export function shrink({ plan, trial, scripted }: Shrinkable, replay: Replay, bu
         also: (choices, chunk) => simplify.renumbered(plan, shrinker.trial, shrinker.choices, choices, chunk),
       }),
     () => !scripted && shrinker.leaveOut(() => simplify.nodes(plan)),
+    () => shrinker.leaveOut(() => simplify.ordinaryValues(shrinker.trial)),
     () => !scripted && shrinker.either(simplify.healing(plan)),
     () => shrinker.leaveOut(() => simplify.unfiltered(shrinker.trial)),
     () => shrinker.leaveOut(() => simplify.disks(plan, shrinker.trial)),
@@ -79,6 +87,19 @@ export function shrink({ plan, trial, scripted }: Shrinkable, replay: Replay, bu
   return shrinker.ended(plan);
 }
 
+/**
+ * Most failures need no unusual value, which one replay shows. Sizes are tried only here, because a smaller world has
+ * other faults and requests, to which later choices would not apply.
+ */
+function substitute(shrinker: Shrinker): void {
+  const values = () => simplify.ordinaryValues(shrinker.trial);
+  shrinker.leaveOut(values);
+  for (const sizes of simplify.smallerSizes(shrinker.trial)) {
+    // The smaller world may use values that the larger one did not.
+    if (shrinker.either(sizes)) shrinker.either([values()]);
+  }
+}
+
 interface LeavingOut {
   /** Accept a run only if it has fewer events: delaying a message does not in itself simplify a run. */
   readonly fewer?: boolean;
@@ -92,7 +113,7 @@ class Shrinker {
   private replays = 0;
   private events = 0;
   private readonly replay: Replay;
-  private readonly budget: Budget;
+  private budget: Budget;
 
   constructor(trial: Trial, replay: Replay, budget: Budget) {
     this.trial = trial;
@@ -104,6 +125,14 @@ class Shrinker {
   private get left(): number {
     const affordable = Math.floor((this.budget.events - this.events) / this.trial.events);
     return Math.max(0, Math.min(this.budget.replays - this.replays, affordable));
+  }
+
+  /** During `work`, the budget is only this share of the whole, from 0 to 1. */
+  withShare(share: number, work: () => void): void {
+    const whole = this.budget;
+    this.budget = { replays: Math.floor(share * whole.replays), events: share * whole.events };
+    work();
+    this.budget = whole;
   }
 
   /**

@@ -1,5 +1,6 @@
 /** A run that the shrinker tried, and the choices that made it differ from the drawn one. */
 import type { Json } from '#contract';
+import type { Offer } from '../base/substitutes.ts';
 import type { ChoicePoint } from '../simulator/observer.ts';
 
 export interface Trial {
@@ -9,6 +10,8 @@ export interface Trial {
   /** When the run ended, in virtual µs. */
   readonly end: number;
   readonly choicePoints: readonly ChoicePoint[];
+  /** The substitutes that the run has not taken. Default: none. */
+  readonly offers?: readonly Offer[];
 }
 
 /** Identity of what was drawn → what happens instead (`engine/simulator/deviations.ts`). */

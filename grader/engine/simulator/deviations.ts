@@ -20,6 +20,8 @@
  * or 'whole': as drawn, rounded). If there is no choice, the seed decides. A deviation that is unknown, or whose target
  * the run does not have, is ignored. A delay stays within the plan's distribution. So every choice leads to a run that
  * the world's promises cover: FIFO links stay ordered and reliable, and healing still ends all faults.
+ *
+ * Two more kinds of choices take effect earlier, while the test builds its world: see `base/substitutes.ts`.
  */
 import type { Json, NodeId } from '#contract';
 import { toMicros } from '../base/time.ts';

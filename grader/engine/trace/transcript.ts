@@ -36,6 +36,8 @@ export interface Transcript {
   readonly needed?: readonly number[];
   readonly answers: Uint8Array;
   readonly details?: RunDetails;
+  /** As in the counterexample. It takes another run of the program, so a replay cannot work it out. */
+  readonly diagnosis?: string;
 }
 
 type TranscriptHeader = Omit<Transcript, 'answers'>;
@@ -119,6 +121,7 @@ function headerFields(header: TranscriptHeader): Json {
     ...(header.needed && { needed: header.needed }),
     choices,
     bounds: { stepsMax, effectsMax },
+    ...(header.diagnosis !== undefined && { diagnosis: header.diagnosis }),
   };
   return header.details === undefined ? fields : { ...fields, details: header.details as unknown as Json };
 }
@@ -174,6 +177,7 @@ function isHeader(value: Json): value is Json & TranscriptHeader {
   const optional = areDetails(Object(value).details) ? ['details'] : [];
   const { needed } = Object(value);
   if (Array.isArray(needed) && needed.every(isCount)) optional.push('needed');
+  if (isText(Object(value).diagnosis)) optional.push('diagnosis');
   if (!isRecord(value, ...texts, 'seed', 'property', 'choices', 'bounds', ...optional)) return false;
   const { seed, property, choices, bounds } = value;
   if (!texts.every((key) => isText(value[key])) || !(property === null || isText(property))) return false;

@@ -69,7 +69,7 @@ export function sharesOf<K extends string>(
 
 /**
  * `count` distinct strings: first some of the unusual forms, in an order that the draw picks, then ones made by
- * `ordinary`.
+ * `ordinary`. The shrinker may replace the unusual ones with further ordinary ones.
  */
 export function textsOf(
   draw: Draw,
@@ -81,8 +81,16 @@ export function textsOf(
   const examples = Object.values(forms);
   const start = draw.integer(0, examples.length - 1, 'forms', ...key);
   const odd = [...examples.slice(start), ...examples.slice(0, start)].slice(0, Math.ceil(count / 2));
-  return [...odd, ...Array.from({ length: count - odd.length }, (_, place) => ordinary(place))];
+  const usual = Array.from({ length: count - odd.length }, (_, place) => ordinary(place));
+  // Twice as many as needed, because an unusual form may look like an ordinary string.
+  const further = Array.from({ length: 2 * odd.length }, (_, place) => ordinary(usual.length + place));
+  const spare = further.filter((it) => !odd.includes(it));
+  return [...odd.map((it, place) => draw.unusual('string', it, spare[place] ?? it)), ...usual];
 }
+
+/** Like `draw.pick`, but the shrinker may take a smaller one of `sizes`. */
+export const pickSize = (draw: Draw, sizes: readonly number[], key: string): number =>
+  draw.reducible(key, draw.pick(sizes, key), sizes);
 
 const span = ({ from, to, unit = '' }: Range): string =>
   `${from === to ? from : `${from} to ${to}`}${unit === '' ? '' : ` ${unit}`}`;

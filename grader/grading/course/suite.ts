@@ -15,10 +15,11 @@ import type {
   PropertyContext,
   Rule,
   Step,
+  Substitutes,
   WorldModel,
   WorldPlan,
 } from '#engine';
-import { drawFrom, unscored } from '#engine';
+import { drawFrom, noSubstitutes, unscored } from '#engine';
 import { referenceName } from './manifest.ts';
 
 export type { Rule, RuleClass } from '#engine';
@@ -132,6 +133,8 @@ export interface Scenario extends TestBase {
   readonly ownRule: Rule;
   readonly world: PlannedWorld;
   readonly script: readonly Step[];
+  /** Builds both again for a shrunk run; see `withSubstitutes`. */
+  readonly rebuild?: (substitutes: Substitutes) => Pick<Scenario, 'world' | 'script'>;
   /**
    * A property that the protocol does not guarantee. If the test passes and the run violates this, the report draws
    * the run as a lesson, with the property's `cause` as the explanation. No verdict depends on it.
@@ -288,6 +291,12 @@ export const testsOf = (part: string, protocol: Protocol) => ({
   }),
 });
 
+/** A scenario whose unusual values the shrinker may replace: `withSubstitutes(({ unusual }) => scenario({ … }))`. */
+export const withSubstitutes = (build: (substitutes: Substitutes) => Scenario): Scenario => ({
+  ...build(noSubstitutes),
+  rebuild: build,
+});
+
 /**
  * One of a storm's worlds as the scenario `ID-NUMBER`, which every grading runs, whatever its seeds. Use it for a world
  * that exposes a rare mistake. It earns no points, and it changes whenever the storm's generator does.
@@ -296,8 +305,7 @@ export function pinned({ id, title, part, protocol, world, properties: scored }:
   const properties = scored.map(unscored);
   const [ownRule] = properties;
   if (ownRule === undefined) throw new Error(`The storm ${id} has no rules, so none of its worlds can be pinned.`);
-  const drawn = world(drawFrom(number), () => false);
-  return {
+  return withSubstitutes((substitutes) => ({
     kind: 'scenario',
     id: `${id}-${number}`,
     title,
@@ -305,10 +313,10 @@ export function pinned({ id, title, part, protocol, world, properties: scored }:
     protocol,
     properties,
     ownRule,
-    world: drawn,
+    world: world(drawFrom(number, substitutes), () => false),
     script: [],
     pinnedFrom: id,
-  };
+  }));
 }
 
 export const propertyTest = (test: Omit<PropertyTest, 'kind'>): PropertyTest => ({ kind: 'property-test', ...test });

@@ -128,6 +128,8 @@ export const Counterexample = Type.Object(
      */
     pictures: Type.Optional(Type.Array(Type.Object({ event: Type.Integer(), picture: PictureOfState }, closed))),
     call: Type.Optional(Call),
+    /** A sentence that names the test's unusual values, if the failure goes away with ordinary ones. */
+    diagnosis: Type.Optional(Type.String()),
     /** File name under .lockstep/ and its bytes (base64): replays on any machine. null for a property test. */
     transcript: nullable(Type.Object({ name: Type.String(), base64: Type.String() }, closed)),
   },

@@ -1,7 +1,7 @@
 /** Simulates a figure and checks its run against its claims. */
 import type { NodeId } from '#contract';
 import type { Bounds, Choice, LiveProgram, TraceEvent } from '#engine';
-import { describeNodeError, picturesAfter, timeOf } from '#engine';
+import { describeNodeError, picturesAfter, substitutesOf, timeOf } from '#engine';
 import type { Protocol, Scenario } from '#grading';
 import {
   actionChoices,
@@ -13,6 +13,7 @@ import {
   loadVariants,
   propertiesOf,
   resolveLab,
+  runOf,
   runsOf,
   UsageError,
   type WorldTest,
@@ -42,6 +43,7 @@ interface Simulated {
   readonly nodes: readonly NodeId[];
   readonly events: readonly TraceEvent[];
   readonly seed: number | null;
+  readonly choices?: readonly Choice[] | undefined;
   /** The violated rules. `id` is undefined if the script could not continue. */
   readonly violated: readonly { readonly id: string | undefined; readonly because: string }[];
 }
@@ -54,9 +56,9 @@ export async function simulate(figure: Figure): Promise<SimulatedFigure> {
   assertFields(figure);
   const lab = figure.lab === undefined ? undefined : resolveLab(figure.lab);
   const simulated = lab === undefined ? simulateOwn(figure) : await simulateLab(figure, lab);
-  const { test, nodes, events, seed, violated } = simulated;
+  const { test, nodes, events, seed, choices = [], violated } = simulated;
   // Shrinking may have left some of these out.
-  const plans = test.kind === 'model-check' ? test.nodes : worldOf(test, seed ?? 0).plan.nodes;
+  const plans = test.kind === 'model-check' ? test.nodes : worldOf(test, seed ?? 0, substitutesOf(choices)).plan.nodes;
   const { marks, shown, problems } = select(
     figure,
     plans.map(({ id }) => id),
@@ -139,6 +141,7 @@ async function simulateLab(figure: Figure, lab: string): Promise<Simulated> {
       return {
         ...counterexample,
         test: judged,
+        choices: runOf(counterexample)?.choices,
         violated: [{ id: counterexample.property ?? undefined, because: counterexample.because }],
       };
   }
@@ -186,5 +189,5 @@ function simulateToEnd(
   const mayStall = (ownRule !== undefined && violated.length > 0) || choices.length > 0;
   if (outcome?.kind === 'not-given' && !mayStall) violated.push({ id: undefined, because: outcome.because });
   if (outcome?.kind === 'events-max') violated.push({ id: undefined, because: 'the run does not end' });
-  return { test, nodes: world.nodes, events, seed, violated };
+  return { test, nodes: world.nodes, events, seed, choices, violated };
 }

@@ -3,7 +3,16 @@
  * both in Node.js and in the page's worker.
  */
 import type { AnyProperty, Bounds, DrawPicture, LiveProgram, NodePlan, PathStep, Picture, StateGraph } from '#engine';
-import { explore, GraphPlayer, GraphRecorder, LocalStates, message, StateBackend, Tracer } from '#engine';
+import {
+  explore,
+  GraphPlayer,
+  GraphRecorder,
+  LocalStates,
+  message,
+  StateBackend,
+  substitutesOf,
+  Tracer,
+} from '#engine';
 import type {
   BuiltProgram,
   Challenge,
@@ -106,7 +115,7 @@ export class PlaygroundLab {
     const test = isScripted ? withOnly(found, run.rule ?? null) : found;
     const common = { test, run, bounds, picture, manifest, isScripted, onProgress };
     const { backend, tracer } = backendsFor(test, program, bounds);
-    return new Session({ ...common, ...this.controlsOf(test, run.seed), backend, ...(isTraced && { tracer }) });
+    return new Session({ ...common, ...this.controlsOf(test, run), backend, ...(isTraced && { tracer }) });
   }
 
   /** Model-checks a challenge. `answer` is a shortest way to win it. Throws a CourseError. */
@@ -150,7 +159,7 @@ export class PlaygroundLab {
 
   private controlsOf(
     test: WorldTest,
-    seed: number,
+    { seed, choices = [] }: PlayedRun,
   ): Pick<SessionSetup, 'buttons' | 'outsideModel' | 'msPerSecond' | 'limits'> {
     const { worlds, challenges = [] } = this.playground;
     const challenge = challenges.find(({ id }) => playTestId(id) === test.id);
@@ -164,7 +173,7 @@ export class PlaygroundLab {
     if (own !== undefined) return { outsideModel: [], ...own };
     // A counterexample borrows the buttons of a similar world. Its nodes have other names, but the same roles.
     const like = worlds.find(({ protocol }) => protocol.id === test.protocol.id);
-    const nodes = test.kind === 'model-check' ? test.nodes : worldOf(test, seed).plan.nodes;
+    const nodes = test.kind === 'model-check' ? test.nodes : worldOf(test, seed, substitutesOf(choices)).plan.nodes;
     return { buttons: like ? borrowedButtons(like, nodes) : [], outsideModel: like?.outsideModel ?? [] };
   }
 }

@@ -81,6 +81,7 @@ export function claimLines(
   if (engineNote !== undefined && counterexample.property === null) say('Node.js says', engineNote);
   if (counterexample.where !== null)
     say('Where', `${folder === '' ? '' : `${folder}/`}${counterexample.where.file}:${counterexample.where.line}`);
+  if (counterexample.diagnosis !== undefined) say('Diagnosis', counterexample.diagnosis);
   return [...lines, ...callLines(counterexample.call, style)];
 }
 

@@ -24,6 +24,7 @@ export function explanationOf(
     ...row(labelOf(verdict ?? verdictOf(counterexample), counterexample), because),
     ...row('Waiting', wait && waitWords(counterexample, wait)),
     ...row('Where', where && `${folder ? `${folder}/` : ''}${where.file}:${where.line}`),
+    ...row('Diagnosis', counterexample.diagnosis),
     ...facts.map(({ event, text }) => ({ term: '①②'.charAt(marks.indexOf(event)), text, event })),
     ...row('Likely cause', cause),
     ...row('Exact rule', spec && `labs/${spec}`),

@@ -55,7 +55,8 @@ export const burstStorm = warmUp.partB.storm({
       }),
       isLong ? { questions: draw.integer(1, 3, 'few') } : burst(draw),
     );
-    const options = { issued: has('large tickets') ? draw.pick(issuedBefore, 'issued') : 0 };
+    const issued = has('large tickets') ? draw.pick(issuedBefore, 'issued') : 0;
+    const options = { issued: draw.unusual('ticket count', issued, 0) };
     return { plan: { ...plan, nodes: plan.nodes.map((node) => (node.id === 's' ? { ...node, options } : node)) } };
   },
 });

@@ -12,7 +12,8 @@ const starts = [0, 950, 2 ** 16 - 50, 2 ** 24 - 50, 2 ** 31 - 50, 2 ** 32 - 50, 
 export function castOf(draw: Draw, has: Mixture, ids: readonly NodeId[], others: number) {
   const isLarge = has('large times') && ids.length > others;
   const played = isLarge ? draw.pick(ids, 'played') : undefined;
-  const options = { start: draw.pick(starts, 'start'), step: draw.pick([1, 1, 3, 20, 5000], 'step') };
+  const start = isLarge ? draw.unusual('first clock value', draw.pick(starts, 'start'), 0) : 0;
+  const options = { start, step: draw.pick([1, 1, 3, 20, 5000], 'step') };
   const nodes = processes(ids).map(
     (node): NodePlan => (node.id === played ? { ...node, role: 'played', options } : node),
   );

@@ -11,15 +11,17 @@ export const isLarge = (draw: Draw): boolean => draw.chance('large') < 0.15;
 
 /** Some keys are folders of others, and in some runs two long keys differ only at their ends. */
 export function keysOf(draw: Draw, count: number): string[] {
-  const stem = draw.chance('long keys') < 0.1 ? 'é'.repeat(300) : 'user';
+  const stem = draw.chance('long keys') < 0.1 ? draw.unusual('key', 'é'.repeat(300), 'user') : 'user';
   const ordinary = (place: number) => (place < 2 ? `${stem}${'/1'.repeat(place)}` : `k${place}`);
   return textsOf(draw, promises.keys, count, ordinary, 'keys');
 }
 
 const values = ['v1', 'v2', 'v3', 'v4', '', ...Object.values(promises.values.forms)];
 
-export const someValue = (draw: Draw, ...key: readonly (string | number)[]): string =>
-  draw.pick(values, 'value', ...key);
+export const someValue = (draw: Draw, ...key: readonly (string | number)[]): string => {
+  const value = draw.pick(values, 'value', ...key);
+  return draw.unusual('value', value, `v${values.indexOf(value) + 1}`);
+};
 
 /** Whole ms in ascending order, `gap` apart on average. One in five is the same as the one before. */
 export function instants(draw: Draw, count: number, gap: number): number[] {
@@ -52,12 +54,13 @@ export function historyOf(
     const last = entries[i - 1];
     const mayTie = i >= keys.length && last?.stamp.site !== site && before?.stamp.time !== last?.stamp.time;
     const twin = mayTie && draw.chance('tie', i) < 0.3 ? last : undefined;
-    const step = i === leap ? 3 * 2 ** 30 : pace * draw.integer(1, 2, 'step', i);
+    const step = i === leap ? draw.unusual('jump in time', 3 * 2 ** 30, 50) : pace * draw.integer(1, 2, 'step', i);
     const time = twin?.stamp.time ?? (last === undefined ? 0 : last.stamp.time + step);
     const key = twin?.key ?? keys[i] ?? draw.pick(keys, 'updated key', i);
     entries.push({ key, value: someValue(draw, i), stamp: { time, site } });
   }
-  const crossing = draw.pick(boundaries, 'boundary') - draw.pick(entries, 'crossing').stamp.time;
+  const boundary = draw.unusual('time', draw.pick(boundaries, 'boundary'), 0);
+  const crossing = boundary - draw.pick(entries, 'crossing').stamp.time;
   const shift = Math.max(0, Math.min(crossing, promises.times.to - (entries.at(-1)?.stamp.time ?? 0)));
   return entries.map((entry) => ({ ...entry, stamp: { ...entry.stamp, time: entry.stamp.time + shift } }));
 }

@@ -36,7 +36,8 @@ const thresholds = [
 export function leap(draw: Draw, n: number, margin: number, ...key: Key): number {
   const ahead = [...thresholds, paxos.promises.numbers.to / 10].filter((it) => it - margin > n);
   if (ahead.length === 0) return n;
-  return draw.pick(ahead.slice(0, 6), 'threshold', ...key) - draw.integer(1, margin, 'margin', ...key);
+  const threshold = draw.pick(ahead.slice(0, 6), 'threshold', ...key);
+  return draw.unusual('proposal number near', threshold, n + margin + 1) - draw.integer(1, margin, 'margin', ...key);
 }
 
 /** Increasing proposal numbers from all over the domain. */
@@ -49,7 +50,8 @@ export function ascending(draw: Draw, count: number): number[] {
     if (i > 0) n += draw.integer(1, stepMax, 'step', i);
     return n;
   });
-  const shift = draw.chance('ends at the top') < 0.25 ? paxos.promises.numbers.to - n : 0;
+  const shift =
+    draw.chance('ends at the top') < 0.25 ? draw.unusual('last proposal number', paxos.promises.numbers.to, n) - n : 0;
   return numbers.map((it, i) => (i < count / 2 ? it : it + shift));
 }
 

@@ -18,7 +18,12 @@ export interface Cast {
   readonly options: raft.ElectionOptions;
   /** The term in which all servers start. */
   readonly term: number;
+  /** What `term` was before the shrinker replaced it. */
+  readonly drawnTerm: number;
 }
+
+/** The key of the draws about a term. The elections go the same way, whatever the first term. */
+const keyOf = (term: number, cast: Cast): string => String(term - cast.term + cast.drawnTerm);
 
 /** A message to or from the peer at this place in `peers`. */
 type Sent = { readonly place: number; readonly message: raft.RaftMessage };
@@ -38,12 +43,13 @@ export type Play = {
 const S1 = -1;
 
 /** Who votes for whom. A draw fixes this for every term in advance, so no order of messages can contradict it. */
-function electionsOf(draw: Draw, { peers }: Cast) {
+function electionsOf(draw: Draw, setting: Cast) {
+  const { peers } = setting;
   const endAt = (place: number) => peers[place]!.end; // every place comes from `peers`
   const places = [...peers.keys()];
   const best = places.reduce((one, other) => (raft.isUpToDate(endAt(one), endAt(other)) ? one : other));
   function voteOf(place: number, term: number): number {
-    const key = String(term);
+    const key = keyOf(term, setting);
     const rival = draw.chance('best', key) < 0.5 ? best : draw.pick(places, 'rival', key);
     const [forS1, forRival] = draw.pick(SHARES, 'shares', key);
     if (place === rival && forRival > 0) return rival;
@@ -104,7 +110,8 @@ export function playedPeers(draw: Draw, cast: Cast): Workload<Play> {
     }
     if (message.type !== 'appendEntries') return undefined;
     // In some terms, few of a leader's heartbeats are answered. An old message may arrive instead.
-    const isDeaf = draw.chance('deaf', String(term), place) < draw.pick([0, 0, 0.5, 1], 'deafness', String(term));
+    const key = keyOf(term, cast);
+    const isDeaf = draw.chance('deaf', key, place) < draw.pick([0, 0, 0.5, 1], 'deafness', key);
     if (isDeaf) return happens(0.8, 'instead') ? play.sent.findLast((it) => it.place === place) : undefined;
     const { round } = message;
     return { place, message: { type: 'appendReply', term, success: message.term === term, round, matchIndex: 0 } };
@@ -112,7 +119,8 @@ export function playedPeers(draw: Draw, cast: Cast): Workload<Play> {
 
   function request(play: Play, offsets: readonly number[]): Sent | undefined {
     const { count } = play;
-    const offset = draw.pick(offsets, 'offset', count);
+    const drawn = draw.pick(offsets, 'offset', count);
+    const offset = draw.unusual('jump in terms', drawn, Math.min(drawn, 10));
     const term = Math.max(1, play.term + offset);
     const place = draw.pick(places, 'asker', count);
     if (options.preVote && draw.chance('sounds out', count) < 0.3 && endAt(place).lastLogTerm < term)

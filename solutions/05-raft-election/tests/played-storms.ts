@@ -21,7 +21,7 @@ const ODD_IDS = ['constructor', '__proto__', '0', 'null', 'p', 'P6'];
 
 /** The log of s1, whose last entries are from a later term than the others. */
 function logOf(draw: Draw, term: number): number[] {
-  const length = draw.pick(LENGTHS, 'length');
+  const length = draw.reducible('entries', draw.pick(LENGTHS, 'length'), [3, 10]);
   const last = Math.max(
     1,
     draw.pick(
@@ -52,9 +52,10 @@ const faultProfile = (timeout: number, timeouts: number): FaultProfile => ({
 
 function amongPlayed(draw: Draw, has: Mixture, hasOptions = false): PlannedWorld {
   const isLarge = draw.chance('large') < 0.2;
-  const size = isLarge
+  const drawnSize = isLarge
     ? within(draw, { from: 8, to: promises.servers.to }, 'size')
     : draw.pick([2, 3, 3, 3, 4, 5, 5, 6, 7], 'size');
+  const size = draw.reducible('servers', drawnSize, [2, 3, 4, 5]);
   const times = raft.timesOf(draw);
   // A random timeout hides a wrong reset of the timer.
   const fixed =
@@ -63,11 +64,13 @@ function amongPlayed(draw: Draw, has: Mixture, hasOptions = false): PlannedWorld
   const options = { ...times, ...fixed, checkQuorum, preVote: has('preVote') || (hasOptions && !checkQuorum) };
   const { electionTimeoutMin: min, electionTimeoutMax: max } = options;
 
-  const term = Math.max(draw.pick(TERMS, 'term'), has('logs') ? 2 : 0);
+  const drawnTerm = Math.max(draw.pick(TERMS, 'term'), has('logs') ? 2 : 0);
+  // A log may end in term 9 or 10, which must stay in the past.
+  const term = drawnTerm > 20 ? draw.unusual('first term', drawnTerm, has('logs') ? 20 : 3) : drawnTerm;
   const log = has('logs') && draw.chance('empty') > 0.1 ? logOf(draw, term) : [];
   const ids = draw.chance('odd ids') < 0.2 ? ODD_IDS : [];
   const peers = Array.from({ length: size - 1 }, (_, place) => ({
-    id: ids[place] ?? `p${place + 1}`,
+    id: draw.unusual('server name', ids[place] ?? `p${place + 1}`, `p${place + 1}`),
     end: log.length === 0 ? raft.endOf([]) : endNear(draw, raft.endOf(log), term, place),
   }));
   // The shrinker keeps the nodes that options name. A smaller cluster would have other majorities.
@@ -89,7 +92,7 @@ function amongPlayed(draw: Draw, has: Mixture, hasOptions = false): PlannedWorld
       until,
       endsWhen: { holds: (_, play) => (play as Play).count >= messages, for: 0 },
     },
-    workload: playedPeers(draw, { peers, options, term }),
+    workload: playedPeers(draw, { peers, options, term, drawnTerm }),
   };
 }
 

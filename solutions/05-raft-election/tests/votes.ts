@@ -1,5 +1,5 @@
 /** Lab 05, part A: hand-written schedules. None of them needs a leader to send heartbeats. */
-import { type AnyProperty, steps, type Test } from '#course';
+import { type AnyProperty, steps, type Test, withSubstitutes } from '#course';
 import * as raft from '#lab/05-raft-election';
 
 const { amongScripted, appendReply, heartbeat, partA, requestVote, says, stands, times, voteReply, wins } = raft;
@@ -19,15 +19,19 @@ const clusterOf = (size: number, name: string): Test =>
 export const voteScenarios: readonly Test[] = [
   ...Object.entries({ one: 1, two: 2, four: 4, five: 5, seven: 7 }).map(([name, size]) => clusterOf(size, name)),
 
-  partA.scenario({
-    id: 'odd-voters',
-    title: 'two of the voters are called constructor and __proto__',
-    ...about(raft.majorityWins),
-    world: raft.calm(
-      ['s1', 'constructor', '__proto__', 'p3'].map((id) => raft.server(id, raft.timeout(200))),
-      500,
-    ),
-    script: [stands(1), ...says('constructor', voteReply(1)), ...says('__proto__', voteReply(1))],
+  withSubstitutes(({ unusual }) => {
+    const first = unusual('server name', 'constructor', 'p1');
+    const second = unusual('server name', '__proto__', 'p2');
+    return partA.scenario({
+      id: 'odd-voters',
+      title: 'two of the voters are called constructor and __proto__',
+      ...about(raft.majorityWins),
+      world: raft.calm(
+        ['s1', first, second, 'p3'].map((id) => raft.server(id, raft.timeout(200))),
+        500,
+      ),
+      script: [stands(1), ...says(first, voteReply(1)), ...says(second, voteReply(1))],
+    });
   }),
 
   /** Xraft#33. */

@@ -1,5 +1,14 @@
 /** Lab 06, part B: what commands cost when nothing goes wrong. */
-import { type AnyProperty, type Draw, type PlannedWorld, statisticalTest, steps, type Test, Violation } from '#course';
+import {
+  type AnyProperty,
+  type Draw,
+  type PlannedWorld,
+  pickSize,
+  statisticalTest,
+  steps,
+  type Test,
+  Violation,
+} from '#course';
 import * as raft from '#lab/06-raft-replication';
 
 const { leads, mustApply, partB, put, servers, times } = raft;
@@ -47,7 +56,7 @@ const steadyCommands = (id: string, size: number, gap: number): Test =>
  * heartbeat intervals.
  */
 function commandsOnly(draw: Draw): PlannedWorld {
-  const size = draw.pick([1, 2, 2, 3, 3, 5], 'servers');
+  const size = pickSize(draw, [1, 2, 2, 3, 3, 5], 'servers');
   const [interval, timeout] = draw.pick(
     [
       [100, 200],

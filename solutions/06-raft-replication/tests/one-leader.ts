@@ -8,6 +8,7 @@ import {
   type MessageFilter,
   maybe,
   type PlannedWorld,
+  pickSize,
   repeated,
   typed,
   type Workload,
@@ -33,8 +34,9 @@ interface Planned {
  * arrive at any time. `pace` is a typical gap between requests, in ms.
  */
 function crowd(draw: Draw, pace: number): Planned[] {
-  const clients = draw.pick([['ann'], ['ann', 'bob', 'cy'], ['1', '11', ''], ['__proto__', 'constructor']], 'clients');
-  const keys = draw.pick([['x'], ['x', ''], ['__proto__', 'toString']], 'keys');
+  const names = draw.pick([['ann'], ['ann', 'bob', 'cy'], ['1', '11', ''], ['__proto__', 'constructor']], 'clients');
+  const clients = raft.unusualNames(draw, 'client', names);
+  const keys = raft.unusualNames(draw, 'key', draw.pick([['x'], ['x', ''], ['__proto__', 'toString']], 'keys'));
   const planned: Planned[] = [];
   for (let nth = 0; nth < WAVES * WAVE_SIZE; nth++) {
     const client = draw.pick(clients, 'client', nth);
@@ -107,7 +109,7 @@ function logsOf(draw: Draw, size: number): number[][] {
 
 /** With `compactAfter`, servers take snapshots. */
 export function oneLeader(draw: Draw, compactAfter: number | null): PlannedWorld {
-  const size = draw.pick([1, 2, 2, ...repeated(3, { times: 4 }), 4, 5], 'servers');
+  const size = pickSize(draw, [1, 2, 2, ...repeated(3, { times: 4 }), 4, 5], 'servers');
   const maxEntries = draw.pick([1, 2, raft.promises.maxEntries.to], 'batch');
   // On a slow network, a round trip takes longer than a heartbeat interval. A message still takes at most a 20th of a
   // timeout.

@@ -3,7 +3,15 @@
  * messages arrive during the next. Independent faults rarely produce this pattern, which exposes any state that a
  * leader has carried over from an earlier term.
  */
-import type { Draw, Fault, MessageFilter, MessageMatch, NodeId, PlannedWorld } from '#course';
+import {
+  type Draw,
+  type Fault,
+  type MessageFilter,
+  type MessageMatch,
+  type NodeId,
+  type PlannedWorld,
+  pickSize,
+} from '#course';
 import * as raft from '#lab/06-raft-replication';
 
 /** The election timeout of s1, in ms. */
@@ -17,7 +25,7 @@ const REQUESTS = ['appendEntries', 'installSnapshot'];
 export function reigns(draw: Draw, compactAfter: number | null): PlannedWorld {
   const setup = { maxEntries: draw.pick([1, 2, raft.promises.maxEntries.to], 'batch'), compactAfter };
   const patient = { electionTimeoutMin: MIN, electionTimeoutMax: MAX, ...setup };
-  const nodes = raft.servers([setup, ...Array(draw.pick([2, 2, 4], 'followers')).fill(patient)]);
+  const nodes = raft.servers([setup, ...Array(pickSize(draw, [2, 2, 4], 'followers')).fill(patient)]);
   const others = nodes.slice(1).map(({ id }) => id);
   const filters: MessageFilter[] = [];
   const faults: Fault[] = [];

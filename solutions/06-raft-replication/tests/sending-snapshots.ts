@@ -1,5 +1,5 @@
 /** Lab 06, part D: a leader with snapshots, and the earlier rules in whole clusters. */
-import { steps, type Test } from '#course';
+import { steps, type Test, withSubstitutes } from '#course';
 import * as raft from '#lab/06-raft-replication';
 import { wins } from './appends.ts';
 import { leavesTail, longOutage, oldRepliesMeetRead, repairLost, repairUnderLoad } from './long-stories.ts';
@@ -33,32 +33,37 @@ const oldSnapshot = (id: string, reply: string, type: string): Test =>
   });
 
 export const sendingTests: readonly Test[] = [
-  partD.scenario({
-    id: 'slowest-follower',
-    title:
-      'compaction overtakes a follower, and its first snapshot is lost; later it leads, and a client retries a command',
-    about: raft.earlierRules.liveness,
-    nodes: servers([{}, raft.timeout(600), {}].map((it) => ({ compactAfter: 1, ...it }))),
-    script: [
-      steps.crash('s2'),
-      ...cutOff('s2'),
-      raft.leads('s1'),
-      ...asks('s1', append('__proto__', 1, 'a', '__proto__')),
-      ...times(2, (seq) => asks('s1', append('bob', seq, 'b'))),
-      ...raft.reconnect,
-      steps.hold({ type: 'installSnapshot' }),
-      steps.restart('s2'),
-      steps.may(steps.sent({ type: 'installSnapshot' }), raft.PATIENCE),
-      ...raft.reconnect,
-      raft.catchesUp('s2', 3),
-      steps.wait(raft.INTERVAL),
-      steps.crash('s1'),
-      ...reboots('s3'),
-      raft.leads('s2'),
-      ...asks('s2', append('__proto__', 1, 'a', '__proto__')),
-      ...asks('s2', append('bob', 3, 'b')),
-      ...asks('s2', raft.read('cy', 1, '__proto__')),
-    ],
+  withSubstitutes(({ unusual }) => {
+    const client = unusual('client', '__proto__', 'ann');
+    const key = unusual('key', '__proto__', 'y');
+    return partD.scenario({
+      id: 'slowest-follower',
+      title:
+        'compaction overtakes a follower, and its first snapshot is lost; ' +
+        'later it leads, and a client retries a command',
+      about: raft.earlierRules.liveness,
+      nodes: servers([{}, raft.timeout(600), {}].map((it) => ({ compactAfter: 1, ...it }))),
+      script: [
+        steps.crash('s2'),
+        ...cutOff('s2'),
+        raft.leads('s1'),
+        ...asks('s1', append(client, 1, 'a', key)),
+        ...times(2, (seq) => asks('s1', append('bob', seq, 'b'))),
+        ...raft.reconnect,
+        steps.hold({ type: 'installSnapshot' }),
+        steps.restart('s2'),
+        steps.may(steps.sent({ type: 'installSnapshot' }), raft.PATIENCE),
+        ...raft.reconnect,
+        raft.catchesUp('s2', 3),
+        steps.wait(raft.INTERVAL),
+        steps.crash('s1'),
+        ...reboots('s3'),
+        raft.leads('s2'),
+        ...asks('s2', append(client, 1, 'a', key)),
+        ...asks('s2', append('bob', 3, 'b')),
+        ...asks('s2', raft.read('cy', 1, key)),
+      ],
+    });
   }),
 
   partD.scenario({

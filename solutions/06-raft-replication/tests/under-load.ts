@@ -9,6 +9,7 @@ import {
   type Mixture,
   type NodePlan,
   type PlannedWorld,
+  pickSize,
   type Test,
   typed,
   type Workload,
@@ -131,7 +132,7 @@ function underLoad(draw: Draw, has: Mixture, hasSnapshots: boolean): PlannedWorl
   const large = draw.pick(has('stored logs') ? ['log', 'log', 'log', 'backlog', 'outage'] : ['backlog'], 'large');
   // A follower needs a snapshot only if the others can commit without it.
   const sizes = hasSnapshots ? [1, 2, 3, 3, 3, 3, 3, 3, 3, 3] : [1, 2, 2, 2, 3, 3];
-  const size = draw.pick(large === 'backlog' ? [...sizes, 3, 4] : sizes, 'servers');
+  const size = pickSize(draw, large === 'backlog' ? [...sizes, 3, 4] : sizes, 'servers');
   const interval = large === 'outage' ? draw.pick([20, 70, 300, 300], 'slow') : draw.pick([20, 20, 45, 100], 'fast');
   const timeout = Math.min(PATIENT - 2 * interval, Math.max(90, interval * draw.pick([2, 5, 55], 'timeout')));
   const length = raft.sizeUpTo(draw, large === 'log' ? raft.LARGE.entries : 12, 'log');

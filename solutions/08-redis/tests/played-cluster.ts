@@ -5,7 +5,7 @@
 import type { Draw, NodeId, PlannedWorld } from '#course';
 import * as redis from '#lab/08-redis';
 import type { Claim, Message, Owner } from '../../../labs/08-redis/messages.ts';
-import { HUGE, type PlayedNetwork, playedWorld, type Subject, type Timing } from './played-peers.ts';
+import { HUGE, type PlayedNetwork, playedWorld, type Subject, type Timing, unusualIfHuge } from './played-peers.ts';
 
 type Move = keyof PlayedCluster['moves'];
 
@@ -36,7 +36,7 @@ const SHARD_SIZES = [
 
 export function playedCluster(draw: Draw): PlannedWorld {
   const subject = draw.happens(3 / 5, 'subject') ? candidate : voter;
-  const shards = redis.shardsOf(draw.pick(SHARD_SIZES, 'shards'));
+  const shards = redis.shardsOf(redis.reducibleShards(draw, draw.pick(SHARD_SIZES, 'shards'), SHARD_SIZES));
   const slots = redis.slotTable(shards, shards.length + draw.integer(0, 2, 'slots'));
   const nodes = redis.cluster(shards, { ...redis.drawOptions(draw).cluster, slots });
   const setting = { subject: subject.id, shards, slots };
@@ -100,7 +100,7 @@ class PlayedCluster {
     this.subject = subject;
     this.peers = shards.flat().filter((node) => node !== subject);
     this.slots = slots;
-    this.currentEpoch = pick([shards.length, 8, HUGE]);
+    this.currentEpoch = unusualIfHuge(draw, 'first epoch', pick([shards.length, 8, HUGE]));
     this.claims = slots.slice(0, shards.length).map(({ owner, epoch }) => this.claimBy(owner, epoch));
     this.snapshotOffset = pick([0, 9, 9]);
 

@@ -15,6 +15,10 @@ const { whereMessage } = typed<redis.RedisTypes>();
 /** An epoch or an offset that does not fit in 32 bits. */
 export const HUGE = 5e9;
 
+/** Lets the shrinker replace `HUGE` with a number that still exceeds the others that are drawn. */
+export const unusualIfHuge = (draw: Draw, what: string, value: number): number =>
+  draw.unusual(what, value, Math.min(value, 20));
+
 export interface Timing {
   /** The delay, in periods. */
   readonly after?: number | undefined;

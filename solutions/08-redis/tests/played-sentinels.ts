@@ -1,10 +1,10 @@
 /** The storm in which the student's sentinel s1 is among played servers and sentinels. Times are in periods. */
 
 import type { Draw, NodeId, PlannedWorld } from '#course';
-import { repeated } from '#course';
+import { pickSize, repeated } from '#course';
 import * as redis from '#lab/08-redis';
 import type { Message, MessageOf } from '../../../labs/08-redis/messages.ts';
-import { HUGE, type PlayedNetwork, playedWorld, type Subject, type Timing } from './played-peers.ts';
+import { HUGE, type PlayedNetwork, playedWorld, type Subject, type Timing, unusualIfHuge } from './played-peers.ts';
 
 const subject: Subject<keyof PlayedSentinels['moves']> = {
   id: 's1',
@@ -15,8 +15,8 @@ const subject: Subject<keyof PlayedSentinels['moves']> = {
 };
 
 export function playedSentinels(draw: Draw): PlannedWorld {
-  const servers = ['a', 'b', 'c', 'd'].slice(0, draw.integer(3, 4, 'servers'));
-  const count = draw.pick([2, 3, 3, 4, 4, 5], 'sentinels');
+  const servers = ['a', 'b', 'c', 'd'].slice(0, pickSize(draw, [3, 4], 'servers'));
+  const count = pickSize(draw, [2, 3, 3, 4, 4, 5], 'sentinels');
   const quorum = draw.pick([1, 2, 2, count - 1, count], 'quorum');
   const sentinels = redis.sentinels(count, servers, { ...redis.drawOptions(draw).sentinel, quorum });
   // Sometimes only a quorum is reachable, which may be less than a majority.
@@ -75,7 +75,7 @@ class PlayedSentinels {
     this.network = network;
     this.servers = servers;
     this.peers = peers;
-    this.currentEpoch = pick([0, 0, 7, HUGE]);
+    this.currentEpoch = unusualIfHuge(draw, 'first epoch', pick([0, 0, 7, HUGE]));
     this.priorities = new Map(servers.map((server) => [server, pick([...repeated(100, { times: 4 }), 20, 0])]));
     this.twist = quorum === 1 ? null : pick([null, null, null, 'returns', 'replaced', 'withdrawn']);
     const { failover, changeRole, stand, hello } = this.moves;
@@ -240,7 +240,7 @@ class PlayedSentinels {
     const pong: Message = {
       type: 'pong',
       master: follows === server ? null : follows,
-      offset: this.draw.pick([0, 9, 10, 11, HUGE]),
+      offset: unusualIfHuge(this.draw, 'offset', this.draw.pick([0, 9, 10, 11, HUGE])),
       priority: this.priorities.get(server) ?? 0,
     };
     this.network.answer(server, 'ping', pong, { after });

@@ -1,4 +1,6 @@
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { type Offer, substitutesOf } from '../../base/substitutes.ts';
 import { faults } from '../../shrinker/candidates.ts';
 import { type Replay, type Shrunk, shrink } from '../../shrinker/shrink.ts';
 import type { Trial } from '../../shrinker/trial.ts';
@@ -83,7 +85,7 @@ const left = ({ choices }: Shrunk): string[] => {
 
 const shrunk = (it: Toy, replaysMax = 400, scripted = false, events = Number.POSITIVE_INFINITY) => {
   const { replay, trial, asked } = toy(it);
-  return { ...shrink({ plan, trial, scripted }, replay, { replays: replaysMax, events }), asked };
+  return { ...shrink({ planOf: () => plan, trial, scripted }, replay, { replays: replaysMax, events }), asked };
 };
 
 describe('only what the failure needs is left', () => {
@@ -143,7 +145,10 @@ test('the same run is shrunk in the same way, replay by replay', () => {
 
 test('no replay is spent on late messages where delays are fixed', () => {
   const { replay, trial, asked } = toy({ needs: [] });
-  shrink({ plan: { ...plan, network: { delay: 5 } }, trial, scripted: true }, replay, { replays: 400, events: 20_000 });
+  shrink({ planOf: () => ({ ...plan, network: { delay: 5 } }), trial, scripted: true }, replay, {
+    replays: 400,
+    events: 20_000,
+  });
   expect(asked.join()).not.toContain('late');
 });
 
@@ -152,4 +157,46 @@ test('faults and filters are candidates under the numbers that the simulator giv
   const filtered: WorldPlan = { ...plan, network: { ...plan.network, filters: [drop, drop] } };
   const candidates = faults(filtered, toy({ needs: [] }).trial, false).map(({ identity }) => identity);
   expect(candidates).toEqual(['fault 1', 'fault 2', 'fault 3', 'filter 1', 'filter 2']);
+});
+
+describe('substitutes', () => {
+  const keys = ['', '0', '__proto__', 'a b', 'toString'];
+
+  /** Shrinks a failure that needs these keys and this many servers, and returns the world that is left. */
+  function worldAfter(needed: readonly string[], least: number, replays: number) {
+    const worldOf = (choices: readonly Choice[]) => {
+      const offers: Offer[] = [];
+      const { unusual, reducible } = substitutesOf(choices, (it) => offers.push(it));
+      const odd = keys.filter((key) => unusual('key', key, 'x') === key);
+      const servers = reducible('servers', 7, [9, 5, 3]);
+      return { odd, servers, trial: { failure: 'rule x', events: servers, end: 100_000, choicePoints, offers } };
+    };
+    const replay: Replay = (candidates) => {
+      const worlds = candidates.map(worldOf);
+      const found = worlds.find(({ odd, servers }) => servers >= least && needed.every((key) => odd.includes(key)));
+      return found && { place: worlds.indexOf(found), trial: found.trial };
+    };
+    const result = shrink({ planOf: () => plan, trial: worldOf([]).trial, scripted: false }, replay, {
+      replays,
+      events: 20_000,
+    });
+    expect(result.replays).toBeLessThanOrEqual(replays);
+    return worldOf(result.choices);
+  }
+
+  test('exactly the values and the size that the failure needs are left', () => {
+    fc.assert(
+      fc.property(fc.subarray(keys), fc.constantFrom(3, 5, 7), (odd, servers) => {
+        expect(worldAfter(odd, servers, 400)).toMatchObject({ odd, servers });
+      }),
+    );
+  });
+
+  test('they come early enough for a budget of four replays', () => {
+    expect(worldAfter([], 1, 4)).toMatchObject({ odd: [], servers: 3 });
+  });
+
+  test.each([4, 9, '3', null])('a saved run cannot ask for the size %j, which is not on offer', (deviation) => {
+    expect(substitutesOf([{ identity: 'size servers', deviation }]).reducible('servers', 7, [3, 9])).toBe(7);
+  });
 });

@@ -32,9 +32,9 @@ export async function replayTranscript(transcript: Transcript, labs: readonly st
     });
     const replayed = { judged, events: withDetails(events, transcript.details ?? []) };
     const counterexample = counterexampleOf(test, transcript.seed, replayed, manifest, suite.picture);
-    const { needed } = transcript;
-    if (counterexample !== null)
-      return { kind: 'fails', counterexample: { ...counterexample, ...(needed && { needed: [...needed] }) }, stale };
+    const { diagnosis, needed } = transcript;
+    const saved = { ...(diagnosis && { diagnosis }), ...(needed && { needed: [...needed] }) };
+    if (counterexample !== null) return { kind: 'fails', counterexample: { ...counterexample, ...saved }, stale };
     return { kind: 'holds', run: openedRunOf(test, transcript.seed, replayed, suite.picture), stale };
   } catch {
     // The bytes passed their checksum, so it is the world that has changed and needs different answers.

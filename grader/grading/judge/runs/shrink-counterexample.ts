@@ -3,16 +3,17 @@
  * `views/reports/index.ts`).
  */
 
-import type { Bounds, ChoicePoint, NodeBackend, Trial } from '#engine';
-import { Malformed, Player, Reader, type Replay, ReplayMismatch, shrink } from '#engine';
+import type { Bounds, Choice, ChoicePoint, NodeBackend, Offer, TraceEvent, Trial } from '#engine';
+import { Malformed, ordinaryValues, Player, Reader, type Replay, ReplayMismatch, shrink, substitutesOf } from '#engine';
 import { type Run, type WorldTest, worldOf } from '../../course/make-world.ts';
 import { withOnly } from '../../course/rules-of.ts';
 import { GuestGone } from '../../sandbox/process/frames.ts';
 import type { Shown, TestFailure } from '../kinds/test-failure.ts';
 import type { Runner } from '../workers/guest-runner.ts';
-import { describeRun, type Origin } from './counterexample.ts';
+import { describeRun, type Origin, withTranscriptFields } from './counterexample.ts';
 import { type Ending, judgeRun } from './judge-run.ts';
 import { withNeeded } from './needed.ts';
+import { diagnosisOf, hasSameSchedule } from './unusual-values.ts';
 
 /** The maximum number of replays for one failing run. */
 export const REPLAYS_MAX = 400;
@@ -20,6 +21,8 @@ export const REPLAYS_MAX = 400;
 const EVENTS_MAX = 20_000;
 /** The guest runs ahead of the judge, which wastes too much if the candidates have more events than this. */
 const BATCHED_MAX = 100;
+/** How many events past the failure a run with ordinary values may take to reach its end. */
+const CONFIRMING_MAX = 5000;
 
 export interface Shrinking {
   readonly test: WorldTest;
@@ -87,37 +90,67 @@ function simulated({ test, bounds, origin }: Shrinking, run: Run, length: number
 }
 
 /**
- * Whether the run must stay as it is. A Todo says what to write next, not what went wrong. A scenario's own rule refers
- * to the steps of its script. And if a hand-written schedule violates a liveness property, a shorter schedule may be
- * one in which the expected event need not happen.
+ * Whether the schedule must stay as it is. A scenario's own rule refers to the steps of its script. And if a scenario
+ * violates a liveness property, a shorter schedule may be one in which the expected event need not happen.
  */
-function isFinal(test: WorldTest, ending: Ending): boolean {
-  if (ending.kind === 'node-error') return ending.nodeError.kind === 'todo';
+function isFixed(test: WorldTest, ending: Ending): boolean {
+  if (ending.kind === 'node-error') return false;
   const property = ending.kind === 'violated' ? ending.violation.property : null;
   return property === null || (test.kind === 'scenario' && property.kind === 'eventually');
 }
 
-/** Returns undefined if nothing can be removed. */
-function shrunk(job: Shrinking, run: Run, { ending, answers }: Simulated, runner: Runner): Shown | undefined {
+/** Returns undefined if the run is not one to shrink. */
+function shrunk(
+  job: Shrinking,
+  run: Run,
+  { shown: original, ending, answers }: Simulated,
+  runner: Runner,
+): Shown | undefined {
   const { test, bounds, isNamed } = job;
   // A model check has already found a shortest path, and a run with choices is exactly the one that was asked for.
-  if (test.kind === 'model-check' || run.choices.length > 0 || isFinal(test, ending)) return undefined;
+  if (test.kind === 'model-check' || run.choices.length > 0) return undefined;
+  // A Todo says what to write next, not what went wrong.
+  if (ending.kind === 'node-error' && ending.nodeError.kind === 'todo') return undefined;
   const scripted = test.kind === 'scenario';
   const trial = tried(test, run, new Player(new Reader(answers)), bounds);
   if (trial === undefined) return undefined;
-  const { plan } = worldOf(test, run.seed);
+  const planOf = (choices: readonly Choice[]) => worldOf(test, run.seed, substitutesOf(choices)).plan;
   const budget = { replays: REPLAYS_MAX, events: isNamed ? Number.POSITIVE_INFINITY : EVENTS_MAX };
   const {
     choices,
     replays,
     trial: simplest,
-  } = shrink({ plan, trial, scripted }, replayer(job, run.seed, runner), budget);
-  // The reader knows what the script does, so change the run only if that saves events.
-  if (choices.length === 0 || (scripted && simplest.events === trial.events)) return undefined;
-  const shown = simulated(job, { seed: run.seed, choices }, simplest.events, runner)?.shown;
-  return (
-    shown && { ...shown, counterexample: { ...shown.counterexample, shrunk: { fromEvents: trial.events, replays } } }
+  } = shrink({ planOf, trial, scripted, isFixed: isFixed(test, ending) }, replayer(job, run.seed, runner), budget);
+  // The reader knows what the script does, so change the run only if that saves events or takes a substitute.
+  const isSimpler = simplest.events < trial.events || simplest.offers?.length !== trial.offers?.length;
+  if (choices.length === 0 || (scripted && !isSimpler)) return diagnosed(job, run, trial, original, runner);
+  const smaller = { seed: run.seed, choices };
+  const shown = simulated(job, smaller, simplest.events, runner)?.shown;
+  if (shown === undefined) return undefined;
+  const counterexample = { ...shown.counterexample, shrunk: { fromEvents: trial.events, replays } };
+  return diagnosed(job, smaller, simplest, { ...shown, counterexample }, runner);
+}
+
+/**
+ * Adds a diagnosis if the run still has unusual values, and with ordinary ones the same schedule runs to its end
+ * without this failure.
+ */
+function diagnosed(job: Shrinking, run: Run, trial: Trial, shown: Shown, runner: Runner): Shown {
+  const values = trial.offers?.filter((it) => it.kind === 'unusual') ?? [];
+  if (values.length === 0) return shown;
+  const choices = [...run.choices, ...ordinaryValues(trial)];
+  const ordinary = { seed: run.seed, choices, eventsMax: trial.events + CONFIRMING_MAX };
+  const events: TraceEvent[] = [];
+  runner.begin(job.test, [ordinary]);
+  const backend = runner.next();
+  const judged = ifPossible(() =>
+    judgeRun(job.test, ordinary, backend, job.bounds, { event: (it) => events.push(it) }),
   );
+  runner.end();
+  if (judged?.ending.kind !== 'held') return shown;
+  if (!hasSameSchedule(shown.counterexample, { nodes: judged.world.nodes, events })) return shown;
+  const diagnosis = diagnosisOf(values);
+  return { ...shown, counterexample: withTranscriptFields({ ...shown.counterexample, diagnosis }, { diagnosis }) };
 }
 
 const replayer =
@@ -129,7 +162,8 @@ const replayer =
     for (const [place, run] of runs.entries()) {
       alive();
       if (place % size === 0) runner.begin(test, runs.slice(place, place + size));
-      const trial = triedIfPossible(test, run, runner.next(), bounds);
+      const backend = runner.next();
+      const trial = ifPossible(() => tried(test, run, backend, bounds));
       if (trial?.failure !== failure || trial.events > eventsMax) continue;
       found = { place, trial };
       break;
@@ -145,9 +179,9 @@ const isOfGuest = (error: unknown): boolean =>
  * A test may rely on a node or a request that a smaller world lacks, and throw there. That must not cost the student
  * the report.
  */
-function triedIfPossible(test: WorldTest, run: Run, backend: NodeBackend, bounds: Bounds): Trial | undefined {
+function ifPossible<T>(judge: () => T): T | undefined {
   try {
-    return tried(test, run, backend, bounds);
+    return judge();
   } catch (error) {
     if (isOfGuest(error)) throw error;
     return undefined;
@@ -156,11 +190,15 @@ function triedIfPossible(test: WorldTest, run: Run, backend: NodeBackend, bounds
 
 function tried(test: WorldTest, run: Run, backend: NodeBackend, bounds: Bounds): Trial | undefined {
   const choicePoints: ChoicePoint[] = [];
-  const { ending, world, events } = judgeRun(test, run, backend, bounds, {
+  const offers = new Map<string, Offer>();
+  const onOffer = (it: Offer) => offers.set(it.identity, it);
+  const { ending, world, events } = judgeRun(test, { ...run, onOffer }, backend, bounds, {
     choicePoint: (it) => choicePoints.push(it),
   });
   const failure = nameOf(ending);
-  return failure === undefined ? undefined : { failure, events, end: world.now, choicePoints };
+  return failure === undefined
+    ? undefined
+    : { failure, events, end: world.now, choicePoints, offers: [...offers.values()] };
 }
 
 /** Identical failures get the same name: the rule, or the kind of node error and its place in the source. */

@@ -152,7 +152,7 @@ export function drifting(draw: Draw, nodes: readonly NodeId[], arcs: readonly Ar
   const offset = (place: number): number =>
     draw.chance('together', place) < 0.5
       ? draw.between(0, 20 * tau, 'offset', place)
-      : within(draw, promises.start, 'start', place);
+      : draw.unusual('clock offset', within(draw, promises.start, 'start', place), 0);
   const moments = Array.from({ length: 6 }, (_, i) => draw.between(i < 3 ? 1 : settled, until - tau, 'read', i));
   // The start shows the clocks before any message, and the bound is hardest to meet when it first applies.
   const reads = [0, Math.ceil(settled), ...moments.flatMap((at) => [at, at + tau / 20])].flatMap((at) =>

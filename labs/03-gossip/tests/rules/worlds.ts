@@ -97,7 +97,7 @@ export function updates(
   count: number,
   span: number,
 ): Requests {
-  const odd = Object.values(promises.values.forms);
+  const odd = Object.values(promises.values.forms).map((it, i) => draw.unusual('value', it, `w${i + 1}`));
   const few = draw.chance('few values') < 0.25;
   let at = 1;
   return Array.from({ length: Math.max(count, keys.length) }, (_, i) => {

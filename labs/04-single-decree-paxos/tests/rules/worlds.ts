@@ -119,7 +119,9 @@ type Kind = keyof typeof usualMax;
 export function company(draw: Draw, least: { readonly [kind in Kind]?: number } = {}, many?: Kind) {
   const some = (kind: Kind) => {
     const [from, to] = kind === many ? [usualMax[kind] + 1, promises[kind].to] : [1, usualMax[kind]];
-    return idsOf(draw, kind.charAt(0), within(draw, { from: Math.max(from, least[kind] ?? 1), to }, kind));
+    const fewest = least[kind] ?? 1;
+    const count = within(draw, { from: Math.max(from, fewest), to }, kind);
+    return idsOf(draw, kind.charAt(0), draw.reducible(kind, count, [fewest, Math.max(fewest, 3)]));
   };
   return {
     delta: within(draw, promises.delta, 'delta'),

@@ -9,8 +9,8 @@ import { append, cas, put, read } from './scripts.ts';
 
 /** From 1 to `most`. Two draws in five are `most`; of the others, most are small, because large worlds are slow. */
 export function sizeUpTo(draw: Draw, most: number, key: string): number {
-  if (draw.chance('largest', key) < 2 / 5) return most;
-  return Math.ceil((most * draw.between(0.5, 1, 'size', key)) / (1 << draw.integer(1, 8, 'halved', key)));
+  const smaller = Math.ceil((most * draw.between(0.5, 1, 'size', key)) / (1 << draw.integer(1, 8, 'halved', key)));
+  return draw.reducible(key, draw.chance('largest', key) < 2 / 5 ? most : smaller, [3]);
 }
 
 /**
@@ -28,12 +28,24 @@ const LONG_TOTAL = 5 * LARGE.value;
 const BOUNDARIES = [10, 10, 100, 256, 65_536, 0x8000_0000, ...[1, 16, 256, 4096].map((it) => it * LARGE.counter)];
 
 /** Where a counter starts: at 0, or just before it needs another digit or a wider type. */
-export const counterStart = (draw: Draw, key: string): number =>
+const drawnStart = (draw: Draw, key: string): number =>
   draw.chance('from zero', key) < 0.35 ? 0 : draw.pick(BOUNDARIES, 'boundary', key) - draw.integer(1, 9, 'below', key);
+
+const withSmallStart = (draw: Draw, counter: string, start: number): number =>
+  start < 10 ? start : draw.unusual(`first ${counter}`, start, 1);
+
+export const counterStart = (draw: Draw, counter: string): number =>
+  withSmallStart(draw, counter, drawnStart(draw, counter));
 
 /** Names that collide with each other when they are joined to a seq, or with the keys of an ordinary object. */
 const NAMES = [['ann'], ['ann', 'bob', 'cy'], ['1', '11', ''], ['__proto__', 'constructor'], ['a', 'a:1', 'a 1', 'A']];
 const KEYS = [['x'], ['x', ''], ['__proto__', 'toString'], ['x', 'X', '0', '00']];
+
+const ORDINARY = { client: ['ann', 'bob', 'cy', 'dee'], key: ['x', 'y', 'z', 'w'] };
+
+/** Lets the shrinker replace each name with the ordinary one at its place, which must not be at any other place. */
+export const unusualNames = (draw: Draw, what: keyof typeof ORDINARY, names: readonly string[]): string[] =>
+  names.map((name, place) => draw.unusual(what, name, ORDINARY[what][place] ?? name));
 
 export const commandOf = ({ client, seq, op }: Extract<ClientRequest, { type: 'command' }>): Command => ({
   type: 'client',
@@ -52,6 +64,8 @@ export class Crowd {
   private readonly regulars: readonly string[];
   private readonly keys: readonly string[];
   private readonly firstSeq: number;
+  /** By how much the shrinker has lowered `firstSeq`. */
+  private readonly lowered: number;
   private readonly asked: ClientRequest[] = [];
   private longLeft = LONG_TOTAL;
   /** Each client's last operation. */
@@ -65,9 +79,13 @@ export class Crowd {
   constructor(draw: Draw, name: string, hasUnusualNames = true) {
     this.draw = draw;
     this.name = name;
-    this.regulars = hasUnusualNames ? draw.pick(NAMES, 'regulars') : [`${name}a`, `${name}b`];
-    this.keys = draw.pick(KEYS, 'keys');
-    this.firstSeq = counterStart(draw, `seq of ${name}`);
+    this.regulars = hasUnusualNames
+      ? unusualNames(draw, 'client', draw.pick(NAMES, 'regulars'))
+      : [`${name}a`, `${name}b`];
+    this.keys = unusualNames(draw, 'key', draw.pick(KEYS, 'keys'));
+    const drawnSeq = drawnStart(draw, `seq of ${name}`);
+    this.firstSeq = withSmallStart(draw, 'seq', drawnSeq);
+    this.lowered = drawnSeq - this.firstSeq;
   }
 
   /** The first command of a new client, on a new key. */
@@ -122,7 +140,8 @@ export class Crowd {
     if (isRead) return this.noted(read(client, seq, key));
     const isLong = happens(0.02, 'long') && this.room >= LARGE.value;
     if (isLong) this.room -= LARGE.value;
-    const value = isLong ? `${nth}`.padStart(LARGE.value, 'v') : pick(['', 'a', 'b', `${nth}`], 'value');
+    const length = isLong ? draw.unusual('value length', LARGE.value, 4) : 0;
+    const value = isLong ? `${nth}`.padStart(length, 'v') : pick(['', 'a', 'b', `${nth}`], 'value');
     const old = happens(0.6, 'succeeds') ? valueIn(this.expected, key) : pick(['', 'a'], 'old');
     const commands = [put(client, seq, value, key), append(client, seq, value, key), cas(client, seq, old, value, key)];
     const command = pick(commands, 'op');
@@ -143,9 +162,10 @@ export class Crowd {
   private lookAlike(): [client: string, seq: number] | undefined {
     const last = this.asked.at(-1);
     if (last === undefined || !this.regulars.includes(last.client)) return undefined;
-    const [, head = '', tail = '0'] = /^(\d+?)([1-9]\d*)$/.exec(`${last.seq}`) ?? [];
+    const [, head = '', tail = '0'] = /^(\d+?)([1-9]\d*)$/.exec(`${last.seq + this.lowered}`) ?? [];
     const client = last.client + head;
-    const seq = Number(tail);
+    // With lowered numbers, the same client still comes, so that the rest of the run stays as it was.
+    const seq = Math.min(Number(tail), last.seq);
     return seq > (this.latest.get(client)?.seq ?? 0) ? [client, seq] : undefined;
   }
 

@@ -166,7 +166,8 @@ const isOver = (status: raft.ReplicationStatus | null | undefined, { cluster, op
 /** Once the network has healed, s1 must win again, repair the followers that are up, and answer every client. */
 export function playedPeers(draw: Draw, played: Played): PlannedWorld {
   // Among fewer than five servers, an entry that one follower has can hardly be overwritten.
-  const size = played.size ?? draw.pick(played.leads < 0.5 ? [5, 5, 7] : [2, 3, 3, 3, 4, 5, 5, 5, 5, 7], 'servers');
+  const drawn = draw.pick(played.leads < 0.5 ? [5, 5, 7] : [2, 3, 3, 3, 4, 5, 5, 5, 5, 7], 'servers');
+  const size = played.size ?? draw.reducible('servers', drawn, [2, 3, 4, 5]);
   const hasUnusualClients = draw.chance('unusual clients') < played.leads;
   const crowd = new Crowd(draw, 'c', hasUnusualClients);
   const hasSnapshots = typeof played.options.compactAfter === 'number';

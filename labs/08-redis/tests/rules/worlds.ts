@@ -11,7 +11,7 @@ import type {
   Strategy,
   WorldPlan,
 } from '#course';
-import { drawFaults, type FaultProfile, played, times, typed, within } from '#course';
+import { drawFaults, type FaultProfile, pickSize, played, times, typed, within } from '#course';
 import type { Position, Received, Reply } from '../../messages.ts';
 import { epochShared, type Lack, masterMissing, ownerMissing, replicaBehind, type Statuses } from './convergence.ts';
 import { promises } from './domain.ts';
@@ -31,7 +31,10 @@ export function drawOptions(draw: Draw) {
 }
 
 export const withClocks = (draw: Draw, nodes: readonly NodePlan[]): NodePlan[] =>
-  nodes.map((it) => ({ ...it, clock: { offset: draw.pick([0, 0, 7000, 1e6], 'clock', it.id) } }));
+  nodes.map((it) => {
+    const offset = draw.unusual('clock offset', draw.pick([0, 0, 7000, 1e6], 'clock', it.id), 0);
+    return { ...it, clock: { offset } };
+  });
 
 /** Ends a run once the nodes in `up` have stayed converged for three periods. */
 export const endsWithout = (up: readonly NodeId[], period: number, missing: (it: Statuses) => Lack | undefined) =>
@@ -142,7 +145,7 @@ const serverIds = (count: number): NodeId[] => ['a', 'b', 'c', 'd', 'e'].slice(0
 /** An operator fails over at random, and does not always tell every server. In some runs it also plays a replica. */
 export function replicationWorld(draw: Draw): PlannedWorld {
   const { period, server } = drawOptions(draw);
-  const ids = serverIds(draw.pick([2, 3, 3, 4, 4, 5], 'servers'));
+  const ids = serverIds(pickSize(draw, [2, 3, 3, 4, 4, 5], 'servers'));
   const minReplicas = Math.min(ids.length - 1, draw.pick([0, 0, 0, 1, 3], 'minReplicas'));
   const every = (move: string, count: number) =>
     times(count, (i) => ({ at: draw.between(0.1, 21, move, i) * period, move }));
@@ -170,13 +173,13 @@ function operator(draw: Draw, player: Player, setting: OperatorSetting): Strateg
   const { ids, period, backlog, playsReplica } = setting;
   const { ask } = player;
   const { pick, oneIn } = player.draw;
+  const keys = ['x', 'y', ...['', '__proto__', 'a b'].map((it, i) => draw.unusual('key', it, `k${i + 1}`))];
   let master = 'a';
   let bursts = 0;
   const snapshots: Position[] = [];
 
   function sendBurst(node: NodeId, start: number): void {
-    for (const { request, after } of burst(draw, bursts++, ['x', 'y', '', '__proto__', 'a b'], period))
-      ask(node, request, start + after);
+    for (const { request, after } of burst(draw, bursts++, keys, period)) ask(node, request, start + after);
   }
 
   /** The replicas fall just beyond a short backlog, or just within it. */
@@ -234,8 +237,8 @@ export function sentinelWorld(draw: Draw): PlannedWorld {
   const { period, server, sentinel } = drawOptions(draw);
   const { pick, oneIn } = draw.sequence('sentinels');
   const length = 20;
-  const ids = serverIds(pick([2, 3, 3, 4]));
-  const count = pick([1, 2, 3, 3, 3, 4, 5]);
+  const ids = serverIds(draw.reducible('servers', pick([2, 3, 3, 4]), [2, 3]));
+  const count = draw.reducible('sentinels', pick([1, 2, 3, 3, 3, 4, 5]), [1, 2, 3]);
   const quorum = draw.integer(1, count, 'quorum');
   const servers = redis.servers(ids, server);
   // Only a fourth server may be barred from promotion, so there is always a candidate.
@@ -270,11 +273,18 @@ const SHARD_SIZES = [
   [2, 2, 1, 1, 1],
 ];
 
+/** Returns `drawn`, or in a shrunk run one of `layouts` that has fewer nodes. */
+export function reducibleShards(draw: Draw, drawn: number[], layouts: readonly number[][]): number[] {
+  const total = (sizes: readonly number[]) => sizes.reduce((sum, it) => sum + it, 0);
+  const nodes = draw.reducible('nodes', total(drawn), layouts.map(total));
+  return [drawn, ...layouts].find((it) => total(it) === nodes) ?? drawn;
+}
+
 export function clusterWorld(draw: Draw): PlannedWorld {
   const { period, cluster } = drawOptions(draw);
   const { pick, oneIn, happens } = draw.sequence('cluster');
   const length = 18;
-  const shards = redis.shardsOf(pick(SHARD_SIZES));
+  const shards = redis.shardsOf(reducibleShards(draw, pick(SHARD_SIZES), SHARD_SIZES));
   const ids = shards.flat();
   // Shards that share epoch 0 start with a collision to resolve.
   const epochs = shards.map((_, i) => (oneIn(3) ? 0 : i + 1));

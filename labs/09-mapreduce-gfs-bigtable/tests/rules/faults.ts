@@ -28,9 +28,11 @@ export const slow = (type: string, most: number): MessageFilter => ({
 });
 
 /** Every clock is as slow or as fast as it may be, or exact. The worst case for a lease is the most common. */
-export function clockOf({ pick }: DrawSequence, drift: number, role: 'holder' | 'grantor') {
+export function clockOf({ pick, unusual }: DrawSequence, drift: number, role: 'holder' | 'grantor') {
   const worst = role === 'holder' ? -1 : 1;
-  return { offset: pick([0, 5, 1e6]), rate: 1 + drift * pick([worst, worst, 0, -worst]) };
+  const drawn = pick([0, 5, 1e6]);
+  const offset = drawn > 5 ? unusual('clock offset', drawn, 0) : drawn;
+  return { offset, rate: 1 + drift * pick([worst, worst, 0, -worst]) };
 }
 
 export const sends = (type: string) => (message: Json) => Object(message).type === type;

@@ -224,7 +224,8 @@ function gfsWorld(draw: Draw, focus: Focus): PlannedWorld {
   const { pick, oneIn } = sequence;
   const period = within(draw, promises.period, 'period');
   const isRepairs = focus === 'repairs';
-  const servers = numbered('s', isRepairs ? pick([4, 5]) : within(draw, promises.chunkservers, 'servers'));
+  const serverCount = isRepairs ? pick([4, 5]) : within(draw, promises.chunkservers, 'servers');
+  const servers = numbered('s', draw.reducible('servers', serverCount, isRepairs ? [4] : [3, 4]));
   const replicas = someOf(draw, servers, within(draw, promises.replicas, 'replicas'), 'starts');
   const drift = within(draw, promises.drift, 'drift');
   const timeout = period * (isRepairs ? promises.timeout.from : within(draw, promises.timeout, 'timeout'));

@@ -15,7 +15,7 @@ import {
 import type { JobOptions } from '../../messages.ts';
 import { promises } from './domain.ts';
 import { healthy, PERIOD, sends, slow, someOf, stall } from './faults.ts';
-import { type Application, application, type Duration } from './jobs.ts';
+import { type Application, application, type Duration, reduceTaskOf } from './jobs.ts';
 import { jobFinishes, jobSafety, keysSorted } from './mapreduce.ts';
 import { type Job, type JobTypes, partA } from './protocols.ts';
 
@@ -55,8 +55,19 @@ export const calmJob = (job: Job, options: JobOptions, time: Duration, periods =
 /** Some of these trouble a program that keeps keys in an object, joins them with a separator or sorts them oddly. */
 const WORDS = 'the a map of constructor __proto__ 10 9 Zebra a,b a:b a/b é toString key'.split(' ');
 
-export const textOf = (draw: Draw, splits: number, length: number): string[] =>
-  times(splits, (m) => times(draw.integer(0, length, 'words', m), (i) => draw.pick(WORDS, 'word', m, i)).join(' '));
+const ORDINARY_WORDS = ['the', 'a', 'map', 'of', 'key'];
+
+/** Lets the shrinker replace each unusual word with one that goes to the same reduce task. */
+const wordsFor = (draw: Draw, reduces: number): string[] =>
+  WORDS.map((word, place) => {
+    if (ORDINARY_WORDS.includes(word)) return word;
+    let number = place;
+    while (reduceTaskOf(`word${number}`, reduces) !== reduceTaskOf(word, reduces)) number += WORDS.length;
+    return draw.unusual('word', word, `word${number}`);
+  });
+
+export const textOf = (draw: Draw, splits: number, length: number, words = WORDS): string[] =>
+  times(splits, (m) => times(draw.integer(0, length, 'words', m), (i) => draw.pick(words, 'word', m, i)).join(' '));
 
 const reportsOutput = (message: Json) => sends('heartbeat')(message) && Object(message).maps.length > 0;
 
@@ -124,8 +135,11 @@ function jobWorld(draw: Draw, focus: Focus): PlannedWorld {
     large: { workerCount: promised('workers'), maps: promised('maps'), reduces: promised('reduces') },
     shuffles: { workerCount: pick([2, 3, 4]), maps: pick([2, 3, 4]), reduces: pick([4, 6]) },
   };
-  const { workerCount, maps, reduces } = sizes[focus];
-  const job: Job = { kind: pick(['word-count', 'inverted-index', 'scatter']), splits: textOf(draw, maps, 9) };
+  const workerCount = draw.reducible('workers', sizes[focus].workerCount, [2, 3]);
+  const maps = draw.reducible('maps', sizes[focus].maps, [3]);
+  const reduces = draw.reducible('reduces', sizes[focus].reduces, focus === 'shuffles' ? [4] : [1, 3]);
+  const splits = textOf(draw, maps, 9, wordsFor(draw, reduces));
+  const job: Job = { kind: pick(['word-count', 'inverted-index', 'scatter']), splits };
   const options = jobOptions(job, workerCount, {
     period,
     reduces,
@@ -148,7 +162,10 @@ function jobWorld(draw: Draw, focus: Focus): PlannedWorld {
   const survivors = someOf(draw, workers, pick([1, 1, 2, workers.length]), 'survives');
   return {
     plan: {
-      nodes: jobNodes(job, options).map((node) => ({ ...node, clock: { offset: pick([0, 1e6]) } })),
+      nodes: jobNodes(job, options).map((node) => ({
+        ...node,
+        clock: { offset: draw.unusual('clock offset', pick([0, 1e6]), 0) },
+      })),
       network: { delay: healthy(period), fifo: true, filters },
       faults,
       healAt,

@@ -10,6 +10,8 @@ function hash(text: string): number {
   return (value ^ (value >>> 15)) >>> 0;
 }
 
+export const reduceTaskOf = (key: string, reduces: number): number => hash(key) % reduces;
+
 export const wordsOf = (text: string): string[] => text.match(/[^ \t\n\v\f\r]+/g) ?? [];
 
 /** The output of one execution of a map task, by reduce task. */
@@ -18,7 +20,7 @@ export function mapSplit({ kind, splits }: Job, index: number, execution: number
   for (const [place, word] of wordsOf(splits[index] ?? '').entries()) {
     const key = kind === 'scatter' ? `k${hash(`${execution} ${place}`) % (3 * reduces)}` : word;
     const value = { 'word-count': '1', 'inverted-index': `d${index}`, scatter: `d${index}:${place}` }[kind];
-    parts[hash(key) % reduces]?.push([key, value]);
+    parts[reduceTaskOf(key, reduces)]?.push([key, value]);
   }
   return parts;
 }

@@ -55,6 +55,9 @@ export function calmTablet(options: TabletOptions, last: readonly Operation[], m
 
 const ROWS = ['', '10', '9', '__proto__', 'a/b', 'b'];
 const COLUMNS = ['x', '', 'constructor', 'a/b'];
+/** What the shrinker tries in their place. The rows sort in the same order. */
+const ordinaryRow = (row: string) => 'KLMNab'.charAt(ROWS.indexOf(row));
+const ordinaryColumn = (column: string) => 'xyzw'.charAt(COLUMNS.indexOf(column));
 
 type Focus = 'takeovers' | 'crashes' | 'splits';
 
@@ -64,7 +67,7 @@ type Timed = Load['timed'][number];
 interface Setting extends TabletOptions {
   readonly draw: Draw;
   readonly sequence: DrawSequence;
-  /** In increasing order. */
+  /** In increasing order, if the tablet splits. */
   readonly rows: readonly string[];
   readonly columns: readonly string[];
   readonly healAt: number;
@@ -223,7 +226,8 @@ function tabletWorld(draw: Draw, focus: Focus): PlannedWorld {
   const sequence = draw.sequence('tablet');
   const { pick, oneIn, integer } = sequence;
   const period = within(draw, promises.period, 'period');
-  const options = tabletOptions(within(draw, promises.servers, 'servers'), {
+  const serverCount = draw.reducible('servers', within(draw, promises.servers, 'servers'), [2, 3]);
+  const options = tabletOptions(serverCount, {
     period,
     lease: period * within(draw, promises.lease, 'lease'),
     drift: within(draw, promises.drift, 'drift'),
@@ -233,8 +237,11 @@ function tabletWorld(draw: Draw, focus: Focus): PlannedWorld {
   const { servers, lease, drift } = options;
   const isSplit = focus === 'splits';
   const healAt = (focus === 'crashes' ? 3 : 5) * lease;
-  const rows = someOf(draw, ROWS, isSplit ? pick([3, 4]) : pick([1, 2, 4]), 'rows').sort();
-  const columns = someOf(draw, COLUMNS, pick([1, 2, 4]), 'columns');
+  const drawnRows = someOf(draw, ROWS, isSplit ? pick([3, 4]) : pick([1, 2, 4]), 'rows').sort();
+  const rows = drawnRows.map((it) => draw.unusual('row', it, ordinaryRow(it)));
+  if (isSplit) rows.sort(); // the shrinker may have replaced only some
+  const drawnColumns = someOf(draw, COLUMNS, pick([1, 2, 4]), 'columns');
+  const columns = drawnColumns.map((it) => draw.unusual('column', it, ordinaryColumn(it)));
   const setting = { ...options, draw, sequence, rows, columns, healAt };
   const { faults, filters } = randomFaults(setting, focus);
 

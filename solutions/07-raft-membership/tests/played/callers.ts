@@ -131,7 +131,8 @@ export class Callers {
     if (message.type !== 'timeoutNow') this.seemsToLead = raft.isFromLeader(message);
     const last = message.type === 'appendEntries' ? message.entries.findLastIndex(isConfiguration) : -1;
     if (this.isHealed || (last < 0 && message.type !== 'timeoutNow')) return;
-    const key = `${message.term}.${message.type === 'appendEntries' ? message.prevLogIndex + last : 'transfer'}`;
+    const term = message.term + this.setting.lowered;
+    const key = `${term}.${message.type === 'appendEntries' ? message.prevLogIndex + last : 'transfer'}`;
     if (this.overheard.has(key)) return;
     this.overheard.add(key);
     const { draw } = this;

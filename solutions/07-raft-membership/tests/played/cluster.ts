@@ -162,7 +162,9 @@ export class Cluster {
     this.rival = rival;
     // If the request is late, the first that s1 hears of the term is an entry or a snapshot.
     const isLate =
-      rival.leads && this.tick !== null && (this.tick.crashes || this.draw.chance('late request', term) < 0.5);
+      rival.leads &&
+      this.tick !== null &&
+      (this.tick.crashes || this.draw.chance('late request', term + this.setting.lowered) < 0.5);
     const after = isLate ? this.setting.options.heartbeatInterval / 2 : 0;
     this.send(candidate.id, { ...rival.request, ...(isTransfer && { transfer: true }) }, after);
   }

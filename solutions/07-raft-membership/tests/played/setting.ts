@@ -17,6 +17,8 @@ export interface Setting {
   readonly term: number;
   readonly history: readonly raft.Entry[];
   readonly hasHistory: (id: NodeId) => boolean;
+  /** By how much the shrinker has lowered `term`. A draw whose key is a term adds this, and so stays the same. */
+  readonly lowered: number;
 }
 
 /**
@@ -47,7 +49,7 @@ export function nextConfiguration(
 
 /** Large sizes cost time, so each is rare, and then the largest that the handout promises. */
 const sizeOf = (draw: Draw, key: string, usual: readonly number[], { to }: { to: number }, share: number): number =>
-  draw.chance('large', key) < share ? to : draw.pick(usual, 'usual', key);
+  draw.reducible(key, draw.chance('large', key) < share ? to : draw.pick(usual, 'usual', key), usual);
 
 function demandOf(draw: Draw, has: Mixture): raft.Demand {
   const changes = sizeOf(draw, 'changes', [1, 2, 3], promises.changes, 0.05);
@@ -60,11 +62,12 @@ function demandOf(draw: Draw, has: Mixture): raft.Demand {
     ['transfer', has('transfers')],
     ['reconfigure', has('joint changes')],
   ];
+  const firstId = draw.pick([0, 1, 95, 2 ** 31 - 5, 2 ** 32 - 5, promises.firstId.to], 'first id');
   return {
     kinds: wanted.flatMap(([kind, isWanted]) => (isWanted ? [kind] : [])),
     reads: has('reads'),
     isSteady: has('steady load') && !isEndless && draw.chance('steady') < 0.4,
-    firstId: draw.pick([0, 1, 95, 2 ** 31 - 5, 2 ** 32 - 5, promises.firstId.to], 'first id'),
+    firstId: draw.unusual('first request id', firstId, Math.min(firstId, 1)),
     burst: sizeOf(draw, 'burst', [1, 2, 2, 3], promises.burst, 0.09),
     changes,
   };
@@ -133,7 +136,9 @@ export function settingOf(draw: Draw, has: Mixture, checkQuorum: boolean): Setti
   const learners = order.slice(count).filter((id) => draw.chance('learner', id) < 0.75);
   const configuration = { voters: order.slice(0, count), next: null, learners };
   const machines = [JUDGED, ...played];
-  const term = draw.pick([0, 1, 8, within(draw, promises.term, 'term'), 98], 'first term');
+  const drawnTerm = draw.pick([0, 1, 8, within(draw, promises.term, 'term'), 98], 'first term');
+  // The history goes back up to 12 terms.
+  const term = draw.unusual('first term', drawnTerm, Math.min(drawnTerm, 13));
   const history = isEndless ? [] : historyOf(draw, { machines, demand, term }, configuration);
   const configurations = history.flatMap(({ command }) => (command.type === 'configuration' ? [command] : []));
   const hasVoted = (id: NodeId) => [configuration, ...configurations].some((it) => raft.isVoter(it, id));
@@ -149,5 +154,5 @@ export function settingOf(draw: Draw, has: Mixture, checkQuorum: boolean): Setti
     configuration,
   };
   const hasHistory = (id: NodeId) => hasVoted(id) || draw.chance('has history', id) < 0.5;
-  return { machines, options, demand, playedShare, term, history, hasHistory };
+  return { machines, options, demand, playedShare, term, history, hasHistory, lowered: drawnTerm - term };
 }

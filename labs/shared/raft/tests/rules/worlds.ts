@@ -8,6 +8,7 @@ import {
   type NodeId,
   type NodePlan,
   type PlannedWorld,
+  pickSize,
   textsOf,
   typed,
   type WorldPlan,
@@ -91,7 +92,7 @@ export function timesOf(draw: Draw) {
 
 /** A world for storms: each run has its own cluster, times, and mixture of faults. */
 export function rough(draw: Draw, { timeouts, logs = false, heals, sizes, ours, ...switches }: Rough): PlannedWorld {
-  const size = draw.pick(sizes ?? [1, 2, 3, 3, 3, 4, 4, 4, 5, 5, 5, 6, 7], 'servers');
+  const size = pickSize(draw, sizes ?? [1, 2, 3, 3, 3, 4, 4, 4, 5, 5, 5, 6, 7], 'servers');
   const numbered = (place: number) => `${place + 1}`;
   const names = draw.chance('odd ids') < 0.1 ? textsOf(draw, promises.ids, size, numbered) : undefined;
   const ids = Array.from(
@@ -120,13 +121,15 @@ export function rough(draw: Draw, { timeouts, logs = false, heals, sizes, ours, 
  * has a prefix of one such log.
  */
 function storedBy(draw: Draw, size: number, hasLogs: boolean): Setup[] {
-  const least = draw.pick([hasLogs ? 4 : 0, hasLogs ? 11 : 0, 8, promises.term.to - 2], 'term');
+  const drawn = draw.pick([hasLogs ? 4 : 0, hasLogs ? 11 : 0, 8, promises.term.to - 2], 'term');
+  const least = drawn > 11 ? draw.unusual('first term', drawn, 4) : drawn;
   const spread = draw.pick([0, 0, 2], 'terms differ');
   const leaders: number[][] = [[]];
   for (let term = least - 3; hasLogs && term <= least; term++) {
-    const earlier = draw.pick(leaders, 'follows', term);
-    const kept = earlier.slice(0, within(draw, { from: 0, to: earlier.length }, 'keeps', term));
-    const added = Array.from({ length: draw.integer(1, 7, 'adds', term) }, () => term);
+    const key = term - least + drawn; // the same logs, whatever the first term
+    const earlier = draw.pick(leaders, 'follows', key);
+    const kept = earlier.slice(0, within(draw, { from: 0, to: earlier.length }, 'keeps', key));
+    const added = Array.from({ length: draw.integer(1, 7, 'adds', key) }, () => term);
     leaders.push([...kept, ...added].slice(0, promises.entries.to));
   }
   return Array.from({ length: size }, (_, place) => {
