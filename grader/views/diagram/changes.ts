@@ -28,6 +28,12 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
   for (let most = isDetailed ? CHANGES_MIN : 1; most <= CHANGES_MAX; most++) {
     if (!isDetailed && most <= listed.length) wordings.push(wording(most, newValueText));
     wordings.push(wording(most, wholeText));
+    // Which other fields changed says more than the old values do.
+    const others = [...new Set(listed.slice(most).map(fieldName))];
+    if (others.length > 0)
+      wordings.push(
+        `${wording(most, isDetailed ? wholeText : newValueText).slice(0, -1)}also ${someOf(others, CHANGES_MAX)}`,
+      );
   }
   return [{ topic: 'changes', wordings }];
 }
@@ -39,6 +45,16 @@ function withoutSameParent(text: string, place: number, texts: readonly string[]
   const parentOf = (change = '') => /^\S+(?=\.\w+ )/.exec(change)?.[0] ?? '';
   return parentOf(text) === parentOf(texts[place - 1]) ? text.slice(parentOf(text).length) : text;
 }
+
+/** The last name in its path that is not a key: `next` for `peers[0].next`, and `votes` for `votes["s1"]`. */
+const fieldName = ({ text = '' }: FieldChange): string =>
+  harmless(
+    text
+      .replace(/\[.*?\]/g, '')
+      .split(' ')[0]
+      ?.split('.')
+      .at(-1) ?? '',
+  );
 
 const wholeText = ({ text = '' }: FieldChange): string => text;
 

@@ -168,13 +168,16 @@ function timerWordings({ effects }: Group, event: HandlerEvent, context: RowCont
   // Setting a timer again replaces it.
   const timers = [...new Map(effects.filter((it) => it.kind === 'set-timer').map((it) => [it.name, it])).values()];
   const list = (write: (timer: (typeof timers)[number]) => string) => someOf(timers.map(write), groupsMax.usual);
-  const whole = `sets timer ${list(({ name, ms }) => `${idText(name)} for ${Number(ms.toFixed(ms < 100 || isCited(event, context) ? 3 : 0))}${glue}ms`)}`;
+  const rounded = (ms: number) => Number(ms.toFixed(ms < 100 || isCited(event, context) ? 3 : 0));
+  const whole = `sets timer ${list(({ name, ms }) => `${idText(name)} for ${rounded(ms)}${glue}ms`)}`;
   const isRoutine = timers.every(({ name, ms }) => {
     const before = context.past.durationOf(event.node, name);
     return before !== undefined && ms < 2 * before && before < 2 * ms;
   });
   if (!isRoutine || isCited(event, context)) return [whole];
   const names = list(({ name }) => idText(name));
+  // An id such as "w3" would not read as a timer.
+  if (/\d/.test(names)) return [`sets timer ${names}`, whole];
   return [`sets ${names}`, `sets timer ${names}`, whole];
 }
 
@@ -192,11 +195,13 @@ function storeWordings({ effects }: Group, store: Store): Wordings {
       const fields = news.map(([path, part]) => `${path.slice(1)}=${brief(part, width)}`);
       return `${needsKey ? `${idText(key)}: ` : ''}${someOf(fields, most)}`;
     });
+    // After the fields of a record, another key would look like one more field.
+    if (texts.length <= groupsMax.usual && [...written.values()].some(isRecord)) return `stores ${texts.join(' and ')}`;
     return `stores ${someOf(texts, groupsMax.usual)}`;
   };
   const whole = [...written].map(([key, value]) => `${idText(key)}=${recordText(value, widths.usual)}`);
   return [
-    wording(widths.narrow, 3, !hasOneKey),
+    wording(widths.narrow, 4, !hasOneKey),
     wording(widths.usual, 8, true),
     `stores ${someOf(whole, groupsMax.usual)}`,
   ];
@@ -307,7 +312,7 @@ function targets(sends: readonly Flight[], isTraced: boolean, { node }: HandlerE
     const some = sends.filter((send) => fate(send) === words);
     const receivers = new Set(some.map(({ to }) => to));
     const isAll = receivers.size > 3 && context.nodes.every((it) => receivers.has(it) === (it !== node));
-    return (isAll ? 'all others' : nodeList([...new Set(some.map(receiver))])) + words.replaceAll(' ', glue);
+    return (isAll ? `all${glue}others` : nodeList([...new Set(some.map(receiver))])) + words.replaceAll(' ', glue);
   });
   return lists.join(`, →${glue}`);
 }

@@ -146,7 +146,7 @@ function gather(events: readonly TraceEvent[], kept: ReadonlySet<number>): Shown
   let left: TraceEvent[] = [];
   const flush = () => {
     const [only] = left;
-    // "… 1 event not shown …" would take as much space as the event itself.
+    // Leaving out a single event saves too little to be worth a gap.
     if (left.length === 1 && only !== undefined) shown.push(only);
     else if (left.length > 1) shown.push({ kind: 'hidden', events: left });
     left = [];

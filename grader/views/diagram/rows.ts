@@ -109,7 +109,9 @@ function contents(
   if (context.verbose) return [recordText(value, widths.verbose)];
   const whole = [recordText(value, widths.usual), recordText(value, widths.wide)];
   if (isCited(event, context)) return whole;
-  return [recordText(value, widths.narrow, matters), recordText(value, widths.narrow), ...whole];
+  const least = recordText(value, widths.narrow, matters);
+  const isBare = least === typeOf(value) && fieldsOf(value).length > 0;
+  return [isBare ? `${least}(…)` : least, recordText(value, widths.narrow), ...whole];
 }
 
 type Arrival = Pick<Extract<TraceEvent, { kind: 'lost' }>, 'n' | 'from' | 'node' | 'sent' | 'message'>;

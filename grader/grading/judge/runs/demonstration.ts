@@ -78,5 +78,5 @@ function changeIn({ n, node, status: after }: HandlerEvent, events: readonly Tra
   const changed = Object.entries(after ?? {}).filter(
     ([name, value]) => JSON.stringify(value) !== JSON.stringify(before.get(name)),
   );
-  return changed.map(([name, value]) => ({ path: [name], value: short(value), text: `${name} to ${short(value)}` }));
+  return changed.map(([name, value]) => ({ path: [name], value: short(value), text: `${name} → ${short(value)}` }));
 }

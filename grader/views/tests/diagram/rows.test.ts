@@ -96,6 +96,18 @@ test('the field that the violation names is the first change', () => {
   );
 });
 
+test('changes that do not fit are at least named', () => {
+  const value = `"${'x'.repeat(20)}"`;
+  const changes = ['one', 'two', 'three', 'four', 'five'].map((it) => ({
+    path: [it],
+    value,
+    text: `${it} 0 → ${value}`,
+  }));
+  const lines = texts([handler(0, [], { changes })]);
+  expect(lines).toHaveLength(2);
+  expect(lines.join(' ')).toMatch(/changes one → .* also .*four, five$/);
+});
+
 test('a crash inside a handler is drawn even if its own event is not', () => {
   const crash = { n: 1, at: 0, kind: 'crash', node: 'a', inHandler: true } as const;
   expect(texts(only([handler(0, [], { cut: { lost: 2 } }), crash], new Set([0])))).toContain(
