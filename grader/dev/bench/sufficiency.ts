@@ -1,6 +1,6 @@
 /** How often the diagram of a safety failure has all the events that it takes (`support/sufficiency.ts`). */
 import { labFolders, loadVariants, median } from '#grading';
-import { keyEvents } from '#views';
+import { drawnEvents } from '#views';
 import { failureOfVariant } from '../support/sufficiency.ts';
 import type { Benchmark } from './timing.ts';
 
@@ -13,8 +13,8 @@ interface Measured {
   readonly isSufficient: boolean;
 }
 
-export const sufficiency = (every: number): Benchmark => ({
-  what: `the drawn events of the safety failures of ${every === 1 ? 'all variants' : `every ${every}th variant`}`,
+export const sufficiency = (every = 1): Benchmark => ({
+  what: `the drawn events of the safety failures of ${every === 1 ? 'all variants' : `one in ${every} variants`}`,
   async run(say) {
     const all: Measured[] = [];
     for (const lab of labFolders()) {
@@ -35,7 +35,7 @@ async function measure(lab: string, every: number): Promise<Measured[]> {
   for (const variant of loadVariants(lab).variants.filter((_, place) => place % every === 0)) {
     const failure = await failureOfVariant(lab, variant, cache);
     if (!failure?.isSafety) continue;
-    const { numbers } = keyEvents(failure.counterexample);
+    const numbers = drawnEvents(failure.counterexample);
     measured.push({ id: variant.id, drawn: numbers.size, isSufficient: await failure.isSufficient(numbers) });
   }
   return measured;

@@ -2,6 +2,7 @@
 import { isFault } from '#engine';
 import type { Counterexample } from '#grading';
 import { excerpt } from './excerpt.ts';
+import { waitEvents } from './wait-events.ts';
 
 export type DrawnRun = Pick<Counterexample, 'events' | 'facts' | 'nodes' | 'played' | 'needed' | 'wait'> &
   Partial<Pick<Counterexample, 'because'>>;
@@ -15,6 +16,14 @@ export interface KeyEvents {
 /** The most events to draw if the failure needs every one of them, and otherwise. */
 const eventsMax = { needed: 80, others: 40 };
 
+/** The numbers of all the events that a report draws, in whichever form it has. */
+export function drawnEvents(run: DrawnRun): ReadonlySet<number> {
+  if (run.wait === undefined) return keyEvents(run).numbers;
+  const { history, round } = waitEvents(run, run.wait);
+  return new Set([...history, ...round]);
+}
+
+/** For a run in which something went wrong, as opposed to a wait. */
 export function keyEvents({ events, facts, played = [], needed }: DrawnRun): KeyEvents {
   const cited = facts.map(({ event }) => event);
   const candidates = events.filter((event) => {

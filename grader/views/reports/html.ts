@@ -4,7 +4,7 @@
  */
 
 import type { Counterexample, Failure, GradeReport, OpenedRun, PartResult, PropertyResult, Verdict } from '#grading';
-import { excerpt } from '../diagram/excerpt.ts';
+import { drawnEvents } from '../diagram/key-events.ts';
 import { waitEvents } from '../diagram/wait-events.ts';
 import { pictureSvg } from '../picture/svg.ts';
 import { escaped, pageOf, runPage, spaceTimeOf, svgOf } from '../viewer/index.ts';
@@ -58,7 +58,7 @@ export function renderCounterexamplePage(given: Counterexample, around: RunConte
   const rows = [
     row('Test', context.test),
     ...explanation,
-    ...waitRows(counterexample),
+    ...keyEventRows(counterexample),
     row('Run', context.run),
     row(
       'End',
@@ -72,15 +72,16 @@ export function renderCounterexamplePage(given: Counterexample, around: RunConte
   return runPage(context.title, `<dl>${rows.join('')}</dl>${drawing}`, { ...counterexample, marks });
 }
 
-/** A button for each event that a terminal would draw, and the final state. */
-function waitRows(counterexample: Counterexample): string[] {
-  const { wait } = counterexample;
-  if (wait === undefined) return [];
+function buttonsRow(term: string, numbers: Iterable<number>): string {
+  const buttons = [...numbers].sort((a, b) => a - b).map((n) => eventButton(n, `#${n}`));
+  return buttons.length === 0 ? '' : `<dt>${term}</dt><dd>${buttons.join(' ')}</dd>\n`;
+}
+
+/** A button for each event that a terminal would draw, and the final state of a wait. */
+function keyEventRows(counterexample: Counterexample): string[] {
+  const { wait, needed } = counterexample;
+  if (wait === undefined) return needed === undefined ? [] : [buttonsRow('Key events', drawnEvents(counterexample))];
   const { history, round } = waitEvents(counterexample, wait);
-  const buttonsRow = (term: string, numbers: ReadonlySet<number>) => {
-    const buttons = [...numbers].sort((a, b) => a - b).map((n) => eventButton(n, `#${n}`));
-    return buttons.length === 0 ? '' : `<dt>${term}</dt><dd>${buttons.join(' ')}</dd>\n`;
-  };
   const end = endRows(counterexample, wait).map(({ term, sentences }) => escaped(`${term}: ${sentences.join(' ')}`));
   return [
     buttonsRow('Key events', history),
@@ -95,26 +96,17 @@ export function renderOpenedRunPage(given: OpenedRun, around: Pick<RunContext, '
   return runPage(title, `<dl>${row('Result', run.ending)}${row('Rerun', again)}</dl>`, { ...run, marks: [] });
 }
 
-/** How many events fit on a slide. */
-const FIGURE_ROWS = 16;
-
 /**
- * HTML without a script: an excerpt of the run, its drawing, and its last picture of state. Each figure has its width
+ * HTML without a script: the `kept` events, the drawing, and the last picture of state. Each figure has its width
  * in pixels in the CSS variable `--width`. The counterexample must have events.
  */
-export function counterexampleFigures(given: Counterexample, rows = FIGURE_ROWS): string {
+export function counterexampleFigures(given: Counterexample, kept = drawnEvents(given)): string {
   const counterexample = shown(given, true);
   const { nodes, events, facts, pictures, wait } = counterexample;
   const figure = (svg: string, caption: string) =>
     `<figure tabindex="0" style="--width:${/ width="([\d.]+)"/.exec(svg)?.[1]}">${svg}` +
     `<figcaption>${caption}</figcaption></figure>`;
-  const refs = facts.map(({ ref }) => ref);
   const waiting = wait && waitEvents(counterexample, wait);
-  const kept = new Set(
-    waiting
-      ? [...waiting.history, ...waiting.round]
-      : excerpt(events, refs, rows).flatMap((it) => (it.kind === 'hidden' ? [] : it.n)),
-  );
   const marks = [...new Set(facts.map(({ event }) => event))];
   const run = spaceTimeOf({ nodes, events, marks, shown: kept.size < events.length ? kept : undefined });
   const alt = `Space-time diagram. ${run.rows.map(({ lines }) => lines.join(', ')).join('. ')}.`;
@@ -233,7 +225,7 @@ function experimentsHtml({ tests }: GradeReport): string {
   const runs = tests.flatMap(({ title, demonstration: run }) => {
     if (run === undefined) return [];
     const text = escaped(run ? `${run.because} ${run.cause ?? ''}` : NOT_SHOWN);
-    const figures = run ? counterexampleFigures(run, run.events.length) : '';
+    const figures = run ? counterexampleFigures(run, new Set(run.events.map(({ n }) => n))) : '';
     return `<details><summary>${escaped(title)}</summary><p>${text}</p>${figures}</details>\n`;
   });
   const tables = tests.flatMap(({ table }) => {
