@@ -51,8 +51,9 @@ export async function feedbackOf(lab: Manifest, result: Addressee, report: Grade
   const transcripts = report.failures.flatMap(({ counterexample }) => counterexample?.transcript ?? []);
   if (transcripts.length > 0)
     remarks.push(
-      'feedback.html has a counterexample for each failure, or the command that opens it. To replay one, copy the folder ' +
-        `${RUNS}/ into your copy of the course. With --live, the replay uses your current program.`,
+      'feedback.html has a counterexample for each failure, or the command that opens it. ' +
+        `To replay one, copy the folder ${RUNS}/ into your copy of the course. ` +
+        'With --live, the replay uses your current program.',
     );
   const { page, runs } = await renderHtml(
     report,

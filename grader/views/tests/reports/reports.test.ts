@@ -274,7 +274,7 @@ describe('as JSON', () => {
     );
   });
 
-  test('a shortened run keeps the events that are cited or needed, then the last ones, and the name of its file', () => {
+  test('a shortened run keeps the cited and needed events, then the last ones, and the name of its file', () => {
     const { events, transcript } = shortened(inflated('x'.repeat(250), 50), 1000).failures[0]!.counterexample!;
     expect(events.map(({ n }) => n)).toEqual([1, 7, 49]);
     expect(transcript).toEqual({ name: 'run.lockstep', base64: '' });

@@ -130,7 +130,7 @@ describe('platforms', () => {
       score: 0,
       max_score: 20,
       status: 'failed',
-      output: expect.stringContaining('── request ──►●'),
+      output: expect.stringContaining('├─►●  request(time=1) ← p1'),
     });
     expect(gradescopeResults(open).output).toMatch(/Not established: \d+ of the missing points/);
   });
