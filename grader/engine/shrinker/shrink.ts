@@ -93,16 +93,18 @@ export function shrink({ planOf, trial, scripted, isFixed }: Shrinkable, replay:
  */
 function substitute(shrinker: Shrinker): void {
   const values = () => simplify.ordinaryValues(shrinker.trial);
-  shrinker.leaveOut(values);
-  for (const sizes of simplify.smallerSizes(shrinker.trial)) {
-    // The smaller world may use values that the larger one did not.
-    if (shrinker.either(sizes)) shrinker.either([values()]);
-  }
+  shrinker.either([values()]);
+  const { trial } = shrinker;
+  for (const sizes of simplify.smallerSizes(trial)) shrinker.either(sizes);
+  // Finding out which values are needed takes many replays, and those are cheaper in a smaller world.
+  shrinker.leaveOut(values, { hasTriedAll: shrinker.trial === trial });
 }
 
 interface LeavingOut {
   /** Accept a run only if it has fewer events: delaying a message does not in itself simplify a run. */
   readonly fewer?: boolean;
+  /** Leaving out everything has just been tried, so start with halves. */
+  readonly hasTriedAll?: boolean;
   /** Other ways to leave a chunk out, tried after the direct one. */
   readonly also?: (choices: Choices, chunk: readonly Choice[]) => readonly Choices[];
 }
@@ -141,7 +143,8 @@ class Shrinker {
    */
   leaveOut(list: () => readonly Choice[], how: LeavingOut = {}): boolean {
     let progress = false;
-    for (let size = this.open(list()).length; size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
+    const largest = Math.ceil(this.open(list()).length / (how.hasTriedAll ? 2 : 1));
+    for (let size = largest; size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
       let rest = this.open(list());
       while (rest.length > 0 && this.left > 0) {
         const chunks = chunked(rest, size).slice(0, BATCH);

@@ -7,9 +7,9 @@ import type { TraceEvent, UnusualValue } from '#engine';
 const NAMED_MAX = 3;
 const CHARACTERS_MAX = 24;
 
-/** The sentence for `Counterexample.diagnosis`. */
+/** The sentence for `Counterexample.diagnosis`. Of many values, it names those that the test came to last. */
 export function diagnosisOf(values: readonly UnusualValue[]): string {
-  const names = values.slice(0, NAMED_MAX).map(({ what, value }) => `the ${what} ${literalOf(value)}`);
+  const names = values.slice(-NAMED_MAX).map(({ what, value }) => `the ${what} ${literalOf(value)}`);
   if (values.length > NAMED_MAX) names.push(`${values.length - NAMED_MAX} more`);
   const last = names.pop();
   return names.length === 0

@@ -49,7 +49,7 @@ test.each<[string, Handler[], boolean]>([
 });
 
 test('a diagnosis stays short', () => {
-  expect(diagnosisOf(['k'.repeat(500), '\0', 7, 8, 9].map((value) => ({ what: 'key', value })))).toBe(
+  expect(diagnosisOf([5, 6, 'k'.repeat(500), '\0', 7].map((value) => ({ what: 'key', value })))).toBe(
     `This failure goes away with ordinary values in place of the key "${'k'.repeat(24)}..." (500 characters), ` +
       'the key "\\u0000", the key 7 and 2 more.',
   );
