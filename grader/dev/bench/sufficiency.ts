@@ -1,4 +1,4 @@
-/** How often the diagram of a safety failure has all the events that it takes (`support/sufficiency.ts`). */
+/** How often the diagram of a safety failure has all the events that it needs (`support/sufficiency.ts`). */
 import { labFolders, loadVariants, median } from '#grading';
 import { drawnEvents } from '#views';
 import { failureOfVariant } from '../support/sufficiency.ts';

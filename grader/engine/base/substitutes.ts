@@ -31,7 +31,7 @@ export type Offer = { readonly identity: string } & (
 
 export const noSubstitutes: Substitutes = { unusual: (_, value) => value, reducible: (_, size) => size };
 
-/** `onOffer` may hear of the same value many times. */
+/** `onOffer` may be called many times for the same value. */
 export function substitutesOf(
   choices: readonly { readonly identity: string; readonly deviation: Json }[],
   onOffer?: (offer: Offer) => void,

@@ -24,8 +24,8 @@ export interface NeededSearch {
 }
 
 /**
- * The numbers of events that still fail alike, in order. Unless the budget ran out, no single one can be left out.
- * Undefined if a replay of all the events does not fail alike.
+ * The numbers of events that reproduce the failure, in order. Unless the budget ran out, no single one can be left out.
+ * Undefined if a replay of all the events does not reproduce it.
  */
 export function neededEvents({ events, isFixed, replay, budget }: NeededSearch): number[] | undefined {
   let kept = events;

@@ -224,7 +224,7 @@ export class PartialReplay {
     return false;
   }
 
-  /** This time's version of the message that a recorded event received; undefined if it was not sent. */
+  /** The replay's version of the message that a recorded event received; undefined if it was not sent. */
   private messageOf({ node: to, cause }: HandlerEvent) {
     if (cause.kind !== 'deliver') return undefined;
     const { message, sent } = cause;

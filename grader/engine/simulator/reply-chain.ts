@@ -11,7 +11,7 @@ export interface ReplyChain {
   readonly length: number;
   /** The delivery at which the length was last a power of two. */
   readonly remembered: string | undefined;
-  /** How often a remembered delivery has come again. */
+  /** How many times a remembered delivery has recurred. */
   readonly repeats: number;
 }
 

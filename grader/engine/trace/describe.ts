@@ -176,7 +176,9 @@ function describeWrite(op: WriteOp, max: number): string {
 /** `crashes after 2 of 4 effects`. */
 export function describeCut(event: HandlerEvent): string {
   const done = event.effects.length;
-  return `crashes after ${done} of ${count(done + (event.cut?.lost ?? 0), 'effect')}`;
+  const lost = event.cut?.lost ?? 0;
+  if (done === 0) return 'crashes before any effect';
+  return lost === 0 ? 'crashes after the last effect' : `crashes after ${done} of ${done + lost} effects`;
 }
 
 export function describeNodeError(nodeError: NodeError): string {

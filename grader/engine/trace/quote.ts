@@ -6,7 +6,7 @@ import { harmless, shortenMiddle } from './text.ts';
 /** In columns, without the quotes. */
 const STRING_MAX = 24;
 const VALUE_MAX = 48;
-/** From this length on, so much is left out that the length is worth telling. */
+/** From this length on, so much is left out that the length is worth stating. */
 const LONG = 100;
 
 /** An id, a key or a name: `t1` as it is, but `"rent of May"` and `"9"` in quotes. */

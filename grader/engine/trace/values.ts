@@ -64,12 +64,13 @@ function inEntries(before: Composite, after: Composite, parent: readonly string[
     const was = old.get(key);
     old.delete(key);
     if (was === undefined) {
-      const text = `${isSet ? `${name} gains` : `${nameOf(key)} =`} ${valueText(value, BRIEF)}`;
+      const added = valueText(value, BRIEF);
+      const text = isSet ? `${name} (adds ${added})` : `${nameOf(key)} = ${added}`;
       changes.push({ path: [...parent, key], value, text });
     } else if (!isEqual(was, value)) changes.push(...inValue(was, value, [...parent, key], nameOf(key)));
   }
   for (const [key, was] of old) {
-    const text = isSet ? `${name} loses ${valueText(was, BRIEF)}` : `${nameOf(key)} removed`;
+    const text = isSet ? `${name} (removes ${valueText(was, BRIEF)})` : `${nameOf(key)} (removed)`;
     changes.push({ path: [...parent, key], text });
   }
   return changes;

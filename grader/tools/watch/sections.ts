@@ -20,6 +20,7 @@ import {
   topicLines,
   undrawnLines,
   warningSection,
+  whereCommand,
 } from '#views';
 import type { Graded, View } from './events.ts';
 import { hintsFor, isStale, reportOf, resetChoices, topicOf, type WatchState } from './state.ts';
@@ -41,9 +42,21 @@ export function newsOf(state: WatchState, style: Style): string[][] {
     milestone ? milestoneLines(milestone, style, { start, play }) : [],
     notice ? say('', notice.text).map(style.ink.yellow) : [],
     hint
-      ? say(`Hint ${hint.level} of ${hints.length}  `, (hints[hint.level - 1] ?? '') + scope).map(style.ink.cyan)
+      ? [
+          ...say(`Hint ${hint.level} of ${hints.length}  `, (hints[hint.level - 1] ?? '') + scope).map(style.ink.cyan),
+          ...whereLines(state, style),
+        ]
       : [],
   ];
+}
+
+/** Offers `hint --where` for the failure that is shown. */
+function whereLines(state: WatchState, { ink, width }: Style): string[] {
+  const topic = topicOf(state);
+  if (topic?.kind !== 'failure') return [];
+  const isRule = state.lab.parts.some(({ points }) => Object.hasOwn(points, topic.id));
+  const command = whereCommand(state.lab.id, isRule ? topic.id : topic.part.id, 'handed in');
+  return hang('Where to look: ', command, width).map(ink.dim);
 }
 
 /** Renders the topic, of which `room` lines are visible at first. A stale topic is grey. */

@@ -63,7 +63,7 @@ function newValueText({ text = '', value }: FieldChange): string {
   const [, path, rest = ''] = /^((?:"[^"]*"|[^\s"])+) (.*)$/.exec(text) ?? [];
   if (path === undefined) return text;
   const name = path.replace(/^(\w+\.)+(?=\w+[.[])/, '');
-  if (value === undefined || rest.startsWith('gains ')) return `${name} ${rest}`;
+  if (value === undefined || rest.startsWith('(adds ')) return `${name} ${rest}`;
   const now = valueText(value, widths.narrow);
   return `${name} → ${now.includes('…') ? valueText(value, 0) : now}`;
 }

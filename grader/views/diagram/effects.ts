@@ -1,5 +1,5 @@
 /**
- * The phrases for what a handler did and printed, in program order. A run of like effects becomes one phrase. Even the
+ * The phrases for what a handler did and printed, in program order. Similar effects merge into one phrase. Even the
  * shortest wording names each send, store and timer, so a reader can tell when one is missing.
  */
 import type { Json } from '#contract';
@@ -51,7 +51,7 @@ interface Group {
 /** The groups of an event beyond this number are only counted, unless they have a mark or a fault. */
 const groupsMax = { usual: 12, verbose: 200 };
 const NOTES_MAX = 6;
-/** Up to this many like effects are written out one by one, if there is space. */
+/** Up to this many similar effects are written out one by one, if there is space. */
 const UNFOLDED_MAX = 3;
 
 export function effectPhrases(event: HandlerEvent, context: RowContext): Phrase[] {
@@ -294,7 +294,7 @@ function sendPhrase(group: Group, event: HandlerEvent, context: RowContext): Phr
 type Flight = Send & { readonly landings: readonly Landing[] };
 
 /**
- * `p2, p3, → p4 (dropped)`: the receivers, by what the network did. `isTraced` adds the drawn events in which the
+ * `p2, p3 and → p4 (dropped)`: the receivers, by what the network did. `isTraced` adds the drawn events in which the
  * copies arrive.
  */
 function targets(sends: readonly Flight[], isTraced: boolean, { node }: HandlerEvent, context: RowContext): string {
@@ -314,5 +314,5 @@ function targets(sends: readonly Flight[], isTraced: boolean, { node }: HandlerE
     const isAll = receivers.size > 3 && context.nodes.every((it) => receivers.has(it) === (it !== node));
     return (isAll ? `all${glue}others` : nodeList([...new Set(some.map(receiver))])) + words.replaceAll(' ', glue);
   });
-  return lists.join(`, →${glue}`);
+  return lists.join(` and${glue}→${glue}`);
 }

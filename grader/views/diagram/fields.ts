@@ -32,7 +32,7 @@ export function brief(value: Json, width: number): string {
   // A little more space is better than a value that says nothing.
   if (!whole.includes('…') && widthOf(whole) <= 1.6 * width) return whole;
   const isNarrow = width <= widths.narrow;
-  // So little of a record of lists or records would say nothing.
+  // Such a short excerpt of a nested record would say nothing.
   if (isNarrow && isRecord(value) && !Object.values(value).some((it) => it !== null && isScalar(it))) return '{…}';
   if (!Array.isArray(value) || value.length < 2) return short(value, width);
   const length = `${value.length}${glue}items`;

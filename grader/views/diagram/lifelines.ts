@@ -27,7 +27,7 @@ export interface Layout {
   readonly markWidth: number;
   readonly numberWidth: number;
   readonly timeWidth: number;
-  /** Of the times, in ms. */
+  /** For the times, which are in ms. */
   readonly decimals: number;
   readonly textWidth: number;
 }

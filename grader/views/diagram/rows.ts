@@ -159,7 +159,7 @@ function worldWords(event: Exclude<WorldEvent, { kind: 'lost' }>, context: RowCo
     case 'crash': {
       const handler = context.flights.cutBy(event.n);
       const lost = lostWords(context.flights.lostBy(event.n));
-      if (handler !== undefined) return `${describeCut(handler)} of #${handler.n}${lost}`;
+      if (handler !== undefined) return `${describeCut(handler)} in #${handler.n}${lost}`;
       return (event.inHandler ? 'crashes inside a handler' : 'crashes') + lost;
     }
     case 'pause':

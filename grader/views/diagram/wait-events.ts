@@ -40,7 +40,7 @@ const eventsMax = {
   chosen: 28,
   /** How many unusual steps are drawn in detail. */
   rarest: 2,
-  /** These come on top. */
+  /** These do not count towards the limits above. */
   faults: 40,
   printing: 8,
   /** If shrinking has left so few dropped or duplicated messages, each of them probably matters. */

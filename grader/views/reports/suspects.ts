@@ -40,7 +40,7 @@ export function suspectLines(report: GradeReport, failure: Failure, ranking: Ran
       `  ${place + 1}. ${style.ink.bold(harmless(it.function.name))}  ${pathOf(report, it, style)}`,
       ...(runs.passing === 0
         ? []
-        : hang('     ', `${counts} get there.`, style.width).map((line) => style.ink.dim(line))),
+        : hang('     ', `${counts} reach this line.`, style.width).map((line) => style.ink.dim(line))),
     ];
   });
   const caveat =
@@ -51,20 +51,20 @@ export function suspectLines(report: GradeReport, failure: Failure, ranking: Ran
 
 function basisOf({ runs, suspects }: Ranking): string {
   if (runs.passing === 0)
-    return 'None of the runs that were tried passes, so there is nothing to compare. This code ran before the failure:';
+    return 'None of the sampled runs passes, so there is nothing to compare. This code ran before the failure:';
   const tied = suspects.filter(({ score }) => score === suspects[0]?.score).length;
   if (tied > SHOWN)
-    return `The runs cannot tell ${plural(tied, 'function')} apart. The failing run gets to these last:`;
+    return `The runs cannot tell ${plural(tied, 'function')} apart. The failing run reaches these last:`;
   if (suspects[0]?.passing === runs.passing)
     return 'The runs that pass execute the same code, so nothing stands out. This code ran before the failure:';
-  return 'This code is the most typical of the runs that fail in this way:';
+  return 'This code is most closely associated with the failure:';
 }
 
 /** `what`: "part B" or a rule's id; undefined for the whole lab. `other`: the command for another failure, if any. */
 export function noFailureLines(report: GradeReport, what: string | undefined, other: string | undefined, style: Style) {
   const kind = report.seeds.kind === 'quick' ? 'quick' : 'full';
   const lines = paragraph(
-    `A ${kind} run finds no failure${what ? ` of ${what}` : ''}, so there is nothing to point at.`,
+    `A ${kind} run finds no failure${what ? ` of ${what}` : ''}, so there is nothing to look for.`,
     style,
   );
   if (other !== undefined) lines.push(`Something else needs work: ${style.ink.cyan(other)}`);

@@ -128,7 +128,7 @@ function timerWords(node: NodeId, handlers: readonly HandlerEvent[], wait: Wait)
   const timers = timersAt(node, wait).map((timer) => {
     const due = wait.endMicros === null ? '' : ` in ${duration(Math.max(0, timer.dueMicros - wait.endMicros))}`;
     const times = timesPutOff(timer.name, handlers);
-    return `${word(timer.name)}${due}${times > 2 ? ` (put off ${times} times)` : ''}`;
+    return `${word(timer.name)}${due}${times > 2 ? ` (postponed ${times} times)` : ''}`;
   });
   return timers.length === 0 ? 'No timer.' : `${timers.length === 1 ? 'Timer' : 'Timers'} ${listed(timers)}.`;
 }

@@ -52,7 +52,7 @@ export function blameParts(
   return smallest;
 }
 
-/** Tells of one conflict between two operations and of one part that nobody wrote, and lists the other parts. */
+/** Describes one conflict between two operations and one part that nobody wrote, and lists the other parts. */
 function combine(conflicts: readonly Illegal[]): Illegal | undefined {
   const ofTwo = conflicts.find(({ first, second }) => first !== second);
   const unwritten = conflicts.find(({ first, second }) => first === second);

@@ -133,7 +133,7 @@ describe('disks', () => {
       },
       [
         'puts 0/0 = a; puts 1/0 = a',
-        'crashes after 0 of 1 effect',
+        'crashes before any effect',
         'd1 crashes inside the previous handler',
         'd1: the put of 0/0 is torn: bad',
         'd1 restarts (boot 2)',
@@ -223,7 +223,7 @@ describe('disks', () => {
         faults: [{ kind: 'crash', node: 'd1', at: 5, u: 0 }],
         choices: [{ identity: 'torn d1', deviation: 'old' }],
       },
-      ['crashes after 0 of 1 effect', 'd1 crashes inside the previous handler'],
+      ['crashes before any effect', 'd1 crashes inside the previous handler'],
     ],
     [
       'a page that does not exist',

@@ -60,7 +60,7 @@ const events: PerKind<TraceEvent> = {
     // Notes do not count as effects, because they are not crash points.
     [
       { ...started, notes: [{ text: 'so\nfar', at: { file: 'a.ts', line: 3 }, after: 0 }], cut: { lost: 1 } },
-      'p2 starts; a.ts:3 prints: so\\nfar; crashes after 0 of 1 effect',
+      'p2 starts; a.ts:3 prints: so\\nfar; crashes before any effect',
     ],
     [{ ...started, status: { time: 4, holding: true } }, 'p2 starts; status time=4, holding=true'],
     [

@@ -80,7 +80,7 @@ const ids = ['s1', 's2', 's3', 's4'];
 test.each<[unknown, unknown, string]>([
   [1, '1', 'x 1 → "1"'],
   [new Set(), new Set('s1'), 'x Set{} → Set{"s", "1"}'],
-  [new Set(ids), new Set([...ids.slice(1), 's5']), 'x gains "s5", x loses "s1"'],
+  [new Set(ids), new Set([...ids.slice(1), 's5']), 'x (adds "s5"), x (removes "s1")'],
   [ids, [...ids, 's5'], 'x[4] = "s5"'],
   [new Map([['s1', { next: 1, match: 0 }]]), new Map([['s1', { next: 2, match: 0 }]]), 'x["s1"].next 1 → 2'],
   [new Map([['s1', ids]]), new Map([['s1', [...ids]]]), ''],

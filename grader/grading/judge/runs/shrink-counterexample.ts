@@ -99,7 +99,7 @@ function isFixed(test: WorldTest, ending: Ending): boolean {
   return property === null || (test.kind === 'scenario' && property.kind === 'eventually');
 }
 
-/** Returns undefined if the run is not one to shrink. */
+/** Returns undefined if the run should not be shrunk. */
 function shrunk(
   job: Shrinking,
   run: Run,

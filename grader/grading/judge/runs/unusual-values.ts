@@ -1,6 +1,6 @@
 /**
  * Compares a failing run with the same run on ordinary values. A substitute may also change what the test does, for
- * example if it is the key of a draw. That such a run passes says nothing about the value.
+ * example if it is the key of a draw. If such a run passes, that says nothing about the value.
  */
 import type { TraceEvent, UnusualValue } from '#engine';
 

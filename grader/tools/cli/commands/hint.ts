@@ -32,7 +32,9 @@ export async function hint(args: HintArguments, context: Context): Promise<ExitC
     return hintWhere(lab, subjectOf(args.about, lab), args.source, context);
   }
   if (args.source.kind !== 'handed-in')
-    throw new UsageError('The written hints are the same for every program. To look into this one, add --where.');
+    throw new UsageError(
+      'The written hints are the same for every program. To find out where to look in this one, ' + 'add --where.',
+    );
   const style = styleOf(terminal);
   const logbook = readLogbook(known.root);
   if (args.about === undefined) {

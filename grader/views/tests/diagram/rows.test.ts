@@ -111,7 +111,7 @@ test('changes that do not fit are at least named', () => {
 test('a crash inside a handler is drawn even if its own event is not', () => {
   const crash = { n: 1, at: 0, kind: 'crash', node: 'a', inHandler: true } as const;
   expect(texts(only([handler(0, [], { cut: { lost: 2 } }), crash], new Set([0])))).toContain(
-    'crashes after 0 of 2 effects',
+    'crashes before any effect',
   );
 });
 

@@ -79,8 +79,8 @@ test('the boot of a stuck node that never set a timer is drawn', () => {
 test('the event that forgets the request is drawn in detail', () => {
   const run = new Run();
   const since = run.ask('a', 'go', [], { changes: [{ path: ['open', '1'], value: 'true', text: 'open[1] = true' }] });
-  run.ask('a', 'other', [], { changes: [{ path: ['open', '2'], text: 'open[2] removed' }] });
-  const forgets = run.ask('a', 'other', [], { changes: [{ path: ['open', '1'], text: 'open[1] removed' }] });
+  run.ask('a', 'other', [], { changes: [{ path: ['open', '2'], text: 'open[2] (removed)' }] });
+  const forgets = run.ask('a', 'other', [], { changes: [{ path: ['open', '1'], text: 'open[1] (removed)' }] });
   expect([...waitEvents(drawn(run), { ...waiting, since }).detailed]).toEqual([forgets]);
 });
 
@@ -118,7 +118,7 @@ test('the final state has the messages in flight, and the timers, last write and
   const wait = { ...waiting, endMicros: 1000, timers: [{ node: 'a', name: 'retry', dueMicros: 5000 }], inFlight };
   expect(endRows(drawn(run), wait).map(({ term, sentences }) => `${term}: ${sentences.join(' ')}`)).toEqual([
     'Network: In flight: ping from b to a (#9).',
-    'a: Timer retry in 4 ms (put off 3 times). Fields after #8: open=3',
+    'a: Timer retry in 4 ms (postponed 3 times). Fields after #8: open=3',
     'b: No timer.',
     'c: Down since #4. Last write: #3 stores x = 1.',
   ]);

@@ -35,7 +35,7 @@ test('each function is listed once, at its line with the highest Ochiai score', 
     ['h', 4, 10],
     ['i', 1, 0],
   ]);
-  expect(text).toMatch(/most typical.* 1\. f +\S+a.ts:1 .* 2\. g .* 3\. h /);
+  expect(text).toMatch(/most closely associated.* 1\. f +\S+a.ts:1 .* 2\. g .* 3\. h /);
   expect(text).not.toContain('4. ');
 });
 

@@ -68,10 +68,10 @@ export const answerMatches = property<{ readonly server: NodeId; readonly open: 
     {
       saying: ['before receiving'],
       text:
-        'The output is made without an answer, or for the wrong question. Look up the question by the id in the ' +
-        'message.',
+        'The client reports an answer before it has one, or for the wrong question. Look up the question by the id ' +
+        'in the message.',
     },
-    'The ticket comes from another answer, or from a counter of the client’s own. Copy it from the message.',
+    'The ticket comes from another answer, or from the client’s own counter. Copy it from the message.',
   ],
   lecture: 'which-question-was-that',
   initial: (context) => ({ server: toldTo(context).server, open: {}, told: false }),

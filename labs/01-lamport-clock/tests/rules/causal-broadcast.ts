@@ -72,7 +72,7 @@ export const causalDelivery = property<Dependencies>({
   source: 'Birman, Schiper & Stephenson 1991; Schwarz & Mattern 1994',
   cause: [
     { saying: ['never broadcast'], text: 'The output names the wrong origin or id.' },
-    { saying: ['a second time'], text: 'A broadcast is not removed from the waiting ones when it is delivered.' },
+    { saying: ['a second time'], text: 'A broadcast stays in the queue after it is delivered.' },
     'A broadcast is delivered on arrival, or waits only for its sender’s own broadcasts. It must also wait for the ' +
       'other broadcasts that the sender had delivered.',
   ],
@@ -172,7 +172,7 @@ export const deliveredEverywhere = property<Owed>({
   source: 'Birman, Schiper & Stephenson 1991',
   cause: [
     { unless: ['message broadcast'], text: 'The broadcast is never sent to the other processes.' },
-    'The sender does not deliver its own broadcast, or the waiting ones are not rechecked after a delivery.',
+    'The sender does not deliver its own broadcast, or queued broadcasts are not rechecked after a delivery.',
     'A broadcast waits for something that never arrives, because a count is off by one or includes other events.',
   ],
   lecture: 'causal-delivery',

@@ -30,7 +30,7 @@ export const everyEventStamped = property<{ readonly nodes: readonly NodeId[]; r
   source: 'Lamport 1978, the partial ordering',
   cause: [
     { saying: ['sent nothing to'], text: 'onRequest does not send the message, or sends it to the wrong process.' },
-    'One kind of event has no call of this.output(…). Receiving a message is an event too.',
+    'this.output(…) is not called for one kind of event. Receiving a message is an event too.',
   ],
   lecture: 'happened-before',
   kind: 'eventually',
@@ -96,7 +96,7 @@ export const oneOutputPerEvent = property<Accounts>({
       text: 'Is the message stamped after the clock has advanced, with the same value that is output?',
     },
     { saying: ['The status of'], text: 'The status does not show the field that the stamps come from.' },
-    { saying: ['The output reports'], text: 'The output has the wrong kind or id, or is made in the wrong handler.' },
+    { saying: ['The output reports'], text: 'The output has the wrong kind or id, or comes from the wrong handler.' },
   ],
   lecture: 'happened-before',
   kind: 'always',

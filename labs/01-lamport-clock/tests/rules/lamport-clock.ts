@@ -30,8 +30,8 @@ export const clockCondition = property<ClockState>({
     {
       when: ['message event'],
       text:
-        'A receive event does not exceed both the clock’s last value and the message’s stamp. Take the larger of the ' +
-        'two and add one, even when they are equal.',
+        'The stamp of a receive event does not exceed both the clock’s last value and the message’s stamp. Take ' +
+        'the larger of the two and add one, even when they are equal.',
     },
     'The clock does not advance before each event is stamped.',
   ],

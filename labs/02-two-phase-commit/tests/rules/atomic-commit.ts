@@ -68,8 +68,8 @@ export const ac2NoReversal = property<Reversal>({
   source: `${book}, AC2`,
   cause: [
     { when: ['restart'], text: 'A restart forgets the decision, and presumes a different one.' },
-    'A message or a timer decides a transaction again, or a prepare that arrives after the decision is taken for a ' +
-      'new transaction.',
+    'A message or a timer decides a transaction again, or a prepare that arrives after the decision is mistaken ' +
+      'for a new transaction.',
   ],
   lecture: 'atomic-commitment',
   kind: 'always',

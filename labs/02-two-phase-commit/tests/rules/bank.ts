@@ -52,7 +52,7 @@ export const trueBalances = property<Ledger>({
       saying: ['and reports', 'no vote reported'],
       text:
         'A read must see the committed balance plus the earlier ops of its own transaction, and the coordinator ' +
-        'passes it on unchanged.',
+        'must pass the result on unchanged.',
     },
     'The work is applied at the vote rather than at the commit, or is not applied in full.',
     { when: ['duplicate decision'], text: 'A duplicate decision applies the work again.' },

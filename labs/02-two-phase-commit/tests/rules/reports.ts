@@ -42,7 +42,9 @@ const trueReports: Rule = {
       'a lock after the decision.',
     {
       when: ['restart'],
-      text: 'A restart does not rebuild these from the log, or reports a `read` that it no longer knows as {}.',
+      text:
+        'A restarted process does not rebuild its state from the log, or reports {} for a `read` that it has ' +
+        'forgotten.',
     },
   ],
   lecture: 'intentions-and-locks',
@@ -183,8 +185,8 @@ export const sameVoteAgain = property<Votes>({
     {
       saying: ['has its yes and is undecided'],
       text:
-        'The prepare is treated like a new one, so the transaction’s own locks, or a refusal since the vote, cause a ' +
-        'no.',
+        'The prepare is treated like a new one, so the transaction’s own locks, or a refusal since the vote, make ' +
+        'the participant vote no.',
     },
     'A prepare that arrives after the decision is still answered.',
   ],

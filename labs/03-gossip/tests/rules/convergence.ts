@@ -242,8 +242,8 @@ export const converges = ending({
       saying: ['has not started an exchange'],
       text: 'The timer is not set in onStart and again whenever it fires, or other events reset it.',
     },
-    'One direction of the exchange does not work, some site is never chosen, or the sum or the contents leave some ' +
-      'entries out.',
+    'One direction of the exchange does not work, some site is never chosen, or the checksum or the contents leave ' +
+      'some entries out.',
   ],
   lecture: 'anti-entropy',
 });

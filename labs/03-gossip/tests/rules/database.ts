@@ -143,7 +143,7 @@ export const stampsRise = property<Stamps>({
   cause: [
     { saying: ['names another site'], text: 'The stamp is copied from the old entry. Its site must be this.self.' },
     'The stamp is just `now()`, which need not be later than the stamp of the entry that it replaces.',
-    { when: ['restart'], text: 'A counter starts again after a crash.' },
+    { when: ['restart'], text: 'A crash resets a counter.' },
   ],
   lecture: 'the-database-and-its-stamps',
   kind: 'always',

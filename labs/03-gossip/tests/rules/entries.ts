@@ -31,7 +31,7 @@ export const lastWriterWins: Rule = {
   cause: [
     {
       saying: ['is assigned twice'],
-      text: 'Each key has its own counter, or the last time that was issued is not kept in `storage`.',
+      text: 'Each key has its own counter, or the latest timestamp is not kept in `storage`.',
     },
     { saying: ['not newer than itself'], text: 'The comparison uses ≥ where it needs >.' },
     { saying: ['the times differ'], text: 'The comparison is reversed, or does not compare the times as numbers.' },

@@ -98,8 +98,8 @@ export const rumourCycles = property<Rounds>({
     },
     { saying: ['in the same cycle', 'sends rumours to'], text: 'The partner is drawn more than once in a cycle.' },
     { saying: ['but its status'], text: 'The status is not derived from the rumours that the site spreads.' },
-    'Interest ends after too few or too many contacts (in pull, the answers in one cycle count as one); or a cold ' +
-      'rumour becomes hot again; or a hot one is left out; or a site can choose itself.',
+    'A site loses interest after too few or too many contacts (in pull, the answers in one cycle count as one); or ' +
+      'a cold rumour becomes hot again; or a hot one is left out; or a site can choose itself.',
     { when: ['duplicate feedback'], text: 'A duplicate answer is counted again.' },
   ],
   goal: 'a site spreads two hot rumours in one cycle',

@@ -65,8 +65,8 @@ function offer(state: Telling, fact: Pick<Facts['request'], 'node' | 'at' | 'ref
   const site = tellerOf(state, fact);
   const [key] = Object.keys(site.untold);
   if (key === undefined || state.isAlone || countIn(site.silent, state.options, fact.at) <= silentMax) return state;
-  const silence = `has told nothing for ${silentMax} cycles`;
-  const because = `${fact.node} has never told the new rumour ${showName(key)}, and ${silence}.`;
+  const silence = `has spread nothing for ${silentMax} cycles`;
+  const because = `${fact.node} has never spread the new rumour ${showName(key)}, and ${silence}.`;
   return new Overdue(because, {
     nodes: [fact.node],
     duty: `spread ${showName(key)}`,

@@ -25,9 +25,9 @@ export const traffic: Rule = {
   id: 'traffic',
   rule: 'The traffic m, the number of updates sent per site, matches that of the algorithm.',
   cause:
-    'Interest ends after too few or too many contacts (in pull, all the contacts of one cycle count as one, which ' +
-    'is useful if any of them was); or rumours are not sent exactly once per cycle; or a rumour is spread in the ' +
-    'cycle in which it arrived. See also `residue`.',
+    'A site loses interest after too few or too many contacts (in pull, all the contacts of one cycle count as ' +
+    'one, which is useful if any of them was); or rumours are not sent exactly once per cycle; or a rumour is ' +
+    'spread in the cycle in which it arrived. See also `residue`.',
 };
 
 export const lastCycle: Rule = {

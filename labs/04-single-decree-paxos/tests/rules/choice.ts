@@ -88,8 +88,8 @@ export const learnedWasChosen = property<Choice & { exercised: boolean }>({
     'any other value.',
   source: 'Lamport 2001, §2.1 and §2.3',
   cause: [
-    'The learner, or the proposer that answers it, takes half or fewer for a majority, or adds up acceptances with ' +
-      'different numbers.',
+    'The learner, or the proposer that answers it, treats half of the acceptors or fewer as a majority, or adds up ' +
+      'acceptances with different numbers.',
     { when: ['duplicate accepted'], text: 'Messages are counted rather than distinct acceptors.' },
     { when: ['message learned'], text: 'A proposer answers with the value that it was asked to propose.' },
   ],

@@ -43,7 +43,7 @@ const KEYS = [['x'], ['x', ''], ['__proto__', 'toString'], ['x', 'X', '0', '00']
 
 const ORDINARY = { client: ['ann', 'bob', 'cy', 'dee'], key: ['x', 'y', 'z', 'w'] };
 
-/** Lets the shrinker replace each name with the ordinary one at its place, which must not be at any other place. */
+/** Lets the shrinker replace each name with the ordinary one at its index, which must not occur at another index. */
 export const unusualNames = (draw: Draw, what: keyof typeof ORDINARY, names: readonly string[]): string[] =>
   names.map((name, place) => draw.unusual(what, name, ORDINARY[what][place] ?? name));
 
@@ -64,7 +64,7 @@ export class Crowd {
   private readonly regulars: readonly string[];
   private readonly keys: readonly string[];
   private readonly firstSeq: number;
-  /** By how much the shrinker has lowered `firstSeq`. */
+  /** How far the shrinker has lowered `firstSeq`. */
   private readonly lowered: number;
   private readonly asked: ClientRequest[] = [];
   private longLeft = LONG_TOTAL;
@@ -164,7 +164,7 @@ export class Crowd {
     if (last === undefined || !this.regulars.includes(last.client)) return undefined;
     const [, head = '', tail = '0'] = /^(\d+?)([1-9]\d*)$/.exec(`${last.seq + this.lowered}`) ?? [];
     const client = last.client + head;
-    // With lowered numbers, the same client still comes, so that the rest of the run stays as it was.
+    // Lowering the numbers must not change which client is drawn, or the rest of the run would change.
     const seq = Math.min(Number(tail), last.seq);
     return seq > (this.latest.get(client)?.seq ?? 0) ? [client, seq] : undefined;
   }

@@ -28,7 +28,7 @@ export const commitLatency: Rule = {
   cause: [
     'New entries are sent or counted only at the next heartbeat, each command resets the batch timer, or an "in ' +
       'flight" flag is not cleared.',
-    { when: ['loss'], text: 'That flag outlasts a lost message.' },
+    { when: ['loss'], text: 'That flag stays set after a message is lost.' },
   ],
   lecture: 'costs',
 };

@@ -202,7 +202,7 @@ export const reasonsAccurate = answerRule(
       {
         saying: ['does not refuse', 'The request is valid'],
         text:
-          'A check of the request is missing or reversed. Compare yours with the table of requests in the ' +
+          'A check on the request is missing or reversed. Compare your checks with the table of requests in the ' +
           'specification.',
       },
       { saying: ['no such request'], text: 'The answer does not carry the id of its request.' },

@@ -115,8 +115,8 @@ export const removedServersIgnored: AnyProperty = {
     'A leader, or a follower within electionTimeoutMin of a heartbeat, neither grants a requestVote for a newer ' +
     'term nor adopts that term, unless it has transfer: true.',
   cause:
-    'Do this check before you compare terms. ' +
-    'Every heartbeat renews the period, even one that you refuse, and even on a non-voter.',
+    'Do this check before you compare terms. Every heartbeat renews this period, even one that you refuse, and ' +
+    'even on a non-voter.',
   lecture: 'removed-servers-that-disrupt',
 };
 

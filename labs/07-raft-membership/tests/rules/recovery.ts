@@ -16,7 +16,7 @@ export const changesMade: Rule = {
   cause: [
     {
       saying: ['does not become leader'],
-      text: 'A voter does not stand, or does not ask and count all voters of its latest configuration.',
+      text: 'A voter does not start an election, or does not ask and count all voters of its latest configuration.',
     },
     {
       saying: ['has not served a single', 'a reply'],
@@ -29,11 +29,11 @@ export const changesMade: Rule = {
     {
       saying: ['reconfigure', 'The joint configuration is never completed'],
       text:
-        'The joint entry is never appended or committed, or the second entry does not follow as soon as it is. ' +
+        'The joint entry is never appended or committed, or the second entry does not follow once it is committed. ' +
         'A leader that inherits a joint configuration must complete it too.',
     },
-    'A request is never answered, or an earlier one still makes you busy. Recount after each append, even when no ' +
-      'reply is needed.',
+    'A request is never answered, or the leader is still busy with an earlier one. Recount after each append, even ' +
+      'when no reply is needed.',
   ],
   lecture: 'one-server-at-a-time',
 };

@@ -150,7 +150,9 @@ export const transferCompletes: Rule = {
     },
     {
       when: ['message timeoutNow'],
-      text: 'timeoutNow waits for a heartbeat, or the successor does not stand at once with transfer: true.',
+      text:
+        'timeoutNow waits for a heartbeat, or the successor does not start an election at once with ' +
+        'transfer: true.',
     },
   ],
   lecture: 'leadership-transfer',

@@ -90,7 +90,7 @@ export function ownerMissing(statuses: Statuses): Lack | undefined {
       const isStuck = first?.epoch === epoch && !(statuses.has(owner) && statuses.has(first.owner));
       if (first?.owner !== owner && !isStuck)
         return {
-          because: `${nodes[0]?.[0]} gives slot ${slot} to ${first?.owner}, but ${node} gives it to ${owner}.`,
+          because: `${nodes[0]?.[0]} assigns slot ${slot} to ${first?.owner}, but ${node} assigns it to ${owner}.`,
           nodes: [nodes[0]?.[0] ?? node, node],
           duty: `agree on the owner of slot ${slot}`,
         };
@@ -108,7 +108,7 @@ export function epochShared(statuses: Statuses): Lack | undefined {
       return {
         because: `${masters.get(epoch)} and ${node} still share the configuration epoch ${epoch}.`,
         nodes: [masters.get(epoch) ?? node, node],
-        duty: 'get different epochs',
+        duty: 'resolve their epoch collision',
       };
     masters.set(epoch, node);
   }
@@ -125,7 +125,7 @@ export function moveUnfinished(
       const owner = slots[slot]?.owner ?? '';
       if (!target.includes(owner) || !statuses.has(owner))
         return {
-          because: `${node} still gives slot ${slot} to ${owner}.`,
+          because: `${node} still assigns slot ${slot} to ${owner}.`,
           nodes: [owner, ...target].filter((it) => statuses.has(it)),
           duty: `finish moving slot ${slot}`,
         };
@@ -134,7 +134,7 @@ export function moveUnfinished(
         return {
           because: `${node} still has ${showName(left[0])}, although slot ${slot} has moved to ${owner}.`,
           nodes: [node],
-          duty: `give up ${showName(left[0])}`,
+          duty: `delete ${showName(left[0])}`,
         };
     }
   return undefined;

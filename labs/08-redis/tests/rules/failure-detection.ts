@@ -168,7 +168,7 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
         this.overdue(
           'failures-detected',
           `still flags ${node} FAIL, long after its heartbeats resumed`,
-          `clear the flag of ${node}`,
+          `clear ${node}'s FAIL flag`,
           this.returned.get(node) ?? last,
         );
     } else if (isReported)

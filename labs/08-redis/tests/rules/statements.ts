@@ -63,7 +63,7 @@ export const statements = {
             'The count for min-replicas-to-write is off by one, or overlooks some ' +
             'reports. A psync is a report too.',
         },
-        'A branch has no reply, or goes on after it has replied.',
+        'A branch does not reply, or does not return after replying.',
       ],
       goal: 'a server answers a command',
     }),
@@ -99,7 +99,7 @@ export const statements = {
     'role-kept': about('replication', 'guarantee', {
       rule: 'A server has the role that the last replicaOf gave it, even after a crash.',
       cause: [
-        { when: ['restart'], text: 'The role is not stored, or a stored null is mistaken for nothing being stored.' },
+        { when: ['restart'], text: 'The role is not stored, or a stored null is mistaken for a missing value.' },
         'replicaOf is ignored in one of the roles.',
       ],
       goal: 'a server restarts after a replicaOf',
@@ -169,7 +169,7 @@ export const statements = {
       cause: [
         {
           saying: ['after it had learned'],
-          text: 'An attempt goes on after another sentinel has replaced the master.',
+          text: 'An attempt continues after another sentinel has replaced the master.',
         },
         'The threshold is not the larger of the quorum and a majority of all sentinels, or votes from another ' +
           'epoch count.',
@@ -189,7 +189,7 @@ export const statements = {
           saying: ['had not answered', 'priority is 0', 'set out to replace'],
           text: 'The choice must leave out the old master, silent servers, and those with priority 0.',
         },
-        'The order is wrong: the lowest priority wins, and among equals the highest offset.',
+        'The order is wrong: the lowest priority wins, and ties go to the highest offset.',
       ],
       goal: 'a sentinel promotes a replica',
     }),
@@ -241,8 +241,8 @@ export const statements = {
             'down itself.',
         },
         { saying: ['did not tell'], text: 'isDown gets no reply, or the silence is measured from the wrong moment.' },
-        'The step is missing or is tried only once, its threshold is off by one, or state from an earlier attempt ' +
-          'blocks it.',
+        'This step of the failover is missing or is tried only once, its threshold is off by one, or state from an ' +
+          'earlier attempt blocks it.',
       ],
       goal: 'a sentinel completes a failover',
     }),
@@ -279,7 +279,7 @@ export const statements = {
           saying: ['after reaching a majority'],
           text: 'A node serves as soon as it is in touch with a majority. It must wait first, even at boot.',
         },
-        'Replicas or silent masters count towards the majority, or half is taken to be enough.',
+        'Replicas or silent masters count towards the majority, or exactly half counts as a majority.',
       ],
       goal: 'a node answers CLUSTERDOWN',
     }),
@@ -359,8 +359,11 @@ export const statements = {
           text: 'askFailover gets no reply, or one of the voter’s checks is too strict.',
         },
         { saying: ['a majority had voted for it'], text: 'Votes are not counted, or the threshold is off by one.' },
-        'A replica stands only once, or only on its own reports.',
-        { when: ['crash'], text: 'The winner stores its new claim in pieces, and a crash fell between them.' },
+        'A replica stands for election only once, or only if it detected the failure itself.',
+        {
+          when: ['crash'],
+          text: 'The winner stores its new claim in pieces, and crashes before it has stored them all.',
+        },
       ],
       goal: 'a replica wins an election',
     }),

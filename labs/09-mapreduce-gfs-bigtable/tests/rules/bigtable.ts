@@ -174,7 +174,7 @@ const splitRule: Rule = {
     },
     {
       when: ['request split'],
-      text: 'A tablet serves the other’s rows, removes its files, or starts its sequence numbers again.',
+      text: 'A tablet serves the other’s rows, removes its files, or resets its sequence numbers.',
     },
   ],
 };

@@ -148,7 +148,7 @@ export const noStaleReplica = property<Chunk>({
     'A replica is handed out before it has the current version, or the replicas change without a new version.',
     {
       when: ['restart'],
-      text: 'The master announces a version before it is stored, or forgets in a crash which versions are stale.',
+      text: 'The master announces a version before it is stored, or a crash makes it forget which versions are stale.',
     },
   ],
   goal: 'the master hands out replicas after an append was acknowledged',
@@ -350,10 +350,10 @@ export const clientsAnswered = property<{ node: NodeId; id: string; type: string
     { when: ['message write'], unless: ['message written'], text: 'No secondary confirms a write.' },
     {
       when: ['restart'],
-      text: 'The master does not get back to granting leases after a restart, its own or a replica’s.',
+      text: 'The master does not resume granting leases after it or a replica restarts.',
     },
-    'A reply is not sent or not recognised, or a client that hears nothing or `failed` does not ask the master ' +
-      'again.',
+    'A reply is not sent or not recognised, or a client does not ask the master again after a timeout or a ' +
+      '`failed` reply.',
   ],
   initial: () => [],
   on: {

@@ -132,7 +132,7 @@ export const resultCorrect = aboutOutput(
       'A reduce task does not use exactly one part from each map task, or uses one that was fetched for another ' +
         'task.',
       { when: ['duplicate part'], text: 'A duplicate part is added twice.' },
-      'The pairs are divided or grouped wrongly. Keys are arbitrary strings, so group them in a Map.',
+      'The pairs are divided or grouped incorrectly. Keys are arbitrary strings, so group them in a Map.',
     ],
   },
   (run, file) => {
@@ -211,7 +211,7 @@ export const jobFinishes = property<{ readonly coordinator: NodeId; last: Ref | 
       when: ['crash'],
       text:
         'Map output dies with its worker, even one that restarts before you notice. Run that map again, and do not ' +
-        'let a worker wait for it for ever.',
+        'let a worker wait for it forever.',
     },
     { when: ['pause', 'partition'], text: 'A silent worker that comes back is never used again.' },
     {

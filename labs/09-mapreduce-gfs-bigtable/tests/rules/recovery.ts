@@ -147,8 +147,8 @@ export const tabletAvailable = lastRound(
       {
         when: ['second granted'],
         text:
-          'The recovery does not cope with what a predecessor left: no file at all, or a table that no manifest ' +
-          'names.',
+          'The recovery does not cope with what the previous server left behind: no file at all, or a table that ' +
+          'no manifest names.',
       },
     ],
   },

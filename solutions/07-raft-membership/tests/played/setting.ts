@@ -17,7 +17,7 @@ export interface Setting {
   readonly term: number;
   readonly history: readonly raft.Entry[];
   readonly hasHistory: (id: NodeId) => boolean;
-  /** By how much the shrinker has lowered `term`. A draw whose key is a term adds this, and so stays the same. */
+  /** How far the shrinker has lowered `term`. A draw whose key is a term adds this, and so stays the same. */
   readonly lowered: number;
 }
 

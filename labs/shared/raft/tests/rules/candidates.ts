@@ -83,8 +83,8 @@ export const electedByMajority = handlerRule({
       saying: ['but sends heartbeats'],
       text: 'The heartbeat timer does not check the role. A leader that steps down must stop its heartbeats.',
     },
-    'The count is wrong, so print it. It starts again with only yourself in each election, adds only votes that ' +
-      'were granted in this term, and must exceed half of all servers.',
+    'The count is wrong, so print it. In each election, start with your own vote, and add only votes that were ' +
+      'granted in this term. You need more than half of all servers.',
     { when: ['duplicate voteReply'], text: 'A duplicate reply counts twice. Count servers, not messages.' },
   ],
   lecture: 'elections',

@@ -20,7 +20,9 @@ export const leaderStickiness = handlerRule({
     'While it leads, and for electionTimeoutMin after a heartbeat, a server neither grants a vote or pre-vote for a ' +
     'newer term, nor adopts the term of such a request.',
   source: 'thesis §4.2.3',
-  cause: 'Do this check before you compare the terms, and for both kinds of request. Each heartbeat renews the period.',
+  cause:
+    'Do this check before you compare the terms, and for both kinds of request. Every heartbeat renews this ' +
+    'period.',
   lecture: 'stickiness-and-the-quorum-check',
   goal: 'a server with a live leader is asked to vote in a newer term',
   judge(handler, server) {
