@@ -125,7 +125,7 @@ function withoutDetails(event: TraceEvent): TraceEvent {
  * the program's), or if the program uses a student's id as a number.
  */
 export function anonymous(given: Counterexample, vocabulary: Vocabulary): Counterexample | undefined {
-  const { property, rule, source, cause, lecture, spec, nodes, because, drawing, pictures } = given;
+  const { property, rule, source, cause, lecture, spec, nodes, played, needed, because, drawing, pictures } = given;
   if (given.events.length === 0) return undefined;
   const pseudonyms = new Pseudonyms(vocabulary, nodes);
   const events = pseudonyms.inData(given.events.map(withoutDetails));
@@ -147,6 +147,8 @@ export function anonymous(given: Counterexample, vocabulary: Vocabulary): Counte
     ...lesson,
     ...texts,
     ...(wait && { wait }),
+    ...(played && { played }),
+    ...(needed && { needed }),
     nodes,
     events,
     facts,

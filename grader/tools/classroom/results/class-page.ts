@@ -23,8 +23,8 @@ const MISTAKES_MAX = 5;
 interface Mistake {
   readonly rule: PropertyResult;
   readonly times: number;
-  /** The rule's own explanation. */
-  cause?: string | null;
+  /** The likely causes in the programs' reports. One of them stands in if there is no example. */
+  readonly causes: string[];
   example?: Example;
 }
 
@@ -54,7 +54,8 @@ export async function classPage<S extends Student>(
       const failure = report?.failures.find(({ id, verdict }) => id === mistake.rule.id && verdict === 'violated');
       if (!report || !vocabulary || !failure?.counterexample) continue;
       // A rule that includes those of an earlier lab has one cause for each of them.
-      if (failure.counterexample.rule === mistake.rule.rule) mistake.cause = failure.counterexample.cause;
+      const { rule, cause } = failure.counterexample;
+      if (rule === mistake.rule.rule && cause !== null) mistake.causes.push(cause);
       const counterexample = anonymous(failure.counterexample, vocabulary);
       const example = counterexample && { counterexample, isUnstarted: report.unstarted.includes(failure.part) };
       if (example && (!mistake.example || byLength(example, mistake.example) < 0)) mistake.example = example;
@@ -90,10 +91,12 @@ const OPEN_RUNS = `for (const link of document.querySelectorAll('a[data-page]'))
 
 const order = (a: string, b: string): number => Number(a > b) - Number(a < b);
 
+const lengthOf = ({ counterexample: { needed, events } }: Example): number => (needed ?? events).length;
+
 /** The tie is broken by the content, so the choice does not depend on the names or the order of the students. */
 const byLength = (a: Example, b: Example): number =>
   Number(a.isUnstarted) - Number(b.isUnstarted) ||
-  a.counterexample.events.length - b.counterexample.events.length ||
+  lengthOf(a) - lengthOf(b) ||
   order(JSON.stringify(a), JSON.stringify(b));
 
 const rulesOf = ({ properties, charges }: PartResult): PropertyResult[] => [...properties, ...charges].filter(isListed);
@@ -108,7 +111,7 @@ function violatedIn({ parts }: Score): Map<string, PropertyResult> {
 function mistakesOf(programs: readonly Score[]): Mistake[] {
   const all = groupedById(programs.flatMap((it) => [...violatedIn(it).values()]));
   return [...all.values()]
-    .map((same) => ({ rule: same[0] as PropertyResult, times: same.length })) // no group is empty
+    .map((same) => ({ rule: same[0] as PropertyResult, times: same.length, causes: [] })) // no group is empty
     .sort((a, b) => b.times - a.times || order(a.rule.id, b.rule.id))
     .slice(0, MISTAKES_MAX);
 }
@@ -187,12 +190,12 @@ function rulesSection(programs: readonly Score[], mistakes: readonly Mistake[], 
   );
 }
 
-async function mistakeSection({ rule, times, cause, example }: Mistake, place: number, all: number): Promise<string> {
+async function mistakeSection({ rule, times, causes, example }: Mistake, place: number, all: number): Promise<string> {
   const run = example?.counterexample;
   const row = (term: string, text: string | null | undefined) =>
     text ? `<dt>${term}</dt><dd>${escaped(text)}</dd>` : '';
   const title = `Mistake ${place} · ${rule.id}`;
-  const likely = run?.cause ?? cause;
+  const likely = run === undefined ? causes.toSorted(order)[0] : run.cause;
   const page = run && (await renderCounterexamplePage(run, { title, verdict: 'violated', again: '' }));
   const shown =
     run && page

@@ -60,6 +60,24 @@ test('the commonest mistake comes first, with its shortest run, in any order of 
   expect(await pageOf(students.toReversed())).toBe(page);
 });
 
+test('the example is the run that needs the fewest events, and only those are drawn', async () => {
+  const healed = Array.from({ length: 9 }, (_, i): TraceEvent => ({ n: 90 + i, at: 99_000, kind: 'healed' }));
+  const needed = sample.facts.map(({ event }) => event);
+  const long = changed({ events: [...sample.events, ...healed], needed });
+  expect(textOf(await pageOf([student('a', half), student('b', long)]))).toContain(
+    `The diagram shows 2 of ${sample.events.length + healed.length} events.`,
+  );
+});
+
+test('a likely cause belongs to the run that is shown, and does not depend on the order of the students', async () => {
+  const withoutRuns = ['A crash.', 'A pause.', null].map((cause) =>
+    student(`${cause}`, changed({ cause, events: [] })),
+  );
+  expect(textOf(await pageOf(withoutRuns))).toContain('A crash.');
+  expect(await pageOf(withoutRuns.toReversed())).toBe(await pageOf(withoutRuns));
+  expect(await pageOf([student('a', changed({ cause: null })), ...withoutRuns.toReversed()])).not.toContain('A crash.');
+});
+
 test('a class without grades, without mistakes or without its reports still gets a page', async () => {
   expect(textOf(await pageOf([student('a', undefined)]))).toContain('Nobody has a grade yet.');
   const unasked = () => expect.unreachable('no report is needed');
