@@ -7,7 +7,7 @@ import { filesOf, type ModelCheck, type Suite, type Test, testsAndChecks } from 
 import { sampleCall } from '../kinds/judge-property-test.ts';
 import type { Failure, GradeReport, OpenedRun } from '../report.ts';
 import { openedRunOf, replayRecorded, runOf, transcriptOf } from '../runs/counterexample.ts';
-import { detailSizes, traced } from '../runs/details.ts';
+import { detailSizes, importantIn, traced } from '../runs/details.ts';
 import { unlessStopped } from '../runs/shrink-counterexample.ts';
 import type { Runner } from '../workers/guest-runner.ts';
 import { checkCancelled, type GradingSession, originOf } from './judge-tests.ts';
@@ -30,7 +30,8 @@ export function withShownRuns(report: GradeReport, job: LabJob, suite: Suite, se
     const test = testsAndChecks(suite).find(({ id }) => id === failure.test);
     if (!found?.events.length || test === undefined || test.kind === 'property-test') return failure;
     const run = runOf(found) ?? { seed: found.seed ?? job.seed ?? 1, choices: job.choices ?? [] };
-    return { ...failure, counterexample: attempt((runner) => traced(found, test, { run, size }, runner)) ?? found };
+    const request = { run, size, important: importantIn(found) };
+    return { ...failure, counterexample: attempt((runner) => traced(found, test, request, runner)) ?? found };
   };
   const failures = report.failures.map(detailed);
   const nextSteps = report.nextSteps?.map((step) => ({ ...step, failure: detailed(step.failure) }));

@@ -10,10 +10,20 @@ import { withTranscriptFields } from './counterexample.ts';
 /** `TraceRequest.size`: for a report that may have many runs, and for the run of a test that was asked for by name. */
 export const detailSizes = { usual: 200_000, named: 4_000_000 };
 
+/** Whatever makes a node get stuck tends to happen within this many events of where the wait began. */
+const AFTER_WAIT_BEGAN = 40;
+
+/** `TraceRequest.important` for a counterexample. */
+export function importantIn({ needed, facts, wait }: Counterexample): number[] {
+  const since = wait?.since ?? null;
+  const waiting = since === null ? [] : Array.from({ length: AFTER_WAIT_BEGAN }, (_, i) => since + i);
+  return needed ?? [...facts.map(({ event }) => event), ...waiting];
+}
+
 export function traced<T extends Pick<Counterexample, 'events' | 'transcript'>>(
   shown: T,
   test: WorldTest,
-  request: Pick<TraceRequest, 'run' | 'size'>,
+  request: Pick<TraceRequest, 'run' | 'size' | 'important'>,
   runner: Runner,
 ): T {
   const first = shown.events[0]?.n;

@@ -13,19 +13,21 @@ export interface TraceRequest {
    * get half as many again.
    */
   readonly size: number;
+  /** The numbers of events that matter even if the trace would skip them. They too get half of `size`. */
+  readonly important?: readonly number[];
 }
 
 const LAST_EVENTS = 60;
 /** Reading this many values counts as one character, which bounds the time for a large state that seldom changes. */
 const PARTS_PER_CHARACTER = 2;
 
-const GAP = 'from here until near the end, printed lines and fields are left out, because there are too many';
+const GAP = 'from here until near the end, most printed lines and fields are left out, because there are too many';
 const DIVERGES = 'nothing can be shown, because printing changes this run; look for a toString with side effects';
 
 /** `files`: as in `Tracing`. `pause` is called between handlers. */
 export function traceRun(
   test: WorldTest,
-  { run, first, last, size }: TraceRequest,
+  { run, first, last, size, important = [] }: TraceRequest,
   program: LiveProgram,
   { bounds, files, pause }: { bounds: Bounds; files: readonly string[]; pause?: () => void },
 ): RunDetails {
@@ -40,16 +42,21 @@ export function traceRun(
 
   const found = new Map<number, Details>();
   let used = 0;
+  let usedInGap = 0;
+  let isInGap = false;
   let hasGap = false;
   const wants = () => {
     if (world.event < first) return false;
-    if (used < (world.event > last - LAST_EVENTS ? 1.5 * size : size)) return true;
+    isInGap = used >= (world.event > last - LAST_EVENTS ? 1.5 * size : size);
+    if (!isInGap || (usedInGap < 0.5 * size && important.includes(world.event))) return true;
     if (!hasGap) found.set(world.event, { notes: [{ text: GAP, after: 0 }] });
     hasGap = true;
     return false;
   };
   const onDetails = (details: Details, parts: number) => {
-    used += JSON.stringify(details).length + parts / PARTS_PER_CHARACTER;
+    const cost = JSON.stringify(details).length + parts / PARTS_PER_CHARACTER;
+    if (isInGap) usedInGap += cost;
+    else used += cost;
     if (Object.keys(details).length > 0) found.set(world.event, details);
   };
   const traced = record(new Tracer(program, (it) => backendOf(test, it, bounds), { files, wants, onDetails }));

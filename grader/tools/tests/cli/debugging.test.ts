@@ -144,6 +144,24 @@ describe('printing', () => {
     expect(notes.slice(0, -1).join()).toContain('from here until near the end');
   });
 
+  test('is shown at the events that a failure needs, however much was printed before them', async () => {
+    const noise = "for (let i = 0; i < 50; i++) console.log('x'.repeat(5000))";
+    const program = programOf(solution, {
+      'client.ts': [
+        ['this.ask(request.id);', "$& this.setTimer('tick', 1); this.setTimer('light', 200);"],
+        [
+          "this.note('no answer yet",
+          `if (id === 'tick') { ${noise}; return this.setTimer('tick', 1); }
+          if (id === 'light') { console.log('lit'); return this.setTimer('fuse', 100); }
+          if (id === 'fuse') throw new Error('bang'); $&`,
+        ],
+      ],
+    });
+    const report = await inGuest(program, { tests: ['hello'] });
+    expect(notesIn(report.failures[0]?.counterexample?.events).join()).toContain('from here until near the end');
+    expect(textOf(report)).toContain('prints: lit');
+  });
+
   test('shows nothing false if it changes the run behind our back', async () => {
     const sneaky = "const it = { toString: () => this.waiting.clear() }; console.log('' + it)";
     const { run, tests } = await inGuest(onAnswer(sneaky), { test: 'hello' });
