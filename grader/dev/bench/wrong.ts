@@ -85,7 +85,8 @@ export function jsonGradings(every = 10): Benchmark {
     );
     const all = sample.map(({ lab, id }, place) => {
       const times = compare(`grade ${lab} --variant ${id} --full --format json --out ${REPORT}`);
-      const [after, before] = [reportIn(now), reportIn(old)];
+      const after = reportIn(now);
+      const before = reportIn(old);
       say(
         `${place + 1} of ${sample.length}, lab ${lab.slice(0, 2)}, ${id}: ${fixed(times.now / times.before)} ` +
           `(${fixed(times.now, 1)} s / ${fixed(times.before, 1)} s), ` +

@@ -25,7 +25,8 @@ test('microseconds do not compile where milliseconds are wanted', () => {
 });
 
 test('milliseconds do not compile where microseconds are wanted', () => {
-  const [from, to] = [toMillis(first.at), toMillis(second.at)];
+  const from = toMillis(first.at);
+  const to = toMillis(second.at);
   // @ts-expect-error: converted twice
   expect(toMillis(from)).toBe(1);
   // @ts-expect-error: a difference has no unit

@@ -16,6 +16,7 @@ export function withNeeded(found: Counterexample, test: WorldTest, isNamed: bool
   const run = runOf(found);
   const answer = run && runner.needed(test, { run, property, budget: isNamed ? budgets.named : budgets.usual });
   if (!answer) return found;
+  // Whatever the guest says, the numbers are those of events, in order.
   const numbers = new Set(answer);
   const needed = events.map(({ n }) => n).filter((n) => numbers.has(n));
   return withTranscriptFields({ ...found, needed }, { needed });

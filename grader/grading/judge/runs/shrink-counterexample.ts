@@ -39,9 +39,9 @@ export interface Shrinking {
  * if the program has to be stopped.
  */
 export function show(shrinking: Shrinking, failure: TestFailure, runner: Runner): Shown | undefined {
-  const { run, id, verdict, length } = failure;
+  const { run, length } = failure;
   if (run === undefined) return undefined;
-  const job = { ...shrinking, test: withOnly(shrinking.test, verdict === 'violated' ? id : null) };
+  const job = narrowedTo(failure, shrinking);
   const original = unlessStopped(job, runner, () => simulated(job, run, length, runner));
   if (original === undefined) return undefined;
   let best: Shown = original.shown;
@@ -54,9 +54,14 @@ export function show(shrinking: Shrinking, failure: TestFailure, runner: Runner)
 
 /** Like `show`, but without shrinking. */
 export function record(shrinking: Shrinking, failure: TestFailure, runner: Runner): Shown | undefined {
-  const { run, id, verdict, length } = failure;
-  const job = { ...shrinking, test: withOnly(shrinking.test, verdict === 'violated' ? id : null) };
+  const { run, length } = failure;
+  const job = narrowedTo(failure, shrinking);
   return run && unlessStopped(job, runner, () => simulated(job, run, length, runner))?.shown;
+}
+
+/** The test judges only the rule that the failure violates, if any. */
+function narrowedTo({ id, verdict }: TestFailure, shrinking: Shrinking): Shrinking {
+  return { ...shrinking, test: withOnly(shrinking.test, verdict === 'violated' ? id : null) };
 }
 
 /** Returns undefined if the program has to be stopped during `work`. */

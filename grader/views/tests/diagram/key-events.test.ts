@@ -22,7 +22,7 @@ function runWith(crashes: readonly number[]) {
   return { events, facts: [last], nodes: ['a', 'b', 'p'], played: ['p'] };
 }
 
-test('the faults and the cited events are drawn, and a diagram that lacks a needed event does not claim otherwise', () => {
+test('faults and cited events are drawn, and a diagram that lacks a needed event does not claim otherwise', () => {
   const numbers = [...Array(LENGTH).keys()];
   fc.assert(
     fc.property(fc.subarray(numbers, { maxLength: 20 }), fc.subarray(numbers), (crashes, needed) => {
