@@ -181,7 +181,7 @@ function listed<T>(items: readonly T[], max: number, write: (item: T, space: num
     const lead = i === 0 ? '' : comma;
     const space = max - widthOf(out) - lead.length - (i === items.length - 1 ? 0 : comma.length + 1);
     const text = space < 1 ? '' : write(item, space);
-    if (space < 1 || widthOf(text) > space) return out === '' ? '…' : `${out}${lead}…`;
+    if (space < 1 || text === '…' || widthOf(text) > space) return out === '' ? '…' : `${out}${lead}…`;
     out += lead + text;
   }
   return out;

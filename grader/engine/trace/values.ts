@@ -77,6 +77,8 @@ function inEntries(before: Composite, after: Composite, parent: readonly string[
 }
 
 function inValue(before: Value, after: Value, path: readonly string[], name: string): FieldChange[] {
+  // Storage sorts the keys of an object, which is not a change that the program made.
+  if (isReordered(before, after)) return [{ path, value: after }];
   const from = valueText(before, BRIEF);
   const to = valueText(after, BRIEF);
   const replaced = [{ path, value: after, text: `${name} ${from} → ${to}` }];
@@ -92,6 +94,16 @@ function inValue(before: Value, after: Value, path: readonly string[], name: str
 function keepsOrder(before: Composite, after: Composite): boolean {
   const keys = new Set(after.entries.map(([key]) => key));
   return before.entries.filter(([key]) => keys.has(key)).every(([key], place) => after.entries[place]?.[0] === key);
+}
+
+/** Whether the values differ at most in the order of the keys of their objects. */
+function isReordered(a: Value, b: Value): boolean {
+  if (typeof a === 'string' || typeof b === 'string') return a === b;
+  if (a.kind !== b.kind || a.type !== b.type || a.entries.length !== b.entries.length) return false;
+  return a.entries.every(([key, value], place) => {
+    const other = a.kind === 'object' ? b.entries.find(([name]) => name === key) : b.entries[place];
+    return other?.[0] === key && isReordered(value, other[1]);
+  });
 }
 
 function isEqual(a: Value, b: Value): boolean {

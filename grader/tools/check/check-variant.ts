@@ -65,7 +65,7 @@ export async function checkVariant(
   if (failure !== undefined && shown !== undefined) {
     // Render it as `grade --test` does, without marking parts as not started.
     const asNamed = { ...own, asked: { part: null, test: caughtBy }, unstarted: [] };
-    const text = renderText(asNamed, { ...plainPage, show: failure.id, diagrams: false });
+    const text = renderText(asNamed, { ...plainPage, show: failure.id, showsRun: false });
     for (const problem of [...reportProblems(text, shown), ...(await runProblems(shown, check, correct))])
       fail(problem);
   }

@@ -1,6 +1,6 @@
 /** The phrase for the fields of its node that a handler changed. */
 import type { Json } from '#contract';
-import { type FieldChange, glue, type HandlerEvent, harmless, valueText } from '#engine';
+import { type FieldChange, glue, type HandlerEvent, harmless, type Value, valueText } from '#engine';
 import { fieldOf, isScalar, someOf, widths } from './fields.ts';
 import type { Phrase } from './phrases.ts';
 import { isCited, type RowContext } from './row.ts';
@@ -20,10 +20,12 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
   // Such an event is often the one that forgets what the run waits for.
   if (context.detailed.has(event.n))
     listed.sort((a, b) => Number(a.value !== undefined) - Number(b.value !== undefined));
+  const isRestart = cause.kind === 'start' && cause.boot > 1;
+  if (isRestart) listed.sort((a, b) => Number(isNothing(b.value)) - Number(isNothing(a.value)));
   const wording = (most: number, write: (change: FieldChange) => string) =>
     `changes ${someOf(listed.map(write).map(withoutSameParent).map(unbroken), most)}`;
   if (context.verbose) return [{ topic: 'changes', wordings: [wording(listed.length, wholeText)] }];
-  const isDetailed = isCited(event, context) || (cause.kind === 'start' && cause.boot > 1);
+  const isDetailed = isCited(event, context) || isRestart;
   const wordings: string[] = [];
   for (let most = isDetailed ? CHANGES_MIN : 1; most <= CHANGES_MAX; most++) {
     if (!isDetailed && most <= listed.length) wordings.push(wording(most, newValueText));
@@ -37,6 +39,10 @@ export function changePhrases(event: HandlerEvent, context: RowContext): Phrase[
   }
   return [{ topic: 'changes', wordings }];
 }
+
+/** Whether a field with this value is missing, null or an empty collection. */
+export const isNothing = (value: Value = 'undefined'): boolean =>
+  typeof value === 'string' ? value === 'undefined' || value === 'null' : value.entries.length === 0;
 
 const unbroken = (text: string): string => harmless(text.length <= UNBROKEN ? text.replaceAll(' ', glue) : text);
 

@@ -53,6 +53,8 @@ const groupsMax = { usual: 12, verbose: 200 };
 const NOTES_MAX = 6;
 /** Up to this many similar effects are written out one by one, if there is space. */
 const UNFOLDED_MAX = 3;
+/** A type of message is rare if no more handlers than this send it. The reader cannot guess its fields from others. */
+const RARE_MAX = 2;
 
 export function effectPhrases(event: HandlerEvent, context: RowContext): Phrase[] {
   const printed = notePhrases(event, context);
@@ -283,6 +285,7 @@ function sendPhrase(group: Group, event: HandlerEvent, context: RowContext): Phr
   const isDrawnLater = ({ landings }: Flight) => landings.some(({ n }) => flights.isShown(n));
   if (isBroadcast ? sends.some(isDrawnLater) : sends.every(isDrawnLater))
     return { topic: 'send', wordings: [`${bare} ${to(sends)}`, `${bare} ${to(sends, true)}`], strokes };
+  if (flights.timesSent(typeOf(first)) <= RARE_MAX) return { topic: 'send', wordings: whole, strokes };
   // A flag, such as whether a vote is granted, says the most for its size.
   const isFlag = ([, value]: Field) => typeof value === 'boolean';
   const least = fieldsOf(first).some(isFlag) ? wording(widths.narrow, isFlag) : `${bare} ${to(sends)}`;

@@ -2,7 +2,7 @@
  * What later events say about earlier ones: where every message of a run arrived, and which handler a crash cut short.
  */
 import type { NodeId } from '#contract';
-import { type HandlerEvent, type Ref, sentOf, type WriteOp, word } from '#engine';
+import { type HandlerEvent, type Ref, sentOf, typeOf, type WriteOp, word } from '#engine';
 import { eachEvent, type Shown } from './excerpt.ts';
 
 export interface Landing {
@@ -13,6 +13,8 @@ export interface Landing {
 export interface Flights {
   /** Where the copies of one send arrived or were lost, in order; empty while all are in flight. */
   landings(sent: Ref): readonly Landing[];
+  /** How many handlers of the run send a message of this type. */
+  timesSent(type: string): number;
   /** Whether event `n` is in the diagram. */
   isShown(n: number): boolean;
   /** Names of the lazy writes that this crash loses: `tx[2]`. */
@@ -29,7 +31,10 @@ export function flightsOf(shown: readonly Shown[]): Flights {
   const cuts = new Map<number, HandlerEvent>();
   const lazy = new Map<NodeId, readonly string[]>();
   const lost = new Map<number, readonly string[]>();
+  const timesSent = new Map<string, number>();
   for (const event of eachEvent(shown)) {
+    if (event.kind === 'handler')
+      for (const type of typesSent(event)) timesSent.set(type, (timesSent.get(type) ?? 0) + 1);
     if (event.kind === 'handler' && event.cut !== undefined) open.set(event.node, event);
     if (event.kind === 'handler') lazy.set(event.node, lazyAfter(lazy.get(event.node) ?? [], event));
     if (event.kind === 'crash') {
@@ -50,12 +55,16 @@ export function flightsOf(shown: readonly Shown[]): Flights {
   const followed = new Set([...cuts].flatMap(([crash, handler]) => (numbers.has(crash) ? handler.n : [])));
   return {
     landings: (sent) => landings.get(sent) ?? [],
+    timesSent: (type) => timesSent.get(type) ?? 0,
     lostBy: (crash) => lost.get(crash) ?? [],
     isShown: (n) => numbers.has(n),
     cutBy: (crash) => cuts.get(crash),
     crashFollows: (handler) => followed.has(handler),
   };
 }
+
+const typesSent = ({ effects }: HandlerEvent): Set<string> =>
+  new Set(effects.flatMap((effect) => (effect.kind === 'send' ? typeOf(effect.message) : [])));
 
 /**
  * The lazy writes that are not yet durable after this handler. A write that is not lazy makes all earlier ones durable.

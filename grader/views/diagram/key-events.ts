@@ -1,5 +1,5 @@
 /** Chooses the events of a counterexample that its diagram draws. */
-import { isFault } from '#engine';
+import { eventOf, isFault, sentOf } from '#engine';
 import type { Counterexample } from '#grading';
 import { excerpt } from './excerpt.ts';
 import { waitEvents } from './wait-events.ts';
@@ -37,4 +37,18 @@ export function keyEvents({ events, facts, played = [], needed }: DrawnRun): Key
   const nearest = excerpt(candidates, refs, eventsMax.others).flatMap((it) => (it.kind === 'hidden' ? [] : it));
   const faults = candidates.filter(isFault).slice(-eventsMax.others);
   return { numbers: new Set([...nearest, ...faults].map(({ n }) => n)), kind: 'nearest' };
+}
+
+/**
+ * The direct predecessors of the last cited event, where the mistake often is: the previous `drawn` handler on its
+ * node, and the one that sent its message.
+ */
+export function predecessors({ events, facts }: DrawnRun, drawn: ReadonlySet<number>): Set<number> {
+  const last = events.findLast(({ n }) => facts.some(({ event }) => event === n));
+  if (last?.kind !== 'handler') return new Set();
+  const previous = events.findLast(
+    (it) => it.kind === 'handler' && it.node === last.node && it.n < last.n && drawn.has(it.n),
+  );
+  const sent = sentOf(last);
+  return new Set([previous?.n, sent === undefined ? undefined : eventOf(sent)].filter((n) => n !== undefined));
 }

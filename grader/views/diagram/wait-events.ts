@@ -3,18 +3,9 @@
  * hangs too once events are left out. So each function here answers one question that a person would ask of the run.
  */
 import type { NodeId } from '#contract';
-import {
-  eventOf,
-  type FieldChange,
-  groupBy,
-  isFault,
-  refOf,
-  sentOf,
-  type TraceEffect,
-  type TraceEvent,
-  type Value,
-} from '#engine';
+import { eventOf, type FieldChange, groupBy, isFault, refOf, sentOf, type TraceEffect, type TraceEvent } from '#engine';
 import type { Counterexample, Wait } from '#grading';
+import { isNothing } from './changes.ts';
 import { printing } from './excerpt.ts';
 import { distinct, effectsOf, type Step, shapeOf, stepsOf, timerKind } from './kinds.ts';
 import { repeating, roundOf } from './repeats.ts';
@@ -45,6 +36,8 @@ const eventsMax = {
   printing: 8,
   /** If shrinking has left so few dropped or duplicated messages, each of them probably matters. */
   disturbed: 5,
+  /** The same goes for so few requests, as in a hand-written schedule. */
+  requests: 10,
 };
 
 export function waitEvents(run: WaitingRun, wait: Wait): WaitEvents {
@@ -77,6 +70,9 @@ export function waitEvents(run: WaitingRun, wait: Wait): WaitEvents {
   const answers = answersAbout(run, wait, { steps, faults, news, repeats, round });
   const disturbed = steps.filter((step) => effectsOf(step).some(isDisturbed));
   if (disturbed.length <= eventsMax.disturbed) for (const { n } of disturbed) history.add(n);
+  const requests = steps.filter(isRequest);
+  if (requests.length <= eventsMax.requests)
+    for (const step of requests) if (!round.includes(step)) history.add(step.n);
   const suspects = [...forgetting, ...rarest(steps, news).slice(0, eventsMax.rarest)];
   const best = inTurns([forgetting, ...answers]);
   // If there is room left, a step between two others completes their story.
@@ -152,6 +148,7 @@ function downAtTheEnd(events: readonly TraceEvent[]): Set<NodeId> {
   return down;
 }
 
+const isRequest = ({ event }: Step): boolean => event.kind === 'handler' && event.cause.kind === 'request';
 const isBoot = ({ event }: Step): boolean => event.kind === 'handler' && event.cause.kind === 'start';
 
 /** The first step of each list, then the second of each, and so on, without duplicates. */
@@ -190,9 +187,6 @@ function removals(steps: readonly Step[], first: number | null): Step[] {
     .filter((step) => step.n > asked.n && step.node === asked.node && changesOf(step).some(undoes))
     .slice(0, 1);
 }
-
-const isNothing = (value: Value = 'undefined'): boolean =>
-  typeof value === 'string' ? value === 'undefined' || value === 'null' : value.entries.length === 0;
 
 /** A change without a text was made by some earlier step, which was not traced. */
 const changesOf = ({ event }: Step): FieldChange[] =>

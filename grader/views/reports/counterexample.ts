@@ -3,11 +3,21 @@
  * how to replay it.
  */
 
-import { clientLines, describeNote, isFault, type NodeError, nodeList, quorumLines, timeOf } from '#engine';
+import {
+  clientLines,
+  describeNote,
+  effectOf,
+  isFault,
+  type NodeError,
+  name,
+  nodeList,
+  quorumLines,
+  timeOf,
+} from '#engine';
 import type { Counterexample, Failure, GradeReport, TestResult, Verdict, Wait } from '#grading';
 import { diagram } from '../diagram/diagram.ts';
 import { only, type Shown } from '../diagram/excerpt.ts';
-import { type DrawnRun, type KeyEvents, keyEvents } from '../diagram/key-events.ts';
+import { type DrawnRun, type KeyEvents, keyEvents, predecessors } from '../diagram/key-events.ts';
 import { waitEvents } from '../diagram/wait-events.ts';
 import { pictureLines } from '../picture/lines.ts';
 import { gradeCommand } from './commands.ts';
@@ -112,12 +122,25 @@ export function drawingLines({ drawing }: Counterexample, { width, unicode }: St
   return [...lines.map((it) => `  ${it}`), ''];
 }
 
+type PicturedRun = Pick<Counterexample, 'pictures' | 'events'> & Partial<Pick<Counterexample, 'facts'>>;
+
+/** An exception, or an effect that violates a rule, stops the run before the node can report its new status. */
+export function stateCaption({ events, facts = [] }: PicturedRun): string {
+  const caption = 'State when the run stopped';
+  const last = events.at(-1);
+  if (last?.kind !== 'handler' || last.status !== undefined) return caption;
+  const citesEffect = facts.some(({ event, ref }) => event === last.n && last.effects[effectOf(ref) - 1] !== undefined);
+  if (!citesEffect && last.nodeError === undefined) return caption;
+  return `${caption} in #${last.n} (${name(last.node)}'s status is from before that event)`;
+}
+
 /** The last picture of state. */
-export function stateLines({ pictures }: Pick<Counterexample, 'pictures'>, { width, unicode, ink }: Style): string[] {
-  const last = pictures?.at(-1);
+export function stateLines(run: PicturedRun, style: Style): string[] {
+  const { width, unicode } = style;
+  const last = run.pictures?.at(-1);
   if (last === undefined) return [];
   const lines = pictureLines(last.picture, { width: width - 2, unicode });
-  return [...[ink.dim('State when the run stopped'), ...lines].map((it) => `  ${it}`), ''];
+  return [...captionLines(stateCaption(run), style), ...lines.map((it) => `  ${it}`), ''];
 }
 
 /** The diagram of a counterexample, below a caption if it leaves out events. However long it is, nothing is cut. */
@@ -127,7 +150,7 @@ export function runLines(run: DrawnRun, style: Style): string[] {
   const caption = captionOf(key, run);
   return [
     ...(caption === undefined ? [] : captionLines(caption, style)),
-    ...diagramLines(only(run.events, key.numbers), run, style),
+    ...diagramLines(only(run.events, key.numbers), run, style, predecessors(run, key.numbers)),
   ];
 }
 
@@ -145,15 +168,20 @@ function waitLines(run: DrawnRun, wait: Wait, style: Style): string[] {
     numbers.size === 0
       ? []
       : [...captionLines(caption, style), ...diagramLines(only(run.events, numbers), run, style, detailed), ''];
-  const end = shown(endRows(run, wait), style.unicode).flatMap(({ term, sentences }) =>
-    sentences.flatMap((text, i) => labelled(i === 0 ? term : '', text, style)),
-  );
   return [
     ...drawn(`${waitCaptions.history} (${share}${mark}${more}):`, history),
     ...drawn(`${waitCaptions.round}:`, round),
-    ...captionLines(`${waitCaptions.end}:`, style),
-    ...end,
+    ...finalStateLines(run, style),
   ];
+}
+
+/** The final state of a wait, in sentences. Empty for any other run. */
+export function finalStateLines(run: DrawnRun, style: Style): string[] {
+  if (run.wait === undefined) return [];
+  const end = shown(endRows(run, run.wait), style.unicode).flatMap(({ term, sentences }) =>
+    sentences.flatMap((text, i) => labelled(i === 0 ? term : '', text, style)),
+  );
+  return [...captionLines(`${waitCaptions.end}:`, style), ...end];
 }
 
 function captionOf({ kind, numbers }: KeyEvents, { events, played = [] }: DrawnRun): string | undefined {

@@ -9,7 +9,7 @@ import { waitEvents } from '../diagram/wait-events.ts';
 import { pictureSvg } from '../picture/svg.ts';
 import { escaped, pageOf, runPage, spaceTimeOf, svgOf } from '../viewer/index.ts';
 import { failureCommand, programName, quoted, shortLab, transcriptPath } from './commands.ts';
-import { drawingLines, type FailedTest, failedTestOf, rerunCommand, runWords } from './counterexample.ts';
+import { drawingLines, type FailedTest, failedTestOf, rerunCommand, runWords, stateCaption } from './counterexample.ts';
 import { cappedPoints, capWords, chargeSentence, isListed, scoreSentences } from './deductions.ts';
 import { pathTo } from './diagnostics.ts';
 import { DEMONSTRATIONS, NOT_SHOWN } from './experiments.ts';
@@ -119,7 +119,7 @@ export function counterexampleFigures(given: Counterexample, kept = drawnEvents(
   return (
     figure(svgOf(run, alt), captions.join('<br>')) +
     preOf(drawingLines(counterexample, styleOf(plainPage)).join('\n')) +
-    (last === undefined ? '' : figure(pictureSvg(last.picture), 'The state when the run stopped'))
+    (last === undefined ? '' : figure(pictureSvg(last.picture), escaped(stateCaption(counterexample))))
   );
 }
 

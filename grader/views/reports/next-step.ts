@@ -1,7 +1,16 @@
 /** Says how far a program has got in the lesson, and what its next step still lacks. */
 import type { Failure, GradeReport, NextStep } from '#grading';
 import { gradeCommand, lessonPath, sourceFolder } from './commands.ts';
-import { callLines, causeLines, command, header, labelled, labelOf, runLines } from './counterexample.ts';
+import {
+  callLines,
+  causeLines,
+  command,
+  finalStateLines,
+  header,
+  labelled,
+  labelOf,
+  runLines,
+} from './counterexample.ts';
 import type { Style } from './style.ts';
 
 /** "A1 to A3 work. Next: A4." */
@@ -29,6 +38,7 @@ export const placeOfStep = ({ failure, todos, file }: NextStep): { file: string;
 
 interface StepOptions {
   readonly diagrams?: boolean;
+  readonly showsRun?: boolean;
   readonly engineNote: string | undefined;
   /** The lines about warnings and type errors. */
   readonly diagnostics: readonly string[];
@@ -48,7 +58,8 @@ export function nextStepLines(report: GradeReport, step: NextStep, style: Style,
   words.push(...command('Rerun', gradeCommand(report, `--test ${step.check.id}`), style));
   const { counterexample } = step.failure;
   words.push(...callLines(counterexample?.call, style));
-  if (!counterexample?.events.length || options.diagrams === false) return words;
+  if (!counterexample?.events.length || options.showsRun === false) return words;
+  if (options.diagrams === false) return [...words, ...finalStateLines(counterexample, style)];
   return [...words, '', ...runLines(counterexample, style)];
 }
 

@@ -29,7 +29,7 @@ import { heading, summary } from './summary.ts';
 import { failureOf, openRules, type Topic, type TopicOptions, topicLines, topicsOf } from './topics.ts';
 import { isUntouched } from './unstarted.ts';
 
-export interface ReportTextOptions extends TextOptions, Pick<TopicOptions, 'engineNotes' | 'typeErrors' | 'diagrams'> {
+export interface ReportTextOptions extends TextOptions, Pick<TopicOptions, 'engineNotes' | 'typeErrors' | 'showsRun'> {
   /** Whether the counterexamples were saved. Default: true. */
   readonly saved?: boolean;
   /** Where they were saved. Default: .lockstep/. */
@@ -77,14 +77,14 @@ export function renderText(given: GradeReport, options: ReportTextOptions): stri
   const brief = topic === undefined ? warningSection(given, style) : [];
   const warnings = options.verbose ? warningSection(given, style, Number.POSITIVE_INFINITY) : brief;
   const bottom = [...warnings, ...points, '', ...closing(report, topic ?? topics[0], style)];
-  const first = (diagrams: boolean) =>
-    topic ? ['', ...topicLines(given, topic, { ...options, diagrams }), ...replay] : [];
+  const first = (showsRun: boolean) =>
+    topic ? ['', ...topicLines(given, topic, { ...options, showsRun }), ...replay] : [];
   const room = options.verbose
     ? Number.POSITIVE_INFINITY
     : LINES_MAX - (options.linesAdded ?? 0) - top.length - bottom.length - opened.length;
   const most = options.verbose ? room : Math.min(OTHERS_MAX, room - first(false).length - OTHERS_FRAME);
   const others = otherLines(report, topic, Math.max(1, most), style);
-  const drawn = first(options.diagrams !== false);
+  const drawn = first(options.showsRun !== false);
   const undrawn = options.listsPrinted ? undrawnLines(report, topic, drawn, style) : [];
   return finish([...top, ...drawn, ...undrawn, ...opened, ...others, ...bottom]);
 }

@@ -14,6 +14,7 @@ import {
   type FailedTest,
   factLines,
   failedTestOf,
+  finalStateLines,
   header,
   labelled,
   publishedLines,
@@ -106,6 +107,8 @@ export const openRules = ({ properties }: PartResult) =>
 export interface TopicOptions extends TextOptions {
   /** Default: true. A screen reader cannot read a diagram, and would spell out a divider character by character. */
   readonly diagrams?: boolean;
+  /** Default: true. false leaves out the run: its diagrams and its final state, whose length has no limit. */
+  readonly showsRun?: boolean;
   /** Node's messages for exceptions, and TypeScript's for the hand-in files. Neither is part of a report's data. */
   readonly engineNotes?: readonly EngineNote[] | undefined;
   readonly typeErrors?: readonly TypeProblem[] | undefined;
@@ -240,7 +243,8 @@ function failureLines(
   ];
   const facts = factLines(counterexample, style);
   const about = aboutLines(test, style);
-  if (counterexample.events.length === 0 || options.diagrams === false) return [...words, ...facts, ...about];
+  if (counterexample.events.length === 0 || options.showsRun === false) return [...words, ...facts, ...about];
+  if (options.diagrams === false) return [...words, ...facts, ...finalStateLines(counterexample, style), ...about];
   const drawing = drawingLines(counterexample, style);
   const state = stateLines(counterexample, style);
   // The diagram ends with the violation, which is often below the first screen, so the facts come before it.

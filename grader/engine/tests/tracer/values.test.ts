@@ -127,3 +127,11 @@ test.each(
 )('details of another shape are refused: %j', (details) => {
   expect(areDetails(details)).toBe(false);
 });
+
+test('a new order is listed as a change of an array, but not of the keys of an object', () => {
+  const listed = (before: object, after: object) =>
+    changesOf({ x: before }, { x: after }).flatMap((it) => it.text ?? []);
+  expect(listed({ b: [{ d: 1, c: 2 }], a: 1 }, { a: 1, b: [{ c: 2, d: 1 }] })).toEqual([]);
+  expect(listed({ b: 1, a: 1 }, { a: 1, b: 2 })).toHaveLength(1);
+  expect(listed([1, 2], [2, 1])).toHaveLength(1);
+});

@@ -104,6 +104,8 @@ test('no field is cut from the events of a violation', () => {
   const fields = { term: 12, prevLogIndex: 104, prevLogTerm: 11, leaderCommit: 99, round: 1234, last: 'decides' };
   const sent = run.ask('a', 'go', [send('b', { type: 'appendEntries', ...fields })]);
   const got = run.deliver(sent, 'b', [send('a', { type: 'appendReply', ...fields })]);
+  // A rare message would show its fields anyway.
+  for (let i = 0; i < 2; i++) run.ask('c', { type: 'go' }, [send('a', { type: 'appendReply' })]);
   const text = (facts: number[]) => diagram(run.events, ['a', 'b', 'c', 'd', 'e'], { facts }).join('\n');
   expect([text([]), text([refOf(got, 1)])].map((it) => it.match(/last=decides/g)?.length ?? 0)).toEqual([1, 2]);
   expect(describeFact(run.events[got]!, 1)).toContain('last=decides');

@@ -157,3 +157,21 @@ test('a long path is broken between its names', () => {
     '  lastIncludedIndex',
   ]);
 });
+
+test('a rare message whose arrival is not drawn shows its fields, however crowded the event is', () => {
+  const message = { type: 'restore', key: 'k'.repeat(20), value: 'v'.repeat(20), owner: 'o'.repeat(20) };
+  const crowded = (n: number) =>
+    handler(n, [store('x', n), output({ type: 'ok' }), send(message, 'dropped'), timer('t')]);
+  expect(texts([crowded(0)]).join()).toContain(message.value);
+  expect(texts([0, 1, 2].map(crowded)).join()).not.toContain(message.value);
+});
+
+test('a restart shows first what became empty', () => {
+  const changes: HandlerEvent['changes'] = [
+    { path: ['term'], value: '1', text: 'term 2 → 1' },
+    { path: ['store', 'keys'], value: { kind: 'array', type: '', entries: [] }, text: 'store.keys [1] → []' },
+  ];
+  expect(texts([handler(0, [], { cause: { kind: 'start', boot: 2 }, changes })]).join()).toContain(
+    'changes store.keys',
+  );
+});

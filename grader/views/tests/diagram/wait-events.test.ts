@@ -123,3 +123,22 @@ test('the final state has the messages in flight, and the timers, last write and
     'c: Down since #4. Last write: #3 stores x = 1.',
   ]);
 });
+
+test('all the requests of a run are drawn if there are few', () => {
+  const undrawn = (length: number) => {
+    const run = new Run();
+    const requests = Array.from({ length }, () => run.ask('c', { type: 'save' }, []));
+    heartbeats(run, 40);
+    const { history } = waitEvents(drawn(run), waiting);
+    return requests.filter((n) => !history.has(n));
+  };
+  expect(undrawn(8)).toEqual([]);
+  expect(undrawn(30).length).toBeGreaterThan(20);
+});
+
+test('a list in the last write ends with at most one ellipsis', () => {
+  const run = new Run();
+  const slots = Array(7).fill({ epoch: 1, owner: 'a1' });
+  run.ask('a', { type: 'save' }, [store('cluster', { currentEpoch: 4, slots, votedEpoch: 4 })]);
+  expect(endRows(drawn(run), waiting)[1]?.sentences[0]).toContain('[{epoch:1,owner:a1},…]');
+});

@@ -143,7 +143,7 @@ test('however much goes wrong, a report has at most 80 lines of text, and says w
   };
   const failures = [huge, ...Array.from({ length: 40 }, (_, i) => ({ ...first, id: `rule-${i}`, because: text }))];
   const typeErrors = Array(40).fill({ ...typo, text: typo.text + text });
-  const lines = renderText({ ...report, failures }, { ...plainTerminal, typeErrors, diagrams: false })
+  const lines = renderText({ ...report, failures }, { ...plainTerminal, typeErrors, showsRun: false })
     .trimEnd()
     .split('\n');
   expect(lines.length).toBeLessThanOrEqual(80);

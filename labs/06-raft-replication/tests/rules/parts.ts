@@ -85,7 +85,7 @@ const electionRules = raft.electionRulesKept(followers.entriesStored);
 /** The safety and liveness rules that part D checks again, now with snapshots. */
 export const earlierRules = keptRules('earlier', 'lab 05 and parts A to C', {
   source: 'Raft §7',
-  cause: 'Some code still reads a discarded entry, or a follower that needs one is never sent a snapshot.',
+  cause: 'Some code still reads a discarded entry, or a snapshot is not sent, installed or counted as progress.',
   lecture: 'earlier-rules',
 });
 

@@ -83,7 +83,7 @@ const ofSnapshots: Rule = {
   cause: [
     {
       saying: ['The configuration at that index'],
-      text: 'The snapshot takes your latest configuration, which may come after its last entry.',
+      text: 'The snapshot takes your latest configuration, or looks one up at an index other than its last.',
     },
     'When you look up a configuration, check the snapshot before falling back to the options. Look it up again ' +
       'after you install one.',

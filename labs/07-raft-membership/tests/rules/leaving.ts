@@ -124,7 +124,7 @@ export const quorumChecked: AnyProperty = {
   ...raft.checkQuorum,
   rule: 'A leader steps down if no quorum has answered it for 2 × electionTimeoutMax.',
   cause:
-    'The quorum check does its own counting. ' +
+    'The quorum check is not repeated, or it miscounts. ' +
     'Replies from learners do not count, and neither do you if you are an outsider.',
   lecture: 'learners',
 };

@@ -62,6 +62,6 @@ export const jointIsBoth: Rule = {
   class: 'safety',
   rule: 'A quorum of a joint configuration includes more than half of the old voters, and more than half of the new.',
   source: 'Raft §6',
-  cause: 'Count each list separately. A server that is in both lists counts in both.',
+  cause: 'Both lists need a majority, each counted separately. A server that is in both lists counts in both.',
   lecture: 'joint-consensus',
 };

@@ -24,7 +24,7 @@ export const changesMade: Rule = {
     },
     {
       when: ['request promote'],
-      text: 'The learner is not among your followers, or has to reach an index that keeps moving.',
+      text: 'The learner is not among your followers, or the index that it must reach is off by one or keeps moving.',
     },
     {
       saying: ['reconfigure', 'The joint configuration is never completed'],

@@ -242,7 +242,7 @@ export const statements = {
         },
         { saying: ['did not tell'], text: 'isDown gets no reply, or the silence is measured from the wrong moment.' },
         'This step of the failover is missing or is tried only once, its threshold is off by one, or state from an ' +
-          'earlier attempt blocks it.',
+          'earlier attempt blocks it. Or the silence of the master is never noticed.',
       ],
       goal: 'a sentinel completes a failover',
     }),
@@ -404,7 +404,9 @@ export const statements = {
     }),
     'ask-followed': about('moving', 'liveness', {
       rule: 'The source answers ASK for a key that it does not have, and the target then serves that key.',
-      cause: 'The target is remembered as a node instead of a shard, or a snapshot leaves out the marks.',
+      cause:
+        'The key has not moved, because `restore` is sent only once, or to a former master. ' +
+        'Or a snapshot leaves out the marks.',
       goal: 'the source answers ASK',
     }),
     'move-ends': about('moving', 'liveness', {

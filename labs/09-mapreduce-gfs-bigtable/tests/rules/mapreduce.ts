@@ -213,12 +213,13 @@ export const jobFinishes = property<{ readonly coordinator: NodeId; last: Ref | 
         'Map output dies with its worker, even one that restarts before you notice. Run that map again, and do not ' +
         'let a worker wait for it forever.',
     },
-    { when: ['pause', 'partition'], text: 'A silent worker that comes back is never used again.' },
+    { when: ['pause', 'partition'], text: 'A silent worker that comes back gets no task, or ignores it.' },
     {
       when: ['message assign'],
       text:
-        'A task is never finished or reported. Follow the last one that started: is it waiting for map output, or ' +
-        'did the file system reply with an error? Even a task without records must create its file before the rename.',
+        'A task is never started, finished or reported. Follow the last `assign`: is it ignored, is map output ' +
+        'missing, or does the file system return an error? ' +
+        'Even a task without records must create its file before the rename.',
     },
   ],
   initial: (context) => ({ coordinator: optionsAt(context, 'gfs').coordinator, last: null, isFinished: false }),
