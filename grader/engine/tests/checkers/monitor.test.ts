@@ -72,11 +72,13 @@ test('a pause restarts a deadline, and keeps old information valid for one perio
     }
   }
   const found: string[] = [];
-  const violated = (rule: string, { second }: Violation) => void found.push(`${rule} ${second}`);
+  let now = 0;
+  const violated = (rule: string, { second }: Violation) => void found.push(`${rule} at ${now}, citing ${second}`);
   const monitor = new Waiting('a', { period: 10 }, null, { violated, exercised() {} });
   for (const ms of [0, 20, 100, 110, 120, 121]) {
+    now = ms;
     if (ms === 100) monitor.resumed(at(ms));
     monitor.handled(handled(ms), { request: null, from: '', message: null, sends: [], outputs: [] });
   }
-  expect(found).toEqual(['expired 120', 'late 121', 'expired 121']);
+  expect(found).toEqual(['expired at 120, citing 120', 'late at 121, citing 100', 'expired at 121, citing 121']);
 });
