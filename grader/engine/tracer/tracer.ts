@@ -15,6 +15,8 @@ export interface Tracing {
   readonly files: readonly string[];
   /** Called before each handler of the student's nodes. Reading fields is slow, so a long run may skip some. */
   readonly wants: () => boolean;
+  /** Called for a handler that is not wanted: whether to report what it prints all the same. Default: no. */
+  readonly wantsNotes?: () => boolean;
   /** Called after each handler that was wanted. `parts`: how many values had to be read. */
   readonly onDetails: (details: Details, parts: number) => void;
 }
@@ -54,9 +56,10 @@ export class Tracer implements NodeBackend {
     const run = () => this.backend.handle(node, kind, subject, from);
     const known = this.nodes.get(node.id);
     this.details = undefined;
-    if (!this.isOpen(node) || !this.tracing.wants()) {
+    if (!this.isOpen(node)) return run();
+    if (!this.tracing.wants()) {
       if (known !== undefined) known.isStale = true;
-      return run();
+      return this.tracing.wantsNotes?.() ? this.reportNotes(node, run) : run();
     }
     const missed = known?.isStale ? this.update(known).changes.map(unlisted) : [];
     this.listen(node, run);
@@ -93,6 +96,12 @@ export class Tracer implements NodeBackend {
   /** The object of the node's latest boot, if it is the student's. */
   instanceOf(node: NodeId): object | undefined {
     return this.nodes.get(node)?.boot.instance;
+  }
+
+  private reportNotes(node: NodeState, run: () => void): void {
+    this.listen(node, run);
+    const notes = this.nodes.get(node.id)?.printer.take() ?? [];
+    if (notes.length > 0) this.tracing.onDetails({ notes }, 0);
   }
 
   private fileOf({ role }: NodeState): string {

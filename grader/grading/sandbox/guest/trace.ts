@@ -10,7 +10,7 @@ export interface TraceRequest {
   readonly last: number;
   /**
    * About how many characters the details may take. When they are used up, the trace skips to the last events, which
-   * get half as many again.
+   * get half as many again. So do the lines that the skipped events print.
    */
   readonly size: number;
   /** The numbers of events that matter even if the trace would skip them. They too get half of `size`. */
@@ -21,7 +21,7 @@ const LAST_EVENTS = 60;
 /** Reading this many values counts as one character, which bounds the time for a large state that seldom changes. */
 const PARTS_PER_CHARACTER = 2;
 
-const GAP = 'from here until near the end, most printed lines and fields are left out, because there are too many';
+const GAP = 'from here until near the end, most fields are left out, and so are printed lines if there are too many';
 const DIVERGES = 'nothing can be shown, because printing changes this run; look for a toString with side effects';
 
 /** `files`: as in `Tracing`. `pause` is called between handlers. */
@@ -41,26 +41,29 @@ export function traceRun(
   };
 
   const found = new Map<number, Details>();
-  let used = 0;
-  let usedInGap = 0;
-  let isInGap = false;
-  let hasGap = false;
+  const used = { usual: 0, important: 0, notes: 0 };
+  /** The budget that pays for the current handler. */
+  let budget: keyof typeof used = 'usual';
+  let gapAt: number | undefined;
   const wants = () => {
     if (world.event < first) return false;
-    isInGap = used >= (world.event > last - LAST_EVENTS ? 1.5 * size : size);
-    if (!isInGap || (usedInGap < 0.5 * size && important.includes(world.event))) return true;
-    if (!hasGap) found.set(world.event, { notes: [{ text: GAP, after: 0 }] });
-    hasGap = true;
-    return false;
+    if (used.usual < (world.event > last - LAST_EVENTS ? 1.5 * size : size)) budget = 'usual';
+    else if (used.important < 0.5 * size && important.includes(world.event)) budget = 'important';
+    else budget = 'notes';
+    if (budget === 'notes') gapAt ??= world.event;
+    return budget !== 'notes';
   };
+  // Otherwise large fields would crowd out the one line that was printed in the middle of the run.
+  const wantsNotes = () => world.event >= first && used.notes < 0.5 * size;
   const onDetails = (details: Details, parts: number) => {
-    const cost = JSON.stringify(details).length + parts / PARTS_PER_CHARACTER;
-    if (isInGap) usedInGap += cost;
-    else used += cost;
+    used[budget] += JSON.stringify(details).length + parts / PARTS_PER_CHARACTER;
     if (Object.keys(details).length > 0) found.set(world.event, details);
   };
-  const traced = record(new Tracer(program, (it) => backendOf(test, it, bounds), { files, wants, onDetails }));
-  const details = [...found].map(([n, it]) => ({ n, ...it }));
+  const traced = record(
+    new Tracer(program, (it) => backendOf(test, it, bounds), { files, wants, wantsNotes, onDetails }),
+  );
+  if (gapAt !== undefined) found.set(gapAt, { notes: [...(found.get(gapAt)?.notes ?? []), { text: GAP, after: 0 }] });
+  const details = [...found].map(([n, it]) => ({ n, ...it })).sort((a, b) => a.n - b.n);
 
   const printing = details.find(({ notes }) => notes?.[0]?.at !== undefined);
   if (printing === undefined) return details;

@@ -162,6 +162,24 @@ describe('printing', () => {
     expect(textOf(report)).toContain('prints: lit');
   });
 
+  test('is kept in the middle of a run whose fields have used up the trace', async () => {
+    const program = programOf(solution, {
+      'client.ts': [
+        ['this.ask(request.id);', "this.setTimer('tick', 1); this.setTimer('light', 200);"],
+        [
+          "this.note('no answer yet",
+          `if (id === 'light') return console.log('lit');
+          this.large = Array(50).fill(String(this.now()).repeat(40));
+          if (this.now() < 400) this.setTimer('tick', 1);
+          return; $&`,
+        ],
+      ],
+    });
+    const report = await inGuest(program, { tests: ['many-questions'], seeds: 1 });
+    expect(notesIn(report.failures[0]?.counterexample?.events).join()).toMatch(/from here until near the end.*lit/);
+    expect(textOf(report)).toContain('prints: lit');
+  });
+
   test('shows nothing false if it changes the run behind our back', async () => {
     const sneaky = "const it = { toString: () => this.waiting.clear() }; console.log('' + it)";
     const { run, tests } = await inGuest(onAnswer(sneaky), { test: 'hello' });
