@@ -60,7 +60,7 @@ test('the likely cause speaks of dead workers only if one died', async () => {
     test: 'jobs',
     seed: 5,
   });
-  expect(noFile.screen).toContain('Likely cause A task is never finished');
+  expect(noFile.screen).toContain('Likely cause A task is never started, finished or reported');
   const noEnd = await gradeWith(MAP_REDUCE, 'coordinator.ts', [["this.output({ type: 'finished' })", 'void 0']], {
     test: 'output-lost',
   });

@@ -49,7 +49,7 @@ test('says why it has little to offer', async () => {
   expect(await where(readProgram(lab, { kind: 'skeleton' }))).toMatch(/^0 Your program stops at a todo.*\.ts:\d+/);
   expect(await where(client(['this.ask(id);', 'this.ask(id;']))).toMatch(/^1 .*client.ts:24.*not valid TypeScript/);
   expect(await where(client(['{ waiting: this.', '{ waiting: this.no.']))).toMatch(
-    /None of the runs.* 1\. Client.status/,
+    /None of the sampled runs.* 1\. Client.status/,
   );
 });
 
