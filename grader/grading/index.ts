@@ -26,7 +26,7 @@ export {
   type WorldTest,
   worldOf,
 } from './course/make-world.ts';
-export { givenFiles, givenPath, Manifest, referenceName } from './course/manifest.ts';
+export { type Duty, givenFiles, givenPath, Manifest, referenceName } from './course/manifest.ts';
 export { isPlayed, isPlayTest } from './course/playground.ts';
 export { basesOf, isRemark, partOf, rulesOf, withOnly, withoutRemarks } from './course/rules-of.ts';
 export { record } from './course/schemas.ts';

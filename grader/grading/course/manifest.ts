@@ -12,6 +12,20 @@ const Sentence = Type.String({ minLength: 1 });
 /** `about`: the rules that it helps with. A plain string is only about the part as a whole. */
 const Hint = Type.Union([Sentence, Type.Object({ about: Type.Array(Kebab), text: Sentence }, closed)]);
 
+/** A job that a part must do despite faults. A program that does it in none of the scenarios gives up. */
+const Duty = Type.Object(
+  {
+    /** Completes "Your program never …": "replaces a dead worker". */
+    does: Type.String({ minLength: 1 }),
+    /** The liveness rule of the part that demands it. */
+    rule: Kebab,
+    /** The simplest scenarios of the part that need it. A slow program, or one with a rare bug, must pass one. */
+    scenarios: Type.Array(Kebab, { minItems: 1, uniqueItems: true }),
+  },
+  closed,
+);
+export type Duty = Static<typeof Duty>;
+
 export const Part = Type.Object(
   {
     id: PartId,
@@ -19,12 +33,14 @@ export const Part = Type.Object(
     /** Bonus parts (★) do not count towards the 100 points. */
     bonus: Type.Optional(Type.Boolean()),
     /**
-     * The earlier parts whose code or guarantees this part relies on. A safety violation in one of them caps this part
-     * too. Default: all earlier parts that are not bonus parts.
+     * The earlier parts whose code or guarantees this part relies on. If one of them is unsafe or gives up, this part
+     * is capped too. Default: all earlier parts that are not bonus parts.
      */
     buildsOn: Type.Optional(Type.Array(PartId, { uniqueItems: true })),
     /** Rule id → points. A rule with 0 points in every part is a remark: a violation is reported, but costs nothing. */
     points: Type.Record(Kebab, Type.Integer({ minimum: 0 }), closed),
+    /** A part that gives up on one of these is capped (`judge/lab/score.ts`). Default: none. */
+    duties: Type.Optional(Type.Array(Duty)),
     /** Hints in the form of questions, from the gentlest to the most explicit. */
     hints: Type.Array(Hint, { minItems: 1 }),
     /** What the student's program can do once the part has all its points: one sentence. */
@@ -70,7 +86,7 @@ export const Manifest = Type.Object(
     lecture: Type.Optional(Type.String({ pattern: '^[0-9]{2}-[a-z0-9-]+$' })),
     parts: Type.Array(Part, { minItems: 1 }),
     /**
-     * The percentage of its points that a part can earn despite a safety violation or an exception, rounded up to whole
+     * The percentage of its points that a part can earn if it is unsafe, gives up or throws, rounded up to whole
      * points. Default 50. 100 turns the cap off.
      */
     safetyCap: Type.Optional(Type.Integer({ minimum: 0, maximum: 100 })),

@@ -41,7 +41,7 @@ export { byImportance, unstartedParts } from './lab/importance.ts';
 export { runsOf } from './lab/judge-tests.ts';
 export { entriesIn } from './lab/lab-files.ts';
 export { type OfficialKey, officialKeyOf } from './lab/official.ts';
-export { pointsOf } from './lab/score.ts';
+export { pointsOf, safetyCapOf } from './lab/score.ts';
 export { type Spectrum, type Suspect, suspectsIn } from './lab/suspects.ts';
 export {
   Counterexample,

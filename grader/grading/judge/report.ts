@@ -62,16 +62,18 @@ export const PropertyResult = Type.Object(
 
 export type PropertyResult = Static<typeof PropertyResult>;
 
-/** The limit on a part's points after a safety violation, an exception, or a run that did not end. */
+/** The limit on a part's points if the program is unsafe, gives up, throws, or has a run that does not end. */
 const Cap = Type.Object(
   {
     points: Type.Integer(),
     /** `safetyCap` in lab.json. */
     percent: Type.Integer(),
-    cause: oneOf('safety', 'exception', 'endless'),
-    /** The part whose tests found the cause, and the safety rule if that is the cause. */
+    cause: oneOf('safety', 'gives-up', 'exception', 'endless'),
+    /** The part whose tests found the cause, and the safety rule or the rule of the duty. */
     part: Type.String(),
     rule: nullable(Type.String()),
+    /** For `gives-up`: what the program never does. In `part` itself, the rule's points come off the cap. */
+    duty: Type.Optional(Type.String()),
   },
   closed,
 );

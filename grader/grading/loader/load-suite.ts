@@ -118,8 +118,22 @@ function suiteProblems(suite: Suite, manifest: Manifest): string[] {
       const judged = sound.some((test) => test.part === part.id && establishes(test, id));
       if (!judged) problems.push(`"${id}" has points in part ${part.id}, but no test of that part judges it.`);
     }
+    problems.push(...dutyProblems(part, sound));
   }
   return problems;
+}
+
+function dutyProblems(part: Manifest['parts'][number], tests: readonly Test[]): string[] {
+  return (part.duties ?? []).flatMap(({ does, rule, scenarios }) => {
+    const names = (what: string) => `the duty "${does}" names "${what}"`;
+    if (part.points[rule] === undefined) return `${names(rule)}, which is not a rule of part ${part.id}.`;
+    return scenarios.flatMap((id) => {
+      const test = tests.find((it) => it.id === id && it.kind === 'scenario' && it.part === part.id);
+      if (test === undefined) return `${names(id)}, but part ${part.id} has no scenario with that name.`;
+      const isJudged = rulesOf(test).some((it) => it.id === rule && it.class === 'liveness');
+      return isJudged ? [] : `${names(id)}, which judges no liveness rule "${rule}".`;
+    });
+  });
 }
 
 function testProblems(test: Test, manifest: Manifest): string[] {

@@ -48,7 +48,9 @@ export function loadVariants(lab: string, root: string = courseRoot): Variants {
 }
 
 /** Splits a variant's description into its title and the sentences with a fixed form. */
-function notesOf(description: string): Pick<Variant, 'title' | 'alsoCosts' | 'leadsTo' | 'scores' | 'hasEscaped'> {
+function notesOf(
+  description: string,
+): Pick<Variant, 'title' | 'alsoCosts' | 'leadsTo' | 'scores' | 'hasEscaped' | 'givesUp'> {
   let rest = description;
   const take = (form: RegExp) => {
     const found = form.exec(rest);
@@ -58,6 +60,7 @@ function notesOf(description: string): Pick<Variant, 'title' | 'alsoCosts' | 'le
   const [rule, test = '', seed] = take(/ ?Leads to: ([a-z0-9-]+) in ([a-z0-9-]+)(?:, seed (\d+))?\./) ?? [];
   const [bound, points] = take(/ ?Scores: at (least|most) (\d+)\./) ?? [];
   const hasEscaped = take(/ ?Escaped a trial\./) !== undefined;
+  const givesUp = take(/ ?Gives up\./) !== undefined;
   const [title = '', alsoCosts] = rest.split(/ ?Also costs other points: /);
   return {
     title,
@@ -65,6 +68,7 @@ function notesOf(description: string): Pick<Variant, 'title' | 'alsoCosts' | 'le
     leadsTo: rule === undefined ? undefined : { rule, test, seed: seed === undefined ? undefined : Number(seed) },
     scores: bound === 'least' || bound === 'most' ? { bound, points: Number(points) } : undefined,
     hasEscaped,
+    givesUp,
   };
 }
 

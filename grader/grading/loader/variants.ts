@@ -27,6 +27,8 @@ export interface Variant {
   readonly scores?: { readonly bound: 'least' | 'most'; readonly points: number } | undefined;
   /** "Escaped a trial.": it once got full points in a blind trial, or was caught only by luck. */
   readonly hasEscaped?: boolean;
+  /** "Gives up.": it never does a duty of the part that `caughtBy` belongs to. */
+  readonly givesUp?: boolean;
   /** The alternative that the edits change (`=== ID of ALTERNATIVE breaks …`); undefined: the solution. */
   readonly of?: string | undefined;
   readonly edits: readonly Edit[];

@@ -1,13 +1,13 @@
 /**
- * Checks that a lab's points say how serious a mistake is: unsafe programs score low, and programs that are safe and
- * live score high.
+ * Checks that a lab's points say how serious a mistake is: unsafe programs score low, programs that give up score
+ * lower still, and programs that are safe and live score high.
  */
-import type { GradeReport, Manifest, PropertyResult, Rule, Test, Variant } from '#grading';
-import { basesOf, isRemark, median, pointsOf, rulesOf } from '#grading';
+import type { Duty, GradeReport, Manifest, PropertyResult, Rule, Test, Variant } from '#grading';
+import { isRemark, pointsOf, rulesOf, safetyCapOf } from '#grading';
 import { type Caught, type LabCheck, rulesIn, sourceOf } from './lab-check.ts';
 
 /** All in points. The bounds on scores leave out the bonus. */
-const limits = { unsafe: 85, unsafeMedian: 65, safeAndLive: 90, costsAndConventions: 10 } as const;
+const limits = { unsafe: 85, safeAndLive: 90, costsAndConventions: 10 } as const;
 
 export const isCostOrConvention = (rule: Pick<Rule, 'class'> | undefined): boolean =>
   rule?.class === 'cost' || rule?.class === 'convention';
@@ -54,50 +54,66 @@ const violatedIn = (report: GradeReport): PropertyResult[] => rulesIn(report).fi
 
 export async function checkPoints(check: PointsCheck): Promise<void> {
   await checkUnsafe(check);
+  await checkGivingUp(check);
   await checkSafeAndLive(check);
   await checkClaims(check);
-}
-
-/**
- * Whether no part builds on another. Such parts are set as separate assignments, and a cap on one of them cannot reach
- * the rest, so the median is taken over percentages of the capped part.
- */
-function hasSeparateParts(manifest: Manifest): boolean {
-  const regular = manifest.parts.filter(({ bonus }) => !bonus);
-  return regular.length > 1 && regular.every(({ id }) => basesOf(id, manifest).length === 0);
 }
 
 const isUnsafe = ({ bonus, cap }: GradeReport['parts'][number]): boolean => !bonus && cap?.cause === 'safety';
 
 /** Grades with more tests only where the test that catches a variant does not settle the question. */
-async function checkUnsafe({ manifest, caught, grade, say }: PointsCheck): Promise<void> {
-  const isSeparate = hasSeparateParts(manifest);
-  const scoresOf = (report: GradeReport) => {
-    const points = bestCase(report);
-    const capped = report.parts.find(isUnsafe);
-    return {
-      points,
-      share: isSeparate && capped ? Math.round((100 * pointsOf(capped, isUnjudged)) / capped.of) : points,
-    };
-  };
-  const unsafe = caught
-    .filter(({ report }) => report.parts.some(isUnsafe))
-    .map(({ variant, report }) => ({ variant, ...scoresOf(report) }));
-  if (unsafe.length === 0) return;
-  const middle = () => median(unsafe.map(({ share }) => share));
-  for (const one of [...unsafe].sort((a, b) => a.points - b.points)) {
-    if (one.points <= (middle() > limits.unsafeMedian ? limits.unsafeMedian : limits.unsafe)) continue;
-    const report = await grade(sourceOf(one.variant), { quick: true });
-    if (typeof report !== 'string') Object.assign(one, scoresOf(report));
-    if (one.points > limits.unsafe)
-      say(false, `variant ${one.variant.id}: it is unsafe, but scores ${one.points} (the limit is ${limits.unsafe})`);
+async function checkUnsafe({ caught, grade, say }: PointsCheck): Promise<void> {
+  const scores: number[] = [];
+  for (const { variant, report } of caught.filter((it) => it.report.parts.some(isUnsafe))) {
+    const settled = bestCase(report) <= limits.unsafe ? report : await grade(sourceOf(variant), { quick: true });
+    const points = bestCase(typeof settled === 'string' ? report : settled);
+    scores.push(points);
+    if (points > limits.unsafe)
+      say(false, `variant ${variant.id}: it is unsafe, but scores ${points} (the limit is ${limits.unsafe})`);
   }
-  say(
-    middle() <= limits.unsafeMedian,
-    `points: ${unsafe.length} unsafe variants score at most ${Math.max(...unsafe.map(({ points }) => points))}, ` +
-      `and their median is at most ${middle()}${isSeparate ? ' % of their part' : ''} ` +
-      `(the limit is ${limits.unsafeMedian})`,
-  );
+  if (scores.length > 0) say(true, `points: ${scores.length} unsafe variants score at most ${Math.max(...scores)}`);
+}
+
+/** What the part earns if the program is complete, but violates the part's most valuable safety rule. */
+function pointsWithRareBug({ manifest, tests }: PointsCheck, { points }: Manifest['parts'][number]): number {
+  const rules = rulesById(tests);
+  const all = Object.values(points).reduce((sum, of) => sum + of, 0);
+  const safety = Object.entries(points).flatMap(([id, of]) => (rules.get(id)?.class === 'safety' ? of : []));
+  return Math.min(safetyCapOf(manifest, all), all - Math.max(0, ...safety));
+}
+
+/** Every duty needs a variant that gives up on it, and every such variant must rank below a rare safety bug. */
+async function checkGivingUp(check: PointsCheck): Promise<void> {
+  const { manifest, tests, caught, grade, say } = check;
+  if (manifest.safetyCap === 100) return;
+  for (const part of manifest.parts) {
+    const duties = (part.duties ?? []).filter(({ rule }) => part.points[rule] !== 0);
+    const limit = pointsWithRareBug(check, part);
+    const abandoned = new Set<Duty>();
+    for (const { variant } of caught) {
+      const isOfPart = tests.some((test) => test.id === variant.caughtBy && test.part === part.id);
+      if (!variant.givesUp || !isOfPart || part.points[variant.breaks] === 0) continue;
+      const scores: number[] = [];
+      // One duty at a time, because a report names only the one that costs most.
+      for (const duty of duties.filter(({ rule }) => rule === variant.breaks)) {
+        const report = await grade(sourceOf(variant), { tests: duty.scenarios, quick: true });
+        const scored = typeof report === 'string' ? undefined : report.parts.find(({ id }) => id === part.id);
+        if (scored?.cap?.cause !== 'gives-up') continue;
+        abandoned.add(duty);
+        scores.push(pointsOf(scored, isUnjudged));
+      }
+      const points = Math.min(...scores);
+      say(
+        points === 0 || points < limit,
+        scores.length === 0
+          ? `variant ${variant.id}: it should give up, but does every duty of part ${part.id} for ${variant.breaks}`
+          : `variant ${variant.id}: it gives up and earns at most ${points} in part ${part.id} ` +
+              `(a rare safety bug earns ${limit} or more)`,
+      );
+    }
+    for (const { does } of duties.filter((duty) => !abandoned.has(duty)))
+      say(false, `part ${part.id}: the duty "${does}" needs a variant that never does it ("Gives up.")`);
+  }
 }
 
 /** A variant claims to be safe and live by naming a cost or a convention as the rule that it violates. */

@@ -1,4 +1,4 @@
-/** The table in a specification that gives each rule's class and points. */
+/** The tables in a specification that give each rule's class and points, and each part's duties. */
 import { basesOf, type Manifest, type Rule, type Test } from '#grading';
 import { isCostOrConvention, rulesById } from './check-points.ts';
 
@@ -18,5 +18,19 @@ export function pointsTable(manifest: Manifest, tests: readonly Test[]): string 
     return [`${id}${bonus ? ' ★' : ''}`, ...[basesOf(id, manifest), ...cells].map((cell) => cell.join(', '))];
   });
   const heads = ['part', 'builds on', ...used.map(([head]) => head)];
-  return [heads, heads.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+  return [table(heads, rows), ...dutiesTable(manifest)].join('\n\n');
 }
+
+function dutiesTable({ parts }: Manifest): string[] {
+  const rows = parts.flatMap(({ id, duties = [] }) =>
+    duties.map(({ does, rule, scenarios }) => [id, does, `\`${rule}\``, scenarios.map((it) => `\`${it}\``).join(', ')]),
+  );
+  if (rows.length === 0) return [];
+  return [
+    'A part gives up, and is capped, if it fails all the scenarios of one of these duties:',
+    table(['part', 'your program …', 'rule', 'scenarios'], rows),
+  ];
+}
+
+const table = (heads: readonly string[], rows: readonly (readonly string[])[]): string =>
+  [heads, heads.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');

@@ -81,7 +81,7 @@ export function resultOf(outcome: Exclude<GradeOutcome, { kind: 'interrupted' }>
       );
       // A cap is no rule's loss, but a program that throws must count as caught.
       const errors = outcome.report.parts.flatMap(({ cap }) =>
-        cap === null || cap.cause === 'safety' ? [] : [[cap.cause, 0]],
+        cap === null || cap.rule !== null ? [] : [[cap.cause, 0]],
       );
       return {
         kind: 'graded',

@@ -21,27 +21,39 @@ const partWords = (ids: readonly string[]): string =>
 
 const shareWords = ({ percent }: Cap): string => (percent === 50 ? 'half' : `${percent} %`);
 
-const causeWords = ({ cause, part, rule }: Cap): string =>
+const causeWords = ({ cause, part, rule, duty }: Cap): string =>
   ({
     safety: `The safety violation in part ${part} (${rule})`,
+    'gives-up': `In part ${part}, your program never ${duty}. That`,
     exception: 'An exception',
     endless: 'A run that does not end',
   })[cause];
 
 /** For the line in a part's list of rules. */
-export const capWords = (cap: Cap): string =>
-  `at most ${shareWords(cap)}, after ` +
-  { safety: `a safety violation in part ${cap.part}`, exception: 'an exception', endless: 'an endless run' }[cap.cause];
+export function capWords(cap: Cap, part: string): string {
+  const share = `at most ${shareWords(cap)}`;
+  if (cap.cause === 'gives-up' && cap.part === part)
+    return `${share}, minus ${cap.rule}, because your program never ${cap.duty}`;
+  return {
+    safety: `${share}, after a safety violation in part ${cap.part}`,
+    'gives-up': `${share}, because part ${cap.part} never ${cap.duty}`,
+    exception: `${share}, after an exception`,
+    endless: `${share}, after an endless run`,
+  }[cap.cause];
+}
 
 /** One sentence for each cause, naming all the parts that it caps. */
 export function capSentences(parts: readonly PartResult[]): string[] {
   const byCause = new Map<string, { readonly cap: Cap; readonly ids: readonly string[] }>();
   for (const { id, cap } of parts)
     if (cap !== null) byCause.set(causeWords(cap), { cap, ids: [...(byCause.get(causeWords(cap))?.ids ?? []), id] });
-  return [...byCause].map(
-    ([cause, { cap, ids }]) =>
-      `${cause} caps ${partWords(ids)} at ${shareWords(cap)} of ${ids.length === 1 ? 'its' : 'their'} points.`,
-  );
+  return [...byCause].map(([cause, { cap, ids }]) => {
+    const whose = ids.length === 1 ? 'its' : 'their';
+    const capped = `${cause} caps ${partWords(ids)} at ${shareWords(cap)} of ${whose} points`;
+    return cap.cause === 'gives-up' && ids.includes(cap.part)
+      ? `${capped}, and the points for ${cap.rule} come off part ${cap.part}'s cap.`
+      : `${capped}.`;
+  });
 }
 
 export const chargeSentence = ({ id, of }: PropertyResult, part: PartResult): string =>

@@ -258,7 +258,7 @@ function partOf(report: GradeReport, part: PartResult): string {
   ];
   if (part.cap !== null && cappedPoints(part) > 0)
     rules.push(
-      `<tr><th scope="row">the whole part</th><td></td><td>${capWords(part.cap)}</td>` +
+      `<tr><th scope="row">the whole part</th><td></td><td>${capWords(part.cap, part.id)}</td>` +
         `<td class="missing">capped</td><td>−${cappedPoints(part)}</td></tr>\n`,
     );
   const heads = ['rule', 'class', 'what it says', 'verdict', 'points'].map((head) => `<th scope="col">${head}</th>`);

@@ -38,7 +38,7 @@ const casesOf = (part: PartResult, commands: JunitSuite['commands']) => [
     const command = verdict === 'violated' ? commands?.get(id) : undefined;
     return { name: `${part.id} ${id}`, verdict, because: command ? `${because} To see it: ${command}` : because };
   }),
-  ...(part.cap === null || part.cap.cause === 'safety'
+  ...(part.cap === null || part.cap.rule !== null
     ? []
     : [{ name: `${part.id} runs to the end`, verdict: 'threw' as const, because: capSentences([part]).join(' ') }]),
 ];

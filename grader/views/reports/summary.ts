@@ -74,7 +74,9 @@ function partBlock(
   if (part.cap !== null && cappedPoints(part) > 0) {
     const lead = `  ${style.mark('violated')} ${padEnd('capped', columns.verdict)}`;
     const points = padStart(`-${cappedPoints(part)}`, columns.points);
-    lines.push(...paintLead(hang(`${lead}  ${points}  `, capWords(part.cap), style.width), lead, 'violated', style));
+    lines.push(
+      ...paintLead(hang(`${lead}  ${points}  `, capWords(part.cap, part.id), style.width), lead, 'violated', style),
+    );
   }
   if (tests.length > 0) lines.push(`  ${ink.dim('Tests')}`);
   tests.forEach((test, i) => {

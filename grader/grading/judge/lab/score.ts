@@ -6,8 +6,10 @@
  *    part's tests find a violation, the rule's points are charged to that part instead.
  * 3. A safety violation caps its part, and every part that builds on it. An exception or a run that does not end caps
  *    only its own part.
+ * 4. A part that gives up on a duty is capped like an unsafe one, and then loses the points of the duty's rule. Doing
+ *    nothing is the easiest way to be safe, so it has to earn less than an attempt with a rare bug.
  */
-import type { Manifest } from '../../course/manifest.ts';
+import type { Duty, Manifest } from '../../course/manifest.ts';
 import { basesOf, establishes, partOf, rulesOf } from '../../course/rules-of.ts';
 import type { Rule, Test } from '../../course/suite.ts';
 import type { TestFailure } from '../kinds/test-failure.ts';
@@ -36,6 +38,7 @@ interface Grading {
 }
 
 type Part = Manifest['parts'][number];
+type Cap = NonNullable<PartResult['cap']>;
 
 /** Scores the parts and rules that `tests` can decide. A test that is missing from `judged` counts as not run. */
 export function scoreParts(manifest: Manifest, tests: readonly Test[], judged: readonly JudgedTest[]): PartResult[] {
@@ -52,10 +55,8 @@ export function scoreParts(manifest: Manifest, tests: readonly Test[], judged: r
     // Each rule is paid for once.
     const paid = parts.flatMap((it) => [...it.properties.filter(isViolated), ...it.charges]);
     const charges = violations.filter((rule) => !paid.some((it) => it.id === rule.id));
-    const percent = manifest.safetyCap ?? SAFETY_CAP;
     const bases = parts.filter((it) => buildsOn.includes(it.id));
-    const cause = percent === 100 ? undefined : causeOfCap(grading, id, [...properties, ...violations], bases);
-    const cap = cause === undefined ? null : { ...cause, percent, points: Math.ceil((of * percent) / 100) };
+    const cap = capOf(grading, part, of, [...properties, ...violations], bases);
     const points = pointsOf({ properties, charges, cap });
     if (properties.length + charges.length > 0)
       parts.push({ id, title, bonus, buildsOn, points, of, properties, charges, cap });
@@ -77,14 +78,55 @@ export function pointsOf(
   return Math.max(0, Math.min(earned - sumOf(charges, 'of'), cap?.points ?? earned));
 }
 
+/** The most that a part with `of` points can earn after a safety violation. */
+export const safetyCapOf = ({ safetyCap = SAFETY_CAP }: Manifest, of: number): number =>
+  Math.ceil((of * safetyCap) / 100);
+
+function capOf(
+  grading: Grading,
+  part: Part,
+  of: number,
+  rules: readonly PropertyResult[],
+  bases: readonly PartResult[],
+): Cap | null {
+  const percent = grading.manifest.safetyCap ?? SAFETY_CAP;
+  if (percent === 100) return null;
+  const points = safetyCapOf(grading.manifest, of);
+  const duty = abandonedDuty(grading, part);
+  if (duty !== undefined) {
+    const left = Math.max(0, points - worthOf(duty, part));
+    return { cause: 'gives-up', part: part.id, rule: duty.rule, duty: duty.does, percent, points: left };
+  }
+  const cause = causeOfCap(grading, part.id, rules, bases);
+  return cause === undefined ? null : { ...cause, percent, points };
+}
+
+const worthOf = ({ rule }: Duty, { points }: Part): number => points[rule] ?? 0;
+
+/** The most valuable duty that the program does in none of its scenarios, so that dropping another never pays. */
+function abandonedDuty(grading: Grading, part: Part): Duty | undefined {
+  return (part.duties ?? [])
+    .filter((duty) => worthOf(duty, part) > 0)
+    .sort((a, b) => worthOf(b, part) - worthOf(a, part))
+    .find(({ rule, scenarios }) => scenarios.every((test) => isNotDone(verdictIn(grading, test, rule))));
+}
+
+/** A Todo is not among these, because it already costs every rule of its test. */
+const isNotDone = ({ verdict, why }: RuleVerdict): boolean =>
+  verdict === 'violated' ||
+  verdict === 'threw' ||
+  why === 'endless' ||
+  why === 'script-unfinished' ||
+  why === 'never-happened';
+
 /** A safety violation comes first, because it also caps other parts. Of these, a guarantee explains it best. */
 function causeOfCap(
   grading: Grading,
   part: string,
   rules: readonly PropertyResult[],
   bases: readonly PartResult[],
-): Pick<NonNullable<PartResult['cap']>, 'cause' | 'part' | 'rule'> | undefined {
-  const inherited = bases.find(({ cap }) => cap?.cause === 'safety')?.cap;
+): Omit<Cap, 'percent' | 'points'> | undefined {
+  const inherited = bases.find(({ cap }) => cap?.cause === 'safety' || cap?.cause === 'gives-up')?.cap;
   if (inherited) return inherited;
   const unsafe = rules.filter((rule) => rule.class === 'safety' && isViolated(rule));
   const rule = unsafe.find(({ id }) => ruleOf(grading, id).isGuarantee) ?? unsafe[0];
@@ -134,9 +176,10 @@ function scoreRule(grading: Grading, part: Part, id: string, of: number): Proper
     .filter(({ result }) => of === 0 || placeOf(manifest, result.part) <= placeOf(manifest, part.id))
     .flatMap(({ result }) => (all.includes(result.id) ? [] : [result.id]));
   if (all.length + witnesses.length === 0) return undefined;
-  const hasFailure = judged.some(({ result }) => result.part === part.id && isFailure(result));
+  const isExcused =
+    judged.some(({ result }) => result.part === part.id && isFailure(result)) && !abandonedDuty(grading, part);
   const judges = own.flatMap((test) =>
-    leavesToOthers(test, id, verdictIn(grading, test.id, id), hasFailure) ? [] : [test.id],
+    leavesToOthers(test, id, verdictIn(grading, test.id, id), isExcused) ? [] : [test.id],
   );
   return resultOf(grading, id, of, [...(judges.length === 0 ? all : judges), ...witnesses], [...all, ...witnesses]);
 }
@@ -160,10 +203,10 @@ function resultOf(grading: Grading, id: string, of: number, judges: string[], te
 
 /**
  * Whether the test could not tell if the program obeys the rule, for a reason that does not count against the rule.
- * `hasFailure`: the part has a violation, an exception or an endless run, which is already paid for and may well be why
- * a situation never arose.
+ * `isExcused`: the part has a violation, an exception or an endless run, which is already paid for and may well be why
+ * a situation never arose. Giving up is no excuse: a rule about takeovers needs a takeover.
  */
-function leavesToOthers(test: Test, rule: string, found: RuleVerdict, hasFailure: boolean): boolean {
+function leavesToOthers(test: Test, rule: string, found: RuleVerdict, isExcused: boolean): boolean {
   if (found.verdict === 'threw' || didNotEnd(found)) return true;
   switch (found.why) {
     case 'other-rule-violated':
@@ -173,11 +216,11 @@ function leavesToOthers(test: Test, rule: string, found: RuleVerdict, hasFailure
     case 'bound': // having more states than a model check can visit is not a mistake
       return true;
     case 'script-unfinished': // a scenario exists to test its own rule
-      return hasFailure || test.kind !== 'scenario' || test.ownRule.id !== rule;
+      return isExcused || test.kind !== 'scenario' || test.ownRule.id !== rule;
     case 'never-happened':
     case 'no-metric':
     case 'undecided':
-      return hasFailure;
+      return isExcused;
     default:
       return false;
   }

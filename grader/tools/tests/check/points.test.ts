@@ -63,34 +63,33 @@ describe('the scores', () => {
   const unsafe = (...scores: number[]) =>
     problemsOf(...scores.map((it) => [variant('vote', { id: `v${it}` }), reportOf(it, 'vote')] as const));
 
-  test('unsafe variants score at most 85, and their median at most 65', async () => {
-    expect(await unsafe(50, 65, 85)).toEqual([]);
+  test('unsafe variants score at most 85', async () => {
+    expect(await unsafe(50, 85)).toEqual([]);
     expect(await unsafe(50, 65, 86)).toEqual(['variant v86: it is unsafe, but scores 86 (the limit is 85)']);
-    expect(await unsafe(50, 66, 85)).toEqual([expect.stringContaining('their median is at most 66')]);
   });
 
-  test('if no part builds on another, the median is a percentage of the capped part', async () => {
-    const linesOf = async (buildsOn: string[], points: number) => {
-      const [capped] = reportOf(points, 'vote').parts;
-      const parts = [
-        { ...capped, of: 40 },
-        { properties: [{ points: 55, of: 55 }], charges: [], cap: null },
-      ];
-      const report = { parts } as unknown as GradeReport;
-      const lines = [] as string[];
+  test('every duty has a variant that gives up, and that ranks below a rare safety bug', async () => {
+    const duties = [{ does: 'recovers', rule: 'progress', scenarios: ['scenario'] }];
+    const problemsWith = async (cap: object | null, givesUp = true) => {
+      const report = { parts: [{ ...reportOf(0, 'progress').parts[0], id: 'A', cap }] } as GradeReport;
+      const problems: string[] = [];
       await checkPoints({
-        manifest: { parts: [{ id: 'A' }, { id: 'B', buildsOn }] } as Manifest,
+        manifest: { parts: [{ id: 'A', points: { vote: 60, progress: 40 }, duties }] } as unknown as Manifest,
         tests,
         isFull: false,
-        caught: [{ variant: variant('vote'), report }],
+        caught: [{ variant: variant('progress', { caughtBy: 'scenario', givesUp }), report }],
         grade: async () => report,
-        say: (ok, text) => void lines.push(`${ok} ${text}`),
+        say: (ok, text) => void (ok || problems.push(text)),
       });
-      return lines.join();
+      return problems;
     };
-    expect(await linesOf([], 20)).toMatch(/^true .*at most 75, .*at most 50 % of their part/);
-    expect(await linesOf([], 28)).toMatch(/^false .*at most 70 % of their part/);
-    expect(await linesOf(['A'], 20)).toMatch(/^false .*median is at most 75/);
+    const unshown = expect.stringContaining('the duty "recovers" needs a variant');
+    expect(await problemsWith({ cause: 'gives-up', points: 39 })).toEqual([]);
+    expect(await problemsWith({ cause: 'gives-up', points: 40 })).toEqual([
+      expect.stringContaining('earns 40 or more'),
+    ]);
+    expect(await problemsWith(null)).toEqual([expect.stringContaining('it should give up'), unshown]);
+    expect(await problemsWith(null, false)).toEqual([unshown]);
   });
 
   test('a variant that violates only a convention scores at least 90, and pays once', async () => {

@@ -1,4 +1,5 @@
 /** From the verdicts of tests to points, in a made-up lab. */
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Manifest } from '../../../course/manifest.ts';
 import type { Test } from '../../../course/suite.ts';
@@ -59,6 +60,49 @@ test('a correct program gets every point', () => {
 test('a liveness rule or a convention costs only its own points', () => {
   expect(pointsFor({ a1: { elect: wrong } })).toEqual([10, 40, 30, 15]);
   expect(pointsFor({ a1: { status: wrong } })).toEqual([26, 40, 30, 15]);
+});
+
+describe('giving up', () => {
+  const duties = [{ does: 'elects a leader', rule: 'elect', scenarios: ['a1', 'a2'] }];
+  const labWith = (points: object) => ({ parts: [{ id: 'A', points, duties }, ...parts.slice(1)] });
+  const lab = labWith({ vote: 20, elect: 6, status: 4, style: 0 });
+  const never = { a1: { elect: wrong }, a2: { elect: wrong } };
+  const unreached = notEstablished('never-happened', 'Nobody voted.');
+
+  test("caps like a safety violation, and the rule's points come off the part's own cap", () => {
+    expect(pointsFor(never, lab)).toEqual([9, 20, 30, 8]);
+    expect(score(never, lab)[1]?.cap).toMatchObject({ cause: 'gives-up', part: 'A', duty: 'elects a leader' });
+  });
+
+  test('needs a failure in every scenario of the duty', () => {
+    expect(pointsFor({ a1: { elect: wrong } }, lab)).toEqual([24, 40, 30, 15]);
+    expect(score(never, lab, suite.slice(0, 1))[0]?.cap).toBeNull();
+  });
+
+  test('does not excuse a rule whose situation never arose', () => {
+    const a1 = { elect: wrong, vote: unreached };
+    expect(pointsFor({ a1 }, lab)[0]).toBe(24);
+    expect(pointsFor({ ...never, a1 }, lab)[0]).toBe(4);
+  });
+
+  test('caps nothing if the teacher turns off the cap or the rule', () => {
+    expect(pointsFor(never, { ...lab, safetyCap: 100 })).toEqual([24, 40, 30, 15]);
+    expect(pointsFor(never, labWith({ vote: 26, elect: 0, status: 4, style: 0 }))).toEqual([30, 40, 30, 15]);
+  });
+
+  test('earns less than violating a safety rule that is worth up to half of the part', () => {
+    const worth = fc.integer({ min: 1, max: 30 });
+    const failure = fc.constantFrom(wrong, threw, unreached, notEstablished('endless', 'It never ended.'));
+    fc.assert(
+      fc.property(worth, worth, failure, failure, (vote, elect, first, second) => {
+        const drawn = labWith({ vote, elect, status: vote, style: 0 });
+        const [unsafe = 0, ...others] = pointsFor({ a1: { vote: wrong } }, drawn);
+        const givesUp = pointsFor({ a1: { elect: first }, a2: { elect: second } }, drawn);
+        expect(givesUp[0]).toBeLessThan(unsafe);
+        expect(givesUp.slice(1)).toEqual(others);
+      }),
+    );
+  });
 });
 
 describe('a safety violation', () => {
