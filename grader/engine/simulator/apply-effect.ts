@@ -1,6 +1,6 @@
 /** Applies one effect of a handler to the network, a timer, storage or the application. */
 import type { Json, NodeId } from '#contract';
-import { finish, mix } from '../base/draw.ts';
+import { mix } from '../base/draw.ts';
 import { toMicros } from '../base/time.ts';
 import type { Fate, Ref } from '../trace/events.ts';
 import { diskIdentity, messageIdentity } from './deviations.ts';
@@ -118,7 +118,7 @@ export function release(world: WorldState, sent: Sent, ref: Ref): void {
 }
 
 function enqueue(world: WorldState, sent: Sent, at: number, copy: number, ref: Ref, chain = emptyChain): void {
-  const tie = copy === 0 ? sent.tie : finish(mix(sent.tie, copy));
+  const tie = world.messageTie(sent, copy);
   const entry = new Entry(at, tie, 'message', sent.to.index, sent.message, sent.from.index, ref);
   entry.chain = chain;
   world.queue.push(entry);

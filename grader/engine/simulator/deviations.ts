@@ -232,6 +232,8 @@ function among(fault: Fault, ids: readonly NodeId[]): readonly Fault[] {
     case 'decay':
     case 'revive':
       return ids.includes(fault.node) ? [fault] : [];
+    case 'triggered':
+      return [fault]; // it finds its victim among the nodes that exist
     case 'partition': {
       // Two sides.
       const [left, right] = fault.sides.map((side) => side.filter((id) => ids.includes(id))) as [NodeId[], NodeId[]];

@@ -1,11 +1,11 @@
 /** Schedules and injects the plan's faults, and heals the world. */
 import type { NodeId } from '#contract';
-import { toMicros } from '../base/time.ts';
+import { toMicros, toMillis } from '../base/time.ts';
 import { refOf } from '../trace/events.ts';
 import { rearm } from './apply-effect.ts';
 import * as crashes from './crashes.ts';
 import type { NodeState } from './node-state.ts';
-import { defaults, type Fault, type WorldPlan } from './plan.ts';
+import { defaults, type Fault, type TriggeredFault, type WorldPlan } from './plan.ts';
 import { controlEntry } from './queue.ts';
 import type { WorldState } from './world-state.ts';
 
@@ -52,8 +52,69 @@ function strike(world: WorldState, fault: Fault, plan: WorldPlan): void {
         controlEntry(toMicros(minimum(fault.at + fault.for, plan.healAt)), () => cutLinks(world, fault, -1)),
       );
       return;
+    case 'triggered':
+      world.triggers.set(fault, fault.nth ?? 1);
+      return;
     default:
       return fault satisfies never;
+  }
+}
+
+/** A crash that keeps only the first `kept` effects of the current handler. */
+interface SenderCrash {
+  readonly kept: number;
+  readonly restartAfter: number | undefined;
+}
+
+/**
+ * Counts the sends among the first `count` effects of the handler that `sender` has just run, and schedules the faults
+ * that they trigger. A crash that interrupts this handler is returned instead, for the caller to carry out.
+ */
+export function triggerFaults(world: WorldState, sender: NodeState, count: number): SenderCrash | undefined {
+  const { plan } = world.setup;
+  for (const [place, effect] of sender.run.effects.slice(0, count).entries()) {
+    if (effect.kind !== 'send') continue;
+    const receiver = world.states[effect.to] as NodeState; // `NodeActions` only produces valid indices
+    let senderCrash: SenderCrash | undefined;
+    for (const [waiting, remaining] of world.triggers) {
+      const victim = waiting.victim === 'sender' ? sender : receiver;
+      if (!victim.up || waiting.among?.includes(victim.id) === false) continue;
+      if (!waiting.trigger(effect.message, sender.id, receiver.id)) continue;
+      if (remaining > 1) {
+        world.triggers.set(waiting, remaining - 1);
+        continue;
+      }
+      world.triggers.delete(waiting);
+      const fault = faultFor(world, waiting, victim.id);
+      if (fault === undefined) continue;
+      if (fault.kind === 'crash' && victim === sender && !waiting.delay)
+        senderCrash ??= { kept: place + 1, restartAfter: fault.restartAfter };
+      else world.queue.push(controlEntry(toMicros(fault.at), () => strike(world, fault, plan)));
+    }
+    if (senderCrash !== undefined) return senderCrash;
+  }
+  return undefined;
+}
+
+/** The ordinary fault that results if this one is triggered now. Undefined if it is too late, or would cut no link. */
+function faultFor(world: WorldState, triggered: TriggeredFault, node: NodeId): Fault | undefined {
+  const { healAt = Number.POSITIVE_INFINITY } = world.setup.plan;
+  const at = toMillis(world.now) + (triggered.delay ?? 0);
+  if (toMicros(at) >= toMicros(minimum(healAt, triggered.before))) return undefined;
+  switch (triggered.fault) {
+    case 'crash': {
+      // From healing on, only the plan's `up` decides which nodes run.
+      const restarts = toMicros(at) + toMicros(triggered.for) < toMicros(healAt);
+      return { kind: 'crash', node, at, ...(restarts && { restartAfter: triggered.for }) };
+    }
+    case 'pause':
+      return { kind: 'pause', node, at, for: triggered.for };
+    case 'partition': {
+      const others = world.nodes.filter((id) => id !== node && (triggered.cutFrom?.includes(id) ?? true));
+      return others.length === 0 ? undefined : { kind: 'partition', at, for: triggered.for, sides: [[node], others] };
+    }
+    default:
+      return triggered.fault satisfies never;
   }
 }
 
@@ -160,6 +221,7 @@ function heal(world: WorldState, plan: WorldPlan): void {
   world.nextEvent();
   world.record({ kind: 'healed' });
   world.isHealed = true;
+  world.triggers.clear();
   world.statusChanged = true;
   world.emit('healed', { ref: refOf(world.event, 0), at: world.now, node: '' });
   for (const node of world.states) {

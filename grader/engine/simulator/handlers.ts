@@ -6,6 +6,7 @@ import { applyEffect } from './apply-effect.ts';
 import { catchUp, crashInside } from './crashes.ts';
 import { delayFrom } from './delay.ts';
 import { type CallKind, type Effect, MESSAGE, REQUEST, START, TIMER } from './effects.ts';
+import { triggerFaults } from './faults.ts';
 import type { NodeState } from './node-state.ts';
 import { Entry } from './queue.ts';
 import { emptyChain, extended, type ReplyChain } from './reply-chain.ts';
@@ -110,6 +111,12 @@ function handle(
   const { repeatsMax } = world.bounds;
   if (repeatsMax !== undefined) node.chain = chain ? extended(chain, node.index, subject, run.effects) : emptyChain;
   const kept = armed?.keep(run);
+  if (world.triggers.size > 0) {
+    const crash = triggerFaults(world, node, kept ?? run.effects.length);
+    // A crash that was due in this handler anyway still decides how long the node is down.
+    const restartAfter = (kept === undefined ? crash : armed)?.restartAfter;
+    if (crash !== undefined) return crashInside(world, node, crash.kept, restartAfter);
+  }
   if (kept !== undefined) return crashInside(world, node, kept, armed?.restartAfter, armed?.torn);
   const before = node.status;
   const after = run.nodeError === undefined ? world.setup.backend.status(node) : undefined;

@@ -45,6 +45,7 @@ export type {
   MessageMatch,
   NodePlan,
   RequestPlan,
+  TriggeredFault,
   Workload,
   WorkloadRequest,
   WorkloadStep,

@@ -237,6 +237,7 @@ export class ManualWorld extends World {
     for (const entry of this.queue.all.filter(({ kind }) => kind === 'control' || kind === 'request'))
       this.queue.remove(entry);
     this.network.calm();
+    this.triggers.clear();
     for (const { sent, ref } of held) release(this, sent, ref);
     for (const node of this.states) {
       node.armed = undefined;

@@ -142,7 +142,37 @@ export type Fault =
       readonly for: number;
       readonly sides: readonly [readonly NodeId[], readonly NodeId[]];
       readonly oneWay?: boolean;
-    };
+    }
+  | TriggeredFault;
+
+/**
+ * A fault that waits for a message from any node, such as a step of the recovery from an earlier fault. It strikes at
+ * most once, and not at all if the message never comes. A message counts when the handler that sends it runs, even if
+ * it then waits for a write or is lost.
+ */
+export interface TriggeredFault {
+  readonly kind: 'triggered';
+  /** Messages count from this time on. */
+  readonly at: number;
+  /** It strikes only before this time, and in any case before healing. */
+  readonly before?: number;
+  readonly trigger: (message: Json, from: NodeId, to: NodeId) => boolean;
+  /** Which of the matching messages triggers it, from 1. A broadcast counts once per receiver. Default 1. */
+  readonly nth?: number;
+  readonly victim: 'sender' | 'receiver';
+  /** A message counts only if the victim is up and is one of these. Default: all nodes. */
+  readonly among?: readonly NodeId[];
+  readonly fault: 'crash' | 'pause' | 'partition';
+  /** The nodes that a partition separates the victim from. Default: all others. */
+  readonly cutFrom?: readonly NodeId[];
+  /**
+   * How long after the handler it strikes. Default 0: the message has not arrived yet, and a sender that crashes loses
+   * the effects that follow the send.
+   */
+  readonly delay?: number;
+  /** How long the victim is down, paused or cut off. Healing ends it in any case. */
+  readonly for: number;
+}
 
 export interface RequestPlan<Request = Json> {
   readonly at: number;
@@ -177,6 +207,12 @@ export interface WorldPlan<T extends ProtocolTypes = JsonTypes> {
   };
   /** A run that reaches this many events stops, and is `not established`. Default 200,000. */
   readonly eventsMax?: number;
+  /**
+   * All nodes, read as a ring. If set, the seed no longer orders simultaneous events: a node handles its timers and
+   * requests in the order they were scheduled, and then its messages, starting with the sender nearest before it on the
+   * ring. No node is favoured, because the ring looks the same from every position.
+   */
+  readonly tieOrder?: readonly NodeId[];
   /** Timers fire only when a person fires them (`actions.ts`). */
   readonly hasManualTimers?: boolean;
 }

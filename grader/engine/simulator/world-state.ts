@@ -16,7 +16,14 @@ import type { HeldMessage, Sent } from './messages.ts';
 import { Network } from './network.ts';
 import { NodeState, namesIn } from './node-state.ts';
 import type { Observer } from './observer.ts';
-import { type AnyWorkload, defaults, type RequestPlan, type WorkloadStep, type WorldPlan } from './plan.ts';
+import {
+  type AnyWorkload,
+  defaults,
+  type RequestPlan,
+  type TriggeredFault,
+  type WorkloadStep,
+  type WorldPlan,
+} from './plan.ts';
 import { Entry } from './queue.ts';
 
 export interface WorldSetup {
@@ -34,6 +41,9 @@ export interface WorldSetup {
 
 /** A run with the default limit could not even process this many entries of the queue. */
 const PENDING_MAX = defaults.eventsMax;
+
+/** With a `tieOrder`, timers and requests share this tie, so they keep the order in which they were queued. */
+const LOCAL_TIE = 1;
 
 /** How a run ended. */
 export type Outcome =
@@ -120,6 +130,9 @@ export abstract class WorldState implements WorldView {
   firesTimers: boolean;
   /** Undefined when no handler is running, or when the run is not recorded. */
   draft: Draft | undefined;
+  /** The triggered faults that are waiting, and how many more matching messages each waits for. */
+  readonly triggers = new Map<TriggeredFault, number>();
+  readonly tieOrder: readonly NodeId[] | undefined;
 
   constructor(setup: WorldSetup) {
     const { plan, protocol, deviations } = setup;
@@ -129,6 +142,7 @@ export abstract class WorldState implements WorldView {
     this.wants = setup.observer.wants;
     this.eventsMax = plan.eventsMax ?? defaults.eventsMax;
     this.firesTimers = setup.director?.takesOver === undefined && plan.hasManualTimers !== true;
+    this.tieOrder = plan.tieOrder;
     this.nodes = namesIn(plan.nodes);
     this.states = plan.nodes.map((node, index) => {
       this.placeOf.set(node.id, index);
@@ -145,7 +159,7 @@ export abstract class WorldState implements WorldView {
         deviations?.disk(node.id),
       );
     });
-    if (plan.network.fifo && plan.faults?.some((fault) => fault.kind === 'partition'))
+    if (plan.network.fifo && plan.faults?.some((it) => (it.kind === 'triggered' ? it.fault : it.kind) === 'partition'))
       throw new Error('A FIFO network is reliable: it cannot be partitioned. Use a hold filter.');
     this.network = new Network(
       plan.network,
@@ -188,6 +202,14 @@ export abstract class WorldState implements WorldView {
   }
 
   tie(identity: number, salt: number): number {
-    return finish(mix(identity, salt));
+    return this.tieOrder === undefined ? finish(mix(identity, salt)) : LOCAL_TIE;
+  }
+
+  /** Orders one copy of a message among everything that happens at the same moment. */
+  messageTie({ from, to, tie }: Sent, copy: number): number {
+    const ring = this.tieOrder;
+    if (ring === undefined) return copy === 0 ? tie : finish(mix(tie, copy));
+    const distance = (ring.indexOf(to.id) - ring.indexOf(from.id) + ring.length) % ring.length;
+    return LOCAL_TIE + 1 + distance;
   }
 }

@@ -6,7 +6,7 @@
  * lab that uses a profile.
  */
 import type { Json, NodeId } from '#contract';
-import type { Draw, DrawKey, Fault, FilterAction, MessageFilter, MessageMatch } from '#engine';
+import type { Draw, DrawKey, Fault, FilterAction, MessageFilter, MessageMatch, TriggeredFault } from '#engine';
 import { didYouMean } from '#engine';
 import { within } from './domain.ts';
 import { CourseError } from './errors.ts';
@@ -49,7 +49,7 @@ interface NodeFault extends FaultKind {
 /**
  * A kind of fault that is left out never happens. A message suffers at most one fault: the four message faults are
  * tried in the order below, and the first whose probability comes up applies. A FIFO network allows only
- * `slowMessages`, `crashes`, `aimedCrashes` and `pauses`.
+ * `slowMessages`, `crashes`, `aimedCrashes`, `pauses`, and `secondFaults` other than partitions.
  */
 export interface FaultProfile {
   /** The length of a time unit in ms. Set it to an election timeout, say, to scale all durations. Default 1. */
@@ -106,6 +106,29 @@ export interface FaultProfile {
     /** Whether some nodes may be on neither side, and so still reach both. Default false. */
     readonly partial?: boolean;
   };
+  /**
+   * Faults during the recovery from another fault. Each waits for a message from any node, and strikes its sender or
+   * receiver (`TriggeredFault`). A partition separates the victim from the other nodes of the scope.
+   */
+  readonly secondFaults?: NodeFault & {
+    /** Each fault draws one of these. They recognize the steps of a replay, promotion, hand-over or repair. */
+    readonly triggers: readonly TriggeredFault['trigger'][];
+    /**
+     * When it starts to wait, in time units. Default: when one of the run's other crashes, pauses or partitions from
+     * this profile begins, or at a random time if there is none.
+     */
+    readonly after?: Amount;
+    /** It waits for the nth matching message, where n is drawn from 1 to this. Default 3. */
+    readonly nthMax?: number;
+    /** Each fault draws one of these. Default: all three. */
+    readonly kinds?: readonly TriggeredFault['fault'][];
+    /** Each fault draws one of these. Default: both. */
+    readonly victims?: readonly TriggeredFault['victim'][];
+    /** How long after the send it strikes, in time units. Default 0. */
+    readonly delay?: Amount;
+    /** In time units. */
+    readonly duration: Amount;
+  };
 }
 
 /** Where and when the faults of a run can happen. */
@@ -125,8 +148,9 @@ export function drawFaults(
   scope: FaultScope,
 ): { readonly faults: Fault[]; readonly filters: MessageFilter[] } {
   validate(profile, scope);
+  const first = [...nodeFaults(draw, profile, scope), ...aimedFaults(draw, profile, scope)];
   return {
-    faults: [...nodeFaults(draw, profile, scope), ...aimedFaults(draw, profile, scope)],
+    faults: [...first, ...triggeredFaults(draw, profile, scope, first)],
     filters: messageFaults(draw, profile),
   };
 }
@@ -219,6 +243,37 @@ function aimedFaults(draw: Draw, { timeUnit = 1, aimedCrashes }: FaultProfile, s
   });
 }
 
+const allKinds = ['crash', 'pause', 'partition'] as const;
+const allVictims = ['sender', 'receiver'] as const;
+
+function triggeredFaults(draw: Draw, profile: FaultProfile, scope: FaultScope, first: readonly Fault[]): Fault[] {
+  const { timeUnit = 1, secondFaults } = profile;
+  if (secondFaults === undefined || !isInRun(draw, secondFaults, 'second')) return [];
+  const { count = 1, among = scope.nodes, triggers, after, nthMax = 3, delay = 0, duration } = secondFaults;
+  const { kinds = allKinds, victims = allVictims } = secondFaults;
+  const startOf = (i: number): number => {
+    if (after !== undefined) return drawAmount(draw, after, 'second at', i) * timeUnit;
+    return first.length > 0 ? draw.pick(first, 'second at', i).at : draw.between(0, scope.before, 'second at', i);
+  };
+  const faults = Array.from(
+    { length: count },
+    (_, i): Fault => ({
+      kind: 'triggered',
+      at: startOf(i),
+      before: scope.before,
+      trigger: draw.pick(triggers, 'second trigger', i),
+      nth: draw.integer(1, nthMax, 'second nth', i),
+      victim: draw.pick(victims, 'second victim', i),
+      among,
+      fault: draw.pick(kinds, 'second kind', i),
+      cutFrom: scope.nodes,
+      delay: drawAmount(draw, delay, 'second delay', i) * timeUnit,
+      for: drawAmount(draw, duration, 'second for', i) * timeUnit,
+    }),
+  );
+  return faults.filter(({ at }) => at < scope.before);
+}
+
 function drawSides(draw: Draw, nodes: readonly NodeId[], partial: boolean, i: number): [NodeId[], NodeId[]] {
   const size = partial ? within(draw, { from: 2, to: nodes.length }, 'cut', i) : nodes.length;
   const first = draw.integer(0, nodes.length - 1, 'first', `cut ${i}`);
@@ -267,6 +322,12 @@ const someNodes: Check = [
     value.length > 0 &&
     value.every((id, i) => typeof id === 'string' && nodes.includes(id) && value.indexOf(id) === i),
 ];
+const listOf = (items: string, accepts: (item: unknown) => boolean): Check => [
+  `a non-empty list of ${items}`,
+  (value) => Array.isArray(value) && value.length > 0 && value.every(accepts),
+];
+const someOf = (words: readonly unknown[]) =>
+  listOf(words.map((it) => `"${it}"`).join(' or '), (it) => words.includes(it));
 const anObject = optional(['an object', isRecord]);
 
 const shareOfRuns = optional(probability);
@@ -296,6 +357,15 @@ const kindChecks: { readonly [kind in Kind]: Checks<NonNullable<FaultProfile[kin
       (value) => Array.isArray(value) && value.every((it) => typeof it === 'function'),
     ],
     wait: time,
+  },
+  secondFaults: {
+    ...nodeChecks,
+    triggers: listOf('functions', (it) => typeof it === 'function'),
+    after: optional(amountOf(time)),
+    nthMax: optional(whole(1)),
+    kinds: optional(someOf(allKinds)),
+    victims: optional(someOf(allVictims)),
+    delay: optional(amountOf(time)),
   },
   pauses: nodeChecks,
   partitions: {

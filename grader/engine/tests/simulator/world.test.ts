@@ -1,14 +1,16 @@
 import { Type } from '@sinclair/typebox';
 import { describe, expect, test } from 'vitest';
 import type { Json, NodeConstructor } from '#contract';
+import { symmetric } from '#course';
 import { anyJson, compileCodec } from '#grading';
 import { Reader, Writer } from '../../base/bytes.ts';
 import { Player, Recorder } from '../../simulator/answers.ts';
 import type { NodeBackend } from '../../simulator/backend.ts';
+import { Deviations } from '../../simulator/deviations.ts';
 import type { ProtocolCodecs } from '../../simulator/effects.ts';
 import { LiveBackend } from '../../simulator/live-backend.ts';
 import { wanting } from '../../simulator/observer.ts';
-import type { AnyWorkload, WorldPlan } from '../../simulator/plan.ts';
+import type { AnyWorkload, TriggeredFault, WorldPlan } from '../../simulator/plan.ts';
 import type { Step } from '../../simulator/script.ts';
 import { ScriptRunner } from '../../simulator/script-runner.ts';
 import { World } from '../../simulator/world.ts';
@@ -688,4 +690,82 @@ test.each<[string, Partial<WorldPlan>, number]>([
 test('two restarts that wait for the end of a pause are one boot', () => {
   const script = (['crash', 'pause', 'restart', 'restart', 'resume'] as const).map((kind) => ({ kind, node: 'p1' }));
   expect(play({ plan: {}, script }, live()).world.states[0]?.boot).toBe(2);
+});
+
+describe('a triggered fault', () => {
+  const trigger = (message: Json) => JSON.stringify(message).includes('stored');
+  const fault: TriggeredFault = { kind: 'triggered', at: 4, trigger, victim: 'sender', fault: 'crash', for: 10 };
+  const say = [
+    [2, 'p3', 'send p2 stored'],
+    [5, 'p1', 'keep 7'],
+    [8, 'p1', 'hasty 8 9'],
+    [30, 'p3', 'send p2 stored'],
+  ] as const;
+  const traceWith = (changes: Partial<TriggeredFault>, plan: Partial<WorldPlan> = {}) =>
+    traceOf({ plan: { ...plan, faults: [{ ...fault, ...changes }] }, say });
+
+  test('crashes the sender right after the send, and only once', () => {
+    expect(traceWith({})).toContain('9.000 ms p2 receives word(text=stored)');
+    expect(traceWith({})).toContain('18.000 ms p1 restarts (boot 2); outputs word(text="back with 7")');
+    expect(traceWith({})).not.toContain('p3 restarts');
+  });
+  test.for([{ nth: 2 }, { among: ['p3'] }])('skips the first message with %j', (changes) => {
+    expect(traceWith(changes)).toContain('40.000 ms p3 restarts');
+    expect(traceWith(changes)).not.toContain('p1 restarts');
+  });
+  test('strikes the receiver before the message arrives', () => {
+    expect(traceWith({ victim: 'receiver', fault: 'pause' })).toContain('18.000 ms p2 receives word(text=stored)');
+  });
+  test.for([
+    { kind: 'crash', node: 'p2', at: 10, restartAfter: 10 },
+    { kind: 'pause', node: 'p2', at: 10, for: 10 },
+    { kind: 'partition', sides: [['p2'], ['p1', 'p3']], at: 10, for: 10 },
+  ] as const)('acts like a planned $kind after its delay', (planned) => {
+    const expected = traceOf({ plan: { faults: [planned] }, say });
+    expect(traceWith({ victim: 'receiver', fault: planned.kind, delay: 2 })).toBe(expected);
+  });
+  test.for([{ nth: 2 }, { delay: 12 }, { before: 8 }])('comes too late with %j', (changes) => {
+    expect(traceWith(changes, { healAt: 20 })).toBe(traceOf({ plan: { healAt: 20 }, say }));
+  });
+  test('leaves it to healing whether the victim restarts', () => {
+    expect(traceWith({}, { healAt: 12 })).toContain('12.000 ms p1 restarts');
+    expect(traceWith({}, { healAt: 12, up: ['p2', 'p3'] })).not.toContain('p1 restarts');
+  });
+  test('cannot partition a FIFO network', () => {
+    expect(() => traceWith({ fault: 'partition' }, { network: { delay: 1, fifo: true } })).toThrow(/FIFO/);
+  });
+  test('still strikes when the shrinker removes a node that it names', () => {
+    const faults = [{ ...fault, fault: 'partition', cutFrom: ['p2', 'p3'] }] as const;
+    const whole = play({ plan: { faults }, say: [[8, 'p1', 'hasty 8 9']] }, live()).world.setup.plan;
+    const without = (identity: string) =>
+      traceOf({ plan: new Deviations([{ identity, deviation: 'out' }], whole).applied(whole, undefined) });
+    expect(without('node p3')).not.toContain('p2 receives');
+    expect(without('fault 1')).toContain('p2 receives');
+  });
+});
+
+describe('a symmetric world', () => {
+  const nodes = ['a', 'b', 'v1', 'v2'].map((id, i) => ({ id, role: 'node', clock: { rate: 1 + i } }));
+  const ordinary = { nodes, network: { delay: 1 }, until: 100 };
+  const plan = symmetric(ordinary, { delay: 1, tieOrder: ['a', 'v1', 'b', 'v2'] });
+  const say = ['a', 'b'].flatMap(
+    (id) =>
+      [
+        [5, id, `all ${id}`],
+        [5, id, 'timer t 1'],
+        [6, id, 'now'],
+      ] as const,
+  );
+  const traces = (plan: WorldPlan) => new Set(Array.from({ length: 20 }, (_, seed) => traceOf({ plan, say, seed })));
+  const votes = (trace: string) => ['v1', 'v2'].map((id) => trace.match(`${id} receives word.text=(.)`)?.[1]).join();
+
+  test('splits the votes whatever the seed, which constant delays alone do not', () => {
+    expect([...traces(plan)].map(votes)).toEqual(['a,b']);
+    expect([...traces(ordinary)].map(votes)).toContain('a,a');
+  });
+  test('fires the timers of both rivals before either hears from the other', () => {
+    expect(traceOf({ plan, say })).toMatch(
+      /6.000 ms a: .*timer t at 6.*\n.*6.000 ms b: .*timer t at 6.*\n.*v1 receives/,
+    );
+  });
 });

@@ -108,7 +108,7 @@ describe.each([
 ] as const)('%s', (field, kind) => {
   const profile = { timeUnit: 10, [field]: { ...always, count: 3, duration: [2, 4] } };
   const duration = (fault: Fault) => (fault.kind === 'crash' ? fault.restartAfter : 'for' in fault && fault.for) || 0;
-  const victims = (fault: Fault) => (fault.kind === 'partition' ? fault.sides.flat() : [fault.node]);
+  const victims = (fault: Fault) => (fault.kind === 'partition' ? fault.sides.flat() : ['node' in fault && fault.node]);
 
   test('start at any time before the limit, and each has its own duration', () => {
     const faults = all(kind, profile);
@@ -204,6 +204,30 @@ describe('an invalid profile is rejected', () => {
     [{ nodes, before: Number.NaN }, 'before is NaN'],
   ])('%j', (where, message) => {
     expect(() => drawFaults(drawFrom(1), {}, where)).toThrow(message);
+  });
+});
+
+describe('second faults', () => {
+  const secondFaults = { ...always, triggers: [() => true], duration: 2 };
+
+  test('wait from the start of another fault, and change no other draw', () => {
+    const without = runs(everything);
+    for (const [seed, { faults, filters }] of runs({ ...everything, secondFaults }).entries()) {
+      const second = faults.pop();
+      expect({ faults, filters }).toEqual(without[seed]);
+      if (faults.length > 0) expect(faults.map(({ at }) => at)).toContain(second?.at);
+    }
+  });
+
+  test('combine every kind, victim and position', () => {
+    const profile = { timeUnit: 10, secondFaults: { ...secondFaults, among: ['a'], after: 3, delay: 1 } };
+    const faults = all('triggered', profile);
+    expect(distinct(faults.map((it) => `${it.fault} ${it.victim} ${it.nth}`))).toHaveLength(3 * 2 * 3);
+    expect(faults[0]).toMatchObject({ at: 30, before: 1000, delay: 10, for: 20, among: ['a'], cutFrom: nodes });
+  });
+
+  test('need a trigger', () => {
+    expect(() => runs({ secondFaults: { ...secondFaults, triggers: [] } })).toThrow(/secondFaults.triggers is/);
   });
 });
 
