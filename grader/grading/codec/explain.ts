@@ -87,8 +87,17 @@ const inside = (at: Place, value: object, step: string): Place => ({
 
 const field = (name: string): string => (/^[A-Za-z_$][\w$]*$/.test(name) ? `.${name}` : `[${quote(name)}]`);
 
-const must = (shape: Shape, value: unknown, at: Place): string =>
-  `${at.path} must be ${ruleOf(shape)}, but it is ${describe(value)}`;
+function must(shape: Shape, value: unknown, at: Place): string {
+  if (!isOnlyInexact(shape, value)) return `${at.path} must be ${ruleOf(shape)}, but it is ${describe(value)}`;
+  const limit = value > 0 ? 'exceeds 2^53 - 1, the largest' : 'is below -(2^53 - 1), the smallest';
+  return `${at.path} is ${value}, which ${limit} safe integer: beyond it, JavaScript rounds integers`;
+}
+
+/** Whether the value is an integer that would fit if JavaScript could represent all integers of its size. */
+function isOnlyInexact(shape: Shape, value: unknown): value is number {
+  if (shape.kind === 'union') return shape.alternatives.some((it) => isOnlyInexact(it, value));
+  return shape.kind === 'number' && Number.isInteger(value) && fitsNumber({ ...shape, integer: false }, value);
+}
 
 const tooLarge = (at: Place): string =>
   `${at.path} makes the value too large: the limit is ${at.budget.max} items, fields and characters in total`;
