@@ -62,6 +62,12 @@ export function crash(
   if (node.disk !== undefined) crashDisk(world, node, node.disk, cut, torn);
   if (!node.paused) catchUp(world, node);
   if (restartAfter !== undefined) {
+    const { boot } = node;
+    const { isHealed } = world;
+    // If the node has restarted since, or healing has left it down, it is no longer down because of this crash.
+    const endCrash = () => {
+      if (node.boot === boot && world.isHealed === isHealed) restart(world, node);
+    };
     world.queue.push(
       new Entry(
         world.now + toMicros(restartAfter),
@@ -71,7 +77,7 @@ export function crash(
         null,
         -1,
         0,
-        () => restart(world, node),
+        endCrash,
       ),
     );
   }

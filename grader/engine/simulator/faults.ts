@@ -34,10 +34,10 @@ function strike(world: WorldState, fault: Fault, plan: WorldPlan): void {
     case 'crash':
       return crash(world, fault);
     case 'pause':
-      pause(world, stateOf(world, fault.node));
+      pause(world, stateOf(world, fault.node), fault);
       world.queue.push(
         controlEntry(toMicros(minimum(fault.at + fault.for, plan.healAt)), () =>
-          resume(world, stateOf(world, fault.node)),
+          endPause(world, stateOf(world, fault.node), fault),
         ),
       );
       return;
@@ -185,15 +185,24 @@ export function changePage(world: WorldState, fault: PageFault): void {
   if (changes) crashes.pageChanged(world, node, copy, page, fault.kind === 'decay' ? 'decays' : 'revives');
 }
 
-export function pause(world: WorldState, node: NodeState): void {
+/** Without a `fault`, the pause lasts until `resume`. */
+export function pause(world: WorldState, node: NodeState, fault: Fault | null = null): void {
+  node.pausedBy.push(fault);
   if (node.paused) return;
   node.paused = true;
   world.nextEvent();
   world.record({ kind: 'pause', node: node.id });
 }
 
+/** Pauses may overlap, so the node resumes only when the last one ends. */
+function endPause(world: WorldState, node: NodeState, fault: Fault): void {
+  node.pausedBy = node.pausedBy.filter((it) => it !== fault);
+  if (node.pausedBy.length === 0) resume(world, node);
+}
+
 export function resume(world: WorldState, node: NodeState): void {
   if (!node.paused) return;
+  node.pausedBy = [];
   node.paused = false;
   world.nextEvent();
   world.record({ kind: 'resume', node: node.id });

@@ -6,7 +6,7 @@ import { micros } from '../base/time.ts';
 import { Clock } from './clock.ts';
 import { Disk, type DiskDeviations } from './disk.ts';
 import type { HandlerRun, RoleCodecs } from './effects.ts';
-import type { NodePlan } from './plan.ts';
+import type { Fault, NodePlan } from './plan.ts';
 import type { Entry } from './queue.ts';
 import { emptyChain } from './reply-chain.ts';
 import { Store } from './store.ts';
@@ -62,6 +62,8 @@ export class NodeState {
   /** Optional requests from the workload so far, including those left out. */
   asked = 0;
   paused = false;
+  /** The pauses that have not ended yet. Null stands for one that a script or a person began. */
+  pausedBy: (Fault | null)[] = [];
   /** A durable write is in progress. */
   busy = false;
   /** Records that a crash during that write cut the handler off. */

@@ -238,11 +238,9 @@ export function timersLeft(
   return counted.sort((a, b) => a.set - b.set || (a.name < b.name ? -1 : 1));
 }
 
-/** Whether this timer can fire next at its node: no timer set earlier, or by the same handler, is due before it. */
-export const mayBeNext = (timers: readonly ReferenceTimer[], { name, ms, set }: ReferenceTimer): boolean =>
-  !timers.some(
-    (other) => other.name !== name && ((other.set < set && other.ms <= ms) || (other.set === set && other.ms < ms)),
-  );
+/** Whether this timer can fire next at its node: no shorter one was set earlier, or by the same handler. */
+export const mayBeNext = (timers: readonly ReferenceTimer[], { ms, set }: ReferenceTimer): boolean =>
+  !timers.some((other) => other.set <= set && other.ms < ms);
 
 /** Fields as a string, in their own order, which handlers can see. */
 export function fieldsText(value: unknown): string {

@@ -89,11 +89,9 @@ function recounted(timers: readonly ArmedTimer[]): readonly ArmedTimer[] {
     .sort((a, b) => a.set - b.set || a.ms - b.ms || (a.name < b.name ? -1 : 1));
 }
 
-/** Whether this timer can fire next at its node: no timer set earlier, or by the same handler, is due before it. */
-export function mayFire(timers: readonly ArmedTimer[], timer: ArmedTimer): boolean {
-  return timers.every(
-    (other) =>
-      other === timer ||
-      !(other.set < timer.set ? other.ms <= timer.ms : other.set === timer.set && other.ms < timer.ms),
-  );
-}
+/**
+ * Whether this timer can fire next at its node: no shorter one was set earlier, or by the same handler. Timers of equal
+ * length fire in either order, because two handlers can run at the same instant.
+ */
+export const mayFire = (timers: readonly ArmedTimer[], timer: ArmedTimer): boolean =>
+  timers.every((other) => other.set > timer.set || other.ms >= timer.ms);

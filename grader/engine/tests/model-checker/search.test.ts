@@ -164,7 +164,7 @@ test('timers fire in an order that their durations allow', () => {
   };
   expect([may('a', 'b'), may('a', 'c'), may('a', 'd'), may('b', 'c'), may('c', 'd'), may('a', 'b', 'c', 'd')]).toEqual([
     'a', // set together: the shorter one first
-    'a', // equally long: the one that was set first
+    'ac', // equally long: either, because both may have been set at the same instant
     'ad', // the shorter one was set later, and by an unknown amount
     'bc',
     'd',
