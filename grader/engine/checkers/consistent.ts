@@ -45,6 +45,8 @@ export interface Recorded<I> {
   readonly refs: Ref[];
   /** For `doubling`: how many operations there were when they were last judged. */
   judged: number;
+  /** For a rule that judges parts of the history along the way: set once one of them could not be decided. */
+  ranOut?: RanOut;
 }
 
 export const linearizable = <S, I>(definition: Operations<S, I> & Limits): Property<Recorded<I>> =>

@@ -147,7 +147,11 @@ export const TestResult = Type.Object(
     why: Why,
     /** The reason for the verdict, in one sentence; null for `passed`. */
     because: nullable(Type.String()),
-    runs: Type.Object({ tried: Type.Integer(), failed: Type.Integer() }, closed),
+    /** `skipped`: runs whose history the checker could not decide within its steps. Absent if there are none. */
+    runs: Type.Object(
+      { tried: Type.Integer(), failed: Type.Integer(), skipped: Type.Optional(Type.Integer()) },
+      closed,
+    ),
     /** The seed of the failing run that matters most; null if there is none. */
     failingSeed: nullable(Type.Integer()),
     /** Medians over the runs: how hard the test was. */

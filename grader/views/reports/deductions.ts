@@ -64,12 +64,23 @@ export const chargeSentence = ({ id, of }: PropertyResult, part: PartResult): st
 const leftOutSentence = ({ id, buildsOn }: PartResult): string =>
   `This leaves out the tests of ${partWords(buildsOn)}. A failure there can change the points of part ${id}.`;
 
+function skippedSentences(tests: GradeReport['tests']): string[] {
+  const affected = tests.filter(({ runs }) => runs.skipped !== undefined);
+  if (affected.length === 0) return [];
+  const skipped = affected.reduce((sum, { runs }) => sum + (runs.skipped ?? 0), 0);
+  return [
+    `The history checker skipped ${plural(skipped, 'run')} of ${affected.map(({ id }) => id).join(', ')}, because too ` +
+      'many operations overlapped. A skipped run counts neither for nor against the rule.',
+  ];
+}
+
 /** The sentences that go with the score. A cap on a part without points goes unmentioned. */
-export function scoreSentences({ parts, asked }: Pick<GradeReport, 'parts' | 'asked'>): string[] {
-  if (asked.test !== null) return [];
+export function scoreSentences({ parts, asked, tests }: Pick<GradeReport, 'parts' | 'asked' | 'tests'>): string[] {
+  if (asked.test !== null) return skippedSentences(tests);
   const [only] = asked.part === null ? [] : parts;
   return [
     ...capSentences(parts.filter((part) => uncappedPoints(part) > 0)),
     ...(only === undefined || only.buildsOn.length === 0 ? [] : [leftOutSentence(only)]),
+    ...skippedSentences(tests),
   ];
 }

@@ -191,7 +191,7 @@ function judgeWorldTest(job: TestJob, test: WorldTest, runner: Runner): JudgedTe
     withoutAnyRun(job, ofRule(rule, ruleVerdicts.get(rule.id)?.because ?? ''), Number.MAX_SAFE_INTEGER),
   );
   const result = resultOf(job, ruleVerdict, {
-    runs: { tried: tally.tried, failed: tally.failed },
+    runs: { tried: tally.tried, failed: tally.failed, ...(tally.skipped > 0 && { skipped: tally.skipped }) },
     intensity: { events: median(tally.events), deliveries: median(tally.deliveries), faults: median(tally.faults) },
     measured: measured?.shown ?? null,
     ...(measured?.table && { table: measured.table }),

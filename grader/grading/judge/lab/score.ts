@@ -213,13 +213,13 @@ function leavesToOthers(test: Test, rule: string, found: RuleVerdict, isExcused:
     case 'quick':
     case 'skipped':
     case 'waiting':
+    case 'undecided': // many overlapping operations are not a mistake
     case 'bound': // having more states than a model check can visit is not a mistake
       return true;
     case 'script-unfinished': // a scenario exists to test its own rule
       return isExcused || test.kind !== 'scenario' || test.ownRule.id !== rule;
     case 'never-happened':
     case 'no-metric':
-    case 'undecided':
       return isExcused;
     default:
       return false;

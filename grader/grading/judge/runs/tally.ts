@@ -26,6 +26,8 @@ export interface Scoring {
 export class Tally {
   tried = 0;
   failed = 0;
+  /** Runs whose history the checker could not decide within its steps. They count neither for nor against its rule. */
+  skipped = 0;
   /** Runs that finished, so that liveness was judged. */
   ended = 0;
   /** For each id, the clearest runs first. Ties go to the earlier run. */
@@ -61,6 +63,7 @@ export class Tally {
     this.faults.push(world.faults);
     this.noteHeld(judged);
     this.noteViolations(judged.violations);
+    if (judged.undecided.size > 0) this.skipped++;
     for (const [property, because] of judged.undecided)
       if (!this.undecided.has(property)) this.undecided.set(property, because);
     if (world.outcome?.kind === 'finished') this.ended++;
@@ -78,11 +81,12 @@ export class Tally {
     return [...this.failing.values()].flat();
   }
 
-  private noteHeld({ world: { outcome }, folds, violations }: Judged): void {
+  private noteHeld({ world: { outcome }, folds, violations, undecided }: Judged): void {
     if (this.test.kind === 'statistical-test' || outcome?.kind === 'node-error' || outcome?.kind === 'events-max')
       return;
     for (const property of this.test.properties) {
-      if (this.held.has(property) || violations.some((it) => it.property === property)) continue;
+      if (this.held.has(property) || undecided.has(property) || violations.some((it) => it.property === property))
+        continue;
       if (property.kind === 'eventually' ? outcome?.kind === 'finished' : folds.reached(property))
         this.held.add(property);
     }
@@ -146,7 +150,7 @@ export class Tally {
   }
 
   private judge(rule: AnyProperty | null, tested: boolean, untested: () => RuleVerdict): RuleVerdict {
-    const undecided = rule === null ? undefined : this.undecided.get(rule);
+    const undecided = rule === null || tested ? undefined : this.undecided.get(rule);
     return judgeRule({
       nodeError: this.nodeError,
       violation: this.violations.get(rule),

@@ -107,6 +107,16 @@ describe('as terminal text', () => {
     expect(text).toContain('This leaves out the tests of parts A and B.');
   });
 
+  test('a report says which duty a part gives up on, and how many histories were skipped', () => {
+    const whole = sampleReport({});
+    const cap = { cause: 'gives-up', part: 'A', rule: 'answered', duty: 'retries', percent: 50, points: 1 } as const;
+    const parts = whole.parts.map((part) => (part.bonus ? part : { ...part, cap, points: 1 }));
+    const tests = whole.tests.with(0, { ...whole.tests[0]!, runs: { tried: 9, failed: 0, skipped: 2 } });
+    const text = renderText({ ...whole, parts, tests }, plainTerminal).replace(/\s+/g, ' ');
+    expect(text).toContain('In part A, your program never retries. That caps parts A and B at half of their points');
+    expect(text).toContain(`The history checker skipped 2 runs of ${tests[0]!.id}`);
+  });
+
   test('colours change nothing but colours', () => {
     for (const { endings } of samples) {
       const colored = renderText(sampleReport(endings), { ...plainTerminal, color: true });

@@ -93,11 +93,12 @@ function linearizableRows(rule: Rule): AnyProperty {
     },
   });
   if (whole.kind !== 'always') return whole;
-  const { atEnd: judge, ...rest } = whole;
   const byRow: typeof whole = {
-    ...rest,
+    ...whole,
+    atEnd: ({ ranOut }) => ranOut,
     goal: 'a get returns a value',
-    exercised: ({ operations }) => operations.some(({ answer }) => cellsIn(answer?.output).length > 0),
+    exercised: ({ operations, ranOut }) =>
+      !ranOut && operations.some(({ answer }) => cellsIn(answer?.output).length > 0),
     on: {
       ...whole.on,
       output(before, fact) {
@@ -110,9 +111,10 @@ function linearizableRows(rule: Rule): AnyProperty {
         const mayContradict = answered.type === 'get' ? type !== 'refused' : type === 'refused';
         if (!mayContradict) return state;
         const row = state.operations.filter(({ input }) => input.row === answered.row);
-        const found = judge?.({ ...state, operations: relevant(row) });
+        const found = whole.atEnd?.({ ...state, operations: relevant(row) });
+        if (found === undefined) return state;
         // A design that leaves many writes in flight can exhaust the search. That is not a bug, so other runs decide.
-        return found instanceof Violation ? found : state;
+        return found instanceof Violation ? found : { ...state, ranOut: found };
       },
     },
   };

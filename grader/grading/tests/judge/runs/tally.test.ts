@@ -23,14 +23,15 @@ const other = rule('other', 'safety');
 const otherConvention = rule('other convention', 'convention');
 const remark = rule('other remark', 'safety');
 const THROWS = 'throws';
+const UNDECIDED = 'undecided';
 
 /** Runs in which these rules were violated, in this order, and which then finish or throw. */
-function tallied(...runs: (readonly (AnyProperty | typeof THROWS)[])[]): Tally {
+function tallied(...runs: (readonly (AnyProperty | typeof THROWS | typeof UNDECIDED)[])[]): Tally {
   const storm = { kind: 'storm', properties: [own, other, otherConvention, remark] } as unknown as Storm;
   const tally = new Tally(storm, { isOfOtherPart: (id) => id !== own.id, isRemark: (id) => id === remark.id });
   for (const [seed, happenings] of runs.entries()) {
     const violations = happenings.flatMap((it, i) =>
-      it === THROWS ? [] : { property: it, because: it.id, first: i, second: i, found: refOf(i, 0) },
+      typeof it === 'string' ? [] : { property: it, because: it.id, first: i, second: i, found: refOf(i, 0) },
     );
     const [violation] = violations;
     const thrown = happenings.includes(THROWS) && { kind: 'node-error', nodeError: { kind: 'threw', text: 'Oops.' } };
@@ -38,7 +39,7 @@ function tallied(...runs: (readonly (AnyProperty | typeof THROWS)[])[]): Tally {
       ending: thrown || (violation === undefined ? { kind: 'held' } : { kind: 'violated', violation }),
       violations,
       events: happenings.length,
-      undecided: new Map(),
+      undecided: new Map(happenings.includes(UNDECIDED) ? [[own, 'It ran out of steps.']] : []),
       world: { outcome: thrown || { kind: 'finished' } },
       folds: { reached: () => true },
     };
@@ -66,6 +67,13 @@ test('a small mistake does not excuse a large one, and a remark excuses nothing'
 
 test('a rule that holds in no run is not established', () => {
   expect(tallied([other, own], [other, own]).property(own)).toMatchObject({ why: 'other-rule-violated' });
+});
+
+test('a history that the checker skips is counted, and only other runs can establish the rule', () => {
+  expect(tallied([UNDECIDED], [], [UNDECIDED]).skipped).toBe(2);
+  expect(tallied([UNDECIDED], [UNDECIDED]).property(own)).toMatchObject({ why: 'undecided' });
+  expect(verdictAfter([UNDECIDED], [])).toBe('passed');
+  expect(verdictAfter([UNDECIDED], [own])).toBe('violated');
 });
 
 test('a remark fails no run, and the failing run ends at the violation that counts', () => {
