@@ -1,10 +1,10 @@
 /** Lab 09's public tests: for each part, short scenarios, a model check and a storm. */
-import { steps, type Test, times, unscored } from '#course';
+import { type Json, steps, type Test, times, unscored } from '#course';
 import { backups } from './backups.ts';
 import * as lab from './rules/index.ts';
 
 const { ask, crash, expect, given, output, restart, wait } = steps;
-const { PERIOD, append, get, put, remove, partA, partB, partC, partD } = lab;
+const { PERIOD, append, appends, compact, get, put, reads, reboot, remove, split, partA, partB, partC, partD } = lab;
 
 export const words: lab.Job = { kind: 'word-count', splits: ['to be or', 'not to be', 'that is it'] };
 const index: lab.Job = { kind: 'inverted-index', splits: times(8, (i) => `page ${i} of many`) };
@@ -16,7 +16,7 @@ const mapReduce = [
     id: 'first-job',
     title: 'two workers count words',
     ownRule: lab.jobFinishes,
-    properties: [...lab.jobSafety, lab.keysSorted, lab.noWastedWork, lab.jobFinishes],
+    properties: [...lab.jobSafety, lab.keysSorted, lab.onlyOutputFiles, lab.noWastedWork, lab.jobFinishes],
     world: lab.calmJob(words, lab.jobOptions(words, 2), () => 2 * PERIOD),
     script: [],
   }),
@@ -27,6 +27,28 @@ const mapReduce = [
     properties: [...lab.jobSafety, lab.noWastedWork],
     world: lab.calmJob(index, lab.jobOptions(index, 4, { reduces: 4 }), () => 10 * PERIOD),
     script: [finishes(45)],
+  }),
+  ...(['map', 'reduce'] as const).map((phase) =>
+    partA.scenario({
+      id: `${phase}-lost`,
+      title: `a worker dies during its ${phase} task`,
+      ownRule: lab.jobFinishes,
+      properties: [...lab.jobSafety.map(unscored), lab.jobFinishes],
+      world: lab.calmJob(words, lab.jobOptions(words, 3, { reduces: 3 }), () => 3 * PERIOD),
+      script: [steps.may(output('w1', { type: phase }), 15 * PERIOD), wait(1.5 * PERIOD), crash('w1')],
+    }),
+  ),
+  partA.scenario({
+    id: 'output-lost-early',
+    title: 'a worker dies after its map task, long before the other maps finish',
+    ownRule: lab.jobFinishes,
+    properties: [...lab.jobSafety.map(unscored), lab.jobFinishes],
+    world: lab.calmJob(
+      words,
+      lab.jobOptions(words, 3),
+      (worker, { phase }) => (worker !== 'w1' && phase === 'map' ? 15 : 2) * PERIOD,
+    ),
+    script: [steps.may(output('w1', { type: 'map' }), 9 * PERIOD), wait(4.5 * PERIOD), crash('w1')],
   }),
   partA.scenario({
     id: 'output-lost',
@@ -61,31 +83,20 @@ const mapReduce = [
   backups,
 ];
 
-const appended = (client: string, id: string) => output(client, { type: 'appended', id });
-export const appends = (client: string, id: string, periods: number) => [
-  ask(client, append(id, 'x')),
-  expect(
-    appended(client, id),
-    periods * PERIOD,
-    `${client} did not answer the append ${id} within ${periods} periods.`,
-  ),
-];
-export const reads = (client: string, id: string) => [
-  ask(client, { type: 'read', id }),
-  expect(output(client, { type: 'records', id }), 20 * PERIOD, `${client} did not answer the read ${id}.`),
-];
+/** Only the primary sends this, so the crash finds it whichever replica it is. */
+const acknowledgesFirst = (message: Json) => lab.sends('appended')(message) && Object(message).id === 'a';
 
 const gfs = [
   partB.scenario({
     id: 'first-appends',
     title: 'a write is lost, so a retry leaves a duplicate and padding for the reader',
     ownRule: lab.clientsAnswered,
-    properties: lab.gfsSafety,
+    properties: [unscored(lab.onePrimary), lab.appendsReplicated, unscored(lab.noStaleReplica), lab.readsComplete],
     world: lab.calmChunk(lab.gfsOptions(3, 3), 150, [{ type: 'write', nth: 2, then: { kind: 'drop' } }]),
     script: [
       ...appends('c1', 'a', 30),
       ...appends('c1', 'b', 50),
-      ...['r1', 'r2', 'r3'].flatMap((id) => reads('c1', id)),
+      ...['r1', 'r2', 'r3'].flatMap((id) => reads('c1', id, 20)),
     ],
   }),
   partB.scenario({
@@ -97,10 +108,35 @@ const gfs = [
     script: [
       wait(15 * PERIOD),
       ask('c1', append('a')),
-      given(appended('c1', 'a'), 15 * PERIOD, 'The first append was never answered.'),
+      given(output('c1', { type: 'appended', id: 'a' }), 15 * PERIOD, 'The first append was never answered.'),
       ...times(30, (i) => [...appends('c1', `b${i}`, 0.9), wait(0.6 * PERIOD)]).flat(),
     ],
   }),
+  lab.chunkScenario(
+    'primary-dies',
+    'the primary dies after the first append',
+    [...appends('c1', 'a'), ...appends('c2', 'b')],
+    {
+      faults: ['s1', 's2', 's3'].map((node) => ({
+        kind: 'crash',
+        node,
+        at: 1,
+        afterSend: acknowledgesFirst,
+        waitMs: 1000 * PERIOD,
+      })),
+    },
+  ),
+  lab.chunkScenario('master-restarts', 'the master restarts between two appends', [
+    ...appends('c1', 'a'),
+    ...reboot('m'),
+    wait(8 * PERIOD),
+    ...appends('c2', 'b'),
+  ]),
+  lab.chunkScenario('replicas-restart', 'both replicas restart between two appends', [
+    ...appends('c1', 'a'),
+    ...reboot('s1', 's2'),
+    ...appends('c2', 'b'),
+  ]),
   partB.scenario({
     id: 'stale-replica',
     title: 'each replica in turn misses an append and returns',
@@ -114,7 +150,7 @@ const gfs = [
         ...appends('c1', `without ${node}`, 50),
         restart(node),
         wait(2 * PERIOD),
-        ...reads('c1', `with ${node}`),
+        ...reads('c1', `with ${node}`, 20),
       ]),
     ],
   }),
@@ -137,16 +173,17 @@ const gfs = [
   lab.gfsStorm('leases', 'leases', 30),
 ];
 
-export const compact = { type: 'compact' } as const;
-const split = { type: 'split', row: 'm' } as const;
 export const fill = (count: number) => times(count, (i) => put(`row${i % 5}`, `c${i % 3}`));
+
+/** Without a takeover, a run cannot establish that rows are linearizable across one. */
+const calmSafety = [lab.writesLogged, lab.deletionsKept, unscored(lab.rowsLinearizable)];
 
 const bigtable = [
   partC.scenario({
     id: 'first-rows',
     title: 'puts, gets and a deletion on one row',
     ownRule: lab.tabletAvailable,
-    properties: [...lab.tabletSafety, lab.tabletAvailable],
+    properties: [...calmSafety, lab.tabletAvailable],
     world: lab.calmTablet(lab.tabletOptions(2, { memtableSize: 6 }), [
       put('a', 'x'),
       put('a', 'y'),
@@ -164,7 +201,7 @@ const bigtable = [
     id: 'compactions',
     title: 'a deletion passes through minor, merging and major compactions',
     ownRule: lab.compactionPurges,
-    properties: [...lab.tabletSafety, lab.compactionPurges, lab.tablesBounded],
+    properties: [...calmSafety, lab.compactionPurges, lab.tablesBounded],
     world: lab.calmTablet(lab.tabletOptions(2, { tablesMax: 3 }), [
       ...times(7, (i) => put('only', `c${i}`)),
       remove('only'),
@@ -188,6 +225,12 @@ const bigtable = [
     ]),
     script: [],
   }),
+  lab.tabletScenario('server-dies', 'the server dies after one put', [
+    put('a', 'x'),
+    crash('t1'),
+    get('a'),
+    put('a', 'y'),
+  ]),
   partC.scenario({
     id: 'first-recovery',
     title: 'after many writes, each server in turn crashes',
@@ -232,6 +275,20 @@ const bigtable = [
     ]),
     script: [],
   }),
+  lab.tabletScenario('empty-split', 'a tablet without rows splits, and both halves are read', [
+    split,
+    get('z'),
+    get('a'),
+  ]),
+  lab.tabletScenario('halves-restart', 'both servers restart after a split', [
+    put('a', 'x'),
+    put('z', 'x'),
+    split,
+    put('z', 'y'),
+    ...reboot('t1', 't2'),
+    get('a'),
+    get('z'),
+  ]),
   partD.modelCheck({
     id: 'write-during-split',
     title: 'a write overlaps a split: every schedule',

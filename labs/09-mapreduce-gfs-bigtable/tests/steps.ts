@@ -1,12 +1,12 @@
 /** The checks of the lesson's steps. They earn no points, and tell you which step is next. */
 import { type AnyProperty, type Json, lessonStep, type Step, steps, testNamed, times } from '#course';
 import type { JobOptions, TabletOptions } from '../messages.ts';
-import { appends, compact, fill, publicTests, reads, words } from './public.suite.ts';
+import { fill, publicTests, words } from './public.suite.ts';
 import * as lab from './rules/index.ts';
 import type { Operation } from './rules/tablet-clients.ts';
 
 const { ask, crash, delivered, expect, hold, output, pause, restart, resume, sends, sent, wait } = steps;
-const { PERIOD, get, put, remove } = lab;
+const { PERIOD, appends, compact, get, put, reads, remove } = lab;
 
 const named = (id: string) => testNamed(publicTests, id);
 const anyOutput = (where: (value: Json) => boolean) => ({ kind: 'output', where }) as const;
@@ -98,7 +98,7 @@ const mapReduce = [
         ),
         expect(output('co', { type: 'finished' }), 8 * PERIOD, 'co did not output `finished`.'),
       ],
-      lab.jobSafety,
+      [...lab.jobSafety, lab.onlyOutputFiles],
     ),
   ]),
   ...lessonStep('A6', 'Give up', 'coordinator.ts', [
@@ -178,7 +178,7 @@ const gfs = [
         expect(sent({ type: 'clone' }), 20 * PERIOD, `${silent} died, but m asked no replica to \`clone\` itself.`),
         expect(sent({ type: 'copy' }), 10 * PERIOD, 'No chunkserver answered `clone` by sending a `copy`.'),
         ...appends('c1', 'b', 50),
-        ...reads('c1', 'r'),
+        ...reads('c1', 'r', 20),
       ]),
     ),
   ),
@@ -190,7 +190,7 @@ const gfs = [
       crash('m'),
       restart('s1'),
       restart('m'),
-      ...reads('c1', 'r'),
+      ...reads('c1', 'r', 20),
       ...appends('c1', 'c', 50),
     ]),
   ]),

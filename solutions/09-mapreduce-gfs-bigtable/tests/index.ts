@@ -1,7 +1,11 @@
 /** Lab 09's hidden tests: more seeds of the public storms, storms with another focus, and rare situations. */
 import { pinned, type Test } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
+import { handOvers, interruptedRepairs, leaseEnds } from './hand-overs.ts';
+import { reExecutions, repeatedCrashes } from './re-executions.ts';
+import { interruptedReplays, interruptedSplits, recoveries, splitRecoveries } from './recoveries.ts';
 import { scenarios } from './scenarios.ts';
+import { specialCases } from './special-cases.ts';
 
 const shuffles = lab.jobStorm('shuffles', 'shuffles', 80);
 const largeJobs = lab.jobStorm('large-jobs', 'large', 30);
@@ -18,11 +22,18 @@ const splits = lab.tabletStorm('more-splits', 'splits', 60);
  */
 export const hiddenTests: readonly Test[] = [
   ...scenarios,
+  ...specialCases,
+  ...repeatedCrashes,
+  leaseEnds,
+  ...interruptedRepairs,
+  ...interruptedReplays,
+  ...interruptedSplits,
   lab.jobStorm('more-jobs', 'small', 100),
   shuffles,
   pinned(shuffles, 300), // part-of-another-task: accepts a late part that was fetched for another reduce task
   largeJobs,
   pinned(largeJobs, 327), // temporary-per-worker: a restarted worker appends to its own leftovers
+  reExecutions,
   leases,
   pinned(leases, 765), // copy-of-old-version: copies a replica that the old primary can still write to
   replicas,
@@ -32,6 +43,7 @@ export const hiddenTests: readonly Test[] = [
   pinned(repairs, 318), // version-reused: changes the members again without another version
   pinned(repairs, 395), // leased-not-stored: forgets in a crash which versions have had a primary
   pinned(repairs, 458), // any-version-cloned: a late clone order copies a newer version
+  handOvers,
   takeovers,
   pinned(takeovers, 171), // unlogged-write-read: a get sees a write that is still in flight
   pinned(takeovers, 197), // no-backpressure: accepts any number of writes while the file system is slow
@@ -39,6 +51,8 @@ export const hiddenTests: readonly Test[] = [
   crashes,
   pinned(crashes, 8), // sequence-restarts: starts its sequence numbers again if the log is empty
   pinned(crashes, 281), // removed-before-manifest: removes the old tables before the manifest that replaces them
+  recoveries,
   splits,
   pinned(splits, 229), // split-waits-for-puts: waits for the puts in flight, but not for the deletions
+  splitRecoveries,
 ];

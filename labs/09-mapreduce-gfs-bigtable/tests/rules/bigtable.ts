@@ -181,8 +181,40 @@ const splitRule: Rule = {
   ],
 };
 
-export const rowsLinearizable = linearizableRows(rowsRule);
-export const splitLinearizable = linearizableRows(splitRule);
+interface Moves {
+  readonly history: Json;
+  /** By value: the server that was asked to put it. */
+  readonly writers: { [value: string]: NodeId };
+  readonly hasMoved: boolean;
+}
+
+/** The same rule, but only a run in which a row moves to another server establishes it. */
+function acrossServers(rows: AnyProperty): AnyProperty {
+  if (rows.kind !== 'always') return rows;
+  return property<Moves>({
+    ...rows,
+    goal: 'a get returns a value that another server has written',
+    exercised: ({ history, hasMoved }) => hasMoved && rows.exercised(history),
+    initial: (context) => ({ history: rows.initial({ ...context, options: {} }), writers: {}, hasMoved: false }),
+    on: {
+      request(state, fact) {
+        if (fact.request.type === 'put') entry(state.writers, fact.request.value, fact.node);
+        return { ...state, history: rows.on.request?.(state.history, fact) };
+      },
+      output(state, fact) {
+        const history = rows.on.output?.(state.history, fact);
+        if (history instanceof Violation) return history;
+        const cells = fact.value.type === 'row' ? fact.value.cells : [];
+        const hasMoved = state.hasMoved || cells.some(([, value]) => own(state.writers, value) !== fact.node);
+        return { ...state, history, hasMoved };
+      },
+    },
+    atEnd: ({ history }) => rows.atEnd?.(history),
+  });
+}
+
+export const rowsLinearizable = acrossServers(linearizableRows(rowsRule));
+export const splitLinearizable = acrossServers(linearizableRows(splitRule));
 
 export const writesLogged = property<{ unstored: { [id: string]: string }; isExercised: boolean }>({
   id: 'writes-logged',

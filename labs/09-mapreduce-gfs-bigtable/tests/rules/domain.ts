@@ -20,6 +20,13 @@ export const promises = typed<Types>().domain({
   timeout: periods('timeout', 3, 5),
   lease: periods('lease', 6, 12),
   drift: range('`drift`', 0, 0.25, (it) => it.drift),
+  clockOffset: {
+    what: '`now()` at the start of a run',
+    from: 0,
+    to: 1_000_000,
+    unit: 'ms',
+    seen: ({ nodes }) => nodes.map(({ clock }) => clock?.offset ?? 0),
+  },
   workers: range('workers', 1, 8, (it) => it.workers?.length),
   maps: range('`maps`', 1, 24, (it) => it.maps),
   reduces: range('`reduces`', 1, 12, (it) => it.reduces),

@@ -54,6 +54,8 @@ interface Clients {
 }
 
 interface Pace {
+  /** When the clients begin, in ms. Default 0. */
+  readonly startAt?: number;
   /** The longest pause between two operations of a client, in ms. */
   readonly pause: number;
   readonly healAt: number;
@@ -62,7 +64,7 @@ interface Pace {
 }
 
 /** Each client runs one operation at a time. */
-function clientsOf(draw: Draw, ids: readonly NodeId[], { pause, healAt, lastRound }: Pace) {
+export function gfsClients(draw: Draw, ids: readonly NodeId[], { startAt = 0, pause, healAt, lastRound }: Pace) {
   const next = (state: Clients, node: NodeId) => {
     const count = (state.counts[node] ?? 0) + 1;
     const id = `${node}.${count}`;
@@ -72,7 +74,8 @@ function clientsOf(draw: Draw, ids: readonly NodeId[], { pause, healAt, lastRoun
     const readShare = node === 'c2' ? draw.pick([0.35, 1], 'reader') : 0.3;
     const isRead = count > 1 && draw.happens(readShare, 'reads', id);
     const request = isRead ? { type: 'read', id } : append(id, draw.pick(['', 'x', 'x', 'y'], 'data', id));
-    return { node, request, after: draw.between(0, pause, 'pause', id), optional: true };
+    const after = (count === 1 ? startAt : 0) + draw.between(0, pause, 'pause', id);
+    return { node, request, after, optional: true };
   };
   return workload<Clients>({
     init() {
@@ -96,6 +99,16 @@ function clientsOf(draw: Draw, ids: readonly NodeId[], { pause, healAt, lastRoun
     },
   });
 }
+
+export const endsWhenRepaired = ({ replicas, period }: GfsOptions) =>
+  endsWhen<Clients>({
+    holds(statuses, { open, acknowledged }) {
+      const areAllAnswered = Object.values(open).every((it) => it === null);
+      const stored = statuses.flatMap((it) => it ?? []);
+      return areAllAnswered && completeReplicas(stored, acknowledged) >= replicas.length;
+    },
+    for: period,
+  });
 
 /**
  * `leases` has a client that keeps sending appends to every chunkserver, as one with a stale cache would. `replicas`
@@ -263,16 +276,9 @@ function gfsWorld(draw: Draw, focus: Focus): PlannedWorld {
       healAt,
       up: nodes.flatMap(({ id }) => (dead.includes(id) ? [] : id)),
       until: healAt + 4 * lease + 60 * period,
-      endsWhen: endsWhen<Clients>({
-        holds(statuses, { open, acknowledged }) {
-          const areAllAnswered = Object.values(open).every((it) => it === null);
-          const stored = statuses.flatMap((it) => it ?? []);
-          return areAllAnswered && completeReplicas(stored, acknowledged) >= replicas.length;
-        },
-        for: period,
-      }),
+      endsWhen: endsWhenRepaired(options),
     },
-    workload: clientsOf(draw, clients, { pause: period * pick([2, 5]), healAt, lastRound: oneIn(2) }),
+    workload: gfsClients(draw, clients, { pause: period * pick([2, 5]), healAt, lastRound: oneIn(2) }),
   };
 }
 

@@ -151,12 +151,13 @@ export const noStaleReplica = property<Chunk>({
       text: 'The master announces a version before it is stored, or a crash makes it forget which versions are stale.',
     },
   ],
-  goal: 'the master hands out replicas after an append was acknowledged',
+  goal: 'the master hands out replicas after one that had an acknowledged record was replaced',
   exercised: ({ isExercised }) => isExercised,
   ...tracking({
     send(chunk, { message, ref }) {
       if (message.type !== 'locations') return chunk;
-      chunk.isExercised ||= chunk.acknowledged.length > 0;
+      const isReplaced = (node: NodeId) => !message.replicas.includes(node);
+      chunk.isExercised ||= chunk.acknowledged.some(({ version }) => chunk.members[version]?.some(isReplaced));
       for (const node of message.replicas) {
         const replica = own(chunk.replicas, node);
         const lost = replica && chunk.acknowledged.find((it) => !holds(replica, it));
@@ -209,8 +210,8 @@ interface Leases {
   readonly length: number;
   readonly granted: { node: NodeId; version: number; endsAt: Micros; ref: Ref }[];
   readonly versions: { [node: NodeId]: number };
-  /** The appends that have been given an offset. */
-  readonly ordered: { [append: string]: true };
+  /** The appends that have been given an offset, and by whom. */
+  readonly ordered: { [append: string]: NodeId };
 }
 
 /** Clocks are read to the microsecond. */
@@ -244,8 +245,8 @@ export const onePrimary = property<Leases>({
     },
     'The primary does not check that it has a lease for its current version.',
   ],
-  goal: 'a primary orders an append',
-  exercised: ({ ordered }) => Object.keys(ordered).length > 0,
+  goal: 'a second primary orders an append',
+  exercised: ({ ordered }) => new Set(Object.values(ordered)).size > 1,
   initial: (context) => ({ length: 1000 * optionsAt(context, 's1').lease, granted: [], versions: {}, ordered: {} }),
   on: {
     status(state, { node, after }) {
@@ -273,7 +274,7 @@ export const onePrimary = property<Leases>({
       }
       const append = `${node} ${version} ${message.offset} ${message.record.id}`;
       if (state.ordered[append]) return state;
-      state.ordered[append] = true;
+      state.ordered[append] = node;
       const acts = `${node} gives ${showName(message.record.id)} an offset in version ${version}`;
       if (lease === undefined) return new Violation(`${acts}, for which it has no lease.`, ref, ref);
       if (isOutdated(lease)) return new Violation(`${acts}, which is no longer its own version.`, lease.ref, ref);

@@ -9,5 +9,6 @@ export * from './mapreduce.ts';
 export * from './models.ts';
 export * from './protocols.ts';
 export * from './recovery.ts';
-export { get, put, remove, requestOf } from './tablet-clients.ts';
+export * from './scripts.ts';
+export * from './tablet-clients.ts';
 export * from './tablet-worlds.ts';

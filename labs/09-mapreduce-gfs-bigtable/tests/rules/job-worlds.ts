@@ -69,7 +69,7 @@ const wordsFor = (draw: Draw, reduces: number): string[] =>
 export const textOf = (draw: Draw, splits: number, length: number, words = WORDS): string[] =>
   times(splits, (m) => times(draw.integer(0, length, 'words', m), (i) => draw.pick(words, 'word', m, i)).join(' '));
 
-const reportsOutput = (message: Json) => sends('heartbeat')(message) && Object(message).maps.length > 0;
+export const reportsOutput = (message: Json) => sends('heartbeat')(message) && Object(message).maps.length > 0;
 
 /** In `shuffles`, few workers share many reduce tasks, and map output is slow to arrive or lost. */
 type Focus = 'small' | 'large' | 'shuffles';

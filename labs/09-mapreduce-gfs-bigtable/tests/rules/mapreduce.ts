@@ -71,7 +71,7 @@ const aboutOutput = (rule: Rule, judge: (run: Run, file: OutputFile) => string |
           const file = run.files.find((it) => it.name === name);
           const wrong = judge(run, { name, index, records: file && pairsIn(file.records) });
           if (wrong !== undefined) return new Violation(wrong, ref, ref);
-          run.published = 1;
+          if (index >= 0) run.published = 1;
         }
         return run;
       },
@@ -84,18 +84,13 @@ export const outputAtomic = aboutOutput(
     ...guarantee,
     ...failures,
     rule: 'From the moment it appears, an output file holds the whole output of one execution of its reduce task.',
-    cause: [
-      {
-        saying: ['is in the output directory'],
-        text: 'Temporary files are kept in the output directory, or the output has the wrong name.',
-      },
+    cause:
       'The file is renamed before all of its blocks are written, or is written in place. Each execution needs a ' +
-        'temporary file of its own, even on the same worker.',
-    ],
+      'temporary file of its own, even on the same worker.',
   },
   (run, file) => {
     const { name, index, records } = file;
-    if (index < 0) return `${showName(name)} is in the output directory, but is not the output of any reduce task.`;
+    if (index < 0) return undefined; // `only-output-files` reports that
     if (records === undefined) return `${showName(name)} was visible, and is now gone.`;
     if (isWhole(run, file)) return undefined;
     const keys = records.map(([key]) => key);
@@ -170,6 +165,18 @@ export const keysSorted = aboutOutput(
       `${showValue(keys[place - 1] ?? '')} comes before ${showValue(keys[place] ?? '')}.`
     );
   },
+);
+
+export const onlyOutputFiles = aboutOutput(
+  {
+    id: 'only-output-files',
+    class: 'convention',
+    ...failures,
+    rule: 'The output directory contains nothing but the output files.',
+    cause: 'Temporary files are kept in the output directory, or the output has the wrong name.',
+  },
+  (_, { name, index }) =>
+    index < 0 ? `${showName(name)} is in the output directory, but is not the output of any reduce task.` : undefined,
 );
 
 export const finishedLast = property<{ missing: string[]; isFinished: boolean }>({

@@ -48,7 +48,7 @@ const append = (id: string): GfsMessage => ({ type: 'append', record: { id, data
 
 /**
  * A correct master gives up on the primary s1, and replaces it with s3. The messages of each step may arrive at any
- * time.
+ * time. As in the paper, the new lease has a version of its own, because a student's chunkserver may rely on that.
  */
 const steps: ScriptedStep[] = [
   {
@@ -57,7 +57,8 @@ const steps: ScriptedStep[] = [
     sends: [to('s1', lease(1, 's2')), to('s1', append('a')), to('s2', { type: 'newVersion', version: 2 })],
   },
   { version: 2, reported: ['s2'], sends: [to('s2', { type: 'clone', version: 2, to: 's3' })] },
-  { version: 2, reported: ['s3'], sends: [to('s2', lease(2, 's3')), to('s2', append('b'))] },
+  { version: 2, reported: ['s3'], sends: ['s2', 's3'].map((it) => to(it, { type: 'newVersion', version: 3 })) },
+  { version: 3, reported: ['s2', 's3'], sends: [to('s2', lease(3, 's3')), to('s2', append('b'))] },
 ];
 
 export const replacedPrimary = {

@@ -12,6 +12,8 @@ export type Operation<Request = TabletRequest> = Request extends unknown ? Omit<
 export const put = (row: string, column: string): Operation => ({ type: 'put', row, column });
 export const get = (row: string): Operation => ({ type: 'get', row });
 export const remove = (row: string): Operation => ({ type: 'delete', row });
+export const compact: Operation = { type: 'compact' };
+export const split: Operation = { type: 'split', row: 'm' };
 
 /** The nth request of a run. Each has a client of its own, whose name is its id. `step`: see `lastStepOf`. */
 export function requestOf(operation: Operation, nth: number, step?: number): TabletRequest {

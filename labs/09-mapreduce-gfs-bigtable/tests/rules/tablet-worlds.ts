@@ -146,14 +146,14 @@ function reboot({ sequence, servers, period }: Setting, at: number) {
 }
 
 /** Entries have a `row`, and manifests have a `redo`. */
-const appends = (field: 'row' | 'redo') => (it: Json) =>
+export const appendsWith = (field: 'row' | 'redo') => (it: Json) =>
   sends('append')(it) && Object(it).records.some((record: object) => field in record);
 
 /** Whoever has the tablet crashes after every write that it sends to the log, and is back at once. */
 function crashLoop({ sequence, servers, period, rows, columns }: Setting, from: number, until: number) {
   const { pick } = sequence;
   const moments = times(20, (i) => from + 0.8 * i * period).filter((at) => at < until);
-  const aim = { afterSend: appends('row'), waitMs: 0.7 * period, restartAfter: period / 100 };
+  const aim = { afterSend: appendsWith('row'), waitMs: 0.7 * period, restartAfter: period / 100 };
   return {
     faults: moments.flatMap((at) => servers.map((node): Fault => ({ kind: 'crash', node, at, ...aim }))),
     timed: moments.map((at) => ({ at: at + 0.4 * period, operation: put(pick(rows), pick(columns)) })),
@@ -183,7 +183,7 @@ function splitLoad({ draw, sequence, rows, period, healAt }: Setting, split: Ope
 /** The lesson calls the first lock `left`. */
 const asksForSecondLock = (it: Json) => Object(it).type === 'acquire' && Object(it).lock !== 'left';
 
-const crashPoints = [...['create', 'remove', 'read', 'acquire'].map(sends), appends('redo'), appends('row')];
+const crashPoints = [...['create', 'remove', 'read', 'acquire'].map(sends), appendsWith('redo'), appendsWith('row')];
 
 /** The faults that are not timed to meet a split or a takeover. */
 function randomFaults({ draw, sequence, servers, period, lease, healAt }: Setting, focus: Focus) {

@@ -1,0 +1,77 @@
+/** The scenarios of parts B to D in which one client waits for each answer, and faults strike in between. */
+import { type Fault, type Json, type MessageFilter, type Step, steps, unscored } from '#course';
+import type { GfsOptions } from '../../messages.ts';
+import { splitLinearizable } from './bigtable.ts';
+import { PERIOD, stall } from './faults.ts';
+import { clientsAnswered, gfsSafety } from './gfs.ts';
+import { append, calmChunk, gfsNodes, gfsOptions } from './gfs-worlds.ts';
+import { partB, partC, partD } from './protocols.ts';
+import { lastStepOf, splitCompletes, tabletAvailable } from './recovery.ts';
+import type { Operation } from './tablet-clients.ts';
+import { calmTablet, tabletOptions, tabletSafety } from './tablet-worlds.ts';
+
+const { ask, crash, expect, output, restart } = steps;
+
+/** How long a request may take after a fault, in periods. */
+const AFTER_FAULT = 100;
+
+export const reboot = (...nodes: string[]): Step[] => [...nodes.map(crash), ...nodes.map(restart)];
+
+export const appends = (client: string, id: string, periods = AFTER_FAULT) => [
+  ask(client, append(id, 'x')),
+  expect(
+    output(client, { type: 'appended', id }),
+    periods * PERIOD,
+    `${client} did not answer the append ${id} within ${periods} periods.`,
+  ),
+];
+
+export const reads = (client: string, id: string, periods = AFTER_FAULT) => [
+  ask(client, { type: 'read', id }),
+  expect(output(client, { type: 'records', id }), periods * PERIOD, `${client} did not answer the read ${id}.`),
+];
+
+interface ChunkSetting {
+  /** Default: two replicas on three chunkservers. */
+  readonly options?: GfsOptions;
+  readonly faults?: readonly Fault[];
+  readonly filters?: MessageFilter[];
+}
+
+/** The clients are c1 and c2. The run ends with the script. */
+export function chunkScenario(id: string, title: string, script: readonly Step[], setting: ChunkSetting = {}) {
+  const { options = gfsOptions(3, 2), faults = [], filters } = setting;
+  const { plan } = calmChunk(options, AFTER_FAULT * script.length, filters);
+  return partB.scenario({
+    id,
+    title,
+    ownRule: clientsAnswered,
+    properties: [...gfsSafety.map(unscored), clientsAnswered],
+    world: { plan: { ...plan, nodes: gfsNodes(options, ['c1', 'c2']), faults } },
+    script: [...script, { kind: 'end' }],
+  });
+}
+
+function succeeds({ type }: Operation, step: number): Step {
+  const where = (value: Json) => Object(value).type !== 'refused' && lastStepOf(Object(value).id ?? '') === step;
+  const sentence = `No server executed the client's request ${step + 1}, a ${type}, within ${AFTER_FAULT} periods.`;
+  return expect({ kind: 'output', where }, AFTER_FAULT * PERIOD, sentence);
+}
+
+/** Two servers, of which t1 gets the first lock. The scenario belongs to part D if it has a split. */
+export function tabletScenario(id: string, title: string, events: readonly (Operation | Step)[]) {
+  const operations = events.filter((it) => 'type' in it);
+  const isSplit = operations.some(({ type }) => type === 'split');
+  const ownRule = isSplit ? splitCompletes : tabletAvailable;
+  const calm = calmTablet(tabletOptions(2), operations);
+  const network = { ...calm.plan.network, filters: [stall({ from: 't2', to: 'chubby' }, 0, 4 * PERIOD)] };
+  let step = 0;
+  return (isSplit ? partD : partC).scenario({
+    id,
+    title,
+    ownRule,
+    properties: [...(isSplit ? [splitLinearizable] : tabletSafety).map(unscored), ownRule],
+    world: { ...calm, plan: { ...calm.plan, network, until: AFTER_FAULT * events.length * PERIOD } },
+    script: events.map((it) => ('type' in it ? succeeds(it, step++) : it)),
+  });
+}
