@@ -13,7 +13,7 @@ import { changePage, pause, resume } from './faults.ts';
 import { type HeldMessage, type Matcher, matcher, type Sent } from './messages.ts';
 import type { NodeState } from './node-state.ts';
 import { controlEntry, type Entry } from './queue.ts';
-import type { ScriptAction, Step, Watch } from './script.ts';
+import type { Leeway, ScriptAction, Step, Watch } from './script.ts';
 import { request } from './workload.ts';
 import type { Director, WorldState } from './world-state.ts';
 
@@ -27,6 +27,11 @@ export class ScriptRunner implements Director {
   private at = 0;
   /** Facts since the last action that no step has consumed. */
   private seen: Seen[] = [];
+  /** By node: its outputs and statuses that have left `seen` unconsumed, since the last action on that node. */
+  private readonly early = new Map<string, Seen[]>();
+  private showsProgress: ReturnType<NonNullable<Leeway['progress']>> | undefined;
+  /** When the current step last saw progress, in virtual µs. */
+  private progressAt = -Infinity;
   /** How many of `seen` the current step has looked at; −1: it has not started. */
   private looked = -1;
   /** When the current step started waiting, in virtual µs. */
@@ -58,7 +63,7 @@ export class ScriptRunner implements Director {
       } else if ('what' in step) {
         if (!this.look(step)) return;
       } else {
-        this.seen = [];
+        this.setAside(step);
         const before = world.event;
         this.act(step);
         if (world.event > before) this.lastRef = refOf(world.event, 0);
@@ -76,6 +81,7 @@ export class ScriptRunner implements Director {
   sent(sent: Sent, fact: Facts['send']): 'held' | undefined {
     this.identities.set(fact.ref, sent);
     this.seen.push({ kind: 'sent', ref: fact.ref, sent, at: fact.at });
+    if (this.showsProgress?.(fact.node, fact.to, fact.message)) this.progressAt = fact.at;
     if (sent.from === sent.to || !this.holds.some((holds) => holds(sent, fact.at))) return undefined;
     this.heldBack.push({ sent, ref: fact.ref });
     return 'held';
@@ -108,8 +114,32 @@ export class ScriptRunner implements Director {
         };
   }
 
+  /** Empties `seen` before an action. */
+  private setAside(action: ScriptAction): void {
+    for (const fact of this.seen) {
+      if (!('node' in fact)) continue;
+      if (!this.early.has(fact.node)) this.early.set(fact.node, []);
+      this.early.get(fact.node)?.push(fact);
+    }
+    this.seen = [];
+    if ('node' in action) this.early.delete(action.node);
+  }
+
+  /** Consumes a fact in `early` that fits the current step, if there is one. */
+  private takeEarly(): boolean {
+    for (const facts of this.early.values()) {
+      const place = facts.findIndex(this.fits);
+      if (place < 0) continue;
+      facts.splice(place, 1);
+      return true;
+    }
+    return false;
+  }
+
   private next(): void {
     this.at++;
+    this.showsProgress = undefined;
+    this.progressAt = -Infinity;
     this.looked = -1;
     if (this.deadline !== undefined) this.world.queue.remove(this.deadline);
     this.deadline = undefined;
@@ -131,6 +161,11 @@ export class ScriptRunner implements Director {
       this.looked = 0;
       this.waitsSince = this.world.now;
       this.fits = fitting(step.what);
+      if (step.kind === 'expect') this.showsProgress = step.progress?.();
+      if (step.kind === 'expect' && step.mayBeEarly && this.takeEarly()) {
+        this.next();
+        return true;
+      }
     }
     let place = this.looked;
     while (place < this.seen.length && !this.fits(this.seen[place] as Seen)) place++; // place < length
@@ -144,17 +179,26 @@ export class ScriptRunner implements Director {
       this.next();
       return true;
     }
-    this.after(step.within, () => {
-      const { world } = this;
-      if (step.kind === 'expect') {
-        const awaited: Awaited = { ...dutyOf(step.what), since: this.lastRef === 0 ? 'start' : this.lastRef };
-        world.outcome = { kind: 'overdue', because: step.sentence, awaited };
-      } else if (step.kind === 'given') {
-        world.outcome = { kind: 'not-given', because: step.sentence };
-      }
-      this.next();
-    });
+    this.after(step.within, () => this.timeOut(step));
     return false;
+  }
+
+  private timeOut(step: Exclude<Step, ScriptAction>): void {
+    const { world } = this;
+    const extension = this.progressAt + toMicros(step.within / 2) - world.now;
+    if (extension > 0) {
+      this.deadline = undefined;
+      return this.after(extension / 1000, () => this.timeOut(step));
+    }
+    if (step.kind === 'expect') {
+      const awaited: Awaited = { ...dutyOf(step.what), since: this.lastRef === 0 ? 'start' : this.lastRef };
+      const wasEarly = step.what.kind === 'output' && this.takeEarly();
+      const note = wasEarly ? ' There was such an output before the test began to wait, which does not count.' : '';
+      world.outcome = { kind: 'overdue', because: step.sentence + note, awaited };
+    } else if (step.kind === 'given') {
+      world.outcome = { kind: 'not-given', because: step.sentence };
+    }
+    this.next();
   }
 
   private act(action: Exclude<ScriptAction, { kind: 'wait' }>): void {

@@ -42,10 +42,21 @@ export type ScriptAction =
   | { readonly kind: 'end' }
   | { readonly kind: 'wait'; readonly ms: number };
 
+/** Ways for an `expect` to accept a program that is faster or slower than the script assumes. */
+export interface Leeway {
+  /** An output or status also counts if it came before the wait, but after the script's last action on its node. */
+  readonly mayBeEarly?: boolean;
+  /**
+   * Called when the wait begins. The result sees each message that is sent from then on, and says whether it shows
+   * progress. The wait does not end until half of `within` has passed without any.
+   */
+  readonly progress?: (() => (from: NodeId, to: NodeId, message: Json) => boolean) | undefined;
+}
+
 export type Step =
   | ScriptAction
   /** Must happen within `within` ms: otherwise the scenario's own rule is violated, and `sentence` explains how. */
-  | { readonly kind: 'expect'; readonly what: Watch; readonly within: number; readonly sentence: string }
+  | ({ readonly kind: 'expect'; readonly what: Watch; readonly within: number; readonly sentence: string } & Leeway)
   /** Must not happen within `within` ms: otherwise that rule is violated, and `sentence` explains how. */
   | { readonly kind: 'never'; readonly what: Watch; readonly within: number; readonly sentence: string }
   /** May happen within `within` ms: an alternative design may leave it out. */

@@ -71,7 +71,7 @@ export const publicTests: readonly Test[] = [
     title: 'one client puts, appends, compares and swaps, and reads',
     about: raft.clientsAnswered,
     also: [raft.storeOperations, raft.replyAfterApply, raft.readsWithoutWrites],
-    nodes: servers([{}, {}]),
+    nodes: servers([{}, {}, {}]),
     script: [
       ...settles('s1'),
       ...gets('s1', append('ann', 1, 'a')),

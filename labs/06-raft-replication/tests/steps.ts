@@ -37,7 +37,7 @@ const sendsCommandOf = (client: string) => sent({ from: 's1', to: 's2', where: r
 
 const logRules = [raft.consistencyCheck, raft.entriesStored, raft.matchingEntriesKept];
 const applyRules = [raft.followerCommit, raft.appliedInOrder];
-const commitRules = [raft.entriesSent, raft.commitByMajority, raft.ownTermCommit];
+const commitRules = [raft.entriesSent, raft.commitByMajority, raft.fullMajorityCommits, raft.ownTermCommit];
 
 const applies = (index: number): Step =>
   expect(

@@ -90,6 +90,27 @@ export function secondReign(
   });
 }
 
+/** Committing with two of five servers is unsafe. With two of four, it violates only a convention. */
+const twoOf = (size: 'four' | 'five'): Test =>
+  partA.scenario({
+    id: `two-of-${size}`,
+    title: `the entries around index 10 reach two of ${size} servers, and later a third`,
+    about: raft.appliedInTheEnd,
+    also: size === 'four' ? [raft.fullMajorityCommits] : [],
+    nodes: servers(Array(4).fill({ term: 1, log: Array(7).fill(1) }), size === 'four' ? 0 : 1),
+    script: [
+      ...cutOff('s4'),
+      ...settles('s1'),
+      ...commits('s1', put('bob', 1, 'b')),
+      ...cutOff('s3'),
+      ask('s1', put('cy', 1, 'c')),
+      ...tries('s1', command),
+      ...reconnect,
+      ...cutOff('s4'),
+      mustApply('s1', command, raft.REPAIR),
+    ],
+  });
+
 export const appendTests: readonly Test[] = [
   /** RaftOS#26, akka-raft#66. */
   partA.scenario({
@@ -179,29 +200,14 @@ export const appendTests: readonly Test[] = [
     script: [...settles('s1'), ask('s1', command), mustApply('s1', command)],
   }),
 
-  partA.scenario({
-    id: 'two-of-four',
-    title: 'the entries around index 10 reach two of four servers, and later a third',
-    about: raft.appliedInTheEnd,
-    nodes: servers(Array(4).fill({ term: 1, log: Array(7).fill(1) })),
-    script: [
-      ...cutOff('s4'),
-      ...settles('s1'),
-      ...commits('s1', put('bob', 1, 'b')),
-      ...cutOff('s3'),
-      ask('s1', put('cy', 1, 'c')),
-      ...tries('s1', command),
-      ...reconnect,
-      ...cutOff('s4'),
-      mustApply('s1', command, raft.REPAIR),
-    ],
-  }),
+  twoOf('four'),
+  twoOf('five'),
 
   partA.scenario({
     id: 'slow-reply',
     title: 'the leader accepts another command while the reply to the first is in flight',
     about: raft.commitByMajority,
-    nodes: servers([{}, {}]),
+    nodes: servers([{}, {}], 1),
     script: [
       ...settles('s1'),
       hold({ from: 's2' }),

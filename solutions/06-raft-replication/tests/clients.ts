@@ -31,7 +31,7 @@ const leaderDies = (id: string, when: string, until: readonly Step[], size = 3):
       steps.crash('s1'),
       ...reconnect,
       ...cutOff('s1'),
-      ...reboots(...['s3', 's4'].slice(0, size - 2)),
+      ...reboots(...['s3', 's4', 's5'].slice(0, size - 2)),
       leads('s2'),
       ask('s2', read('bob', 2)),
       ...asks('s2', command),
@@ -66,7 +66,7 @@ const oldRounds = (id: string, replies: string, sender: NodeId): Test =>
     id,
     title: `a leader restarts and wins again; ${replies} arrive after a read`,
     about: raft.readConfirmed,
-    nodes: servers([{}, {}]),
+    nodes: servers([{}, {}], 1),
     script: [...firstTerm(sender), ...oldRepliesMeetRead()],
   });
 
@@ -75,8 +75,8 @@ export const clientTests: readonly Test[] = [
   leaderDies(
     'on-a-minority',
     'on a minority',
-    [hold({ to: ['s3', 's4'] }), ask('s1', command), reachesFollower, wait(raft.DELAY + 1)],
-    4,
+    [hold({ to: ['s3', 's4', 's5'] }), ask('s1', command), reachesFollower, wait(raft.DELAY + 1)],
+    5,
   ),
   leaderDies('before-replying', 'committed but not acknowledged', [
     hold({ to: 's1' }),
@@ -146,7 +146,8 @@ export const clientTests: readonly Test[] = [
       ...reconnect,
       ...cutOff('s1'),
       leads('s2'),
-      ...asks('s2', read('cy', 1)),
+      ask('s2', read('cy', 1)),
+      may(raft.replies('s2', read('cy', 1)), raft.REPAIR),
     ],
   }),
 
@@ -223,6 +224,7 @@ export const clientTests: readonly Test[] = [
     id: 'only-reads',
     title: 'a new leader with entries from an earlier term receives only reads',
     about: raft.clientsAnswered,
+    also: [raft.fullMajorityReads],
     nodes: servers(Array(2).fill({ term: 1, log: [1, 1] })),
     script: [leads('s1'), ...asks('s1', read('ann', 1)), ...raft.times(3, (seq) => gets('s1', read('bob', seq)))],
   }),

@@ -11,7 +11,7 @@ import {
 } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
-const { leads, mustApply, partB, put, servers, times } = raft;
+const { leads, mustApply, partB, put, servers, strictly, times } = raft;
 const { ask, wait } = steps;
 
 /** The whole script fits into a few heartbeat intervals. */
@@ -30,7 +30,7 @@ const oneAtATime = (id: string, size: number): Test =>
       wait(10),
       ...times(12, (seq) => [
         ask('s1', put('ann', seq, 'a')),
-        mustApply('s1', put('ann', seq, 'a'), 200 + 2 * raft.DELAY + 1),
+        strictly(mustApply('s1', put('ann', seq, 'a'), 200 + 2 * raft.DELAY + 1)),
         wait(10),
       ]),
     ],
@@ -48,7 +48,7 @@ const steadyCommands = (id: string, size: number, gap: number): Test =>
     nodes: servers(Array(size).fill({ heartbeatInterval: 20 })),
     delay: 0.4,
     requests: raft.stream(12 / gap, 263, gap, (client) => put(client, 1, 'a')),
-    script: [wait(262), mustApply('s1', put('c1', 1, 'a'), 1 + 10 + 0.8 + 0.2)],
+    script: [wait(262), strictly(mustApply('s1', put('c1', 1, 'a'), 1 + 10 + 0.8 + 0.2))],
   });
 
 /**
@@ -137,6 +137,14 @@ export const costTests: readonly Test[] = [
       steps.may(raft.applies('s1', put('c12', 1, 'a')), 20 * 20),
       wait(20),
     ],
+  }),
+
+  partB.scenario({
+    id: 'many-batches',
+    title: 'a follower needs 30 batches to catch up, and has 20 heartbeat intervals',
+    about: raft.commitLatency,
+    nodes: servers([{ term: 1, log: Array(30).fill(1), maxEntries: 1 }, { term: 1 }]),
+    script: [leads('s1'), ask('s1', put('ann', 1, 'a')), strictly(mustApply('s2', put('ann', 1, 'a'), raft.REPAIR))],
   }),
 
   statisticalTest({

@@ -24,8 +24,8 @@ const beforeStream = (id: string, first: raft.ClientRequest, then: raft.ClientRe
       wait(263),
       ask('s1', first),
       ...(first.type === 'read'
-        ? [raft.mustReply('s1', first, undefined, 4 * 20)]
-        : [raft.mustApply('s1', first, 11), steps.may(raft.replies('s1', first), 4 * 20)]),
+        ? [raft.strictly(raft.mustReply('s1', first, undefined, 4 * 20))]
+        : [raft.strictly(raft.mustApply('s1', first, 11)), steps.may(raft.replies('s1', first), 4 * 20)]),
     ],
   });
 

@@ -11,6 +11,7 @@ import { deadlineTests } from './deadlines.ts';
 import { modelChecks } from './model-checks.ts';
 import { playedTests } from './played.ts';
 import { sendingTests } from './sending-snapshots.ts';
+import { shortAnswer } from './short-answer.ts';
 import { sizeTests } from './sizes.ts';
 import { snapshotTests } from './snapshots.ts';
 import { storeTests } from './store.ts';
@@ -18,6 +19,7 @@ import { loadTests } from './under-load.ts';
 
 export const hiddenTests: readonly Test[] = [
   ...appendTests,
+  shortAnswer,
   ...catchUpTests,
   ...costTests,
   ...modelChecks,

@@ -164,7 +164,7 @@ test('the lab 06 solution, carried over, earns nothing and is told its next step
 test('a played leader that a reply has deposed does not replicate in the new term', () => {
   const data = { store: [], sessions: [] };
   const start = { lastIncludedIndex: 0, lastIncludedTerm: 0, configuration: raft.configuration('p1 p2 p3'), data };
-  const played = (id: string, term: number) => new raft.PlayedServer(id, start, term, false);
+  const played = (id: string, term: number) => new raft.PlayedServer(id, start, term);
   const rival = new raft.Rival(played('p1', 0), 1);
   const p2 = played('p2', 2);
   const p3 = played('p3', 2);

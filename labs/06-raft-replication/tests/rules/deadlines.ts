@@ -8,6 +8,7 @@ import { Matches } from './commits.ts';
 import { commitLatency } from './latency.ts';
 import { logRule, optionsOf, type RaftFacts, type ReplicationTypes, ruleOf } from './log-rule.ts';
 import { clientsAnswered, followerRepaired, LATECOMER } from './progress.ts';
+import { LONGEST_PAUSE, Progress } from './slowness.ts';
 
 interface Deadline {
   readonly context: PropertyContext<ReplicationTypes>;
@@ -40,31 +41,45 @@ const followServers = {
 const INTERVALS = 20;
 const ENTRIES = 400;
 
-export const repairedInTime = logRule({
-  ...ruleOf(followerRepaired),
-  goal: 'all followers catch up after the network heals',
-  shared,
-  on: {
-    ...followServers,
-    handled({ node, at, ref, after }, { log }, deadline) {
-      const { context, up, owed } = deadline;
-      if (owed === null || at <= 1000 * (context.healAt ?? 0)) return false;
-      if (owed === undefined) {
-        if (after.role !== 'leader') return false;
-        const ms = optionsOf(context, node).heartbeatInterval * INTERVALS * Math.max(1, lastIndexOf(log) / ENTRIES);
-        deadline.owed = { leader: node, index: after.commitIndex, ms, by: at + 1000 * ms, ref };
-        return false;
-      }
-      const [behind, status] = [...up].find(([, { commitIndex }]) => commitIndex < owed.index) ?? [];
-      if (status === undefined) deadline.owed = null;
-      if (behind === undefined || status === undefined || at <= owed.by) return status === undefined;
-      const because =
-        `When the network healed, the leader had committed index ${owed.index}. ` +
-        `${Math.round(owed.ms)} ms later, ${behind} has commitIndex ${status.commitIndex}.`;
-      return new Overdue(because, { nodes: [behind], duty: `commit index ${owed.index}`, since: owed.ref });
+/** A follower that misses the deadline is either slow or stuck, and each is for a different rule to report. */
+const repairing = (rule: Rule, reports: 'slow' | 'stuck') =>
+  logRule({
+    ...rule,
+    goal: 'all followers catch up after the network heals',
+    shared: (context) => ({ ...shared(context), progress: new Progress(), progressAt: new Map<NodeId, number>() }),
+    on: {
+      ...followServers,
+      send({ node, to, message, at }, _, { owed, progress, progressAt }) {
+        const follower = owed ? progress.add(node, to, message) : undefined;
+        if (follower !== undefined) progressAt.set(follower, at);
+      },
+      handled({ node, at, ref, after }, { log }, deadline) {
+        const { context, up, owed, progressAt } = deadline;
+        if (owed === null || at <= 1000 * (context.healAt ?? 0)) return false;
+        const { heartbeatInterval } = optionsOf(context, node);
+        if (owed === undefined) {
+          if (after.role !== 'leader') return false;
+          const ms = heartbeatInterval * INTERVALS * Math.max(1, lastIndexOf(log) / ENTRIES);
+          deadline.owed = { leader: node, index: after.commitIndex, ms, by: at + 1000 * ms, ref };
+          return false;
+        }
+        const [behind, status] = [...up].find(([, { commitIndex }]) => commitIndex < owed.index) ?? [];
+        if (status === undefined) deadline.owed = null;
+        if (behind === undefined || status === undefined || at <= owed.by) return status === undefined;
+        const isSlow = at - (progressAt.get(behind) ?? 0) <= 1000 * LONGEST_PAUSE * heartbeatInterval;
+        if (!isSlow) deadline.owed = null;
+        if (reports !== (isSlow ? 'slow' : 'stuck')) return false;
+        const because =
+          `When the network healed, the leader had committed index ${owed.index}. ` +
+          `${Math.round(owed.ms + (at - owed.by) / 1000)} ms later, ${behind} has commitIndex ${status.commitIndex}` +
+          (isSlow ? ', although it makes steady progress.' : '.');
+        return new Overdue(because, { nodes: [behind], duty: `commit index ${owed.index}`, since: owed.ref });
+      },
     },
-  },
-});
+  });
+
+export const repairGoesOn = repairing(ruleOf(followerRepaired), 'stuck');
+export const repairedInTime = repairing(commitLatency, 'slow');
 
 /**
  * Times the latecomer's request if it finds the leader idle. `intervals` gives the deadline for a request, if this rule

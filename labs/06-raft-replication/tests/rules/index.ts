@@ -16,6 +16,7 @@ export * from './history.ts';
 export * from './latency.ts';
 export * from './leaders.ts';
 export * from './log-rule.ts';
+export * from './majorities.ts';
 export * from './parts.ts';
 export * from './played-rival.ts';
 export * from './played-server.ts';

@@ -23,9 +23,13 @@ export const commitLatency: Rule = {
   class: 'cost',
   rule:
     'A leader whose followers have caught up defers a command by less than half a heartbeat interval, however many ' +
-    'requests follow.',
+    'requests follow. A follower that is catching up does so in time.',
   source: 'Raft §9.3',
   cause: [
+    {
+      saying: ['steady progress', 'within 2000 ms'],
+      text: 'After a refusal or an acknowledged batch, the next request waits for a heartbeat. Send it at once.',
+    },
     'New entries are sent or counted only at the next heartbeat, each command resets the batch timer, or an "in ' +
       'flight" flag is not cleared.',
     { when: ['loss'], text: 'That flag stays set after a message is lost.' },

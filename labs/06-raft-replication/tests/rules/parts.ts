@@ -19,7 +19,7 @@ import * as raft from '#lab/shared/raft';
 import * as answering from './answering.ts';
 import { appliedInOrder, committedApplied } from './applied.ts';
 import * as commits from './commits.ts';
-import { answeredInTime, appliedInTime, repairedInTime } from './deadlines.ts';
+import { answeredInTime, appliedInTime, repairedInTime, repairGoesOn } from './deadlines.ts';
 import * as followers from './followers.ts';
 import { commandsNotDeferred } from './latency.ts';
 import * as leaders from './leaders.ts';
@@ -27,6 +27,7 @@ import { linearizableStore } from './linearizable.ts';
 import { appliedInTheEnd, clientsAnswered, eachRequestAnswered, followerRepaired, peersRepaired } from './progress.ts';
 import * as replies from './replies.ts';
 import * as safety from './safety.ts';
+import { backlogCleared } from './slowness.ts';
 import * as snapshots from './snapshots.ts';
 
 export const protocol: Protocol = {
@@ -175,13 +176,14 @@ export const partB = part('B', [...electionRules, ...rulesB]);
 export const partC = part('C', [...electionRules, ...rulesC, linearizableInTheEnd, replies.readConfirmed]);
 export const partD = part('D', withSnapshots(linearizableInTheEnd, replies.readConfirmed));
 
-const ofClients = [linearizableStore('doubling'), replies.readConfirmed, appliedInTheEnd, clientsAnswered];
-const ofOneLeader = [linearizableInTheEnd, replies.readConfirmed, eachRequestAnswered, followerRepaired];
+const backlog = unscored(backlogCleared);
+const ofClients = [linearizableStore('doubling'), replies.readConfirmed, appliedInTheEnd, clientsAnswered, backlog];
+const ofOneLeader = [linearizableInTheEnd, replies.readConfirmed, eachRequestAnswered, followerRepaired, backlog];
 const latency = unscored(commandsNotDeferred);
 // Played leaders and stored logs have commands that no client in the run asked for, so there is no complete history.
-const ofPeers = [replies.readConfirmed, appliedInTheEnd, clientsAnswered, peersRepaired];
-const deadlines = [repairedInTime, answeredInTime, appliedInTime].map(unscored);
-const ofLoad = [replies.readConfirmed, eachRequestAnswered, followerRepaired, latency, ...deadlines];
+const ofPeers = [replies.readConfirmed, appliedInTheEnd, clientsAnswered, peersRepaired, backlog];
+const deadlines = [repairGoesOn, repairedInTime, answeredInTime, appliedInTime].map(unscored);
+const ofLoad = [replies.readConfirmed, eachRequestAnswered, followerRepaired, latency, backlog, ...deadlines];
 
 /** For a storm in which not every design reaches the goals of these rules. */
 const except = (rules: readonly AnyProperty[], ...unreached: AnyProperty[]): AnyProperty[] =>
@@ -189,12 +191,12 @@ const except = (rules: readonly AnyProperty[], ...unreached: AnyProperty[]): Any
 
 export const stormRules = {
   A: [...electionRules, appliedInTheEnd, ...rulesA],
-  B: [...electionRules, ...rulesB, appliedInTheEnd],
+  B: [...electionRules, ...rulesB, appliedInTheEnd, backlog],
   C: [...electionRules, ...rulesC, ...ofClients],
   D: withSnapshots(...ofClients),
   /** For storms in which s1 is the only judged server. */
   peersA: except([...electionRules, ...rulesA, appliedInTheEnd], safety.stateMachineSafety),
-  peersB: [...electionRules, ...rulesB, appliedInTheEnd, peersRepaired],
+  peersB: [...electionRules, ...rulesB, appliedInTheEnd, peersRepaired, backlog],
   peersC: [...electionRules, ...rulesC, ...ofPeers],
   peersD: withSnapshots(...ofPeers),
   /** For storms with one stable leader, short round trips and a load that never rests. */

@@ -64,7 +64,7 @@ export class PlayedCluster {
     this.crowd.room = setting.room;
     const last = { lastIncludedIndex: index, lastIncludedTerm: index === 0 ? 0 : term };
     const snapshot = { ...last, configuration: setting.configuration, data: dataOf(this.crowd.expected) };
-    this.servers = setting.peers.map((id) => new PlayedServer(id, snapshot, term, draw.chance('short', id) < 0.2));
+    this.servers = setting.peers.map((id) => new PlayedServer(id, snapshot, term));
     this.reached = this.servers;
   }
 

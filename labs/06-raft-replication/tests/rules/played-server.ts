@@ -1,4 +1,7 @@
-/** The state of a server that a test plays, and its answers to requests. It never loses anything. */
+/**
+ * The state of a server that a test plays, and its answers to requests. It never loses anything. Safety rules judge how
+ * s1 reacts, so it takes no liberty that the paper's leader would not survive.
+ */
 import type { NodeId } from '#course';
 import * as raft from '#lab/shared/raft';
 import { dataAfter } from './history.ts';
@@ -9,14 +12,11 @@ export class PlayedServer {
   votedFor: NodeId | null = null;
   commitIndex: number;
   log: raft.StoredLog;
-  /** Whether it answers s1 with its commitIndex where the handout allows that, as etcd does. */
-  private readonly answersShort: boolean;
   /** The state at the start of its log. */
   private data: raft.Snapshot['data'];
 
-  constructor(id: NodeId, snapshot: raft.Snapshot, term: number, answersShort: boolean) {
+  constructor(id: NodeId, snapshot: raft.Snapshot, term: number) {
     this.id = id;
-    this.answersShort = answersShort;
     this.term = term;
     this.commitIndex = snapshot.lastIncludedIndex;
     this.log = logAfter(snapshot);
@@ -44,7 +44,6 @@ export class PlayedServer {
   }
 
   answer(from: NodeId, message: raft.RaftMessage): raft.RaftMessage | undefined {
-    const isShort = this.answersShort && raft.isJudged(from);
     if (message.type === 'preVote') return undefined;
     this.sees(message.term);
     const { term } = this;
@@ -56,7 +55,7 @@ export class PlayedServer {
     }
     if (message.type === 'installSnapshot') {
       if (isCurrent) this.install(message);
-      const index = isShort ? this.commitIndex : message.lastIncludedIndex;
+      const index = message.lastIncludedIndex;
       return { type: 'snapshotReply', term, round: message.round, matchIndex: isCurrent ? index : 0 };
     }
     if (message.type !== 'appendEntries') return undefined;
@@ -64,8 +63,7 @@ export class PlayedServer {
     const { prevLogIndex, prevLogTerm } = message;
     if (!isCurrent) return refusal;
     if (!raft.holds(this.log, prevLogIndex, prevLogTerm)) return { ...refusal, ...this.hintAt(prevLogIndex) };
-    const matchIndex = isShort && prevLogIndex < this.commitIndex ? this.commitIndex : this.accept(message);
-    return { ...refusal, success: true, matchIndex };
+    return { ...refusal, success: true, matchIndex: this.accept(message) };
   }
 
   private accept({ prevLogIndex, entries, leaderCommit }: raft.AppendEntries): number {

@@ -6,6 +6,7 @@ import { type NodeId, type Step, steps, typed, type Watch } from '#course';
 import * as raft from '#lab/shared/raft';
 import { dataAfter } from './history.ts';
 import type { ReplicationTypes } from './log-rule.ts';
+import { Progress } from './slowness.ts';
 import { INTERVAL, oldEntry } from './worlds.ts';
 
 const { whereMessage } = typed<ReplicationTypes>();
@@ -94,8 +95,29 @@ export const applies = (node: NodeId, { client, seq }: raft.ClientRequest): Watc
 export const replies = (node: NodeId, { client, seq }: raft.ClientRequest, result?: string): Watch =>
   steps.output(node, { type: 'reply', client, seq, ...(result !== undefined && { result }) });
 
+/**
+ * Like `steps.expect`, for something that `node` can do only once entries are replicated. It may have done so already,
+ * and has more time as long as replication to or from it makes progress.
+ */
+export const expectOf = (node: NodeId, what: Watch, within: number, sentence: string): Step => ({
+  kind: 'expect',
+  what,
+  within,
+  sentence,
+  mayBeEarly: true,
+  progress() {
+    const progress = new Progress();
+    return (from, to, message) =>
+      (from === node || to === node) && progress.add(from, to, message as raft.RaftMessage) !== undefined;
+  },
+});
+
+/** The same step, but progress earns no more time: for a cost, or a request that later ones might starve. */
+export const strictly = (step: Step): Step => (step.kind === 'expect' ? { ...step, progress: undefined } : step);
+
 export const mustApply = (node: NodeId, request: raft.ClientRequest, within = PATIENCE): Step =>
-  steps.expect(
+  expectOf(
+    node,
     applies(node, request),
     within,
     `${node} does not apply command ${request.seq} from ${request.client} within ${within} ms.`,
@@ -123,7 +145,7 @@ export const asks = (node: NodeId, request: raft.ClientRequest): Step[] => [
 export function mustReply(node: NodeId, request: raft.ClientRequest, result?: string, within = PATIENCE): Step {
   const reply = result === undefined ? 'a reply' : `the reply "${result}"`;
   const sentence = `The ${request.type} from "${request.client}" with seq ${request.seq} does not receive ${reply} from ${node}.`;
-  return steps.expect(replies(node, request, result), within, sentence);
+  return expectOf(node, replies(node, request, result), within, sentence);
 }
 
 export const gets = (node: NodeId, request: raft.ClientRequest, result?: string): Step[] => [
@@ -149,7 +171,8 @@ export const cutOff = (...nodes: NodeId[]): Step[] => [steps.hold({ from: nodes 
 export const reconnect: readonly Step[] = [steps.discard({}), steps.releaseAll];
 
 export const catchesUp = (node: NodeId, index: number, within = REPAIR): Step =>
-  steps.expect(
+  expectOf(
+    node,
     typed<ReplicationTypes>().steps.status(node, (status) => status.commitIndex >= index),
     within,
     `${node} is back but is missing entries. After ${within} ms it has still not committed index ${index}.`,

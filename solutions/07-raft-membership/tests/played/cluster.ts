@@ -24,12 +24,7 @@ const endOf = ({ log }: Peer): raft.LogEnd => raft.lastEntryOf(log);
 
 function peerOf(id: NodeId, { options: { configuration }, term, history, hasHistory }: Setting): Peer {
   const data = { store: [], sessions: [] };
-  const peer = new raft.PlayedServer(
-    id,
-    { lastIncludedIndex: 0, lastIncludedTerm: 0, configuration, data },
-    term,
-    false,
-  );
+  const peer = new raft.PlayedServer(id, { lastIncludedIndex: 0, lastIncludedTerm: 0, configuration, data }, term);
   if (hasHistory(id)) peer.log.entries.push(...history);
   return peer;
 }

@@ -37,6 +37,13 @@ export const isMember = (configuration: Configuration, id: NodeId): boolean =>
 export const isQuorum = ({ voters, next }: Configuration, takesPart: (id: NodeId) => boolean): boolean =>
   isMajority(voters, takesPart) && (next === null || isMajority(next, takesPart));
 
+/**
+ * Whether every quorum that could elect a leader includes one of these servers, which is what makes a commit or a read
+ * safe. Exactly half of the voters will do, but only if they never change.
+ */
+export const meetsEveryQuorum = (cluster: Cluster, takesPart: (id: NodeId) => boolean): boolean =>
+  cluster.isFixed ? !isQuorum(cluster, (id) => !takesPart(id)) : isQuorum(cluster, takesPart);
+
 function isMajority(voters: readonly NodeId[], takesPart: (id: NodeId) => boolean): boolean {
   let count = 0;
   for (const id of voters) if (takesPart(id)) count++;
