@@ -190,6 +190,7 @@ export type ClientRequest = Static<typeof ClientRequest>;
 
 export const ReplicationOutput = Type.Union([
   tagged('applied', { index: Count, ...Entry.properties }),
+  // `result`: 'ok' for a command, except 'failed' for a cas that does not match. For a read, the value (at first '').
   tagged('reply', { ...operationId, result: Type.String() }),
   tagged('notLeader', { ...operationId, leader: ServerOrNull }),
 ]);

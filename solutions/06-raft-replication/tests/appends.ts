@@ -200,6 +200,20 @@ export const appendTests: readonly Test[] = [
     script: [...settles('s1'), ask('s1', command), mustApply('s1', command)],
   }),
 
+  partA.scenario({
+    id: 'backs-up-too-far',
+    title: 'a follower has committed the first entries of the term in which its log conflicts with a new leader’s',
+    about: raft.commitByMajority,
+    nodes: servers([{ term: 2, log: [1, 1, 2] }, {}], 1),
+    script: [
+      ask('p1', { to: 's2', message: raft.messagesOf(1, [1, 1, 1]).append(0, 3, 2) }),
+      may(raft.becomes('s1', 'candidate'), 250),
+      ...says('p1', raft.voteReply(3)),
+      ask('s1', command),
+      may(raft.applies('s1', command), raft.REPAIR),
+    ],
+  }),
+
   twoOf('four'),
   twoOf('five'),
 

@@ -40,8 +40,8 @@ const command = raft.put('ann', 1, 'a');
 export const shortAnswer: Test = testsOf('A', raft.protocol).scenario({
   id: 'short-answer',
   title: 'a follower ignores a request that starts among its committed entries, and reports its commitIndex',
-  ownRule: raft.ofInterface,
-  properties: [raft.fullMajorityCommits],
+  ownRule: raft.ruleOf(raft.replyIndexUsed),
+  properties: [raft.replyIndexUsed],
   world: {
     ...raft.calm(nodes, 2 * raft.REPAIR),
     workload: workload<raft.PlayedServer>({

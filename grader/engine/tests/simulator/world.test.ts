@@ -622,6 +622,31 @@ describe('a script', () => {
     const { world } = play({ plan: {}, script: [...steps, missing] }, live());
     expect(world.outcome).toMatchObject({ kind: 'overdue', awaited: { since: refOf(event, 0) } });
   });
+  test.each([
+    ['counts with leeway', true, { kind: 'hold', match: {} }, { kind: 'finished' }],
+    [
+      'is mentioned without',
+      false,
+      { kind: 'hold', match: {} },
+      { because: expect.stringContaining('before the test') },
+    ],
+    ['is forgotten when its node crashes', true, { kind: 'crash', node: 'p1' }, { because: 'Silence.' }],
+  ] as const)('an output before the wait %s', (_, mayBeEarly, action, outcome) => {
+    const step: Step = { kind: 'expect', what: { kind: 'output' }, within: 10, sentence: 'Silence.', mayBeEarly };
+    const { world } = play({ plan: {}, script: [ask('p1', 'now'), { kind: 'wait', ms: 2 }, action, step] }, live());
+    expect(world.outcome).toMatchObject(outcome);
+  });
+  test.each([
+    [[8, 12, 16], 'finished'],
+    [[8, 12], 'overdue'],
+    [[4, 12, 16], 'overdue'],
+  ])('a wait of 10 ms for an output at 20 ms, with progress at %j, ends as %s', (times, outcome) => {
+    const request = (at: number, text: string) => ({ at, node: 'p1', request: { type: 'word', text } });
+    const requests = [...times.map((at) => request(at, 'send p2 x')), request(20, 'now')];
+    const progress = () => () => true;
+    const step: Step = { kind: 'expect', what: { kind: 'output' }, within: 10, sentence: 'Silence.', progress };
+    expect(play({ plan: { requests }, script: [step] }, live()).world.outcome?.kind).toBe(outcome);
+  });
   test('never: a violation when the fact happens', () => {
     const { world } = play(
       {

@@ -9,3 +9,13 @@ import { readingWith } from './replies.ts';
 
 export const fullMajorityCommits = committingWith(isQuorum, ofInterface);
 export const fullMajorityReads = readingWith(isQuorum, ofInterface);
+
+/** Only for a test whose follower reports less than it was sent. */
+export const replyIndexUsed = committingWith(isQuorum, {
+  id: 'reply-index-used',
+  class: 'convention',
+  rule: 'A leader counts a success only up to the reply’s matchIndex, even if its request went further.',
+  source: 'etcd',
+  cause: 'A success counts for its whole request. That is safe with the paper’s followers, but not with etcd’s.',
+  lecture: 'commitment',
+});

@@ -22,7 +22,7 @@ export const leadsUntilCommitted = raft.handlerRule({
   lecture: 'a-leader-that-is-removed',
   goal: 'an outsider leads',
   readsLog: true,
-  memory: raft.byPeer,
+  memory: raft.leaderContacts,
   judge(handler, server) {
     const { node, after } = handler;
     const stepsDown = typeof raft.staysLeader(handler, server) === 'string';

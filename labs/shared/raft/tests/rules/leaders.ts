@@ -12,6 +12,7 @@ import {
   type Moment,
   type Server,
 } from './handler-rule.ts';
+import { OpenRequests } from './open-requests.ts';
 import { isFromLeader, majorityOf, type RaftTypes } from './servers.ts';
 
 const { property } = typed<RaftTypes>();
@@ -59,7 +60,10 @@ export const heartbeats = handlerRule({
 });
 
 /** Records when each peer last answered a leader. Winning the election counts as an answer from every peer. */
-export function noteAnswer(handler: Handler, { memory, cluster }: Server<Map<NodeId, Moment>>): void {
+export function noteAnswer(
+  handler: Handler,
+  { memory, cluster }: Pick<Server<Map<NodeId, Moment>>, 'memory' | 'cluster'>,
+): void {
   const { node, from, message, before } = handler;
   if (becomesLeader(handler)) {
     for (const peer of cluster) if (peer !== node) memory.set(peer, handler);
@@ -71,6 +75,9 @@ export function noteAnswer(handler: Handler, { memory, cluster }: Server<Map<Nod
     memory.set(from, handler);
 }
 
+/** The memory for `staysLeader`. */
+export const leaderContacts = () => ({ heard: byPeer(), requests: new OpenRequests() });
+
 export const leaderStays = handlerRule({
   id: 'leader-stays',
   class: 'liveness',
@@ -81,20 +88,22 @@ export const leaderStays = handlerRule({
   cause: 'The election timer keeps running on the leader; or a message from its own term makes it step down.',
   lecture: 'heartbeats',
   goal: 'a leader gets an answer to a heartbeat',
-  memory: byPeer,
+  memory: leaderContacts,
   judge: staysLeader,
 });
 
-export function staysLeader(handler: Handler, server: Server<Map<NodeId, Moment>>): string | boolean {
+export function staysLeader(handler: Handler, server: Server<ReturnType<typeof leaderContacts>>): string | boolean {
   const { node, message, before, after } = handler;
+  const { heard, requests } = server.memory;
+  const isAwaited = requests.follow(handler);
   // Neither a refusal nor a snapshot reply has to count.
-  if (message?.type === 'appendReply' ? message.success : message?.type !== 'snapshotReply')
-    noteAnswer(handler, server);
+  if (message?.type === 'appendReply' ? isAwaited && message.success : message?.type !== 'snapshotReply')
+    noteAnswer(handler, { memory: heard, cluster: server.cluster });
   if (before.role !== 'leader') return false;
   if (after.role === 'leader' && after.term === before.term) return message?.type === 'appendReply';
   if (message !== null && (message.term !== before.term || isFromLeader(message))) return false;
   const isHeard = (peer: NodeId) => {
-    const last = server.memory.get(peer);
+    const last = heard.get(peer);
     // By default, hashicorp/raft gives up after half an election timeout.
     return last !== undefined && isWithin(server.options.electionTimeoutMin / 2, last, handler, server);
   };

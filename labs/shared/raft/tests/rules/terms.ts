@@ -1,5 +1,6 @@
 /** What the term of a message means for its receiver, and what a server reports about itself (§5.1). */
 import { describeReceipt, handlerRule, hearsLeader, maySayNo } from './handler-rule.ts';
+import { OpenRequests } from './open-requests.ts';
 import { isFromLeader, isYes } from './servers.ts';
 
 /** Not a safety rule: to ignore a message is to lose it. Other rules catch a server that acts in the wrong term. */
@@ -15,21 +16,17 @@ export const stepsDown = handlerRule({
     'A newer term changes three things: your term, vote and role.',
   lecture: 'terms',
   goal: 'a candidate or a leader steps down',
-  /** The rounds of its requests as leader. A reply with any other round answers a request from an earlier term. */
-  memory: () => new Set<number>(),
+  memory: () => new OpenRequests(),
   judge(handler, server) {
-    const { message, sends, before, after } = handler;
-    const rounds = server.memory;
-    if (before.role !== 'leader' && rounds.size > 0) rounds.clear();
-    for (const { message: sent } of after.role === 'leader' ? sends : [])
-      if (sent.type === 'appendEntries' || sent.type === 'installSnapshot') rounds.add(sent.round);
+    const { message, before, after } = handler;
+    const isAwaited = server.memory.follow(handler);
     if (message === null || message.type === 'preVote') return false;
     if (message.term <= before.term && (before.role === 'leader' || !hearsLeader(handler))) return false;
     if (after.term === message.term && after.role === 'follower') return before.role !== 'follower';
     if (after.term === before.term) {
       const { type } = message;
       if (type === 'voteReply' || (type === 'requestVote' && maySayNo(handler, server))) return false;
-      if ((type === 'appendReply' || type === 'snapshotReply') && !rounds.has(message.round)) return false;
+      if ((type === 'appendReply' || type === 'snapshotReply') && !isAwaited) return false;
       if (type === 'preVoteReply' && (before.role !== 'preCandidate' || message.asked <= before.term)) return false;
     }
     return `${describeReceipt(handler)} Afterwards it is ${after.role} in term ${after.term}.`;
