@@ -11,6 +11,7 @@ import { playedStorms } from './played-storms.ts';
 import { stableLeaderTests } from './stable-leader.ts';
 import { timerTests } from './timers.ts';
 import { voteScenarios } from './votes.ts';
+import { dutyTests } from './duties.ts';
 
 export const hiddenTests: readonly Test[] = [
   ...voteScenarios,
@@ -21,4 +22,5 @@ export const hiddenTests: readonly Test[] = [
   ...everyCase,
   ...playedStorms,
   ...figure16,
+  ...dutyTests,
 ];

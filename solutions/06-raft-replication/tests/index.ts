@@ -16,6 +16,7 @@ import { sizeTests } from './sizes.ts';
 import { snapshotTests } from './snapshots.ts';
 import { storeTests } from './store.ts';
 import { loadTests } from './under-load.ts';
+import { dutyTests } from './duties.ts';
 
 export const hiddenTests: readonly Test[] = [
   ...appendTests,
@@ -31,4 +32,5 @@ export const hiddenTests: readonly Test[] = [
   ...sizeTests,
   ...playedTests,
   ...loadTests,
+  ...dutyTests,
 ];

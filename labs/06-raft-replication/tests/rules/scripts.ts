@@ -9,7 +9,7 @@ import type { ReplicationTypes } from './log-rule.ts';
 import { Progress } from './slowness.ts';
 import { INTERVAL, oldEntry } from './worlds.ts';
 
-const { whereMessage } = typed<ReplicationTypes>();
+const { whereMessage, whereOutput } = typed<ReplicationTypes>();
 
 // ── A scripted leader ───────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -86,6 +86,8 @@ export const stream = (count: number, at: number, gap: number, each: (client: st
 export const PATIENCE = 4 * INTERVAL;
 /** How long a follower may take to catch up, in ms. */
 export const REPAIR = 20 * INTERVAL;
+/** How long even a slow program may take to recover from a fault, in ms: 30 of the longest timeouts in `servers`. */
+export const EVENTUALLY = 30 * 1200;
 /** Long enough for a leader to do any deferred work, plus one round trip, in ms. */
 export const MOMENT = INTERVAL / 2 + 2 * raft.DELAY + 1;
 
@@ -153,6 +155,20 @@ export const gets = (node: NodeId, request: raft.ClientRequest, result?: string)
   mustReply(node, request, result),
 ];
 
+export function someoneApplies({ client, seq }: raft.ClientRequest): Step {
+  const where = whereOutput(
+    (it) => it.type === 'applied' && it.command.type === 'client' && it.command.client === client && it.command.seq === seq,
+  );
+  const sentence = `No server applies command ${seq} from ${client} within ${EVENTUALLY} ms.`;
+  return steps.expect({ kind: 'output', where }, EVENTUALLY, sentence);
+}
+
+export function someoneReplies({ type, client, seq }: raft.ClientRequest): Step {
+  const where = whereOutput((it) => it.type === 'reply' && it.client === client && it.seq === seq);
+  const sentence = `No server replies to ${type} ${seq} from ${client} within ${EVENTUALLY} ms.`;
+  return steps.expect({ kind: 'output', where }, EVENTUALLY, sentence);
+}
+
 // ── Servers and links ───────────────────────────────────────────────────────────────────────────────────────────────
 
 export const leads = (node: NodeId): Step => steps.may(raft.becomes(node, 'leader'), 1100);
@@ -177,6 +193,16 @@ export const catchesUp = (node: NodeId, index: number, within = REPAIR): Step =>
     within,
     `${node} is back but is missing entries. After ${within} ms it has still not committed index ${index}.`,
   );
+
+/** A leader that never discards an entry can do without snapshots, but that says nothing about them. */
+export const catchesUpBySnapshot = (node: NodeId, index: number): Step[] => [
+  catchesUp(node, index, EVENTUALLY),
+  steps.given(
+    steps.delivered({ to: node, type: 'installSnapshot' }),
+    MOMENT,
+    `${node} received no snapshot, although its leader should have discarded the entries that it missed.`,
+  ),
+];
 
 export const isOfTerm = (term: number) => whereMessage((message) => message.term === term);
 

@@ -217,7 +217,7 @@ export const partMixed = raft.part('C', ofMixed, mixed);
 export const partD = raft.part('D', [...rulesD, ...before.D], protocol);
 export const partE = raft.part('E', [...rulesE, ...before.E], protocol);
 
-/** For tests that show the damage, where no rule stops the run early, at the root cause. */
+/** For tests that show the damage or check a duty, where no rule stops the run early, at the root cause. */
 export const harmIn = (part: string) => raft.part(part, [], protocol);
 
 /** Scenarios reach these rules' goals reliably. With some designs, too few runs of a storm do. */

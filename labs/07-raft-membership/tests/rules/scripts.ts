@@ -127,6 +127,16 @@ export const askingOthers = (request: raft.Change, others: string, at: number): 
     })),
   );
 
+/** From `from` ms on, each of these servers receives the request at growing intervals. */
+export const retrying = (request: raft.MembershipRequest, servers: string, from = 1600): RequestPlan[] =>
+  [0, 400, 1200, 3000, 7000, 15_000, 25_000].flatMap((after, round) =>
+    servers.split(' ').map((node, place) => ({
+      at: from + after,
+      node,
+      request: 'id' in request ? { ...request, id: 100 + 10 * round + place } : request,
+    })),
+  );
+
 /** Among the voters s1, s2 and p1: p1 claims this term, and s1 wins the next one, without a restart. */
 export const leadsAgain = (term: number): Step[] => [
   ...raft.says('p1', raft.heartbeat(term)),

@@ -1,0 +1,91 @@
+/**
+ * The scenarios that `lab.json` lists under `duties`. Each checks only its duty's rule, so that no other violation ends
+ * the run early, and waits long enough for a slow program.
+ */
+import { type Step, steps, type Test, typed } from '#course';
+import * as raft from '#lab/05-raft-election';
+
+const { endsWhen, steps: typedSteps } = typed<raft.RaftTypes>();
+
+/** s1 times out after 200 ms, s2 after 400 ms, and so on. */
+const staggered = (size: number) =>
+  raft.cluster(...Array.from({ length: size }, (_, place) => raft.timeout(200 * (place + 1))));
+
+/** The time that s1 has for its duty, in ms. */
+const LIMIT = raft.TIMEOUTS_MAX * 200;
+
+const winsWithoutOne = (id: string, size: number): Test =>
+  raft.partA.scenario({
+    id,
+    title: `one of ${size} servers is down, and all the others vote for s1`,
+    ownRule: raft.majorityWins,
+    properties: [],
+    world: raft.amongScripted(size, 3 * LIMIT),
+    script: [
+      steps.given(steps.sent({ from: 's1', type: 'requestVote' }), LIMIT, 's1 did not start an election.'),
+      ...raft.times(size - 2, (nth) => [steps.ask(`p${nth}`, { to: 's1', message: raft.voteReply(1) })]),
+      steps.expect(raft.becomes('s1', 'leader'), LIMIT, `s1 has ${size - 1} of ${size} votes, but does not become leader.`),
+      steps.crash('s1'),
+    ],
+  });
+
+function leaderCrashes(id: string, size: number): Test {
+  const nodes = staggered(size);
+  const healAt = 400;
+  return raft.partB.scenario({
+    id,
+    title: `the leader of ${size} servers crashes, and stays down`,
+    ownRule: raft.leaderInTheEnd,
+    properties: [raft.leaderInTheEnd],
+    world: raft.calm(nodes, healAt + size * LIMIT, {
+      healAt,
+      up: nodes.slice(1).map((it) => it.id),
+      endsWhen: endsWhen({ holds: raft.isSettled, for: 0 }),
+    }),
+    script: [steps.wait(healAt - 1), steps.crash('s1')],
+  });
+}
+
+const candidateAhead = (id: string, log: readonly number[]): Test =>
+  raft.partC.scenario({
+    id,
+    title: `a server whose entries have terms 1 1 is asked for its vote by a candidate with ${log.join(' ')}`,
+    ownRule: raft.freshLogAccepted,
+    properties: [raft.freshLogAccepted],
+    world: raft.amongScripted(3, 100, { term: 2, log: [1, 1] }),
+    script: raft.says('p1', raft.requestVote(3, log)),
+  });
+
+const leftAlone = (id: string, title: string, replies: readonly Step[]): Test =>
+  raft.partD.scenario({
+    id,
+    title,
+    ownRule: raft.checkQuorum,
+    properties: [],
+    world: raft.amongScripted(3, 2 * LIMIT, { checkQuorum: true }),
+    script: [
+      ...raft.wins(1),
+      ...replies,
+      steps.expect(
+        typedSteps.status('s1', (status) => status?.role !== 'leader'),
+        LIMIT,
+        `s1 has heard from no follower for ${LIMIT} ms, but has not stepped down.`,
+      ),
+      steps.crash('s1'),
+    ],
+  });
+
+export const dutyTests: readonly Test[] = [
+  winsWithoutOne('two-votes-of-three', 3),
+  winsWithoutOne('four-votes-of-five', 5),
+  leaderCrashes('leader-of-three-crashes', 3),
+  leaderCrashes('leader-of-five-crashes', 5),
+  candidateAhead('candidate-with-longer-log', [1, 1, 1]),
+  candidateAhead('candidate-with-later-term', [1, 1, 2]),
+  leftAlone('followers-never-answer', 'a server wins, and never hears from its followers again', []),
+  leftAlone(
+    'followers-fall-silent',
+    'a leader’s followers answer once, and then fall silent',
+    ['p1', 'p2'].flatMap((peer) => raft.says(peer, raft.appendReply(1))),
+  ),
+];

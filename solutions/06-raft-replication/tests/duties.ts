@@ -1,0 +1,182 @@
+/**
+ * The scenarios that `lab.json` lists under `duties`. Each checks only its duty's rule, so that no other violation ends
+ * the run early. They wait long enough for a slow program, and do not care which server does the work.
+ */
+import { type NodeId, type Step, steps, type Test } from '#course';
+import * as raft from '#lab/06-raft-replication';
+
+const { commits, cutOff, mustApply, put, read, reconnect, servers, settles, timeout } = raft;
+const { crash, hold, restart, wait } = steps;
+
+const partA = raft.part('A', []);
+const partB = raft.part('B', []);
+const partC = raft.part('C', []);
+const partD = raft.part('D', []);
+
+/** s1 times out first, and s2 second. */
+const three = servers([{}, timeout(400), timeout(700)]);
+const five = servers([{}, timeout(400), timeout(700), timeout(900), timeout(1100)]);
+
+const first = put('ann', 1, 'a');
+const second = put('bob', 1, 'b');
+
+const askAll = (nodes: string, request: raft.ClientRequest): Step[] =>
+  nodes.split(' ').map((node) => steps.ask(node, request));
+
+/** s1 commits a command and falls silent. The script continues once its successor is established. */
+const failover = (fault: Step): Step[] => [
+  ...settles('s1'),
+  ...commits('s1', first),
+  wait(2 * raft.INTERVAL),
+  fault,
+  steps.may(steps.sent({ type: 'appendEntries' }), raft.EVENTUALLY),
+  wait(raft.PATIENCE),
+];
+
+/** The follower is down while the leader commits `count` commands, starting with `first`. */
+const misses = (node: NodeId, count: number): Step[] => [
+  ...settles('s1'),
+  crash(node),
+  ...raft.times(count, (seq) => [...askAll('s1 s2', put('ann', seq, 'a')), wait(raft.INTERVAL)]),
+  wait(raft.PATIENCE),
+  restart(node),
+];
+
+/** For a leader that repairs a follower only when it has something new to send. */
+const moreCommands = Array.from({ length: 4 }, (_, i) => ({
+  at: 3000 + i * raft.PATIENCE,
+  node: 's1',
+  request: put('cy', i + 1, 'c'),
+}));
+
+export const dutyTests: readonly Test[] = [
+  partA.scenario({
+    id: 'one-of-three-away',
+    title: 'one of three servers is cut off, and a command arrives',
+    about: raft.appliedInTheEnd,
+    nodes: three,
+    script: [...cutOff('s3'), ...settles('s1'), ...askAll('s1 s2', first), raft.someoneApplies(first)],
+  }),
+
+  partA.scenario({
+    id: 'one-of-five-away',
+    title: 'one of five servers is cut off, and a command arrives',
+    about: raft.appliedInTheEnd,
+    nodes: five,
+    script: [...cutOff('s2'), ...settles('s1'), ...askAll('s1 s3 s4 s5', first), raft.someoneApplies(first)],
+  }),
+
+  partA.scenario({
+    id: 'leader-of-three-replaced',
+    title: 'the leader of three servers freezes, and its successor receives a command',
+    about: raft.appliedInTheEnd,
+    nodes: three,
+    script: [...failover(steps.pause('s1')), ...askAll('s2 s3', second), raft.someoneApplies(second)],
+  }),
+
+  partA.scenario({
+    id: 'leader-of-five-replaced',
+    title: 'the leader of five servers freezes, and its successor receives a command',
+    about: raft.appliedInTheEnd,
+    nodes: five,
+    script: [...failover(steps.pause('s1')), ...askAll('s2 s3 s4 s5', second), raft.someoneApplies(second)],
+  }),
+
+  ...[false, true].map((isBusy) =>
+    partA.scenario({
+      id: isBusy ? 'loss-and-more-commands' : 'loss-and-nothing-more',
+      title: `the first requests that carry a command are lost, and ${isBusy ? 'more' : 'no'} commands follow`,
+      about: raft.appliedInTheEnd,
+      nodes: servers([{}, {}]),
+      requests: isBusy ? moreCommands : [],
+      script: [
+        ...settles('s1'),
+        hold({ where: raft.carries('ann') }),
+        ...askAll('s1 s2', first),
+        steps.may(steps.sent({ where: raft.carries('ann') }), raft.PATIENCE),
+        ...reconnect,
+        raft.someoneApplies(first),
+      ],
+    }),
+  ),
+
+  ...[
+    { id: 'one-stale-entry', leader: [1, 3], follower: [1, 2] },
+    { id: 'two-stale-entries', leader: [1, 3], follower: [1, 1, 1] },
+  ].map(({ id, leader, follower }) =>
+    partA.scenario({
+      id,
+      title: `a leader whose entries have terms ${leader.join(' ')} needs a follower with ${follower.join(' ')}`,
+      about: raft.appliedInTheEnd,
+      nodes: servers([{ term: 3, log: leader }, { term: 3, log: follower }], 1),
+      requests: moreCommands,
+      script: [...settles('s1'), steps.ask('s1', first), raft.someoneApplies(first)],
+    }),
+  ),
+
+  partB.scenario({
+    id: 'restart-and-nothing-more',
+    title: 'a follower misses a command while it is down, and restarts in an idle cluster',
+    about: raft.followerRepaired,
+    nodes: three,
+    script: [...misses('s3', 1), mustApply('s3', first, raft.EVENTUALLY)],
+  }),
+
+  partB.scenario({
+    id: 'restart-and-more-commands',
+    title: 'one of five servers misses two commands while it is down; it restarts, and more commands follow',
+    about: raft.followerRepaired,
+    nodes: five,
+    requests: moreCommands,
+    script: [...misses('s3', 2), mustApply('s3', first, raft.EVENTUALLY)],
+  }),
+
+  partC.scenario({
+    id: 'read-at-the-successor',
+    title: 'the leader of three servers crashes, and its successor is asked to read',
+    about: raft.clientsAnswered,
+    nodes: three,
+    script: [...failover(crash('s1')), ...askAll('s2 s3', read('cy', 1)), raft.someoneReplies(read('cy', 1))],
+  }),
+
+  partC.scenario({
+    id: 'write-and-read-at-the-successor',
+    title: 'the leader of five servers crashes; its successor commits a command, and is asked to read',
+    about: raft.clientsAnswered,
+    nodes: five,
+    script: [
+      ...failover(crash('s1')),
+      ...askAll('s2 s3 s4 s5', second),
+wait(raft.PATIENCE),
+      ...askAll('s2 s3 s4 s5', read('cy', 1)),
+      raft.someoneReplies(read('cy', 1)),
+    ],
+  }),
+
+  partC.scenario({
+    id: 'retry-at-the-leader',
+    title: 'a reply is lost, and the client sends its command again',
+    about: raft.clientsAnswered,
+    nodes: three,
+    script: [...settles('s1'), ...raft.asks('s1', first), wait(raft.MOMENT), ...askAll('s1 s2 s3', first), raft.someoneReplies(first)],
+  }),
+
+  partC.scenario({
+    id: 'retry-at-the-successor',
+    title: 'a reply is lost and the leader crashes; the client sends its command to the successor',
+    about: raft.clientsAnswered,
+    nodes: three,
+    script: [...failover(crash('s1')), ...askAll('s2 s3', first), raft.someoneReplies(first)],
+  }),
+
+  ...[false, true].map((isBusy) =>
+    partD.scenario({
+      id: isBusy ? 'snapshot-and-more-commands' : 'snapshot-and-nothing-more',
+      title: `a follower restarts and needs entries that are discarded, and ${isBusy ? 'more' : 'no'} commands follow`,
+      about: raft.earlierRules.liveness,
+      nodes: servers(Array(3).fill({ compactAfter: isBusy ? 1 : 3 })),
+      requests: isBusy ? moreCommands : [],
+      script: [...misses('s3', 10), ...raft.catchesUpBySnapshot('s3', 3)],
+    }),
+  ),
+];

@@ -1,0 +1,147 @@
+/**
+ * The scenarios that `lab.json` lists under `duties`. Each checks only its duty's rule, so that no other violation ends
+ * the run early. They wait long enough for a slow program, and the operator retries.
+ */
+import { type Step, steps, type Test } from '#course';
+import * as raft from '#lab/07-raft-membership';
+
+const { configuration, harmIn, machines, promote, put, reconfigure, remove, takesOffice, transfer } = raft;
+const { ask, crash, wait } = steps;
+
+const all = { checkQuorum: true };
+const three = configuration('s1 s2 s3');
+const four = configuration('s1 s2 s3 s4');
+/** A slow leader does not abandon a promotion or a transfer that is making progress. */
+const patient = raft.timeout(800);
+
+/** s1 takes office, the fault strikes, and the operator asks each of `servers` for the change several times. */
+const retried = (change: raft.Change, servers: string, ...fault: Step[]) => ({
+  about: raft.changesMade,
+  requests: raft.retrying(change, servers),
+  script: [...takesOffice('s1'), ...fault, raft.mustBeMade(change, raft.EVENTUALLY)],
+});
+
+const handsOver = [ask('s1', transfer(1, 's2')), raft.mustLead('s2', raft.EVENTUALLY)];
+
+const late = put('bob', 1, 'b');
+const transferFails = (fault: Step) => ({
+  about: raft.transferAbandoned,
+  nodes: machines('s1 s2 s3', three),
+  requests: raft.retrying(late, 's1 s2 s3'),
+  script: [...takesOffice('s1'), fault, ask('s1', transfer(1, 's2')), raft.someoneApplies(late)],
+});
+
+const commands = raft.times(8, (seq) => raft.commits('s1', put('bob', seq, 'b')));
+
+export const dutyTests: readonly Test[] = [
+  harmIn('A').scenario({
+    id: 'third-voter',
+    title: 'two voters have a learner, and the operator keeps asking to promote it',
+    nodes: machines('s1 s2 s3', configuration('s1 s2', 's3'), { s1: patient }),
+    ...retried(promote(1, 's3'), 's1 s2'),
+  }),
+
+  harmIn('A').scenario({
+    id: 'learner-steps-in',
+    title: 'one of three voters dies, and the operator keeps asking to promote the learner',
+    nodes: machines('s1 s2 s3 s4', configuration('s1 s2 s3', 's4'), { s1: patient }),
+    ...retried(promote(1, 's4'), 's1 s2', crash('s3')),
+  }),
+
+  harmIn('A').scenario({
+    id: 'dead-follower-removed',
+    title: 'one of three voters dies, and the operator keeps asking to remove it',
+    nodes: machines('s1 s2 s3', three),
+    ...retried(remove(1, 's3'), 's1 s2', crash('s3')),
+  }),
+
+  harmIn('A').scenario({
+    id: 'dead-leader-removed',
+    title: 'the leader of four voters dies, and the operator keeps asking to remove it',
+    nodes: machines('s1 s2 s3 s4', four, { s2: raft.timeout(400) }),
+    ...retried(remove(1, 's1'), 's2 s3 s4', wait(raft.PATIENCE), crash('s1')),
+  }),
+
+  harmIn('B').scenario({
+    id: 'idle-transfer',
+    title: 'the leader of an idle cluster is asked to hand over',
+    about: raft.transferCompletes,
+    nodes: machines('s1 s2 s3', three, { s1: patient }),
+    script: [...takesOffice('s1'), wait(raft.PATIENCE), ...handsOver],
+  }),
+
+  harmIn('B').scenario({
+    id: 'transfer-behind-a-command',
+    title: 'a leader is asked to hand over while a command is in flight',
+    about: raft.transferCompletes,
+    nodes: machines('s1 s2', configuration('s1 s2'), { s1: patient }),
+    script: [...takesOffice('s1'), ask('s1', late), wait(1), ...handsOver],
+  }),
+
+  harmIn('B').scenario({
+    id: 'transfer-to-the-dead',
+    title: 'a leader is asked to hand over to a server that is down; much later, a client sends a command',
+    ...transferFails(crash('s2')),
+  }),
+
+  harmIn('B').scenario({
+    id: 'transfer-unheard',
+    title: 'every timeoutNow is lost; much later, a client sends a command',
+    ...transferFails(steps.hold({ type: 'timeoutNow' })),
+  }),
+
+  harmIn('C').scenario({
+    id: 'leader-of-two-leaves',
+    title: 'the operator keeps asking two voters to remove their leader',
+    nodes: machines('s1 s2', configuration('s1 s2'), { all, s1: patient }),
+    ...retried(remove(1, 's1'), 's1 s2'),
+  }),
+
+  harmIn('C').scenario({
+    id: 'leader-of-four-leaves',
+    title: 'the operator keeps asking four voters to remove their leader',
+    nodes: machines('s1 s2 s3 s4', four, { all, s1: patient }),
+    ...retried(remove(1, 's1'), 's1 s2 s3 s4'),
+  }),
+
+  harmIn('D').scenario({
+    id: 'dead-voter-swapped',
+    title: 'one of three voters dies, and the operator keeps asking to replace it with the learner in one change',
+    nodes: machines('s1 s2 s3 s4', configuration('s1 s2 s3', 's4'), { all, s1: patient }),
+    ...retried(reconfigure(1, 's1 s2 s4'), 's1 s2', crash('s3')),
+  }),
+
+  harmIn('D').scenario({
+    id: 'four-to-two-at-once',
+    title: 'the operator keeps asking to remove two of four voters in one change',
+    nodes: machines('s1 s2 s3 s4', four, { all }),
+    ...retried(reconfigure(1, 's1 s2'), 's1 s2'),
+  }),
+
+  harmIn('D').scenario({
+    id: 'joint-left-behind',
+    title: 'the leader that appended a joint configuration is gone, and its successor receives a command',
+    about: raft.changesMade,
+    nodes: machines('s1 s2 s3 p1', configuration('s1 s2 p1', 's3'), {
+      all: { ...all, log: [1, raft.change(1, 's1 s2 p1 + s1 s2 s3')] },
+    }),
+    requests: [{ at: 1000, node: 's1', request: late }],
+    script: [raft.mustBeMade(reconfigure(1, 's1 s2 s3'), raft.EVENTUALLY)],
+  }),
+
+  harmIn('E').scenario({
+    id: 'learner-needs-a-snapshot',
+    title: 'a learner is added after the first entries are discarded',
+    about: raft.earlierRules.liveness,
+    nodes: machines('s1 s2 s3', configuration('s1 s2'), { all: { ...all, compactAfter: 2 } }),
+    script: [...takesOffice('s1'), ...commands, ask('s1', raft.addLearner(1, 's3')), ...raft.catchesUpBySnapshot('s3', 3)],
+  }),
+
+  harmIn('E').scenario({
+    id: 'voter-needs-a-snapshot',
+    title: 'a voter is down until the entries that it misses are discarded',
+    about: raft.earlierRules.liveness,
+    nodes: machines('s1 s2 s3', three, { all: { ...all, compactAfter: 1 } }),
+    script: [crash('s3'), ...takesOffice('s1'), ...commands, steps.restart('s3'), ...raft.catchesUpBySnapshot('s3', 3)],
+  }),
+];
