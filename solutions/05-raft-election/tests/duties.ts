@@ -7,10 +7,6 @@ import * as raft from '#lab/05-raft-election';
 
 const { endsWhen, steps: typedSteps } = typed<raft.RaftTypes>();
 
-/** s1 times out after 200 ms, s2 after 400 ms, and so on. */
-const staggered = (size: number) =>
-  raft.cluster(...Array.from({ length: size }, (_, place) => raft.timeout(200 * (place + 1))));
-
 /** The time that s1 has for its duty, in ms. */
 const LIMIT = raft.TIMEOUTS_MAX * 200;
 
@@ -24,25 +20,31 @@ const winsWithoutOne = (id: string, size: number): Test =>
     script: [
       steps.given(steps.sent({ from: 's1', type: 'requestVote' }), LIMIT, 's1 did not start an election.'),
       ...raft.times(size - 2, (nth) => [steps.ask(`p${nth}`, { to: 's1', message: raft.voteReply(1) })]),
-      steps.expect(raft.becomes('s1', 'leader'), LIMIT, `s1 has ${size - 1} of ${size} votes, but does not become leader.`),
+      steps.expect(
+        raft.becomes('s1', 'leader'),
+        LIMIT,
+        `s1 has ${size - 1} of ${size} votes, but does not become leader.`,
+      ),
       steps.crash('s1'),
     ],
   });
 
-function leaderCrashes(id: string, size: number): Test {
-  const nodes = staggered(size);
+/** `timeouts` are in ms. The leader's is 200. */
+function leaderCrashes(id: string, timeouts: readonly number[]): Test {
+  const nodes = raft.cluster(...timeouts.map(raft.timeout));
+  const leader = `s${timeouts.indexOf(200) + 1}`;
   const healAt = 400;
   return raft.partB.scenario({
     id,
-    title: `the leader of ${size} servers crashes, and stays down`,
+    title: `the leader of ${nodes.length} servers crashes, and stays down`,
     ownRule: raft.leaderInTheEnd,
     properties: [raft.leaderInTheEnd],
-    world: raft.calm(nodes, healAt + size * LIMIT, {
+    world: raft.calm(nodes, healAt + raft.TIMEOUTS_MAX * Math.max(...timeouts), {
       healAt,
-      up: nodes.slice(1).map((it) => it.id),
+      up: nodes.map((it) => it.id).filter((it) => it !== leader),
       endsWhen: endsWhen({ holds: raft.isSettled, for: 0 }),
     }),
-    script: [steps.wait(healAt - 1), steps.crash('s1')],
+    script: [steps.wait(healAt - 1), steps.crash(leader)],
   });
 }
 
@@ -78,8 +80,8 @@ const leftAlone = (id: string, title: string, replies: readonly Step[]): Test =>
 export const dutyTests: readonly Test[] = [
   winsWithoutOne('two-votes-of-three', 3),
   winsWithoutOne('four-votes-of-five', 5),
-  leaderCrashes('leader-of-three-crashes', 3),
-  leaderCrashes('leader-of-five-crashes', 5),
+  leaderCrashes('leader-of-three-crashes', [200, 400, 700]),
+  leaderCrashes('leader-of-five-crashes', [400, 700, 900, 1100, 200]),
   candidateAhead('candidate-with-longer-log', [1, 1, 1]),
   candidateAhead('candidate-with-later-term', [1, 1, 2]),
   leftAlone('followers-never-answer', 'a server wins, and never hears from its followers again', []),

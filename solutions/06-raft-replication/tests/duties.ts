@@ -24,11 +24,11 @@ const askAll = (nodes: string, request: raft.ClientRequest): Step[] =>
   nodes.split(' ').map((node) => steps.ask(node, request));
 
 /** s1 commits a command and falls silent. The script continues once its successor is established. */
-const failover = (fault: Step): Step[] => [
+const failover = (...fault: Step[]): Step[] => [
   ...settles('s1'),
   ...commits('s1', first),
   wait(2 * raft.INTERVAL),
-  fault,
+  ...fault,
   steps.may(steps.sent({ type: 'appendEntries' }), raft.EVENTUALLY),
   wait(raft.PATIENCE),
 ];
@@ -48,6 +48,17 @@ const moreCommands = Array.from({ length: 4 }, (_, i) => ({
   node: 's1',
   request: put('cy', i + 1, 'c'),
 }));
+
+/** The logs are given as the terms of their entries. The third server never answers. */
+const needsFollower = (leader: readonly number[], follower: readonly number[]) => ({
+  about: raft.appliedInTheEnd,
+  nodes: servers(
+    [leader, follower].map((log) => ({ term: 3, log })),
+    1,
+  ),
+  requests: moreCommands,
+  script: [...settles('s1'), steps.ask('s1', first), raft.someoneApplies(first)],
+});
 
 export const dutyTests: readonly Test[] = [
   partA.scenario({
@@ -100,19 +111,44 @@ export const dutyTests: readonly Test[] = [
     }),
   ),
 
-  ...[
-    { id: 'one-stale-entry', leader: [1, 3], follower: [1, 2] },
-    { id: 'two-stale-entries', leader: [1, 3], follower: [1, 1, 1] },
-  ].map(({ id, leader, follower }) =>
-    partA.scenario({
-      id,
-      title: `a leader whose entries have terms ${leader.join(' ')} needs a follower with ${follower.join(' ')}`,
-      about: raft.appliedInTheEnd,
-      nodes: servers([{ term: 3, log: leader }, { term: 3, log: follower }], 1),
-      requests: moreCommands,
-      script: [...settles('s1'), steps.ask('s1', first), raft.someoneApplies(first)],
-    }),
-  ),
+  partA.scenario({
+    id: 'one-missing-entry',
+    title: 'a new leader needs a follower that lacks its last entry',
+    ...needsFollower([1, 1], [1]),
+  }),
+
+  partA.scenario({
+    id: 'successor-needs-a-laggard',
+    title: 'a follower is cut off from the first leader, and the second leader needs it',
+    about: raft.appliedInTheEnd,
+    nodes: three,
+    script: [
+      hold({ from: 's1', to: 's3' }),
+      ...failover(steps.pause('s1')),
+      ...askAll('s2 s3', second),
+      raft.someoneApplies(second),
+    ],
+  }),
+
+  partA.scenario({
+    id: 'one-stale-entry',
+    title: 'a new leader needs a follower whose last entry conflicts with its own',
+    ...needsFollower([1, 3], [1, 2]),
+  }),
+
+  partA.scenario({
+    id: 'old-leader-returns',
+    title: 'a leader appends a command that reaches nobody, and freezes; it returns under a new leader',
+    about: raft.appliedInTheEnd,
+    nodes: three,
+    script: [
+      ...failover(hold({ from: 's1' }), ...raft.tries('s1', put('cy', 1, 'c')), steps.pause('s1')),
+      ...reconnect,
+      steps.resume('s1'),
+      ...askAll('s2 s3', second),
+      mustApply('s1', second, raft.EVENTUALLY),
+    ],
+  }),
 
   partB.scenario({
     id: 'restart-and-nothing-more',
@@ -124,11 +160,11 @@ export const dutyTests: readonly Test[] = [
 
   partB.scenario({
     id: 'restart-and-more-commands',
-    title: 'one of five servers misses two commands while it is down; it restarts, and more commands follow',
+    title: 'one of five servers is down from the start, and misses two commands; it restarts, and more commands follow',
     about: raft.followerRepaired,
     nodes: five,
     requests: moreCommands,
-    script: [...misses('s3', 2), mustApply('s3', first, raft.EVENTUALLY)],
+    script: [crash('s3'), ...misses('s3', 2), mustApply('s3', first, raft.EVENTUALLY)],
   }),
 
   partC.scenario({
@@ -147,7 +183,7 @@ export const dutyTests: readonly Test[] = [
     script: [
       ...failover(crash('s1')),
       ...askAll('s2 s3 s4 s5', second),
-wait(raft.PATIENCE),
+      wait(raft.PATIENCE),
       ...askAll('s2 s3 s4 s5', read('cy', 1)),
       raft.someoneReplies(read('cy', 1)),
     ],
@@ -158,7 +194,13 @@ wait(raft.PATIENCE),
     title: 'a reply is lost, and the client sends its command again',
     about: raft.clientsAnswered,
     nodes: three,
-    script: [...settles('s1'), ...raft.asks('s1', first), wait(raft.MOMENT), ...askAll('s1 s2 s3', first), raft.someoneReplies(first)],
+    script: [
+      ...settles('s1'),
+      ...raft.asks('s1', first),
+      wait(raft.MOMENT),
+      ...askAll('s1 s2 s3', first),
+      raft.someoneReplies(first),
+    ],
   }),
 
   partC.scenario({

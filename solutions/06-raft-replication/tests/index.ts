@@ -6,8 +6,10 @@ import type { Test } from '#course';
 import { appendTests } from './appends.ts';
 import { catchUpTests } from './catching-up.ts';
 import { clientTests } from './clients.ts';
+import { cornerTests } from './corners.ts';
 import { costTests } from './costs.ts';
 import { deadlineTests } from './deadlines.ts';
+import { dutyTests } from './duties.ts';
 import { modelChecks } from './model-checks.ts';
 import { playedTests } from './played.ts';
 import { sendingTests } from './sending-snapshots.ts';
@@ -16,7 +18,6 @@ import { sizeTests } from './sizes.ts';
 import { snapshotTests } from './snapshots.ts';
 import { storeTests } from './store.ts';
 import { loadTests } from './under-load.ts';
-import { dutyTests } from './duties.ts';
 
 export const hiddenTests: readonly Test[] = [
   ...appendTests,
@@ -32,5 +33,6 @@ export const hiddenTests: readonly Test[] = [
   ...sizeTests,
   ...playedTests,
   ...loadTests,
+  ...cornerTests,
   ...dutyTests,
 ];

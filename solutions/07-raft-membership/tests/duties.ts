@@ -35,6 +35,30 @@ const commands = raft.times(8, (seq) => raft.commits('s1', put('bob', seq, 'b'))
 
 export const dutyTests: readonly Test[] = [
   harmIn('A').scenario({
+    id: 'learner-joins',
+    title: 'the operator keeps asking two voters to add a learner',
+    about: raft.changesMade,
+    nodes: machines('s1 s2 s3', configuration('s1 s2')),
+    requests: raft.retrying(raft.addLearner(1, 's3'), 's1 s2'),
+    script: [...takesOffice('s1'), raft.catchesUp('s3', 1, raft.EVENTUALLY)],
+  }),
+
+  harmIn('A').scenario({
+    id: 'learner-joins-late',
+    title: 'a learner is added while it is down; then it boots, and a client keeps sending a command',
+    about: raft.changesMade,
+    nodes: machines('s1 s2 s3 s4', three),
+    requests: raft.retrying(late, 's1'),
+    script: [
+      crash('s4'),
+      ...takesOffice('s1'),
+      ...raft.orders('s1', raft.addLearner(1, 's4')),
+      steps.restart('s4'),
+      raft.catchesUp('s4', 1, raft.EVENTUALLY),
+    ],
+  }),
+
+  harmIn('A').scenario({
     id: 'third-voter',
     title: 'two voters have a learner, and the operator keeps asking to promote it',
     nodes: machines('s1 s2 s3', configuration('s1 s2', 's3'), { s1: patient }),
@@ -122,11 +146,12 @@ export const dutyTests: readonly Test[] = [
     id: 'joint-left-behind',
     title: 'the leader that appended a joint configuration is gone, and its successor receives a command',
     about: raft.changesMade,
-    nodes: machines('s1 s2 s3 p1', configuration('s1 s2 p1', 's3'), {
-      all: { ...all, log: [1, raft.change(1, 's1 s2 p1 + s1 s2 s3')] },
-    }),
+    nodes: machines('s1 s2 s3 p1', configuration('s1 s2 p1', 's3'), { all }),
     requests: [{ at: 1000, node: 's1', request: late }],
-    script: [raft.mustBeMade(reconfigure(1, 's1 s2 s3'), raft.EVENTUALLY)],
+    script: [
+      ...raft.leaderOf('p1', 1, [1, raft.change(1, 's1 s2 p1 + s1 s2 s3')])(0, 2, 1),
+      raft.mustBeMade(reconfigure(1, 's1 s2 s3'), raft.EVENTUALLY),
+    ],
   }),
 
   harmIn('E').scenario({
@@ -134,7 +159,12 @@ export const dutyTests: readonly Test[] = [
     title: 'a learner is added after the first entries are discarded',
     about: raft.earlierRules.liveness,
     nodes: machines('s1 s2 s3', configuration('s1 s2'), { all: { ...all, compactAfter: 2 } }),
-    script: [...takesOffice('s1'), ...commands, ask('s1', raft.addLearner(1, 's3')), ...raft.catchesUpBySnapshot('s3', 3)],
+    script: [
+      ...takesOffice('s1'),
+      ...commands,
+      ask('s1', raft.addLearner(1, 's3')),
+      ...raft.catchesUpBySnapshot('s3', 3),
+    ],
   }),
 
   harmIn('E').scenario({

@@ -161,6 +161,26 @@ export const rivalTests: readonly Test[] = [
   }),
 
   raft.harmIn('A').scenario({
+    id: 'two-of-four-and-two-of-three',
+    title:
+      'a leader’s removal of a voter reaches nobody; its successor reaches two of four voters, and it reaches the others',
+    about: raft.quorumsOverlap,
+    nodes: machines('s1 s2 s3 s4', configuration('s1 s2 s3 s4'), { s2: raft.timeout(400) }),
+    script: [
+      ...raft.takesOffice('s1'),
+      hold({ from: 's1', type: 'appendEntries' }),
+      hold({ from: 's2', to: 's4', type: 'appendEntries' }),
+      ...requests('s1', remove(1, 's2')),
+      steps.crash('s1'),
+      ...reboots('s3', 's4'),
+      ...raft.takesOffice('s2', 'bob'),
+      ...['s2', 's3'].map(steps.crash),
+      steps.restart('s1'),
+      raft.leads('s1'),
+    ],
+  }),
+
+  raft.harmIn('A').scenario({
     id: 'split-after-restarts',
     title: 'three voters have become five; then two of the first three are cut off, and restart',
     ...grownAndSplit({}),

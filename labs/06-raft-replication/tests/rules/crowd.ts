@@ -3,7 +3,7 @@
 import type { Draw } from '#course';
 import { repeated } from '#course';
 import type { ClientRequest, Command } from '#lab/shared/raft';
-import { LARGE } from './domain.ts';
+import { COUNTER_START_MAX, LARGE } from './domain.ts';
 import { extend, historyOf, valueIn } from './history.ts';
 import { append, cas, put, read } from './scripts.ts';
 
@@ -25,7 +25,16 @@ export const SNAPSHOT_SIZE = { most: 60_000, perClient: 50 } as const;
  */
 const LONG_TOTAL = 5 * LARGE.value;
 
-const BOUNDARIES = [10, 10, 100, 256, 65_536, 0x8000_0000, ...[1, 16, 256, 4096].map((it) => it * LARGE.counter)];
+const BOUNDARIES = [
+  10,
+  10,
+  100,
+  256,
+  65_536,
+  0x8000_0000,
+  ...[1, 16, 256].map((it) => it * LARGE.counter),
+  COUNTER_START_MAX,
+];
 
 /** Where a counter starts: at 0, or just before it needs another digit or a wider type. */
 const drawnStart = (draw: Draw, key: string): number =>

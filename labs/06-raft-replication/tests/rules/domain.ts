@@ -30,6 +30,9 @@ export const ranges = {
 /** How large things get. Each is just beyond the round numbers that a program might take for a limit. */
 export const LARGE = { entries: 1100, backlog: 520, batch: 300, value: 5000, counter: 0x1_0000_0000 } as const;
 
+/** Every counter starts below this value, and no run is long enough to double it. */
+export const COUNTER_START_MAX = 2 ** 44;
+
 /** Only some storms are this large, so smaller values are not reported. */
 const largest = (what: string, size: number, seen: (plan: Plan, world: World) => readonly number[]) => ({
   what,
@@ -59,7 +62,7 @@ export const promises = {
     value: largest('the most characters in the `value` of an operation', LARGE.value, (...world) =>
       requestsIn(...world).map((it) => (it.type === 'command' ? it.op.value.length : 0)),
     ),
-    counter: largest('terms, indices, `seq` and `round` may exceed', LARGE.counter, (...world) =>
+    counter: largest('terms, indices, `seq` and `round` stay below 2^45, but may exceed', LARGE.counter, (...world) =>
       hasLargeSeq(...world) ? [LARGE.counter] : [],
     ),
   }),

@@ -157,7 +157,8 @@ export const gets = (node: NodeId, request: raft.ClientRequest, result?: string)
 
 export function someoneApplies({ client, seq }: raft.ClientRequest): Step {
   const where = whereOutput(
-    (it) => it.type === 'applied' && it.command.type === 'client' && it.command.client === client && it.command.seq === seq,
+    (it) =>
+      it.type === 'applied' && it.command.type === 'client' && it.command.client === client && it.command.seq === seq,
   );
   const sentence = `No server applies command ${seq} from ${client} within ${EVENTUALLY} ms.`;
   return steps.expect({ kind: 'output', where }, EVENTUALLY, sentence);
@@ -205,6 +206,21 @@ export const catchesUpBySnapshot = (node: NodeId, index: number): Step[] => [
 ];
 
 export const isOfTerm = (term: number) => whereMessage((message) => message.term === term);
+
+/** The timeouts of servers that differ in nothing, so that only their own randomness can break a tie. */
+export const tiedTimeouts = { electionTimeoutMin: 300, electionTimeoutMax: 600 };
+
+/** The first elections of such servers fail, and a later one must succeed. */
+export const breaksTie: readonly Step[] = [
+  steps.hold({ type: 'voteReply' }),
+  steps.wait(2 * tiedTimeouts.electionTimeoutMax),
+  ...reconnect,
+  steps.expect(
+    steps.sent({ type: 'appendEntries' }),
+    raft.TIMEOUTS_MAX * tiedTimeouts.electionTimeoutMax,
+    `No leader sends a heartbeat within ${raft.TIMEOUTS_MAX} election timeouts. Does each election have a new random timeout?`,
+  ),
+];
 
 /** Whether a message is a heartbeat without entries. */
 export const isEmpty = whereMessage(({ entries }) => entries?.length === 0);
