@@ -71,7 +71,9 @@ export const cornerTests: readonly Test[] = [
       ...tries('s1', read('cy', 1)),
       ...reboots('s3'),
       ...settles('s2'),
-      ...asks('s2', read('dee', 1)),
+      ...asks('s2', put('dee', 1, 'd', 'y')),
+      ask('s2', read('dee', 2)),
+      raft.someoneReplies(read('dee', 2)),
     ],
   }),
 
@@ -115,7 +117,8 @@ export const cornerTests: readonly Test[] = [
   raft.partD.scenario({
     id: 'empty-snapshots',
     title:
-      'a follower installs a snapshot of one no-op, and compacts more no-ops; it restarts each time, and commands follow',
+      'a follower installs a snapshot of one no-op, and compacts more no-ops; ' +
+      'it restarts each time, and commands follow',
     about: raft.snapshotDurable,
     nodes: servers([{ compactAfter: 1 }], 2),
     script: [noops.snapshot(1), noops.append(1, 6, 6), noops.append(6, 9, 9)].flatMap((message) => [

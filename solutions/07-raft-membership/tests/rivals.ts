@@ -163,7 +163,8 @@ export const rivalTests: readonly Test[] = [
   raft.harmIn('A').scenario({
     id: 'two-of-four-and-two-of-three',
     title:
-      'a leader’s removal of a voter reaches nobody; its successor reaches two of four voters, and it reaches the others',
+      'a leader’s removal of a voter reaches nobody; ' +
+      'its successor reaches two of four voters, and it reaches the others',
     about: raft.quorumsOverlap,
     nodes: machines('s1 s2 s3 s4', configuration('s1 s2 s3 s4'), { s2: raft.timeout(400) }),
     script: [

@@ -218,7 +218,7 @@ export const breaksTie: readonly Step[] = [
   steps.expect(
     steps.sent({ type: 'appendEntries' }),
     raft.TIMEOUTS_MAX * tiedTimeouts.electionTimeoutMax,
-    `No leader sends a heartbeat within ${raft.TIMEOUTS_MAX} election timeouts. Does each election have a new random timeout?`,
+    `No leader sends a heartbeat within ${raft.TIMEOUTS_MAX} election timeouts. Is each timeout random?`,
   ),
 ];
 
