@@ -7,6 +7,7 @@ import { largeScenarios } from './large.ts';
 import { modelChecks } from './model-checks.ts';
 import { commitScenarios } from './scenarios-commit.ts';
 import { costScenarios } from './scenarios-cost.ts';
+import { dutyScenarios } from './scenarios-duties.ts';
 import { recordScenarios } from './scenarios-records.ts';
 import { recoveryScenarios } from './scenarios-recovery.ts';
 import { stableScenarios } from './stable-scenarios.ts';
@@ -20,6 +21,7 @@ export const hiddenTests: readonly Test[] = [
   ...commitScenarios,
   ...recordScenarios,
   ...recoveryScenarios,
+  ...dutyScenarios,
   ...largeScenarios,
   ...modelChecks,
   ...storms,

@@ -108,7 +108,7 @@ const abortFirst = scenario({
   ],
 });
 
-/** No program needs to repeat anything, but one that does must eventually stop. */
+/** No program needs to repeat anything, but one that does must stop, although the reader never acknowledges. */
 const fallsSilent = scenario({
   id: 'falls-silent',
   title: 'the first acknowledgements of a commit are lost; after that there are no faults',
@@ -117,7 +117,7 @@ const fallsSilent = scenario({
   world: calm(2, 150),
   script: [
     steps.hold({ to: 'c', type: 'acknowledge' }),
-    begins('t1', { p1: [add('p1.a', -30)] }),
+    begins('t1', { p1: [add('p1.a', -30)], p2: [read('p2.a')] }),
     lab.givenCommit('p1', 't1', 20),
     steps.wait(delay),
     steps.discard({}),

@@ -2,7 +2,7 @@
  * Lab 02 C, hand-written schedules: what is on disk before a message is sent, and what must still be there after a
  * crash.
  */
-import { type AnyProperty, type Scenario, type Step, steps, testsOf } from '#course';
+import { type AnyProperty, type NodeId, type Scenario, type Step, steps, testsOf } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
 const { begins, calm, delay, expectDecided, givenCommit, givenYes, transfer } = lab;
@@ -43,7 +43,7 @@ const outputCutOff = scenario({
     { kind: 'crash-inside', node: 'p1', keep },
     steps.wait(5 * delay),
     steps.restart('p1'),
-    ...expectDecided('p1 has restarted', ['p1'], `t${keep}`, 25, 'commit'),
+    ...expectDecided('p1 has restarted', ['p1'], `t${keep}`, lab.settle, 'commit'),
   ]),
 });
 
@@ -103,6 +103,69 @@ const lateCopy = scenario({
   ],
 });
 
+/** The node crashes, and crashes again after the first effect of its restart, then after the second, and so on. */
+const crashesWhileRestarting = (node: NodeId): Step[] => [
+  steps.crash(node),
+  ...[1, 2, 3, 4, 5, 6].flatMap((keep): Step[] => [
+    { kind: 'crash-inside', node, keep },
+    steps.restart(node),
+    steps.wait(1),
+  ]),
+  steps.restart(node),
+];
+
+/** A process that rewrites its log when it starts must have a complete one at every moment. */
+const recoveryCutOff = scenario({
+  id: 'recovery-cut-off',
+  title: 'one transaction is finished and one is open; the processes crash at every point of their recovery',
+  properties: [lab.ac1Agreement, lab.ac2NoReversal, lab.trueBalances],
+  ownRule: lab.ac5EverybodyDecides,
+  world: calm(2, 120),
+  script: [
+    t1,
+    givenCommit('p1', 't1', 20),
+    steps.wait(10 * delay),
+    steps.hold({ from: 'c', type: ['decision', 'answer'] }),
+    begins('t2', transfer(1, 'p1.b', 'p2.b')),
+    givenCommit('c', 't2', 20),
+    ...['c', 'p1'].flatMap(crashesWhileRestarting),
+    steps.discard({}),
+    steps.releaseAll,
+    ...expectDecided('All processes are up again', ['p1', 'p2'], 't2', lab.settle),
+  ],
+});
+
+/** Each of these invites a shortcut. p1 is the only writer, if there is one, so nobody else can tell it the outcome. */
+const smallest: readonly lab.Work[] = [
+  { p1: [lab.read('p1.a')] },
+  { p1: [lab.add('p1.a', 0)] },
+  { p1: [lab.add('p1.b', 5), lab.add('p1.b', -5)] },
+  { p1: [lab.add('p1', 5)], p2: [lab.read('p2.a')] },
+];
+
+const everybodyRestarts = ['c', 'p1', 'p2'].flatMap((node) => [steps.crash(node), steps.restart(node)]);
+
+const littleToDo = scenario({
+  id: 'little-to-do',
+  title: 'everybody restarts with an empty log, and after transactions that change nothing or have a single writer',
+  properties: [lab.ac1Agreement, lab.ac2NoReversal, lab.trueBalances, lab.ac5EverybodyDecides],
+  ownRule: lab.ac5EverybodyDecides,
+  world: calm(2, 150),
+  script: [
+    steps.hold({ from: 'c', type: ['decision', 'answer'] }),
+    ...everybodyRestarts,
+    ...smallest.flatMap((work, i) => [
+      begins(`t${i + 1}`, work),
+      ...expectDecided('All processes are up', ['c'], `t${i + 1}`, lab.settle),
+      ...everybodyRestarts,
+    ]),
+    steps.discard({}),
+    steps.releaseAll,
+    steps.wait(20 * delay),
+    begins('t5', transfer(30, 'p1.a', 'p2.a')),
+  ],
+});
+
 export const recordScenarios = [
   recorded('yes-after-its-record', 'a yes is sent only once its record is durable', lab.yesIsRecorded),
   recorded('commit-after-its-record', 'a commit is announced only once its record is durable', lab.commitIsRecorded),
@@ -114,4 +177,6 @@ export const recordScenarios = [
   outputCutOff,
   leftBehind,
   lateCopy,
+  recoveryCutOff,
+  littleToDo,
 ];

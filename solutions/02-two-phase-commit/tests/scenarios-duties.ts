@@ -1,0 +1,137 @@
+/**
+ * Lab 02 B and C, the plainest situations in which a transaction must be finished. A program that fails all those of
+ * one duty in `lab.json` gives up, so their deadline is far beyond what any other test allows.
+ */
+import { type MessageFilter, type NodeId, type Rule, type Scenario, type Step, steps, testsOf, typed } from '#course';
+import * as lab from '#lab/02-two-phase-commit';
+
+const { begins, delay, transfer } = lab;
+
+/** In Δ. */
+const eventually = 500;
+
+interface Situation extends Pick<Scenario, 'id' | 'title' | 'script'> {
+  readonly ownRule?: Rule;
+  /** The first message that matches is lost. */
+  readonly lost?: Pick<MessageFilter, 'from' | 'to' | 'type'>;
+}
+
+function situation(part: 'B' | 'C', { lost, script, ...test }: Situation): Scenario {
+  const filters: MessageFilter[] = lost === undefined ? [] : [{ ...lost, nth: 1, then: { kind: 'drop' } }];
+  return testsOf(part, lab.commitProtocol).scenario({
+    ownRule: lab.ac5EverybodyDecides,
+    ...test,
+    properties: [],
+    // Messages are fast, so that a timeout that is a little too short does not count as giving up.
+    world: lab.calm(2, 3 * eventually, { network: { delay: delay / 10, filters } }),
+    // The crashes end the run even if the processes never fall silent.
+    script: [...script, ...['c', 'p1', 'p2'].map(steps.crash)],
+  });
+}
+
+const decides = (node: NodeId, why: string, outcome?: lab.Outcome): Step[] =>
+  lab.expectDecided(why, [node], 't1', eventually, outcome);
+
+const t1 = begins('t1', transfer(30, 'p1.a', 'p2.a'));
+
+const given = (what: Parameters<typeof steps.given>[0], sentence: string): Step =>
+  steps.given(what, eventually * delay, sentence);
+
+/** t1 is decided, and everything that would tell p1 is held back. */
+const p1MissesOutcome: readonly Step[] = [
+  steps.hold({ to: 'p1', type: ['decision', 'answer'] }),
+  t1,
+  given(lab.decides('p2', 't1'), 'Nothing failed at p2, but it did not decide t1.'),
+  steps.wait(delay),
+];
+
+const hasOutcome = typed<lab.CommitTypes>().whereMessage(({ outcome }) => outcome === 'abort' || outcome === 'commit');
+
+const loseHeld: readonly Step[] = [steps.discard({}), steps.releaseAll];
+
+export const dutyScenarios = [
+  situation('B', {
+    id: 'plain-commit',
+    title: 'one transfer on a fast network',
+    ownRule: lab.ac4NoFailuresCommit,
+    script: [t1, ...decides('p1', 'Nothing failed', 'commit')],
+  }),
+
+  situation('B', {
+    id: 'vote-lost',
+    title: 'one vote is lost',
+    lost: { from: 'p2', type: 'vote' },
+    script: [t1, ...decides('p1', 'Only one vote from p2 was lost')],
+  }),
+
+  situation('B', {
+    id: 'prepare-lost',
+    title: 'one prepare is lost',
+    lost: { to: 'p2', type: 'prepare' },
+    script: [t1, ...decides('c', 'Only one prepare for p2 was lost')],
+  }),
+
+  situation('B', {
+    id: 'decision-lost',
+    title: 'one participant misses the decision',
+    script: [...p1MissesOutcome, ...loseHeld, ...decides('p1', 'Only the decision for p1 was lost')],
+  }),
+
+  situation('C', {
+    id: 'participant-returns',
+    title: 'a participant crashes while it is in doubt, and restarts',
+    script: [
+      ...p1MissesOutcome,
+      steps.crash('p1'),
+      ...loseHeld,
+      steps.restart('p1'),
+      ...decides('p1', 'p1 has restarted after its yes, the others know the outcome'),
+    ],
+  }),
+
+  situation('C', {
+    id: 'returns-decided',
+    title: 'the coordinator crashes while its decision is on the way, and restarts',
+    script: [
+      steps.hold({ from: 'c', type: ['decision', 'answer'] }),
+      t1,
+      given(steps.sent({ from: 'c', type: ['decision', 'answer'] }), 'c told nobody the outcome of t1.'),
+      steps.crash('c'),
+      ...loseHeld,
+      steps.restart('c'),
+      ...decides('p1', 'c has restarted'),
+    ],
+  }),
+
+  situation('C', {
+    id: 'returns-undecided',
+    title: 'the coordinator crashes while the votes are on the way, and restarts',
+    ownRule: lab.presumedAbort,
+    script: [
+      steps.hold({ type: 'vote' }),
+      t1,
+      given(steps.sent({ from: 'p1', type: 'vote', where: lab.isYes }), 'p1 did not vote yes on t1.'),
+      steps.wait(delay / 2),
+      steps.crash('c'),
+      ...loseHeld,
+      steps.restart('c'),
+      steps.expect(
+        steps.sent({ from: 'c', where: hasOutcome }),
+        eventually * delay,
+        'c has restarted with no decision on t1, but the participants never hear an outcome from it.',
+      ),
+    ],
+  }),
+
+  situation('C', {
+    id: 'other-writer-knows',
+    title: 'the coordinator tells one of two participants, and never restarts',
+    ownRule: lab.cooperativeTermination,
+    script: [
+      ...p1MissesOutcome,
+      steps.crash('c'),
+      ...loseHeld,
+      ...decides('p1', 'p2 knows the outcome and can be asked'),
+    ],
+  }),
+];
