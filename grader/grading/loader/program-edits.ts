@@ -2,7 +2,7 @@
  * Programs written as edits of the solution, in the files `variants.diff`, `alternatives.diff` and `equivalents.diff`
  * of `solutions/NN-name/evidence/`. An entry is a head, a description, and the lines that change in each file:
  *
- *     === half-is-a-majority breaks p2c in four-acceptors (akka-raft#45)
+ *     === half-is-a-majority breaks learned-was-chosen in two-halves (akka-raft#45)
  *     Half of the acceptors are enough
  *     @@ proposer.ts
  *     -    return count > this.options.acceptors.length / 2;

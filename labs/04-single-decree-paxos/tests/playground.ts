@@ -15,7 +15,7 @@ const { accept, agents, DELTA, lead, prepare, propose, protocol } = paxos;
 const { property, prune } = typed<paxos.PaxosTypes>();
 
 const acceptorRules = [paxos.promiseKept, paxos.acceptanceReported, paxos.survivesCrashes, paxos.acceptorStatus];
-const proposerRules = [paxos.uniqueNumbers, paxos.p2c, paxos.onlyProposed, paxos.oneValueChosen];
+const proposerRules = [paxos.uniqueNumbers, paxos.interoperable, paxos.p2c, paxos.onlyProposed, paxos.oneValueChosen];
 const allRules = [...acceptorRules, ...proposerRules, paxos.learnedWasChosen, paxos.learnedOnce];
 
 const network = { delay: [0.7 * DELTA, DELTA] } as const;

@@ -79,7 +79,7 @@ const disagreeing = (newer: string) =>
 const proposer = (world: PlannedWorld, script: Step[]) => ({
   protocol: paxos.only('proposer'),
   world,
-  properties: [paxos.uniqueNumbers],
+  properties: [paxos.uniqueNumbers, paxos.interoperable],
   script,
 });
 

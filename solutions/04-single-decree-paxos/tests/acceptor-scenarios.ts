@@ -85,6 +85,24 @@ export const acceptorScenarios: readonly Test[] = [
   }),
 
   scenario({
+    id: 'restart-cut-off',
+    title: 'an acceptor crashes at every point of a restart: with nothing stored, with a promise, with an acceptance',
+    properties: [paxos.survivesCrashes],
+    ownRule: paxos.acceptorAnswers,
+    world: paxos.calm(cast, 200),
+    script: [
+      ...paxos.crashesWhileRestarting('a1'),
+      ...expectPromise('s1', 2),
+      ...paxos.crashesWhileRestarting('a1'),
+      says('s2', 'a1', accept(1, 'x')),
+      wait(soon),
+      ...expectAcceptance('s1', 2, 'y', ['l1']),
+      ...paxos.crashesWhileRestarting('a1'),
+      ...expectPromise('s2', 3),
+    ],
+  }),
+
+  scenario({
     id: 'numbers-leap',
     title: 'an acceptor accepts a small number, promises two that need more than 32 bits, and crashes',
     properties: [paxos.survivesCrashes, paxos.acceptanceReported],

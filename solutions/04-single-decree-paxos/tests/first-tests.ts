@@ -34,6 +34,7 @@ export const firstTests: readonly Test[] = [
     title: 'one to five proposers; some messages are lost, proposers crash',
     properties: [
       paxos.uniqueNumbers,
+      paxos.interoperable,
       paxos.p2c,
       paxos.onlyProposed,
       paxos.oneValueChosen,

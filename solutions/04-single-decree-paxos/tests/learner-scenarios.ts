@@ -71,8 +71,8 @@ export const learnerScenarios: readonly Test[] = [
   scenario({
     id: 'half-is-not-enough',
     title: 'two of four acceptors, one of them twice; then a third',
-    properties: [paxos.learnedWasChosen, paxos.learnedOnce],
-    ownRule: paxos.learnedInTheEnd,
+    properties: [paxos.learnedWasChosen, paxos.learnedOnce, paxos.learnsWhenTold],
+    ownRule: paxos.interoperable,
     world: calm({ scripted: 2, alsoScripted: 'acceptors', acceptors: 4, learners: 1 }, 1000),
     script: [
       ...tell(['a1', 'a4', 'a4'], 3, 'x'),

@@ -117,11 +117,13 @@ export const modelChecks: readonly Test[] = [
     bounds: { states: 50_000 },
   }),
 
-  /** Two acceptors are a majority only together, and each may accept a different number. */
+  /** a3 is silent, so the other two are a majority only together. Each may accept a different number. */
   paxos.partCAsked.modelCheck({
     id: 'asked-too-early',
-    title: 'one proposer with two numbers, two acceptors, and a learner that asks: every schedule',
-    nodes: agents({ acceptors: 2, proposers: 1, learners: 1, alsoScripted: 'learners' }),
+    title: 'one proposer with two numbers, two of three acceptors, and a learner that asks: every schedule',
+    nodes: agents({ proposers: 1, learners: 1, alsoScripted: 'learners' }).map((node) =>
+      node.id === 'a3' ? { ...node, role: 'scripted' } : node,
+    ),
     network: 'set',
     requests: [ask('p1', propose('x')), ask('l1', send('p1', { type: 'query' }))],
     properties: [paxos.learnedWasChosen],

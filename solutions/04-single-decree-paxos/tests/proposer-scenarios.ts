@@ -100,21 +100,23 @@ export const proposerScenarios: readonly Test[] = [
 
   scenario({
     id: 'four-acceptors',
-    title: 'one of four acceptors is down, and another hears nothing: no majority; then the first comes back',
+    title: 'two of four acceptors are down: no majority; then one comes back',
     properties: [paxos.p2c],
     ownRule: paxos.chosenInTheEnd,
     world: calm({ acceptors: 4, proposers: 1, scripted: 1 }, 500),
     script: [
       crash('a3'),
-      hold({ to: 'a4' }),
+      crash('a4'),
+      hold({ from: 'p1', type: 'accept' }),
       ...givenAccepted('a1', 1, 'w'),
       ask('p1', propose('x')),
-      wait(6 * DELTA), // two of four is not a majority, and `p2c` reports it if p1 proceeds
+      wait(6 * DELTA),
       restart('a3'),
+      releaseAll,
       expect(
-        sends('a3', 'p1', { type: 'accepted', value: 'w' }),
+        persuades('p1', 'w'),
         eventually,
-        'a1, a2 and a3 are up, which is a majority of four. a1 reports w, but a3 never accepted it from p1.',
+        'a1, a2 and a3 are up, which is a majority of four. a1 reports w, but no acceptor ever accepted it from p1.',
       ),
     ],
   }),
@@ -220,8 +222,8 @@ export const proposerScenarios: readonly Test[] = [
   scenario({
     id: 'many-proposers',
     title: 'the only acceptor is down, and the first and last of many proposers keep trying',
-    properties: [paxos.uniqueNumbers],
-    ownRule: paxos.uniqueNumbers,
+    properties: [paxos.interoperable],
+    ownRule: paxos.interoperable,
     world: calm({ acceptors: 1, proposers: paxos.promises.proposers.to }, 500),
     script: [crash('a1'), ...['p1', 'p2', 'p11', 'p12'].map((node) => ask(node, propose('x'))), wait(32 * DELTA)],
   }),

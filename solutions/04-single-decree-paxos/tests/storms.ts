@@ -44,7 +44,7 @@ export const storms: readonly Test[] = [
   paxos.partB.storm({
     id: 'proposer-storm',
     title: 'up to twelve proposers; agents crash, links are cut',
-    properties: [...safety, paxos.nextAttempt, paxos.chosenInTheEnd],
+    properties: [...safety, paxos.interoperable, paxos.nextAttempt, paxos.chosenInTheEnd],
     seeds: 14,
     features: ['lead', 'many agents'],
     world(draw, has) {

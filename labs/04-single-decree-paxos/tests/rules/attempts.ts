@@ -1,6 +1,6 @@
 /** Part B: a proposer that has a value, or a learner to answer, keeps trying, without waiting too long. */
 import { entry, type NodeId, Overdue, type Ref, typed, type Violation } from '#course';
-import { acceptedIn, deltaOf, isProposer, majorityOf, optionsOf, type PaxosTypes, valueIn } from './protocol.ts';
+import { acceptedIn, deltaOf, halfOf, isProposer, optionsOf, type PaxosTypes, valueIn } from './protocol.ts';
 
 const { property } = typed<PaxosTypes>();
 
@@ -17,7 +17,7 @@ interface Attempts {
   n: number;
   /** The acceptors that have reported a proposal, by its number; or that have reported nothing, by their promise. */
   readonly votes: { [said: string]: { [acceptor: NodeId]: true } };
-  /** A majority has reported accepting the same proposal. */
+  /** At least half have reported accepting the same proposal, which is enough for some safe designs. */
   done: boolean;
   /** Its last send, or the last refusal of n. The time is in µs. */
   since: { readonly at: number; readonly ref: Ref };
@@ -25,7 +25,7 @@ interface Attempts {
 
 interface Patience {
   readonly of: { [proposer: NodeId]: Attempts };
-  readonly majority: number;
+  readonly half: number;
   /** In Δ. */
   readonly silence: number;
   /** Δ and the end of the run, µs. */
@@ -60,7 +60,7 @@ export const nextAttempt = property<Patience>({
   exercised: ({ again }) => again,
   initial: (context) => ({
     of: {},
-    majority: majorityOf(context.nodes),
+    half: halfOf(context.nodes),
     silence: SILENCE_MAX * Math.ceil(optionsOf(context).proposers.length / 5),
     delta: deltaOf(context),
     end: 1000 * context.until,
@@ -110,7 +110,7 @@ export const nextAttempt = property<Patience>({
       const accepted = acceptedIn(message);
       const votes = entry(its.votes, accepted === null ? `promise ${message.n}` : `proposal ${accepted.n}`, {});
       votes[fact.from] = true;
-      if (Object.keys(votes).length < state.majority) return state;
+      if (Object.keys(votes).length < state.half) return state;
       if (accepted === null) its.isAsked = false;
       else its.done = true;
       return state;

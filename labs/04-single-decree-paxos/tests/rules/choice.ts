@@ -2,6 +2,7 @@
 import { entry, type Facts, type NodeId, own, type Ref, showName, typed, Violation } from '#course';
 import {
   acceptedIn,
+  halfOf,
   isAcceptor,
   isLearner,
   isProposer,
@@ -15,6 +16,7 @@ const { property } = typed<PaxosTypes>();
 
 export interface Choice {
   readonly majority: number;
+  readonly half: number;
   /** By number and value ("4 x"): the acceptors that have said that they accepted it. */
   readonly votes: { [proposal: string]: { [acceptor: NodeId]: true } };
   /** The first proposal that was chosen. */
@@ -28,6 +30,7 @@ export interface Choice {
 
 export const noChoice = (nodes: readonly NodeId[]): Choice => ({
   majority: majorityOf(nodes),
+  half: halfOf(nodes),
   votes: {},
   chosen: null,
   values: {},
@@ -51,6 +54,12 @@ export function count(state: Choice, fact: Facts<PaxosTypes>['send']): Choice['c
   entry(state.values, value, true);
   return found;
 }
+
+/** The values that half of the acceptors have accepted with one number. Every majority of promises reports these. */
+export const acceptedByHalf = ({ votes, half }: Choice): string[] =>
+  Object.entries(votes)
+    .filter(([, acceptors]) => Object.keys(acceptors).length >= half)
+    .map(([proposal]) => proposal.slice(proposal.indexOf(' ') + 1));
 
 export const oneValueChosen = property<Choice>({
   id: 'one-value-chosen',
@@ -79,7 +88,13 @@ export const oneValueChosen = property<Choice>({
   },
 });
 
-export const learnedWasChosen = property<Choice & { exercised: boolean }>({
+interface Learning extends Choice {
+  /** The first value that an agent announced when only half had accepted it. That is safe until another one follows. */
+  early: { readonly value: string; readonly ref: Ref } | null;
+  exercised: boolean;
+}
+
+export const learnedWasChosen = property<Learning>({
   id: 'learned-was-chosen',
   class: 'safety',
   isGuarantee: true,
@@ -97,7 +112,7 @@ export const learnedWasChosen = property<Choice & { exercised: boolean }>({
   kind: 'always',
   goal: 'an agent says what was chosen',
   exercised: ({ exercised }) => exercised,
-  initial: ({ nodes }) => ({ ...noChoice(nodes), exercised: false }),
+  initial: ({ nodes }) => ({ ...noChoice(nodes), early: null, exercised: false }),
   on: {
     send(state, fact) {
       count(state, fact);
@@ -119,11 +134,19 @@ export const learnedWasChosen = property<Choice & { exercised: boolean }>({
   },
 });
 
-function unchosen(state: Choice, value: string, ref: Ref, says: string): Violation | undefined {
-  const { chosen, votes, majority, values } = state;
+function unchosen(state: Learning, value: string, ref: Ref, says: string): Violation | undefined {
+  const { chosen, votes, majority, values, early } = state;
+  if (early !== null && early.value !== value) {
+    const because = `${says}, but ${showName(early.value)} was announced earlier, when only half had accepted it.`;
+    return new Violation(because, early.ref, ref);
+  }
   if (own(values, value)) return undefined;
   if (chosen !== null)
     return new Violation(`${says}, but ${showName(chosen.value)} was chosen with number ${chosen.n}.`, chosen.ref, ref);
+  if (acceptedByHalf(state).includes(value)) {
+    state.early ??= { value, ref };
+    return undefined;
+  }
   const accepted = Object.entries(votes).flatMap(([proposal, acceptors]) => {
     const [n] = proposal.split(' ', 1);
     return proposal === `${n} ${value}` ? [`with number ${n} by ${Object.keys(acceptors).sort().join(', ')}`] : [];

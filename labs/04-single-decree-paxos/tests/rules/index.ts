@@ -9,6 +9,7 @@ export * from './attempts.ts';
 export * from './choice.ts';
 export * from './costs.ts';
 export * from './domain.ts';
+export * from './interoperable.ts';
 export * from './leading.ts';
 export * from './learner.ts';
 export * from './progress.ts';

@@ -1,4 +1,4 @@
-/** Part D: a proposer whose phase 1 has succeeded keeps its promises until it has a reason to start again. */
+/** Part D: a proposer that was told to lead keeps its promises until it has a reason to start again. */
 import { type NodeId, type Ref, typed, Violation } from '#course';
 import { stableProposer } from './costs.ts';
 import { deltaOf, isProposer, majorityOf, type PaxosTypes } from './protocol.ts';
@@ -20,6 +20,8 @@ interface Lead {
 
 interface Leads {
   readonly of: { [proposer: NodeId]: Lead };
+  /** The proposers that have been told to lead in this boot. */
+  readonly leaders: { [proposer: NodeId]: true };
   readonly majority: number;
   /** Δ, µs. */
   readonly delta: number;
@@ -32,15 +34,24 @@ export const staysReady = property<Leads>({
   kind: 'always',
   goal: 'a majority promises and reports nothing',
   exercised: ({ exercised }) => exercised,
-  initial: (context) => ({ of: {}, majority: majorityOf(context.nodes), delta: deltaOf(context), exercised: false }),
+  initial: (context) => ({
+    of: {},
+    leaders: {},
+    majority: majorityOf(context.nodes),
+    delta: deltaOf(context),
+    exercised: false,
+  }),
   on: {
     crash(state, { node }) {
       delete state.of[node];
+      delete state.leaders[node];
       return state;
     },
     request(state, { node, request }) {
+      if (request.type !== 'lead') return state;
+      state.leaders[node] = true;
       const lead = state.of[node];
-      if (lead !== undefined && request.type === 'lead') lead.isOver = true;
+      if (lead !== undefined) lead.isOver = true;
       return state;
     },
     deliver(state, { node, from, at, ref, message }) {
@@ -57,7 +68,7 @@ export const staysReady = property<Leads>({
       if (lead !== undefined && message.type === 'accept') lead.isOver = true;
       if (!isProposer(node) || message.type !== 'prepare' || message.n === lead?.n) return state;
       state.of[node] = { n: message.n, until: at + 2 * state.delta, promised: {}, ready: null, isOver: false };
-      if (lead === undefined || lead.ready === null || lead.isOver) return state;
+      if (lead === undefined || lead.ready === null || lead.isOver || !state.leaders[node]) return state;
       const because = `A majority has promised ${lead.n}, but ${node} prepares ${message.n} instead of using it.`;
       return new Violation(because, lead.ready, ref);
     },

@@ -1,6 +1,6 @@
 /** Liveness properties: what must eventually happen once the network is healthy (parts B, C and D). */
 import { type Fold, type NodeId, Overdue, type Ref, showName, typed } from '#course';
-import { type Choice, count, noChoice } from './choice.ts';
+import { acceptedByHalf, type Choice, count, noChoice } from './choice.ts';
 import { decisionDelays } from './costs.ts';
 import { isLearner, isProposer, type PaxosTypes, valueIn } from './protocol.ts';
 
@@ -66,9 +66,11 @@ const progress = {
   },
 } satisfies Fold<Progress, PaxosTypes>;
 
-function nothingChosen({ chosen, wanted, attempts }: Progress): Overdue | undefined {
+/** A proposer that stops when half have accepted is not stuck. `interoperable` charges for that. */
+function nothingChosen(state: Progress): Overdue | undefined {
+  const { wanted, attempts } = state;
   const [first] = Object.entries(wanted);
-  if (chosen !== null || first === undefined) return undefined;
+  if (first === undefined || acceptedByHalf(state).length > 0) return undefined;
   const [node, { value, ref }] = first;
   const tried = Object.keys(attempts).length;
   const numbers = tried === 0 ? 'no number was' : tried === 1 ? 'one number was' : `${tried} numbers were`;

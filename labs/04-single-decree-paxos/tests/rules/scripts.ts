@@ -22,6 +22,13 @@ export const proposesTo = (acceptor: NodeId, n: number, value: string): Step[] =
   says('s1', acceptor, accept(n, value)),
 ];
 
+/** The agent crashes, and crashes again after the first effect of its restart, then after the second and the third. */
+export const crashesWhileRestarting = (node: NodeId): Step[] => [
+  steps.crash(node),
+  ...[1, 2, 3].flatMap((keep): Step[] => [{ kind: 'crash-inside', node, keep }, steps.restart(node), steps.wait(1)]),
+  steps.restart(node),
+];
+
 /** An agent answers within Δ, and the message that it answers takes another Δ/2. */
 export const soon = 1.5 * DELTA;
 

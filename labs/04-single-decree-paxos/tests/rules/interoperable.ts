@@ -1,0 +1,76 @@
+/** Part B: habits that are safe among some agents, but not among all those that the specification allows. */
+import { entry, type Facts, type NodeId, type Ref, typed, Violation } from '#course';
+import { uniqueNumbers } from './proposer.ts';
+import { isProposer, type PaxosTypes } from './protocol.ts';
+
+const { property } = typed<PaxosTypes>();
+
+interface Owners {
+  /** By number: the proposer that prepared it first. */
+  readonly owner: { [n: number]: { readonly node: NodeId; readonly ref: Ref } };
+}
+
+const twoNumbers = {
+  kind: 'always',
+  goal: 'two different numbers are used',
+  exercised: ({ owner }: Owners) => Object.keys(owner).length > 1,
+} as const;
+
+/** A violation if a proposer prepares another one's number. `ending` completes its sentence. */
+function sharedNumber(state: Owners, fact: Facts<PaxosTypes>['send'], ending: string): Violation | undefined {
+  const { node, ref, message } = fact;
+  if (message.type !== 'prepare' || !isProposer(node)) return undefined;
+  const owner = entry(state.owner, message.n, { node, ref });
+  if (owner.node === node) return undefined;
+  return new Violation(`${owner.node} and ${node} both use the number ${message.n}${ending}`, owner.ref, ref);
+}
+
+/** Scenario scripts check the majorities. */
+export const interoperable = property<Owners>({
+  id: 'interoperable',
+  class: 'convention',
+  rule: 'No two proposers use the same number, and no agent takes exactly half of the acceptors for a majority.',
+  source: 'Lamport 2001, §2.2 and §2.5',
+  cause: [
+    {
+      saying: ['both use the number'],
+      text: 'The number does not depend on the proposer’s position among the proposers.',
+    },
+    'A majority is more than half: compare the count with > rather than ≥, and do not round up.',
+  ],
+  lecture: 'proposers',
+  ...twoNumbers,
+  initial: () => ({ owner: {} }),
+  on: { send: (state, fact) => sharedNumber(state, fact, '.') ?? state },
+});
+
+interface Sharing extends Owners {
+  /** By acceptor and number ("a1 4"): the proposer that it was promised to first. */
+  readonly promisedTo: { [promise: string]: NodeId };
+  promisesBoth: boolean;
+}
+
+const { id, rule, source, cause, lecture } = uniqueNumbers;
+
+/**
+ * For tests with your own acceptors. If they promise each number to one proposer only, then only one gets a majority
+ * for it, as in a Raft election, and proposers can safely share their numbers.
+ */
+export const numbersFitAcceptors = property<Sharing>({
+  id,
+  class: 'safety',
+  rule,
+  source,
+  cause,
+  lecture,
+  ...twoNumbers,
+  initial: () => ({ owner: {}, promisedTo: {}, promisesBoth: false }),
+  on: {
+    send(state, fact) {
+      const { node, to, message } = fact;
+      if (message.type === 'promise') state.promisesBoth ||= entry(state.promisedTo, `${node} ${message.n}`, to) !== to;
+      const found = sharedNumber(state, fact, ', and your acceptor promises the same number to two proposers.');
+      return state.promisesBoth && found !== undefined ? found : state;
+    },
+  },
+});

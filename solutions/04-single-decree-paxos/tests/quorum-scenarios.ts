@@ -1,0 +1,103 @@
+/**
+ * Lab 04, habits that are safe or not depending on the other agents: sharing numbers, and taking half of the acceptors
+ * for a quorum. Each violates a convention. Only the student's own agents together can show that it is unsafe.
+ */
+import { steps, type Test, testsOf, typed, withReference } from '#course';
+import * as paxos from '#lab/04-single-decree-paxos';
+
+const { whereMessage } = typed<paxos.PaxosTypes>();
+const { calm, DELTA, eventually, propose, says } = paxos;
+const { ask, crash, given, hold, never, restart, sends, wait } = steps;
+
+/** Twelve proposers. The scripted ones are in the middle, since numbers tend to collide between the first and last. */
+const proposers = ['p1', 'p2', 'p3', 'p4', 'p5', 'p6', 's7', 's8', 'p9', 'p10', 'p11', 'p12'];
+const judged = proposers.filter(paxos.isProposer);
+const allPropose = [...judged.map((node) => ask(node, propose(node))), wait(32 * DELTA)];
+
+const { learner: _, ...withoutLearner } = paxos.protocol.roles;
+
+const twoHalves = (id: string, count: number) => {
+  const acceptors = paxos.named('a', count);
+  const left = ['p1', 'l1', ...acceptors.slice(0, count / 2)];
+  const right = ['p2', 'l2', ...acceptors.slice(count / 2)];
+  return testsOf('C', withReference(paxos.protocol, 'acceptor')).scenario({
+    id,
+    title: `a partition splits ${count} acceptors in half, with a proposer and a learner on each side`,
+    properties: [paxos.learnedWasChosen],
+    ownRule: paxos.learnedWasChosen,
+    world: calm({ acceptors, proposers: 2, learners: 2 }, 600),
+    script: [
+      hold({ from: left, to: right }),
+      hold({ from: right, to: left }),
+      ask('p1', propose('x')),
+      ask('p2', propose('y')),
+      wait(100 * DELTA),
+      crash('p2'), // so that no backoff is needed
+      steps.discard({}),
+      steps.releaseAll,
+    ],
+  });
+};
+
+export const quorumScenarios: readonly Test[] = [
+  paxos.partB.scenario({
+    id: 'half-promise',
+    title: 'two of four acceptors are down',
+    properties: [],
+    ownRule: paxos.interoperable,
+    world: calm({ acceptors: 4, proposers: 3 }, 50),
+    script: [
+      ...['a3', 'a4'].map(crash),
+      ask('p3', propose('x')),
+      given(paxos.prepares('p3'), 40 * DELTA, 'p3 was asked to propose x, but sent no prepare.'),
+      never(
+        // Number 1 needs no promises. The third proposer is unlikely to own it.
+        steps.sent({ type: 'accept', where: whereMessage(({ n }) => n !== 1) }),
+        6 * DELTA,
+        'p3 sent its proposal, but only two of four acceptors have promised, which is not a majority.',
+      ),
+    ],
+  }),
+
+  paxos.partCAsked.scenario({
+    id: 'half-accept',
+    title: 'two of four acceptors receive no accepts, and a learner asks the proposer',
+    properties: [],
+    ownRule: paxos.interoperable,
+    world: calm({ acceptors: 4, proposers: 1, learners: 1, alsoScripted: 'learners' }, 500),
+    script: [
+      hold({ to: ['a3', 'a4'], type: 'accept' }),
+      ask('p1', propose('x')),
+      given(paxos.persuades('p1', 'x'), eventually, 'p1 was asked to propose x, but no acceptor accepted it.'),
+      says('l1', 'p1', { type: 'query' }),
+      never(
+        sends('p1', 'l1', { type: 'learned' }),
+        35 * DELTA,
+        'p1 told l1 that a value is chosen, but only two of four acceptors have accepted it, which is not a majority.',
+      ),
+      crash('p1'),
+    ],
+  }),
+
+  twoHalves('two-halves', 4),
+  twoHalves('one-against-one', 2),
+
+  testsOf('B', { ...paxos.protocol, roles: withoutLearner }).scenario({
+    id: 'same-number-twice',
+    title: 'two proposers ask your acceptor to promise the same number; then many others compete, and restart',
+    properties: [paxos.numbersFitAcceptors],
+    ownRule: paxos.numbersFitAcceptors,
+    world: calm({}, 80, {
+      nodes: paxos
+        .agents({ acceptors: 1, proposers })
+        .map((node) => (paxos.isScriptedProposer(node.id) ? { ...node, role: 'scripted' } : node)),
+    }),
+    script: [
+      hold({ type: 'promise' }),
+      ...['s7', 's8'].flatMap((node) => [says(node, 'a1', paxos.prepare(100)), wait(paxos.reaction)]),
+      ...allPropose,
+      ...judged.flatMap((node) => [crash(node), restart(node)]),
+      ...allPropose,
+    ],
+  }),
+];
