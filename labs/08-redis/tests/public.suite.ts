@@ -1,6 +1,7 @@
 /** Lab 08's public tests: for each part, short scenarios and a storm. */
 import { propertyTest, steps, type Test, times } from '#course';
 import { cap } from './cap.ts';
+import { duties } from './duties.ts';
 import { failoverTimes } from './failover-times.ts';
 import { losses } from './losses.ts';
 import * as redis from './rules/index.ts';
@@ -23,11 +24,9 @@ const replies = (
 ];
 const ok = { type: 'ok' };
 const three = redis.servers(['a', 'b', 'c']);
-const x = `{${redis.keyIn(0, 7)}}1`;
-const y = `{${redis.keyIn(0, 7)}}2`;
-const shards = redis.shardsOf([2, 2, 1]);
-const cluster = redis.cluster(shards, { slots: redis.slotTable(shards, 7) });
-const setSlot = (id: number, state: string, shard: number) => ({ type: 'setSlot', id, slot: 0, state, shard });
+const x = redis.keyOf(0, 1);
+const y = redis.keyOf(0, 2);
+const cluster = redis.clusterOf([2, 2, 1]);
 const asking = (id: number) => ({ ...get(id, y), asking: true });
 
 /** What CLUSTER KEYSLOT says about these keys. */
@@ -51,23 +50,51 @@ const deathsDuringMove = [
   { side: 'target', dying: 'b1', source: 'a1', target: 'b2' },
 ];
 
+const writesStreamed = redis.about('replication', 'result', {
+  id: 'writes-streamed',
+  rule: 'On a healthy network, a write reaches the replicas and is confirmed within one round trip.',
+  cause: 'The master waits for the next psync instead of streaming, or the replica does not send an ack at once.',
+});
+
+/** Once both replicas have had time to connect, WAIT confirms a write without waiting for a periodic message. */
+const streams = (master: string, firstId: number) => [
+  wait(2.3 * PERIOD),
+  ...[firstId, firstId + 2].flatMap((id) => [
+    ...replies(master, set(id, 'x'), ok),
+    ...replies(master, redis.wait(id + 1, 2, PERIOD), { replicas: 2 }, PERIOD / 4),
+  ]),
+];
+
 export const publicTests: readonly Test[] = [
   redis.partA.scenario({
     id: 'first-writes',
     title: 'a master streams two writes to its replicas, and WAIT confirms each',
-    ownRule: redis.about('replication', 'result', {
-      id: 'writes-streamed',
-      rule: 'On a healthy network, a write reaches the replicas and is confirmed within one round trip.',
-      cause: 'The master waits for the next psync instead of streaming, or the replica does not send an ack at once.',
-    }),
+    ownRule: writesStreamed,
     properties: judging('A', 'replies-correct', 'replica-prefix', 'wait-honest'),
     world: calm(three, 4),
+    script: streams('a', 1),
+  }),
+  redis.partA.scenario({
+    id: 'streaming-resumes',
+    title: "writes are streamed again after a failover, a replica's long outage and a master's restart",
+    ownRule: writesStreamed,
+    properties: judging('A'),
+    world: calm([...redis.servers(['a', 'b', 'c'], { backlog: 1 }), redis.scripted('op')], 32),
     script: [
-      wait(2.3 * PERIOD),
-      ...[1, 3].flatMap((id) => [
-        ...replies('a', set(id, 'x'), ok),
-        ...replies('a', redis.wait(id + 1, 2, PERIOD), { replicas: 2 }, PERIOD / 4),
-      ]),
+      ...streams('a', 10),
+      ask('op', redis.replicaOf('b', null)),
+      ask('op', redis.replicaOf('a', 'b')),
+      ask('op', redis.replicaOf('c', 'b')),
+      wait(2 * PERIOD),
+      ...streams('b', 20),
+      steps.crash('c'),
+      wait(12 * PERIOD),
+      steps.restart('c'),
+      ...streams('b', 30),
+      steps.crash('b'),
+      steps.restart('b'),
+      wait(2 * PERIOD),
+      ...streams('b', 40),
     ],
   }),
   redis.partA.scenario({
@@ -81,14 +108,15 @@ export const publicTests: readonly Test[] = [
     }),
     script: [wait(400), steps.crash('c'), steps.restart('c')],
   }),
+  ...duties.A,
   redis.stormOf('A', 'replication', 10),
 
-  redis.partB.scenario({
+  redis.recovery('B', {
     id: 'first-failover',
     title: 'the master crashes, a single sentinel replaces it, and it returns as a replica',
-    ownRule: rules['one-master'],
-    properties: judging('B', 'one-master', 'quorum-detects', 'best-replica', 'careful-demotion', 'failover-in-time'),
-    world: calm([...three, ...redis.sentinels(1, ['a', 'b', 'c'])], 30),
+    ownRule: 'failover-in-time',
+    scored: ['quorum-detects', 'best-replica', 'careful-demotion', 'failover-in-time'],
+    nodes: [...three, ...redis.sentinels(1, ['a', 'b', 'c'])],
     script: [
       wait(2.5 * PERIOD),
       ask('a', set(1, 'x')),
@@ -96,8 +124,14 @@ export const publicTests: readonly Test[] = [
       steps.crash('a'),
       wait(14 * PERIOD),
       steps.restart('a'),
+      expect(
+        steps.status('a', (it) => Object(it).master !== null),
+        13 * PERIOD,
+        'a was down for 14 periods, and is still a master 13 periods after its return.',
+      ),
     ],
   }),
+  ...duties.B,
   redis.stormOf('B', 'sentinels', 6),
 
   propertyTest({
@@ -116,12 +150,12 @@ export const publicTests: readonly Test[] = [
       return answer === slot ? undefined : `Redis puts this key in slot ${slot}.`;
     },
   }),
-  redis.partC.scenario({
+  redis.recovery('C', {
     id: 'first-election',
     title: 'a master crashes, its replica takes over, and clients are redirected',
-    ownRule: rules['election-in-time'],
-    properties: judging('C', 'owner-serves', 'clients-redirected', 'masters-elect', 'one-owner'),
-    world: calm(cluster, 28),
+    ownRule: 'election-in-time',
+    scored: ['owner-serves', 'clients-redirected', 'masters-elect'],
+    nodes: cluster,
     script: [
       wait(7 * PERIOD),
       ask('b1', get(1, x)),
@@ -133,36 +167,38 @@ export const publicTests: readonly Test[] = [
       steps.restart('a1'),
     ],
   }),
+  ...duties.C,
   redis.stormOf('C', 'clusters', 5),
 
   ...deathsDuringMove.map(({ side, dying, source, target }) =>
-    redis.partD.scenario({
+    redis.recovery('D', {
       id: `${side}-fails-over`,
       title: `the ${side} dies when a slot has keys on both sides`,
-      ownRule: rules['ask-followed'],
-      properties: judging('D', ...redis.idsOf('D')),
-      world: calm(cluster, 43),
+      ownRule: 'ask-followed',
+      scored: redis.idsOf('D'),
+      nodes: cluster,
       script: [
         wait(7 * PERIOD),
         ask('a1', set(1, x)),
         steps.hold({ type: 'restore' }),
-        ...replies('b1', setSlot(2, 'importing', 0), ok, 2 * PERIOD),
-        ...replies('a1', setSlot(3, 'migrating', 1), ok, 2 * PERIOD),
+        ...redis.startMove(0, 'a1', 'b1'),
         ...replies('a1', set(4, y), { type: 'ask', node: 'b1' }),
         ask('b1', { ...set(5, y), asking: true }),
         wait(PERIOD),
         steps.crash(dying),
-        wait(16 * PERIOD),
+        redis.upTo(redis.claimBy(['a2', 'b2'])),
+        redis.startServing,
         ...replies(source, get(6, y), { type: 'ask' }),
         ...replies(target, asking(7), { value: 'v5' }),
+        steps.releaseAll,
         steps.hold({ type: 'handOver' }),
-        steps.release({ type: 'restore' }),
-        wait(5 * PERIOD),
+        redis.upTo(steps.sent({ type: 'handOver' })),
         ...replies(source, get(8, x), { type: 'ask' }),
         steps.releaseAll,
       ],
     }),
   ),
+  ...duties.D,
   redis.stormOf('D', 'moves', 5),
 
   ...losses,

@@ -1,9 +1,12 @@
-/** Lab 08's hidden tests: more of the public storms' worlds, and storms against played peers. */
+/** Lab 08's hidden tests: more of the public storms' worlds, storms against played peers, and harder scenarios. */
 import { type NodePlan, pinned, steps, unscored } from '#course';
 import * as redis from '#lab/08-redis';
 import type { Claim } from '../../../labs/08-redis/messages.ts';
 import { playedCluster } from './played-cluster.ts';
 import { playedSentinels } from './played-sentinels.ts';
+import { secondFaults } from './second-faults.ts';
+import { specialCases } from './special-cases.ts';
+import { ties } from './ties.ts';
 
 const { judging, idsOf, stormOf, PERIOD } = redis;
 
@@ -62,14 +65,18 @@ const pinnedWorlds = [
 ];
 
 /** Some mistakes show only after a counter or a list has had time to grow. */
-const longOutage = (part: typeof redis.partB, nodes: NodePlan[], ending: 'one-master' | 'one-owner') =>
-  part.scenario({
+const longOutage = (part: 'B' | 'C', nodes: NodePlan[], ending: 'one-master' | 'one-owner') =>
+  redis.recovery(part, {
     id: `${ending}-after-long-outage`,
     title: 'a master runs for 50 periods, and is down for 120',
-    ownRule: redis.rules[ending],
-    properties: judging(ending === 'one-master' ? 'B' : 'C', ending),
-    world: redis.calm(nodes, 185),
-    script: [steps.wait(50 * PERIOD), steps.crash('a1'), steps.wait(120 * PERIOD), steps.restart('a1')],
+    nodes,
+    script: [
+      steps.wait(50 * PERIOD),
+      steps.crash('a1'),
+      steps.wait(120 * PERIOD),
+      steps.restart('a1'),
+      steps.wait(12 * PERIOD),
+    ],
   });
 
 const three = ['a1', 'a2', 'a3'];
@@ -80,9 +87,40 @@ const claims = (from: string, claim: Claim) => {
   return [steps.ask(from, redis.send('a3', { type: 'heartbeat', ...gossip })), steps.wait(1)];
 };
 
+const longHistory = { replId: 'long', offset: 2 ** 32 - 2, data: [], marks: [] };
+/** A played master has no history that these rules could compare with. */
+const aboutHistories = ['replica-prefix', 'writes-kept'];
+
 const scenarios = [
-  longOutage(redis.partB, [...redis.servers(three), ...redis.sentinels(1, three)], 'one-master'),
-  longOutage(redis.partC, redis.cluster(redis.shardsOf([2, 1, 1])), 'one-owner'),
+  redis.partA.scenario({
+    id: 'large-offsets',
+    title: 'a replica is promoted just below offset 2³², and its own replica misses a write',
+    ownRule: redis.rules['replicas-converge'],
+    properties: judging('A', 'replicas-converge').filter(({ id }) => !aboutHistories.includes(id)),
+    world: redis.calm(
+      redis.servers(three).map((it) => (it.id === 'a1' ? redis.scripted(it.id) : it)),
+      19,
+    ),
+    script: [
+      steps.ask('a1', {
+        type: 'reply',
+        on: 'psync',
+        message: { type: 'fullResync', asked: { replId: null, offset: 0 }, ...longHistory },
+      }),
+      redis.synchronise,
+      steps.ask('a1', redis.replicaOf('a2', null)),
+      steps.ask('a1', redis.replicaOf('a3', 'a2')),
+      redis.synchronise,
+      ...redis.write('a2', 1, 'x'),
+      steps.hold(redis.copiesTo('a3')),
+      ...redis.write('a2', 2, 'y'),
+      steps.ask('a2', redis.wait(3, 1, 5 * PERIOD)),
+      redis.synchronise,
+      ...redis.heal,
+    ],
+  }),
+  longOutage('B', [...redis.servers(three), ...redis.sentinels(1, three)], 'one-master'),
+  longOutage('C', redis.cluster(redis.shardsOf([2, 1, 1])), 'one-owner'),
   redis.partD.scenario({
     id: 'claims-cross',
     title: "after a move, the source's new claims arrive before the target's",
@@ -110,5 +148,8 @@ export const hiddenTests = [
   oneSentinel,
   oneNode,
   ...scenarios,
+  ...specialCases,
+  ...secondFaults,
+  ...ties,
   ...pinnedWorlds,
 ];

@@ -128,7 +128,7 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
     for (const node of this.unannounced) {
       const isSent = sends.some(({ message: it }) => it.type === 'fail' && it.node === node);
       if (isSent || !after.failed.includes(node)) this.unannounced.delete(node);
-      this.deadline('failures-detected', this.unannounced.has(node), this.periods(2), `send fail about ${node}`);
+      this.deadline('election-in-time', this.unannounced.has(node), this.periods(2), `send fail about ${node}`);
     }
     for (const node of this.peers)
       if (this.maySuspect(node) || this.returned.get(node) === this.now) this.judgeDelay(node);
@@ -145,14 +145,14 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
       !this.after.failed.includes(node) &&
       this.mustSuspect(node) &&
       this.reporters(node, counts).length >= this.majority;
-    this.deadline('failures-detected', isDue, this.periods(2), `flag ${node}, which a majority of masters suspected`);
+    this.deadline('election-in-time', isDue, this.periods(2), `flag ${node}, which a majority of masters suspected`);
   }
 
   private judgeSuspicion(node: NodeId, isReported: boolean): void {
     const last = this.heartbeats.get(node) ?? this.boot;
     if (!isReported && this.mustSuspect(node))
       this.overdue(
-        'failures-detected',
+        'election-in-time',
         `did not report ${node}, which had been silent for ${ms(this.age(last))}`,
         `suspect ${node}`,
         last,

@@ -2,6 +2,7 @@
 export { idsOf, judging, rules } from './monitor.ts';
 export * from './nodes.ts';
 export * from './protocol.ts';
+export * from './recovery.ts';
 export { about } from './statements.ts';
 export { stormOf } from './storms.ts';
 export * from './worlds.ts';

@@ -68,14 +68,8 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
       if (message.type === 'restore') {
         this.needsMark(`sent a copy of ${showName(message.key)}`, this.slotOf(message.key), 'migrating');
         this.copied.set(message.key, this.now);
-      } else if (
-        message.type === 'fullResync' &&
-        after.slots.every((it, slot) => it.owner === this.options.slots[slot]?.owner)
-      ) {
-        for (const [name, it] of marks)
-          if (it.shard === shard && !it.isLost && !message.marks.some(({ slot, state }) => `${slot} ${state}` === name))
-            this.fail('steps-replicated', `sent a snapshot without the mark "${name}"`, it);
-      } else if (message.type === 'restored')
+      } else if (message.type === 'fullResync') this.judgeSnapshot(message.marks);
+      else if (message.type === 'restored')
         this.needs(
           `said that ${showName(message.key)} had arrived`,
           'did not have it',
@@ -94,6 +88,17 @@ export class MoveMonitor extends NodeMonitor<ClusterTypes, Moves, RuleId> {
   private markOf(slot: number, state: Mark['state']): Added | undefined {
     const mark = this.shared.marks.get(`${slot} ${state}`);
     return mark?.shard === this.shard && !mark.isLost ? mark : undefined;
+  }
+
+  private judgeSnapshot(marks: readonly Mark[]): void {
+    for (const [slot, target] of this.shared.targets) {
+      const state = target === this.shard ? 'importing' : 'migrating';
+      const mark = this.markOf(slot, state);
+      // Any later owner may have got the slot after the move had seemed finished.
+      const isUnfinished = this.after.slots[slot]?.owner === this.options.slots[slot]?.owner;
+      if (mark && isUnfinished && !marks.some((it) => it.slot === slot && it.state === state))
+        this.fail('steps-replicated', `sent a snapshot without the mark "${slot} ${state}"`, mark);
+    }
   }
 
   /** Every running node of its shard must have the step. */

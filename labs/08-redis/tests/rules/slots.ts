@@ -61,7 +61,7 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     if (message?.type === 'askFailover') this.judgeVote(handler, message);
     const { outage } = this;
     this.noteOutage();
-    this.periodic('claims-spread', 'heartbeat', this.nodes);
+    this.periodic('election-in-time', 'heartbeat', this.nodes);
     for (const { to, message: sent } of sends) {
       if (sent.type === 'heartbeat') this.told.set(to, this.now);
       if (sent.type === 'askFailover' && !this.elections.has(sent.epoch))
@@ -151,7 +151,7 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
       this.fail('owner-serves', `is ${showRole(after.master)}, but its table makes ${master} the master of its shard`);
     const left = after.slots.findIndex(({ owner }) => owner !== this.self && this.shard.includes(owner));
     if (this.isBooting && master === this.self && left >= 0)
-      this.fail('election-in-time', `restarted as a master, but left slot ${left} with ${after.slots[left]?.owner}`);
+      this.fail('claims-spread', `restarted as a master, but left slot ${left} with ${after.slots[left]?.owner}`);
   }
 
   private judgeOwnClaim({ request }: Handler<ClusterTypes>, slot: number, old: Owner, epoch: number): void {
@@ -262,7 +262,7 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
 
   private judgeProgress({ request }: Handler<ClusterTypes>): void {
     const { outage, after, options } = this;
-    if (request?.type === 'takeover' && after.master !== null) this.fail('election-in-time', 'ignored a takeover');
+    if (request?.type === 'takeover' && after.master !== null) this.fail('claims-spread', 'ignored a takeover');
     const isWaiting =
       outage !== undefined &&
       this.changed !== this.now &&

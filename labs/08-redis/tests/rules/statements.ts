@@ -104,7 +104,7 @@ export const statements = {
       ],
       goal: 'a server restarts after a replicaOf',
     }),
-    'replicas-report': about('replication', 'liveness', {
+    'replicas-report': about('replication', 'cost', {
       rule: 'A replica reports its position to its master in every period.',
       cause: 'The timer is not set again, or not set at all when a master becomes a replica.',
       goal: 'a replica reports',
@@ -205,13 +205,13 @@ export const statements = {
       goal: 'a sentinel adopts a configuration',
     }),
     'configuration-spreads': about('epochs', 'liveness', {
-      rule: 'A sentinel sends its configuration to the others in every period, and adopts any newer one.',
+      rule: 'A sentinel passes on its latest configuration and epoch, and adopts any newer ones.',
       cause: [
         {
           saying: ['ignored the newer configuration'],
           text: 'Hello is not handled, or its configEpoch is compared with currentEpoch.',
         },
-        'Hello is not sent to every other sentinel in every period, or carries an old epoch.',
+        'A hello carries an old epoch, or currentEpoch is not kept at the highest epoch seen.',
       ],
       goal: 'a sentinel adopts a configuration',
     }),
@@ -226,12 +226,17 @@ export const statements = {
       ],
       goal: 'a sentinel tells a server whom to follow',
     }),
+    'demotion-delayed': about('epochs', 'convention', {
+      rule: 'A sentinel lets a server disagree for three periods before it corrects it.',
+      cause: 'The wait leaves time for one hello, but that one may be late or lost.',
+      goal: 'a sentinel tells a server whom to follow',
+    }),
     'attempts-spaced': about('sentinel', 'cost', {
       rule: 'After a vote, a sentinel does not stand for at least failoverTimeout.',
       cause: 'Only candidates wait. A voter must also give the winner time to finish.',
       goal: 'a sentinel asks for votes',
     }),
-    'failover-in-time': about('sentinel', 'liveness', {
+    'failover-in-time': about('sentinel', 'cost', {
       rule: 'A sentinel takes each step of a failover within a few periods of when it becomes possible.',
       cause: [
         {
@@ -241,6 +246,7 @@ export const statements = {
             'down itself.',
         },
         { saying: ['did not tell'], text: 'isDown gets no reply, or the silence is measured from the wrong moment.' },
+        { saying: ['no hello', 'no ping'], text: 'This message is not sent to everybody in every period.' },
         'This step of the failover is missing or is tried only once, its threshold is off by one, or state from an ' +
           'earlier attempt blocks it. Or the silence of the master is never noticed.',
       ],
@@ -297,15 +303,11 @@ export const statements = {
       goal: 'a node collects a majority of reports',
     }),
     'failures-detected': about('gossip', 'liveness', {
-      rule: 'A silent node is reported and flagged FAIL in time, and a node that returns is cleared.',
+      rule: 'A failed node is flagged FAIL, and a node that returns is cleared.',
       cause: [
         { saying: ['a fail message named it'], text: 'onMessage does not handle `fail`.' },
         { saying: ['still flags'], text: 'A flag is never removed.' },
-        {
-          saying: ['did not report'],
-          text: 'Silence is not checked in every period, or a node that has never been heard from is never suspected.',
-        },
-        'The reports are miscounted (a master’s own suspicion counts too), or `fail` is not sent.',
+        'A node believes what the others say about itself.',
       ],
       goal: 'a node collects a majority of reports',
     }),
@@ -318,14 +320,19 @@ export const statements = {
       goal: 'a node adopts a claim',
     }),
     'claims-spread': about('claims', 'liveness', {
-      rule: 'A node sends heartbeats in every period, adopts newer claims and epochs, and corrects older claims.',
+      rule: 'A node makes complete claims, adopts newer claims and epochs, and corrects older claims.',
       cause: [
         {
           saying: ['ignored the newer claim'],
           text: 'Only claims that come from their owner are adopted, or `update` is not handled.',
         },
         { saying: ['did not tell'], text: 'An outdated claim is not answered with `update`.' },
-        'Heartbeats do not go to every node in every period, leave something out, or do not raise currentEpoch.',
+        { saying: ['ignored a takeover'], text: 'onRequest does not handle `takeover`, or makes it wait.' },
+        {
+          saying: ['restarted as a master'],
+          text: 'The winner stores its new claim in pieces, and crashes before it has stored them all.',
+        },
+        'Heartbeats leave something out, or do not raise currentEpoch.',
       ],
       goal: 'a node adopts a claim',
     }),
@@ -351,19 +358,24 @@ export const statements = {
       cause: 'The rank is ignored, or a timer from the previous master is still running.',
       goal: 'a replica asks for votes',
     }),
-    'election-in-time': about('claims', 'liveness', {
-      rule: 'The replicas of a failed master stand until one wins, and the masters vote when they can.',
+    'election-in-time': about('claims', 'cost', {
+      rule: 'A node takes each step from a heartbeat to a won election within a few periods.',
       cause: [
         {
           saying: ['no reason to refuse'],
           text: 'askFailover gets no reply, or one of the voter’s checks is too strict.',
         },
         { saying: ['a majority had voted for it'], text: 'Votes are not counted, or the threshold is off by one.' },
-        'A replica stands for election only once, or only if it detected the failure itself.',
         {
-          when: ['crash'],
-          text: 'The winner stores its new claim in pieces, and crashes before it has stored them all.',
+          saying: ['did not report'],
+          text: 'Silence is not checked in every period, or a node that has never been heard from is never suspected.',
         },
+        { saying: ['no heartbeat'], text: 'Heartbeats do not go to every node in every period.' },
+        {
+          saying: ['did not flag', 'did not send fail'],
+          text: 'The reports are miscounted (a master’s own suspicion counts too), or `fail` is not sent.',
+        },
+        'A replica waits too long, stands only once, or stands only if it detected the failure itself.',
       ],
       goal: 'a replica wins an election',
     }),
@@ -377,7 +389,9 @@ export const statements = {
       cause: [
         {
           saying: ['has not replaced'],
-          text: 'No election succeeds: a failed one is not repeated, or the replicas keep splitting the vote.',
+          text:
+            'No election succeeds: the master is never flagged, a failed election is not repeated, or the replicas ' +
+            'keep splitting the vote because their waits are not random.',
         },
         'A claim does not reach every node or cover every slot, or a collision is never resolved.',
       ],

@@ -1,0 +1,91 @@
+/** Symmetric worlds, in which only the program can break a tie. */
+import { type NodeId, steps } from '#course';
+import * as redis from '#lab/08-redis';
+
+const { ask, crash, hold, pause, releaseAll, resume, sends, status, wait } = steps;
+const { clusterOf, recovery, replaced, synchronise, upTo, PERIOD } = redis;
+
+/** Their timers expire meanwhile and fire together, which undoes any random wait that they have begun. */
+const pauseTogether = (nodes: NodeId[]) => [...nodes.map(pause), wait(1.5 * PERIOD), ...nodes.map(resume)];
+
+const sentinels = ['s1', 's2', 's3'];
+const flags = (node: NodeId, master: NodeId) => status(node, (it) => Object(it).failed.includes(master));
+const threeMasters = redis.shardsOf([1, 1, 1]);
+
+export const ties = [
+  recovery('B', {
+    id: 'sentinels-in-step',
+    title: 'three sentinels boot together, and lose their master at the same moment',
+    nodes: redis.withSentinels(3, ['a', 'b', 'c']),
+    tieOrder: sentinels,
+    script: [synchronise, crash('a')],
+  }),
+  recovery('B', {
+    id: 'sentinels-split-vote',
+    title: 'a pause makes two sentinels stand at the same moment, so they have to try again',
+    nodes: redis.withSentinels(2, ['a', 'b', 'c']),
+    tieOrder: ['s1', 's2'],
+    script: [
+      synchronise,
+      hold({ type: 'downReply' }),
+      crash('a'),
+      upTo(sends('s1', 's2', { type: 'downReply', isDown: true })),
+      upTo(sends('s2', 's1', { type: 'downReply', isDown: true })),
+      releaseAll,
+      wait(2.1),
+      ...pauseTogether(['s1', 's2']),
+    ],
+  }),
+  recovery('C', {
+    id: 'replicas-split-vote',
+    title: 'two equal replicas stand at the same moment, and each is heard first by one master',
+    nodes: clusterOf([3, 1, 1]),
+    tieOrder: ['a2', 'b1', 'a3', 'c1'],
+    script: [
+      synchronise,
+      crash('a1'),
+      upTo(flags('a2', 'a1')),
+      upTo(flags('a3', 'a1')),
+      ...pauseTogether(['a2', 'a3']),
+      replaced('a1', 'a2', 'a3'),
+    ],
+  }),
+  recovery('C', {
+    id: 'shards-split-vote',
+    title: 'two of five masters die together, and their replicas compete for the same epoch',
+    nodes: clusterOf([2, 2, 1, 1, 1]),
+    tieOrder: ['a2', 'c1', 'b2', 'd1'],
+    script: [
+      synchronise,
+      crash('a1'),
+      crash('b1'),
+      upTo(flags('a2', 'a1')),
+      upTo(flags('b2', 'b1')),
+      ...pauseTogether(['a2', 'b2']),
+      replaced('a1', 'a2'),
+      replaced('b1', 'b2'),
+    ],
+  }),
+  recovery('C', {
+    id: 'three-epochs-collide',
+    title: 'three masters with the same epoch first hear of each other at the same moment',
+    nodes: redis.cluster(threeMasters, { slots: redis.slotTable(threeMasters, 3, () => 0) }),
+    scored: ['epochs-distinct'],
+    tieOrder: [],
+    script: pauseTogether(threeMasters.flat()),
+  }),
+  recovery('C', {
+    id: 'takeovers-collide',
+    title: 'two replicas of one master take over at the same moment',
+    nodes: clusterOf([3, 1, 1]),
+    scored: ['epochs-distinct'],
+    tieOrder: ['a2', 'b1', 'a3', 'c1'],
+    script: [
+      synchronise,
+      crash('a1'),
+      ...pauseTogether(['a2', 'a3']),
+      ask('a2', { type: 'takeover' }),
+      ask('a3', { type: 'takeover' }),
+    ],
+  }),
+];
