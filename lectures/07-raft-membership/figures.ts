@@ -154,6 +154,41 @@ export const ownTermFirst = figure({
   never: ['… config=C234', 's2 … commit=2'],
 });
 
+export const halfCommits = figure({
+  ...cluster({
+    all: '1234',
+    voters: '1234',
+    rules: { halfCommits: true },
+    filters: [
+      drop({ from: 's1', type: 'append', window: [0, 200] }),
+      drop({ from: 's1', to: 's3' }),
+      drop({ from: 's2', to: servers('14'), type: 'append' }),
+    ],
+    show: ['role', 'commit', 'log'],
+  }),
+  script: [
+    change('s1', '134'),
+    wait(200),
+    timeout('s2'),
+    wait(10),
+    write('s2', 'x'),
+    wait(190),
+    timeout('s1'),
+    wait(10),
+    write('s1', 'y'),
+  ],
+  hide: ['… is lost'],
+  marks: [
+    's1 is asked change … config=C134',
+    's2 receives vote … from s4 … config=C1234 … role=leader, term=2',
+    's2 receives ack … from s3 … commit=3, config=C1234',
+    's1 receives vote … from s4 … config=C134 … role=leader, term=3',
+    's1 receives ack … from s4 … commit=4, config=C134',
+  ],
+  never: ['s2 … config=C134', '… outputs refused'],
+  breaks: 'leader-completeness',
+});
+
 export const jointConsensus = figure({
   ...cluster({ all: '12345', voters: '123', rules: { several: 'joint' }, show: ['role', 'config', 'commit'] }),
   script: [

@@ -26,6 +26,8 @@ export type Rules = {
   readonly ownTermFirst: boolean;
   /** Vote requests are ignored while a leader is alive. */
   readonly sticky: boolean;
+  /** Half of the voters suffice to commit. Elections still need a majority. */
+  readonly halfCommits?: boolean;
 };
 
 /** At the start, `leader` leads term 1 and has committed the configuration `voters` at index 1. */
@@ -77,6 +79,11 @@ export class Server extends Node<Message, Request, Output, Options> {
 
   private isQuorum(agrees: (server: NodeId) => boolean) {
     return this.config.every((voters) => 2 * voters.filter(agrees).length > voters.length);
+  }
+
+  private isCommitQuorum(stores: (server: NodeId) => boolean) {
+    if (!this.options.halfCommits) return this.isQuorum(stores);
+    return this.config.every((voters) => 2 * voters.filter(stores).length >= voters.length);
   }
 
   override onRequest(request: Request) {
@@ -171,7 +178,7 @@ export class Server extends Node<Message, Request, Output, Options> {
     if (server === this.successor && length === this.log.length)
       this.send(server, { type: 'timeoutNow', term: this.term });
     const last = this.log.findLastIndex(
-      (entry, i) => entry.term === this.term && this.isQuorum((voter) => (this.stored.get(voter) ?? 0) > i),
+      (entry, i) => entry.term === this.term && this.isCommitQuorum((voter) => (this.stored.get(voter) ?? 0) > i),
     );
     this.commit = Math.max(this.commit, last + 1);
     if (this.isChanging) return;
