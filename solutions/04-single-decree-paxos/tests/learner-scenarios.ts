@@ -76,9 +76,10 @@ export const learnerScenarios: readonly Test[] = [
     world: calm({ scripted: 2, alsoScripted: 'acceptors', acceptors: 4, learners: 1 }, 1000),
     script: [
       ...tell(['a1', 'a4', 'a4'], 3, 'x'),
+      given(sends('a4', 'l1', { type: 'accepted' }), soon, 'a4 did not report its acceptance.'),
       never(learns('l1'), soon, 'l1 learned x, but only two of four acceptors accepted it, which is not a majority.'),
       ...tell(['a2'], 3, 'x'),
-      expect(
+      given(
         learns('l1', 'x'),
         reaction,
         'Three of four acceptors told l1 that they accepted proposal 3 (x), but it did not learn x.',
