@@ -11,7 +11,10 @@ const Count = Type.Integer({ minimum: 0 });
 
 // ── The database ────────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** When and where a key was assigned a value. Ordered by `time`, then by the position of `site` in `nodes`. */
+/**
+ * When and where a key was assigned a value. Ordered by `time`, then by the position of `site` in `nodes`. A new stamp
+ * must be later than the one that it replaces. Unlike the paper's Now[], `now()` can lag, or read the same twice.
+ */
 export const Stamp = record({ time: Type.Number({ minimum: 0 }), site: Name });
 export type Stamp = Static<typeof Stamp>;
 
@@ -126,7 +129,7 @@ export type AntiEntropyOptions = {
 };
 
 export type RumourOptions = AntiEntropyOptions & {
-  /** How a site loses interest in a rumour: see the handout. */
+  /** How a site loses interest in a rumour: see the handout. A useful contact resets the counter, even in push. */
   readonly lose: { readonly feedback: boolean; readonly by: 'counter' | 'coin'; readonly k: number };
   /** The number of cycles from one anti-entropy exchange to the next, or null for no exchanges. */
   readonly antiEntropy: number | null;

@@ -34,7 +34,6 @@ const beforeTable = propertyTest({
     table: [
       [{ time: 1, process: 'p1' }, { time: 2, process: 'p1' }, ['p1', 'p2']],
       [{ time: 2, process: 'p1' }, { time: 1, process: 'p2' }, ['p1', 'p2']],
-      [{ time: 3, process: 'p1' }, { time: 3, process: 'p1' }, ['p1', 'p2']], // no event comes before itself
       [{ time: 9, process: 'p1' }, { time: 10, process: 'p1' }, ['p1']], // as strings, 10 < 9
     ],
   },
@@ -50,6 +49,7 @@ const tiesTable = propertyTest({
       [{ time: 3, process: 'p2' }, { time: 3, process: 'p1' }, ['p1', 'p2']],
       [{ time: 3, process: 'n2' }, { time: 3, process: 'n10' }, ['n2', 'n10']], // as strings, n10 < n2
       [{ time: 3, process: 'a' }, { time: 3, process: 'z' }, ['z', 'a']],
+      [{ time: 3, process: 'p1' }, { time: 3, process: 'p1' }, ['p1', 'p2']], // no event comes before itself
     ],
   },
 });

@@ -6,11 +6,13 @@ import type { Test } from '#course';
 import { burstStorm, crashesInBursts } from './bursts.ts';
 import { classification } from './classification.ts';
 import { longOutage } from './long-outage.ts';
+import { lostAnswer } from './lost-answer.ts';
 import { modelChecks } from './model-checks.ts';
 import { cost, crashStorm, manyQuestions, partitionStorm } from './storms.ts';
 
 export const hiddenTests: readonly Test[] = [
   manyQuestions,
+  lostAnswer,
   longOutage,
   partitionStorm,
   burstStorm,

@@ -21,7 +21,7 @@ const totalOrderTest = propertyTest({
   id: 'total-order-law',
   title: 'a ⇒ b for any times',
   cases: {
-    arbitrary: pairs.filter(([a, b]) => a.time !== b.time || a.process === b.process).map((args): Json[] => args),
+    arbitrary: pairs.filter(([a, b]) => a.time !== b.time).map((args): Json[] => args),
     runs: 700,
   },
 });
@@ -31,9 +31,7 @@ const tiesTest = propertyTest({
   id: 'ties-law',
   title: 'a ⇒ b for equal times and any order of processes',
   cases: {
-    arbitrary: pairs
-      .filter(([a, b]) => a.process !== b.process)
-      .map(([a, b, nodes]): Json[] => [a, { ...b, time: a.time }, nodes]),
+    arbitrary: pairs.map(([a, b, nodes]): Json[] => [a, { ...b, time: a.time }, nodes]),
     runs: 300,
   },
 });

@@ -7,6 +7,7 @@
 import { steps, type Test, typed } from '#course';
 import * as clocks from '#lab/01-lamport-clock';
 import { broadcastScenarios } from './broadcast-scenarios.ts';
+import { dutyScenarios } from './duties.ts';
 
 const { asks, calm, calmFifo, expectReceipt, named, partA, partB } = clocks;
 const { expect, given, hold, never, release, releaseAll, wait } = steps;
@@ -203,4 +204,4 @@ const mutexScenarios: readonly Test[] = [
   }),
 ];
 
-export const scenarios = [...clockScenarios, ...mutexScenarios, ...broadcastScenarios];
+export const scenarios = [...clockScenarios, ...mutexScenarios, ...broadcastScenarios, ...dutyScenarios];

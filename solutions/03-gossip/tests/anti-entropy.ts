@@ -1,6 +1,7 @@
 /** Lab 03 B, hidden. */
 import { type Facts, type Step, statisticalTest, steps } from '#course';
 import * as gossip from '#lab/03-gossip';
+import { afterLosses } from './duties.ts';
 
 const { scenario, storm, modelCheck } = gossip.partB;
 const two = ['n2', 'n10'];
@@ -87,6 +88,28 @@ const lostContents = scenario({
   script: [
     steps.given(steps.sent({ type: 'contents' }), 110, 'In three exchanges no site sent contents, so none were lost.'),
   ],
+});
+
+/** n10's update has a smaller stamp than n2's last one, whether stamps come from a clock or a counter. */
+const olderAfterRestart = scenario({
+  id: 'older-after-restart',
+  title: 'a site restarts, and only then hears of an update that is older than its own',
+  properties: [gossip.converges],
+  ownRule: gossip.converges,
+  world: gossip.calm(
+    two,
+    { exchange: 'push-pull' },
+    { faults: [{ kind: 'crash', node: 'n2', at: 40, restartAfter: 10 }], until: 300 },
+    [
+      gossip.update(10, 'n10', 'x', 'b1'),
+      gossip.update(20, 'n2', 'y', 'a1'),
+      gossip.update(30, 'n2', 'y', 'a2'),
+      gossip.cycle(100, 'n2', 1),
+      gossip.cycle(200, 'n10', 2),
+      ...gossip.askAll(290, two, ['x', 'y']),
+    ],
+  ),
+  script: [],
 });
 
 const antiEntropyStorm = gossip.exchangeStorm({
@@ -283,6 +306,8 @@ export const antiEntropyTests = [
   merge,
   sameValue,
   lostContents,
+  afterLosses,
+  olderAfterRestart,
   gossip.equalCopies('push'),
   gossip.equalCopies('pull'),
   crashInUpdate,

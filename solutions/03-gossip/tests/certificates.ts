@@ -1,6 +1,7 @@
 /** Lab 03 D, hidden: obsolete copies that come back long after every site has forgotten the deletion. */
 import { type NodeId, type Step, typed } from '#course';
 import * as gossip from '#lab/03-gossip';
+import { missedDeletion, oldCertificate } from './duties.ts';
 import { lateMessages } from './late-messages.ts';
 
 const { workload, steps } = typed<gossip.CertificateTypes>();
@@ -56,6 +57,51 @@ const obsoleteCopy = (id: string, item: string, value: string) =>
     ),
     script: [hasCopy('n10', value, 100)],
   });
+
+/**
+ * n2 repairs n10 and then crashes, so only n10, which has restarted meanwhile, can repair n1. Partners are random, but
+ * each repair has 20 cycles at both sites.
+ */
+const twoStaleSites = scenario({
+  id: 'two-stale-sites',
+  title: 'two sites miss a deletion; the first is repaired after τ₁, and later meets the second alone',
+  properties: gossip.deletionRules,
+  ownRule: gossip.staysDeleted,
+  world: gossip.calm(three, { ...options, cycles: 'timer', period: 20, retention: 3 }, { until: 3500 }),
+  script: [
+    gossip.ask(gossip.update(0, 'n2', 'x', 'v1')),
+    hasCopy('n10', 'v1', 400),
+    hasCopy('n1', 'v1', 400),
+    steps.crash('n10'),
+    steps.crash('n1'),
+    gossip.ask(gossip.deletion(0, 'n2', 'x')),
+    steps.wait(800),
+    steps.restart('n10'),
+    steps.wait(450),
+    steps.crash('n2'),
+    steps.crash('n10'),
+    steps.wait(700),
+    steps.restart('n10'),
+    steps.restart('n1'),
+    steps.wait(450),
+    ...gossip.askAll(0, ['n10', 'n1'], ['x']).map(gossip.ask),
+  ],
+});
+
+/** The deletion has the later stamp, whether stamps come from a clock or a counter. */
+const nothingToDelete = scenario({
+  id: 'nothing-to-delete',
+  title: 'an empty site deletes an item that has yet to reach it, and restarts; then the item arrives',
+  properties: gossip.deletionRules,
+  ownRule: gossip.staysDeleted,
+  world: gossip.calm(two, options, { faults: [{ kind: 'crash', node: 'n10', at: 50, restartAfter: 10 }], until: 300 }, [
+    gossip.update(10, 'n2', 'x', 'v1'),
+    gossip.deletion(30, 'n10', 'x'),
+    ...cycles(100, 2, 'n10', 'n2'),
+    ...gossip.askAll(290, two, ['x']),
+  ]),
+  script: [],
+});
 
 /** A cycle that is needed only while none of those sites has stored anything since `from`. */
 interface Attempt {
@@ -280,15 +326,19 @@ const whileBusy = scenario({
 
 export const certificateTests = [
   justDeleted,
+  missedDeletion,
+  nothingToDelete,
   gossip.whileAway(440),
   crossed,
   obsoleteCopy('obsolete-copy', 'a deleted item', 'v1'),
   obsoleteCopy('obsolete-and-empty', 'a deleted item, whose value is the empty string,', ''),
+  twoStaleSites,
   reinstated,
   updatedLate,
   ...lateMessages,
   whileBusy,
   forgotten,
+  oldCertificate,
   retentionSite,
   bothRetain,
   gossip.certificateStorm('certificate-storm', [5, 8], 16),

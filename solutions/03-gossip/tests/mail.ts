@@ -1,6 +1,7 @@
 /** Lab 03 A, hidden: random stamps, and mail in a world that loses it. */
 import { fc, type Json, propertyTest } from '#course';
 import * as gossip from '#lab/03-gossip';
+import { oneUpdate } from './duties.ts';
 
 /** Deliberately not in string order. */
 const sites = ['n2', 'n10', 'n1', 'n11', '10', 'n20', 'n3', 'n12', 'n5', '9', 'n13', 'n7'];
@@ -55,4 +56,4 @@ const mailStorm = gossip.partA.storm({
   },
 });
 
-export const mailTests = [newerTest, sameInstant, mailStorm];
+export const mailTests = [newerTest, oneUpdate, sameInstant, mailStorm];

@@ -1,6 +1,7 @@
 /** Lab 03 C, hidden: storms of rounds, and anti-entropy backing up the rumours. */
 import { type MessageFilter, steps, type Test, typed, within } from '#course';
 import * as gossip from '#lab/03-gossip';
+import { rumoursLost } from './duties.ts';
 
 const { whereMessage } = typed<gossip.RumourTypes>();
 
@@ -220,6 +221,7 @@ export const rumourTests: readonly Test[] = [
   newerRumour,
   knownForLong,
   onlyAntiEntropy,
+  rumoursLost,
   emptySite,
   everyThirdCycle,
   everySecondPeriod,

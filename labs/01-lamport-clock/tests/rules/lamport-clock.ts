@@ -88,21 +88,18 @@ const beforeTest = (
   },
 });
 
-/** For any two events except a tie: equal times at different processes. */
+/** For any two events with different times. */
 export const totalOrder = beforeTest(
   {
     id: 'total-order',
     class: 'safety',
     isGuarantee: true,
-    rule: 'a ⇒ b orders events by their times, and no event comes before itself.',
+    rule: 'a ⇒ b orders events by their times.',
     source: 'Lamport 1978, the total ordering ⇒',
     cause: 'The processes matter only if the times are equal. Compare times as numbers: as strings, "10" < "9".',
     lecture: 'total-order',
   },
-  (a, b) =>
-    a.time === b.time
-      ? [false, 'no event comes before itself']
-      : [a.time < b.time, `the times ${a.time} and ${b.time} differ, so they determine the result`],
+  (a, b) => [a.time < b.time, `the times ${a.time} and ${b.time} differ, so they determine the result`],
 );
 
 /** For ties. Any order that all processes share would be safe, and part B shows whether they share one. */
@@ -110,14 +107,19 @@ export const tiesByNodes = beforeTest(
   {
     id: 'ties-by-nodes',
     class: 'convention',
-    rule: 'If two events have equal times, a ⇒ b follows the order of their processes in `nodes`.',
+    rule:
+      'If two events have equal times, a ⇒ b follows the order of their processes in `nodes`. ' +
+      'No event comes before itself.',
     source: 'Lamport 1978, the total ordering ⇒; handout, the model',
-    cause:
+    cause: [
+      { saying: ['before itself'], text: 'The positions are compared with <= instead of <.' },
       'Every process must break ties in the same way. ' +
-      'Order processes by their position in `nodes`, because as strings "n10" < "n2".',
+        'Order processes by their position in `nodes`, because as strings "n10" < "n2".',
+    ],
     lecture: 'total-order',
   },
   (a, b, nodes) => {
+    if (a.process === b.process) return [false, 'no event comes before itself'];
     const isFirst = nodes.indexOf(a.process) < nodes.indexOf(b.process);
     const first = isFirst ? a.process : b.process;
     return [isFirst, `the times are equal, so the order of nodes breaks the tie, and ${first} comes first`];

@@ -99,15 +99,15 @@ interface Sent extends Pick<PropertyContext<PhysicalTypes>, 'options'> {
   again: boolean;
 }
 
-/** Reports a violation if nothing was sent to a neighbour at the start, or later for longer than τ. */
+/** Reports a violation if nothing was sent to a neighbour for longer than τ. */
 function silent({ options, sent }: Sent, node: NodeId, to: NodeId, at: Micros, ref: Ref): Violation | undefined {
   const last = sent[node]?.[to];
   const { tau } = optionsAt({ options }, node);
-  if (toMillis(at) <= (last === undefined ? tick : toMillis(last.at) + tau + tick)) return undefined;
+  if (toMillis(at) <= (last === undefined ? 0 : toMillis(last.at)) + tau + tick) return undefined;
   const because =
     last === undefined
       ? `${node} has sent nothing to ${to} after ${toMillis(at)} ms: ` +
-        'a message must be sent on every out-arc at the start.'
+        `the first message on every arc is due within τ = ${tau} ms.`
       : `${node} sends nothing to ${to} for ${millisBetween(last.at, at)} ms: ` +
         `a message must be sent on every arc at least once every τ = ${tau} ms.`;
   return new Violation(because, last?.ref ?? ref, ref);
@@ -116,7 +116,7 @@ function silent({ options, sent }: Sent, node: NodeId, to: NodeId, at: Micros, r
 export const sentEveryTau = property<Sent>({
   id: 'sent-every-tau',
   class: 'safety',
-  rule: 'A message is sent on every out-arc at the start, and then at least once every τ of real time.',
+  rule: 'A message is sent on every out-arc at least once every τ of real time.',
   source: 'Lamport 1978, the assumptions of the Theorem',
   cause:
     'The slowest clock advances only τ(1 − κ) in τ. Or the timer for the next round is not set again, ' +

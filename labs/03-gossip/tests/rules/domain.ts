@@ -94,7 +94,8 @@ export const promises = domain({
   times: {
     what: "`time` in a scripted site's stamp, perhaps with a fraction (part D: never ahead of the clock)",
     from: 0,
-    to: 2 ** 48,
+    // Below 2^41, like the clocks: a fraction that a program can add to its own times must not be rounded away here.
+    to: 2 * 10 ** 12,
     seen: (plan, world) =>
       'tau1' in optionsOf(plan)
         ? []

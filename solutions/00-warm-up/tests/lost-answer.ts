@@ -1,0 +1,17 @@
+import { steps } from '#course';
+import * as warmUp from '#lab/00-warm-up';
+
+/** In ms. This scenario decides whether a client gives up, so it asks only that it tries again, not how soon. */
+const patience = 60_000;
+
+export const lostAnswer = warmUp.partB.scenario({
+  id: 'lost-answer',
+  title: 'the first answer is lost, and the client has a minute to get another',
+  properties: [],
+  ownRule: warmUp.everyQuestionAnswered,
+  world: warmUp.world(1, { filters: [{ type: 'answer', nth: 1, then: { kind: 'drop' } }], until: patience + 100 }),
+  script: [
+    warmUp.asks('c1', 'q1'),
+    steps.expect(warmUp.reports('c1', 'q1'), patience, 'Only the first answer to q1 is lost, but c1 reported none.'),
+  ],
+});

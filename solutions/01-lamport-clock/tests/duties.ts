@@ -1,0 +1,49 @@
+/** Lab 01: the plainest scenarios of the duties in lab.json. They ask whether a job gets done at all, not how soon. */
+import { steps, type Test } from '#course';
+import * as clocks from '#lab/01-lamport-clock';
+
+const two = clocks.named(2);
+
+/** In ms. */
+const PATIENCE = 5000;
+
+const takingTurns = (id: string, title: string, turns: Parameters<typeof clocks.mutexWorkload>[0]) =>
+  clocks.partB.scenario({
+    id,
+    title,
+    properties: [clocks.gc3EveryRequestGranted],
+    ownRule: clocks.gc3EveryRequestGranted,
+    world: clocks.calmFifo(two, PATIENCE, clocks.mutexWorkload(turns)),
+    script: [],
+  });
+
+const turn = { think: 1, hold: 100 };
+
+export const dutyScenarios: readonly Test[] = [
+  takingTurns('hand-over', 'a process requests the resource while the other holds it', {
+    p1: [turn],
+    p2: [{ ...turn, think: 50 }],
+  }),
+  takingTurns('one-after-another', 'a process requests the resource after the other has released it', {
+    p1: [turn],
+    p2: [{ ...turn, think: 500 }],
+  }),
+  takingTurns('tie', 'two processes make their first requests at the same moment', { p1: [turn], p2: [turn] }),
+  takingTurns('second-turn', 'one of two processes uses the resource twice', { p1: [turn, turn] }),
+  clocks.partD.scenario({
+    id: 'one-reading',
+    title: 'a single clock is read once',
+    properties: [],
+    ownRule: clocks.everyReadAnswered,
+    world: clocks.calm(['p1'], PATIENCE + 100, {
+      nodes: clocks.processes(['p1']).map((node) => ({
+        ...node,
+        options: { neighbours: [], tau: 1000, mu: {}, xi: 1, kappa: 0.01 },
+      })),
+    }),
+    script: [
+      clocks.asks('p1', 'read', 'r1'),
+      steps.expect(steps.output('p1'), PATIENCE, 'p1 never answered the read request r1.'),
+    ],
+  }),
+];
