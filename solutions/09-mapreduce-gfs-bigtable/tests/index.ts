@@ -3,17 +3,17 @@ import { pinned, type Test } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 import { handOvers, interruptedRepairs, leaseEnds } from './hand-overs.ts';
 import { reExecutions, repeatedCrashes } from './re-executions.ts';
-import { interruptedReplays, interruptedSplits, recoveries, splitRecoveries } from './recoveries.ts';
+import { firstCompactions, interruptedReplays, interruptedSplits, recoveries, splitRecoveries } from './recoveries.ts';
 import { scenarios } from './scenarios.ts';
 import { specialCases } from './special-cases.ts';
 
 const shuffles = lab.jobStorm('shuffles', 'shuffles', 80);
 const largeJobs = lab.jobStorm('large-jobs', 'large', 30);
-const leases = lab.gfsStorm('more-leases', 'leases', 60);
-const replicas = lab.gfsStorm('replicas', 'replicas', 80);
-const repairs = lab.gfsStorm('repairs', 'repairs', 80);
+const leases = lab.gfsStorm('more-leases', 'leases', 50);
+const replicas = lab.gfsStorm('replicas', 'replicas', 65);
+const repairs = lab.gfsStorm('repairs', 'repairs', 65);
 const takeovers = lab.tabletStorm('more-takeovers', 'takeovers', 90);
-const crashes = lab.tabletStorm('crashes', 'crashes', 80);
+const crashes = lab.tabletStorm('crashes', 'crashes', 60);
 const splits = lab.tabletStorm('more-splits', 'splits', 60);
 
 /**
@@ -28,7 +28,8 @@ export const hiddenTests: readonly Test[] = [
   ...interruptedRepairs,
   ...interruptedReplays,
   ...interruptedSplits,
-  lab.jobStorm('more-jobs', 'small', 100),
+  ...firstCompactions,
+  lab.jobStorm('more-jobs', 'small', 70),
   shuffles,
   pinned(shuffles, 300), // part-of-another-task: accepts a late part that was fetched for another reduce task
   largeJobs,

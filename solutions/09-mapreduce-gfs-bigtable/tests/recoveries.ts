@@ -220,6 +220,8 @@ export const interruptedReplays = [
   everyReplayCut('removal', 2, 2),
 ];
 
+const inOrder = (...operations: lab.Operation[]) => operations.map((it) => [it]);
+
 const SPLIT_CUTS = {
   ...WORK_CUTS,
   'second table': { type: 'create', nth: 2 },
@@ -230,12 +232,11 @@ const SPLIT_CUTS = {
 /** Whatever the two attempts leave behind is out of date by the time of the third. */
 export const interruptedSplits = Object.entries(SPLIT_CUTS).map(([name, match]) => {
   const attempt = { batches: [[split], [], []], cut: { match, batch: 0 } };
-  const oneByOne = (...operations: lab.Operation[]) => operations.map((it) => [it]);
   const turns: Turn[] = [
-    { servers: ['t1'], batches: oneByOne(put('a', 'x'), put('m', 'x'), put('z', 'x')) },
+    { servers: ['t1'], batches: inOrder(put('a', 'x'), put('m', 'x'), put('z', 'x')) },
     { servers: ['t2'], ...attempt },
     { servers: ['t1'], ...attempt, pauses: true },
-    { servers: ['t2', 't3'], batches: oneByOne(get('m'), remove('m'), put('z', 'y'), compact, put('a', 'y')) },
+    { servers: ['t2', 't3'], batches: inOrder(get('m'), remove('m'), put('z', 'y'), compact, put('a', 'y')) },
   ];
   return lab.partD.scenario({
     id: `split-without-${name.replace(' ', '-')}`,
@@ -243,6 +244,23 @@ export const interruptedSplits = Object.entries(SPLIT_CUTS).map(([name, match]) 
     ownRule: lab.splitCompletes,
     properties: [unscored(lab.splitLinearizable), lab.splitCompletes],
     world: worldOf(lab.tabletOptions(3), turns, [split, get('a'), get('m'), get('z'), put('z', 'y'), get('z')]),
+    script: [],
+  });
+});
+
+/** In its first compaction, the new tablet stops depending on what it has inherited. */
+export const firstCompactions = Object.entries(WORK_CUTS).map(([name, match]) => {
+  const turns: Turn[] = [
+    { servers: ['t1'], batches: [...inOrder(put('a', 'x'), put('m', 'x'), put('z', 'x'), split), []] },
+    { servers: ['t2', 't3'], batches: inOrder(remove('z'), compact), cut: { match, batch: 1 } },
+    { servers: ['t1', 't4'], batches: inOrder(get('a'), get('m'), get('z'), remove('a'), remove('m'), compact) },
+  ];
+  return lab.partD.scenario({
+    id: `halves-without-${name}`,
+    title: `the first compaction of each half stops before its ${name}, and the next leaves no rows`,
+    ownRule: lab.splitCompletes,
+    properties: [unscored(lab.splitLinearizable), lab.splitCompletes],
+    world: worldOf(lab.tabletOptions(4), turns, [split, get('a'), get('m'), put('z', 'x'), get('z')]),
     script: [],
   });
 });

@@ -79,6 +79,24 @@ export const specialCases: readonly Test[] = [
     ].flatMap((change) => [...change, ...rebootTablet, get('a')]),
   ),
 
+  lab.partC.scenario({
+    id: 'one-table',
+    title: 'a major compaction finds a single table, which has a deletion, and then nothing to do',
+    ownRule: unscored(lab.compactionPurges),
+    properties: [...lab.tabletSafety, lab.compactionPurges, lab.tablesBounded].map(unscored),
+    world: lab.calmTablet(lab.tabletOptions(2, { memtableSize: 3 }), [
+      put('a', 'x'),
+      put('b', 'x'),
+      remove('a'),
+      compact,
+      compact,
+      compact,
+      get('a'),
+      get('b'),
+    ]),
+    script: [],
+  }),
+
   lab.tabletScenario('no-rows-split', 'a tablet without rows splits, and restarts', [
     split,
     ...rebootTablet,
