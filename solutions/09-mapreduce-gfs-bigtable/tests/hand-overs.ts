@@ -16,7 +16,7 @@ import {
 } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 
-const { crash, restart, wait } = steps;
+const { ask, crash, discard, hold, may, output, pause, releaseAll, restart, resume, sent, wait } = steps;
 const { PERIOD, appends, reads } = lab;
 
 const isLaterVersion = (message: Json) => Object(message).version > 1;
@@ -156,15 +156,29 @@ export const interruptedRepairs = [
   ]),
   lab.chunkScenario('version-unheard', 'the master restarts before any replica has heard of its new version', [
     ...appends('c1', 'a'),
-    steps.hold({ from: 'm' }),
+    hold({ from: 'm' }),
     crash('s1'),
-    steps.may(steps.sent({ type: 'newVersion' }), 20 * PERIOD),
+    may(sent({ type: 'newVersion' }), 20 * PERIOD),
     crash('m'),
-    steps.discard({ from: 'm' }),
-    steps.releaseAll,
+    discard({ from: 'm' }),
+    releaseAll,
     restart('m'),
     ...appends('c1', 'b'),
     ...reads('c1', 'r'),
+  ]),
+  lab.chunkScenario('append-during-copy', 'a replica is given up on, but appends go on while it is replaced', [
+    ...appends('c1', 'a'),
+    hold({ from: 's1', to: 'm' }),
+    hold({ type: 'newVersion' }),
+    may(sent({ type: 'copy' }), 5 * PERIOD),
+    hold({ type: 'appended' }),
+    ask('c1', lab.append('b')),
+    wait(PERIOD / 2),
+    crash('s1'),
+    releaseAll,
+    may(output('c1', { id: 'b' }), 100 * PERIOD),
+    ...appends('c2', 'c'),
+    ...reads('c2', 'r'),
   ]),
   ...['s2', 's3'].map((misses) =>
     lab.chunkScenario(
@@ -172,17 +186,17 @@ export const interruptedRepairs = [
       `a replica dies after a write that did not reach ${misses}, and another record competes for its offset`,
       [
         ...appends('c1', 'a'),
-        steps.hold({ type: 'write', to: misses }),
-        steps.ask('c1', lab.append('b')),
-        steps.may(steps.sent({ type: 'written' }), 5 * PERIOD),
-        steps.pause('c1'),
+        hold({ type: 'write', to: misses }),
+        ask('c1', lab.append('b')),
+        may(sent({ type: 'written' }), 5 * PERIOD),
+        pause('c1'),
         crash('s1'),
-        steps.discard({ type: 'write' }),
-        steps.releaseAll,
+        discard({ type: 'write' }),
+        releaseAll,
         ...appends('c2', 'c'),
-        steps.resume('c1'),
+        resume('c1'),
         // It has been answered already if the replica that should miss the write is the primary.
-        steps.may(steps.output('c1'), 100 * PERIOD),
+        may(output('c1', { id: 'b' }), 100 * PERIOD),
         ...reads('c2', 'r'),
       ],
       { options: lab.gfsOptions(4, 3) },

@@ -36,9 +36,9 @@ export const hiddenTests: readonly Test[] = [
   pinned(largeJobs, 327), // temporary-per-worker: a restarted worker appends to its own leftovers
   reExecutions,
   leases,
-  pinned(leases, 765), // copy-of-old-version: copies a replica that the old primary can still write to
+  pinned(leases, 765), // lease-outlives-version: a primary keeps its lease in a new version
   replicas,
-  pinned(replicas, 242), // only-latest-is-current: after a crash, takes every earlier version for stale
+  pinned(replicas, 242), // old-reply-read: takes the reply to an earlier read
   pinned(replicas, 371), // restart-wait-too-short: after a restart, the master does not allow for a fast clock
   repairs,
   pinned(repairs, 318), // version-reused: changes the members again without another version

@@ -164,7 +164,7 @@ export const splitCompletes = lastRound(
     rule: 'In the end, the split is acknowledged, and two servers execute requests for its two halves.',
     cause:
       'An idle server must find the new tablet in the file system, because the server that split it may be gone. A ' +
-      'repeated split request still needs its ok.',
+      'repeated split request still needs its ok, and every table that a manifest names must exist, even if empty.',
   },
   { serversWanted: 2 },
 );

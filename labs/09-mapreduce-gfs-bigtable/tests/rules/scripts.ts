@@ -38,16 +38,17 @@ interface ChunkSetting {
   readonly filters?: MessageFilter[];
 }
 
-/** The clients are c1 and c2. The run ends with the script. */
+/** The clients are the nodes that the script asks. The run ends with the script. */
 export function chunkScenario(id: string, title: string, script: readonly Step[], setting: ChunkSetting = {}) {
   const { options = gfsOptions(3, 2), faults = [], filters } = setting;
+  const clients = new Set(script.flatMap((step) => (step.kind === 'request' ? step.node : [])));
   const { plan } = calmChunk(options, AFTER_FAULT * script.length, filters);
   return partB.scenario({
     id,
     title,
     ownRule: clientsAnswered,
     properties: [...gfsSafety.map(unscored), clientsAnswered],
-    world: { plan: { ...plan, nodes: gfsNodes(options, ['c1', 'c2']), faults } },
+    world: { plan: { ...plan, nodes: gfsNodes(options, [...clients]), faults } },
     script: [...script, { kind: 'end' }],
   });
 }
