@@ -63,7 +63,11 @@ const equalTimes = partB.scenario({
   title: 'three requests made at the same moment',
   properties: [clocks.gc1OneHolder, clocks.grantOrder, clocks.messagesPerEntry],
   ownRule: clocks.gc3EveryRequestGranted,
-  world: calmFifo(['n10', 'n2', 'n1'], 500, clocks.mutexWorkload({ n10: [turn], n2: [turn], n1: [turn] })),
+  world: calmFifo(
+    ['n10', 'n2', 'n1'],
+    500,
+    clocks.mutexWorkload({ n10: [turn], n2: [turn], n1: [turn] }, { optional: false }),
+  ),
   script: ['n10', 'n2', 'n1'].map((node) =>
     steps.expect(steps.output(node), 200, `${node} requested the resource but was not granted it within 200 ms.`),
   ),

@@ -60,15 +60,18 @@ export interface Turns {
   readonly [node: NodeId]: readonly Turn[];
 }
 
-/** The workload for mutual exclusion. Each process takes its turns, one request at a time, and always releases. */
-export function mutexWorkload(turns: Turns): Workload<{ readonly [node: NodeId]: number }> {
+/**
+ * The workload for mutual exclusion. Each process takes its turns, one request at a time, and always releases.
+ * `optional`: the shrinker may drop a turn. Turn it off if a script waits for the grants.
+ */
+export function mutexWorkload(turns: Turns, { optional = true } = {}): Workload<{ readonly [node: NodeId]: number }> {
   const idOf = (node: NodeId, place: number) => turns[node]?.[place]?.id ?? `${node}.${place + 1}`;
   const ask = (node: NodeId, place: number, after: number) =>
     (turns[node] ?? []).slice(place, place + 1).map(({ think }) => ({
       node,
       after: after + think,
       request: { type: 'request', id: idOf(node, place) },
-      optional: true,
+      optional,
     }));
   return workload({
     /** By process: the index of its current turn. */
