@@ -61,8 +61,9 @@ describe('the README', () => {
   });
 
   test('quotes the totals of the blind trials', () => {
-    const totals = /^\| all \| (.+?) \| (.+?) \|/m.exec(read('solutions/README.md'))?.slice(1) ?? [];
-    expect(readme.match(/\*\*\d+ of \d+\*\*/g)).toEqual(totals);
+    const figure = /\*\*\d+ of \d+\*\*/g;
+    const rows = read('solutions/README.md').match(/^\| all \|.*/gm) ?? [];
+    expect(readme.match(figure)).toEqual(rows.flatMap((row) => row.match(figure)));
   });
 });
 
