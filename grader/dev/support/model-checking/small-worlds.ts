@@ -233,7 +233,7 @@ const worlds: readonly SmallWorld[] = [
     name: 'alarms in the order that their durations allow',
     program: alarms,
     model: { nodes: [{ id: 'm', role: 'alarms' }], timers: 'ordered', properties: [odd.shortFirst] },
-    states: [11, 11, 11],
+    states: [15, 15, 15],
   },
   {
     name: 'alarms in any order',
