@@ -119,7 +119,7 @@ export interface NodeMembers<Message, Request, Output, Options> {
   readonly disk: Disk;
   /**
    * Sends a copy of `message` over the network. Messages to `self` are never lost or reordered, and each arrives as a
-   * separate event.
+   * separate event, so other events may come first.
    */
   send(to: NodeId, message: Message): void;
   /** Sends `message` to every peer, in the order of `nodes`. */
