@@ -2,7 +2,7 @@
 import { type Fault, type MessageFilter, maybe, propertyTest, steps, type Test } from '#course';
 import * as warmUp from './rules/index.ts';
 
-const { about, answered, anyTicketBut, anyWorld, asks, partA, partB, reports, scriptedD, world } = warmUp;
+const { about, answered, anyTicketBut, anyWorld, asks, end, GRACE, partA, partB, reports, scriptedD, world } = warmUp;
 const { expect, given, hold, never, releaseAll, sent, wait } = steps;
 
 export const hello = partA.scenario({
@@ -10,11 +10,13 @@ export const hello = partA.scenario({
   title: 'one question on a network that loses nothing',
   properties: [warmUp.answerMatches],
   ownRule: warmUp.answerIsTold,
-  world: world(1, { until: 1000 }),
+  world: world(1, { until: 3 * GRACE }),
   script: [
     asks('c1', 'q1'),
-    given(answered('c1', 'q1'), 100, 'No answer to q1 arrived: c1 never asked the server.'),
-    expect(reports('c1', 'q1'), 100, 'The answer to q1 reached c1, but c1 did not report it.'),
+    given(answered('c1', 'q1'), GRACE, 'No answer to q1 arrived: c1 never asked the server.'),
+    expect(reports('c1', 'q1'), GRACE, 'The answer to q1 reached c1, but c1 did not report it.'),
+    wait(1000),
+    end,
   ],
 });
 
@@ -28,13 +30,15 @@ export const threeClients = partA.scenario({
       [1, 2, 3].map((nth) => ({ at: nth * 2 + i, node, request: warmUp.question(`${node}-q${nth}`) })),
     ),
     healAt: 100,
-    until: 1000,
+    until: 3 * GRACE,
   }),
   script: [
     wait(100),
     asks('c3', 'c3-q4'),
-    given(answered('c3', 'c3-q4'), 100, 'No answer to c3-q4 arrived: c3 never asked the server.'),
-    expect(reports('c3', 'c3-q4'), 100, 'The answer to c3-q4 reached c3, but c3 did not report it.'),
+    given(answered('c3', 'c3-q4'), GRACE, 'No answer to c3-q4 arrived: c3 never asked the server.'),
+    expect(reports('c3', 'c3-q4'), GRACE, 'The answer to c3-q4 reached c3, but c3 did not report it.'),
+    wait(1000),
+    end,
   ],
 });
 
@@ -63,15 +67,16 @@ export const lateAnswers = partB.scenario({
   title: 'two answers to one question arrive together, late',
   properties: [],
   ownRule: warmUp.lateAnswersAreToldOnce,
-  world: world(1, { until: 5000 }),
+  world: world(1, { until: 4 * GRACE }),
   script: [
     hold({ from: 's', type: 'answer' }),
     asks('c1', 'q1'),
-    given(sent({ from: 's', type: 'answer' }), 500, 'c1 never asked.'),
-    given(sent({ from: 's', type: 'answer' }), 1000, 'c1 never asked a second time, so there was no second answer.'),
+    given(sent({ from: 's', type: 'answer' }), GRACE, 'c1 never asked.'),
+    given(sent({ from: 's', type: 'answer' }), GRACE, 'c1 never asked a second time, so there was no second answer.'),
     releaseAll,
-    given(reports('c1', 'q1'), 100, 'Both answers to q1 reached c1, but it reported neither.'),
+    given(reports('c1', 'q1'), GRACE, 'Both answers to q1 reached c1, but it reported neither.'),
     never(reports('c1', 'q1'), 500, 'c1 reported both answers to q1.'),
+    end,
   ],
 });
 
@@ -132,12 +137,12 @@ export const restartedServer = scriptedD.scenario({
   title: 'the server crashes after answering, and is asked again',
   properties: [],
   ownRule: warmUp.sameTicketAfterCrash,
-  world: world(1, { until: 5000 }),
+  world: world(1, { until: 5 * GRACE }),
   script: [
     asks('c1', 'q1'),
-    given(gives('q1'), 500, 'The server never answered q1.'),
+    given(gives('q1'), GRACE, 'The server never answered q1.'),
     asks('c1', 'q2'),
-    given(gives('q2', 2), 500, 'The server never gave q2 ticket 2.'),
+    given(gives('q2', 2), GRACE, 'The server never gave q2 ticket 2.'),
     steps.crash('s'),
     wait(5),
     steps.restart('s'),
@@ -146,9 +151,10 @@ export const restartedServer = scriptedD.scenario({
     asks('c1', 'q3'),
     never(anyTicketBut('q3', 3), 1000, 'After the crash, the next question (q3) did not get the next ticket (3).'),
     asks('c1', 'q2'),
-    given(gives('q2', 2), 500, 'After the crash, c1 asked q2 again and got no answer.'),
+    given(gives('q2', 2), GRACE, 'After the crash, c1 asked q2 again and got no answer.'),
     asks('c1', 'q3'),
-    given(gives('q3', 3), 500, 'After the crash, the next question (q3) got no answer.'),
+    given(gives('q3', 3), GRACE, 'After the crash, the next question (q3) got no answer.'),
+    end,
   ],
 });
 

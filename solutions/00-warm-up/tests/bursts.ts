@@ -1,5 +1,5 @@
 /** Lab 00, storms for programs that are correct only up to some size: many questions, large tickets, long waits. */
-import { type Draw, type Fault, type MessageFilter, within } from '#course';
+import { type Draw, type Fault, type MessageFilter, unscored, within } from '#course';
 import * as warmUp from '#lab/00-warm-up';
 
 const { anyWorld, promises } = warmUp;
@@ -44,7 +44,7 @@ export const burstStorm = warmUp.partB.storm({
     const outage = isLong ? within(draw, { from: MINUTE / 2, to: MINUTE }, 'outage') : draw.between(20, 200, 'outage');
     const late = isLong ? MINUTE : 700;
     const healAt = outage + 500 + late;
-    const { plan } = anyWorld(
+    const { plan, ...rest } = anyWorld(
       draw,
       outage,
       (clients) => ({
@@ -57,7 +57,8 @@ export const burstStorm = warmUp.partB.storm({
     );
     const issued = has('large tickets') ? draw.pick(issuedBefore, 'issued') : 0;
     const options = { issued: draw.unusual('ticket count', issued, 0) };
-    return { plan: { ...plan, nodes: plan.nodes.map((node) => (node.id === 's' ? { ...node, options } : node)) } };
+    const nodes = plan.nodes.map((node) => (node.id === 's' ? { ...node, options } : node));
+    return { ...rest, plan: { ...plan, nodes } };
   },
 });
 
@@ -66,7 +67,7 @@ export const crashesInBursts = warmUp.partD.storm({
   title: 'the server crashes during and after a burst of questions, and old asks arrive much later',
   seeds: 40,
   features: ['bursts'],
-  properties: [warmUp.executedAtMostOnce, warmUp.everyQuestionAnswered],
+  properties: [warmUp.executedAtMostOnce, unscored(warmUp.serverAnswers)],
   world(draw) {
     const span = draw.between(200, 1000, 'span');
     const late = draw.pick([2000, MINUTE], 'late');
@@ -80,6 +81,6 @@ export const crashesInBursts = warmUp.partD.storm({
     const faults = [crash(0, 0, span / 2), crash(1, span / 2, span), crash(2, span, span + 400)];
     const healAt = span + 500 + late;
     const plan = { filters: lateCopies('ask', 0.1, late), faults, healAt, until: healAt + 600 };
-    return anyWorld(draw, span, () => plan, burst(draw));
+    return anyWorld(draw, span, () => plan, { ...burst(draw), grace: warmUp.SERVER_GRACE });
   },
 });

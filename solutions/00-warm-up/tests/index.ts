@@ -3,17 +3,20 @@
  * new rule there, and give it one accepted and one rejected history in `rules.txt`.
  */
 import type { Test } from '#course';
+import { answerScenarios } from './answers.ts';
 import { burstStorm, crashesInBursts } from './bursts.ts';
 import { classification } from './classification.ts';
 import { longOutage } from './long-outage.ts';
 import { lostAnswer } from './lost-answer.ts';
 import { modelChecks } from './model-checks.ts';
+import { neverQuiet } from './never-quiet.ts';
 import { cost, crashStorm, manyQuestions, partitionStorm } from './storms.ts';
 
 export const hiddenTests: readonly Test[] = [
   manyQuestions,
   lostAnswer,
   longOutage,
+  neverQuiet,
   partitionStorm,
   burstStorm,
   cost,
@@ -21,4 +24,5 @@ export const hiddenTests: readonly Test[] = [
   crashStorm,
   crashesInBursts,
   ...modelChecks,
+  ...answerScenarios,
 ];

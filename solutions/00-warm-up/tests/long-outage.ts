@@ -6,6 +6,7 @@ import * as warmUp from '#lab/00-warm-up';
  * short to test that.
  */
 const outage = 60_000;
+const grace = warmUp.graceAfter(outage);
 
 export const longOutage = warmUp.partB.scenario({
   id: 'long-outage',
@@ -14,15 +15,16 @@ export const longOutage = warmUp.partB.scenario({
   ownRule: warmUp.everyQuestionAnswered,
   world: warmUp.world(1, {
     filters: [{ type: 'ask', window: [0, outage], then: { kind: 'drop' } }],
-    until: outage + 1100,
+    until: outage + grace + 100,
   }),
   script: [
     warmUp.asks('c1', 'q1'),
     steps.wait(outage),
     steps.expect(
       warmUp.reports('c1', 'q1'),
-      1000,
+      grace,
       'Asks get through again after a minute, but c1 reported no answer to q1.',
     ),
+    warmUp.end,
   ],
 });

@@ -13,5 +13,6 @@ export const lostAnswer = warmUp.partB.scenario({
   script: [
     warmUp.asks('c1', 'q1'),
     steps.expect(warmUp.reports('c1', 'q1'), patience, 'Only the first answer to q1 is lost, but c1 reported none.'),
+    warmUp.end,
   ],
 });

@@ -9,10 +9,11 @@ import {
   type NodeId,
   statisticalTest,
   typed,
+  unscored,
 } from '#course';
 import * as warmUp from '#lab/00-warm-up';
 
-const { workload, fold } = typed<warmUp.WarmUpTypes>();
+const { endsWhen, workload, fold } = typed<warmUp.WarmUpTypes>();
 
 const { anyWorld, question, world } = warmUp;
 
@@ -79,13 +80,17 @@ export const partitionStorm = warmUp.partB.storm({
 });
 
 const asks = 6;
+/** In ms. Only a slow client still has questions by then. */
+const lossesEnd = 12_000;
+
 /** Asks each question once the previous one is answered, so the metric counts only the work for one answer. */
 const oneByOne = workload<number>({
   init: () => ({ state: 1, requests: [{ node: 'c1', after: 0, request: question('q1') }] }),
-  onOutput: (state, _node, output) =>
-    output.id === `q${state}` && state < asks
-      ? { state: state + 1, requests: [{ node: 'c1', after: 1, request: question(`q${state + 1}`) }] }
-      : { state },
+  onOutput(current, _node, output) {
+    if (output.id !== `q${current}`) return { state: current };
+    const next = current + 1;
+    return { state: next, requests: next > asks ? [] : [{ node: 'c1', after: 1, request: question(`q${next}`) }] };
+  },
 });
 
 /**
@@ -101,7 +106,16 @@ export const cost = statisticalTest({
   protocol: warmUp.clientProtocol,
   runs: 100,
   world: (draw) => ({
-    ...world(1, { filters: [{ chance: 0.2, then: { kind: 'drop' } }], until: 12_000 }, warmUp.anyPatience(draw)),
+    ...world(
+      1,
+      {
+        filters: [{ chance: 0.2, then: { kind: 'drop' } }],
+        healAt: lossesEnd,
+        until: lossesEnd + warmUp.graceAfter(lossesEnd),
+        endsWhen: endsWhen<number>({ holds: (_, current) => current > asks, for: 0 }),
+      },
+      warmUp.anyPatience(draw),
+    ),
     workload: oneByOne,
   }),
   fold: fold({
@@ -125,24 +139,29 @@ export const crashStorm = warmUp.partD.storm({
   id: 'crash-storm',
   title: 'the server crashes between any two of its effects and restarts',
   seeds: 80,
-  properties: [warmUp.executedAtMostOnce, warmUp.everyQuestionAnswered],
+  properties: [warmUp.executedAtMostOnce, unscored(warmUp.serverAnswers)],
   world: (draw) =>
-    anyWorld(draw, 1800, () => ({
-      filters: [
-        ...maybe<MessageFilter>(draw, 'loss', [{ chance: 0.15, then: { kind: 'drop' } }]),
-        ...maybe<MessageFilter>(draw, 'copies', [
-          { chance: 0.15, then: { kind: 'duplicate', copies: 1, spread: [0, 300] } },
-        ]),
-        ...maybe<MessageFilter>(draw, 'order', [{ chance: 0.15, then: { kind: 'reorder', by: [10, 200] } }]),
-      ],
-      faults: [0, 1, 2, 3].map((i) => ({
-        kind: 'crash',
-        node: 's',
-        at: draw.between(i * 450 + 100, i * 450 + 400, 'crash at', i),
-        u: draw.chance('crash u', i),
-        restartAfter: draw.between(10, 200, 'restart after', i),
-      })),
-      healAt: 2100,
-      until: 2700,
-    })),
+    anyWorld(
+      draw,
+      1800,
+      () => ({
+        filters: [
+          ...maybe<MessageFilter>(draw, 'loss', [{ chance: 0.15, then: { kind: 'drop' } }]),
+          ...maybe<MessageFilter>(draw, 'copies', [
+            { chance: 0.15, then: { kind: 'duplicate', copies: 1, spread: [0, 300] } },
+          ]),
+          ...maybe<MessageFilter>(draw, 'order', [{ chance: 0.15, then: { kind: 'reorder', by: [10, 200] } }]),
+        ],
+        faults: [0, 1, 2, 3].map((i) => ({
+          kind: 'crash',
+          node: 's',
+          at: draw.between(i * 450 + 100, i * 450 + 400, 'crash at', i),
+          u: draw.chance('crash u', i),
+          restartAfter: draw.between(10, 200, 'restart after', i),
+        })),
+        healAt: 2100,
+        until: 2700,
+      }),
+      { grace: warmUp.SERVER_GRACE },
+    ),
 });

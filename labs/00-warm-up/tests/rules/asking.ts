@@ -37,14 +37,14 @@ interface Asking {
 
 /** Do not use this in worlds where clients pause, because a paused client cannot ask. */
 export const lostAskIsSentAgain = property<Asking>({
-  kind: 'always',
+  kind: 'atMost',
   id: 'lost-ask-is-sent-again',
-  class: 'liveness',
+  class: 'cost',
   rule: `A client repeats an unanswered question at most ${waitMax} ms after the previous ask.`,
   source: 'handout, rule 3',
   cause:
     'No timer was set when the question was asked, or onTimer does not ask again, or other questions and answers ' +
-    'keep resetting the timer.',
+    'keep resetting the timer, or the backoff has no limit.',
   lecture: 'the-message-that-is-lost',
   goal: 'a question is asked a second time',
   exercised: ({ again }) => again,

@@ -1,6 +1,7 @@
 /** Part D: the rules for the server. */
-import { entry, own, type Ref, type Rule, showName, typed, Violation } from '#course';
+import { type AnyProperty, entry, own, type Ref, type Rule, showName, typed, Violation } from '#course';
 import type { ByQuestion, WarmUpTypes } from './protocols.ts';
+import { everyQuestionAnswered } from './questions.ts';
 
 const { property } = typed<WarmUpTypes>();
 
@@ -83,6 +84,19 @@ export const executedAtMostOnce = property<Tickets>({
   goal: 'after a crash, the server is asked a question that it answered before the crash',
   exercised: (state) => state.remembered,
 });
+
+/** Our client asks until it has an answer, so in part D an unanswered question is the server's fault. */
+export const serverAnswers: AnyProperty = {
+  ...everyQuestionAnswered,
+  id: 'server-answers',
+  rule: 'The server eventually answers a client that keeps asking, even after a crash or a lost answer.',
+  source: 'handout, part D',
+  cause: [
+    'The server ignores a question that already has a ticket. The first answer may have been lost, so send it again.',
+    { when: ['crash'], text: 'The server does not resume its work after a restart.' },
+  ],
+  lecture: 'executing-once',
+};
 
 export const sameTicketAfterCrash: Rule = {
   id: 'same-ticket-after-a-crash',

@@ -4,6 +4,7 @@ import {
   type MessageFilter,
   type NodeId,
   type PlannedWorld,
+  type Step,
   steps,
   textsOf,
   typed,
@@ -13,7 +14,7 @@ import {
 import { promises } from './domain.ts';
 import type { WarmUpTypes } from './protocols.ts';
 
-const { whereMessage } = typed<WarmUpTypes>();
+const { endsWhen, whereMessage, workload } = typed<WarmUpTypes>();
 
 const named = (clients: number): NodeId[] => Array.from({ length: clients }, (_, i) => `c${i + 1}`);
 
@@ -29,6 +30,29 @@ export const world = (clients: number, { filters = [], ...plan }: Plan, resendMs
   plan: { ...plan, nodes: cast(clients, resendMs), network: { delay: [1, 10], filters } },
 });
 
+/** In ms: how long the tests wait before they call a slow node stuck. */
+export const GRACE = 15_000;
+
+/** In ms, for the storms of part D. It is shorter, because our clients keep asking a silent server all that time. */
+export const SERVER_GRACE = 5000;
+
+/** The longer the faults have lasted, the further a client may have backed off. */
+export const graceAfter = (faultsMs: number): number => Math.max(GRACE, 4 * faultsMs);
+
+/** Lets the run go on for up to `grace` ms longer if some answers have not been reported yet. */
+function withGrace({ plan }: PlannedWorld, grace = graceAfter(plan.healAt ?? 0)): PlannedWorld {
+  const { requests = [], healAt = 0, until } = plan;
+  // The condition is first checked at `healAt`, so no run ends earlier than planned.
+  const allReported = endsWhen<number>({ holds: (_, reported) => reported >= requests.length, for: until - healAt });
+  return {
+    plan: { ...plan, until: until + grace, endsWhen: allReported },
+    workload: workload<number>({ init: () => ({ state: 0 }), onOutput: (reported) => ({ state: reported + 1 }) }),
+  };
+}
+
+/** The last step of a script whose world leaves time for a slow node. */
+export const end: Step = { kind: 'end' };
+
 export const anyPatience = (draw: Draw): number => within(draw, promises.resendMs, 'resendMs');
 
 /** A random world from the lab's domain, with questions at random times before `askedUntil`. */
@@ -36,7 +60,12 @@ export function anyWorld(
   draw: Draw,
   askedUntil: number,
   plan: (clients: readonly NodeId[]) => Omit<Plan, 'requests'>,
-  { questions = 104, askers = within(draw, promises.clients, 'clients'), resendMs = anyPatience(draw) } = {},
+  {
+    questions = 104,
+    askers = within(draw, promises.clients, 'clients'),
+    resendMs = anyPatience(draw),
+    grace,
+  }: { questions?: number; askers?: number; resendMs?: number; grace?: number } = {},
 ): PlannedWorld {
   const clients = named(askers);
   const requests = textsOf(draw, promises.ids, questions, (place) => `q${place + 1}`, 'questions').map((id, i) => ({
@@ -44,7 +73,7 @@ export function anyWorld(
     node: clients[i % clients.length] ?? '',
     request: question(id),
   }));
-  return world(clients.length, { ...plan(clients), requests }, resendMs);
+  return withGrace(world(clients.length, { ...plan(clients), requests }, resendMs), grace);
 }
 
 export const question = (id: string) => ({ type: 'ask', id });

@@ -1,0 +1,70 @@
+/**
+ * Lab 00: the scenarios of `server-answers`. Even the skeleton answers every ask, so only `lost-ticket`, which it
+ * cannot finish, earns that rule's points. The other two are the duties of part D, and accept any ticket.
+ */
+import { steps, typed, unscored } from '#course';
+import * as warmUp from '#lab/00-warm-up';
+
+const { workload } = typed<warmUp.WarmUpTypes>();
+
+const gives = (id: string, ticket?: number) =>
+  steps.sent({ from: 's', to: 'c1', type: 'answer', where: warmUp.about(id, ticket) });
+
+/** In ms. */
+const CRASH_AT = 1000;
+const ASKED_AGAIN_AT = [1100, 1350, 2000, 5000];
+
+/**
+ * The scripted client asks q1 before the crash, and `id` after it. Like a real client it asks several times, so the
+ * server may ignore asks while it recovers.
+ */
+function askedAfterCrash(id: string) {
+  const ask = (after: number, asked: string) => ({ node: 'c1', after, request: warmUp.question(asked) });
+  const requests = [ask(1, 'q1'), ...ASKED_AGAIN_AT.map((at) => ask(at, id))];
+  return {
+    properties: [unscored(warmUp.executedAtMostOnce)],
+    ownRule: unscored(warmUp.serverAnswers),
+    world: {
+      ...warmUp.world(1, { until: CRASH_AT + 2 * warmUp.GRACE }),
+      workload: workload({ init: () => ({ state: null, requests }) }),
+    },
+    script: [
+      steps.wait(CRASH_AT),
+      steps.crash('s'),
+      steps.wait(5),
+      steps.restart('s'),
+      steps.expect(
+        gives(id),
+        warmUp.GRACE,
+        `After the restart, c1 asked ${id} ${ASKED_AGAIN_AT.length} times, but the server never answered.`,
+      ),
+    ],
+  };
+}
+
+export const answerScenarios = [
+  warmUp.scriptedD.scenario({
+    id: 'lost-ticket',
+    title: 'an answer is lost, and the client asks again',
+    properties: [],
+    ownRule: warmUp.serverAnswers,
+    world: warmUp.world(1, { filters: [{ type: 'answer', nth: 1, then: { kind: 'drop' } }], until: 3 * warmUp.GRACE }),
+    script: [
+      warmUp.asks('c1', 'q1'),
+      steps.expect(gives('q1'), warmUp.GRACE, 'The server never answered q1.'),
+      warmUp.asks('c1', 'q1'),
+      steps.given(gives('q1', 1), warmUp.GRACE, 'c1 asked q1 again, but the server never repeated ticket 1.'),
+      warmUp.end,
+    ],
+  }),
+  warmUp.scriptedD.scenario({
+    id: 'new-after-a-crash',
+    title: 'the server restarts, and is asked a new question',
+    ...askedAfterCrash('q2'),
+  }),
+  warmUp.scriptedD.scenario({
+    id: 'repeated-after-a-crash',
+    title: 'the server restarts, and is asked a question that it has answered before',
+    ...askedAfterCrash('q1'),
+  }),
+];

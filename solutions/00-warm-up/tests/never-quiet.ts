@@ -1,0 +1,35 @@
+import { steps } from '#course';
+import * as warmUp from '#lab/00-warm-up';
+
+const resendMs = warmUp.promises.resendMs.to;
+/** In ms. It is shorter than `resendMs`, so a timer that every question resets never fires. */
+const gap = 0.8 * resendMs;
+
+export const neverQuiet = warmUp.partB.scenario({
+  id: 'never-quiet',
+  title: 'the first ask is lost, and new questions keep coming',
+  properties: [],
+  ownRule: warmUp.everyQuestionAnswered,
+  world: warmUp.world(
+    1,
+    {
+      filters: [{ type: 'ask', nth: 1, then: { kind: 'drop' } }],
+      requests: Array.from({ length: warmUp.GRACE / gap }, (_, i) => ({
+        at: (i + 1) * gap,
+        node: 'c1',
+        request: warmUp.question(`q${i + 2}`),
+      })),
+      until: warmUp.GRACE + 100,
+    },
+    resendMs,
+  ),
+  script: [
+    warmUp.asks('c1', 'q1'),
+    steps.expect(
+      warmUp.reports('c1', 'q1'),
+      warmUp.GRACE,
+      'Only the first ask for q1 is lost, but c1 reported no answer to it while other questions kept coming.',
+    ),
+    warmUp.end,
+  ],
+});
