@@ -101,7 +101,7 @@ const overtaken = partC.scenario({
   title: 'a reply arrives before the broadcast that it replies to',
   properties: [clocks.deliveredEverywhere],
   ownRule: clocks.causalDelivery,
-  world: calm(named(3), 500, { healAt: 400 }),
+  world: clocks.unhurried(named(3)),
   script: [
     steps.hold({ from: 'p1', to: 'p3' }),
     ...clocks.broadcastAndReach('p1', 'b1', 'p2'),

@@ -1,15 +1,57 @@
 /** Hand-written schedules for causal broadcast. */
-import { steps, type Test, typed } from '#course';
+import { steps, type Test, typed, unscored } from '#course';
 import * as clocks from '#lab/01-lamport-clock';
 
-const { asks, broadcastAndReach, calm, named, partC } = clocks;
+const { asks, broadcastAndReach, calm, named, PATIENCE, partC, unhurried } = clocks;
 const { expect, given, hold, never, release, releaseAll, wait } = steps;
+
+const { whereMessage, workload } = typed<clocks.VectorTypes>();
 
 const nothingYet = never(
   steps.output('p3', { type: 'deliver' }),
   200,
   'p3 delivered something before b1, on which everything else depends.',
 );
+
+/** When p1 broadcasts b1 to b4, in ms. b2 overtakes b1, and b4 overtakes b3. */
+const twoPairs = [1, 1.1, 30, 30.1];
+
+/**
+ * A process that waits for messages to stop arriving may wait forever. No run can tell that from a long but fixed
+ * delay, so the scenario judges only a process that has just delivered the same pattern promptly on a quiet network.
+ */
+const neverQuiet = partC.scenario({
+  id: 'never-quiet',
+  title: 'two broadcasts arrive on a quiet network, and two more while messages of both kinds keep arriving',
+  properties: [],
+  ownRule: unscored(clocks.deliveredEverywhere),
+  world: {
+    ...calm(named(2), 120, {
+      network: { delay: 5, filters: [{ type: 'broadcast', nth: [1, 3], then: { kind: 'reorder', by: 0.2 } }] },
+      healAt: 110,
+      requests: [...Array(170).keys()].map((i) => ({
+        at: 0.45 * i + 30.4,
+        node: 'p1',
+        request: i % 2 === 0 ? { type: 'send', id: `m${i + 1}`, to: 'p2' } : { type: 'broadcast', id: `m${i + 1}` },
+      })),
+    }),
+    // The script waits for these, so they come from a workload, where the shrinker cannot remove them.
+    workload: workload({
+      init: () => ({
+        state: null,
+        requests: twoPairs.map((after, i) => ({ node: 'p1', after, request: { type: 'broadcast', id: `b${i + 1}` } })),
+      }),
+    }),
+  },
+  script: [
+    given(steps.output('p2', { type: 'deliver', id: 'b2' }), 25, 'p2 was slow to deliver b2 even on a quiet network.'),
+    expect(
+      steps.output('p2', { type: 'deliver', id: 'b4' }),
+      85,
+      'p2 delivered b2 promptly on a quiet network, but did not deliver b4 while other messages kept arriving.',
+    ),
+  ],
+});
 
 export const broadcastScenarios: readonly Test[] = [
   /** Four broadcasts, each a reply to the previous one. p3 receives them in the order b2, b4, b3, b1. */
@@ -18,7 +60,7 @@ export const broadcastScenarios: readonly Test[] = [
     title: 'a chain of replies arrives in the wrong order',
     properties: [clocks.deliveredEverywhere, clocks.vectorExactness],
     ownRule: clocks.causalDelivery,
-    world: calm(named(3), 1000, { healAt: 900 }),
+    world: unhurried(named(3)),
     script: [
       hold({ from: 'p1', to: 'p3' }),
       ...broadcastAndReach('p1', 'b1', 'p2'),
@@ -26,7 +68,7 @@ export const broadcastScenarios: readonly Test[] = [
       ...broadcastAndReach('p1', 'b3', 'p2'),
       asks('p2', 'broadcast', 'b4'),
       nothingYet,
-      release({ from: 'p1', to: 'p3', where: typed<clocks.VectorTypes>().whereMessage(({ id }) => id === 'b3') }),
+      release({ from: 'p1', to: 'p3', where: whereMessage(({ id }) => id === 'b3') }),
       nothingYet,
       releaseAll,
     ],
@@ -41,7 +83,7 @@ export const broadcastScenarios: readonly Test[] = [
     title: 'processes with similar ids broadcast many times',
     properties: [],
     ownRule: clocks.deliveredEverywhere,
-    world: calm(['n', 'n1', '1n'], 500, { healAt: 400 }),
+    world: unhurried(['n', 'n1', '1n']),
     script: [
       ...[...Array(12).keys()].map((i) => asks('n', 'broadcast', `b${i + 1}`)),
       wait(50),
@@ -49,7 +91,7 @@ export const broadcastScenarios: readonly Test[] = [
         asks(node, 'broadcast', `c${i + 1}`),
         ...['n', node === 'n1' ? '1n' : 'n1'].map((other) => {
           const sentence = `${other} did not deliver c${i + 1} from ${node}, although nothing before it was missing.`;
-          return expect(steps.output(other, { type: 'deliver', id: `c${i + 1}` }), 50, sentence);
+          return expect(steps.output(other, { type: 'deliver', id: `c${i + 1}` }), PATIENCE, sentence);
         }),
       ]),
     ],
@@ -61,7 +103,7 @@ export const broadcastScenarios: readonly Test[] = [
     title: 'many broadcasts from processes with similar ids wait at one process',
     properties: [],
     ownRule: clocks.deliveredEverywhere,
-    world: calm(['n', 'n1', 'p3'], 500, { healAt: 400 }),
+    world: unhurried(['n', 'n1', 'p3']),
     script: [
       hold({ from: 'n', to: 'p3', nth: 1 }),
       ...[...Array(12).keys()].flatMap((i) => [asks('n', 'broadcast', `b${i + 1}`), wait(1)]),
@@ -71,36 +113,13 @@ export const broadcastScenarios: readonly Test[] = [
       releaseAll,
       expect(
         steps.output('p3', { type: 'deliver', id: 'c1' }),
-        300,
+        PATIENCE,
         'Everything has arrived at p3, but it did not deliver c1.',
       ),
     ],
   }),
 
-  /** A process that waits for messages to stop arriving will wait forever. */
-  partC.scenario({
-    id: 'never-quiet',
-    title: 'messages of both kinds keep arriving',
-    properties: [],
-    ownRule: clocks.deliveredEverywhere,
-    world: calm(named(2), 100, {
-      healAt: 90,
-      requests: [...Array(120).keys()].map((i) => ({
-        at: 0.45 * i + 1,
-        node: 'p1',
-        request: i % 2 === 0 ? { type: 'send', id: `m${i + 1}`, to: 'p2' } : { type: 'broadcast', id: `m${i + 1}` },
-      })),
-    }),
-    script: [
-      wait(2),
-      asks('p1', 'broadcast', 'b1'),
-      expect(
-        steps.output('p2', { type: 'deliver', id: 'b1' }),
-        50,
-        'b1 reached p2, but p2 did not deliver it while other messages kept arriving.',
-      ),
-    ],
-  }),
+  neverQuiet,
 
   /** Stamps also count events that have no corresponding delivery. */
   partC.scenario({
@@ -108,7 +127,7 @@ export const broadcastScenarios: readonly Test[] = [
     title: 'a broadcast that comes after many other events',
     properties: [clocks.vectorExactness],
     ownRule: clocks.deliveredEverywhere,
-    world: calm(named(3), 500, { healAt: 400 }),
+    world: unhurried(named(3)),
     script: [
       hold({ type: 'event', to: 'p3' }),
       ...['e1', 'e2', 'e3'].map((id) => asks('p1', 'local', id)),
@@ -120,7 +139,7 @@ export const broadcastScenarios: readonly Test[] = [
       ...['p1', 'p2', 'p3'].flatMap((node) =>
         ['b1', 'b2'].map((id) => {
           const sentence = `${node} did not deliver ${id}, although no broadcast came before it.`;
-          return expect(steps.output(node, { type: 'deliver', id }), 100, sentence);
+          return expect(steps.output(node, { type: 'deliver', id }), PATIENCE, sentence);
         }),
       ),
     ],

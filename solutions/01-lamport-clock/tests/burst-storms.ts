@@ -64,17 +64,18 @@ const backlogStorm = playedC.storm({
       { chance: 0.05, then: { kind: 'reorder', by: [1, 5] } },
     ];
     const ending = { healAt: arrives + 10, until: arrives + 200, eventsMax: EVENTS_MAX };
-    return { plan: { nodes, network: { delay: [1, 2], filters }, requests: [...greetings, ...broadcasts], ...ending } };
+    const requests = [...greetings, ...broadcasts];
+    return clocks.whileDelivering({ nodes, network: { delay: [1, 2], filters }, requests, ...ending });
   },
 });
 
-/** The messages arrive so evenly that a timer that each of them resets does not fire before the run ends. */
+/** The run ends on time, so a process that puts its deliveries off until a timer fires is caught with some to do. */
 const steadyStorm = partC.storm({
   id: 'steady-storm',
   title: 'messages keep arriving until the run ends',
   seeds: 40,
   features: ['bursts'],
-  properties: [clocks.causalDelivery, clocks.deliveredEverywhere],
+  properties: [clocks.causalDelivery, clocks.deliveredPromptly],
   world(draw) {
     const ids = anyIds(draw, 2);
     const [node = '', to = ''] = ids;

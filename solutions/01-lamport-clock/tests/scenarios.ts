@@ -13,22 +13,25 @@ const { asks, calm, calmFifo, expectReceipt, named, partA, partB } = clocks;
 const { expect, given, hold, never, release, releaseAll, wait } = steps;
 
 const clockScenarios: readonly Test[] = [
-  /** Both sides have had the same number of events, so the receiver's clock equals the message's stamp. */
+  /**
+   * Both sides have had the same number of events, so the receiver's clock equals the message's stamp. The deadlines
+   * are generous, because this scenario belongs to a duty.
+   */
   partA.scenario({
     id: 'equal-clocks',
     title: 'messages between processes whose clocks are equal',
     properties: [clocks.clockCondition],
     ownRule: clocks.everyEventStamped,
-    world: calm(named(2), 200),
+    world: calm(named(2), 11_000),
     script: [
       asks('p1', 'local', 'e1'),
       asks('p2', 'local', 'e2'),
       asks('p2', 'local', 'e3'),
       asks('p1', 'send', 'm1', 'p2'),
-      expectReceipt('p2', 'm1'),
+      expectReceipt('p2', 'm1', 5000),
       asks('p1', 'local', 'e4'),
       asks('p2', 'send', 'm2', 'p1'),
-      expectReceipt('p1', 'm2'),
+      expectReceipt('p1', 'm2', 5000),
     ],
   }),
 

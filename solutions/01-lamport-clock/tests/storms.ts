@@ -218,7 +218,7 @@ export const storms = [
     world(draw, has) {
       const nodes = anyIds(draw, sizeOf(draw));
       const asked = { local: 20, send: 60, broadcast: Math.ceil(160 / Math.max(nodes.length - 1, 4)) };
-      return { plan: { ...roughly(draw, has, nodes, 0.3, asked), healAt: 900, until: 1500 } };
+      return clocks.whileDelivering({ ...roughly(draw, has, nodes, 0.3, asked), healAt: 900, until: 1500 });
     },
   }),
 

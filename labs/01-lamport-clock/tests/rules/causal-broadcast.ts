@@ -6,11 +6,13 @@
 import {
   entry,
   type Facts,
+  type Fold,
   type NodeId,
   Overdue,
   own,
   type PropertyContext,
   type Ref,
+  type Rule,
   showName,
   typed,
   Violation,
@@ -114,14 +116,23 @@ export const causalDelivery = property<Dependencies>({
   },
 });
 
-/** Counting too many is safe. Counting too few is not, which `causal-delivery` shows. */
-export const noNeedlessWait = property<Dependencies>({
+const needlessWait: Rule = {
   id: 'no-needless-wait',
   class: 'cost',
-  rule: '`after` counts no broadcasts from other processes that the sender had not delivered.',
+  rule:
+    'A broadcast is delivered as soon as causal order allows, and its `after` counts no broadcasts from other ' +
+    'processes that the sender had not delivered.',
   source: 'Birman, Schiper & Stephenson 1991',
-  cause: '`after` counts broadcasts that have arrived but are still held back, so the others must wait for them too.',
+  cause: [
+    { saying: ['has had time'], text: 'Deliveries wait for a timer or a later message. Deliver all you can at once.' },
+    '`after` counts broadcasts that have arrived but are still held back, so the others must wait for them too.',
+  ],
   lecture: 'causal-delivery',
+};
+
+/** Counting too many is safe. Counting too few is not, which `causal-delivery` shows. */
+export const noNeedlessWait = property<Dependencies>({
+  ...needlessWait,
   kind: 'atMost',
   goal: 'a process broadcasts after delivering another’s broadcast',
   exercised: ({ exercised }) => exercised,
@@ -165,18 +176,7 @@ interface Owed {
   readonly owed: { [id: string]: { readonly nodes: NodeId[]; readonly ref: Ref } };
 }
 
-export const deliveredEverywhere = property<Owed>({
-  id: 'delivered-everywhere',
-  class: 'liveness',
-  rule: 'Every broadcast is delivered at every process, including its sender, even while other messages keep arriving.',
-  source: 'Birman, Schiper & Stephenson 1991',
-  cause: [
-    { unless: ['message broadcast'], text: 'The broadcast is never sent to the other processes.' },
-    'The sender does not deliver its own broadcast, or queued broadcasts are not rechecked after a delivery.',
-    'A broadcast waits for something that never arrives, because a count is off by one or includes other events.',
-  ],
-  lecture: 'causal-delivery',
-  kind: 'eventually',
+const owedDeliveries: Fold<Owed, VectorTypes> = {
   initial: ({ nodes, options, until }) => ({
     receivers: nodes.filter((node) => !isPlayed(options[node])),
     dueUntil: 1000 * (until - LAST_MOMENTS),
@@ -193,15 +193,44 @@ export const deliveredEverywhere = property<Owed>({
       return state;
     },
   },
-  missing({ owed }) {
-    const [late] = Object.entries(owed)
-      .filter(([, { nodes }]) => nodes.length > 0)
-      .sort(([, a], [, b]) => a.ref - b.ref);
-    if (late === undefined) return undefined;
-    const [id, { nodes, ref }] = late;
-    const because = `${showName(id)} has had time to arrive, but has still not been delivered at ${nodes.join(', ')}.`;
-    return new Overdue(because, { nodes, duty: `deliver ${showName(id)}`, since: ref });
-  },
+};
+
+function undelivered({ owed }: Owed): Overdue | undefined {
+  const [late] = Object.entries(owed)
+    .filter(([, { nodes }]) => nodes.length > 0)
+    .sort(([, a], [, b]) => a.ref - b.ref);
+  if (late === undefined) return undefined;
+  const [id, { nodes, ref }] = late;
+  const because = `${showName(id)} has had time to arrive, but has still not been delivered at ${nodes.join(', ')}.`;
+  return new Overdue(because, { nodes, duty: `deliver ${showName(id)}`, since: ref });
+}
+
+/** For worlds that leave time for a slow process: see `whileDelivering`. */
+export const deliveredEverywhere = property<Owed>({
+  id: 'delivered-everywhere',
+  class: 'liveness',
+  rule: 'Every broadcast is delivered at every process, including its sender, even while other messages keep arriving.',
+  source: 'Birman, Schiper & Stephenson 1991',
+  cause: [
+    { saying: ['kept arriving'], text: 'Deliveries wait for a timer that every message resets.' },
+    { unless: ['message broadcast'], text: 'The broadcast is never sent to the other processes.' },
+    'The sender does not deliver its own broadcast, or queued broadcasts are not rechecked after a delivery.',
+    'A broadcast waits for something that never arrives, because a count is off by one or includes other events.',
+  ],
+  lecture: 'causal-delivery',
+  kind: 'eventually',
+  ...owedDeliveries,
+  missing: undelivered,
+});
+
+/** The other half of `no-needless-wait`, for worlds that end on time and have neither pauses nor slow messages. */
+export const deliveredPromptly = property<Owed>({
+  ...needlessWait,
+  kind: 'atMost',
+  goal: 'a broadcast is delivered everywhere',
+  exercised: ({ owed }) => Object.values(owed).some(({ nodes }) => nodes.length === 0),
+  ...owedDeliveries,
+  atEnd: undelivered,
 });
 
 export const vectorRules = [

@@ -13,6 +13,7 @@ export * from './graphs.ts';
 export * from './lamport-clock.ts';
 export * from './mutex-status.ts';
 export * from './mutual-exclusion.ts';
+export * from './patience.ts';
 export * from './physical-clock.ts';
 export * from './protocols.ts';
 export * from './scripts.ts';

@@ -1,14 +1,15 @@
 /** Steps for this lab's scenario scripts. */
 import { type NodeId, type Step, steps } from '#course';
+import { PATIENCE } from './patience.ts';
 
 /** `asks('p1', 'send', 'm1', 'p2')` */
 export const asks = (node: NodeId, type: string, id: string, to?: NodeId): Step =>
   steps.ask(node, to === undefined ? { type, id } : { type, id, to });
 
-export const expectReceipt = (node: NodeId, id: string): Step =>
+export const expectReceipt = (node: NodeId, id: string, within = 50): Step =>
   steps.expect(
     steps.output(node, { kind: 'receive', id }),
-    50,
+    within,
     `${id} arrived at ${node}, but ${node} did not output a receive event for it.`,
   );
 
@@ -17,7 +18,7 @@ export const broadcastAndReach = (from: NodeId, id: string, to: NodeId): Step[] 
   asks(from, 'broadcast', id),
   steps.given(
     steps.output(to, { type: 'deliver', id }),
-    100,
+    PATIENCE,
     `${to} never delivered ${id}, which the next broadcast was meant to depend on.`,
   ),
 ];
