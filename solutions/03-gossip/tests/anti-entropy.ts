@@ -2,6 +2,7 @@
 import { type Facts, type Step, statisticalTest, steps } from '#course';
 import * as gossip from '#lab/03-gossip';
 import { afterLosses } from './duties.ts';
+import { crashAfterRepair, interruptedRepairs } from './interrupted-repairs.ts';
 
 const { scenario, storm, modelCheck } = gossip.partB;
 const two = ['n2', 'n10'];
@@ -27,26 +28,28 @@ const merge = scenario({
   title: 'two partitioned sites update the same keys at the same instants, and then reconnect',
   properties: [gossip.converges, gossip.sumsTell],
   ownRule: gossip.converges,
-  world: gossip.calm(
-    two,
-    { exchange: 'push-pull' },
-    {
-      observe: [15, 25, 250],
-      faults: [{ kind: 'partition', at: 5, for: 100, sides: [['n2'], ['n10']] }],
-      requests: [
-        gossip.update(10, 'n2', 'x', 'a1'),
-        gossip.update(10, 'n10', 'x', 'b1'),
-        gossip.update(20, 'n10', 'y', 'b2'),
-        gossip.update(20, 'n2', 'y', 'a2'),
+  world: gossip.whileConverging(
+    gossip.calm(
+      two,
+      { exchange: 'push-pull' },
+      {
+        observe: [15, 25, 250],
+        faults: [{ kind: 'partition', at: 5, for: 100, sides: [['n2'], ['n10']] }],
+        requests: [
+          gossip.update(10, 'n2', 'x', 'a1'),
+          gossip.update(10, 'n10', 'x', 'b1'),
+          gossip.update(20, 'n10', 'y', 'b2'),
+          gossip.update(20, 'n2', 'y', 'a2'),
+        ],
+        until: 300,
+      },
+      [
+        gossip.cycle(50, 'n2', 1),
+        gossip.cycle(150, 'n10', 2),
+        gossip.cycle(200, 'n2', 3),
+        ...gossip.askAll(290, two, ['x', 'y']),
       ],
-      until: 300,
-    },
-    [
-      gossip.cycle(50, 'n2', 1),
-      gossip.cycle(150, 'n10', 2),
-      gossip.cycle(200, 'n2', 3),
-      ...gossip.askAll(290, two, ['x', 'y']),
-    ],
+    ),
   ),
   script: [],
 });
@@ -57,11 +60,13 @@ const sameValue = scenario({
   title: 'two sites receive the same update to the same key at the same instant',
   properties: [gossip.converges],
   ownRule: gossip.converges,
-  world: gossip.calm(
-    two,
-    { exchange: 'push-pull' },
-    { requests: two.map((site) => gossip.update(10, site, 'x', 'v', `u-${site}`)), until: 100 },
-    [gossip.cycle(30, 'n2', 1), gossip.cycle(60, 'n10', 2), ...gossip.askAll(90, two, ['x'])],
+  world: gossip.whileConverging(
+    gossip.calm(
+      two,
+      { exchange: 'push-pull' },
+      { requests: two.map((site) => gossip.update(10, site, 'x', 'v', `u-${site}`)), until: 100 },
+      [gossip.cycle(30, 'n2', 1), gossip.cycle(60, 'n10', 2), ...gossip.askAll(90, two, ['x'])],
+    ),
   ),
   script: [],
 });
@@ -72,18 +77,20 @@ const lostContents = scenario({
   title: 'two sites have one update each; all contents messages are lost at first, and none later',
   properties: [gossip.converges],
   ownRule: gossip.converges,
-  world: gossip.calm(
-    two,
-    { exchange: 'push-pull' },
-    {
-      network: { delay: 5, filters: [{ type: 'contents', window: [0, 110], then: { kind: 'drop' } }] },
-      requests: [gossip.update(5, 'n2', 'x', 'a1'), gossip.update(5, 'n10', 'y', 'b1')],
-      until: 300,
-    },
-    [
-      ...[20, 50, 80, 120, 150, 180, 210].map((at, i) => gossip.cycle(at, two[i % 2] ?? '', i + 1)),
-      ...gossip.askAll(290, two, ['x', 'y']),
-    ],
+  world: gossip.whileConverging(
+    gossip.calm(
+      two,
+      { exchange: 'push-pull' },
+      {
+        network: { delay: 5, filters: [{ type: 'contents', window: [0, 110], then: { kind: 'drop' } }] },
+        requests: [gossip.update(5, 'n2', 'x', 'a1'), gossip.update(5, 'n10', 'y', 'b1')],
+        until: 300,
+      },
+      [
+        ...[20, 50, 80, 120, 150, 180, 210].map((at, i) => gossip.cycle(at, two[i % 2] ?? '', i + 1)),
+        ...gossip.askAll(290, two, ['x', 'y']),
+      ],
+    ),
   ),
   script: [
     steps.given(steps.sent({ type: 'contents' }), 110, 'In three exchanges no site sent contents, so none were lost.'),
@@ -96,20 +103,45 @@ const olderAfterRestart = scenario({
   title: 'a site restarts, and only then hears of an update that is older than its own',
   properties: [gossip.converges],
   ownRule: gossip.converges,
-  world: gossip.calm(
-    two,
-    { exchange: 'push-pull' },
-    { faults: [{ kind: 'crash', node: 'n2', at: 40, restartAfter: 10 }], until: 300 },
-    [
-      gossip.update(10, 'n10', 'x', 'b1'),
-      gossip.update(20, 'n2', 'y', 'a1'),
-      gossip.update(30, 'n2', 'y', 'a2'),
-      gossip.cycle(100, 'n2', 1),
-      gossip.cycle(200, 'n10', 2),
-      ...gossip.askAll(290, two, ['x', 'y']),
-    ],
+  world: gossip.whileConverging(
+    gossip.calm(
+      two,
+      { exchange: 'push-pull' },
+      { faults: [{ kind: 'crash', node: 'n2', at: 40, restartAfter: 10 }], until: 300 },
+      [
+        gossip.update(10, 'n10', 'x', 'b1'),
+        gossip.update(20, 'n2', 'y', 'a1'),
+        gossip.update(30, 'n2', 'y', 'a2'),
+        gossip.cycle(100, 'n2', 1),
+        gossip.cycle(200, 'n10', 2),
+        ...gossip.askAll(290, two, ['x', 'y']),
+      ],
+    ),
   ),
   script: [],
+});
+
+const values = ['v1', 'v2', 'v3'];
+
+/** The other tests wait for a design that needs several exchanges, so this is where it pays for being slow. */
+const wholeDifference = scenario({
+  id: 'whole-difference',
+  title: 'n2 has three entries that n10 lacks, and starts one exchange',
+  properties: [],
+  ownRule: gossip.exchangeDirection,
+  world: gossip.calm(two, { exchange: 'push' }, { until: 400 }),
+  script: [
+    ...values.map((value, i) => gossip.ask(gossip.update(0, 'n2', `k${i + 1}`, value))),
+    steps.wait(10),
+    gossip.ask(gossip.cycle(0, 'n2', 1)),
+    ...values.map((value) =>
+      steps.expect(
+        gossip.stores('n10', value),
+        100,
+        `n2 pushed to n10, but one exchange did not bring all three entries: n10 did not store ${value}.`,
+      ),
+    ),
+  ],
 });
 
 const antiEntropyStorm = gossip.exchangeStorm({
@@ -148,11 +180,13 @@ const longSilence = scenario({
   title: 'two sites have nothing new to tell each other for 300 cycles; then there is an update',
   properties: [gossip.regularExchanges, gossip.converges],
   ownRule: gossip.converges,
-  world: gossip.calm(
-    two,
-    { exchange: 'push-pull', cycles: 'timer' },
-    { requests: [gossip.update(5, 'n2', 'x', 'v1'), gossip.update(3005, 'n10', 'x', 'v2')], until: 3320 },
-    gossip.askAll(3310, two, ['x']),
+  world: gossip.whileConverging(
+    gossip.calm(
+      two,
+      { exchange: 'push-pull', cycles: 'timer' },
+      { requests: [gossip.update(5, 'n2', 'x', 'v1'), gossip.update(3005, 'n10', 'x', 'v2')], until: 3320 },
+      gossip.askAll(3310, two, ['x']),
+    ),
   ),
   script: [],
 });
@@ -308,9 +342,11 @@ export const antiEntropyTests = [
   lostContents,
   afterLosses,
   olderAfterRestart,
+  wholeDifference,
   gossip.equalCopies('push'),
   gossip.equalCopies('pull'),
   crashInUpdate,
+  crashAfterRepair,
   replacedStamp,
   oneBusySite,
   everyMerge,
@@ -319,4 +355,5 @@ export const antiEntropyTests = [
   longSilence,
   neverChosen,
   antiEntropyStorm,
+  interruptedRepairs,
 ];

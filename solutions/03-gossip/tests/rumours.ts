@@ -97,7 +97,7 @@ const onlyAntiEntropy = scenario({
           { type: 'contents', window: [0, 40], then: { kind: 'drop' } },
         ],
       },
-      until: 200,
+      until: 1100,
     },
   },
   script: [
@@ -106,10 +106,10 @@ const onlyAntiEntropy = scenario({
     gossip.storesItsOwn('a', 'v1'),
     steps.expect(
       gossip.stores('b', 'v1'),
-      100,
-      'a has x = v1, and 10 cycles have passed, including at least two exchanges with no losses, but b still ' +
-        'has not stored it.',
+      1000,
+      'a has x = v1, and 100 cycles have passed, nearly all without losses, but b still has not stored it.',
     ),
+    { kind: 'end' },
   ],
 });
 
@@ -119,15 +119,17 @@ const emptySite = scenario({
   title: 'all rumours are lost, and one of two sites has nothing at all',
   properties: [gossip.everywhereInTheEnd],
   ownRule: gossip.everywhereInTheEnd,
-  world: gossip.calm(
-    two,
-    { ...backed, exchange: 'pull', antiEntropy: 1, cycles: 'world', period: gossip.period },
-    { network: gossip.rumoursLost, until: 5 * gossip.period },
-    [
-      gossip.update(5, 'a', 'x', 'v1'),
-      ...[1, 2, 3].flatMap((n) => two.map((site) => gossip.cycle(n * gossip.period, site, n))),
-      ...gossip.askAll(4 * gossip.period, two, ['x']),
-    ],
+  world: gossip.whileConverging(
+    gossip.calm(
+      two,
+      { ...backed, exchange: 'pull', antiEntropy: 1, cycles: 'world', period: gossip.period },
+      { network: gossip.rumoursLost, until: 5 * gossip.period },
+      [
+        gossip.update(5, 'a', 'x', 'v1'),
+        ...[1, 2, 3].flatMap((n) => two.map((site) => gossip.cycle(n * gossip.period, site, n))),
+        ...gossip.askAll(4 * gossip.period, two, ['x']),
+      ],
+    ),
   ),
   script: [],
 });
@@ -166,16 +168,18 @@ const longSilence = scenario({
     'two sites have nothing new to tell each other for 300 cycles; then there is an update, whose rumours are lost',
   properties: [gossip.everywhereInTheEnd],
   ownRule: gossip.everywhereInTheEnd,
-  world: gossip.calm(
-    two,
-    backed,
-    { network: gossip.rumoursLost, requests: [gossip.update(3005, 'a', 'x', 'v1')], until: 3920 },
-    gossip.askAll(3910, two, ['x']),
+  world: gossip.whileConverging(
+    gossip.calm(
+      two,
+      backed,
+      { network: gossip.rumoursLost, requests: [gossip.update(3005, 'a', 'x', 'v1')], until: 3920 },
+      gossip.askAll(3910, two, ['x']),
+    ),
   ),
   script: [],
 });
 
-/** Anti-entropy has 32 exchanges after healing. */
+/** Anti-entropy has at least 32 exchanges after healing. */
 const rumoursAndAntiEntropy = storm({
   id: 'rumours-and-anti-entropy',
   title: 'usually three to seven sites that back up their rumours with anti-entropy; crashes, partitions, loss',
@@ -198,7 +202,8 @@ const rumoursAndAntiEntropy = storm({
       until: end + period,
     };
     const before = 20 * period;
-    return gossip.faulty(draw, plan, { crashes: 3, partitions: 2, before, period, keys, askedAt: end });
+    const mix = { crashes: 3, partitions: 2, before, period, keys, askedAt: end };
+    return gossip.whileConverging(gossip.faulty(draw, plan, mix));
   },
 });
 

@@ -4,7 +4,7 @@
  */
 import { type Draw, drawFaults, type NodeId, textsOf, within } from '#course';
 import * as gossip from '#lab/03-gossip';
-import { reconciled, reconciledWithin, two } from './reconciled.ts';
+import { endsWhenReconciled, reconciled, reconciledWithin, two } from './reconciled.ts';
 import { batchOf, crashesOf, historyOf, instants, isLarge, keysOf, scriptedIds, someValue } from './scripted-draws.ts';
 
 const own = 'n1';
@@ -90,7 +90,15 @@ const contents = gossip.scriptedB.storm({
     const nodes = gossip.withClocks(draw, gossip.mixedSites(gossip.shuffled(draw, [...two, ...peers]), options));
     const until = healAt + 150 + reconciledWithin;
     return {
-      plan: { nodes, network: { delay: [0, 4], filters }, faults, requests, healAt, until },
+      plan: {
+        nodes,
+        network: { delay: [0, 4], filters },
+        faults,
+        requests,
+        healAt,
+        until,
+        endsWhen: endsWhenReconciled,
+      },
       workload: reconciled(healAt + 150, changes, [...new Set([...keys.slice(0, 6), ...some])]),
     };
   },

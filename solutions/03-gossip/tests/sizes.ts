@@ -1,7 +1,7 @@
 /** Lab 03, hidden: the largest copies, messages, stamps, keys and values. */
 import { type AnyProperty, type Json, type testsOf, unscored } from '#course';
 import * as gossip from '#lab/03-gossip';
-import { reconciled, reconciledWithin, turn, two } from './reconciled.ts';
+import { endsWhenReconciled, reconciled, reconciledWithin, turn, two } from './reconciled.ts';
 
 const { manyKeys, times, keyLength, valueLength } = gossip.promises;
 const [own] = two;
@@ -98,6 +98,7 @@ function copies(
         requests,
         faults: restart(30),
         until: 50 + reconciledWithin,
+        endsWhen: endsWhenReconciled,
       },
       workload: reconciled(50, [...updates, betweenEqualCopies], changed),
     },

@@ -134,9 +134,13 @@ export const exchangeDirection: Rule = {
   class: 'convention',
   rule:
     'In push, entries travel from the site that starts the exchange to its partner. ' +
-    'In pull, they travel the other way. In push-pull, they travel both ways.',
+    'In pull, they travel the other way. In push-pull, they travel both ways. ' +
+    'One exchange resolves every difference in its direction.',
   source: 'Demers et al. 1987, §1.3: ResolveDifference in three forms',
-  cause: 'The answer to a checksum ignores `exchange`; or the program loses track of which site started the exchange.',
+  cause: [
+    { saying: ['all three entries'], text: 'Only some of the entries that differ are sent, or only some are merged.' },
+    'The answer to a checksum ignores `exchange`; or the program loses track of which site started the exchange.',
+  ],
   lecture: 'push-pull-and-both',
 };
 

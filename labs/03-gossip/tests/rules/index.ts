@@ -12,6 +12,7 @@ export * from './entries.ts';
 export * from './exchange-cycles.ts';
 export * from './exchanges.ts';
 export { nothingInvented } from './origins.ts';
+export * from './patience.ts';
 export * from './protocols.ts';
 export * from './reports.ts';
 export * from './retention.ts';

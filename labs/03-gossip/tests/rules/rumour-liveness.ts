@@ -55,7 +55,8 @@ interface Telling {
   exercised: boolean;
 }
 
-const silentMax = 6;
+/** In cycles. A site's own timer may be slow, which `rumour-cycles` charges for. */
+const silentMaxIn = ({ cycles }: RumourOptions): number => (cycles === 'timer' ? 20 : 6);
 
 const tellerOf = ({ sites }: Telling, { node }: { readonly node: NodeId }): Teller =>
   sites[node] ?? entry(sites, node, { isHot: false, untold: table(), silent: none() });
@@ -64,6 +65,7 @@ const tellerOf = ({ sites }: Telling, { node }: { readonly node: NodeId }): Tell
 function offer(state: Telling, fact: Pick<Facts['request'], 'node' | 'at' | 'ref'>): Telling | Violation {
   const site = tellerOf(state, fact);
   const [key] = Object.keys(site.untold);
+  const silentMax = silentMaxIn(state.options);
   if (key === undefined || state.isAlone || countIn(site.silent, state.options, fact.at) <= silentMax) return state;
   const silence = `has spread nothing for ${silentMax} cycles`;
   const because = `${fact.node} has never spread the new rumour ${showName(key)}, and ${silence}.`;

@@ -8,6 +8,7 @@ import { databaseRules, stampsInOrder, stampsRise } from './database.ts';
 import { exchangeForms, promises } from './domain.ts';
 import { checksumFirst } from './exchanges.ts';
 import { nothingInvented } from './origins.ts';
+import { whileConverging } from './patience.ts';
 import { partB, partC, partD } from './protocols.ts';
 import { accurateReports, equalSums } from './reports.ts';
 import { neededBeforeTheCycle } from './rumour-answers.ts';
@@ -34,10 +35,12 @@ export function equalCopies(exchange: Exchange): Scenario {
     title: `exchanges between two sites that have the same forty items: ${exchange}`,
     properties: [checksumFirst, converges],
     ownRule: converges,
-    world: worlds.calm(two, { exchange }, { requests, until: 700 }, [
-      ...[100, 200, 300, 400, 500, 600].map((at, i) => worlds.cycle(at, two[i % 2] ?? '', i + 1)),
-      ...worlds.askAll(680, two, keys),
-    ]),
+    world: whileConverging(
+      worlds.calm(two, { exchange }, { requests, until: 700 }, [
+        ...[100, 200, 300, 400, 500, 600].map((at, i) => worlds.cycle(at, two[i % 2] ?? '', i + 1)),
+        ...worlds.askAll(680, two, keys),
+      ]),
+    ),
     script: [],
   });
 }
@@ -50,7 +53,7 @@ interface Crowd extends Pick<Storm, 'id' | 'title'> {
   readonly seeds: number;
 }
 
-/** Sites exchange on their own timers. The run continues for 34 cycles after the world heals. */
+/** Sites exchange on their own timers. The run continues for at least 34 cycles after the world heals. */
 export const exchangeStorm = ({ sites, updates, crashes, partitions, seeds, ...about }: Crowd): Storm =>
   partB.storm({
     ...about,
@@ -69,7 +72,8 @@ export const exchangeStorm = ({ sites, updates, crashes, partitions, seeds, ...a
         until: 59 * period,
       };
       const before = 20 * period;
-      return worlds.faulty(draw, plan, { crashes, partitions, before, period, keys, askedAt: 58 * period });
+      const mix = { crashes, partitions, before, period, keys, askedAt: 58 * period };
+      return whileConverging(worlds.faulty(draw, plan, mix));
     },
   });
 
