@@ -1,5 +1,5 @@
 /** Lab 09's public tests: for each part, short scenarios, a model check and a storm. */
-import { type Json, steps, type Test, times, unscored } from '#course';
+import { type Json, steps, type Test, times, typed, unscored } from '#course';
 import { backups } from './backups.ts';
 import * as lab from './rules/index.ts';
 
@@ -86,6 +86,15 @@ const mapReduce = [
 /** Only the primary sends this, so the crash finds it whichever replica it is. */
 const acknowledgesFirst = (message: Json) => lab.sends('appended')(message) && Object(message).id === 'a';
 
+/** Only two chunkservers are up, and they have the same records. */
+const survivorsAgree = typed<lab.GfsTypes>().endsWhen({
+  holds(statuses) {
+    const copies = statuses.flatMap((it) => (it === null ? [] : JSON.stringify(it.records)));
+    return copies.length === 2 && copies[0] === copies[1] && copies[0] !== '[]';
+  },
+  for: PERIOD,
+});
+
 const gfs = [
   partB.scenario({
     id: 'first-appends',
@@ -97,6 +106,7 @@ const gfs = [
       ...appends('c1', 'a', 30),
       ...appends('c1', 'b', 50),
       ...['r1', 'r2', 'r3'].flatMap((id) => reads('c1', id, 20)),
+      { kind: 'end' },
     ],
   }),
   partB.scenario({
@@ -110,14 +120,16 @@ const gfs = [
       ask('c1', append('a')),
       given(output('c1', { type: 'appended', id: 'a' }), 15 * PERIOD, 'The first append was never answered.'),
       ...times(30, (i) => [...appends('c1', `b${i}`, 0.9), wait(0.6 * PERIOD)]).flat(),
+      { kind: 'end' },
     ],
   }),
   lab.chunkScenario(
     'primary-dies',
     'the primary dies after the first append',
-    [...appends('c1', 'a'), ...appends('c2', 'b')],
+    // s3 misses the first append, so it can stand in only with a copy.
+    [crash('s3'), ...appends('c1', 'a'), restart('s3'), ...appends('c2', 'b')],
     {
-      faults: ['s1', 's2', 's3'].map((node) => ({
+      faults: ['s1', 's2'].map((node) => ({
         kind: 'crash',
         node,
         at: 1,
@@ -152,6 +164,7 @@ const gfs = [
         wait(2 * PERIOD),
         ...reads('c1', `with ${node}`, 20),
       ]),
+      { kind: 'end' },
     ],
   }),
   partB.scenario({
@@ -159,7 +172,7 @@ const gfs = [
     title: 'a replica dies while no client is active',
     ownRule: lab.reReplicated,
     properties: [...lab.gfsSafety.map(unscored), lab.reReplicated],
-    world: lab.calmChunk(lab.gfsOptions(3, 2), 115),
+    world: { plan: { ...lab.calmChunk(lab.gfsOptions(3, 2), 115).plan, endsWhen: survivorsAgree } },
     script: [...appends('c1', 'a', 30), crash('s2')],
   }),
   lab.chunkserversOfB.modelCheck({

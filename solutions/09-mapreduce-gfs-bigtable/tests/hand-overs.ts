@@ -1,101 +1,73 @@
-/**
- * Worlds of part B in which a replica fails, its replacement gets stuck at one step, and a second fault strikes there.
- * Nothing else goes wrong, so every run gets that far.
- */
+/** Worlds of part B in which a replica fails, and more faults strike while it is being replaced. */
 import {
   type Draw,
+  drawFaults,
   type Fault,
   type Json,
   type MessageFilter,
-  type NodeId,
   type PlannedWorld,
-  type RequestPlan,
   steps,
-  times,
   unscored,
 } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
+import { probes } from './leases.ts';
 
-const { ask, crash, discard, hold, may, output, pause, releaseAll, restart, resume, sent, wait } = steps;
+const { ask, crash, discard, hold, may, output, pause, release, releaseAll, restart, resume, sent, wait } = steps;
 const { PERIOD, appends, reads } = lab;
 
-const isLaterVersion = (message: Json) => Object(message).version > 1;
+/** The messages that replace a replica, in order. */
+const STEPS = ['newVersion', 'heartbeat', 'clone', 'copy', 'lease', 'write', 'written'];
 
-/** The messages of each step, and how many periods after the first fault a master has usually reached it. */
-const STEPS = [
-  { match: { type: 'newVersion' }, periods: 6 },
-  { match: { type: 'heartbeat', where: isLaterVersion }, periods: 5 },
-  { match: { type: 'clone' }, periods: 7 },
-  { match: { type: 'copy' }, periods: 7 },
-  { match: { type: 'lease' }, periods: 10 },
-  { match: { type: 'write' }, periods: 11 },
-  { match: { type: 'written' }, periods: 11 },
-] as const;
-
-/** The scripted client `p` sends an append to each of these servers at each of these times. */
-const probes = (moments: readonly number[], servers: readonly NodeId[]): RequestPlan[] =>
-  moments
-    .flatMap((at) => servers.map((to) => ({ at, to })))
-    .map(({ at, to }, i) => ({
-      at,
-      node: 'p',
-      request: { type: 'send', to, message: { type: 'append', record: { id: `p${i + 1}`, data: 'x' } } },
-    }));
+const inLaterVersion = (type: string) => (message: Json) => lab.sends(type)(message) && Object(message).version > 1;
 
 function handOverWorld(draw: Draw): PlannedWorld {
   const sequence = draw.sequence('hand-over');
-  const { pick, oneIn, between } = sequence;
+  const { pick, between } = sequence;
   const wanted = pick([2, 3]);
   const options = lab.gfsOptions(wanted + pick([1, 2]), wanted, { drift: pick([0.1, 0.25]) });
   const { chunkservers, replicas, lease } = options;
   const machines = [...chunkservers, 'm'];
-  const reboot = (node: NodeId, at: number): Fault => ({ kind: 'crash', node, at, restartAfter: PERIOD / 5 });
-  const silence = (node: NodeId, at: number, length: number) =>
-    pick<Fault>([
-      { kind: 'crash', node, at, restartAfter: length },
-      { kind: 'pause', node, at, for: length },
-      { kind: 'partition', at, for: length, sides: [[node], node === 'm' ? chunkservers : ['m']] },
-    ]);
-
-  const { match, periods } = pick(STEPS);
-  const firstAt = between(9, 10) * PERIOD;
-  const secondAt = firstAt + periods * PERIOD;
-  const healAt = secondAt + 16 * PERIOD;
+  const firstAt = between(7, 8) * PERIOD;
+  const healAt = firstAt + 25 * PERIOD;
   const first = pick(['s1', pick(replicas)]);
-  const others = chunkservers.filter((it) => it !== first);
-  const firstSpare = `s${wanted + 1}`;
-  const second = pick([...others, firstSpare]);
-  const secondSilence = silence(second, secondAt, pick([5, 16]) * PERIOD);
-  const faults = [
-    silence(first, firstAt, pick([secondAt, secondAt + 5 * PERIOD, healAt]) - firstAt),
-    ...pick([
-      [reboot('m', secondAt)],
-      [silence('m', secondAt, lease)],
-      [reboot(second, secondAt)],
-      [secondSilence],
-      [secondSilence],
-      [secondSilence, reboot('m', secondAt)],
-      machines.map((node) => reboot(node, secondAt)),
-    ]),
-    // A master that restarts again must judge by their versions what the two attempts have left behind.
-    ...(oneIn(3) ? [reboot('m', secondAt + pick([2, 12]) * PERIOD)] : []),
-  ];
-  const filters: MessageFilter[] = [
-    // The last write before the first fault reaches only some replicas.
-    { type: 'write', to: pick(replicas.slice(1)), window: [firstAt - PERIOD, firstAt], then: { kind: 'drop' } },
+  const length = pick([6, 12, 25]) * PERIOD;
+  const firstFault = pick<Fault>([
+    { kind: 'crash', node: first, at: firstAt, restartAfter: length },
+    { kind: 'pause', node: first, at: firstAt, for: length },
+    { kind: 'partition', at: firstAt, for: length, sides: [[first], ['m']] },
+  ]);
+  // What an interrupted attempt has sent at this step is lost, or arrives during the next attempt.
+  const stuckAt = pick(['newVersion', 'clone', 'copy']);
+  const { faults, filters } = drawFaults(
+    draw,
     {
-      ...match,
-      ...(oneIn(3) && { to: [second, 'm'] }),
-      window: [firstAt, secondAt],
-      then: oneIn(3) ? { kind: 'drop' } : { kind: 'hold', until: secondAt + pick([0.5, 5, 11, 14]) * PERIOD },
+      timeUnit: PERIOD,
+      loss: { only: { type: stuckAt }, probability: 0.7, shareOfRuns: 0.4 },
+      reordering: { only: { type: stuckAt }, probability: 0.6, maxDelay: 14 },
+      // A master that restarts must tell by their versions what the attempts have left behind.
+      crashes: { count: 2, among: ['m'], duration: 0.2, shareOfRuns: 0.6 },
+      secondFaults: {
+        shareOfRuns: 1,
+        count: pick([2, 3, 4]),
+        triggers: [...STEPS, stuckAt, stuckAt].map(inLaterVersion),
+        after: firstAt / PERIOD,
+        duration: { oneOf: [0.2, 0.2, 5, 12] },
+      },
     },
-  ];
+    { nodes: machines, before: healAt },
+  );
+  const lastWriteLost: MessageFilter = {
+    type: 'write',
+    to: pick(replicas.slice(1)),
+    window: [firstAt - PERIOD, firstAt],
+    then: { kind: 'drop' },
+  };
 
   // The chunk may be empty, or have a single record, when it is copied.
   const early = pick([[], [2], [2, 0.5], [2, 0.7, 0.5]]).map((it) => firstAt - it * PERIOD);
-  const requests = probes([...early, secondAt - PERIOD, secondAt + 10 * PERIOD], chunkservers);
-  const startAt = pick([0, firstAt, secondAt, healAt]);
-  const dead = pick([first, second, second]);
+  const requests = probes([...early, firstAt + 4 * PERIOD, firstAt + 16 * PERIOD], chunkservers);
+  const startAt = pick([0, firstAt, firstAt, healAt]);
+  const dead = pick(chunkservers);
   const nodes = [{ id: 'p', role: 'scripted' }, ...lab.gfsNodes(options)];
   return {
     plan: {
@@ -103,8 +75,8 @@ function handOverWorld(draw: Draw): PlannedWorld {
         ...it,
         clock: lab.clockOf(sequence, options.drift, it.id === 'm' ? 'grantor' : 'holder'),
       })),
-      network: { delay: lab.healthy(PERIOD), filters },
-      faults,
+      network: { delay: lab.healthy(PERIOD), filters: [lastWriteLost, ...filters] },
+      faults: [firstFault, ...faults],
       requests,
       healAt,
       up: nodes.flatMap(({ id }) => (id === dead ? [] : id)),
@@ -123,18 +95,21 @@ export const handOvers = lab.partB.storm({
   world: handOverWorld,
 });
 
-const FIRST_FAULT = 15 * PERIOD;
+const FIRST_FAULT = 8 * PERIOD;
 
 /** s1 dies, and the next message of this type is the moment at which its sender or receiver fails. */
 function interruptedRepair(type: string, victim: 'sender' | 'receiver', fate: 'restarts' | 'dies') {
   const downFor = (fate === 'dies' ? 1000 : 0.2) * PERIOD;
+  const options = lab.gfsOptions(5, 3);
+  // Another design may pass this message through a client, which never crashes, or the master, which must return.
+  const among = fate === 'dies' ? options.chunkservers : [...options.chunkservers, 'm'];
   const faults: Fault[] = [
     { kind: 'crash', node: 's1', at: FIRST_FAULT },
-    { kind: 'triggered', at: FIRST_FAULT, trigger: lab.sends(type), victim, fault: 'crash', for: downFor },
+    { kind: 'triggered', at: FIRST_FAULT, trigger: lab.sends(type), victim, among, fault: 'crash', for: downFor },
   ];
   return lab.chunkScenario(
     `${type === 'newVersion' ? 'version' : type}-${victim}-${fate}`,
-    `a replica dies, and the ${victim} of the next \`${type}\` ${fate}`,
+    `a replica dies, and the ${victim} of the next ${type} message ${fate}`,
     [
       ...appends('c1', 'a'),
       wait(FIRST_FAULT),
@@ -144,7 +119,7 @@ function interruptedRepair(type: string, victim: 'sender' | 'receiver', fate: 'r
       ...appends('c2', 'c'),
       ...reads('c1', 'r'),
     ],
-    { options: lab.gfsOptions(5, 3), faults },
+    { options, faults },
   );
 }
 
@@ -180,6 +155,27 @@ export const interruptedRepairs = [
     ...appends('c2', 'c'),
     ...reads('c2', 'r'),
   ]),
+  lab.chunkScenario(
+    'late-clone',
+    'an order to clone arrives after the master has given up on its target, which returns and is chosen again',
+    [
+      ...appends('c1', 'a'),
+      hold({ type: 'clone', where: (message) => Object(message).to === 's3' }),
+      crash('s1'),
+      may(sent({ type: 'clone' }), 20 * PERIOD),
+      hold({ from: 's3', to: 'm' }),
+      ...appends('c1', 'b'),
+      release({ type: 'clone' }),
+      wait(PERIOD),
+      ...appends('c1', 'c'),
+      releaseAll,
+      crash('s4'),
+      restart('s1'),
+      ...appends('c1', 'd'),
+      ...reads('c1', 'r'),
+    ],
+    { options: lab.gfsOptions(4, 2) },
+  ),
   ...['s2', 's3'].map((misses) =>
     lab.chunkScenario(
       `write-misses-${misses}`,
@@ -223,37 +219,3 @@ export const interruptedRepairs = [
     },
   ),
 ];
-
-const drifting = lab.gfsOptions(3, 2, { lease: 12 * PERIOD, drift: 0.25 });
-const cutOffAt = [20 * PERIOD, 45 * PERIOD];
-
-export const leaseEnds = lab.partB.scenario({
-  id: 'lease-ends',
-  title: 'each replica in turn has a slow clock, is cut off from a master with a fast one, and is sent appends',
-  ownRule: unscored(lab.onePrimary),
-  properties: lab.gfsSafety.map(unscored),
-  world: {
-    plan: {
-      nodes: [{ id: 'p', role: 'scripted' }, ...lab.gfsNodes(drifting, [])].map((it) => ({
-        ...it,
-        clock: { rate: it.id === 'm' ? 1 + drifting.drift : 1 - drifting.drift },
-      })),
-      network: { delay: lab.healthy(PERIOD) },
-      faults: cutOffAt.map((at, i) => ({ kind: 'partition', at, for: 18 * PERIOD, sides: [[`s${i + 1}`], ['m']] })),
-      requests: [
-        // A master may grant leases only on demand.
-        ...times(20, (i) => ({
-          at: 3 * (i + 1) * PERIOD,
-          node: 'p',
-          request: { type: 'send', to: 'm', message: { type: 'locate', id: `locate${i}` } },
-        })),
-        ...probes(
-          cutOffAt.flatMap((at) => times(4, (i) => at + drifting.lease - (i * PERIOD) / 3)),
-          drifting.replicas,
-        ),
-      ],
-      until: 65 * PERIOD,
-    },
-  },
-  script: [],
-});

@@ -1,31 +1,33 @@
 /** Lab 09's hidden tests: more seeds of the public storms, storms with another focus, and rare situations. */
 import { pinned, type Test } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
-import { handOvers, interruptedRepairs, leaseEnds } from './hand-overs.ts';
+import { handOvers, interruptedRepairs } from './hand-overs.ts';
+import { leaseScenarios } from './leases.ts';
 import { reExecutions, repeatedCrashes } from './re-executions.ts';
 import { firstCompactions, interruptedReplays, interruptedSplits, recoveries, splitRecoveries } from './recoveries.ts';
 import { scenarios } from './scenarios.ts';
 import { specialCases } from './special-cases.ts';
+import { takeoverScenarios } from './takeovers.ts';
 
 const shuffles = lab.jobStorm('shuffles', 'shuffles', 80);
 const largeJobs = lab.jobStorm('large-jobs', 'large', 30);
-const leases = lab.gfsStorm('more-leases', 'leases', 50);
 const replicas = lab.gfsStorm('replicas', 'replicas', 65);
 const repairs = lab.gfsStorm('repairs', 'repairs', 65);
-const takeovers = lab.tabletStorm('more-takeovers', 'takeovers', 90);
+const takeovers = lab.tabletStorm('more-takeovers', 'takeovers', 80);
 const crashes = lab.tabletStorm('crashes', 'crashes', 60);
 const splits = lab.tabletStorm('more-splits', 'splits', 60);
 
 /**
  * Each pinned world exposes a rare mistake, and is listed with one variant that makes it. `evidence/variants.diff`
- * depends on them, so choose them again if a generator changes.
+ * depends on some of them, and the mutation score on the others, so choose them again if a generator changes.
  */
 export const hiddenTests: readonly Test[] = [
   ...scenarios,
   ...specialCases,
   ...repeatedCrashes,
-  leaseEnds,
+  ...leaseScenarios,
   ...interruptedRepairs,
+  ...takeoverScenarios,
   ...interruptedReplays,
   ...interruptedSplits,
   ...firstCompactions,
@@ -35,23 +37,18 @@ export const hiddenTests: readonly Test[] = [
   largeJobs,
   pinned(largeJobs, 327), // temporary-per-worker: a restarted worker appends to its own leftovers
   reExecutions,
-  leases,
-  pinned(leases, 765), // lease-outlives-version: a primary keeps its lease in a new version
+  lab.gfsStorm('more-leases', 'leases', 50),
   replicas,
-  pinned(replicas, 242), // old-reply-read: takes the reply to an earlier read
   pinned(replicas, 371), // restart-wait-too-short: after a restart, the master does not allow for a fast clock
   repairs,
-  pinned(repairs, 318), // version-reused: changes the members again without another version
   pinned(repairs, 395), // leased-not-stored: forgets in a crash which versions have had a primary
   pinned(repairs, 458), // any-version-cloned: a late clone order copies a newer version
   handOvers,
   takeovers,
   pinned(takeovers, 171), // unlogged-write-read: a get sees a write that is still in flight
   pinned(takeovers, 197), // no-backpressure: accepts any number of writes while the file system is slow
-  pinned(takeovers, 415), // table-name-reused: gives a table the name of an earlier one
   crashes,
   pinned(crashes, 8), // sequence-restarts: starts its sequence numbers again if the log is empty
-  pinned(crashes, 281), // removed-before-manifest: removes the old tables before the manifest that replaces them
   recoveries,
   splits,
   pinned(splits, 229), // split-waits-for-puts: waits for the puts in flight, but not for the deletions

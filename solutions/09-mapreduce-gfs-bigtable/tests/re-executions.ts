@@ -1,5 +1,5 @@
 /** Worlds of part A with so few tasks that the same one is lost again and again, at any of its steps. */
-import { type Draw, type Fault, type Json, type MessageFilter, type PlannedWorld, times, unscored } from '#course';
+import { type Draw, drawFaults, type Fault, type Json, type PlannedWorld, times, unscored } from '#course';
 import * as lab from '#lab/09-mapreduce-gfs-bigtable';
 
 const { PERIOD, sends } = lab;
@@ -22,36 +22,32 @@ function world(draw: Draw): PlannedWorld {
   const splits = times(pick([1, 2, 3]), () => pick(['', 'a', 'a b c', 'a b c d e']));
   const job: lab.Job = { kind: pick(['inverted-index', 'scatter']), splits };
   const options = lab.jobOptions(job, pick([3, 4, 5]), { reduces: pick([1, 2, 3]), blockSize: 1, backups: oneIn(2) });
-  const { workers, maps, reduces, timeout } = options;
+  const { workers } = options;
   const longest = pick([2, 6]) * PERIOD;
   const time: lab.Duration = (_worker, _task, execution) => draw.between(1.1 * PERIOD, longest, 'run', execution);
-  const healAt = 55 * PERIOD;
+  const healAt = 45 * PERIOD;
 
-  // Every worker fails when it reaches its step, so whoever takes over a task is struck too.
-  const steps = times(pick([1, 2, 3]), () => pick(Object.values(STEPS)));
-  const faults: Fault[] = [];
-  const filters: MessageFilter[] = [];
-  for (const node of workers) {
-    for (const at of [PERIOD / 100, 20 * PERIOD]) {
-      const step = pick(steps);
-      const isCutOff = oneIn(4);
-      if (isCutOff) {
-        const until = at + pick([12, 20, 30]) * PERIOD;
-        filters.push({ from: node, where: step, window: [at, until], then: { kind: 'hold', until } });
-      } else {
-        const restartAfter = timeout * pick([0.02, 0.02, 1.5, 3]);
-        faults.push({ kind: 'crash', node, at, afterSend: step, waitMs: healAt, restartAfter });
-      }
-    }
-  }
+  // The faults share a few steps, so whoever takes over a task is likely to be struck at the same one.
+  const secondFaults = {
+    shareOfRuns: 1,
+    count: 2 * workers.length,
+    among: workers,
+    triggers: times(pick([1, 2, 3]), () => pick(Object.values(STEPS))),
+    after: { oneOf: [0, 0, 10] },
+    nthMax: workers.length,
+    kinds: ['crash', 'crash', 'crash', 'pause'],
+    victims: ['sender', 'sender', 'receiver'],
+    duration: { oneOf: [0.01, 0.1, 6, 12] },
+  } as const;
+  const { faults } = drawFaults(draw, { timeUnit: PERIOD, secondFaults }, { nodes: workers, before: healAt });
   return {
     plan: {
       nodes: lab.jobNodes(job, options),
-      network: { delay: lab.healthy(PERIOD), fifo: true, filters },
+      network: { delay: lab.healthy(PERIOD), fifo: true },
       faults,
       healAt,
       up: ['co', 'gfs', ...lab.someOf(draw, workers, pick([1, 2, workers.length]), 'survives')],
-      until: healAt + (maps + reduces + 5) * (longest + 2 * timeout),
+      until: healAt + lab.timeToFinish(job, options, longest),
       endsWhen: lab.endsWithJobs(1, longest + PERIOD),
     },
     workload: lab.application(job, options, time),
@@ -67,7 +63,8 @@ export const reExecutions = lab.partA.storm({
 });
 
 const twoPages: lab.Job = { kind: 'inverted-index', splits: ['a b c d', 'c d e f'] };
-const calm = lab.calmJob(twoPages, lab.jobOptions(twoPages, 3, { reduces: 1 }), () => 2 * PERIOD, 400);
+const threeWorkers = lab.jobOptions(twoPages, 3, { reduces: 1 });
+const calm = lab.calmJob(twoPages, threeWorkers, () => 2 * PERIOD, 400);
 
 /** How many periods each victim is down: two are back before anybody notices, one later, and two never. */
 const DOWN_FOR = [0.1, 1000, 8, 1000, 0.1];
@@ -80,13 +77,14 @@ export const repeatedCrashes = Object.entries(STEPS).map(([name, trigger]) => {
       trigger,
       nth: i + 1,
       victim: 'sender',
+      among: threeWorkers.workers, // in some designs the coordinator commits the output, and it never crashes
       fault: 'crash',
       for: periods * PERIOD,
     }),
   );
   return lab.partA.scenario({
     id: `crashes-at-${name}`,
-    title: `one worker after another crashes at its ${name}`,
+    title: `one worker after another crashes at its ${name} step`,
     ownRule: lab.jobFinishes,
     properties: [...lab.jobSafety.map(unscored), lab.jobFinishes],
     world: { ...calm, plan: { ...calm.plan, faults } },

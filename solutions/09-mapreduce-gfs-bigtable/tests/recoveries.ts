@@ -5,6 +5,7 @@
 import {
   type Draw,
   type DrawSequence,
+  drawFaults,
   type Fault,
   type MessageFilter,
   type NodeId,
@@ -34,7 +35,35 @@ interface Turn {
 const RECOVERY = 3.5 * PERIOD;
 const BATCH = 0.4 * PERIOD;
 
-function worldOf(options: TabletOptions, turns: readonly Turn[], last: readonly lab.Operation[]): PlannedWorld {
+/** What a server sends during a recovery, which may also write out the log that it has read. */
+const RECOVERY_STEPS = [
+  ...['fence', 'read', 'create', 'create', 'remove'].map(lab.sends),
+  lab.appendsWith('redo'),
+  lab.appendsWith('redo'),
+];
+
+/** Crashes during the recoveries that begin at these times. The server is back at once, so it keeps its turn. */
+function crashesInRecoveries(draw: Draw, { servers }: TabletOptions, starts: readonly number[], healAt: number) {
+  const secondFaults = {
+    shareOfRuns: 1,
+    count: 2 * starts.length,
+    triggers: RECOVERY_STEPS,
+    after: { oneOf: starts },
+    nthMax: 2,
+    kinds: ['crash'],
+    victims: ['sender'],
+    duration: PERIOD / 100,
+  } as const;
+  return drawFaults(draw, { secondFaults }, { nodes: servers, before: healAt }).faults;
+}
+
+/** With `draw`, servers also crash during their recoveries. */
+function worldOf(
+  options: TabletOptions,
+  turns: readonly Turn[],
+  last: readonly lab.Operation[],
+  draw?: Draw,
+): PlannedWorld {
   const untilLockIsFree = options.lease + PERIOD / 2;
   const faults: Fault[] = [];
   const filters: MessageFilter[] = [];
@@ -48,6 +77,7 @@ function worldOf(options: TabletOptions, turns: readonly Turn[], last: readonly 
   }
 
   let start = untilLockIsFree;
+  const takeovers: number[] = [];
   for (const { servers, batches, cut, pauses = false } of turns) {
     const timeOf = (batch: number) => start + RECOVERY + batch * BATCH;
     const end = timeOf(batches.length + 1);
@@ -62,12 +92,14 @@ function worldOf(options: TabletOptions, turns: readonly Turn[], last: readonly 
       const window = [cut.batch === undefined ? start : timeOf(cut.batch), end] as const;
       filters.push({ ...cut.match, window, then: { kind: 'hold', until: next + RECOVERY } });
     }
+    takeovers.push(next);
     start = next;
   }
   // The servers of the last turn return later, so that the tablet moves once more.
   for (const node of options.servers) wake(node, start + (turns.at(-1)?.servers.includes(node) ? 3 * PERIOD : 0));
 
   const healAt = start + RECOVERY;
+  if (draw !== undefined) faults.push(...crashesInRecoveries(draw, options, takeovers, healAt));
   const load = { timed, last, lastAt: healAt };
   return {
     plan: {
@@ -81,20 +113,6 @@ function worldOf(options: TabletOptions, turns: readonly Turn[], last: readonly 
     workload: lab.clientsOf(undefined, options, load),
   };
 }
-
-const CHANGES = ['create', 'append', 'remove', 'rename'];
-
-/** The steps of a recovery that writes, perhaps in several pieces. */
-const RECOVERY_CUTS: readonly Match[] = [
-  { type: 'read', nth: 2 },
-  { type: 'create' },
-  { type: ['append', 'rename'] },
-  { type: ['remove', 'rename'] },
-  { type: 'create', nth: 2 },
-  { type: 'append', nth: 2 },
-  { type: CHANGES, nth: 2 },
-  { type: CHANGES, nth: 3 },
-];
 
 /** The steps of a flush, a compaction or a split. The first three leave a long log behind. */
 const WORK_CUTS = {
@@ -132,11 +150,6 @@ function recoveriesWorld(draw: Draw, { isSplit }: { isSplit: boolean }): Planned
   const options = lab.tabletOptions(isSplit ? 4 : 2, { memtableSize: pick([2, 2, 3]), tablesMax: pick([2, 3, 4]) });
   const reads = ROWS.map(get);
   const turns: Turn[] = [];
-  function add(turn: Omit<Turn, 'servers'>): void {
-    const rested = options.servers.filter((it) => !turns.at(-1)?.servers.includes(it));
-    turns.push({ ...turn, servers: shuffle(rested).slice(0, pick([1, 2, 2])), pauses: oneIn(5) });
-  }
-
   const splitRound = isSplit ? pick([0, 0, 1]) : Infinity;
   const rounds = isSplit ? 3 : 5;
   for (let round = 0; round < draw.reducible('rounds', rounds, [1, 2, 3]); round++) {
@@ -144,14 +157,16 @@ function recoveriesWorld(draw: Draw, { isSplit }: { isSplit: boolean }): Planned
     const batches = [reads, ...someWork()];
     if (round >= splitRound) batches.push(pick([[split], [split], [compact, split], [split, compact]]));
     if (round >= splitRound && oneIn(2)) batches.push([], ...someWork());
-    add({ batches, cut: oneIn(3) ? undefined : { match: pick(Object.values(WORK_CUTS)), batch: batches.length - 1 } });
-    for (const match of times(pick([0, 1, 1, 2]), () => pick(RECOVERY_CUTS))) {
-      // Some designs put off a part of their recovery until the first write.
-      add({ batches: pick([[], [reads], [[put(pick(ROWS), 'first')]]]), cut: { match } });
-    }
+    const rested = options.servers.filter((it) => !turns.at(-1)?.servers.includes(it));
+    turns.push({
+      servers: shuffle(rested).slice(0, pick([1, 2, 2])),
+      batches,
+      cut: oneIn(3) ? undefined : { match: pick(Object.values(WORK_CUTS)), batch: batches.length - 1 },
+      pauses: oneIn(5),
+    });
   }
   const last = [...reads, ...ROWS.flatMap((row) => [put(row, 'c1'), get(row)])];
-  return worldOf(options, turns, isSplit ? [split, ...last] : last);
+  return worldOf(options, turns, isSplit ? [split, ...last] : last, draw);
 }
 
 export const recoveries = lab.partC.storm({
@@ -179,6 +194,20 @@ const replayScenario = (id: string, title: string, options: TabletOptions, turns
     world: worldOf(options, turns, ROWS.map(get)),
     script: [],
   });
+
+const CHANGES = ['create', 'append', 'remove', 'rename'];
+
+/** The steps of a recovery that writes, perhaps in several pieces. */
+const RECOVERY_CUTS: readonly Match[] = [
+  { type: 'read', nth: 2 },
+  { type: 'create' },
+  { type: ['append', 'rename'] },
+  { type: ['remove', 'rename'] },
+  { type: 'create', nth: 2 },
+  { type: 'append', nth: 2 },
+  { type: CHANGES, nth: 2 },
+  { type: CHANGES, nth: 3 },
+];
 
 /** For each step of a recovery: t1 leaves the longest log that it accepts, and t2 gets as far as that step. */
 function everyReplayCut(name: keyof typeof WORK_CUTS, memtableSize: number, tablesMax: number) {

@@ -15,7 +15,7 @@ import {
 import type { JobOptions } from '../../messages.ts';
 import { promises } from './domain.ts';
 import { healthy, PERIOD, sends, slow, someOf, stall } from './faults.ts';
-import { type Application, application, type Duration, reduceTaskOf } from './jobs.ts';
+import { type Application, application, type Duration, reduceTaskOf, wordsOf } from './jobs.ts';
 import { jobFinishes, jobSafety, keysSorted } from './mapreduce.ts';
 import { type Job, type JobTypes, partA } from './protocols.ts';
 
@@ -41,6 +41,16 @@ export const jobNodes = (job: Job, options: JobOptions): NodePlan[] => [
 
 export const endsWithJobs = (count: number, linger: number) =>
   typed<JobTypes>().endsWhen<Application>({ holds: (_, { finished }) => finished.length >= count, for: linger });
+
+/**
+ * How long a job may take after the faults have stopped, in ms, if no execution takes longer than `longest`. A worker
+ * may move its data one message at a time, with both ends acting only once in a period. That is slow, but not stuck.
+ */
+export function timeToFinish({ splits }: Job, { maps, reduces, period, timeout }: JobOptions, longest: number): number {
+  const parts = maps * reduces;
+  const words = splits.flatMap(wordsOf).length;
+  return (maps + reduces + 5) * (longest + 2 * timeout) + (parts + words) * 2 * period;
+}
 
 export const calmJob = (job: Job, options: JobOptions, time: Duration, periods = 150): PlannedWorld => ({
   plan: {
@@ -170,7 +180,7 @@ function jobWorld(draw: Draw, focus: Focus): PlannedWorld {
       faults,
       healAt,
       up: ['co', 'gfs', ...survivors],
-      until: healAt + (maps + reduces + 5) * (longest + 2 * timeout),
+      until: healAt + timeToFinish(job, options, longest),
       // A worker that was given up for dead may still commit after the end.
       endsWhen: endsWithJobs(1, longest + period),
     },

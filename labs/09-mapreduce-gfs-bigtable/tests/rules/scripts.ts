@@ -59,13 +59,19 @@ function succeeds({ type }: Operation, step: number): Step {
   return expect({ kind: 'output', where }, AFTER_FAULT * PERIOD, sentence);
 }
 
-/** Two servers, of which t1 gets the first lock. The scenario belongs to part D if it has a split. */
-export function tabletScenario(id: string, title: string, events: readonly (Operation | Step)[]) {
+/** t1 gets the first lock. The scenario belongs to part D if it has a split. */
+export function tabletScenario(
+  id: string,
+  title: string,
+  events: readonly (Operation | Step)[],
+  options = tabletOptions(2),
+) {
   const operations = events.filter((it) => 'type' in it);
   const isSplit = operations.some(({ type }) => type === 'split');
   const ownRule = isSplit ? splitCompletes : tabletAvailable;
-  const calm = calmTablet(tabletOptions(2), operations);
-  const network = { ...calm.plan.network, filters: [stall({ from: 't2', to: 'chubby' }, 0, 4 * PERIOD)] };
+  const calm = calmTablet(options, operations);
+  const headStart = stall({ from: options.servers.slice(1), to: 'chubby' }, 0, 4 * PERIOD);
+  const network = { ...calm.plan.network, filters: [headStart] };
   let step = 0;
   return (isSplit ? partD : partC).scenario({
     id,

@@ -1,0 +1,158 @@
+/**
+ * Scenarios of parts C and D that send each request to a server of their choice, at the worst moment. They wait for no
+ * answer, and so cannot fail a server that is merely slow.
+ */
+import { type NodeId, type Step, steps, type Test, times, unscored } from '#course';
+import * as lab from '#lab/09-mapreduce-gfs-bigtable';
+import type { TabletOptions } from '../messages.ts';
+
+const { ask, crash, hold, may, pause, release, releaseAll, restart, resume, sent, wait } = steps;
+const { PERIOD, compact, get, put, reboot, remove, split } = lab;
+
+/** Sends the operations to this server, one after another. */
+type Asks = (node: NodeId, ...operations: lab.Operation[]) => Step[];
+
+interface Setting {
+  /** Default: part C. */
+  readonly isSplit?: boolean;
+  readonly options?: Partial<TabletOptions>;
+}
+
+/** The script begins when t1 has the tablet, and t2 is down. Their clocks are as slow as they may be. */
+function directScenario(id: string, title: string, script: (asks: Asks) => Step[], setting: Setting = {}) {
+  let count = 0;
+  const asks: Asks = (node, ...operations) =>
+    operations.flatMap((it) => [ask(node, lab.requestOf(it, ++count)), wait(0.6 * PERIOD)]);
+  const options = lab.tabletOptions(2, setting.options);
+  const clock = { rate: 1 - options.drift };
+  const nodes = lab.tabletNodes(options).map((it) => (it.role === 'server' ? { ...it, clock } : it));
+  const rules = setting.isSplit ? [lab.splitLinearizable] : [...lab.tabletSafety, lab.replayBounded];
+  return (setting.isSplit ? lab.partD : lab.partC).scenario({
+    id,
+    title,
+    ownRule: unscored(setting.isSplit ? lab.splitLinearizable : lab.rowsLinearizable),
+    properties: rules.map(unscored),
+    world: { plan: { nodes, network: { delay: lab.healthy(PERIOD), fifo: true }, until: 200 * PERIOD } },
+    // t2 may have asked for the lock before it crashes.
+    script: [crash('t2'), wait(options.lease + 4 * PERIOD), ...script(asks), { kind: 'end' }],
+  });
+}
+
+/** t2 pauses before it handles this reply, and goes on with its recovery when the tablet has moved and changed. */
+const pausedRecovery = (nth: number) =>
+  directScenario(
+    `paused-recovery-${nth}`,
+    `a server pauses at reply ${nth} of its recovery, and another takes over`,
+    (asks) => [
+      ...asks('t1', put('a', 'x'), put('a', 'y'), put('a', 'z')),
+      crash('t1'),
+      wait(7 * PERIOD),
+      restart('t2'),
+      ...times(nth, () => may(sent({ from: 'gfs', to: 't2' }), 4 * PERIOD)),
+      pause('t2'),
+      wait(7 * PERIOD),
+      restart('t1'),
+      wait(4 * PERIOD),
+      ...asks('t1', put('a', 'x'), compact, put('a', 'y')),
+      hold({ from: 't2', to: 'chubby' }),
+      resume('t2'),
+      ...asks('t2', get('a'), get('a'), put('a', 'z'), compact),
+      ...asks('t1', get('a')),
+      // Whatever t2 has done to the files shows only in the next recovery.
+      ...reboot('t1'),
+      wait(4 * PERIOD),
+      ...asks('t1', get('a'), get('a')),
+    ],
+  );
+
+/** t1 can no longer extend its lease, and t2 gets the lock. */
+const lockMoves = [
+  hold({ from: 't1', to: 'chubby' }),
+  restart('t2'),
+  may(sent({ to: 't2', type: 'granted' }), 20 * PERIOD),
+];
+
+const formerServer = (operation: lab.Operation) =>
+  directScenario(
+    `former-server-${operation.type}`,
+    `a server with a slow clock gets its last extension late, and then a ${operation.type} for a row of its successor`,
+    (asks) => [
+      hold({ from: 'chubby', to: 't1' }),
+      may(sent({ from: 'chubby', to: 't1' }), 4 * PERIOD),
+      ...lockMoves,
+      release({ from: 'chubby', to: 't1' }),
+      ...times(4, () => [...asks('t2', put('a', 'x')), ...asks('t1', operation), ...asks('t2', get('a'))]).flat(),
+      // Once more, for a successor that is slow to recover.
+      wait(3 * PERIOD),
+      ...asks('t1', operation),
+      wait(2 * PERIOD),
+      ...asks('t2', get('a')),
+      wait(2 * PERIOD),
+    ],
+    { options: { lease: 12 * PERIOD, drift: 0.25 } },
+  );
+
+export const takeoverScenarios: readonly Test[] = [
+  ...[1, 2, 4].map(pausedRecovery),
+  formerServer(get('a')),
+  formerServer(remove('a')),
+  directScenario(
+    'write-never-stored',
+    'a row is read while a write is on its way to the log, which it never reaches',
+    (asks) => [
+      hold({ from: 't1', to: 'gfs' }),
+      ...asks('t1', put('a', 'x'), get('a')),
+      ...lockMoves,
+      wait(3 * PERIOD),
+      ...asks('t2', get('a')),
+    ],
+  ),
+  directScenario(
+    'write-never-confirmed',
+    'a write is stored, but its server first hears that the lock is lost',
+    (asks) => [
+      hold({ from: 'gfs', to: 't1' }),
+      ...asks('t1', put('a', 'x')),
+      ...lockMoves,
+      release({ from: 't1', to: 'chubby' }),
+      wait(3 * PERIOD),
+      ...asks('t2', get('a')),
+    ],
+  ),
+  directScenario('slow-log', 'writes keep arriving while the file system does not reply', (asks) => [
+    hold({ from: 'gfs', to: 't1' }),
+    ...asks('t1', ...times(8, (i) => put('a', `c${i}`))),
+    ...lockMoves,
+    wait(3 * PERIOD),
+    ...asks('t2', get('a')),
+  ]),
+  directScenario('crash-loop', 'a server crashes after every write that it sends to the log', (asks) =>
+    times(8, (i) => [
+      hold({ from: 'gfs', to: 't1' }),
+      ...asks('t1', put('a', `c${i}`)),
+      ...reboot('t1'),
+      releaseAll,
+      wait(2 * PERIOD),
+    ]).flat(),
+  ),
+  directScenario(
+    'writes-around-split',
+    'a deletion is in flight when a split begins, and a put follows it',
+    (asks) => [
+      ...asks('t1', put('z', 'x')),
+      hold({ from: 'gfs', to: 't1' }),
+      ...asks('t1', remove('z'), split, put('m', 'x')),
+      releaseAll,
+      restart('t2'),
+      wait(6 * PERIOD),
+      ...['t1', 't2'].flatMap((node) => asks(node, get('m'), get('z'))),
+    ],
+    { isSplit: true, options: { memtableSize: 4 } },
+  ),
+  lab.tabletScenario(
+    'half-taken-over',
+    'a tablet splits, and an idle server must take over from the one that split it',
+    [put('a', 'x'), split, get('z'), crash('t1'), get('a'), get('z')],
+    lab.tabletOptions(3),
+  ),
+];
