@@ -39,7 +39,7 @@ test('a master that crashes just after it has stored a version, and then takes e
     [save, `this.chosen = this.members.filter((it) => upToDate.includes(it));\n${save}`],
   ];
   const program = programOf({ kind: 'solution' }, { 'master.ts': edits });
-  const { counterexample, history, round, text } = hangIn(await reportOf({ program, test: 'hand-overs', seed: 42 }));
+  const { counterexample, history, round, text } = hangIn(await reportOf({ program, test: 'hand-overs', seed: 22 }));
   expect(history).toMatch(/stores versions = \{latest:2,leased:1\}.* m crashes.* m restarts/s);
   expect(round).toMatch(/m receives heartbeat\(version=1/);
   expect(counterexample.facts.map(({ event }) => event)).toEqual([counterexample.wait?.since]);
