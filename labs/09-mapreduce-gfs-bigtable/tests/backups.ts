@@ -8,7 +8,8 @@ const SLOWDOWN = 4;
 const RUNS = 24;
 
 function world(draw: Draw): PlannedWorld {
-  const job: lab.Job = { kind: 'word-count', splits: times(2 * WORKERS, () => 'a') };
+  // With more maps, a slow shuffle would hide what the backups gain.
+  const job: lab.Job = { kind: 'word-count', splits: times(WORKERS, () => 'a') };
   const clusters = ['with', 'without'].map((name) =>
     lab.jobOptions(job, WORKERS, {
       coordinator: name,
