@@ -38,7 +38,7 @@ test.each([
   ['2027-02-28 23:59', '2027-02-14 23:59', 'course.yaml:25: Lab 05 is due before its release.'],
   ['solution: 2027-03-04', 'solution: 2027-03-03', 'accepts work until 2027-03-03, so its solution must be'],
   ['Europe/Berlin', 'Berlin', 'course.yaml:5: There is no time zone "Berlin".'],
-  ['[A]', '[B]', 'Part B builds on A.'],
+  ['lab: 05', 'lab: 05\n    parts: [B]', 'Part B builds on A.'],
   ['[A]', '[A, Z]', 'Lab 01 has no part "Z".'],
   ['lab: 05', 'lab: 04', 'Lab 06 continues lab 05, so list that first.'],
   ['lab: 01', 'lab: 0', 'Lab 00 is listed twice.'],
