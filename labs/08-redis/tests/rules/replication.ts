@@ -153,8 +153,10 @@ export class ReplicationMonitor extends NodeMonitor<ServerTypes, Histories, Rule
           this.fail('replies-correct', 'sent a pong that does not match its status and its priority');
       } else if (message.type === 'partialResync') this.judgeResync(message);
       else if (message.type === 'fullResync' && after.master === null && this.canContinue(message.asked)) {
-        const missing = `the ${after.offset - message.asked.offset} entries after ${showPosition(message.asked)}`;
-        this.fail('partial-resync', `sent ${to} a snapshot, although a backlog of ${options.backlog} has ${missing}`);
+        const missing = after.offset - message.asked.offset;
+        const entries = missing === 1 ? '1 entry' : `${missing} entries`;
+        const lag = `${to} was ${entries} behind, at ${showPosition(message.asked)}`;
+        this.fail('partial-resync', `sent a snapshot, although ${lag}, and the backlog holds ${options.backlog}`);
       }
     }
   }
