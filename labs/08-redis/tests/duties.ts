@@ -1,9 +1,10 @@
-/** The plainest recoveries of each part. `lab.json` caps a part that fails both scenarios of a duty. */
+/** The plainest cases of each part's jobs. `lab.json` caps a part that fails both scenarios of a duty. */
 import { steps, times } from '#course';
 import * as redis from './rules/index.ts';
 
-const { ask, crash, hold, pause, restart, resume, sent, wait } = steps;
-const { clusterOf, copiesTo, heal, keyOf, names, recovery, startServing, synchronise, upTo, write, PERIOD } = redis;
+const { ask, crash, expect, given, hold, output, pause, releaseAll, restart, resume, sent, wait } = steps;
+const { clusterOf, copiesTo, heal, keyOf, names, recovery, startServing, synchronise, upTo, write } = redis;
+const { withoutDeadlines, IN_THE_END, PERIOD } = redis;
 
 const pair = [...redis.servers(['a', 'b']), redis.scripted('op')];
 
@@ -40,6 +41,66 @@ const replication = [
       ],
     }),
   ),
+];
+
+/** The write cannot have reached b when the WAIT begins. */
+const waitBegins = [
+  synchronise,
+  hold(copiesTo('b')),
+  ...write('a', 1, 'x'),
+  ask('a', redis.wait(2, 1, 20 * PERIOD)),
+  wait(PERIOD / 4),
+];
+const waitConfirms = expect(
+  output('a', { id: 2, replicas: 1 }),
+  40 * PERIOD,
+  'a did not answer wait 2 with 1, although nothing kept b from copying the write.',
+);
+
+const waits = [
+  withoutDeadlines('A', {
+    id: 'wait-for-late-write',
+    title: 'a write reaches the replica only after its client has begun to WAIT',
+    ownRule: 'wait-answered',
+    nodes: pair,
+    script: [...waitBegins, releaseAll, waitConfirms],
+  }),
+  withoutDeadlines('A', {
+    id: 'wait-for-lost-write',
+    title: 'a client WAITs for a write that is lost on the way, while another client writes',
+    ownRule: 'wait-answered',
+    nodes: pair,
+    script: [...waitBegins, ...heal, ask('a', redis.set(3, 'y', 'other')), waitConfirms],
+  }),
+];
+
+const accepts = (master: string, key: string, although: string) => [
+  ask(master, redis.set(9, key)),
+  expect(output(master, { type: 'ok', id: 9 }), IN_THE_END, `${master} did not accept a write, although ${although}.`),
+];
+const needingOneReplica = redis.servers(['a', 'b', 'c'], { minReplicas: 1, maxLag: 5 * PERIOD });
+
+const minReplicas = [
+  withoutDeadlines('A', {
+    id: 'enough-replicas',
+    title: 'a master needs one replica, and has two',
+    ownRule: 'commands-answered',
+    nodes: needingOneReplica,
+    script: [synchronise, ...accepts('a', 'x', 'it needs one replica and has two')],
+  }),
+  withoutDeadlines('A', {
+    id: 'enough-replicas-again',
+    title: 'a master needs one replica, and both of its replicas return from an outage',
+    ownRule: 'commands-answered',
+    nodes: needingOneReplica,
+    script: [
+      ...['b', 'c'].map(crash),
+      wait(8 * PERIOD),
+      ...['b', 'c'].map(restart),
+      wait(10 * PERIOD),
+      ...accepts('a', 'x', 'both of its replicas have been back for 10 periods'),
+    ],
+  }),
 ];
 
 /** Puts the sentinels' timers out of step, so that they need not break a tie. */
@@ -85,6 +146,58 @@ const elections = [
   }),
 );
 
+const serving = [
+  withoutDeadlines('C', {
+    id: 'healthy-cluster',
+    title: 'three masters serve a client long after they have booted',
+    ownRule: 'clients-redirected',
+    nodes: clusterOf([1, 1, 1]),
+    script: [wait(20 * PERIOD), ...accepts('a1', keyOf(0), 'it owns the slot and nothing has failed')],
+  }),
+  withoutDeadlines('C', {
+    id: 'master-rejoins',
+    title: 'a master without replicas is cut off, and then serves a client again',
+    ownRule: 'clients-redirected',
+    nodes: clusterOf([1, 1, 1]),
+    script: [
+      ...redis.cutOff('b1'),
+      wait(5 * PERIOD),
+      ...heal,
+      wait(15 * PERIOD),
+      ...accepts('b1', keyOf(1), 'it owns the slot and has been back for 15 periods'),
+    ],
+  }),
+];
+
+const threeMasters = redis.shardsOf([1, 1, 1]);
+const takesOver = (replica: string) => given(redis.claimBy([replica]), IN_THE_END, `${replica} did not take over.`);
+
+const collisions = [
+  recovery('C', {
+    id: 'epoch-shared',
+    title: 'two masters start with the same epoch',
+    ownRule: 'epochs-distinct',
+    scored: ['epochs-distinct'],
+    nodes: redis.cluster(threeMasters, { slots: redis.slotTable(threeMasters, 3, (shard) => Math.max(shard, 1)) }),
+    // b1 notices the collision first, so that the two need not break a tie.
+    script: [hold({ from: 'b1' }), wait(1.5 * PERIOD), ...heal],
+  }),
+  recovery('C', {
+    id: 'two-takeovers',
+    title: 'replicas in two shards take over at the same moment',
+    ownRule: 'epochs-distinct',
+    scored: ['epochs-distinct'],
+    nodes: clusterOf([2, 2, 1]),
+    script: [
+      synchronise,
+      ask('a2', { type: 'takeover' }),
+      ask('b2', { type: 'takeover' }),
+      takesOver('a2'),
+      takesOver('b2'),
+    ],
+  }),
+];
+
 const moves = [
   { side: 'source', sizes: [2, 1, 1], dying: 'a1' },
   { side: 'target', sizes: [1, 2, 1], dying: 'b1' },
@@ -105,4 +218,9 @@ const moves = [
   }),
 );
 
-export const duties = { A: replication, B: sentinel, C: elections, D: moves };
+export const duties = {
+  A: [...replication, ...waits, ...minReplicas],
+  B: sentinel,
+  C: [...serving, ...elections, ...collisions],
+  D: moves,
+};

@@ -2,6 +2,7 @@
 import { type NodePlan, pinned, steps, unscored } from '#course';
 import * as redis from '#lab/08-redis';
 import type { Claim } from '../../../labs/08-redis/messages.ts';
+import { interruptedStorms } from './interrupted.ts';
 import { playedCluster } from './played-cluster.ts';
 import { playedSentinels } from './played-sentinels.ts';
 import { secondFaults } from './second-faults.ts';
@@ -17,7 +18,7 @@ const moves = stormOf('D', 'more-moves', 20);
 const oneSentinel = redis.partB.storm({
   id: 'played-sentinels',
   title: 'one sentinel among played servers and sentinels',
-  seeds: 260,
+  seeds: 240,
   world: playedSentinels,
   properties: judging('B', ...idsOf('B').filter((id) => id !== 'one-master')),
 });
@@ -41,10 +42,8 @@ const pinnedWorlds = [
   pinned(replication, 126), // id-counter-lazy: reuses a replication ID after a crash
   pinned(replication, 211), // reports-outlive-reign: keeps the reports from its last reign
   pinned(replication, 270), // copies-former-master: accepts an answer from a server that it no longer follows
-  pinned(sentinels, 1), // corrects-only-masters: never corrects a replica that missed the failover
   pinned(clusters, 4), // sibling-not-followed: keeps following the old master when another replica wins
-  pinned(clusters, 7), // rivals-never-collide: resolves a collision only with another shard
-  pinned(moves, 7), // restore-overwrites: lets a late copy overwrite a newer value
+  pinned(clusters, 7), // flags-itself: believes a fail message about itself
   pinned(moves, 10), // target-does-not-wait: confirms a key before its replicas have it
   pinned(oneSentinel, 56), // opinions-outlive-master: keeps the opinions about the previous master
   pinned(oneSentinel, 94), // old-votes-count: counts votes from an earlier attempt
@@ -58,10 +57,10 @@ const pinnedWorlds = [
   pinned(oneNode, 25), // claims-current-epoch: does not claim with the epoch that it won
   pinned(oneNode, 44), // election-outlives-master: wins with late votes after another replica has taken over
   pinned(oneNode, 134), // flags-itself: believes a fail message about itself
-  pinned(oneNode, 252), // deposed-master-reports: still counts a report whose sender has become a replica
+  pinned(oneNode, 252), // boots-with-majority: assumes after a boot that it has a majority
   pinned(oneNode, 275), // reports-never-expire: counts failure reports of any age
-  pinned(oneNode, 350), // one-election: stands only once
-  pinned(oneNode, 436), // empty-replica-stands: stands after a restart, without any data
+  pinned(oneNode, 350), // update-leaves-epoch: does not raise currentEpoch to the epoch of a claim
+  pinned(oneNode, 436), // claim-stored-in-pieces: stores a claim with one write for each slot
 ];
 
 /** Some mistakes show only after a counter or a list has had time to grow. */
@@ -85,6 +84,18 @@ const observed = redis.cluster(shards, { slots: redis.slotTable(shards, 7) });
 const claims = (from: string, claim: Claim) => {
   const gossip = { claim, currentEpoch: claim.epoch, offset: 0, suspects: [] };
   return [steps.ask(from, redis.send('a3', { type: 'heartbeat', ...gossip })), steps.wait(1)];
+};
+
+/** With a long timeout, a report stays valid for long after b1 must have noticed the same silence. */
+const withVoter = redis
+  .cluster(redis.shardsOf([2, 1, 1]), { nodeTimeout: 4 * PERIOD })
+  .map((it) => (it.id === 'b1' ? it : redis.scripted(it.id)));
+const firstMaster = { owner: 'a1', epoch: 1, slots: [0] };
+const successor = { owner: 'a2', epoch: 4, slots: [0] };
+/** From now on, this is the heartbeat that the played node sends to b1. */
+const keepsSaying = (from: string, claim: Claim, suspects: string[] = []) => {
+  const message = { type: 'heartbeat', claim, currentEpoch: Math.max(3, claim.epoch), offset: 0, suspects };
+  return [steps.ask(from, { type: 'repeat', to: 'b1', message }), steps.wait(PERIOD / 4)];
 };
 
 const longHistory = { replId: 'long', offset: 2 ** 32 - 2, data: [], marks: [] };
@@ -121,6 +132,24 @@ const scenarios = [
   }),
   longOutage('B', [...redis.servers(three), ...redis.sentinels(1, three)], 'one-master'),
   longOutage('C', redis.cluster(redis.shardsOf([2, 1, 1])), 'one-owner'),
+  redis.partC.scenario({
+    id: 'reporter-deposed',
+    title: 'a master reports a silent node, and has become a replica by the time that a second master agrees',
+    ownRule: unscored(redis.rules['majority-flags']),
+    properties: judging('C'),
+    world: redis.calm(withVoter, 12),
+    script: [
+      ...keepsSaying('a1', firstMaster),
+      ...keepsSaying('a2', firstMaster),
+      ...keepsSaying('c1', { owner: 'c1', epoch: 3, slots: [2] }),
+      steps.wait(2 * PERIOD),
+      steps.ask('c1', { type: 'repeat', to: 'b1' }),
+      steps.wait(2 * PERIOD),
+      ...keepsSaying('a1', firstMaster, ['c1']),
+      ...keepsSaying('a2', successor),
+      ...keepsSaying('a1', successor, ['c1']),
+    ],
+  }),
   redis.partD.scenario({
     id: 'claims-cross',
     title: "after a move, the source's new claims arrive before the target's",
@@ -147,6 +176,7 @@ export const hiddenTests = [
   moves,
   oneSentinel,
   oneNode,
+  ...interruptedStorms,
   ...scenarios,
   ...specialCases,
   ...secondFaults,

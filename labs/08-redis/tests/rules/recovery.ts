@@ -58,22 +58,38 @@ function movesIn({ nodes, script }: Recovery) {
   });
 }
 
+/** Ends a run once the nodes in `up` have converged, whichever part they belong to. */
+export function endsWhenRecovered(up: readonly NodeId[], moves: Parameters<typeof moveUnfinished>[1] = []) {
+  const missing = (it: Statuses) =>
+    masterMissing(it) ?? moveUnfinished(it, moves) ?? ownerMissing(it) ?? epochShared(it);
+  return endsWithout(up, PERIOD, missing);
+}
+
+type Phase = 'script' | 'converging' | 'time-up';
+
+/** How long a script takes depends on the program, so the time to converge counts from its last command. */
+const phases = workload<Phase>({
+  init: () => ({ state: 'script' }),
+  onOutput(phase, _node, reply) {
+    if (phase !== 'script' || reply.id !== LAST_COMMAND) return { state: phase };
+    return { state: 'converging', wake: [{ after: IN_THE_END, key: 'time-up' }] };
+  },
+  onTime: () => ({ state: 'time-up' }),
+});
+
 /** After its script, the run goes on until the nodes have converged, or until they should have "in the end". */
 export function recovery(part: keyof typeof parts, test: Recovery) {
   const { tests, ending } = parts[part];
   const { id, title, nodes, script, ownRule = ending, scored = [], tieOrder, filters = [] } = test;
   const up = nodes.map((it) => it.id).filter((node) => !staysDown(node, script));
-  const moves = movesIn(test);
-  const missing = (it: Statuses) =>
-    masterMissing(it) ?? moveUnfinished(it, moves) ?? ownerMissing(it) ?? epochShared(it);
-  const converged = endsWithout(up, PERIOD, missing);
+  const recovered = endsWhenRecovered(up, movesIn(test));
   const plan = {
     nodes,
     network: { delay: 2, filters },
     until: script.reduce((sum, step) => sum + longestTimeOf(step), IN_THE_END),
-    endsWhen: typed<RedisTypes>().endsWhen<boolean>({
-      holds: (statuses, isScriptOver) => isScriptOver && converged.holds(statuses, null),
-      for: converged.for,
+    endsWhen: typed<RedisTypes>().endsWhen<Phase>({
+      holds: (statuses, phase) => phase === 'time-up' || (phase === 'converging' && recovered.holds(statuses, null)),
+      for: recovered.for,
     }),
   };
   return tests.scenario({
@@ -81,14 +97,27 @@ export function recovery(part: keyof typeof parts, test: Recovery) {
     title,
     ownRule: rules[ownRule],
     properties: [...judging(part, ending, ...scored), ...(part === 'A' ? [] : [unscored(rules['replicas-converge'])])],
-    world: {
-      plan: tieOrder ? symmetric(plan, { delay: 2, tieOrder }) : plan,
-      workload: workload<boolean>({
-        init: () => ({ state: false }),
-        onOutput: (isScriptOver, _node, reply) => ({ state: isScriptOver || reply.id === LAST_COMMAND }),
-      }),
-    },
+    world: { plan: tieOrder ? symmetric(plan, { delay: 2, tieOrder }) : plan, workload: phases },
     script: [...script, wait(1), ask(up[0] ?? '', get(LAST_COMMAND, 'x'))],
+  });
+}
+
+/**
+ * A scenario in which only the script judges `ownRule`, and which ends with the script. That rule's monitor also has
+ * deadlines, and a program that merely misses those has not given up.
+ */
+export function withoutDeadlines(
+  part: keyof typeof parts,
+  { id, title, nodes, script, ownRule }: Required<Pick<Recovery, 'id' | 'title' | 'nodes' | 'script' | 'ownRule'>>,
+) {
+  const until = script.reduce((sum, step) => sum + longestTimeOf(step), PERIOD);
+  return parts[part].tests.scenario({
+    id,
+    title,
+    ownRule: rules[ownRule],
+    properties: judging(part).filter((it) => it.id !== ownRule),
+    world: { plan: { nodes, network: { delay: 2 }, until } },
+    script: [...script, { kind: 'end' }],
   });
 }
 
