@@ -156,6 +156,8 @@ export const PlayedOptions = record({
   timeout: Type.Number({ exclusiveMinimum: 0 }),
   /** Whether a participant in doubt asks the other writers too. */
   asksWriters: Type.Boolean(),
+  /** Whether the coordinator forgets a commit once all writers have acknowledged it. */
+  forgetsCommits: Type.Boolean(),
   /** Transaction → which copy of its prepare, from 1, finds an account locked at this participant. */
   lockedAt: Type.Record(Tx, Type.Integer({ minimum: 1 })),
 });

@@ -15,8 +15,8 @@ interface Poll {
 
 /**
  * A coordinator that the tests play against your participant. It is correct, but as unhelpful as it may be: it says
- * everything once, forgets a commit as soon as it can, and then answers even a late yes with "abort". It cannot recover
- * from a crash. Do not change this file. You do not hand it in.
+ * everything once. With `forgetsCommits`, it forgets a commit as soon as it can, and then answers even a late yes with
+ * "abort". It cannot recover from a crash. Do not change this file. You do not hand it in.
  */
 export class PlayedCoordinator extends Node<CommitMessage, CoordinatorRequest, CoordinatorOutput, PlayedOptions> {
   private readonly polls = new Map<string, Poll>();
@@ -34,7 +34,7 @@ export class PlayedCoordinator extends Node<CommitMessage, CoordinatorRequest, C
     const { tx } = message;
     const poll = this.polls.get(tx);
     const outcome = this.unacknowledged.get(tx)?.size ? 'commit' : 'abort';
-    if (message.type === 'acknowledge') this.unacknowledged.get(tx)?.delete(from);
+    if (message.type === 'acknowledge' && this.options.forgetsCommits) this.unacknowledged.get(tx)?.delete(from);
     if (message.type === 'inquire') this.send(from, { type: 'answer', tx, outcome: poll ? 'uncertain' : outcome });
     if (message.type !== 'vote') return;
     poll?.votes.set(from, message);

@@ -127,7 +127,7 @@ function largeBank({ participants, accounts, load, gap, crashes, repairAt }: Siz
   ];
   const crash = (node: NodeId, at: number): Fault => ({ kind: 'crash', node, at: at * delay, restartAfter: delay / 4 });
   const opening = Object.fromEntries(names.map((it) => [it, 2 ** 31 - 100]));
-  const manner = { timeout: lab.patience * delay, asksWriters: crashes.length > 0, lockedAt: {} };
+  const manner = { timeout: lab.patience * delay, asksWriters: crashes.length > 0, forgetsCommits: true, lockedAt: {} };
   return {
     plan: {
       nodes: lab.castOf(['p1', ...played], opening, delay, (node) => (lab.isPlayed(node) ? manner : undefined)),

@@ -1,6 +1,6 @@
 /**
- * Lab 02 B and C, the plainest situations in which a transaction must be finished. A program that fails all those of
- * one duty in `lab.json` gives up, so their deadline is far beyond what any other test allows.
+ * Lab 02, the simplest situation for each duty in `lab.json`. A program that fails all the scenarios of a duty is
+ * capped, so these allow far more time than any other test, and assume little about the order of its messages.
  */
 import { type MessageFilter, type NodeId, type Rule, type Scenario, type Step, steps, testsOf, typed } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
@@ -24,8 +24,7 @@ function situation(part: 'B' | 'C', { lost, script, ...test }: Situation): Scena
     properties: [],
     // Messages are fast, so that a timeout that is a little too short does not count as giving up.
     world: lab.calm(2, 3 * eventually, { network: { delay: delay / 10, filters } }),
-    // The crashes end the run even if the processes never fall silent.
-    script: [...script, ...['c', 'p1', 'p2'].map(steps.crash)],
+    script: [...script, { kind: 'end' }],
   });
 }
 
@@ -37,19 +36,50 @@ const t1 = begins('t1', transfer(30, 'p1.a', 'p2.a'));
 const given = (what: Parameters<typeof steps.given>[0], sentence: string): Step =>
   steps.given(what, eventually * delay, sentence);
 
+const hasOutcome = typed<lab.CommitTypes>().whereMessage(({ outcome }) => outcome === 'abort' || outcome === 'commit');
+
 /** t1 is decided, and everything that would tell p1 is held back. */
 const p1MissesOutcome: readonly Step[] = [
-  steps.hold({ to: 'p1', type: ['decision', 'answer'] }),
+  steps.hold({ to: 'p1', where: hasOutcome }),
   t1,
-  given(lab.decides('p2', 't1'), 'Nothing failed at p2, but it did not decide t1.'),
-  steps.wait(delay),
+  given(steps.sent({ to: 'p1', where: hasOutcome }), 'Nothing failed, but nobody sent p1 the outcome of t1.'),
 ];
 
-const hasOutcome = typed<lab.CommitTypes>().whereMessage(({ outcome }) => outcome === 'abort' || outcome === 'commit');
+/** p1 has voted yes on t1, and c crashes before it has heard any vote. */
+const crashBeforeVotes: readonly Step[] = [
+  steps.hold({ type: 'vote' }),
+  t1,
+  given(steps.sent({ from: 'p1', type: 'vote', where: lab.isYes }), 'p1 did not vote yes on t1.'),
+  steps.wait(delay / 2),
+  steps.crash('c'),
+];
 
 const loseHeld: readonly Step[] = [steps.discard({}), steps.releaseAll];
 
+/** In ms. */
+const answerWithin = 100 * lab.cleanupEvery;
+
+const answers = (request: lab.StableRequest): Step[] => [
+  steps.ask('d1', request),
+  steps.expect(steps.output('d1', { id: request.id }), answerWithin, `The request ${request.id} was never answered.`),
+];
+
 export const dutyScenarios = [
+  testsOf('A', lab.stableProtocol).scenario({
+    id: 'storage-returns',
+    title: 'a put, a restart and a get, on disks that never fail',
+    properties: [],
+    ownRule: lab.everyRequestAnswered,
+    world: { plan: { nodes: [lab.storage({ pairs: 2 })], network: { delay: 1 }, until: 3 * answerWithin } },
+    script: [
+      ...answers(lab.put('r1', 1, 'a')),
+      steps.crash('d1'),
+      steps.restart('d1'),
+      ...answers(lab.get('r2', 1)),
+      { kind: 'end' },
+    ],
+  }),
+
   situation('B', {
     id: 'plain-commit',
     title: 'one transfer on a fast network',
@@ -85,7 +115,7 @@ export const dutyScenarios = [
       steps.crash('p1'),
       ...loseHeld,
       steps.restart('p1'),
-      ...decides('p1', 'p1 has restarted after its yes, the others know the outcome'),
+      ...decides('p1', 'p1 has restarted after its yes, c knows the outcome'),
     ],
   }),
 
@@ -108,11 +138,7 @@ export const dutyScenarios = [
     title: 'the coordinator crashes while the votes are on the way, and restarts',
     ownRule: lab.presumedAbort,
     script: [
-      steps.hold({ type: 'vote' }),
-      t1,
-      given(steps.sent({ from: 'p1', type: 'vote', where: lab.isYes }), 'p1 did not vote yes on t1.'),
-      steps.wait(delay / 2),
-      steps.crash('c'),
+      ...crashBeforeVotes,
       ...loseHeld,
       steps.restart('c'),
       steps.expect(
@@ -128,10 +154,24 @@ export const dutyScenarios = [
     title: 'the coordinator tells one of two participants, and never restarts',
     ownRule: lab.cooperativeTermination,
     script: [
-      ...p1MissesOutcome,
+      steps.hold({ to: 'p2', where: hasOutcome }),
+      t1,
+      given(lab.decides('p1', 't1'), 'Nothing failed at p1, but it did not decide t1.'),
       steps.crash('c'),
       ...loseHeld,
-      ...decides('p1', 'p2 knows the outcome and can be asked'),
+      ...decides('p2', 'p1 knows the outcome and can be asked'),
+    ],
+  }),
+
+  situation('C', {
+    id: 'other-writer-refuses',
+    title: 'only one of two participants gets its prepare, and the coordinator never restarts',
+    ownRule: lab.cooperativeTermination,
+    script: [
+      steps.hold({ from: 'c', to: 'p2' }),
+      ...crashBeforeVotes,
+      ...loseHeld,
+      ...decides('p1', 'p2 has not voted and can refuse'),
     ],
   }),
 ];

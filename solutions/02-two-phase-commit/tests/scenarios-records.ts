@@ -2,7 +2,18 @@
  * Lab 02 C, hand-written schedules: what is on disk before a message is sent, and what must still be there after a
  * crash.
  */
-import { type AnyProperty, type NodeId, type Scenario, type Step, steps, testsOf } from '#course';
+import {
+  type AnyProperty,
+  type Fault,
+  type MessageMatch,
+  type NodeId,
+  type Scenario,
+  type Step,
+  steps,
+  testsOf,
+  typed,
+  unscored,
+} from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
 const { begins, calm, delay, expectDecided, givenCommit, givenYes, transfer } = lab;
@@ -103,6 +114,74 @@ const lateCopy = scenario({
   ],
 });
 
+const { whereMessage } = typed<lab.CommitTypes>();
+
+/** In Δ. */
+const outage = 150;
+
+/** p1 crashes just after it has sent its first acknowledgement. */
+const crashAfterAcknowledging: Fault = {
+  kind: 'triggered',
+  at: 0,
+  trigger: whereMessage(({ type }) => type === 'acknowledge'),
+  victim: 'sender',
+  among: ['p1'],
+  fault: 'crash',
+  for: outage * delay,
+};
+
+interface Forgetting extends Pick<Scenario, 'id' | 'title'> {
+  /** What p1 does not receive at first, so that it has to learn of the commit in another way. */
+  readonly missed?: readonly MessageMatch[];
+  /** What else happens while p1 is down. */
+  readonly meanwhile?: readonly Step[];
+}
+
+/**
+ * An early acknowledgement is unsafe if the coordinator forgets the commit. While p1 is down, c gets every reason to:
+ * time passes, and other transactions force its log. p1 cannot hear from p2 afterwards, so only c can tell it.
+ */
+const forgotten = ({ missed = [], meanwhile = [], ...test }: Forgetting): Scenario =>
+  scenario({
+    ...test,
+    properties: [unscored(lab.ac1Agreement), unscored(lab.ac2NoReversal)],
+    ownRule: lab.ac5EverybodyDecides,
+    world: calm(2, outage + 3 * lab.settle, { faults: [crashAfterAcknowledging] }),
+    script: [
+      ...missed.map((match) => steps.hold(match)),
+      t1,
+      givenCommit('c', 't1', lab.settle),
+      steps.wait(lab.settle * delay),
+      ...['t2', 't3'].flatMap((tx) => [begins(tx, transfer(0, 'p2.b')), steps.wait(20 * delay)]),
+      ...meanwhile,
+      steps.discard({}),
+      steps.releaseAll,
+      steps.hold({ from: 'p2', to: 'p1' }),
+    ],
+  });
+
+const forgottenCommits = [
+  forgotten({ id: 'forgotten-decision', title: 'a participant acknowledges a commit, and is down for a long time' }),
+  forgotten({
+    id: 'forgotten-in-a-restart',
+    title: 'a participant acknowledges a commit, and is down while the coordinator restarts',
+    meanwhile: [steps.crash('c'), steps.restart('c')],
+  }),
+  forgotten({
+    id: 'forgotten-answer',
+    title: 'a participant learns of a commit by asking the coordinator, acknowledges it, and is down for a long time',
+    missed: [
+      { to: 'p1', type: 'decision' },
+      { from: 'p2', to: 'p1' },
+    ],
+  }),
+  forgotten({
+    id: 'forgotten-hearsay',
+    title: 'a participant learns of a commit by asking another writer, acknowledges it, and is down for a long time',
+    missed: [{ from: 'c', to: 'p1', type: ['decision', 'answer'] }],
+  }),
+];
+
 /** The node crashes, and crashes again after the first effect of its restart, then after the second, and so on. */
 const crashesWhileRestarting = (node: NodeId): Step[] => [
   steps.crash(node),
@@ -177,6 +256,7 @@ export const recordScenarios = [
   outputCutOff,
   leftBehind,
   lateCopy,
+  ...forgottenCommits,
   recoveryCutOff,
   littleToDo,
 ];

@@ -46,6 +46,14 @@ const restarts = recovery.storm({
   world: lab.restarting,
 });
 
+const secondFaults = recovery.storm({
+  id: 'second-faults',
+  title: 'while participants find out what they have missed, the processes involved crash, pause or are cut off',
+  seeds: 16,
+  properties: [...lab.crashRules, lab.ac5EverybodyDecides],
+  world: lab.interrupted,
+});
+
 /** At the end, a participant in doubt can ask only the other participants. */
 const coordinatorLost = recovery.storm({
   id: 'coordinator-lost',
@@ -86,4 +94,13 @@ const playedCrashes = testsOf('C', lab.playedProtocol).storm({
   world: (draw, has) => lab.amongPlayed(draw, has, 'C'),
 });
 
-export const storms = [commitStorm, neverAtRest, playedPeers, crashStorm, restarts, coordinatorLost, playedCrashes];
+export const storms = [
+  commitStorm,
+  neverAtRest,
+  playedPeers,
+  crashStorm,
+  restarts,
+  secondFaults,
+  coordinatorLost,
+  playedCrashes,
+];

@@ -124,6 +124,8 @@ export function amongPlayed(draw: Draw, has: Mixture, part: 'B' | 'C'): PlannedW
     return {
       timeout: within(draw, { from: 3, to: patience }, 'timeout', node) * delay,
       asksWriters: part === 'C' && judged === 'p1',
+      // Where p1 crashes, it may rely on a coordinator that never forgets. `acknowledged-is-recorded` charges for that.
+      forgetsCommits: part === 'B',
       lockedAt: Object.fromEntries(locked.map((tx) => [tx, draw.integer(1, 2, 'locked at', tx, node)])),
     };
   });

@@ -33,6 +33,8 @@ interface Records {
   readonly told: ByTx<'commit' | 'abort'>;
   /** The writers that have not acknowledged. A commit needs a record only while there are some. */
   readonly waiting: ByTx<NodeId[]>;
+  /** The transactions that have a single writer. */
+  readonly hasOneWriter: ByTx<boolean>;
   readonly coordinator: NodeId;
   exercised: boolean;
 }
@@ -88,6 +90,7 @@ interface Said {
 const recordFirst = (
   about: Pick<Property<Records>, 'id' | 'rule' | 'cause'> & {
     readonly goal: string;
+    readonly class?: 'convention';
     readonly source?: string;
     readonly lecture?: string;
   },
@@ -116,13 +119,17 @@ const recordFirst = (
       lazy: {},
       told: {},
       waiting: {},
+      hasOneWriter: {},
       coordinator: coordinatorIn(context),
       exercised: false,
     }),
     on: {
       request(state, fact) {
         const { request } = fact;
-        if (request.type === 'begin') entry(state.waiting, request.tx, writersOf(request.work));
+        if (request.type !== 'begin') return state;
+        const writers = writersOf(request.work);
+        entry(state.waiting, request.tx, writers);
+        entry(state.hasOneWriter, request.tx, writers.length === 1);
         return state;
       },
       write(state, { node, op, lazy }) {
@@ -174,10 +181,14 @@ export const yesIsRecorded = recordFirst(
     'if it crashed now, it would know nothing about it.',
 );
 
-/** Applies only to commits: an abort may be acknowledged without a record. */
+/**
+ * Applies only to commits: an abort may be acknowledged without a record. It is a convention, because a coordinator
+ * that never forgets a commit can always tell the participant again. With one that does forget, AC1 is violated.
+ */
 export const acknowledgedIsRecorded = recordFirst(
   {
     id: 'acknowledged-is-recorded',
+    class: 'convention',
     rule:
       'Before a participant acknowledges a commit, a second record of the transaction, its outcome, is durable in ' +
       'its log.',
@@ -192,18 +203,27 @@ export const acknowledgedIsRecorded = recordFirst(
     'if it crashed now, it would have to ask, and the others may have forgotten.',
 );
 
+/**
+ * A sole writer may be told without a record, as in a one-phase commit: whichever outcome reaches it first, no other
+ * participant can disagree.
+ */
+function announcedCommit({ state, node, message, commit }: Said): Tx | undefined {
+  if (commit === undefined || node !== state.coordinator) return undefined;
+  if (message !== undefined && own(state.hasOneWriter, commit)) return undefined;
+  return own(state.waiting, commit)?.length === 0 ? undefined : commit;
+}
+
 export const commitIsRecorded = recordFirst(
   {
     id: 'commit-is-recorded',
     rule:
       'Whenever the coordinator announces a commit, its record is durable in the log, unless all ' +
-      'participants only read or have acknowledged it.',
+      'participants only read or have acknowledged it, or the announcement goes to the only writer.',
     cause: 'The decision is sent or output before its record is forced, or after the record was discarded.',
     goal: 'the coordinator announces a commit',
   },
   1,
-  ({ state, node, commit }) =>
-    commit !== undefined && node === state.coordinator && own(state.waiting, commit)?.length !== 0 ? commit : undefined,
+  announcedCommit,
   (node, tx) =>
     `${node} announces the commit of ${showName(tx)}, but its log has no durable record of ${showName(tx)}: ` +
     'if it crashed now, it would not know about the commit.',

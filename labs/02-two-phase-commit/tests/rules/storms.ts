@@ -1,17 +1,22 @@
 /** Worlds for the storms of parts B and C: a bank drawn from the lab's domain, its transactions, and its faults. */
 import {
   type Draw,
+  drawFaults,
   type Fault,
+  type FaultProfile,
   type MessageFilter,
   type NodeId,
   type PlannedWorld,
   sharesOf,
   textsOf,
+  times,
+  typed,
   within,
 } from '#course';
 import type { Balances, CoordinatorRequest, Op, ParticipantRequest } from '../../messages.ts';
 import { promises, usual } from './domain.ts';
 import { settle, type Work } from './ledger.ts';
+import type { CommitTypes } from './protocols.ts';
 import { add, bankOf, begin, isOf, read } from './worlds.ts';
 
 /** The maximum for each kind of fault. An omitted kind never occurs. Counts are for the whole run. */
@@ -108,9 +113,9 @@ function quiet({ names, balances }: Accounts): [Work, Work] {
   return [gives(0, last), gives(last, 0)];
 }
 
-/** Each participant adds 0 to its nth account, wrapping around. */
-const allWrite = ({ names }: Accounts, nth: number): Work =>
-  Object.fromEntries(names.map((mine, k) => [`p${k + 1}`, [add(mine[nth % mine.length] ?? '', 0)]]));
+/** Each participant adds `amount` to its nth account, wrapping around. */
+const allWrite = ({ names }: Accounts, nth: number, amount = 0): Work =>
+  Object.fromEntries(names.map((mine, k) => [`p${k + 1}`, [add(mine[nth % mine.length] ?? '', amount)]]));
 
 /**
  * Faults occur for 210Δ. Once everything must have settled, two more transactions begin, and nothing can prevent them
@@ -216,6 +221,42 @@ export function restarting(draw: Draw): PlannedWorld {
     restartAfter: delay / 2,
   }));
   const healAt = begins(ids.length) * delay;
+  const network = { delay: delays(delay), filters };
+  return { plan: { nodes, network, faults, requests, healAt, until: healAt + settle * delay } };
+}
+
+const { whereMessage } = typed<CommitTypes>();
+
+/** Lost decisions and crashes leave participants in doubt, and the second faults interrupt them as they find out. */
+const duringRecovery: FaultProfile = {
+  loss: { shareOfRuns: 1, probability: [0.3, 0.8], only: { type: 'decision' } },
+  crashes: { shareOfRuns: 1, count: 3, duration: [0.5, 4], handlerWait: 3 },
+  secondFaults: {
+    shareOfRuns: 1,
+    count: 6,
+    triggers: [
+      whereMessage(({ type }) => type === 'inquire'),
+      whereMessage(({ type, outcome }) => type === 'answer' && outcome !== 'uncertain'),
+      whereMessage(({ type }) => type === 'acknowledge'),
+    ],
+    delay: { oneOf: [0, 0, 1] },
+    duration: [0.5, 8],
+  },
+};
+
+/** Every participant writes in every transaction. Each uses the next of their accounts, so few of them conflict. */
+export function interrupted(draw: Draw): PlannedWorld {
+  const delay = within(draw, promises.delay, 'Δ');
+  const accounts = drawAccounts(draw, 4, draw.integer(2, 3, 'participants'));
+  const nodes = bankOf(accounts.balances, delay);
+  const requests = times(14, (i) => ({
+    at: (1 + 5 * i) * delay,
+    node: 'c',
+    request: begin(`t${i + 1}`, allWrite(accounts, i, i + 1)),
+  }));
+  const scope = { nodes: nodes.map(({ id }) => id), before: 70 * delay };
+  const { faults, filters } = drawFaults(draw, { ...duringRecovery, timeUnit: delay }, scope);
+  const healAt = 80 * delay;
   const network = { delay: delays(delay), filters };
   return { plan: { nodes, network, faults, requests, healAt, until: healAt + settle * delay } };
 }
