@@ -1,4 +1,4 @@
-/** Lab 04, the plainest situations for those duties in `lab.json` that no other scenario tests in isolation. */
+/** Lab 04, the simplest situations for those duties in `lab.json` that no other scenario tests in isolation. */
 import { type Step, steps, type Test } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
@@ -46,7 +46,26 @@ export const dutyScenarios: readonly Test[] = [
         eventually,
         'p1 restarted and was asked to propose x, but no acceptor ever accepted it.',
       ),
-      crash('p1'), // ends the run even if p1 never falls silent
+      { kind: 'end' },
+    ],
+  }),
+
+  paxos.partB.scenario({
+    id: 'bare-majority',
+    title: 'two of five acceptors are down',
+    properties: [],
+    ownRule: paxos.chosenInTheEnd,
+    world: calm({ acceptors: 5, proposers: 2 }, 500),
+    script: [
+      crash('a4'),
+      crash('a5'),
+      ask('p2', propose('x')), // p1 might use number 1, which needs no promises
+      expect(
+        paxos.persuades('p2', 'x'),
+        eventually,
+        'p2 was asked to propose x. Three of five acceptors are up, but none of them ever accepted it.',
+      ),
+      { kind: 'end' },
     ],
   }),
 

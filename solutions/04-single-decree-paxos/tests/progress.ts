@@ -1,5 +1,5 @@
 /** Lab 04 D: duels, and what a decision costs. */
-import { type Test, typed, within } from '#course';
+import { type NodeId, type Scenario, symmetric, type Test, typed, within } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { steps } = typed<paxos.PaxosTypes<'proposer'>>();
@@ -49,6 +49,40 @@ const refuses = (acceptor: string) => [
   steps.may(sends(acceptor, 'p1', { type: 'refused' }), DELTA),
 ];
 
+interface Rivalry extends Pick<Scenario, 'id' | 'title'> {
+  readonly cast: paxos.Cast & { readonly proposers: number };
+  /** The time from one proposer's request to the next one's, in Δ. */
+  readonly gap: number;
+  /** How long a message takes, in Δ. Accepts always take Δ. */
+  readonly delay: number;
+  readonly tieOrder?: readonly NodeId[];
+}
+
+/** A duel that nothing but the proposers can end, because no delay and no order of events is left to chance. */
+function rivalry({ cast, gap, delay, tieOrder = [], ...test }: Rivalry): Scenario {
+  const { plan } = calm({ ...cast, learners: 1 }, 450, {
+    network: paxos.slowAccepts(DELTA, delay),
+    requests: paxos.named('p', cast.proposers).map((node, i) => ({
+      at: (1 + i * gap) * DELTA,
+      node,
+      request: propose(`v${i + 1}`),
+    })),
+  });
+  return scenario({
+    ...test,
+    properties: [paxos.duelsEnd],
+    ownRule: paxos.duelsEnd,
+    world: { plan: symmetric(plan, { delay: delay * DELTA, tieOrder }) },
+    script: [
+      expect(
+        learns('l1'),
+        paxos.eventually,
+        'No message was lost, but l1 has learned nothing after 400 Δ: the proposers keep blocking each other.',
+      ),
+    ],
+  });
+}
+
 export const progressTests: readonly Test[] = [
   scenario({
     id: 'three-way-duel',
@@ -67,6 +101,25 @@ export const progressTests: readonly Test[] = [
         'No message was lost, but l1 has learned nothing after 400 Δ: the proposers keep pre-empting each other.',
       ),
     ],
+  }),
+
+  /** If both use the same numbers, each gets half of the promises, every time. */
+  rivalry({
+    id: 'dead-heat',
+    title: 'two proposers start at the same instant, and each reaches two of four acceptors first',
+    cast: { acceptors: 4, proposers: 2 },
+    gap: 0,
+    delay: 0.02,
+    tieOrder: ['p1', 'a1', 'a2', 'p2', 'a3', 'a4'],
+  }),
+
+  /** If each just retries with its next number after a fixed time, they go round in this order forever. */
+  rivalry({
+    id: 'in-turn',
+    title: 'many proposers start one after another, each just in time to pre-empt the previous one',
+    cast: { proposers: promises.proposers.to },
+    gap: 1.9,
+    delay: 1,
   }),
 
   /** Its promises remain valid. A new number would throw them away, and pre-empt other proposers that have a value. */

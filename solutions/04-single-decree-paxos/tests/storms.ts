@@ -3,7 +3,7 @@
  * has its own mix of faults. After healing, a bare majority of acceptors is up. In parts B and C only one proposer is,
  * so backoff is not needed.
  */
-import { type Draw, type PlannedWorld, type Test, testsOf } from '#course';
+import { type Draw, drawFaults, type FaultProfile, type PlannedWorld, type Test, testsOf, typed } from '#course';
 import * as paxos from '#lab/04-single-decree-paxos';
 
 const { company, rough, valuesOf } = paxos;
@@ -28,6 +28,41 @@ function allCrash(draw: Draw): PlannedWorld {
     up: [...acceptors, ...proposers, ...learners],
     calmFor: 100,
   });
+}
+
+const { whereMessage } = typed<paxos.PaxosTypes>();
+
+/** Lost accepts and crashes leave proposals unfinished, and the second faults interrupt whoever finishes them. */
+const duringRecovery: FaultProfile = {
+  loss: { shareOfRuns: 1, probability: [0.4, 0.7], only: { type: 'accept' } },
+  crashes: { shareOfRuns: 1, count: 6, duration: [0.1, 3], handlerWait: 6 },
+  secondFaults: {
+    shareOfRuns: 1,
+    count: 10,
+    triggers: [
+      whereMessage((message) => message.type === 'promise' && message.accepted !== null),
+      whereMessage(({ type }) => type === 'accept'),
+      whereMessage(({ type }) => type === 'accepted'),
+      whereMessage(({ type }) => type === 'query' || type === 'learned'),
+    ],
+    delay: { oneOf: [0, 0, 1] },
+    duration: [0.1, 6],
+  },
+};
+
+function interrupted(draw: Draw): PlannedWorld {
+  const who = company(draw, { acceptors: 3, proposers: 4 });
+  const { delta, proposers } = who;
+  const nodes = paxos.agents(who);
+  const requests = valuesOf(draw, 40).map((value, i) => ({
+    at: (1 + 2 * i) * delta,
+    node: draw.pick(proposers, 'proposer', i),
+    request: paxos.propose(value),
+  }));
+  const scope = { nodes: nodes.map(({ id }) => id), before: 50 * delta };
+  const { faults, filters } = drawFaults(draw, { ...duringRecovery, timeUnit: delta }, scope);
+  const network = { delay: [delta / 10, delta], filters } as const;
+  return { plan: { nodes, network, faults, requests, healAt: 60 * delta, until: 120 * delta } };
 }
 
 export const storms: readonly Test[] = [
@@ -113,6 +148,15 @@ export const storms: readonly Test[] = [
     seeds: 10,
     features: ['lead', ...withLearners],
     world: allCrash,
+  }),
+
+  paxos.together.storm({
+    id: 'second-faults',
+    title: 'while a proposer finishes an earlier proposal, the agents involved crash, pause or are cut off',
+    properties: [...safety, paxos.promiseKept, paxos.acceptanceReported, paxos.survivesCrashes, paxos.learnedWasChosen],
+    seeds: 16,
+    features: withLearners,
+    world: interrupted,
   }),
 
   paxos.partD.storm({
