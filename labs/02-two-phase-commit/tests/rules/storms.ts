@@ -233,7 +233,8 @@ const duringRecovery: FaultProfile = {
   crashes: { shareOfRuns: 1, count: 3, duration: [0.5, 4], handlerWait: 3 },
   secondFaults: {
     shareOfRuns: 1,
-    count: 6,
+    count: 10,
+    kinds: ['crash', 'crash', 'pause', 'partition'],
     triggers: [
       whereMessage(({ type }) => type === 'inquire'),
       whereMessage(({ type, outcome }) => type === 'answer' && outcome !== 'uncertain'),
