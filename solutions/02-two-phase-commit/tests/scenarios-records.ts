@@ -150,7 +150,7 @@ const forgotten = ({ missed = [], meanwhile = [], ...test }: Forgetting): Scenar
     script: [
       ...missed.map((match) => steps.hold(match)),
       t1,
-      givenCommit('c', 't1', lab.settle),
+      ...expectDecided('Nothing failed at c', ['c'], 't1', lab.settle),
       steps.wait(lab.settle * delay),
       ...['t2', 't3'].flatMap((tx) => [begins(tx, transfer(0, 'p2.b')), steps.wait(20 * delay)]),
       ...meanwhile,

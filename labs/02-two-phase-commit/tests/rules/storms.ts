@@ -245,16 +245,19 @@ const duringRecovery: FaultProfile = {
   },
 };
 
-/** Every participant writes in every transaction. Each uses the next of their accounts, so few of them conflict. */
+/**
+ * Half of the transactions have a single writer, which can ask nobody but the coordinator. Each transaction uses the
+ * next accounts, so few of them conflict.
+ */
 export function interrupted(draw: Draw): PlannedWorld {
   const delay = within(draw, promises.delay, 'Δ');
-  const accounts = drawAccounts(draw, 4, draw.integer(2, 3, 'participants'));
+  const accounts = drawAccounts(draw, 5, 3);
   const nodes = bankOf(accounts.balances, delay);
-  const requests = times(14, (i) => ({
-    at: (1 + 5 * i) * delay,
-    node: 'c',
-    request: begin(`t${i + 1}`, allWrite(accounts, i, i + 1)),
-  }));
+  const requests = times(20, (i) => {
+    const all = Object.entries(allWrite(accounts, i, i + 1));
+    const work = Object.fromEntries(draw.oneIn(2, 'alone', i) ? [draw.pick(all, 'writer', i)] : all);
+    return { at: (1 + 3.5 * i) * delay, node: 'c', request: begin(`t${i + 1}`, work) };
+  });
   const scope = { nodes: nodes.map(({ id }) => id), before: 70 * delay };
   const { faults, filters } = drawFaults(draw, { ...duringRecovery, timeUnit: delay }, scope);
   const healAt = 80 * delay;
