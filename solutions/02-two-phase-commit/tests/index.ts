@@ -8,6 +8,7 @@ import { modelChecks } from './model-checks.ts';
 import { commitScenarios } from './scenarios-commit.ts';
 import { costScenarios } from './scenarios-cost.ts';
 import { dutyScenarios } from './scenarios-duties.ts';
+import { playedScenarios } from './scenarios-played.ts';
 import { recordScenarios } from './scenarios-records.ts';
 import { recoveryScenarios } from './scenarios-recovery.ts';
 import { stableScenarios } from './stable-scenarios.ts';
@@ -19,6 +20,7 @@ export const hiddenTests: readonly Test[] = [
   ...stableStorms,
   ...costScenarios,
   ...commitScenarios,
+  ...playedScenarios,
   ...recordScenarios,
   ...recoveryScenarios,
   ...dutyScenarios,
