@@ -1,5 +1,5 @@
 /** Lab 02 B, hand-written schedules for your participant and a played coordinator. */
-import { steps, testsOf, unscored } from '#course';
+import { testsOf, unscored } from '#course';
 import * as lab from '#lab/02-two-phase-commit';
 
 const { delay } = lab;
