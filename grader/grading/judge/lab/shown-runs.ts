@@ -2,11 +2,11 @@
 import { explore, type PathStep } from '#engine';
 import { compileProtocol } from '../../course/compile-protocol.ts';
 import { boundsOf, choicesOf, type Run } from '../../course/make-world.ts';
-import { withoutRemarks } from '../../course/rules-of.ts';
+import { isRemark, withoutRemarks } from '../../course/rules-of.ts';
 import { filesOf, type ModelCheck, type Suite, type Test, testsAndChecks } from '../../course/suite.ts';
 import { sampleCall } from '../kinds/judge-property-test.ts';
 import type { Failure, GradeReport, OpenedRun } from '../report.ts';
-import { openedRunOf, replayRecorded, runOf, transcriptOf } from '../runs/counterexample.ts';
+import { openedRunOf, type ReplayedRun, replayRecorded, runOf, transcriptOf } from '../runs/counterexample.ts';
 import { detailSizes, importantIn, traced } from '../runs/details.ts';
 import { unlessStopped } from '../runs/shrink-counterexample.ts';
 import type { Runner } from '../workers/guest-runner.ts';
@@ -91,10 +91,19 @@ function opened(given: Test, isNamed: boolean, job: LabJob, suite: Suite, runner
   runner.next();
   const answers = runner.answers().slice();
   runner.end();
-  const found = openedRunOf(test, seed, replayRecorded(test, run, answers, bounds), suite.picture);
+  const replayed = replayRecorded(test, run, answers, bounds);
+  const found = openedRunOf(test, seed, replayed, suite.picture);
   const transcript = transcriptOf(test, run, null, { answers, bounds }, originOf(job, suite));
   const size = isNamed ? detailSizes.named : detailSizes.usual;
-  return traced({ ...found, isNamed, transcript }, test, { run, size }, runner);
+  const remark = test === given ? undefined : remarkIn(replayRecorded(given, run, answers, bounds), manifest);
+  const ending = replayed.judged.ending.kind === 'held' ? (remark ?? found.ending) : found.ending;
+  return traced({ ...found, ending, isNamed, transcript }, test, { run, size }, runner);
+}
+
+/** A run is opened without its remarks, so that it is shown to its end. It must not be said to violate no rule. */
+function remarkIn({ judged: { violations } }: ReplayedRun, manifest: LabJob['manifest']): string | undefined {
+  const id = violations.map(({ property }) => property?.id).find((it) => it !== undefined && isRemark(it, manifest));
+  return id && `This run violates ${id}, which is only a remark and costs no points.`;
 }
 
 /** A model check has no seeds, so the seed picks one of some schedules, starting with the longest. */
