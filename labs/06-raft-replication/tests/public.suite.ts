@@ -62,7 +62,7 @@ export const publicTests: readonly Test[] = [
       steps.wait(2 * raft.INTERVAL),
       ...raft.cutOff('s2'),
       ...raft.reboots('s3'),
-      mustApply('s3', command, raft.PATIENCE),
+      raft.catchesUp('s3', 2, raft.PATIENCE), // with a durable store, it has nothing to apply
     ],
   }),
 

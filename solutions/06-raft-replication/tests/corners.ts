@@ -1,5 +1,5 @@
 /** What random faults rarely reach: a tie, a second fault during a repair, and operations with nothing to do. */
-import { steps, type Test } from '#course';
+import { steps, type Test, unscored } from '#course';
 import * as raft from '#lab/06-raft-replication';
 
 const { asks, cas, catchesUp, commits, EVENTUALLY, put, read, reboots, says, servers, settles, timeout, tries } = raft;
@@ -78,6 +78,21 @@ export const cornerTests: readonly Test[] = [
   }),
 
   raft.partC.scenario({
+    id: 'read-after-a-restart',
+    title: 'a lone server applies a single command and restarts; a client reads what it wrote',
+    about: raft.linearizable,
+    nodes: servers([{}]),
+    script: [
+      ...settles('s1'),
+      ...asks('s1', command),
+      ...reboots('s1'),
+      ...settles('s1'),
+      ...asks('s1', put('cy', 1, 'c', 'y')),
+      ...asks('s1', read('bob', 2)),
+    ],
+  }),
+
+  raft.partC.scenario({
     id: 'cas-behind-a-write',
     title: 'two clients try to create the same key with cas, the second while the first is being replicated',
     about: raft.storeOperations,
@@ -141,5 +156,16 @@ export const cornerTests: readonly Test[] = [
       ...asks('s1', command),
       ...asks('s1', cas('ann', 1, 'b', 'c')),
     ],
+  }),
+
+  raft.partD.storm({
+    id: 'repair-storm',
+    title:
+      'a follower returns; while it receives entries or a snapshot, it or its leader crashes, pauses or is cut off',
+    // These runs are too short to reach every goal with every design.
+    properties: raft.stormRules.D.map(unscored),
+    seeds: 15,
+    features: ['small batches', 'stored logs', 'snapshots'],
+    world: raft.interruptedRepair,
   }),
 ];

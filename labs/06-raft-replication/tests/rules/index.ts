@@ -25,5 +25,7 @@ export * from './progress.ts';
 export * from './replies.ts';
 export * from './safety.ts';
 export * from './scripts.ts';
+export * from './second-faults.ts';
+export { Backlog } from './slowness.ts';
 export * from './snapshots.ts';
 export { INTERVAL, oldEntry, type Setup, servers, stormy, withClients } from './worlds.ts';

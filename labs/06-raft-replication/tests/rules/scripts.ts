@@ -192,7 +192,7 @@ export const catchesUp = (node: NodeId, index: number, within = REPAIR): Step =>
     node,
     typed<ReplicationTypes>().steps.status(node, (status) => status.commitIndex >= index),
     within,
-    `${node} is back but is missing entries. After ${within} ms it has still not committed index ${index}.`,
+    `${node} is back, but after ${within} ms it has still not committed index ${index}.`,
   );
 
 /** A leader that never discards an entry can do without snapshots, but that says nothing about them. */

@@ -1,5 +1,5 @@
 /** Tells a slow leader from one that is stuck. Missing a deadline with steady progress is only a cost. */
-import { type Facts, type NodeId, Overdue, type PropertyContext, typed } from '#course';
+import { type Facts, type NodeId, Overdue, type PropertyContext, type Ref, typed } from '#course';
 import { isFromLeader, isJudged, type RaftMessage } from '#lab/shared/raft';
 import { commitLatency } from './latency.ts';
 import { acknowledged, appended, optionsOf, type ReplicationTypes } from './log-rule.ts';
@@ -30,34 +30,37 @@ export class Progress {
   }
 }
 
-/**
- * Watches the last heartbeat intervals before a storm's time is up. A run that finishes its work ends sooner. Times are
- * in µs.
- */
-class Ending {
-  private follower: NodeId | undefined;
-  private readonly terms = new Set<number>();
+/** The longest heartbeat interval of the judged servers, in µs. */
+const intervalOf = (context: PropertyContext<ReplicationTypes>): number =>
+  1000 * Math.max(...context.nodes.filter(isJudged).map((node) => optionsOf(context, node).heartbeatInterval));
+
+/** Watches, from some time on, whether a leader works through old entries. Times are in µs. */
+export class Backlog {
+  /** The terms of the messages that it has seen. */
+  readonly terms = new Set<number>();
+  private latest: { readonly follower: NodeId; readonly at: number; readonly ref: Ref } | undefined;
   private readonly leaders = new Set<NodeId>();
   private readonly progress = new Progress();
   private readonly appendedAt = new Map<number, number>();
   private readonly watchesFrom: number;
-  /** Later than `watchesFrom`, because the first message on each link always looks like progress. */
-  private readonly countsFrom: number;
+  private readonly longestPause: number;
   /** Retries keep even a stuck cluster busy with new entries, so only older ones than this are a backlog. */
   private readonly age: number;
 
-  constructor(context: PropertyContext<ReplicationTypes>) {
-    const options = context.nodes.filter(isJudged).map((node) => optionsOf(context, node));
-    const interval = 1000 * Math.max(...options.map((it) => it.heartbeatInterval));
-    const roundTrip = (1000 * Math.min(...options.map((it) => it.electionTimeoutMin))) / 10;
-    this.age = interval + roundTrip;
-    this.countsFrom = 1000 * context.until - LONGEST_PAUSE * interval;
-    this.watchesFrom = this.countsFrom - LONGEST_PAUSE * interval;
+  constructor(context: PropertyContext<ReplicationTypes>, watchesFrom: number) {
+    const timeouts = context.nodes.filter(isJudged).map((node) => optionsOf(context, node).electionTimeoutMin);
+    const roundTrip = (1000 * Math.min(...timeouts)) / 10;
+    this.age = intervalOf(context) + roundTrip;
+    this.longestPause = LONGEST_PAUSE * intervalOf(context);
+    this.watchesFrom = watchesFrom;
   }
 
-  /** A follower for which a stable leader is still working through a backlog. */
-  get catchingUp(): NodeId | undefined {
-    return this.terms.size === 1 ? this.follower : undefined;
+  /**
+   * The latest step through a backlog, if it is recent enough to be steady progress. The first message on each link
+   * always looks like such a step, so ask only well after the watch has begun.
+   */
+  stepBefore(now: number) {
+    return this.latest !== undefined && now - this.latest.at <= this.longestPause ? this.latest : undefined;
   }
 
   write(fact: Facts['write']): void {
@@ -65,14 +68,30 @@ class Ending {
     if (index !== undefined && this.leaders.has(fact.node)) this.appendedAt.set(index, fact.at);
   }
 
-  send({ node, to, message, at }: Facts<ReplicationTypes>['send']): void {
+  send({ node, to, message, at, ref }: Facts<ReplicationTypes>['send']): void {
     if (at < this.watchesFrom) return;
     this.terms.add(message.term);
     if (isFromLeader(message)) this.leaders.add(node);
     const appendedAt = this.appendedAt.get(this.progress.matchOf(node) + 1) ?? 0;
     const follower = this.progress.add(node, to, message);
     const isNewEntry = follower === node && at - appendedAt <= this.age;
-    if (follower !== undefined && !isNewEntry && at >= this.countsFrom) this.follower = follower;
+    if (follower !== undefined && !isNewEntry) this.latest = { follower, at, ref };
+  }
+}
+
+/** Watches the last heartbeat intervals before a storm's time is up. A run that finishes its work ends sooner. */
+class Ending extends Backlog {
+  /** In µs. */
+  private readonly until: number;
+
+  constructor(context: PropertyContext<ReplicationTypes>) {
+    super(context, 1000 * context.until - 2 * LONGEST_PAUSE * intervalOf(context));
+    this.until = 1000 * context.until;
+  }
+
+  /** A follower for which a stable leader is still working through a backlog. */
+  get catchingUp(): NodeId | undefined {
+    return this.terms.size === 1 ? this.stepBefore(this.until)?.follower : undefined;
   }
 }
 
