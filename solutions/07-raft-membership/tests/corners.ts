@@ -1,5 +1,5 @@
 /** What random faults rarely reach: a tie, a second fault during a change, and the smallest clusters and snapshots. */
-import { steps, type Test } from '#course';
+import { steps, type Test, unscored } from '#course';
 import * as raft from '#lab/07-raft-membership';
 
 const { addLearner, configuration, EVENTUALLY, machines, orders, promote, reboots, remove, takesOffice, timeout } =
@@ -73,6 +73,16 @@ export const cornerTests: readonly Test[] = [
       crash('s2'),
       raft.someoneApplies(command),
     ],
+  }),
+
+  raft.partC.storm({
+    id: 'interruption-storm',
+    title: 'a server crashes, pauses or is cut off as it sends or receives a configuration, or a step of a transfer',
+    // These runs are too short to reach every goal with every design.
+    properties: raft.stormRules.C.map(unscored),
+    seeds: 10,
+    features: ['promotions', 'removals', 'self-removal', 'transfers', 'checkQuorum', 'reads'],
+    world: raft.interruptedChanges,
   }),
 
   raft.partD.scenario({

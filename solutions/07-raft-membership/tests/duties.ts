@@ -31,6 +31,12 @@ const transferFails = (fault: Step) => ({
   script: [...takesOffice('s1'), fault, ask('s1', transfer(1, 's2')), raft.someoneApplies(late)],
 });
 
+const outsiderStands = steps.expect(
+  raft.becomes('s1', 'candidate'),
+  raft.EVENTUALLY,
+  's1 does not know whether its removal is committed, but does not stand for election.',
+);
+
 const commands = raft.times(8, (seq) => raft.commits('s1', put('bob', seq, 'b')));
 
 export const dutyTests: readonly Test[] = [
@@ -126,6 +132,22 @@ export const dutyTests: readonly Test[] = [
     title: 'the operator keeps asking four voters to remove their leader',
     nodes: machines('s1 s2 s3 s4', four, { all, s1: patient }),
     ...retried(remove(1, 's1'), 's1 s2 s3 s4'),
+  }),
+
+  harmIn('C').scenario({
+    id: 'removal-in-doubt',
+    title: 'a voter receives its own removal, and never hears from its leader again',
+    about: raft.outsiderStands,
+    nodes: machines('s1 p1 p2', configuration('s1 p1 p2'), { all }),
+    script: [...raft.leaderOf('p1', 1, [1, 1, raft.change(1, 'p1 p2')])(0, 3, 1), outsiderStands],
+  }),
+
+  harmIn('C').scenario({
+    id: 'removal-on-one-disk',
+    title: 'one of two voters boots with its own removal, which the other lacks',
+    about: raft.outsiderStands,
+    nodes: machines('s1 p1', configuration('s1 p1'), { all, s1: { log: [1, raft.change(1, 'p1')] } }),
+    script: [outsiderStands],
   }),
 
   harmIn('D').scenario({

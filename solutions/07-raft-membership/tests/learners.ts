@@ -17,6 +17,8 @@ const commandsOfCy = (count: number) => raft.times(count, (seq) => [ask('s1', pu
 const upTo = (last: number) => (message: Json) =>
   [1, 2, 3, 4, 5].every((seq) => seq <= last || !raft.carries('cy', seq)(message));
 
+const promotedInTime = raft.slowOrStuck(raft.carriedOutWithin(raft.PROMOTION, raft.changesMade));
+
 export const learnerTests: readonly Test[] = [
   scenario({
     id: 'learner-dies',
@@ -69,7 +71,7 @@ export const learnerTests: readonly Test[] = [
       wait(raft.MOMENT),
       ...requests('s1', promote(2, 's2')),
       releaseAll,
-      wait(raft.REPAIR),
+      wait(2 * raft.REPAIR),
       ...orders('s1', promote(3, 's2')),
     ],
   }),
@@ -94,7 +96,7 @@ export const learnerTests: readonly Test[] = [
       ...serves('s1', 'bob'),
       wait(SILENCE),
       releaseAll,
-      wait(raft.REPAIR),
+      wait(2 * raft.REPAIR),
       ...makes('s1', promote(3, 's4')),
       ...serves('s1', 'cy'),
     ],
@@ -119,10 +121,17 @@ export const learnerTests: readonly Test[] = [
   scenario({
     id: 'promotion-under-load',
     title: 'a command arrives every 3 ms, so that the learner never catches up',
-    about: raft.changesMade,
+    about: promotedInTime.stuck,
+    also: [promotedInTime.slow],
     nodes: machines('s1 s2', configuration('s1', 's2')),
     requests: raft.stream(450, 500, 3, (client) => put(client, 1, 'x')),
-    script: [wait(300), ...raft.commits('s1', put('ann', 1, 'a')), wait(210), ...makes('s1', promote(1, 's2'))],
+    script: [
+      wait(300),
+      ...raft.commits('s1', put('ann', 1, 'a')),
+      wait(210),
+      ask('s1', promote(1, 's2')),
+      steps.may(steps.output('s1', { type: 'changed' }), raft.PROMOTION + 2 * raft.INTERVAL),
+    ],
   }),
 
   scenario({

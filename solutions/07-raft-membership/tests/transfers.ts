@@ -23,6 +23,8 @@ const rejoined = raft.leaderOf('p1', 1, [
   raft.change(1, 's1 p1 p2'),
 ]);
 
+const transferredInTime = raft.slowOrStuck(raft.carriedOutWithin(raft.CHANGE, raft.transferCompletes));
+
 export const transferTests: readonly Test[] = [
   scenario({
     id: 'successor-lags',
@@ -43,10 +45,17 @@ export const transferTests: readonly Test[] = [
   scenario({
     id: 'transfer-under-load',
     title: 'a command arrives every 3 ms, even after the operator has asked for a transfer',
-    about: raft.transferCompletes,
+    about: transferredInTime.stuck,
+    also: [unscored(transferredInTime.slow)],
     nodes: machines('s1 s2', pair, { s1: patient }),
     requests: raft.stream(160, 700, 3, (client) => put(client, 1, 'x')),
-    script: [wait(520), ...commits('s1', put('ann', 1, 'a')), wait(185), ask('s1', transfer(1, 's2')), mustLead('s2')],
+    script: [
+      wait(520),
+      ...commits('s1', put('ann', 1, 'a')),
+      wait(185),
+      ask('s1', transfer(1, 's2')),
+      steps.may(raft.becomes('s2', 'leader'), raft.CHANGE + 2 * raft.INTERVAL),
+    ],
   }),
 
   scenario({

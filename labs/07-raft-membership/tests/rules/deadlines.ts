@@ -69,6 +69,46 @@ export const openRequestsAnswered = (rule: Rule) =>
     },
   });
 
+interface Awaiting {
+  asked: {
+    readonly node: NodeId;
+    readonly request: raft.OperatorRequest;
+    readonly at: Micros;
+    readonly ref: Ref;
+  } | null;
+  isDone: boolean;
+}
+
+/** For a scenario in which the operator makes a single request, which must succeed within this many ms. */
+export const carriedOutWithin = (ms: number, rule: Rule) =>
+  property<Awaiting>({
+    ...rule,
+    kind: 'always',
+    goal: 'a leader carries out the operator’s request',
+    exercised: ({ isDone }) => isDone,
+    initial: () => ({ asked: null, isDone: false }),
+    on: {
+      request: (state, { node, request, at, ref }) =>
+        'id' in request ? { ...state, asked: { node, request, at, ref } } : state,
+      output: (state, { value }) => (value.type === 'changed' ? { ...state, isDone: true } : state),
+      status(state, { node, after }) {
+        const request = state.asked?.request;
+        const isSuccessor = request?.type === 'transfer' && request.server === node;
+        return isSuccessor && after.role === 'leader' ? { ...state, isDone: true } : state;
+      },
+      deliver(state, { at }) {
+        const { asked, isDone } = state;
+        if (asked === null || isDone || millisBetween(asked.at, at) <= ms) return state;
+        const duty = `carry out ${describeRequest(asked.request)}`;
+        return new Overdue(`${asked.node} does not ${duty} within ${ms} ms.`, {
+          nodes: [asked.node],
+          duty,
+          since: asked.ref,
+        });
+      },
+    },
+  });
+
 /** How long a healthy cluster may take to serve a request that is retried, in multiples of electionTimeoutMax. */
 export const RECOVERY = 60;
 

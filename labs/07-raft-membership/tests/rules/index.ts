@@ -29,5 +29,7 @@ export * from './quorums.ts';
 export * from './recovery.ts';
 export { type MembershipTypes, resultOf, without } from './requests.ts';
 export * from './scripts.ts';
+export * from './second-faults.ts';
+export * from './slowness.ts';
 export * from './transfers.ts';
 export { configuration, machines, stormy } from './worlds.ts';

@@ -63,15 +63,13 @@ interface Stormy {
   readonly compactAfter?: number;
   /** Whether the first three servers are voters, and one or two of them are ours. */
   readonly isMixed?: boolean;
+  /** How long the faults last, in multiples of the maximum election timeout. Default: 12. */
+  readonly lasts?: number;
 }
 
-/**
- * How long the faults last and how long the servers then have to recover, in multiples of the maximum election timeout.
- */
-const TIMEOUTS = [12, RECOVERY] as const;
-
 /** A world for storms: each run has its own machines, configuration, timing and mix of faults. */
-export function stormy(draw: Draw, { kinds, checkQuorum, heals, isMixed = false, ...more }: Stormy): PlannedWorld {
+export function stormy(draw: Draw, setting: Stormy): PlannedWorld {
+  const { kinds, checkQuorum, heals, isMixed = false, lasts = 12, ...more } = setting;
   const clientMix = { clients: 2, operations: 5, replies: true };
   const sizes = isMixed ? [4, 5, 5, 6] : [2, 3, 4, 4, 5, 5, 5, 6, 7];
   const ours = isMixed
@@ -83,7 +81,7 @@ export function stormy(draw: Draw, { kinds, checkQuorum, heals, isMixed = false,
         'ours',
       )
     : [];
-  const world = raft.stormy(draw, { timeouts: TIMEOUTS, crashes: true, sizes, ours, ...clientMix, ...more });
+  const world = raft.stormy(draw, { timeouts: [lasts, RECOVERY], crashes: true, sizes, ours, ...clientMix, ...more });
   const { healAt = 0, up: _, endsWhen: __, ...plan } = world.plan;
   const servers = plan.nodes.map(({ id }) => id);
   const voters = isMixed ? 3 : Math.min(servers.length, draw.pick([1, 2, 3, 3, 4, 4, 5], 'voters'));

@@ -120,7 +120,7 @@ function played(draw: Draw, has: Mixture, checkQuorum: boolean): PlannedWorld {
 const rulesOf = (rules: readonly AnyProperty[], serving: Rule, standing?: Rule): AnyProperty[] => [
   ...rules.filter(({ kind }) => kind !== 'eventually'),
   unscored(raft.openRequestsAnswered(serving)),
-  unscored(raft.leaderServes(serving)),
+  ...Object.values(raft.slowOrStuck(raft.leaderServes(serving))).map(unscored),
   ...(standing === undefined ? [] : [unscored(raft.outsiderStandsInTime(standing))]),
 ];
 
