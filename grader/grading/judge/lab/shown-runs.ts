@@ -95,7 +95,8 @@ function opened(given: Test, isNamed: boolean, job: LabJob, suite: Suite, runner
   const found = openedRunOf(test, seed, replayed, suite.picture);
   const transcript = transcriptOf(test, run, null, { answers, bounds }, originOf(job, suite));
   const size = isNamed ? detailSizes.named : detailSizes.usual;
-  const remark = test === given ? undefined : remarkIn(replayRecorded(given, run, answers, bounds), manifest);
+  const whole = given as typeof test; // they differ only in their properties
+  const remark = test === whole ? undefined : remarkIn(replayRecorded(whole, run, answers, bounds), manifest);
   const ending = replayed.judged.ending.kind === 'held' ? (remark ?? found.ending) : found.ending;
   return traced({ ...found, ending, isNamed, transcript }, test, { run, size }, runner);
 }
