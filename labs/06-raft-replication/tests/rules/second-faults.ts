@@ -25,7 +25,7 @@ export function interruptedRepair(draw: Draw): PlannedWorld {
     clients: 3,
     operations: 6,
     replies: true,
-  });
+  }) as Required<PlannedWorld>; // it always has a workload
   const ids = plan.nodes.map(({ id }) => id);
   const timeout = Math.max(...plan.nodes.map(({ options }) => (options as ElectionOptions).electionTimeoutMax));
   const laggard = draw.pick(ids, 'laggard');

@@ -18,7 +18,7 @@ export function interruptedChanges(draw: Draw): PlannedWorld {
     checkQuorum: true,
     heals: true,
     lasts: HEALS,
-  });
+  }) as Required<PlannedWorld>; // it always has a workload
   const timeout = Math.max(...plan.nodes.map(({ options }) => (options as raft.ElectionOptions).electionTimeoutMax));
   const profile: FaultProfile = {
     timeUnit: timeout,

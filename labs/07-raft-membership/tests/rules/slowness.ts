@@ -4,9 +4,8 @@
  */
 import { type AnyProperty, type Facts, Overdue, type Rule, typed, Violation } from '#course';
 import * as raft from '#lab/06-raft-replication';
-import type { MembershipTypes } from './requests.ts';
 
-const { property } = typed<MembershipTypes>();
+const { property } = typed<raft.ReplicationTypes>();
 
 export const replicationKeepsUp: Rule = {
   id: 'replication-keeps-up',
