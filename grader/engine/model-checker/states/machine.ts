@@ -176,7 +176,10 @@ export class Machine {
     const { data } = this.transitions.lists;
     const usual = data[list] as number; // the head of a list
     const all = crashes ? usual + (data[list + 1] as number) : usual; // as above
-    for (let i = 0; i < all; i++) this.add(node, data[list + LIST_HEAD + i] as number, sender, i < usual ? 0 : 1); // inside the list
+    for (let i = 0; i < all; i++) {
+      const row = data[list + LIST_HEAD + i] as number; // inside the list
+      this.add(node, row, sender, i < usual ? 0 : 1);
+    }
   }
 
   private add(node: number, row: number, sender: number, crashes: number): void {

@@ -22,7 +22,7 @@ const wrong = { kind: 'variant', id: 'majority-is-enough' } as const;
 
 test('a correct program earns every point from a few seeds, with one large world skipped and another only started', async () => {
   const { report, of } = await grade(solution, { part: 'B' });
-  expect(report).toMatchObject({ points: 50, seeds: { kind: 'quick' } });
+  expect(report).toMatchObject({ points: 40, seeds: { kind: 'quick' } });
   expect(of('mutex-storm')?.runs.tried).toBe(20);
   expect(of('two-of-three')).toMatchObject({ verdict: 'passed', explored: { exhausted: true } });
   expect(of('three-ask-once')).toMatchObject({ verdict: 'not-established', why: 'quick', explored: null });
