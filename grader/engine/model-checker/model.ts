@@ -7,7 +7,10 @@ import type { JsonTypes, ProtocolTypes } from '../trace/facts.ts';
 /**
  * `set`: a message may arrive any number of times, or never: loss, duplication and reordering all at once. `multiset`:
  * each message arrives at most once, in any order. `fifo`: each link is a queue that loses nothing. On every network, a
- * node's messages to itself form a queue that only its own crash empties. Other events can overtake them.
+ * node's messages to itself arrive once, in order and before anything else happens. Only a crash of the node can
+ * precede them, in which case they are lost. That leaves one order to the simulator, where an event that is already due
+ * can overtake such a message. If the search allowed it, every retry could lengthen the node's own queue: the ABD
+ * example then exceeds five million states before it finds its known bug.
  */
 export type ExploredNetwork = 'set' | 'multiset' | 'fifo';
 

@@ -227,7 +227,7 @@ const worlds: readonly SmallWorld[] = [
       crashes: { most: 1, nodes: ['k'] },
       properties: [odd.heardInOrder, odd.silenced],
     },
-    states: [117, 127, 113],
+    states: [97, 103, 95],
   },
   {
     name: 'alarms in the order that their durations allow',
@@ -253,8 +253,8 @@ const worlds: readonly SmallWorld[] = [
       requests: [ask(1), ask(2), ask(3)],
       properties: [odd.heardInOrder],
     },
-    states: [32, 35, 34],
-    threw: [9, 9, 11],
+    states: [21, 23, 21],
+    threw: [10, 10, 12],
   },
   {
     name: 'a token ring, as far as the third hand',
@@ -275,7 +275,7 @@ const worlds: readonly SmallWorld[] = [
       crashes: { most: 1 },
       properties: [odd.neverSilenced],
     },
-    states: [31, 33, 33],
+    states: [26, 27, 27],
     violated: [{ 'never-silenced': 2 }, { 'never-silenced': 2 }, { 'never-silenced': 2 }],
   },
   {

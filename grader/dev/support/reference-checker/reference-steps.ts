@@ -63,6 +63,14 @@ export class ReferenceSteps {
   }
 
   *changes(state: State): Generator<Change> {
+    // A node's message to itself takes no time: only a crash of that node can come before it.
+    for (const [place, outbox] of state.outboxes.entries()) {
+      const [own] = outbox[place] ?? [];
+      if (own === undefined) continue;
+      yield* this.handled(state, place, MESSAGE, valueIn(own), place);
+      if (this.mayCrash(state, place)) yield this.crashed(state, place, state.nodes[place]?.durable ?? '', outbox, []);
+      return;
+    }
     for (const [place, node] of state.nodes.entries()) {
       if (node.instance === null) yield* this.handled(state, place, START, null, -1);
       else {
@@ -74,11 +82,9 @@ export class ReferenceSteps {
       }
       const request = state.observed.pending[place]?.[0];
       if (request !== undefined) yield* this.handled(state, place, REQUEST, request, -1);
-      for (const [from, outbox] of state.outboxes.entries()) {
-        const isQueue = from === place || this.model.network === 'fifo';
-        for (const message of new Set((outbox[place] ?? []).slice(0, isQueue ? 1 : undefined)))
+      for (const [from, outbox] of state.outboxes.entries())
+        for (const message of new Set((outbox[place] ?? []).slice(0, this.model.network === 'fifo' ? 1 : undefined)))
           yield* this.handled(state, place, MESSAGE, valueIn(message), from);
-      }
     }
     for (const key of state.observed.wakes)
       yield {

@@ -76,6 +76,15 @@ export class Machine {
     const waiting = observers.isWaiting(seen);
     this.count = 0;
     this.ready = true;
+    // A node's message to itself takes no time: only a crash of that node can come before it.
+    for (let node = 0; node < size; node++) {
+      const outbox = state[size + node] as number; // node < size
+      if (((receivers[outbox] as number) & (1 << node)) === 0) continue;
+      const local = state[node] as number; // as above
+      this.deliveries(outbox, local, node, node, crashes);
+      if (crashes) this.copy(transitions.ownList(local), node, -1, true, true); // the idle crash alone
+      return this.ready ? this.count : -1;
+    }
     for (let node = 0; node < size; node++) {
       const local = state[node] as number; // node < size
       this.copy(transitions.ownList(local), node, -1, crashes);
@@ -170,16 +179,15 @@ export class Machine {
   private count = 0;
   private ready = true;
 
-  private copy(list: number, node: number, sender: number, crashes: boolean): void {
+  private copy(list: number, node: number, sender: number, crashes: boolean, only = false): void {
     if (list === WAITING) this.ready = false;
     if (!this.ready) return;
     const { data } = this.transitions.lists;
     const usual = data[list] as number; // the head of a list
     const all = crashes ? usual + (data[list + 1] as number) : usual; // as above
-    for (let i = 0; i < all; i++) {
-      const row = data[list + LIST_HEAD + i] as number; // inside the list
-      this.add(node, row, sender, i < usual ? 0 : 1);
-    }
+    // The crash between two handlers comes last in its list.
+    for (let i = only ? Math.max(usual, all - 1) : 0; i < all; i++)
+      this.add(node, data[list + LIST_HEAD + i] as number, sender, i < usual ? 0 : 1); // inside the list
   }
 
   private add(node: number, row: number, sender: number, crashes: number): void {

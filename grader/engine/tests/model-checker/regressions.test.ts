@@ -15,7 +15,7 @@ function agree(model: WorldModel, it: SmallProgram): readonly string[] {
   return Object.keys(said.violated);
 }
 
-test('a timer can fire while a message to oneself waits', () => {
+test('while a message to oneself waits, no timer fires, not even one that a crash cuts short', () => {
   const it = program({
     a: {
       start: (node) => node.setTimer('t', 1),
@@ -48,7 +48,7 @@ test('a timer can fire while a message to oneself waits', () => {
   });
   const requests = [{ at: 0, node: 'a', request: 'ask' }];
   const model: WorldModel = { nodes: nodes('a'), network: 'set', requests, crashes: { most: 1 }, properties: [asks] };
-  expect(agree(model, it)).toEqual(['own-first']);
+  expect(agree(model, it)).toEqual([]);
 });
 
 test('a fold may be in the state null', () => {

@@ -1,6 +1,8 @@
 /**
  * Every simulated run of a small program is among the model checker's runs. The two implement timers, storage and the
  * network separately, and in AnySystem 0.3.0 they disagree about a timer that is set again.
+ *
+ * There is one exception, which `ExploredNetwork` explains: an event that overtakes a node's message to itself.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -16,28 +18,30 @@ const ids = ['a', 'b'];
 const nodes = ids.map((id) => ({ id, role: 'node' }));
 const requests = ids.map((node) => ({ at: 2, node, request: null }));
 
+const OVERTAKEN = 'overtaken';
+
 type Action =
   | { readonly kind: 'send'; readonly to: string }
   | { readonly kind: 'set'; readonly name: string; readonly ms: number }
   | { readonly kind: 'cancel'; readonly name: string }
   | { readonly kind: 'write'; readonly lazy: boolean };
 
-const wordOf = (from: string, handler: number, action: number) => ({ type: 'word', from, handler, action });
-
-/** What a handler outputs while the storage is empty. */
-const outputOf = (event: Json): string => JSON.stringify([event, null]);
-
 /** In each boot, the nth handler outputs what it sees and performs the nth list of actions. */
 function programOf(lists: readonly (readonly Action[])[]) {
   const handle = (node: Parameters<NonNullable<Part['start']>>[0], event: Json) => {
-    const nth = (node.stored as number | undefined) ?? 0;
-    node.stored = nth + 1;
+    node.stored ??= { handled: 0, toSelf: 0 };
+    const counts = node.stored as { handled: number; toSelf: number };
+    const nth = counts.handled++;
+    if ((event as { from?: string }).from === node.self) counts.toSelf--;
+    else if (counts.toSelf > 0) node.output(OVERTAKEN);
     node.output(JSON.stringify([event, node.storage.get('key') ?? null]));
     for (const [place, action] of (lists[nth] ?? []).entries()) {
-      if (action.kind === 'send') node.send(action.to, wordOf(node.self, nth, place));
+      const name = `${node.self} ${nth} ${place}`;
+      if (action.kind === 'send' && action.to === node.self) counts.toSelf++;
+      if (action.kind === 'send') node.send(action.to, { type: 'word', from: node.self, name });
       else if (action.kind === 'set') node.setTimer(action.name, action.ms);
       else if (action.kind === 'cancel') node.cancelTimer(action.name);
-      else node.storage.set('key', `${nth} ${place}`, { lazy: action.lazy });
+      else node.storage.set('key', name, { lazy: action.lazy });
     }
   };
   return program({
@@ -110,6 +114,7 @@ test.each<[ExploredNetwork, NetworkPlan]>([
   fc.assert(
     fc.property(programs, fc.array(crash, { maxLength: 1 }), timers, fc.nat(), (lists, faults, timers, seed) => {
       const run = simulate(programOf(lists), { nodes, requests, network, faults, until: 300 }, seed);
+      fc.pre(run.every(({ value }) => value !== OVERTAKEN));
       const outputs = ids.map((id) => run.filter(({ node }) => node === id).map(({ value }) => value));
       const model = { network: explored, timers, ...(faults.length > 0 && { crashes: { most: 1 } }) };
       expect(isChecked(lists, model, outputs), JSON.stringify(outputs)).toBe(true);
@@ -121,8 +126,8 @@ test.each<[ExploredNetwork, NetworkPlan]>([
 test('the model checker does not invent runs: a timer that is set twice fires once, and a cancelled one never', () => {
   const set: Action = { kind: 'set', name: 'x', ms: 1 };
   const fires = (times: number, ...actions: Action[]) => {
-    const start = outputOf('start');
-    return isChecked([actions], { network: 'set' }, [[start, ...Array(times).fill(outputOf('x'))], [start]]);
+    const start = '["start",null]';
+    return isChecked([actions], { network: 'set' }, [[start, ...Array(times).fill('["x",null]')], [start]]);
   };
   expect(fires(1, set, set)).toBe(true);
   expect(fires(2, set, set)).toBe(false);
@@ -131,6 +136,6 @@ test('the model checker does not invent runs: a timer that is set twice fires on
 
 test('timers of equal length can fire in either order, even if two handlers set them', () => {
   const lists = ['x', 'y'].map((name): Action[] => [{ kind: 'set', name, ms: 1 }]);
-  const outputs = ['start', 'request', 'y', 'x'].map(outputOf);
+  const outputs = ['start', 'request', 'y', 'x'].map((event) => JSON.stringify([event, null]));
   expect(isChecked(lists, { network: 'set', timers: 'ordered' }, [outputs, outputs])).toBe(true);
 });
