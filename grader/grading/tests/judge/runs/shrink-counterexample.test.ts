@@ -8,9 +8,9 @@ import { domainViolations, shown, shownIn, shrinkTests, transcriptOf } from './s
 describe('with FIFO links', () => shrinkTests('01-lamport-clock', ['queue-by-arrival']));
 describe('with crashes', () => shrinkTests('04-single-decree-paxos', ['acceptance-not-saved']));
 
-test('a scenario whose answer never comes names its own request, not one of the traffic around it', async () => {
+test('a scenario whose answer never comes names the step that began the wait, not the traffic around it', async () => {
   const { facts } = await shown('01-lamport-clock', 'delivers-when-quiet', 'never-quiet');
-  expect(facts[0]?.text).toBe('p1 is asked broadcast(id=b1)');
+  expect(facts[0]?.text).toBe('p2 outputs deliver(id=b2, origin=p1)');
 });
 
 describe('a saved run has its choices', () => {
