@@ -144,7 +144,18 @@ export const costTests: readonly Test[] = [
     title: 'a follower needs 30 batches to catch up, and has 20 heartbeat intervals',
     about: raft.commitLatency,
     nodes: servers([{ term: 1, log: Array(30).fill(1), maxEntries: 1 }, { term: 1 }]),
-    script: [leads('s1'), ask('s1', put('ann', 1, 'a')), strictly(mustApply('s2', put('ann', 1, 'a'), raft.REPAIR))],
+    script: [
+      leads('s1'),
+      ask('s1', put('ann', 1, 'a')),
+      strictly(
+        raft.expectOf(
+          's2',
+          raft.applies('s2', put('ann', 1, 'a')),
+          raft.REPAIR,
+          `s2 takes too long to catch up: it does not apply command 1 from ann within ${raft.REPAIR} ms.`,
+        ),
+      ),
+    ],
   }),
 
   statisticalTest({

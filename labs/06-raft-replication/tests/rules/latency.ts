@@ -27,7 +27,7 @@ export const commitLatency: Rule = {
   source: 'Raft §9.3',
   cause: [
     {
-      saying: ['steady progress', 'within 2000 ms'],
+      saying: ['steady progress', 'too long to catch up'],
       text: 'After a refusal or an acknowledged batch, the next request waits for a heartbeat. Send it at once.',
     },
     'New entries are sent or counted only at the next heartbeat, each command resets the batch timer, or an "in ' +

@@ -228,7 +228,7 @@ export const statements = {
     }),
     'demotion-delayed': about('epochs', 'convention', {
       rule: 'A sentinel lets a server disagree for three periods before it corrects it.',
-      cause: 'The wait leaves time for one hello, but that one may be late or lost.',
+      cause: 'The wait leaves time for only one hello, and not every hello arrives in time.',
       goal: 'a sentinel tells a server whom to follow',
     }),
     'attempts-spaced': about('sentinel', 'cost', {
@@ -246,7 +246,7 @@ export const statements = {
             'down itself.',
         },
         { saying: ['did not tell'], text: 'isDown gets no reply, or the silence is measured from the wrong moment.' },
-        { saying: ['no hello', 'no ping'], text: 'This message is not sent to everybody in every period.' },
+        { saying: ['hello', 'ping'], text: 'This message is not sent to everybody in every period.' },
         'This step of the failover is missing or is tried only once, its threshold is off by one, or state from an ' +
           'earlier attempt blocks it. Or the silence of the master is never noticed.',
       ],
@@ -330,6 +330,7 @@ export const statements = {
         { saying: ['ignored a takeover'], text: 'onRequest does not handle `takeover`, or makes it wait.' },
         {
           saying: ['restarted as a master'],
+          when: ['restart'],
           text: 'The winner stores its new claim in pieces, and crashes before it has stored them all.',
         },
         'Heartbeats leave something out, or do not raise currentEpoch.',
@@ -372,7 +373,7 @@ export const statements = {
         },
         { saying: ['no heartbeat'], text: 'Heartbeats do not go to every node in every period.' },
         {
-          saying: ['did not flag', 'did not send fail'],
+          saying: ['did not flag', 'send fail about'],
           text: 'The reports are miscounted (a master’s own suspicion counts too), or `fail` is not sent.',
         },
         'A replica waits too long, stands only once, or stands only if it detected the failure itself.',
