@@ -17,7 +17,7 @@ export const probes = (moments: readonly number[], servers: readonly NodeId[]): 
 const options = lab.gfsOptions(3, 2, { lease: 12 * PERIOD, drift: 0.25 });
 const { lease, drift, replicas } = options;
 
-interface Trouble {
+interface LeaseFaults {
   readonly faults?: readonly Fault[];
   readonly filters?: readonly MessageFilter[];
   /** When the replicas are sent appends, in ms. */
@@ -25,7 +25,7 @@ interface Trouble {
 }
 
 /** The master's clock is as fast as it may be, and all others are as slow. The run ends after the last moment. */
-function leaseScenario(id: string, title: string, { faults = [], filters = [], moments }: Trouble) {
+function leaseScenario(id: string, title: string, { faults = [], filters = [], moments }: LeaseFaults) {
   const until = Math.max(...moments) + 4 * PERIOD;
   // A master may grant leases only on demand.
   const locates = times(Math.floor(until / (3 * PERIOD)), (i) => ({
