@@ -196,7 +196,6 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
   }
 
   private judgeVote(handler: Handler<ClusterTypes>, { epoch, claim }: MessageOf<'askFailover'>): void {
-    const { failed, currentEpoch, slots } = this.before;
     const vote = replyIn(handler, 'vote');
     const objection = this.objectionTo(claim);
     if (vote !== undefined) {
@@ -207,18 +206,20 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     }
     // A refusal is wrong only if no design could have a reason for it.
     const isEpochUsed =
-      epoch < currentEpoch || !this.shared.votes.isFree(this.self, epoch) || this.elections.has(epoch);
+      epoch < this.before.currentEpoch || !this.shared.votes.isFree(this.self, epoch) || this.elections.has(epoch);
     if (objection !== undefined || isEpochUsed) return;
     const isRested = !this.isValid(
       this.shared.voted.get(`${this.self} ${this.shardOf(handler.from)}`),
       2 * this.options.nodeTimeout + this.periods(1),
     );
-    if (
-      isRested &&
-      this.after.failed.includes(claim.owner) &&
-      !failed.includes(handler.from) &&
-      claim.slots.every((slot) => isSame(slots[slot], claim))
-    )
+    // The same handler may have changed its flags or its table, before or after it decided.
+    const isEligible = [this.before, this.after].every(
+      ({ failed, slots }) =>
+        failed.includes(claim.owner) &&
+        !failed.includes(handler.from) &&
+        claim.slots.every((slot) => isSame(slots[slot], claim)),
+    );
+    if (isRested && isEligible)
       this.fail('election-in-time', `had no reason to refuse ${handler.from} its vote in epoch ${epoch}`);
   }
 
