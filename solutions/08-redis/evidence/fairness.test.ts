@@ -1,8 +1,10 @@
 /** Runs in which lab 08's rules once accused a correct program. A quick run does not reach them. */
-import { expect, test } from 'vitest';
-import { gradeLocally, readProgram } from '#grading';
+import { describe, expect, test } from 'vitest';
+import { gradingOf } from '#dev/edited-solution';
 
-const lab = '08-redis';
+const { programOf, reportOf } = gradingOf('08-redis');
+
+const passes = (runs: number) => ({ problems: [], failures: [], tests: [{ runs: { tried: runs, failed: 0 } }] });
 
 test.for([
   ['announces two flags a tick apart', 'lazy', 'more-clusters', 5],
@@ -10,6 +12,60 @@ test.for([
   ['is alone, and repeats an order in the handler in which it stands again', 'event-driven', 'more-sentinels', 89],
   ['refuses a vote, and then flags the master in the same handler', 'event-driven', 'interrupted-elections', 924],
 ] as const)('a node that %s is accepted', async ([, id, test, seed]) => {
-  const outcome = await gradeLocally({ lab, program: readProgram(lab, { kind: 'alternative', id }), test, seed });
-  expect(outcome).toMatchObject({ report: { failures: [], tests: [{ runs: { tried: 1, failed: 0 } }] } });
+  expect(await reportOf({ program: programOf({ kind: 'alternative', id }), test, seed })).toMatchObject(passes(1));
+});
+
+describe('a node may take the steps that are due before it reads a message', () => {
+  const onMessage = 'override onMessage(from: NodeId, message: Message): void {';
+  const programs = {
+    sentinel: () =>
+      programOf(
+        { kind: 'alternative', id: 'lazy' },
+        {
+          'sentinel.ts': [
+            [
+              "this.setTimer('stand', (1 + 1.7 * this.random()) * this.P);",
+              'this.standAt = now + (1 + this.random()) * this.P;',
+            ],
+            ["if (name === 'stand') {", 'if (this.aboutToStand && this.now() >= this.standAt) {'],
+            [
+              onMessage,
+              `private standAt = 0;
+              ${onMessage}
+                if (this.aboutToStand && this.now() >= this.standAt) {
+                  this.aboutToStand = false;
+                  if (this.look() === 'odown' && !this.resting()) this.stand();
+                }`,
+            ],
+          ],
+        },
+      ),
+    node: () =>
+      programOf(
+        { kind: 'alternative', id: 'event-driven' },
+        {
+          'cluster-node.ts': [
+            ["this.setTimer('cluster/alarm', Math.max(1, Math.ceil(next - now)));", '{}'],
+            [onMessage, `${onMessage} this.advance();`],
+          ],
+        },
+      ),
+  };
+
+  test.for([
+    ['stands, and then refuses its vote', 'sentinel', 'played-sentinels', 203],
+    ['stands, and then hears of a higher epoch', 'sentinel', 'played-sentinels', 447],
+    ['stands, and then hears of the same epoch', 'node', 'played-cluster', 358],
+    ['sets a flag, and then reads that a report is withdrawn', 'node', 'played-cluster', 226],
+    ['announces a failure, and then hears from that node', 'node', 'more-clusters', 29],
+  ] as const)('it %s', async ([, role, test, seed]) => {
+    expect(await reportOf({ program: programs[role](), test, seed })).toMatchObject(passes(1));
+  });
+
+  test.for([
+    ['sentinel', 'interrupted-failovers'],
+    ['node', 'more-clusters'],
+  ] as const)('such a %s passes %s', async ([role, test]) => {
+    expect(await reportOf({ program: programs[role](), test, seeds: 50 })).toMatchObject(passes(50));
+  });
 });

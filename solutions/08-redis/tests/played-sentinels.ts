@@ -23,7 +23,7 @@ export function playedSentinels(draw: Draw): PlannedWorld {
   const areAllReachable = draw.happens(4 / 5, 'peers');
   const peers = sentinels.slice(1, areAllReachable ? count : Math.max(2, quorum)).map(({ id }) => id);
   const nodes = [...redis.servers(servers), ...sentinels];
-  const setting = { servers, peers, quorum };
+  const setting = { servers, peers, quorum, reinstatesMaster: draw.oneIn(5, 'reinstatement') };
   return playedWorld(draw, nodes, subject, (sequence, network) => new PlayedSentinels(sequence, network, setting));
 }
 
@@ -32,6 +32,8 @@ interface Setting {
   /** The other sentinels that s1 can reach. */
   readonly peers: readonly NodeId[];
   readonly quorum: number;
+  /** Whether the peers answer each of s1's promotions with a newer configuration that names the old master. */
+  readonly reinstatesMaster: boolean;
 }
 
 /** What happens just as the peers have agreed that the master is down. Each makes their opinions obsolete. */
@@ -61,6 +63,7 @@ class PlayedSentinels {
   private readonly obeysAfter: number;
   /** A sentinel that never votes for s1, and stands in the same epoch instead. */
   private readonly rival: NodeId | null;
+  private readonly reinstatesMaster: boolean;
 
   private master: NodeId = 'a';
   private currentEpoch: number;
@@ -69,12 +72,13 @@ class PlayedSentinels {
   /** It happens at most once. */
   private twist: Twist | null;
 
-  constructor(draw: Draw, network: PlayedNetwork, { servers, peers, quorum }: Setting) {
+  constructor(draw: Draw, network: PlayedNetwork, { servers, peers, quorum, reinstatesMaster }: Setting) {
     const { pick, happens } = draw;
     this.draw = draw;
     this.network = network;
     this.servers = servers;
     this.peers = peers;
+    this.reinstatesMaster = reinstatesMaster;
     this.currentEpoch = unusualIfHuge(draw, 'first epoch', pick([0, 0, 7, HUGE]));
     this.priorities = new Map(servers.map((server) => [server, pick([...repeated(100, { times: 4 }), 20, 0])]));
     this.twist = quorum === 1 ? null : pick([null, null, null, 'returns', 'replaced', 'withdrawn']);
@@ -89,12 +93,31 @@ class PlayedSentinels {
   }
 
   react(node: NodeId, message: Message): void {
-    if (message.type === 'isDown') this.maybeTwist();
+    if (this.reinstatesMaster) this.reinstateMaster(node, message);
+    else if (message.type === 'isDown') this.maybeTwist();
     else if (message.type === 'askVote') this.handleAskVote(node, message);
     else if (message.type === 'replicaOf') {
       this.answerPings(node, { follows: message.master ?? node, after: this.obeysAfter });
       if (message.master === null) this.handlePromotion(node);
     }
+  }
+
+  /** Lets s1's failover reach its last step undisturbed. Then a newer failover ends with the old master. */
+  private reinstateMaster(node: NodeId, message: Message): void {
+    if (message.type === 'askVote' && this.mayVote(node, message.epoch)) {
+      this.currentEpoch = Math.max(this.currentEpoch, message.epoch);
+      this.network.vote(node, message.epoch);
+    } else if (message.type === 'replicaOf') {
+      const { master } = this;
+      this.answerPings(node, { follows: message.master ?? node });
+      if (message.master !== null) return;
+      this.currentEpoch += 2; // so that the peers' epoch is newer than the one that s1 has won
+      this.failover({ after: this.draw.pick([0.8, 1.6]), successor: master });
+    }
+  }
+
+  private mayVote(peer: NodeId, epoch: number): boolean {
+    return this.peers.includes(peer) && !this.configurations.some(({ configEpoch }) => configEpoch === epoch);
   }
 
   private maybeTwist(): void {
@@ -115,8 +138,7 @@ class PlayedSentinels {
 
   private handleAskVote(peer: NodeId, request: MessageOf<'askVote'>): void {
     const { pick, oneIn, happens } = this.draw;
-    const isEpochTaken = this.configurations.some(({ configEpoch }) => configEpoch === request.epoch);
-    if (isEpochTaken || !this.peers.includes(peer)) return;
+    if (!this.mayVote(peer, request.epoch)) return;
     this.currentEpoch = Math.max(this.currentEpoch, request.epoch) + pick([0, 0, 0, 2]);
     const standsItself = peer === this.rival || oneIn(8);
     if (standsItself) this.network.send(peer, request, { after: 0.2 });

@@ -41,6 +41,8 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
   protected judge(handler: Handler<ClusterTypes>): void {
     const { from, message, request, sends, outputs } = handler;
     const { before, after, now } = this;
+    // A handler may set a flag that is due before it reads the message, which may then withdraw a report.
+    const unsupported = this.newlyFlagged(handler).filter((node) => this.validReporters(node).length < this.majority);
     this.noteDoubt();
     if (this.isBooting || after !== before) {
       const masters = mastersOf(this.options.shards, after.slots);
@@ -53,7 +55,7 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
       this.heartbeats.set(from, { at: now.at, ref: now.ref, says: message, isFromMaster: this.masters.includes(from) });
     }
     if (after !== before) this.noteDoubt();
-    this.judgeFlags(handler);
+    this.judgeFlags(handler, unsupported);
     const heartbeat = sends.find((it) => it.message.type === 'heartbeat')?.message;
     this.noteIsolation();
     if (heartbeat && this.rejoined) this.rejoined.announced ??= this.now;
@@ -96,26 +98,41 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
     return [...(this.masters.includes(this.self) && suspects ? [this.self] : []), ...others.map(([from]) => from)];
   }
 
-  private judgeFlags({ message, sends }: Handler<ClusterTypes>): void {
+  private validReporters(node: NodeId): NodeId[] {
+    const validity = 2 * this.options.nodeTimeout + this.periods(1);
+    return this.reporters(
+      node,
+      (it, from) =>
+        this.isValid(it, validity) && (it.isFromMaster || it.says.claim.owner === from || this.masters.includes(from)),
+    );
+  }
+
+  /** This includes a node that it announces as failed, and then clears because the message is that node's heartbeat. */
+  private newlyFlagged({ from, message, sends }: Handler<ClusterTypes>): NodeId[] {
     const { before, after } = this;
+    const isCleared =
+      message?.type === 'heartbeat' && sends.some(({ message: it }) => it.type === 'fail' && it.node === from);
+    return (isCleared ? [...after.failed, from] : after.failed).filter((node) => !before.failed.includes(node));
+  }
+
+  /** `unsupported`: the newly flagged nodes that a majority had not reported before this handler. */
+  private judgeFlags(handler: Handler<ClusterTypes>, unsupported: readonly NodeId[]): void {
+    const { message, sends } = handler;
+    const { before, after } = this;
+    const newlyFlagged = this.newlyFlagged(handler);
     const told = message?.type === 'fail' && message.node !== this.self ? message.node : undefined;
     if (told !== undefined) this.flagged.set(told, this.now);
     if (told !== undefined && this.mustSuspect(told) && !after.failed.includes(told))
       this.fail('failures-detected', `did not flag ${told}, although a fail message named it`);
     for (const { message: sent } of sends)
-      if (sent.type === 'fail' && !after.failed.includes(sent.node))
+      if (sent.type === 'fail' && !before.failed.includes(sent.node) && !newlyFlagged.includes(sent.node))
         this.fail('majority-flags', `announced that ${sent.node} has failed, but has not flagged it`);
-    for (const node of after.failed) {
-      if (node === this.self) return this.fail('failures-detected', 'flagged itself, and no heartbeat will clear that');
-      if (before.failed.includes(node) || node === told) continue;
-      const validity = 2 * this.options.nodeTimeout + this.periods(1);
-      const reporters = this.reporters(
-        node,
-        (it, from) =>
-          this.isValid(it, validity) &&
-          (it.isFromMaster || it.says.claim.owner === from || this.masters.includes(from)),
-      );
-      if (reporters.length < this.majority)
+    if (after.failed.includes(this.self))
+      return this.fail('failures-detected', 'flagged itself, and no heartbeat will clear that');
+    for (const node of newlyFlagged) {
+      if (node === told) continue;
+      const reporters = this.validReporters(node);
+      if (unsupported.includes(node) && reporters.length < this.majority)
         this.fail(
           'majority-flags',
           `flagged ${node} FAIL. That takes ${this.majority} masters, and it had valid reports from ${list(reporters)}`,

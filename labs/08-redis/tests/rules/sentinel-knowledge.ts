@@ -65,7 +65,6 @@ export abstract class SentinelKnowledge extends NodeMonitor<SentinelTypes, Epoch
       if (message.isDown) this.agreed.set(`${from} ${message.master}`, now);
       else this.agreed.delete(`${from} ${message.master}`);
     } else if (message?.type === 'vote' && message.epoch === this.attempt?.epoch) this.attempt.votes.add(from);
-    else if (message?.type === 'hello') this.highestEpoch = Math.max(this.highestEpoch, message.currentEpoch);
   }
 
   /** Itself, and the others whose agreement `counts`. */

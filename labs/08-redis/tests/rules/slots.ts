@@ -52,6 +52,8 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
   protected judge(handler: Handler<ClusterTypes>): void {
     const { from, message, sends } = handler;
     const { before, after } = this;
+    // A handler may start an election that is due before it reads the message.
+    const earlierEpoch = this.highestEpoch;
     if (after.master === null || after.offset > 0 || after.replId !== before.replId)
       this.shared.replIds.add(after.replId);
     if (message?.type === 'vote') this.elections.get(message.epoch)?.votes.add(from);
@@ -65,7 +67,7 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     for (const { to, message: sent } of sends) {
       if (sent.type === 'heartbeat') this.told.set(to, this.now);
       if (sent.type === 'askFailover' && !this.elections.has(sent.epoch))
-        this.judgeStanding(sent, this.outage ?? outage);
+        this.judgeStanding(sent, this.outage ?? outage, earlierEpoch);
       if (sent.type === 'vote') this.noteVote(to, sent.epoch);
       if ('claim' in sent) this.judgeClaim(sent);
     }
@@ -162,7 +164,7 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
       fail(`from ${old.owner}, which is in another shard`);
     else if (master === null || request?.type === 'takeover') {
       const hasReason = request?.type === 'takeover' || this.takenEpochs.has(old.epoch) || this.handedOver.size > 0;
-      if (hasReason) this.judgeNewEpoch(epoch);
+      if (hasReason) this.judgeNewEpoch(epoch, this.highestEpoch);
       else fail(`although nobody shared its epoch ${old.epoch}`);
     } else if (election === undefined) fail('without having stood in that epoch');
     else if (election.votes.size < this.majority)
@@ -174,8 +176,9 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
     }
   }
 
-  private judgeNewEpoch(epoch: number): void {
-    const known = Math.max(this.highestEpoch, ...this.before.slots.map((it) => it.epoch));
+  /** `heard`: the highest `currentEpoch` in the heartbeats that it had read. */
+  private judgeNewEpoch(epoch: number, heard: number): void {
+    const known = Math.max(heard, ...this.before.slots.map((it) => it.epoch));
     if (epoch <= known) this.fail('claims-spread', `chose ${epoch} as a new epoch, although it knew of epoch ${known}`);
   }
 
@@ -248,10 +251,10 @@ export class SlotMonitor extends NodeMonitor<ClusterTypes, Tables, RuleId> {
   }
 
   /** The same handler may have changed its master, before or after it stood. */
-  private judgeStanding({ epoch, claim }: MessageOf<'askFailover'>, outage: Outage | undefined): void {
+  private judgeStanding({ epoch, claim }: MessageOf<'askFailover'>, outage: Outage | undefined, heard: number): void {
     this.elections.set(epoch, { ...this.now, master: claim.owner, votes: new Set() });
     this.asked = this.now;
-    this.judgeNewEpoch(epoch);
+    this.judgeNewEpoch(epoch, heard);
     this.exercised('best-stands-first');
     if (!this.shared.replIds.has(this.after.replId))
       this.fail('masters-elect', 'asked for votes, although it has copied nothing since its boot', this.boot);
