@@ -44,7 +44,8 @@ export interface PointsCheck extends LabCheck {
   readonly caught: readonly Caught[];
 }
 
-const isUnjudged = ({ why }: PropertyResult): boolean => why === 'not-run' || why === 'quick' || why === 'cut-short';
+const isUnjudged = ({ why }: PropertyResult): boolean =>
+  why === 'not-run' || why === 'quick' || why === 'cut-short' || why === 'skipped';
 
 /** The most that a full run of all tests could give. `assumed`: more rules that count as passed. */
 export const bestCase = ({ parts }: GradeReport, assumed: (rule: PropertyResult) => boolean = () => false): number =>
@@ -116,8 +117,11 @@ async function checkGivingUp(check: PointsCheck): Promise<void> {
   }
 }
 
-/** A variant claims to be safe and live by naming a cost or a convention as the rule that it violates. */
-async function checkSafeAndLive({ manifest, tests, caught, grade, say }: PointsCheck): Promise<void> {
+/**
+ * A variant claims to be safe and live by naming a cost or a convention as the rule that it violates. It passes nearly
+ * every test, so the long ones would take as much time as the rest of `check`. Only `--full` runs them all.
+ */
+async function checkSafeAndLive({ manifest, tests, caught, grade, isFull, say }: PointsCheck): Promise<void> {
   const rules = rulesById(tests);
   const all = caught.filter(
     ({ variant: { breaks }, report }) =>
@@ -125,7 +129,7 @@ async function checkSafeAndLive({ manifest, tests, caught, grade, say }: PointsC
   );
   const scores: number[] = [];
   for (const { variant } of all) {
-    const report = await grade(sourceOf(variant), { quick: true });
+    const report = await grade(sourceOf(variant), { quick: true, longTests: isFull ? undefined : [variant.caughtBy] });
     const fail = (text: string) => say(false, `variant ${variant.id}: ${text}`);
     if (typeof report === 'string') {
       fail(report);

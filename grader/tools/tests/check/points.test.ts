@@ -101,6 +101,23 @@ describe('the scores', () => {
     expect(await safe(95, 'status', 'messages')).toEqual([expect.stringContaining('charged more than once')]);
   });
 
+  test.each([
+    [false, []],
+    [true, [expect.stringContaining('but it violates progress')]],
+  ])('only a full check (%s) gives such a variant the long tests that it does not name', async (isFull, expected) => {
+    const problems: string[] = [];
+    await checkPoints({
+      manifest: manifestOf({ status: 1 }),
+      tests,
+      isFull,
+      caught: [{ variant: variant('status', { caughtBy: 'scenario' }), report: reportOf(95, 'status') }],
+      grade: async (_, { longTests = ['storm'] }) =>
+        longTests.includes('storm') ? reportOf(95, 'status', 'progress') : reportOf(95, 'status'),
+      say: (ok, text) => void (ok || problems.push(text)),
+    });
+    expect(problems).toEqual(expected);
+  });
+
   test('what a variant claims must be true', async () => {
     const claim = (more: Partial<Variant>, ...violated: string[]) =>
       problemsOf([variant('vote', more), reportOf(50, 'vote', ...violated)]);
