@@ -34,7 +34,6 @@ const needsIsolation = (file: string): boolean =>
 function projectsOf(mode: string) {
   const tier = mode === 'test' ? 'kit' : mode;
   const files = ['grader', 'solutions'].flatMap(testsIn).filter((file) => tierOf(file) === tier);
-  if (tier === 'system') return [{ name: tier, include: files }];
   if (tier === 'slow') return [{ name: tier, include: files, testTimeout: 1_800_000 }];
   return [
     { name: 'isolated', include: files.filter(needsIsolation) },

@@ -1,4 +1,4 @@
-/** How a report guides a student through the steps of a lesson. `steps.system.test.ts` goes through all labs. */
+/** How a report guides a student through the steps of a lesson. `lockstep check` goes through all labs. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { gradingOf } from '#dev/edited-solution';
