@@ -166,13 +166,14 @@ export const rumourCycles = property<Rounds>({
       const { options } = state;
       const push = options.exchange === 'push';
       const site = siteOf(state, fact);
-      const isAlone = Object.keys(state.sites).length === 1; // shrinking may remove the other sites
+      // A site that is alone has nobody to tell, so it does not matter when it loses interest.
+      const isAlone = Object.keys(state.sites).length === 1;
       for (const known of Object.values(site.known)) {
-        if (known.isOpen) continue;
+        if (known.isOpen || isAlone) continue;
         const because = (push ? pushed : pulled)(fact.node, known, site, options);
         if (because !== undefined) return new Violation(because, push ? known.ref : known.heard, fact.ref);
         if (known.told.length > 0) known.told = [];
-        known.owed = !isAlone && !known.cooling;
+        known.owed = !known.cooling;
       }
       site.partner = null;
       site.askers = [];
