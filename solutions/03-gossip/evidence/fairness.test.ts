@@ -8,10 +8,14 @@ const cases = storms.flatMap((storm) => [1, 2].map((left) => ({ id: storm.id, st
 
 const correct = await correctPrograms(lab);
 
-test.each(cases)('$id, with $left of its sites', ({ storm, left }) => {
+test.each(cases)('$id, with $left of its sites', async ({ id, storm, left }) => {
+  const program = readProgram(lab, { kind: 'solution' });
   for (const seed of [1, 2, 3]) {
     const out = worldOf(storm, seed).plan.nodes.slice(left);
     const choices = out.map((node) => ({ identity: `node ${node.id}`, deviation: 'out' }));
+    const outcome = await gradeLocally({ lab, program, test: id, seed, choices });
+    if (outcome.kind !== 'graded') throw new Error(outcome.kind);
+    expect([outcome.report.tests.length, outcome.report.failures]).toEqual([1, []]);
     expect(accused(correct, storm, { seed, choices })).toEqual([]);
   }
 });

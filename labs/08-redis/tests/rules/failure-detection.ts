@@ -41,8 +41,9 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
   protected judge(handler: Handler<ClusterTypes>): void {
     const { from, message, request, sends, outputs } = handler;
     const { before, after, now } = this;
+    const newlyFlagged = this.newlyFlagged(handler);
     // A handler may set a flag that is due before it reads the message, which may then withdraw a report.
-    const unsupported = this.newlyFlagged(handler).filter((node) => this.validReporters(node).length < this.majority);
+    const unsupported = newlyFlagged.filter((node) => this.validReporters(node).length < this.majority);
     this.noteDoubt();
     if (this.isBooting || after !== before) {
       const masters = mastersOf(this.options.shards, after.slots);
@@ -55,7 +56,7 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
       this.heartbeats.set(from, { at: now.at, ref: now.ref, says: message, isFromMaster: this.masters.includes(from) });
     }
     if (after !== before) this.noteDoubt();
-    this.judgeFlags(handler, unsupported);
+    this.judgeFlags(handler, newlyFlagged, unsupported);
     const heartbeat = sends.find((it) => it.message.type === 'heartbeat')?.message;
     this.noteIsolation();
     if (heartbeat && this.rejoined) this.rejoined.announced ??= this.now;
@@ -116,10 +117,12 @@ export class FailureMonitor extends NodeMonitor<ClusterTypes, { readonly isMovin
   }
 
   /** `unsupported`: the newly flagged nodes that a majority had not reported before this handler. */
-  private judgeFlags(handler: Handler<ClusterTypes>, unsupported: readonly NodeId[]): void {
-    const { message, sends } = handler;
+  private judgeFlags(
+    { message, sends }: Handler<ClusterTypes>,
+    newlyFlagged: readonly NodeId[],
+    unsupported: readonly NodeId[],
+  ): void {
     const { before, after } = this;
-    const newlyFlagged = this.newlyFlagged(handler);
     const told = message?.type === 'fail' && message.node !== this.self ? message.node : undefined;
     if (told !== undefined) this.flagged.set(told, this.now);
     if (told !== undefined && this.mustSuspect(told) && !after.failed.includes(told))
