@@ -1,4 +1,5 @@
 /** The entry for code that runs in a browser, `#views/browser`. It has the DOM's types and nothing from Node.js. */
+export { offerTheme, Panes, pageData } from './page/panes.browser.ts';
 export { colourClass, pictureSvg } from './picture/svg.ts';
 export { explanationOf } from './reports/explanation.ts';
 export { fieldTree } from './viewer/fields.browser.ts';

@@ -5,6 +5,7 @@
  * `picture/` draws the state of its nodes, and `reports/` formats the result of grading.
  */
 export * from './diagram/index.ts';
+export * from './page/index.ts';
 export * from './picture/index.ts';
 export * from './reports/index.ts';
 export * from './viewer/index.ts';

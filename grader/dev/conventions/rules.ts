@@ -33,8 +33,9 @@ export const mayImport: { readonly [module: string]: readonly string[] } = {
 
   diagram: [],
   picture: [],
-  viewer: ['picture'],
-  reports: ['diagram', 'picture', 'viewer'],
+  page: ['picture'],
+  viewer: ['page', 'picture'],
+  reports: ['diagram', 'page', 'picture', 'viewer'],
 
   cache: [],
   check: ['cache', 'playground'],

@@ -1,5 +1,5 @@
 /** The script for every page except the slides: figures, search and the theme. The text needs none of it. */
-import { pictureSvg } from '#views/browser';
+import { offerTheme, pictureSvg } from '#views/browser';
 import { offerSteps } from './figures.browser.ts';
 import { offerSearch } from './search.browser.ts';
 
@@ -8,18 +8,4 @@ const one = <T extends HTMLElement>(selector: string) => document.querySelector(
 offerSteps({ drawState: pictureSvg });
 addEventListener('replaced', () => offerSteps({ drawState: pictureSvg }));
 offerSearch(one('#search'), one('dialog'));
-
-const { dataset } = document.documentElement;
-const theme = one('#theme');
-const isDark = () => (dataset.theme ? dataset.theme === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches);
-theme.hidden = false;
-theme.ariaPressed = String(isDark());
-theme.addEventListener('click', () => {
-  dataset.theme = isDark() ? 'light' : 'dark';
-  theme.ariaPressed = String(isDark());
-  try {
-    localStorage.theme = dataset.theme;
-  } catch {
-    // storage is unavailable, so the choice applies only to this page
-  }
-});
+offerTheme(one('#theme'));

@@ -1,0 +1,82 @@
+/** Makes the frame of `shell.ts` work: its tabs and its theme button. */
+
+/** What `dataScript` wrote into the page. */
+export const pageData = <Data>(): Data => JSON.parse(document.getElementById('data')?.textContent ?? '');
+
+const elementOf = (id: string) => document.getElementById(id) as HTMLElement; // the frame has it
+const tabsIn = (list: Element) => [...list.querySelectorAll<HTMLElement>('[role=tab]')];
+const paneIdOf = (tab: Element): string => tab.id.slice('tab-'.length);
+
+export class Panes {
+  /** Where a page puts its own buttons. */
+  readonly tools = elementOf('tools');
+  private readonly main = document.querySelector('.panes') as HTMLElement; // the frame has it
+  private readonly onChange: () => void;
+
+  /** `onChange` is called whenever a pane may have appeared or disappeared, but never from the constructor. */
+  constructor(onChange = () => {}) {
+    this.onChange = onChange;
+    offerTheme(elementOf('theme'));
+    const lists = [...this.main.querySelectorAll<HTMLElement>(':scope > .tabs')];
+    this.main.classList.toggle('split', lists.length > 1);
+    for (const list of lists.toReversed()) {
+      const tabs = tabsIn(list);
+      list.hidden = false;
+      for (const tab of tabs) tab.addEventListener('click', () => this.show(paneIdOf(tab)));
+      list.addEventListener('keydown', (event) => this.onKey(event, tabs));
+      this.select(tabs[0] as HTMLElement); // a side has a pane
+    }
+    addEventListener('resize', onChange);
+  }
+
+  element(id: string): HTMLElement {
+    return elementOf(`pane-${id}`);
+  }
+
+  /** Brings a pane to the front of its side, and in a narrow window to the front of the page. */
+  show(id: string): void {
+    this.select(elementOf(`tab-${id}`));
+    this.onChange();
+  }
+
+  isVisible(id: string): boolean {
+    return this.element(id).offsetParent !== null;
+  }
+
+  private select(chosen: HTMLElement): void {
+    const list = chosen.parentElement as HTMLElement; // a tab is in its list
+    for (const tab of tabsIn(list)) {
+      tab.ariaSelected = String(tab === chosen);
+      tab.tabIndex = tab === chosen ? 0 : -1;
+      this.element(paneIdOf(tab)).hidden = tab !== chosen;
+    }
+    this.main.dataset.front = list.classList.contains('left') ? 'left' : 'right';
+  }
+
+  private onKey(event: KeyboardEvent, tabs: readonly HTMLElement[]): void {
+    const place = tabs.findIndex((it) => it === event.target);
+    const next = { ArrowLeft: place - 1, ArrowRight: (place + 1) % tabs.length, Home: 0, End: -1 }[event.key];
+    if (next === undefined) return;
+    event.preventDefault();
+    event.stopPropagation(); // the playground has a use for the arrow keys too
+    tabs.at(next)?.focus();
+    tabs.at(next)?.click();
+  }
+}
+
+/** Makes the button switch between the light and the dark theme. */
+export function offerTheme(button: HTMLElement): void {
+  const { dataset } = document.documentElement;
+  const isDark = () => (dataset.theme ? dataset.theme === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches);
+  button.hidden = false;
+  button.ariaPressed = String(isDark());
+  button.addEventListener('click', () => {
+    dataset.theme = isDark() ? 'light' : 'dark';
+    button.ariaPressed = String(isDark());
+    try {
+      localStorage.theme = dataset.theme;
+    } catch {
+      // storage is unavailable, so the choice applies only to this page
+    }
+  });
+}
