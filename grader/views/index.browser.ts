@@ -1,7 +1,7 @@
 /** The entry for code that runs in a browser, `#views/browser`. It has the DOM's types and nothing from Node.js. */
 export { offerTheme, Panes, pageData } from './page/panes.browser.ts';
-export { colourClass, pictureSvg } from './picture/svg.ts';
+export { pictureElement } from './picture/markup.browser.ts';
+export { colourClass } from './picture/svg.ts';
 export { explanationOf } from './reports/explanation.ts';
 export { fieldTree } from './viewer/fields.browser.ts';
 export { stepThrough } from './viewer/stepper.browser.ts';
-export { escaped } from './viewer/svg.ts';

@@ -7,7 +7,7 @@ import { join, posix } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { courseRoot, listLabs } from '#grading';
 import { ImportGraph, isCode, isProduct, isTest, withoutComments } from './import-graph.ts';
-import { bans, columnsMax, groups, wideLinesMax } from './rules.ts';
+import { bans, columnsMax, groups, markupSinks, wideLinesMax } from './rules.ts';
 import { shellMistakes } from './shell-advice.ts';
 
 const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
@@ -136,6 +136,12 @@ test('only the CLI prints or exits', () => {
       /\bconsole\.|process\.(exit\(|stdout|exitCode)/.test(withoutComments(text(file))),
   );
   expect(printing).toEqual([]);
+});
+
+test('no page builds markup from strings', () => {
+  expect(product.filter((file) => markupSinks.test(withoutComments(text(file))))).toEqual([]);
+  for (const line of ['a.innerHTML = b', 'a.outerHTML += b', 'a.insertAdjacentHTML(b, c)', 'unsafeSVG(a)'])
+    expect(line).toMatch(markupSinks);
 });
 
 describe('line width', () => {

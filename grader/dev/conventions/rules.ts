@@ -101,6 +101,10 @@ export const bans: readonly { readonly pattern: RegExp; readonly instead: string
   { pattern: /\bprocess\./, instead: 'an argument' },
 ];
 
+/** The ways to make a browser parse a string as markup. A page shows what programs say, so it uses none of them. */
+export const markupSinks =
+  /\.(inner|outer)HTML\s*\+?=(?!=)|\b(innerHTML:|insertAdjacentHTML|unsafe(HTML|SVG|Static)|document\.write)/;
+
 export const columnsMax = 120;
 
 /**

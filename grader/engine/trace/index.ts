@@ -42,6 +42,7 @@ export {
   type WriteOp,
 } from './events.ts';
 export type { FactKind, Facts, JsonTypes, ProtocolTypes } from './facts.ts';
+export { isIdleEvent } from './idle.ts';
 export type { Box, Colour, DrawPicture, NodeView, Picture, PictureRow } from './picture.ts';
 export { type Quorums, quorumLines } from './quorums.ts';
 export { showName, showValue } from './quote.ts';

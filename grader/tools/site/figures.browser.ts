@@ -1,6 +1,6 @@
 /** Makes figures interactive, on pages and on slides. Without JavaScript they remain static images. */
 import type { SpaceTime } from '#views';
-import { type pictureSvg, stepThrough } from '#views/browser';
+import { type pictureElement, stepThrough } from '#views/browser';
 
 /** Loads a script that sets `document.currentScript.data`: unlike `fetch`, this works in a page opened from disk. */
 export const load = <Data>(src: string): Promise<Data> =>
@@ -15,7 +15,13 @@ export const load = <Data>(src: string): Promise<Data> =>
  * May be called again for new figures. `onOpened` is called when a figure has grown to show its controls. A slide has
  * no room for the picture of state, so it passes no `drawState`.
  */
-export function offerSteps({ onOpened, drawState }: { onOpened?: () => void; drawState?: typeof pictureSvg }): void {
+export function offerSteps({
+  onOpened,
+  drawState,
+}: {
+  onOpened?: () => void;
+  drawState?: typeof pictureElement;
+}): void {
   for (const figure of document.querySelectorAll<HTMLElement>('figure.run')) {
     const button = figure.querySelector('button');
     const svg = figure.querySelector('svg');

@@ -1,6 +1,6 @@
 /** Searches all pages, without a server. The index is loaded the first time the reader opens the search. */
+import { html, render } from 'lit-html';
 import MiniSearch from 'minisearch';
-import { escaped } from '#views/browser';
 import { load } from './figures.browser.ts';
 
 /** Its strings are escaped. */
@@ -22,8 +22,8 @@ const wordsOf = (text: string, isQuery: boolean): string[] =>
     return isQuery && pairs.length > 1 ? pairs.slice(0, -1) : pairs;
   });
 
-const unescaped = (html: string): string =>
-  html.replace(
+const unescaped = (markup: string): string =>
+  markup.replace(
     /&(#\d+|#x\w+|\w+);/g,
     (entity) => new DOMParser().parseFromString(entity, 'text/html').body.textContent,
   );
@@ -46,21 +46,18 @@ async function indexOf(root: string) {
 }
 
 /** The words around the first match. */
-function excerptOf(text: string, terms: readonly string[]): string {
+function excerptOf(text: string, terms: readonly string[]) {
   const lower = text.toLowerCase();
   const term = terms.find((it) => lower.includes(it)) ?? '';
   const at = lower.indexOf(term);
   const before = text.slice(Math.max(0, at - 50), at);
   const after = text.slice(at + term.length, at + 130);
-  return (
-    `${at > 50 ? '…' : ''}${escaped(before)}<mark>${escaped(text.slice(at, at + term.length))}</mark>` +
-    `${escaped(after)}…`
-  );
+  return html`${at > 50 ? '…' : ''}${before}<mark>${text.slice(at, at + term.length)}</mark>${after}…`;
 }
 
 export function offerSearch(button: HTMLElement, dialog: HTMLDialogElement): void {
   const { root = '', nothing = '' } = dialog.dataset;
-  const part = <T extends Element>(selector: string) => dialog.querySelector(selector) as T; // the frame has it
+  const part = <T extends HTMLElement>(selector: string) => dialog.querySelector(selector) as T; // the frame has it
   const input = part<HTMLInputElement>('input');
   const list = part('ul');
   let index: Promise<MiniSearch<Section>> | undefined;
@@ -79,15 +76,11 @@ export function offerSearch(button: HTMLElement, dialog: HTMLDialogElement): voi
     const query = input.value.trim().toLowerCase();
     const found = (await index)?.search(query).slice(0, 20) ?? [];
     part('[role=status]').textContent = found.length === 0 && query !== '' ? nothing : '';
-    list.innerHTML = found
-      .map(({ id, page, title, text, terms }) => {
-        const where = page === title ? '' : ` <small>${escaped(page)}</small>`;
-        return (
-          `<li><a href="${escaped(root + id)}">${escaped(title)}</a>${where}<p>` +
-          `${excerptOf(text, [query, ...terms])}</p></li>`
-        );
-      })
-      .join('');
+    const items = found.map(({ id, page, title, text, terms }) => {
+      const where = page === title ? '' : html` <small>${page}</small>`;
+      return html`<li><a href=${root + id}>${title}</a>${where}<p>${excerptOf(text, [query, ...terms])}</p></li>`;
+    });
+    render(items, list);
   });
   input.addEventListener('keydown', (event) => {
     if (event.key !== 'Enter' || event.isComposing) return;

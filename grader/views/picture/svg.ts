@@ -1,7 +1,8 @@
 /** Draws a picture as SVG, both at build time and in the browser. Lengths are in pixels. */
 import type { Box, Colour, Picture, PictureRow } from '#engine';
 import { columnWidths, extentOf } from './columns.ts';
-import { escaped, linesOf, widthOf } from './svg-text.ts';
+import { type Shape, shape, svgShape } from './markup.ts';
+import { linesOf, widthOf } from './svg-text.ts';
 
 const COLOURS = 8;
 const GAP = 3;
@@ -15,25 +16,24 @@ export const colourClass = (colour?: Colour): string =>
 export interface Drawing {
   readonly width: number;
   readonly height: number;
-  readonly content: string;
+  readonly content: Shape[];
 }
 
 /** The picture with its legend, for a page that includes `viewer.css`. */
-export function pictureSvg(picture: Picture): string {
+export function pictureShape(picture: Picture): Shape {
   const rows = drawingOf(picture, layoutOf([picture]));
   const width = Math.max(rows.width, 360);
   const legend = legendOf(picture.legend, width, rows.height);
-  const content = rows.content + legend.content;
+  const content = [...rows.content, ...legend.content];
   return svgAround({ width, height: rows.height + legend.height, content }, inWords(picture));
 }
 
-export const svgAround = ({ width, height, content }: Drawing, alt: string): string =>
-  `<svg xmlns="http://www.w3.org/2000/svg" class="state-picture" width="${width}" height="${height}" ` +
-  `viewBox="0 0 ${width} ${height}" role="img" aria-label="${escaped(alt)}">${content}</svg>`;
+export const svgAround = (drawing: Drawing, alt: string): Shape =>
+  svgShape('state-picture', drawing, alt, drawing.content);
 
 export function legendOf(legend: string, width: number, top: number): Drawing {
   const lines = linesOf(legend, width - 2 * PADDING, 11);
-  const content = lines.map((line, i) => text('key', PADDING, top + (i + 1) * LEGEND_LINE, line)).join('');
+  const content = lines.map((line, i) => text('key', PADDING, top + (i + 1) * LEGEND_LINE, line));
   return { width, height: lines.length * LEGEND_LINE + PADDING, content };
 }
 
@@ -91,25 +91,26 @@ export function drawingOf(picture: Picture, layout: Layout): Drawing {
   const top = columns.length === 0 ? 0 : 19;
   const pitch = layout.box + 8;
   const headings = columns.map((heading, i) => text('heading', xOf(i) + (widths[i] ?? 0) / 2, 13, heading));
-  const drawn = rows.map((row, i) => {
+  const drawn = rows.flatMap((row, i) => {
     const y = top + i * pitch + 4;
-    const band = row.isHighlighted && !row.isDown ? rect('band', 0, y - 4, width, pitch, 8) : '';
+    const band = row.isHighlighted && !row.isDown ? [rect('band', 0, y - 4, width, pitch, 8)] : [];
     const boxes = new Map(row.boxes.map((box) => [box.column, box]));
-    let cells = '';
+    const cells: Shape[] = [];
     for (let column = 0; column < columns.length; ) {
       const box = boxes.get(column);
-      const span = box?.span ?? 1;
+      const span = Math.max(1, box?.span ?? 1);
       const x = xOf(column);
       const extent = extentOf(widths, column, span, GAP);
-      cells += box === undefined ? rect('slot', x, y, extent, layout.box, 4) : boxOf(box, x, y, extent, layout.box);
+      if (box === undefined) cells.push(rect('slot', x, y, extent, layout.box, 4));
+      else cells.push(...boxOf(box, x, y, extent, layout.box));
       column += span;
     }
-    return band + labelOf(row, y + layout.box / 2, layout) + cells;
+    return [...band, ...labelOf(row, y + layout.box / 2, layout), ...cells];
   });
-  return { width, height: top + rows.length * pitch, content: [...headings, ...drawn].join('') };
+  return { width, height: top + rows.length * pitch, content: [...headings, ...drawn] };
 }
 
-function labelOf(row: PictureRow, middle: number, { tag }: Layout): string {
+function labelOf(row: PictureRow, middle: number, { tag }: Layout): Shape[] {
   const { node, colour, isDown, isHighlighted } = row;
   const kind = isDown ? 'tag down' : `tag ${colourClass(colour)}${isHighlighted ? ' highlighted' : ''}`;
   const lines = summaryLines(row).filter((line) => line !== '');
@@ -118,18 +119,18 @@ function labelOf(row: PictureRow, middle: number, { tag }: Layout): string {
     return text(`summary${emphasis}`, PADDING + tag + 8, middle + 4 + 14 * i - 7 * (lines.length - 1), line);
   });
   const name = text('name', PADDING + tag / 2, middle + 4.5, node);
-  return rect(kind, PADDING, middle - 14, tag, 28, 14) + name + summary.join('');
+  return [rect(kind, PADDING, middle - 14, tag, 28, 14), name, ...summary];
 }
 
-function boxOf(box: Box, x: number, y: number, width: number, height: number): string {
+function boxOf(box: Box, x: number, y: number, width: number, height: number): Shape[] {
   const outline = rect(`box ${colourClass(box.colour)}${box.isTentative ? ' tentative' : ''}`, x, y, width, height, 4);
   const centre = x + width / 2;
-  if (box.detail === undefined) return outline + text('value', centre, y + height / 2 + 4.5, box.text);
-  return outline + text('value', centre, y + 16, box.text) + text('detail', centre, y + 29.5, box.detail);
+  if (box.detail === undefined) return [outline, text('value', centre, y + height / 2 + 4.5, box.text)];
+  return [outline, text('value', centre, y + 16, box.text), text('detail', centre, y + 29.5, box.detail)];
 }
 
-export const text = (kind: string, x: number, y: number, content: string): string =>
-  `<text class="${kind}" x="${x}" y="${y}">${escaped(content)}</text>`;
+export const text = (kind: string, x: number, y: number, content: string): Shape =>
+  shape('text', { class: kind, x, y }, [content]);
 
-const rect = (kind: string, x: number, y: number, width: number, height: number, radius: number): string =>
-  `<rect class="${kind}" x="${x}" y="${y}" width="${width}" height="${height}" rx="${radius}"/>`;
+const rect = (kind: string, x: number, y: number, width: number, height: number, radius: number): Shape =>
+  shape('rect', { class: kind, x, y, width, height, rx: radius });

@@ -6,7 +6,8 @@
 import type { Counterexample, Failure, GradeReport, OpenedRun, PartResult, PropertyResult, Verdict } from '#grading';
 import { drawnEvents } from '../diagram/key-events.ts';
 import { waitEvents } from '../diagram/wait-events.ts';
-import { pictureSvg } from '../picture/svg.ts';
+import { markupOf } from '../picture/markup.ts';
+import { pictureShape } from '../picture/svg.ts';
 import { escaped, pageOf, runPage, spaceTimeOf, svgOf } from '../viewer/index.ts';
 import { failureCommand, programName, quoted, shortLab, transcriptPath } from './commands.ts';
 import { drawingLines, type FailedTest, failedTestOf, rerunCommand, runWords, stateCaption } from './counterexample.ts';
@@ -119,7 +120,7 @@ export function counterexampleFigures(given: Counterexample, kept = drawnEvents(
   return (
     figure(svgOf(run, alt), captions.join('<br>')) +
     preOf(drawingLines(counterexample, styleOf(plainPage)).join('\n')) +
-    (last === undefined ? '' : figure(pictureSvg(last.picture), escaped(stateCaption(counterexample))))
+    (last === undefined ? '' : figure(markupOf(pictureShape(last.picture)), escaped(stateCaption(counterexample))))
   );
 }
 

@@ -1,4 +1,5 @@
 /** Draws the arrow of a message, and places its label clear of other labels. Lengths are in pixels. */
+import { type Shape, shape } from '../picture/markup.ts';
 
 export type Point = readonly [x: number, y: number];
 
@@ -10,10 +11,12 @@ export interface Arrow {
   /** The arrow stops this far short of `to`, where the event's symbol is drawn. */
   readonly clearance: number;
   readonly isLost: boolean;
-  /** The label is already escaped, and `room` is its width. */
   readonly label: string;
+  /** The width of the label. */
   readonly room: number;
 }
+
+export const path = (kind: string, d: string): Shape => shape('path', { class: kind, d });
 
 const rounded = (value: number, by = 10): number => Math.round(value * by) / by;
 const text = ([x, y]: Point): string => `${rounded(x)} ${rounded(y)}`;
@@ -21,10 +24,10 @@ const distance = (a: Point, b: Point): number =>
   Math.sqrt((a[0] - b[0]) * (a[0] - b[0]) + (a[1] - b[1]) * (a[1] - b[1]));
 
 /** `taken` contains points along the labels drawn so far. This label's points are added to it. */
-export function arrowOf({ from, to, crosses, clearance, isLost, label, room }: Arrow, taken: Point[]): string {
+export function arrowOf({ from, to, crosses, clearance, isLost, label, room }: Arrow, taken: Point[]): Shape[] {
   const [x1, y1] = from;
   const [x2, y2] = to;
-  if (x1 === x2) return `<path class="message" d="M${x1} ${y1}C${x1 + 24} ${y1} ${x2 + 24} ${y2} ${x2 + 5} ${y2}"/>`;
+  if (x1 === x2) return [path('message', `M${x1} ${y1}C${x1 + 24} ${y1} ${x2 + 24} ${y2} ${x2 + 5} ${y2}`)];
   // An arrow that crosses lifelines sags a little. If they were straight, the arrows of a broadcast would look like one
   // forwarded message.
   const control: Point = [(x1 + x2) / 2, (y1 + y2) / 2 + Math.min(crosses * 14, (y2 - y1) / 3)];
@@ -47,11 +50,10 @@ export function arrowOf({ from, to, crosses, clearance, isLost, label, room }: A
     return [x + sin * by, y - cos * by];
   };
   const end = length - clearance;
-  const line = `<path class="message${isLost ? ' lost' : ''}" d="M${text(from)}Q${text(control)} ${text(onCurve(end - 2))}"/>`;
-  const head = isLost
-    ? ''
-    : `<path class="head" d="M${text(onCurve(end))}L${text(above(end - 9, 3.5))}L${text(above(end - 9, -3.5))}z"/>`;
-  if (label === '' || room > end - 4) return line + head;
+  const line = path(isLost ? 'message lost' : 'message', `M${text(from)}Q${text(control)} ${text(onCurve(end - 2))}`);
+  const head = path('head', `M${text(onCurve(end))}L${text(above(end - 9, 3.5))}L${text(above(end - 9, -3.5))}z`);
+  const arrow = isLost ? [line] : [line, head];
+  if (label === '' || room > end - 4) return arrow;
 
   // The best spot is near the receiver, where the arrows of a broadcast have diverged. A label that does not fit is
   // omitted, since the row names the message too.
@@ -60,14 +62,12 @@ export function arrowOf({ from, to, crosses, clearance, isLost, label, room }: A
   const centre = [Math.max(end / 2, end - room / 2 - 14), 0.6 * end, end / 2, 0.35 * end]
     .filter((it) => it >= room / 2 && it <= end - room / 2)
     .find((it) => pointsAt(it).every(isFree));
-  if (centre === undefined) return line + head;
+  if (centre === undefined) return arrow;
   taken.push(...pointsAt(centre));
   taken.splice(0, taken.length - TAKEN_MAX);
   const [cos = 1, sin = 0] = slope(centre).map((it) => rounded(it, 1000));
-  return (
-    `${line}${head}<text class="label" transform="matrix(${cos} ${sin} ${-sin} ${cos} ` +
-    `${text(above(centre, 4))})">${label}</text>`
-  );
+  const transform = `matrix(${cos} ${sin} ${-sin} ${cos} ${text(above(centre, 4))})`;
+  return [...arrow, shape('text', { class: 'label', transform }, [label])];
 }
 
 /** Enough points for about ten labels. Earlier labels are too far away to collide. */

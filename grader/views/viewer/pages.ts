@@ -1,4 +1,5 @@
 /** Self-contained files: the page of a counterexample, and an SVG diagram for use in other programs. */
+import { markupOf, shape } from '../picture/markup.ts';
 import { bundle } from './bundle.ts';
 import { type ShownRun, spaceTimeOf } from './space-time.ts';
 import { escaped, layoutOf, namesOf, svgOf, TOP, WHOLE_MAX } from './svg.ts';
@@ -28,8 +29,8 @@ export async function runPage(title: string, about: string, run: ShownRun): Prom
     title,
     `<main class="run"><div class="about" tabindex="0"><h1>${escaped(title)}</h1>${about}</div>
 <div class="scroller" tabindex="0" role="group" aria-label="Diagram" style="--width:${layout.width}px">
-<svg class="space-time names" width="${layout.width}" height="${TOP}" viewBox="0 0 ${layout.width} ${TOP}" aria-hidden="true">${namesOf(spaceTime, layout)}</svg>
-${svgOf(spaceTime, alt, '', WHOLE_MAX)}</div>
+<svg class="space-time names" width="${layout.width}" height="${TOP}" viewBox="0 0 ${layout.width} ${TOP}" aria-hidden="true">${namesOf(spaceTime, layout).map(markupOf).join('')}</svg>
+${svgOf(spaceTime, alt, [], WHOLE_MAX)}</div>
 <section class="inspector" tabindex="0" aria-label="Fields" hidden><h2></h2><div></div></section></main>
 <script type="application/json" id="run">${data}</script>
 <script>${await bundle(here('./run-page.browser.ts'))}</script>`,
@@ -37,6 +38,7 @@ ${svgOf(spaceTime, alt, '', WHOLE_MAX)}</div>
 }
 
 export async function svgFile(run: ShownRun, alt: string): Promise<string> {
-  const style = `<style>${await bundle(here('./diagram.css'))}</style><rect width="100%" height="100%" fill="#fff"/>`;
-  return `${svgOf(spaceTimeOf(run), alt, style)}\n`;
+  const style = shape('style', {}, [await bundle(here('./diagram.css'))]);
+  const background = shape('rect', { width: '100%', height: '100%', fill: '#fff' });
+  return `${svgOf(spaceTimeOf(run), alt, [style, background])}\n`;
 }

@@ -1,7 +1,8 @@
 /** Lets a reader step through a diagram: slider, buttons, arrow keys, or a click on a row. */
-import type { pictureSvg } from '../picture/svg.ts';
+import { html, nothing, render } from 'lit-html';
+import { type pictureElement, svgElement } from '../picture/markup.browser.ts';
 import { type Relation, relationsTo, type SpaceTime, statesAt } from './rows.ts';
-import { escaped, layoutOf, namesOf, ROW, rowsOf, TOP, WHOLE_MAX } from './svg.ts';
+import { layoutOf, namesOf, ROW, rowsOf, TOP, WHOLE_MAX } from './svg.ts';
 
 /** A long run is drawn in blocks of this many rows. */
 const BLOCK = 16;
@@ -14,19 +15,30 @@ export function stepThrough(
   run: SpaceTime,
   svg: SVGSVGElement,
   holder: HTMLElement,
-  drawState?: typeof pictureSvg,
+  drawState?: typeof pictureElement,
   onRow?: (row: number) => void,
 ): (row: number) => void {
   const { rows, words } = run;
   const layout = layoutOf(run);
   const panel = document.createElement('div');
   panel.className = 'stepper';
-  panel.innerHTML = `<div class="buttons"><button type="button">← ${words.previous}</button>
-<input type="range" min="0" max="${rows.length - 1}" aria-label="${words.event}"><button type="button">${words.next} →</button></div>
-<p class="legend"><span class="past">● ${words.past}</span> · <span class="future">● ${words.future}</span> · ○ ${words.concurrent}</p>
-<div class="account" tabindex="0"><div class="event" aria-live="polite"></div><div class="state"></div><table aria-label="${words.states}"></table></div>`;
+  render(
+    html`<div class="buttons">
+        <button type="button">← ${words.previous}</button>
+        <input type="range" min="0" max=${rows.length - 1} aria-label=${words.event}>
+        <button type="button">${words.next} →</button>
+      </div>
+      <p class="legend">
+        <span class="past">● ${words.past}</span> · <span class="future">● ${words.future}</span> ·
+        ○ ${words.concurrent}
+      </p>
+      <div class="account" tabindex="0">
+        <div class="event" aria-live="polite"></div><div class="state"></div><table aria-label=${words.states}></table>
+      </div>`,
+    panel,
+  );
   holder.append(panel);
-  const part = <T extends Element>(selector: string) => panel.querySelector(selector) as T; // written above
+  const part = <T extends HTMLElement>(selector: string) => panel.querySelector(selector) as T; // written above
   const slider = part<HTMLInputElement>('input');
 
   let now = 0;
@@ -43,17 +55,17 @@ export function stepThrough(
     const to = isLong ? (Math.ceil(rowAt(innerHeight) / BLOCK) + 1) * BLOCK : rows.length;
     if (drawn === `${now} ${from} ${to}`) return;
     drawn = `${now} ${from} ${to}`;
-    svg.innerHTML = namesOf(run, layout) + rowsOf(run, layout, from, to, relations);
+    svg.replaceChildren(...[...namesOf(run, layout), ...rowsOf(run, layout, from, to, relations)].map(svgElement));
   };
   const go = (row: number) => {
     now = Math.max(0, Math.min(rows.length - 1, row));
     relations = relationsTo(rows, now);
     slider.value = String(now);
     slider.setAttribute('aria-valuetext', `${now + 1} / ${rows.length}`);
-    part('.event').innerHTML = eventOf(run, now);
+    render(eventOf(run, now), part('.event'));
     const shown = run.pictures?.findLast(({ event }) => event <= (rows[now]?.n ?? 0));
-    part('.state').innerHTML = shown && drawState ? drawState(shown.picture) : '';
-    part('table').innerHTML = tableOf(run, now);
+    part('.state').replaceChildren(shown && drawState ? drawState(shown.picture) : '');
+    render(tableOf(run, now), part('table'));
     onRow?.(now);
     reveal(svg, (TOP + ROW * now) / layout.height, panel);
     draw();
@@ -92,28 +104,25 @@ function reveal(svg: SVGSVGElement, share: number, panel: HTMLElement): void {
   (svg.closest('.scroller') ?? window).scrollBy({ top: isFar ? y - bottom / 2 : by, behavior: 'instant' });
 }
 
-function eventOf({ rows }: SpaceTime, now: number): string {
+function eventOf({ rows }: SpaceTime, now: number) {
   const { n, ms, lines: [cause = '', ...effects] = [] } = rows[now] ?? {};
-  const list = effects.map((effect) => `<li>${escaped(effect)}</li>`).join('');
-  return `<b>#${n} · ${ms} ms · ${escaped(cause)}</b>${list === '' ? '' : `<ul>${list}</ul>`}`;
+  const list = effects.map((effect) => html`<li>${effect}</li>`);
+  return html`<b>#${n} · ${ms} ms · ${cause}</b>${list.length === 0 ? nothing : html`<ul>${list}</ul>`}`;
 }
 
-function tableOf(run: SpaceTime, now: number): string {
+function tableOf(run: SpaceTime, now: number) {
   const states = statesAt(run, now);
   const fields = [...new Set(states.flatMap((state) => [...state.keys()]))];
   const lines = run.lanes.map((name, lane) => {
     const isDown = run.spans.some((it) => it.kind === 'down' && it.lane === lane && it.from <= now && now < it.to);
     const cells = fields.map((field) => {
       const { value = '', before } = states[lane]?.get(field) ?? {};
-      if (before === undefined) return `<td>${escaped(value)}</td>`;
-      return (
-        `<td class="changed">${before === '' ? '' : `<del>${escaped(before)}</del> `}<ins>${escaped(value)}` +
-        '</ins></td>'
-      );
+      if (before === undefined) return html`<td>${value}</td>`;
+      return html`<td class="changed">${before === '' ? nothing : html`<del>${before}</del> `}<ins>${value}</ins></td>`;
     });
-    const state = isDown ? `<td colspan="${Math.max(1, fields.length)}"><i>${run.words.down}</i></td>` : cells.join('');
-    return `<tr><th scope="row">${escaped(name)}</th>${state}</tr>`;
+    const state = isDown ? html`<td colspan=${Math.max(1, fields.length)}><i>${run.words.down}</i></td>` : cells;
+    return html`<tr><th scope="row">${name}</th>${state}</tr>`;
   });
-  const heads = [run.words.node, ...fields].map((field) => `<th scope="col">${escaped(field)}</th>`);
-  return `<tr>${heads.join('')}</tr>${lines.join('')}`;
+  const heads = [run.words.node, ...fields].map((field) => html`<th scope="col">${field}</th>`);
+  return html`<tr>${heads}</tr>${lines}`;
 }

@@ -2,8 +2,7 @@
 import { html, nothing, render } from 'lit-html';
 import { guard } from 'lit-html/directives/guard.js';
 import { live } from 'lit-html/directives/live.js';
-import { unsafeHTML } from 'lit-html/directives/unsafe-html.js';
-import { pictureSvg } from '#views/browser';
+import { pictureElement } from '#views/browser';
 import type { Frame } from '../frame.ts';
 import type { PageData, PageProgram } from '../page-data.ts';
 import {
@@ -69,7 +68,7 @@ function body(frame: Frame) {
   const selected = message ?? node;
   // These parts change with the frame, not with the clock.
   const panels = () =>
-    html`<section class="state" tabindex="0" aria-label="State">${unsafeHTML(pictureSvg(frame.picture))}</section>
+    html`<section class="state" tabindex="0" aria-label="State">${pictureElement(frame.picture)}</section>
       <section class="selection">
         ${message ? messageControls(player, frame, message) : node && nodeControls(player, frame, node)}
       </section>

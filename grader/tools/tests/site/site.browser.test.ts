@@ -97,7 +97,8 @@ test('a reader steps through a figure with keys, slider and mouse', async () => 
   for (const key of ['ArrowRight', 'ArrowDown', 'ArrowRight', 'ArrowRight', 'ArrowLeft'])
     await page.keyboard.press(key);
   expect(await event()).toContain('monitor: timer silence fires');
-  expect(await page.locator('.stepper .changed').innerHTML()).toBe('<del>false</del> <ins>true</ins>');
+  const changed = await page.locator('.stepper .changed').innerHTML();
+  expect(changed.replace(/<!--.*?-->/g, '')).toBe('<del>false</del> <ins>true</ins>');
   expect([await words('past'), await words('concurrent'), await words('future')]).toEqual([
     ['timer beat', 'heartbeat'],
     ['pauses', 'resumes', 'timer beat'],

@@ -2,8 +2,9 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { type Picture, widthOf } from '#engine';
 import { pictureLines } from '../../picture/lines.ts';
+import { markupOf } from '../../picture/markup.ts';
 import { panelsFile } from '../../picture/panels.ts';
-import { colourClass, pictureSvg } from '../../picture/svg.ts';
+import { colourClass, pictureShape } from '../../picture/svg.ts';
 
 const logs = (length: number, detail = 'x=1'): Picture => ({
   legend: 'Logs.',
@@ -35,9 +36,18 @@ test.each([3, 10, 14, 40])('as text, %i columns fit in the terminal, and no box 
 });
 
 test('as SVG, text is escaped, and a screen reader hears every box', () => {
-  const svg = pictureSvg(logs(3, '<i>"'));
+  const svg = markupOf(pictureShape(logs(3, '<i>"')));
   expect(svg).not.toContain('<i>');
   expect(svg).toContain('3: 2 &#60;i&#62;&#34; (dashed). s2, down; 2: both."');
+});
+
+test('as SVG, a forged picture can add neither an element nor an attribute', () => {
+  const script = { tag: 'script', attributes: [], children: ['alert(1)'] };
+  const forged = JSON.parse(JSON.stringify(logs(1)));
+  forged.rows[0].colour = '" onload="alert(1)';
+  forged.rows[0].boxes[0].text = [script];
+  expect(() => markupOf(pictureShape(forged))).not.toThrow();
+  expect(markupOf(pictureShape(forged))).not.toMatch(/<script|" onload/);
 });
 
 test('a file needs no theme and no CSS variables, and lays its panels out in a grid', async () => {

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { longRun } from '#dev/long-run';
 import { eventOf, sentOf, type TraceEvent } from '#engine';
+import { markupOf } from '../../picture/markup.ts';
 import { runPage } from '../../viewer/pages.ts';
 import { relationsTo, statesAt } from '../../viewer/rows.ts';
 import { spaceTimeOf } from '../../viewer/space-time.ts';
@@ -45,7 +46,7 @@ test('a state includes what hidden events did to it, and says what it was before
 
 test('a part of a long run is drawn with the arrows that cross it, and with nothing else', () => {
   const run = spaceTimeOf(longRun(10_000));
-  const part = rowsOf(run, layoutOf(run), 5000, 5010);
+  const part = rowsOf(run, layoutOf(run), 5000, 5010).map(markupOf).join('');
   expect([part.match(/class="dot"/g)?.length, part.match(/class="head"/g)?.length]).toEqual([10, 13]);
 });
 
