@@ -15,6 +15,8 @@ export {
 } from './course/playground.ts';
 export { withOnly } from './course/rules-of.ts';
 export type { Protocol, Test } from './course/suite.ts';
+export * as checked from './judge/checked.ts';
+export { isGradeReport, matches } from './judge/checked.ts';
 export type { Counterexample } from './judge/report.ts';
 export { counterexampleOf } from './judge/runs/counterexample.ts';
 export { propertiesOf, watchRun } from './judge/runs/judge-run.ts';

@@ -64,7 +64,7 @@ const handler = fc
     maybe('status', json),
     maybe('notes', fc.array(fc.record({ text, at: fc.record({ file: text, line: fc.nat() }), after: fc.nat(6) }))),
     maybe('changes', fc.array(fc.record({ path: fc.tuple(text), value: text, text }))),
-    maybe('node-error', nodeError),
+    maybe('nodeError', nodeError),
   )
   .map(([it, ...more]) => Object.assign({}, it, ...more) as typeof it);
 

@@ -1,0 +1,244 @@
+/**
+ * Strict schemas, with which a page validates what a worker sends. The published schema of the report describes events
+ * and pictures only loosely, so that they can change without a new format. These leave nothing open: every union and
+ * every object is closed, and every number is finite.
+ */
+import { type Static, type TProperties, type TSchema, Type } from '@sinclair/typebox';
+import { Check } from '@sinclair/typebox/value';
+import type * as contract from '#contract';
+import type * as engine from '#engine';
+import type * as loader from '../loader/program.ts';
+import * as published from './report.ts';
+import { closed, Ids, nullable, oneOf, Where } from './report-schemas.ts';
+
+/** `T` without `readonly`, and with its optional properties marked, so that a missing one makes a difference. */
+type Shape<T> = contract.Json extends T
+  ? 'json'
+  : T extends string | number | boolean | null | undefined
+    ? T
+    : T extends readonly unknown[]
+      ? { -readonly [K in keyof T]: Shape<T[K]> }
+      : { -readonly [K in keyof T]-?: [isOptional: undefined extends T[K] ? true : false, Shape<NonOptional<T[K]>>] };
+type NonOptional<T> = Exclude<T, undefined>;
+type IfSame<A, B> = [Shape<A>, Shape<B>] extends [Shape<B>, Shape<A>] ? unknown : never;
+
+/** `schemaOf<T>()(schema)` compiles only if the schema describes exactly `T`, so the two cannot drift apart. */
+function schemaOf<T>() {
+  return <S extends TSchema>(schema: S & IfSame<Static<S>, T>) => Type.Unsafe<T>(schema);
+}
+
+const object = <T extends TProperties>(properties: T) => Type.Object(properties, closed);
+const NodeId = Type.String();
+const Copy = Type.Union([Type.Literal(0), Type.Literal(1)]);
+
+export const Json = Type.Unsafe<contract.Json>(
+  Type.Recursive(
+    (Self) =>
+      Type.Union([
+        Type.String(),
+        Type.Number(),
+        Type.Boolean(),
+        Type.Null(),
+        Type.Array(Self),
+        // `Type.Record` would skip the keys that contain a line break. A structured clone keeps undefined properties.
+        Type.Object({}, { additionalProperties: Type.Union([Self, Type.Undefined()]) }),
+      ]),
+    { $id: 'Json' },
+  ),
+);
+
+const compositeOf = <T extends TSchema>(value: T) =>
+  object({
+    kind: oneOf('object', 'array', 'map', 'set'),
+    type: Type.String(),
+    entries: Type.Array(Type.Tuple([Type.String(), value])),
+  });
+
+export const Value = Type.Unsafe<engine.Value>(
+  Type.Recursive((Self) => Type.Union([Type.String(), compositeOf(Self)]), { $id: 'Value' }),
+);
+
+export const Composite = schemaOf<engine.Composite>()(compositeOf(Value));
+
+export const FieldChange = schemaOf<engine.FieldChange>()(
+  object({ path: Type.Array(Type.String()), value: Type.Optional(Value), text: Type.Optional(Type.String()) }),
+);
+
+export const Note = schemaOf<engine.Note>()(
+  object({ text: Type.String(), at: Type.Optional(Where), after: Type.Integer() }),
+);
+
+export const NodeError = schemaOf<engine.NodeError>()(
+  object({
+    kind: oneOf('threw', 'refused', 'overrun', 'thenable', 'todo', 'missing'),
+    text: Type.String(),
+    at: Type.Optional(Where),
+  }),
+);
+
+const WriteOp = Type.Union([
+  object({ kind: oneOf('set'), key: Type.String(), value: Json }),
+  object({ kind: oneOf('delete'), key: Type.String() }),
+  object({ kind: oneOf('append'), log: Type.String(), index: Type.Integer(), value: Json }),
+  object({ kind: oneOf('truncate'), log: Type.String(), from: Type.Integer() }),
+  object({ kind: oneOf('discard'), log: Type.String(), before: Type.Integer() }),
+]);
+
+const TraceEffect = Type.Union([
+  object({
+    kind: oneOf('send'),
+    to: NodeId,
+    message: Json,
+    fate: oneOf('sent', 'dropped', 'cut', 'held'),
+    copies: Type.Integer(),
+  }),
+  object({ kind: oneOf('set-timer'), name: Type.String(), ms: Type.Number() }),
+  object({ kind: oneOf('cancel-timer'), name: Type.String() }),
+  object({ kind: oneOf('write'), op: WriteOp, lazy: Type.Boolean() }),
+  object({ kind: oneOf('put'), copy: Copy, page: Type.Integer(), data: Json, fate: oneOf('good', 'null', 'bad') }),
+  object({ kind: oneOf('get'), copy: Copy, page: Type.Integer(), soft: Type.Boolean() }),
+  object({ kind: oneOf('output'), value: Json }),
+]);
+
+const Cause = Type.Union([
+  object({ kind: oneOf('start'), boot: Type.Integer() }),
+  object({ kind: oneOf('request'), request: Json }),
+  object({ kind: oneOf('deliver'), from: NodeId, message: Json, sent: Type.Integer() }),
+  object({ kind: oneOf('timer'), name: Type.String() }),
+]);
+
+const moment = { n: Type.Integer(), at: Type.Number() };
+
+export const TraceEvent = schemaOf<engine.TraceEvent>()(
+  Type.Union([
+    object({
+      ...moment,
+      kind: oneOf('handler'),
+      node: NodeId,
+      cause: Cause,
+      effects: Type.Array(TraceEffect),
+      cut: Type.Optional(object({ lost: Type.Integer() })),
+      status: Type.Optional(Json),
+      nodeError: Type.Optional(NodeError),
+      notes: Type.Optional(Type.Array(Note)),
+      changes: Type.Optional(Type.Array(FieldChange)),
+      file: Type.Optional(Type.String()),
+    }),
+    object({
+      ...moment,
+      kind: oneOf('lost'),
+      node: NodeId,
+      from: NodeId,
+      message: Json,
+      sent: Type.Integer(),
+      why: oneOf('cut', 'down', 'dropped'),
+    }),
+    object({ ...moment, kind: oneOf('lost-request'), node: NodeId, request: Json }),
+    object({ ...moment, kind: oneOf('crash'), node: NodeId, inHandler: Type.Boolean() }),
+    object({ ...moment, kind: oneOf('pause', 'resume'), node: NodeId }),
+    object({
+      ...moment,
+      kind: oneOf('disk'),
+      node: NodeId,
+      copy: Copy,
+      page: Type.Integer(),
+      change: oneOf('decays', 'revives', 'torn'),
+    }),
+    object({
+      ...moment,
+      kind: oneOf('clock'),
+      node: NodeId,
+      rate: Type.Optional(Type.Number()),
+      stepMs: Type.Optional(Type.Number()),
+    }),
+    object({ ...moment, kind: oneOf('partition', 'heal'), sides: Type.Tuple([Ids, Ids]), oneWay: Type.Boolean() }),
+    object({ ...moment, kind: oneOf('healed') }),
+    object({ ...moment, kind: oneOf('observe'), node: NodeId, status: Json }),
+  ]),
+);
+
+const Colour = Type.Union([Type.Number(), oneOf('good', 'bad')]);
+
+const Box = object({
+  column: Type.Number(),
+  span: Type.Optional(Type.Number()),
+  text: Type.String(),
+  detail: Type.Optional(Type.String()),
+  colour: Type.Optional(Colour),
+  isTentative: Type.Optional(Type.Boolean()),
+});
+
+const PictureRow = object({
+  node: NodeId,
+  summary: Type.String(),
+  badge: Type.Optional(Type.String()),
+  colour: Type.Optional(Colour),
+  isHighlighted: Type.Optional(Type.Boolean()),
+  isDown: Type.Optional(Type.Boolean()),
+  boxes: Type.Array(Box),
+});
+
+export const Picture = schemaOf<engine.Picture>()(
+  object({ legend: Type.String(), columns: Type.Array(Type.String()), rows: Type.Array(PictureRow) }),
+);
+
+const when = { at: Type.Number(), after: Type.Optional(Type.Integer()) };
+const messageName = { from: NodeId, to: NodeId, type: Type.String(), nth: Type.Optional(Type.Integer()) };
+
+export const Action = schemaOf<engine.Action>()(
+  Type.Union([
+    object({ ...when, kind: oneOf('crash', 'restart', 'pause', 'resume'), node: NodeId }),
+    object({ ...when, kind: oneOf('request'), node: NodeId, request: Json }),
+    object({ ...when, kind: oneOf('fire'), node: NodeId, timer: Type.String() }),
+    object({ ...when, kind: oneOf('cut', 'heal'), from: NodeId, to: NodeId, oneWay: Type.Optional(Type.Boolean()) }),
+    object({ ...when, ...messageName, kind: oneOf('deliver', 'drop', 'duplicate') }),
+    object({ ...when, ...messageName, kind: oneOf('delay'), ms: Type.Number() }),
+    object({ ...when, kind: oneOf('take-over') }),
+    object({ ...when, kind: oneOf('stop') }),
+  ]),
+);
+
+export const Choice = schemaOf<engine.Choice>()(object({ identity: Type.String(), deviation: Json }));
+
+export const Problem = schemaOf<loader.Problem>()(published.GradeReport.properties.problems.items);
+
+/** The properties of a run that the published schema leaves open. */
+const run = {
+  events: Type.Array(TraceEvent),
+  pictures: Type.Optional(Type.Array(object({ event: Type.Integer(), picture: Picture }))),
+  call: Type.Optional(object({ args: Type.Array(Json), notes: Type.Array(Note) })),
+};
+
+/** Replaces some properties of an object's schema with stricter schemas of the same types. */
+function stricter<S extends TSchema & { readonly properties: TProperties }>(
+  schema: S,
+  properties: { readonly [K in keyof Static<S>]?: TSchema & { readonly static: Static<S>[K] } },
+) {
+  return Type.Unsafe<Static<S>>(object({ ...schema.properties, ...properties } as TProperties));
+}
+
+export const Counterexample = stricter(published.Counterexample, run);
+export const OpenedRun = stricter(published.OpenedRun, run);
+export const Failure = stricter(published.Failure, { counterexample: nullable(Counterexample) });
+export const TestResult = stricter(published.TestResult, { demonstration: Type.Optional(nullable(Counterexample)) });
+
+const NextStep = stricter(published.GradeReport.properties.nextSteps.items, { check: TestResult, failure: Failure });
+
+export const GradeReport = stricter(published.GradeReport, {
+  failures: Type.Array(Failure),
+  nextSteps: Type.Optional(Type.Array(NextStep)),
+  tests: Type.Array(TestResult),
+  run: Type.Optional(OpenedRun),
+});
+
+/** Whether an untrusted value fits a schema. It never throws. */
+export function matches<S extends TSchema>(schema: S, value: unknown): value is Static<S> {
+  try {
+    return Check(schema, value);
+  } catch {
+    // A structured clone may contain a cycle, which overflows the stack.
+    return false;
+  }
+}
+
+export const isGradeReport = (value: unknown): value is published.GradeReport => matches(GradeReport, value);
