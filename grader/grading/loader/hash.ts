@@ -8,6 +8,7 @@ import type { Manifest } from '../course/manifest.ts';
 import { loadManifest } from './load-manifest.ts';
 import { suiteEntries } from './load-suite.ts';
 import type { Program } from './program.ts';
+import { hashedText } from './program-files.ts';
 import { readText } from './read-text.ts';
 import { courseRoot } from './root.ts';
 import { readRecord } from './student-copy.ts';
@@ -58,11 +59,5 @@ export const pathOf = (imported: string, from: string): string =>
     ? `labs/${imported.slice('#lab/'.length)}/tests/rules/index.ts`
     : join(from, '..', imported).replaceAll('\\', '/');
 
-export function hashFiles(files: ReadonlyMap<string, string>): string {
-  const hash = createHash('sha256');
-  for (const [name, text] of [...files].sort(([a], [b]) => (a < b ? -1 : 1))) {
-    // quoted, so that different lists never give the same text
-    hash.update(JSON.stringify([name, text.replace(/\r\n?/g, '\n')]));
-  }
-  return hash.digest('hex');
-}
+export const hashFiles = (files: ReadonlyMap<string, string>): string =>
+  createHash('sha256').update(hashedText(files)).digest('hex');

@@ -37,19 +37,18 @@ export {
   partsDone,
   withEntries,
 } from './logbook.ts';
-export { ownPathsOf, programFiles } from './own-files.ts';
+export { ownPathsOf, testModulesOf } from './own-files.ts';
 export { type Problem, type Program, wholeFile } from './program.ts';
 export { applyEdits } from './program-edits.ts';
+export { handInOf, programFiles, withStandIns } from './program-files.ts';
 export {
-  handInOf,
   knownPrograms,
   type ProgramSource,
   programFilesIn,
   readProgram,
   withGiven,
-  withStandIns,
 } from './read-program.ts';
-export { decodeText, readText, reasonOf, SIZE_MAX, type TextFile, tooLargeFile } from './read-text.ts';
+export { readText } from './read-text.ts';
 export { courseRoot, foldersAround, isCourseFolder, KIT_PACKAGE, kitOf, kitRoot, rootFor, shownInKit } from './root.ts';
 export {
   describeFileError,
@@ -75,4 +74,5 @@ export {
   type StudentCopyRecord,
   withParts,
 } from './student-copy.ts';
+export { decodeText, reasonOf, SIZE_MAX, type TextFile, tooLargeFile } from './text-file.ts';
 export type { Alternative, Equivalent, Variant } from './variants.ts';

@@ -6,8 +6,9 @@ import { Ajv, type ErrorObject } from 'ajv';
 import { nearest } from '#engine';
 import { CourseError } from '../course/errors.ts';
 import { Manifest } from '../course/manifest.ts';
-import { readText, reasonOf } from './read-text.ts';
+import { readText } from './read-text.ts';
 import { courseRoot, shownInKit } from './root.ts';
+import { reasonOf } from './text-file.ts';
 
 const seeFormat = `${shownInKit('grader/grading/course/manifest.ts')} describes the format.`;
 

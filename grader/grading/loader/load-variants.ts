@@ -7,8 +7,9 @@ import { allTests, type Suite } from '../course/suite.ts';
 import { listFolder } from './clutter.ts';
 import { loadManifest } from './load-manifest.ts';
 import { type Edit, type Entry, parseEntries } from './program-edits.ts';
-import { readText, reasonOf } from './read-text.ts';
+import { readText } from './read-text.ts';
 import { courseRoot } from './root.ts';
+import { reasonOf } from './text-file.ts';
 import type { Alternative, Equivalent, Variant } from './variants.ts';
 
 export interface Variants {

@@ -7,13 +7,15 @@ import { CourseError, UsageError } from '../course/errors.ts';
 import { givenFiles, givenPath, type Manifest, referenceName } from '../course/manifest.ts';
 import { loadManifest } from './load-manifest.ts';
 import { loadStepEdits, loadVariants } from './load-variants.ts';
-import { ownPathsOf, programFiles } from './own-files.ts';
-import { missingFile, type Problem, type Program, wholeFile } from './program.ts';
+import { ownPathsOf } from './own-files.ts';
+import type { Program } from './program.ts';
 import { applyEdits, type Edit } from './program-edits.ts';
-import { readText, reasonOf, type TextFile } from './read-text.ts';
+import { handInOf, programFiles, withStandIns } from './program-files.ts';
+import { readText } from './read-text.ts';
 import { courseRoot } from './root.ts';
 import { shippedSkeleton } from './skeletons.ts';
 import { isStudentCopy } from './student-copy.ts';
+import { reasonOf, type TextFile } from './text-file.ts';
 
 /** Which program of a lab to read. */
 export type ProgramSource =
@@ -61,14 +63,6 @@ export function withGiven(program: Program, manifest: Manifest, root: string = c
     return withStandIns({ ...program, files, given }, manifest);
   for (const name of reference) files.set(referenceName(name), withReferenceImports(read(sourceOf(name)), manifest));
   return { ...program, files, given };
-}
-
-/** The program as a student copy runs it: its own nodes take the place of the solution's. */
-export function withStandIns(program: Program, { reference = [] }: Manifest): Program {
-  const files = new Map(program.files);
-  // Unlike a copy of the text, this reports each problem once, in the file that the student wrote.
-  for (const name of reference) files.set(referenceName(name), `export * from './${name}';\n`);
-  return { ...program, files, standIns: reference };
 }
 
 /** When a reference file imports another hand-in file, it gets the reference version of that file too. */
@@ -147,22 +141,6 @@ function existsExactly(folder: string, path: string): boolean {
   } catch {
     return false;
   }
-}
-
-/** `fixOf` gives advice for a missing file, if there is anything better to suggest than restoring it. */
-export function handInOf(
-  found: ReadonlyMap<string, TextFile>,
-  fixOf: (name: string) => string | undefined,
-): Pick<Program, 'files' | 'problems'> {
-  const files = new Map<string, string>();
-  const problems: Problem[] = [];
-  const missing: Problem[] = [];
-  for (const [name, file] of found) {
-    if (file.kind === 'text') files.set(name, file.text);
-    else if (file.kind === 'missing') missing.push(missingFile(name, fixOf(name)));
-    else problems.push({ ...wholeFile(name, `the file ${file.why}`, `${file.fix}.`), line: file.line });
-  }
-  return files.size === found.size ? { files } : { files, problems: [...problems, ...missing] };
 }
 
 /** The most likely reason why a file is missing: another name, the wrong folder, or one level too high. */

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { CourseError, UsageError } from '../course/errors.ts';
 import type { Manifest } from '../course/manifest.ts';
 import type { Program } from './program.ts';
+import { isEdited } from './program-files.ts';
 import { readText } from './read-text.ts';
 import { courseRoot } from './root.ts';
 import { isStudentCopy } from './student-copy.ts';
@@ -54,9 +55,8 @@ export function staleSkeletons({ id, handIn }: Manifest, root = courseRoot): str
  * The hand-in files of a program that differ from their copies, apart from white space. Empty if there are no copies.
  */
 export function editedFiles({ id, handIn }: Manifest, { files }: Program, root = courseRoot): string[] {
-  const squeezed = (text = '') => text.replace(/\s+/g, '');
   return handIn.filter((file) => {
     const copy = readText(join(root, skeletonPath(id, file)));
-    return copy.kind === 'text' && squeezed(copy.text) !== squeezed(files.get(file));
+    return copy.kind === 'text' && isEdited(copy.text, files.get(file));
   });
 }

@@ -8,9 +8,7 @@ import { isRemark } from '../../course/rules-of.ts';
 import type { Test } from '../../course/suite.ts';
 import type { Program } from '../../loader/program.ts';
 import type { BuiltProgram } from '../../sandbox/build/program.ts';
-import type { CachedResult, CachedResults } from '../api.ts';
-import type { Counterexample } from '../report.ts';
-import { withTranscriptFields } from '../runs/counterexample.ts';
+import type { CachedResults } from '../api.ts';
 import { isQuick, type LabJob, withImported } from './lab-job.ts';
 import type { JudgedTest } from './score.ts';
 
@@ -67,18 +65,3 @@ export function cacheResults(
     cached.set(key, { result, ruleVerdicts: [...ruleVerdicts], failures });
   }
 }
-
-/** Adapts a cached result to this job. */
-export const restored = ({ result, ruleVerdicts, failures }: CachedResult, job: LabJob): JudgedTest => ({
-  result,
-  ruleVerdicts: new Map(ruleVerdicts),
-  failures: failures.map(({ shown, ...failure }) =>
-    shown === undefined
-      ? failure
-      : { ...failure, shown: { ...shown, counterexample: relabelled(shown.counterexample, job) } },
-  ),
-});
-
-/** A transcript identifies the whole program, whose other files may have changed. */
-const relabelled = (counterexample: Counterexample, { program, sourceHash, suiteHash }: LabJob): Counterexample =>
-  withTranscriptFields(counterexample, { program, sourceHash, suiteHash });

@@ -4,17 +4,16 @@ import { Malformed, ReplayMismatch } from '#engine';
 import { boundsOf } from '../../course/make-world.ts';
 import { allTests, filesOf, type Suite, type Test, testsAndChecks, type Visibility } from '../../course/suite.ts';
 import { GuestGone } from '../../sandbox/process/frames.ts';
-import type { Progress } from '../api.ts';
+import type { Asked, CachedResult, Progress } from '../api.ts';
 import { judgeTest, stoppedIn, type TestJob, unjudged } from '../kinds/judge-test.ts';
 import { shareOf } from '../kinds/quick.ts';
-import type { Origin } from '../runs/counterexample.ts';
+import type { Counterexample } from '../report.ts';
+import { type Origin, withTranscriptFields } from '../runs/counterexample.ts';
 import { leftOut, type RuleVerdict, rejected, skipped, stopped } from '../verdict.ts';
 import type { Runner } from '../workers/guest-runner.ts';
-import { restored } from './cached-results.ts';
 import { onAllRuns } from './cut-short.ts';
 import { failsFast, isLong, isRedundant, severityIn } from './fail-fast.ts';
 import { isQuick, type LabJob, wantsPart } from './lab-job.ts';
-import { officialSeed } from './official.ts';
 import type { JudgedTest } from './score.ts';
 import { type Sharing, TestQueue } from './test-queue.ts';
 
@@ -36,6 +35,8 @@ export interface GradingSession {
   /** Whether the report is no longer wanted. */
   cancelled(): boolean;
   progress(progress: TestProgress): void;
+  /** `officialSeed`, which needs Node.js. A session without it cannot do an official run. */
+  readonly officialSeed?: (official: NonNullable<Asked['official']>, lab: string, test: string, nth: number) => number;
 }
 
 /** How far one test has got. */
@@ -105,19 +106,29 @@ function resultOf(job: LabJob, suite: Suite, test: Test, session: GradingSession
   return testJob.share?.size === 0 ? unjudged(testJob, leftOut()) : judgeOne(testJob, job, session);
 }
 
-function testJobOf(
-  job: LabJob,
-  suite: Suite,
-  test: Test,
-  session: Pick<GradingSession, 'cancelled' | 'progress'>,
-  progress: TestProgress,
-): TestJob {
+/** Adapts a cached result to this job. */
+const restored = ({ result, ruleVerdicts, failures }: CachedResult, job: LabJob): JudgedTest => ({
+  result,
+  ruleVerdicts: new Map(ruleVerdicts),
+  failures: failures.map(({ shown, ...failure }) =>
+    shown === undefined
+      ? failure
+      : { ...failure, shown: { ...shown, counterexample: relabelled(shown.counterexample, job) } },
+  ),
+});
+
+/** A transcript identifies the whole program, whose other files may have changed. */
+const relabelled = (counterexample: Counterexample, { program, sourceHash, suiteHash }: LabJob): Counterexample =>
+  withTranscriptFields(counterexample, { program, sourceHash, suiteHash });
+
+function testJobOf(job: LabJob, suite: Suite, test: Test, session: GradingSession, progress: TestProgress): TestJob {
   const { manifest } = job;
+  const seeds = seedsFor(job, test, session);
   return {
     manifest,
     test,
     visibility: visibilityOf(test, suite),
-    seeds: test.kind === 'statistical-test' ? seedsFor(job, test).slice(0, job.runs) : seedsFor(job, test),
+    seeds: test.kind === 'statistical-test' ? seeds.slice(0, job.runs) : seeds,
     statesMax: job.states,
     share: shareOf(job, test, runsOf(test)),
     choices: job.choices ?? [],
@@ -173,16 +184,18 @@ export function wantedTests(job: LabJob, suite: Suite): readonly Test[] {
   return wanted.sort((a, b) => Number(isEarly(job, b)) - Number(isEarly(job, a)) || placeOf(a) - placeOf(b));
 }
 
-function seedsFor(job: LabJob, test: Test): readonly number[] {
+function seedsFor(job: LabJob, test: Test, { officialSeed }: GradingSession): readonly number[] {
   if (job.seed !== undefined) return [job.seed];
   const count = test.kind === 'storm' ? (job.seeds ?? runsOf(test)) : runsOf(test);
   // A scenario has one run. Its seed still orders what happens at one instant, so it must not depend on the student's
   // name.
   const official = test.kind === 'scenario' ? undefined : job.official;
   const first = test.kind === 'storm' ? (job.firstSeed ?? 1) : 1;
-  const seeds = Array.from({ length: count }, (_, place) =>
-    official === undefined ? first + place : officialSeed(official, job.manifest.id, test.id, place),
-  );
+  const seeds = Array.from({ length: count }, (_, place) => {
+    if (official === undefined) return first + place;
+    if (officialSeed === undefined) throw new Error('this session cannot do an official run');
+    return officialSeed(official, job.manifest.id, test.id, place);
+  });
   const failed =
     test.kind === 'storm' && isQuick(job) ? job.failedBefore?.find((it) => it.test === test.id) : undefined;
   return typeof failed?.seed === 'number' ? [...new Set([failed.seed, ...seeds])] : seeds;

@@ -4,7 +4,6 @@
  */
 
 import { stepTodosIn } from '../../course/lesson-steps.ts';
-import { boundsOf } from '../../course/make-world.ts';
 import { editedFiles, loadManifest, loadSuite, sourceHash, suiteHash } from '../../loader/index.ts';
 import { loadUnsandboxed } from '../../sandbox/guest/load.ts';
 import { type BuildCache, buildProgram } from '../../sandbox/index.ts';
@@ -13,7 +12,8 @@ import { judgeTests } from '../lab/judge-tests.ts';
 import { entriesIn } from '../lab/lab-files.ts';
 import { type LabJob, usablePart } from '../lab/lab-job.ts';
 import { reportOf } from '../lab/lab-report.ts';
-import { LocalRunner } from './guest-runner.ts';
+import { officialSeed } from '../lab/official.ts';
+import { localRunner } from './guest-runner.ts';
 
 interface LocalOptions {
   readonly cache?: BuildCache;
@@ -34,12 +34,6 @@ export async function gradeLocally(
     ...build,
   });
   const { program, ...rejected } = usablePart(built);
-  const runner = new LocalRunner(
-    program,
-    load(program.code, program.stateless),
-    boundsOf(manifest),
-    program.stateless ? load(program.code) : undefined,
-  );
   const job: LabJob = {
     manifest,
     program: given.label,
@@ -51,7 +45,8 @@ export async function gradeLocally(
     ...asked,
     ...rejected,
   };
-  const session = { runner: () => runner, cancelled: () => false, progress: () => {} };
+  const runner = localRunner(program, manifest, load);
+  const session = { runner: () => runner, cancelled: () => false, progress: () => {}, officialSeed };
   const judged = judgeTests(job, suite, session);
   const { report, engineNotes } = reportOf(job, suite, judged, session);
   return { kind: 'graded', report, engineNotes };

@@ -17,7 +17,8 @@ import {
   Writer,
 } from '#engine';
 import { anyJson } from '../../codec/index.ts';
-import { backendOf, makeWorld, type Run, settingOf, type WorldTest } from '../../course/make-world.ts';
+import { backendOf, boundsOf, makeWorld, type Run, settingOf, type WorldTest } from '../../course/make-world.ts';
+import type { Manifest } from '../../course/manifest.ts';
 import type { ModelCheck, PropertyTest } from '../../course/suite.ts';
 import type { BuiltProgram } from '../../sandbox/build/program.ts';
 import { callFunction } from '../../sandbox/guest/call.ts';
@@ -256,7 +257,20 @@ function concat(chunks: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
   return whole;
 }
 
-/** Runs the program in this process, without isolation: only for the course's own programs. */
+/** `load`: `loadSealed` or `loadUnsandboxed`. */
+export const localRunner = (
+  program: BuiltProgram,
+  manifest: Manifest,
+  load: (code: string, stateless?: boolean) => StartBoot,
+): LocalRunner =>
+  new LocalRunner(
+    program,
+    load(program.code, program.stateless),
+    boundsOf(manifest),
+    program.stateless ? load(program.code) : undefined,
+  );
+
+/** Runs the program in the judge's own thread, so only for the course's programs, or for a visitor's own. */
 export class LocalRunner implements Runner {
   private readonly program: BuiltProgram;
   private readonly start: StartBoot;

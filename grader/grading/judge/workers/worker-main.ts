@@ -10,6 +10,7 @@ import { openWorkerChannel } from '../../sandbox/process/worker-channel.ts';
 import { Cancelled, type GradingSession, judgeTests } from '../lab/judge-tests.ts';
 import { entriesIn } from '../lab/lab-files.ts';
 import { reportOf } from '../lab/lab-report.ts';
+import { officialSeed } from '../lab/official.ts';
 import { spectrumOf } from '../lab/spectrum.ts';
 import { GuestRunner } from './guest-runner.ts';
 import type { Answer, FromWorker, GuestDelivery, ToWorker, WorkerData } from './worker-messages.ts';
@@ -51,6 +52,7 @@ export function serveJudge(suite: Suite): void {
   const open = ({ number, job, program, sharing, hasGuest }: Grade): GradingSession => {
     return {
       sharing,
+      officialSeed,
       runner: load(program, job.manifest, hasGuest),
       cancelled: () => Atomics.load(cancelled, 0) >= number,
       progress: (progress) => say({ kind: 'progress', progress }),

@@ -81,7 +81,7 @@ function syntaxProblem(file: string, text: string, message: Message): Problem {
   const place = message.location;
   if (place === null) return { file, line: 0, column: 0, text: message.text, fix, source: '' };
   // esbuild counts columns in bytes of UTF-8
-  const before = Buffer.from(place.lineText, 'utf8').subarray(0, place.column).toString('utf8');
+  const before = new TextDecoder().decode(new TextEncoder().encode(place.lineText).subarray(0, place.column));
   const source = text.split('\n')[place.line - 1]?.replace(/\r$/, '') ?? place.lineText;
   return {
     file,

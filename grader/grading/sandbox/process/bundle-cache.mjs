@@ -14,6 +14,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
  * @property {string} resolveDir The folder from which its imports are resolved.
  * @property {string} outFile Name of the bundle, such as "guest.cjs": stack traces show it.
  * @property {readonly string[]} [external] Packages to leave out.
+ * @property {Record<string, string>} [alias] Package → the package to use instead.
  * @property {boolean} [forBrowser] A minified script, or a style sheet if `outFile` ends in .css. Default: CommonJS.
  */
 
@@ -103,7 +104,7 @@ const nodeOptions = {
 const browserOptions = { minify: true, charset: 'utf8', format: 'iife' };
 
 /** @param {BundleRequest} request */
-async function build({ entry, resolveDir, outFile, external = [], forBrowser = false }) {
+async function build({ entry, resolveDir, outFile, external = [], alias = {}, forBrowser = false }) {
   const sources = Object.fromEntries(settings.map((path) => [path, hashOfFile(path)]));
 
   /**
@@ -134,6 +135,7 @@ async function build({ entry, resolveDir, outFile, external = [], forBrowser = f
     bundle: true,
     ...(forBrowser ? browserOptions : nodeOptions),
     external: [...external],
+    alias,
     metafile: true,
     write: false,
     logLevel: 'silent',
