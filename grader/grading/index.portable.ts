@@ -3,7 +3,7 @@ export { compileProtocol } from './course/compile-protocol.ts';
 export { CourseError } from './course/errors.ts';
 export { hintsOf } from './course/hints.ts';
 export { partOfStep, stepTodosIn } from './course/lesson-steps.ts';
-export { actionChoices, backendOf, makeWorld, type WorldTest, worldOf } from './course/make-world.ts';
+export { actionChoices, backendOf, makeWorld, splitChoices, type WorldTest, worldOf } from './course/make-world.ts';
 export { givenFiles } from './course/manifest.ts';
 export {
   CHALLENGE_DELAY,
@@ -30,6 +30,6 @@ export { localRunner } from './judge/workers/guest-runner.ts';
 export { carriedFile } from './loader/carried-file.ts';
 export { handInOf, hashedText, isEdited, mayBeOwnPath, programFiles, withStandIns } from './loader/program-files.ts';
 export { decodeText, reasonOf, SIZE_MAX } from './loader/text-file.ts';
-export type { BuiltProgram } from './sandbox/build/program.ts';
+export type { BuildResult, BuiltProgram, Problem } from './sandbox/build/program.ts';
 export { loadUnsandboxed } from './sandbox/guest/load-unsandboxed.ts';
 export { whereIn } from './sandbox/guest/where.ts';

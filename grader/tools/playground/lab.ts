@@ -1,6 +1,6 @@
 /**
- * A lab as the playground sees it. `load-lab.ts` bundles this file with the lab's definitions, and that one bundle runs
- * both in Node.js and in the page's worker.
+ * A lab as the playground sees it. `load-lab.ts` bundles this file with the lab's definitions, for Node.js and for
+ * the page's worker.
  */
 import type { AnyProperty, Bounds, DrawPicture, LiveProgram, NodePlan, PathStep, Picture, StateGraph } from '#engine';
 import {
@@ -91,15 +91,16 @@ export class PlaygroundLab {
     };
   }
 
-  /** The classes that a program must export, for the worlds of the menu and for this test. */
-  entriesFor(test?: string): readonly { readonly file: string; readonly export: string }[] {
-    const needed = this.worldTests.filter((it) => it.id === test || this.own.includes(it));
+  /** The classes that a program must export, for the worlds of the menu and for these tests. */
+  entriesFor(...tests: readonly string[]): readonly { readonly file: string; readonly export: string }[] {
+    const needed = this.worldTests.filter((it) => tests.includes(it.id) || this.own.includes(it));
     const all = needed.flatMap(({ protocol }) => Object.values(protocol.roles));
     return [...new Map(all.map((it) => [`${it.file} ${it.export}`, { file: it.file, export: it.export }])).values()];
   }
 
-  has(test: string): boolean {
-    return this.worldTests.some(({ id }) => id === test);
+  /** The ids of the tests, worlds and challenges whose runs it can open. */
+  get testIds(): readonly string[] {
+    return this.worldTests.map(({ id }) => id);
   }
 
   /** Starts the run. A challenge takes its state graph instead of a program. Throws a CourseError. */

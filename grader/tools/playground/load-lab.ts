@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
+import { cachedBundle } from '#bundle-cache';
 import type { BuildCache, BuiltProgram, Manifest, Problem, Program } from '#grading';
 import {
   boundsOf,
@@ -14,7 +15,6 @@ import {
   courseRoot,
   hashFiles,
   hiddenEntry,
-  isPlayTest,
   loadManifest,
   pictureEntry,
   playgroundEntry,
@@ -25,17 +25,48 @@ import {
 } from '#grading';
 import type { PlaygroundLab } from './lab.ts';
 
+/** The tests whose counterexamples the playground can open. 'public' includes the checks of the lesson's steps. */
+export type IncludedTests = 'none' | 'public' | 'all';
+
 export interface LoadedLab {
   readonly manifest: Manifest;
+  readonly tests: IncludedTests;
   readonly playground: PlaygroundLab;
+  /** The classes that a program must export, for the worlds and for `tests`. */
   readonly entries: ReturnType<PlaygroundLab['entriesFor']>;
-  /** The same lab as a CommonJS module's default export. It needs nothing from Node.js. */
+  /** The bundle that `playground` was loaded from. */
   readonly code: string;
 }
 
-/** `test`: the test of a saved run. For a counterexample, the lab's tests are loaded too. Throws a CourseError. */
-export async function loadLab(manifest: Manifest, test?: string): Promise<LoadedLab> {
-  const withTests = test !== undefined && !isPlayTest(test);
+/** Throws a CourseError. */
+export async function loadLab(manifest: Manifest, tests: IncludedTests = 'none'): Promise<LoadedLab> {
+  const entry = `${definitionsSource(manifest, tests)}
+import { PlaygroundLab } from ${specifierOf('./lab.ts')};
+export default new PlaygroundLab(definitions);`;
+  try {
+    // A cached bundle loads a second faster than the lab's sources.
+    const { file, code } = await bundleEntry({ entry, resolveDir: courseRoot, outFile: 'playground.cjs' });
+    const playground: PlaygroundLab = createRequire(import.meta.url)(file).default;
+    const entries = tests === 'none' ? playground.entriesFor() : playground.entriesFor(...playground.testIds);
+    return { manifest, tests, code, playground, entries };
+  } catch (error) {
+    throw new CourseError(`The playground of lab ${manifest.id} cannot be loaded: ${messageOf(error)}`);
+  }
+}
+
+/** The whole script of the playground's worker, minified. */
+export async function workerCode(manifest: Manifest, tests: IncludedTests): Promise<string> {
+  const entry = `import { serveLab } from ${specifierOf('./page/worker.browser.ts')};
+${definitionsSource(manifest, tests)}
+serveLab(definitions);`;
+  const { code } = await cachedBundle({ entry, resolveDir: courseRoot, outFile: 'playground.js', forBrowser: true });
+  return code;
+}
+
+const specifierOf = (file: string): string => JSON.stringify(fileURLToPath(new URL(file, import.meta.url)));
+
+/** Source code that declares `definitions`, the lab's `LabDefinitions`. */
+function definitionsSource(manifest: Manifest, tests: IncludedTests): string {
   const { id, lecture } = manifest;
   // Only what a report needs: a page may be published, and hints are for those who ask.
   const parts = manifest.parts.map(({ points }) => ({ points }));
@@ -44,25 +75,16 @@ export async function loadLab(manifest: Manifest, test?: string): Promise<Loaded
   const imports = {
     playground: own,
     picture: pictureEntry(id, courseRoot),
-    publicTests: withTests || own === undefined ? publicEntry(id) : undefined,
-    stepChecks: withTests ? stepsEntry(id, courseRoot) : undefined,
-    hiddenTests: withTests ? hiddenEntry(id, courseRoot) : undefined,
+    publicTests: tests !== 'none' || own === undefined ? publicEntry(id) : undefined,
+    stepChecks: tests !== 'none' ? stepsEntry(id, courseRoot) : undefined,
+    hiddenTests: tests === 'all' ? hiddenEntry(id, courseRoot) : undefined,
   };
   const lines = Object.entries(imports).map(([name, path]) =>
     path === undefined ? `const ${name} = undefined;` : `import { ${name} } from './${path}';`,
   );
-  const entry = `${lines.join('\n')}
-import { PlaygroundLab } from ${JSON.stringify(fileURLToPath(new URL('./lab.ts', import.meta.url)))};
+  return `${lines.join('\n')}
 const tests = [...(publicTests ?? []), ...(hiddenTests ?? []), ...(stepChecks ?? [])];
-export default new PlaygroundLab({ playground, picture, tests, ...${settings} });`;
-  try {
-    // A cached bundle loads a second faster than the lab's sources.
-    const { file, code } = await bundleEntry({ entry, resolveDir: courseRoot, outFile: 'playground.cjs' });
-    const playground: PlaygroundLab = createRequire(import.meta.url)(file).default;
-    return { manifest, code, playground, entries: playground.entriesFor(test) };
-  } catch (error) {
-    throw new CourseError(`The playground of lab ${id} cannot be loaded: ${messageOf(error)}`);
-  }
+const definitions = { playground, picture, tests, ...${settings} };`;
 }
 
 /** With problems, `built` is the part of the program that still runs. */

@@ -3,13 +3,13 @@ import type { NodeId } from '#contract';
 import type { Move, Transcript } from '#engine';
 import type { BuiltProgram } from '#grading/portable';
 import type { Frame, Moment, PlayedRun } from './frame.ts';
+import type { PageProgram } from './inputs.ts';
 import type { Menu } from './lab.ts';
 
 export interface PageData {
-  readonly lab: { readonly id: string; readonly title: string; readonly suiteHash: string };
+  readonly lab: { readonly id: string; readonly suiteHash: string };
   readonly menu: Menu;
-  /** `LoadedLab.code`. */
-  readonly labCode: string;
+  readonly workerCode: string;
   /** Undefined if a server sends it, so that the page can load while the program is being built. */
   readonly program?: PageProgram;
   /** The run from a file, if the page was opened with one. */
@@ -20,21 +20,15 @@ export interface PageData {
   readonly graphs?: { readonly [challenge: string]: string } | undefined;
 }
 
-export interface PageProgram {
-  /** "handed in", "solution", … */
-  readonly label: string;
-  /** Where its files are, for messages. */
-  readonly folder: string;
-  readonly sourceHash: string;
-  readonly built: BuiltProgram;
-  /** What keeps some of its files from running, as the terminal would show it; '' if nothing does. */
-  readonly problems: string;
-}
-
 export type Command =
-  | { readonly kind: 'load'; readonly labCode: string }
-  /** `program`: a state graph is gzipped. Without `moment`, the run is simulated to its end. */
-  | { readonly kind: 'open'; readonly run: PlayedRun; readonly program: BuiltProgram | Blob; readonly moment?: Moment }
+  /** `program`: a state graph is gzipped. Without `moment`, the run is simulated to its end, and rewound to `event`. */
+  | {
+      readonly kind: 'open';
+      readonly run: PlayedRun;
+      readonly program: BuiltProgram | Blob;
+      readonly moment?: Moment | undefined;
+      readonly event?: number | undefined;
+    }
   | { readonly kind: 'play'; readonly to: number }
   | { readonly kind: 'seek'; readonly step: number }
   | { readonly kind: 'forward' | 'back' }

@@ -24,6 +24,8 @@ export interface Served {
   readonly port: number;
 }
 
+const unreadable = (error: unknown) => ({ file: '', line: 0, column: 0, source: '', text: messageOf(error), fix: '' });
+
 /** Throws a UsageError if the port cannot be used, or if the program cannot be read at first. */
 export async function serve({ lab, read, folder, saved, port }: Served): Promise<Serving> {
   const cache: BuildCache = new Map();
@@ -50,7 +52,7 @@ export async function serve({ lab, read, folder, saved, port }: Served): Promise
     latest = latest.then(async (previous) => {
       const next = await read()
         .then((it) => pageProgram(lab, it, cache))
-        .catch((error) => ({ ...previous, problems: messageOf(error) }));
+        .catch((error) => ({ ...previous, problems: [unreadable(error)] }));
       programs.send(next);
       return next;
     });

@@ -96,6 +96,11 @@ export class Session {
     this.advanceWhile(() => this.step < step);
   }
 
+  /** To just after an event that has already happened. */
+  rewindTo(event: number): void {
+    this.seek(this.stepOf[event] ?? this.step);
+  }
+
   /** To the next event or action. */
   forward(): void {
     const events = this.events.length;

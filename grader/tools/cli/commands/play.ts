@@ -1,11 +1,11 @@
 /** `lockstep play <lab>`: opens a page in which the program runs in the simulator, steered by hand. */
 import { once } from 'node:events';
 import { resolve } from 'node:path';
-import { didYouMean, type Transcript } from '#engine';
-import { isPlayTest, type Manifest, type ProgramSource, referenceName, save, splitChoices, UsageError } from '#grading';
+import { didYouMean } from '#engine';
+import { isPlayTest, type Manifest, type ProgramSource, referenceName, save, UsageError } from '#grading';
 import { hang, shortLab } from '#views';
 import type { LoadedLab, PlayedRun } from '../../playground/index.ts';
-import { loadLab, pageAssets, pageProgram, serve, standalonePage } from '../../playground/index.ts';
+import { loadLab, pageProgram, runIn, serve, standalonePage } from '../../playground/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { labOf } from '../logbook-file.ts';
@@ -87,13 +87,14 @@ export async function servePlayground(lab: Manifest, context: Context) {
 }
 
 async function load(manifest: Manifest, saved?: PlayedRun): Promise<LoadedLab> {
-  const [lab] = await Promise.all([loadLab(manifest, saved?.test), pageAssets()]);
+  const lab = await loadLab(manifest, saved === undefined || isPlayTest(saved.test) ? 'none' : 'all');
   const grade = `npx lockstep grade ${shortLab(manifest.id)}`;
-  if (saved !== undefined && !lab.playground.has(saved.test))
+  if (saved !== undefined && !lab.playground.testIds.includes(saved.test))
     throw new UsageError(`Lab ${manifest.id} no longer has a test "${saved.test}". To see the current tests: ${grade}`);
   if (lab.playground.menu.worlds.length === 0)
     throw new UsageError(`Lab ${manifest.id} runs no nodes, so it has no playground. To test it: ${grade}`);
-  return lab;
+  // Other tests may run parts of the solution, which this page does not need.
+  return saved === undefined ? lab : { ...lab, entries: lab.playground.entriesFor(saved.test) };
 }
 
 async function serveLab(
@@ -111,12 +112,6 @@ async function serveLab(
       ? resolve(context.cwd, source.path)
       : resolve(course.root, source.kind === 'handed-in' ? 'labs' : 'solutions', manifest.id);
   return serve({ lab, read, folder, saved, port: port ?? 0 });
-}
-
-/** The page opens where the run was saved, so that the user can continue from there. */
-function runIn({ test, seed, property, choices: all }: Transcript): PlayedRun {
-  const { choices, actions } = splitChoices(all);
-  return { test, seed, choices, rule: property, actions };
 }
 
 /** Throws a UsageError if the lab has no such part or challenge. */

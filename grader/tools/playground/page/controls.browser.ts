@@ -7,12 +7,12 @@ import { repeat } from 'lit-html/directives/repeat.js';
 import type { Move } from '#engine';
 import { fieldTree } from '#views/browser';
 import type { Frame, FrameMessage, FrameNode } from '../frame.ts';
+import { chip, conditionOf } from './cluster.browser.ts';
 import { type Player, speeds } from './player.browser.ts';
-import { chip, conditionOf } from './ring.browser.ts';
 
 const keyNames: { readonly [key: string]: string } = { ArrowLeft: '←', ArrowRight: '→' };
 
-/** `key`: a shortcut, named as in `aria-keyshortcuts`. `main.browser.ts` finds the button by that attribute. */
+/** `key`: a shortcut, named as in `aria-keyshortcuts`. `shortcuts.browser.ts` finds the button by that attribute. */
 export const button = (label: string, onClick: () => unknown, key?: string, isDisabled = false) =>
   html`<button type="button" @click=${onClick} aria-keyshortcuts=${ifDefined(key)} ?disabled=${isDisabled}
     >${label}${key === undefined ? nothing : html`<kbd aria-hidden="true">${keyNames[key] ?? key}</kbd>`}</button>`;
@@ -24,7 +24,7 @@ export function timeline(player: Player, frame: Frame) {
   const isOver = frame.ending !== undefined;
   const seek = (step: number) => player.go({ kind: 'seek', step });
   const isPlaying = player.isPlaying && !isOver;
-  return html`<footer>
+  return html`<div class="timeline">
     <span class="play">${button(isPlaying ? 'Pause' : 'Play', () => player.setPlaying(!isPlaying), 'Space', isOver)}</span>
     ${button('Back', () => player.go({ kind: 'back' }), 'ArrowLeft', frame.step === 0)}
     ${button('Step', () => player.go({ kind: 'forward' }), 'ArrowRight', isOver)}
@@ -34,7 +34,7 @@ export function timeline(player: Player, frame: Frame) {
     <label>Speed <select @change=${(event: Event) => player.setSpeed(Number(inputIn(event)))}>
       ${speeds.map((it) => html`<option value=${it} .selected=${live(it === player.speed)}>${it}×</option>`)}
     </select></label>
-  </footer>`;
+  </div>`;
 }
 
 export function nodeControls(player: Player, frame: Frame, it: FrameNode) {

@@ -1,9 +1,31 @@
-/** The state of the page, and everything that its controls can do. */
+/** The state of a playground, and everything that its controls can do. */
 import type { NodeId } from '#contract';
 import type { Move } from '#engine';
 import type { Frame, Mark, Moment, PlayedRun } from '../frame.ts';
-import type { Command, PageData, PageProgram, Saved } from '../page-data.ts';
-import type { Simulator } from './simulator.browser.ts';
+import type { PageProgram } from '../inputs.ts';
+import type { Menu } from '../lab.ts';
+import type { Command, Saved } from '../page-data.ts';
+import { Simulator } from './simulator.browser.ts';
+
+export interface PlaygroundOptions {
+  readonly lab: { readonly id: string; readonly suiteHash: string };
+  readonly menu: Menu;
+  /** The result of `workerCode`. It is asked for when the first run starts. */
+  readonly code: () => Promise<string>;
+  /** The result of `graphFile`. */
+  readonly graphOf: (challenge: string) => Promise<Blob>;
+  /** For a chapter: only this challenge, with no menu and no saving. It needs no program. */
+  readonly challenge?: string | undefined;
+  /** Whether the user has the course on disk. If not, no advice mentions commands or files. */
+  readonly hasFiles: boolean;
+  /** Shows a line of the program. `file` is a path in the lab's folder. */
+  readonly openSource?: ((place: { file: string; line: number }) => void) | undefined;
+  /** The address of a page of the course, such as "labs/NN-name/spec.md#rule". */
+  readonly hrefOf?: ((path: string) => string | undefined) | undefined;
+}
+
+/** The menu's item for the run from `openRun`. */
+export const OPENED_RUN = 'opened run';
 
 export const speeds = [0.25, 0.5, 1, 2, 4, 8, 16, 64, 256];
 
@@ -14,8 +36,12 @@ const BEFORE_BOOTS: Moment = { at: -1, taken: 0 };
 const GAP_MAX = 100;
 
 export class Player {
-  readonly data: PageData;
-  program: PageProgram;
+  readonly options: PlaygroundOptions;
+  program: PageProgram | undefined;
+  /** The menu's current item. Undefined until the playground is started. */
+  chosen: string | undefined;
+  /** The latest counterexample or saved run, and the event to show first. */
+  opened: { readonly run: PlayedRun; readonly event: number | undefined } | undefined;
   /** Undefined until the first run is open. */
   frame: Frame | undefined;
   run: PlayedRun = { test: '', seed: 1, actions: [] };
@@ -40,11 +66,11 @@ export class Player {
   private queue: Promise<unknown> = Promise.resolve();
   private pending = 0;
   private opening = 0;
+  private isWaitingForProgram = false;
 
-  constructor(data: PageData, program: PageProgram, simulator: Simulator, redraw: () => void) {
-    this.data = data;
-    this.program = program;
-    this.simulator = simulator;
+  constructor(options: PlaygroundOptions, redraw: () => void) {
+    this.options = options;
+    this.simulator = new Simulator(options.code);
     this.redraw = redraw;
   }
 
@@ -52,33 +78,67 @@ export class Player {
     return this.opening > 0;
   }
 
-  get challenge() {
-    return this.data.menu.challenges.find(({ test }) => test === this.run.test);
+  get isClockRunning(): boolean {
+    const { frame } = this;
+    return this.isPlaying && frame !== undefined && frame.ending === undefined && !frame.isIdle;
   }
 
-  /** Starts a world or a challenge afresh, or shows the end of the run from a file. */
-  open(run: PlayedRun): Promise<void> {
+  get challenge() {
+    return this.options.menu.challenges.find(({ test }) => test === this.run.test);
+  }
+
+  /** Starts an item of the menu afresh. */
+  start(item: string, seed = 1): void {
+    const opened = item === OPENED_RUN ? this.opened : undefined;
+    const run = opened?.run ?? { test: item, seed, actions: [] };
+    const isChallenge = this.options.menu.challenges.some(({ test }) => test === run.test);
+    this.chosen = item;
+    this.isWaitingForProgram = !isChallenge && this.program === undefined;
     this.opening++;
-    return this.enqueue(async () => {
+    void this.enqueue(async () => {
       this.run = run;
       this.isPlaying = false;
       this.message = undefined;
       this.error = '';
       this.legend.clear();
-      this.wanted = run === this.data.saved ? undefined : START;
-      this.say(this.challenge === undefined ? '' : 'Loading the challenge …');
-      this.graph = this.challenge && (await this.graphOf(this.challenge.id));
-      await this.reopen(this.wanted);
-      const isManual = this.frame?.hasManualTimers || matchMedia('(prefers-reduced-motion: reduce)').matches;
-      this.isPlaying = run !== this.data.saved && !isManual && this.error === '';
+      this.wanted = opened ? undefined : START;
+      if (!isChallenge && this.program === undefined) {
+        this.frame = undefined;
+        this.notice = 'Waiting for the program …';
+        return;
+      }
+      this.say(isChallenge ? 'Loading the challenge …' : this.frame ? '' : 'Starting …');
+      this.graph = this.challenge && (await this.options.graphOf(this.challenge.id));
+      await this.reopen(this.wanted, opened?.event);
+      const { frame } = this;
+      if (opened?.event !== undefined && frame !== undefined) this.wanted = { at: frame.at, taken: frame.taken };
+      const isManual = frame?.hasManualTimers || matchMedia('(prefers-reduced-motion: reduce)').matches;
+      this.isPlaying = opened === undefined && !isManual && this.error === '';
       this.notice = '';
     }).finally(() => this.opening--);
+    this.redraw();
   }
 
-  /** Replays the same actions with a new program. */
-  reload(program: PageProgram): Promise<void> {
+  startAgain(seed = this.run.seed): void {
+    if (this.chosen !== undefined) this.start(this.chosen, seed);
+  }
+
+  openRun(run: PlayedRun, event: number | undefined): void {
+    this.opened = { run, event };
+    this.start(OPENED_RUN);
+  }
+
+  setProgram(program: PageProgram): void {
+    const identityOf = (it?: PageProgram) => JSON.stringify([it?.sourceHash, it?.problems]);
+    if (identityOf(program) === identityOf(this.program)) return;
+    this.program = program;
+    if (this.isWaitingForProgram) this.startAgain();
+    else if (this.chosen !== undefined) void this.replay();
+  }
+
+  /** Repeats the same actions with the current program. */
+  private replay(): Promise<void> {
     return this.enqueue(async () => {
-      this.program = program;
       if (this.challenge !== undefined) return;
       this.error = '';
       await this.reopen(this.wanted);
@@ -91,13 +151,12 @@ export class Player {
   /** `elapsed`: real ms since the last animation frame. */
   tick(elapsed: number): void {
     const { frame } = this;
-    if (!this.isPlaying || frame === undefined || frame.ending !== undefined || frame.isIdle) return;
+    if (frame === undefined) return;
     const perMs = frame.msPerSecond * this.speed;
     // The clock runs a little ahead of the worker, so that the animation does not stutter.
     this.now = Math.min(this.now + Math.min(elapsed, GAP_MAX) * perMs, frame.nextAt + GAP_MAX * perMs);
     this.wanted = { at: Math.min(this.now, frame.nextAt - 1), taken: frame.taken };
     if (this.now >= frame.nextAt && this.pending === 0) void this.command({ kind: 'play', to: this.now });
-    this.redraw();
   }
 
   setPlaying(isPlaying: boolean): void {
@@ -132,10 +191,11 @@ export class Player {
   }
 
   save(): Promise<Saved | undefined> {
-    const { id: lab, suiteHash } = this.data.lab;
-    const { challenge, program } = this;
-    const label = challenge ? (challenge.variant ? `variant ${challenge.variant}` : 'solution') : program.label;
-    return this.command({ kind: 'save', origin: { lab, suiteHash, sourceHash: program.sourceHash, program: label } });
+    const { id: lab, suiteHash } = this.options.lab;
+    const { challenge } = this;
+    const { label = '', sourceHash = '' } = this.program ?? {};
+    const program = challenge ? (challenge.variant ? `variant ${challenge.variant}` : 'solution') : label;
+    return this.command({ kind: 'save', origin: { lab, suiteHash, sourceHash, program } });
   }
 
   say(notice: string): void {
@@ -171,11 +231,12 @@ export class Player {
     for (const { type, mark } of frame?.messages ?? []) this.legend.set(type, mark);
   }
 
-  private async reopen(moment: Moment | undefined): Promise<void> {
-    const program = this.graph ?? this.program.built;
+  private async reopen(moment: Moment | undefined, event?: number): Promise<void> {
+    const program = this.graph ?? this.program?.built;
+    if (program === undefined) return;
     // A file's `stop` only says where to open the run. Once the user has moved on, it must not end the run.
     const run = moment ? { ...this.run, actions: this.run.actions.filter(({ kind }) => kind !== 'stop') } : this.run;
-    const result = await this.simulator.execute({ kind: 'open', run, program, ...(moment && { moment }) });
+    const result = await this.simulator.execute({ kind: 'open', run, program, moment, event });
     if (result.kind !== 'done') return moment === BEFORE_BOOTS ? undefined : this.recover(result, undefined);
     this.show(result.frame);
     const { at = 0, nextAt = 0, ending } = result.frame ?? {};
@@ -189,16 +250,9 @@ export class Player {
       'text' in result
         ? `The playground failed: ${result.text}`
         : 'The program did not return from a handler, so it was stopped and the run was rewound. The usual cause is ' +
-          'a built-in function with too much to do, such as a regular expression that backtracks. Fix it and save.';
+          'a built-in function with too much to do, such as a regular expression that backtracks. Look for one in your code.';
     await this.reopen(known ? { at: known.at - 1, taken: known.taken } : BEFORE_BOOTS);
     return undefined;
-  }
-
-  private async graphOf(challenge: string): Promise<Blob> {
-    const embedded = this.data.graphs?.[challenge];
-    const response = await fetch(embedded ? `data:application/gzip;base64,${embedded}` : `graphs/${challenge}`);
-    if (!response.ok) throw new Error(await response.text());
-    return response.blob();
   }
 
   private enqueue<T>(task: () => Promise<T | undefined>): Promise<T | undefined> {

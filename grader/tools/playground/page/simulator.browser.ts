@@ -7,27 +7,32 @@ const PATIENCE_MS = 4000;
 export type Result = Exclude<Reply, { kind: 'working' }> | { readonly kind: 'hung' };
 
 export class Simulator {
-  private readonly script: string;
-  private readonly labCode: string;
+  private readonly code: () => Promise<string>;
+  private script: string | undefined;
   private worker: Worker | undefined;
-  private loaded: Promise<Result>;
 
-  constructor(workerCode: string, labCode: string) {
-    this.script = URL.createObjectURL(new Blob([workerCode], { type: 'text/javascript' }));
-    this.labCode = labCode;
-    this.loaded = this.start();
+  constructor(code: () => Promise<string>) {
+    this.code = code;
   }
 
   /** Wait for each result before the next call. After `hung`, the next command must be `open`. */
   async execute(command: Command): Promise<Result> {
-    if (this.worker === undefined) this.loaded = this.start();
-    const loaded = await this.loaded;
-    return loaded.kind === 'done' && this.worker ? this.send(this.worker, command) : loaded;
+    this.worker ??= await this.start();
+    return this.send(this.worker, command);
   }
 
-  private start(): Promise<Result> {
-    this.worker = new Worker(this.script);
-    return this.send(this.worker, { kind: 'load', labCode: this.labCode });
+  /** No program has run yet, so a slow machine may take as long as it needs. */
+  private async start(): Promise<Worker> {
+    this.script ??= URL.createObjectURL(new Blob([await this.code()], { type: 'text/javascript' }));
+    const worker = new Worker(this.script);
+    await new Promise((resolve, reject) => {
+      worker.onmessage = resolve;
+      worker.onerror = ({ message }) => {
+        worker.terminate();
+        reject(new Error(message ?? 'Its worker did not start.'));
+      };
+    });
+    return worker;
   }
 
   private send(worker: Worker, command: Command): Promise<Result> {

@@ -3,11 +3,12 @@ import { html, nothing } from 'lit-html';
 import { explanationOf } from '#views/browser';
 import type { Ending, Frame } from '../frame.ts';
 import type { Player } from './player.browser.ts';
+import { problemList, withLinks } from './sources.browser.ts';
 
 export function verdict(player: Player, frame: Frame | undefined) {
   const { challenge, error, program } = player;
   const ending = frame?.ending;
-  const hasProblems = challenge === undefined && program.problems !== '';
+  const hasProblems = challenge === undefined && program !== undefined && program.problems.length > 0;
   const isWon = challenge !== undefined && ending?.kind === 'failed';
   // A file with problems is left out of the program, so its class is missing. Saying so would only confuse.
   const isFollowOn = hasProblems && ending?.kind === 'failed' && frame?.at === 0;
@@ -16,7 +17,7 @@ export function verdict(player: Player, frame: Frame | undefined) {
     <div role="alert">
       ${frame?.outsideModel.length ? outsideModel(frame) : nothing}
       ${error === '' ? nothing : html`<p class="card failed">${error}</p>`}
-      ${hasProblems ? html`<pre class="card failed" tabindex="0">${program.problems}</pre>` : nothing}
+      ${hasProblems ? problemList(player, program.problems) : nothing}
       ${
         isWon
           ? html`<div class="card won"><h2>You did it</h2><p>${ending.counterexample.because}</p><p>${challenge.moral}</p></div>`
@@ -49,16 +50,16 @@ function ended(player: Player, ending: Ending) {
       : html`<p class="card">The run has reached its event limit. Rewind it, or start again.</p>`;
   }
   const { counterexample } = ending;
-  const { menu } = player.data;
+  const { menu } = player.options;
   const [last] = counterexample.events;
   const isTodo = last?.kind === 'handler' && last.nodeError?.kind === 'todo';
-  const rows = explanationOf(counterexample, { folder: player.program.folder });
+  const rows = explanationOf(counterexample, { folder: player.program?.folder ?? '' });
   const title = isTodo ? 'This step is still to do' : (counterexample.property ?? 'The program failed');
   const challenges =
     menu.challenges.length === 0 ? '' : ' Until then, try a challenge from the menu: it needs no code.';
   return html`<div class="card ${isTodo ? '' : 'failed'}">
     <h2>${counterexample.property === null ? title : html`The run violates <code>${title}</code>`}</h2>
-    <dl>${rows.map(({ term, text }) => html`<dt>${term}</dt><dd>${text}</dd>`)}</dl>
-    ${isTodo ? html`<p>Write it and save the file, and the run starts again.${challenges}</p>` : nothing}
+    <dl>${rows.map(({ term, text }) => html`<dt>${term}</dt><dd>${withLinks(player, text)}</dd>`)}</dl>
+    ${isTodo ? html`<p>Once you have written it, the run starts again.${challenges}</p>` : nothing}
   </div>`;
 }

@@ -1,37 +1,35 @@
 /** Runs the simulation, so that a program which never returns cannot freeze the page. */
 import { encodeTranscript, type StateGraph } from '#engine';
-import type { PlaygroundLab } from '../lab.ts';
+import { type LabDefinitions, PlaygroundLab } from '../lab.ts';
 import type { Command, Reply, Saved } from '../page-data.ts';
 import type { Session } from '../session.ts';
 
-let lab: PlaygroundLab; // the page sends `load` first, and then `open`
-let session: Session;
+let session: Session; // the page sends `open` first
 
 const reply = (it: Reply) => postMessage(it);
 
-addEventListener('message', async ({ data }: MessageEvent<Command>) => {
-  try {
-    const saved = await execute(data);
-    reply({ kind: 'done', frame: session?.frame(), saved });
-  } catch (error) {
-    reply({ kind: 'error', text: error instanceof Error ? error.message : String(error) });
-  }
-});
-
-async function execute(command: Command): Promise<Saved | undefined> {
-  switch (command.kind) {
-    case 'load': {
-      const module = { exports: {} as { default: PlaygroundLab } }; // the code fills it
-      new Function('module', command.labCode)(module);
-      lab = module.exports.default;
-      break;
+export function serveLab(definitions: LabDefinitions): void {
+  const lab = new PlaygroundLab(definitions);
+  addEventListener('message', async ({ data }: MessageEvent<Command>) => {
+    try {
+      const saved = await execute(lab, data);
+      reply({ kind: 'done', frame: session.frame(), saved });
+    } catch (error) {
+      reply({ kind: 'error', text: error instanceof Error ? error.message : String(error) });
     }
+  });
+  reply({ kind: 'working' }); // the script has loaded
+}
+
+async function execute(lab: PlaygroundLab, command: Command): Promise<Saved | undefined> {
+  switch (command.kind) {
     case 'open': {
-      const { run, program, moment } = command;
+      const { run, program, moment, event } = command;
       const runnable = program instanceof Blob ? await graphIn(program) : program;
       session = lab.open(run, runnable, { isTraced: true, onProgress: () => reply({ kind: 'working' }) });
       if (moment === undefined) session.finish();
       else session.reach(moment);
+      if (event !== undefined) session.rewindTo(event);
       break;
     }
     case 'play':

@@ -5,7 +5,7 @@ import type { Session } from '../../playground/session.ts';
 
 /** A lab's playground, with a program built for it. */
 export async function labWith(id: string, source: ProgramSource = { kind: 'solution' }, test?: string) {
-  const lab = await loadLab(loadManifest(id), test);
+  const lab = await loadLab(loadManifest(id), test === undefined ? 'none' : 'all');
   return { ...lab, built: (await buildFor(lab, readProgram(id, source))).built };
 }
 

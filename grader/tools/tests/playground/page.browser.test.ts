@@ -37,7 +37,7 @@ async function visit(address: string): Promise<Page> {
     expect(errors).toEqual([]);
   });
   await page.goto(address);
-  await page.waitForSelector('.ring');
+  await page.waitForSelector('svg.cluster');
   return page;
 }
 
@@ -113,7 +113,7 @@ test.for(labFolders())('%s: every world and challenge opens offline, and is acce
   const menu = page.getByLabel('World or challenge');
   for (let index = 1; index < (await menu.locator('option').count()); index++) {
     await menu.selectOption({ index });
-    await page.locator('main[aria-busy=false]').waitFor();
+    await page.locator('.stage[aria-busy=false]').waitFor();
     expect(await page.locator('.card.failed').allTextContents()).toEqual([]);
   }
   await page.getByRole('heading', { name: 'Challenge:' }).waitFor();
@@ -137,7 +137,7 @@ test('a student finds a bug by keyboard, saves the run, and fixes the bug', asyn
   await press(page, 'ArrowRight', /is asked/);
   await page.getByLabel('World or challenge').focus(); // a letter must not search the menu
   await selectMessage(page, 'Message from c1 to s');
-  await page.keyboard.press('Shift+Tab');
+  await page.getByLabel('World or challenge').blur();
   await press(page, 'd', /s receives ask/);
   await selectMessage(page, 'Message from s to c1');
   await page.keyboard.press('u');
@@ -207,7 +207,7 @@ test('a program that never returns is stopped, and the page stays usable', async
   await page.getByText('did not return').waitFor();
   await page
     .getByLabel('World or challenge')
-    .selectOption({ index: (await page.locator('header option').count()) - 1 });
+    .selectOption({ index: (await page.locator('.toolbar option').count()) - 1 });
   await page.locator('.list li', { hasText: 'starts' }).first().waitFor();
   expect(await page.locator('.card.failed').count()).toBe(0);
 });

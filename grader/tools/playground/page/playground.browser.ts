@@ -1,0 +1,74 @@
+/** The playground as a component: it fills an element of a lab's page, of a chapter, or of a page of its own. */
+import { render } from 'lit-html';
+import type { PlayedRun } from '../frame.ts';
+import type { PageProgram } from '../inputs.ts';
+import { layoutOf } from './layout.browser.ts';
+import { Player, type PlaygroundOptions } from './player.browser.ts';
+import { listenForShortcuts } from './shortcuts.browser.ts';
+
+export type { PlaygroundOptions };
+
+export class PlaygroundView {
+  private readonly root = document.createElement('div');
+  private readonly player: Player;
+  private isVisible = true;
+  private isFrameRequested = false;
+  /** When the last animation frame was drawn. Undefined if the clock was not running then. */
+  private drawnAt: number | undefined;
+
+  /** Runs nothing yet. The playground is as high as `element`, which therefore needs a height. */
+  constructor(element: HTMLElement, options: PlaygroundOptions) {
+    this.player = new Player(options, () => this.requestFrame());
+    this.root.className = 'playground';
+    this.root.tabIndex = -1; // a click anywhere in it gives it the shortcuts
+    element.append(this.root);
+    listenForShortcuts(this.root, this.player, () => this.isVisible);
+  }
+
+  /** Later calls replay the same actions with the new program. */
+  setProgram(program: PageProgram): void {
+    this.player.setProgram(program);
+  }
+
+  /** Opens a challenge, or the first world for a part. A world waits for `setProgram`. */
+  start({ part, challenge }: { readonly part?: string | undefined; readonly challenge?: string | undefined } = {}) {
+    const { options } = this.player;
+    const { worlds, challenges } = options.menu;
+    const first =
+      challenges.find(({ id }) => id === (options.challenge ?? challenge)) ??
+      worlds.find(({ parts }) => parts.includes(part ?? '')) ??
+      worlds[0];
+    this.player.start(first?.test ?? '');
+  }
+
+  /** Opens a counterexample or a saved run, paused just after this event. Default: at its end. */
+  openRun(run: PlayedRun, event?: number): void {
+    this.player.openRun(run, event);
+  }
+
+  /** While it is hidden, its clock stands still, it draws nothing, and it has no shortcuts. */
+  setVisible(isVisible: boolean): void {
+    this.isVisible = isVisible;
+    this.requestFrame();
+  }
+
+  private requestFrame(): void {
+    if (this.isFrameRequested || !this.isVisible) return;
+    this.isFrameRequested = true;
+    requestAnimationFrame((now) => this.draw(now));
+  }
+
+  private draw(now: number): void {
+    const { player } = this;
+    const elapsed = now - (this.drawnAt ?? now);
+    this.isFrameRequested = false;
+    this.drawnAt = undefined;
+    if (!this.isVisible) return;
+    if (player.isClockRunning) {
+      player.tick(elapsed);
+      this.drawnAt = now;
+      this.requestFrame();
+    }
+    render(layoutOf(player), this.root);
+  }
+}

@@ -1,0 +1,55 @@
+/** The keyboard shortcuts. A page may have several playgrounds, and other uses for the same keys. */
+import { type Player, speeds } from './player.browser.ts';
+
+export function listenForShortcuts(root: HTMLElement, player: Player, isVisible: () => boolean): void {
+  const isInChapter = player.options.challenge !== undefined;
+  addEventListener('keydown', (event) => {
+    const { target } = event;
+    if (!isVisible() || !(target instanceof HTMLElement || target instanceof SVGElement)) return;
+    const isMine = root.contains(target) || (!isInChapter && surrounds(target, root));
+    if (isMine && !isForControl(event, target) && runShortcut(event, root, player)) event.preventDefault();
+  });
+
+  // After a click with the mouse, Space and the arrow keys should still steer the run, and not operate that control.
+  let isByMouse = false;
+  for (const type of ['pointerdown', 'keydown'])
+    root.addEventListener(type, () => {
+      isByMouse = type === 'pointerdown';
+    });
+  const takeFocusFrom = (control: string) => (event: Event) => {
+    if (isByMouse && document.activeElement?.matches(control) && document.activeElement.contains(event.target as Node))
+      root.focus({ preventScroll: true });
+  };
+  root.addEventListener('click', takeFocusFrom('button'));
+  root.addEventListener('change', takeFocusFrom('select'));
+}
+
+/** Whether the element is the page's body, the playground's pane, or the tab of that pane. */
+function surrounds(element: Element, root: HTMLElement): boolean {
+  const pane = element.role === 'tab' ? document.getElementById(element.getAttribute('aria-controls') ?? '') : element;
+  return pane?.contains(root) === true;
+}
+
+/** Whether the browser, or the control that has the focus, has its own use for the key. */
+function isForControl({ key, ctrlKey, metaKey, altKey }: KeyboardEvent, target: Element): boolean {
+  if (ctrlKey || metaKey || altKey) return true;
+  if (target.closest('input:not([type=range], [type=checkbox]), textarea, [contenteditable]')) return true;
+  if (key === ' ') return target.matches('button:not([role=tab]), summary, select, [type=checkbox]');
+  return key.startsWith('Arrow') && target.matches('[type=range], select');
+}
+
+/** Returns whether the key is a shortcut. */
+function runShortcut({ key, shiftKey }: KeyboardEvent, root: HTMLElement, player: Player): boolean {
+  const { nodes = [], messages = [] } = player.frame ?? {};
+  const name = key === ' ' ? 'Space' : key.length === 1 ? key.toUpperCase() : key;
+  const button = root.querySelector<HTMLElement>(`[aria-keyshortcuts="${CSS.escape(name)}"]`);
+  if (button !== null) button.click();
+  else if (/^[1-9]$/.test(key)) player.select(nodes[Number(key) - 1]?.id);
+  else if (/^[-+=]$/.test(key)) player.setSpeed(speeds[speeds.indexOf(player.speed) + (key === '-' ? -1 : 1)]);
+  else if (name === 'M') {
+    const place = messages.findIndex((it) => it.key === player.message);
+    const next = shiftKey ? Math.max(place, 0) - 1 : (place + 1) % messages.length;
+    player.select(undefined, messages.at(next)?.key);
+  } else return false;
+  return true;
+}

@@ -1,0 +1,12 @@
+/** The part of a frame that the drawing of the cluster needs. */
+import type { Frame, FrameMessage, FrameNode } from './frame.ts';
+
+export type SceneNode = Pick<FrameNode, 'id' | 'isUp' | 'hasStarted' | 'isPaused' | 'waiting' | 'timers'>;
+export type SceneMessage = Pick<FrameMessage, 'key' | 'from' | 'to' | 'left' | 'arrives' | 'mark' | 'text'>;
+type SceneRow = Pick<Frame['picture']['rows'][number], 'node' | 'summary' | 'badge' | 'colour' | 'isHighlighted'>;
+
+export interface Scene extends Pick<Frame, 'cuts'> {
+  readonly nodes: readonly SceneNode[];
+  readonly messages: readonly SceneMessage[];
+  readonly picture: { readonly rows: readonly SceneRow[] };
+}
