@@ -8,6 +8,11 @@ export function describeThrown(error: unknown, engineNote: (text: string) => voi
     return `threw ${error === null ? 'null' : typeof error === 'object' ? 'an object' : `a ${typeof error}`}`;
   const name = String(error.name);
   const message = String(error.message).slice(0, LONGEST);
+  if (name === 'InternalError' && message === 'allocation size overflow') {
+    // Firefox's error for a string that is too long.
+    engineNote(`${name}: ${message}`);
+    return 'threw a RangeError';
+  }
   const engines =
     error instanceof TypeError ||
     error instanceof RangeError ||
@@ -25,7 +30,9 @@ export function describeThrown(error: unknown, engineNote: (text: string) => voi
  * limit first, but recursion through `JSON.stringify` may not, so a stack overflow also counts as exceeding that limit.
  */
 export function isStackOverflow(error: unknown): boolean {
-  return error instanceof RangeError && error.message === 'Maximum call stack size exceeded';
+  // Safari ends the message with a full stop, and Firefox has a class of its own.
+  if (error instanceof RangeError) return /^Maximum call stack size exceeded\.?$/.test(error.message);
+  return error instanceof Error && error.name === 'InternalError' && error.message === 'too much recursion';
 }
 
 /** The message for infinite recursion, whether our depth limit or the native stack stopped it. */

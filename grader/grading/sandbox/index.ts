@@ -6,7 +6,8 @@
  * - `build/` compiles TypeScript into one function. It rejects restricted source and adds counters, but never runs the
  *   program.
  * - `guest/` runs in the guest process. It loads a program under SES and executes the judge's commands.
- * - `library/` has our own `assert`, `structuredClone` and `localeCompare`, which count steps and ignore the machine.
+ * - `library/` has our own `assert`, `structuredClone`, `localeCompare`, `sort` and `toString(radix)`, which behave
+ *   the same on every machine.
  * - `process/` starts, confines and monitors the guest process, and provides the channel between it and the judge's
  *   worker.
  * - `warnings/` uses the compiler's types to find code that means something else than in Python or Java.

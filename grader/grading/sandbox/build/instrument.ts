@@ -127,12 +127,19 @@ class Instrumenter {
         return this.yield(node, fn);
       default:
         rewritePow(node, this.text);
+        // From the outside in: the call is charged, its receiver is replaced, and the real receiver is charged.
+        this.chargeSizes(node, (part) => part === node);
         replaceMethod(node, this.text);
-        visitSized(node, (part, steps) =>
-          this.wrap(part, part.type === 'ObjectExpression' ? '$lockstep_keyed(' : '$lockstep_sized(', `,${steps})`),
-        );
+        this.chargeSizes(node, (part) => part !== node);
         for (const child of childrenOf(node)) this.visit(child, fn);
     }
+  }
+
+  private chargeSizes(node: AnyNode, isWanted: (part: AnyNode) => boolean): void {
+    visitSized(node, (part, steps) => {
+      const charge = part.type === 'ObjectExpression' ? '$lockstep_keyed' : '$lockstep_sized';
+      if (isWanted(part)) this.wrap(part, `${charge}(`, `,${steps})`);
+    });
   }
 
   private print(node: AnyNode): void {

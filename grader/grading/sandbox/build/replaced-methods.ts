@@ -6,9 +6,13 @@ import type { AnyNode } from 'acorn';
 import type MagicString from 'magic-string';
 import { keyName, mayEndEarly } from './syntax.ts';
 
+const sortable = '$lockstep_sortable';
+
 const standIns: ReadonlyMap<string | undefined, string> = new Map([
   ['bind', '$lockstep_closures.bindable'],
   ['localeCompare', '$lockstep_comparable'],
+  ['sort', sortable],
+  ['toSorted', sortable],
 ]);
 
 export function replaceMethod(node: AnyNode, text: MagicString): void {
@@ -16,8 +20,11 @@ export function replaceMethod(node: AnyNode, text: MagicString): void {
   const { object, optional, computed } = node.callee;
   const standIn = standIns.get(keyName(node.callee));
   if (standIn === undefined || object.type === 'Super') return;
+  const isInChain = mayEndEarly(object) && !optional;
+  // A new chain would hide the TypeError of `a?.missing.sort()`. A graded program has the course's `sort` in any case.
+  if (isInChain && standIn === sortable) return;
   // The parenthesis ends an optional chain, so a new one must start after it.
   const chain = computed ? '?.' : '?';
   text.appendRight(object.start, `${standIn}(`);
-  text.prependLeft(object.end, mayEndEarly(object) && !optional ? `)${chain}` : ')');
+  text.prependLeft(object.end, isInChain ? `)${chain}` : ')');
 }

@@ -48,6 +48,7 @@ const optionalHelpers: Readonly<Record<string, string>> = {
   $lockstep_raise: `const $lockstep_raise = (object, key, power) => (object[key] = $lockstep_pow(object[key], power));`,
   $lockstep_assert: `const $lockstep_assert = $lockstep_harden($lockstep.makeAssert(${spend}));`,
   $lockstep_comparable: `const $lockstep_comparable = $lockstep.makeComparable(${spend});`,
+  $lockstep_sortable: 'const $lockstep_sortable = $lockstep.sortable;',
   structuredClone: `const structuredClone = $lockstep_harden($lockstep.makeStructuredClone(${spend}));`,
   $lockstep_each: `
     function* $lockstep_each(iterable, at) {

@@ -9,6 +9,7 @@ import {
 } from '#engine';
 import { makeAssert } from '../library/assert.ts';
 import { makeComparable } from '../library/locale-compare.ts';
+import { sortable } from '../library/sort.ts';
 import { makeStructuredClone } from '../library/structured-clone.ts';
 import { ClosureRecorder } from './load-closures.ts';
 import { makeErrorMessages } from './load-errors.ts';
@@ -77,6 +78,7 @@ export function makeStart(
       makeAssert,
       makeComparable,
       makeStructuredClone,
+      sortable,
       ...errorMessages,
     });
     Object.assign(booted, { constantName, closures });

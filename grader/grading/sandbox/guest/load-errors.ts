@@ -27,8 +27,8 @@ export function makeErrorMessages(): ErrorMessages {
     },
     caught(error) {
       if (typeof error !== 'object' || error === null || own.has(error)) return false;
-      if (!engineErrors.has(Object.getPrototypeOf(error))) return false;
       if (isStackOverflow(error)) return true;
+      if (!engineErrors.has(Object.getPrototypeOf(error))) return false;
       own.add(error);
       const found = Object.getOwnPropertyDescriptor(error, 'message');
       if (found?.configurable === true) Object.defineProperty(error, 'message', { ...found, value: messageFor(error) });

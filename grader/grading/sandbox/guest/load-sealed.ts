@@ -4,6 +4,8 @@
 // must come first: SES keeps the `Object.freeze` that it finds when it is imported
 import { restoreFreeze } from './load-freeze.ts';
 import 'ses';
+import { numberMethods } from '../library/number-text.ts';
+import { sortMethods } from '../library/sort.ts';
 import { type EvaluatedProgram, type Guard, makeStart, type StartBoot } from './load-boot.ts';
 import { type Language, languageOf, pruneRealm, pruneTamed } from './load-language.ts';
 
@@ -21,6 +23,9 @@ restoreFreeze();
  */
 export function sealRealm(): void {
   if (seal !== undefined) return;
+  // As in Firefox. SES would take it for V8, because it has this function, and would then fail to hide its stacks.
+  const inheritsStack = !Object.hasOwn(new Error(), 'stack');
+  if (inheritsStack) Reflect.deleteProperty(Error, 'captureStackTrace');
   repairIntrinsics({
     // hides stacks; the engine's messages stay
     errorTaming: 'safe',
@@ -40,6 +45,9 @@ export function sealRealm(): void {
   // between the two halves of `lockdown`: SES first needs the whole realm, and then freezes what is left
   pruneRealm(globalThis);
   const regExp = pruneTamed();
+  Object.assign(Array.prototype, sortMethods);
+  Object.assign(Number.prototype, numberMethods);
+  if (inheritsStack) emptyStacks();
   allowOverrides();
   hardenIntrinsics();
   const compartment = new Compartment();
@@ -53,6 +61,12 @@ export function sealRealm(): void {
   seal = { compartment, language };
   Object.freeze(scope);
   for (const each of [String.prototype, Number.prototype]) makeFast(each);
+}
+
+/** Gives every error the empty `stack` that SES gives it in V8. */
+function emptyStacks(): void {
+  Object.defineProperty(Error.prototype, 'stack', { value: '', configurable: true });
+  allowOverride(Error.prototype, 'stack');
 }
 
 /**

@@ -4,6 +4,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { makeAssert } from '../../sandbox/library/assert.ts';
 import { makeComparable } from '../../sandbox/library/locale-compare.ts';
+import { numberMethods } from '../../sandbox/library/number-text.ts';
+import { sortMethods } from '../../sandbox/library/sort.ts';
 import { makeStructuredClone } from '../../sandbox/library/structured-clone.ts';
 
 const free = () => {};
@@ -69,5 +71,61 @@ test.each(comparisons)('assert.%s accepts the same values', (name) => {
       expect(passes(assert.strict[name])).toBe(passes(nodeAssert.strict[name]));
     }),
     { numRuns: 300 },
+  );
+});
+
+/** Later versions of V8 are free to sort and to round in another way. */
+const isNode20 = process.versions.node.startsWith('20.');
+const sortNames = fc.constantFrom('sort', 'toSorted');
+
+test('sort agrees with the engine for a consistent comparator, with holes, undefined and array-likes', () => {
+  const element = fc.oneof(fc.nat(20), fc.string({ maxLength: 2 }), fc.tuple(fc.nat(3)), fc.constant(undefined));
+  const lists = fc.oneof(
+    fc.sparseArray(element, { maxLength: 300, size: 'max' }),
+    fc.array(fc.string(), { maxLength: 300, size: 'max' }),
+  );
+  const byLength = (a: unknown, b: unknown) => String(a).length - String(b).length;
+  const comparators = fc.constantFrom(undefined, byLength);
+  fc.assert(
+    fc.property(lists, sortNames, comparators, fc.boolean(), (list, name, comparator, isArray) => {
+      const copy = () => (isArray ? list.slice() : { ...list, length: list.length });
+      const [ours, theirs] = [copy(), copy()];
+      const expected = Reflect.apply(Array.prototype[name], theirs, [comparator]);
+      expect([sortMethods[name].call(ours, comparator), ours]).toStrictEqual([expected, theirs]);
+    }),
+  );
+});
+
+test.runIf(isNode20)('sort makes the comparisons of Node 20 on a short list, whatever the comparator answers', () => {
+  const answers = fc.array(fc.constantFrom<unknown>(-1, 0, 1, true, false, Number.NaN, undefined, '-1'), {
+    minLength: 1,
+  });
+  fc.assert(
+    fc.property(fc.nat(63), answers, sortNames, (length, given, name) => {
+      const traceOf = (method: (comparator: never) => unknown) => {
+        const calls: unknown[] = [];
+        const comparator = (...pair: unknown[]) => given[calls.push(pair) % given.length];
+        return [Reflect.apply(method, [...Array(length).keys()], [comparator]), calls];
+      };
+      expect(traceOf(sortMethods[name])).toEqual(traceOf(Array.prototype[name]));
+    }),
+  );
+});
+
+test('sort leaves the list as it was if the comparator throws, and refuses what the engine refuses', () => {
+  const list = [3n, 1n, 2n];
+  expect(() => sortMethods.sort.call(list, (a: bigint, b: bigint) => a - b)).toThrow(TypeError);
+  expect(list).toEqual([3n, 1n, 2n]);
+  expect(() => sortMethods.sort.call([], null)).toThrow(TypeError);
+  expect(() => sortMethods.sort.call(Object.freeze([2, 1]), undefined)).toThrow(TypeError);
+});
+
+test.runIf(isNode20)('toString gives the digits of Node 20 in every radix', () => {
+  const numbers = fc.oneof(fc.double(), fc.noBias(fc.double({ min: 0.001, max: 1e20 })));
+  fc.assert(
+    fc.property(numbers, fc.integer({ min: 2, max: 36 }), (value, radix) => {
+      expect(numberMethods.toString.call(value, radix)).toBe(value.toString(radix));
+    }),
+    { numRuns: 2000 },
   );
 });
