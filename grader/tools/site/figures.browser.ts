@@ -1,6 +1,6 @@
 /** Makes figures interactive, on pages and on slides. Without JavaScript they remain static images. */
 import type { SpaceTime } from '#views';
-import { type pictureElement, stepThrough } from '#views/browser';
+import { DiagramView, type pictureElement, stepThrough } from '#views/browser';
 
 /** Loads a script that sets `document.currentScript.data`: unlike `fetch`, this works in a page opened from disk. */
 export const load = <Data>(src: string): Promise<Data> =>
@@ -32,7 +32,7 @@ export function offerSteps({
       const run = await load<SpaceTime>(figure.dataset.run ?? '');
       if (button.hidden) return; // a double click
       button.hidden = true;
-      const go = stepThrough(run, svg, stage, drawState);
+      const go = stepThrough(new DiagramView(run, svg), stage, drawState);
       onOpened?.();
       go(0);
     };

@@ -21,6 +21,7 @@ import { type DrawnRun, type KeyEvents, keyEvents, predecessors } from '../diagr
 import { waitEvents } from '../diagram/wait-events.ts';
 import { pictureLines } from '../picture/lines.ts';
 import { gradeCommand } from './commands.ts';
+import { type Entry, entry, placeText } from './entries.ts';
 import { clip, countRepeats, hang, padEnd } from './layout.ts';
 import { metricWords } from './metrics.ts';
 import { count, plural, type Style, shown } from './style.ts';
@@ -43,10 +44,10 @@ export function counterexampleHeader({ part, id, verdict }: Failure, { kind }: T
 }
 
 /** For a failed statistical test: all of its metrics or, if it has only one, the published value. */
-export function publishedLines({ measured }: TestResult, style: Style): string[] {
+export function publishedEntries({ measured }: TestResult): Entry[] {
   if (measured === null) return [];
-  if (measured.length > 1) return measured.flatMap((metric) => labelled('Metric', metricWords(metric), style));
-  return measured.flatMap(({ published }) => (published === null ? [] : labelled('Published', `${published}.`, style)));
+  if (measured.length > 1) return measured.flatMap((metric) => entry.sentence('Metric', metricWords(metric)));
+  return measured.flatMap(({ published }) => entry.sentence('Published', published && `${published}.`));
 }
 
 export function header(title: string, { ink, divider, width }: Style): string {
@@ -58,61 +59,53 @@ export interface CounterexampleContext {
   readonly verdict: Verdict;
   /** The path of the program's folder as shown to the reader; '' for the current folder. */
   readonly folder: string;
-  readonly engineNote?: string | undefined;
 }
 
 export function counterexampleLines(
   counterexample: Counterexample,
   style: Style,
-  context: CounterexampleContext,
+  { verdict, folder }: CounterexampleContext,
 ): string[] {
   return [
-    ...claimLines(counterexample, style, context),
+    ...entryLines([...claimEntries(counterexample, verdict), ...callEntries(counterexample.call)], style, folder),
     ...(counterexample.events.length === 0 ? [] : ['', ...runLines(counterexample, style), '']),
     ...drawingLines(counterexample, style),
     ...factLines(counterexample, style),
     ...stateLines(counterexample, style),
-    ...causeLines(counterexample, style),
-    ...readLines(counterexample, style),
+    ...entryLines([...causeEntries(counterexample), ...readEntries(counterexample)], style),
   ];
 }
 
-/** The rule, the violation and its location. */
-export function claimLines(
-  counterexample: Counterexample,
-  style: Style,
-  { verdict, folder, engineNote }: CounterexampleContext,
-): string[] {
-  const lines: string[] = [];
-  const say = (label: string, text: string) => lines.push(...labelled(label, text, style));
-  if (counterexample.rule !== null) say('Rule', ruleWords(counterexample.rule, counterexample.source));
-  lines.push(...labelled(labelOf(verdict, counterexample), counterexample.because, style, verdict));
-  if (counterexample.wait !== undefined) say('Waiting', waitWords(counterexample, counterexample.wait));
-  if (engineNote !== undefined && counterexample.property === null) say('Node.js says', engineNote);
-  if (counterexample.where !== null)
-    say('Where', `${folder === '' ? '' : `${folder}/`}${counterexample.where.file}:${counterexample.where.line}`);
-  if (counterexample.diagnosis !== undefined) say('Diagnosis', counterexample.diagnosis);
-  return [...lines, ...callLines(counterexample.call, style)];
+/** The rule, the violation and its location. `engineNote`: what the JavaScript engine says about an exception. */
+export function claimEntries(counterexample: Counterexample, verdict: Verdict, engineNote: Entry[] = []): Entry[] {
+  const { rule, source, because, wait, property, where, diagnosis } = counterexample;
+  return [
+    ...entry.sentence('Rule', rule && ruleWords(rule, source)),
+    ...entry.sentence(labelOf(verdict, counterexample), because, verdict),
+    ...entry.sentence('Waiting', wait && waitWords(counterexample, wait)),
+    ...(property === null ? engineNote : []),
+    ...entry.source('Where', where),
+    ...entry.sentence('Diagnosis', diagnosis),
+  ];
 }
 
 const CALL_NOTES_MAX = 12;
 
 /** What a function printed in a property test. */
-export function callLines(call: Counterexample['call'], style: Style): string[] {
+export function callEntries(call: Counterexample['call']): Entry[] {
   const notes = call?.notes.map(describeNote) ?? [];
   const more = notes.length > CALL_NOTES_MAX ? [`and ${plural(notes.length - CALL_NOTES_MAX, 'more line')}`] : [];
-  return [...notes.slice(0, CALL_NOTES_MAX), ...more].flatMap((it, i) => labelled(i === 0 ? 'Output' : '', it, style));
+  return [...notes.slice(0, CALL_NOTES_MAX), ...more].flatMap((it, i) => entry.sentence(i === 0 ? 'Output' : '', it));
 }
 
 export const ruleWords = (rule: string, source: string | null): string =>
   source === null ? rule : `${rule.replace(/\.$/, '')} (${source}).`;
 
-export const causeLines = ({ cause }: Counterexample, style: Style): string[] =>
-  cause === null ? [] : labelled('Likely cause', cause, style);
+export const causeEntries = ({ cause }: Counterexample): Entry[] => entry.sentence('Likely cause', cause);
 
-export const readLines = ({ lecture, spec }: Counterexample, style: Style): string[] => [
-  ...(spec === undefined ? [] : command('Exact rule', `labs/${spec}`, style)),
-  ...(lecture === null ? [] : command('Read', `lectures/${lecture}`, style)),
+export const readEntries = ({ lecture, spec }: Counterexample): Entry[] => [
+  ...(spec === undefined ? [] : entry.document('Exact rule', `labs/${spec}`)),
+  ...(lecture === null ? [] : entry.document('Read', `lectures/${lecture}`)),
 ];
 
 export function drawingLines({ drawing }: Counterexample, { width, unicode }: Style): string[] {
@@ -246,7 +239,7 @@ const nodeErrorLabels: Record<NodeError['kind'], string> = {
 
 const labelWidth = 12;
 /** In columns. A sentence may quote a value of any size. */
-const sentenceMax = 600;
+export const sentenceMax = 600;
 
 export function labelled(label: string, text: string, style: Style, verdict?: Verdict): string[] {
   const lead = `  ${padEnd(label, labelWidth)}  `;
@@ -260,6 +253,16 @@ export function labelled(label: string, text: string, style: Style, verdict?: Ve
 export const command = (label: string, text: string, style: Style): string[] => [
   `  ${style.ink.dim(padEnd(label, labelWidth))}  ${style.ink.cyan(text)}`,
 ];
+
+/** `folder`: the prefix for the program's files. */
+export function entryLines(entries: readonly Entry[], style: Style, folder = ''): string[] {
+  return entries.flatMap((it) => {
+    if (it.kind === 'sentence') return labelled(it.label, it.text, style, it.verdict);
+    if (it.kind !== 'source') return command(it.label, it.kind === 'document' ? it.path : it.text, style);
+    const remark = it.text === undefined ? [] : labelled('', it.text, style);
+    return [...command(it.label, placeText(it.place, folder), style), ...remark];
+  });
+}
 
 export function runWords(test: FailedTest): string {
   const { counterexample, runs } = test;

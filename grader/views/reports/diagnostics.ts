@@ -1,7 +1,8 @@
 /** Type errors and warnings. They never affect verdicts, but they often explain a failure. */
 import type { Failure, GradeReport, TypeProblem, Warning } from '#grading';
 import { sourceFolder } from './commands.ts';
-import { command, header, labelled } from './counterexample.ts';
+import { entryLines, header } from './counterexample.ts';
+import { type Entry, entry } from './entries.ts';
 import { clip } from './layout.ts';
 import { plural, type Style, shown } from './style.ts';
 
@@ -40,54 +41,46 @@ function nearestFirst<T extends Place>(all: readonly T[], where: Place | null | 
   return all.toSorted((a, b) => distanceOf(a) - distanceOf(b));
 }
 
-export interface DiagnosticLines {
+export interface DiagnosticEntries {
   /** A section that goes before the failure, if a type error explains it. */
-  readonly cause: readonly string[];
-  /** Rows for the topic's own section: the warnings, and any other type error. */
-  readonly rows: readonly string[];
+  readonly cause: Entry[];
+  /** For the topic's own section: the warnings, and any other type error. */
+  readonly others: Entry[];
 }
 
 /** A type error counts as the cause only if the program threw at its line. Elsewhere, it may never have run. */
-export function diagnosticLines(
+export function diagnosticEntries(
   report: GradeReport,
   typeErrors: readonly TypeProblem[],
   failure: Failure | undefined,
-  style: Style,
-): DiagnosticLines {
+  style: Pick<Style, 'unicode' | 'ellipsis'>,
+): DiagnosticEntries {
   const where = failure?.where;
   const warnings = nearestFirst(report.warnings ?? [], where);
-  const rows = warningRows(report, warnings, WARNINGS_MAX, style);
+  const others = warningEntries(warnings, WARNINGS_MAX, style);
   // A warning says more than a type error on the same line does.
   const errors = nearestFirst(shown(typeErrors, style.unicode), where)
     .filter((it) => !warnings.slice(0, WARNINGS_MAX).some((warning) => isAt(it, warning)))
     .sort((a, b) => rankOf(a) - rankOf(b));
   const cause = errors.find((it) => failure?.verdict === 'threw' && isAt(it, where) && !isFormality(it));
   const error = cause ?? errors[0];
-  if (error === undefined) return { cause: [], rows };
+  if (error === undefined) return { cause: [], others };
   const more = errors.length === 1 ? '' : ` (and ${plural(errors.length - 1, 'more type error')})`;
   const text = clip(error.text, TEXT_MAX, style.ellipsis) + more;
-  const path = pathTo(error, report);
-  if (cause === undefined)
-    return { cause: [], rows: [...rows, ...command('Type error', path, style), ...labelled('', text, style)] };
-  const section = [
-    header(`Type error ${style.dot} fix this first`, style),
-    ...labelled('TypeScript', text, style, 'threw'),
-    ...command('Where', path, style),
-    '',
-  ];
-  return { cause: section, rows };
+  if (cause === undefined) return { cause: [], others: [...others, ...entry.source('Type error', error, text)] };
+  return { cause: [...entry.sentence('TypeScript', text, 'threw'), ...entry.source('Where', error)], others };
 }
 
 /** Spells out the first `most`, and names the lines of the others. */
-function warningRows(report: GradeReport, warnings: readonly Warning[], most: number, style: Style): string[] {
-  const rows = warnings
-    .slice(0, most)
-    .flatMap((it) => [...command('Warning', pathTo(it, report), style), ...labelled('', it.message, style)]);
+function warningEntries(warnings: readonly Warning[], most: number, { ellipsis }: Pick<Style, 'ellipsis'>): Entry[] {
+  const entries = warnings.slice(0, most).flatMap((it) => entry.source('Warning', it, it.message));
   const others = warnings.slice(most).map(({ file, line }) => `${file}:${line}`);
-  if (others.length === 0) return rows;
+  if (others.length === 0) return entries;
   const text = `${plural(others.length, 'more warning')}: ${others.join(', ')}`;
-  return [...rows, ...labelled('', clip(text, TEXT_MAX, style.ellipsis), style)];
+  return [...entries, ...entry.sentence('', clip(text, TEXT_MAX, ellipsis))];
 }
+
+export const WARNINGS = 'Warnings, which cost nothing';
 
 /** The warnings apart from any topic, after a blank line. Empty if there are none. */
 export function warningSection(given: GradeReport, style: Style, most = 1): string[] {
@@ -95,7 +88,11 @@ export function warningSection(given: GradeReport, style: Style, most = 1): stri
   const report = shown(given, style.unicode);
   return [
     '',
-    header('Warnings, which cost nothing', style),
-    ...warningRows(report, report.warnings ?? [], most, style),
+    header(WARNINGS, style),
+    ...entryLines(
+      warningEntries(report.warnings ?? [], most, style),
+      style,
+      sourceFolder(report.lab.id, report.program),
+    ),
   ];
 }

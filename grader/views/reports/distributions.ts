@@ -13,7 +13,7 @@ interface Line {
   readonly paint: (text: string) => string;
 }
 
-const columns = ['p5', 'p50', 'p90', 'p99', 'max', 'mean'] as const;
+export const columns = ['p5', 'p50', 'p90', 'p99', 'max', 'mean'] as const;
 
 export function distributions(tests: readonly Pick<TestResult, 'measured'>[], style: Style): string[] {
   const all = tests.flatMap(({ measured }) => (measured ?? []).flatMap(({ row }) => row ?? []));
@@ -28,7 +28,7 @@ export function distributions(tests: readonly Pick<TestResult, 'measured'>[], st
   });
 }
 
-function cell({ values, cutOff }: Line, column: (typeof columns)[number]): string {
+export function cell({ values, cutOff }: Pick<Line, 'values' | 'cutOff'>, column: (typeof columns)[number]): string {
   const isCut = values[column === 'mean' ? 'max' : column] >= cutOff;
   return `${isCut ? '>' : ''}${count(Math.round(values[column]))}`;
 }

@@ -2,7 +2,16 @@
 import { widthOf } from '#engine';
 import type { Counterexample, GradeReport, TestResult } from '#grading';
 import { gradeCommand } from './commands.ts';
-import { command, diagramLines, factLines, header, labelled, readLines, stateLines } from './counterexample.ts';
+import {
+  command,
+  diagramLines,
+  entryLines,
+  factLines,
+  header,
+  labelled,
+  readEntries,
+  stateLines,
+} from './counterexample.ts';
 import { hang, padEnd, padStart, wrap } from './layout.ts';
 import type { Style } from './style.ts';
 
@@ -37,7 +46,7 @@ const demonstrationLines = (title: string, run: Counterexample, style: Style): s
   ...factLines(run, style),
   ...stateLines(run, style),
   ...labelled('Why', run.cause ?? '', style),
-  ...readLines(run, style),
+  ...entryLines(readEntries(run), style),
 ];
 
 /** The first column wraps if the terminal is narrow. */

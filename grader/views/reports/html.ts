@@ -19,7 +19,8 @@ import { isExpected } from './next-step.ts';
 import { openCommand, openedRunLines } from './opened-run.ts';
 import { plainPage, plural, shown, standingOf, styleOf, verdictWords } from './style.ts';
 import { type ReportTextOptions, requestSentences, scoreWords } from './text.ts';
-import { type TopicOptions, topicLines, topicsOf } from './topics.ts';
+import { type TopicOptions, topicLines } from './topic-lines.ts';
+import { topicsOf } from './topics.ts';
 import { isUnstarted } from './unstarted.ts';
 import { endRows, waitCaptions } from './wait-words.ts';
 

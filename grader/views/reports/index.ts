@@ -13,7 +13,8 @@
  *    (`grading/judge/runs/shrink-counterexample.ts`) shrinks their runs.
  * 5. `describeRun` (`grading/judge/runs/counterexample.ts`) replays a run and records its events as a `Counterexample`
  *    (`grading/judge/report.ts`). `findNeeded` (`grading/sandbox/guest/needed.ts`) finds those that the failure needs.
- * 6. `topicLines` (`topics.ts`) formats the rule, violation, likely cause and diagram.
+ * 6. `topicEntries` (`topic-entries.ts`) words the rule, the violation and the likely cause, and `topicLines`
+ *    (`topic-lines.ts`) formats them with the diagram.
  * 7. `keyEvents` (`views/diagram/key-events.ts`) picks the events to draw. If something did not happen, `waitEvents`
  *    (`views/diagram/wait-events.ts`) does, and `endRows` (`wait-words.ts`) describes the final state.
  * 8. `diagram` (`views/diagram/diagram.ts`) draws them, with text from `phrasesOf` (`views/diagram/rows.ts`) and
@@ -85,4 +86,5 @@ export {
   scoreWords,
 } from './text.ts';
 export type { FaultSpan } from './timeline.ts';
-export { failureOf, type Topic, topicLines, topicsOf } from './topics.ts';
+export { topicLines } from './topic-lines.ts';
+export { failureOf, type Topic, topicsOf } from './topics.ts';

@@ -1,17 +1,8 @@
 /** Says how far a program has got in the lesson, and what its next step still lacks. */
 import type { Failure, GradeReport, NextStep } from '#grading';
-import { gradeCommand, lessonPath, sourceFolder } from './commands.ts';
-import {
-  callLines,
-  causeLines,
-  command,
-  finalStateLines,
-  header,
-  labelled,
-  labelOf,
-  runLines,
-} from './counterexample.ts';
-import type { Style } from './style.ts';
+import { gradeCommand, lessonPath } from './commands.ts';
+import { causeEntries, labelOf } from './counterexample.ts';
+import { type Entry, entry } from './entries.ts';
 
 /** "A1 to A3 work. Next: A4." */
 export function stepWords({ id, done }: NextStep): string {
@@ -36,57 +27,37 @@ export const isExpected = (report: GradeReport, { verdict, part }: Failure): boo
 export const placeOfStep = ({ failure, todos, file }: NextStep): { file: string; line: number } =>
   failure.where ?? todos[0] ?? { file, line: 1 };
 
-interface StepOptions {
-  readonly diagrams?: boolean;
-  readonly showsRun?: boolean;
-  readonly engineNote: string | undefined;
-  /** The lines about warnings and type errors. */
-  readonly diagnostics: readonly string[];
-}
-
-export function nextStepLines(report: GradeReport, step: NextStep, style: Style, options: StepOptions): string[] {
-  const isBonus = report.parts.some(({ id, bonus }) => id === step.part && bonus);
-  const words = [
-    header([`Part ${step.part}`, ...(isBonus ? ['optional'] : []), stepWords(step)].join(` ${style.dot} `), style),
-    ...labelled(`Step ${step.id}`, step.title, style),
-    ...checkLines(report, step, style, options),
-    ...options.diagnostics,
-    ...workLines(report, step, style),
-    ...command('Lesson', lessonPath(report.lab.id), style),
+/** `diagnostics`: the entries about warnings and type errors. */
+export function stepEntries(report: GradeReport, step: NextStep, engineNote: Entry[], diagnostics: Entry[]): Entry[] {
+  const rerun = gradeCommand(report, `--test ${step.check.id}`);
+  return [
+    ...checkEntries(step, engineNote),
+    ...diagnostics,
+    ...workEntries(step),
+    ...entry.document('Lesson', lessonPath(report.lab.id)),
+    ...(report.unstarted.includes(step.part) ? [] : entry.command('Rerun', rerun)),
   ];
-  if (report.unstarted.includes(step.part)) return words;
-  words.push(...command('Rerun', gradeCommand(report, `--test ${step.check.id}`), style));
-  const { counterexample } = step.failure;
-  words.push(...callLines(counterexample?.call, style));
-  if (!counterexample?.events.length || options.showsRun === false) return words;
-  if (options.diagrams === false) return [...words, ...finalStateLines(counterexample, style)];
-  return [...words, '', ...runLines(counterexample, style)];
 }
 
 /** Why the check does not pass. A todo is listed with the work that is left. */
-function checkLines(report: GradeReport, { failure, check }: NextStep, style: Style, { engineNote }: StepOptions) {
+function checkEntries({ failure, check }: NextStep, engineNote: Entry[]): Entry[] {
   const { id, verdict, because, where, counterexample } = failure;
-  if (verdict === 'todo') return labelled('Not yet', 'The check of this step stops at a todo.', style);
+  if (verdict === 'todo') return entry.sentence('Not yet', 'The check of this step stops at a todo.');
   const isOwnRule = check.id.startsWith(id);
-  if (isOwnRule || counterexample === null) return labelled('Not yet', because, style);
+  if (isOwnRule || counterexample === null) return entry.sentence('Not yet', because);
   return [
-    ...labelled(labelOf(verdict, counterexample), because, style, verdict),
-    ...(engineNote === undefined ? [] : labelled('Node.js says', engineNote, style)),
-    ...(where === null ? [] : command('Where', pathOf(report, `${where.file}:${where.line}`), style)),
-    ...causeLines(counterexample, style),
+    ...entry.sentence(labelOf(verdict, counterexample), because, verdict),
+    ...engineNote,
+    ...entry.source('Where', where),
+    ...causeEntries(counterexample),
   ];
 }
 
-function workLines(report: GradeReport, { todos, file, failure }: NextStep, style: Style): string[] {
+function workEntries({ todos, file, failure }: NextStep): Entry[] {
   const { verdict, where, because } = failure;
   // The check may also stop at a todo that an earlier step has left behind, or at one of the student's own.
   const isListed = todos.some((it) => it.file === where?.file && it.line === where.line);
   const all = verdict === 'todo' && where !== null && !isListed ? [{ ...where, text: because }, ...todos] : todos;
-  if (all.length === 0) return where === null ? command('Work in', pathOf(report, file), style) : [];
-  return all.flatMap((it) => [
-    ...command('Write', pathOf(report, `${it.file}:${it.line}`), style),
-    ...labelled('', it.text, style),
-  ]);
+  if (all.length === 0) return where === null ? entry.source('Work in', { file }) : [];
+  return all.flatMap((it) => entry.source('Write', it, it.text));
 }
-
-const pathOf = ({ lab, program }: GradeReport, file: string): string => `${sourceFolder(lab.id, program)}/${file}`;

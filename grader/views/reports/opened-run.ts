@@ -3,7 +3,7 @@ import { describeNote, type Note, name } from '#engine';
 import type { GradeReport, OpenedRun } from '#grading';
 import { excerpt } from '../diagram/excerpt.ts';
 import { gradeCommand } from './commands.ts';
-import { callLines, command, diagramLines, header, labelled, stateLines } from './counterexample.ts';
+import { callEntries, command, diagramLines, entryLines, header, labelled, stateLines } from './counterexample.ts';
 import { clip, hang } from './layout.ts';
 import { plural, type Style } from './style.ts';
 import { failureOf, type Topic } from './topics.ts';
@@ -14,7 +14,7 @@ export function openedRunLines(run: OpenedRun, style: Style, room: number): stri
   return [
     header(`Test ${run.test} ${style.dot} seed ${run.seed}`, style),
     ...labelled('Result', ending, style),
-    ...callLines(call, style),
+    ...entryLines(callEntries(call), style),
     ...(events.length === 0 ? [] : ['', ...fittedLines(run, style, room), '', ...stateLines(run, style)]),
   ];
 }
@@ -36,7 +36,7 @@ const notesOf = ({ call, events }: Pick<OpenedRun, 'call' | 'events'>): (readonl
 ];
 
 /** The counterexample that the topic shows, if any. */
-function runOfTopic({ unstarted }: GradeReport, topic: Topic | undefined) {
+export function runOfTopic({ unstarted }: GradeReport, topic: Topic | undefined) {
   const found = topic && failureOf(topic)?.counterexample;
   return (found?.events.length || found?.call) && !unstarted.includes(topic?.part?.id ?? '') ? found : undefined;
 }

@@ -27,7 +27,7 @@ export function standingIn(report: GradeReport, test: TestResult): Standing {
 /** False for the part of a step's check that was asked for by name. */
 export const hasRules = ({ properties, charges }: PartResult): boolean => properties.length + charges.length > 0;
 
-function standingOfPart(report: GradeReport, part: PartResult): Standing {
+export function standingOfPart(report: GradeReport, part: PartResult): Standing {
   const tests = testsOfPart(report, part);
   const worst = worstStanding(tests.map((test) => standingIn(report, test)));
   if (worst !== 'passed' && worst !== 'not-established') return worst;
@@ -36,21 +36,21 @@ function standingOfPart(report: GradeReport, part: PartResult): Standing {
   return worst === 'passed' ? 'not-yet' : worst;
 }
 
+/** What goes with a part's points: "at step A2, so far". */
+export function partNote(report: GradeReport, part: PartResult): string {
+  const notes: string[] = [];
+  if (isUnstarted(report, part)) notes.push(todosOf(report, part).length > 0 ? 'not started' : 'optional');
+  else if (isUnfinished(report, part.id)) notes.push(`at step ${nextStepOf(report, part.id)?.id}`);
+  else if (cappedPoints(part) > 0) notes.push('capped');
+  if (testsOfPart(report, part).some(({ why }) => why === 'skipped') && part.points > 0) notes.push('so far');
+  return notes.join(', ');
+}
+
 /** `withMetrics`: if a part or a test was asked for by name, also shows what was measured. */
 export function overview(report: GradeReport, withMetrics: boolean, style: Style): string[] {
   const parts = report.parts.filter(hasRules).map((part) => {
     const standing = standingOfPart(report, part);
-    const notes = [
-      ...(isUnstarted(report, part)
-        ? [todosOf(report, part).length > 0 ? 'not started' : 'optional']
-        : isUnfinished(report, part.id)
-          ? [`at step ${nextStepOf(report, part.id)?.id}`]
-          : cappedPoints(part) > 0
-            ? ['capped']
-            : []),
-      ...(testsOfPart(report, part).some(({ why }) => why === 'skipped') && part.points > 0 ? ['so far'] : []),
-    ];
-    const points = `${notes.join(', ')}  ${`${part.points} of ${part.of}`.padStart(8)}`;
+    const points = `${partNote(report, part)}  ${`${part.points} of ${part.of}`.padStart(8)}`;
     const line = ends(`  ${partName(part, style)}`, points, style.width, style.ellipsis);
     return style.paint(standing, style.mark(standing)) + line.slice(1);
   });
@@ -58,12 +58,12 @@ export function overview(report: GradeReport, withMetrics: boolean, style: Style
   return [
     '',
     ...parts,
-    ...hang('  ', testWords(report), style.width).map(style.ink.dim),
+    ...hang('  ', `${testWords(report)} (--verbose lists them).`, style.width).map(style.ink.dim),
     ...(withMetrics && isNamed ? [...metricLines(report, style), ...experimentLines(report, report.tests, style)] : []),
   ];
 }
 
-function testWords(report: GradeReport): string {
+export function testWords(report: GradeReport): string {
   const standings = report.tests.map((test) => standingIn(report, test));
   const among = (...wanted: Standing[]) => standings.filter((it) => wanted.includes(it)).length;
   const others = [
@@ -74,7 +74,7 @@ function testWords(report: GradeReport): string {
   ] as const;
   const runs = report.tests.reduce((sum, test) => sum + test.runs.tried, 0);
   const words = others.flatMap(([n, word]) => (n === 0 ? [] : `, ${count(n)} ${word}`)).join('');
-  return `${plural(among('passed'), 'test')} passed${words || ` in ${plural(runs, 'run')}`} (--verbose lists them).`;
+  return `${plural(among('passed'), 'test')} passed${words || ` in ${plural(runs, 'run')}`}`;
 }
 
 function metricLines({ tests, asked }: GradeReport, style: Style): string[] {

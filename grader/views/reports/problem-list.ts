@@ -2,6 +2,7 @@
 import { type HandlerEvent, harmless } from '#engine';
 import type { Counterexample, GradeReport, Program } from '#grading';
 import { showCommand, sourceFolder } from './commands.ts';
+import { filesOfNodes, handlerNames, methodsOf } from './handlers.ts';
 import { isUnfinished, placeOfStep, stepWords } from './next-step.ts';
 import { scoreWords } from './text.ts';
 import { openRules, type Topic, topicsOf } from './topics.ts';
@@ -53,17 +54,15 @@ export function renderProblemList(report: GradeReport, files: Program['files']):
   return `${[...new Set(topicsOf(report).flatMap(linesOf)), ...warnings, `${scoreWords(report)}.`].join('\n')}\n`;
 }
 
-const handlers = { start: 'onStart', request: 'onRequest', deliver: 'onMessage', timer: 'onTimer' } as const;
-
 /** A violation has no line, so this finds the last of the student's handlers that ran up to its facts. */
 function handlerOf(counterexample: Counterexample | null, files: Program['files']): Place | undefined {
   const { events = [], facts = [] } = counterexample ?? {};
   const end = facts.at(-1)?.event ?? Number.POSITIVE_INFINITY;
   const ran = events.filter((it): it is HandlerEvent => it.kind === 'handler' && it.n <= end);
-  const fileOf = new Map(ran.flatMap(({ node, file }) => (file === undefined ? [] : [[node, file] as const])));
+  const fileOf = filesOfNodes(ran);
   const last = ran.findLast(({ node }) => fileOf.has(node));
   const file = last && fileOf.get(last.node);
   if (last === undefined || file === undefined) return undefined;
-  const definition = new RegExp(`^[\\s\\w]*\\b${handlers[last.cause.kind]}\\b`);
-  return { file, line: 1 + (files.get(file) ?? '').split('\n').findIndex((line) => definition.test(line)) };
+  const handler = methodsOf(files.get(file) ?? '').find(({ name }) => name === handlerNames[last.cause.kind]);
+  return { file, line: handler?.first ?? 1 };
 }

@@ -2,7 +2,7 @@
  * Formats the problems that keep a program from running: the location, the source line with a caret, what is wrong and
  * how to fix it.
  */
-import type { Problem } from '#grading';
+import type { GradeReport, Problem } from '#grading';
 import { hang } from './layout.ts';
 import { plainPage, plural, type Style, shown, styleOf, type TextOptions } from './style.ts';
 
@@ -14,6 +14,12 @@ export const renderProblems = (problems: readonly Problem[], folder = '', option
     .map((line) => line.trimEnd())
     .join('\n')}\n`;
 
+export const cannotRunWords = ({ tests }: GradeReport): string =>
+  `${tests.every((test) => test.verdict === 'rejected') ? 'The' : 'Part of the'} program cannot run yet`;
+
+export const inSourceOrder = (problems: readonly Problem[]): Problem[] =>
+  problems.toSorted((a, b) => (a.file < b.file ? -1 : a.file > b.file ? 1 : a.line - b.line || a.column - b.column));
+
 export function problemSection(
   problems: readonly Problem[],
   title: string,
@@ -21,9 +27,7 @@ export function problemSection(
   options: TextOptions,
 ): string[] {
   const style = styleOf(options);
-  const sorted = [...problems].sort((a, b) =>
-    a.file < b.file ? -1 : a.file > b.file ? 1 : a.line - b.line || a.column - b.column,
-  );
+  const sorted = inSourceOrder(problems);
   const lines = [style.ink.bold(`${title}: ${plural(problems.length, 'problem')} in its source.`)];
   for (const problem of sorted.slice(0, shownMax))
     lines.push('', ...problemLines(shown(tabless(problem), options.unicode), folder, style));

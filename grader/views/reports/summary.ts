@@ -136,7 +136,7 @@ const isGivenBelow = (property: PropertyResult, tests: readonly TestResult[]): b
 /** `isRepeat`: an earlier test gave the same reason. */
 function testLines(report: GradeReport, test: TestResult, isRepeat: boolean, columns: Columns, style: Style): string[] {
   const { ink } = style;
-  const runs = runWords(report, test);
+  const runs = testRunWords(report, test);
   const leadWidth = 2 + 2 + columns.verdict + 2;
   const room = style.width - leadWidth - widthOf(runs) - 2;
   const name = padEnd(test.id, columns.name);
@@ -158,7 +158,7 @@ function testLines(report: GradeReport, test: TestResult, isRepeat: boolean, col
 /** The judge stops a test after this many failing runs. */
 const failuresMax = 25;
 
-function runWords({ seeds }: GradeReport, test: TestResult): string {
+export function testRunWords({ seeds }: GradeReport, test: TestResult): string {
   const { tried, failed } = test.runs;
   const stopped = failed === failuresMax && seeds.perStorm !== tried ? '; stopped early' : '';
   const failing = tried === 1 ? '1 run failed' : `${count(failed)} of ${count(tried)} runs failed${stopped}`;

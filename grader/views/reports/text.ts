@@ -26,7 +26,8 @@ import {
   verdictWords,
 } from './style.ts';
 import { heading, summary } from './summary.ts';
-import { failureOf, openRules, type Topic, type TopicOptions, topicLines, topicsOf } from './topics.ts';
+import { type TopicOptions, topicLines } from './topic-lines.ts';
+import { failureOf, openRules, type Topic, topicsOf } from './topics.ts';
 import { isUntouched } from './unstarted.ts';
 
 export interface ReportTextOptions extends TextOptions, Pick<TopicOptions, 'engineNotes' | 'typeErrors' | 'showsRun'> {
@@ -117,12 +118,18 @@ const savedPath = ({ transcript }: Pick<OpenedRun, 'transcript'>, { saved = true
 export const renderOpenedRun = (run: OpenedRun, options: TextOptions): string =>
   finish(openedRunLines(shown(run, options.unicode), styleOf(options), OPENED_ROOM));
 
-function scoreLines(report: GradeReport, style: Style): string[] {
-  if (report.asked.test !== null && !report.parts.some(hasRules)) return ['This test earns no points.'];
+export function scoreSentence(report: GradeReport): string {
+  if (report.asked.test !== null && !report.parts.some(hasRules)) return 'This test earns no points.';
   const waiting = pointsNotJudged(report);
-  const text =
+  return (
     `${scoreWords(report)}${report.asked.test === null ? '' : ' for this test'}.` +
-    (waiting === 0 ? '' : ` Not judged yet: ${plural(waiting, 'point')}.`);
+    (waiting === 0 ? '' : ` Not judged yet: ${plural(waiting, 'point')}.`)
+  );
+}
+
+function scoreLines(report: GradeReport, style: Style): string[] {
+  const text = scoreSentence(report);
+  if (report.asked.test !== null && !report.parts.some(hasRules)) return [text];
   const isComplete = report.points === report.of && report.failures.length === 0;
   return hang('', text, style.width).map((line) => style.ink.bold(isComplete ? style.ink.green(line) : line));
 }
@@ -241,8 +248,8 @@ function closing(report: GradeReport, topic: Topic | undefined, style: Style): s
   ];
 }
 
-/** How this report differs from the one that decides the points. */
-export function requestSentences(report: GradeReport): string[] {
+/** How this report differs from the one that decides the points. `namesFlags`: the reader has a command line. */
+export function requestSentences(report: GradeReport, namesFlags = true): string[] {
   const { asked, seeds, tests } = report;
   const limit = (value: number | null, words: (value: number) => string) => (value === null ? [] : [words(value)]);
   const limits = [
@@ -253,6 +260,7 @@ export function requestSentences(report: GradeReport): string[] {
   ];
   const skipped = tests.filter(({ why }) => why === 'skipped').length;
   const quick = `Quick run: ${skipped === 0 ? 'a few seeds per storm' : `${plural(skipped, 'long test')} skipped`}.`;
+  const full = `Your points come from a full run${namesFlags ? ' (--full)' : ''}.`;
   return [
     ...standInSentences(report),
     ...(asked.test === null || !report.parts.some(hasRules)
@@ -260,7 +268,7 @@ export function requestSentences(report: GradeReport): string[] {
       : [`Only the points that depend on ${asked.test} are counted.`]),
     ...(limits.length === 0 ? [] : [`Only ${limits.join(', ')}, as requested.`]),
     ...(seeds.kind === 'official' ? ['This was an official run, with seeds derived from the course key.'] : []),
-    ...(seeds.kind === 'quick' && asked.test === null ? [`${quick} Your points come from a full run (--full).`] : []),
+    ...(seeds.kind === 'quick' && asked.test === null ? [`${quick} ${full}`] : []),
   ];
 }
 

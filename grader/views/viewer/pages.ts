@@ -1,8 +1,9 @@
 /** Self-contained files: the page of a counterexample, and an SVG diagram for use in other programs. */
 import { markupOf, shape } from '../picture/markup.ts';
 import { bundle } from './bundle.ts';
+import { layoutOf } from './layout.ts';
 import { type ShownRun, spaceTimeOf } from './space-time.ts';
-import { escaped, layoutOf, namesOf, svgOf, TOP, WHOLE_MAX } from './svg.ts';
+import { escaped, namesOf, svgOf, WHOLE_MAX } from './svg.ts';
 
 const here = (name: string) => new URL(name, import.meta.url);
 
@@ -29,7 +30,7 @@ export async function runPage(title: string, about: string, run: ShownRun): Prom
     title,
     `<main class="run"><div class="about" tabindex="0"><h1>${escaped(title)}</h1>${about}</div>
 <div class="scroller" tabindex="0" role="group" aria-label="Diagram" style="--width:${layout.width}px">
-<svg class="space-time names" width="${layout.width}" height="${TOP}" viewBox="0 0 ${layout.width} ${TOP}" aria-hidden="true">${namesOf(spaceTime, layout).map(markupOf).join('')}</svg>
+<svg class="space-time names" width="${layout.width}" height="30" viewBox="0 0 ${layout.width} 30" aria-hidden="true">${namesOf(spaceTime, layout).map(markupOf).join('')}</svg>
 ${svgOf(spaceTime, alt, [], WHOLE_MAX)}</div>
 <section class="inspector" tabindex="0" aria-label="Fields" hidden><h2></h2><div></div></section></main>
 <script type="application/json" id="run">${data}</script>

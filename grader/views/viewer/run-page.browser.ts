@@ -1,6 +1,7 @@
 /** The script for a counterexample's page (`pages.ts`). */
 import { noFields, withChanges } from '#engine';
 import { pictureElement } from '../picture/markup.browser.ts';
+import { DiagramView } from './diagram.browser.ts';
 import { fieldTree } from './fields.browser.ts';
 import type { SpaceTime } from './rows.ts';
 import { stepThrough } from './stepper.browser.ts';
@@ -21,7 +22,8 @@ function showFields(now: number): void {
   one('.inspector div').replaceChildren(fieldTree(after, before, expanded));
 }
 
-const go = stepThrough(run, one('svg[role=img]'), one('main'), pictureElement, showFields);
+const go = stepThrough(new DiagramView(run, one('svg[role=img]')), one('main'), pictureElement);
+showFields(0);
 const rowOf = (event: number) => run.rows.findIndex(({ n }) => n === event);
 
 for (const button of document.querySelectorAll<HTMLElement>('[data-event]'))

@@ -5,33 +5,10 @@
 import { markupOf, type Shape, shape, svgShape } from '../picture/markup.ts';
 import { escaped, widthOf } from '../picture/svg-text.ts';
 import { type Arrow, arrowOf, type Point, path } from './arrows.ts';
+import { type Layout, LINE, layoutOf, wrappedText, xOf, yOf } from './layout.ts';
 import type { Relation, Row, SpaceTime, Span } from './rows.ts';
 
 export { escaped };
-
-export const ROW = 26;
-/** The space above the first row, for the names of the nodes. */
-export const TOP = 30;
-
-export interface Layout {
-  readonly width: number;
-  readonly height: number;
-  /** The x coordinates of the end of the time column, the first lifeline and the start of the text. */
-  readonly times: number;
-  readonly left: number;
-  readonly words: number;
-  readonly gap: number;
-}
-
-export function layoutOf({ lanes, rows }: SpaceTime): Layout {
-  const widest = (of: (row: Row) => number) => rows.reduce((most, row) => Math.max(most, of(row)), 0);
-  const times = Math.round(Math.max(24, widest((row) => widthOf(row.ms, 11)) + 6));
-  const gap = Math.round(Math.max(72, Math.min(170, 360 / Math.max(1, lanes.length - 1))));
-  const left = times + Math.max(26, Math.round(widthOf(lanes[0] ?? '', 16) / 2) + 8);
-  const words = left + gap * (lanes.length - 1) + 30;
-  const width = Math.round(words + widest((row) => widthOf(row.cause, 13) + 1.14 * widthOf(row.result, 13)) + 28);
-  return { width, height: TOP + rows.length * ROW + 8, times, left, words, gap };
-}
 
 /**
  * The whole diagram. `alt`: its text alternative. `inside` is inserted first, and is used for the styles of a
@@ -46,13 +23,15 @@ export function svgOf(run: SpaceTime, alt: string, inside: readonly Shape[] = []
 /** If a run has more rows than this, a page draws only those near the viewport. */
 export const WHOLE_MAX = 200;
 
-export const namesOf = ({ lanes }: SpaceTime, layout: Layout): Shape[] => [
-  text('ms', layout.times, 19, 'ms'),
-  ...lanes.map((name, lane) => text('name', xOf(layout, lane), 19, name)),
-];
-
-const xOf = ({ left, gap }: Layout, lane: number): number => left + gap * lane;
-const yOf = (row: number): number => TOP + ROW * (row + 0.5);
+export function namesOf({ lanes }: SpaceTime, layout: Layout): Shape[] {
+  const y = yOf(layout, -0.5) - 11;
+  const names = lanes.map((name, lane) => {
+    const x = xOf(layout, lane);
+    if (!layout.isSlanted) return text('name', x, y, name);
+    return shape('text', { class: 'name slanted', transform: `translate(${x} ${y + 4}) rotate(-55)` }, [name]);
+  });
+  return [text('ms', layout.times, y, 'ms'), ...names];
+}
 
 /**
  * Draws the rows from `from` up to but not including `to`, so a long run can be drawn only where the reader is looking.
@@ -62,8 +41,8 @@ export function rowsOf(run: SpaceTime, layout: Layout, from: number, to: number,
   const arrows: Shape[] = [];
   const events: Shape[] = [];
   const labels: Point[] = [];
-  const top = yOf(from - 0.5);
-  const bottom = yOf(Math.min(to, run.rows.length) - 0.5);
+  const top = yOf(layout, from - 0.5);
+  const bottom = yOf(layout, Math.min(to, run.rows.length) - 0.5);
   for (let place = from; place < run.rows.length; place++) {
     const row = run.rows[place] as Row; // place < length
     const relation = relations?.[place];
@@ -77,26 +56,28 @@ export function rowsOf(run: SpaceTime, layout: Layout, from: number, to: number,
     if (place >= to) continue;
     if (row.mark !== undefined || relation === 'now') {
       const kind = relation === 'now' ? 'chosen' : 'marked';
-      bands.push(shape('rect', { class: kind, y: yOf(place - 0.5), width: '100%', height: ROW, rx: 5 }));
+      const y = yOf(layout, place - 0.5);
+      bands.push(shape('rect', { class: kind, y, width: '100%', height: yOf(layout, place + 0.5) - y, rx: 5 }));
     }
     events.push(...group(relation, eventOf(row, place, layout, run.rows[place - 1]?.ms !== row.ms)));
   }
   const spans = run.spans.filter((span) => span.from < to && span.to >= from - 1);
-  const lines = run.lanes.flatMap((_, lane) => lifelineOf(spans, lane, xOf(layout, lane), top, bottom));
+  const lines = run.lanes.flatMap((_, lane) => lifelineOf(spans, lane, layout, top, bottom));
   return [...bands, ...lines, ...arrows, ...events];
 }
 
 const group = (relation: Relation | undefined, content: Shape[]): Shape[] =>
   relation === undefined ? content : [shape('g', { class: relation }, content)];
 
-function lifelineOf(spans: readonly Span[], lane: number, x: number, top: number, bottom: number): Shape[] {
+function lifelineOf(spans: readonly Span[], lane: number, layout: Layout, top: number, bottom: number): Shape[] {
+  const x = xOf(layout, lane);
   const own = spans.filter((span) => span.lane === lane).sort((a, b) => a.from - b.from);
   const parts: Shape[] = [];
   let y = top;
   let line = '';
   for (const { kind, from, to } of own) {
-    const start = Math.max(top, yOf(from));
-    const end = Math.min(bottom, yOf(to));
+    const start = Math.max(top, yOf(layout, from));
+    const end = Math.min(bottom, yOf(layout, to));
     parts.push(path(kind, `M${x} ${start}V${end}`));
     if (kind === 'operation') continue;
     if (start > y) line += `M${x} ${y}V${start}`;
@@ -106,8 +87,8 @@ function lifelineOf(spans: readonly Span[], lane: number, x: number, top: number
 }
 
 const messageOf = (row: Row, arrow: NonNullable<Row['arrow']>, place: number, layout: Layout): Arrow => ({
-  from: [xOf(layout, arrow.lane), yOf(arrow.row)],
-  to: [xOf(layout, row.lane), yOf(place)],
+  from: [xOf(layout, arrow.lane), yOf(layout, arrow.row)],
+  to: [xOf(layout, row.lane), yOf(layout, place)],
   crosses: Math.abs(arrow.lane - row.lane) - 1,
   clearance: row.mark === undefined ? 5 : 10,
   isLost: row.sign === 'lost',
@@ -146,7 +127,7 @@ function signOf({ sign }: Row, x: number, y: number, { left, words }: Layout): S
 
 function eventOf(row: Row, place: number, layout: Layout, isLater: boolean): Shape[] {
   const x = row.lane < 0 ? layout.left - 14 : xOf(layout, row.lane);
-  const y = yOf(place);
+  const y = yOf(layout, place);
   const shapes: Shape[] = [];
   for (const { lane, isDropped } of row.stubs) {
     const end = xOf(layout, lane) + (lane > row.lane ? -16 : 16);
@@ -156,8 +137,16 @@ function eventOf(row: Row, place: number, layout: Layout, isLater: boolean): Sha
   shapes.push(...signOf(row, x, y, layout));
   if (row.mark !== undefined) shapes.push(circle('mark', x, y, 9.5), text('number', x, y + 4.5, String(row.mark)));
   if (isLater) shapes.push(text('ms', layout.times, y + 4, row.ms));
-  const result = row.result === '' ? [] : [' ', shape('tspan', { class: 'result' }, [`⇒ ${row.result}`])];
   const isFault = row.sign === 'crash' || row.sign === 'lost' || row.sign === 'network';
   const attributes = { class: isFault ? 'fault' : undefined, x: layout.words, y: y + 4.5 };
-  return [...shapes, shape('text', attributes, [row.cause, ...result])];
+  return [...shapes, shape('text', attributes, wordsOf(row, layout))];
+}
+
+function wordsOf(row: Row, layout: Layout): (Shape | string)[] {
+  const wrapped = wrappedText(row, layout);
+  if (wrapped === undefined)
+    return row.result === '' ? [row.cause] : [row.cause, ' ', shape('tspan', { class: 'result' }, [`⇒ ${row.result}`])];
+  const [first = '', ...rest] = wrapped.cause;
+  const below = (line: string, kind?: string) => shape('tspan', { class: kind, x: layout.words, dy: LINE }, [line]);
+  return [first, ...rest.map((line) => below(line)), ...wrapped.result.map((line) => below(line, 'result'))];
 }

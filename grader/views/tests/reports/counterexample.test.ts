@@ -6,7 +6,8 @@ import { refOf } from '#engine';
 import { predecessors } from '../../diagram/key-events.ts';
 import { runLines, stateCaption } from '../../reports/counterexample.ts';
 import { styleOf } from '../../reports/style.ts';
-import { topicLines, topicsOf } from '../../reports/topics.ts';
+import { topicLines } from '../../reports/topic-lines.ts';
+import { topicsOf } from '../../reports/topics.ts';
 
 const terminal = { width: 80, color: false, unicode: true };
 const fact = (event: number, effect: number) => ({ ref: refOf(event, effect), event, atMicros: 0, text: '' });

@@ -3,10 +3,11 @@ import { expect, test } from 'vitest';
 import { longRun } from '#dev/long-run';
 import { eventOf, sentOf, type TraceEvent } from '#engine';
 import { markupOf } from '../../picture/markup.ts';
+import { layoutOf } from '../../viewer/layout.ts';
 import { runPage } from '../../viewer/pages.ts';
 import { relationsTo, statesAt } from '../../viewer/rows.ts';
 import { spaceTimeOf } from '../../viewer/space-time.ts';
-import { layoutOf, rowsOf, svgOf } from '../../viewer/svg.ts';
+import { rowsOf, svgOf } from '../../viewer/svg.ts';
 
 /** Lamport's →, from its definition. */
 function happenedBefore(events: readonly TraceEvent[], a: number, b: number): boolean {

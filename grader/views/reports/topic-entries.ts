@@ -1,0 +1,149 @@
+/** What there is to say about a topic, apart from its run. A terminal and a page both show these words. */
+import type { EngineNote, Failure, GradeReport, PartResult, TypeProblem } from '#grading';
+import { gradeCommand, lessonPath } from './commands.ts';
+import {
+  causeEntries,
+  claimEntries,
+  type FailedTest,
+  failedTestOf,
+  publishedEntries,
+  readEntries,
+  ruleWords,
+  runWords,
+} from './counterexample.ts';
+import { diagnosticEntries } from './diagnostics.ts';
+import { type Entry, entry } from './entries.ts';
+import { nextStepOf, stepEntries, stepWords } from './next-step.ts';
+import { plural, type Style, shown, standingOf } from './style.ts';
+import { openRules, type Topic } from './topics.ts';
+import { testsOfPart, todosOf, todoText } from './unstarted.ts';
+
+/** The engine's messages for exceptions, and TypeScript's for the hand-in files. Neither is part of a report's data. */
+export interface ReportNotes {
+  readonly engineNotes?: readonly EngineNote[] | undefined;
+  readonly typeErrors?: readonly TypeProblem[] | undefined;
+}
+
+export interface TopicEntries {
+  /** A type error that explains the failure, and so comes before it. */
+  readonly typeError: Entry[];
+  /** What is wrong or missing, and why. */
+  readonly claim: Entry[];
+  /** Advice, which follows the program's own output. */
+  readonly advice: Entry[];
+  /** The test, and what to read. These follow the run. */
+  readonly about: Entry[];
+}
+
+const none: TopicEntries = { typeError: [], claim: [], advice: [], about: [] };
+
+/** The report and the topic must be `shown` already. `engine`: the name of what ran the program. */
+export function topicEntries(
+  report: GradeReport,
+  topic: Exclude<Topic, { kind: 'problems' }>,
+  { engineNotes = [], typeErrors = [] }: ReportNotes,
+  style: Pick<Style, 'unicode' | 'ellipsis'>,
+  engine = 'Node.js',
+): TopicEntries {
+  const diagnose = (failure?: Failure) => diagnosticEntries(report, typeErrors, failure, style);
+  const engineNoteOf = (id: string) =>
+    entry.sentence(`${engine} says`, shown(engineNotes.find((it) => it.failure === id)?.text, style.unicode));
+  switch (topic.kind) {
+    case 'bonus':
+      return { ...none, claim: bonusEntries(report, topic.part) };
+    case 'todo':
+      return { ...none, claim: todoEntries(report, topic.part), advice: diagnose().others };
+    case 'open':
+      return { ...none, claim: openEntries(report, topic.part), advice: diagnose().others };
+    case 'next-step': {
+      const { step } = topic;
+      // A step that has not been written yet needs no other explanation.
+      const isMistake = step.todos.length === 0 || step.failure.verdict === 'threw';
+      const { cause, others } = diagnose(isMistake ? step.failure : undefined);
+      return { ...none, typeError: cause, claim: stepEntries(report, step, engineNoteOf(step.check.id), others) };
+    }
+    case 'failure': {
+      const { id, part, verdict, because, where } = topic.failure;
+      const { cause, others } = diagnose(topic.failure);
+      const test = failedTestOf(report, topic.failure);
+      if (test === undefined) {
+        const claim = [...entry.sentence('Problem', because, verdict), ...entry.source('Where', where)];
+        return { ...none, typeError: cause, claim, advice: others };
+      }
+      return {
+        typeError: cause,
+        claim: claimEntries(test.counterexample, verdict, engineNoteOf(id)),
+        advice: [...others, ...causeEntries(test.counterexample), ...progressEntries(report, part)],
+        about: aboutEntries(test),
+      };
+    }
+    default:
+      return topic satisfies never;
+  }
+}
+
+/** The maximum number of Todos or open rules to spell out. More would not help. */
+const listedMax = 3;
+
+/** For a part without todos: how far its steps work, which narrows down where the mistake is. */
+function progressEntries(report: GradeReport, part: string): Entry[] {
+  const step = nextStepOf(report, part);
+  if (step === undefined) return [];
+  const caveat = step.done.length > 0 ? ' The checks are simple, so the mistake may also be in an earlier step.' : '';
+  return entry.sentence('Steps', `${stepWords(step)} ${step.title}.${caveat}`);
+}
+
+/** Lists the Todos that the tests reached as the next things to write. These are not mistakes. */
+function todoEntries(report: GradeReport, part: PartResult): Entry[] {
+  const waiting = testsOfPart(report, part).filter(({ verdict }) => verdict === 'todo').length;
+  const lesson = lessonPath(report.lab.id);
+  const write = ({ where, because }: Failure) =>
+    where === null
+      ? [...entry.document('Write', lesson), ...entry.sentence('', todoText(because))]
+      : entry.source('Write', where, todoText(because));
+  return [
+    ...todosOf(report, part).slice(0, listedMax).flatMap(write),
+    ...progressEntries(report, part.id),
+    ...entry.sentence('Waiting', `${plural(waiting, 'test')} cannot continue until you write this.`),
+    ...entry.document('Lesson', lesson),
+  ];
+}
+
+/** The part may simply not have been written, so nothing here is called a mistake. */
+function bonusEntries(report: GradeReport, part: PartResult): Entry[] {
+  const tests = testsOfPart(report, part).filter((it) => !['passed', 'not-yet'].includes(standingOf(it)));
+  const { because } = tests.find(({ verdict }) => verdict === 'violated') ?? tests[0] ?? {};
+  return [
+    ...entry.sentence('Bonus', `${part.title}: no points yet. You can hand in without it.`),
+    ...entry.sentence('So far', because),
+    ...progressEntries(report, part.id),
+    ...entry.document('Lesson', lessonPath(report.lab.id)),
+    ...entry.command('Grade it', gradeCommand(report, `--part ${part.id}`)),
+  ];
+}
+
+function openEntries(report: GradeReport, part: PartResult): Entry[] {
+  const rules = openRules(part);
+  const more = rules.slice(listedMax).map(({ id }) => id);
+  const listed = rules
+    .slice(0, listedMax)
+    .flatMap(({ id, rule, source, because, tests }) => [
+      ...entry.sentence('Rule', `${id}: ${ruleWords(rule, source)}`),
+      ...entry.sentence('Problem', because ?? '', 'not-established'),
+      ...entry.document('Exact rule', `labs/${report.lab.id}/spec.md#${id}`),
+      ...(tests.length === 1 ? entry.command('Rerun', gradeCommand(report, `--test ${tests[0]}`)) : []),
+    ]);
+  return [
+    ...listed,
+    ...(more.length === 0 ? [] : entry.sentence('Also', more.join(', '))),
+    ...progressEntries(report, part.id),
+    ...entry.sentence('Meaning', 'No rule was violated, but the runs never showed that your program obeys these.'),
+  ];
+}
+
+const aboutEntries = (test: FailedTest): Entry[] => [
+  ...entry.sentence('Test', `${test.id}: ${test.title}`),
+  ...(test.counterexample.events.length === 0 ? [] : entry.sentence('Run', runWords(test))),
+  ...publishedEntries(test),
+  ...readEntries(test.counterexample),
+];

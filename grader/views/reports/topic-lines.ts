@@ -1,0 +1,99 @@
+/** Formats a topic for the terminal. The text comes before the diagram, so it is visible without scrolling. */
+import type { Counterexample, GradeReport } from '#grading';
+import { sourceFolder } from './commands.ts';
+import {
+  callEntries,
+  counterexampleHeader,
+  drawingLines,
+  entryLines,
+  factLines,
+  failedTestOf,
+  finalStateLines,
+  header,
+  labelled,
+  runLines,
+  stateLines,
+} from './counterexample.ts';
+import { warningSection } from './diagnostics.ts';
+import type { Entry } from './entries.ts';
+import { hang } from './layout.ts';
+import { stepWords } from './next-step.ts';
+import { cannotRunWords, problemSection } from './problems.ts';
+import { type Style, shown, styleOf, type TextOptions } from './style.ts';
+import { type ReportNotes, topicEntries } from './topic-entries.ts';
+import type { Topic } from './topics.ts';
+import { isUntouched } from './unstarted.ts';
+
+export interface TopicOptions extends TextOptions, ReportNotes {
+  /** Default: true. A screen reader cannot read a diagram, and would spell out a divider character by character. */
+  readonly diagrams?: boolean;
+  /** Default: true. false leaves out the run: its diagrams and its final state, whose length has no limit. */
+  readonly showsRun?: boolean;
+}
+
+const WELCOME =
+  'You have not written anything yet. Read the lesson, write the first step and save the file. ' +
+  'The result will appear here.';
+
+export function topicLines(given: GradeReport, givenTopic: Topic, options: TopicOptions): string[] {
+  const style = { ...styleOf(options), ...(options.diagrams === false && { divider: '' }) };
+  const folder = sourceFolder(given.lab.id, shown(given.program, options.unicode));
+  if (givenTopic.kind === 'problems') return problemSection(given.problems, cannotRunWords(given), folder, options);
+  const report = shown(given, options.unicode);
+  const topic = shown(givenTopic, options.unicode);
+  const { typeError, claim, advice, about } = topicEntries(report, topic, options, style);
+  const linesOf = (...entries: Entry[][]) => entryLines(entries.flat(), style, folder);
+  const headerOf = (...words: string[]) => header([`Part ${topic.part.id}`, ...words].join(` ${style.dot} `), style);
+  const welcome = isUntouched(report) ? ['', ...hang('', WELCOME, style.width)] : [];
+  const first =
+    typeError.length === 0 ? [] : [header(`Type error ${style.dot} fix this first`, style), ...linesOf(typeError), ''];
+  switch (topic.kind) {
+    case 'bonus':
+      return [headerOf('optional'), ...linesOf(claim), ...warningSection(given, style)];
+    case 'todo':
+      return [headerOf('still to do'), ...linesOf(claim), ...welcome, ...linesOf(advice)];
+    case 'open':
+      return [headerOf('not established'), ...linesOf(claim, advice)];
+    case 'next-step':
+      return [
+        ...first,
+        headerOf(...(topic.part.bonus ? ['optional'] : []), stepWords(topic.step)),
+        ...labelled(`Step ${topic.step.id}`, topic.step.title, style),
+        ...linesOf(claim),
+        ...(report.unstarted.includes(topic.part.id)
+          ? []
+          : checkLines(topic.step.failure.counterexample, style, options)),
+        ...welcome,
+      ];
+    case 'failure': {
+      const test = failedTestOf(report, topic.failure);
+      if (test === undefined) return [...first, headerOf(topic.id), ...linesOf(claim, advice)];
+      return [
+        ...first,
+        counterexampleHeader(topic.failure, test, style),
+        ...linesOf(claim, callEntries(test.counterexample.call), advice),
+        '',
+        // The diagram ends with the violation, which is often below the first screen, so the facts come before it.
+        ...factLines(test.counterexample, style),
+        ...failingRunLines(test.counterexample, style, options),
+        ...linesOf(about),
+      ];
+    }
+    default:
+      return topic satisfies never;
+  }
+}
+
+/** The run of a step's check. */
+function checkLines(run: Counterexample | null, style: Style, options: TopicOptions): string[] {
+  const output = entryLines(callEntries(run?.call), style);
+  if (!run?.events.length || options.showsRun === false) return output;
+  if (options.diagrams === false) return [...output, ...finalStateLines(run, style)];
+  return [...output, '', ...runLines(run, style)];
+}
+
+function failingRunLines(run: Counterexample, style: Style, options: TopicOptions): string[] {
+  if (run.events.length === 0 || options.showsRun === false) return [];
+  if (options.diagrams === false) return finalStateLines(run, style);
+  return [...drawingLines(run, style), ...runLines(run, style), '', ...stateLines(run, style)];
+}
