@@ -17,6 +17,7 @@ export {
   releasedOn,
   throwingMistakes,
 } from './course-file.ts';
+export { guideFiles, MAIN_GUIDE, releasedGuide } from './guides.ts';
 export { scheduleOf } from './schedule.ts';
 export { DAY, formatTime, localTime, MINUTE, parseTime, type Time, today } from './time.ts';
 export { Day, readYaml, Text } from './yaml.ts';

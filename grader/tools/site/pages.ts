@@ -1,5 +1,5 @@
-/** Lays out the pages: the shared frame, a chapter, a handout, the home page, the glossary and the references. */
-import { escaped, type Language, shortLab } from '#views';
+/** Lays out the pages: the shared frame, a chapter, a handout, a guide, the glossary and the references. */
+import { escaped, headOf, type Language, type Policy, shortLab } from '#views';
 import type { Rendered } from './markdown.ts';
 import { type Heading, hrefOf, textOf } from './rendering.ts';
 import { inLanguage, type Note, type References, type Source } from './sources.ts';
@@ -20,6 +20,8 @@ export interface Site {
   /** Originals and translations, including unreleased ones. */
   readonly notes: readonly Page<Note>[];
   readonly handouts: readonly Page<Handout>[];
+  /** The students' guide, and then those that it links to. */
+  readonly guides: readonly Page[];
   readonly references: References;
   readonly isForInstructors: boolean;
   /** Today: "2027-03-01". */
@@ -28,19 +30,20 @@ export interface Site {
 
 type Place = Pick<Source, 'page' | 'language'>;
 
-/** Must run before the first paint, or a dark page would flash white. */
-const savedTheme = `<script>try{const t=localStorage.theme;if(t)document.documentElement.dataset.theme=t}catch{}</script>`;
+interface Head {
+  /** HTML. */
+  readonly title: string;
+  /** The name of the page's style sheet and script in assets/. */
+  readonly name: string;
+  readonly policy: Policy | 'none';
+}
 
-/** `name` is the name of the page's style sheet and script in assets/. */
-export const documentOf = ({ page, language }: Place, title: string, name: string, body: string) => `<!doctype html>
+export const documentOf = ({ page, language }: Place, { title, name, policy }: Head, body: string) => `<!doctype html>
 <html lang="${wordsIn[language].tag}">
 <head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${title}</title>
-<link rel="icon" href="data:,">
+${headOf(title, policy)}
 <link rel="stylesheet" href="${hrefOf(page, `assets/${name}.css`)}">
-${body.includes('class="katex"') ? `<link rel="stylesheet" href="${hrefOf(page, 'assets/math.css')}">` : ''}${savedTheme}
+${body.includes('class="katex"') ? `<link rel="stylesheet" href="${hrefOf(page, 'assets/math.css')}">` : ''}
 <script defer src="${hrefOf(page, `assets/${name}.js`)}"></script>
 </head>
 <body>
@@ -66,23 +69,26 @@ function frame(site: Site, place: Place, title: string, main: string, headings: 
   const chapters = chaptersOf(site, language).map((it) =>
     item(it.page, `<span>${shortLab(it.chapter)}</span> ${it.title}`, langOf(it.language, language)),
   );
+  const guides = site.guides.map((it) => item(it.page, it.title, langOf('en', language)));
   const sections = headings
     .filter(({ level }) => level === 2)
     .map(({ id, text }) => `<li><a href="#${id}">${text}</a></li>`);
-  const contents =
-    `<nav class="contents" aria-label="${words.contents}"><p>${words.contents}</p><ul>${sections.join('')}` +
-    '</ul></nav>';
+  const list = (heading: string, items: readonly string[]) =>
+    items.length === 0 ? '' : `<nav aria-label="${heading}"><p>${heading}</p><ul>${items.join('')}</ul></nav>`;
+  const appendices = [item('glossary.html', words.glossary), item('references.html', words.references)];
   const body = `<a class="skip" href="#text">${words.skip}</a>
 <header><a class="home" href="${hrefOf(page, 'index.html')}"${langOf('en', language)}>${site.home.title}</a>
 ${site.isForInstructors ? `<span class="edition">${words.edition}</span>` : ''}
 <button type="button" id="search" hidden>${words.search}</button><button type="button" id="theme" hidden>${words.theme}</button></header>
 <div class="columns">
 <main id="text">${main}</main>
-<aside>${sections.length === 0 ? '' : contents}
-<nav aria-label="${words.chapters}"><p>${words.chapters}</p><ul>${chapters.join('')}${item('glossary.html', words.glossary)}${item('references.html', words.references)}</ul></nav></aside>
+<aside>${list(words.contents, sections)}
+${list(words.chapters, [...chapters, ...appendices])}
+${list(words.guides, guides)}</aside>
 </div>
 <dialog aria-label="${words.search}" data-root="${hrefOf(page, '.') || '.'}/" data-nothing="${words.nothingFound}"><form method="dialog"><input type="search" aria-label="${words.search}" autofocus><button>${words.close}</button></form><p role="status"></p><ul></ul></dialog>`;
-  return documentOf(place, page === 'index.html' ? title : `${title} · ${site.home.title}`, 'page', body);
+  const fullTitle = page === 'index.html' ? title : `${title} · ${site.home.title}`;
+  return documentOf(place, { title: fullTitle, name: 'page', policy: { loadsFiles: true } }, body);
 }
 
 /** The blocks that the page shows. */
@@ -167,6 +173,9 @@ export function handoutPage(site: Site, handout: Page<Handout>): string {
   });
   return frame(site, handout, handout.title, main.join('\n'), handout.headings);
 }
+
+export const guidePage = (site: Site, guide: Page): string =>
+  frame(site, guide, guide.title, bodyOf(guide).join('\n'), guide.headings);
 
 export function homePage(site: Site): string {
   const { home } = site;

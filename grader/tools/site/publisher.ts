@@ -5,9 +5,17 @@
 
 import { didYouMean } from '#engine';
 import type { Manifest } from '#grading';
-import { kitOf, listLabs, UsageError } from '#grading';
+import { kitOf, listLabs, rootFor, UsageError } from '#grading';
 import { shortLab } from '#views';
-import { COURSE_FILE, readCourseFile, releasedOn, today } from '../course-file/index.ts';
+import {
+  COURSE_FILE,
+  guideFiles,
+  MAIN_GUIDE,
+  readCourseFile,
+  releasedGuide,
+  releasedOn,
+  today,
+} from '../course-file/index.ts';
 import { assetsOf } from './assets.ts';
 import { type Figures, noFigures, simulateFigures } from './figures.ts';
 import { leaksIn } from './leaks.ts';
@@ -103,18 +111,19 @@ export class Publisher {
     };
     add(site.home, pages.homePage(site));
     for (const handout of site.handouts) add(handout, pages.handoutPage(site, handout));
+    for (const guide of site.guides) add(guide, pages.guidePage(site, guide));
     for (const note of site.notes) {
       add(note, pages.chapterPage(site, note));
       if (note.isReleased) files.set(pages.slidesPath(note), slidesOf(note));
     }
-    const all = [site.home, ...site.notes, ...site.handouts];
+    const all = [site.home, ...site.notes, ...site.handouts, ...site.guides];
     files.set('glossary.html', pages.glossaryPage(site)).set('references.html', pages.referencesPage(site));
     files.set(
       'assets/search.js',
       `document.currentScript.data=[${all.flatMap((it) => (it.isReleased ? sectionsOf(it) : []))}]\n`,
     );
     problems.push(
-      ...all.flatMap((page) => [...page.problems, ...brokenAnchors(page, whole)]),
+      ...all.flatMap((page) => [...page.problems, ...brokenAnchors(page, whole, this.root)]),
       ...site.notes.flatMap((it) => mistranslations(it, site)),
     );
     if (!site.isForInstructors && problems.length === 0) problems.push(...this.leaks(files, all, site, edition));
@@ -187,8 +196,10 @@ export class Publisher {
         { ...sourceOf(`labs/${id}/spec.md`, `labs/${id}-spec.html`, `# ${title}`), ...common, kind: 'specification' },
       ] as const;
     });
+    const releasedLabs = labs.filter(({ id }) => handouts.some(({ lab, isReleased }) => lab === id && isReleased));
+    const guides = guidesOf(root, releasedLabs);
     const places = new Map(
-      [home, ...notes, ...handouts].map(({ file, page, isReleased }) => [file, { page, isReleased }]),
+      [home, ...notes, ...handouts, ...guides].map(({ file, page, isReleased }) => [file, { page, isReleased }]),
     );
     const around = {
       root,
@@ -203,6 +214,7 @@ export class Publisher {
     return {
       home: this.render(home, around),
       handouts: handouts.map((handout) => this.render(handout, around)),
+      guides: guides.map((guide) => this.render(guide, around)),
       notes: notes.map((note) =>
         this.render(note, {
           ...around,
@@ -224,6 +236,16 @@ export class Publisher {
     this.rendered.set(source.file, { key, figures: around.figures, result });
     return { ...source, ...result };
   }
+}
+
+/** The guides that the course or its kit has. */
+function guidesOf(root: string, released: readonly Manifest[]) {
+  return guideFiles.flatMap((file) => {
+    const whole = readSource(root, file);
+    if (whole === undefined) return [];
+    const page = file === MAIN_GUIDE ? 'labs/index.html' : file.replace(/\.md$/, '.html');
+    return { file, page, language: 'en' as const, text: releasedGuide(file, whole, released), isReleased: true };
+  });
 }
 
 const showsAnswers = ({ front }: Note, { readers, day }: Edition): boolean =>
@@ -255,8 +277,10 @@ const sectionsOf = perPage((page: pages.Page) =>
 );
 
 /** `whole`: source file → its page. */
-function brokenAnchors({ file: from, links }: pages.Page, whole: ReadonlyMap<string, string>): Problem[] {
+function brokenAnchors({ file: from, links }: pages.Page, whole: ReadonlyMap<string, string>, root: string): Problem[] {
   return links.flatMap(({ line, file, anchor }) => {
+    // A course may replace a guide with its own, which need not have the sections that the kit's pages link to.
+    if (file !== from && guideFiles.includes(file) && rootFor(file, root) !== kitOf(root)) return [];
     const html = whole.get(file) ?? '';
     if (html.includes(` id="${anchor}"`)) return [];
     const anchors = [...html.matchAll(/ id="(.*?)"/g)].map(([, id = '']) => id);

@@ -34,7 +34,7 @@ export async function serve(
   port: number,
   onBuilt: (built: Pick<Built, 'problems' | 'remarks'>) => void,
 ): Promise<Serving> {
-  const live = `<script>${await bundle(new URL('./live.browser.ts', import.meta.url))}</script>`;
+  const live = await bundle(new URL('./live.browser.ts', import.meta.url));
   const pages = new EventStream();
   let files: Built['files'] | undefined;
   let problems: readonly string[] = [];
@@ -44,6 +44,7 @@ export async function serve(
     await building;
     const path = pathOf(request.url ?? '');
     if (path === 'live') return pages.add(response, { version, problems });
+    if (path === 'live.js') return response.writeHead(200, { 'content-type': types['.js'] }).end(live);
     if (files?.has(`${path}/index.html`)) return response.writeHead(302, { location: encodeURI(`/${path}/`) }).end();
     const found = files?.get(path);
     const type = found === undefined ? types['.html'] : types[extname(path)];
@@ -55,7 +56,7 @@ export async function serve(
       found ??
       '<!doctype html><html lang="en"><head><title>No such page</title></head><body><p>There is no such page. ' +
         '<a href="/">All chapters</a></p>';
-    const head = `<meta name="version" content="${version}">${live}</head>`;
+    const head = `<meta name="version" content="${version}"><script src="/live.js"></script></head>`;
     return response.end(type === types['.html'] ? String(content).replace('</head>', () => head) : content);
   };
 

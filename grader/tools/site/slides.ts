@@ -64,5 +64,7 @@ export function slidesPage(note: Page<Note>): string {
     ...others,
   ].map((column) => `<section class="column">${column.map(slideOf).join('\n')}</section>`);
   const body = `<main><div class="reveal"><div class="slides">\n${slides.join('\n')}\n</div></div></main>`;
-  return documentOf({ page, language: note.language }, `${words.slides}: ${note.title}`, 'slides', body);
+  // The speaker view of reveal.js is a window with an inline script, which a content security policy would block.
+  const head = { title: `${words.slides}: ${note.title}`, name: 'slides', policy: 'none' } as const;
+  return documentOf({ page, language: note.language }, head, body);
 }

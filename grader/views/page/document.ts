@@ -35,8 +35,8 @@ function policyOf({ scripts = [], loadsFiles, runsPrograms }: Policy): string {
 }
 
 /** The elements that start every `<head>`. `title`: HTML. */
-export const headOf = (title: string, policy: Policy): string => `<meta charset="utf-8">
-<meta http-equiv="content-security-policy" content="${policyOf(policy)}">
+export const headOf = (title: string, policy: Policy | 'none'): string => `<meta charset="utf-8">
+${policy === 'none' ? '' : `<meta http-equiv="content-security-policy" content="${policyOf(policy)}">`}
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${title}</title>
 <link rel="icon" href="data:,">

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Manifest } from '#grading';
 import { builtTests, dotFiles, kitOf, rootFor } from '#grading';
-import { shortLab } from '#views';
+import { guideFiles, releasedGuide } from '../../course-file/index.ts';
 import type { Files } from '../files.ts';
 
 export function topFiles(labs: readonly Manifest[], root: string): Files {
@@ -14,9 +14,7 @@ export function topFiles(labs: readonly Manifest[], root: string): Files {
   return new Map([
     ...Object.entries(dotFiles),
     ...['LICENSE', '.vscode/launch.json', '.vscode/tasks.json'].map((name) => [name, read(name)] as const),
-    ...['cluster', 'debugging', 'testing', 'typescript'].map(
-      (it) => [`labs/${it}.md`, readGuide(`labs/${it}.md`)] as const,
-    ),
+    ...guideFiles.map((name) => [name, releasedGuide(name, readGuide(name), labs)] as const),
     changed('tsconfig.json', (it) => ({
       compilerOptions: { ...it.compilerOptions, rootDirs: ['labs', 'solutions'] },
       include: ['labs', 'solutions'],
@@ -24,20 +22,7 @@ export function topFiles(labs: readonly Manifest[], root: string): Files {
     })),
     ['vitest.config.ts', vitestConfig],
     ['README.md', readme],
-    ['labs/README.md', guide(readGuide('labs/README.md'), labs)],
   ]);
-}
-
-/** The students' guide, with only the labs that are handed out and with examples that work for those. */
-function guide(whole: string, labs: readonly Manifest[]): string {
-  const rowOf = ({ id, title }: Manifest) =>
-    whole.split('\n').find((line) => line.startsWith('|') && line.includes(`(${id}/README.md)`)) ??
-    `| [${shortLab(id)} ${title}](${id}/README.md) | | 100 |`;
-  const has = (number: string) => labs.some(({ id }) => id.startsWith(number));
-  return whole
-    .replace(/(^\| \[\d\d .*\n)+/m, () => `${labs.map(rowOf).join('\n')}\n`)
-    .replace(/(?<=lockstep \w+ |labs\/)01\b/g, has('01') ? '01' : shortLab(labs[0]?.id ?? ''))
-    .replace(/^\| `npx lockstep (start 06|etcd)`.*\n/gm, (row) => (has('06') ? row : ''));
 }
 
 const vitestConfig = `export default {

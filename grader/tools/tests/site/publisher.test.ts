@@ -189,3 +189,27 @@ test('slides show the visual blocks, and the prose is in their notes', async () 
   expect(slides[1]).toMatch(/<svg[\s\S]*<aside class="notes"><p>A monitor cannot tell.*<p>After it/);
   expect([slides[2]?.includes('ONLY THERE'), page(built).includes('ONLY THERE')]).toEqual([true, false]);
 });
+
+test("the students' guide is a page that lists only the released labs, and lessons link to it", async () => {
+  const lab = 'labs/04-single-decree-paxos';
+  const row = '| [04 Paxos](04-single-decree-paxos/README.md) | an acceptor and a learner |';
+  const files = {
+    ...edited(notes, 'summary:', 'release: 2027-03-01\nsummary:'),
+    'labs/README.md': `# Guide\n\n| lab | what |\n| - | - |\n${row}\n\n## Points\n`,
+    [`${lab}/README.md`]: '# Paxos\n\n## Part A · Acceptor\n\n[Points](../README.md#points)\n',
+  };
+  const before = await build(files, students('2027-02-28'));
+  const after = await build(files, students('2027-03-01'));
+  expect(page(before)).toBe('undefined');
+  expect(page(before, 'labs/index.html')).toContain('<h2 id="points">');
+  expect(everything(before)).not.toContain('an acceptor and a learner');
+  expect(page(after, 'assets/search.js')).toContain('an acceptor and a learner');
+  expect(page(after, `${lab}.html`)).toContain('<a href="index.html#points">Points</a>');
+  expect(page(after)).toContain('<a href="../labs/index.html">Guide</a>');
+});
+
+test('every page but the slides has a content security policy', async () => {
+  const pages = [...(await build({})).files].filter(([path]) => path.endsWith('.html'));
+  const without = pages.filter(([, html]) => !String(html).includes('content-security-policy'));
+  expect(without.map(([path]) => path)).toEqual(['11-heartbeats/slides.html']);
+});

@@ -39,7 +39,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** `loaded`: every URL that the page requests. The test fails if a script throws, or a file on disk is missing. */
+/** `loaded`: every URL that the page requests. The test fails on an exception, a missing file or a policy violation. */
 async function visit(address: string, options: BrowserContextOptions = {}) {
   const context = await browser.newContext({ offline: address.startsWith('file:'), ...options });
   context.setDefaultTimeout(0); // the test's own timeout is enough; Playwright's 30 s fail on a busy machine
@@ -49,6 +49,7 @@ async function visit(address: string, options: BrowserContextOptions = {}) {
   page.on('request', (request) => loaded.push(request.url()));
   page.on('requestfailed', (request) => address.startsWith('file:') && errors.push(request.url()));
   page.on('pageerror', ({ message }) => errors.push(message));
+  page.on('console', (line) => /Content.Security.Policy/i.test(line.text()) && errors.push(line.text()));
   onTestFinished(async () => {
     await context.close();
     expect(errors).toEqual([]);
@@ -124,6 +125,13 @@ test.each([
   await page.keyboard.press('Enter');
   await page.waitForURL(({ href }) => href.includes(address));
   expect(await page.locator(':target').count()).toBe(1);
+});
+
+test('the search closes with its button', async () => {
+  const { page } = await visit(`${base}labs/index.html`);
+  await page.getByRole('button', { name: 'Search' }).click();
+  await page.getByRole('button', { name: 'Close' }).click();
+  expect(await page.locator('dialog').isVisible()).toBe(false);
 });
 
 test('the chosen theme stays, but paper is white and has the answers', async () => {
