@@ -1,4 +1,4 @@
-# Publishes the students' edition of the lecture notes on GitHub Pages. lectures/README.md says how to turn it on.
+# Publishes the students' edition of the course site on GitHub Pages. lectures/README.md says how to turn it on.
 name: Lectures
 
 on:
@@ -29,7 +29,9 @@ jobs:
         with:
           node-version: 24
       - run: npm ci
-      - run: npx lockstep lectures build --edition students --out .lockstep/site
+      - run: npx lockstep lectures build --edition students --editor "$EDITOR_TESTS" --out .lockstep/site
+        env:
+          EDITOR_TESTS: ${{ vars.SITE_EDITOR || 'all-tests' }}
       - uses: actions/upload-pages-artifact@v4
         with:
           path: .lockstep/site

@@ -2,7 +2,7 @@
 export { compileProtocol } from './course/compile-protocol.ts';
 export { CourseError } from './course/errors.ts';
 export { hintsOf } from './course/hints.ts';
-export { partOfStep, stepTodosIn } from './course/lesson-steps.ts';
+export { partOfStep, stepInHeading, stepTodosIn } from './course/lesson-steps.ts';
 export { actionChoices, backendOf, makeWorld, splitChoices, type WorldTest, worldOf } from './course/make-world.ts';
 export { givenFiles } from './course/manifest.ts';
 export {

@@ -97,3 +97,6 @@ export const withTodosOfLab = (number: string, source: string): string =>
   source.replace(todoOrSkipped, (call, quote: string, text = '') =>
     stepOfTodo(text) === undefined ? call : call.replace(quote, `${quote}Lab ${number}, step `),
   );
+
+/** The step that a bold text in a lesson introduces: "Report the answer (A1)." or "A1." */
+export const stepInHeading = (text: string): string | undefined => /(?:^|\()([A-Z]\d)[.)]/.exec(text)?.[1];

@@ -23,6 +23,7 @@ export {
   publicEntry,
   stepsEntry,
   suiteEntries,
+  suiteSource,
 } from './load-suite.ts';
 export { loadEquivalents, loadStepEdits, loadVariants, variantProblems } from './load-variants.ts';
 export {

@@ -31,6 +31,18 @@ export const suiteEntries = (lab: string, root: string): string[] =>
 export const pictureEntry = (lab: string, root: string): string | undefined =>
   [`labs/${lab}/tests/picture.ts`].find((path) => existsSync(join(root, path)));
 
+/** Source code that declares the lab's `suite`, for a bundle whose imports are resolved from the course's root. */
+export function suiteSource(lab: string, { hasHiddenTests = true, hasPicture = true } = {}): string {
+  const hidden = hasHiddenTests ? hiddenEntry(lab, courseRoot) : undefined;
+  const steps = stepsEntry(lab, courseRoot);
+  const picture = hasPicture ? pictureEntry(lab, courseRoot) : undefined;
+  return `import { publicTests } from './${publicEntry(lab)}';
+${hidden === undefined ? 'const hiddenTests = [];' : `import { hiddenTests } from './${hidden}';`}
+${steps === undefined ? 'const stepChecks = [];' : `import { stepChecks } from './${steps}';`}
+${picture === undefined ? 'const picture = undefined;' : `import { picture } from './${picture}';`}
+const suite = { lab: '${lab}', public: publicTests, hidden: hiddenTests, stepChecks, picture };`;
+}
+
 async function loadPicture(lab: string, root: string): Promise<DrawPicture | undefined> {
   const entry = pictureEntry(lab, root);
   if (entry === undefined) return undefined;

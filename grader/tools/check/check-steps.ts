@@ -6,6 +6,7 @@ import {
   loadSuite,
   partOfStep,
   readProgram,
+  stepInHeading,
   stepsEntry,
   stepsOf,
   stepTodosIn,
@@ -30,7 +31,7 @@ export async function stepProblems(lab: string): Promise<string[]> {
   return [
     ...compare(
       `bold heading in ${lesson}`,
-      bold.flatMap((text) => /(?:^\*\*|\()([A-Z]\d)[.)]/.exec(text)?.[1] ?? []),
+      bold.flatMap((text) => stepInHeading(text.slice('**'.length)) ?? []),
     ),
     ...compare(
       'todo in the skeleton',

@@ -12,7 +12,12 @@ const withEdition = (command: Command, readers: EditionFlags['edition']): Comman
         .choices(['students', 'instructors'])
         .default(readers),
     )
-    .option('--date <day>', "the students' edition as of this day (default: today)", day);
+    .option('--date <day>', "the students' edition as of this day (default: today)", day)
+    .addOption(
+      new Option('--editor <tests>', "which tests the labs' pages grade with, or none to publish only their lessons")
+        .choices(['all-tests', 'public-tests', 'none'])
+        .default('all-tests'),
+    );
 
 export function lectureCommands({ add, context, end }: Commands): void {
   const lectures = add('lectures', 'serve, build or check the lecture notes');

@@ -2,45 +2,48 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { basename, join } from 'node:path';
-import { save } from '#grading';
-import { renderRunPage } from '#views';
+import type { Served, Serving } from '../lab-page/index.ts';
+import { fragmentText } from '../lab-page/local-data.ts';
 import type { SideEffect } from '../watch/index.ts';
 import { resetFiles } from './commands/reset.ts';
 import type { Context } from './context.ts';
 import { log } from './logbook-file.ts';
 import type { Screen } from './terminal.ts';
 
-type Play = Extract<SideEffect, { kind: 'play' }>;
-type Served = Awaited<ReturnType<typeof import('./commands/play.ts').servePlayground>>;
+type Page = Extract<SideEffect, { kind: 'page' }>;
 
-/** Serves each lab's playground from the first time that it is opened until `watch` ends. */
-export class Playgrounds {
+/** Serves each lab's page from the first time that it is opened until `watch` ends. */
+export class LabPages {
   private readonly context: Context;
-  private readonly served = new Map<string, Promise<Served>>();
+  private readonly grade: Served['grade'];
+  private readonly served = new Map<string, Promise<Serving>>();
 
-  constructor(context: Context) {
+  constructor(context: Context, grade: Served['grade']) {
     this.context = context;
+    this.grade = grade;
   }
 
   /** Resolves to a message for the student. */
-  async open({ lab, part }: Play): Promise<string> {
+  async open({ kind, lab, ...fragment }: Page): Promise<string> {
     const serving = this.served.get(lab.id) ?? this.serve(lab);
     this.served.set(lab.id, serving);
-    const address = (await serving).address(part === undefined ? {} : { part });
+    const start = fragmentText(fragment);
+    const address = `${(await serving).address}${start && `#${start}`}`;
     void this.context.openInBrowser(address);
-    return `Opening the playground. If no browser appears, go to ${address}`;
+    return `Opening the lab's page. If no browser appears, go to ${address}`;
   }
 
   async close(): Promise<void> {
     await Promise.allSettled([...this.served.values()].map(async (serving) => (await serving).close()));
   }
 
-  private async serve(lab: Play['lab']): Promise<Served> {
+  private async serve(manifest: Page['lab']): Promise<Serving> {
     try {
-      const { servePlayground } = await import('./commands/play.ts');
-      return await servePlayground(lab, this.context);
+      const { loadLabForPage, serveLabPage } = await import('./lab-pages.ts');
+      const served = { lab: await loadLabForPage(manifest), grade: this.grade, port: 0 };
+      return await serveLabPage(served, { kind: 'handed-in' }, this.context);
     } catch (error) {
-      this.served.delete(lab.id); // so that the next key press tries again
+      this.served.delete(manifest.id); // so that the next key press tries again
       throw error;
     }
   }
@@ -48,9 +51,9 @@ export class Playgrounds {
 
 /** Resolves to a message for the student, if there is one. */
 export async function runSideEffect(
-  sideEffect: Exclude<SideEffect, Play>,
+  sideEffect: Exclude<SideEffect, Page>,
   root: string,
-  { cwd, env, openInBrowser }: Context,
+  { env }: Context,
   screen?: Screen,
 ): Promise<string | undefined> {
   switch (sideEffect.kind) {
@@ -69,13 +72,6 @@ export async function runSideEffect(
           () => undefined,
           () => `${editor} could not be started: ${advice}`,
         );
-    }
-    case 'page': {
-      const file = join(cwd, '.lockstep', sideEffect.name);
-      const saved = save(file, await renderRunPage(sideEffect.report, sideEffect.test), { makeFolder: true });
-      if (saved.kind === 'refused') return `.lockstep/${sideEffect.name} cannot be written: ${saved.why}.`;
-      void openInBrowser(file);
-      return `Opening .lockstep/${sideEffect.name} in your browser.`;
     }
     default:
       return sideEffect satisfies never;

@@ -1,7 +1,8 @@
-/** What the lecture site's server and the playground's have in common: only this machine can reach them. */
+/** What the lecture site's server and that of a lab's page have in common: only this machine can reach them. */
 import { once } from 'node:events';
 import { createServer, type RequestListener, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { extname } from 'node:path';
 import { UsageError } from '#grading';
 
 export interface LoopbackServer {
@@ -36,17 +37,29 @@ export async function listenOnLoopback(
   };
 }
 
+const contentTypes: { readonly [ending: string]: string } = {
+  '.html': 'text/html; charset=utf-8',
+  '.css': 'text/css; charset=utf-8',
+  '.js': 'text/javascript; charset=utf-8',
+  '.json': 'application/json',
+  '.txt': 'text/plain; charset=utf-8',
+  '.svg': 'image/svg+xml',
+};
+
+/** Browsers recognise fonts and the other kinds of image by their content. */
+export const contentTypeOf = (name: string): string => contentTypes[extname(name)] ?? 'application/octet-stream';
+
 /** Server-sent events, as JSON, to every open page. */
-export class EventStream {
+export class EventStream<Event> {
   private readonly pages = new Set<ServerResponse>();
 
   /** `first` goes to this page only. */
-  add(page: ServerResponse, first: unknown): void {
+  add(page: ServerResponse, first: Event): void {
     this.pages.add(page.on('close', () => this.pages.delete(page)));
     page.writeHead(200, { 'content-type': 'text/event-stream' }).write(eventOf(first));
   }
 
-  send(value: unknown): void {
+  send(value: Event): void {
     for (const page of this.pages) page.write(eventOf(value));
   }
 }

@@ -17,7 +17,7 @@ export {
   type IncludedTests,
   type LoadedLab,
   loadLab,
+  messageOf,
   workerCode,
 } from './load-lab.ts';
 export { pageProgram, standalonePage } from './page.ts';
-export { serve } from './serve.ts';

@@ -1,4 +1,4 @@
-/** What passes between the server, the page and the page's worker. */
+/** What passes from the command to the page, and between the page and its worker. */
 import type { NodeId } from '#contract';
 import type { Move, Transcript } from '#engine';
 import type { BuiltProgram } from '#grading/portable';
@@ -10,14 +10,13 @@ export interface PageData {
   readonly lab: { readonly id: string; readonly suiteHash: string };
   readonly menu: Menu;
   readonly workerCode: string;
-  /** Undefined if a server sends it, so that the page can load while the program is being built. */
-  readonly program?: PageProgram;
+  readonly program: PageProgram;
   /** The run from a file, if the page was opened with one. */
   readonly saved?: PlayedRun | undefined;
   /** What a self-contained page opens with, as a URL fragment: "part=B" or "challenge=ID". */
   readonly start?: string | undefined;
-  /** Challenge → its state graph, gzipped, in base64. Undefined if a server provides them. */
-  readonly graphs?: { readonly [challenge: string]: string } | undefined;
+  /** Challenge → its state graph, gzipped, in base64. */
+  readonly graphs: { readonly [challenge: string]: string };
 }
 
 export type Command =

@@ -1,13 +1,18 @@
-/** Writes a page that has only the playground. It is one file, and loads nothing from anywhere but its own server. */
+/** Writes a page that has only the playground. It is one file, and loads nothing. */
 import { type BuildCache, buildProgram, type Program, sourceHash, suiteHash } from '#grading';
 import { bundle, escaped, shellOf, shortLab, singleFilePage, sourceFolder } from '#views';
 import { type PageProgram, pageProgramOf } from './inputs.ts';
 import { graphFile, type LoadedLab, workerCode } from './load-lab.ts';
 import type { PageData } from './page-data.ts';
 
-export type PageContent = Pick<PageData, 'program' | 'saved' | 'start' | 'graphs'>;
-
-export async function pageOf({ manifest, playground, tests }: LoadedLab, content: PageContent): Promise<string> {
+/** The page includes the state graphs of the challenges. Throws a CourseError. */
+export async function standalonePage(
+  lab: LoadedLab,
+  content: Pick<PageData, 'program' | 'saved' | 'start'>,
+): Promise<string> {
+  const { manifest, playground, tests } = lab;
+  const graphs: { [challenge: string]: string } = {};
+  for (const { id } of playground.menu.challenges) graphs[id] = (await graphFile(lab, id)).toString('base64');
   const [style, script, worker] = await Promise.all([
     bundle(new URL('./page/main.css', import.meta.url)),
     bundle(new URL('./page/main.browser.ts', import.meta.url)),
@@ -15,8 +20,13 @@ export async function pageOf({ manifest, playground, tests }: LoadedLab, content
   ]);
   const { id } = manifest;
   const title = `Lab ${shortLab(id)} · ${manifest.title}`;
-  const lab = { id, suiteHash: suiteHash(id) };
-  const data: PageData = { ...content, lab, menu: playground.menu, workerCode: worker };
+  const data: PageData = {
+    ...content,
+    graphs,
+    lab: { id, suiteHash: suiteHash(id) },
+    menu: playground.menu,
+    workerCode: worker,
+  };
   const body = shellOf(`<h1>${escaped(title)}</h1>`, [
     {
       id: 'playground',
@@ -25,18 +35,10 @@ export async function pageOf({ manifest, playground, tests }: LoadedLab, content
       content: '<noscript>The playground needs JavaScript.</noscript>',
     },
   ]);
-  const policy = { runsPrograms: true, loadsFiles: content.program === undefined };
-  return singleFilePage({ title: `${title} · Playground`, body, style, script, data, ...policy });
+  return singleFilePage({ title: `${title} · Playground`, body, style, script, data, runsPrograms: true });
 }
 
 export async function pageProgram(lab: LoadedLab, program: Program, cache?: BuildCache): Promise<PageProgram> {
   const result = await buildProgram({ ...program, entries: lab.entries, cache });
   return pageProgramOf(result, program.label, sourceFolder(lab.manifest.id, program.label), sourceHash(program));
-}
-
-/** A page that needs no server: it includes the state graphs. Throws a CourseError. */
-export async function standalonePage(lab: LoadedLab, content: PageContent): Promise<string> {
-  const graphs: { [challenge: string]: string } = {};
-  for (const { id } of lab.playground.menu.challenges) graphs[id] = (await graphFile(lab, id)).toString('base64');
-  return pageOf(lab, { ...content, graphs });
 }

@@ -12,6 +12,8 @@ interface Handout extends Source {
   readonly kind: 'lesson' | 'specification';
   readonly lab: string;
   readonly chapter: string | undefined;
+  /** The parts that the course file assigns, if it does not assign all. */
+  readonly parts: readonly string[] | undefined;
 }
 
 /** One edition of the site. */
@@ -153,7 +155,7 @@ ${[...notices, ...rest, ...works].join('\n')}<p class="turns">${turns.join('')}<
 }
 
 /** Each part of the lab links back to the sections that mention it. */
-export function handoutPage(site: Site, handout: Page<Handout>): string {
+export function handoutText(site: Site, handout: Page<Handout>): string {
   const chapters = chaptersOf(site, 'en');
   const main = bodyOf(handout).map((html) => {
     const part = /^<h\d[^>]*>Part ([A-Z])\b/.exec(html)?.[1];
@@ -171,8 +173,11 @@ export function handoutPage(site: Site, handout: Page<Handout>): string {
       sections.length === 0 ? '' : `<p class="forms">In the notes: ${[...new Set(sections)].join(' · ')}</p>`;
     return `<span id="part-${part}"></span>${html}${back}`;
   });
-  return frame(site, handout, handout.title, main.join('\n'), handout.headings);
+  return main.join('\n');
 }
+
+export const handoutPage = (site: Site, handout: Page<Handout>): string =>
+  frame(site, handout, handout.title, handoutText(site, handout), handout.headings);
 
 export const guidePage = (site: Site, guide: Page): string =>
   frame(site, guide, guide.title, bodyOf(guide).join('\n'), guide.headings);

@@ -5,7 +5,7 @@
 
 import { didYouMean } from '#engine';
 import type { Manifest } from '#grading';
-import { kitOf, listLabs, rootFor, UsageError } from '#grading';
+import { kitOf, listLabs, loadManifest, rootFor, UsageError } from '#grading';
 import { shortLab } from '#views';
 import {
   COURSE_FILE,
@@ -16,8 +16,10 @@ import {
   releasedOn,
   today,
 } from '../course-file/index.ts';
+import { messageOf } from '../playground/index.ts';
 import { assetsOf } from './assets.ts';
 import { type Figures, noFigures, simulateFigures } from './figures.ts';
+import { type BuiltLab, buildLab, labPage } from './lab/index.ts';
 import { leaksIn } from './leaks.ts';
 import { type Rendered, render } from './markdown.ts';
 import * as pages from './pages.ts';
@@ -41,6 +43,8 @@ export interface Edition {
   readonly day: string;
   /** Only the handouts of these labs. Default: those that the course file, or else their chapter, releases. */
   readonly labs?: readonly string[] | undefined;
+  /** Which tests a lab's page grades with, or that it has no editor. Default: nothing on the site runs a program. */
+  readonly editor?: 'all-tests' | 'public-tests' | 'none' | undefined;
 }
 
 export interface Built {
@@ -51,6 +55,8 @@ export interface Built {
   readonly remarks: readonly Problem[];
   /** The sources outside `lectures/`. */
   readonly outside: readonly string[];
+  /** Path in the course → text, for the code that the labs' pages contain. */
+  readonly code: ReadonlyMap<string, string>;
   readonly chapters: { readonly all: number; readonly released: number; readonly answered: number };
 }
 
@@ -60,6 +66,7 @@ export class Publisher {
   readonly root: string;
   private readonly figures = new Map<string, Figures>();
   private readonly rendered = new Map<string, { key: string; figures: Figures; result: Rendered }>();
+  private readonly labs = new Map<string, BuiltLab>();
   /** Cached state that editing a note cannot change. */
   private fixed:
     | { labs: Manifest[]; references: Surroundings['references']; problems: Problem[]; simulated: Set<string> }
@@ -127,6 +134,7 @@ export class Publisher {
       ...site.notes.flatMap((it) => mistranslations(it, site)),
     );
     if (!site.isForInstructors && problems.length === 0) problems.push(...this.leaks(files, all, site, edition));
+    const code = await this.addLabPages(files, site, edition, problems);
     for (const [path, content] of await assetsOf()) files.set(path, content);
     // Any mistake may have turned an answer into ordinary text.
     if (!site.isForInstructors && problems.length > 0) files.clear();
@@ -137,6 +145,7 @@ export class Publisher {
     const released = originals.filter(({ isReleased }) => isReleased);
     return {
       files,
+      code,
       problems: problems
         .filter(isAsked)
         .sort((a, b) => (a.file === b.file ? a.line - b.line : a.file < b.file ? -1 : 1)),
@@ -150,6 +159,45 @@ export class Publisher {
         answered: released.filter((it) => showsAnswers(it, edition)).length,
       },
     };
+  }
+
+  /** Replaces each released lesson with a page to work in. Returns `Built.code`. */
+  private async addLabPages(
+    files: Map<string, string | Uint8Array>,
+    site: pages.Site,
+    { editor = 'none' }: Edition,
+    problems: Problem[],
+  ): Promise<Built['code']> {
+    const code = new Map<string, string>();
+    const lessons = site.handouts.filter(
+      ({ kind, isReleased }) => kind === 'lesson' && isReleased && editor !== 'none',
+    );
+    const labs = await Promise.all(lessons.map(({ lab }) => this.builtLab(lab, editor === 'all-tests')));
+    for (const [place, lesson] of lessons.entries()) {
+      const lab = labs[place] as BuiltLab | string; // one for each lesson
+      if (typeof lab === 'string') {
+        problems.push({ file: `labs/${lesson.lab}/lab.json`, line: 1, text: `The lab's page cannot be built. ${lab}` });
+        continue;
+      }
+      const hasNotes = site.notes.some(({ chapter, isReleased }) => chapter === lesson.chapter && isReleased);
+      const around = { title: lesson.title, course: site.home.title, parts: lesson.parts, hasNotes };
+      files.set(lesson.page, labPage(lab, { ...around, lesson: pages.handoutText(site, lesson) }));
+      for (const [path, content] of lab.assets) files.set(path, content);
+      for (const [path, text] of lab.sources) code.set(path, text);
+    }
+    return code;
+  }
+
+  /** Resolves to a message if the lab has a mistake. The next build then tries again. */
+  private async builtLab(id: string, hasHiddenTests: boolean): Promise<BuiltLab | string> {
+    const key = `${id} ${hasHiddenTests}`;
+    try {
+      const lab = this.labs.get(key) ?? (await buildLab(loadManifest(id, this.root), hasHiddenTests));
+      this.labs.set(key, lab);
+      return lab;
+    } catch (error) {
+      return messageOf(error);
+    }
   }
 
   private leaks(files: Built['files'], all: readonly pages.Page[], site: pages.Site, edition: Edition): Problem[] {
@@ -190,7 +238,8 @@ export class Publisher {
     const home = { ...sourceOf(homeFile, 'index.html', '# Lecture notes'), isReleased: true };
     const handouts = labs.flatMap(({ id, lecture, title }) => {
       const isReleased = released?.includes(id) ?? notes.find((it) => it.chapter === lecture)?.isReleased ?? true;
-      const common = { lab: id, chapter: lecture, isReleased };
+      const { parts } = course?.labs.find(({ lab }) => lab.id === id) ?? {};
+      const common = { lab: id, chapter: lecture, parts, isReleased };
       return [
         { ...sourceOf(`labs/${id}/README.md`, `labs/${id}.html`, `# ${title}`), ...common, kind: 'lesson' },
         { ...sourceOf(`labs/${id}/spec.md`, `labs/${id}-spec.html`, `# ${title}`), ...common, kind: 'specification' },

@@ -1,10 +1,10 @@
 /** Serves the site locally, rebuilds it on every change, and notifies open pages. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { extname, join, relative, sep } from 'node:path';
+import { join, relative, sep } from 'node:path';
 import { watch } from 'chokidar';
 import { isClutter } from '#grading';
 import { bundle } from '#views';
-import { EventStream, listenOnLoopback } from '../loopback/index.ts';
+import { contentTypeOf, EventStream, listenOnLoopback } from '../loopback/index.ts';
 import type { Built, Edition, Publisher } from './publisher.ts';
 import { describeProblem } from './sources.ts';
 
@@ -13,13 +13,6 @@ export interface Serving {
   readonly address: string;
   close(): Promise<void>;
 }
-
-const types: { readonly [ending: string]: string } = {
-  '.html': 'text/html; charset=utf-8',
-  '.css': 'text/css; charset=utf-8',
-  '.js': 'text/javascript; charset=utf-8',
-  '.svg': 'image/svg+xml', // browsers recognise the fonts and other kinds of image automatically
-};
 
 /** An editor saves in several writes, so a file is read only after it has been quiet for this many ms. */
 const QUIET_MS = 15;
@@ -35,7 +28,7 @@ export async function serve(
   onBuilt: (built: Pick<Built, 'problems' | 'remarks'>) => void,
 ): Promise<Serving> {
   const live = await bundle(new URL('./live.browser.ts', import.meta.url));
-  const pages = new EventStream();
+  const pages = new EventStream<{ readonly version: number; readonly problems: readonly string[] }>();
   let files: Built['files'] | undefined;
   let problems: readonly string[] = [];
   let version = 0;
@@ -44,20 +37,20 @@ export async function serve(
     await building;
     const path = pathOf(request.url ?? '');
     if (path === 'live') return pages.add(response, { version, problems });
-    if (path === 'live.js') return response.writeHead(200, { 'content-type': types['.js'] }).end(live);
+    if (path === 'live.js') return response.writeHead(200, { 'content-type': contentTypeOf(path) }).end(live);
     if (files?.has(`${path}/index.html`)) return response.writeHead(302, { location: encodeURI(`/${path}/`) }).end();
     const found = files?.get(path);
-    const type = found === undefined ? types['.html'] : types[extname(path)];
+    const name = found === undefined ? 'missing.html' : path;
     response.writeHead(found === undefined ? 404 : 200, {
       'cache-control': 'no-store',
-      ...(type && { 'content-type': type }),
+      'content-type': contentTypeOf(name),
     });
     const content =
       found ??
       '<!doctype html><html lang="en"><head><title>No such page</title></head><body><p>There is no such page. ' +
         '<a href="/">All chapters</a></p>';
     const head = `<meta name="version" content="${version}"><script src="/live.js"></script></head>`;
-    return response.end(type === types['.html'] ? String(content).replace('</head>', () => head) : content);
+    return response.end(name.endsWith('.html') ? String(content).replace('</head>', () => head) : content);
   };
 
   let building: Promise<void> = Promise.resolve();

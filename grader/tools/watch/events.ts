@@ -1,6 +1,5 @@
 /** What can happen while a lab is watched (`WatchEvent`), and what `watch` can do about it (`WatchEffect`). */
-import type { Asked, GradeOutcome, GradeReport, LogbookEntry, Manifest, Progress, TypeProblem } from '#grading';
-import type { FailedTest } from '#views';
+import type { Asked, GradeOutcome, LogbookEntry, Manifest, Progress, TypeProblem } from '#grading';
 
 export type WatchEvent =
   /** A hand-in file changed on disk. */
@@ -56,8 +55,14 @@ export type Depth = 'quick' | 'full' | 'more' | 'show';
 export type SideEffect =
   | { readonly kind: 'log'; readonly entries: readonly LogbookEntry[] }
   | { readonly kind: 'edit'; readonly lab: Manifest; readonly file: string; readonly line: number }
-  | { readonly kind: 'page'; readonly name: string; readonly report: GradeReport; readonly test: FailedTest }
-  | { readonly kind: 'play'; readonly lab: Manifest; readonly part: string | undefined }
+  /** Opens the lab's page: at this topic of a report on `part` or `test`, or else at the playground for `part`. */
+  | {
+      readonly kind: 'page';
+      readonly lab: Manifest;
+      readonly part: string | undefined;
+      readonly topic?: string;
+      readonly test?: string | undefined;
+    }
   | { readonly kind: 'reset'; readonly lab: Manifest; readonly files: readonly string[] };
 
 export type WatchEffect =

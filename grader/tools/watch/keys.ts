@@ -1,13 +1,12 @@
 /** The keys that are currently active, with their labels and actions. To add a key, add one entry here. */
 import { givenFiles, hintsUsed, partsDone, withEntries } from '#grading';
-import { failedTestOf, isLabDone, pageName, shortLab } from '#views';
+import { failureOf, isLabDone } from '#views';
 import type { SideEffect } from './events.ts';
 import { nextDepth, open, start } from './grading.ts';
 import {
   hintsFor,
   isStale,
   partToPlay,
-  reportOf,
   resetChoices,
   type Turn,
   topicOf,
@@ -61,7 +60,7 @@ export function keysOf(state: WatchState, scrolling: Scrolling): readonly Key[] 
   return [
     ...scrollKeys(state, scrolling),
     ...topicKeys(state),
-    key(['p'], 'p playground', () => send(state, { kind: 'play', lab, part: partToPlay(state) })),
+    key(['p'], 'p playground', () => send(state, { kind: 'page', lab, part: partToPlay(state) })),
     ...gradingKeys(state),
     key(['l'], 'l labs', () => become({ ...state, menu: { kind: 'labs', cursor } })),
     key(['x'], 'x reset', () => become({ ...state, menu: { kind: 'reset', cursor: file } })),
@@ -87,9 +86,8 @@ function scrollKeys(state: WatchState, { offsetMax, room }: Scrolling): Key[] {
 function topicKeys(state: WatchState): Key[] {
   const all = topics(state);
   const topic = topicOf(state);
-  const report = reportOf(state);
   const { lab } = state;
-  if (topic === undefined || report === undefined) return [];
+  if (topic === undefined) return [];
   const keys = hintKeys(state);
   if (all.length > 1) {
     const place = all.findIndex(({ id }) => id === topic.id);
@@ -104,15 +102,9 @@ function topicKeys(state: WatchState): Key[] {
     const line = Math.max(1, where.line);
     keys.push(key(['e'], 'e edit', () => send(state, { kind: 'edit', lab, file: where.file, line })));
   }
-  const test =
-    topic.kind === 'failure'
-      ? failedTestOf(report, topic.failure)
-      : topic.kind === 'next-step'
-        ? failedTestOf({ tests: [topic.step.check] }, topic.step.failure)
-        : undefined;
-  if (test?.counterexample.events.length) {
-    const name = `${shortLab(lab.id)}-${pageName(topic)}`;
-    keys.push(key(['v'], 'v view run', () => send(state, { kind: 'page', name, report, test })));
+  if (failureOf(topic)?.counterexample?.events.length) {
+    const { part, test } = state;
+    keys.push(key(['v'], 'v view run', () => send(state, { kind: 'page', lab, topic: topic.id, part, test })));
   }
   return keys;
 }

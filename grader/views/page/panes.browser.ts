@@ -39,6 +39,14 @@ export class Panes {
     this.onChange();
   }
 
+  /** Like `show`, but a narrow window stays on the side that it shows. */
+  prepare(id: string): void {
+    const { front = '' } = this.main.dataset;
+    this.select(elementOf(`tab-${id}`));
+    this.main.dataset.front = front;
+    this.onChange();
+  }
+
   isVisible(id: string): boolean {
     return this.element(id).offsetParent !== null;
   }
@@ -54,7 +62,7 @@ export class Panes {
   }
 
   private onKey(event: KeyboardEvent, tabs: readonly HTMLElement[]): void {
-    const place = tabs.findIndex((it) => it === event.target);
+    const place = tabs.indexOf(event.target as HTMLElement); // only tabs have the focus in the list
     const next = { ArrowLeft: place - 1, ArrowRight: (place + 1) % tabs.length, Home: 0, End: -1 }[event.key];
     if (next === undefined) return;
     event.preventDefault();

@@ -17,7 +17,7 @@ import {
   sourceHash,
   suiteHash,
 } from '../../loader/index.ts';
-import { hiddenEntry, pictureEntry, publicEntry, stepsEntry } from '../../loader/load-suite.ts';
+import { suiteSource } from '../../loader/load-suite.ts';
 import { withParts } from '../../loader/student-copy.ts';
 import { type BuildCache, type BuiltProgram, buildProgram } from '../../sandbox/index.ts';
 import { bundleEntry } from '../../sandbox/process/bundle.ts';
@@ -248,15 +248,9 @@ async function openPool(lab: string, size: number, { silentSecondsMax }: JudgeOp
 function bundleFor(lab: string, side: 'guest' | 'judge') {
   const [name, file] =
     side === 'guest' ? ['serveGuest', 'sandbox/guest/serve.ts'] : ['serveJudge', 'judge/workers/worker-main.ts'];
-  const hidden = hiddenEntry(lab, courseRoot);
-  const steps = stepsEntry(lab, courseRoot);
-  const picture = side === 'judge' ? pictureEntry(lab, courseRoot) : undefined;
   const entry = `import { ${name} } from ${JSON.stringify(join(kitRoot, 'grader/grading', file))};
-import { publicTests } from './${publicEntry(lab)}';
-${hidden === undefined ? 'const hiddenTests = [];' : `import { hiddenTests } from './${hidden}';`}
-${steps === undefined ? 'const stepChecks = [];' : `import { stepChecks } from './${steps}';`}
-${picture === undefined ? 'const picture = undefined;' : `import { picture } from './${picture}';`}
-${name}({ lab: '${lab}', public: publicTests, hidden: hiddenTests, stepChecks, picture });
+${suiteSource(lab, { hasPicture: side === 'judge' })}
+${name}(suite);
 `;
   return bundleEntry({ entry, resolveDir: courseRoot, outFile: `${side}.cjs` });
 }

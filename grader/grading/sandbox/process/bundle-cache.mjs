@@ -5,7 +5,7 @@
  */
 import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, realpathSync, renameSync, rm, writeFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 /**
@@ -114,7 +114,8 @@ async function build({ entry, resolveDir, outFile, external = [], alias = {}, fo
    * @returns {import('esbuild').OnLoadResult | undefined}
    */
   const load = ({ path }) => {
-    if (isInPackage(path)) return undefined;
+    // A module that a package turns off for browsers, such as `fs`, has a name instead of a path.
+    if (!isAbsolute(path) || isInPackage(path)) return undefined;
     const bytes = readFileSync(path);
     sources[path] = hashOf(bytes);
     // A module locates other files relative to its source. (The rest of `import.meta` is empty in a bundle.)

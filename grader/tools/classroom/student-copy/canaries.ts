@@ -43,7 +43,7 @@ function codeIn(path: string, root: string): string {
 }
 
 /** Returns how many `canaries` were searched for, and in `leaks` a sentence for each file that contains one. */
-export function scan(files: Files, { solutions }: Selection, key: string | undefined, root: string) {
+export function scan(files: Files, { solutions }: Pick<Selection, 'solutions'>, key: string | undefined, root: string) {
   const course = filesOfCourse(root);
   const passagesIn = (isMeant: (path: string) => boolean) =>
     course

@@ -77,7 +77,7 @@ export async function courseFiles(selection: Selection, root: string): Promise<M
 }
 
 async function labFiles(lab: Manifest, selection: Selection, root: string): Promise<Map<string, Content>> {
-  const { id, handIn, given = [] } = lab;
+  const { id, given = [] } = lab;
   const files = new Map<string, Content>();
   const read = (path: string) => {
     if (existsSync(join(root, path))) return readFileSync(join(root, path));
@@ -89,6 +89,7 @@ async function labFiles(lab: Manifest, selection: Selection, root: string): Prom
   const [stale] = staleSkeletons(lab, root);
   if (stale !== undefined)
     throw new CourseError(`${stale}\nIf you worked on the lab in place, run: npx lockstep reset ${id.slice(0, 2)}`);
+  const skeleton = skeletonFiles(lab, root);
   const pages = ['README.md', 'spec.md'];
   const handout = pages.map((name) => read(`labs/${id}/${name}`)).join('\n');
   for (const path of filesUnder(`labs/${id}`, root)) {
@@ -104,13 +105,19 @@ async function labFiles(lab: Manifest, selection: Selection, root: string): Prom
   const editorTests = `labs/${id}/tests/lab.test.ts`;
   if (existsSync(join(root, editorTests))) copy(editorTests);
   else files.set(editorTests, `import { editorTests } from '#editor';\n\nawait editorTests('${id}');\n`);
-  for (const name of handIn) {
-    for (const path of [`labs/${id}/${name}`, skeletonPath(id, name)]) files.set(path, shippedSkeleton(id, name, root));
+  for (const [name, text] of skeleton) {
+    for (const path of [`labs/${id}/${name}`, skeletonPath(id, name)]) files.set(path, text);
     if (selection.solutions.includes(id)) copy(`solutions/${id}/${name}`);
   }
-  if (!handIn.some((name) => /\btodo\(/.test(String(files.get(skeletonPath(id, name))))))
-    throw new CourseError(`The skeleton of lab ${id} never calls todo(). Was the lab solved in place, in labs/${id}?`);
   return files.set(builtTests(id), await builtSuite(id, root));
+}
+
+/** Name → text. Throws a CourseError if they may contain the teacher's own work. */
+export function skeletonFiles({ id, handIn }: Manifest, root: string): Map<string, string> {
+  const files = new Map(handIn.map((name) => [name, shippedSkeleton(id, name, root)]));
+  if (![...files.values()].some((text) => /\btodo\(/.test(text)))
+    throw new CourseError(`The skeleton of lab ${id} never calls todo(). Was the lab solved in place, in labs/${id}?`);
+  return files;
 }
 
 /** One file, which imports the rules and the grader as its sources do. */

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { describeInFull, didYouMean } from '#engine';
-import { UsageError } from '#grading';
+import { CourseError, readCourseKey, UsageError } from '#grading';
 import { plural, quoted, shown } from '#views';
 import type { Built, Edition } from '../../site/index.ts';
 import type { Context } from '../context.ts';
@@ -15,6 +15,7 @@ export interface EditionFlags {
   /** Default: today. */
   readonly date?: string | undefined;
   readonly labs?: Edition['labs'];
+  readonly editor?: Edition['editor'];
 }
 
 async function open(context: Context) {
@@ -27,10 +28,11 @@ async function open(context: Context) {
     return problems.length === 0;
   };
   const publisher = new site.Publisher((await context.course()).root);
-  const editionOf = ({ edition, date = publisher.today(), labs }: EditionFlags): Edition => ({
+  const editionOf = ({ edition, date = publisher.today(), labs, editor }: EditionFlags): Edition => ({
     readers: edition,
     day: date,
     labs,
+    editor,
   });
   return { site, tell, publisher, editionOf };
 }
@@ -90,15 +92,26 @@ export async function buildLectures(
   const built = await builtSite(flags, context);
   if (built === undefined) return exit.course;
   if (context.signal.aborted) return exit.interrupted;
+  if (built.readers === 'students') await refuseLeaks(built, context);
   writeSite(folder, out, built.files);
   const { all, released, answered } = built.chapters;
   const whose = built.readers === 'students' ? `The students' edition as of ${built.day}` : "The instructors' edition";
   terminal.out(
     `${whose} has ${released} of ${plural(all, 'chapter')}, ${answered} with answers.\n` +
       `Open ${quoted(join(out, 'index.html'))}` +
-      `${built.readers === 'students' ? ', or copy its folder to any web server' : ', but do not publish it'}.\n`,
+      `${built.readers === 'students' ? ', or copy its folder to any web server' : ', but do not publish it'}. ` +
+      'Programs run only when it is served.\n',
   );
   return exit.ok;
+}
+
+/** The scan that the student copy gets. Throws a CourseError. */
+async function refuseLeaks({ files, code }: Built, { course, lectures, env }: Context): Promise<void> {
+  const { root } = await course();
+  const texts = [...files, ...code].flatMap(([path, it]) => (typeof it === 'string' ? [[path, it] as const] : []));
+  const { leaks } = (await lectures()).scan(new Map(texts), { solutions: [] }, readCourseKey(root, env), root);
+  if (leaks.length > 0)
+    throw new CourseError(`The site was not written, because it would leak secret material:\n  ${leaks.join('\n  ')}`);
 }
 
 export async function checkLectures(typed: string | undefined, context: Context): Promise<ExitCode> {

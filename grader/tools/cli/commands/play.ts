@@ -1,13 +1,16 @@
-/** `lockstep play <lab>`: opens a page in which the program runs in the simulator, steered by hand. */
+/** `lockstep play <lab>`: opens the lab's page at its playground, where the user steers a run by hand. */
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { didYouMean } from '#engine';
-import { isPlayTest, type Manifest, type ProgramSource, referenceName, save, UsageError } from '#grading';
+import type { CachedResults, GradeRequest, Manifest, ProgramSource } from '#grading';
+import { isPlayTest, referenceName, save, UsageError } from '#grading';
 import { hang, shortLab } from '#views';
+import { fragmentText } from '../../lab-page/index.ts';
 import type { LoadedLab, PlayedRun } from '../../playground/index.ts';
-import { loadLab, pageProgram, runIn, serve, standalonePage } from '../../playground/index.ts';
+import { loadLab, pageProgram, runIn, standalonePage } from '../../playground/index.ts';
 import type { Context } from '../context.ts';
 import { type ExitCode, exit } from '../exit.ts';
+import { loadLabForPage, serveLabPage } from '../lab-pages.ts';
 import { labOf } from '../logbook-file.ts';
 import { labOfTranscript, readTranscript, sourceOf } from '../transcript-file.ts';
 
@@ -43,7 +46,7 @@ export async function play(args: PlayArguments, context: Context): Promise<ExitC
     }
   };
   const saved = transcript && runIn(transcript);
-  const lab = await load(manifest, saved);
+  const lab = await load(manifest, saved, args.out === undefined);
   const isChallenge = lab.playground.menu.challenges.some(({ test }) => test === saved?.test);
   let source = args.source ?? (transcript && !isChallenge ? sourceOf(transcript.program) : handedIn);
   // A teacher's run names a program that students do not have.
@@ -70,24 +73,24 @@ export async function play(args: PlayArguments, context: Context): Promise<ExitC
     say(`The playground is in ${args.out}. It works offline. It contains ${contents}, so be careful where you put it.`);
     return exit.ok;
   }
-  const serving = await serveLab(lab, source, saved, args.port, context);
+  const judge = await context.openJudge({ warm: true });
+  const cached: CachedResults = new Map();
+  const grade = (request: GradeRequest) => judge.grade({ ...request, cached });
+  const serving = await serveLabPage({ lab, grade, run: saved, port: args.port ?? 0 }, source, context);
   const address = `${serving.address}${start && `#${start}`}`;
-  terminal.out(`The playground of lab ${shortLab(manifest.id)} is at ${address}\n`);
-  say('When you save a file, the page replays the run with your new code. Press Ctrl-C to stop.');
+  terminal.out(`The page of lab ${shortLab(manifest.id)} is at ${address}\n`);
+  say('When you save a file, the page grades it, and replays the run with your new code. Press Ctrl-C to stop.');
   if (args.open) await context.openInBrowser(address);
   if (!signal.aborted) await once(signal, 'abort');
   await serving.close();
+  await judge.close();
   return exit.ok;
 }
 
-/** Serves the playground without printing anything, for `watch`. Throws a UsageError or a CourseError. */
-export async function servePlayground(lab: Manifest, context: Context) {
-  const { address, close } = await serveLab(await load(lab), handedIn, undefined, undefined, context);
-  return { address: ({ part }: View = {}) => `${address}${part ? `#part=${part}` : ''}`, close };
-}
-
-async function load(manifest: Manifest, saved?: PlayedRun): Promise<LoadedLab> {
-  const lab = await loadLab(manifest, saved === undefined || isPlayTest(saved.test) ? 'none' : 'all');
+async function load(manifest: Manifest, saved: PlayedRun | undefined, isServed: boolean): Promise<LoadedLab> {
+  // A file may be passed on, so it gets the hidden tests only if its run needs them.
+  const tests = saved === undefined || isPlayTest(saved.test) ? 'none' : 'all';
+  const lab = await (isServed ? loadLabForPage(manifest) : loadLab(manifest, tests));
   const grade = `npx lockstep grade ${shortLab(manifest.id)}`;
   if (saved !== undefined && !lab.playground.testIds.includes(saved.test))
     throw new UsageError(`Lab ${manifest.id} no longer has a test "${saved.test}". To see the current tests: ${grade}`);
@@ -95,23 +98,6 @@ async function load(manifest: Manifest, saved?: PlayedRun): Promise<LoadedLab> {
     throw new UsageError(`Lab ${manifest.id} runs no nodes, so it has no playground. To test it: ${grade}`);
   // Other tests may run parts of the solution, which this page does not need.
   return saved === undefined ? lab : { ...lab, entries: lab.playground.entriesFor(saved.test) };
-}
-
-async function serveLab(
-  lab: LoadedLab,
-  source: ProgramSource,
-  saved: PlayedRun | undefined,
-  port: number | undefined,
-  context: Context,
-) {
-  const course = await context.course();
-  const { manifest } = lab;
-  const read = () => course.program(manifest, source);
-  const folder =
-    source.kind === 'folder'
-      ? resolve(context.cwd, source.path)
-      : resolve(course.root, source.kind === 'handed-in' ? 'labs' : 'solutions', manifest.id);
-  return serve({ lab, read, folder, saved, port: port ?? 0 });
 }
 
 /** Throws a UsageError if the lab has no such part or challenge. */
@@ -126,5 +112,5 @@ function fragmentOf({ manifest, playground }: LoadedLab, { part, challenge }: Vi
     );
   if (part !== undefined && !parts.includes(part))
     throw new UsageError(`${lab} has no playground for part ${part}. These parts have one: ${parts.join(', ')}.`);
-  return challenge ? `challenge=${challenge}` : part ? `part=${part}` : '';
+  return fragmentText({ part, challenge });
 }

@@ -3,7 +3,7 @@
  * appends whatever is new.
  */
 import { join } from 'node:path';
-import { type CachedResults, diagnose } from '#grading';
+import { type CachedResults, diagnose, type Judge } from '#grading';
 import { scoreWords, shortLab } from '#views';
 import { readCache, writeCache } from '../../cache/index.ts';
 import {
@@ -23,7 +23,7 @@ import { saveCounterexamples } from '../counterexamples.ts';
 import { type ExitCode, exit } from '../exit.ts';
 import { labOf, readLogbook } from '../logbook-file.ts';
 import { partOf } from '../part-of.ts';
-import { Playgrounds, runSideEffect } from '../side-effects.ts';
+import { LabPages, runSideEffect } from '../side-effects.ts';
 import { lookOf } from '../terminal.ts';
 
 export interface WatchArguments {
@@ -48,7 +48,7 @@ export async function watchLab(args: WatchArguments, context: Context): Promise<
     keys: window !== undefined,
   });
   const render = plainRenderer();
-  const playgrounds = new Playgrounds(context);
+  const pages = new LabPages(context, (request) => grade(request, request.quick ? 'quick' : 'full'));
   const updated = new AbortController();
   let watched = lab.id;
   const stopWatching = watchTests(
@@ -71,7 +71,7 @@ export async function watchLab(args: WatchArguments, context: Context): Promise<
       notice: context.isRestarted
         ? 'The course has changed, so your program is being graded with the new version.'
         : undefined,
-      run: (it) => (it.kind === 'play' ? playgrounds.open(it) : runSideEffect(it, course.root, context, window)),
+      run: (it) => (it.kind === 'page' ? pages.open(it) : runSideEffect(it, course.root, context, window)),
       draw(state) {
         watched = state.lab.id;
         if (isWhole) window?.draw(screen(state));
@@ -88,7 +88,8 @@ export async function watchLab(args: WatchArguments, context: Context): Promise<
   } finally {
     stopWatching();
     window?.close();
-    await Promise.all([close(), playgrounds.close()]);
+    await pages.close();
+    await close();
   }
   // New tests may need a new grader, which only a new process can load.
   if (updated.signal.aborted && !signal.aborted)
@@ -110,8 +111,8 @@ export async function watchLab(args: WatchArguments, context: Context): Promise<
  * judge for longer runs has one worker, to keep the machine responsive.
  */
 async function openJudges({ openJudge, cwd }: Context) {
-  const quick = await openJudge({ warm: true });
-  const longer = await openJudge({ workers: 1 });
+  const quick = inTurns(await openJudge({ warm: true }));
+  const longer = inTurns(await openJudge({ workers: 1 }));
   const caches = new Map<string, CachedResults>();
   const grade: WatchOptions['grade'] = async (request, depth) => {
     if (depth === 'more') return longer.grade(request);
@@ -125,4 +126,19 @@ async function openJudges({ openJudge, cwd }: Context) {
     return outcome;
   };
   return { grade, close: () => Promise.all([quick.close(), longer.close()]) };
+}
+
+/** The lab's page uses the same judges as the terminal, so the second to ask finds its results in the cache. */
+function inTurns(judge: Judge): Pick<Judge, 'grade' | 'close'> {
+  let last: Promise<unknown> = Promise.resolve();
+  return {
+    grade(request) {
+      const outcome = last.then(() =>
+        request.signal?.aborted ? ({ kind: 'interrupted' } as const) : judge.grade(request),
+      );
+      last = outcome.catch(() => {});
+      return outcome;
+    },
+    close: () => judge.close(),
+  };
 }

@@ -111,7 +111,7 @@ describe('keys', () => {
   test('the playground opens at the part that was just finished, or else at the one that is shown', () => {
     const played = (moves: Move[], logbook?: string) => play([...moves, 'p'], {}, logbook).effects;
     const opens = (part: string | undefined) => [
-      { sideEffect: { kind: 'play', lab: { id: '01-lamport-clock' }, part } },
+      { sideEffect: { kind: 'page', lab: { id: '01-lamport-clock' }, part } },
     ];
     expect(played([])).toMatchObject(opens(undefined));
     expect(played([quick(halfWay)])).toMatchObject(opens('A'));
@@ -177,7 +177,7 @@ describe('keys', () => {
   test('v asks for the page of the run that is shown', () => {
     const [effect] = play([quick(rare), 'v']).effects;
     expect(effect).toMatchObject({
-      sideEffect: { kind: 'page', name: '01-one-holder.run.html', test: { id: 'grants-storm' } },
+      sideEffect: { kind: 'page', lab: { id: LAB }, topic: 'one-holder' },
     });
   });
 });

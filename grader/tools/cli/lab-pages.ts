@@ -1,0 +1,61 @@
+/** Serves a lab's page for `play` and `watch`. */
+import { readFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { failedBefore, type Manifest, type ProgramSource } from '#grading';
+import { pageAssets, type Served, type Serving, serve } from '../lab-page/index.ts';
+import { type LoadedLab, loadLab } from '../playground/index.ts';
+import type { Context } from './context.ts';
+import { readLogbook } from './logbook-file.ts';
+
+/** With all of its tests, so that any counterexample can continue in the playground. Throws a CourseError. */
+export async function loadLabForPage(manifest: Manifest): Promise<LoadedLab> {
+  const [lab] = await Promise.all([loadLab(manifest, 'all'), pageAssets()]);
+  return lab;
+}
+
+/** Throws a UsageError. */
+export async function serveLabPage(
+  { lab, grade, ...rest }: Pick<Served, 'lab' | 'grade' | 'run' | 'port'>,
+  source: ProgramSource,
+  context: Context,
+): Promise<Serving> {
+  const course = await context.course();
+  const { manifest } = lab;
+  const isOwn = source.kind === 'handed-in';
+  return serve({
+    ...rest,
+    lab,
+    read: () => course.program(manifest, source),
+    folder:
+      source.kind === 'folder'
+        ? resolve(context.cwd, source.path)
+        : resolve(course.root, isOwn ? 'labs' : 'solutions', manifest.id),
+    grade(request) {
+      const logged = isOwn && request.quick ? failedBefore(readLogbook(course.root), manifest.id) : [];
+      return grade({ ...request, failedBefore: request.failedBefore ?? logged });
+    },
+    siteFile: context.isStudentCopy ? (path) => builtFile(course.root, path) : renderedFiles(course.root, context),
+  });
+}
+
+/** The student copy contains the built site. */
+async function builtFile(root: string, path: string): Promise<Uint8Array | undefined> {
+  const isInside = /^([\w-][\w. -]*\/)*[\w-][\w. -]*$/.test(path);
+  return isInside ? readFile(join(root, 'lectures', path)).catch(() => undefined) : undefined;
+}
+
+/** Elsewhere, it is rendered on demand. Figures take seconds, so a chapter gets them only when it is opened. */
+function renderedFiles(root: string, { lectures }: Context): Served['siteFile'] {
+  const load = async () => new (await lectures()).Publisher(root);
+  const built = new Map<string, Promise<ReadonlyMap<string, string | Uint8Array>>>();
+  let publisher: ReturnType<typeof load> | undefined;
+  return async (path) => {
+    const [chapter = ''] = /^\d\d-[\w-]+(?=\/)/.exec(path) ?? [];
+    publisher ??= load();
+    const files =
+      built.get(chapter) ??
+      publisher.then(async (it) => (await it.build({ readers: 'instructors', day: it.today() }, chapter)).files);
+    built.set(chapter, files);
+    return (await files).get(path);
+  };
+}

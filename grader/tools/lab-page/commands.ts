@@ -1,0 +1,21 @@
+/** Reads the commands that a lesson suggests, so that the page can offer to do the same. */
+import type { Request } from './page-data.ts';
+
+export type LessonCommand =
+  | { readonly kind: 'grade'; readonly request: Request }
+  | { readonly kind: 'play'; readonly part: string | undefined; readonly challenge: string | undefined };
+
+/** `line`: "npx lockstep grade 00 --test lost-ask", perhaps with an explanation after two spaces. */
+export function commandIn(line: string, lab: string): LessonCommand | undefined {
+  const [, name, number = '', flags = ''] = /^npx lockstep (\w+) (\d\d)((?: \S+)*)/.exec(line) ?? [];
+  if (!lab.startsWith(`${number}-`)) return undefined;
+  const values = new Map(
+    [...flags.matchAll(/--([\w-]+)(?: (?!-)(\S+))?/g)].map(([, flag = '', value]) => [flag, value]),
+  );
+  const hasOnly = (...known: string[]) => [...values.keys()].every((flag) => known.includes(flag));
+  const [part, test, seed, challenge] = ['part', 'test', 'seed', 'challenge'].map((flag) => values.get(flag));
+  if (name === 'play' && hasOnly('part', 'challenge')) return { kind: 'play', part, challenge };
+  if ((name !== 'grade' && name !== 'watch') || !hasOnly('part', 'test', 'seed', 'full', 'show')) return undefined;
+  const request = { part, test, seed: seed ? Number(seed) : undefined, show: values.get('show') };
+  return { kind: 'grade', request: { ...request, isFull: values.has('full') } };
+}

@@ -1,0 +1,35 @@
+/** What the local server sends to its page. */
+import type { PlayedRun } from '../playground/frame.ts';
+import type { PageProgram } from '../playground/inputs.ts';
+import type { Files, LabPageData, TestsDone } from './page-data.ts';
+
+export interface LocalData extends LabPageData {
+  /** The run from a file, if the page was opened with one. */
+  readonly run?: PlayedRun | undefined;
+}
+
+/** The program as it is on disk now. */
+export interface Saved {
+  readonly kind: 'saved';
+  readonly files: Files;
+  readonly program: PageProgram;
+}
+
+export type ServerEvent =
+  | Saved
+  | { readonly kind: 'unreadable'; readonly text: string }
+  | ({ readonly kind: 'progress' } & TestsDone);
+
+/** What the page opens with, from the fragment of its URL. Default: the playground. */
+export interface Fragment {
+  /** The id of a topic of the report, to show with its run. The first grading then covers only `part` or `test`. */
+  readonly topic?: string | undefined;
+  readonly test?: string | undefined;
+  /** Without a topic, the playground opens a world for this part, or this challenge. */
+  readonly part?: string | undefined;
+  readonly challenge?: string | undefined;
+}
+
+/** "part=B", or '' for the default. */
+export const fragmentText = (fragment: Fragment): string =>
+  String(new URLSearchParams(Object.entries(fragment).filter(([, value]) => value !== undefined)));

@@ -1,0 +1,162 @@
+/** Builds what a lab's page needs to edit and grade in a browser. It includes nothing that the student copy lacks. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname, join, posix } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { gzip } from 'node:zlib';
+import { cachedBundle } from '#bundle-cache';
+import type { Manifest } from '#grading';
+import {
+  courseRoot,
+  entriesIn,
+  givenPath,
+  hashFiles,
+  kitRoot,
+  loadSuite,
+  modulesOf,
+  skeletonPath,
+  suiteSource,
+  testModulesOf,
+} from '#grading';
+import { bundle } from '#views';
+import { builtSuite, skeletonFiles } from '../../classroom/student-copy/contents.ts';
+import { labPageData } from '../../lab-page/index.ts';
+import { loadLab, workerCode } from '../../playground/index.ts';
+import type { SiteLabData } from './lab-data.ts';
+
+type Assets = ReadonlyMap<string, string | Uint8Array>;
+
+const here = (name: string) => new URL(name, import.meta.url);
+const resolve = createRequire(import.meta.url).resolve;
+/** Not every web server compresses these types, and they make up most of the download. */
+const gzipped = promisify(gzip);
+
+let shared: Promise<Assets> | undefined;
+
+/** Path in the site → content, for the files that all labs use. They are built once per process. */
+function sharedAssets(): Promise<Assets> {
+  shared ??= buildShared();
+  return shared;
+}
+
+async function buildShared(): Promise<Assets> {
+  const building = {
+    'page.js': bundle(here('./main.browser.ts')),
+    'page.css': bundle(here('./editor.css')),
+    'compiler.js': workerBundle("import './compiler-worker.browser.ts';", { esbuild: 'esbuild-wasm' }),
+    'esbuild.wasm.gz': gzipped(readFileSync(resolve('esbuild-wasm/esbuild.wasm')), { level: 9 }),
+    'types.js.gz': workerBundle("import './types-worker.browser.ts';").then((code) => gzipped(code)),
+    'types.json.gz': gzipped(JSON.stringify(declarations())),
+  };
+  const built = Object.entries(building).map(
+    async ([name, content]) => [`assets/editor/${name}`, await content] as const,
+  );
+  return new Map<string, string | Uint8Array>(await Promise.all(built));
+}
+
+async function workerBundle(entry: string, alias = {}, resolveDir = fileURLToPath(here('.'))): Promise<string> {
+  const { code } = await cachedBundle({ entry, resolveDir, outFile: 'worker.js', alias, forBrowser: true });
+  return `'use strict';${code}`; // SES refuses to start in sloppy mode
+}
+
+/** What a program can use beyond the language. Node's own declarations have 2 MB, and promise far more. */
+const GLOBALS = `
+declare const console: Record<'log' | 'info' | 'warn' | 'error' | 'debug' | 'dir' | 'table' | 'assert', (...values: unknown[]) => void>;
+declare function structuredClone<T>(value: T): T;
+declare module 'node:assert' {
+  function assert(value: unknown, message?: string | Error): asserts value;
+  namespace assert {
+    function ok(value: unknown, message?: string | Error): asserts value;
+    function fail(message?: string | Error): never;
+    function ifError(value: unknown): asserts value is null | undefined;
+    class AssertionError extends Error {}
+    const strict: typeof assert;
+    type Comparison = (actual: unknown, expected: unknown, message?: string | Error) => void;
+    const equal: Comparison, notEqual: Comparison, strictEqual: Comparison, notStrictEqual: Comparison;
+    const deepEqual: Comparison, notDeepEqual: Comparison, deepStrictEqual: Comparison, notDeepStrictEqual: Comparison;
+    const match: Comparison, doesNotMatch: Comparison;
+  }
+  export = assert;
+}
+${['assert', 'assert/strict', 'node:assert/strict'].map((name) => `declare module '${name}' { import assert = require('node:assert'); export = assert; }`).join('\n')}
+`;
+
+/** The type checker's files and settings: the language, the contract, and what `messages.ts` imports. */
+function declarations() {
+  const files: Record<string, string> = { 'globals.d.ts': GLOBALS };
+  const add = (folder: string, prefix: string, pattern: RegExp) => {
+    const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((it) => it.replaceAll('\\', '/'));
+    for (const name of names.filter((it) => pattern.test(it)).sort())
+      files[prefix + name] = readFileSync(join(folder, name), 'utf8');
+  };
+  add(dirname(resolve('typescript6')), '', /^lib\.(es5|es201\d|es202[0-3]|decorators)(?!.*\.full\.)/);
+  add(join(resolve('@sinclair/typebox'), '../../esm'), 'typebox/', /^(index|type\/.*)\.d\.mts$/);
+  add(join(kitRoot, 'grader/contract'), 'contract/', /^[^/]+\.ts$/);
+  add(join(kitRoot, 'grader/grading/course'), '', /^schemas\.ts$/);
+  const { compilerOptions } = JSON.parse(readFileSync(join(kitRoot, 'tsconfig.json'), 'utf8'));
+  const paths = {
+    '#contract': ['/contract/index.ts'],
+    '#schemas': ['/schemas.ts'],
+    '@sinclair/typebox': ['/typebox/index.d.mts'],
+  };
+  return { files, options: { ...compilerOptions, types: [], rootDirs: [], paths } };
+}
+
+export interface BuiltLab {
+  readonly data: Omit<SiteLabData, 'site' | 'hasNotes' | 'parts'>;
+  readonly hasHiddenTests: boolean;
+  /** Path in the site → content, including the files that all labs use. */
+  readonly assets: Assets;
+  /** Path in the course → text, for the source files that `data` contains. */
+  readonly sources: ReadonlyMap<string, string>;
+}
+
+/** Throws a CourseError. */
+export async function buildLab(manifest: Manifest, hasHiddenTests: boolean): Promise<BuiltLab> {
+  const { id } = manifest;
+  const tests = hasHiddenTests ? 'all' : 'public';
+  // This refuses hidden tests that import a solution, which no scan would recognise once it is minified.
+  if (hasHiddenTests) await builtSuite(id, courseRoot);
+  const entry = `import { serveJudge } from ${JSON.stringify(fileURLToPath(here('./judge-worker.browser.ts')))};
+${suiteSource(id, { hasHiddenTests })}
+serveJudge(suite);`;
+  const [judge, playground, lab, suite, common] = await Promise.all([
+    workerBundle(entry, {}, courseRoot),
+    workerCode(manifest, tests),
+    loadLab(manifest, tests),
+    loadSuite(id),
+    sharedAssets(),
+  ]);
+  const read = (path: string) => readFileSync(join(courseRoot, path), 'utf8').replace(/\r\n?/g, '\n');
+  const skeleton = skeletonFiles(manifest, courseRoot);
+  const given = (manifest.given ?? []).map((name) => [name, read(givenPath(id, name))] as const);
+  const shown = testModulesOf(manifest).filter((name) => !name.startsWith('tests/'));
+  const readOnly = modulesOf(
+    shown.map((name) => `labs/${id}/${name}`),
+    manifest,
+    courseRoot,
+  );
+  const assets = new Map([
+    [`assets/labs/${id}/judge.js`, judge],
+    [`assets/labs/${id}/playground.js`, playground],
+  ]);
+  const scripts = [...assets, ...common].flatMap(([path, it]) => (typeof it === 'string' ? [[path, it] as const] : []));
+  return {
+    data: {
+      ...labPageData(lab),
+      skeleton: Object.fromEntries(skeleton),
+      given: Object.fromEntries(given),
+      readOnly: Object.fromEntries([...readOnly].map(([path, text]) => [posix.relative(`labs/${id}`, path), text])),
+      entries: { judge: entriesIn(hasHiddenTests ? suite : { ...suite, hidden: [] }), playground: lab.entries },
+      version: hashFiles(new Map(scripts)).slice(0, 12),
+    },
+    hasHiddenTests,
+    assets: new Map([...common, ...assets]),
+    sources: new Map([
+      ...[...skeleton].map(([name, text]) => [skeletonPath(id, name), text] as const),
+      ...given.map(([name, text]) => [givenPath(id, name), text] as const),
+      ...readOnly,
+    ]),
+  };
+}

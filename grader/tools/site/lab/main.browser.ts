@@ -1,0 +1,183 @@
+/**
+ * The script of a lab's page on the site. It never runs the program unless asked to, so that a program which exhausts
+ * the tab's memory cannot do so again after a reload.
+ */
+import { html, nothing, render } from 'lit-html';
+import type { Asked, TypeProblem } from '#grading';
+import { pageData, renderJson } from '#views/browser';
+import { LabPage } from '../../lab-page/lab-page.browser.ts';
+import { askedOf, type Files, type TestsDone } from '../../lab-page/page-data.ts';
+import { CodePane, download } from './code-pane.browser.ts';
+import { Completions, isOwnPath, type SiteLabData, Spans } from './lab-data.ts';
+import { Store } from './store.ts';
+import { type Backup, Work } from './work.ts';
+import { Workers } from './workers.browser.ts';
+
+const data = pageData<SiteLabData>();
+const { manifest, skeleton } = data;
+const workers = new Workers(data);
+const store = new Store(
+  () => localStorage,
+  () => sessionStorage,
+);
+const course = new URL(data.site, location.href).pathname;
+const work = new Work({ manifest, skeleton, course, isOwnPath: (path) => isOwnPath(data, path) }, store);
+const GRADE_KEY = /Mac|iPhone|iPad/.test(navigator.userAgent) ? '⌘S' : 'Ctrl+S';
+
+/** The files of the last report, and those that the playground has. */
+let graded = work.files;
+let played: Files | undefined;
+/** File → its type errors, and the text that they were found in. */
+const knownErrors = new Map<string, { readonly text: string; readonly errors: Spans }>();
+
+const page = new LabPage(data, {
+  hasFiles: false,
+  welcome: `Write the first step of the lesson. Then press Grade, or ${GRADE_KEY}.`,
+  code: async () => (await workers.own('playground.js')).text(),
+  graphOf: (challenge) => workers.own(`graphs/${challenge}.json.gz`),
+  async grade(request, signal, onProgress) {
+    if (request.show === undefined) graded = work.files;
+    const files = graded;
+    for (const [file, text] of Object.entries(files))
+      if (text !== skeleton[file] && text !== knownErrors.get(file)?.text) void errorsIn(file);
+    if (page.panes.isVisible('playground')) updatePlayground();
+    const judged = await judge(files, askedOf(request), signal, onProgress);
+    return { kind: 'graded', ...judged, files, typeErrors: typeErrorsIn(files) };
+  },
+  reveal: (place) => code.reveal(place),
+  onPlayground: updatePlayground,
+  onProgress(progress) {
+    work.progress = progress;
+  },
+});
+
+const code = new CodePane(
+  page.panes.element('code'),
+  data,
+  work,
+  {
+    errors: errorsIn,
+    completions: (file, at) => askTypes('completions', file, at, Completions),
+    typeAt: (file, at) => askTypes('type', file, at, Spans),
+  },
+  () => page.markStale(),
+);
+
+/** The editor works without a type checker, so a failure only means that it has nothing to say. */
+async function askTypes<Schema extends typeof Spans | typeof Completions>(
+  kind: 'errors' | 'completions' | 'type',
+  file: string,
+  at: number,
+  schema: Schema,
+): Promise<Schema['static']> {
+  // It is a large download that no verdict needs, so it waits for the first edit.
+  if (work.files === skeleton) return [];
+  return workers.askTypes({ kind, files: work.files, file, at }, schema).catch(() => []);
+}
+
+async function errorsIn(file: string): Promise<Spans> {
+  const text = work.files[file] ?? '';
+  const errors = await askTypes('errors', file, 0, Spans);
+  knownErrors.set(file, { text, errors });
+  return errors;
+}
+
+/** Those that have been found so far. A report does not wait for the type checker. */
+function typeErrorsIn(files: Files): TypeProblem[] {
+  return [...knownErrors].flatMap(([file, { text, errors }]) =>
+    (text === files[file] ? errors : []).map((error) => {
+      const lines = text.slice(0, error.from).split('\n');
+      return {
+        file,
+        line: lines.length,
+        column: (lines.at(-1)?.length ?? 0) + 1,
+        text: error.text.split('\n')[0] ?? '',
+      };
+    }),
+  );
+}
+
+/** Set while a program runs. If it is still set when the page loads, the tab has crashed. */
+const running = `lockstep ${course} ${manifest.id} running`;
+const setRunning = (isRunning: boolean) => store.set(running, isRunning ? 'yes' : '');
+
+async function judge(files: Files, asked: Asked, signal: AbortSignal, onProgress: (tests: TestsDone) => void) {
+  setRunning(true);
+  try {
+    return await workers.grade(files, asked, signal, onProgress);
+  } finally {
+    setRunning(false);
+  }
+}
+
+function updatePlayground(): void {
+  const { files } = work;
+  if (files === played) return;
+  played = files;
+  workers.build(files, data.entries.playground).then(
+    ({ program, problems, sourceHash }) =>
+      page.playground?.setProgram({ label: 'handed in', folder: '', sourceHash, built: program, problems }),
+    (error: Error) => {
+      played = undefined;
+      page.fail(error.message);
+    },
+  );
+}
+
+/** The same bytes as `lockstep grade --format json` writes in the student copy. */
+async function downloadReport(): Promise<void> {
+  code.say('Preparing the report …');
+  const asked = { quick: true, failFast: true, showsMore: true };
+  try {
+    const { report } = await judge(work.files, asked, new AbortController().signal, () => {});
+    download(`${manifest.id}-report.json`, renderJson(report));
+    code.say();
+  } catch (error) {
+    code.say((error as Error).message); // the workers throw nothing else
+  }
+}
+
+function drawTools(): void {
+  const item = (label: string, act: () => unknown) => {
+    const onClick = () => {
+      page.panes.show('code');
+      act();
+    };
+    return html`<button type="button" popovertarget="files-menu" @click=${onClick}>${label}</button>`;
+  };
+  const backupItem = (backup: Backup) => {
+    const time = new Date(backup.at).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'short' });
+    return item(`From before ${backup.reason} (${time})`, () => code.restore(backup));
+  };
+  const { backups } = work;
+  render(
+    html`<button type="button" class="primary" aria-keyshortcuts="Control+S Meta+S" @click=${() => page.gradeAndShow()}
+        >Grade<kbd aria-hidden="true">${GRADE_KEY}</kbd></button>
+      <button type="button" popovertarget="files-menu">Files</button>
+      <div id="files-menu" popover @beforetoggle=${drawTools}>
+        ${item('Download a zip to hand in', () => code.downloadZip())}
+        ${item('Open a zip or a file …', () => code.chooseFiles())}
+        ${item(code.resetLabel, () => code.reset())}
+        ${item('Download the report as JSON', downloadReport)}
+        ${backups.length === 0 ? nothing : html`<p>Restore a backup</p>${backups.map(backupItem)}`}
+      </div>`,
+    page.panes.tools,
+  );
+}
+
+addEventListener('keydown', (event) => {
+  if (!(event.ctrlKey || event.metaKey) || !['s', 'enter'].includes(event.key.toLowerCase())) return;
+  event.preventDefault();
+  void page.gradeAndShow();
+});
+addEventListener('pagehide', () => setRunning(false));
+
+if (store.get(running))
+  code.say(
+    'The last grading did not finish. If the tab crashed, your program probably used up its memory: ' +
+      'look for a list or a string that grows without limit. Your code is safe.',
+  );
+setRunning(false);
+page.openLesson(work.progress);
+drawTools();
+workers.warmUp();
