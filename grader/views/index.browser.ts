@@ -1,6 +1,6 @@
 /** The entry for code that runs in a browser, `#views/browser`. It has the DOM's types and nothing from Node.js. */
 export { offerTheme, Panes, pageData } from './page/panes.browser.ts';
-export { pictureElement } from './picture/markup.browser.ts';
+export { panelsElement, pictureElement } from './picture/markup.browser.ts';
 export { colourClass } from './picture/svg.ts';
 export { explanationOf } from './reports/explanation.ts';
 export { headlineOf } from './reports/headline.ts';

@@ -114,13 +114,14 @@ function figure(token: Directive, it: Rendering): string {
   const content = (svg: string, button: string, ...more: string[]) =>
     `<div class="stage"><div class="picture" tabindex="0">${svg}</div></div>
 <figcaption>${headed(`<b>${label}</b>`, caption.replace(/\s([①-⑨])/g, '\u00a0$1'))}<p class="origin">${button}${escaped([...origin, ...more].filter(Boolean).join(' · '))}</p></figcaption>`;
-  if (found.panels !== undefined)
-    return `<figure class="run panels" id="${id}">${content(panelsSvg(found.panels, described), '')}</figure>`;
-
   const run = found.rows[source.language];
   const data = `${posix.dirname(source.page)}/runs/${inLanguage(name, source.language, 'js')}`;
   // A script, because a page opened from disk cannot use `fetch`. A separate file, because most readers never need it.
-  it.out.files.set(data, `document.currentScript.data=${JSON.stringify(run)}\n`);
+  it.out.files.set(data, `document.currentScript.data=${JSON.stringify(found.panels ?? run)}\n`);
+  if (found.panels !== undefined)
+    return `<figure class="run panels" id="${id}" data-panels="${hrefOf(source.page, data)}">
+${content(panelsSvg(found.panels, described), '')}</figure>`;
+
   const button = `<button type="button" hidden>${words.step}</button> `;
   return `<figure class="run${run.rows.length <= FLAT_MAX ? ' flat' : ''}" id="${id}" data-run="${hrefOf(source.page, data)}">
 ${content(svgOf(run, described), button, words.drawn(run.rows.length, found.run.events.length))}</figure>`;

@@ -1,6 +1,6 @@
 /** Makes figures interactive, on pages and on slides. Without JavaScript they remain static images. */
-import type { SpaceTime } from '#views';
-import { DiagramView, type pictureElement, stepThrough } from '#views/browser';
+import type { Panel, SpaceTime } from '#views';
+import { DiagramView, panelsElement, type pictureElement, stepThrough } from '#views/browser';
 
 /** Loads a script that sets `document.currentScript.data`: unlike `fetch`, this works in a page opened from disk. */
 export const load = <Data>(src: string): Promise<Data> =>
@@ -10,6 +10,43 @@ export const load = <Data>(src: string): Promise<Data> =>
     script.addEventListener('error', reject);
     document.head.append(script);
   });
+
+const diagrams = new WeakMap<HTMLElement, Promise<DiagramView>>();
+
+/** The stepper and `fitFigures` share a figure's diagram. */
+function diagramOf(figure: HTMLElement, svg: SVGSVGElement): Promise<DiagramView> {
+  const diagram =
+    diagrams.get(figure) ?? load<SpaceTime>(figure.dataset.run ?? '').then((run) => new DiagramView(run, svg));
+  diagrams.set(figure, diagram);
+  return diagram;
+}
+
+/** In a narrower column, in pixels, a figure that is merely scaled down is too small to read. */
+const SCALED_MIN = 608;
+
+const fitted = new WeakSet<HTMLElement>();
+
+/** Draws the figures again, to fit, whenever their column is narrow. May be called again for new figures. */
+export function fitFigures(): void {
+  for (const figure of document.querySelectorAll<HTMLElement>('figure.run')) {
+    const holder = figure.querySelector<HTMLElement>('.picture');
+    const svg = figure.querySelector('svg');
+    if (holder === null || svg === null || fitted.has(figure)) continue;
+    fitted.add(figure);
+    let panels: Promise<Panel[]> | undefined;
+    let drawnFor: number | undefined;
+    new ResizeObserver(async () => {
+      const room = holder.clientWidth > 0 && holder.clientWidth < SCALED_MIN ? holder.clientWidth : undefined;
+      if (room === drawnFor) return;
+      drawnFor = room;
+      if (figure.classList.contains('panels')) {
+        panels ??= load(figure.dataset.panels ?? '');
+        holder.replaceChildren(panelsElement(await panels, svg.ariaLabel ?? '', room));
+      } else (await diagramOf(figure, svg)).fit(room ?? Number.POSITIVE_INFINITY);
+      figure.classList.add('fits');
+    }).observe(holder);
+  }
+}
 
 /**
  * May be called again for new figures. `onOpened` is called when a figure has grown to show its controls. A slide has
@@ -29,10 +66,10 @@ export function offerSteps({
     if (button === null || svg === null || stage === null || button.onclick !== null) continue;
     button.hidden = false;
     button.onclick = async () => {
-      const run = await load<SpaceTime>(figure.dataset.run ?? '');
+      const diagram = await diagramOf(figure, svg);
       if (button.hidden) return; // a double click
       button.hidden = true;
-      const go = stepThrough(new DiagramView(run, svg), stage, drawState);
+      const go = stepThrough(diagram, stage, drawState);
       onOpened?.();
       go(0);
     };

@@ -1,7 +1,8 @@
 /** Builds the DOM nodes of a drawing. */
 import type { Picture } from '#engine';
 import { Shape, SVG_NAMESPACE } from './markup.ts';
-import { pictureShape } from './svg.ts';
+import { gridOf, type Panel } from './panels.ts';
+import { pictureShape, svgAround } from './svg.ts';
 
 export function svgElement({ tag, attributes, children }: Shape): SVGElement {
   const element = document.createElementNS(SVG_NAMESPACE, tag);
@@ -10,5 +11,9 @@ export function svgElement({ tag, attributes, children }: Shape): SVGElement {
   return element;
 }
 
-/** The picture with its legend, for a page that includes `viewer.css`. */
-export const pictureElement = (picture: Picture): SVGElement => svgElement(pictureShape(picture));
+/** The picture with its legend, for a page that includes `viewer.css`. It wraps if `room` pixels are far too few. */
+export const pictureElement = (picture: Picture, room?: number): SVGElement => svgElement(pictureShape(picture, room));
+
+/** The panels in as many columns as fit into `room` pixels. */
+export const panelsElement = (panels: readonly Panel[], alt: string, room?: number): SVGElement =>
+  svgElement(svgAround(gridOf(panels, room), alt));

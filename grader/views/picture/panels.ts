@@ -1,8 +1,7 @@
 /** Several pictures of one run in a grid, like the panels of a figure in a paper. */
-import { readFile } from 'node:fs/promises';
 import type { Picture } from '#engine';
 import { markupOf, type Shape, shape } from './markup.ts';
-import { type Drawing, drawingOf, layoutOf, legendOf, PADDING, svgAround, text } from './svg.ts';
+import { type Drawing, layoutOf, legendOf, PADDING, svgAround, text, wrappedDrawingOf } from './svg.ts';
 import { linesOf, widthOf } from './svg-text.ts';
 
 export interface Panel {
@@ -18,30 +17,15 @@ const CAPTION_LINE = 18;
 /** For a page that includes `viewer.css`. */
 export const panelsSvg = (panels: readonly Panel[], alt: string): string => markupOf(svgAround(gridOf(panels), alt));
 
-/** A standalone SVG file. It has a white background, so it is legible on a dark page too. */
-export async function panelsFile(panels: readonly Panel[], alt: string): Promise<string> {
-  const grid = gridOf(panels);
-  const css = await readFile(new URL('./picture.css', import.meta.url), 'utf8');
-  const background = shape('rect', { width: '100%', height: '100%', rx: 8, fill: '#fff' });
-  const content = [shape('style', {}, [lightTheme(css)]), background, ...grid.content];
-  return `${markupOf(svgAround({ ...grid, content }, alt))}\n`;
-}
-
-/** The same styles with literal colours, which programs other than browsers need. */
-const lightTheme = (css: string): string =>
-  css
-    .replace(/\/\*.*?\*\//gs, '')
-    .replace(/light-dark\((#\w+), #\w+\)/g, '$1')
-    .replace(/--fill: (#\w+)/g, 'fill: $1')
-    .replace(/fill: var\(--fill\);/g, '')
-    .replace(/\s+/g, ' ')
-    .trim();
-
-function gridOf(panels: readonly Panel[]): Drawing {
+/** `most`: the width that the grid should stay within. */
+export function gridOf(panels: readonly Panel[], most = WIDTH): Drawing {
   const layout = layoutOf(panels.map(({ picture }) => picture));
-  const drawn = panels.map(({ caption, picture }) => ({ caption, ...drawingOf(picture, layout) }));
+  const drawn = panels.map(({ caption, picture }) => ({
+    caption,
+    ...wrappedDrawingOf(picture, layout, most < WIDTH ? most - 2 * MARGIN : Number.POSITIVE_INFINITY),
+  }));
   const least = Math.max(180, ...drawn.map(({ width }) => width));
-  const room = WIDTH - 2 * MARGIN + GUTTER;
+  const room = most - 2 * MARGIN + GUTTER;
   const rows = Math.ceil(panels.length / Math.max(1, Math.floor(room / (least + GUTTER))));
   const across = Math.ceil(panels.length / rows);
   // Captions may use some of the spare width.

@@ -10,25 +10,38 @@ const NARROW = ' ,.:;()[]filjrt';
 export const widthOf = (text: string, size: number): number =>
   [...text].reduce((sum, sign) => sum + (sign >= '\u2e80' ? 1 : NARROW.includes(sign) ? 0.38 : 0.62), 0) * size;
 
+/** Within a few percent of Helvetica, for where every pixel counts. */
+export function closeWidthOf(text: string, size: number): number {
+  let width = 0;
+  for (const sign of text) {
+    if (NARROW.includes(sign)) width += 0.3;
+    else if (sign > '\u00ff') width += 1;
+    else if ('mMW@%'.includes(sign)) width += 0.9;
+    else width += sign === 'w' || sign !== sign.toLowerCase() ? 0.72 : 0.56;
+  }
+  return width * size;
+}
+
 /** Breaks text into lines of at most `width` pixels, because SVG does not. It breaks at spaces where it can. */
-export function linesOf(text: string, width: number, size: number): string[] {
+export function linesOf(text: string, width: number, size: number, measure = widthOf): string[] {
+  const fits = (line: string) => measure(line, size) <= width;
   const lines: string[] = [];
   for (const word of text.split(' ').filter(Boolean)) {
     const longer = `${lines.at(-1)} ${word}`;
-    if (lines.length > 0 && widthOf(longer, size) <= width) lines[lines.length - 1] = longer;
-    else lines.push(...piecesOf(word, width, size));
+    if (lines.length > 0 && fits(longer)) lines[lines.length - 1] = longer;
+    else lines.push(...piecesOf(word, fits));
   }
   return lines;
 }
 
 /** A word that is too long for a line breaks after punctuation, or else anywhere. */
-function piecesOf(word: string, width: number, size: number): string[] {
-  if (widthOf(word, size) <= width) return [word];
-  const parts = word.split(/(?<=[,({[=/])/).flatMap((part) => (widthOf(part, size) <= width ? part : [...part]));
+function piecesOf(word: string, fits: (text: string) => boolean): string[] {
+  if (fits(word)) return [word];
+  const parts = word.split(/(?<=[,({[=/])/).flatMap((part) => (fits(part) ? part : [...part]));
   const pieces: string[] = [];
   for (const part of parts) {
     const longer = `${pieces.at(-1)}${part}`;
-    if (pieces.length > 0 && widthOf(longer, size) <= width) pieces[pieces.length - 1] = longer;
+    if (pieces.length > 0 && fits(longer)) pieces[pieces.length - 1] = longer;
     else pieces.push(part);
   }
   return pieces;

@@ -19,10 +19,10 @@ export interface Drawing {
   readonly content: Shape[];
 }
 
-/** The picture with its legend, for a page that includes `viewer.css`. */
-export function pictureShape(picture: Picture): Shape {
-  const rows = drawingOf(picture, layoutOf([picture]));
-  const width = Math.max(rows.width, 360);
+/** The picture with its legend, for a page that includes `viewer.css`. `room`: see `wrappedDrawingOf`. */
+export function pictureShape(picture: Picture, room = Number.POSITIVE_INFINITY): Shape {
+  const rows = wrappedDrawingOf(picture, layoutOf([picture]), room);
+  const width = Math.max(rows.width, Math.min(room, 360));
   const legend = legendOf(picture.legend, width, rows.height);
   const content = [...rows.content, ...legend.content];
   return svgAround({ width, height: rows.height + legend.height, content }, inWords(picture));
@@ -77,8 +77,44 @@ function halves(summary: string): string[] {
   return best === undefined ? [summary] : [summary.slice(0, best.index), summary.slice(best.index + best[0].length)];
 }
 
+/** A drawing stays legible when it is scaled down to this share of its size. */
+const SCALE_MIN = 0.8;
+
+/** The columns that do not fit into `room` pixels continue below, like the words of a paragraph. */
+export function wrappedDrawingOf(picture: Picture, layout: Layout, room: number): Drawing {
+  const whole = drawingOf(picture, layout);
+  if (whole.width * SCALE_MIN <= room) return whole;
+  const boxes = picture.rows.flatMap((row) => row.boxes);
+  const ends = picture.columns
+    .map((_, column) => column + 1)
+    .filter((end) => !boxes.some(({ column, span = 1 }) => column < end && end < column + span));
+  const content: Shape[] = [];
+  let width = 0;
+  let height = 0;
+  for (let from = 0; ends.some((end) => end > from); ) {
+    const options = ends.filter((end) => end > from);
+    const tooFar = options.findIndex((end) => drawingOf(columnsOf(picture, from, end), layout).width > room);
+    const to = options.at(tooFar < 0 ? -1 : Math.max(0, tooFar - 1)) ?? picture.columns.length;
+    const band = drawingOf(columnsOf(picture, from, to), layout);
+    content.push(shape('g', { transform: `translate(0 ${height})` }, band.content));
+    width = Math.max(width, band.width);
+    height += band.height + PADDING;
+    from = to;
+  }
+  return content.length === 0 ? whole : { width, height, content };
+}
+
+/** The part of a picture from the column `from` up to but not including `to`. */
+function columnsOf(picture: Picture, from: number, to: number): Picture {
+  const rows = picture.rows.map((row) => {
+    const inside = row.boxes.filter(({ column }) => from <= column && column < to);
+    return { ...row, boxes: inside.map((box) => ({ ...box, column: box.column - from })) };
+  });
+  return { ...picture, columns: picture.columns.slice(from, to), rows };
+}
+
 /** The headings and the rows, without the legend. */
-export function drawingOf(picture: Picture, layout: Layout): Drawing {
+function drawingOf(picture: Picture, layout: Layout): Drawing {
   const { columns, rows } = picture;
   const widths = columnWidths(
     picture,

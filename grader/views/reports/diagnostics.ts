@@ -18,9 +18,6 @@ type Place = Pick<Warning, 'file' | 'line'>;
 
 const isAt = (it: Place, where: Place | null | undefined): boolean => it.file === where?.file && it.line === where.line;
 
-export const pathTo = ({ file, line, column }: Warning | TypeProblem, { lab, program }: GradeReport): string =>
-  `${sourceFolder(lab.id, program)}/${file}:${line}:${column}`;
-
 /** These ask for an annotation, and say nothing about what the code does. */
 const isFormality = ({ text }: TypeProblem): boolean =>
   /implicitly has|of type 'unknown'|[tT]ype '[^']*\bJson\b/.test(text);

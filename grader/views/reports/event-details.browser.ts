@@ -8,8 +8,8 @@ import {
   type HandlerEvent,
   type Note,
   noFields,
+  type Picture,
   type TraceEvent,
-  typeOf,
   withChanges,
 } from '#engine';
 import { pictureElement } from '../picture/markup.browser.ts';
@@ -18,7 +18,7 @@ import { type SpaceTime, statesAt } from '../viewer/rows.ts';
 import { statusRows } from '../viewer/stepper.browser.ts';
 import { stateCaption } from './counterexample.ts';
 import { factsOf, type Run } from './event-filter.ts';
-import { filesOfNodes, handlerNames, type Method, methodsOf } from './handlers.ts';
+import { branchOf, filesOfNodes, handlerNames, type Method, methodsOf } from './handlers.ts';
 import { excerptListing } from './listing.browser.ts';
 import { plural } from './style.ts';
 import { clickable, placeLink, prose, type Surroundings, sourceOf } from './words.browser.ts';
@@ -64,13 +64,17 @@ function printedLine({ at, text }: Note, around: Surroundings) {
   return html`${placeLink(at, { ...around, folder: '' })} prints <samp>${text}</samp>`;
 }
 
-/** The picture of state if there is one this early, and otherwise each node's status. */
-export function stateAfter(run: Run, event: TraceEvent, spaceTime: SpaceTime, row: number) {
-  const picture = run.pictures?.findLast((it) => it.event <= event.n)?.picture;
-  const heading = html`<h3>${event === run.events.at(-1) ? stateCaption(run) : `State after #${event.n}`}</h3>`;
-  if (picture !== undefined) return html`${heading}<div class="state">${pictureElement(picture)}</div>`;
-  if (statesAt(spaceTime, row).every((state) => state.size === 0)) return nothing;
-  return html`${heading}<table class="statuses">${statusRows(spaceTime, row)}</table>`;
+/** Only the last events of a run have pictures. An earlier one gets each node's status, or else the last picture. */
+export function stateAfter(run: Run, event: TraceEvent, spaceTime: SpaceTime, row: number, room: number) {
+  const drawn = (title: string, picture: Picture) =>
+    html`<h3>${title}</h3><div class="state">${pictureElement(picture, room)}</div>`;
+  const title = event.n === run.events.at(-1)?.n ? stateCaption(run) : `State after #${event.n}`;
+  const current = run.pictures?.findLast((it) => it.event <= event.n);
+  if (current !== undefined) return drawn(title, current.picture);
+  if (statesAt(spaceTime, row).some((state) => state.size > 0))
+    return html`<h3>${title}</h3><table class="statuses">${statusRows(spaceTime, row)}</table>`;
+  const last = run.pictures?.at(-1);
+  return last === undefined ? nothing : drawn(stateCaption(run), last.picture);
 }
 
 /** The fields of the event's node. The test's own nodes have none to show. `expanded`: see `fieldTree`. */
@@ -89,7 +93,7 @@ export interface HandlerSource {
   readonly line?: number | undefined;
 }
 
-/** The handler, and any other method in which the program threw or printed during the event. */
+/** The handler, the method to which it passes this kind of event, and any other in which it threw or printed. */
 export function handlerSource(run: Run, event: TraceEvent, around: Surroundings): HandlerSource {
   const remark = (text: string) => ({ content: html`<p class="quiet">${prose(text)}</p>` });
   if (event.kind !== 'handler') return remark('No handler runs in this event.');
@@ -105,29 +109,22 @@ export function handlerSource(run: Run, event: TraceEvent, around: Surroundings)
   const isShown = (place: { file: string; line: number }) =>
     excerpts.some((it) => it.file === place.file && it.first <= place.line && place.line <= it.last);
   for (const method of methodsOf(source)) if (method.name === name) excerpts.push({ ...method, file });
+  const [handler] = excerpts;
+  const branch = handler && branchOf(source, handler, event);
+  if (branch?.callee) excerpts.push({ ...branch.callee, file });
   for (const place of places) {
     const text = isShown(place) ? undefined : sourceOf(place.file, around);
     if (text === undefined) continue;
     const method = methodsOf(text).find(({ first, last }) => first <= place.line && place.line <= last);
     excerpts.push({ name: '', first: place.line, last: place.line, ...method, file: place.file });
   }
-  const [handler] = excerpts;
-  if (handler === undefined) return remark(`${file} has no \`${name}\` of its own.`);
+  if (excerpts.length === 0) return remark(`${file} has no \`${name}\` of its own.`);
 
   const content = excerpts.map((it) => {
     const marked = places.filter((place) => place.file === it.file).map(({ line }) => line);
     const code = excerptListing(sourceOf(it.file, around) ?? '', it.first, it.last, marked);
     const link = placeLink({ file: it.file, line: it.first }, { ...around, folder: '' });
-    return html`<h3><code>${it.name}</code> ${link}</h3>${clickable(code, it.file, around)}`;
+    return html`<div><h3><code>${it.name}</code> ${link}</h3>${clickable(code, it.file, around)}</div>`;
   });
-  return { content, line: places[0]?.line ?? caseLine(source, handler, event) };
-}
-
-/** A handler usually has a case for each type of message, and for each timer. */
-function caseLine(source: string, { first, last }: Method, { cause }: HandlerEvent): number | undefined {
-  if (cause.kind === 'start') return undefined;
-  const word = cause.kind === 'timer' ? cause.name : typeOf(cause.kind === 'deliver' ? cause.message : cause.request);
-  const isCase = (line: string) => /case|==/.test(line) && line.replaceAll('"', "'").includes(`'${word}'`);
-  const lines = source.split('\n').slice(first - 1, last);
-  return lines.some(isCase) ? first + lines.findIndex(isCase) : undefined;
+  return { content, line: places[0]?.line ?? branch?.callee?.first ?? branch?.line };
 }

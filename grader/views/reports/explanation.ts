@@ -1,4 +1,4 @@
-/** Explains a counterexample as a list of terms and sentences, for its page and for the playground. */
+/** Explains a counterexample as a list of terms and sentences, for the playground. */
 import type { Counterexample, Verdict } from '#grading';
 import { labelOf, ruleWords } from './counterexample.ts';
 import { verdictOf } from './text.ts';

@@ -1,6 +1,6 @@
 /** Finds the handler of an event in the program's source. It reads the text, so the program need not compile. */
 import type { NodeId } from '#contract';
-import type { TraceEvent } from '#engine';
+import { type HandlerEvent, type TraceEvent, typeOf } from '#engine';
 import { tokensOf } from './tokens.ts';
 
 export const handlerNames = { start: 'onStart', request: 'onRequest', deliver: 'onMessage', timer: 'onTimer' } as const;
@@ -36,6 +36,27 @@ export function methodsOf(source: string): Method[] {
     place = end;
   }
   return methods;
+}
+
+/**
+ * A handler usually has a case for each type of message, and for each timer. `callee`: the method that the case calls,
+ * if that is the first thing it does.
+ */
+export function branchOf(source: string, handler: Method, { cause }: HandlerEvent) {
+  if (cause.kind === 'start') return undefined;
+  const word = cause.kind === 'timer' ? cause.name : typeOf(cause.kind === 'deliver' ? cause.message : cause.request);
+  const lines = source
+    .replaceAll('"', "'")
+    .split('\n')
+    .slice(handler.first - 1, handler.last);
+  const place = lines.findIndex((line) => line.includes(`case '${word}'`) || line.includes(`== '${word}'`));
+  if (place < 0) return undefined;
+  const rest = lines.slice(place).join('\n');
+  const name = /^(?:(?:\s*case '[^']*':)+|[^\n(]*\([^\n()]*\))[\s{]*(?:return )?this\.(\w+)\(/.exec(rest)?.[1];
+  return {
+    line: handler.first + place,
+    callee: methodsOf(source).find((it) => it.name === name && it.first !== handler.first),
+  };
 }
 
 /** The index of the line on which the brackets that open on this one are closed. */

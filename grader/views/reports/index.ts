@@ -20,7 +20,9 @@
  * 8. `diagram` (`views/diagram/diagram.ts`) draws them, with text from `phrasesOf` (`views/diagram/rows.ts`) and
  *    lines from `drawRow` (`views/diagram/canvas.ts`).
  * 9. `renderText` (`text.ts`) adds the score and the other failures; `watch` and `replay` print their own text.
- *    `html.ts` passes the whole run to `views/viewer/`.
+ *
+ * A page shows the same entries, and the whole run: `report-view.browser.ts` fills its Results pane, and
+ * `run-view.browser.ts` its Run pane. `html.ts` puts both into a self-contained file.
  *
  * A model check enters at step 3, with the paths that its search found. An endless run is not shrunk:
  * `describeEndless` (`grading/judge/runs/endless.ts`) keeps its last events.
@@ -43,9 +45,8 @@ export { drawingLines, type FailedTest, failedTestOf } from './counterexample.ts
 export { cappedPoints, capSentences, chargeSentence, isListed, scoreSentences } from './deductions.ts';
 export { warningSection, withWarnings } from './diagnostics.ts';
 export { distributions } from './distributions.ts';
+export { counterexampleFigures } from './figures.ts';
 export {
-  counterexampleFigures,
-  isPageName,
   pageName,
   renderCounterexamplePage,
   renderHtml,

@@ -4,7 +4,7 @@ import type { Counterexample, Verdict } from '#grading';
 import { escaped, pageOf } from '../viewer/index.ts';
 import { programFlags, programName, shortLab, sourceFolder } from './commands.ts';
 import { counterexampleLines } from './counterexample.ts';
-import { preOf } from './html.ts';
+import { preOf } from './figures.ts';
 import { hang } from './layout.ts';
 import { count, plainPage, plural, shown, styleOf, type TextOptions } from './style.ts';
 import { type FaultSpan, percentile, timelineOf } from './timeline.ts';

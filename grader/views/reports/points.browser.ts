@@ -86,7 +86,9 @@ export function testList(report: GradeReport, open: ((id: string) => void) | und
     if (tests.length === 0) return nothing;
     return html`<h3>${partName(part)} · ${part.title}</h3><ul class="result-list">${tests.map(rowOf)}</ul>`;
   });
-  return html`<details class="section"><summary>Tests <small>${testWords(report)}</small></summary>${sections}</details>`;
+  return html`<details class="section">
+    <summary>Tests <small>${testWords(report)}</small></summary>${sections}
+  </details>`;
 }
 
 /** The tables of the experiments, and the percentiles next to the published ones. */

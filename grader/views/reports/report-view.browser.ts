@@ -15,8 +15,8 @@ import type { ReportHost, ShownReport } from './report-host.ts';
 import { printedList } from './run-summary.browser.ts';
 import { RunView } from './run-view.browser.ts';
 import { shown as harmless, plural } from './style.ts';
-import { demonstrationEntries, explanation, openedEntries, topicDetails } from './topic-details.browser.ts';
-import type { TopicEntries } from './topic-entries.ts';
+import { explanation, topicDetails } from './topic-details.browser.ts';
+import { demonstrationEntries, openedEntries, type TopicEntries } from './topic-entries.ts';
 import { type Topic, topicsOf } from './topics.ts';
 import { isUntouched } from './unstarted.ts';
 import { entryList, markOf, prose, Surface, type Surroundings, toneOf } from './words.browser.ts';
@@ -38,10 +38,14 @@ export class ReportView {
   private readonly runView: RunView;
   private readonly host: ReportHost;
   private shown: ShownReport | undefined;
-  /** The item that the reader chose. It stays chosen for as long as the reports have it. */
+  /** Identifies the last grading. The same one may be shown again, with its type errors and warnings. */
+  private grading: GradeReport['tests'] | undefined;
+  /** The id of the item that is expanded. Default: the first. */
+  private chosen: string | undefined;
+  /** The item that the reader chose. It stays chosen for as long as the program compiles and the reports have it. */
   private wanted: string | undefined;
-  /** The failure whose run the host was asked for. `isAnswered`: another report on that source has come since. */
-  private request: { id: string; sourceHash: string; isAnswered: boolean } | undefined;
+  /** The failure whose run the host was asked for. `isAnswered`: the host has graded again, and found none. */
+  private request: { id: string; isAnswered: boolean } | undefined;
   /** The test whose run the host was asked for. */
   private opening: string | undefined;
   /** How many hints the reader has seen, by topic. */
@@ -63,17 +67,10 @@ export class ReportView {
       const { files, ...data }: ShownReport = JSON.parse(JSON.stringify(given));
       this.shown = { ...harmless(data, true), files };
       const { report } = this.shown;
-      const isNew = gradingOf(report) !== (before && gradingOf(before));
-      if (this.request && isNew) this.request.isAnswered = true;
-      if (this.request?.sourceHash !== report.sourceHash) this.request = undefined;
-      const opened = report.run?.isNamed ? report.run.test : undefined;
-      const isAwaited = opened !== undefined && opened === this.opening;
-      if (isAwaited || (opened !== undefined && opened !== (before?.run?.isNamed && before.run.test)))
-        this.wanted = OPENED;
-      if (isNew || isAwaited) this.opening = undefined;
-      const items = itemsOf(report, this.wanted);
-      if (report.problems.length === 0 && !items.some(({ id }) => id === this.wanted)) this.wanted = undefined;
-      this.draw(report.problems.length > 0 && isNew ? 'problems' : this.wanted);
+      const isAwaited = this.opening !== undefined && this.opening === openedTest(report);
+      if (given.report.tests !== this.grading) this.follow(report, before, isAwaited);
+      this.grading = given.report.tests;
+      this.draw();
       if (isAwaited) this.revealChosen();
       if (isAwaited && report.run?.events.length) this.host.revealRun();
     });
@@ -81,11 +78,27 @@ export class ReportView {
 
   choose(topicId: string): void {
     this.wanted = topicId;
+    this.chosen = topicId;
     if (this.request?.id !== topicId) this.request = undefined;
     this.attempt(() => {
-      this.draw(topicId);
+      this.draw();
       this.revealChosen();
     });
+  }
+
+  /** Carries the reader's choice over to a new grading. `isAwaited`: it has the run that they asked for. */
+  private follow(report: GradeReport, before: GradeReport | undefined, isAwaited: boolean): void {
+    const isUnanswered = report.failures.some((it) => it.id === this.request?.id && it.counterexample === null);
+    if (this.request && isUnanswered && report.sourceHash === before?.sourceHash) this.request.isAnswered = true;
+    else this.request = undefined;
+
+    this.opening = undefined;
+    const opened = openedTest(report);
+    if (isAwaited || (opened !== undefined && opened !== (before && openedTest(before)))) this.wanted = OPENED;
+    const isListed = itemsOf(report, this.wanted).some(({ id }) => id === this.wanted);
+    if (!isListed && report.problems.length === 0) this.wanted = undefined;
+    const isBroken = report.problems.length > 0 && report.sourceHash !== before?.sourceHash;
+    this.chosen = isBroken && !isAwaited ? undefined : this.wanted;
   }
 
   private attempt(work: () => void): void {
@@ -106,9 +119,8 @@ export class ReportView {
     this.surface.element.querySelector('.item.chosen > h3')?.scrollIntoView({ block: 'nearest' });
   }
 
-  /** `id`: the item to expand. Default: the first. */
-  private draw(id: string | undefined): void {
-    const { shown } = this;
+  private draw(): void {
+    const { shown, chosen: id } = this;
     if (shown === undefined) return;
     const { report } = shown;
     const around = this.surroundings();
@@ -116,7 +128,7 @@ export class ReportView {
     const demonstrations = items.filter((it) => it.topic === undefined && it.id !== OPENED);
     const topics = items.filter((it) => !demonstrations.includes(it));
     const chosen = items.find((it) => it.id === id) ?? topics[0];
-    const isLooking = this.lookFor(chosen?.topic, report);
+    const isLooking = this.lookFor(chosen?.topic);
     // Lines that were printed in another run could be confused with those of the chosen one.
     const other = chosen?.run === undefined && !isLooking ? report.run : undefined;
     const run = chosen?.run ?? other;
@@ -128,13 +140,13 @@ export class ReportView {
       );
     const openTest = (test: string) => {
       this.opening = test;
-      this.attempt(() => this.draw(id));
+      this.attempt(() => this.draw());
       this.host.openTest?.(test);
     };
     this.surface.draw(html`${scoreBoard(report)}${greeting(report)}
       ${other && printedList(other, `Printed in the test ${other.test}`, (event) => this.goTo(event))}
       ${listOf(topics)}
-      ${scoreNotes(report, around)}
+      ${isUntouched(report) ? nothing : scoreNotes(report, around)}
       ${demonstrations.length === 0 ? nothing : html`<h2>${DEMONSTRATIONS}</h2>${listOf(demonstrations)}`}
       ${diagnosticList(shown, chosen === undefined, around)}
       ${experimentTables(report)}${ruleList(report)}${testList(report, this.host.openTest && openTest)}
@@ -144,17 +156,18 @@ export class ReportView {
   }
 
   /** Asks the host for a failure's run, once. Returns whether it is being looked for. */
-  private lookFor(topic: Topic | undefined, { sourceHash }: GradeReport): boolean {
+  private lookFor(topic: Topic | undefined): boolean {
     if (topic?.kind !== 'failure' || topic.failure.counterexample !== null || !this.host.showFailure) return false;
     if (this.request?.id !== topic.id) {
-      this.request = { id: topic.id, sourceHash, isAnswered: false };
+      this.request = { id: topic.id, isAnswered: false };
       // Later, because the host may answer at once, in the middle of this drawing.
       queueMicrotask(() => this.host.showFailure?.(String(topic.id)));
     }
     return !this.request.isAnswered;
   }
 
-  private goTo(event: number): void {
+  /** Default: the event that is chosen already. */
+  private goTo(event?: number): void {
     this.host.revealRun();
     this.runView.goTo(event);
   }
@@ -179,7 +192,7 @@ export class ReportView {
     const seen = Math.min(hints.length, this.hintsSeen.get(id) ?? 0);
     const hint = () => {
       this.hintsSeen.set(id, seen + 1);
-      this.attempt(() => this.draw(id));
+      this.attempt(() => this.draw());
     };
     const hintCards = hints
       .slice(0, seen)
@@ -187,7 +200,7 @@ export class ReportView {
     const hintButton = html`<button type="button" aria-disabled=${seen === hints.length} @click=${hint}>
       ${seen === 0 ? 'Show a hint' : seen < hints.length ? 'Show the next hint' : 'No more hints'}
     </button>`;
-    const runButton = html`<button type="button" class="primary" @click=${() => this.host.revealRun()}>
+    const runButton = html`<button type="button" class="primary" @click=${() => this.goTo()}>
       Step through the run
     </button>`;
     const actions = html`<div class="hints" aria-live="polite">${hintCards}</div>
@@ -202,14 +215,16 @@ export class ReportView {
 
 const LOOKING = 'Looking for a short run …';
 
-/** What tells one grading from another. The same one may be shown again, with type errors and warnings. */
-const gradingOf = ({ sourceHash, seeds, asked, failures, run }: GradeReport): string =>
-  JSON.stringify([sourceHash, seeds, asked, failures.map((it) => it.counterexample !== null), run?.test]);
+const openedTest = ({ run }: GradeReport): string | undefined => (run?.isNamed ? run.test : undefined);
 
-/** The failures that an unfinished part is expected to have are left out, unless one is `wanted`. */
+/**
+ * The failures that an unfinished part is expected to have are left out, unless one is `wanted`. A skeleton has only
+ * its first step.
+ */
 function itemsOf(report: GradeReport, wanted: string | undefined): Item[] {
+  const isListed = (it: Topic) => !isUntouched(report) && (it.kind !== 'failure' || !isExpected(report, it.failure));
   const items: Item[] = topicsOf(report)
-    .filter((it, place) => place === 0 || it.id === wanted || it.kind !== 'failure' || !isExpected(report, it.failure))
+    .filter((it, place) => place === 0 || it.id === wanted || isListed(it))
     .map((topic) => ({ ...summaryOf(report, topic), id: topic.id, topic, run: runOfTopic(report, topic) }));
   const { run } = report;
   if (run?.isNamed) {

@@ -57,7 +57,8 @@ export function printedList(run: Run, title: string, goTo: GoTo) {
   const lines = (run.call?.notes ?? []).map((note) => html`<li>${lineOf(note)}</li>`);
   for (const event of run.events) {
     if (event.kind !== 'handler') continue;
-    const button = html`<button type="button" class="link" @click=${() => goTo(event.n)}>#${event.n} ${event.node}</button>`;
+    const { n, node } = event;
+    const button = html`<button type="button" class="link" @click=${() => goTo(n)}>#${n} ${node}</button>`;
     for (const note of event.notes ?? []) lines.push(html`<li>${button}${lineOf(note)}</li>`);
   }
   if (lines.length === 0) return nothing;

@@ -7,7 +7,7 @@ import { spaceTimeOf } from '../viewer/space-time.ts';
 import { arrowSteps, legendOf } from '../viewer/stepper.browser.ts';
 import { eventAccount, fieldsAfter, handlerSource, marksOf, stateAfter } from './event-details.browser.ts';
 import { EventFilter, type Filter, type Run, type Scope } from './event-filter.ts';
-import { count } from './style.ts';
+import { count, plural } from './style.ts';
 import { Surface, type Surroundings } from './words.browser.ts';
 
 const scopeWords: Record<Scope, readonly [name: string, meaning: string]> = {
@@ -15,6 +15,10 @@ const scopeWords: Record<Scope, readonly [name: string, meaning: string]> = {
   busy: ['Hide idle', 'Leaves out heartbeats and other routine that changes nothing'],
   all: ['All', 'Every event of the run'],
 };
+
+/** As in `report.css`, in pixels: the margins of the diagram, and its width in a narrow pane. */
+const MARGINS = 12;
+const NARROW = 550;
 
 /** A run, and where the reader is in it. */
 interface Reading {
@@ -63,11 +67,15 @@ export class RunView {
     });
   }
 
-  /** Goes to an event, and widens the filter if that hides it. */
-  goTo(event: number): void {
+  /** Goes to an event, and widens the filter if that hides it. The arrow keys then step on from there. */
+  goTo(event?: number): void {
     const { reading } = this;
     if (reading === undefined) return;
     this.attempt(() => {
+      this.part('.scroller').focus({ preventScroll: true });
+      if (event === undefined) return;
+      // The pane may have appeared just now, before the observer has noticed.
+      this.fit();
       const has = (events: readonly TraceEvent[]) => events.some(({ n }) => n === event);
       if (has(reading.events)) return this.go(reading, nearest(reading.events, event));
       const [scope = 'all'] = [...reading.filters.scopes].find(([, events]) => has(events)) ?? [];
@@ -107,12 +115,20 @@ export class RunView {
 
   /** A hidden pane has no width. It is fitted when it appears. */
   private room(): number {
-    return this.part('.scroller').clientWidth - 12 > 0 ? this.part('.scroller').clientWidth - 12 : Infinity;
+    const { clientWidth } = this.part('.scroller');
+    return clientWidth === 0 ? Number.POSITIVE_INFINITY : clientWidth - MARGINS;
+  }
+
+  /** The room for a picture. As in `report.css`, a handler takes half of a pane that is not narrow. */
+  private accountWidth(hasHandler: boolean): number {
+    const room = this.room();
+    return (hasHandler && room >= NARROW ? room / 2 : room) - 2 * MARGINS;
   }
 
   private fit(): void {
     const { reading } = this;
     if (reading?.diagram === undefined || this.surface.element.offsetWidth === 0) return;
+    this.draw(reading);
     reading.diagram.fit(this.room());
     reading.diagram.drawNames(this.part<SVGSVGElement>('svg.names'));
     this.reveal(reading);
@@ -135,7 +151,9 @@ export class RunView {
     code.scrollTop = 0;
     const line = code.querySelector('.line.marked') ?? code.querySelector(`[data-line="${Number(this.line)}"]`);
     const offset = (line?.getBoundingClientRect().top ?? 0) - code.getBoundingClientRect().top;
-    if (line !== null && offset > code.clientHeight / 2) code.scrollTop = offset - code.clientHeight / 3;
+    // The first line of a method goes right below its heading, and any other line has a few more above it.
+    const lead = line?.previousElementSibling ? code.clientHeight / 3 : (code.querySelector('h3')?.offsetHeight ?? 0);
+    if (line !== null && offset > code.clientHeight / 2) code.scrollTop = offset - lead;
   }
 
   private draw(reading: Reading): void {
@@ -167,10 +185,11 @@ export class RunView {
       return html`<button type="button" aria-pressed=${scope === filter.scope} title=${meaning}
         @click=${() => change({ scope })}>${name} <small>${count(events.length)}</small></button>`;
     });
+    const choice = html`<div class="scopes" role="group" aria-label="Events to show">${scopes}</div>`;
     const option = (node: string, text: string) =>
       html`<option value=${node} .selected=${live(node === filter.node)}>${text}</option>`;
     return html`<div class="filters">
-      <div class="scopes" role="group" aria-label="Events to show">${scopes}</div>
+      ${scopes.length > 1 ? choice : html`<p class="quiet">${plural(run.events.length, 'event')}</p>`}
       <select aria-label="Node" @change=${(event: Event) => change({ node: typed(event) })}>
         ${option('', 'All nodes')}${run.nodes.map((node) => option(node, node))}
       </select>
@@ -202,7 +221,8 @@ export class RunView {
       );
     const canPlay = around.host.continueFrom !== undefined && Boolean(transcript?.base64);
     return html`<div class="steps" @keydown=${onKey}>
-        <button type="button" aria-label="Previous event" aria-disabled=${row === 0} @click=${() => go(row - 1)}>←</button>
+        <button type="button" aria-label="Previous event" aria-disabled=${row === 0}
+          @click=${() => go(row - 1)}>←</button>
         <input type="range" min="0" max=${events.length - 1} .value=${live(String(row))} aria-label="Event"
           aria-valuetext="${row + 1} of ${events.length}"
           @input=${({ target }: Event) => go(Number((target as HTMLInputElement).value))}>
@@ -215,7 +235,7 @@ export class RunView {
         <section class="account" tabindex="0" aria-label="The chosen event">
           ${eventAccount(run, event, diagram.run.rows[row]?.ms ?? '', around)}
           <div class="states">
-            <div>${stateAfter(run, event, diagram.run, row)}</div>
+            <div>${stateAfter(run, event, diagram.run, row, this.accountWidth(handler !== undefined))}</div>
             <div>${fieldsAfter(run, event, this.expanded)}</div>
           </div>
         </section>

@@ -1,8 +1,8 @@
 /** The body of the chosen item in the Results pane: a topic, an opened run or a demonstration. */
 import { html, nothing } from 'lit-html';
-import type { Counterexample, Failure, OpenedRun, Problem } from '#grading';
+import type { Failure, Problem } from '#grading';
 import { failureCommand, quoted, transcriptPath } from './commands.ts';
-import { failedTestOf, readEntries, rerunCommand } from './counterexample.ts';
+import { failedTestOf, rerunCommand } from './counterexample.ts';
 import { type Entry, entry } from './entries.ts';
 import type { Run } from './event-filter.ts';
 import { listing } from './listing.browser.ts';
@@ -61,27 +61,13 @@ function commandEntries({ report, runsFolder }: ShownReport, failure: Failure): 
   return [...(replay ? entry.command('Replay', replay) : []), ...entry.command('Rerun', rerunCommand(report, test))];
 }
 
-export const openedEntries = ({ ending }: OpenedRun): TopicEntries => ({
-  typeError: [],
-  claim: entry.sentence('Result', ending),
-  advice: [],
-  about: [],
-});
-
-export const demonstrationEntries = (run: Counterexample): TopicEntries => ({
-  typeError: [],
-  claim: entry.sentence('Outcome', run.because),
-  advice: entry.sentence('Why', run.cause),
-  about: readEntries(run),
-});
-
 function problemList(problems: readonly Problem[], around: Surroundings) {
   const items = inSourceOrder(problems)
     .slice(0, PROBLEMS_MAX)
     .map((it) => {
       const code = listing(it.source.trim(), { firstLine: it.line });
       return html`<div class="problem">
-        <p>${placeLink(it, around)} <span class="verdict is-failed">${prose(it.text)}</span></p>
+        <div>${placeLink(it, around)}<p class="verdict is-failed">${prose(it.text)}</p></div>
         ${it.source === '' ? nothing : clickable(code, it.file, around)}
         <p><b>Fix:</b> ${prose(it.fix)}</p>
       </div>`;

@@ -1,5 +1,5 @@
 /** What there is to say about a topic, apart from its run. A terminal and a page both show these words. */
-import type { EngineNote, Failure, GradeReport, PartResult, TypeProblem } from '#grading';
+import type { Counterexample, EngineNote, Failure, GradeReport, OpenedRun, PartResult, TypeProblem } from '#grading';
 import { gradeCommand, lessonPath } from './commands.ts';
 import {
   causeEntries,
@@ -35,7 +35,19 @@ export interface TopicEntries {
   readonly about: Entry[];
 }
 
-const none: TopicEntries = { typeError: [], claim: [], advice: [], about: [] };
+export const noEntries: TopicEntries = { typeError: [], claim: [], advice: [], about: [] };
+
+export const openedEntries = (run: OpenedRun): TopicEntries => ({
+  ...noEntries,
+  claim: entry.sentence('Result', run.ending),
+});
+
+export const demonstrationEntries = (run: Counterexample): TopicEntries => ({
+  ...noEntries,
+  claim: entry.sentence('Outcome', run.because),
+  advice: entry.sentence('Why', run.cause),
+  about: readEntries(run),
+});
 
 /** The report and the topic must be `shown` already. `engine`: the name of what ran the program. */
 export function topicEntries(
@@ -50,17 +62,17 @@ export function topicEntries(
     entry.sentence(`${engine} says`, shown(engineNotes.find((it) => it.failure === id)?.text, style.unicode));
   switch (topic.kind) {
     case 'bonus':
-      return { ...none, claim: bonusEntries(report, topic.part) };
+      return { ...noEntries, claim: bonusEntries(report, topic.part) };
     case 'todo':
-      return { ...none, claim: todoEntries(report, topic.part), advice: diagnose().others };
+      return { ...noEntries, claim: todoEntries(report, topic.part), advice: diagnose().others };
     case 'open':
-      return { ...none, claim: openEntries(report, topic.part), advice: diagnose().others };
+      return { ...noEntries, claim: openEntries(report, topic.part), advice: diagnose().others };
     case 'next-step': {
       const { step } = topic;
       // A step that has not been written yet needs no other explanation.
       const isMistake = step.todos.length === 0 || step.failure.verdict === 'threw';
       const { cause, others } = diagnose(isMistake ? step.failure : undefined);
-      return { ...none, typeError: cause, claim: stepEntries(report, step, engineNoteOf(step.check.id), others) };
+      return { ...noEntries, typeError: cause, claim: stepEntries(report, step, engineNoteOf(step.check.id), others) };
     }
     case 'failure': {
       const { id, part, verdict, because, where } = topic.failure;
@@ -68,7 +80,7 @@ export function topicEntries(
       const test = failedTestOf(report, topic.failure);
       if (test === undefined) {
         const claim = [...entry.sentence('Problem', because, verdict), ...entry.source('Where', where)];
-        return { ...none, typeError: cause, claim, advice: others };
+        return { ...noEntries, typeError: cause, claim, advice: others };
       }
       return {
         typeError: cause,

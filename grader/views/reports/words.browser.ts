@@ -64,7 +64,11 @@ function documentLink(path: string, { host }: Surroundings) {
   const href = isInCourse ? host.hrefOf?.(path) : undefined;
   if (href === undefined) return html`<code>${path}</code>`;
   const [file = '', section] = path.split('#');
-  const name = file.startsWith('lectures/') ? 'Lecture notes' : file.endsWith('/spec.md') ? 'Specification' : 'Lesson';
+  const name = file.startsWith('lectures/')
+    ? 'Lecture notes'
+    : file.endsWith('/spec.md')
+      ? 'Specification'
+      : 'Open the lesson';
   return html`<a href=${href} target="_blank" rel="noopener">${name}${section && `: ${section}`}</a>`;
 }
 
@@ -85,7 +89,7 @@ function valueOfEntry(it: Entry, around: Surroundings, hasSource: boolean) {
       const source = hasSource ? sourceOf(file, around) : undefined;
       // A todo's line says the same as its text.
       const code = source && line && it.label !== 'Write' ? excerptListing(source, line, line) : undefined;
-      return html`<dd>${placeLink(it.place, around)} ${prose(it.text ?? '')}</dd>
+      return html`<dd>${placeLink(it.place, around)}<p>${prose(it.text ?? '')}</p></dd>
         ${code ? html`<dd class="wide">${clickable(code, file, around)}</dd>` : nothing}`;
     }
     case 'document':

@@ -1,5 +1,5 @@
 /** Where the lifelines, the rows and the text of a diagram go. Lengths are in pixels. */
-import { linesOf, widthOf } from '../picture/svg-text.ts';
+import { closeWidthOf, linesOf, widthOf } from '../picture/svg-text.ts';
 import type { Row, SpaceTime } from './rows.ts';
 
 /** The height of a row with one line of text, and of each further line. */
@@ -7,8 +7,9 @@ export const ROW = 26;
 export const LINE = 16;
 
 const FONT = 13;
-/** How much wider bold text is. */
+/** How much wider bold text is: at most, and usually. */
 const BOLD = 1.14;
+const CLOSE_BOLD = 1.09;
 /** The least distance between two lifelines. */
 const GAP_MIN = 15;
 
@@ -46,6 +47,8 @@ export function layoutOf(run: SpaceTime, room = Number.POSITIVE_INFINITY): Layou
 
 const widest = (rows: readonly Row[], of: (row: Row) => number) => rows.reduce((most, it) => Math.max(most, of(it)), 0);
 const textWidth = (row: Row): number => widthOf(row.cause, FONT) + BOLD * widthOf(row.result, FONT);
+const closeTextWidth = ({ cause, result }: Row): number =>
+  closeWidthOf(cause, FONT) + (result === '' ? 0 : CLOSE_BOLD * closeWidthOf(` ⇒ ${result}`, FONT));
 
 function roomyColumns({ lanes, rows }: SpaceTime): Columns {
   const times = Math.round(Math.max(24, widest(rows, (row) => widthOf(row.ms, 11)) + 6));
@@ -55,16 +58,16 @@ function roomyColumns({ lanes, rows }: SpaceTime): Columns {
   return { width: Math.round(words + widest(rows, textWidth) + 28), times, left, words, gap, isSlanted: false };
 }
 
-/** The text gets what it needs, but no more than about half of the room. */
-function tightColumns({ lanes }: SpaceTime, roomy: Columns, room: number): Columns {
+/** The text gets what it needs, but a good third of the room is left for the lifelines. */
+function tightColumns({ lanes, rows }: SpaceTime, roomy: Columns, room: number): Columns {
   const { times } = roomy;
-  const text = Math.min(roomy.width - roomy.words, 0.54 * room);
+  const text = Math.min(widest(rows, closeTextWidth) + 4, (room < 600 ? 0.54 : 0.62) * room);
   const gaps = Math.max(1, lanes.length - 1);
   const gapFrom = (left: number) =>
     Math.floor(Math.max(GAP_MIN, Math.min(roomy.gap, (room - text - left - 18) / gaps)));
-  const names = lanes.map((name) => widthOf(name, 14));
+  const names = lanes.map((name) => CLOSE_BOLD * closeWidthOf(name, 14));
   const upright = times + Math.max(16, Math.round((names[0] ?? 0) / 2) + 6);
-  const isSlanted = names.some((width, i) => i > 0 && (width + (names[i - 1] ?? 0)) / 2 + 3 > gapFrom(upright));
+  const isSlanted = names.some((width, i) => i > 0 && (width + (names[i - 1] ?? 0)) / 2 > gapFrom(upright));
   const left = isSlanted ? times + 16 : upright;
   const gap = gapFrom(left);
   const words = left + gap * (lanes.length - 1) + 18;
@@ -73,10 +76,10 @@ function tightColumns({ lanes }: SpaceTime, roomy: Columns, room: number): Colum
 
 /** The lines of a row's text, or undefined if it fits on one. */
 export function wrappedText(row: Row, { width, words }: Columns): { cause: string[]; result: string[] } | undefined {
-  const room = width - words;
-  if (textWidth(row) + (row.result === '' ? 0 : 20) <= room) return undefined;
-  const result = row.result === '' ? [] : linesOf(`⇒\u00a0${row.result}`, room / BOLD, FONT);
-  return { cause: linesOf(row.cause, room, FONT), result };
+  const room = width - words - 2;
+  if (closeTextWidth(row) <= room) return undefined;
+  const result = row.result === '' ? [] : linesOf(`⇒\u00a0${row.result}`, room / CLOSE_BOLD, FONT, closeWidthOf);
+  return { cause: linesOf(row.cause, room, FONT, closeWidthOf), result };
 }
 
 export const xOf = ({ left, gap }: Layout, lane: number): number => left + gap * lane;

@@ -1,5 +1,5 @@
 /** A run as the rows of a diagram: JSON data that is embedded in a page. Time flows down, with one event per row. */
-import type { FieldChange, Picture } from '#engine';
+import type { Picture } from '#engine';
 
 export interface SpaceTime {
   /** The names of the lifelines. */
@@ -39,8 +39,6 @@ export interface Row {
   readonly lines: readonly string[];
   /** The changes since the previous row. A null value removes the field. */
   readonly changes: readonly (readonly [lane: number, field: string, value: string | null])[];
-  /** How the handler changed the fields of its node, which `changes` knows only through the status. */
-  readonly fields?: { readonly node: string; readonly changes: readonly FieldChange[] };
 }
 
 /** A stretch of a lifeline, in rows. */

@@ -117,7 +117,6 @@ class Builder {
       after,
       lines: lines.length > LINES_MAX ? [...lines.slice(0, LINES_MAX - 2), '…', ...lines.slice(-1)] : lines,
       changes: this.changes,
-      ...(event.kind === 'handler' && event.changes && { fields: { node: event.node, changes: event.changes } }),
     });
     this.changes = [];
   }

@@ -42,7 +42,7 @@ export function stepThrough(
     slider.setAttribute('aria-valuetext', `${now + 1} / ${rows.length}`);
     render(eventOf(run, now), part('.event'));
     const shown = run.pictures?.findLast(({ event }) => event <= (rows[now]?.n ?? 0));
-    part('.state').replaceChildren(shown && drawState ? drawState(shown.picture) : '');
+    part('.state').replaceChildren(shown && drawState ? drawState(shown.picture, part('.account').clientWidth) : '');
     render(statusRows(run, now), part('table'));
     reveal(diagram, now, panel);
     diagram.choose(now);

@@ -14,14 +14,11 @@ export { escaped };
  * The whole diagram. `alt`: its text alternative. `inside` is inserted first, and is used for the styles of a
  * standalone file.
  */
-export function svgOf(run: SpaceTime, alt: string, inside: readonly Shape[] = [], rows = run.rows.length): string {
+export function svgOf(run: SpaceTime, alt: string, inside: readonly Shape[] = []): string {
   const layout = layoutOf(run);
-  const content = [...inside, ...namesOf(run, layout), ...rowsOf(run, layout, 0, rows)];
+  const content = [...inside, ...namesOf(run, layout), ...rowsOf(run, layout, 0, run.rows.length)];
   return markupOf(svgShape('space-time', layout, alt, content));
 }
-
-/** If a run has more rows than this, a page draws only those near the viewport. */
-export const WHOLE_MAX = 200;
 
 export function namesOf({ lanes }: SpaceTime, layout: Layout): Shape[] {
   const y = yOf(layout, -0.5) - 11;

@@ -80,7 +80,7 @@ test('the report shows the tables and draws a loss', async () => {
   for (const report of reports) {
     const narrow = renderText(report, { width: 60, color: false, unicode: false }).split('\n');
     expect(narrow.filter((line) => !/^[ -~]{0,60}$|notes\.md/.test(line))).toEqual([]);
-    expect((await renderHtml(report, 'runs')).page).toMatch(report.tests[0]?.table ? '<caption>' : '<svg');
+    expect(await renderHtml(report)).toContain(report.tests[0]?.table ? '"caption":' : '"demonstration":{');
   }
 });
 

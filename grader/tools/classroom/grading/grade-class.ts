@@ -84,7 +84,8 @@ export async function gradeClass(request: ClassRequest): Promise<readonly Result
   const writing = (write: () => unknown) => tryWriting(write, request.onUnwritten);
   const conclude = async (submission: Submission, found: GradeReport | NoGrade) => {
     const result = resultOf(submission, found, request.policy);
-    await writing(() => writeFeedback(out, lab, result, 'why' in found ? undefined : found));
+    const program = submission.found.kind === 'found' ? { files: new Map(submission.found.handIn.files) } : undefined;
+    await writing(() => writeFeedback(out, lab, result, 'why' in found ? undefined : found, program));
     results.set(submission, result);
     running.delete(submission);
     showProgress();

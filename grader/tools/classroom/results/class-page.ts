@@ -83,7 +83,10 @@ export async function classPage<S extends Student>(
 
 const NOTICE = '<p><small>This page names no student. Any names in its runs were made up by the tests.</small></p>';
 
-/** Each link carries the viewer's whole page, so that this one stays a single file. */
+/**
+ * Each link carries the viewer's whole page, so that this one stays a single file. A page that is made from a blob
+ * inherits this one's content security policy, so this one cannot have one that forbids the viewer's script.
+ */
 const OPEN_RUNS = `for (const link of document.querySelectorAll('a[data-page]')) {
   link.href = URL.createObjectURL(new Blob([link.dataset.page], { type: 'text/html' }));
   link.hidden = false;
@@ -196,7 +199,7 @@ async function mistakeSection({ rule, times, causes, example }: Mistake, place: 
     text ? `<dt>${term}</dt><dd>${escaped(text)}</dd>` : '';
   const title = `Mistake ${place} · ${rule.id}`;
   const likely = run === undefined ? causes.toSorted(order)[0] : run.cause;
-  const page = run && (await renderCounterexamplePage(run, { title, verdict: 'violated', again: '' }));
+  const page = run && (await renderCounterexamplePage(run, { title, verdict: 'violated' }));
   const shown =
     run && page
       ? `${counterexampleFigures(run)}<p><a hidden target="_blank" data-page="${escaped(page)}">` +

@@ -1,7 +1,7 @@
 /** What each student gets back. It mentions no other student and no path on the teacher's machine. */
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { GradeReport, Manifest } from '#grading';
+import type { GradeReport, Manifest, Program } from '#grading';
 import { listFolder } from '#grading';
 import { escaped, hang, pageOf, plainPage, renderHtml, renderJson, renderText, shortLab } from '#views';
 import { type Content, type Files, inside, type ZipEntry, zipOf } from '../files.ts';
@@ -12,6 +12,8 @@ import type { Result } from './result.ts';
 
 export const FEEDBACK = 'feedback';
 const RUNS = 'runs';
+
+type Source = Pick<Program, 'files' | 'given'>;
 
 /** A student, or without `grade` a group. */
 type Addressee = Pick<Result, 'name' | 'concerns'> & Partial<Pick<Result, 'grade'>>;
@@ -28,8 +30,13 @@ function gradeWords(grade: Grade | undefined, report: GradeReport | undefined): 
   return [`Your grade is ${points} out of 100${bonus === 0 ? '' : `, with a bonus of ${bonus}`}.`, ...notes, ...tests];
 }
 
-/** `report`: undefined if the tests did not run. */
-export async function feedbackOf(lab: Manifest, result: Addressee, report: GradeReport | undefined): Promise<Files> {
+/** `report`: undefined if the tests did not run. `program`: the one that was graded. */
+export async function feedbackOf(
+  lab: Manifest,
+  result: Addressee,
+  report: GradeReport | undefined,
+  program?: Source,
+): Promise<Files> {
   const title = `Feedback on lab ${shortLab(lab.id)} for ${result.name}`;
   const grade = gradeWords(result.grade, report);
   const remarks = result.concerns.flatMap(({ kind, text }) => {
@@ -55,33 +62,37 @@ export async function feedbackOf(lab: Manifest, result: Addressee, report: Grade
         `To replay one, copy the folder ${RUNS}/ into your copy of the course. ` +
         'With --live, the replay uses your current program.',
     );
-  const { page, runs } = await renderHtml(
-    report,
-    RUNS,
-    htmlOf([
-      `${title}.` +
-        `${transcripts.length === 0 ? '' : ' feedback.txt explains how to replay the counterexamples with your own program.'}`,
+  const replaying = ' feedback.txt explains how to replay the counterexamples with your own program.';
+  const page = await renderHtml(report, {
+    program,
+    runsFolder: RUNS,
+    lead: [
+      `${title}.${transcripts.length === 0 ? '' : replaying}`,
       ...grade,
       ...result.concerns.filter(({ kind }) => kind === 'choice' || kind === 'ignored').map(({ text }) => text),
-    ]),
-    { runsFolder: RUNS },
-  );
+    ],
+  });
   const lead = textOf([`${title}.`, ...grade, ...remarks]);
   const text = renderText(report, { ...plainPage, runsFolder: RUNS, linesAdded: lead.split('\n').length });
   return new Map<string, Content>([
     ['feedback.txt', lead + text],
     ['feedback.html', page],
     ['report.json', renderJson(report)],
-    ...runs,
     ...transcripts.map(({ name, base64 }) => [`${RUNS}/${name}`, Buffer.from(base64, 'base64')] as const),
   ]);
 }
 
 /** `out`: the folder of results. */
-export async function writeFeedback(out: string, lab: Manifest, result: Result, report?: GradeReport): Promise<void> {
+export async function writeFeedback(
+  out: string,
+  lab: Manifest,
+  result: Result,
+  report?: GradeReport,
+  program?: Source,
+): Promise<void> {
   const { folder, returned, group = '', concerns } = result;
   const write = async (name: string, to: Addressee) =>
-    replaceFiles(out, `${FEEDBACK}/${name}`, inside(`${FEEDBACK}/${name}`, await feedbackOf(lab, to, report)));
+    replaceFiles(out, `${FEEDBACK}/${name}`, inside(`${FEEDBACK}/${name}`, await feedbackOf(lab, to, report, program)));
   await write(folder, result);
   if (returned !== undefined && returned.folder !== folder) await write(returned.folder, { name: group, concerns });
 }

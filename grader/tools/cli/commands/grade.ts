@@ -1,12 +1,10 @@
 /** `lockstep grade [lab]`: judges a program, prints the report and saves the counterexamples. */
-import { existsSync, readdirSync, rmSync } from 'node:fs';
-import { join, parse, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { nearest } from '#engine';
 import type { Asked, GradeOutcome, GradeReport, GradeRequest, Judge, Manifest, Program, ProgramSource } from '#grading';
 import { CourseError, type Diagnostics, diagnose, failedBefore, type Saved, save, UsageError } from '#grading';
 import {
   failureCommand,
-  isPageName,
   milestoneLines,
   playCommand,
   renderHtml,
@@ -44,10 +42,7 @@ export async function grade(args: GradeArguments, context: Context): Promise<Exi
   if (args.lab === undefined && isForPoints(args))
     throw new UsageError('With --path or --official, specify the lab: npx lockstep grade 01 …');
   if (args.format === 'html' && !/\.html?$/i.test(args.out ?? '.html'))
-    throw new UsageError(
-      'With --format html, --out must be an HTML file, such as report.html. ' +
-        'Counterexamples go into a folder next to it.',
-    );
+    throw new UsageError('With --format html, --out must be an HTML file, such as report.html.');
   const opening = context.openJudge(); // starts the guest process while the files are read
   opening.catch(() => {}); // awaited below; without this, an early rejection would count as unhandled
   try {
@@ -193,16 +188,17 @@ async function showReport(
     if (args.format === 'problems') return renderProblemList(report, graded.program.files);
     return renderText(report, { width: 80, color: false, unicode: true, ...options });
   };
+  const page = () =>
+    renderHtml(report, {
+      ...notes,
+      program: graded.program,
+      show: args.show,
+      runsFolder: options.saved ? '.lockstep' : undefined,
+    });
   // With --out the file uses the --format format, and the terminal still shows the text.
   const result =
     args.format === 'html'
-      ? await deliverPages(
-          text,
-          (folder) => renderHtml(report, folder, '', { typeErrors: notes.typeErrors }),
-          code,
-          graded,
-          context,
-        )
+      ? deliverPage(text, await page(), code, graded, context)
       : deliver(asData && args.out === undefined ? file() : text, file, code, graded, context);
   if (saving.kind === 'refused') terminal.err(saving.text);
   if (achieved.lines.length > 0 && !isData(args)) terminal.out(`${achieved.lines.join('\n')}\n`);
@@ -257,30 +253,11 @@ function tellSaved(saved: Saved, out: string, code: ExitCode, { terminal }: Pick
   return exit.usage;
 }
 
-/** Prints `text`, and writes the report's page, with the pages of its counterexamples in a folder next to it. */
-async function deliverPages(
-  text: string,
-  render: (folder: string) => ReturnType<typeof renderHtml>,
-  code: ExitCode,
-  { args, lab }: Graded,
-  context: Context,
-) {
+/** Prints `text`, and writes the report's page. */
+function deliverPage(text: string, page: string, code: ExitCode, { args, lab }: Graded, context: Context): ExitCode {
   context.terminal.out(text);
   const { out = `.lockstep/${shortLab(lab.id)}-report.html` } = args;
-  const { dir, base, name } = parse(resolve(context.cwd, out));
-  const { page, runs } = await render(`${name}-runs`);
-  let saved: Saved = { kind: 'saved' };
-  for (const [path, html] of [...runs, [base, page] as const])
-    if (saved.kind === 'saved') saved = save(join(dir, path), html, { makeFolder: true });
-  if (saved.kind === 'saved') removeStalePages(dir, `${name}-runs`, runs);
-  return tellSaved(saved, out, code, context);
-}
-
-/** Removes the pages of failures that have since been fixed. */
-function removeStalePages(dir: string, folder: string, current: ReadonlyMap<string, string>): void {
-  const names = existsSync(join(dir, folder)) ? readdirSync(join(dir, folder)) : [];
-  for (const name of names.filter((it) => isPageName(it) && !current.has(`${folder}/${it}`)))
-    rmSync(join(dir, folder, name), { force: true });
+  return tellSaved(save(resolve(context.cwd, out), page, { makeFolder: true }), out, code, context);
 }
 
 /** The exit code for a report. Bonus points count only when nothing but bonus parts was graded. */

@@ -4,7 +4,7 @@
  */
 import { basename, resolve } from 'node:path';
 import { describeInFull, harmlessJson, type Transcript } from '#engine';
-import type { Counterexample, Failure, Manifest, OpenedRun, ReplayOutcome } from '#grading';
+import type { Counterexample, Failure, Manifest, OpenedRun, Program, ReplayOutcome } from '#grading';
 import { CourseError, isPath, isPlayed, save, UsageError } from '#grading';
 import {
   hang,
@@ -75,18 +75,20 @@ async function replayRecorded(
 /** Whether the run need not have been saved as a counterexample. */
 const mayHold = (transcript: Transcript): boolean => isPlayed(transcript) || transcript.property === null;
 
+/** `program`: the one that has just made the run. A transcript has no source. */
 async function openPage(
   args: ReplayArguments,
   transcript: Transcript,
   run: Counterexample | OpenedRun,
   context: Context,
+  program?: Program,
 ): Promise<ExitCode> {
   const title = heading(transcript, styleOf({ ...context.terminal, color: false, unicode: true }));
   const again = `npx lockstep ${isPlayed(transcript) ? `play ${quoted(args.file)}` : `replay ${quoted(args.file)} --live`}`;
   const name = `.lockstep/${basename(args.file, '.lockstep')}${args.live ? '-live' : ''}.html`;
   const file = resolve(context.cwd, name);
-  const page =
-    'ending' in run ? renderOpenedRunPage(run, { title, again }) : renderCounterexamplePage(run, { title, again });
+  const around = { title, again, program };
+  const page = 'ending' in run ? renderOpenedRunPage(run, around) : renderCounterexamplePage(run, around);
   const saved = save(file, await page, { makeFolder: true });
   if (saved.kind === 'refused')
     throw new UsageError(`${name} cannot be written: ${saved.why}. Run the command in a writable folder.`);
@@ -209,8 +211,9 @@ async function replayLive(
     const { tests, problems, failures } = outcome.report;
     const failure = failures.find(({ id }) => id === property) ?? failures[0];
     const counterexample = failure?.counterexample;
-    if (args.open && counterexample?.events.length) return await openPage(args, transcript, counterexample, context);
-    if (outcome.report.run?.isNamed) return await openPage(args, transcript, outcome.report.run, context);
+    if (args.open && counterexample?.events.length)
+      return await openPage(args, transcript, counterexample, context, program);
+    if (outcome.report.run?.isNamed) return await openPage(args, transcript, outcome.report.run, context, program);
     const [result] = tests;
     if (result?.why === 'waiting')
       throw new UsageError(

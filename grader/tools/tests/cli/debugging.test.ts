@@ -241,7 +241,7 @@ describe('a run that passes', () => {
     expect(textOf(await inGuest(program, { test: 'worked-example' }))).toContain('classify("h0") returned');
     const report = await inGuest(program, { part: 'A', quick: true, show: { id: 'hello' } });
     expect(textOf(report, 'hello')).toContain('Test hello · seed 1');
-    expect([...(await renderHtml(report, 'runs')).runs.keys()]).toEqual(['runs/test-hello.run.html']);
+    expect(await renderHtml(report)).toMatch(/Test hello · seed 1.*"run":\{"test":"hello"/s);
   });
 });
 

@@ -74,11 +74,11 @@ test('a port that is taken is reported before anything is built', async () => {
   other.close();
 });
 
-test('grade --format html links the page of every counterexample', async () => {
-  const { root } = smallCourse({ 'back/ada #1-runs/total-order.run.html': 'fixed since' });
+test('grade --format html writes one file with every counterexample, and with the source', async () => {
+  const { root } = smallCourse();
   const report = sampleReport(halfWay);
   for (const it of report.failures.flatMap((failure) => [failure, failure.counterexample ?? failure]))
-    it.because = '<script>';
+    it.because = '</script><i>';
   const grade = (out: string) =>
     main(
       ['grade', '01', '--solution', '--format', 'html', '--out', out],
@@ -86,10 +86,10 @@ test('grade --format html links the page of every counterexample', async () => {
     );
   expect([await grade('ada.json'), await grade('back/ada #1.html')]).toEqual([2, 1]);
   const page = readFileSync(join(root, 'back/ada #1.html'), 'utf8');
-  const links = [...page.matchAll(/href="(.*?)"/g)].map(([, href = '']) => decodeURIComponent(href));
-  expect(links.toSorted()).toEqual(readdirSync(join(root, 'back/ada #1-runs')).map((name) => `ada #1-runs/${name}`));
-  expect(page).not.toContain('<script>');
-  expect(readFileSync(join(root, 'back/ada #1-runs/one-holder.run.html'), 'utf8')).toContain(
-    '<dd>&#60;script&#62;</dd>',
-  );
+  expect(readdirSync(join(root, 'back'))).toEqual(['ada #1.html']);
+  expect(page).not.toContain('</script><i>');
+  const { shown } = JSON.parse(/id="data">(.*?)<\/script>/.exec(page)?.[1] ?? '');
+  const eventsIn = ({ failures }: typeof report) => failures.map((it) => it.counterexample?.events);
+  expect(eventsIn(shown.report)).toEqual(eventsIn(report));
+  expect(shown.files).toBeDefined();
 });

@@ -1,4 +1,4 @@
-/** The course's own site, and the page of a counterexample, in Chromium. */
+/** The course's own site, in Chromium. */
 import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -7,11 +7,7 @@ import type { Browser, BrowserContextOptions } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { barriers } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
-import { longRun } from '#dev/long-run';
-import { halfWay } from '#dev/sample-endings';
-import { sampleReport } from '#dev/sample-reports';
 import { courseRoot } from '#grading';
-import { renderHtml, runPage } from '#views';
 import { type Edition, Publisher, serve } from '../../site/index.ts';
 import { figures, given, notes, smallCourse } from './course.fixture.ts';
 
@@ -198,25 +194,20 @@ test('a save shows at the same scroll position, and a broken one leaves the last
   await page.getByRole('columnheader', { name: 'doubts' }).waitFor();
 });
 
-test('a report links to a counterexample, which needs no other file and opens at the contradiction', async () => {
-  const { page: report, runs } = await renderHtml(sampleReport(halfWay), 'runs');
-  const { page, loaded } = await visit(`${write([['report.html', report], ...runs], 'report')}report.html`);
-  expect(await barriers(page)).toEqual([]);
-  await page.getByRole('link', { name: 'Step through 6 events' }).click();
-  const [first, second] = halfWay['grants-storm']?.counterexample?.facts ?? [];
-  expect(await page.locator('.event b').textContent()).toContain(`#${second?.event} `);
-  await page.getByRole('button', { name: '①' }).click();
-  expect(await page.locator('.event b').textContent()).toContain(`#${first?.event} `);
-  expect(loaded.length).toBe(2);
-  expect(await barriers(page)).toEqual([]);
-});
-
-test('of 10,000 events, only those in view are drawn', async () => {
-  const html = await runPage('Long', '', longRun(10_000));
-  expect(html.split('<circle').length, 'drawn before the script runs').toBeLessThan(300);
-  const { page } = await visit(`${write([['run.html', html]], 'long')}run.html`);
-  await page.locator('svg').getByText('seen=9999').waitFor();
-  await page.locator('.scroller').evaluate((it) => it.scrollTo(0, it.scrollHeight / 2));
-  await page.locator('svg').getByText('seen=5010').waitFor();
-  expect(await page.locator('svg .dot').count()).toBeLessThan(100);
-});
+test.each(paths.filter((path) => /^\d\d-[^/]+\/index\.html$/.test(path)))(
+  'on a phone, every figure of %s is in sight and large enough to read',
+  async (path) => {
+    const { page } = await visit(base + path, { viewport: { width: 390, height: 800 } });
+    await page.waitForFunction(() => document.querySelector('figure.run:not(.fits)') === null);
+    const misfits = await page.evaluate(() =>
+      [...document.querySelectorAll<SVGSVGElement>('figure.run .picture svg')].flatMap((svg) => {
+        const { width, right } = svg.getBoundingClientRect();
+        const drawn = svg.getBBox();
+        const whole = svg.viewBox.baseVal.width;
+        const fits = right <= 390 && drawn.x + drawn.width <= whole + 1 && width >= 0.75 * whole;
+        return fits ? [] : `${svg.closest('figure')?.id}: ${drawn.x + drawn.width} of ${whole} in ${width}`;
+      }),
+    );
+    expect(misfits).toEqual([]);
+  },
+);

@@ -46,6 +46,6 @@ test('a master that crashes just after it has stored a version, and then takes e
   expect(text).toMatch(/Waiting +for .*One round of what repeats.*members=\[\]/s);
   expect(text).not.toContain(', primary  ');
   expect(await renderCounterexamplePage(counterexample, { title: '', again: '' })).toMatch(
-    /Waiting.*Repeats.*At the end/s,
+    /Waiting.*One round of what repeats.*At the end/s,
   );
 });

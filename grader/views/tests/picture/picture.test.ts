@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { type Picture, widthOf } from '#engine';
 import { pictureLines } from '../../picture/lines.ts';
 import { markupOf } from '../../picture/markup.ts';
-import { panelsFile } from '../../picture/panels.ts';
+import { panelsFile } from '../../picture/panels-file.ts';
 import { colourClass, pictureShape } from '../../picture/svg.ts';
 
 const logs = (length: number, detail = 'x=1'): Picture => ({
@@ -48,6 +48,12 @@ test('as SVG, a forged picture can add neither an element nor an attribute', () 
   forged.rows[0].boxes[0].text = [script];
   expect(() => markupOf(pictureShape(forged))).not.toThrow();
   expect(markupOf(pictureShape(forged))).not.toMatch(/<script|" onload/);
+});
+
+test('in little room, the columns of a picture continue below, and no box is lost or cut', () => {
+  const svg = markupOf(pictureShape(logs(40), 350));
+  expect(Number(/width="(\d+)"/.exec(svg)?.[1])).toBeLessThanOrEqual(350);
+  expect([svg.match(/>x=1</g)?.length, svg.match(/>both</g)?.length]).toEqual([40, 1]);
 });
 
 test('a file needs no theme and no CSS variables, and lays its panels out in a grid', async () => {

@@ -184,7 +184,7 @@ test('warnings are on the first screen, brief when all passes, and complete in t
   expect(renderText(passing, plainTerminal)).toMatch(/cost nothing.*trap<1>.*2 more warnings/s);
   expect(renderText(failing, { ...plainTerminal, verbose: true })).toContain('trap<3>');
   expect(JSON.parse(renderJson(failing)).warnings).toEqual(warnings);
-  expect((await renderHtml(passing, 'runs')).page).toMatch(/a.ts:3:7<.b>: trap&[^;]+;3/);
+  expect(await renderHtml(passing)).toMatch(/<noscript>.*a.ts:3:7\s+trap&[^;]+;3.*<.noscript>/s);
 });
 
 test('the name of a program cannot control the terminal', () => {

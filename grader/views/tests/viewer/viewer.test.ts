@@ -3,8 +3,7 @@ import { expect, test } from 'vitest';
 import { longRun } from '#dev/long-run';
 import { eventOf, sentOf, type TraceEvent } from '#engine';
 import { markupOf } from '../../picture/markup.ts';
-import { layoutOf } from '../../viewer/layout.ts';
-import { runPage } from '../../viewer/pages.ts';
+import { layoutOf, rowAt, wrappedText, yOf } from '../../viewer/layout.ts';
 import { relationsTo, statesAt } from '../../viewer/rows.ts';
 import { spaceTimeOf } from '../../viewer/space-time.ts';
 import { rowsOf, svgOf } from '../../viewer/svg.ts';
@@ -51,6 +50,23 @@ test('a part of a long run is drawn with the arrows that cross it, and with noth
   expect([part.match(/class="dot"/g)?.length, part.match(/class="head"/g)?.length]).toEqual([10, 13]);
 });
 
+test('in little room, the text of a row wraps, and the row grows with it', () => {
+  const whole = longRun(12);
+  const events = whole.events.map((it) => ({
+    ...it,
+    status: { role: `candidate-${it.n}`, votedFor: `${it.n}`.repeat(30) },
+  }));
+  const run = spaceTimeOf({ ...whole, events });
+  const layout = layoutOf(run, 360);
+  expect([layout.width, layout.height > layoutOf(run).height]).toEqual([360, true]);
+  for (const [place, row] of run.rows.entries()) {
+    const { cause = [row.cause], result = [] } = wrappedText(row, layout) ?? {};
+    const letters = (text: string) => text.replace(/[\s⇒]/g, '');
+    expect(letters([...cause, ...result].join(''))).toBe(letters(row.cause + row.result));
+    expect(rowAt(layout, yOf(layout, place))).toBe(place);
+  }
+});
+
 test('many nodes share a lifeline, but a marked one keeps its own', () => {
   const nodes = Array.from({ length: 300 }, (_, i) => `n${i}`);
   const events = nodes.map((node, n): TraceEvent => ({ kind: 'crash', n, at: n, node, inHandler: false }));
@@ -58,7 +74,7 @@ test('many nodes share a lifeline, but a marked one keeps its own', () => {
   expect([lanes.length, lanes[0], lanes.at(-1), rows[8]?.cause]).toEqual([12, 'n7', 'others', 'n8: crashes']);
 });
 
-test('what a program says is never markup', async () => {
+test('what a program says is never markup', () => {
   const text = '</script><i>"';
   const event: TraceEvent = {
     kind: 'handler',
@@ -71,5 +87,4 @@ test('what a program says is never markup', async () => {
   };
   const run = { nodes: [text, 'p'], events: [event], marks: [] };
   expect(svgOf(spaceTimeOf(run), text)).not.toContain('<i>');
-  expect(await runPage(text, '', run)).not.toContain('</script><i>');
 });

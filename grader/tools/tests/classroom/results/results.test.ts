@@ -98,14 +98,26 @@ test.each(['=1+1', '+1', '-1', '@SUM(A1)', '＝1', '=a,"b"', 'a\\"b'])(
 test("feedback hides the grader's own error from the student, and escapes names in HTML", async () => {
   const failed = [...(await feedbackOf(lab, results[6] as (typeof results)[0], undefined)).values()].join();
   expect([failed.includes('/home'), failed.includes('not your fault')]).toEqual([false, true]);
-  for (const found of [half, { kind: 'refused', why: '<script>' } as const]) {
+  for (const found of [half, { kind: 'refused', why: '<script>!' } as const]) {
     const files = await feedbackOf(
       lab,
-      of('<script>', '1', found, false, ['<script>']),
+      of('<script>!', '1', found, false, ['<script>!']),
       'why' in found ? undefined : found,
     );
-    expect(files.get('feedback.html')).not.toContain('<script>');
+    expect(files.get('feedback.html')).not.toContain('<script>!');
   }
+});
+
+test("feedback has the student's source, but no file that the lab gave to the program", async () => {
+  const files = new Map([
+    ['own.ts', 'what the student wrote'],
+    ['reference.ts', 'a part of the solution'],
+  ]);
+  const feedback = await feedbackOf(lab, of('Ada', '1', half), half, { files, given: ['reference.ts'] });
+  const page = String(feedback.get('feedback.html'));
+  expect([...files.values()].map((text) => page.includes(text))).toEqual([true, false]);
+  expect([...feedback.keys()].filter((name) => name.endsWith('.html'))).toEqual(['feedback.html']);
+  expect(page.length).toBeLessThan(250_000);
 });
 
 describe('platforms', () => {

@@ -1,0 +1,42 @@
+/** Parts of a counterexample as static HTML, for the pages that have no panes. */
+import type { Counterexample } from '#grading';
+import { drawnEvents } from '../diagram/key-events.ts';
+import { waitEvents } from '../diagram/wait-events.ts';
+import { markupOf } from '../picture/markup.ts';
+import { pictureShape } from '../picture/svg.ts';
+import { escaped, spaceTimeOf, svgOf } from '../viewer/index.ts';
+import { drawingLines, stateCaption } from './counterexample.ts';
+import { plainPage, shown, styleOf } from './style.ts';
+import { waitCaptions } from './wait-words.ts';
+
+/** Few monospaced fonts have circled digits, and a wider one would shift its line of a diagram. */
+export const preOf = (text: string): string =>
+  text === '' ? '' : `<pre tabindex="0">${escaped(text).replace(/[①②]/g, '<span class="narrow">$&</span>')}</pre>`;
+
+/**
+ * HTML without a script: the key events, the drawing, and the last picture of state. Each figure has its width
+ * in pixels in the CSS variable `--width`. The counterexample must have events.
+ */
+export function counterexampleFigures(given: Counterexample): string {
+  const counterexample = shown(given, true);
+  const { nodes, events, facts, pictures, wait } = counterexample;
+  const kept = drawnEvents(counterexample);
+  const figure = (svg: string, caption: string) =>
+    `<figure tabindex="0" style="--width:${/ width="([\d.]+)"/.exec(svg)?.[1]}">${svg}` +
+    `<figcaption>${caption}</figcaption></figure>`;
+  const waiting = wait && waitEvents(counterexample, wait);
+  const marks = [...new Set(facts.map(({ event }) => event))];
+  const run = spaceTimeOf({ nodes, events, marks, shown: kept.size < events.length ? kept : undefined });
+  const alt = `Space-time diagram. ${run.rows.map(({ lines }) => lines.join(', ')).join('. ')}.`;
+  const captions = [
+    ...facts.map(({ event, text }) => `${'①②'.charAt(marks.indexOf(event))} ${escaped(text)}`),
+    ...(waiting?.round.size ? [`${waitCaptions.round}: #${[...waiting.round].join(', #')}.`] : []),
+    ...(kept.size < events.length ? [`The diagram shows ${kept.size} of ${events.length} events.`] : []),
+  ];
+  const last = pictures?.at(-1);
+  return (
+    figure(svgOf(run, alt), captions.join('<br>')) +
+    preOf(drawingLines(counterexample, styleOf(plainPage)).join('\n')) +
+    (last === undefined ? '' : figure(markupOf(pictureShape(last.picture)), escaped(stateCaption(counterexample))))
+  );
+}

@@ -1,0 +1,30 @@
+/** The script of a self-contained report, and of the page of a single run (`html.ts`). */
+import { nothing } from 'lit-html';
+import { Panes, pageData } from '../page/panes.browser.ts';
+import type { PageData } from './page-data.ts';
+import { ReportView } from './report-view.browser.ts';
+import { RunView } from './run-view.browser.ts';
+import { explanation } from './topic-details.browser.ts';
+import { Surface } from './words.browser.ts';
+
+const data = pageData<PageData>();
+const panes = new Panes();
+const results = document.getElementById('results') as HTMLElement; // the page has it
+const host = { revealRun: () => panes.show('run') };
+
+if (data.kind === 'report') {
+  const view = new ReportView(results, panes.element('run'), host);
+  view.show(data.shown);
+  if (data.chosen !== undefined) view.choose(data.chosen);
+} else {
+  const around = { host, files: data.files, folder: '' };
+  const runView = new RunView(panes.element('run'), around);
+  const goTo = (event: number) => {
+    host.revealRun();
+    runView.goTo(event);
+  };
+  const surface = new Surface(results, 'report-view');
+  surface.attempt(() => surface.draw(explanation(data.entries, data.run, nothing, goTo, around)));
+  if (data.run.events.length > 0) runView.show(data.run, around);
+  else runView.clear('This run has no events to draw.');
+}
