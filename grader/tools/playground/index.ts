@@ -7,6 +7,7 @@
  *
  * To add an action, start in `engine/simulator/actions.ts`.
  */
+export { type Animation, animationOf } from './animation.ts';
 export type { PlayedRun } from './frame.ts';
 export { type PageProgram, runIn } from './inputs.ts';
 export { liveOf, type Menu } from './lab.ts';

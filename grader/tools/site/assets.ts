@@ -5,6 +5,10 @@ import { dirname, join } from 'node:path';
 import { bundle } from '#views';
 
 const entries = {
+  'home.css': './home.css',
+  'home.js': './home.browser.ts',
+  'playground.css': '../playground/page/playground.css',
+  'playground.js': './playground.browser.ts',
   'page.css': './page.css',
   'page.js': './page.browser.ts',
   'slides.css': './slides.css',

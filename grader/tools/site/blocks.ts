@@ -5,7 +5,9 @@ import { didYouMean } from '#engine';
 import { escaped, panelsSvg, shortLab, svgOf } from '#views';
 import { readYaml } from '../course-file/index.ts';
 import type { SimulatedFigure } from '../figures/simulate.ts';
+import { labAssets } from './playgrounds.ts';
 import { quotable } from './quotable.ts';
+import { labNumbered } from './references.ts';
 import { emptyYield, hrefOf, type Rendering } from './rendering.ts';
 import { Facts, inLanguage, readSource } from './sources.ts';
 import { type Directive, tokensIn } from './syntax.ts';
@@ -41,12 +43,14 @@ export function directive(token: Directive, it: Rendering): string {
   const { name, body, isClosed } = token;
   if (name === '') return it.refuse(token, 'This line closes a directive, but none is open.');
   if (name === 'snippet' && body === undefined) return snippet(token, it);
+  if (name === 'challenge' && body === undefined) return challenge(token, it);
   const render = Object.hasOwn(containers, name) ? containers[name] : undefined;
   const names = Object.keys(containers);
   if (render === undefined)
     return it.refuse(
       token,
-      `There is no directive "${name}".${didYouMean(name, names)} Available: :::${names.join(', :::')} and ::snippet.`,
+      `There is no directive "${name}".${didYouMean(name, names)} ` +
+        `Available: :::${names.join(', :::')}, ::challenge and ::snippet.`,
     );
   if (body === undefined)
     return it.refuse(token, `Write :::${name} with three colons, and close it with a line ":::".`);
@@ -166,6 +170,34 @@ function facts(token: Directive, it: Rendering): string {
   });
   const heads = it.words.facts.map((head) => `<th scope="col">${head}</th>`);
   return `<table class="facts"><thead><tr>${heads.join('')}</tr></thead><tbody>${rows.join('\n')}</tbody></table>`;
+}
+
+/** `::challenge 05 two-leaders`. `challenges.browser.ts` shows its button, and hides the command. */
+function challenge(token: Directive, it: Rendering): string {
+  const [, number = '', id] = /^(\S+) +(\S+)$/.exec(token.argument) ?? [];
+  if (id === undefined) return it.refuse(token, 'Write ::challenge, the number of a lab, and the id of its challenge.');
+  const lab = labNumbered(number, token, it)?.id;
+  if (lab === undefined) return '';
+  const all = it.playgrounds.get(lab)?.challenges ?? [];
+  const found = all.find((each) => each.id === id);
+  if (found === undefined) {
+    const ids = all.map((each) => each.id);
+    return it.refuse(token, `Lab ${number} has no challenge "${id}". Available: ${ids.join(', ') || 'none'}.`);
+  }
+  if (!it.pages.get(`labs/${lab}/README.md`)?.isReleased) return '';
+
+  const { challenge: words, close } = it.words;
+  const text = `<p><b>${words.name} · <span lang="en">${escaped(found.title)}</span></b></p>
+<p class="task" lang="en">${escaped(found.task)}</p>`;
+  const command = `<code class="command">npx lockstep play ${number} --challenge ${escaped(id)}</code>`;
+  const start = `<div class="box challenge" id="challenge-${number}-${escaped(id)}"`;
+  if (!it.runsChallenges) return `${start}>${text}<p class="try">${command}</p></div>`;
+  const files = hrefOf(it.source.page, labAssets(lab));
+  const data = Object.entries({ lab, id, files, close, offline: words.offline, failed: words.failed });
+  const button = `<button type="button" class="primary" aria-expanded="false" hidden>${words.start}</button>`;
+  return `${start}${data.map(([name, value]) => ` data-${name}="${escaped(value)}"`).join('')}>${text}
+<p class="try">${button} <span role="status"></span> ${command}</p>
+<div class="box-for-playground" lang="en" hidden></div></div>`;
 }
 
 export const highlighted = (code: string, language: string): string =>

@@ -3,8 +3,9 @@
  * prints. `lectures/README.md` explains how to write a chapter. Main type: `Publisher`.
  *
  * `sources.ts` reads the notes and `figures.ts` simulates their figures. `markdown.ts` renders one file, using marked,
- * its extensions and our directives (`syntax.ts` finds them; `blocks.ts` and `references.ts` render them). `pages.ts`
- * and `slides.ts` lay out the result, `publisher.ts` checks the links between pages, and `serve.ts` serves them.
+ * its extensions and our directives (`syntax.ts` finds them; `blocks.ts` and `references.ts` render them). `pages.ts`,
+ * `home.ts` and `slides.ts` lay out the result, `publisher.ts` checks the links between pages, and `serve.ts` serves
+ * them. `playgrounds.ts` supplies the challenges and the home page's cluster.
  * `markers.ts`, `quotable.ts` and `leaks.ts` keep withheld content out of the students' edition.
  * `lab/` turns a lesson into a page on which a visitor edits and grades the lab.
  *

@@ -4,6 +4,11 @@
 let shown = Number(document.querySelector<HTMLMetaElement>('meta[name=version]')?.content);
 let source: EventSource | undefined;
 
+/** The first formula adds a style sheet to a page, and the first challenge changes its content security policy. */
+const needsOf = (page: Document) =>
+  [...page.querySelectorAll('link[rel=stylesheet], meta[http-equiv]')].map((it) => it.outerHTML).join();
+const needs = needsOf(document); // this script is the last element of the head
+
 const parts = ['#text', '.columns > aside'];
 /** Each block as it came from the server, before the reader opened anything in it. */
 const served = new WeakMap<Element, string>();
@@ -38,9 +43,7 @@ async function update({ data }: MessageEvent<string>): Promise<void> {
     if (document.querySelector('#text') === null) return location.reload(); // slides keep their position in the URL
     const page = new DOMParser().parseFromString(await (await fetch(location.href)).text(), 'text/html');
     if (version !== shown) return;
-    // Adding the first formula adds a style sheet.
-    const sheetsOf = (it: Document) => it.querySelectorAll('link[rel=stylesheet]').length;
-    if (page.querySelector('#text') === null || sheetsOf(page) !== sheetsOf(document)) return location.reload();
+    if (page.querySelector('#text') === null || needsOf(page) !== needs) return location.reload();
     const top = scrollY;
     // The frame has both.
     for (const part of parts) patch(document.querySelector(part) as Element, page.querySelector(part) as Element);

@@ -1,5 +1,6 @@
-/** The script for every page except the slides: figures, search and the theme. The text needs none of it. */
+/** The script for every page except the slides: figures, challenges, search and the theme. */
 import { offerTheme, pictureElement } from '#views/browser';
+import { offerChallenges } from './challenges.browser.ts';
 import { fitFigures, offerSteps } from './figures.browser.ts';
 import { offerSearch } from './search.browser.ts';
 
@@ -12,5 +13,7 @@ function prepareFigures(): void {
 
 prepareFigures();
 addEventListener('replaced', prepareFigures);
+offerChallenges();
+addEventListener('replaced', offerChallenges);
 offerSearch(one('#search'), one('dialog'));
 offerTheme(one('#theme'));

@@ -1,5 +1,7 @@
 /** Lays out the pages: the shared frame, a chapter, a handout, a guide, the glossary and the references. */
+import type { Manifest } from '#grading';
 import { escaped, headOf, type Language, type Policy, shortLab } from '#views';
+import type { Animation } from '../playground/index.ts';
 import type { Rendered } from './markdown.ts';
 import { type Heading, hrefOf, textOf } from './rendering.ts';
 import { inLanguage, type Note, type References, type Source } from './sources.ts';
@@ -16,6 +18,11 @@ interface Handout extends Source {
   readonly parts: readonly string[] | undefined;
 }
 
+/** Which tests the editor on a lab's page grades with. */
+export type Editor = 'all-tests' | 'public-tests' | 'none';
+
+export const HOME_PAGE = 'index.html';
+
 /** One edition of the site. */
 export interface Site {
   readonly home: Page;
@@ -26,6 +33,12 @@ export interface Site {
   readonly guides: readonly Page[];
   readonly references: References;
   readonly isForInstructors: boolean;
+  /** See `Edition`. */
+  readonly editor: Editor | undefined;
+  /** The released labs whose challenges run in this edition. */
+  readonly labsWithChallenges: readonly Manifest[];
+  /** The run that the home page shows. */
+  readonly shown: { readonly lab: Manifest; readonly animation: Animation } | undefined;
   /** Today: "2027-03-01". */
   readonly day: string;
 }
@@ -54,7 +67,7 @@ ${body}
 </html>
 `;
 
-const langOf = (language: Language, around: Language) =>
+export const langOf = (language: Language, around: Language) =>
   language === around ? '' : ` lang="${wordsIn[language].tag}"`;
 
 /** The released chapters, each in this language if it has been translated. */
@@ -63,7 +76,13 @@ const chaptersOf = ({ notes }: Site, language: Language) =>
     .filter((note) => note.language === 'en' && note.isReleased)
     .map((note) => notes.find((it) => it.chapter === note.chapter && it.language === language) ?? note);
 
-function frame(site: Site, place: Place, title: string, main: string, headings: readonly Heading[] = []): string {
+export function frame(
+  site: Site,
+  place: Place,
+  title: string,
+  main: string,
+  headings: readonly Heading[] = [],
+): string {
   const { page, language } = place;
   const words = wordsIn[language];
   const item = (to: string, html: string, more = '') =>
@@ -78,19 +97,23 @@ function frame(site: Site, place: Place, title: string, main: string, headings: 
   const list = (heading: string, items: readonly string[]) =>
     items.length === 0 ? '' : `<nav aria-label="${heading}"><p>${heading}</p><ul>${items.join('')}</ul></nav>`;
   const appendices = [item('glossary.html', words.glossary), item('references.html', words.references)];
+  const isHome = page === HOME_PAGE;
+  // The home page lists the chapters itself.
+  const lists = isHome
+    ? [list(words.guides, guides), list(words.appendices, appendices)]
+    : [list(words.contents, sections), list(words.chapters, [...chapters, ...appendices]), list(words.guides, guides)];
   const body = `<a class="skip" href="#text">${words.skip}</a>
-<header><a class="home" href="${hrefOf(page, 'index.html')}"${langOf('en', language)}>${site.home.title}</a>
+<header><a class="home" href="${hrefOf(page, HOME_PAGE)}"${langOf('en', language)}>${site.home.title}</a>
 ${site.isForInstructors ? `<span class="edition">${words.edition}</span>` : ''}
 <button type="button" id="search" hidden>${words.search}</button><button type="button" id="theme" hidden>${words.theme}</button></header>
 <div class="columns">
 <main id="text">${main}</main>
-<aside>${list(words.contents, sections)}
-${list(words.chapters, [...chapters, ...appendices])}
-${list(words.guides, guides)}</aside>
+<aside>${lists.join('\n')}</aside>
 </div>
 <dialog aria-label="${words.search}" data-root="${hrefOf(page, '.') || '.'}/" data-nothing="${words.nothingFound}"><form method="dialog"><input type="search" aria-label="${words.search}" autofocus><button>${words.close}</button></form><p role="status"></p><ul></ul></dialog>`;
-  const fullTitle = page === 'index.html' ? title : `${title} · ${site.home.title}`;
-  return documentOf(place, { title: fullTitle, name: 'page', policy: { loadsFiles: true } }, body);
+  const fullTitle = isHome ? title : `${title} · ${site.home.title}`;
+  const policy = { loadsFiles: true, runsPrograms: main.includes('class="box-for-playground"') };
+  return documentOf(place, { title: fullTitle, name: isHome ? 'home' : 'page', policy }, body);
 }
 
 /** The blocks that the page shows. */
@@ -181,36 +204,6 @@ export const handoutPage = (site: Site, handout: Page<Handout>): string =>
 
 export const guidePage = (site: Site, guide: Page): string =>
   frame(site, guide, guide.title, bodyOf(guide).join('\n'), guide.headings);
-
-export function homePage(site: Site): string {
-  const { home } = site;
-  const chapters = site.notes
-    .filter(({ language }) => language === 'en')
-    .map((note) => {
-      const { chapter, title, front } = note;
-      const number = `<span>${shortLab(chapter)}</span>`;
-      if (!note.isReleased)
-        return `<li>${number}<div><b>${title}</b><p>Available from ${front.release}.</p></div></li>`;
-      const forms = [
-        `<a href="${slidesPath(note)}">Slides</a>`,
-        ...site.handouts.flatMap((it) =>
-          it.chapter === chapter && it.isReleased && it.kind === 'lesson'
-            ? `<a href="${it.page}">Lab ${shortLab(it.lab)}</a>`
-            : [],
-        ),
-        ...site.notes.flatMap((it) =>
-          it.chapter === chapter && it !== note
-            ? `<a href="${it.page}"${langOf(it.language, 'en')}>${wordsIn[it.language].name}</a>`
-            : [],
-        ),
-      ];
-      return (
-        `<li>${number}<div><a href="${note.page}"><b>${title}</b></a><p>${escaped(front.summary ?? '')}</p><p ` +
-        `class="forms">${forms.join(' · ')}</p></div></li>`
-      );
-    });
-  return frame(site, home, home.title, `${bodyOf(home).join('\n')}<ol class="chapters">${chapters.join('\n')}</ol>`);
-}
 
 /** The glossary is built from the chapters' definitions, so it cannot disagree with them. */
 export function glossaryPage(site: Site): string {

@@ -19,16 +19,20 @@ import {
 import { messageOf } from '../playground/index.ts';
 import { assetsOf } from './assets.ts';
 import { type Figures, noFigures, simulateFigures } from './figures.ts';
+import { homePage } from './home.ts';
 import { type BuiltLab, buildLab, labPage } from './lab/index.ts';
 import { leaksIn } from './leaks.ts';
 import { type Rendered, render } from './markdown.ts';
 import * as pages from './pages.ts';
+import { Playgrounds } from './playgrounds.ts';
 import { type Surroundings, textOf } from './rendering.ts';
 import { slidesPage } from './slides.ts';
 import {
   chaptersIn,
+  homeFile,
   type Note,
   type Problem,
+  readHome,
   readNotes,
   readReferences,
   readSource,
@@ -43,8 +47,11 @@ export interface Edition {
   readonly day: string;
   /** Only the handouts of these labs. Default: those that the course file, or else their chapter, releases. */
   readonly labs?: readonly string[] | undefined;
-  /** Which tests a lab's page grades with, or that it has no editor. Default: nothing on the site runs a program. */
-  readonly editor?: 'all-tests' | 'public-tests' | 'none' | undefined;
+  /**
+   * Which tests a lab's page grades with, or that it has no editor. With any value, the challenges and the home page's
+   * cluster run. Default: nothing on the site runs a program, as in the student copy.
+   */
+  readonly editor?: pages.Editor | undefined;
 }
 
 export interface Built {
@@ -60,10 +67,12 @@ export interface Built {
   readonly chapters: { readonly all: number; readonly released: number; readonly answered: number };
 }
 
-const homeFile = 'lectures/index.md';
+/** In characters of JSON. The home page should load quickly. */
+const ANIMATION_MAX = 200_000;
 
 export class Publisher {
   readonly root: string;
+  private readonly playgrounds: Playgrounds;
   private readonly figures = new Map<string, Figures>();
   private readonly rendered = new Map<string, { key: string; figures: Figures; result: Rendered }>();
   private readonly labs = new Map<string, BuiltLab>();
@@ -75,6 +84,7 @@ export class Publisher {
   /** `root`: the folder that contains lectures/ and labs/. */
   constructor(root: string) {
     this.root = root;
+    this.playgrounds = new Playgrounds(root);
   }
 
   /** In the course's time zone. `build` reports any mistakes in the course file. */
@@ -116,7 +126,7 @@ export class Publisher {
       if (page.isReleased)
         for (const [path, content] of [[page.page, html] as const, ...page.files]) files.set(path, content);
     };
-    add(site.home, pages.homePage(site));
+    add(site.home, homePage(site));
     for (const handout of site.handouts) add(handout, pages.handoutPage(site, handout));
     for (const guide of site.guides) add(guide, pages.guidePage(site, guide));
     for (const note of site.notes) {
@@ -135,7 +145,10 @@ export class Publisher {
     );
     if (!site.isForInstructors && problems.length === 0) problems.push(...this.leaks(files, all, site, edition));
     const code = await this.addLabPages(files, site, edition, problems);
+    // These contain nothing from the notes, so they are not searched for leaks.
     for (const [path, content] of await assetsOf()) files.set(path, content);
+    for (const lab of site.labsWithChallenges)
+      for (const [path, content] of await this.playgrounds.challengeFiles(lab, problems)) files.set(path, content);
     // Any mistake may have turned an answer into ordinary text.
     if (!site.isForInstructors && problems.length > 0) files.clear();
 
@@ -235,7 +248,8 @@ export class Publisher {
       const text = readSource(root, file) ?? otherwise;
       return { file, page, language: 'en' as const, text };
     };
-    const home = { ...sourceOf(homeFile, 'index.html', '# Lecture notes'), isReleased: true };
+    const { text, cluster } = readHome(root, problems);
+    const home = { file: homeFile, page: pages.HOME_PAGE, language: 'en' as const, text, isReleased: true };
     const handouts = labs.flatMap(({ id, lecture, title }) => {
       const isReleased = released?.includes(id) ?? notes.find((it) => it.chapter === lecture)?.isReleased ?? true;
       const { parts } = course?.labs.find(({ lab }) => lab.id === id) ?? {};
@@ -250,7 +264,11 @@ export class Publisher {
     const places = new Map(
       [home, ...notes, ...handouts, ...guides].map(({ file, page, isReleased }) => [file, { page, isReleased }]),
     );
+    const playgrounds = await this.playgrounds.definitions(labs, problems);
+    const running = edition.editor === undefined ? [] : releasedLabs.filter(({ id }) => playgrounds.has(id));
     const around = {
+      playgrounds,
+      runsChallenges: edition.editor !== undefined,
       root,
       references,
       labs,
@@ -274,12 +292,25 @@ export class Publisher {
       ),
       references,
       isForInstructors,
+      editor: edition.editor,
+      labsWithChallenges: running.filter(({ id }) => playgrounds.get(id)?.challenges?.length),
+      shown: await this.shownRun(running, cluster, problems),
       day: edition.day,
     };
   }
 
+  /** The example of the lab with the `wanted` number, or else of the first lab that has a short one. */
+  private async shownRun(labs: readonly Manifest[], wanted: string | undefined, problems: Problem[]) {
+    for (const lab of [...labs.filter(({ id }) => shortLab(id) === wanted), ...labs]) {
+      const animation = await this.playgrounds.animation(lab, problems);
+      if (animation !== undefined && JSON.stringify(animation).length <= ANIMATION_MAX) return { lab, animation };
+    }
+    return undefined;
+  }
+
   private render<S extends Source>(source: S, around: Surroundings): S & Rendered {
-    const key = JSON.stringify([source, around.showsAnswers, around.isForInstructors, [...around.pages]]);
+    const { showsAnswers, isForInstructors, runsChallenges } = around;
+    const key = JSON.stringify([source, showsAnswers, isForInstructors, runsChallenges, [...around.pages]]);
     const known = this.rendered.get(source.file);
     const result = known?.key === key && known.figures === around.figures ? known.result : render(source, around);
     this.rendered.set(source.file, { key, figures: around.figures, result });

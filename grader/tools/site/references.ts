@@ -3,7 +3,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import type { Tokens } from 'marked';
 import { didYouMean } from '#engine';
-import { kitOf, labFolders, rootFor } from '#grading';
+import { kitOf, labFolders, type Manifest, rootFor } from '#grading';
 import { escaped, shortLab } from '#views';
 import { quotable } from './quotable.ts';
 import { hrefOf, type Rendering } from './rendering.ts';
@@ -91,19 +91,23 @@ function citation(token: Mention, it: Rendering): string {
   return `<span class="citation">[${works.join('; ')}]</span>`;
 }
 
-/** `:lab[05]`, `:lab[05 A]` */
-function lab(token: Mention, it: Rendering): string {
-  const [number = '', part] = token.argument.split(' ');
+/** The lab with this number. Undefined if the course leaves it out, or after reporting that there is none. */
+export function labNumbered(number: string, token: object, it: Rendering): Manifest | undefined {
   const found = it.labs.find(({ id }) => shortLab(id) === number);
   // The kit's pages mention labs that a course may leave out, or whose numbers it may use for labs of its own.
   const ofKit = labFolders(kitOf(it.root)).find((id) => shortLab(id) === number);
   const isKitPage = existsSync(join(kitOf(it.root), it.source.file));
-  if (isKitPage && ofKit !== undefined && ofKit !== found?.id) return it.words.lab(number, part);
+  if (isKitPage && ofKit !== undefined && ofKit !== found?.id) return undefined;
   if (found === undefined)
-    return it.refuse(
-      token,
-      `There is no lab "${number}". Available: ${it.labs.map(({ id }) => shortLab(id)).join(', ')}.`,
-    );
+    it.refuse(token, `There is no lab "${number}". Available: ${it.labs.map(({ id }) => shortLab(id)).join(', ')}.`);
+  return found;
+}
+
+/** `:lab[05]`, `:lab[05 A]` */
+function lab(token: Mention, it: Rendering): string {
+  const [number = '', part] = token.argument.split(' ');
+  const found = labNumbered(number, token, it);
+  if (found === undefined) return it.words.lab(number, part);
   if (part !== undefined && !found.parts.some(({ id }) => id === part))
     return it.refuse(
       token,

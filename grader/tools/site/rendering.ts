@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import type { Token } from 'marked';
 import type { Manifest } from '#grading';
+import type { Playground } from '#grading/portable';
 import type { Figures } from './figures.ts';
 import type { Problem, References, Source } from './sources.ts';
 import type { Words } from './words.ts';
@@ -14,6 +15,10 @@ export interface Surroundings {
   readonly figures: Figures;
   readonly references: References;
   readonly labs: readonly Manifest[];
+  /** Lab → its playground, if it defines one. */
+  readonly playgrounds: ReadonlyMap<string, Playground>;
+  /** Whether the site has the files with which a challenge runs. */
+  readonly runsChallenges: boolean;
   /** Source file → its page. A page that is not released gets no links. */
   readonly pages: ReadonlyMap<string, { readonly page: string; readonly isReleased: boolean }>;
   readonly showsAnswers: boolean;

@@ -68,7 +68,9 @@ export function offerSearch(button: HTMLElement, dialog: HTMLDialogElement): voi
   button.hidden = false;
   button.addEventListener('click', open);
   addEventListener('keydown', (event) => {
-    if (event.key !== '/' || dialog.open) return;
+    const isTyping =
+      event.target instanceof Element && event.target.closest('input:not([type=range]), textarea, [contenteditable]');
+    if (event.key !== '/' || dialog.open || isTyping) return;
     event.preventDefault();
     open();
   });

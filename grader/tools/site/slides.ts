@@ -9,7 +9,7 @@ import type { Note } from './sources.ts';
 import { wordsIn } from './words.ts';
 
 const shownKinds = new Set(
-  'slide figure definition theorem proof exercise facts snippet table code blockKatex'.split(' '),
+  'slide figure definition theorem proof exercise challenge facts snippet table code blockKatex'.split(' '),
 );
 
 /** A numbered list is usually an algorithm; other lists are prose. */
@@ -20,11 +20,13 @@ interface Slide {
   readonly notes: string[];
 }
 
-/** A table of facts is too much for one slide: each fact gets its own. */
-const piecesOf = ({ kind, html }: Block): string[] =>
-  kind === 'facts'
-    ? (html.match(/<tr><th scope="row">[\s\S]*?<\/tr>/g) ?? []).map((row) => `<table class="facts">${row}</table>`)
-    : [html];
+function piecesOf({ kind, html }: Block): string[] {
+  // A challenge is played in the notes. Its slide has only the title and the task.
+  if (kind === 'challenge') return [html.replace(/<p class="try">[\s\S]*/, '</div>')];
+  if (kind !== 'facts') return [html];
+  // A table of facts is too much for one slide: each fact gets its own.
+  return (html.match(/<tr><th scope="row">[\s\S]*?<\/tr>/g) ?? []).map((row) => `<table class="facts">${row}</table>`);
+}
 
 /** The prose before a block leads up to it; prose after the last block stays with that block. */
 function sectionSlides([heading, ...blocks]: readonly Block[]): Slide[] {

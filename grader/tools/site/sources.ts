@@ -71,6 +71,23 @@ export function readSource(root: string, file: string): string | undefined {
   }
 }
 
+export const homeFile = 'lectures/index.md';
+
+const HomeFrontMatter = record({ cluster: Type.Optional(Text) });
+
+/** Lines keep their numbers. */
+const withoutFrontMatter = (whole: string, body: string): string =>
+  whole.slice(0, whole.length - body.length).replace(/[^\n]/g, '') + body;
+
+/** `cluster`: the number of the lab whose example run the page should show. */
+export function readHome(root: string, problems: Problem[]): { readonly text: string; readonly cluster?: string } {
+  const whole = readSource(root, homeFile) ?? '# Lecture notes';
+  const { yaml, body } = frontMatterOf(whole);
+  const refuse = (line: number, text: string) => problems.push({ file: homeFile, line: line + 1, text });
+  const front = yaml === undefined ? undefined : readYaml(yaml, HomeFrontMatter, refuse);
+  return { ...front, text: withoutFrontMatter(whole, body) };
+}
+
 export const referencesFile = 'lectures/references.yaml';
 
 /** The kit's works, and those that a course folder adds. */
@@ -127,7 +144,7 @@ export function readNotes(root: string, chapter: string, problems: Problem[]): N
       file,
       page: `${chapter}/${inLanguage('index', language, 'html')}`,
       language,
-      text: whole.slice(0, whole.length - body.length).replace(/[^\n]/g, '') + body,
+      text: withoutFrontMatter(whole, body),
       chapter,
       front: { ...original?.front, ...own },
       ...(hash !== undefined && own.original !== hash && { lagsBehind: hash }),

@@ -33,3 +33,11 @@ export function smallCourse(files: { readonly [file: string]: string } = {}) {
   for (const [file, text] of Object.entries(all)) write(file, text);
   return { root, write };
 }
+
+const playground = 'labs/04-single-decree-paxos/tests/playground.ts';
+
+/** For `smallCourse`: the lab has its playground, and the chapter, released on 2027-03-01, ends with this line. */
+export const withChallenge = (line = '::challenge 04 two-values') => ({
+  [playground]: real(playground),
+  [notes]: `${given[notes].replace('summary:', 'release: 2027-03-01\nsummary:')}\n${line}\n`,
+});

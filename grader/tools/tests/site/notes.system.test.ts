@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { courseRoot, listLabs } from '#grading';
-import { wordsIn } from '#views';
+import { courseRoot, listLabs, loadPlayground } from '#grading';
+import { shortLab, wordsIn } from '#views';
 import { describeProblem, Publisher } from '../../site/index.ts';
 import { textOf } from '../../site/rendering.ts';
 import { chaptersIn } from '../../site/sources.ts';
@@ -29,6 +29,13 @@ describe('the notes', () => {
       expect(String(site.files.get(`labs/${id}.html`)).match(/In the notes:/g)?.length).toBe(parts.length);
     },
   );
+
+  test.each(listLabs().filter(({ lecture }) => lecture))('have every challenge of lab $id', async ({ id, lecture }) => {
+    const challenges = (await loadPlayground(id))?.challenges ?? [];
+    const anchors = challenges.map((it) => `id="challenge-${shortLab(id)}-${it.id}"`);
+    const versions = [...site.files].filter(([path]) => path.startsWith(`${lecture}/index`));
+    expect(versions.flatMap(([, html]) => anchors.filter((anchor) => !String(html).includes(anchor)))).toEqual([]);
+  });
 
   test('Chinese figures have no English words', () => {
     const { brief, stepper } = wordsIn.en;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { type Built, describeProblem, type Edition, Publisher } from '../../site/index.ts';
-import { figures, given, notes, smallCourse } from './course.fixture.ts';
+import { figures, given, notes, smallCourse, withChallenge } from './course.fixture.ts';
 
 const instructors: Edition = { readers: 'instructors', day: '2027-01-01' };
 const students = (day: string): Edition => ({ readers: 'students', day });
@@ -212,4 +212,33 @@ test('every page but the slides has a content security policy', async () => {
   const pages = [...(await build({})).files].filter(([path]) => path.endsWith('.html'));
   const without = pages.filter(([, html]) => !String(html).includes('content-security-policy'));
   expect(without.map(([path]) => path)).toEqual(['11-heartbeats/slides.html']);
+});
+
+describe('a challenge', () => {
+  const title = 'Get two values chosen';
+
+  test('shows its command in a site where nothing runs, and only its title and task on a slide', async () => {
+    const built = await build(withChallenge());
+    const command = 'npx lockstep play 04 --challenge two-values';
+    const has = (html: string) => [title, 'With one crash', command, 'Try it'].map((it) => html.includes(it));
+    expect(has(page(built))).toEqual([true, true, true, false]);
+    expect(has(page(built, '11-heartbeats/slides.html'))).toEqual([true, true, false, false]);
+    expect([...built.files.keys()].filter((path) => path.startsWith('assets/labs/'))).toEqual([]);
+    expect(page(built, 'index.html')).not.toContain('class="animation"');
+  });
+
+  test('of an unreleased lab is left out, and so are its files and its cluster', async () => {
+    const built = await build(withChallenge(), { ...students('2027-03-01'), labs: [], editor: 'none' });
+    expect(page(built)).toContain('A false alarm');
+    expect(everything(built)).not.toMatch(new RegExp(`${title}|assets/labs/|class="animation"|Start lab`));
+  });
+
+  test.each([
+    ['::challenge 04 two-leaders', 'no challenge "two-leaders". Available: duel, two-values.'],
+    ['::challenge 77 duel', 'no lab "77"'],
+    ['::challenge duel', 'the number of a lab'],
+  ])('%s is a problem', async (line, words) => {
+    const { problems } = await build(withChallenge(line));
+    expect(problems).toEqual([{ file: notes, line: next + 1, text: expect.stringContaining(words) }]);
+  });
 });

@@ -9,7 +9,7 @@ import { barriers } from '#dev/axe';
 import { launchChromium } from '#dev/chromium';
 import { courseRoot } from '#grading';
 import { type Edition, Publisher, serve } from '../../site/index.ts';
-import { figures, given, notes, smallCourse } from './course.fixture.ts';
+import { figures, given, notes, smallCourse, withChallenge } from './course.fixture.ts';
 
 const edition: Edition = { readers: 'instructors', day: '2027-01-01' };
 const site = await new Publisher(courseRoot).build(edition);
@@ -164,6 +164,67 @@ test("slides have an overview, the speaker's notes, steps of their own, and one 
   await page.goto(`${address}?print-pdf`);
   await page.waitForSelector('.pdf-page');
   expect((await page.pdf({ preferCSSPageSize: true })).toString('latin1').match(/\/Type \/Page\b/g)?.length).toBe(2);
+});
+
+describe('in a site where programs run', () => {
+  const running: Edition = { ...edition, editor: 'none' };
+  // The lab that is asked for is not in this course, so the home page shows the one that is.
+  const files = { ...withChallenge(), 'lectures/index.md': '---\ncluster: 05\n---\n# Course\n\nWelcome.\n' };
+  const onDisk = async () => {
+    const built = await new Publisher(smallCourse(files).root).build(running);
+    return { built, address: write(built.files, 'running') };
+  };
+
+  test('a challenge loads nothing until it is opened, and is then played by keyboard', async () => {
+    const publisher = new Publisher(smallCourse(files).root);
+    const serving = await serve(
+      publisher,
+      () => running,
+      0,
+      () => {},
+    );
+    onTestFinished(() => serving.close());
+    const { page, loaded } = await visit(`${serving.address}11-heartbeats/`);
+    expect(loaded.filter((url) => /playground|assets\/labs/.test(url))).toEqual([]);
+    await page.getByRole('button', { name: 'Try it' }).press('Enter');
+    await page.locator('svg.cluster .node').first().waitFor();
+    for (const key of ['1', 'c']) await page.keyboard.press(key);
+    await page.locator('svg.cluster .node.down').waitFor();
+    expect(await barriers(page)).toEqual([]);
+    await page.getByRole('button', { name: 'Close' }).press('Enter');
+    expect(await page.locator('.playground').isVisible()).toBe(false);
+    await page.keyboard.press('Enter');
+    await page.locator('svg.cluster .node.down').waitFor();
+  });
+
+  test('a challenge in a page from disk gives the command instead', async () => {
+    const { page } = await visit(`${(await onDisk()).address}11-heartbeats/index.html`);
+    await page.getByRole('button', { name: 'Try it' }).click();
+    expect(await page.locator('.try').innerText()).toMatch(/from disk.*lockstep play 04 --challenge two-values/);
+  });
+
+  test('the home page shows a cluster that can be paused, and leads to the first lab', async () => {
+    const { built, address } = await onDisk();
+    expect(built.files.get('index.html')).not.toMatch(/"(fields|events|boxes)"/);
+    const { page, loaded } = await visit(`${address}index.html`);
+    expect(loaded.reduce((sum, url) => sum + statSync(fileURLToPath(url)).size, 0)).toBeLessThanOrEqual(300_000);
+    await page.getByText('a3 misses the accept').waitFor();
+    await page.getByRole('button', { name: 'Pause' }).click();
+    const drawing = await page.locator('svg.cluster').innerHTML();
+    expect(await barriers(page)).toEqual([]);
+    expect(await page.locator('svg.cluster').innerHTML()).toBe(drawing);
+    await page.setViewportSize({ width: 320, height: 600 });
+    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(320);
+    await page.getByRole('link', { name: 'Start lab 04' }).click();
+    await page.waitForURL(/labs\/04-single-decree-paxos.html$/);
+  });
+
+  test('a reader who prefers reduced motion steps through still images', async () => {
+    const { page } = await visit(`${(await onDisk()).address}index.html`, { reducedMotion: 'reduce' });
+    expect(await page.getByRole('button', { name: 'Play' }).count()).toBe(1);
+    await page.getByRole('button', { name: 'Step 4' }).click();
+    expect(await page.locator('.caption').textContent()).toContain('the choice stands');
+  });
 });
 
 test('a save shows at the same scroll position, and a broken one leaves the last good page', async () => {
