@@ -6,9 +6,12 @@
  * lab's public tests under Vitest. `testing/` (`#testing`) is for the tests that students write themselves.
  */
 export { judge } from './check/histories/index.ts';
-export { writeFiles } from './classroom/files.ts';
+export { writeFiles, writeFiles } from './classroom/files.ts';
+export { courseFiles } from './classroom/student-copy/contents.ts';
+export { withRecord } from './classroom/student-copy/record.ts';
 export { linkPackages } from './classroom/student-copy/trial.ts';
 export { judgeWithEtcd, labWithEtcd, loadEtcd } from './etcd/index.ts';
+export { contentTypeOf } from './loopback/index.ts';
 export { portedVariantsOf } from './strength/ported-variants.ts';
 export { isStale, topicOf, type WatchState } from './watch/state.ts';
 export { watchLab } from './watch/watch.ts';

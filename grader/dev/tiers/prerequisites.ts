@@ -1,6 +1,7 @@
 /** The programs that the tests need beyond Node and Git. Only this file installs them; a test just looks for them. */
 import { spawnSync } from 'node:child_process';
 import { launchExisting } from '../support/chromium.ts';
+import { findFirefox } from '../support/firefox.ts';
 import { hasNode, installCommand, type Major, otherVersions } from '../support/other-node.ts';
 import { findRedis } from '../support/redis.ts';
 import { onPath } from '../support/system-program.ts';
@@ -33,6 +34,12 @@ export const browser: Prerequisite = {
     return launched !== undefined;
   },
   ...fromDebian('chromium fonts-liberation', 'Elsewhere: npx playwright-core install chromium (or set CHROMIUM)'),
+};
+
+export const firefox: Prerequisite = {
+  name: 'Firefox',
+  isPresent: () => findFirefox() !== undefined,
+  ...fromDebian('firefox-esr', 'Elsewhere: put `firefox` on the PATH'),
 };
 
 export const redis: Prerequisite = {

@@ -22,6 +22,7 @@ export class CodePane {
   private readonly work: Work;
   private readonly onChange: () => void;
   private readonly top = document.createElement('div');
+  private readonly picker = document.createElement('input');
   private readonly editor: Editor;
   private notices: readonly string[];
   private isAdding = false;
@@ -34,7 +35,12 @@ export class CodePane {
     this.notices = work.notices;
     const root = Object.assign(document.createElement('div'), { className: 'code-pane' });
     root.append(this.top);
-    pane.append(root);
+    pane.append(root, this.picker);
+    Object.assign(this.picker, { type: 'file', accept: '.zip,.ts', multiple: true, hidden: true });
+    this.picker.addEventListener('change', async () => {
+      await this.openFiles([...(this.picker.files ?? [])]);
+      this.picker.value = ''; // or choosing the same file again would not count as a change
+    });
     this.editor = new Editor(root, types, (file, text) => {
       work.edit(file, text);
       this.draw();
@@ -64,9 +70,7 @@ export class CodePane {
 
   /** Lets the student choose a zip archive, or single files. */
   chooseFiles(): void {
-    const input = Object.assign(document.createElement('input'), { type: 'file', accept: '.zip,.ts', multiple: true });
-    input.addEventListener('change', () => this.openFiles([...(input.files ?? [])]));
-    input.click();
+    this.picker.click();
   }
 
   /** Takes the file that is shown back to how the lab starts, or deletes it if it is the student's own. */

@@ -1,0 +1,4 @@
+import { launchFirefox } from '#dev/firefox';
+import { testSameReports } from './same-reports.fixture.ts';
+
+testSameReports(launchFirefox);
