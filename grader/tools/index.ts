@@ -6,7 +6,7 @@
  * lab's public tests under Vitest. `testing/` (`#testing`) is for the tests that students write themselves.
  */
 export { judge } from './check/histories/index.ts';
-export { writeFiles, writeFiles } from './classroom/files.ts';
+export { writeFiles } from './classroom/files.ts';
 export { courseFiles } from './classroom/student-copy/contents.ts';
 export { withRecord } from './classroom/student-copy/record.ts';
 export { linkPackages } from './classroom/student-copy/trial.ts';

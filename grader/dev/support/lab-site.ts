@@ -43,6 +43,7 @@ export async function chooseInMenu(page: Page, item: string | RegExp): Promise<v
 /** Opens these files in the page, as a student would with files on disk. */
 export async function openFiles(page: Page, files: { readonly [name: string]: string | Buffer }): Promise<void> {
   const payloads = Object.entries(files).map(([name, it]) => ({ name, mimeType: '', buffer: Buffer.from(it) }));
+  await page.getByRole('tab', { name: 'Code' }).click();
   for (const button of await page.getByRole('button', { name: 'OK', exact: true }).all()) await button.click();
   await page.locator('input[type=file]').setInputFiles(payloads);
   await page.locator('.code-pane .warning').waitFor();

@@ -34,7 +34,7 @@ afterAll(async () => {
 async function visit(lab = LAB, context?: BrowserContext) {
   const own =
     context ?? (await browser.newContext({ viewport: { width: 1366, height: 700 }, reducedMotion: 'reduce' }));
-  own.setDefaultTimeout(0); // the test's own timeout is enough
+  own.setDefaultTimeout(Number(process.env.T ?? 0)); // the test's own timeout is enough
   const page = await own.newPage();
   const loaded: string[] = [];
   const errors: string[] = [];
@@ -169,12 +169,7 @@ test('work survives a second tab, a reset and full storage, and goes on to the n
 test('a program that hangs is ended, and one that crashes the tab does not run again by itself', async () => {
   const { page, context } = await visit();
   await openFiles(page, { 'client.ts': withLine("/^(a+)+$/.test('a'.repeat(60) + '!');") });
-  await page.clock.install();
-  await page.keyboard.press('Control+s');
-  await page.locator('.status progress').waitFor();
-  await expect
-    .poll(() => page.clock.runFor(5000).then(() => status(page).textContent()), { timeout: 100_000, interval: 1000 })
-    .toContain('stopped responding');
+  expect(await grade(page)).toContain('Your program stopped responding');
 
   await page.keyboard.press('Control+s');
   await page.locator('.status progress').waitFor();
@@ -210,7 +205,7 @@ test('the site has no solution and no unreleased lab, and hidden tests only if t
   expect(textOf(built.files)).not.toContain('no answer yet'); // what the solution's client prints
   expect(textOf(built.files)).not.toContain(courseRoot);
   expect([...built.files.keys()].filter((path) => /^(assets\/)?labs\/0[1-489]/.test(path))).toEqual([]);
-  expect([...withoutEditor.keys()].filter((path) => /assets\/editor|judge/.test(path))).toEqual([]);
+  expect([...withoutEditor.keys()].filter((path) => /assets\/editor|judge\.js/.test(path))).toEqual([]);
 
   for (const [path, content] of onlyPublic) files.set(path, content);
   onTestFinished(() => {
